@@ -184,7 +184,11 @@ impl NodeSet {
 
     /// How many nodes are in the set.
     pub fn len(self) -> usize {
-        (self.low.count_ones() + self.high.count_ones()) as usize
+        // The bits of a byte are counted far sooner than those of two words.
+        match u8::try_from(self.low) {
+            Ok(few) if self.high == 0 => few.count_ones() as usize,
+            _ => (self.low.count_ones() + self.high.count_ones()) as usize,
+        }
     }
 
     /// Whether no node is in the set.
@@ -193,6 +197,7 @@ impl NodeSet {
     }
 
     /// How many nodes of the set come before this one; `None` if it is not in the set.
+    #[inline(never)]
     pub fn rank(self, node: NodeId) -> Option<usize> {
         let bit = Self::bit(node).filter(|_| self.contains(node))?;
         Some((self.bits() & (bit - 1)).count_ones() as usize)

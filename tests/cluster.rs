@@ -9,9 +9,11 @@ use granary::cluster::settings::NetworkSettings;
 use granary::cluster::{
     ActionError, Cluster, Fact, Happenings, NodeView, Plan, Setup, Stamped, StepError,
 };
+use granary::hash::{Mixer, WordHasher};
 use granary::ids::{Index, NodeId, Term, Tick};
 use granary::node::{Clocks, NodeSettings, Role};
 use std::collections::HashSet;
+use std::hash::{Hash, Hasher};
 
 fn run(cluster: &mut Cluster, actions: &[Action]) -> Vec<Stamped> {
     let mut happenings = Happenings::default();
@@ -74,6 +76,35 @@ fn the_same_seed_and_actions_give_the_same_trace() {
     let mut seeded = Cluster::new(Setup { seed: 2, ..Setup::default() });
     run(&mut seeded, &busy_actions());
     assert_ne!(one.trace_hash(), seeded.trace_hash(), "another seed is another run");
+}
+
+/// Saved sessions hold this number. Frequent events take a short way to it, which must come to the same.
+#[test]
+fn the_trace_hash_is_a_weighted_sum_of_the_words_of_each_event() {
+    const FOLD: u64 = 0x517c_c1b7_2722_0a95;
+    const ODD: u64 = 0x9E37_79B9_7F4A_7C15;
+    struct Weighted {
+        sum: u64,
+        weight: u64,
+    }
+    impl Mixer for Weighted {
+        fn word(&mut self, word: u64) {
+            self.weight = self.weight.wrapping_add(ODD ^ 6);
+            self.sum = self.sum.wrapping_add(word.wrapping_mul(self.weight));
+        }
+
+        fn number(&self) -> u64 {
+            self.sum ^ self.sum.rotate_left(32)
+        }
+    }
+    let mut cluster = Cluster::new(Setup::default());
+    let events = run(&mut cluster, &busy_actions());
+    let expected = events.iter().fold(0_u64, |hash, event| {
+        let mut words = WordHasher(Weighted { sum: FOLD, weight: ODD });
+        (event.id, event.tick, event.node, event.life, event.cause, &event.fact).hash(&mut words);
+        (hash.rotate_left(5) ^ words.finish()).wrapping_mul(FOLD)
+    });
+    assert_eq!(cluster.trace_hash().0, expected);
 }
 
 #[test]

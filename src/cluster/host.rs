@@ -5,7 +5,7 @@ use super::action::Request;
 use super::event::{ArmedCrash, Cause, CrashKind, Fact, Outcome, RequestId};
 use super::member::{Member, PendingSync, Process, World};
 use super::network::Wire;
-use crate::ids::{Index, NodeId};
+use crate::ids::Index;
 use crate::node::{Decision, Effects, RaftNode, RuleName, SaveNumber};
 use crate::server::{Host, Retry, Server};
 use crate::storage::{MemDisk, Save, Storage};
@@ -14,8 +14,6 @@ use std::collections::VecDeque;
 
 /// A member's surroundings while its server is at work.
 struct Simulated<'a, 'w> {
-    id: NodeId,
-    life: u64,
     syncs: bool,
     disk: &'a mut MemDisk,
     pending: &'a mut VecDeque<PendingSync>,
@@ -26,8 +24,11 @@ struct Simulated<'a, 'w> {
 impl Host for Simulated<'_, '_> {
     type End = CrashKind;
 
+    #[inline(always)]
     fn decided(&mut self, decisions: &[Decision]) {
-        self.world.recorder.note_events(self.id, self.life, decisions);
+        for decision in decisions {
+            self.world.recorder.decided(decision);
+        }
     }
 
     fn write(&mut self, number: SaveNumber, save: &Save, node: &RaftNode) -> Result<(), CrashKind> {
@@ -40,11 +41,11 @@ impl Host for Simulated<'_, '_> {
         }
         self.disk.share(node.log());
         let hard_state = self.disk.hard_state();
-        let due = self.world.now.plus(self.world.sync_ticks);
+        let due = self.world.recorder.now().plus(self.world.sync_ticks);
         let due = self.pending.back().map_or(due, |before| before.due.max(due));
         self.pending.push_back(PendingSync { save: number, end, hard_state, due });
         if !self.syncs_at_once() {
-            self.note(Fact::Written { save: number, due, hard_state });
+            self.world.recorder.note(Fact::Written { save: number, due, hard_state });
         }
         Ok(())
     }
@@ -53,6 +54,7 @@ impl Host for Simulated<'_, '_> {
         if self.syncs_at_once() { self.sync_oldest(node) } else { Ok(None) }
     }
 
+    #[inline(never)]
     fn send(&mut self, envelope: Envelope) -> Result<(), CrashKind> {
         if let Some(ArmedCrash::AtSend(left)) = self.armed {
             *left = left.saturating_sub(1);
@@ -60,26 +62,27 @@ impl Host for Simulated<'_, '_> {
                 return Err(CrashKind::AtSend);
             }
         }
-        let (recorder, now, life) = (self.world.recorder, self.world.now, self.life);
-        Wire { network: &mut *self.world.network, recorder, now, life }.send(envelope);
+        let World { network, recorder, .. } = &mut *self.world;
+        Wire { network, recorder }.send(envelope);
         Ok(())
+    }
+
+    /// What follows for several requests together is put down to the last one.
+    fn takes_up(&mut self, request: RequestId) {
+        self.world.recorder.because(Cause::Request(request));
     }
 
     fn answer(&mut self, request: RequestId, outcome: Outcome, off: Option<RuleName>) {
         let answered = Fact::Answered { request, outcome };
-        self.world.recorder.note_without(off, self.id, self.life, answered);
+        self.world.recorder.note_without(off, answered);
     }
 
     fn repeated(&mut self, retry: Retry, off: Option<RuleName>) {
-        self.world.recorder.note_without(off, self.id, self.life, Fact::Repeated(retry));
+        self.world.recorder.note_without(off, Fact::Repeated(retry));
     }
 }
 
 impl Simulated<'_, '_> {
-    fn note(&self, fact: Fact) {
-        self.world.recorder.note(self.id, self.life, fact);
-    }
-
     /// Whether the disk takes no time, and one save waits for it: none from when it took its time is before it.
     fn syncs_at_once(&self) -> bool {
         self.syncs && self.world.sync_ticks == 0 && self.pending.len() == 1
@@ -94,38 +97,45 @@ impl Simulated<'_, '_> {
         if self.pending.is_empty() {
             self.disk.renew();
         }
-        self.note(Fact::Durable { save, hard_state, through: node.durable_after(save) });
+        self.world.recorder.durable(save, hard_state, node.durable_after(save));
         Ok(Some(save))
     }
 }
 
 impl Member {
     /// Lets the server work, if it is up. What ends its process ends it here.
+    #[inline(always)]
     fn work(
         &mut self,
         world: &mut World<'_>,
-        work: impl FnOnce(&mut Server, &mut Simulated<'_, '_>) -> Result<(), CrashKind>,
+        effects: &mut Effects,
+        work: impl FnOnce(&mut Server, &mut Effects, &mut Simulated<'_, '_>) -> Result<(), CrashKind>,
     ) {
         let Process::Up(running) = &mut self.process else {
             return;
         };
         let mut host = Simulated {
-            id: self.id,
-            life: self.life,
             syncs: self.syncs,
             disk: &mut self.disk,
             pending: &mut running.pending,
             armed: &mut self.armed,
             world: &mut *world,
         };
-        if let Err(how) = work(&mut running.server, &mut host) {
+        if let Err(how) = work(&mut running.server, effects, &mut host) {
+            effects.clear();
             self.die(how, world);
         }
     }
 
     /// Carries out what followed from an input to the node.
+    #[inline(always)]
     pub(super) fn carry_out(&mut self, world: &mut World<'_>, effects: &mut Effects) {
-        self.work(world, |server, host| server.carry_out(effects, host));
+        self.work(
+            world,
+            effects,
+            #[inline(always)]
+            |server, effects, host| server.carry_out(effects, host),
+        );
     }
 
     /// Takes a snapshot up to an entry, the last applied one if none is named.
@@ -135,7 +145,7 @@ impl Member {
         world: &mut World<'_>,
         effects: &mut Effects,
     ) {
-        self.work(world, |server, host| {
+        self.work(world, effects, |server, effects, host| {
             let index = through.unwrap_or(server.node.applied_index());
             match server.node.may_cover(index) {
                 Some(last) => server.snapshot(last, effects, host),
@@ -146,7 +156,7 @@ impl Member {
 
     /// The oldest save that waits for the disk becomes durable now.
     pub(super) fn sync_oldest(&mut self, world: &mut World<'_>, effects: &mut Effects) {
-        self.work(world, |server, host| {
+        self.work(world, effects, |server, effects, host| {
             if let Some(oldest) = host.pending.front() {
                 host.world.recorder.because(Cause::Sync(oldest.save));
             }
@@ -165,17 +175,14 @@ impl Member {
         world: &mut World<'_>,
         effects: &mut Effects,
     ) {
-        self.work(world, |server, host| match *request {
+        self.work(world, effects, |server, effects, host| match *request {
             Request::Transfer { to } => server.transfer(id, to, effects, host),
             Request::Read { ref key } => server.read(id, key, effects, host),
             Request::Members(change) => server.change_members(id, change, effects, host),
             _ => {
-                // What follows for all of them is put down to the last one.
-                let recorder = host.world.recorder;
-                let commands = request.numbered_from(id).filter_map(|(id, what)| {
-                    recorder.because(Cause::Request(id));
-                    Some((what.serial(), id, what.as_command()?))
-                });
+                let commands = request.numbered_from(id);
+                let commands =
+                    commands.filter_map(|(id, what)| Some((what.serial(), id, what.as_command()?)));
                 server.requests(commands, effects, host)
             }
         });

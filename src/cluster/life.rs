@@ -47,14 +47,14 @@ impl Member {
         if self.is_up() {
             self.end(CrashKind::Wiped, world);
         } else {
-            self.note(world, Fact::crashed(CrashKind::Wiped));
+            world.recorder.note(Fact::crashed(CrashKind::Wiped));
         }
         self.disk.wipe();
         self.look_at_disk();
     }
 
     /// Damages the record of an entry on the disk; tells whether the disk has one.
-    pub(super) fn rot(&mut self, index: Index, damage: Damage, world: &World<'_>) -> bool {
+    pub(super) fn rot(&mut self, index: Index, damage: Damage, world: &mut World<'_>) -> bool {
         let kind = match damage {
             Damage::Bit => RotKind::Bit,
             Damage::Zeros => RotKind::Zeros,
@@ -64,27 +64,27 @@ impl Member {
             return false;
         };
         let rotted = Fact::Rotted { index, damage, proven: at < proven_below };
-        self.note(world, rotted);
+        world.recorder.note(rotted);
         if !self.is_up() {
             self.look_at_disk();
         }
         true
     }
 
+    /// Tells all who are concerned. The process goes when the disk is looked at.
     fn end(&mut self, how: CrashKind, world: &mut World<'_>) {
-        self.note(world, Fact::crashed(how));
-        let process = std::mem::replace(&mut self.process, Process::Down(Ok(Box::default())));
-        if let Process::Up(mut running) = process {
+        world.recorder.note(Fact::crashed(how));
+        if let Some(running) = self.running_mut() {
             for (request, outcome) in running.server.end() {
-                self.answer(request, outcome, world);
+                world.answer(request, outcome);
             }
-            for (request, _) in running.stalled {
-                self.answer(request, Outcome::Refused(Refusal::Down), world);
+            for (request, _) in &running.stalled {
+                world.answer(*request, Outcome::Refused(Refusal::Down));
             }
         }
         self.armed = None;
         world.network.set_paused(self.id, false);
-        world.network.lose_all_to(self.id, world.recorder);
+        world.network.lose_all_to(self.id, &mut world.recorder);
     }
 
     /// What a restart will read. Only bytes that were touched are read for it now.
@@ -94,7 +94,13 @@ impl Member {
     }
 
     /// A new process from the disk. It stays down if what the disk had synced is damaged.
-    pub(super) fn restart(&mut self, settings: NodeSettings, rules: Rules, world: &World<'_>) {
+    pub(super) fn restart(
+        &mut self,
+        settings: NodeSettings,
+        rules: Rules,
+        seed: u64,
+        world: &mut World<'_>,
+    ) {
         let found = match &self.process {
             // It was read when the process ended, or when it was damaged since.
             Process::Down(Err(damage)) if !self.disk.is_outside_model() => Err(damage.clone()),
@@ -103,29 +109,30 @@ impl Member {
         match found {
             Ok(recovered) => {
                 self.life += 1;
-                self.note_recovery(&recovered, rules, world);
-                self.start(settings, rules, recovered, world.seed);
+                world.recorder.about(self.id, self.life);
+                Self::note_recovery(&recovered, rules, world);
+                self.start(settings, rules, recovered, seed);
             }
             Err(error) => {
                 let (at, why): (u64, Arc<str>) = match &error {
                     StorageError::Damaged { at, why } => (*at, why.as_str().into()),
                     StorageError::Failed { what } => (0, (*what).into()),
                 };
-                self.note(world, Fact::DamageFound { at, why });
+                world.recorder.note(Fact::DamageFound { at, why });
                 self.process = Process::Down(Err(error));
             }
         }
     }
 
-    fn note_recovery(&self, recovered: &Recovered, rules: Rules, world: &World<'_>) {
+    fn note_recovery(recovered: &Recovered, rules: Rules, world: &mut World<'_>) {
         if let Some(cut) = &recovered.cut {
-            self.note(world, Fact::TailCut { at: cut.at, bytes: cut.bytes.len() as u64 });
+            world.recorder.note(Fact::TailCut { at: cut.at, bytes: cut.bytes.len() as u64 });
         }
         let (hard_state, last) = (recovered.hard_state, recovered.log.last());
         let is_forgotten = last.index > Index::ZERO && !rules.holds(RuleName::LogSurvivesCrash);
         let off = is_forgotten.then_some(RuleName::LogSurvivesCrash);
         let restarted = Fact::Restarted { hard_state, last };
-        world.recorder.note_without(off, self.id, self.life, restarted);
+        world.recorder.note_without(off, restarted);
     }
 
     /// Begins to run, from what the disk gave back.
@@ -142,7 +149,7 @@ impl Member {
         let store = recovered.snapshot.as_ref().map(|snapshot| snapshot.store.clone());
         let node = RaftNode::start(identity, recovered, &mut self.rng);
         let server = Server::new(node, store.unwrap_or_default());
-        self.process = Process::Up(Box::new(Running::new(server)));
+        self.process = Process::Up(Running::new(server));
     }
 
     /// The process stands still.
@@ -150,7 +157,7 @@ impl Member {
         if let Some(running) = self.running_mut() {
             running.paused = true;
             world.network.set_paused(self.id, true);
-            self.note(world, Fact::Paused);
+            world.recorder.note(Fact::Paused);
         }
     }
 
@@ -162,30 +169,30 @@ impl Member {
         running.paused = false;
         let stalled = std::mem::take(&mut running.stalled);
         world.network.set_paused(self.id, false);
-        self.note(world, Fact::Resumed);
+        world.recorder.note(Fact::Resumed);
         for (id, request) in stalled {
             if self.is_up() {
                 world.recorder.because(Cause::Request(id));
                 self.take_request(id, &request, world, effects);
             } else {
-                self.answer(id, Outcome::Refused(Refusal::Down), world);
+                world.answer(id, Outcome::Refused(Refusal::Down));
             }
         }
     }
 
     /// Its clock runs at another rate, in thousandths.
-    pub(super) fn set_clock(&mut self, rate: u64, world: &World<'_>) {
+    pub(super) fn set_clock(&mut self, rate: u64, world: &mut World<'_>) {
         self.clock.rate = rate;
-        self.note(world, Fact::ClockSet { thousandths: rate });
+        world.recorder.note(Fact::ClockSet { thousandths: rate });
     }
 
     /// Its election timeout is set, now and for later; none: chance again.
-    pub(super) fn set_timeout(&mut self, ticks: Option<u64>, world: &World<'_>) {
+    pub(super) fn set_timeout(&mut self, ticks: Option<u64>, world: &mut World<'_>) {
         self.forced_timeout = ticks;
         if let Some(running) = self.running_mut() {
             running.server.node.force_timeout(ticks);
         }
-        self.note(world, Fact::TimeoutSet { ticks });
+        world.recorder.note(Fact::TimeoutSet { ticks });
     }
 
     /// Its disk stops syncing, or syncs at once all that waits.
@@ -196,7 +203,7 @@ impl Member {
         effects: &mut Effects,
     ) {
         self.syncs = syncs;
-        self.note(world, Fact::SyncSwitched { on: syncs });
+        world.recorder.note(Fact::SyncSwitched { on: syncs });
         if syncs {
             self.sync_all(world, effects);
         }
@@ -210,8 +217,8 @@ impl Member {
     }
 
     /// A crash waits for its moment.
-    pub(super) fn arm(&mut self, armed: ArmedCrash, world: &World<'_>) {
+    pub(super) fn arm(&mut self, armed: ArmedCrash, world: &mut World<'_>) {
         self.armed = Some(armed);
-        self.note(world, Fact::CrashArmed(armed));
+        world.recorder.note(Fact::CrashArmed(armed));
     }
 }

@@ -7,7 +7,7 @@ use super::event::{ArmedCrash, Cause, Fact, Outcome, Refusal, RequestId};
 use super::network::Network;
 use super::trace::Recorder;
 use crate::ids::{Index, NodeId, Tick};
-use crate::log::{Config, HardState};
+use crate::log::{Config, HardState, LogPosition};
 use crate::node::{Digest, Effects, NodeSettings, RaftNode, Rules, SaveNumber};
 use crate::rng::{Purpose, SeededRng};
 use crate::server::Server;
@@ -66,8 +66,12 @@ impl<T> Kept<T> {
 
 /// A server's process.
 #[derive(Clone, Debug)]
+#[expect(
+    clippy::large_enum_variant,
+    reason = "most are up, and a box would be one more hop for every message"
+)]
 pub(super) enum Process {
-    Up(Box<Running>),
+    Up(Running),
     /// What a look at the disk gives.
     Down(Result<Box<Recovered>, StorageError>),
 }
@@ -105,10 +109,15 @@ pub(super) struct OwnClock {
 /// What surrounds a member while it carries out one step.
 pub(super) struct World<'a> {
     pub(super) network: &'a mut Network,
-    pub(super) recorder: &'a Recorder<'a>,
-    pub(super) now: Tick,
+    pub(super) recorder: Recorder<'a>,
     pub(super) sync_ticks: u64,
-    pub(super) seed: u64,
+}
+
+impl World<'_> {
+    /// The member at work answers a client.
+    pub(super) fn answer(&mut self, request: RequestId, outcome: Outcome) {
+        self.recorder.note(Fact::Answered { request, outcome });
+    }
 }
 
 impl OwnClock {
@@ -118,6 +127,9 @@ impl OwnClock {
 
     /// How many ticks of its own fall in one of the world's.
     pub(super) fn beat(&mut self) -> u64 {
+        if self.rate == CLOCK_RATE {
+            return 1;
+        }
         self.credit += self.rate;
         let ticks = self.credit / CLOCK_RATE;
         self.credit %= CLOCK_RATE;
@@ -195,9 +207,9 @@ impl Member {
     /// Whether a save is to be synced at this moment.
     pub(super) fn sync_is_due(&self, now: Tick) -> bool {
         let due = |running: &Running| {
-            !running.paused && running.pending.front().is_some_and(|save| save.due <= now)
+            running.pending.front().is_some_and(|save| save.due <= now) && !running.paused
         };
-        self.syncs && self.running().is_some_and(due)
+        self.running().is_some_and(due) && self.syncs
     }
 
     /// Whether anything waits for the disk.
@@ -206,17 +218,28 @@ impl Member {
     }
 
     /// One tick of its own clock; tells whether it acted.
+    #[inline(always)]
     pub(super) fn tick(&mut self, world: &mut World<'_>, effects: &mut Effects) -> bool {
+        let Some(running) = self.running_mut().filter(|running| !running.paused) else {
+            return false;
+        };
+        let node = &mut running.server.node;
+        let due = node.snapshot_due();
+        (due.is_some() || !node.pass_quiet_tick()) && self.tick_fully(due, world, effects)
+    }
+
+    /// A tick in which something may happen; `due`: the last entry of a snapshot that is to be taken.
+    #[inline(never)]
+    fn tick_fully(
+        &mut self,
+        due: Option<LogPosition>,
+        world: &mut World<'_>,
+        effects: &mut Effects,
+    ) -> bool {
+        world.recorder.about(self.id, self.life);
         // Before anything else, so that whoever watches has seen every entry that is deleted.
-        let due = self.running().filter(|running| !running.paused);
-        let due = due.and_then(|running| running.server.node.snapshot_due());
         if let Some(last) = due {
             self.take_snapshot(Some(last.index), world, effects);
-        } else if let Some(running) = self.running_mut()
-            && !running.paused
-            && running.server.node.pass_quiet_tick()
-        {
-            return false;
         }
         let acted = self.input(effects, |node, rng, effects| {
             node.tick(rng, effects);
@@ -224,6 +247,8 @@ impl Member {
         });
         if acted == Some(true) {
             self.carry_out(world, effects);
+        } else {
+            effects.clear();
         }
         acted == Some(true) || due.is_some()
     }
@@ -234,7 +259,6 @@ impl Member {
         effects: &mut Effects,
         input: impl FnOnce(&mut RaftNode, &mut SeededRng, &mut Effects) -> T,
     ) -> Option<T> {
-        effects.clear();
         match &mut self.process {
             Process::Up(running) if !running.paused => {
                 Some(input(&mut running.server.node, &mut self.rng, effects))
@@ -253,11 +277,11 @@ impl Member {
     ) {
         for (request, what) in request.numbered_from(first) {
             world.recorder.because(Cause::Request(request));
-            self.note(world, Fact::Asked { request, what: what.clone() });
+            world.recorder.note(Fact::Asked { request, what: what.clone() });
         }
         // Whoever only wants to look needs nobody to answer: what stands still can be looked at, too.
         if let (Request::Peek { key }, Process::Up(running)) = (request, &self.process) {
-            return self.answer(first, running.server.peek(key, None), world);
+            return world.answer(first, running.server.peek(key, None));
         }
         if self.is_awake() {
             return self.take_request(first, request, world, effects);
@@ -266,17 +290,9 @@ impl Member {
             world.recorder.because(Cause::Request(id));
             match &mut self.process {
                 Process::Up(running) => running.stalled.push((id, what.clone())),
-                Process::Down(_) => self.answer(id, Outcome::Refused(Refusal::Down), world),
+                Process::Down(_) => world.answer(id, Outcome::Refused(Refusal::Down)),
             }
         }
-    }
-
-    pub(super) fn answer(&self, request: RequestId, outcome: Outcome, world: &World<'_>) {
-        self.note(world, Fact::Answered { request, outcome });
-    }
-
-    pub(super) fn note(&self, world: &World<'_>, fact: Fact) {
-        world.recorder.note(self.id, self.life, fact);
     }
 
     /// Whether clients wait for it to go on, or for entries to be applied; for observers.
@@ -290,19 +306,57 @@ impl Member {
 }
 
 /// Members are shared between copies of a cluster until one of them changes.
-#[derive(Clone, Debug)]
-pub(super) struct SharedMember(Arc<Member>);
+#[derive(Debug)]
+pub(super) enum SharedMember {
+    /// With the number of changes since it was copied.
+    Shared(Arc<Member>, u8),
+    /// One that changes all the time: to ask before each change whether it is shared would take longer than to copy it
+    /// for the next keyframe.
+    Own(Box<Member>),
+}
+
+/// A member is taken for one that changes all the time after this many changes without a copy.
+const CHANGES_UNTIL_OWN: u8 = 64;
 
 impl SharedMember {
     pub(super) fn new(member: Member) -> Self {
-        Self(Arc::new(member))
+        Self::Shared(Arc::new(member), 0)
     }
 
     /// The only way to change it, so that what is kept beside it is always true.
+    #[inline(always)]
     pub(super) fn change(&mut self) -> &mut Member {
-        let member = Arc::make_mut(&mut self.0);
-        member.digest.0.take();
+        let member = match self {
+            Self::Own(member) => member,
+            Self::Shared(..) => self.unshare(),
+        };
+        if member.digest.0.get().is_some() {
+            member.digest = Kept::default();
+        }
         member
+    }
+
+    #[inline(never)]
+    fn unshare(&mut self) -> &mut Member {
+        if let Self::Shared(member, CHANGES_UNTIL_OWN) = self {
+            *self = Self::Own(Box::new(Member::clone(member)));
+        }
+        match self {
+            Self::Own(member) => member,
+            Self::Shared(member, changes) => {
+                *changes += 1;
+                Arc::make_mut(member)
+            }
+        }
+    }
+}
+
+impl Clone for SharedMember {
+    fn clone(&self) -> Self {
+        match self {
+            Self::Shared(member, _) => Self::Shared(Arc::clone(member), 0),
+            Self::Own(member) => Self::new(Member::clone(member)),
+        }
     }
 }
 
@@ -310,6 +364,9 @@ impl Deref for SharedMember {
     type Target = Member;
 
     fn deref(&self) -> &Member {
-        &self.0
+        match self {
+            Self::Shared(member, _) => member,
+            Self::Own(member) => member,
+        }
     }
 }

@@ -3,7 +3,7 @@
 //! What a node sends passes through here into the transport.
 
 use super::action::{Cut, Heal, Link, Traffic};
-use super::event::{Fact, Loss, MessageSummary};
+use super::event::{Fact, Loss};
 use super::settings::NetworkSettings;
 use super::trace::Recorder;
 use crate::ids::{NodeId, NodeMap, NodeSet, Tick};
@@ -104,7 +104,7 @@ impl Network {
         self.losses.iter()
     }
 
-    pub(super) fn cut(&mut self, cut: Cut, recorder: &Recorder<'_>) {
+    pub(super) fn cut(&mut self, cut: Cut, recorder: &mut Recorder<'_>) {
         let (a, b) = cut.ends();
         self.set_cut(a, b, true);
         if matches!(cut, Cut::Between(..)) {
@@ -114,7 +114,7 @@ impl Network {
         self.lose_what_is_cut(recorder);
     }
 
-    pub(super) fn isolate(&mut self, nodes: NodeSet, recorder: &Recorder<'_>) {
+    pub(super) fn isolate(&mut self, nodes: NodeSet, recorder: &mut Recorder<'_>) {
         for node in nodes.iter() {
             self.isolated.insert(node);
             self.set_all(node, true);
@@ -124,7 +124,7 @@ impl Network {
     }
 
     /// Every link anew: cut between the groups, whole within. No node is in two of them; those in none are one more.
-    pub(super) fn partition(&mut self, groups: &[Vec<NodeId>], recorder: &Recorder<'_>) {
+    pub(super) fn partition(&mut self, groups: &[Vec<NodeId>], recorder: &mut Recorder<'_>) {
         let everyone = self.cut.nodes();
         let mut groups: Vec<NodeSet> =
             groups.iter().map(|group| group.iter().copied().collect()).collect();
@@ -141,7 +141,7 @@ impl Network {
         self.lose_what_is_cut(recorder);
     }
 
-    pub(super) fn heal(&mut self, heal: Heal, recorder: &Recorder<'_>) {
+    pub(super) fn heal(&mut self, heal: Heal, recorder: &mut Recorder<'_>) {
         match heal {
             Heal::Everything => {
                 self.isolated = NodeSet::EMPTY;
@@ -160,14 +160,18 @@ impl Network {
         recorder.note_all(Fact::Healed(heal));
     }
 
-    pub(super) fn hold(&mut self, traffic: Traffic, recorder: &Recorder<'_>) {
+    pub(super) fn hold(&mut self, traffic: Traffic, recorder: &mut Recorder<'_>) {
         self.holds.insert(traffic);
         recorder.note_all(Fact::Held(traffic));
         self.refresh();
     }
 
     /// Ends a hold, or every one; tells whether it was there.
-    pub(super) fn release(&mut self, traffic: Option<Traffic>, recorder: &Recorder<'_>) -> bool {
+    pub(super) fn release(
+        &mut self,
+        traffic: Option<Traffic>,
+        recorder: &mut Recorder<'_>,
+    ) -> bool {
         let was_there = end(&mut self.holds, traffic);
         if was_there {
             recorder.note_all(Fact::Released(traffic));
@@ -176,13 +180,13 @@ impl Network {
         was_there
     }
 
-    pub(super) fn lose(&mut self, traffic: Traffic, recorder: &Recorder<'_>) {
+    pub(super) fn lose(&mut self, traffic: Traffic, recorder: &mut Recorder<'_>) {
         self.losses.insert(traffic);
         recorder.note_all(Fact::Losing(traffic));
     }
 
     /// Ends a loss, or every one; tells whether it was there.
-    pub(super) fn keep(&mut self, traffic: Option<Traffic>, recorder: &Recorder<'_>) -> bool {
+    pub(super) fn keep(&mut self, traffic: Option<Traffic>, recorder: &mut Recorder<'_>) -> bool {
         let was_there = end(&mut self.losses, traffic);
         if was_there {
             recorder.note_all(Fact::Keeping(traffic));
@@ -199,17 +203,17 @@ impl Network {
     }
 
     /// Loses everything in flight to a node that is down.
-    pub(super) fn lose_all_to(&mut self, node: NodeId, recorder: &Recorder<'_>) {
+    pub(super) fn lose_all_to(&mut self, node: NodeId, recorder: &mut Recorder<'_>) {
         self.lose_where(Loss::Down, recorder, |flight| flight.envelope.to == node);
     }
 
     /// Loses a message by hand.
-    pub(super) fn drop_one(&mut self, number: MessageNumber, recorder: &Recorder<'_>) {
+    pub(super) fn drop_one(&mut self, number: MessageNumber, recorder: &mut Recorder<'_>) {
         self.lose_one(number, Loss::Dropped, recorder);
     }
 
     /// Moves a message's due tick later.
-    pub(super) fn delay(&mut self, number: MessageNumber, ticks: u64, recorder: &Recorder<'_>) {
+    pub(super) fn delay(&mut self, number: MessageNumber, ticks: u64, recorder: &mut Recorder<'_>) {
         let Some(due) = self.flights.get(number).map(|flight| flight.due.plus(ticks)) else {
             return;
         };
@@ -218,14 +222,20 @@ impl Network {
     }
 
     /// Takes a message out of flight for good.
-    pub(super) fn lose_one(&mut self, number: MessageNumber, why: Loss, recorder: &Recorder<'_>) {
-        if let Some(flight) = self.flights.take(number) {
-            note_loss(&flight.envelope, number, why, recorder);
+    pub(super) fn lose_one(
+        &mut self,
+        number: MessageNumber,
+        why: Loss,
+        recorder: &mut Recorder<'_>,
+    ) {
+        if let Some(place) = self.flights.place(number) {
+            note_loss(&self.flights.at(place).envelope, number, why, recorder);
+            self.flights.remove(place);
         }
     }
 
     /// Puts a second copy in flight, due when the first is.
-    pub(super) fn duplicate(&mut self, original: MessageNumber, recorder: &Recorder<'_>) {
+    pub(super) fn duplicate(&mut self, original: MessageNumber, recorder: &mut Recorder<'_>) {
         let Some(flight) = self.flights.get(original).cloned() else {
             return;
         };
@@ -236,14 +246,14 @@ impl Network {
         &mut self,
         original: MessageNumber,
         mut flight: InFlight,
-        recorder: &Recorder<'_>,
+        recorder: &mut Recorder<'_>,
     ) {
         flight.number = self.next_number();
         recorder.note_all(Fact::Copied { original, number: flight.number });
         self.launch(flight, recorder);
     }
 
-    fn launch(&mut self, flight: InFlight, recorder: &Recorder<'_>) {
+    fn launch(&mut self, flight: InFlight, recorder: &mut Recorder<'_>) {
         if self.is_full(&flight.envelope) {
             note_loss(&flight.envelope, flight.number, Loss::QueueFull, recorder);
         } else {
@@ -282,14 +292,19 @@ impl Network {
         }
     }
 
-    fn lose_what_is_cut(&mut self, recorder: &Recorder<'_>) {
+    fn lose_what_is_cut(&mut self, recorder: &mut Recorder<'_>) {
         let cut = self.cut.clone();
         self.lose_where(Loss::Cut, recorder, |flight| {
             cut.get(flight.envelope.from).is_some_and(|cut| cut.contains(flight.envelope.to))
         });
     }
 
-    fn lose_where(&mut self, why: Loss, recorder: &Recorder<'_>, lost: impl Fn(&InFlight) -> bool) {
+    fn lose_where(
+        &mut self,
+        why: Loss,
+        recorder: &mut Recorder<'_>,
+        lost: impl Fn(&InFlight) -> bool,
+    ) {
         let numbers: Vec<_> =
             self.flights.iter().filter(|flight| lost(flight)).map(|flight| flight.number).collect();
         for number in numbers {
@@ -340,63 +355,49 @@ impl Network {
 /// The network as a node's transport, for the length of one input.
 pub(super) struct Wire<'n, 'a> {
     pub(super) network: &'n mut Network,
-    pub(super) recorder: &'a Recorder<'a>,
-    pub(super) now: Tick,
-    /// The life of the node that sends.
-    pub(super) life: u64,
+    pub(super) recorder: &'n mut Recorder<'a>,
 }
 
 impl Transport for Wire<'_, '_> {
+    #[inline(always)]
     fn send(&mut self, envelope: Envelope) {
-        let network = &mut *self.network;
+        let (network, sent) = (&mut *self.network, self.recorder.now());
         let number = network.next_number();
-        let sent = || Fact::Sent {
-            number,
-            to: envelope.to,
-            term: envelope.term,
-            brief: MessageSummary::of(&envelope),
-        };
-        self.recorder.note_made(envelope.from, self.life, sent);
+        self.recorder.sent(number, &envelope);
         // Mostly nothing can happen to it on its way, and no link can be full.
         if !network.is_plain || network.flights.len() as u64 >= network.settings.link_queue_max {
-            return self.send_among_faults(number, envelope);
+            return network.send_among_faults(number, envelope, self.recorder);
         }
         network.undrawn += 1;
-        let due = self.now.plus(network.settings.delay_min);
-        let sent = self.now;
-        network.flights.launch(InFlight {
-            number,
-            envelope,
-            sent,
-            due,
-            held: false,
-            waiting: false,
-        });
+        let due = sent.plus(network.settings.delay_min);
+        network.flights.launch_free(number, envelope, sent, due);
     }
 }
 
-impl Wire<'_, '_> {
+impl Network {
     /// Whatever may happen to a message on its way.
     #[inline(never)]
-    fn send_among_faults(&mut self, number: MessageNumber, envelope: Envelope) {
-        let network = &mut *self.network;
-        let Luck { is_lost, due, comes_twice, copy_due } = network.draw(self.now);
-        if let Some(why) = network.loss_of(&envelope, is_lost) {
-            note_loss(&envelope, number, why, self.recorder);
-            return;
+    fn send_among_faults(
+        &mut self,
+        number: MessageNumber,
+        envelope: Envelope,
+        recorder: &mut Recorder<'_>,
+    ) {
+        let Luck { is_lost, due, comes_twice, copy_due } = self.draw(recorder.now());
+        if let Some(why) = self.loss_of(&envelope, is_lost) {
+            return note_loss(&envelope, number, why, recorder);
         }
-        let held = any_matches(&network.holds, &envelope);
-        let waiting = network.paused.contains(envelope.to);
-        let has_bytes = network.settings.encodes && wire::fits_a_frame(&envelope.message);
+        let held = any_matches(&self.holds, &envelope);
+        let waiting = self.paused.contains(envelope.to);
+        let has_bytes = self.settings.encodes && wire::fits_a_frame(&envelope.message);
         let envelope = if has_bytes { through_bytes(&envelope) } else { envelope };
-        let flight = InFlight { number, envelope, sent: self.now, due, held, waiting };
+        let flight = InFlight { number, envelope, sent: recorder.now(), due, held, waiting };
         if !comes_twice {
-            network.launch(flight, self.recorder);
-            return;
+            return self.launch(flight, recorder);
         }
         let copy = InFlight { due: copy_due, ..flight.clone() };
-        network.launch(flight, self.recorder);
-        network.launch_copy(number, copy, self.recorder);
+        self.launch(flight, recorder);
+        self.launch_copy(number, copy, recorder);
     }
 }
 
@@ -439,12 +440,7 @@ fn end(set: &mut BTreeSet<Traffic>, traffic: Option<Traffic>) -> bool {
     }
 }
 
-pub(super) fn note_loss(
-    envelope: &Envelope,
-    number: MessageNumber,
-    why: Loss,
-    recorder: &Recorder<'_>,
-) {
+fn note_loss(envelope: &Envelope, number: MessageNumber, why: Loss, recorder: &mut Recorder<'_>) {
     let (from, to, kind) = (envelope.from, envelope.to, envelope.message.kind());
     recorder.note_all(Fact::Lost { number, from, to, kind, why });
 }

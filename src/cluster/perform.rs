@@ -16,18 +16,21 @@ use std::sync::Arc;
 
 impl Cluster {
     /// The only way to touch a cluster: one step. An error changes nothing.
+    #[inline(always)]
     pub fn perform(
         &mut self,
         step: &Step,
         happenings: &mut Happenings,
     ) -> Result<Performed, StepError> {
         if matches!(step, Step::Part) {
-            Ok(self.part(happenings))
-        } else {
-            let done = self.perform_other(step, happenings);
-            self.network.note_whether_plain();
-            done
+            return Ok(if self.part(happenings) { Performed::Event } else { Performed::Quiet });
         }
+        let done = self.perform_other(step, happenings);
+        // Requests and single messages change no link and no setting.
+        if !matches!(step, Step::Submit(..) | Step::Message(..)) {
+            self.network.note_whether_plain();
+        }
+        done
     }
 
     /// Any step but a part of a tick. Those are by far the most, and would pay for the variables of all others.
@@ -44,7 +47,7 @@ impl Cluster {
             Step::Message(number, action) => return self.on_message(*number, *action, happenings),
             Step::Network(action) => self.on_network(action, happenings)?,
             Step::Isolate(nodes) => self.with_context(Cause::Hand, happenings, |context| {
-                context.world.network.isolate(*nodes, context.world.recorder);
+                context.world.network.isolate(*nodes, &mut context.world.recorder);
             }),
             Step::Submit(asked, request) => {
                 self.check_change(request)?;
@@ -109,12 +112,12 @@ impl Cluster {
             return Ok(Performed::Nothing(idle));
         }
         self.work += 1;
-        let (settings, rules) = (self.setup.node, self.rules);
+        let (settings, rules, seed) = (self.setup.node, self.rules, self.setup.seed);
         let mut done = Ok(Performed::Done);
         self.with_context(Cause::Hand, happenings, |context| {
             context.member(node, |member, world, effects| {
                 if *action == NodeAction::Restart {
-                    member.restart(settings, rules, world);
+                    member.restart(settings, rules, seed, world);
                     if !member.is_up() {
                         done = Ok(Performed::Nothing(Idle::Damaged(node)));
                     }
@@ -132,20 +135,19 @@ impl Cluster {
         action: MessageAction,
         happenings: &mut Happenings,
     ) -> Result<Performed, StepError> {
-        let Some(flight) = self.network.flights.get(number) else {
+        let Some(place) = self.network.flights.place(number) else {
             return Ok(Performed::Nothing(Idle::MessageGone(number)));
         };
         if action == MessageAction::Deliver {
+            let flight = self.network.flights.at(place);
             if flight.waiting {
                 return Err(StepError::ReceiverPaused { number, to: flight.envelope.to });
             }
-            if let Some(flight) = self.network.flights.take(number) {
-                self.deliver(&flight, happenings);
-            }
+            self.deliver(place, happenings);
             return Ok(Performed::Done);
         }
         self.with_context(Cause::Hand, happenings, |context| {
-            let (network, recorder) = (&mut *context.world.network, context.world.recorder);
+            let (network, recorder) = (&mut *context.world.network, &mut context.world.recorder);
             match action {
                 MessageAction::Deliver => {}
                 MessageAction::Drop => network.drop_one(number, recorder),
@@ -173,7 +175,7 @@ impl Cluster {
             _ => {}
         }
         self.with_context(Cause::Hand, happenings, |context| {
-            let (network, recorder) = (&mut *context.world.network, context.world.recorder);
+            let (network, recorder) = (&mut *context.world.network, &mut context.world.recorder);
             match action {
                 NetworkAction::Hold(traffic) => network.hold(*traffic, recorder),
                 NetworkAction::Release(traffic) => {

@@ -144,7 +144,32 @@ impl Plan {
     }
 
     /// Does the next step. An error ends the plan; what was done before stays done.
+    #[inline]
     pub fn advance(
+        &mut self,
+        cluster: &mut Cluster,
+        happenings: &mut Happenings,
+    ) -> Result<Progress, ActionError> {
+        // Most steps are parts of a tick.
+        let Rest::Ticks { left } = &mut self.rest else {
+            return self.advance_otherwise(cluster, happenings);
+        };
+        if *left == 0 && !cluster.is_mid_tick() {
+            return Ok(Progress::Done);
+        }
+        let performed = cluster.perform(&Step::Part, happenings)?;
+        if !cluster.is_mid_tick() {
+            *left = left.saturating_sub(1);
+        }
+        match &mut self.last {
+            Some((Step::Part, last)) => *last = performed,
+            last => *last = Some((Step::Part, performed)),
+        }
+        Ok(Progress::More)
+    }
+
+    #[inline(never)]
+    fn advance_otherwise(
         &mut self,
         cluster: &mut Cluster,
         happenings: &mut Happenings,
@@ -182,9 +207,9 @@ impl Plan {
                 Rest::Messages { left, action } => {
                     left.pop_front().map(|number| Step::Message(number, *action))
                 }
-                Rest::Ticks { left: 0 } if !cluster.is_mid_tick() => None,
+                Rest::Ticks { .. } => unreachable!("ticks pass in `advance` itself"),
                 Rest::Events { left: 0, .. } => None,
-                Rest::Ticks { .. } | Rest::Events { .. } => Some(Step::Part),
+                Rest::Events { .. } => Some(Step::Part),
                 Rest::Flush { behind, delivered, rounds } => {
                     match cluster.network.flights.first_deliverable_after(*behind) {
                         Some(_) if *delivered >= FLUSH_DELIVERIES_MAX => {
@@ -230,7 +255,6 @@ impl Plan {
         }
         let tick_ended = !cluster.is_mid_tick();
         match &mut self.rest {
-            Rest::Ticks { left } if tick_ended => *left = left.saturating_sub(1),
             Rest::Events { left, quiet } if performed == Performed::Event => {
                 (*left, *quiet) = (*left - 1, 0);
             }

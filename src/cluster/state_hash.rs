@@ -194,7 +194,7 @@ impl Member {
         match process {
             Process::Down(found) => take_reading(found.as_deref(), &mut digest),
             Process::Up(running) => {
-                let Running { server, pending, paused, stalled } = &**running;
+                let Running { server, pending, paused, stalled } = running;
                 server.digest(&mut digest);
                 digest.take((paused, stalled.len()));
                 for (_, request) in stalled {

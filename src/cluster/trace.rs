@@ -1,13 +1,17 @@
-//! Stamps facts and folds them into one number that proves a replay.
+//! Stamps facts, and folds them into one number that proves a replay.
 //!
-//! A recorder lives for one step. Member and network both write to it while they work, so it is shared, not lent.
+//! Saved sessions hold that number, so the way it is computed is part of their format. It covers all of an event but
+//! the rule that is off, which follows from the rest of the run.
 
-use super::event::{Cause, EventId, Fact, Stamped};
+use super::event::{Cause, EventId, Fact, FactKind, MessageSummary, Stamped};
 use crate::hash::{Mixer, WordHasher};
-use crate::ids::{NodeId, Tick};
-use crate::node::{Decision, RuleName};
-use std::cell::RefCell;
+use crate::ids::{Index, NodeId, Tick};
+use crate::log::HardState;
+use crate::node::{Decision, RuleName, SaveNumber};
+use crate::room::with_room;
+use crate::transport::{AppendEntriesReply, Envelope, Message, MessageNumber};
 use std::hash::{Hash, Hasher};
+use std::mem::discriminant;
 
 /// The hash of all events so far: equal for equal runs, on every machine of 64 bits.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
@@ -22,145 +26,221 @@ pub(super) struct Trace {
 
 /// Takes facts during one step, in the order they are decided.
 pub(super) struct Recorder<'a> {
-    inner: RefCell<Inner<'a>>,
+    out: &'a mut Vec<Stamped>,
+    trace: &'a mut Trace,
+    stamp: Stamp,
 }
 
-struct Inner<'a> {
-    trace: Trace,
-    out: &'a mut Vec<Stamped>,
-    tick: Tick,
+/// What the events of one input to a node have in common, and what that comes to in the hash.
+#[derive(Clone, Copy)]
+struct Stamp {
+    node: Option<NodeId>,
     cause: Cause,
-    /// Whom the last event was about, and what its tick, node, life and cause come to in the hash.
-    about: Option<(Option<NodeId>, u64)>,
-    stamp: Fold,
+    tick: Tick,
+    life: u64,
+    words: Weighed,
+}
+
+impl Stamp {
+    #[inline(always)]
+    fn new(tick: Tick, node: Option<NodeId>, life: u64, cause: Cause) -> Self {
+        // The first word is the event's number, which is added later.
+        let words = Weighed::NOTHING.and((EventId(0), tick, node, life, cause));
+        Self { node, cause, tick, life, words }
+    }
+}
+
+/// Records a frequent fact, whose fields are given in the order of their declaration. It is hashed like any other, but
+/// without finding out again which kind it is.
+macro_rules! record {
+    ($recorder:expr, $kind:ident { $($field:ident),* }) => {
+        $recorder.record(None, (FactKind::$kind as u64, $($field),*), || Fact::$kind { $($field),* })
+    };
 }
 
 impl<'a> Recorder<'a> {
-    pub(super) fn new(trace: Trace, out: &'a mut Vec<Stamped>, tick: Tick, cause: Cause) -> Self {
-        let inner = Inner { trace, out, tick, cause, about: None, stamp: Fold::after_number() };
-        Self { inner: RefCell::new(inner) }
+    /// `about`: the node at work and which life of it that is, if there is one.
+    #[inline(always)]
+    pub(super) fn new(
+        out: &'a mut Vec<Stamped>,
+        trace: &'a mut Trace,
+        now: Tick,
+        about: Option<(NodeId, u64)>,
+        cause: Cause,
+    ) -> Self {
+        let (node, life) = about.unzip();
+        Self { out, trace, stamp: Stamp::new(now, node, life.unwrap_or(0), cause) }
+    }
+
+    pub(super) fn now(&self) -> Tick {
+        self.stamp.tick
+    }
+
+    /// What follows is about this node, in one of its lives.
+    pub(super) fn about(&mut self, node: NodeId, life: u64) {
+        self.stamp = Stamp::new(self.now(), Some(node), life, self.stamp.cause);
     }
 
     /// What follows is due to this.
-    pub(super) fn because(&self, cause: Cause) {
-        let mut inner = self.inner.borrow_mut();
-        (inner.cause, inner.about) = (cause, None);
+    pub(super) fn because(&mut self, cause: Cause) {
+        if self.stamp.cause != cause {
+            self.stamp = Stamp::new(self.now(), self.stamp.node, self.stamp.life, cause);
+        }
     }
 
-    /// Takes a fact about a node in one of its lives.
-    pub(super) fn note(&self, node: NodeId, life: u64, fact: Fact) {
-        self.inner.borrow_mut().push(Some(node), life, None, || fact);
+    /// Takes a fact about the node at work.
+    pub(super) fn note(&mut self, fact: Fact) {
+        self.note_without(None, fact);
     }
 
     /// The same, where a rule that is off would have forbidden it.
-    pub(super) fn note_without(&self, off: Option<RuleName>, node: NodeId, life: u64, fact: Fact) {
-        self.inner.borrow_mut().push(Some(node), life, off, || fact);
+    #[inline(never)]
+    pub(super) fn note_without(&mut self, off: Option<RuleName>, fact: Fact) {
+        let id = self.next_id();
+        self.fold(id, Apart(&fact));
+        self.keep(id, off, || fact);
     }
 
-    /// The same with a fact that is made where it stays: for those that every message leads to.
-    #[inline]
-    pub(super) fn note_made(&self, node: NodeId, life: u64, fact: impl FnOnce() -> Fact) {
-        self.inner.borrow_mut().push(Some(node), life, None, fact);
+    /// Takes a fact about the whole cluster, whichever node is at work.
+    pub(super) fn note_all(&mut self, fact: Fact) {
+        let Stamp { tick, cause, .. } = self.stamp;
+        Recorder::new(self.out, self.trace, tick, None, cause).note(fact);
     }
 
-    /// Takes what a node decided in one of its lives.
-    pub(super) fn note_events(&self, node: NodeId, life: u64, decisions: &[Decision]) {
-        let inner = &mut *self.inner.borrow_mut();
-        for Decision { event, off } in decisions {
-            inner.push(Some(node), life, *off, || Fact::Node(*event));
+    /// Takes what the node at work has decided.
+    #[inline(never)]
+    pub(super) fn decided(&mut self, decision: &Decision) {
+        if self.out.len() == self.out.capacity() {
+            return self.decided_rarely(decision);
+        }
+        let Decision { event, off } = decision;
+        self.record(*off, (FactKind::Node as u64, event), || Fact::Node(*event));
+    }
+
+    /// The same where the list has to grow, which would cost every call some saved registers.
+    #[inline(never)]
+    fn decided_rarely(&mut self, decision: &Decision) {
+        self.note_without(decision.off, Fact::Node(decision.event));
+    }
+
+    /// A message leaves the node at work. Appends and their answers are spelled out, as in `record!`.
+    #[inline(always)]
+    pub(super) fn sent(&mut self, number: MessageNumber, envelope: &Envelope) {
+        let (to, term) = (envelope.to, envelope.term);
+        let sent = |brief| Fact::Sent { number, to, term, brief };
+        let head = |brief| (FactKind::Sent as u64, number, to, term, discriminant(&brief));
+        match &envelope.message {
+            Message::AppendEntries(append) => {
+                let (prev, count, commit) =
+                    (append.prev, append.entries.len() as u64, append.leader_commit);
+                let brief = || MessageSummary::Append { prev, count, commit };
+                self.record(None, (head(brief()), prev, count, commit), || sent(brief()));
+            }
+            &Message::AppendEntriesReply(AppendEntriesReply { prev_index: prev, outcome }) => {
+                let brief = || MessageSummary::AppendReply { prev, outcome };
+                self.record(None, (head(brief()), prev, outcome), || sent(brief()));
+            }
+            _ => self.note(sent(MessageSummary::of(envelope))),
         }
     }
 
-    /// Takes a fact about the whole cluster.
-    pub(super) fn note_all(&self, fact: Fact) {
-        self.inner.borrow_mut().push(None, 0, None, || fact);
+    /// A message arrives at it.
+    #[inline(always)]
+    pub(super) fn delivered(&mut self, number: MessageNumber, envelope: &Envelope) {
+        let (from, kind) = (envelope.from, envelope.message.kind());
+        record!(self, Delivered { number, from, kind });
     }
 
-    /// How far the trace has come.
-    pub(super) fn trace(&self) -> Trace {
-        self.inner.borrow().trace
+    /// One of its saves has become durable.
+    #[inline(always)]
+    pub(super) fn durable(&mut self, save: SaveNumber, hard_state: HardState, through: Index) {
+        record!(self, Durable { save, hard_state, through });
+    }
+
+    /// Takes a fact that is hashed like `words`.
+    #[inline(always)]
+    fn record(&mut self, off: Option<RuleName>, words: impl Hash, fact: impl FnOnce() -> Fact) {
+        let id = self.next_id();
+        self.keep(id, off, fact);
+        self.fold(id, words);
+    }
+
+    fn next_id(&self) -> EventId {
+        EventId(self.trace.last.0 + 1)
+    }
+
+    #[inline(always)]
+    fn fold(&mut self, id: EventId, fact: impl Hash) {
+        let (words, hash) = (self.stamp.words.and(fact), self.trace.hash.0);
+        let sum = words.sum.wrapping_add(id.0.wrapping_mul(Weighed::NOTHING.next_weight));
+        // The upper half of a product depends on every bit of the word, the lower half does not.
+        let hash = (hash.rotate_left(5) ^ sum ^ sum.rotate_left(32)).wrapping_mul(FOLD);
+        *self.trace = Trace { hash: TraceHash(hash), last: id };
+    }
+
+    #[inline(always)]
+    fn keep(&mut self, id: EventId, off: Option<RuleName>, fact: impl FnOnce() -> Fact) {
+        let out = with_room(self.out);
+        let Stamp { node, cause, tick, life, words: _ } = self.stamp;
+        out.push(Stamped { id, tick, node, life, cause, off, fact: fact() });
     }
 }
 
-impl Inner<'_> {
-    #[inline]
-    fn push(
-        &mut self,
-        node: Option<NodeId>,
-        life: u64,
-        off: Option<RuleName>,
-        fact: impl FnOnce() -> Fact,
-    ) {
-        self.trace.last = EventId(self.trace.last.0 + 1);
-        let (id, tick, cause) = (self.trace.last, self.tick, self.cause);
-        // Room is made before the event is, which is then built where it stays; `push` would build it and copy it, and
-        // to read in wide words what was just written in narrow ones makes a processor wait.
-        self.out.extend(std::iter::once_with(|| Stamped {
-            id,
-            tick,
-            node,
-            life,
-            cause,
-            off,
-            fact: fact(),
-        }));
-        if self.about != Some((node, life)) {
-            let mut stamp = WordHasher(Fold::after_number());
-            (tick, node, life, cause).hash(&mut stamp);
-            (self.about, self.stamp) = (Some((node, life)), stamp.0);
-        }
-        self.fold_last();
-    }
+/// Is hashed like what it holds, but by a copy of that code. The original is left with one caller, a frequent one, and
+/// is compiled into it.
+struct Apart<'a>(&'a Fact);
 
-    /// Puts the last event in the hash: all of it but the rule that is off, which follows from the rest of the run.
-    fn fold_last(&mut self) {
-        if let Some(Stamped { id, fact, .. }) = self.out.last() {
-            let mut fold = WordHasher(self.stamp.with_number(id.0));
-            fact.hash(&mut fold);
-            let hash = self.trace.hash.0.rotate_left(5) ^ fold.finish();
-            self.trace.hash = TraceHash(hash.wrapping_mul(FOLD));
-        }
+impl Hash for Apart<'_> {
+    fn hash<H: Hasher>(&self, mut to: &mut H) {
+        self.0.hash(&mut to);
     }
 }
 
 const FOLD: u64 = 0x517c_c1b7_2722_0a95;
-/// An odd number whose multiples tell the places of words apart.
-const PLACE: u64 = 0x9E37_79B9_7F4A_7C15;
+const ODD: u64 = 0x9E37_79B9_7F4A_7C15;
+/// From the weight of one word to that of the next.
+const STEP: u64 = ODD ^ 6;
 
-/// From one place to the next.
-const STEP: u64 = PLACE ^ 6;
-/// The place of an event's number, the first of its words.
-const FIRST: u64 = PLACE.wrapping_add(STEP);
-
-/// Folds the words of one event, each times a number of its place: fast, since no word waits for the one before, and
-/// what many events share is folded once.
+/// Words added up, each times the weight of its place.
 #[derive(Clone, Copy)]
-struct Fold {
+struct Weighed {
     sum: u64,
-    place: u64,
+    next_weight: u64,
 }
 
-impl Fold {
-    /// An event whose number is left out until [`Self::with_number`].
-    fn after_number() -> Self {
-        Self { sum: FOLD, place: FIRST }
-    }
+impl Weighed {
+    const NOTHING: Self = Self { sum: FOLD, next_weight: ODD.wrapping_add(STEP) };
 
-    fn with_number(self, number: u64) -> Self {
-        Self { sum: self.sum.wrapping_add(number.wrapping_mul(FIRST)), ..self }
+    /// The same with the words of a value after them. The weights rise evenly, so two running sums are enough, as in
+    /// Fletcher's checksum, and nothing is multiplied before the end.
+    #[inline(always)]
+    fn and(self, value: impl Hash) -> Self {
+        let mut words = WordHasher(RunningSums::default());
+        value.hash(&mut words);
+        let RunningSums { count, sum, sums } = words.0;
+        let next_weight = self.next_weight.wrapping_add(count.wrapping_mul(STEP));
+        let more = sum.wrapping_mul(next_weight).wrapping_sub(sums.wrapping_mul(STEP));
+        Self { sum: self.sum.wrapping_add(more), next_weight }
     }
 }
 
-impl Mixer for Fold {
-    #[inline]
+#[derive(Default)]
+struct RunningSums {
+    count: u64,
+    sum: u64,
+    /// Of all values that `sum` has had: the first word is in it `count` times, the last one once.
+    sums: u64,
+}
+
+impl Mixer for RunningSums {
+    #[inline(always)]
     fn word(&mut self, word: u64) {
-        self.place = self.place.wrapping_add(STEP);
-        self.sum = self.sum.wrapping_add(word.wrapping_mul(self.place));
+        self.count = self.count.wrapping_add(1);
+        self.sum = self.sum.wrapping_add(word);
+        self.sums = self.sums.wrapping_add(self.sum);
     }
 
-    #[inline]
     fn number(&self) -> u64 {
-        // The upper half of a product depends on every bit of the word, the lower half does not.
-        self.sum ^ self.sum.rotate_left(32)
+        self.sums
     }
 }

@@ -6,122 +6,106 @@
 use std::ops::Range;
 
 /// The ends of entries, in order.
-#[derive(Clone, Debug)]
-pub(super) enum Ends {
-    /// All are of this length so far.
-    Alike { count: u32, each: u32 },
-    /// They differ.
-    Listed(Vec<u32>),
-}
-
-impl Default for Ends {
-    fn default() -> Self {
-        Self::Alike { count: 0, each: 0 }
-    }
+#[derive(Clone, Debug, Default)]
+pub(super) struct Ends {
+    count: u32,
+    /// The length of every entry, while there is no list.
+    each: u32,
+    /// Empty as long as all are of one length.
+    listed: Vec<u32>,
 }
 
 impl Ends {
     /// None so far; room for as many as these, where they differ.
     pub(super) fn successor(&self) -> Self {
-        match self {
-            Self::Alike { .. } => Self::default(),
-            Self::Listed(ends) => Self::Listed(Vec::with_capacity(ends.len())),
-        }
+        Self { listed: Vec::with_capacity(self.listed.len()), ..Self::default() }
     }
 
     pub(super) fn len(&self) -> usize {
-        match self {
-            Self::Alike { count, .. } => *count as usize,
-            Self::Listed(ends) => ends.len(),
-        }
+        self.count as usize
     }
 
     /// The memory that a list of them takes, in bytes.
     pub(super) fn own_bytes(&self) -> usize {
-        match self {
-            Self::Alike { .. } => 0,
-            Self::Listed(ends) => size_of_val(&ends[..]),
-        }
+        size_of_val(&self.listed[..])
     }
 
     /// Where the first `count` entries end.
-    #[inline]
+    #[inline(always)]
     pub(super) fn end(&self, count: usize) -> usize {
-        match self {
-            Self::Alike { each, .. } => count * *each as usize,
-            Self::Listed(ends) => count.checked_sub(1).map_or(0, |last| ends[last] as usize),
+        match self.alike() {
+            Some(each) => count * each as usize,
+            None => count.checked_sub(1).map_or(0, |last| self.listed[last] as usize),
         }
     }
 
     /// Adds an entry of this length.
     #[inline]
     pub(super) fn push(&mut self, length: usize) {
-        let length = position(length);
-        match self {
-            Self::Alike { count, each } if *count == 0 || *each == length => {
-                (*count, *each) = (*count + 1, length);
-            }
-            _ => {
-                let end = position(self.end(self.len()) + length as usize);
-                self.list().push(end);
-            }
+        if !self.push_alike(1, position(length)) {
+            self.push_listed(std::iter::once(length));
         }
     }
 
     /// Adds those of others at places `from` to `to - 1`.
+    #[inline(always)]
     pub(super) fn push_all(&mut self, others: &Self, from: usize, to: usize) {
-        if to == from + 1 {
-            // It may be the first, and then needs no list.
-            return self.push(others.end(to) - others.end(from));
+        let alone = || (to == from + 1).then(|| position(others.length(from)));
+        let each = others.alike().or_else(alone);
+        if !each.is_some_and(|each| self.push_alike(position(to - from), each)) {
+            self.push_listed((from..to).map(|at| others.length(at)));
         }
-        match (&mut *self, others) {
-            (Self::Alike { count, each }, Self::Alike { each: theirs, .. })
-                if *count == 0 || each == theirs =>
-            {
-                (*count, *each) = (*count + position(to - from), *theirs);
-            }
-            _ => {
-                let (mine, theirs) = (self.end(self.len()), others.end(from));
-                let moved = |at: usize| position(mine + others.end(at + 1) - theirs);
-                self.list().extend((from..to).map(moved));
-            }
+    }
+
+    /// Adds entries of one length if that needs no list; tells whether it did.
+    #[inline(always)]
+    fn push_alike(&mut self, count: u32, each: u32) -> bool {
+        let fits = self.count == 0 || self.alike() == Some(each);
+        if fits {
+            (self.count, self.each) = (self.count + count, each);
         }
+        fits
+    }
+
+    /// Adds entries of these lengths to the list, which is made if there is none yet.
+    #[inline(never)]
+    fn push_listed(&mut self, lengths: impl Iterator<Item = usize>) {
+        let mut end = self.end(self.len());
+        if let Some(each) = self.alike() {
+            // A list that begins grows, mostly: room for the first few.
+            self.listed.reserve(self.len() + 16);
+            self.listed.extend((1..=self.count).map(|place| place * each));
+        }
+        self.listed.extend(lengths.map(|length| {
+            end += length;
+            position(end)
+        }));
+        self.count = position(self.listed.len());
     }
 
     /// Whether the entries at these places are as long as the others from `at` on.
     pub(super) fn repeat(&self, places: Range<usize>, others: &Self, at: usize) -> bool {
-        if let (Self::Alike { each, .. }, Self::Alike { each: theirs, .. }) = (self, others) {
-            return each == theirs;
+        if let (Some(mine), Some(theirs)) = (self.alike(), others.alike()) {
+            return mine == theirs;
         }
-        let length = |ends: &Self, place: usize| ends.end(place + 1) - ends.end(place);
-        let mut pairs = places.zip(at..);
-        pairs.all(|(mine, theirs)| length(self, mine) == length(others, theirs))
+        places.zip(at..).all(|(mine, theirs)| self.length(mine) == others.length(theirs))
     }
 
     pub(super) fn truncate(&mut self, keep: usize) {
-        match self {
-            Self::Alike { count, .. } => {
-                *count = (*count).min(u32::try_from(keep).unwrap_or(u32::MAX));
-            }
-            Self::Listed(ends) => ends.truncate(keep),
-        }
+        self.count = self.count.min(u32::try_from(keep).unwrap_or(u32::MAX));
+        self.listed.truncate(keep);
     }
 
     pub(super) fn shrink(&mut self) {
-        if let Self::Listed(ends) = self {
-            ends.shrink_to_fit();
-        }
+        self.listed.shrink_to_fit();
     }
 
-    /// The list of them, made where there is none yet.
-    fn list(&mut self) -> &mut Vec<u32> {
-        if let Self::Alike { count, each } = *self {
-            *self = Self::Listed((1..=count).map(|place| place * each).collect());
-        }
-        match self {
-            Self::Listed(ends) => ends,
-            Self::Alike { .. } => unreachable!("a list was made right here"),
-        }
+    fn alike(&self) -> Option<u32> {
+        self.listed.is_empty().then_some(self.each)
+    }
+
+    fn length(&self, at: usize) -> usize {
+        self.end(at + 1) - self.end(at)
     }
 }
 

@@ -85,8 +85,9 @@ impl Chunk {
 
     /// The entries at places `from` to `to - 1`, in memory of their own that they fill.
     pub(super) fn cut_out(&self, from: usize, to: usize) -> Self {
-        let mut chunk = Self::starting_at(self.first.plus(from as u64));
-        chunk.bytes.reserve_exact(self.end(to) - self.end(from));
+        let bytes = Vec::with_capacity(self.end(to) - self.end(from));
+        let mut chunk =
+            Self { term: self.term, bytes, ..Self::starting_at(self.first.plus(from as u64)) };
         chunk.push_all(self, from, to);
         chunk
     }
@@ -136,7 +137,19 @@ impl Chunk {
     }
 
     /// Adds the entries of another chunk at places `from` to `to - 1`: their bytes at once, their terms run by run.
+    #[inline(always)]
     pub(crate) fn push_all(&mut self, other: &Self, from: usize, to: usize) {
+        // Mostly all are of the term that it began with.
+        if self.later.is_empty() && other.later.is_empty() && self.term == other.term && from < to {
+            self.ends.push_all(&other.ends, from, to);
+        } else {
+            self.push_runs(other, from, to);
+        }
+        self.bytes.extend_from_slice(&other.bytes[other.end(from)..other.end(to)]);
+    }
+
+    #[inline(never)]
+    fn push_runs(&mut self, other: &Self, from: usize, to: usize) {
         let mut at = from;
         while at < to {
             let next = other.run_end(at).min(to);
@@ -144,7 +157,6 @@ impl Chunk {
             self.ends.push_all(&other.ends, at, next);
             at = next;
         }
-        self.bytes.extend_from_slice(&other.bytes[other.end(from)..other.end(to)]);
     }
 
     /// The next entries to come are of this term.
@@ -169,6 +181,9 @@ impl Chunk {
     }
 
     pub(super) fn term_at(&self, at: usize) -> Term {
+        if self.later.is_empty() {
+            return self.term;
+        }
         let run = self.later.iter().rev().find(|(from, _)| *from as usize <= at);
         run.map_or(self.term, |(_, term)| *term)
     }
@@ -194,11 +209,12 @@ impl Chunk {
         begins.find(|from| *from > at).unwrap_or(self.len())
     }
 
+    #[inline(always)]
     pub(super) fn payload_at(&self, at: usize) -> &[u8] {
         &self.bytes[self.end(at)..self.end(at + 1)]
     }
 
-    #[inline]
+    #[inline(always)]
     pub(super) fn entry_at(&self, at: usize) -> Entry<'_> {
         Entry {
             index: self.first.plus(at as u64),
@@ -302,6 +318,7 @@ impl Entries {
     }
 
     /// Puts copies of the entries after those of a chunk.
+    #[inline]
     pub(crate) fn append_to(&self, chunk: &mut Chunk) {
         for piece in self.pieces() {
             let (from, to) = piece.ends();
@@ -349,7 +366,17 @@ impl Entries {
     }
 
     pub fn len(&self) -> usize {
-        self.pieces().iter().map(Piece::len).sum()
+        self.sum(Piece::len)
+    }
+
+    /// What all pieces come to. Most ranges are one piece, which needs no loop.
+    #[inline(always)]
+    fn sum(&self, of: impl Fn(&Piece) -> usize) -> usize {
+        match &self.0 {
+            Pieces::None => 0,
+            Pieces::One(piece) => of(piece),
+            Pieces::Many(pieces) => pieces.iter().map(of).sum(),
+        }
     }
 
     /// Whether there is none, as in a heartbeat.
@@ -358,22 +385,33 @@ impl Entries {
     }
 
     /// How many bytes their payloads have in all; told without looking at each.
+    #[inline]
     pub fn payload_bytes(&self) -> u64 {
         let bytes = |piece: &Piece| {
             let (from, to) = piece.ends();
             piece.chunk.end(to) - piece.chunk.end(from)
         };
-        self.pieces().iter().map(bytes).sum::<usize>() as u64
+        self.sum(bytes) as u64
+    }
+
+    /// The first piece and the last one.
+    #[inline(always)]
+    fn outer(&self) -> Option<(&Piece, &Piece)> {
+        match &self.0 {
+            Pieces::None => None,
+            Pieces::One(piece) => Some((piece, piece)),
+            Pieces::Many(pieces) => pieces.first().zip(pieces.last()),
+        }
     }
 
     /// The index of the first entry.
     pub fn first_index(&self) -> Option<Index> {
-        self.pieces().first().map(Piece::first_index)
+        self.outer().map(|(first, _)| first.first_index())
     }
 
     /// The index of the last entry.
     pub fn last_index(&self) -> Option<Index> {
-        self.pieces().last().map(|piece| piece.chunk.first.plus(u64::from(piece.to - 1)))
+        self.outer().map(|(_, last)| last.chunk.first.plus(u64::from(last.to - 1)))
     }
 
     pub fn first(&self) -> Option<Entry<'_>> {
@@ -391,11 +429,22 @@ impl Entries {
             .flat_map(|piece| (piece.from..piece.to).map(|at| piece.chunk.entry_at(at as usize)))
     }
 
-    /// What the entries carry, in log order: cheaper than every entry.
-    pub fn payloads(&self) -> impl Iterator<Item = (Index, &[u8])> {
-        self.pieces().iter().flat_map(|Piece { chunk, from, to }| {
-            (*from..*to).map(|at| (chunk.first.plus(u64::from(at)), chunk.payload_at(at as usize)))
-        })
+    /// Shows what the entries carry, in log order: cheaper than every entry.
+    #[inline(always)]
+    pub(crate) fn visit_payloads(&self, mut visit: impl FnMut(Index, &[u8])) {
+        for Piece { chunk, from, to } in self.pieces() {
+            for at in *from..*to {
+                visit(chunk.first.plus(u64::from(at)), chunk.payload_at(at as usize));
+            }
+        }
+    }
+
+    /// The term of all entries, if that can be told at a glance.
+    pub(crate) fn only_term(&self) -> Option<Term> {
+        match &self.0 {
+            Pieces::One(Piece { chunk, .. }) if chunk.later.is_empty() => Some(chunk.term),
+            _ => None,
+        }
     }
 
     /// The terms of the entries in log order, each run of one term told at least once: cheaper than every entry.
@@ -410,6 +459,7 @@ impl Entries {
 
     /// Those of the entries whose index is `from` or more.
     #[must_use]
+    #[inline]
     pub fn starting_at(&self, from: Index) -> Self {
         if self.first_index().is_none_or(|first| first >= from) {
             return self.clone();
@@ -427,6 +477,7 @@ impl Entries {
     }
 
     /// The same with each piece cut to the places that are told.
+    #[inline(never)]
     fn each(&self, places: impl Fn(&Piece) -> (u32, u32)) -> Self {
         let cut = |piece: &Piece| {
             let (from, to) = places(piece);

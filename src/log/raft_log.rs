@@ -114,6 +114,7 @@ impl RaftLog {
     }
 
     /// The term of the entry at an index, the base included: term 0 at index 0, none beyond the log or before its base.
+    #[inline(always)]
     pub fn term_at(&self, index: Index) -> Option<Term> {
         if index == self.base.index {
             return Some(self.base.term);
@@ -131,22 +132,32 @@ impl RaftLog {
 
     /// All entries from an index on, in order.
     pub fn iter_from(&self, from: Index) -> impl Iterator<Item = Entry<'_>> {
-        let chunk = if from < self.tail.first {
-            self.sealed.partition_point(|chunk| chunk.last_index() < from)
-        } else {
-            self.sealed.len()
-        };
-        let sealed = self.sealed.iter_from(chunk).map(Arc::as_ref);
-        let mut chunks = sealed.chain(std::iter::once(&self.tail));
-        let mut chunk = chunks.next().unwrap_or(&self.tail);
-        let mut at = place(from, chunk.first);
+        let mut next = self.locate(from.max(self.first_index()));
         std::iter::from_fn(move || {
-            while at >= chunk.len() {
-                (chunk, at) = (chunks.next()?, 0);
-            }
-            at += 1;
-            Some(chunk.entry_at(at - 1))
+            let (chunk, at) = next?;
+            let entry = chunk.entry_at(at);
+            next = if at + 1 < chunk.len() {
+                Some((chunk, at + 1))
+            } else {
+                self.locate(entry.index.next())
+            };
+            Some(entry)
         })
+    }
+
+    /// Shows the entries from one index to another, in order, as far as the log has them: cheaper than to iterate.
+    #[inline(always)]
+    pub(crate) fn visit(&self, mut next: Index, last: Index, mut visit: impl FnMut(Entry<'_>)) {
+        next = next.max(self.first_index());
+        while next <= last
+            && let Some((chunk, from)) = self.locate(next)
+        {
+            let to = place(last.next(), chunk.first).min(chunk.len());
+            for at in from..to {
+                visit(chunk.entry_at(at));
+            }
+            next = chunk.first.plus(to as u64);
+        }
     }
 
     /// Adds an entry, its payload as bytes, after the last; gives its index.
@@ -185,23 +196,40 @@ impl RaftLog {
             entries.first_index().is_none_or(|first| first == self.last_index().next()),
             "a log's indexes are contiguous"
         );
-        for piece in entries.pieces() {
-            let is_large = |chunk: &&Arc<Chunk>| {
-                chunk.len() >= CHUNK_ENTRIES_MAX || chunk.byte_len() >= ADOPTED_BYTES_MIN
-            };
-            if let Some(chunk) = piece.whole_chunk().filter(is_large) {
-                self.adopt(chunk);
-                continue;
+        match entries.pieces() {
+            // Mostly they are few, and the tail has room for them.
+            [piece] if self.has_room_for(piece) => {
+                let (from, to) = piece.ends();
+                self.tail.push_all(piece.chunk(), from, to);
             }
-            let ((mut at, end), chunk) = (piece.ends(), piece.chunk());
-            while at < end {
-                let places = CHUNK_ENTRIES_MAX - self.tail.len();
-                let room = CHUNK_BYTES_MAX - self.tail.byte_len();
-                let next = begun_within(chunk, at..end.min(at + places), room, 0).0;
-                self.tail.push_all(chunk, at, next);
-                self.seal_if_full();
-                at = next;
-            }
+            pieces => pieces.iter().for_each(|piece| self.take_piece(piece)),
+        }
+    }
+
+    /// Whether a piece is from a small chunk, and leaves the tail open.
+    fn has_room_for(&self, piece: &Piece) -> bool {
+        let (chunk, tail) = (piece.chunk(), &self.tail);
+        chunk.len() + tail.len() < CHUNK_ENTRIES_MAX
+            && chunk.byte_len() < ADOPTED_BYTES_MIN
+            && tail.byte_len() < CHUNK_BYTES_MAX - ADOPTED_BYTES_MIN
+    }
+
+    #[inline(never)]
+    fn take_piece(&mut self, piece: &Piece) {
+        let is_large = |chunk: &&Arc<Chunk>| {
+            chunk.len() >= CHUNK_ENTRIES_MAX || chunk.byte_len() >= ADOPTED_BYTES_MIN
+        };
+        if let Some(chunk) = piece.whole_chunk().filter(is_large) {
+            return self.adopt(chunk);
+        }
+        let ((mut at, end), chunk) = (piece.ends(), piece.chunk());
+        while at < end {
+            let places = CHUNK_ENTRIES_MAX - self.tail.len();
+            let room = CHUNK_BYTES_MAX - self.tail.byte_len();
+            let next = begun_within(chunk, at..end.min(at + places), room, 0).0;
+            self.tail.push_all(chunk, at, next);
+            self.seal_if_full();
+            at = next;
         }
     }
 
@@ -273,6 +301,10 @@ impl RaftLog {
     /// Compares arriving entries with what the log holds in their places.
     pub fn compare(&self, entries: &Entries) -> Comparison {
         let before = entries.first_index().unwrap_or(Index::FIRST).prev();
+        // Mostly they begin behind its end.
+        if before >= self.last_index() {
+            return Comparison { held_through: before, conflict: None };
+        }
         // What a snapshot covers is committed: a leader that sends it again sends the same.
         let covered = self.base.index.min(entries.last_index().unwrap_or_default());
         let mut held_through = before.max(covered);
@@ -313,11 +345,17 @@ impl RaftLog {
         chunk.first.plus(places.partition_point(|at| chunk.term_at(*at) < term) as u64)
     }
 
+    #[inline(always)]
     fn locate(&self, index: Index) -> Option<(&Chunk, usize)> {
         if index >= self.tail.first {
             let at = place(index, self.tail.first);
             return (at < self.tail.len()).then_some((&self.tail, at));
         }
+        self.locate_sealed(index)
+    }
+
+    #[inline(never)]
+    fn locate_sealed(&self, index: Index) -> Option<(&Chunk, usize)> {
         let chunk =
             self.sealed.get(self.sealed.partition_point(|chunk| chunk.last_index() < index))?;
         (index >= chunk.first).then(|| (chunk.as_ref(), place(index, chunk.first)))

@@ -46,6 +46,9 @@ impl<T: Clone> SharedList<T> {
     /// The item at a place counted from 0.
     #[inline]
     pub fn get(&self, at: usize) -> Option<&T> {
+        if self.is_short() {
+            return self.tail.get(at);
+        }
         let (run, within) = (at / RUN, at % RUN);
         match run.checked_sub(self.full_runs()) {
             None => Some(&self.run(run)[within]),
@@ -55,7 +58,7 @@ impl<T: Clone> SharedList<T> {
     }
 
     pub fn last(&self) -> Option<&T> {
-        self.get(self.len().checked_sub(1)?)
+        self.tail.last().or_else(|| self.get(self.len().checked_sub(1)?))
     }
 
     /// Adds an item at the end.
@@ -102,6 +105,9 @@ impl<T: Clone> SharedList<T> {
 
     /// How many items in front satisfy the predicate, which must hold for a prefix only.
     pub fn partition_point(&self, mut holds: impl FnMut(&T) -> bool) -> usize {
+        if self.is_short() {
+            return self.tail.partition_point(holds);
+        }
         let (mut low, mut high) = (0, self.len());
         while low < high {
             let middle = usize::midpoint(low, high);
@@ -112,6 +118,11 @@ impl<T: Clone> SharedList<T> {
             }
         }
         low
+    }
+
+    /// Whether all items are in the tail, as in most lists.
+    fn is_short(&self) -> bool {
+        self.runs.is_empty() && self.blocks.is_empty()
     }
 
     fn full_runs(&self) -> usize {

@@ -138,6 +138,7 @@ pub fn members_of(bytes: &[u8]) -> Option<Members> {
 }
 
 /// The command that tag and body say, borrowed from them, whoever sent it. A no-op is none.
+#[inline(always)]
 pub fn decode_command(bytes: &[u8]) -> Result<Command<'_>, DecodeError> {
     command_at(bytes, 0)
 }

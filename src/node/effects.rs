@@ -6,6 +6,7 @@
 
 use super::event::{Decision, Event};
 use super::rules::RuleName;
+use crate::room::with_room;
 use crate::snapshot::Snapshot;
 use crate::storage::Save;
 use crate::transport::Envelope;
@@ -55,6 +56,7 @@ pub struct Effects {
 
 impl Effects {
     /// Empties the buffer and keeps its memory.
+    #[inline(always)]
     pub fn clear(&mut self) {
         self.save = None;
         self.messages.clear();
@@ -65,18 +67,16 @@ impl Effects {
         self.rule_off = None;
     }
 
-    /// Whether no entry is to be applied, no snapshot installed, and no client told that leadership ended.
-    pub fn change_no_state(&self) -> bool {
-        self.apply.is_none() && self.installed.is_none() && !self.stopped_leading
-    }
-
     /// Notes an event where it is decided.
+    #[inline(always)]
     pub(super) fn decided(&mut self, event: Event) {
         self.decided_without(None, event);
     }
 
     /// The same, with the rule that is off and would have decided otherwise: see [`super::Rules::judge`].
+    #[inline(always)]
     pub(super) fn decided_without(&mut self, off: Option<RuleName>, event: Event) {
-        self.events.push(Decision { event, off: off.or(self.rule_off) });
+        let off = off.or(self.rule_off);
+        with_room(&mut self.events).push(Decision { event, off });
     }
 }

@@ -52,6 +52,7 @@ impl RaftNode {
     }
 
     /// A candidate of this node's own term asks for its vote.
+    #[inline(never)]
     pub(super) fn on_request_vote(
         &mut self,
         from: NodeId,
@@ -102,6 +103,7 @@ impl RaftNode {
     }
 
     /// An answer to a request for a vote.
+    #[inline(never)]
     pub(super) fn on_vote_reply(
         &mut self,
         from: NodeId,
@@ -123,10 +125,13 @@ impl RaftNode {
         effects.decided(Event::VoteIgnored { from, term, why: VoteUseless::OldTerm });
     }
 
+    pub(super) fn waits_for_own_vote(&self) -> bool {
+        matches!(self.state, RoleState::Candidate) && !self.votes.contains(self.id)
+    }
+
     /// A candidate's own vote counts like any other: once nothing of its term and vote is still to be saved.
     pub(super) fn count_own_vote(&mut self, effects: &mut Effects) {
-        let is_open = matches!(self.state, RoleState::Candidate) && !self.votes.contains(self.id);
-        if !is_open || !self.counts(self.id) {
+        if !self.waits_for_own_vote() || !self.counts(self.id) {
             return;
         }
         let unsaved = elections::hard_state_to_save(self.rules, self.hard, self.saves.written);

@@ -38,12 +38,13 @@ impl RaftNode {
             Ok(()) => self.take_append(from, append, effects),
         }
         // A deleted change can leave nothing but the first members.
-        if knew_changes || !self.membership.is_first() {
+        if knew_changes || !append.entries.is_empty() && !self.membership.is_first() {
             self.settle_timer(rng);
         }
     }
 
     /// Follows the leader of its own term. False if a rule that is off lets it go on as leader or candidate.
+    #[inline(always)]
     pub(super) fn accept_leader(
         &mut self,
         leader: NodeId,
@@ -61,7 +62,9 @@ impl RaftNode {
         let (vote, off) =
             self.rules.judge(|rules| elections::vote_under_leader(rules, self.hard.vote));
         self.hard.vote = vote;
-        self.state = RoleState::Follower { silent: 0 };
+        if let RoleState::Follower { silent } = &mut self.state {
+            *silent = 0;
+        }
         self.restart_timer(TimerCause::CurrentLeader, rng);
         if self.leader != Some(leader) {
             self.leader = Some(leader);
@@ -70,10 +73,13 @@ impl RaftNode {
         true
     }
 
+    #[inline(always)]
     fn take_append(&mut self, from: NodeId, append: &AppendEntries, effects: &mut Effects) {
         let checked = append.entries.last_index().unwrap_or(append.prev.index);
         let checked = checked.max(self.log.base().index);
-        let splice_off = self.splice(from, &append.entries, effects);
+        let has_entries = !append.entries.is_empty();
+        let splice_off =
+            if has_entries { self.splice(from, &append.entries, effects) } else { None };
         let (last, committed) = (self.log.last_index(), append.leader_commit);
         let told =
             self.rules.judge(|rules| commit::commit_as_told(rules, committed, checked, last));
@@ -86,6 +92,7 @@ impl RaftNode {
     }
 
     /// Its log is the leader's up to an entry; gives what the answer that says so waits for.
+    #[inline(always)]
     pub(super) fn acknowledge(
         &self,
         to: NodeId,
@@ -106,6 +113,7 @@ impl RaftNode {
 
     /// The one place where a leader's entries change a log; tells which rule that is off would have changed it
     /// otherwise.
+    #[inline(never)]
     fn splice(
         &mut self,
         from: NodeId,
@@ -137,7 +145,9 @@ impl RaftNode {
         if let Some(write) = splice.write_from {
             let fresh = entries.starting_at(write);
             self.log.extend(&fresh);
-            self.log.extend(&tail);
+            if !tail.is_empty() {
+                self.log.extend(&tail);
+            }
             let taken = Event::Taken { first: write, last: arriving_last, from };
             effects.decided_without(off, taken);
             self.take_members(&fresh, MembersCause::Received, effects);
@@ -153,6 +163,7 @@ impl RaftNode {
         off
     }
 
+    #[inline(never)]
     fn refuse_append(
         &mut self,
         from: NodeId,
@@ -180,6 +191,7 @@ impl RaftNode {
         self.answer_append(from, prev.index, outcome, WaitsFor::TermAndVote, effects);
     }
 
+    #[inline(always)]
     fn answer_append(
         &self,
         to: NodeId,
@@ -188,7 +200,7 @@ impl RaftNode {
         waits_for: WaitsFor,
         effects: &mut Effects,
     ) {
-        let reply = Message::AppendEntriesReply(AppendEntriesReply { prev_index, outcome });
-        self.send(to, reply, waits_for, effects);
+        let reply = || Message::AppendEntriesReply(AppendEntriesReply { prev_index, outcome });
+        self.send_made(to, reply, waits_for, effects);
     }
 }

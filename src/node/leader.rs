@@ -111,28 +111,39 @@ impl RaftNode {
         let term = self.hard.term;
         let index = self.log.append(term, payload);
         effects.decided(Event::Appended { first: index, last: index, term, noop });
-        let entry = Entries::single(index, term, payload);
         if payload.first() == Some(&MEMBERS) {
-            self.take_members(&entry, MembersCause::Appended, effects);
+            self.take_members(
+                &Entries::single(index, term, payload),
+                MembersCause::Appended,
+                effects,
+            );
         }
-        self.save_entries(entry);
         index
     }
 
     /// Saves the entries that were appended from an index on, and sends them to every follower.
     pub(super) fn replicate(&mut self, first: Index, effects: &mut Effects) {
         let last = self.log.last_index();
-        if first < last {
-            self.save_entries(self.log.slice(first, u64::MAX, usize::MAX));
-        } else if let RoleState::Leader(leadership) = &mut self.state {
-            // Most come alone, and need not be cut out of the log.
-            let entries = self.saves.entries.clone();
-            leadership.batch = Batch { from: first, last, entries };
+        let entries = self.log.slice(first, u64::MAX, usize::MAX);
+        // Most come alone, and need not be cut out of the log a second time.
+        if first == last
+            && let RoleState::Leader(leadership) = &mut self.state
+        {
+            leadership.batch = Batch { from: first, last, entries: entries.clone() };
         }
+        self.save_entries(entries);
         for peer in self.peers() {
             self.send_entries(peer, effects);
         }
         self.count_own_disk(effects);
+    }
+
+    /// Whether [`Self::tick_leader`] would have nothing to do in the next tick.
+    pub(super) fn leads_quietly(&self, leadership: &Leadership) -> bool {
+        !elections::heartbeat_due(self.rules, leadership.silent + 1, self.settings.heartbeat_ticks)
+            && !self.settings.checkquorum
+            && leadership.transfer.is_none()
+            && self.snapshot.is_none()
     }
 
     /// One tick of a leader's clock.
@@ -140,10 +151,9 @@ impl RaftNode {
         if self.settings.checkquorum && !self.hears_quorum(effects) {
             return self.give_up_leading(rng, effects);
         }
-        let RoleState::Leader(leadership) = &mut self.state else {
+        let RoleState::Leader(leadership) = &self.state else {
             return;
         };
-        leadership.silent += 1;
         if elections::heartbeat_due(self.rules, leadership.silent, self.settings.heartbeat_ticks) {
             self.send_heartbeats(effects);
         }
@@ -209,16 +219,17 @@ impl RaftNode {
                 }
             }
             if let Some(append) = self.progress_of(peer).map(|it| self.heartbeat_for(it)) {
-                let heartbeat = match round {
+                let heartbeat = || match round {
                     None => Message::AppendEntries(append),
                     Some(round) => Message::RoundHeartbeat { append, round },
                 };
-                self.send(peer, heartbeat, WaitsFor::Nothing, effects);
+                self.send_made(peer, heartbeat, WaitsFor::Nothing, effects);
             }
         }
     }
 
     /// A follower's answer.
+    #[inline(always)]
     pub(super) fn on_append_reply(
         &mut self,
         from: NodeId,
@@ -274,6 +285,7 @@ impl RaftNode {
         self.hand_over_if_ready(from, effects);
     }
 
+    #[inline(never)]
     fn on_refused(&mut self, from: NodeId, refusal: Refusal, effects: &mut Effects) {
         let Some(progress) = self.progress_of(from) else {
             let (term, why) = (self.hard.term, AckUseless::NoMember);
@@ -325,25 +337,38 @@ impl RaftNode {
 
     /// A member holds the log up to `news`: commits what a quorum holds, or says why not.
     fn advance_commit(&mut self, news: Index, effects: &mut Effects) {
-        if news <= self.commit_index {
-            return;
+        if news > self.commit_index {
+            self.count_holders(news, effects);
         }
+    }
+
+    #[inline(never)]
+    fn count_holders(&mut self, news: Index, effects: &mut Effects) {
         let (needed, current, members) = (self.needed(), self.hard.term, self.members());
         let RoleState::Leader(Leadership { progress, .. }) = &self.state else {
             return;
         };
-        let counted = self.who_counts(progress.nodes());
         // Terms never fall along a log: if the last index that a quorum holds is of an older term, so is all before it.
         // Where nothing new has a quorum, what is told is why `news` is not committed.
-        let matched = || counted.iter().filter_map(|node| Some(progress.get(node)?.match_index));
-        let ahead = matched().filter(|matched| *matched > self.commit_index).count();
-        let index = if ahead >= needed { held_by(needed, matched()) } else { news };
-        let holds = |(_, held): &(NodeId, &Progress)| held.match_index >= index;
-        let all: NodeSet = progress.iter().filter(holds).map(|(node, _)| node).collect();
-        let holders = all.and(counted);
+        let (mut all, mut are_alike) = (NodeSet::EMPTY, true);
+        for (node, held) in progress.iter() {
+            if held.match_index > self.commit_index {
+                all.insert(node);
+                are_alike &= held.match_index == news;
+            }
+        }
+        let mut index = news;
+        if !are_alike {
+            let ahead = self.who_counts(all);
+            if ahead.len() >= needed {
+                index = held_by(needed, ahead.iter().map(|node| progress[node].match_index));
+            }
+            all = all.iter().filter(|node| progress[*node].match_index >= index).collect();
+        }
+        let holders = self.who_counts(all);
         let entry_term = self.log.term_at(index).unwrap_or_default();
         let (verdict, off) = self.rules.judge(|rules| {
-            let needed = self.needed_under(rules);
+            let needed = if rules == self.rules { needed } else { self.needed_under(rules) };
             let holders = membership::who_counts(rules, members, all);
             commit::commit_by_counting(rules, CountFacts { entry_term, current, holders, needed })
         });
@@ -373,7 +398,15 @@ impl RaftNode {
     }
 
     /// Sends a follower what it needs, as far as its window allows.
+    #[inline(always)]
     fn send_entries(&mut self, peer: NodeId, effects: &mut Effects) {
+        if self.progress_of(peer).is_some_and(|it| it.next_index <= self.log.last_index()) {
+            self.send_missing(peer, effects);
+        }
+    }
+
+    #[inline(never)]
+    fn send_missing(&mut self, peer: NodeId, effects: &mut Effects) {
         if self.needs_snapshot(peer) {
             return self.send_snapshot(peer, effects);
         }
@@ -400,8 +433,8 @@ impl RaftNode {
             if let (Some(progress), Some(sent)) = (self.progress_mut(peer), entries.last_index()) {
                 progress.sent(sent);
             }
-            let append = Message::AppendEntries(self.append_from(next, entries));
-            self.send(peer, append, WaitsFor::Nothing, effects);
+            let append = self.append_from(next, entries);
+            self.send_made(peer, || Message::AppendEntries(append), WaitsFor::Nothing, effects);
         }
     }
 

@@ -107,11 +107,11 @@ impl Membership {
     /// Takes the configurations among entries at the end of the log; tells whether there are any.
     fn extend(&mut self, entries: &Entries) -> bool {
         let known = self.in_log.len();
-        for (index, payload) in entries.payloads() {
+        entries.visit_payloads(|index, payload| {
             if let Some(members) = members_of(payload) {
                 self.in_log.push((index, members));
             }
-        }
+        });
         self.in_log.len() > known
     }
 
@@ -276,6 +276,7 @@ impl RaftNode {
     }
 
     /// Whether it leads and knows that it is removed for good: nothing is left for it to do.
+    #[inline(always)]
     pub fn has_led_to_its_end(&self) -> bool {
         !self.membership.now.voters.contains(self.id)
             && self.is_leading()

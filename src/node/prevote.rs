@@ -55,6 +55,7 @@ impl RaftNode {
     }
 
     /// Somebody asks whether it would win, in the term after its own. It changes nothing here, whatever the answer is.
+    #[inline(never)]
     pub(super) fn on_prevote(
         &mut self,
         from: NodeId,
@@ -76,6 +77,7 @@ impl RaftNode {
     }
 
     /// An answer to such a question; the voter may be in an older term.
+    #[inline(never)]
     pub(super) fn on_prevote_reply(
         &mut self,
         from: NodeId,
@@ -134,6 +136,7 @@ impl RaftNode {
 
     /// Passes over a request for a vote, term and all, while the node hears a leader (`leader-stickiness`). Not where
     /// that leader wants to be replaced: such a request is another message.
+    #[inline(never)]
     pub(super) fn ignores_request(&self, envelope: &Envelope, effects: &mut Effects) -> bool {
         let (Message::RequestVote(_), Some(heard)) = (&envelope.message, self.hears_leader())
         else {

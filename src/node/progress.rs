@@ -201,9 +201,16 @@ impl Progress {
     }
 
     /// Notes that the follower holds everything up to `held`; the leader believes `matched` of it from now on.
+    #[inline(always)]
     pub fn acknowledged(&mut self, held: Index, matched: Index) {
         self.match_index = matched;
-        self.unanswered.retain(|last| *last > held);
+        // Mostly the oldest is answered, and no other is under way.
+        if self.unanswered.front().is_some_and(|last| *last <= held) {
+            self.unanswered.pop_front();
+        }
+        if !self.unanswered.is_empty() {
+            self.unanswered.retain(|last| *last > held);
+        }
         if self.pace != Pace::Streaming && held < self.next_index.prev() {
             return;
         }

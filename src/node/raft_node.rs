@@ -21,6 +21,7 @@ use crate::log::entry::NOOP;
 use crate::log::wire::members_of;
 use crate::log::{Config, Entries, HardState, LogPosition, RaftLog};
 use crate::rng::SeededRng;
+use crate::room::with_room;
 use crate::snapshot::Snapshot;
 use crate::storage::Recovered;
 use crate::transport::{Envelope, Message};
@@ -135,15 +136,14 @@ impl RaftNode {
         self.applied_index = self.commit_index;
     }
 
-    /// Lets one tick of the node's own clock pass if nothing else happens in it, as in most ticks of a follower. False:
+    /// Lets one tick of the node's own clock pass if nothing else happens in it, as in most ticks. False:
     /// nothing was done, and [`Self::tick`] is to do it.
+    #[inline(always)]
     pub fn pass_quiet_tick(&mut self) -> bool {
-        // A rule that was switched on or off can leave something to do.
-        let is_quiet = self.rules == Rules::ALL
-            && self.commit_index == self.applied_index
-            && self.hard == self.saves.written
-            && matches!(self.state, RoleState::Follower { .. })
-            && self.timer.is_none_or(|timer| timer.left > 1);
+        let is_quiet = match &self.state {
+            RoleState::Leader(leadership) => self.leads_quietly(leadership),
+            _ => self.timer.is_none_or(|timer| timer.left > 1),
+        } && self.is_settled();
         if is_quiet {
             self.count_tick();
         }
@@ -151,13 +151,13 @@ impl RaftNode {
     }
 
     /// What a tick changes whatever else happens in it.
+    #[inline(always)]
     fn count_tick(&mut self) {
         self.recent_peers.tick(self.settings.election_ticks_min());
-        if self.is_leading() {
-            return;
-        }
-        if let RoleState::Follower { silent } = &mut self.state {
-            *silent += 1;
+        match &mut self.state {
+            RoleState::Leader(leadership) => return leadership.silent += 1,
+            RoleState::Follower { silent } => *silent += 1,
+            RoleState::Candidate | RoleState::PreCandidate => {}
         }
         if let Some(timer) = &mut self.timer {
             timer.left = timer.left.saturating_sub(1);
@@ -282,17 +282,22 @@ impl RaftNode {
     }
 
     /// Becomes a follower, if it is not one; keeps term and vote.
+    #[inline(always)]
     pub(super) fn become_follower(
         &mut self,
         why: StepDown,
         rng: &mut SeededRng,
         effects: &mut Effects,
     ) {
-        let was = self.state.role();
         (self.votes, self.ballots) = (NodeSet::EMPTY, 0);
-        if was == Role::Follower {
-            return;
+        if !matches!(self.state, RoleState::Follower { .. }) {
+            self.step_down(why, rng, effects);
         }
+    }
+
+    #[inline(never)]
+    fn step_down(&mut self, why: StepDown, rng: &mut SeededRng, effects: &mut Effects) {
+        let was = self.state.role();
         self.state = RoleState::Follower { silent: 0 };
         effects.decided(Event::SteppedDown { was, term: self.hard.term, why });
         if was == Role::Leader {
@@ -305,12 +310,14 @@ impl RaftNode {
         matches!(self.state, RoleState::Leader(_))
     }
 
+    #[inline(always)]
     pub(super) fn restart_timer(&mut self, cause: TimerCause, rng: &mut SeededRng) {
         if elections::restarts_timer(self.rules, cause) && !self.is_leading() {
             self.draw_timer(rng);
         }
     }
 
+    #[inline(always)]
     fn draw_timer(&mut self, rng: &mut SeededRng) {
         let drawn = self
             .settings
@@ -328,10 +335,12 @@ impl RaftNode {
         }
     }
 
+    #[inline(always)]
     pub(super) fn needed(&self) -> usize {
         self.needed_under(self.rules)
     }
 
+    #[inline(always)]
     pub(super) fn needed_under(&self, rules: Rules) -> usize {
         elections::quorum(rules, self.members(), || self.recent_peers.count())
     }
@@ -359,7 +368,6 @@ impl RaftNode {
     }
 
     /// Puts a message out, to leave once what it speaks from is durable.
-    #[inline]
     pub(super) fn send(
         &self,
         to: NodeId,
@@ -367,14 +375,25 @@ impl RaftNode {
         waits_for: WaitsFor,
         effects: &mut Effects,
     ) {
-        let (from, term, departure) = (self.id, self.hard.term, self.departure(waits_for));
-        // Room first, so that the message is built where it stays instead of being copied there.
-        effects.messages.extend(std::iter::once_with(|| Outgoing {
-            envelope: Envelope { from, to, term, message },
-            departure,
-        }));
+        self.send_made(to, || message, waits_for, effects);
     }
 
+    /// The same for one that is built where it stays, as the frequent ones are.
+    #[inline(always)]
+    pub(super) fn send_made(
+        &self,
+        to: NodeId,
+        message: impl FnOnce() -> Message,
+        waits_for: WaitsFor,
+        effects: &mut Effects,
+    ) {
+        let departure = self.departure(waits_for);
+        let messages = with_room(&mut effects.messages);
+        let envelope = Envelope { from: self.id, to, term: self.hard.term, message: message() };
+        messages.push(Outgoing { envelope, departure });
+    }
+
+    #[inline(always)]
     fn departure(&self, waits_for: WaitsFor) -> Departure {
         let term_and_vote = || {
             let unsaved = elections::hard_state_to_save(self.rules, self.hard, self.saves.written);
@@ -403,6 +422,7 @@ impl RaftNode {
     }
 
     /// Raises the commit index, if the rules allow, and says how it is known, and which rule that is off allowed it.
+    #[inline(always)]
     pub(super) fn commit_to(
         &mut self,
         (told, off): (Index, Option<RuleName>),
@@ -425,14 +445,33 @@ impl RaftNode {
     }
 
     /// What every input ends with: one save if something changed, and the entries that may be applied now.
+    #[inline(always)]
     pub(super) fn finish(&mut self, effects: &mut Effects) {
         effects.rule_off = None;
+        if !self.is_settled() {
+            self.save_and_apply(effects);
+        }
+    }
+
+    /// Whether nothing is left to count, save or apply, as after most inputs. A rule that is off, or was, can leave
+    /// something to do.
+    #[inline(always)]
+    fn is_settled(&self) -> bool {
+        self.rules == Rules::ALL
+            && self.commit_index == self.applied_index
+            && self.hard == self.saves.written
+            && !self.saves.has_news()
+            && !self.waits_for_own_vote()
+    }
+
+    #[inline(never)]
+    fn save_and_apply(&mut self, effects: &mut Effects) {
         self.count_own_vote(effects);
         let hard_state = elections::hard_state_to_save(self.rules, self.hard, self.saves.written);
         if hard_state.is_some() || self.saves.has_news() {
             effects.save = self.saves.begin(hard_state);
         }
-        // Nothing is left to apply, as after most inputs. With a rule off, more than what is committed may be.
+        // With a rule off, more than what is committed may be applied.
         if self.commit_index == self.applied_index && self.rules == Rules::ALL {
             return;
         }

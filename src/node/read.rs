@@ -104,6 +104,7 @@ impl RaftNode {
     }
 
     /// A follower has answered a heartbeat of a round, whether its log matched or not.
+    #[inline(never)]
     pub(super) fn on_round_reply(&mut self, from: NodeId, round: u64, effects: &mut Effects) {
         let Some(reads) = self.reads_mut() else {
             return;

@@ -6,7 +6,7 @@ use super::raft_node::RaftNode;
 use super::read;
 use super::rules::elections::{self, TermCheckKind, TermVerdict, TimerCause};
 use super::rules::{Rules, membership};
-use crate::ids::{INDEX_MAX, Index, NODES_MAX, Term};
+use crate::ids::{INDEX_MAX, Index, NODES_MAX, TERM_LEAP_MAX, Term};
 use crate::log::HardState;
 use crate::rng::SeededRng;
 use crate::transport::{Envelope, Message};
@@ -34,6 +34,20 @@ impl RaftNode {
                 return self.finish(effects);
             }
         }
+        if envelope.term == self.hard.term || self.check_other_term(envelope, rng, effects) {
+            self.dispatch(envelope, rng, effects);
+        }
+        self.finish(effects);
+    }
+
+    /// Adopts a newer term, or refuses an older one; tells whether the message is to be heard.
+    #[inline(never)]
+    fn check_other_term(
+        &mut self,
+        envelope: &Envelope,
+        rng: &mut SeededRng,
+        effects: &mut Effects,
+    ) -> bool {
         let kind = term_check_kind(&envelope.message);
         let (verdict, off) = self
             .rules
@@ -42,15 +56,13 @@ impl RaftNode {
         match verdict {
             TermVerdict::Ignore => Self::ignore_newer(envelope, effects),
             TermVerdict::Stale => self.handle_stale(envelope, effects),
-            TermVerdict::Current => self.dispatch(envelope, rng, effects),
-            TermVerdict::Adopt => {
-                self.adopt_term(envelope, rng, effects);
-                self.dispatch(envelope, rng, effects);
-            }
+            TermVerdict::Adopt => self.adopt_term(envelope, rng, effects),
+            TermVerdict::Current => {}
         }
-        self.finish(effects);
+        matches!(verdict, TermVerdict::Adopt | TermVerdict::Current)
     }
 
+    #[inline(always)]
     fn dispatch(&mut self, envelope: &Envelope, rng: &mut SeededRng, effects: &mut Effects) {
         let (from, term) = (envelope.from, envelope.term);
         match &envelope.message {
@@ -124,14 +136,17 @@ impl RaftNode {
         if envelope.from == self.id || !(1..=NODES_MAX).contains(&envelope.from.0) {
             return Some(Implausible::NotAMember);
         }
-        // A server that has seen no term yet may ask about the first one.
-        let asks = matches!(envelope.message, Message::PreVote(_) | Message::PreVoteReply(_));
-        if envelope.term == Term::ZERO && !asks {
-            return Some(Implausible::TermZero);
-        }
-        // Adopting it would leave hardly any terms for elections to come: see `TERM_LEAP_MAX`.
-        if !envelope.term.is_plausible_from(self.hard.term) {
-            return Some(Implausible::TermLeap { theirs: envelope.term });
+        // Any node can believe these.
+        if !(1..=TERM_LEAP_MAX).contains(&envelope.term.0) {
+            // A server that has seen no term yet may ask about the first one.
+            let asks = matches!(envelope.message, Message::PreVote(_) | Message::PreVoteReply(_));
+            if envelope.term == Term::ZERO && !asks {
+                return Some(Implausible::TermZero);
+            }
+            // Adopting it would leave hardly any terms for elections to come.
+            if !envelope.term.is_plausible_from(self.hard.term) {
+                return Some(Implausible::TermLeap { theirs: envelope.term });
+            }
         }
         match &envelope.message {
             // With a rule broken a leader's log can look like this, and the lesson is to see where it leads.
@@ -139,12 +154,14 @@ impl RaftNode {
                 if self.rules == Rules::ALL =>
             {
                 let mut low = append.prev.term;
-                // Heartbeats are most of all messages.
+                let mut rises =
+                    |term| std::mem::replace(&mut low, term) <= term && term > Term::ZERO;
+                // Heartbeats are most of all messages, and most others have entries of one term.
                 let rising = append.entries.is_empty()
-                    || append
-                        .entries
-                        .term_runs()
-                        .all(|term| std::mem::replace(&mut low, term) <= term && term > Term::ZERO);
+                    || match append.entries.only_term() {
+                        Some(term) => rises(term),
+                        None => append.entries.term_runs().all(rises),
+                    };
                 // What a snapshot covers is committed, so no leader has another entry there.
                 let base = self.log.base();
                 let differs =

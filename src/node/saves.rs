@@ -42,21 +42,30 @@ impl Saves {
     }
 
     /// The save that term and vote, as they are in memory, wait for; `unsaved`: the present input will save them.
+    #[inline(always)]
     pub(super) fn of_hard_state(&self, unsaved: bool) -> Option<SaveNumber> {
         if unsaved {
             return Some(self.next());
+        }
+        if self.is_done() {
+            return None;
         }
         self.pending.iter().rev().find(|save| save.hard.is_some()).map(|save| save.number)
     }
 
     /// The save that the entry at an index, and so all before it, wait for.
+    #[inline(always)]
     pub(super) fn of_entry(&self, index: Index) -> Option<SaveNumber> {
         if index <= self.durable_index {
             return None;
         }
-        let pending =
-            self.pending.iter().find(|save| save.last >= Some(index)).map(|save| save.number);
-        pending.or_else(|| (self.last_index() >= Some(index)).then(|| self.next()))
+        let holds = |save: &&Pending| save.last >= Some(index);
+        if !self.is_done()
+            && let Some(save) = self.pending.iter().find(holds)
+        {
+            return Some(save.number);
+        }
+        (self.last_index() >= Some(index)).then(|| self.next())
     }
 
     /// The last index that the save of the present input makes durable.
@@ -77,7 +86,9 @@ impl Saves {
         }
         let last = self.last_index();
         let (entries, snapshot) = (std::mem::take(&mut self.entries), self.snapshot.take());
-        self.written = hard_state.unwrap_or(self.written);
+        if let Some(hard_state) = hard_state {
+            self.written = hard_state;
+        }
         self.last = self.next();
         self.pending.push_back(Pending { number: self.last, hard: hard_state, last });
         Some((self.last, Save { hard_state, entries, snapshot }))
@@ -85,9 +96,11 @@ impl Saves {
 
     /// The last durable entry of the log once this save is durable.
     pub(super) fn durable_after(&self, number: SaveNumber) -> Index {
-        let done = self.pending.iter().take_while(|save| save.number <= number);
-        let last = done.filter_map(|save| save.last).max();
-        self.durable_index.max(last.unwrap_or_default())
+        let (mut last, mut done) = (self.durable_index, 0);
+        while let Some(save) = self.pending.get(done).filter(|save| save.number <= number) {
+            (last, done) = (last.max(save.last.unwrap_or_default()), done + 1);
+        }
+        last
     }
 
     /// Whether every save that was asked for is durable.
@@ -97,11 +110,11 @@ impl Saves {
 
     /// Notes that this save and all before it are durable.
     pub(super) fn persisted(&mut self, number: SaveNumber) {
-        while self.pending.front().is_some_and(|save| save.number <= number) {
-            let Some(save) = self.pending.pop_front() else {
-                return;
-            };
-            self.durable = save.hard.unwrap_or(self.durable);
+        while let Some(save) = self.pending.front().copied().filter(|save| save.number <= number) {
+            self.pending.pop_front();
+            if let Some(hard) = save.hard {
+                self.durable = hard;
+            }
             self.durable_index = self.durable_index.max(save.last.unwrap_or_default());
         }
     }

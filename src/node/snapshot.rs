@@ -66,6 +66,7 @@ impl RaftNode {
     }
 
     /// Sends a follower the last snapshot; entries behind it go out once it has arrived.
+    #[inline(never)]
     pub(super) fn send_snapshot(&mut self, peer: NodeId, effects: &mut Effects) {
         let Some(snapshot) = self.snapshot.clone() else {
             return;
@@ -102,6 +103,7 @@ impl RaftNode {
     }
 
     /// The leader of this node's own term sends a snapshot.
+    #[inline(never)]
     pub(super) fn on_install_snapshot(
         &mut self,
         from: NodeId,
@@ -171,6 +173,7 @@ impl RaftNode {
     }
 
     /// A follower has a snapshot, or had all that it covers.
+    #[inline(never)]
     pub(super) fn on_install_reply(
         &mut self,
         from: NodeId,

@@ -51,10 +51,15 @@ impl RaftNode {
     /// What it has acknowledged counts, and it is not asked first whether that is still there: a disk keeps what was
     /// synced, or Raft promises nothing (§5.2). One that was lost shows at the next heartbeat, and is filled again
     /// before the election. Until then a transfer costs an election that is lost, and no more.
+    #[inline(always)]
     pub(super) fn hand_over_if_ready(&mut self, to: NodeId, effects: &mut Effects) {
-        if self.transferring().is_none_or(|transfer| transfer.to != to) {
-            return;
+        if self.transferring().is_some_and(|transfer| transfer.to == to) {
+            self.try_handing_over(to, effects);
         }
+    }
+
+    #[inline(never)]
+    fn try_handing_over(&mut self, to: NodeId, effects: &mut Effects) {
         let (last, known) = (self.log.last_index(), self.progress_of(to));
         let matched = known.map_or(Index::ZERO, |progress| progress.match_index);
         let holds_all = known.is_some_and(|progress| progress.holds_through(last));
@@ -82,6 +87,7 @@ impl RaftNode {
     }
 
     /// The leader of this node's own term asks it to start an election.
+    #[inline(never)]
     pub(super) fn on_timeout_now(
         &mut self,
         from: NodeId,

@@ -24,6 +24,9 @@ pub trait Host {
     /// Hands a message to the network, which may lose it.
     fn send(&mut self, envelope: Envelope) -> Result<(), Self::End>;
 
+    /// What is decided next is due to this one of the requests that arrived together.
+    fn takes_up(&mut self, _: RequestId) {}
+
     /// The delete that is answered next found no such key. No client of a play hears of it.
     fn deletes_nothing(&mut self, _: RequestId) {}
 

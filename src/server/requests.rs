@@ -45,6 +45,7 @@ impl Server {
         effects.clear();
         let (mut first, mut early) = (None, Vec::new());
         for (serial, request, command) in requests {
+            host.takes_up(request);
             let rules = self.node.rules();
             let (may_read, off) =
                 rules.judge(|rules| commit::may_read_locally(rules, self.node.role()));
@@ -156,6 +157,7 @@ impl Server {
     }
 
     /// Answers the reads that are proved by now; all that was committed when they began is applied.
+    #[inline(never)]
     pub(super) fn answer_reads(&mut self, host: &mut impl Host) {
         while !self.reads.is_empty()
             && let Some(proof) = self.node.take_read_proof()
@@ -182,10 +184,8 @@ impl Server {
     }
 
     /// Answers who waits for another leader as soon as the node knows one, or hands over no more.
+    #[inline(never)]
     pub(super) fn answer_transfers(&mut self, host: &mut impl Host) {
-        if self.transfers.is_empty() {
-            return;
-        }
         let (leader, transfer) = (self.node.leader(), self.node.transferring());
         self.transfers.retain(|(request, to)| {
             let outcome = match leader {
@@ -202,6 +202,14 @@ impl Server {
         });
     }
 
+    /// The node leads no more: who waits for an entry hears "unknown".
+    #[inline(never)]
+    pub(super) fn answer_unknown(&mut self, host: &mut impl Host) {
+        for request in self.stop_waiting() {
+            host.answer(request, Outcome::Unknown(UnknownReason::StoppedLeading), None);
+        }
+    }
+
     /// The process ends: forgets everybody who waits, and gives what they hear.
     pub fn end(&mut self) -> impl Iterator<Item = (RequestId, Outcome)> + use<> {
         let lost = Outcome::Unknown(UnknownReason::Crashed);
@@ -212,7 +220,7 @@ impl Server {
     }
 
     /// Forgets who waits for an entry, and gives their requests: nobody here can say any more what will come of them.
-    pub(super) fn stop_waiting(&mut self) -> impl Iterator<Item = RequestId> + use<> {
+    fn stop_waiting(&mut self) -> impl Iterator<Item = RequestId> + use<> {
         let reads = std::mem::take(&mut self.reads).into_iter().map(|(request, _)| request);
         let waiting = std::mem::take(&mut self.waiting).into_iter().map(|waiting| waiting.request);
         waiting.chain(reads)

@@ -25,7 +25,6 @@ use crate::node::{Departure, Digest, Effects, Outgoing, RaftNode, RuleName, Save
 use crate::snapshot::Snapshot;
 use crate::state::Store;
 use std::collections::VecDeque;
-use std::ops::RangeInclusive;
 use std::sync::Arc;
 
 /// A server's process: all of it is gone after a crash.
@@ -110,23 +109,57 @@ impl Server {
         }
     }
 
-    /// Carries out what followed from an input to the node, until nothing is left to do.
+    /// Carries out what followed from an input to the node, until nothing is left to do and `effects` is empty.
+    #[inline(always)]
     pub fn carry_out<H: Host>(
+        &mut self,
+        effects: &mut Effects,
+        host: &mut H,
+    ) -> Result<(), H::End> {
+        host.decided(&effects.events);
+        effects.events.clear();
+        if !self.is_simple(effects) {
+            return self.carry_out_rest(effects, host);
+        }
+        // Most inputs lead to one message or none.
+        if effects.messages.len() > 1 {
+            Self::send_all(&mut effects.messages, host)?;
+        } else if let Some(only) = effects.messages.pop() {
+            host.send(only.envelope)?;
+        }
+        if effects.apply.is_some() {
+            self.apply(effects, host);
+        }
+        Ok(())
+    }
+
+    #[inline(never)]
+    fn send_all<H: Host>(messages: &mut Vec<Outgoing>, host: &mut H) -> Result<(), H::End> {
+        messages.drain(..).try_for_each(|next| host.send(next.envelope))
+    }
+
+    /// Whether steps 2 and 5 are all that is needed: nothing waits for the disk, nobody for a proof or another leader,
+    /// and neither role nor store is replaced.
+    #[inline(always)]
+    fn is_simple(&self, effects: &Effects) -> bool {
+        self.node.is_saved()
+            && effects.installed.is_none()
+            && !effects.stopped_leading
+            && self.transfers.is_empty()
+            && self.reads.is_empty()
+            && !self.node.has_led_to_its_end()
+    }
+
+    /// One input after the other, as long as carrying out leads to more.
+    #[inline(never)]
+    fn carry_out_rest<H: Host>(
         &mut self,
         effects: &mut Effects,
         host: &mut H,
     ) -> Result<(), H::End> {
         let mut has_told = false;
         loop {
-            host.decided(&effects.events);
-            effects.events.clear();
-            // Most inputs lead to messages at most, and none of these waits for the disk.
-            if effects.change_no_state() && self.node.is_saved() && self.nobody_asks() {
-                return effects.messages.drain(..).try_for_each(|next| host.send(next.envelope));
-            }
-            let synced = self.carry_out_all(effects, host)?;
-            effects.clear();
-            if let Some(number) = synced {
+            if let Some(number) = self.carry_out_all(effects, host)? {
                 self.node.persisted(number, effects);
             } else if !self.node.has_led_to_its_end() {
                 return Ok(());
@@ -135,6 +168,11 @@ impl Server {
                 self.node.retire(effects);
             } else {
                 self.node.heartbeat(effects);
+            }
+            host.decided(&effects.events);
+            effects.events.clear();
+            if effects.messages.is_empty() && effects.apply.is_none() && self.is_simple(effects) {
+                return Ok(());
             }
         }
     }
@@ -149,30 +187,26 @@ impl Server {
         // Before anything is applied: who no longer leads answers "unknown", also where the same input told of a commit
         // that covers the client's entry.
         if std::mem::take(&mut effects.stopped_leading) {
-            for request in self.stop_waiting() {
-                host.answer(request, Outcome::Unknown(UnknownReason::StoppedLeading), None);
-            }
+            self.answer_unknown(host);
         }
-        self.answer_transfers(host);
-        if let Some((number, save)) = effects.save.take() {
-            host.write(number, &save, &self.node)?;
+        if !self.transfers.is_empty() {
+            self.answer_transfers(host);
         }
-        for outgoing in effects.messages.drain(..) {
-            let is_next = self.outbox.is_empty() && self.is_due(outgoing.departure);
-            if is_next || outgoing.departure == Departure::AtOnce {
-                host.send(outgoing.envelope)?;
-            } else {
-                self.outbox.push_back(outgoing);
-            }
+        if let Some((number, save)) = &effects.save {
+            host.write(*number, save, &self.node)?;
+            effects.save = None;
         }
+        self.send_or_keep(&mut effects.messages, host)?;
         let synced = host.sync(&self.node)?;
         self.synced = synced.unwrap_or(self.synced);
-        self.release(host)?;
+        if !self.outbox.is_empty() {
+            self.release(host)?;
+        }
         if let Some(snapshot) = effects.installed.take() {
             self.install(&snapshot, host);
         }
-        if let Some(range) = effects.apply.take() {
-            self.apply(range, host);
+        if effects.apply.is_some() {
+            self.apply(effects, host);
         }
         if !self.reads.is_empty() {
             self.answer_reads(host);
@@ -180,9 +214,24 @@ impl Server {
         Ok(synced)
     }
 
-    /// Whether no client waits for a leader or a proof, nor the node for its own end.
-    fn nobody_asks(&self) -> bool {
-        self.transfers.is_empty() && self.reads.is_empty() && !self.node.has_led_to_its_end()
+    /// Sends the messages that need not wait for the disk, and keeps the others.
+    #[inline(always)]
+    fn send_or_keep<H: Host>(
+        &mut self,
+        messages: &mut Vec<Outgoing>,
+        host: &mut H,
+    ) -> Result<(), H::End> {
+        // Taken from the end, they cost less than drained.
+        messages.reverse();
+        while let Some(outgoing) = messages.pop() {
+            let is_next = self.outbox.is_empty() && self.is_due(outgoing.departure);
+            if is_next || outgoing.departure == Departure::AtOnce {
+                host.send(outgoing.envelope)?;
+            } else {
+                self.outbox.push_back(outgoing);
+            }
+        }
+        Ok(())
     }
 
     /// A disk that took its time has made this save durable, and all before it.
@@ -270,10 +319,10 @@ impl Server {
 
     /// Hands committed entries to the store, in order, and answers who waited for them.
     #[inline(never)] // Most inputs commit nothing: within `carry_out` they would pay for its variables.
-    fn apply(&mut self, range: RangeInclusive<u64>, host: &mut impl Host) {
+    fn apply(&mut self, effects: &mut Effects, host: &mut impl Host) {
+        let Some(range) = effects.apply.take() else { return };
         let ((first, last), rules) = (range.into_inner(), self.node.rules());
-        let entries = self.node.log().iter_from(Index(first));
-        for entry in entries.take_while(|entry| entry.index.0 <= last) {
+        self.node.log().visit(Index(first), Index(last), |entry| {
             let mut deletes_nothing = false;
             let outcome: Outcome = match entry.payload {
                 Payload::Noop => Outcome::Ok,
@@ -303,7 +352,7 @@ impl Server {
                 }
                 host.answer(next.request, if is_its_own { outcome.clone() } else { doubt }, off);
             }
-        }
+        });
     }
 }
 

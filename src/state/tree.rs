@@ -100,6 +100,7 @@ impl Memory {
     }
 
     /// The node for a change: where others share it, it is copied.
+    #[inline(always)]
     fn own<'a>(&mut self, node: &'a mut Arc<Node>) -> &'a mut Node {
         let before = Arc::as_ptr(node);
         let node = Arc::make_mut(node);
@@ -111,6 +112,7 @@ impl Memory {
 }
 
 impl Key {
+    #[inline(always)]
     fn cmp(&self, wanted: Wanted<'_>) -> Ordering {
         self.beginning.cmp(&wanted.beginning).then_with(|| {
             // What is that short has nothing more to tell but how long it is.
@@ -125,10 +127,16 @@ impl Key {
 
 impl<'a> Wanted<'a> {
     fn new(bytes: &'a [u8]) -> Self {
-        let beginning = match bytes.first_chunk() {
-            Some(first) => u64::from_be_bytes(*first),
-            None => (0..8)
-                .fold(0, |word, at| word << 8 | u64::from(bytes.get(at).copied().unwrap_or(0))),
+        // Two reads that may overlap take less than one for each byte.
+        let beginning = match (bytes.first_chunk(), bytes.first_chunk(), bytes.last_chunk()) {
+            (Some(first), ..) => u64::from_be_bytes(*first),
+            (None, Some(first), Some(last)) => {
+                let (first, last) = (u32::from_be_bytes(*first), u32::from_be_bytes(*last));
+                u64::from(first) << 32 | u64::from(last) << (64 - 8 * bytes.len())
+            }
+            _ => {
+                bytes.iter().zip([56, 48, 40]).map(|(byte, shift)| u64::from(*byte) << shift).sum()
+            }
         };
         Self { beginning, bytes }
     }
@@ -191,9 +199,15 @@ impl Tree {
             self.memory.take(value.len());
             return;
         }
+        self.insert(wanted, value, set_by);
+    }
+
+    /// Binds a key that is not bound.
+    #[inline(never)]
+    fn insert(&mut self, wanted: Wanted<'_>, value: &[u8], set_by: Index) {
         let fresh =
             Bound { key: wanted.to_key(), binding: Binding { value: value.into(), set_by } };
-        self.memory.take(BINDING_BYTES + key.len() + value.len());
+        self.memory.take(BINDING_BYTES + wanted.bytes.len() + value.len());
         self.len += 1;
         let root = self.memory.own(&mut self.root);
         if let Some(beside) = root.insert(wanted, fresh, &mut self.memory) {
@@ -300,6 +314,7 @@ fn put<T>(list: &mut Vec<T>, at: usize, one: T) -> Option<Vec<T>> {
 }
 
 /// The place of a key in a list, or where it belongs; it belongs at `from` or later.
+#[inline(never)]
 fn search<T>(
     list: &[T],
     from: usize,
@@ -340,7 +355,7 @@ impl Node {
     }
 
     /// The place of a key in the list below, or where it belongs.
-    #[inline]
+    #[inline(always)]
     fn find(&self, wanted: Wanted<'_>) -> Result<usize, usize> {
         let mut first = 0;
         for step in [16, 8, 4, 2, 1, 1] {
@@ -350,6 +365,9 @@ impl Node {
             return Err(first);
         }
         match &self.below {
+            Below::Leaf(bound) if bound.get(first).is_some_and(|it| it.key.cmp(wanted).is_eq()) => {
+                Ok(first)
+            }
             Below::Leaf(bound) => search(bound, first, wanted, |bound| &bound.key),
             // The first child has all that no other has, whatever its least key is.
             Below::Branch(children) => search(children, first.max(1), wanted, |child| &child.least),

@@ -201,7 +201,15 @@ impl MemDisk {
 
     /// Lets the disk share the memory of the server's log where both hold the same entries, which changes no byte of
     /// the file. Cheap where there is nothing to share: it is meant to be called after every write, or every so many.
+    #[inline]
     pub fn share(&mut self, log: &RaftLog) {
+        if self.unshared < self.pieces.len() {
+            self.share_pieces(log);
+        }
+    }
+
+    #[inline(never)]
+    fn share_pieces(&mut self, log: &RaftLog) {
         while let Some(piece) = self.pieces.get(self.unshared) {
             if piece.last_index() > Some(log.shared_through()) {
                 return;
@@ -220,11 +228,18 @@ impl MemDisk {
     /// Writes the file anew if a new snapshot has made half of it superfluous. Only the record that names the snapshot
     /// and the entries after it stay. Everything must be synced. The new file replaces the old one as a whole, so a
     /// crash leaves one or the other.
+    #[inline]
     pub fn renew(&mut self) {
-        if !std::mem::take(&mut self.has_new_snapshot) || self.is_damaged || self.is_outside_model()
+        if std::mem::take(&mut self.has_new_snapshot)
+            && !self.is_damaged
+            && !self.is_outside_model()
         {
-            return;
+            self.write_anew();
         }
+    }
+
+    #[inline(never)]
+    fn write_anew(&mut self) {
         let Some(Recovered { hard_state, log, snapshot, .. }) = self.saved() else {
             return;
         };
@@ -285,16 +300,7 @@ impl MemDisk {
         }
         let (count, bytes) = (save.entries.len(), save.entries.payload_bytes());
         if save.snapshot.is_some() || count >= SHARED_ENTRIES_MIN || bytes >= SHARED_BYTES_MIN {
-            self.seal();
-            self.pieces.extend(Piece::of(PlacedSave {
-                at: self.written,
-                synced: self.synced,
-                hard_state,
-                snapshot: save.snapshot.clone(),
-                entries: save.entries.clone(),
-            }));
-            self.written = self.pieces.last().map_or(self.written, Piece::end);
-            self.open = OpenRun::starting_at(self.written);
+            self.append_shared(save, hard_state);
         } else {
             if !self.open.takes(&save.entries) {
                 self.seal();
@@ -305,11 +311,29 @@ impl MemDisk {
                 self.seal();
             }
         }
-        self.hard_state = hard_state.unwrap_or(self.hard_state);
+        if let Some(hard_state) = hard_state {
+            self.hard_state = hard_state;
+        }
+    }
+
+    /// Puts a save after what is there as a piece of its own, which shares the memory of its entries.
+    #[inline(never)]
+    fn append_shared(&mut self, save: &Save, hard_state: Option<HardState>) {
+        self.seal();
+        self.pieces.extend(Piece::of(PlacedSave {
+            at: self.written,
+            synced: self.synced,
+            hard_state,
+            snapshot: save.snapshot.clone(),
+            entries: save.entries.clone(),
+        }));
+        self.written = self.pieces.last().map_or(self.written, Piece::end);
+        self.open = OpenRun::starting_at(self.written);
     }
 
     /// Puts a snapshot in a file of its own. Where all that was written is synced, only the last one before it can
     /// still be asked for.
+    #[inline(never)]
     fn keep_snapshot(&mut self, snapshot: &Arc<Snapshot>) {
         if self.synced == self.written {
             let old = self.snapshots.len().saturating_sub(1);
@@ -320,6 +344,7 @@ impl MemDisk {
     }
 
     /// Ends the open run; the next one begins at its end.
+    #[inline(never)]
     pub(super) fn seal(&mut self) {
         let next = self.open.successor();
         let open = std::mem::replace(&mut self.open, next);

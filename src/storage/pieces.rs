@@ -120,6 +120,7 @@ impl PlacedSave {
 }
 
 impl Outlines {
+    #[inline]
     fn push(&mut self, hard_state: Option<HardState>, entries: usize, unsynced: u64) {
         if let Some(hard) = hard_state {
             self.hard_states.push((self.saves, hard));
@@ -238,6 +239,7 @@ impl OpenRun {
     }
 
     /// Takes a save that stands at its end, written when the file was synced up to `synced`.
+    #[inline(always)]
     pub(super) fn push(&mut self, hard_state: Option<HardState>, entries: &Entries, synced: u64) {
         if let Some(first) = entries.first_index()
             && self.chunk.len() == 0

@@ -6,6 +6,7 @@
 use super::message::Envelope;
 use crate::hash::{KeptHash, hash_of};
 use crate::ids::Tick;
+use crate::room::with_room;
 use serde::Serialize;
 use std::collections::VecDeque;
 use std::fmt;
@@ -44,12 +45,16 @@ impl InFlight {
 /// Messages in flight, in the order of sending.
 #[derive(Debug, Default)]
 pub struct MemTransport {
-    /// By number. The first slot is never empty.
-    slots: VecDeque<Slot>,
+    /// By number.
+    slots: Vec<Slot>,
+    /// The place of the first slot that is not empty, or the end.
+    first: usize,
     /// What arrives by itself, by due tick and then order of sending. None: every message does, in the order of
     /// sending.
     due: Option<VecDeque<(Tick, MessageNumber)>>,
     count: usize,
+    /// While there is no such list, no message is due later than this.
+    latest: Tick,
 }
 
 /// Where a message lies, or lay until it left.
@@ -61,19 +66,23 @@ struct Slot {
     hash: KeptHash,
 }
 
+/// Where a message in flight lies, until the next one is removed.
+#[derive(Clone, Copy, Debug)]
+pub(crate) struct Place(usize);
+
 /// A copy is made to go on: it has room for so many answers.
 const ROOM: usize = 4;
 
 impl Clone for MemTransport {
     fn clone(&self) -> Self {
-        let mut slots = VecDeque::with_capacity(self.slots.len() + ROOM);
-        slots.extend(self.slots.iter().cloned());
-        Self { slots, due: self.due.clone(), count: self.count }
+        let mut slots = Vec::with_capacity(self.used().len() + ROOM);
+        slots.extend_from_slice(self.used());
+        Self { slots, first: 0, due: self.due.clone(), count: self.count, latest: self.latest }
     }
 }
 
-/// Empty slots beyond the number of messages at which the list is tidied.
-const EMPTY_SLACK: usize = 64;
+/// The list is tidied once most slots are empty, and more than this many.
+const EMPTY_SLACK: usize = 48;
 
 impl MemTransport {
     /// How many messages are in flight.
@@ -87,77 +96,123 @@ impl MemTransport {
     }
 
     /// Takes a message; its number must be above all before.
-    #[inline]
     pub fn launch(&mut self, flight: InFlight) {
-        let is_last = match self.slots.back() {
-            None => {
-                self.due = None;
-                true
-            }
-            Some(last) => {
-                let is_later = last.number < flight.number;
-                assert!(is_later, "messages are numbered in the order of sending");
-                last.flight.as_ref().is_some_and(|last| last.due <= flight.due)
-            }
-        };
-        if self.due.is_some() || !is_last || !flight.is_deliverable() {
-            self.list(&flight);
+        let number = flight.number;
+        self.admit(number, flight.is_deliverable().then_some(flight.due));
+        self.slots.push(Slot { number, flight: Some(flight), hash: KeptHash::default() });
+    }
+
+    /// The same for one that nothing holds up.
+    #[inline(always)]
+    pub(crate) fn launch_free(
+        &mut self,
+        number: MessageNumber,
+        envelope: Envelope,
+        sent: Tick,
+        due: Tick,
+    ) {
+        self.admit(number, Some(due));
+        let slots = with_room(&mut self.slots);
+        let flight = InFlight { number, envelope, sent, due, held: false, waiting: false };
+        slots.push(Slot { number, flight: Some(flight), hash: KeptHash::default() });
+    }
+
+    /// Counts a new message, and notes when it arrives, if it does by itself.
+    #[inline(always)]
+    fn admit(&mut self, number: MessageNumber, arrives: Option<Tick>) {
+        let is_later = self.slots.last().is_none_or(|last| last.number < number);
+        assert!(is_later, "messages are numbered in the order of sending");
+        match arrives {
+            Some(due) if self.due.is_none() && self.latest <= due => self.latest = due,
+            _ => self.list(number, arrives),
         }
-        // Room first, so that the message is moved once.
-        let slot =
-            || Slot { number: flight.number, flight: Some(flight), hash: KeptHash::default() };
-        self.slots.extend(std::iter::once_with(slot));
         self.count += 1;
     }
 
     pub fn get(&self, number: MessageNumber) -> Option<&InFlight> {
-        self.slots.get(self.place(number)?)?.flight.as_ref()
+        Some(self.at(self.place(number)?))
     }
 
     /// Takes the message out of flight that arrives next by itself, if it does by now.
-    #[inline]
     pub fn take_due(&mut self, now: Tick) -> Option<InFlight> {
-        let (due, number) = self.next_due()?;
-        if due > now { None } else { self.take(number) }
+        self.take(self.at(self.place_of_next(now)?).number)
     }
 
     /// Takes a message out of flight.
-    #[inline]
     pub fn take(&mut self, number: MessageNumber) -> Option<InFlight> {
-        let is_first = self.slots.front()?.number == number;
-        let place = if is_first { 0 } else { self.place(number)? };
-        let flight = self.slots.get(place)?.flight.as_ref()?;
-        if let Some(due) = &mut self.due {
-            withdraw(due, (flight.due, number));
-        }
-        self.count -= 1;
-        // Most messages arrive in turn. One is moved last of all, and so once.
-        if is_first && self.slots.len() == self.count + 1 {
-            return self.slots.pop_front()?.flight;
-        }
-        self.take_between(place)
+        let place = self.place(number)?;
+        let taken = self.at(place).clone();
+        self.remove(place);
+        Some(taken)
     }
 
+    /// Where the message lies that arrives next by itself, if it does by now.
+    #[inline(always)]
+    pub(crate) fn place_of_next(&self, now: Tick) -> Option<Place> {
+        let (_, number) = self.next_due().filter(|(due, _)| *due <= now)?;
+        if self.due.is_none() { Some(Place(self.first)) } else { self.place(number) }
+    }
+
+    /// Where a message lies. Numbers without a gap are the rule, and then it is where it counts to be.
     #[inline(never)]
-    fn take_between(&mut self, place: usize) -> Option<InFlight> {
-        let taken = self.slots.get_mut(place)?.flight.take();
-        while self.slots.front().is_some_and(|slot| slot.flight.is_none()) {
-            self.slots.pop_front();
+    pub(crate) fn place(&self, number: MessageNumber) -> Option<Place> {
+        let used = self.used();
+        let guess = usize::try_from(number.0.checked_sub(used.first()?.number.0)?).ok()?;
+        let is_right = used.get(guess).is_some_and(|slot| slot.number == number);
+        let found = if is_right {
+            guess
+        } else {
+            used.binary_search_by_key(&number, |slot| slot.number).ok()?
+        };
+        used[found].flight.is_some().then_some(Place(self.first + found))
+    }
+
+    #[inline(always)]
+    pub(crate) fn at(&self, place: Place) -> &InFlight {
+        self.slots[place.0].flight.as_ref().expect("a place holds until a message is removed")
+    }
+
+    /// Takes a message out of flight that is not needed any more.
+    #[inline(always)]
+    pub(crate) fn remove(&mut self, place: Place) {
+        let slot = &mut self.slots[place.0];
+        if let (Some(list), Some(flight)) = (&mut self.due, &slot.flight) {
+            withdraw(list, (flight.due, flight.number));
         }
-        if self.slots.len() > 2 * self.count + EMPTY_SLACK {
+        slot.flight = None;
+        self.count -= 1;
+        // Mostly it was the first, and the next one is there.
+        let next = self.slots.get(place.0 + 1).is_some_and(|next| next.flight.is_some());
+        if next && place.0 == self.first && self.first < EMPTY_SLACK {
+            self.first += 1;
+        } else {
+            self.tidy();
+        }
+    }
+
+    /// Finds the first message, and drops the empty slots if they are many.
+    #[inline(never)]
+    fn tidy(&mut self) {
+        if self.slots.len() - self.count > self.count.max(EMPTY_SLACK) {
             self.slots.retain(|slot| slot.flight.is_some());
+            self.first = 0;
         }
-        taken
+        self.first += self.used().iter().take_while(|slot| slot.flight.is_none()).count();
+    }
+
+    /// The slots from the first message on.
+    fn used(&self) -> &[Slot] {
+        &self.slots[self.first..]
     }
 
     /// The messages in flight, in the order of sending.
     pub fn iter(&self) -> impl DoubleEndedIterator<Item = &InFlight> {
-        self.slots.iter().filter_map(|slot| slot.flight.as_ref())
+        self.used().iter().filter_map(|slot| slot.flight.as_ref())
     }
 
     /// The same, each with the hash of its term and of what it says.
     pub fn iter_hashed(&self) -> impl Iterator<Item = (&InFlight, u64)> {
-        self.slots.iter().filter_map(|slot| {
+        self.used().iter().filter_map(|slot| {
             let flight = slot.flight.as_ref()?;
             let Envelope { from: _, to: _, term, message } = &flight.envelope;
             Some((flight, slot.hash.get(|| hash_of((term, message)))))
@@ -191,19 +246,20 @@ impl MemTransport {
     }
 
     /// The message that arrives next by itself, and when.
-    #[inline]
+    #[inline(always)]
     pub fn next_due(&self) -> Option<(Tick, MessageNumber)> {
         match &self.due {
-            None => self.slots.front()?.flight.as_ref().map(|first| (first.due, first.number)),
+            None => {
+                self.slots.get(self.first)?.flight.as_ref().map(|first| (first.due, first.number))
+            }
             Some(due) => due.front().copied(),
         }
     }
 
     /// Moves a message's due tick; it keeps its place in the order of sending.
     pub fn set_due(&mut self, number: MessageNumber, due: Tick) {
-        let place = self.place(number);
-        let slot = place.and_then(|place| self.slots.get_mut(place));
-        let Some(flight) = slot.and_then(|slot| slot.flight.as_mut()) else {
+        let Some(flight) = self.place(number).and_then(|place| self.slots[place.0].flight.as_mut())
+        else {
             return;
         };
         flight.due = due;
@@ -222,12 +278,17 @@ impl MemTransport {
         self.list_anew();
     }
 
-    /// Keeps the order of arrival as a list from now on, with this message in it.
+    /// Keeps the order of arrival as a list from now on, with that of a new message in it, if it arrives by itself. One
+    /// that is alone in flight needs no list.
     #[inline(never)]
-    fn list(&mut self, flight: &InFlight) {
+    fn list(&mut self, number: MessageNumber, arrives: Option<Tick>) {
+        if let (Some(due), true) = (arrives, self.is_empty()) {
+            (self.due, self.latest) = (None, due);
+            return;
+        }
         let mut due = self.due.take().unwrap_or_else(|| self.arrivals().collect());
-        if flight.is_deliverable() {
-            put(&mut due, (flight.due, flight.number));
+        if let Some(tick) = arrives {
+            put(&mut due, (tick, number));
         }
         self.due = Some(due);
     }
@@ -236,6 +297,7 @@ impl MemTransport {
         let mut due: Vec<_> = self.arrivals().collect();
         let is_as_sent = due.len() == self.count && due.is_sorted();
         due.sort_unstable();
+        self.latest = due.last().map_or(Tick(0), |(last, _)| *last);
         self.due = (!is_as_sent).then(|| due.into());
     }
 
@@ -243,16 +305,6 @@ impl MemTransport {
     fn arrivals(&self) -> impl Iterator<Item = (Tick, MessageNumber)> {
         let arrives = self.iter().filter(|flight| flight.is_deliverable());
         arrives.map(|flight| (flight.due, flight.number))
-    }
-
-    /// Where a message lies. Numbers without a gap are the rule, and then it is where it counts to be.
-    fn place(&self, number: MessageNumber) -> Option<usize> {
-        let first = self.slots.front()?.number;
-        let guess = usize::try_from(number.0.checked_sub(first.0)?).ok()?;
-        if self.slots.get(guess).is_some_and(|slot| slot.number == number) {
-            return Some(guess);
-        }
-        self.slots.binary_search_by_key(&number, |slot| slot.number).ok()
     }
 }
 

@@ -187,6 +187,7 @@ impl Rules {
     }
 
     /// What a decision is under these rules, and the rule that is off and would have decided otherwise.
+    #[inline(always)]
     pub fn judge<V: PartialEq>(self, decide: impl Fn(Self) -> V) -> (V, Option<RuleName>) {
         // Named here, so that a compiler leaves out the tests of single rules: mostly all are in force.
         if self == Self::ALL {
