@@ -20,8 +20,6 @@ use crate::node::{ChangeKind, MemberChange};
 use crate::rng::SeededRng;
 use crate::transport::{InFlight, MessageKind};
 use std::collections::BTreeMap;
-use std::fmt;
-use std::io::Write as _;
 use std::sync::Arc;
 
 /// How many ticks later than others a late message comes, at most.
@@ -75,7 +73,7 @@ impl Schedule {
             rotted: NodeSet::EMPTY,
             values: 0,
             numbered: BTreeMap::new(),
-            keys: (1..=KEYS).map(|key| bytes(format_args!("k{key}"))).collect(),
+            keys: (1..=KEYS).map(|key| word(b'k', &[key])).collect(),
         }
     }
 
@@ -99,12 +97,16 @@ impl Schedule {
             return;
         }
         let mut kinds = std::mem::take(&mut self.kinds);
-        for kind in kinds.iter_mut().filter(|kind| kind.due <= now) {
-            Moment { schedule: self, cluster, now, rng: &mut kind.rng, actions }.inject(kind.fault);
-            kind.due = now + kind.rng.range(1..=2 * kind.every);
+        let mut next = u64::MAX;
+        for kind in &mut kinds {
+            if kind.due <= now {
+                Moment { schedule: self, cluster, now, rng: &mut kind.rng, actions }
+                    .inject(kind.fault);
+                kind.due = now + kind.rng.range(1..=2 * kind.every);
+            }
+            next = next.min(kind.due);
         }
-        self.next_fault = kinds.iter().map(|kind| kind.due).min();
-        self.kinds = kinds;
+        (self.next_fault, self.kinds) = (Some(next), kinds);
     }
 }
 
@@ -118,6 +120,7 @@ struct Moment<'a> {
 }
 
 impl Moment<'_> {
+    #[inline(never)]
     fn inject(&mut self, fault: Fault) {
         match fault {
             Fault::Loss | Fault::Repetition | Fault::Delay | Fault::Queue | Fault::SlowDisk => {}
@@ -377,11 +380,11 @@ impl Moment<'_> {
             (Fault::Requests, 2) => Request::Delete { key },
             // Several that arrive together.
             (Fault::Requests, 3) => {
-                let value = |nth: u64| bytes(format_args!("v{value}.{nth}"));
+                let value = |nth: u64| word(b'v', &[value, nth]);
                 let set = |nth| Request::Set { key: Arc::clone(&key), value: value(nth) };
                 Request::Together((1..=3).map(set).collect())
             }
-            _ => Request::Set { key, value: bytes(format_args!("v{value}")) },
+            _ => Request::Set { key, value: word(b'v', &[value]) },
         };
         let asked =
             if at_leader || fault == Fault::Load { Asked::Leader } else { Asked::Node(node) };
@@ -425,7 +428,7 @@ impl Moment<'_> {
             last.clone()
         } else {
             let number = 1 + last.and_then(Request::serial).map_or(0, |serial| serial.number);
-            let (key, value) = (self.key(key), bytes(format_args!("c{client}.{number}")));
+            let (key, value) = (self.key(key), word(b'c', &[client, number]));
             let what = Arc::new(Request::Set { key, value });
             Request::Numbered { serial: Serial { client, number }, what }
         };
@@ -458,14 +461,24 @@ impl Moment<'_> {
     }
 }
 
-/// The bytes of a short text, made without a `String`: most injected actions write something.
-fn bytes(text: fmt::Arguments<'_>) -> Arc<[u8]> {
-    const MOST: usize = 48;
-    let mut bytes = [0; MOST];
-    let mut left = bytes.as_mut_slice();
-    left.write_fmt(text).expect("a letter and two numbers");
-    let length = MOST - left.len();
-    Arc::from(&bytes[..length])
+/// `v12`, or `v12.3`. Most injected actions write one, and `format!` would take a fiftieth of a run.
+fn word(letter: u8, numbers: &[u64]) -> Arc<[u8]> {
+    let mut text = [0; 48];
+    let mut first = text.len();
+    for mut number in numbers.iter().rev().copied() {
+        loop {
+            first -= 1;
+            text[first] = b"0123456789"[usize::try_from(number % 10).unwrap_or_default()];
+            number /= 10;
+            if number == 0 {
+                break;
+            }
+        }
+        first -= 1;
+        text[first] = b'.';
+    }
+    text[first] = letter;
+    Arc::from(&text[first..])
 }
 
 fn tear(number: u64, drawn: u64) -> Tear {

@@ -178,7 +178,7 @@ impl<'a> Trial<'a> {
 
     /// Carries out an action, or nothing of it where it is impossible or the run is over, and hears every event. While
     /// a condition is looked for, several ticks are as many actions.
-    pub(super) fn act_and_hear(&mut self, action: Action, hear: &mut dyn FnMut(&Stamped)) {
+    pub(super) fn act_and_hear(&mut self, action: Action, hear: &mut impl FnMut(&Stamped)) {
         let ticks = match action {
             Action::Tick(ticks) if self.awaited.is_some() => ticks,
             _ => return self.act_wholly(action, hear),
@@ -188,11 +188,11 @@ impl<'a> Trial<'a> {
         }
     }
 
-    fn act_wholly(&mut self, action: Action, hear: &mut dyn FnMut(&Stamped)) {
+    fn act_wholly(&mut self, action: Action, hear: &mut impl FnMut(&Stamped)) {
         if self.is_over {
             return;
         }
-        let Ok(mut plan) = Plan::new(&action, &self.cluster) else {
+        let Ok(plan) = &mut Plan::new(&action, &self.cluster) else {
             return;
         };
         let (from, passes_time) = (self.view().now().0, matches!(action, Action::Tick(_)));
@@ -248,7 +248,7 @@ impl<'a> Trial<'a> {
         self.act_and_hear(action, &mut |_| {});
     }
 
-    fn check(&mut self, hear: &mut dyn FnMut(&Stamped)) {
+    fn check(&mut self, hear: &mut impl FnMut(&Stamped)) {
         let view = self.cluster.view();
         let events = &self.happenings.events;
         let known = self.checker.violations().len();
