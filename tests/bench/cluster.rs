@@ -9,9 +9,8 @@ mod figures;
 use figures::{cpu_seconds, report};
 use granary::check::Checker;
 use granary::cluster::action::{Action, Asked, NodeAction, Nodes, Request};
-use granary::cluster::{Cluster, Fact, Happenings, Setup, Step};
+use granary::cluster::{Cluster, Happenings, NodeView, Setup, Step};
 use granary::ids::{Index, NodeId};
-use granary::node::Event;
 use granary::node::settings::NodeSettings;
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -108,8 +107,6 @@ struct Bench {
     checker: Option<Checker>,
     happenings: Happenings,
     leader: NodeId,
-    /// How far each node has applied, from its events.
-    applied: Vec<Index>,
     /// The index of the last entry that is no command.
     base: Index,
     sent: u64,
@@ -125,13 +122,11 @@ impl Bench {
             ..NodeSettings::default()
         };
         let cluster = Cluster::new(Setup { nodes, node, ..Setup::default() });
-        let applied = vec![Index::ZERO; usize::try_from(nodes).expect("a small number")];
         let mut bench = Self {
             cluster,
             checker: None,
             happenings: Happenings::default(),
             leader: NodeId(1),
-            applied,
             base: Index(1),
             sent: 0,
             told: Index::ZERO,
@@ -141,25 +136,15 @@ impl Bench {
         {
             bench.cluster.act(&action, &mut bench.happenings).expect("an election");
         }
-        bench.observe();
+        bench.happenings.events.clear();
         assert_eq!(bench.done(), 0, "every node has applied the leader's no-op");
         bench
     }
 
     /// How many commands every node has applied.
     fn done(&self) -> u64 {
-        let least = self.applied.iter().min().expect("a cluster has nodes");
-        least.above(self.base)
-    }
-
-    fn observe(&mut self) {
-        for event in &self.happenings.events {
-            if let (Fact::Node(Event::Applied { last, .. }), Some(node)) = (&event.fact, event.node)
-            {
-                self.applied[node.slot()] = *last;
-            }
-        }
-        self.happenings.events.clear();
+        let applied = self.cluster.view().nodes().map(NodeView::applied_index);
+        applied.min().expect("a cluster has nodes").above(self.base)
     }
 
     fn rounds(&mut self, count: u64) {
@@ -173,9 +158,10 @@ impl Bench {
         while self.cluster.is_mid_tick() {
             self.step(&Step::Part);
         }
-        self.observe();
+        self.happenings.events.clear();
     }
 
+    #[inline(always)]
     fn step(&mut self, step: &Step) {
         let before = self.happenings.events.len();
         self.cluster.perform(step, &mut self.happenings).expect("the step can be done");
@@ -186,10 +172,14 @@ impl Bench {
 
     fn commit(&mut self, count: u64, window: u64) {
         let end = self.sent + count;
-        while self.done() < end {
+        loop {
+            let done = self.done();
+            if done >= end {
+                return;
+            }
             let sent = self.sent;
             // All that may be sent now arrives together.
-            let next = end.min(self.done() + window);
+            let next = end.min(done + window);
             if next > sent {
                 let requests = Request::Together((sent..next).map(request).collect());
                 self.step(&Step::Submit(Asked::Node(self.leader), requests));
@@ -205,7 +195,8 @@ impl Bench {
 
     /// Whether the leader has applied all that was sent, and is not yet known to have told.
     fn leader_is_ahead(&mut self) -> bool {
-        let applied = self.applied[self.leader.slot()];
+        let applied =
+            self.cluster.view().node(self.leader).map_or(Index::ZERO, NodeView::applied_index);
         let is_news = applied > self.told && applied.above(self.base) == self.sent;
         if is_news {
             self.told = applied;
