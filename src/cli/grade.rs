@@ -34,7 +34,7 @@ pub fn grade(args: &GradeArgs) -> Result<u8> {
     let exercise = sources::read(&args.exercise)?;
     let exercise = Exercise::of(exercise.play)
         .map_err(|why| anyhow!("{}: {}", exercise.name, visible(&why)))?;
-    let files = args.files.iter().map(|file| plays_in(file)).collect::<Result<Vec<_>>>()?.concat();
+    let files = args.files.iter().map(|file| files_in(file)).collect::<Result<Vec<_>>>()?.concat();
     let graded: Vec<_> = files.iter().map(|file| graded(&exercise, file)).collect();
     let width = |text: &dyn Fn(&(String, Grade)) -> usize| {
         graded.iter().map(text).filter(|width| *width <= NAME_MAX).max().unwrap_or(0)
@@ -89,21 +89,24 @@ pub fn hand_out(exercise: &OsStr) -> Result<u8> {
     Ok(FINE)
 }
 
-/// The plays in a folder, in the order of their names; of a file itself alone.
-fn plays_in(file: &OsStr) -> Result<Vec<OsString>> {
+/// All that is in a folder and not hidden, in the order of the names; of a file itself alone. Mail programs and editors
+/// change endings, and a file without a line would count as a student who handed in nothing.
+fn files_in(file: &OsStr) -> Result<Vec<OsString>> {
     let path = Path::new(file);
     if !path.is_dir() {
         return Ok(vec![file.to_owned()]);
     }
     let entries = path.read_dir().with_context(|| visible(&file.to_string_lossy()).into_owned())?;
     let paths = entries.filter_map(|entry| Some(entry.ok()?.path()));
-    let is_play = |path: &PathBuf| path.extension().is_some_and(|end| end == "play");
-    let mut plays: Vec<_> = paths.filter(is_play).map(PathBuf::into_os_string).collect();
-    plays.sort_unstable();
-    if plays.is_empty() {
-        bail!("{}: there is no file that ends in .play", visible(&file.to_string_lossy()));
+    let is_shown = |path: &PathBuf| {
+        path.file_name().is_some_and(|name| !name.as_encoded_bytes().starts_with(b"."))
+    };
+    let mut files: Vec<_> = paths.filter(is_shown).map(PathBuf::into_os_string).collect();
+    files.sort_unstable();
+    if files.is_empty() {
+        bail!("{}: there is no file in this folder", visible(&file.to_string_lossy()));
     }
-    Ok(plays)
+    Ok(files)
 }
 
 fn graded(exercise: &Exercise, file: &OsStr) -> (String, Grade) {

@@ -49,17 +49,17 @@ fn sheet(name: &str, play: Play, out: &mut Output) {
     out.line(&format!("{title}{gap}Name: {}", "_".repeat(24)));
     let mut simulation = Simulation::open(OpenPlay::new("", play));
     let mut number = 0;
+    // A chapter's title waits for the first thing that stands below it.
+    let mut chapter = None;
     while simulation.begin_next_of_play() {
         simulation.work_off();
         let Some((open, done)) = simulation.play() else { break };
         let statements = &open.play.statements;
         match &statements[done - 1].what {
-            Instruction::Chapter(_, title) => {
-                out.line("");
-                out.line(title);
-            }
+            Instruction::Chapter(_, title) => chapter = Some(title.to_string()),
             Instruction::Ask(question) => {
                 number += 1;
+                heading(chapter.take(), out);
                 ask(number, question, out);
             }
             // From here the play goes on more than once.
@@ -69,11 +69,19 @@ fn sheet(name: &str, play: Play, out: &mut Output) {
                 let has_entries =
                     simulation.view().nodes().any(|node| node.log().last_index() > Index::ZERO);
                 if has_entries && statements[done..].iter().any(|next| returns(&next.what)) {
+                    heading(chapter.take(), out);
                     logs(simulation.view(), out);
                 }
             }
             _ => {}
         }
+    }
+}
+
+fn heading(title: Option<String>, out: &mut Output) {
+    if let Some(title) = title {
+        out.line("");
+        out.line(&title);
     }
 }
 

@@ -106,11 +106,24 @@ fn an_exercise_whose_solution_fails_is_not_handed_out() {
 }
 
 #[test]
-fn a_folder_stands_for_the_plays_in_it() {
+fn each_file_of_a_folder_gets_a_line_whatever_it_is_called() {
     let (first, second) = (hand_in("Student 1", SOLVED), hand_in("Student 2", ""));
-    let files = [("b.play", second.as_bytes()), ("a.play", first.as_bytes()), ("notes", b"")];
+    let files = [
+        ("b.play.txt", second.as_bytes()),
+        ("a.play", first.as_bytes()),
+        ("c.pdf", b"%PDF"),
+        (".hidden", b""),
+    ];
     let (folder, class) = (Folder::with(&[("e.play", EXERCISE.as_bytes())]), Folder::with(&files));
     let ran = run(&["grade", &folder.word("e.play"), &class.word("")]);
-    assert_eq!(ran.out.lines().count(), 3, "{}{}", ran.out, ran.err);
-    assert!(ran.out.starts_with("reached      Student 1  a.play"), "{}", ran.out);
+    let expected = [
+        "reached      Student 1  a.play",
+        "not reached  Student 2  b.play.txt",
+        "unreadable   ?          c.pdf",
+        "1 of 3 reached",
+    ];
+    assert_eq!(ran.out.lines().count(), expected.len(), "{}{}", ran.out, ran.err);
+    for (line, expected) in ran.out.lines().zip(expected) {
+        assert!(line.starts_with(expected), "{}", ran.out);
+    }
 }

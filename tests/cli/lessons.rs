@@ -101,6 +101,7 @@ fn a_sheet_for_students_has_every_question_and_gives_nothing_away() {
     ] {
         assert!(sheet.out.contains(words), "{words}:\n{}", sheet.out);
     }
+    assert!(!sheet.out.contains("What to remember"), "a heading with nothing below it");
     let nothing = run(&["figure-7", "--hand-out"]);
     assert_eq!((nothing.code, nothing.out.as_str()), (2, ""));
     assert!(nothing.err.contains("asks nothing"), "{}", nothing.err);
