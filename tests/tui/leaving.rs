@@ -134,7 +134,7 @@ fn lecture_at(words: &str) -> TestWindow {
 
 #[test]
 fn a_new_leader_gets_no_credit_for_what_the_old_one_committed() {
-    let mut window = lecture_at("Now all five logs have the same commands");
+    let mut window = lecture_at("Now all logs are the same");
     window.keys("s s s s s s");
     let commit = window.view().nodes().map(|node| node.commit_index().0).max();
     assert_eq!(commit, Some(2), "s1 commits both commands itself");
@@ -165,7 +165,7 @@ pub fn told_again(window: &TestWindow) -> [Vec<String>; 2] {
 
 #[test]
 fn nobody_is_said_to_have_changed_the_settings_with_which_the_servers_act() {
-    let mut window = lecture_at("Now all five logs have the same commands");
+    let mut window = lecture_at("Now all logs are the same");
     let before = window.app.simulation.feed().len();
     window.line("crash leader");
     let [told, again] = told_again(&window);
