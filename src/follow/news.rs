@@ -30,6 +30,9 @@ pub fn because(event: &Stamped, because: &str) -> String {
     match event.fact {
         Fact::Losing(_) | Fact::Lost { why: Loss::Rule, .. } => "no connection stands there",
         Fact::Keeping(_) => "a connection stands there",
+        Fact::Crashed { how: crate::cluster::event::CrashKind::Plain } => {
+            "its process has ended; it keeps what was synced"
+        }
         Fact::Lost { why: Loss::Dropped, .. } => "it never arrived",
         Fact::Paused => "it has written nothing down for some time",
         Fact::Resumed => "it writes down again what it does",

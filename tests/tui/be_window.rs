@@ -34,7 +34,10 @@ fn it_asks_shows_why_and_goes_on() {
     reads(&mut window, "s1 asks for your vote in term 1. Its log is empty.");
     assert_eq!(vote(&window), None, "nothing is done before the answer");
     window.keys("A").sees("Right.");
-    reads(&mut window, "s3 votes for s1 in term 1: both logs are empty (§5.4.1).");
+    reads(
+        &mut window,
+        "s3 votes for s1 in term 1: it was free to vote, and both logs are empty (§5.4.1).",
+    );
     window.sees("you are s3: 1 of 1 right");
     assert_eq!(vote(&window), Some(NodeId(1)));
     // Nothing ran before, so nothing goes on by itself.

@@ -3,7 +3,7 @@
 use crate::window::TestWindow;
 use granary::cluster::Stamped;
 use granary::cluster::event::Fact;
-use granary::explain::explain;
+use granary::explain::{explain, explain_as};
 use granary::ids::NodeId;
 use granary::play::verbs::verbs;
 use granary::tui::input::{Key, KeyCode};
@@ -216,8 +216,9 @@ fn the_reason_below_a_row_belongs_to_what_the_row_says() {
                     return reason.contains(&why.clause(from, to));
                 }
                 // Of several servers it begins with "they" or "their".
-                let because = if row.others.is_empty() {
-                    &*explained.because
+                let of_all = explain_as(event, row.wording()).because;
+                let because = if row.others.is_empty() || reason.contains(&of_all) {
+                    &*of_all
                 } else {
                     explained.because.splitn(4, ' ').last().unwrap_or_default()
                 };
@@ -249,7 +250,10 @@ fn what_several_servers_did_has_no_reason_of_one() {
             let reason = StepWords::of(&view, row, &step, 90).reason();
             let is_of_one = reason.contains("because it ") || reason.contains("because its ");
             let is_of_message = OF_MESSAGES.iter().any(|begin| reason.contains(begin));
-            assert!(!is_of_one || is_of_message, "{}: {reason}", play.name);
+            // Where the reasons differ, one server's is told with its name.
+            let names_one =
+                step[0].node.is_some_and(|node| reason.starts_with(&format!("{node} ")));
+            assert!(!is_of_one || is_of_message || names_one, "{}: {reason}", play.name);
             assert!(!reason.contains(" its leader "), "{}: {reason}", play.name);
             several += 1;
         }
@@ -265,7 +269,9 @@ fn where_several_do_the_same_for_other_reasons_it_says_whose_reason_it_is() {
     focus(&mut window, Pane::Why);
     window.press(Key::char('/'));
     window.keys("vote for s2 Enter").sees("s3 s4 s5 enter term 2, vote for s2");
-    window.sees("s3 votes for s2 because both logs end at #3 of term 1 (§5.4.1)");
+    window.sees(
+        "s3 votes for s2 because it was free to vote, and both logs end at #3 of term 1 (§5.4.1)",
+    );
 }
 
 #[test]

@@ -176,12 +176,11 @@ pub(super) fn repeated(retry: Retry, wording: Wording) -> Sentence {
     )
 }
 
-pub(super) fn crashed(how: CrashKind) -> Sentence {
+pub(super) fn crashed(how: CrashKind, since: &str) -> Sentence {
     match how {
-        CrashKind::Plain => told(
-            "crashes",
-            "it was made to; its memory is gone, and its disk keeps what was synced",
-        ),
+        CrashKind::Plain => {
+            told("crashes", format!("{since}; it loses its memory and keeps what was synced"))
+        }
         CrashKind::AtSync => told(
             "crashes between a write and its sync",
             "its memory and the save not yet synced are gone; what was synced before stays",

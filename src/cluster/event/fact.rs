@@ -302,7 +302,7 @@ impl Fact {
                 .and(&format!("({request})"))
             }
             Self::Answered { request, ref outcome } => say::answered(&request.to_string(), outcome),
-            Self::Crashed { how } | Self::Torn { how } => say::crashed(how),
+            Self::Crashed { how } | Self::Torn { how } => say::crashed(how, &since),
             Self::Restarted { hard_state: HardState { term, vote }, last } => {
                 let vote = vote.map_or("no vote".to_owned(), |to| format!("its vote for {to}"));
                 told(

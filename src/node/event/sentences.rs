@@ -49,8 +49,10 @@ impl Event {
             )
             .and(&format!("in term {term}")),
             Self::VoteGranted { to, term, mine, theirs } => {
-                told(format!("vote{s} for {to}"), compared(to, theirs, mine))
-                    .and(&format!("in term {term}"))
+                // Not "has not voted": a request can come twice, and with a rule off a vote can be forgotten.
+                let free = wording.of("it was free to vote", "they were free to vote");
+                let because = format!("{free}, and {}", compared(to, theirs, mine, wording));
+                told(format!("vote{s} for {to}"), because).and(&format!("in term {term}"))
             }
             Self::VoteDenied { to, term, why } => {
                 told(format!("refuse{s} to vote for {to}"), why.clause(to, term, wording))
@@ -214,7 +216,7 @@ impl Event {
             .and(&format!("in term {term}")),
             Self::PrevoteGranted { to, term, mine, theirs } => told(
                 format!("would vote for {to}"),
-                format!("{it} hear{s} no leader, and {}", compared(to, theirs, mine)),
+                format!("{it} hear{s} no leader, and {}", compared(to, theirs, mine, wording)),
             )
             .and(&format!("in term {term}")),
             Self::PrevoteDenied { to, term, why } => {

@@ -173,17 +173,28 @@ pub fn sign<T: Ord>(left: &T, right: &T) -> &'static str {
 }
 
 /// `s1's log is longer: #7 > #5, both end in term 3`: how a candidate's log compares with the voter's own.
-pub fn compared(candidate: NodeId, theirs: LogPosition, mine: LogPosition) -> String {
+pub fn compared(
+    candidate: NodeId,
+    theirs: LogPosition,
+    mine: LogPosition,
+    wording: Wording,
+) -> String {
+    let logs = if wording.plural.is_empty() {
+        "both logs".to_owned()
+    } else {
+        format!("their logs and {candidate}'s")
+    };
     let lengths = format!("#{} {} #{}", theirs.index, sign(&theirs.index, &mine.index), mine.index);
     if theirs.term != mine.term {
         let is = if theirs.term > mine.term { "more up-to-date" } else { "behind" };
         format!("{candidate}'s log is {is}: last term {}", against(theirs.term, mine.term))
     } else if theirs.index == mine.index && mine.index == Index::ZERO {
-        "both logs are empty".to_owned()
+        format!("{logs} are empty")
     } else if theirs.index == mine.index {
-        format!("both logs end at {}", place(mine))
+        format!("{logs} end at {}", place(mine))
     } else {
         let size = if theirs.index > mine.index { "longer" } else { "shorter" };
-        format!("{candidate}'s log is {size}: {lengths}, both end in term {}", mine.term)
+        let both = wording.of("both", "all");
+        format!("{candidate}'s log is {size}: {lengths}, {both} end in term {}", mine.term)
     }
 }

@@ -135,7 +135,7 @@ impl VoteDenial {
         self,
         candidate: NodeId,
         term: Term,
-        Wording { it, has, .. }: Wording,
+        wording @ Wording { it, has, .. }: Wording,
     ) -> String {
         match self {
             Self::StaleTerm { theirs } => {
@@ -144,7 +144,7 @@ impl VoteDenial {
             Self::AlreadyVoted { to } => {
                 format!("{it} {has} already voted for {to} in term {term}")
             }
-            Self::LogBehind { mine, theirs } => compared(candidate, theirs, mine),
+            Self::LogBehind { mine, theirs } => compared(candidate, theirs, mine, wording),
         }
     }
 }
@@ -218,7 +218,7 @@ impl PrevoteDenial {
                 format!("{it} {is} in a higher term already: {}", against(mine, term))
             }
             Self::HearsLeader(heard) => heard.clause(me, wording),
-            Self::LogBehind { mine, theirs } => compared(asker, theirs, mine),
+            Self::LogBehind { mine, theirs } => compared(asker, theirs, mine, wording),
         }
     }
 }
