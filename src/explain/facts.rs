@@ -169,6 +169,15 @@ impl<'a> Facts<'a> {
         newer.and(self.view.members().voters).len() >= self.reach.quorum()
     }
 
+    /// Whether a server leads although the others have gone on: another leads a higher term, or the majority that it
+    /// reaches accepts nothing new from it.
+    pub fn is_stale_leader(&self, node: NodeView<'_>) -> bool {
+        let term = |node: NodeView<'_>| node.hard_state().term;
+        node.role() == Some(Role::Leader)
+            && (self.leader.map(term) > Some(term(node))
+                || self.reach.has_majority(node.id()) && self.is_left_behind(node))
+    }
+
     /// Whom a leader counts as holders of an index, or will count once the replies have arrived that are in flight.
     pub fn counted_soon(&self, leader: NodeView<'_>, index: Index) -> NodeSet {
         let (id, term) = (leader.id(), leader.hard_state().term);

@@ -4,7 +4,6 @@
 //! These steps take the place of the model solution, so a hand-in cannot change where the exercise begins, what is
 //! allowed in it, or what it asks for. Reads and writes no files.
 
-use super::lesson::Claim;
 use super::runner::{NoObserver, Observer, Verdict, run_play};
 use super::saving::statements_since;
 use super::session_line::FIRST;
@@ -261,10 +260,7 @@ impl Simulation {
             text += line;
             text.push('\n');
         }
-        let claim = self.story.student.claim.as_ref();
-        let was_right =
-            claim.is_some_and(|(at, claim)| *at == goal && matches!(claim, Claim::Right { .. }));
-        if was_right || self.claim().is_some() {
+        if self.claims_impossible() {
             text.extend(["mark ", IMPOSSIBLE, "\n"]);
         }
         Some(text).filter(|text| text.len() <= TEXT_BYTES_MAX)

@@ -59,6 +59,13 @@ impl Simulation {
             .or_else(|| first_noop(facts, before).map(Surprise::from))
     }
 
+    /// What a no-op is, where one stands in the logs and the story has none: it needs a word beside any other surprise.
+    pub fn surprising_noop(&self, facts: &Facts<'_>) -> Option<String> {
+        let at = self.story.fork_at(&self.history);
+        let left_story = self.story.left.as_ref().filter(|left_story| left_story.at == at)?;
+        first_noop(facts, &left_story.run).filter(|_| self.went_on_otherwise())
+    }
+
     /// The last invariant that was violated since, and the rules that are off.
     fn broken(&self, before: &Run) -> Option<Surprise> {
         let broken = self.violations().get(before.checker().violations().len()..)?.last()?;
@@ -215,7 +222,9 @@ fn first_noop(facts: &Facts<'_>, before: &Run) -> Option<String> {
     let log = facts.leader?.log();
     let has_one = log.iter().any(|entry| entry.payload == Payload::Noop);
     let is_new = !before.view().setup().node.noop && has_one;
-    is_new.then(|| "nop is an empty entry: each new leader appends one (§8).".to_owned())
+    is_new.then(|| {
+        "nop is an empty entry: real leaders append one (§8). The story leaves it out.".to_owned()
+    })
 }
 
 /// Why elections go on without a winner: all timeouts are equal, or messages take too long.

@@ -47,9 +47,17 @@ impl<'a> StepWords<'a> {
             let to: NodeSet = receivers(view, row, first).into_iter().collect();
             let kind = kind.name();
             let what = format!("{from}'s {kind} to {} is lost{times}", nodes(to));
-            // The lanes show who never got it.
-            let is_short = columns(&what) <= room;
-            let what = if is_short { what } else { format!("{from}'s {kind} is lost{times}") };
+            // Others of the same kind may have arrived, so the short forms still say which or how many did not.
+            let what = match to.len() {
+                _ if columns(&what) <= room => what,
+                1 => format!("{from}->{} {kind} lost{times}", nodes(to)),
+                count => {
+                    let kinds = kind
+                        .strip_suffix('y')
+                        .map_or(format!("{kind}s"), |stem| format!("{stem}ies"));
+                    format!("{count} of {from}'s {kinds} are lost{times}")
+                }
+            };
             return words(what, Vec::new());
         }
         let other = |place: &usize| view.simulation.feed().get(*place).and_then(|event| event.node);

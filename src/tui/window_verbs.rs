@@ -8,7 +8,7 @@ use super::prompt::Candidate;
 use super::sheets::lessons;
 use crate::cluster::event::{EVENTS, RequestId};
 use crate::explain::why::Question;
-use crate::ids::{Index, NodeId};
+use crate::ids::{Index, NODES_MAX, NodeId};
 use crate::play::mistake::nearest;
 use crate::play::verbs::{verb_named, verbs};
 use crate::simulation::{ShippedPlay, all_shipped};
@@ -121,14 +121,21 @@ pub fn read(line: &str) -> Option<Result<WindowCommand, String>> {
 }
 
 /// Why a line is not understood that begins with no verb at all: neither one of the window nor a word of which the
-/// language has more to say.
-pub fn not_a_verb(line: &str) -> Option<String> {
+/// language has more to say. The cluster has this many servers.
+pub fn not_a_verb(line: &str, nodes: usize) -> Option<String> {
     let is_of_word = |letter: char| letter.is_alphanumeric() || letter == '-' || letter == '_';
     let word = line.trim_start().split(|letter| !is_of_word(letter)).next().unwrap_or("");
     let word = &*word.to_ascii_lowercase();
     if word == "cluster" {
-        let begun = "this cluster has begun: `add s6` adds a server, and `granary-tui --nodes 7` begins with seven";
-        return Some(begun.to_owned());
+        let next = nodes as u64 + 1;
+        let add = if next <= NODES_MAX {
+            format!("`add s{next}` adds a server, and ")
+        } else {
+            String::new()
+        };
+        return Some(format!(
+            "this cluster has begun: {add}`granary-tui --nodes 7` begins with seven"
+        ));
     }
     if word.is_empty() || verb_named(word).is_some() {
         return None;

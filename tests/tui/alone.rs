@@ -1,6 +1,10 @@
 //! What somebody stumbled over who learned alone, with nothing but the window.
 
+use crate::lessons::{first_task, reads};
 use crate::window::TestWindow;
+use granary::tui::input::{Input, Key, KeyCode};
+use granary::tui::panes::Pane;
+use granary::tui::update::LoopRequest;
 
 /// An alarm stops in the middle of a tick.
 #[test]
@@ -70,7 +74,10 @@ fn a_click_in_time_shows_what_happened_there() {
     let mut window = TestWindow::of(3).sized(120, 40);
     window.line("elect s1; settle; tick 40").keys("Tab Tab Tab Up Up Up");
     assert!(!window.app.ui.follows_newest);
-    window.click_on("─ Time").keys("Esc b");
+    let (before, area) = (window.view().now(), window.layout().inner(Pane::Time));
+    window.give(&Input::Click { column: area.x + 12, row: area.y });
+    window.work_off();
+    assert!(window.view().now() < before, "{}", window.shown());
     assert!(window.app.ui.follows_newest);
 }
 
@@ -117,4 +124,176 @@ fn two_tries_are_compared_at_the_same_tick() {
 fn the_help_finds_first_what_is_called_that() {
     let mut window = TestWindow::of(3);
     window.keys("? r u l e Enter").sees("Begin with these");
+}
+
+/// All pages of the comparison with the chosen branch.
+fn comparison(window: &mut TestWindow) -> Vec<String> {
+    let mut pages = vec![window.keys("c").column()];
+    while window.column().contains("more line") {
+        pages.push(window.keys("c").column());
+    }
+    pages
+}
+
+#[test]
+fn a_comparison_is_of_the_moment_that_it_announces_and_begins_with_the_network() {
+    let mut window = TestWindow::of(5);
+    window.line("tick 16").keys("p 12|345 Enter c x=9 Enter").line("tick 24");
+    window.keys("u u u c x=9 Enter s s s B").sees("c compares both at tick 19.");
+    let pages = comparison(&mut window);
+    let first = "at tick 19 network: no link cut here, split 12│345 there s2: store has x=9 here, no x there";
+    assert!(pages[0].contains(first), "{pages:#?}");
+    // No page ends within a sentence.
+    for page in &pages[..pages.len() - 1] {
+        assert!(page.contains(" there c: "), "{page}");
+    }
+}
+
+#[test]
+fn the_present_branch_is_compared_at_its_end() {
+    let mut window = TestWindow::of(3);
+    window.line("elect s1; settle; tick").line("crash s2; tick").keys("b B");
+    window
+        .sees("c compares that with this moment")
+        .keys("Esc b B c")
+        .sees("s2: follower here, down there");
+}
+
+#[test]
+fn a_comparison_calls_a_stale_leader_so() {
+    let mut window = TestWindow::of(3);
+    window.line("elect s1; settle; isolate s1").line("elect s2; settle").keys("u u").line("tick");
+    let pages = comparison(window.keys("B")).concat();
+    assert!(pages.contains("s1: leader here, stale leader there"), "{pages}");
+}
+
+#[test]
+fn a_command_that_is_typed_after_c_is_not_taken_for_a_key() {
+    let mut window = TestWindow::of(3);
+    window.line("elect s1; settle").keys("c set x 5 Enter c get x Enter");
+    window.sees("is asked to get x").sees("get=5 writes a key of that name").misses("get=x");
+    window.keys("c read x Enter").sees("is asked to read x");
+    window.keys("c del x Enter").sees("is asked to del x");
+    window.keys("c get=5 Enter").sees("is asked to set get=5");
+}
+
+#[test]
+fn the_last_keys_of_the_first_minute_quit() {
+    let manual = include_str!("../../assets/manual/window.md");
+    let step = manual.lines().find(|line| line.starts_with("6. ")).expect("it has six steps");
+    let keys: Vec<_> = step.split('`').skip(1).step_by(2).collect();
+    let (last, before) = keys.split_last().expect("it names keys");
+    let mut window = TestWindow::of(5);
+    window.keys(&before.join(" "));
+    assert_eq!(window.press(Key::char(last.parse().expect("a letter"))), LoopRequest::Quit);
+    TestWindow::of(5).keys("? q q").sees("Esc closes the help");
+}
+
+#[test]
+fn a_task_says_from_the_start_what_it_allows() {
+    let mut window = first_task("challenges/shorter-log-wins");
+    let keys = "t elect, c write, i isolate, H heal, x crash, Enter deliver";
+    reads(&mut window, &format!("Allowed, besides waiting: {keys}."));
+    reads(window.keys("3 x"), "u undoes the last action");
+    window.keys("u").sees("Not yet");
+    let mut window = first_task("lessons/more-than-half-of-all");
+    reads(&mut window, "x crash (3 left)");
+    reads(window.keys("2 x"), "x crash (2 left)");
+}
+
+const EXERCISE: &str = "title \"Lead\"\ncluster 3\nelect s1\nsettle\nisolate s2\n\
+    goal leader s3 \"Make s3 lead.\"\nallow elect heal crash 1\nhint \"Key t.\"\n";
+
+#[test]
+fn the_last_line_offers_no_key_that_the_task_refuses() {
+    let mut window = TestWindow::playing(EXERCISE).sized(120, 40);
+    window.keys("PgDn 3").sees("Make s3 lead").misses("i isolate").keys("2").sees("i rejoin");
+    window.sees("x crash").keys("x 1").misses("x crash");
+}
+
+#[test]
+fn a_task_that_is_done_shows_no_hint_but_how_to_hand_it_in() {
+    let mut window = TestWindow::playing(EXERCISE);
+    window.keys("PgDn ?").sees("Hint 1").keys("3 t s s s").misses("Hint 1");
+    reads(&mut window, "Done, in 1 action. W saves your hand-in.");
+}
+
+#[test]
+fn a_hand_in_that_says_impossible_is_confirmed_as_that() {
+    let mut window = TestWindow::playing(EXERCISE);
+    window.keys("PgDn 0 W Ada").press(Key::plain(KeyCode::Enter));
+    window.app.saved("ada.play", Ok(()));
+    assert_eq!(window.answer(), "saved ada.play: you say that it cannot be done");
+}
+
+#[test]
+fn a_search_of_the_lessons_looks_at_titles_first_and_says_that_there_is_more() {
+    let mut window = TestWindow::of(5);
+    window.keys("L / figure Enter").sees("▌ 10 Figure 7").sees("matches: n goes to the next");
+    window.keys("n").sees("▌ 11 Figure 8");
+}
+
+#[test]
+fn the_same_way_with_another_value_is_not_called_another_way() {
+    let play = "cluster 3\nelect s1\nsettle\ngoal s1 commit=2 \"Write.\"\n\
+        solve: submit s1 set y 4\nsolve: flush\nnote \"It is committed.\"\n";
+    let mut window = TestWindow::playing(play);
+    window.keys("PgDn c y=1 Enter").line("flush").sees("Done").keys("PgDn");
+    reads(&mut window, "That is the way. From here on, the servers show it with these values");
+}
+
+#[test]
+fn the_rules_open_on_the_one_that_the_lesson_is_about() {
+    let mut window = first_task("lessons/figure-8");
+    window.keys("!").sees("commit-own-term-only (");
+    first_task("lessons/more-than-half-of-all").keys("!").sees("one-vote-per-term (");
+}
+
+#[test]
+fn a_reason_below_other_rows_says_what_it_is_the_reason_of() {
+    let mut window = TestWindow::of(5).sized(120, 40);
+    window.line("elect s1; settle; submit x=5; settle").keys("/ appends Enter");
+    window.app.ui.scroll_of_mut(Pane::Why).top = window.app.ui.scroll_of(Pane::Why).cursor;
+    window.sees("append #2 from s1 because their logs match");
+}
+
+#[test]
+fn requests_that_are_lost_are_told_apart_from_those_that_arrive() {
+    let mut window = TestWindow::of(5);
+    window.line("crash s2 s3 s4; elect s1; tick").sees("3 of s1's vote requests are lost");
+}
+
+#[test]
+fn a_vote_has_both_of_its_conditions_for_a_reason() {
+    let mut window = TestWindow::of(5);
+    window.line("elect s2; tick").sees("because they were free to vote, and their logs");
+    window.sees("are empty (§5.4.1)").misses("both logs");
+}
+
+#[test]
+fn a_crash_says_who_caused_it() {
+    TestWindow::of(3).keys("x").sees("because you or a play did this; it loses its");
+}
+
+#[test]
+fn the_legend_says_what_t_stands_for() {
+    for width in [80, 120] {
+        TestWindow::of(3).sized(width, 24).line("elect s1; settle").sees("t: term");
+    }
+}
+
+#[test]
+fn stores_without_a_common_value_are_said_to_differ() {
+    let mut window = TestWindow::of(3);
+    window
+        .line("elect s1; settle; isolate s3; submit x=1; settle")
+        .keys("K")
+        .sees("the stores differ");
+}
+
+#[test]
+fn a_new_server_is_called_by_the_next_free_name() {
+    let mut window = TestWindow::of(3);
+    window.line("cluster 7").sees("`add s4` adds a server").keys("Esc");
+    window.line("add server").sees("the next new one, `s4`");
 }

@@ -278,3 +278,41 @@ fn the_texts_of_the_lecture_leave_the_last_column_free() {
         assert!((below..23).all(|y| is_free(&y)), "{}", window.shown());
     }
 }
+
+#[test]
+fn a_no_op_that_the_lecture_leaves_out_is_said_to_be_left_out() {
+    for text in ["Brackets mean", "s3's bar was full", "This is (c)"] {
+        let mut window = TestWindow::shipped("lecture");
+        window.app.present_lecture();
+        go_to(text, &mut window);
+        window.keys("x").pass(60);
+        let read = window.keys("V").column().replace("▌ ", "");
+        assert!(read.contains("The story leaves it out."), "{}", window.shown());
+    }
+}
+
+/// The guide names these keys.
+#[test]
+fn at_figure_8_three_keys_show_how_the_entry_is_lost() {
+    let mut window = TestWindow::shipped("lecture");
+    window.app.present_lecture();
+    go_to("This is (c)", &mut window);
+    window.sees("33 of 44").sees("C  ✓ Yes.").keys("x 5 r").pass(60);
+    window.sees("s5 leads");
+    assert!(!window.row("s2").contains("x=2"), "{}", window.shown());
+}
+
+#[test]
+fn the_first_line_of_the_lecture_is_never_cut() {
+    let mut window = TestWindow::shipped("lecture");
+    window.app.present_lecture();
+    go_to("Nothing. s3 can append", &mut window);
+    let mut has_both = false;
+    for _ in 0..200 {
+        let shown = window.keys("e").shown();
+        let first = shown.lines().next().unwrap_or_default();
+        assert!(!first.contains('…'), "{first}");
+        has_both |= first.contains("votes") && first.contains("s3 reaches 2 of 5");
+    }
+    assert!(has_both, "an election runs while s3 still leads");
+}

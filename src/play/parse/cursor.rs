@@ -148,12 +148,18 @@ impl<'t> Cursor<'t> {
     pub fn need_node_or_new(&mut self) -> Result<NodeId, Mistake> {
         self.want(Wanted::Of(Vocabulary::NODE_OR_NEW));
         let (nodes, node) = (self.scope.nodes, self.word().and_then(node_word));
-        let node = node.ok_or_else(|| self.missing())?;
-        if node.0 > (nodes + 1).min(NODES_MAX) {
-            let expected =
-                format!("a server up to `s{nodes}`, or the next new one, `s{}`", nodes + 1);
-            return Err(Mistake::unexpected(self.place(), self.found(), expected));
+        if self.word().is_none() {
+            return Err(self.missing());
         }
+        let Some(node) = node.filter(|node| node.0 <= (nodes + 1).min(NODES_MAX)) else {
+            let new = if nodes < NODES_MAX {
+                format!(", or the next new one, `s{}`", nodes + 1)
+            } else {
+                String::new()
+            };
+            let expected = format!("a server up to `s{nodes}`{new}");
+            return Err(Mistake::unexpected(self.place(), self.found(), expected));
+        };
         self.advance();
         Ok(node)
     }

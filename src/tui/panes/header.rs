@@ -190,7 +190,7 @@ fn connected(view: &View<'_>) -> Line<'static> {
 }
 
 /// `12│345`; of more than nine servers how many each group has.
-pub(super) fn split_in_short(groups: &[NodeSet], theme: &Theme) -> String {
+pub fn split_in_short(groups: &[NodeSet], theme: &Theme) -> String {
     let is_short = groups.iter().flat_map(|group| group.iter()).all(|node| node.0 <= 9);
     let group = |group: &NodeSet| {
         if is_short {
