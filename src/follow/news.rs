@@ -1,7 +1,7 @@
 //! What is told of real servers that are followed: what they did, and who says nothing.
 
 use super::follower::{NEVER, Silence};
-use crate::cluster::event::{Cause, Fact, Loss, since};
+use crate::cluster::event::{Fact, Loss};
 use crate::cluster::{Action, Stamped};
 use crate::ids::NodeId;
 
@@ -25,9 +25,9 @@ pub fn is_unsynced(event: &Stamped) -> bool {
     matches!(event.fact, Fact::Written { due, .. } if due.0 >= event.tick.0 + NEVER)
 }
 
-/// Why an event of real servers happened, where a play would say that somebody did it.
-pub fn because(event: &Stamped, because: &str) -> String {
-    match event.fact {
+/// Why an event of real servers happened, where the reason of a simulated one would be wrong.
+pub fn because(event: &Stamped) -> Option<&'static str> {
+    Some(match event.fact {
         Fact::Losing(_) | Fact::Lost { why: Loss::Rule, .. } => "no connection stands there",
         Fact::Keeping(_) => "a connection stands there",
         Fact::Crashed { how: crate::cluster::event::CrashKind::Plain } => {
@@ -36,8 +36,6 @@ pub fn because(event: &Stamped, because: &str) -> String {
         Fact::Lost { why: Loss::Dropped, .. } => "it never arrived",
         Fact::Paused => "it has written nothing down for some time",
         Fact::Resumed => "it writes down again what it does",
-        _ if because == since(Cause::Hand) => "the records of real servers say so",
-        _ => because,
-    }
-    .to_owned()
+        _ => return None,
+    })
 }

@@ -6,20 +6,18 @@ use super::simulation::{Simulation, StatementOutcome};
 use super::story::Story;
 use super::told::Told;
 use crate::cluster::action::NodeAction;
-use crate::cluster::event::EventId;
+use crate::cluster::event::{Cause, EventId, since};
 use crate::cluster::{Action, Stamped};
-use crate::explain::{Explained, explain};
+use crate::explain::{Explained, explain_as};
 use crate::follow::{self, News, Silence};
 use crate::history::{Moment, TravelError};
 use crate::ids::Tick;
+use crate::node::event::words::{Actor, Wording};
 use std::collections::VecDeque;
 
 /// This many things that were done are kept to be gone back to, with real servers: about an hour of idle ones. Beyond,
 /// the older half is forgotten.
 const KEPT_MAX: usize = 200_000;
-
-/// Who did what no server did by itself, in the words of its events.
-const BY_HAND: &str = "you or a play";
 
 /// How far real servers are followed.
 #[derive(Clone, Debug, Default)]
@@ -152,23 +150,38 @@ impl Simulation {
         follow::detach(self.view(), silences)
     }
 
-    /// Why something happened: what real servers did, or what was done in a saved run, was done by nobody here.
-    pub fn because(&self, event: &Stamped, because: &str) -> String {
-        let is_theirs = self.following.is_some()
-            && self.takeover().is_none_or(|takeover| event.id <= takeover.last);
-        if is_theirs {
-            follow::because(event, because)
-        } else if because.contains(BY_HAND) && self.is_of_saved(event) {
-            because.replace(BY_HAND, "the saved run")
+    /// What real servers did, or what was done in a saved run, was not done by the person who looks at it.
+    fn actor(&self, event: &Stamped) -> Actor {
+        if self.following.is_some() && self.takeover().is_none_or(|taken| event.id <= taken.last) {
+            Actor::RealServers
+        } else if event.cause == Cause::Hand && self.is_of_saved(event) {
+            Actor::SavedRun
         } else {
-            because.to_owned()
+            Actor::Person
         }
+    }
+
+    /// Why an event happened: what `reason` says, given who acted, unless real servers have a reason of their own.
+    pub fn because(&self, event: &Stamped, reason: impl FnOnce(Actor) -> String) -> String {
+        let actor = self.actor(event);
+        let theirs = follow::because(event).filter(|_| actor == Actor::RealServers);
+        theirs.map_or_else(|| reason(actor), str::to_owned)
+    }
+
+    /// What led to an event, in words.
+    pub fn cause_in_words(&self, event: &Stamped) -> String {
+        self.because(event, |actor| since(event.cause, actor))
     }
 
     /// An event in words, as it is to be told here.
     pub fn explain(&self, event: &Stamped) -> Explained {
-        let explained = explain(event);
-        Explained { because: self.because(event, &explained.because), ..explained }
+        self.explain_as(event, Wording::ONE)
+    }
+
+    /// The same, as the sentence of several servers or in full.
+    pub fn explain_as(&self, event: &Stamped, wording: Wording) -> Explained {
+        let explained = explain_as(event, wording.by(self.actor(event)));
+        Explained { because: self.because(event, |_| explained.because), ..explained }
     }
 
     /// Does what waits, this many actions at most, where the present moment is their end. Gives the alarms that rang.

@@ -5,10 +5,10 @@
 use super::feed_rows::{FeedRow, leaves_client};
 use super::pen::columns;
 use super::view::View;
-use super::words::name_of;
+use super::words::by_name;
 use crate::cluster::Stamped;
 use crate::cluster::event::Fact;
-use crate::explain::{Explained, explain, explain_as};
+use crate::explain::{Explained, explain_as};
 use crate::ids::{NodeId, NodeSet};
 use crate::node::Event;
 use crate::node::event::words::{Wording, nodes};
@@ -66,16 +66,9 @@ impl<'a> StepWords<'a> {
         who.sort_unstable();
         let names = who.iter().fold(String::new(), |names, name| names + &name.to_string() + " ");
         let around = columns(&names) + columns(&times);
-        let clauses = fitting(clauses(step, row.wording()), room.saturating_sub(around));
+        let clauses = fitting(clauses(view, step, row.wording()), room.saturating_sub(around));
         let said: Vec<_> = clauses.iter().map(|clause| clause.what.as_str()).collect();
-        let mut what = format!("{names}{}{times}", said.join(", "));
-        if let Fact::Answered { request, .. } = first.fact
-            && leaves_client(first)
-        {
-            // What was written is known, the number may be long forgotten.
-            what = what.replacen(&request.to_string(), &name_of(view.simulation, request), 1);
-        }
-        words(what, clauses)
+        words(format!("{names}{}{times}", said.join(", ")), clauses)
     }
 
     /// `because ..`, with the section that says so.
@@ -88,26 +81,22 @@ impl<'a> StepWords<'a> {
         }
         if let Fact::Lost { from, why, .. } = first.fact {
             let to = receivers(view, self.row, first).into_iter().collect();
-            let because = view.simulation.because(first, &why.clause(from, to));
+            let because = view.simulation.because(first, |actor| why.clause_by(from, to, actor));
             return format!("because {because}");
         }
         let Some(chosen) = self.clauses.iter().max_by_key(|clause| clause.weight) else {
             return String::new();
         };
-        let reason = |explained: &Explained| {
-            let because = view.simulation.because(chosen.event, &explained.because);
-            reason(&Explained { because, ..explained.clone() })
-        };
-        let explained = explain(chosen.event);
+        let explained = view.simulation.explain(chosen.event);
         let is_same = |place: &usize| {
             let alike = view.simulation.feed().get(place + chosen.place);
-            alike.is_none_or(|alike| explain(alike).because == explained.because)
+            alike.is_none_or(|alike| view.simulation.explain(alike).because == explained.because)
         };
         if !self.row.others.iter().all(is_same) {
             let (what, reason) = (explained.brief.clone(), reason(&explained));
             return format!("{} {reason}", Explained { what, ..explained }.sentence());
         }
-        let reason = reason(&explain_as(chosen.event, self.row.wording()));
+        let reason = reason(&view.simulation.explain_as(chosen.event, self.row.wording()));
         if self.clauses.last().is_some_and(|last| last.place != chosen.place) {
             // A reader takes a reason for that of what stands last.
             format!("{} {reason}", chosen.brief)
@@ -117,7 +106,7 @@ impl<'a> StepWords<'a> {
     }
 }
 
-fn clauses<'a>(step: &[&'a Stamped], wording: Wording) -> Vec<Clause<'a>> {
+fn clauses<'a>(view: &View<'_>, step: &[&'a Stamped], wording: Wording) -> Vec<Clause<'a>> {
     let has = |wanted: fn(&Event) -> bool| {
         step.iter().any(|event| matches!(&event.fact, Fact::Node(event) if wanted(event)))
     };
@@ -125,7 +114,12 @@ fn clauses<'a>(step: &[&'a Stamped], wording: Wording) -> Vec<Clause<'a>> {
     let is_campaign = has(|event| matches!(event, Event::Campaign { .. }));
     let cuts = has(|event| matches!(event, Event::Truncated { .. }));
     let clause = |(place, event): (usize, &&'a Stamped)| {
-        let Explained { what, brief, .. } = explain_as(event, wording);
+        let Explained { what, brief, .. } = if leaves_client(event) {
+            // What was written is known, the number may be long forgotten.
+            by_name(view.simulation, event, wording)
+        } else {
+            explain_as(event, wording)
+        };
         let votes = matches!(event.fact, Fact::Node(Event::VoteGranted { .. }));
         let what = if tells_term && votes { brief.clone() } else { what };
         // Without what took its place, it would seem that what was deleted is committed.

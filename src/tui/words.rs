@@ -14,7 +14,7 @@ use crate::log::codec::DecodeError;
 use crate::log::wire::{decode_command, members_of};
 use crate::log::{Entry, LogPosition, Members, Payload};
 use crate::node::event::ReadHold;
-use crate::node::event::words::Wording;
+use crate::node::event::words::{Sentence, Wording};
 pub use crate::node::event::words::{actions, count, entries};
 use crate::node::{MemberChange, Role};
 use crate::play::names::node_word;
@@ -61,15 +61,21 @@ pub fn capitalized(text: &str) -> String {
 
 /// What happened, for somebody who does not know requests by their numbers: `s1 answers x=5 with ok`.
 pub fn happened(simulation: &Simulation, event: &Stamped, wording: Wording) -> String {
+    by_name(simulation, event, wording).sentence()
+}
+
+/// An event in words in which a request goes by what it asks for.
+pub fn by_name(simulation: &Simulation, event: &Stamped, wording: Wording) -> Explained {
     let explained = explain_as(event, wording);
-    let what = match &event.fact {
-        Fact::Asked { .. } => explained.brief.clone(),
+    match &event.fact {
+        Fact::Asked { .. } => Explained { what: explained.brief.clone(), ..explained },
         Fact::Answered { request, outcome } => {
-            event::answered(&name_of(simulation, *request), outcome).what
+            let Sentence { what, brief, .. } =
+                event::answered(&name_of(simulation, *request), outcome);
+            Explained { what, brief, ..explained }
         }
-        _ => explained.what.clone(),
-    };
-    Explained { what, ..explained }.sentence()
+        _ => explained,
+    }
 }
 
 /// A request by the write that it asks for, `x=5`; others by their number, `r1`.

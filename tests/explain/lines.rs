@@ -4,12 +4,13 @@
 
 use granary::cluster::action::Request;
 use granary::cluster::event::{Cause, EventId, Fact, Loss, RequestId, Stamped};
-use granary::explain::explain;
 use granary::explain::lines::{json_line, trace_line};
 use granary::explain::spoken::sender;
+use granary::explain::{explain, explain_as};
 use granary::follow::because;
 use granary::ids::{Index, NodeId, NodeSet, Term, Tick};
 use granary::log::LogPosition;
+use granary::node::event::words::{Actor, Wording};
 use granary::node::event::{CommitCause, VoteDenial};
 use granary::node::{Event, RuleName};
 use granary::play::parse_play;
@@ -141,13 +142,13 @@ fn what_real_servers_lost_was_lost_by_nobody_here() {
         (lost(Loss::Rule), "no connection stands there"),
         (lost(Loss::Dropped), "it never arrived"),
         (Fact::Resumed, "it writes down again what it does"),
-        (Fact::LoadSet { every: None }, "the records of real servers say so"),
     ] {
-        let event = on_s3(fact);
-        assert_eq!(because(&event, &explain(&event).because), since);
+        assert_eq!(because(&on_s3(fact)), Some(since));
     }
-    let event = on_s3(lost(Loss::Down));
-    assert_eq!(because(&event, &explain(&event).because), "s3 is down");
+    assert_eq!(because(&on_s3(lost(Loss::Down))), None);
+    let (event, wording) =
+        (on_s3(Fact::LoadSet { every: None }), Wording::ONE.by(Actor::RealServers));
+    assert_eq!(explain_as(&event, wording).because, "the records of real servers say so");
 }
 
 /// So that an arrow can show whose request or answer it was.

@@ -64,7 +64,7 @@ fn a_walk_goes_back_along_causes_and_forth_again() {
         "gets the append reply",
         "appends #2",
         "is asked to set",
-        "nothing led to this: a client asked",
+        "nothing led to this: a client sent r",
     ] {
         assert!(chain.contains(step), "no `{step}` in\n{chain}");
     }

@@ -7,7 +7,7 @@ use super::{Request, Retry, Setting, Traffic};
 use crate::cluster::action::Link;
 use crate::command::Serial;
 use crate::ids::{Index, NodeId, NodeSet};
-use crate::node::event::words::{Sentence, Wording, count, nodes, told};
+use crate::node::event::words::{Actor, Sentence, Wording, count, nodes, told};
 use crate::node::{ChangeKind, MemberChange, ReadProof};
 use crate::text::short;
 use crate::transport::MessageKind;
@@ -15,12 +15,13 @@ use crate::transport::MessageKind;
 pub(super) use crate::node::event::words::ticks;
 
 /// What led to an event: the reason where the event itself has none.
-pub fn since(cause: Cause) -> String {
+pub fn since(cause: Cause, actor: Actor) -> String {
     match cause {
-        Cause::Hand => "you or a play did this".to_owned(),
-        Cause::Tick => "the clock went on".to_owned(),
+        Cause::Hand if actor == Actor::RealServers => format!("{} say so", actor.name()),
+        Cause::Hand => format!("{} did this", actor.name()),
+        Cause::Tick => "time passed".to_owned(),
         Cause::Message(number) => format!("{number} arrived"),
-        Cause::Request(request) => format!("{request} was asked"),
+        Cause::Request(request) => format!("a client sent {request}"),
         Cause::Sync(save) => format!("save {} was synced", save.0),
     }
 }
@@ -28,6 +29,11 @@ pub fn since(cause: Cause) -> String {
 impl Loss {
     /// Why messages to these servers were lost.
     pub fn clause(self, from: NodeId, to: NodeSet) -> String {
+        self.clause_by(from, to, Actor::Person)
+    }
+
+    /// The same, with who can have dropped them.
+    pub fn clause_by(self, from: NodeId, to: NodeSet, actor: Actor) -> String {
         let (names, is) = (nodes(to), is_or_are(to));
         match self {
             Self::Chance => "this network loses messages by chance".to_owned(),
@@ -36,7 +42,7 @@ impl Loss {
             Self::Rule => format!("such messages from {from} to {names} are dropped on purpose"),
             Self::QueueFull => format!("too many messages are in flight from {from} to {names}"),
             Self::Down => format!("{names} {is} down"),
-            Self::Dropped => "you or a play dropped it".to_owned(),
+            Self::Dropped => format!("{} dropped it", actor.name()),
         }
     }
 }

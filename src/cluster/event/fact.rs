@@ -260,7 +260,7 @@ impl Fact {
     /// What happened and because of which fact; where the event has no reason of its own, what led to it is the reason.
     #[expect(clippy::too_many_lines, reason = "one arm an event")]
     pub fn sentence_as(&self, node: Option<NodeId>, cause: Cause, wording: Wording) -> Sentence {
-        let since = say::since(cause);
+        let since = say::since(cause, wording.actor);
         match *self {
             Self::Node(event) => event.sentence_as(node.unwrap_or(NodeId(0)), wording),
             Self::Sent { number, to, term, ref brief } => told(
@@ -280,7 +280,7 @@ impl Fact {
             ),
             Self::Lost { number, from, to, kind: what, why } => told(
                 format!("the {} {number} from {from} to {to} is lost", what.name()),
-                why.clause(from, NodeSet::from_iter([to])),
+                why.clause_by(from, NodeSet::from_iter([to]), wording.actor),
             ),
             Self::Delayed { number, due } => told(
                 format!("{number} arrives only at tick {due}"),

@@ -30,7 +30,28 @@ impl Sentence {
     }
 }
 
-/// What differs between the sentences of one server and of several that did the same, and how entries are written.
+/// Who did what no server did by itself.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub enum Actor {
+    Person,
+    /// A run that was opened from a file: not the person who looks at it.
+    SavedRun,
+    RealServers,
+}
+
+impl Actor {
+    /// As the subject of a sentence.
+    pub fn name(self) -> &'static str {
+        match self {
+            Self::Person => "you or a play",
+            Self::SavedRun => "the saved run",
+            Self::RealServers => "the records of real servers",
+        }
+    }
+}
+
+/// What differs between the sentences of one server and of several that did the same, how entries are written, and
+/// who acts on the cluster.
 ///
 /// `format!("append{s} #6")`, and as its reason `format!("{it} {has} ..")`.
 #[derive(Clone, Copy, Debug)]
@@ -44,6 +65,7 @@ pub struct Wording {
     pub is: &'static str,
     pub has: &'static str,
     pub does: &'static str,
+    pub actor: Actor,
     /// What stands before the number of an entry, and before those of several.
     entry: [&'static str; 2],
 }
@@ -58,6 +80,7 @@ impl Wording {
         is: "is",
         has: "has",
         does: "does",
+        actor: Actor::Person,
         entry: ["#", "#"],
     };
     /// Several servers: `append #6`.
@@ -73,6 +96,11 @@ impl Wording {
     };
     /// One server, for somebody who may not know short names yet: `appends entry 6`.
     pub const IN_FULL: Self = Self { entry: ["entry ", "entries "], ..Self::ONE };
+
+    #[must_use]
+    pub fn by(self, actor: Actor) -> Self {
+        Self { actor, ..self }
+    }
 
     /// The words for one server, or for several.
     pub fn of(self, one: &'static str, several: &'static str) -> &'static str {

@@ -61,8 +61,7 @@ impl App {
         };
         let Some(event) = to else {
             let why = if back {
-                let origin = self.simulation.because(&from, origin(&from));
-                format!("nothing led to this: {origin}")
+                format!("nothing led to this: {}", origin(&self.simulation, &from))
             } else {
                 "nothing has followed from this yet".to_owned()
             };

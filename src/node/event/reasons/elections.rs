@@ -31,7 +31,10 @@ pub enum CampaignCause {
 }
 
 impl CampaignCause {
-    pub(in crate::node::event) fn clause(self, Wording { its, plural, .. }: Wording) -> String {
+    pub(in crate::node::event) fn clause(
+        self,
+        Wording { its, plural, actor, .. }: Wording,
+    ) -> String {
         match self {
             Self::Timeout { after } => {
                 let after = ticks(after);
@@ -39,7 +42,7 @@ impl CampaignCause {
                     "{its} election timer{plural} ran out: {after} of {its} clock{plural} without a leader"
                 )
             }
-            Self::Asked => format!("you or a play made {its} election timer{plural} run out"),
+            Self::Asked => format!("{} made {its} election timer{plural} run out", actor.name()),
             Self::Transfer { from } => format!("{from} hands its leadership to it"),
             Self::Prevote { votes, needed } => {
                 format!("{} would vote for it, {needed} needed", nodes(votes))
