@@ -307,7 +307,7 @@ fn nothing_speaks_of_a_terminal() {
     tab.press(&["M"]).sees("M does nothing here");
     tab.press(&[ESC]).sees("nothing is open");
     tab.press(&[":", "quit\r"]).sees("to leave, close the tab");
-    tab.press(&[":", "break foo\r"]).sees("found `foo`, expected a rule");
+    tab.press(&[":", "break foo\r"]).sees("expected a rule of the rulebook, found `foo`");
     assert!(!tab.screen().contains("granary-tui"), "{}", tab.screen());
     let link = Tab::open("do=break foo").screen();
     assert!(link.contains("found `foo`") && !link.contains("granary-tui"), "{link}");

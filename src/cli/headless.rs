@@ -70,7 +70,7 @@ fn images<'a>(args: &'a RunArgs, plays: &[NamedPlay]) -> Result<Vec<(NodeId, &'a
         let node = (1..=most).map(NodeId).find(|node| *word == *node.to_string());
         let node = node.with_context(|| {
             format!(
-                "--wal: found `{}`, expected a server of the play, `s1` to `s{most}`",
+                "--wal: expected a server of the play, `s1` to `s{most}`, found `{}`",
                 image::shown(word)
             )
         })?;

@@ -10,8 +10,8 @@ use anyhow::{Result, anyhow, bail};
 use granary::explain::explain;
 use granary::play::lesson::{Task, task};
 use granary::play::mistake::nearest;
-use granary::play::print::statement_text;
 use granary::play::statement::ANSWER_LETTERS;
+use granary::play::verbs::instruction_text;
 use granary::play::{Instruction, Play, Question, Statement, parse_play};
 use granary::simulation::simulation::OpenPlay;
 use granary::simulation::{CHALLENGES, LESSONS, ShippedPlay, Simulation};
@@ -159,9 +159,10 @@ fn tell_task(statements: &[Statement], task: &Task<'_>, out: &mut Output) {
     for hint in &task.hints {
         paragraph("     Hint: ", hint, out);
     }
-    let lines = statements[task.solution.clone()]
-        .iter()
-        .map(|line| statement_text(line).trim_start_matches("solve: ").to_owned());
+    let lines = statements[task.solution.clone()].iter().map(|line| match &line.what {
+        Instruction::Solve(what) => instruction_text(what),
+        what => instruction_text(what),
+    });
     paragraph("     Solution: ", &lines.collect::<Vec<_>>().join("; "), out);
 }
 

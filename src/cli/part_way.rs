@@ -17,7 +17,7 @@ use granary::play::run::Run;
 use granary::play::script::Script;
 use granary::play::statement::{Instruction, Play};
 use granary::search::WalkStatus;
-use granary::simulation::saving::{in_shell_quotes, replay_line, shell_word};
+use granary::simulation::saving::{in_shell_quotes, replay_statements, shell_word};
 use granary::simulation::{SHIPPED, SearchResult, Simulation, shipped_play};
 use std::iter;
 use std::path::Path;
@@ -213,7 +213,9 @@ fn start_words(args: &FindArgs, from: &Simulation) -> Option<String> {
     let start = &args.start;
     if start.file.as_ref().is_some_and(|file| file == STDIN) {
         // It can be read only once.
-        return Some(replay_line(from)?.strip_prefix("granary-tui")?.trim_start().to_owned());
+        let statements = replay_statements(from)?;
+        let words = format!("--do {}", in_shell_quotes(&statements));
+        return Some(if statements.is_empty() { String::new() } else { words });
     }
     let mut words = Vec::new();
     words.extend(start.file.as_ref().map(|file| shell_word(&file.display().to_string())));

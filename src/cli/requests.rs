@@ -1,11 +1,11 @@
 //! What clients asked and heard in a whole run: a table for the eye and for `awk`, or the same as JSON.
 
 use super::wal_words::command_told;
-use granary::cluster::action::{Action, Asked, Request};
+use granary::cluster::action::Request;
 use granary::cluster::event::Outcome;
 use granary::node::MemberChange;
 use granary::play::evaluate::outcome_text;
-use granary::play::print::action_text;
+use granary::play::verbs::request_text;
 use granary::simulation::{RequestLog, RequestRecord};
 use granary::text::visible_bytes;
 use serde_json::Value;
@@ -28,7 +28,6 @@ pub fn table(log: &RequestLog) -> Vec<String> {
 fn row(record: &RequestRecord) -> [String; 7] {
     let or_none = |text: Option<String>| text.unwrap_or_else(|| "-".to_owned());
     let outcome = record.outcome.as_ref();
-    let action = Action::Submit(Asked::Leader, record.what.clone());
     [
         record.id.to_string(),
         or_none(record.node.map(|node| node.to_string())),
@@ -36,7 +35,7 @@ fn row(record: &RequestRecord) -> [String; 7] {
         or_none(outcome.map(|(_, tick)| tick.to_string())),
         or_none(record.entry.map(|entry| entry.index.to_string())),
         outcome_text(outcome.map(|(outcome, _)| outcome)),
-        action_text(&action).trim_start_matches("submit ").to_owned(),
+        request_text(&record.what),
     ]
 }
 

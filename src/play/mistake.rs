@@ -6,9 +6,6 @@ use super::statement::Place;
 use crate::text::visible;
 use std::fmt;
 
-/// Where the words are that may stand in a place, if they are too many for a sentence.
-pub const WHERE_LISTED: &str = " (`granary-tui help language` lists them)";
-
 /// Something wrong in a text. Nothing of the text is run.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct Mistake {
@@ -26,6 +23,8 @@ pub enum Fault {
         expected: String,
         /// The word that was probably meant.
         hint: Option<String>,
+        /// The words that may stand there are too many for a sentence.
+        is_too_many: bool,
     },
     /// Well-formed, but it cannot be; one sentence without its full stop.
     Impossible(String),
@@ -39,16 +38,28 @@ impl Mistake {
 
     pub(super) fn unexpected(place: Place, found: String, expected: impl Into<String>) -> Self {
         let (expected, hint) = (expected.into(), None);
-        let fault = Fault::Unexpected { found, expected, hint };
+        let fault = Fault::Unexpected { found, expected, hint, is_too_many: false };
         Self { place, fault }
+    }
+}
+
+impl Fault {
+    /// The sentence for somebody who has a shell: with the command that lists the words, where they are too many.
+    pub fn with_help(&self) -> String {
+        match self {
+            Self::Unexpected { is_too_many: true, .. } => {
+                format!("{self}; see `granary-tui help language`")
+            }
+            _ => self.to_string(),
+        }
     }
 }
 
 impl fmt::Display for Fault {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
-            Self::Unexpected { found, expected, hint } => {
-                write!(f, "found {found}, expected {expected}")?;
+            Self::Unexpected { found, expected, hint, .. } => {
+                write!(f, "expected {expected}, found {found}")?;
                 hint.iter().try_for_each(|word| write!(f, "; did you mean `{word}`?"))
             }
             Self::Impossible(sentence) => f.write_str(sentence),
@@ -59,7 +70,7 @@ impl fmt::Display for Fault {
 impl fmt::Display for Mistake {
     /// `LINE:COLUMN: ` and what is wrong there.
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        write!(f, "{}: {}", self.place, self.fault)
+        write!(f, "{}: {}", self.place, self.fault.with_help())
     }
 }
 

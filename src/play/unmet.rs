@@ -12,7 +12,7 @@ use super::field_value::FieldValue;
 use super::log_literal::{EntryKind, EntryRun, LogLiteral};
 use super::mistake::shortened;
 use super::names::Name;
-use super::print::{comparison_text, condition_text, expected_text, listed, traffic_text};
+use super::print::{comparison_text, event_text, expected_text, listed, traffic_text};
 use crate::check::{Invariant, Violation};
 use crate::cluster::action::{Link, Nodes, Traffic};
 use crate::cluster::event::Outcome;
@@ -49,7 +49,7 @@ pub enum Unmet<'a> {
     /// The first match says something else, or has no such field.
     #[error("{}", message_field(.0, .1, .2))]
     Message(&'a InFlight, MessageField, &'a Comparison),
-    #[error("no new event `{}`", condition_text(.0).trim_start_matches("event "))]
+    #[error("no new event `{}`", event_text(.0))]
     NoEvent(&'a Condition),
     #[error("{}", .0.sentence())]
     Broken(&'a Violation),

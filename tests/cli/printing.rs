@@ -291,7 +291,7 @@ fn a_mistake_in_a_file_is_a_json_line_too() {
     assert_eq!(objects.len(), 2, "{}", ran.out);
     assert_eq!((&objects[0]["record"], &objects[0]["file"]), (&"mistake".into(), &bad.into()));
     assert_eq!((&objects[0]["line"], &objects[0]["column"]), (&2.into(), &3.into()));
-    let text = "found `elekt`, expected a verb; did you mean `elect`?";
+    let text = "expected a verb, found `elekt`; did you mean `elect`?";
     assert_eq!(objects[0]["text"], text);
     assert_eq!((&objects[1]["file"], &objects[1]["line"]), (&"no-such-play".into(), &Value::Null));
 }

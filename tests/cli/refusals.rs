@@ -78,7 +78,7 @@ fn a_mistake_says_where_what_and_what_instead_and_nothing_runs() {
     let (good, bad) = (folder.word("good.play"), folder.word("bad.play"));
     let ran = run(&["run", "--trace", &good, &bad, &good]);
     assert_eq!((ran.code, ran.out.as_str()), (2, ""));
-    let first = format!("{bad}:3:3: found `elekt`, expected a verb; did you mean `elect`?");
+    let first = format!("{bad}:3:3: expected a verb, found `elekt`; did you mean `elect`?");
     assert_eq!(ran.err, format!("{first}\ngranary-tui: no play was run\n"));
 }
 
@@ -91,8 +91,8 @@ fn every_wrong_file_is_named_at_once() {
     let lines: Vec<_> = ran.err.lines().collect();
     assert_eq!(lines.len(), 4, "{}", ran.err);
     assert!(lines[0].starts_with(&format!("{bad}:1:6: the statement is not")), "{}", ran.err);
-    assert!(lines[1].starts_with(&format!("{worse}:3:1: found ")), "{}", ran.err);
-    assert!(lines[2].contains("none.play: there is no such file"));
+    assert!(lines[1].starts_with(&format!("{worse}:3:1: expected ")), "{}", ran.err);
+    assert!(lines[2].contains("none.play: there is no file or"));
 }
 
 #[test]

@@ -252,7 +252,7 @@ fn a_disk_is_written_to_a_new_file_or_nothing_is_run() {
         (&["run", "--trace", "--wal", "s1", &nowhere, &play], "there is no folder"),
         (
             &["run", "--trace", "--wal", "s4", &new, &play],
-            "found `s4`, expected a server of the play, `s1` to `s3`",
+            "expected a server of the play, `s1` to `s3`, found `s4`",
         ),
         (&["run", "--trace", "--wal", "leader", &new, &play], "found `leader`"),
         (&["run", "--wal", "s1", &new, &play, "figure-7"], "the disks of one play"),

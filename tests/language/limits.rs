@@ -20,7 +20,7 @@ fn a_play_has_at_most_100_000_statements_as_repeat_makes_them() {
     assert_eq!(wrong("repeat 1000: repeat 1000: tick; flush"), format!("1:27: {most}"));
     assert_eq!(
         wrong("repeat 100001: tick"),
-        "1:8: found `100001`, expected a number from 1 to 100000"
+        "1:8: expected a number from 1 to 100000, found `100001`"
     );
     let lines = "tick\n".repeat(STATEMENTS_MAX + 1);
     assert_eq!(wrong(&lines), format!("100001:1: {most}"));

@@ -72,7 +72,7 @@ fn byte_order_marks_and_line_ends_of_windows_mean_nothing() {
 #[test]
 fn what_steers_a_terminal_is_not_repeated() {
     assert!(wrong("crash \"\u{1b}[2J\"").contains("found \"\\e[2J\""));
-    assert!(wrong("tick \u{1b}[2J").starts_with("1:6: found `\\e`"));
+    assert!(wrong("tick \u{1b}[2J").ends_with(", found `\\e`"));
 }
 
 #[test]

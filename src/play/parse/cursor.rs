@@ -237,15 +237,15 @@ impl<'t> Cursor<'t> {
         // Where the statement ends, that end is not what is missed.
         let is_missed = |wanted: &&Wanted| !self.is_at_end() || **wanted != Wanted::End;
         let missed: Vec<Wanted> = self.wanted.iter().filter(is_missed).copied().collect();
-        let expected = listed(&missed, hint.is_none() && self.word().is_some());
+        let shows_words = hint.is_none() && self.word().is_some();
+        let expected = listed(&missed, shows_words);
         if self.is_at_end() {
             let why = format!("the statement is not complete: expected {expected}");
             return Mistake::impossible(self.place(), why);
         }
-        Mistake {
-            place: self.place(),
-            fault: Fault::Unexpected { found: self.found(), expected, hint },
-        }
+        let is_too_many = shows_words && missed.iter().any(|wanted| wanted.is_too_many());
+        let fault = Fault::Unexpected { found: self.found(), expected, hint, is_too_many };
+        Mistake { place: self.place(), fault }
     }
 
     /// What stands here, as a mistake shows it.

@@ -1,4 +1,4 @@
-//! What may stand at a place, for mistakes ("expected a node or `all`") and for completion.
+//! What may stand at a place, for mistakes ("expected a server or `all`") and for completion.
 
 use super::scope::Scope;
 use crate::check::INVARIANTS;
@@ -7,7 +7,6 @@ use crate::ids::{NODES_MAX, NodeId};
 use crate::node::RULES;
 use crate::play::condition::{CONDITIONS, MESSAGE_FIELDS};
 use crate::play::field::{FIELDS, FieldRow, FieldShape};
-use crate::play::mistake::WHERE_LISTED;
 use crate::play::names::NamesInUse;
 use crate::play::settings::SETTINGS;
 use crate::play::token::Symbol;
@@ -72,19 +71,19 @@ impl Vocabulary {
     pub const MARK: Self =
         Self("a `mark` that stands above, outside of every `repeat`", |scope| made(&scope.marks));
 
-    /// The words that there are, in brackets; nothing for those that a play makes by itself.
-    fn allowed(self) -> String {
+    /// The words that there are, in brackets; nothing for those that a play makes by itself. `None`: too many.
+    fn allowed(self) -> Option<String> {
         let words = (self.1)(&Scope::new(1, NamesInUse::default()));
         let is_made = |(word, about): &Offer| matches!(word, Cow::Owned(_)) && about.is_empty();
         match words.len() {
-            _ if words.iter().all(is_made) => String::new(),
+            _ if words.iter().all(is_made) => Some(String::new()),
             ..=SHOWN_MAX => {
                 // Behind a point a key follows.
                 let words = words.iter().filter(|(word, _)| !word.ends_with('.'));
                 let words: Vec<_> = words.map(|(word, _)| &**word).collect();
-                format!(" ({})", words.join(", "))
+                Some(format!(" ({})", words.join(", ")))
             }
-            _ => WHERE_LISTED.to_owned(),
+            _ => None,
         }
     }
 }
@@ -128,6 +127,11 @@ impl Wanted {
         }
     }
 
+    /// Whether its words are too many to be shown.
+    pub fn is_too_many(self) -> bool {
+        matches!(self, Self::Of(vocabulary) if vocabulary.allowed().is_none())
+    }
+
     fn description(self) -> String {
         match self {
             Self::Word(word) => format!("`{word}`"),
@@ -142,8 +146,8 @@ impl Wanted {
     }
 }
 
-/// All that is wanted, in words: `a, b or c`, each once. Where the words of tables are shown too, whoever has none of
-/// them in mind need not look them up.
+/// All that is wanted, in words: `a, b or c`, each once. `shows_words`: with the words of each table, for a
+/// person who has none of them in mind.
 pub fn listed(wanted: &[Wanted], shows_words: bool) -> String {
     let mut words: Vec<String> = Vec::new();
     for wanted in wanted {
@@ -151,7 +155,7 @@ pub fn listed(wanted: &[Wanted], shows_words: bool) -> String {
         if let Wanted::Of(vocabulary) = wanted
             && shows_words
         {
-            word += &vocabulary.allowed();
+            word.extend(vocabulary.allowed());
         }
         if !words.contains(&word) {
             words.push(word);

@@ -48,12 +48,16 @@ pub fn condition_text(condition: &Condition) -> String {
         Condition::Message(traffic, field, with) => {
             format!("message {} {}{}", traffic_text(*traffic), field.word, comparison_text(with))
         }
-        Condition::Event { kind, node, detail } => {
-            let node = node.map_or_else(String::new, |node| format!(" {node}"));
-            let detail = detail.as_ref().map_or_else(String::new, |word| format!(" {word}"));
-            format!("event {kind}{node}{detail}")
-        }
+        Condition::Event { .. } => format!("event {}", event_text(condition)),
     }
+}
+
+/// The event that a condition waits for, `vote-denied s2 log-behind`; nothing for other conditions.
+pub(in crate::play) fn event_text(condition: &Condition) -> String {
+    let Condition::Event { kind, node, detail } = condition else { return String::new() };
+    let node = node.map_or_else(String::new, |node| format!(" {node}"));
+    let detail = detail.as_ref().map_or_else(String::new, |word| format!(" {word}"));
+    format!("{kind}{node}{detail}")
 }
 
 /// Traffic on every link is left out.

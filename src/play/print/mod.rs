@@ -6,7 +6,7 @@ mod condition;
 mod words;
 
 pub use condition::condition_text;
-pub(super) use condition::{comparison_text, expected_text};
+pub(super) use condition::{comparison_text, event_text, expected_text};
 pub use words::{bindings_text, link_text, nodes_text, quoted, traffic_text, value_text};
 
 use super::log_literal::LogLiteral;

@@ -112,6 +112,13 @@ fn take_serial(cursor: &mut Cursor<'_>) -> Result<Option<Serial>, Mistake> {
     Ok(Some(Serial { client, number: cursor.need_count()? }))
 }
 
+/// A request as it stands after `submit`; with its own verb where it has one.
+pub fn request_text(request: &Request) -> String {
+    let statement = Instruction::act(Action::Submit(Asked::Leader, request.clone()));
+    write_submit(&statement)
+        .map_or_else(|| super::instruction_text(&statement), |words| words.trim_start().to_owned())
+}
+
 fn write_submit(instruction: &Instruction) -> Option<String> {
     let Instruction::Act { action: Action::Submit(asked, request), name } = instruction else {
         return None;

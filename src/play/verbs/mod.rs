@@ -15,6 +15,8 @@ mod rules;
 mod texts;
 mod time;
 
+pub use clients::request_text;
+
 use super::mistake::Mistake;
 use super::parse::cursor::Cursor;
 use super::parse::header::Draft;

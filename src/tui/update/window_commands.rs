@@ -41,7 +41,7 @@ impl App {
                 self.ask_for(Subject::Question(Question::NotAnswered(request)));
             }
             WindowCommand::WhatIf(line) => {
-                self.simulation.parse(&line).map_err(|mistake| mistake.to_string())?;
+                self.simulation.parse(&line).map_err(|mistake| mistake.fault.to_string())?;
                 self.ask_for(Subject::WhatIf(line));
             }
             WindowCommand::Filter(filter) => self.filter(filter),
