@@ -38,6 +38,33 @@ impl<'a> Command<'a> {
             Self::Set { key, .. } | Self::Delete { key } | Self::Get { key } => key,
         }
     }
+
+    /// Its word in plays and in JSON.
+    pub fn word(&self) -> &'static str {
+        match self {
+            Self::Set { .. } => "set",
+            Self::Delete { .. } => "del",
+            Self::Get { .. } => "get",
+        }
+    }
+
+    /// `x=7`, or `x`. `text` makes a key or a value safe to show, and as short as its place needs it.
+    pub fn operands(&self, text: impl Fn(&[u8]) -> String) -> String {
+        match self {
+            Self::Set { key, value } => format!("{}={}", text(key), text(value)),
+            _ => text(self.key()),
+        }
+    }
+
+    /// `set x=7`, `del x`, `get x`.
+    pub fn in_words(&self, text: impl Fn(&[u8]) -> String) -> String {
+        format!("{} {}", self.word(), self.operands(text))
+    }
+
+    /// The same where there is little room: a write is `x=7`.
+    pub fn in_brief(&self, text: impl Fn(&[u8]) -> String) -> String {
+        if matches!(self, Self::Set { .. }) { self.operands(text) } else { self.in_words(text) }
+    }
 }
 
 /// The place of a command among those of its client, which numbers them and asks for one thing at a time (diss. 6.3). A

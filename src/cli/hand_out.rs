@@ -9,10 +9,9 @@ use super::output::Output;
 use super::pages::HELP_COLUMNS;
 use anyhow::{Result, bail};
 use granary::cluster::ClusterView;
-use granary::command::Command;
 use granary::ids::Index;
+use granary::log::Entry;
 use granary::log::wire::decode_command;
-use granary::log::{Entry, Payload};
 use granary::play::statement::ANSWER_LETTERS;
 use granary::play::{Instruction, Play, Question};
 use granary::simulation::Simulation;
@@ -108,17 +107,9 @@ fn logs(view: ClusterView<'_>, out: &mut Output) {
     }
 }
 
-/// `2 x=5`: the term, and what a client wants to be so.
+/// `2 x=5`: the term, and the command; `-` for an entry that is none.
 fn entry(entry: Entry<'_>) -> String {
-    let command = match entry.payload {
-        Payload::Command(bytes) => decode_command(bytes).ok(),
-        Payload::Noop => None,
-    };
-    let text = |bytes: &[u8]| visible_bytes(bytes).into_owned();
-    match command {
-        Some(Command::Set { key, value }) => {
-            format!("{} {}={}", entry.term, text(key), text(value))
-        }
-        _ => format!("{} -", entry.term),
-    }
+    let command = decode_command(entry.payload.as_bytes());
+    let words = command.map(|command| command.in_brief(|bytes| visible_bytes(bytes).into_owned()));
+    format!("{} {}", entry.term, words.as_deref().unwrap_or("-"))
 }

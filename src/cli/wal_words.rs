@@ -6,7 +6,7 @@ use granary::command::Command;
 use granary::log::codec::DecodeError;
 use granary::log::wire::{Record, SnapshotPoint, decode_command, members_of};
 use granary::log::{Entry, HardState, Members, Payload, RaftLog};
-use granary::node::event::words::nodes;
+use granary::node::event::words::{count, nodes};
 use granary::snapshot::Snapshot;
 use granary::text::{short, visible, visible_bytes};
 use serde_json::Value;
@@ -76,11 +76,10 @@ const KEYS_MAX: usize = 8;
 /// What a snapshot holds: `2 keys: x=5 y=7`.
 pub fn keys(snapshot: &Snapshot) -> String {
     let store = snapshot.store.iter();
-    let count = match store.len() {
-        0 => return "no key".to_owned(),
-        1 => "1 key".to_owned(),
-        count => format!("{count} keys"),
-    };
+    if store.len() == 0 {
+        return "no key".to_owned();
+    }
+    let count = count(store.len() as u64, "key", "keys");
     let more = if store.len() > KEYS_MAX { " .." } else { "" };
     let shown = store.take(KEYS_MAX);
     let shown = shown.map(|(key, bound)| format!(" {}={}", short(key), short(&bound.value)));
@@ -139,15 +138,10 @@ pub fn command_told(
     fields: &mut Vec<(&'static str, Value)>,
 ) -> (&'static str, String) {
     fields.push(("key", visible_bytes(command.key()).into()));
-    let key = short(command.key());
-    match command {
-        Command::Set { value, .. } => {
-            fields.push(("value", visible_bytes(value).into()));
-            ("set", format!(", {key}={}", short(value)))
-        }
-        Command::Delete { .. } => ("del", format!(", {key}")),
-        Command::Get { .. } => ("get", format!(", {key}")),
+    if let Command::Set { value, .. } = command {
+        fields.push(("value", visible_bytes(value).into()));
     }
+    (command.word(), format!(", {}", command.operands(short)))
 }
 
 /// The first of these bytes, which begin at an offset of the file, with their letters beside them.

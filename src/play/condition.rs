@@ -213,7 +213,7 @@ pub fn role_word(role: Option<Role>) -> &'static str {
 
 /// The same in a sentence.
 pub fn role_in_words(role: Option<Role>) -> String {
-    role_word(role).replace("precandidate", "pre-candidate")
+    if role == Some(Role::PreCandidate) { "pre-candidate" } else { role_word(role) }.to_owned()
 }
 
 /// A field of a message: a row of [`MESSAGE_FIELDS`].

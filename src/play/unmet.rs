@@ -20,7 +20,7 @@ use crate::cluster::{ClusterView, NodeView};
 use crate::ids::{Index, NodeId};
 use crate::log::RaftLog;
 use crate::node::Role;
-use crate::node::event::words::nodes;
+use crate::node::event::words::{count, nodes};
 use crate::transport::{InFlight, MessageKind};
 use thiserror::Error;
 
@@ -234,12 +234,8 @@ fn kind(log: &LogLiteral, at: Index) -> &'static str {
     }
 }
 
-fn entries(count: u64) -> String {
-    match count {
-        0 => "no entry".to_owned(),
-        1 => "1 entry".to_owned(),
-        _ => format!("{count} entries"),
-    }
+fn entries(number: u64) -> String {
+    if number == 0 { "no entry".to_owned() } else { count(number, "entry", "entries") }
 }
 
 /// `12 heartbeats from s1 to s2 were sent`

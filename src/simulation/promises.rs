@@ -118,7 +118,7 @@ impl Simulation {
     fn asked(&self, request: RequestId) -> Option<String> {
         let is_it = |event: &&Stamped| matches!(event.fact, Fact::Asked { request: asked, .. } if asked == request);
         match &self.feed().newest_first().find(is_it)?.fact {
-            Fact::Asked { what, .. } => Some(format!("{} ({request})", event::request(what))),
+            Fact::Asked { what, .. } => Some(format!("{} ({request})", event::asked_to(what))),
             _ => None,
         }
     }

@@ -13,18 +13,15 @@ use crate::ids::{Index, NodeId};
 use crate::log::codec::DecodeError;
 use crate::log::wire::{decode_command, members_of};
 use crate::log::{Entry, LogPosition, Members, Payload};
+use crate::node::Role;
 use crate::node::event::ReadHold;
 use crate::node::event::words::{Sentence, Wording};
 pub use crate::node::event::words::{actions, count, entries};
-use crate::node::{MemberChange, Role};
 use crate::play::names::node_word;
 use crate::simulation::{RequestRecord, Simulation};
 use crate::snapshot::Snapshot;
-use crate::text::{visible, visible_bytes};
+use crate::text::{TEXT_CHARS_MAX, visible, visible_bytes};
 use ratatui::text::Span;
-
-/// The most characters of a key or a value in a line.
-const TEXT_CHARS_MAX: usize = 40;
 
 /// Bytes from outside as visible text of at most this many characters; what is cut off is told by two dots.
 pub fn clipped(bytes: &[u8], chars_max: usize) -> String {
@@ -79,65 +76,44 @@ pub fn by_name(simulation: &Simulation, event: &Stamped, wording: Wording) -> Ex
 }
 
 /// A request by the write that it asks for, `x=5`; others by their number, `r1`.
-pub fn name_of(simulation: &Simulation, request: RequestId) -> String {
+fn name_of(simulation: &Simulation, request: RequestId) -> String {
     let asked = simulation.requests().iter().rfind(|record| record.id == request);
-    let write = asked.and_then(|record| write_of(&record.what));
-    write.unwrap_or_else(|| request.to_string())
+    match asked.and_then(|record| record.what.as_command()) {
+        Some(write @ Command::Set { .. }) => write.in_brief(in_line),
+        _ => request.to_string(),
+    }
 }
 
-/// `x=5` for a request to set x; `None` for others.
-pub fn write_of(request: &Request) -> Option<String> {
-    match request.as_command()? {
-        Command::Set { key, value } => {
-            Some([clipped(key, TEXT_CHARS_MAX), clipped(value, TEXT_CHARS_MAX)].join("="))
-        }
-        _ => None,
-    }
+/// A key or a value within a line.
+fn in_line(bytes: &[u8]) -> String {
+    clipped(bytes, TEXT_CHARS_MAX)
 }
 
 /// What an entry asks for, in words: `set x=7`, `del x`, `get x`, `no-op`.
 pub fn payload(payload: Payload<'_>) -> String {
-    asked(payload, "set ", TEXT_CHARS_MAX)
+    asked(payload, |command| command.in_words(in_line))
         .unwrap_or_else(|error| format!("unreadable command ({error})"))
 }
 
-/// `set` is the word for that.
-fn asked(payload: Payload<'_>, set: &str, chars_max: usize) -> Result<String, DecodeError> {
-    let text = |bytes: &[u8]| clipped(bytes, chars_max);
+fn asked(payload: Payload<'_>, words: fn(Command<'_>) -> String) -> Result<String, DecodeError> {
     let Payload::Command(bytes) = payload else { return Ok("no-op".to_owned()) };
     if let Some(Members { voters, learners }) = members_of(bytes) {
         let copy = if learners.is_empty() { "" } else { ", learners " };
         return Ok(format!("members {}{copy}{}", voters.listed(), learners.listed()));
     }
-    Ok(match decode_command(bytes)? {
-        Command::Set { key, value } => format!("{set}{}={}", text(key), text(value)),
-        Command::Delete { key } => format!("del {}", text(key)),
-        Command::Get { key } => format!("get {}", text(key)),
-    })
+    decode_command(bytes).map(words)
 }
 
 /// The same for a cell of the grid: `x=7`, `del x`, `no-op`.
 pub fn payload_in_short(payload: Payload<'_>) -> String {
     const CELL_CHARS_MAX: usize = 8;
-    asked(payload, "", CELL_CHARS_MAX).unwrap_or_else(|_| "?".to_owned())
+    asked(payload, |command| command.in_brief(|bytes| clipped(bytes, CELL_CHARS_MAX)))
+        .unwrap_or_else(|_| "?".to_owned())
 }
 
-/// A client's request: `set x 7`.
+/// A client's request: `set x=7`.
 pub fn request(request: &Request) -> String {
-    let text = |bytes: &[u8]| clipped(bytes, TEXT_CHARS_MAX);
-    match request {
-        Request::Set { key, value } => format!("set {} {}", text(key), text(value)),
-        Request::Delete { key } => format!("del {}", text(key)),
-        Request::Get { key } => format!("get {}", text(key)),
-        Request::Transfer { to } => format!("transfer to {to}"),
-        Request::Numbered { serial, what } => {
-            format!("{} from c{} {}", self::request(what), serial.client, serial.number)
-        }
-        Request::Read { key } => format!("read {}", text(key)),
-        Request::Peek { key } => format!("peek {}", text(key)),
-        Request::Members(MemberChange { what, node }) => format!("{} {node}", <&str>::from(what)),
-        Request::Together(all) => all.iter().map(self::request).collect::<Vec<_>>().join(", "),
-    }
+    event::request(request, in_line)
 }
 
 /// `3 s`, `5 min`, `9 h`: seconds, in the largest unit of which there are at least two.
@@ -196,9 +172,9 @@ const KEYS_LOOKED_AT: usize = 10_000;
 /// What is left of an entry that stands only in a snapshot: `#3 is in s1's snapshot up to #8, which still has its x=5`.
 fn covered_entry(node: NodeView<'_>, snapshot: &Snapshot, index: Index) -> String {
     let mut bound = snapshot.store.iter().take(KEYS_LOOKED_AT);
-    let left = bound.find(|(_, bound)| bound.set_by == index).map(|(key, bound)| {
-        format!("{}={}", clipped(key, TEXT_CHARS_MAX), clipped(&bound.value, TEXT_CHARS_MAX))
-    });
+    let left = bound
+        .find(|(_, bound)| bound.set_by == index)
+        .map(|(key, bound)| Command::Set { key, value: &bound.value }.in_brief(in_line));
     let left = match left {
         Some(left) => format!("which has its {left}"),
         None if snapshot.store.iter().len() <= KEYS_LOOKED_AT => {
@@ -231,15 +207,15 @@ fn answered(node: Option<NodeId>, outcome: &Outcome) -> Result<String, String> {
     let name = node.map_or("nobody".to_owned(), |node| node.to_string());
     match outcome {
         Outcome::Ok => Ok("ok".to_owned()),
-        Outcome::Value(value) => Ok(format!("value {}", clipped(value, TEXT_CHARS_MAX))),
+        Outcome::Value(value) => Ok(format!("value {}", in_line(value))),
         Outcome::Absent => Ok("no such key".to_owned()),
         Outcome::Refused(why) => Err(refused(*why, &name)),
         Outcome::Transferred(leader) => Ok(format!("{leader} leads")),
         Outcome::Repeated(by) => Ok(format!("ok: #{by} had done it")),
         Outcome::Seen { value, applied, proof } => {
-            let value = value.as_ref().map_or("no such key".to_owned(), |value| {
-                format!("value {}", clipped(value, TEXT_CHARS_MAX))
-            });
+            let value = value
+                .as_ref()
+                .map_or("no such key".to_owned(), |value| format!("value {}", in_line(value)));
             let why = proof.map_or("nobody was asked".to_owned(), |proof| {
                 format!("{} answered round {}", proof.answered.listed(), proof.round)
             });

@@ -69,7 +69,7 @@ fn followers_learn_of_a_commit_later_than_the_leader() {
     }
     assert!(seen.contains(&1) && seen.contains(&5), "{seen:?}");
     let mut window = window.sized(200, 60);
-    window.sees("Clients and store").sees("set x 5").sees("at s1");
+    window.sees("Clients and store").sees("set x=5").sees("at s1");
 }
 
 #[test]

@@ -5,7 +5,7 @@ use super::{
 };
 use super::{Request, Retry, Setting, Traffic};
 use crate::cluster::action::Link;
-use crate::command::Serial;
+use crate::command::{Command, Serial};
 use crate::ids::{Index, NodeId, NodeSet};
 use crate::node::event::words::{Actor, Sentence, Wording, count, nodes, told};
 use crate::node::{ChangeKind, MemberChange, ReadProof};
@@ -47,20 +47,34 @@ impl Loss {
     }
 }
 
-/// `set x=7`, its bytes visible and cut short.
-pub fn request(what: &Request) -> String {
+/// A request in short: `set x=7`, `transfer to s2`. `text` makes a key or a value safe to show.
+pub fn request(what: &Request, text: fn(&[u8]) -> String) -> String {
     match what {
-        Request::Set { key, value } => format!("set {}={}", short(key), short(value)),
-        Request::Delete { key } => format!("del {}", short(key)),
-        Request::Get { key } => format!("get {}", short(key)),
-        Request::Transfer { to } => format!("hand its leadership to {to}"),
+        Request::Set { key, value } => Command::Set { key, value }.in_words(text),
+        Request::Delete { key } => Command::Delete { key }.in_words(text),
+        Request::Get { key } => Command::Get { key }.in_words(text),
+        Request::Transfer { to } => format!("transfer to {to}"),
         Request::Numbered { serial: Serial { client, number }, what } => {
-            format!("{}, as command {number} of c{client}", self::request(what))
+            format!("{} from c{client} {number}", request(what, text))
         }
-        Request::Read { key } => format!("read {}", short(key)),
-        Request::Peek { key } => format!("peek {}", short(key)),
+        Request::Read { key } => format!("read {}", text(key)),
+        Request::Peek { key } => format!("peek {}", text(key)),
+        Request::Members(MemberChange { what, node }) => format!("{} {node}", <&str>::from(what)),
+        Request::Together(all) => {
+            all.iter().map(|one| request(one, text)).collect::<Vec<_>>().join(", ")
+        }
+    }
+}
+
+/// What a server "is asked to" do: the request in short, where that is English.
+pub fn asked_to(what: &Request) -> String {
+    match what {
+        Request::Transfer { to } => format!("transfer its leadership to {to}"),
+        Request::Numbered { serial: Serial { client, number }, what } => {
+            format!("{}, as command {number} of c{client}", asked_to(what))
+        }
         Request::Members(change) => change_of_members(*change),
-        Request::Together(all) => all.iter().map(request).collect::<Vec<_>>().join(", "),
+        _ => request(what, short),
     }
 }
 

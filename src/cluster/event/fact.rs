@@ -296,7 +296,7 @@ impl Fact {
             Self::Asked { request, ref what } => {
                 let whom = if node.is_some() { "" } else { "the leader " };
                 told(
-                    format!("{whom}is asked to {}", say::request(what)),
+                    format!("{whom}is asked to {}", say::asked_to(what)),
                     format!("a client sent request {request}"),
                 )
                 .and(&format!("({request})"))

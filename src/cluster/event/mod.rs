@@ -14,7 +14,7 @@ use crate::node::event::EventKind;
 use crate::node::{RuleName, SaveNumber};
 pub use crate::server::{Outcome, Refusal, RequestId, Retry, TransferDoubt, UnknownReason};
 use crate::transport::MessageNumber;
-pub use clauses::{answered, request, since};
+pub use clauses::{answered, asked_to, request, since};
 pub use fact::{Fact, FactKind};
 pub use message::MessageSummary;
 use serde::Serialize;

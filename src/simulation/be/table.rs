@@ -5,7 +5,7 @@
 
 use super::scene::Scene;
 use crate::cluster::Stamped;
-use crate::cluster::event::{Fact, request};
+use crate::cluster::event::{Fact, asked_to};
 use crate::explain::explain;
 use crate::ids::Index;
 use crate::node::event::EventKind::{
@@ -206,7 +206,7 @@ pub static ROWS: &[Row] = &[
         about: "when a client may hear ok", lesson: "lessons/when-is-a-write-done",
         often: |it| AtMost(2).when(it.is_asked_to_write()),
         decided_by: |it| it.event(Appended).or(it.answer()),
-        said: |it| it.wanted().map_or(String::new(), |what| format!("A client asks you to {}.", request(what))),
+        said: |it| it.wanted().map_or(String::new(), |what| format!("A client asks you to {}.", asked_to(what))),
         choices: &[
             (|_| "Append it, and say ok now".into(), |_| false),
             (|_| "Append it, and say ok once it is committed".into(), |it| it.does(Appended)),

@@ -298,25 +298,19 @@ fn in_short(payload: Payload<'_>, room: u16, theme: &Theme) -> String {
     }
     // More than a cell's bytes are never seen.
     let text = |bytes: &[u8]| visible_bytes(&bytes[..bytes.len().min(BYTES_MAX)]).into_owned();
-    match decode_command(bytes) {
-        Ok(Command::Set { key, value }) => {
-            let (key, value) = (text(key), text(value));
-            let long = format!("{key}={value}");
+    let Ok(command) = decode_command(bytes) else { return "?".to_owned() };
+    let long = command.in_brief(text);
+    match command {
+        _ if columns(&long) <= room => long,
+        Command::Set { value, .. } => {
+            let value = text(value);
             // What is written by number ends in what tells it from the others.
             let digits = value.trim_start_matches(|letter: char| !letter.is_ascii_digit());
             let ends = [format!("={value}"), value.clone(), digits.to_owned()];
-            let mut ends = ends.iter().filter(|end| !end.is_empty());
-            let end = ends.find(|end| columns(end) < room).filter(|_| columns(&long) > room);
+            let end = ends.iter().find(|end| !end.is_empty() && columns(end) < room);
             end.map_or(long, |end| format!("{}{end}", theme.signs.more))
         }
-        Ok(Command::Delete { key }) => {
-            let (long, short) = (format!("del {}", text(key)), format!("-{}", text(key)));
-            if columns(&long) > room { short } else { long }
-        }
-        Ok(Command::Get { key }) => {
-            let (long, short) = (format!("get {}", text(key)), format!("?{}", text(key)));
-            if columns(&long) > room { short } else { long }
-        }
-        Err(_) => "?".to_owned(),
+        Command::Delete { key } => format!("-{}", text(key)),
+        Command::Get { key } => format!("?{}", text(key)),
     }
 }
