@@ -3,7 +3,8 @@
 //!
 //! An event is declared once, here or, where a node decides it, in [`crate::node::event`]: the variant is its word in
 //! plays and in `--json`, its comment says in help when it happens, its fields are those of the line ([`super::values`]
-//! lists those that are made of parts), and [`Fact::sentence`] has its words for people.
+//! lists those that are made of parts). The compiler then asks for two arms: its words for people in
+//! [`Fact::sentence_as`], and what it speaks of in [`Fact::mentions`].
 
 use super::clauses as say;
 use super::values::listed;
@@ -223,6 +224,48 @@ impl Fact {
             Self::Crashed { how } | Self::Torn { how } => how.into(),
             _ => return None,
         })
+    }
+
+    /// What it speaks of: a message, and an entry (the last one of several).
+    pub fn mentions(&self) -> (Option<MessageNumber>, Option<Index>) {
+        match *self {
+            Self::Node(event) => (None, event.mentions().1),
+            Self::Sent { number, .. }
+            | Self::Copied { number, .. }
+            | Self::Delivered { number, .. }
+            | Self::Lost { number, .. }
+            | Self::Delayed { number, .. } => (Some(number), None),
+            Self::Rotted { index, .. } | Self::Durable { through: index, .. } => {
+                (None, Some(index))
+            }
+            Self::Written { .. }
+            | Self::Asked { .. }
+            | Self::Answered { .. }
+            | Self::Crashed { .. }
+            | Self::Torn { .. }
+            | Self::Restarted { .. }
+            | Self::TailCut { .. }
+            | Self::DamageFound { .. }
+            | Self::Paused
+            | Self::Resumed
+            | Self::ClockSet { .. }
+            | Self::TimeoutSet { .. }
+            | Self::SyncSwitched { .. }
+            | Self::CrashArmed(_)
+            | Self::WasCut(_)
+            | Self::Isolated { .. }
+            | Self::Partitioned { .. }
+            | Self::Healed(_)
+            | Self::Held(_)
+            | Self::Released(_)
+            | Self::Losing(_)
+            | Self::Keeping(_)
+            | Self::Set(_)
+            | Self::LoadSet { .. }
+            | Self::RuleSet { .. }
+            | Self::Repeated(_)
+            | Self::ServerStarted => (None, None),
+        }
     }
 
     /// The row of the rulebook that decides this, where one does.

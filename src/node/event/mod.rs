@@ -1,9 +1,11 @@
 //! What a node did, refused or could not do, each with the fact that decided it.
 //!
 //! An event is declared once, here: its variant is the word in plays and in `--json` (`vote-denied`), its comment says
-//! in help when it happens, its fields are those of the line, [`sentences`] has its words for people, and
-//! [`Event::rule`] the row of the rulebook that decides it. It is emitted by the line that decides, so the reason is
-//! never guessed afterwards. One event covers a range of entries. [`reasons`] has the reasons that an event can have.
+//! in help when it happens, and its fields are those of the line. The compiler then asks for three arms: its words for
+//! people in [`sentences`], its row of the rulebook in [`Event::rule`], and what it speaks of in [`Event::mentions`].
+//!
+//! It is emitted by the line that decides, so the reason is never guessed afterwards. One event covers a range of
+//! entries. [`reasons`] has the reasons that an event can have.
 
 pub mod reasons;
 mod sentences;
@@ -387,13 +389,11 @@ pub enum Event {
         from: NodeId,
         /// The last entry that it covers.
         last: LogPosition,
-        /// Why.
         #[serde(flatten)]
         why: SnapshotUseless,
     },
     /// A node goes by other members from now on.
     Configured {
-        /// Why.
         #[serde(skip)]
         why: MembersCause,
         /// Who votes.
@@ -459,6 +459,59 @@ impl Event {
             Self::Configured { why, .. } => why.into(),
             _ => return None,
         })
+    }
+
+    /// What it speaks of: the sender of the message that it deals with, and an entry (the last one of several). What
+    /// follows from a message that another event has told of has no sender.
+    pub fn mentions(&self) -> (Option<NodeId>, Option<Index>) {
+        match *self {
+            Self::VoteGranted { to: from, .. }
+            | Self::VoteDenied { to: from, .. }
+            | Self::PrevoteGranted { to: from, .. }
+            | Self::PrevoteDenied { to: from, .. }
+            | Self::VoteCounted { from, .. }
+            | Self::VoteWithheld { from, .. }
+            | Self::VoteIgnored { from, .. }
+            | Self::PrevoteCounted { from, .. }
+            | Self::PrevoteWithheld { from, .. }
+            | Self::PrevoteIgnored { from, .. }
+            | Self::RequestIgnored { from, .. }
+            | Self::StrangerIgnored { from }
+            | Self::TermAdopted { by: from, .. }
+            | Self::Follows { leader: from, .. }
+            | Self::AppendIgnored { from, .. }
+            | Self::AckIgnored { from, .. }
+            | Self::Implausible { from, .. } => (Some(from), None),
+            Self::Taken { from, last, .. }
+            | Self::AlreadyHeld { from, last, .. }
+            | Self::Acknowledged { to: from, match_index: last }
+            | Self::MatchAdvanced { peer: from, to: last, .. }
+            | Self::BackedOff { peer: from, to: last, .. } => (Some(from), Some(last)),
+            Self::AppendRefused { from, prev: last, .. }
+            | Self::SnapshotSent { peer: from, last, .. }
+            | Self::Installed { from, last, .. }
+            | Self::SnapshotIgnored { from, last, .. } => (Some(from), Some(last.index)),
+            Self::Appended { last: index, .. }
+            | Self::Applied { last: index, .. }
+            | Self::Truncated { from: index, .. }
+            | Self::Retried { from: index, .. }
+            | Self::WindowFull { from: index, .. }
+            | Self::Commit { to: index, .. }
+            | Self::CommitHeld { index, .. } => (None, Some(index)),
+            Self::Compacted { last, .. } => (None, Some(last.index)),
+            Self::Campaign { .. }
+            | Self::CampaignRefused { .. }
+            | Self::Precampaign { .. }
+            | Self::Transferring { .. }
+            | Self::HandedOver { .. }
+            | Self::TransferEnded { .. }
+            | Self::Leader { .. }
+            | Self::SteppedDown { .. }
+            | Self::Heartbeat { .. }
+            | Self::ReadWaits { .. }
+            | Self::ReadProved { .. }
+            | Self::Configured { .. } => (None, None),
+        }
     }
 
     /// The row of the rulebook that decides this, where one does.
