@@ -2,9 +2,9 @@
 //! moment is the end of what they did. A person who goes back, or does something else, finds them again at that end.
 
 use super::player::Queued;
+use super::reports::Reports;
 use super::simulation::{Simulation, StatementOutcome};
 use super::story::Story;
-use super::told::Told;
 use crate::cluster::action::NodeAction;
 use crate::cluster::event::{Cause, EventId, since};
 use crate::cluster::{Action, Stamped};
@@ -230,7 +230,7 @@ impl Simulation {
     fn forget_the_old(&mut self) {
         // What cannot be made again is our own bug, and told where somebody goes back.
         let Ok((later, since)) = self.history.without_its_first_half() else { return };
-        (self.history, self.story, self.told) = (later, Story::default(), Told::default());
+        (self.history, self.story, self.reports) = (later, Story::default(), Reports::default());
         if let Some(following) = &mut self.following {
             following.takeovers.clear();
         }

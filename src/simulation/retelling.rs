@@ -122,7 +122,7 @@ impl Simulation {
     pub(super) fn tell_from_start(&mut self) -> Result<(), TravelError> {
         let end = self.history.here();
         self.begin_retelling(end)?;
-        self.told.forget_alarms();
+        self.reports.forget_alarms();
         self.go_to(Moment { steps: 0, ..end })
     }
 
@@ -131,8 +131,8 @@ impl Simulation {
         let run = self.history.run_at(end)?;
         let last = run.view().last_event();
         let tree = self.history.tree();
-        let kept = || self.told.feed.through(tree, end.branch);
-        let are_some_gone = self.told.feed.gone_through(tree, end.branch) > 0;
+        let kept = || self.reports.feed.through(tree, end.branch);
+        let are_some_gone = self.reports.feed.gone_through(tree, end.branch) > 0;
         let told_from = kept().next().filter(|_| are_some_gone).map(|event| event.tick);
         let events = kept().take_while(|event| event.id <= last);
         let events = stops(events, run.checker().violations()).into_iter();
@@ -179,7 +179,7 @@ impl Simulation {
     /// Whether something happened in the saved run, and not since somebody went on with it.
     pub(super) fn is_of_saved(&self, event: &Stamped) -> bool {
         self.story.retold.as_ref().is_some_and(|retold| {
-            let mut saved = self.told.feed.through(self.history.tree(), retold.end.branch);
+            let mut saved = self.reports.feed.through(self.history.tree(), retold.end.branch);
             event.id <= retold.last && (self.is_in(retold) || saved.any(|known| known == event))
         })
     }

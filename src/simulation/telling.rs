@@ -71,12 +71,12 @@ impl Simulation {
     pub fn note(&self) -> Option<&str> {
         let place = || self.told_of_own().or(self.goal_place()).or(self.text_place());
         let of_play = || self.text_at(place()?);
-        self.told.note(&self.history).map(|(text, _)| text).or_else(of_play)
+        self.reports.note(&self.history).map(|(text, _)| text).or_else(of_play)
     }
 
     /// What there is to read at this very moment. A text stands there only while the cluster is as it says.
     pub fn page(&self) -> Option<Page> {
-        let own = self.told.note(&self.history).map(|(_, moment)| Page::Own(moment));
+        let own = self.reports.note(&self.history).map(|(_, moment)| Page::Own(moment));
         if let Some(page) = self.page_of_saved() {
             return own.or(Some(page));
         }
@@ -300,7 +300,7 @@ impl Simulation {
 
     fn be_at(&mut self, moment: Moment) -> Result<(), Failure> {
         self.history.go_to(moment).map_err(|_| Failure::Diverged)?;
-        self.told.follow(&self.history);
+        self.reports.follow(&self.history);
         Ok(())
     }
 
@@ -310,7 +310,7 @@ impl Simulation {
             return;
         };
         self.story.advance(position, &self.history);
-        self.told.drop_note();
+        self.reports.drop_note();
         self.history.remark(Remark::Played(position));
         let done = Playback::Statements(self.story.position());
         self.player.playback.take_if(|playback| *playback == done);
@@ -320,7 +320,7 @@ impl Simulation {
         let moment = self.story.moment(position).ok_or(TravelError::NoSuchMoment)?;
         self.go_to(moment)?;
         self.story.put_position(position);
-        self.told.drop_note();
+        self.reports.drop_note();
         Ok(())
     }
 

@@ -7,7 +7,7 @@ use super::{Request, Retry, Setting, Traffic};
 use crate::cluster::action::Link;
 use crate::command::{Command, Serial};
 use crate::ids::{Index, NodeId, NodeSet};
-use crate::node::event::words::{Actor, Sentence, Wording, count, nodes, told};
+use crate::node::event::words::{Actor, Sentence, Wording, count, nodes, sentence};
 use crate::node::{ChangeKind, MemberChange, ReadProof};
 use crate::text::short;
 use crate::transport::MessageKind;
@@ -91,7 +91,7 @@ fn change_of_members(MemberChange { what, node }: MemberChange) -> String {
 /// by no node, and is itself what the sentence speaks of.
 pub fn answered(id: &str, outcome: &Outcome) -> Sentence {
     let answers = |with: &str, because: &str| {
-        told(format!("answers {id}"), because).and(&format!("with {with}"))
+        sentence(format!("answers {id}"), because).and(&format!("with {with}"))
     };
     match outcome {
         Outcome::Ok => answers("ok", "its entry is committed and applied"),
@@ -112,7 +112,7 @@ pub fn answered(id: &str, outcome: &Outcome) -> Sentence {
                 Refusal::Down => format!("cannot be asked {id}"),
                 Refusal::NoLeader => format!("{id} is refused"),
             };
-            told(what, refusal(*why))
+            sentence(what, refusal(*why))
         }
         Outcome::Seen { value, applied, proof } => {
             let value = value.as_ref().map_or("none".to_owned(), |value| short(value));
@@ -135,7 +135,7 @@ pub fn answered(id: &str, outcome: &Outcome) -> Sentence {
         Outcome::Transferred(leader) => {
             answers("ok", &format!("{leader} leads now, and it follows"))
         }
-        Outcome::NotTransferred(why) => told(
+        Outcome::NotTransferred(why) => sentence(
             format!("cannot say that {id} is done"),
             match why {
                 TransferDoubt::Ended => "it hands over no more".to_owned(),
@@ -152,7 +152,7 @@ pub fn answered(id: &str, outcome: &Outcome) -> Sentence {
                 "it {how} before it could answer, so the client does not know what became of it"
             );
             let what = format!("leaves the client of {id} without an answer");
-            Sentence { brief: format!("leaves {id} without an answer"), ..told(what, because) }
+            Sentence { brief: format!("leaves {id} without an answer"), ..sentence(what, because) }
         }
     }
 }
@@ -190,7 +190,7 @@ fn refusal(why: Refusal) -> String {
 pub(super) fn repeated(retry: Retry, wording: Wording) -> Sentence {
     let Retry { serial: Serial { client, number }, index, done_by, again } = retry;
     let verb = if again { "applies" } else { "does not apply" };
-    told(
+    sentence(
         format!("{verb} {} again", wording.entries(index, index)),
         format!("it is command {number} of c{client}, and #{done_by} did that one or a later one"),
     )
@@ -199,33 +199,33 @@ pub(super) fn repeated(retry: Retry, wording: Wording) -> Sentence {
 pub(super) fn crashed(how: CrashKind, since: &str) -> Sentence {
     match how {
         CrashKind::Plain => {
-            told("crashes", format!("{since}; it loses its memory and keeps what was synced"))
+            sentence("crashes", format!("{since}; it loses its memory and keeps what was synced"))
         }
-        CrashKind::AtSync => told(
+        CrashKind::AtSync => sentence(
             "crashes between a write and its sync",
             "its memory and the save not yet synced are gone; what was synced before stays",
         ),
-        CrashKind::AtSend => told(
+        CrashKind::AtSend => sentence(
             "crashes right before a message leaves",
             "its memory is gone and the message was never sent; what was synced stays",
         ),
         CrashKind::Torn { kept: 0 } => {
-            told("crashes", "nothing of what was not synced is on its disk")
+            sentence("crashes", "nothing of what was not synced is on its disk")
         }
-        CrashKind::Torn { kept } => told(
+        CrashKind::Torn { kept } => sentence(
             "crashes in the middle of a write",
             format!("{kept} bytes of what was not synced are on its disk, and no more"),
         ),
-        CrashKind::TornZero => told(
+        CrashKind::TornZero => sentence(
             "crashes in the middle of a write",
             "its last save is on its disk, but sectors of it hold zeros",
         ),
-        CrashKind::Wiped => told(
+        CrashKind::Wiped => sentence(
             "loses its disk",
             "term, vote and log are gone with it, which Raft does not tolerate",
         ),
         CrashKind::DiskFailed => {
-            told("stops", "its disk failed, and a server that cannot save may not speak")
+            sentence("stops", "its disk failed, and a server that cannot save may not speak")
         }
     }
 }

@@ -14,7 +14,7 @@ use super::{
 };
 use crate::ids::{Index, NodeId, NodeSet, Tick};
 use crate::log::{HardState, LogPosition};
-use crate::node::event::words::{Sentence, Wording, log_end, nodes, told};
+use crate::node::event::words::{Sentence, Wording, log_end, nodes, sentence};
 use crate::node::{Event, RuleName, SaveNumber};
 use crate::transport::{MessageKind, MessageNumber};
 use serde::Serialize;
@@ -306,39 +306,40 @@ impl Fact {
         let since = say::since(cause, wording.actor);
         match *self {
             Self::Node(event) => event.sentence_as(node.unwrap_or(NodeId(0)), wording),
-            Self::Sent { number, to, term, ref brief } => told(
+            Self::Sent { number, to, term, ref brief } => sentence(
                 format!("sends {to} the {} {number} ({})", brief.kind().name(), brief.says()),
                 format!("{since}; the message carries term {term}"),
             ),
-            Self::Copied { original, number } => told(
+            Self::Copied { original, number } => sentence(
                 format!("a second copy of {original} is in flight, as {number}"),
                 match cause {
                     Cause::Hand => since,
                     _ => "this network duplicates messages by chance".to_owned(),
                 },
             ),
-            Self::Delivered { number, from, kind: what } => told(
+            Self::Delivered { number, from, kind: what } => sentence(
                 format!("gets the {} {number} from {from}", what.name()),
                 format!("{from} sent it, and it was not lost"),
             ),
-            Self::Lost { number, from, to, kind: what, why } => told(
+            Self::Lost { number, from, to, kind: what, why } => sentence(
                 format!("the {} {number} from {from} to {to} is lost", what.name()),
                 why.clause_by(from, NodeSet::from_iter([to]), wording.actor),
             ),
-            Self::Delayed { number, due } => told(
+            Self::Delayed { number, due } => sentence(
                 format!("{number} arrives only at tick {due}"),
                 format!("{since}; it keeps its place in the order of sending"),
             ),
-            Self::Written { save, due, .. } => told(
+            Self::Written { save, due, .. } => sentence(
                 format!("is writing save {} to its disk", save.0),
                 format!("it is on disk once it is synced, at tick {due} at the earliest"),
             ),
-            Self::Durable { through, .. } => {
-                told(say::on_disk(through), "a save was synced, and what it wrote survives a crash")
-            }
+            Self::Durable { through, .. } => sentence(
+                say::on_disk(through),
+                "a save was synced, and what it wrote survives a crash",
+            ),
             Self::Asked { request, ref what } => {
                 let whom = if node.is_some() { "" } else { "the leader " };
-                told(
+                sentence(
                     format!("{whom}is asked to {}", say::asked_to(what)),
                     format!("a client sent request {request}"),
                 )
@@ -348,53 +349,55 @@ impl Fact {
             Self::Crashed { how } | Self::Torn { how } => say::crashed(how, &since),
             Self::Restarted { hard_state: HardState { term, vote }, last } => {
                 let vote = vote.map_or("no vote".to_owned(), |to| format!("its vote for {to}"));
-                told(
+                sentence(
                     "starts from its disk",
                     format!("its disk has that term and {vote}; {}", log_end(last)),
                 )
                 .and(&format!("in term {term}"))
             }
-            Self::TailCut { at, bytes } => told(
+            Self::TailCut { at, bytes } => sentence(
                 format!("cuts {bytes} bytes off its disk's file, from byte {at} on"),
                 "the last write was torn; it was never synced, so nobody was promised it",
             ),
-            Self::DamageFound { at, ref why } => told(
+            Self::DamageFound { at, ref why } => sentence(
                 "does not start",
                 format!("its disk is damaged at byte {at}: {}", crate::text::visible(why)),
             ),
-            Self::Rotted { index, damage, .. } => told(
+            Self::Rotted { index, damage, .. } => sentence(
                 format!("has the record of {} damaged on its disk", wording.entries(index, index)),
                 match damage {
                     Damage::Bit => format!("{since}; one bit of it is flipped"),
                     Damage::Zeros => format!("{since}; a sector of it holds zeros"),
                 },
             ),
-            Self::Paused => {
-                told("is paused", format!("{since}; it keeps its memory, and what arrives waits"))
-            }
+            Self::Paused => sentence(
+                "is paused",
+                format!("{since}; it keeps its memory, and what arrives waits"),
+            ),
             Self::Resumed => {
-                told("is resumed", format!("{since}; it now gets what arrived meanwhile"))
+                sentence("is resumed", format!("{since}; it now gets what arrived meanwhile"))
             }
-            Self::ClockSet { thousandths } => {
-                told(say::clock(thousandths), format!("{since}; Raft needs no clocks that agree"))
-            }
+            Self::ClockSet { thousandths } => sentence(
+                say::clock(thousandths),
+                format!("{since}; Raft needs no clocks that agree"),
+            ),
             Self::TimeoutSet { ticks: Some(ticks) } => {
-                told(format!("has its election timeouts set to {ticks} ticks"), since)
+                sentence(format!("has its election timeouts set to {ticks} ticks"), since)
             }
             Self::TimeoutSet { ticks: None } => {
-                told("draws its election timeouts at random again", since)
+                sentence("draws its election timeouts at random again", since)
             }
-            Self::SyncSwitched { on: true } => told(
+            Self::SyncSwitched { on: true } => sentence(
                 "syncs its disk again",
                 format!("{since}; all saves that waited are synced at once"),
             ),
-            Self::SyncSwitched { on: false } => told(
+            Self::SyncSwitched { on: false } => sentence(
                 "stops syncing its disk",
                 format!("{since}; what it writes does not count until it is synced"),
             ),
-            Self::CrashArmed(armed) => told(say::armed(armed), since),
-            Self::WasCut(cut) => told(say::cut(cut), say::lost_there(&since)),
-            Self::Isolated { nodes: set } => told(
+            Self::CrashArmed(armed) => sentence(say::armed(armed), since),
+            Self::WasCut(cut) => sentence(say::cut(cut), say::lost_there(&since)),
+            Self::Isolated { nodes: set } => sentence(
                 format!("{} {} cut off from all others", nodes(set), say::is_or_are(set)),
                 say::lost_there(&since),
             ),
@@ -403,39 +406,39 @@ impl Fact {
                 let groups = groups.join(" | ");
                 let what = format!("the network is split into {groups}");
                 let brief = format!("split into {groups}");
-                Sentence { brief, ..told(what, say::lost_there(&since)) }
+                Sentence { brief, ..sentence(what, say::lost_there(&since)) }
             }
             Self::Healed(heal) => {
-                told(say::healed(heal), format!("{since}; what was lost meanwhile stays lost"))
+                sentence(say::healed(heal), format!("{since}; what was lost meanwhile stays lost"))
             }
-            Self::Held(traffic) => told(
+            Self::Held(traffic) => sentence(
                 format!("{} is held", say::messages(traffic)),
                 format!("{since}; it stays in flight until released"),
             ),
-            Self::Released(traffic) => told(
+            Self::Released(traffic) => sentence(
                 say::every_or(traffic, "no message is held any more", "is held no more"),
                 format!("{since}; what is due arrives"),
             ),
-            Self::Losing(traffic) => told(
+            Self::Losing(traffic) => sentence(
                 format!("{} is lost from now on", say::messages(traffic)),
                 format!("{since}; what is in flight already is not touched"),
             ),
-            Self::Keeping(traffic) => told(
+            Self::Keeping(traffic) => sentence(
                 say::every_or(traffic, "no message is dropped any more", "is no longer dropped"),
                 format!("{since}; what was lost stays lost"),
             ),
-            Self::Set(setting) => told(say::setting(setting), since),
+            Self::Set(setting) => sentence(say::setting(setting), since),
             Self::LoadSet { every: Some(every) } => {
-                told(format!("a client writes every {}", say::ticks(every)), since)
+                sentence(format!("a client writes every {}", say::ticks(every)), since)
             }
-            Self::LoadSet { every: None } => told("the client stops writing by itself", since),
+            Self::LoadSet { every: None } => sentence("the client stops writing by itself", since),
             Self::Repeated(retry) => say::repeated(retry, wording),
-            Self::ServerStarted => told(
+            Self::ServerStarted => sentence(
                 "is started, a new server",
                 format!("{since}; it does nothing until a leader speaks to it"),
             )
             .and("with an empty disk"),
-            Self::RuleSet { rule, in_force } => told(
+            Self::RuleSet { rule, in_force } => sentence(
                 if in_force {
                     format!("the rule {rule} is on again")
                 } else {

@@ -1,7 +1,7 @@
 //! Each event of a node in words for people.
 
 use super::Event;
-use super::words::{Sentence, Wording, against, compared, count, entries, nodes, told, up_to};
+use super::words::{Sentence, Wording, against, compared, count, entries, nodes, sentence, up_to};
 use crate::ids::{Index, NodeId, Term};
 use crate::node::Role;
 
@@ -17,13 +17,13 @@ impl Event {
         let Wording { s, does, has, it, its, plural, .. } = wording;
         match *self {
             Self::Campaign { term, why, .. } => {
-                told(format!("start{s} an election"), why.clause(wording))
+                sentence(format!("start{s} an election"), why.clause(wording))
                     .and(&format!("for term {term}"))
             }
             Self::CampaignRefused { term, why } => {
-                told(format!("start{s} no election"), why.clause(term, wording))
+                sentence(format!("start{s} no election"), why.clause(term, wording))
             }
-            Self::Transferring { to, matched, last } => told(
+            Self::Transferring { to, matched, last } => sentence(
                 format!("hand{s} {its} leadership to {to}"),
                 if matched < last {
                     format!("it was asked to; {to} may lack {}", entries(matched.next(), last))
@@ -32,7 +32,7 @@ impl Event {
                 },
             )
             .and("and takes no commands"),
-            Self::HandedOver { to, matched, last } => told(
+            Self::HandedOver { to, matched, last } => sentence(
                 format!("let{s} {to} start an election"),
                 if matched < last {
                     format!("{to} is to lead, though it may lack {}", entries(matched.next(), last))
@@ -41,9 +41,9 @@ impl Event {
                 },
             ),
             Self::TransferEnded { to, why } => {
-                told(format!("hand{s} {its} leadership to {to} no more"), why.clause())
+                sentence(format!("hand{s} {its} leadership to {to} no more"), why.clause())
             }
-            Self::VoteGranted { to, term, .. } if to == me => told(
+            Self::VoteGranted { to, term, .. } if to == me => sentence(
                 wording.of("votes for itself", "vote for themselves"),
                 "a candidate gives its one vote to itself",
             )
@@ -52,37 +52,39 @@ impl Event {
                 // Not "has not voted": a request can come twice, and with a rule off a vote can be forgotten.
                 let free = wording.of("it was free to vote", "they were free to vote");
                 let because = format!("{free}, and {}", compared(to, theirs, mine, wording));
-                told(format!("vote{s} for {to}"), because).and(&format!("in term {term}"))
+                sentence(format!("vote{s} for {to}"), because).and(&format!("in term {term}"))
             }
             Self::VoteDenied { to, term, why } => {
-                told(format!("refuse{s} to vote for {to}"), why.clause(to, term, wording))
+                sentence(format!("refuse{s} to vote for {to}"), why.clause(to, term, wording))
             }
-            Self::VoteCounted { from, term, votes, needed, .. } if votes.len() > needed => told(
-                format!("get{s} a late vote"),
-                format!("{it} already had the {needed} votes that it needed in term {term}"),
-            )
-            .and(&format!("from {from}")),
+            Self::VoteCounted { from, term, votes, needed, .. } if votes.len() > needed => {
+                sentence(
+                    format!("get{s} a late vote"),
+                    format!("{it} already had the {needed} votes that it needed in term {term}"),
+                )
+                .and(&format!("from {from}"))
+            }
             Self::VoteCounted { votes, needed, term, members, from }
                 if votes.len() == 1 && from == me =>
             {
-                told(
+                sentence(
                     format!("{has} 1 of {members} votes"),
                     format!("it has only its own vote in term {term}, and needs {needed}"),
                 )
             }
-            Self::VoteCounted { votes, needed, term, members, .. } => told(
+            Self::VoteCounted { votes, needed, term, members, .. } => sentence(
                 format!("{has} {} of {members} votes", votes.len()),
                 format!("{} voted for it in term {term}; it needs {needed}", nodes(votes)),
             ),
-            Self::VoteWithheld { from, term } => told(
+            Self::VoteWithheld { from, term } => sentence(
                 format!("{does} not get {from}'s vote"),
                 format!("{from} answered no in term {term}"),
             ),
             Self::VoteIgnored { from, term, why } => {
-                told(format!("ignore{s} the vote reply"), why.clause(from, term, wording))
+                sentence(format!("ignore{s} the vote reply"), why.clause(from, term, wording))
                     .and(&format!("from {from}"))
             }
-            Self::Leader { term, votes, needed, members, .. } => told(
+            Self::Leader { term, votes, needed, members, .. } => sentence(
                 wording.of("becomes leader", "become leaders"),
                 format!(
                     "it has {} of {members} votes ({}), and needed {needed}",
@@ -91,37 +93,38 @@ impl Event {
                 ),
             )
             .and(&format!("of term {term}")),
-            Self::Follows { leader, term } => told(
+            Self::Follows { leader, term } => sentence(
                 format!("follow{s} {leader}"),
                 format!("{leader} sent an append or a heartbeat, and only a leader does that"),
             )
             .and(&format!("as leader of term {term}")),
-            Self::TermAdopted { from, to, by, kind: carrier } => told(
+            Self::TermAdopted { from, to, by, kind: carrier } => sentence(
                 format!("enter{s} term {to}"),
                 format!("{by}'s {} has a higher term: {}", carrier.name(), against(to, from)),
             ),
             Self::SteppedDown { was, term, why } => {
                 let what = match was {
                     Role::Leader => {
-                        return told(format!("step{s} down"), why.clause(term)).and("as leader");
+                        return sentence(format!("step{s} down"), why.clause(term))
+                            .and("as leader");
                     }
                     Role::Candidate => format!("give{s} up {its} election"),
                     Role::PreCandidate => format!("ask{s} no more for votes"),
                     Role::Follower | Role::Learner => format!("stay{s} a follower"),
                 };
-                told(what, why.clause(term))
+                sentence(what, why.clause(term))
             }
-            Self::Appended { first, last, term, noop: true } => told(
+            Self::Appended { first, last, term, noop: true } => sentence(
                 format!("append{s} {}, a no-op", wording.entries(first, last)),
                 "a new leader needs an entry from its own term to commit older ones",
             )
             .and(&format!("of term {term}")),
-            Self::Appended { first, last, term, noop: false } => told(
+            Self::Appended { first, last, term, noop: false } => sentence(
                 format!("append{s} {}", wording.entries(first, last)),
                 "a client sent this command",
             )
             .and(&format!("in term {term}")),
-            Self::Taken { first, last, from } => told(
+            Self::Taken { first, last, from } => sentence(
                 format!("append{s} {}", wording.entries(first, last)),
                 match first.prev() {
                     Index::ZERO => format!("#{first} is the first entry, so it fits every log"),
@@ -132,35 +135,35 @@ impl Event {
                 },
             )
             .and(&format!("from {from}")),
-            Self::AlreadyHeld { first, last, from } => told(
+            Self::AlreadyHeld { first, last, from } => sentence(
                 format!("keep{s} {}", wording.entries(first, last)),
                 format!("{from} sent entries with the same index and term"),
             ),
-            Self::Truncated { from, last, mine, theirs } => told(
+            Self::Truncated { from, last, mine, theirs } => sentence(
                 format!("delete{s} {}", wording.entries(from, last)),
                 format!("{its} #{from} is from term {mine}, the leader's from term {theirs}"),
             ),
             Self::AppendRefused { from, prev, why } => {
-                told(format!("reject{s} {from}'s append"), why.clause(prev))
+                sentence(format!("reject{s} {from}'s append"), why.clause(prev))
             }
-            Self::AppendIgnored { from, term } => told(
+            Self::AppendIgnored { from, term } => sentence(
                 format!("ignore{s} {from}'s append"),
                 format!("{it} {does} not follow {from}, though both are in term {term}"),
             ),
-            Self::Acknowledged { to, match_index } => told(
+            Self::Acknowledged { to, match_index } => sentence(
                 format!("acknowledge{s} {} to {to}", wording.up_to(match_index)),
                 "the append matches its log, and nothing beyond has been compared",
             ),
-            Self::MatchAdvanced { peer, from, to } if peer == me => told(
+            Self::MatchAdvanced { peer, from, to } if peer == me => sentence(
                 format!("set{s} {its} own matchIndex to {to}"),
                 format!("its disk has the log that far; {from} was known before"),
             ),
-            Self::MatchAdvanced { peer, from, to } => told(
+            Self::MatchAdvanced { peer, from, to } => sentence(
                 format!("set{s} matchIndex for {peer} to {to}"),
                 format!("{peer} acknowledged {}; {from} was known before", up_to(to)),
             ),
             Self::AckIgnored { from, term, why } => {
-                told(format!("learn{s} nothing"), why.clause(from, term, wording))
+                sentence(format!("learn{s} nothing"), why.clause(from, term, wording))
                     .and(&format!("from {from}'s append reply"))
             }
             Self::BackedOff { peer, from, to, conflict_term } => {
@@ -170,13 +173,13 @@ impl Event {
                 } else {
                     format!("{peer}'s #{prev} is from term {conflict_term}, the leader's is not")
                 };
-                told(format!("set{s} {peer}'s nextIndex back to {to}"), because)
+                sentence(format!("set{s} {peer}'s nextIndex back to {to}"), because)
             }
-            Self::Retried { peer, from } => told(
+            Self::Retried { peer, from } => sentence(
                 format!("send{s} {peer} all from {} on again", wording.entries(from, from)),
                 format!("{peer} may not have them"),
             ),
-            Self::WindowFull { peer, unanswered, from } => told(
+            Self::WindowFull { peer, unanswered, from } => sentence(
                 format!("hold{s} {} and later back", wording.entries(from, from)),
                 format!(
                     "{}, and that is the limit",
@@ -189,56 +192,56 @@ impl Event {
             )
             .and(&format!("from {peer}")),
             Self::Commit { from, to, by } => {
-                told(format!("commit{s} {}", wording.entries(from.next(), to)), by.clause(to))
+                sentence(format!("commit{s} {}", wording.entries(from.next(), to)), by.clause(to))
             }
-            Self::CommitHeld { index, term, holders, why } => told(
+            Self::CommitHeld { index, term, holders, why } => sentence(
                 format!("cannot commit {} yet", wording.entries(index, index)),
                 why.clause((index, term), holders),
             ),
-            Self::Applied { first, last } => told(
+            Self::Applied { first, last } => sentence(
                 format!("{} {}", wording.of("applies", "apply"), wording.entries(first, last)),
                 format!("{it} know{s} that #{last} is committed"),
             ),
-            Self::Heartbeat { term } => told(
+            Self::Heartbeat { term } => sentence(
                 format!("send{s} heartbeats"),
                 format!(
                     "it leads term {term}, and a follower that hears no leader starts an election"
                 ),
             ),
             Self::Implausible { from, why } => {
-                told(format!("throw{s} away a message"), why.clause(from))
+                sentence(format!("throw{s} away a message"), why.clause(from))
                     .and(&format!("from {from}"))
             }
-            Self::Precampaign { term, why, .. } => told(
+            Self::Precampaign { term, why, .. } => sentence(
                 format!("ask{s} who would vote for {}", wording.of("it", "them")),
                 why.clause(wording),
             )
             .and(&format!("in term {term}")),
-            Self::PrevoteGranted { to, term, mine, theirs } => told(
+            Self::PrevoteGranted { to, term, mine, theirs } => sentence(
                 format!("would vote for {to}"),
                 format!("{it} hear{s} no leader, and {}", compared(to, theirs, mine, wording)),
             )
             .and(&format!("in term {term}")),
             Self::PrevoteDenied { to, term, why } => {
-                told(format!("would not vote for {to}"), why.clause(me, to, term, wording))
+                sentence(format!("would not vote for {to}"), why.clause(me, to, term, wording))
             }
-            Self::PrevoteCounted { votes, needed, term, members, .. } => told(
+            Self::PrevoteCounted { votes, needed, term, members, .. } => sentence(
                 format!("would get {} of {members} votes", votes.len()),
                 format!("{} would vote for it in term {term}, {needed} needed", nodes(votes)),
             ),
-            Self::PrevoteWithheld { from, term } => told(
+            Self::PrevoteWithheld { from, term } => sentence(
                 format!("would not get the vote of {from}"),
                 format!("{from} answered no about term {term}"),
             ),
-            Self::PrevoteIgnored { from, term, why } => told(
+            Self::PrevoteIgnored { from, term, why } => sentence(
                 format!("ignore{s} the pre-vote reply of {from}"),
                 why.clause(from, term, wording),
             ),
             Self::RequestIgnored { from, heard, .. } => {
-                told(format!("ignore{s} the vote request of {from}"), heard.clause(me, wording))
+                sentence(format!("ignore{s} the vote request of {from}"), heard.clause(me, wording))
             }
             Self::ReadWaits { why } => {
-                told(format!("{does} not answer the read yet"), why.clause())
+                sentence(format!("{does} not answer the read yet"), why.clause())
             }
             Self::Configured { why, voters, learners } => {
                 let copy = match learners.len() {
@@ -246,43 +249,43 @@ impl Event {
                     1 => format!(", and the learner {}", nodes(learners)),
                     _ => format!(", and the learners {}", nodes(learners)),
                 };
-                told(
+                sentence(
                     format!("{} by the voters {}{copy}", wording.of("goes", "go"), nodes(voters)),
                     why.clause(wording),
                 )
             }
-            Self::StrangerIgnored { from } => told(
+            Self::StrangerIgnored { from } => sentence(
                 format!("ignore{s} a message"),
                 format!("{from} is no voter as far as {it} know{s}"),
             )
             .and(&format!("from {from}")),
-            Self::ReadProved { round, index, answered, .. } => told(
+            Self::ReadProved { round, index, answered, .. } => sentence(
                 format!("may answer the read, as of {}", wording.entries(index, index)),
                 format!("{} answered round {round}, so it still led", nodes(answered)),
             ),
-            Self::Compacted { first, last } => told(
+            Self::Compacted { first, last } => sentence(
                 format!("replace{s} {}", wording.entries(first, last.index)),
                 format!(
                     "{its} store{plural} {has} applied them, and the snapshot keeps what they made"
                 ),
             )
             .and("with a snapshot"),
-            Self::SnapshotSent { peer, next, last, again: false } => told(
+            Self::SnapshotSent { peer, next, last, again: false } => sentence(
                 format!("send{s} {peer} {its} snapshot{plural} {}", wording.up_to(last.index)),
                 format!("#{next} should go to {peer} next, and this log has deleted it"),
             ),
-            Self::SnapshotSent { peer, last, again: true, .. } => told(
+            Self::SnapshotSent { peer, last, again: true, .. } => sentence(
                 format!(
                     "send{s} {peer} {its} snapshot{plural} again, {}",
                     wording.up_to(last.index)
                 ),
                 format!("{peer} should have the last one by now, and rejects what follows it"),
             ),
-            Self::Installed { from, last, why } => told(
+            Self::Installed { from, last, why } => sentence(
                 format!("install{s} {from}'s snapshot {}", wording.up_to(last.index)),
                 why.clause(last, wording),
             ),
-            Self::SnapshotIgnored { from, last, why } => told(
+            Self::SnapshotIgnored { from, last, why } => sentence(
                 format!(
                     "keep{s} {its} log{plural} at {from}'s snapshot {}",
                     wording.up_to(last.index)

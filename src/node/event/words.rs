@@ -14,8 +14,13 @@ pub struct Sentence {
     pub because: String,
 }
 
-/// Both halves of a sentence.
+#[deprecated = "`sentence`"]
 pub fn told(what: impl Into<String>, because: impl Into<String>) -> Sentence {
+    sentence(what, because)
+}
+
+/// A sentence of which nothing can be left out.
+pub fn sentence(what: impl Into<String>, because: impl Into<String>) -> Sentence {
     let what = what.into();
     Sentence { brief: what.clone(), what, because: because.into() }
 }

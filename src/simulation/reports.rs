@@ -1,6 +1,6 @@
 //! What a person was told: the feed of events, a note of their own, the alarms that they have heard.
 //!
-//! It belongs to the present moment. [`Told::follow`] brings it along when the run goes elsewhere.
+//! It belongs to the present moment. [`Reports::follow`] brings it along when the run goes elsewhere.
 
 use super::feed::Feed;
 use crate::check::Violation;
@@ -12,7 +12,7 @@ use std::sync::Arc;
 const HEARD_MAX: usize = 1000;
 
 #[derive(Clone, Debug, Default)]
-pub(super) struct Told {
+pub(super) struct Reports {
     pub(super) feed: Feed,
     /// What somebody's own `note` said, and when.
     note: Option<(Arc<str>, Moment)>,
@@ -20,7 +20,7 @@ pub(super) struct Told {
     heard: Vec<Violation>,
 }
 
-impl Told {
+impl Reports {
     /// Somebody's own `note` says this at the present moment.
     pub(super) fn take_note(&mut self, text: Arc<str>, history: &History) {
         self.note = Some((text, history.here()));
