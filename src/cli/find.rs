@@ -3,9 +3,9 @@
 //! How it is looked for is in `granary::simulation::finding`. Where nothing is found, one line says how far was looked,
 //! and [`super::part_way`] from where it can be found.
 
+use super::json::{Record, records};
 use super::options::FindArgs;
 use super::output::{self, Output};
-use super::report::record_line;
 use super::start::Begun;
 use super::{FAILED, FINE, part_way};
 use anyhow::{Context, Result};
@@ -13,19 +13,19 @@ use granary::search::WalkStatus;
 use granary::simulation::saving::found_text;
 use granary::simulation::{SearchResult, Simulation, StatementOutcome};
 use granary::text::visible;
-use serde_json::Value;
 
 /// Steps between two looks at what came of it.
 const SLICE_STEPS: usize = 100_000;
 
-/// The line of `--json`: its `record` with what it says and its keys after `v` and `record`.
-pub const RECORDS: [(&str, &str, &[&str]); 1] = [(
-    "search",
-    "What a search came to: found, not-found, exhausted (all states that can be reached were looked at) or failed (the \
-     play to begin with did). `actions` lead there, statement by statement, and `play` is the whole play; `lines` are \
-     command lines that find it from elsewhere.",
-    &["condition", "outcome", "states", "depth", "actions", "play", "why", "lines"],
-)];
+records! {
+    "search", "The result of a search: found, not-found, exhausted (it has seen all states that can be reached) or failed \
+        (the play to begin with did). `actions` lead there, statement by statement, and `play` is the whole play; `lines` \
+        are command lines that find it from elsewhere.",
+    struct SearchLine<'a> {
+        condition: &'a str, outcome: &'a str, states: Option<usize>, depth: Option<usize>, actions: Vec<String>,
+        play: Option<&'a str>, why: Option<&'a str>, lines: &'a [String],
+    }
+}
 
 /// Looks for the way and prints it; gives the exit code.
 pub fn find(args: &FindArgs) -> Result<u8> {
@@ -112,18 +112,11 @@ fn tell(
     if !args.json {
         return;
     }
-    let text = |text: &str| Value::from(visible(text));
-    let pairs = [
-        ("condition", text(&args.condition)),
-        ("outcome", outcome.into()),
-        ("states", sought.map(|sought| sought.states).into()),
-        ("depth", sought.map(|sought| sought.depth).into()),
-        ("actions", sought.map_or_else(Vec::new, SearchResult::way_texts).into()),
-        ("play", play.into()),
-        ("why", why.map(text).into()),
-        ("lines", lines.into()),
-    ];
+    let (condition, why) = (&visible(&args.condition), why.map(visible));
+    let (states, depth) = sought.map(|sought| (sought.states, sought.depth)).unzip();
+    let (actions, why) = (sought.map_or_else(Vec::new, SearchResult::way_texts), why.as_deref());
+    let record = SearchLine { condition, outcome, states, depth, actions, play, why, lines };
     let mut out = Output::open();
-    out.json(&record_line("search", &pairs, None));
+    out.json(&record.line(None));
     out.flush();
 }

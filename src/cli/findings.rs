@@ -2,15 +2,15 @@
 //!
 //! Of each kind of alarm the first is told, made short and saved; the others are counted. With `--json` each is a line.
 
+use super::fuzz::FindingLine;
+use super::json::Record;
 use super::options::{FUZZ_OUT, FuzzArgs};
 use super::output::Output;
-use super::report::record_line;
 use granary::fuzz::{Alarm, Options, Outcome, Profile, Sought, script, shrink};
 use granary::play::print::{condition_text, play_text};
 use granary::simulation::saving::in_shell_quotes;
 use granary::tui::terminal::files;
 use granary::tui::update::NotWritten;
-use serde_json::Value;
 use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
 
@@ -53,22 +53,18 @@ impl<'a> Findings<'a> {
             None => self.save(alarm, outcome),
         };
         if self.args.json {
-            let (path, why) = match &saved {
-                Ok(saved) => (Some(saved.path.display().to_string()), None),
-                Err(why) => (None, Some(why.clone())),
+            let record = FindingLine {
+                seed,
+                seed_text: seed.to_string(),
+                alarm: alarm.to_string(),
+                tick: outcome.ending.tick.0,
+                text: what(alarm, outcome),
+                options: outcome.swarm.to_string(),
+                again: self.again(seed),
+                play: saved.as_ref().ok().map(|saved| saved.path.display().to_string()),
+                why: saved.as_ref().err().cloned(),
             };
-            let pairs: [(&str, Value); 9] = [
-                ("seed", seed.into()),
-                ("seed_text", seed.to_string().into()),
-                ("alarm", alarm.to_string().into()),
-                ("tick", outcome.ending.tick.0.into()),
-                ("text", what(alarm, outcome).into()),
-                ("options", outcome.swarm.to_string().into()),
-                ("again", self.again(seed).into()),
-                ("play", path.into()),
-                ("why", why.into()),
-            ];
-            out.json(&record_line("finding", &pairs, None));
+            out.json(&record.line(None));
         } else if known.is_none() {
             out.line(&format!("seed {seed}: {}", what(alarm, outcome)));
             out.line(&format!("  options: {}", outcome.swarm));

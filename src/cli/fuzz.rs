@@ -4,10 +4,10 @@
 //! What is found is made short and saved as a play by [`super::findings`]. Read `granary::fuzz` for what a run is.
 
 use super::findings::Findings;
+use super::json::{Record, records};
 use super::options::FuzzArgs;
 use super::output::Output;
 use super::progress::Progress;
-use super::report::record_line;
 use super::start::condition;
 use super::{FAILED, FINE};
 use anyhow::{Context, Result, bail};
@@ -25,22 +25,19 @@ use std::sync::mpsc::{self, Receiver, RecvTimeoutError, Sender};
 use std::thread;
 use std::time::Duration;
 
-/// The lines of `--json`: each `record` with what it says and its keys after `v` and `record`.
-pub const RECORDS: [(&str, &str, &[&str]); 2] = [
-    (
-        "finding",
-        "What a seed has found: an invariant, a goal, or `reached` for the condition of --until; `seed_text` is the seed for \
-         programs that round numbers above 2^53, `again` the command \
-         line that finds it again, and `play` the file of a short play of it, or null and `why`.",
-        &["seed", "seed_text", "alarm", "tick", "text", "options", "again", "play", "why"],
-    ),
-    (
-        "summary",
-        "The whole search: how many seeds have found what was sought, in how many each alarm rang, how often each mark \
-         was seen, and how many seeds ended early because their memory was full.",
-        &["seeds", "ticks", "events", "found", "alarms", "marks", "full"],
-    ),
-];
+records! {
+    "finding", "What a seed has found: an invariant, a goal, or `reached` for the condition of --until; `seed_text` is the \
+        seed for programs that round numbers above 2^53, `again` the command line that finds it again, and `play` the file \
+        of a short play of it, or null and `why`.",
+    struct FindingLine {
+        seed: u64, seed_text: String, alarm: String, tick: u64, text: String, options: String, again: String,
+        play: Option<String>, why: Option<String>,
+    }
+
+    "summary", "The whole search: how many seeds found something, how many found each alarm, how often each mark was \
+        seen, and how many seeds ended early because their memory was full.",
+    struct SummaryLine { seeds: u64, ticks: u64, events: u64, found: u64, alarms: Value, marks: Value, full: u64 }
+}
 
 /// An interrupted search that has found nothing has not shown that there is nothing.
 const INTERRUPTED: u8 = 130;
@@ -251,18 +248,10 @@ impl Playback<'_> {
 
 /// The summary as a line of JSON.
 fn summary_line(summary: &Summary, found: u64) -> String {
-    let alarms = summary.alarms.iter().map(|(alarm, count)| (alarm.to_string(), (*count).into()));
-    let marks = MARKS.iter().map(|row| (row.word.to_owned(), summary.marks.count(row.name).into()));
-    let pairs: [(&str, Value); 7] = [
-        ("seeds", summary.seeds.into()),
-        ("ticks", summary.ticks.into()),
-        ("events", summary.events.into()),
-        ("found", found.into()),
-        ("alarms", Value::Object(alarms.collect())),
-        ("marks", Value::Object(marks.collect())),
-        ("full", summary.full.into()),
-    ];
-    record_line("summary", &pairs, None)
+    let alarms = summary.alarms.iter().map(|(alarm, count)| (alarm.to_string(), *count)).collect();
+    let marks = MARKS.iter().map(|row| (row.word, summary.marks.count(row.name))).collect();
+    let Summary { seeds, ticks, events, full, .. } = *summary;
+    SummaryLine { seeds, ticks, events, found, alarms, marks, full }.line(None)
 }
 
 fn tell_summary(summary: &Summary, out: &mut Output) {

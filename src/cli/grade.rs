@@ -2,9 +2,9 @@
 //!
 //! How one is judged is in `granary::simulation::grading`.
 
+use super::json::{Record, records};
 use super::options::GradeArgs;
 use super::output::Output;
-use super::report::record_line;
 use super::sources::{self, Unreadable};
 use super::{FAILED, FINE};
 use anyhow::{Context, Result, anyhow, bail};
@@ -12,18 +12,18 @@ use granary::play::{Instruction, Statement, parse_play};
 use granary::simulation::grading::{Exercise, Grade, Judgement};
 use granary::simulation::{BUDGET, NoObserver, Verdict, run_play};
 use granary::text::visible;
-use serde_json::Value;
 use std::collections::BTreeMap;
 use std::ffi::{OsStr, OsString};
 use std::path::{Path, PathBuf};
 
-/// The line of `--json`: its `record` with what it says and its keys after `v` and `record`.
-pub const RECORDS: [(&str, &str, &[&str]); 1] = [(
-    "grade",
-    "What came of a hand-in: reached, not reached, not allowed or unreadable, with the number of actions or the reason. \
-     `same_as` is an earlier file with the same steps.",
-    &["file", "student", "verdict", "actions", "why", "same_as"],
-)];
+records! {
+    "grade", "The result of a hand-in: reached, not reached, not allowed or unreadable, with the number of actions or the \
+        reason. `same_as` is an earlier file with the same steps.",
+    struct GradeLine<'a> {
+        file: &'a str, student: Option<&'a str>, verdict: &'a str, actions: Option<usize>, why: Option<String>,
+        same_as: Option<&'a String>,
+    }
+}
 
 /// Columns of a verdict, and of the longest student's and file's name that is lined up with others.
 const VERDICT: usize = 11;
@@ -132,19 +132,11 @@ fn student(grade: &Grade) -> String {
     grade.student.as_deref().map_or("?".into(), |name| visible(name).into_owned())
 }
 
-fn line(file: &str, grade: &Grade, same: Option<&String>) -> String {
+fn line(file: &str, grade: &Grade, same_as: Option<&String>) -> String {
     let (actions, why) = match &grade.outcome {
-        Judgement::Reached(actions) => (Value::from(*actions), Value::Null),
-        outcome => (Value::Null, outcome.to_string().into()),
+        Judgement::Reached(actions) => (Some(*actions), None),
+        outcome => (None, Some(outcome.to_string())),
     };
-    let values = [
-        file.into(),
-        grade.student.clone().into(),
-        grade.outcome.word().into(),
-        actions,
-        why,
-        same.cloned().into(),
-    ];
-    let pairs: Vec<_> = RECORDS[0].2.iter().copied().zip(values).collect();
-    record_line(RECORDS[0].0, &pairs, None)
+    let (student, verdict) = (grade.student.as_deref(), grade.outcome.word());
+    GradeLine { file, student, verdict, actions, why, same_as }.line(None)
 }

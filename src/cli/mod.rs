@@ -26,6 +26,7 @@ mod grade;
 mod hand_out;
 mod headless;
 mod image;
+mod json;
 mod keys;
 mod language;
 mod lessons;

@@ -3,15 +3,16 @@
 //! Text for the eye and a diff, or JSON lines for programs. Both are contracts: lines may be added, not changed. Every
 //! object has the version `v` of `granary::explain::lines` and, where it is no event, says what it is in `record`.
 
+use super::json::{Pairs, Record, pairs, records};
 use super::options::RunArgs;
 use super::output::Output;
 use super::requests;
 use super::sources::{NamedPlay, Unreadable};
-use super::wal_words::log_json;
+use super::wal_words::LogJson;
 use granary::check::Violation;
 use granary::cluster::{ClusterView, Idle, NodeView, Stamped};
-use granary::explain::lines::{SCHEMA_VERSION, json_line, trace_line};
-use granary::ids::{NodeId, NodeSet};
+use granary::explain::lines::{json_line, trace_line};
+use granary::ids::{Index, NodeId, NodeSet, Term, Tick};
 use granary::play::field::Field;
 use granary::play::field_value::process_word;
 use granary::play::state_line;
@@ -19,58 +20,54 @@ use granary::play::statement::{Place, Question};
 use granary::simulation::{Failure, Observer, RequestLog, Verdict};
 use granary::text::{visible, visible_bytes};
 use serde_json::Value;
+use std::borrow::Cow;
 
-/// The lines that are no events: each `record` with what it says and its keys after `v`, `record` and `file`.
-pub const RECORDS: [(&str, &str, &[&str]); 9] = [
-    (
-        "mistake",
-        "A file cannot be read, so that nothing is run; line and column are null where it is no matter of its text.",
-        &["line", "column", "text"],
-    ),
-    ("note", "What the play tells the learner.", &["line", "text"]),
-    (
-        "question",
-        "What the play asks the learner, the answers to choose from, and which of them is right, from 1.",
-        &["line", "text", "answers", "right"],
-    ),
-    (
-        "back",
-        "The cluster is again as it was at this mark, at this tick: what happens next follows the event of this id.",
-        &["line", "mark", "id", "tick"],
-    ),
-    ("remark", "A statement had nothing to do.", &["line", "text"]),
-    (
-        "request",
-        "With --requests: what a client asked and heard. `asked` and `answered` are ticks, `index` and `term` those of its \
-         entry; the answer is ok, value, none, refused, unknown or pending.",
-        &[
-            "request", "node", "asked", "answered", "index", "term", "answer", "found", "verb",
-            "key", "value",
-        ],
-    ),
-    (
-        "violation",
-        "An invariant was broken for the first time, by the event of this id: in words, with the rules that were off and \
-         the nodes whose disks were lost or damaged up to then.",
-        &["line", "id", "tick", "node", "invariant", "text", "rules", "wiped", "rotted"],
-    ),
-    (
-        "state",
-        "With --state: a node at the end. `kv` is an object of its keys and values, `log` an array of its entries: index, term, \
-         kind, and of a command its key and value.",
-        &[
-            "node", "process", "role", "term", "vote", "leader", "commit", "applied", "first",
-            "kv", "log",
-        ],
-    ),
-    (
-        "verdict",
-        "How the play ended: ok, failed or over-budget; where and why, or null. `failed` is what failed: expectation, \
-         invariant (all that the play expects holds), statement (it cannot be done), or nothing-expected; else null. Of a \
-         play that expects nothing, `why` says so.",
-        &["verdict", "line", "column", "why", "failed"],
-    ),
-];
+records! {
+    "mistake", "A file cannot be read, so nothing is run; line and column are null if its text is not the reason.",
+    struct MistakeLine<'a> { line: Option<u64>, column: Option<u64>, text: &'a str }
+
+    "note", "What the play tells the student.",
+    struct NoteLine<'a> { line: u64, text: &'a str }
+
+    "question", "What the play asks the student, the answers to choose from, and which of them is right, from 1.",
+    struct QuestionLine<'a> { line: u64, text: &'a str, answers: Vec<Cow<'a, str>>, right: usize }
+
+    "back", "The cluster is again as it was at this mark, at this tick: what happens next follows the event of this id.",
+    struct BackLine<'a> { line: u64, mark: &'a str, id: u64, tick: Tick }
+
+    "remark", "A statement had no effect.",
+    struct RemarkLine<'a> { line: u64, text: &'a str }
+
+    "request", "With --requests: a client's request and its answer. `asked` and `answered` are ticks, `index` and `term` \
+        those of its entry; the answer is ok, value, none, refused, unknown or pending.",
+    struct RequestLine {
+        request: u64, node: Option<NodeId>, asked: Tick, answered: Option<Tick>, index: Option<Index>, term: Option<Term>,
+        answer: String, found: Option<String>, verb: &'static str,
+        #[serde(flatten, serialize_with = "pairs")]
+        command as "key, value": Pairs,
+    }
+
+    "violation", "An invariant was violated for the first time, by the event of this id: in words, with the rules that \
+        were off and the servers whose disks were lost or damaged up to then.",
+    struct ViolationLine {
+        line: u64, id: u64, tick: Tick, node: Option<NodeId>, invariant: String, text: String, rules: Vec<String>,
+        wiped: NodeSet, rotted: NodeSet,
+    }
+
+    "state", "With --state: a server at the end. `kv` is an object of its keys and values, `log` an array of its entries: \
+        index, term, kind, and a command's key and value.",
+    struct StateLine<'a> {
+        node: NodeId, process: &'a str, role: String, term: Term, vote: Option<NodeId>, leader: Option<NodeId>,
+        commit: Index, applied: Index, first: Index, kv: Value, log: LogJson<'a>,
+    }
+
+    "verdict", "How the play ended: ok, failed or over-budget; where and why, or null. `failed` is what failed: \
+        expectation, invariant (all that the play expects holds), statement (it cannot be done), or nothing-expected; \
+        else null. If the play expects nothing, `why` says so.",
+    struct VerdictLine {
+        verdict: &'static str, line: Option<u64>, column: Option<u64>, why: Option<String>, failed: Option<&'static str>,
+    }
+}
 
 /// What is said of a play that holds whatever its cluster does, as a file that was cut short may.
 const EXPECTS_NOTHING: &str = "it expects nothing";
@@ -108,8 +105,7 @@ impl<'a> Report<'a> {
         }
         for node in view.nodes() {
             if self.args.json {
-                let (pairs, log) = (state_object(node), log_json(node.log()));
-                self.out.json(&file_line("state", self.name, &pairs, Some(&log)));
+                self.object(&state_object(node));
             } else {
                 self.out.line(&state_line(node));
             }
@@ -123,7 +119,7 @@ impl<'a> Report<'a> {
         }
         if self.args.json {
             for record in self.requests.iter() {
-                self.out.json(&file_line("request", self.name, &requests::object(record), None));
+                self.out.json(&requests::object(record).line(Some(self.name)));
             }
         } else {
             for line in requests::table(&self.requests) {
@@ -141,12 +137,12 @@ impl<'a> Report<'a> {
             Verdict::OverBudget { place, budget } => Some((
                 *place,
                 format!(
-                    "more work than its budget of {budget} node ticks and deliveries; --budget allows more"
+                    "more work than its budget of {budget} server ticks and deliveries; --budget allows more"
                 ),
             )),
         };
         if self.args.json {
-            self.object("verdict", &self.verdict_object(verdict, failure));
+            self.object(&self.verdict_object(verdict, failure));
         } else {
             let is_told = self.args.trace
                 || matches!(
@@ -173,11 +169,7 @@ impl<'a> Report<'a> {
         self.out.flush();
     }
 
-    fn verdict_object(
-        &self,
-        verdict: &Verdict,
-        failure: Option<(Place, String)>,
-    ) -> Vec<(&'static str, Value)> {
+    fn verdict_object(&self, verdict: &Verdict, failure: Option<(Place, String)>) -> VerdictLine {
         let is_empty = *verdict == Verdict::Held && failure.is_none() && !self.expects;
         let (word, failed) = match verdict {
             Verdict::Held if failure.is_some() => ("failed", Some("record")),
@@ -188,56 +180,33 @@ impl<'a> Report<'a> {
         };
         let (place, why) = failure.unzip();
         let why = why.map(|why| visible(&why).into_owned());
-        vec![
-            ("verdict", word.into()),
-            ("line", place.map(|place| place.line).into()),
-            ("column", place.map(|place| place.column).into()),
-            ("why", why.or_else(|| is_empty.then(|| EXPECTS_NOTHING.to_owned())).into()),
-            ("failed", failed.into()),
-        ]
+        let why = why.or_else(|| is_empty.then(|| EXPECTS_NOTHING.to_owned()));
+        let (line, column) = place.map(|place| (place.line, place.column)).unzip();
+        VerdictLine { verdict: word, line, column, why, failed }
     }
 
-    fn aside(&mut self, place: Place, record: &'static str, text: &str) {
+    /// Prints what is said beside the run: as a record, or as notes with these texts.
+    fn aside(&mut self, place: Place, record: &impl Record, texts: &[&str]) {
         if self.args.quiet {
             return;
         }
         if self.args.json {
-            let text = visible(text).into_owned();
-            self.object(record, &[("line", place.line.into()), ("text", text.into())]);
-        } else {
-            let (name, line) = (self.name, place.line);
-            self.out.line(&format!("{name}:{line}: note: {text}"));
+            return self.object(record);
+        }
+        for text in texts {
+            self.out.line(&format!("{}:{}: note: {text}", self.name, place.line));
         }
     }
 
-    fn object(&mut self, record: &'static str, rest: &[(&'static str, Value)]) {
-        self.out.json(&file_line(record, self.name, rest, None));
+    fn object(&mut self, record: &impl Record) {
+        self.out.json(&record.line(Some(self.name)));
     }
-}
-
-/// A line that is no event: what it is, the file it is about, and what it says; last a log, as [`log_json`] gives it.
-pub fn file_line(record: &str, file: &str, rest: &[(&str, Value)], log: Option<&str>) -> String {
-    let pairs: Vec<_> = [("file", file.into())].into_iter().chain(rest.iter().cloned()).collect();
-    record_line(record, &pairs, log)
-}
-
-/// The same about no file.
-pub fn record_line(record: &str, rest: &[(&str, Value)], log: Option<&str>) -> String {
-    let front = [("v", SCHEMA_VERSION.into()), ("record", record.into())];
-    let pairs = front.iter().chain(rest).map(|(key, value)| format!("\"{key}\":{value}"));
-    let pairs: Vec<_> = pairs.chain(log.map(|log| format!("\"log\":{log}"))).collect();
-    format!("{{{}}}", pairs.join(","))
 }
 
 /// A play that cannot be read, as a line of JSON.
 pub fn mistake_line(unreadable: &Unreadable) -> String {
-    let place = unreadable.place;
-    let pairs = [
-        ("line", place.map(|place| place.line).into()),
-        ("column", place.map(|place| place.column).into()),
-        ("text", visible(&unreadable.why).into()),
-    ];
-    file_line("mistake", &unreadable.name, &pairs, None)
+    let (line, column) = unreadable.place.map(|place| (place.line, place.column)).unzip();
+    MistakeLine { line, column, text: &visible(&unreadable.why) }.line(Some(&unreadable.name))
 }
 
 impl Observer for Report<'_> {
@@ -264,7 +233,7 @@ impl Observer for Report<'_> {
     fn violated(&mut self, violation: &Violation) {
         self.broken.push((self.place, violation.clone()));
         if self.args.json {
-            self.object("violation", &violation_object(violation, self.place));
+            self.object(&violation_object(violation, self.place));
         } else if self.args.trace {
             let (name, place) = (self.name, self.place);
             self.out.line(&format!("ALARM {name}:{place}: {}", violation.sentence()));
@@ -272,41 +241,25 @@ impl Observer for Report<'_> {
     }
 
     fn note(&mut self, place: Place, text: &str) {
-        self.aside(place, "note", text);
+        self.aside(place, &NoteLine { line: place.line, text: &visible(text) }, &[text]);
     }
 
     fn asked(&mut self, place: Place, question: &Question) {
-        if self.args.json && !self.args.quiet {
-            let text = |text: &str| Value::from(visible(text));
-            let answers: Value = question.choices.iter().map(|choice| text(&choice.text)).collect();
-            let pairs = [
-                ("line", place.line.into()),
-                ("text", text(&question.text)),
-                ("answers", answers),
-                ("right", (question.right + 1).into()),
-            ];
-            return self.object("question", &pairs);
-        }
-        self.aside(place, "question", &question.text);
-        let right = &question.choices[question.right].text;
-        self.aside(place, "question", &format!("the right answer: {right}"));
+        let answers = question.choices.iter().map(|choice| visible(&choice.text)).collect();
+        let text = &visible(&question.text);
+        let record = QuestionLine { line: place.line, text, answers, right: question.right + 1 };
+        let right = format!("the right answer: {}", question.choices[question.right].text);
+        self.aside(place, &record, &[&question.text, &right]);
     }
 
     fn went_back(&mut self, place: Place, mark: &str, view: ClusterView<'_>) {
-        if self.args.json && !self.args.quiet {
-            let pairs = [
-                ("line", place.line.into()),
-                ("mark", mark.into()),
-                ("id", view.last_event().0.into()),
-                ("tick", view.now().0.into()),
-            ];
-            return self.object("back", &pairs);
-        }
-        self.aside(place, "back", &format!("the cluster is again as it was at `mark {mark}`"));
+        let record = BackLine { line: place.line, mark, id: view.last_event().0, tick: view.now() };
+        self.aside(place, &record, &[&format!("the cluster is again as it was at `mark {mark}`")]);
     }
 
     fn remark(&mut self, place: Place, why: Idle) {
-        self.aside(place, "remark", &remark_text(why));
+        let text = &remark_text(why);
+        self.aside(place, &RemarkLine { line: place.line, text }, &[text]);
     }
 
     fn unexpected(&mut self, violation: &Violation) {
@@ -318,26 +271,25 @@ impl Observer for Report<'_> {
 fn remark_text(why: Idle) -> String {
     match why {
         Idle::Damaged(_) | Idle::QuietTicks(_) | Idle::SyncPending(_) => why.to_string(),
-        _ => format!("nothing happens: {why}"),
+        _ => format!("no effect: {why}"),
     }
 }
 
 /// What `--state` shows, as a program takes it: indexes and terms as numbers, bindings as an object.
-fn state_object(node: NodeView<'_>) -> Vec<(&'static str, Value)> {
-    let text = |field: Field| Value::from(field.read(node).to_string());
-    let member = |id: Option<NodeId>| id.map(|id| id.to_string()).into();
-    vec![
-        ("node", node.id().to_string().into()),
-        ("process", process_word(node).into()),
-        ("role", text(Field::Role)),
-        ("term", node.hard_state().term.0.into()),
-        ("vote", member(node.hard_state().vote)),
-        ("leader", member(node.leader())),
-        ("commit", node.commit_index().0.into()),
-        ("applied", node.applied_index().0.into()),
-        ("first", node.log().first_index().0.into()),
-        ("kv", bindings(node)),
-    ]
+fn state_object(node: NodeView<'_>) -> StateLine<'_> {
+    StateLine {
+        node: node.id(),
+        process: process_word(node),
+        role: Field::Role.read(node).to_string(),
+        term: node.hard_state().term,
+        vote: node.hard_state().vote,
+        leader: node.leader(),
+        commit: node.commit_index(),
+        applied: node.applied_index(),
+        first: node.log().first_index(),
+        kv: bindings(node),
+        log: LogJson(node.log()),
+    }
 }
 
 fn bindings(node: NodeView<'_>) -> Value {
@@ -346,20 +298,18 @@ fn bindings(node: NodeView<'_>) -> Value {
     pairs.map(|(key, bound)| (text(key), Value::from(text(&bound.value)))).collect()
 }
 
-fn violation_object(violation: &Violation, place: Place) -> Vec<(&'static str, Value)> {
-    let nodes = |set: NodeSet| -> Value { set.iter().map(|node| node.to_string()).collect() };
-    let rules: Value = violation.broken_rules().map(|rule| rule.to_string()).collect();
-    vec![
-        ("line", place.line.into()),
-        ("id", violation.event.0.into()),
-        ("tick", violation.tick.0.into()),
-        ("node", violation.node.map(|node| node.to_string()).into()),
-        ("invariant", violation.invariant.to_string().into()),
-        ("text", violation.to_string().into()),
-        ("rules", rules),
-        ("wiped", nodes(violation.outside.wiped)),
-        ("rotted", nodes(violation.outside.rotted)),
-    ]
+fn violation_object(violation: &Violation, place: Place) -> ViolationLine {
+    ViolationLine {
+        line: place.line,
+        id: violation.event.0,
+        tick: violation.tick,
+        node: violation.node,
+        invariant: violation.invariant.to_string(),
+        text: violation.to_string(),
+        rules: violation.broken_rules().map(|rule| rule.to_string()).collect(),
+        wiped: violation.outside.wiped,
+        rotted: violation.outside.rotted,
+    }
 }
 
 /// What has failed, in a word; none: nothing has, or the budget was spent.

@@ -1,5 +1,6 @@
 //! What clients asked and heard in a whole run: a table for the eye and for `awk`, or the same as JSON.
 
+use super::report::RequestLine;
 use super::wal_words::command_told;
 use granary::cluster::action::Request;
 use granary::cluster::event::Outcome;
@@ -39,8 +40,7 @@ fn row(record: &RequestRecord) -> [String; 7] {
     ]
 }
 
-/// The names and values of a line of JSON.
-pub fn object(record: &RequestRecord) -> Vec<(&'static str, Value)> {
+pub fn object(record: &RequestRecord) -> RequestLine {
     let outcome = record.outcome.as_ref().map(|(outcome, _)| outcome);
     let (answer, found) = match outcome {
         Some(Outcome::Value(value) | Outcome::Seen { value: Some(value), .. }) => {
@@ -64,23 +64,14 @@ pub fn object(record: &RequestRecord) -> Vec<(&'static str, Value)> {
         }
         what => what.as_command().map_or("", |asked| command_told(&asked, &mut command).0),
     };
-    let mut pairs = vec![
-        ("request", record.id.0.into()),
-        ("node", record.node.map(|node| node.to_string()).into()),
-        ("asked", record.asked.0.into()),
-        ("answered", record.outcome.as_ref().map(|(_, tick)| tick.0).into()),
-        ("index", record.entry.map(|entry| entry.index.0).into()),
-        ("term", record.entry.map(|entry| entry.term.0).into()),
-        ("answer", answer.into()),
-        ("found", found.into()),
-        ("verb", verb.into()),
-    ];
-    pairs.extend(command);
     if let Some(serial) = record.what.serial() {
-        pairs.extend([("client", serial.client.into()), ("serial", serial.number.into())]);
+        command.extend([("client", serial.client.into()), ("serial", serial.number.into())]);
     }
-    if !pairs.iter().any(|(name, _)| *name == "value") {
-        pairs.push(("value", Value::Null));
+    if !command.iter().any(|(name, _)| *name == "value") {
+        command.push(("value", Value::Null));
     }
-    pairs
+    let (request, node, asked) = (record.id.0, record.node, record.asked);
+    let answered = record.outcome.as_ref().map(|(_, tick)| *tick);
+    let (index, term) = record.entry.map(|entry| (entry.index, entry.term)).unzip();
+    RequestLine { request, node, asked, answered, index, term, answer, found, verb, command }
 }

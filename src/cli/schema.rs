@@ -1,11 +1,12 @@
 //! What `--json` writes, as a page of help: from the tables of events, fields and records, wrapped to the width of
 //! help.
 //!
-//! Knows no event by itself. Read [`super::report`] for the lines that are no events.
+//! Knows no event by itself. Read [`super::json`] for the lines that are no events.
 
 use super::find::RECORDS as FIND_RECORDS;
 use super::fuzz::RECORDS as FUZZ_RECORDS;
 use super::grade::RECORDS as GRADE_RECORDS;
+use super::json::RecordRow;
 use super::pages::{HELP_COLUMNS, wrapped};
 use super::report::RECORDS;
 use super::wal::RECORDS as WAL_RECORDS;
@@ -54,26 +55,26 @@ pub fn page() -> String {
         "Any other line has `v`, `record`, the play's name as `file`, and by its `record`:",
         &mut lines,
     );
-    records(&RECORDS, &mut lines);
+    records(RECORDS, &mut lines);
     lines.join("\n")
 }
 
 /// What `find --json` writes.
 pub fn find_page() -> String {
-    records_page("one line is printed, an object", &FIND_RECORDS)
+    records_page("one line is printed, an object", FIND_RECORDS)
 }
 
 /// What `grade --json` writes.
 pub fn grade_page() -> String {
-    records_page("every line is one object", &GRADE_RECORDS)
+    records_page("every line is one object", GRADE_RECORDS)
 }
 
 /// What `fuzz --json` writes.
 pub fn fuzz_page() -> String {
-    records_page("every line is one object", &FUZZ_RECORDS)
+    records_page("every line is one object", FUZZ_RECORDS)
 }
 
-fn records_page(begin: &str, rows: &[(&str, &str, &[&str])]) -> String {
+fn records_page(begin: &str, rows: &[RecordRow]) -> String {
     let mut lines = Vec::new();
     let begin = format!(
         "With --json {begin}, in version {SCHEMA_VERSION} of this schema. It has `v`, and by its `record`:"
@@ -94,12 +95,12 @@ pub fn wal_page() -> String {
         ),
         &mut lines,
     );
-    records(&WAL_RECORDS, &mut lines);
+    records(WAL_RECORDS, &mut lines);
     lines.join("\n")
 }
 
 /// Each `record` with what it says and its keys.
-fn records(rows: &[(&str, &str, &[&str])], lines: &mut Vec<String>) {
+fn records(rows: &[RecordRow], lines: &mut Vec<String>) {
     for (record, sentence, keys) in rows {
         entry(record, sentence, lines);
         entry("", &keys.join(", "), lines);

@@ -5,66 +5,46 @@
 //! record reads is in [`super::wal_words`], how the file is read in [`super::image`]. Nothing is ever written.
 
 use super::image;
+use super::json::{Pairs, Record, pairs, records};
 use super::options::WalArgs;
 use super::output::{self, Output};
-use super::report::file_line;
 use super::sources::STDIN;
-use super::wal_words::{dump, dump_value, hard_words, keys, log_json, sentence, told, vote};
+use super::wal_words::{LogJson, Told, dump, dump_value, hard_words, keys, told};
 use super::{FAILED, FINE, WRONG_USE};
-use granary::ids::Index;
+use granary::ids::{Index, NodeId, Term};
 use granary::log::wal::{Damage, Finding, Flaw, Frame, HEADER, Reading, Recovery, Strictness};
 use granary::log::wal::{frames, recover};
 use granary::log::wire::decode_record;
 use granary::play::LogLiteral;
 use granary::snapshot::Snapshot;
-use serde_json::Value;
+use granary::text::visible;
+use std::borrow::Cow;
 use std::ffi::OsStr;
 
-/// The lines of `--json`: each `record` with what it says and its keys after `v`, `record` and `file`.
-pub const RECORDS: [(&str, &str, &[&str]); 3] = [
-    (
-        "wal-record",
-        "A record with a good checksum: kind is mark, hard-state, snapshot, set, del, get, no-op, members or unknown; what follows it is \
-         there where the kind has it. flaw is the broken rule of reading, or null.",
-        &[
-            "at",
-            "length",
-            "kind",
-            "[own_offset, synced, salt]",
-            "[index]",
-            "[term]",
-            "[vote]",
-            "[key]",
-            "[value]",
-            "[voters, learners]",
-            "[bytes, crc]",
-            "flaw",
-        ],
-    ),
-    (
-        "wal-rest",
-        "What stands after the last record that is read: zeros, torn, damage or unread; bytes are the first of them, in \
-         hexadecimal.",
-        &["at", "length", "what", "bytes"],
-    ),
-    (
-        "wal-verdict",
-        "The whole: ok, torn, never-made or damaged. A restart keeps `kept` bytes and finds term, vote and log; below \
-         `proven` a mark says that all was synced. Of a damaged file this is said of what stands before the damage.",
-        &[
-            "verdict",
-            "length",
-            "kept",
-            "proven",
-            "term",
-            "vote",
-            "damage_at",
-            "why",
-            "[snapshot]",
-            "log",
-        ],
-    ),
-];
+records! {
+    "wal-record", "A record with a good checksum: kind is mark, hard-state, snapshot, set, del, get, no-op, members or \
+        unknown; the keys after it depend on the kind. flaw is the rule of reading that it violates, or null.",
+    struct RecordLine {
+        at: u64, length: u64, kind: &'static str,
+        #[serde(flatten, serialize_with = "pairs")]
+        fields as "[own_offset, synced, salt], [index], [term], [vote], [key], [value], [voters, learners], [bytes, crc]": Pairs,
+        flaw: Option<String>,
+    }
+
+    "wal-rest", "What stands after the last record that is read: zeros, torn, damage or unread; bytes are the first of \
+        them, in hexadecimal.",
+    struct RestLine { at: usize, length: usize, what: &'static str, bytes: String }
+
+    "wal-verdict", "The whole file: ok, torn, never-made or damaged. A restart keeps `kept` bytes and finds term, vote and \
+        log; below `proven` a mark says that all was synced. For a damaged file, this describes the part before the damage.",
+    struct VerdictLine<'a> {
+        verdict: &'a str, length: usize, kept: Option<u64>, proven: Option<u64>, term: Option<Term>, vote: Option<NodeId>,
+        damage_at: Option<u64>, why: Option<Cow<'a, str>>,
+        #[serde(skip_serializing_if = "Option::is_none")]
+        snapshot as "[snapshot]": Option<Index>,
+        log: Option<LogJson<'a>>,
+    }
+}
 
 /// Shows the files; gives the worst of their exit codes.
 pub fn show(args: &WalArgs) -> u8 {
@@ -132,7 +112,7 @@ fn beside(log: &OsStr, recovery: &Recovery) -> Result<Option<Snapshot>, Damage> 
     found.map(Some).ok_or(Damage { at, flaw: Flaw::SnapshotLost { last } })
 }
 
-/// A file under way to the eye.
+/// A file that is being shown.
 struct Sight<'a> {
     name: String,
     bytes: &'a [u8],
@@ -194,19 +174,13 @@ impl Sight<'_> {
     }
 
     fn record(&mut self, frame: Frame<'_>, flaw: Option<Damage>) {
-        let record = told(&decode_record(frame.payload));
+        let Told { kind, words, fields } = told(&decode_record(frame.payload));
+        let (at, length) = (frame.at, frame.length());
         if self.is_json {
-            let mut pairs = vec![
-                ("at", frame.at.into()),
-                ("length", frame.length().into()),
-                ("kind", record.kind.into()),
-            ];
-            pairs.extend(record.fields);
-            pairs.push(("flaw", flaw.map(|damage| sentence(&damage.flaw.to_string())).into()));
-            self.object("wal-record", &pairs);
-            return;
+            let flaw = flaw.map(|damage| visible(&damage.flaw.to_string()).into_owned());
+            return self.object(&RecordLine { at, length, kind, fields, flaw });
         }
-        self.row(frame.at, frame.length(), record.kind, &record.words);
+        self.row(at, length, kind, &words);
         if let Some(damage) = flaw {
             self.out.line(&format!("{:19}  ^ {}", "", damage.flaw));
         }
@@ -228,14 +202,12 @@ impl Sight<'_> {
             ("torn", "an unfinished write, which a restart cuts off")
         };
         if self.is_json {
-            let pairs = vec![
-                ("at", at.into()),
-                ("length", rest.len().into()),
-                ("what", what.into()),
-                ("bytes", dump_value(rest)),
-            ];
-            self.object("wal-rest", &pairs);
-            return;
+            return self.object(&RestLine {
+                at,
+                length: rest.len(),
+                what,
+                bytes: dump_value(rest),
+            });
         }
         self.row(at as u64, rest.len() as u64, what, words);
         if what != "zeros" {
@@ -301,23 +273,18 @@ impl Sight<'_> {
         why: &str,
     ) {
         if self.is_json {
-            let hard = reading.map(|reading| reading.hard_state);
-            let pairs = vec![
-                ("verdict", word.into()),
-                ("length", self.bytes.len().into()),
-                ("kept", reading.map(|reading| reading.length).into()),
-                ("proven", reading.map(|reading| reading.proven).into()),
-                ("term", hard.map(|hard| hard.term.0).into()),
-                ("vote", hard.map_or(Value::Null, vote)),
-                ("damage_at", damage_at.into()),
-                ("why", Some(why).filter(|why| !why.is_empty()).map(sentence).into()),
-            ];
-            let snapshot = reading.and_then(|reading| reading.snapshot);
-            let snapshot = snapshot.map(|(_, point)| ("snapshot", point.last.index.0.into()));
-            let pairs: Vec<_> = pairs.into_iter().chain(snapshot).collect();
-            let log = reading.map_or_else(|| "null".to_owned(), |reading| log_json(&reading.log));
-            self.out.json(&file_line("wal-verdict", &self.name, &pairs, Some(&log)));
-            return;
+            return self.object(&VerdictLine {
+                verdict: word,
+                length: self.bytes.len(),
+                kept: reading.map(|reading| reading.length),
+                proven: reading.map(|reading| reading.proven),
+                term: reading.map(|reading| reading.hard_state.term),
+                vote: reading.and_then(|reading| reading.hard_state.vote),
+                damage_at,
+                why: (!why.is_empty()).then(|| visible(why)),
+                snapshot: reading.and_then(|reading| Some(reading.snapshot?.1.last.index)),
+                log: reading.map(|reading| LogJson(&reading.log)),
+            });
         }
         let name = &self.name;
         let line = match damage_at {
@@ -332,7 +299,7 @@ impl Sight<'_> {
         self.out.line(&format!("{at:>9} {length:>9}  {kind:10}  {words}"));
     }
 
-    fn object(&mut self, record: &'static str, rest: &[(&'static str, Value)]) {
-        self.out.json(&file_line(record, &self.name, rest, None));
+    fn object(&mut self, record: &impl Record) {
+        self.out.json(&record.line(Some(&self.name)));
     }
 }

@@ -2,14 +2,16 @@
 //!
 //! Knows one record at a time, and nothing of files or verdicts: that is [`super::wal`].
 
+use super::json::{Pairs, pairs};
 use granary::command::Command;
 use granary::log::codec::DecodeError;
 use granary::log::wire::{Record, SnapshotPoint, decode_command, members_of};
 use granary::log::{Entry, HardState, Members, Payload, RaftLog};
 use granary::node::event::words::{count, nodes};
 use granary::snapshot::Snapshot;
-use granary::text::{short, visible, visible_bytes};
-use serde_json::Value;
+use granary::text::{short, visible_bytes};
+use serde::{Serialize, Serializer};
+use serde_json::json;
 use std::fmt::Write as _;
 
 const DUMP_LINE_BYTES: usize = 16;
@@ -21,7 +23,7 @@ pub struct Told {
     pub kind: &'static str,
     pub words: String,
     /// The same, name by name.
-    pub fields: Vec<(&'static str, Value)>,
+    pub fields: Pairs,
 }
 
 /// Tells of a payload that has a good checksum.
@@ -31,7 +33,7 @@ pub fn told(record: &Result<Record<'_>, DecodeError>) -> Told {
         Ok(Record::HardState(hard)) => Told {
             kind: "hard-state",
             words: hard_words(*hard),
-            fields: vec![("term", hard.term.0.into()), ("vote", vote(*hard))],
+            fields: vec![("term", hard.term.0.into()), ("vote", json!(hard.vote))],
         },
         Ok(Record::SaveMark(mark)) => Told {
             kind: "mark",
@@ -86,24 +88,20 @@ pub fn keys(snapshot: &Snapshot) -> String {
     format!("{count}:{}{more}", shown.collect::<String>())
 }
 
-pub fn vote(hard: HardState) -> Value {
-    hard.vote.map(|vote| vote.to_string()).into()
-}
+/// A log for programs: an array of its entries, written one by one, as a log may have millions of them.
+pub struct LogJson<'a>(pub &'a RaftLog);
 
-/// A log for programs, as a JSON array of its entries. It is text at once: a log may have millions of them.
-pub fn log_json(log: &RaftLog) -> String {
-    let mut text = String::from("[");
-    for entry in log.iter() {
-        let told = entry_told(&entry);
-        let between = if text.len() > 1 { "," } else { "" };
-        let (index, term, kind) = (entry.index, entry.term, told.kind);
-        let _ = write!(text, r#"{between}{{"index":{index},"term":{term},"kind":"{kind}""#);
-        for (name, value) in &told.fields[2..] {
-            let _ = write!(text, r#","{name}":{value}"#);
-        }
-        text.push('}');
+impl Serialize for LogJson<'_> {
+    fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
+        #[derive(Serialize)]
+        struct Object(#[serde(serialize_with = "pairs")] Pairs);
+        serializer.collect_seq(self.0.iter().map(|entry| {
+            let Told { kind, mut fields, .. } = entry_told(&entry);
+            // After index and term.
+            fields.insert(2, ("kind", kind.into()));
+            Object(fields)
+        }))
     }
-    text + "]"
 }
 
 fn entry_told(entry: &Entry<'_>) -> Told {
@@ -123,20 +121,16 @@ fn entry_told(entry: &Entry<'_>) -> Told {
 /// The same of a configuration.
 fn members_told(
     Members { voters, learners }: Members,
-    fields: &mut Vec<(&'static str, Value)>,
+    fields: &mut Pairs,
 ) -> (&'static str, String) {
-    let listed = |set| serde_json::json!(set);
-    fields.extend([("voters", listed(voters)), ("learners", listed(learners))]);
+    fields.extend([("voters", json!(voters)), ("learners", json!(learners))]);
     let copy =
         if learners.is_empty() { String::new() } else { format!(", learners {}", nodes(learners)) };
     ("members", format!(", voters {}{copy}", nodes(voters)))
 }
 
 /// The kind of a command and what it says; its names and values go to `fields`.
-pub fn command_told(
-    command: &Command<'_>,
-    fields: &mut Vec<(&'static str, Value)>,
-) -> (&'static str, String) {
+pub fn command_told(command: &Command<'_>, fields: &mut Pairs) -> (&'static str, String) {
     fields.push(("key", visible_bytes(command.key()).into()));
     if let Command::Set { value, .. } = command {
         fields.push(("value", visible_bytes(value).into()));
@@ -162,8 +156,8 @@ pub fn dump(at: usize, bytes: &[u8]) -> Vec<String> {
 }
 
 /// The first of these bytes for programs.
-pub fn dump_value(bytes: &[u8]) -> Value {
-    hex(&bytes[..bytes.len().min(DUMP_BYTES_MAX)], "").into()
+pub fn dump_value(bytes: &[u8]) -> String {
+    hex(&bytes[..bytes.len().min(DUMP_BYTES_MAX)], "")
 }
 
 fn hex(bytes: &[u8], between: &str) -> String {
@@ -176,8 +170,4 @@ fn hex(bytes: &[u8], between: &str) -> String {
 
 fn letter(byte: u8) -> char {
     if byte.is_ascii_graphic() || byte == b' ' { char::from(byte) } else { '.' }
-}
-
-pub fn sentence(text: &str) -> Value {
-    visible(text).into()
 }

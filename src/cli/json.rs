@@ -1,0 +1,56 @@
+//! The lines of `--json` that are no events. Each is declared once, by [`records!`]: line and help follow from that.
+//!
+//! Events are written by `granary::explain::lines`. Read [`super::schema`] for the help.
+
+use granary::explain::lines::SCHEMA_VERSION;
+use serde::{Serialize, Serializer};
+use serde_json::Value;
+
+/// A record for help: its word, what it says, and its keys after `v`, `record` and `file`.
+pub type RecordRow = (&'static str, &'static str, &'static [&'static str]);
+
+/// Keys that depend on the kind of thing that a record is about.
+pub type Pairs = Vec<(&'static str, Value)>;
+
+pub trait Record: Serialize + Sized {
+    const WORD: &'static str;
+
+    /// As a line of JSON; `file`: the file that it is about.
+    fn line(&self, file: Option<&str>) -> String {
+        #[derive(Serialize)]
+        struct Line<'a, R> {
+            v: Value,
+            record: &'a str,
+            #[serde(skip_serializing_if = "Option::is_none")]
+            file: Option<&'a str>,
+            #[serde(flatten)]
+            rest: &'a R,
+        }
+        let line = Line { v: SCHEMA_VERSION.into(), record: Self::WORD, file, rest: self };
+        serde_json::to_string(&line).expect("every key is text")
+    }
+}
+
+pub fn pairs<S: Serializer>(pairs: &Pairs, serializer: S) -> Result<S::Ok, S::Error> {
+    serializer.collect_map(pairs.iter().map(|(key, value)| (key, value)))
+}
+
+/// Declares structs that are [`Record`]s, and `RECORDS`, their rows for help. Help names a field by its name, or by
+/// what stands after `as`.
+macro_rules! records {
+    ($($word:literal, $sentence:literal, struct $name:ident $(<$life:lifetime>)? {
+        $($(#[$serde:meta])* $field:ident $(as $shown:literal)?: $type:ty),* $(,)?
+    })*) => {
+        pub const RECORDS: &[super::json::RecordRow] =
+            &[$(($word, $sentence, &[$([$($shown,)? stringify!($field)][0]),*])),*];
+        $(
+            #[derive(serde::Serialize)]
+            pub struct $name $(<$life>)? { $($(#[$serde])* pub $field: $type),* }
+
+            impl $(<$life>)? super::json::Record for $name $(<$life>)? {
+                const WORD: &'static str = $word;
+            }
+        )*
+    };
+}
+pub(super) use records;
