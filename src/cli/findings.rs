@@ -130,7 +130,7 @@ fn tell_saved(saved: &Saved, out: &mut Output) {
     let (short, long) = saved.counts;
     let path = saved.path.display();
     out.line(&format!("  saved:   {path}, {short} statements for {long} actions"));
-    out.line("           made shorter than the run, so its nodes, terms and indexes may differ");
+    out.line("           made shorter than the run, so its servers, terms and indexes may differ");
     out.line(&format!("  look:    granary-tui {} --at end", quoted(&saved.path)));
 }
 

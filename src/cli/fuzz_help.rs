@@ -11,8 +11,8 @@ const COLUMN: usize = 26;
 pub fn page() -> String {
     let mut lines = Vec::new();
     let intro = "A seed draws a cluster, its settings, and which kinds of faults it has at all. While they last, every step \
-                 is judged by the invariants; then all is well in a random majority, everyone else stays as bad as they \
-                 are for ever, and the majority must go on. What is found is made short and saved as a play. A seed's \
+                 is judged by the invariants; then all is well in a random majority, the other servers keep their faults \
+                 for ever, and the majority must go on. What is found is made short and saved as a play. A seed's \
                  outcome depends on nothing but the seed and these options, so ranges of seeds can be shared out. The \
                  exit code is 0 if nothing was found, 1 if something was or a run ended early for want of memory, 130 if the search was interrupted before.";
     lines.extend(wrapped(intro, HELP_COLUMNS));

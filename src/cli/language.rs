@@ -19,15 +19,15 @@ use granary::simulation::{BUDGET, Observer, RULE_PLAYS, Run, run_play};
 use granary::transport::MessageKind;
 
 const INTRODUCTION: &str = "\
-A play is a text, a statement a line; `;` separates several on one line, and # begins a comment. It begins with its \
+A play is a text, one statement per line; `;` separates several on one line, and # begins a comment. It begins with its \
 header: title, size, seed, settings. NODES are `s1 s2 ..`, `all`, `live` or `leader`. A LINK is `s1->s2`, with * for \
-any node. A MESSAGE is a link with or without its kind, or a number such as `m17`. OP is =, !=, <, <=, > or >=. Each \
+any server. A MESSAGE is a link with or without its kind, or a number such as `m17`. OP is =, !=, <, <=, > or >=. Each \
 example below is a whole play, or a command line. `granary-tui plays figure-8` prints a longer play.";
 
-/// What makes all fields of a node worth looking at.
+/// What makes all fields of a server worth looking at.
 const WRITTEN: &str = "elect s1; settle; submit x=5; settle";
 
-/// What brings a message of each kind under way.
+/// What puts a message of each kind in flight.
 const SENDING: [&str; 4] = [
     "elect s1",
     "elect s1; deliver s1->s2 vote",
@@ -112,7 +112,7 @@ impl Page {
         self.heading("Conditions, for `expect` and `until`");
         self.entry(
             &["s1 FIELD OP VALUE .."],
-            "The node is like this.",
+            "The server is like this.",
             "elect s1; flush; expect s1 role=leader term=1",
         );
         self.entry(
@@ -131,7 +131,7 @@ impl Page {
     }
 
     fn fields(&mut self) {
-        self.heading("Fields of a node");
+        self.heading("Fields of a server");
         let written = ran(WRITTEN, &mut Seen::default());
         let node = written.view().node(NodeId(1)).expect("there is a first node");
         for row in FIELDS {

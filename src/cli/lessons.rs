@@ -116,7 +116,7 @@ fn tell_lessons(name: &str, out: &mut Output) -> Result<()> {
 
 fn read(shipped: &ShippedPlay) -> Result<Play> {
     parse_play(shipped.text)
-        .map_err(|mistake| anyhow!("the shipped play {}:{mistake}", shipped.name))
+        .map_err(|mistake| anyhow!("the built-in play {}:{mistake}", shipped.name))
 }
 
 /// Every text with its number, and what belongs to it. The lesson is played on the way, so that the program can say

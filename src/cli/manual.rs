@@ -13,7 +13,7 @@ const EXIT_CODES: &[(&str, &str)] = &[
     ("0", "Every expectation held; the window was quit; nothing went wrong."),
     (
         "1",
-        "An expectation did not hold, the budget of work was spent, nothing was found, a random run rang an alarm, or a \
+        "An expectation did not hold, the budget of work was spent, nothing was found, a random run found something wrong, or a \
          write-ahead log file is damaged.",
     ),
     ("2", "An option or a file is wrong, or there is no terminal for a window."),

@@ -7,7 +7,7 @@ use std::ops::Range;
 /// The smallest `--memory`, in bytes.
 const MEMORY_MIN: u64 = 16 << 20;
 
-/// One of the words of a table: shells complete it, and whoever is wrong is told which there are.
+/// One of the words of a table: shells complete it, and an error lists them.
 pub fn one_of<T: Clone + Send + Sync + 'static>(
     rows: impl IntoIterator<Item = (&'static str, T)>,
 ) -> impl TypedValueParser<Value = T> {
@@ -30,7 +30,7 @@ pub fn memory(word: &str) -> Result<u64, String> {
     };
     let bytes = number.parse().ok().and_then(|number: u64| number.checked_mul(unit));
     bytes.filter(|bytes| *bytes >= MEMORY_MIN).ok_or_else(|| {
-        format!("memory is a number of M or G, such as 512M or 4G, at least {}M", MEMORY_MIN >> 20)
+        format!("expected a size such as 512M or 4G, at least {}M", MEMORY_MIN >> 20)
     })
 }
 
@@ -42,7 +42,7 @@ pub fn size(word: &str) -> Result<(u16, u16), String> {
         fits.then_some((columns, lines))
     });
     sides.ok_or_else(|| {
-        format!("a size is columns and lines, such as 120x40, at most {width}x{height}")
+        format!("expected columns and lines, such as 120x40, at most {width}x{height}")
     })
 }
 
@@ -51,5 +51,5 @@ pub fn seeds(word: &str) -> Result<Range<u64>, String> {
         let (from, to): (u64, u64) = (from.parse().ok()?, to.parse().ok()?);
         (from < to).then_some(from..to)
     });
-    range.ok_or_else(|| "seeds are a range such as 0..1000, whose end is not run".to_owned())
+    range.ok_or_else(|| "expected a range such as 0..1000 (seed 1000 is not run)".to_owned())
 }

@@ -7,6 +7,7 @@ use super::lessons::PLAN;
 use super::option_values::{memory, one_of, seeds, size, up_to};
 use super::output::{self, Output};
 use super::pages::HELP_COLUMNS;
+use super::topics::TOPICS;
 use super::{FINE, WRONG_USE, fuzz_help, keys, schema};
 use clap::{
     Args, Command, CommandFactory, FromArgMatches, Parser, Subcommand, ValueHint, value_parser,
@@ -55,7 +56,7 @@ pub const EXAMPLES: &[(&str, &str)] = &[
     ("granary-tui help language", "all that a play can say"),
 ];
 
-/// See Raft think: a live cluster of real Raft nodes in a terminal window
+/// See Raft think: a live cluster of real Raft servers in a terminal window
 #[derive(Parser, Debug)]
 #[command(name = "granary-tui", version, max_term_width = HELP_COLUMNS)]
 #[command(args_conflicts_with_subcommands = true, disable_help_subcommand = true)]
@@ -64,7 +65,6 @@ pub struct Words {
     /// What a window is to show, where there is no command.
     #[command(flatten)]
     pub window: WindowArgs,
-    /// The command.
     #[command(subcommand)]
     pub verb: Option<Verb>,
 }
@@ -121,7 +121,7 @@ pub enum Verb {
 /// A server as a process of its own.
 ///
 /// Clients are heard from this machine only, and every user of it reaches the server. The record holds all keys and
-/// values. Whoever has the file `cluster` can speak for any server.
+/// values. Anyone who has the file `cluster` can speak for any server.
 #[derive(Args, Debug)]
 pub struct ServeArgs {
     /// Number of the server, from 1
@@ -152,9 +152,9 @@ pub struct Start {
     pub statements: Option<String>,
     /// Go to this moment: start, end, "tick N", "line N" or a mark
     ///
-    /// A mark is a name that a statement `mark NAME` of the play gives; a line is one of the file, before what it says
-    /// is done. Without this a window opens a file at its start. What --do says is done at once: the line that quitting
-    /// prints brings back the moment that was left. A search begins at the end.
+    /// A mark is the name that a statement `mark NAME` of the play gives. "line N" is the moment before that line runs.
+    /// Without this option a window opens a file at its start, and a search begins at its end. The statements of --do
+    /// run at once, so the line that quitting prints brings back the moment that you left.
     #[arg(long, value_name = "MOMENT", hide_short_help = true)]
     pub at: Option<String>,
     /// Number of servers, without a play [default: 5]
@@ -206,7 +206,7 @@ pub struct WindowArgs {
     pub hand_out: bool,
     /// Print the window's content at this moment, and open no window
     ///
-    /// It is text, a line a row, for any output; no terminal is needed. It has colours where --color says always, or
+    /// It is text, one line per row, for any output; no terminal is needed. It has colours where --color says always, or
     /// where the output is a terminal. Where a play fails on the way, it is the frame of the failure, and the exit code
     /// is 1.
     #[arg(long, group = "frame", hide_short_help = true)]
@@ -228,7 +228,7 @@ pub struct WindowArgs {
     pub speed: &'static str,
     /// Limit the memory of the run, such as 512M or 4G
     ///
-    /// Near it, moments that lie back take longer to go to; when it is full, the run pauses and says so.
+    /// Near the limit, going back takes longer; when it is full, the run pauses and says so.
     #[arg(long, value_name = "SIZE", default_value = MEMORY_WORD, value_parser = memory, hide_short_help = true)]
     pub memory: u64,
     /// Use colours: if the terminal has them, or always
@@ -258,12 +258,12 @@ type ChosenPalette = Option<Palette>;
     reason = "each is a switch of the command line, and stands for itself"
 )]
 pub struct RunArgs {
-    /// Files, names of shipped plays, or - for standard input
+    /// Files, names of built-in plays, or - for standard input
     #[arg(value_name = "FILE.play", required = true)]
     pub files: Vec<OsString>,
     /// Print only verdicts and violated invariants
     ///
-    /// No notes, no remarks, and with --json no events. As text, a broken invariant is told where the play fails.
+    /// No notes, no remarks, and with --json no events. As text, a violated invariant is reported where the play fails.
     #[arg(long, short, conflicts_with = "trace")]
     pub quiet: bool,
     /// Print every event as a line
@@ -283,21 +283,20 @@ pub struct RunArgs {
     pub requests: bool,
     /// Print all of this as JSON lines, and every event
     ///
-    /// What they hold is said below.
+    /// Their fields are listed below.
     #[arg(long)]
     pub json: bool,
     /// Keep all rules on: `break` does nothing
     ///
-    /// What `expect violation` names must be whole, and of what belongs to one half of a rule's play the lines `whole:
-    /// ..` are meant, not `broken: ..`. So the play of a rule holds; without this option it shows what the rule
-    /// prevents.
+    /// `expect violation X` then means that X holds, and the lines `whole: ...` run instead of `broken: ...`. Without
+    /// this option, the play of a rule shows what the rule prevents.
     #[arg(long, conflicts_with = "broken")]
     pub mended: bool,
     #[command(flatten)]
     pub rules: RulesOff,
     /// Judge only what the play expects
     ///
-    /// Broken invariants pass. So with --break a play fails only if one of its own lines notices
+    /// Violated invariants pass. So with --break a play fails only if one of its own lines notices
     /// that the rule is missing.
     #[arg(long)]
     pub no_invariants: bool,
@@ -312,7 +311,7 @@ pub struct RunArgs {
     /// Write a server's final disk to a new file
     ///
     /// The bytes of its write-ahead log as they are at the end, what is not synced yet included: see `granary-tui wal`.
-    /// For one play; the option may be given for several nodes. A file that exists is never overwritten: nothing is run
+    /// For one play; the option may be given for several servers. A file that exists is never overwritten: nothing is run
     /// then.
     #[arg(long, value_names = ["NODE", "IMAGE"], num_args = 2)]
     pub wal: Vec<OsString>,
@@ -328,12 +327,12 @@ pub struct WalArgs {
     pub images: Vec<OsString>,
     /// Print records and verdict as JSON lines
     ///
-    /// What they hold is said below.
+    /// Their fields are listed below.
     #[arg(long)]
     pub json: bool,
     /// Report violations of Raft's rules instead of rejecting the file
     ///
-    /// For a file that was written while a rule was broken: what breaks Raft's promises then counts as written.
+    /// For a file that was written while a rule was off: records that break Raft's promises then count as written.
     #[arg(long)]
     pub broken: bool,
 }
@@ -351,7 +350,7 @@ pub struct GradeArgs {
     pub files: Vec<OsString>,
     /// Print a JSON line per file
     ///
-    /// What it holds is said below.
+    /// Its fields are listed below.
     #[arg(long)]
     pub json: bool,
 }
@@ -373,7 +372,7 @@ pub struct FindArgs {
     pub rules: RulesOff,
     /// Print the result as a JSON line
     ///
-    /// What it holds is said below.
+    /// Its fields are listed below.
     #[arg(long)]
     pub json: bool,
     /// Stop after this many states
@@ -404,7 +403,7 @@ pub struct FuzzArgs {
     pub first: bool,
     /// Print every finding and the summary as JSON lines
     ///
-    /// What they hold is said below.
+    /// Their fields are listed below.
     #[arg(long)]
     pub json: bool,
     /// Servers, 1 to 7 [default: drawn by each seed]
@@ -456,7 +455,7 @@ impl FuzzArgs {
 }
 
 impl RulesOff {
-    /// The same rules, with those out of force.
+    /// The same rules, with these switched off.
     pub fn off(&self, rules: Rules) -> Rules {
         self.broken.iter().fold(rules, |rules, rule| rules.with(*rule, false))
     }
@@ -466,8 +465,10 @@ impl RulesOff {
 pub fn command() -> Command {
     let examples = EXAMPLES.iter().map(|(line, about)| format!("  {line:40}{about}"));
     let examples = examples.collect::<Vec<_>>().join("\n");
+    let topics = format!("Help topics: {}, language", TOPICS.map(|(name, _)| name).join(", "));
     Words::command()
-        .after_long_help(format!("Examples:\n{examples}\n\n{}", keys::list()))
+        .after_long_help(format!("{topics}\n\nExamples:\n{examples}\n\n{}", keys::list()))
+        .after_help(topics)
         .mut_subcommand("run", |run| run.after_long_help(schema::page()))
         .mut_subcommand("wal", |wal| wal.after_long_help(schema::wal_page()))
         .mut_subcommand("find", |find| find.after_long_help(schema::find_page()))

@@ -23,7 +23,7 @@ pub fn list_plays() -> Result<u8> {
     let mut out = Output::for_reading();
     for shipped in LESSONS.iter().chain(CHALLENGES).chain(SHIPPED) {
         let play = parse_play(shipped.text)
-            .map_err(|mistake| anyhow!("the shipped play {}:{mistake}", shipped.name))?;
+            .map_err(|mistake| anyhow!("the built-in play {}:{mistake}", shipped.name))?;
         let title = play.title.unwrap_or_default();
         out.line(&format!("{}: {title}", shipped.name));
         paragraph(&visible(&play.about.unwrap_or_default()), &mut out);
@@ -32,7 +32,7 @@ pub fn list_plays() -> Result<u8> {
     let rules: Vec<_> = RULES.iter().map(|rule| rule.word).collect();
     let about = format!(
         "For every rule of the rulebook a play in which it is switched off; `run --mended rules/RULE` plays the same \
-         with the rule in force. The rules: {}.",
+         with the rule on. The rules: {}.",
         rules.join(", ")
     );
     paragraph(&about, &mut out);

@@ -29,7 +29,7 @@ pub fn page() -> String {
     paragraph(
         &format!(
             "JSON lines: with --json every line is one object, in version {SCHEMA_VERSION} of this schema. Within a \
-             version names and meanings stay; fields, events and records may be added. A node is written \"s1\"; what \
+             version names and meanings stay; fields, events and records may be added. A server is written \"s1\"; what \
              clients and files say is made visible, so that no line holds a control character."
         ),
         &mut lines,

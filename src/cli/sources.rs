@@ -144,10 +144,10 @@ pub fn shipped(word: &OsStr) -> Result<Vec<u8>> {
     let names = all_shipped().map(|play| play.name);
     let meant = if shipped_play(stem).is_some() { Some(stem) } else { nearest(stem, names) };
     let hint = meant.map_or_else(
-        || "`granary-tui plays` lists the shipped ones".to_owned(),
-        |name| format!("did you mean the shipped play `{name}`?"),
+        || "`granary-tui plays` lists them".to_owned(),
+        |name| format!("did you mean the play `{name}`?"),
     );
-    bail!("there is no such file, and no shipped play of that name; {hint}");
+    bail!("there is no file or built-in play of that name; {hint}");
 }
 
 /// Reads to the end, but no more than what tells that it is too much.

@@ -29,7 +29,7 @@ impl Name {
     /// What a word means in a condition already, if it means something.
     pub fn other_meaning(word: &str) -> Option<&'static str> {
         let meanings = [
-            (node_word(word).is_some(), "a node"),
+            (node_word(word).is_some(), "a server"),
             (message_word(word).is_some(), "a message"),
             (is_field(word), "a field"),
             (RESERVED.contains(&word), "a word of the language"),

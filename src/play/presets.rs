@@ -135,7 +135,7 @@ fn check_terms(beginnings: &[Beginning]) -> Result<(), String> {
             ));
         }
         if let Some(vote) = vote.filter(|_| *term == Term::ZERO) {
-            return Err(format!("{node} votes for {vote} in term 0, where nobody votes"));
+            return Err(format!("{node} votes for {vote} in term 0, where no server votes"));
         }
     }
     let highest =
@@ -143,7 +143,7 @@ fn check_terms(beginnings: &[Beginning]) -> Result<(), String> {
     let reached = beginnings.iter().filter(|beginning| beginning.term >= highest).count();
     if reached < majority(beginnings) {
         return Err(format!(
-            "a log holds an entry of term {highest}, which only {reached} of {} nodes have reached: \
+            "a log holds an entry of term {highest}, which only {reached} of {} servers have reached: \
              no leader can have made it",
             beginnings.len()
         ));
@@ -233,7 +233,7 @@ fn check_commits(beginnings: &[Beginning]) -> Result<(), String> {
     let holders = beginnings.iter().filter(|other| other.holds(most, most.commit)).count();
     if holders < majority(beginnings) {
         return Err(format!(
-            "{} commits up to {}, which only {holders} of {} nodes hold",
+            "{} commits up to {}, which only {holders} of {} servers hold",
             most.node,
             most.commit,
             beginnings.len()

@@ -37,7 +37,7 @@ enum Value {
 
 #[rustfmt::skip]
 pub const SETTINGS: &[SettingRow] = &[
-    row("election", "off", "Election timeout in ticks, drawn at every reset; `off`: none runs but by `timeout`.",
+    row("election", "off", "Election timeout in ticks, drawn at every reset; `off`: no timer runs unless `timeout` sets it.",
         Value::Other(read_election, write_election))
         .during_run(|setup| Setting::Election(setup.node.election_ticks)),
     row("heartbeat", "2", "Ticks between heartbeats; below the election minimum.",
@@ -66,13 +66,13 @@ pub const SETTINGS: &[SettingRow] = &[
         Value::Number(1, COUNT_MAX, |setup| &mut setup.node.batch_entries_max)),
     row("inflight", "1", "The most unanswered AppendEntries with entries, per follower.",
         Value::Number(1, COUNT_MAX, |setup| &mut setup.node.inflight_max)),
-    row("backtrack", "one", "After a refusal skip a whole `term`, or `one` index.",
+    row("backtrack", "one", "After a rejection, skip a whole `term`, or `one` index.",
         Value::Other(read_backtrack, write_backtrack)),
     row("prevote", "on", "Whether a server asks who would vote for it before it starts an election.",
         Value::Switch(|setup| &mut setup.node.prevote)),
     row("checkquorum", "on", "Whether a leader that hears no majority steps down.",
         Value::Switch(|setup| &mut setup.node.checkquorum)),
-    row("snapshot", "10", "A snapshot for every so many entries, and as many stay in the log; `off`: by hand only.",
+    row("snapshot", "10", "Entries between snapshots, and as many stay in the log; `off`: only by `snapshot`.",
         Value::Other(read_snapshot, write_snapshot)),
 ];
 

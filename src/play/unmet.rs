@@ -102,7 +102,7 @@ impl Unmet<'_> {
 
 fn leads(found: Option<NodeId>, wanted: Option<NodeId>) -> String {
     match (found, wanted) {
-        (None, _) => "nobody leads".to_owned(),
+        (None, _) => "there is no leader".to_owned(),
         (Some(found), None) => format!("{found} leads"),
         (Some(found), Some(wanted)) => format!("{found} leads, not {wanted}"),
     }
@@ -117,7 +117,7 @@ fn same_word(what: Same) -> &'static str {
 
 fn no_node(wanted: &Nodes) -> String {
     match wanted {
-        Nodes::Leader => "nobody leads".to_owned(),
+        Nodes::Leader => "there is no leader".to_owned(),
         Nodes::Live => "no server is up".to_owned(),
         Nodes::All => "there is no server".to_owned(),
         Nodes::These(nodes) if nodes.len() == 1 => format!("there is no {}", listed(nodes)),

@@ -216,7 +216,7 @@ fn answered(node: Option<NodeId>, outcome: &Outcome) -> Result<String, String> {
             let value = value
                 .as_ref()
                 .map_or("no such key".to_owned(), |value| format!("value {}", in_line(value)));
-            let why = proof.map_or("nobody was asked".to_owned(), |proof| {
+            let why = proof.map_or("no server was asked".to_owned(), |proof| {
                 format!("{} answered round {}", proof.answered.listed(), proof.round)
             });
             Ok(format!("{value}: as of #{applied}, {why}"))

@@ -70,7 +70,7 @@ fn the_frame_of_a_play_that_fails_is_that_of_its_failure() {
     assert!(ran.err.starts_with("--do:1:11: "), "{}", ran.err);
     // Its frame is that of the failure, with the reason: s1 asks for votes, and nobody has answered.
     assert_eq!(ran.out.lines().count(), 40);
-    assert!(ran.out.contains("nobody leads"), "{}", ran.out);
+    assert!(ran.out.contains("there is no leader"), "{}", ran.out);
     assert!(ran.out.contains("term 1"), "{}", ran.out);
 }
 

@@ -84,7 +84,7 @@ fn notes_and_remarks_stand_before_the_verdict_with_their_lines() {
     let lines: Vec<_> = ran.out.lines().collect();
     assert_eq!(
         lines[..3],
-        ["-:2: note: one", "-:4: note: nothing happens: s2 is down", "-:5: note: two"]
+        ["-:2: note: one", "-:4: note: no effect: s2 is down", "-:5: note: two"]
     );
     assert!(lines[3].starts_with("FAILED -:6:1: "), "{}", ran.out);
     assert_eq!(lines.len(), 4);

@@ -136,7 +136,7 @@ fn a_play_that_fails_is_1_and_the_others_still_run() {
 fn more_work_than_the_budget_is_1_and_says_where() {
     let ran = run_with(&["run", "--budget", "100", "-"], b"cluster 3\ntick 10\ntick 1000000\n");
     assert_eq!(ran.code, 1);
-    let line = "FAILED -:3:1: more work than its budget of 100 node ticks and deliveries; --budget allows more\n";
+    let line = "FAILED -:3:1: more work than its budget of 100 server ticks and deliveries; --budget allows more\n";
     assert_eq!(ran.out, line);
     assert_eq!(run_with(&["run", "--budget", "300", "-"], b"cluster 3\ntick 10\n").code, 0);
 }

@@ -42,7 +42,7 @@ fn files_that_are_no_files_are_refused_in_good_time() {
     let is_root = File::open(folder.path("secret")).is_ok();
     for verb in ["run", "wal"] {
         for (name, why) in
-            [("one", "cannot be"), ("dangling", "no such file"), ("secret", "cannot be opened")]
+            [("one", "cannot be"), ("dangling", " file or "), ("secret", "cannot be opened")]
         {
             if name == "secret" && is_root {
                 continue;

@@ -172,3 +172,14 @@ fn stores_that_were_looked_at_are_on_the_screen_again() {
     let shown = window.sized(80, 24).shown();
     assert_eq!(again.shown(), shown);
 }
+
+#[test]
+fn a_session_opens_on_its_pane_by_the_title_that_the_release_saved() {
+    let mut ui = Ui::default();
+    for (saved, title) in
+        [("s2 Network", "Network"), ("s2 leader Nodes and logs", "Servers and logs")]
+    {
+        ui.restore_focus(saved, 0);
+        assert!(ui.focus_words().ends_with(title), "{}", ui.focus_words());
+    }
+}

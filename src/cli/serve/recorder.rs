@@ -58,7 +58,7 @@ impl Recorder {
         }
         if expected.is_some_and(|expected| log_bytes > expected) {
             output::print_error(&format!(
-                "{shown} lacks its end: the run can be shown only up to there. To record anew, stop all servers and \
+                "{shown} lacks its end: the run can be shown only up to there. To begin a new record, stop all servers and \
                  delete their records"
             ));
         }

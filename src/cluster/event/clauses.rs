@@ -123,7 +123,7 @@ pub fn answered(id: &str, outcome: &Outcome) -> Sentence {
                     entries_through(*applied)
                 ),
                 None => format!(
-                    "its own store says so, with {}, and nobody was asked whether that is current",
+                    "its own store says so, with {}, and no other server was asked whether that is current",
                     entries_through(*applied)
                 ),
             };
@@ -289,7 +289,7 @@ pub(super) fn is_or_are(set: NodeSet) -> &'static str {
 /// `every append from s1 to any node`.
 pub(super) fn messages(traffic: Traffic) -> String {
     let Link { from, to } = traffic.link;
-    let end = |node: Option<NodeId>| node.map_or("any node".to_owned(), |node| node.to_string());
+    let end = |node: Option<NodeId>| node.map_or("any server".to_owned(), |node| node.to_string());
     format!(
         "every {} from {} to {}",
         traffic.kind.map_or("message".to_owned(), MessageKind::name),

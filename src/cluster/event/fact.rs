@@ -30,7 +30,7 @@ use strum::{EnumDiscriminants, EnumMessage, IntoStaticStr, VariantArray};
 #[strum_discriminants(derive(EnumMessage, IntoStaticStr, VariantArray))]
 #[strum_discriminants(strum(serialize_all = "kebab-case"))]
 pub enum Fact {
-    /// A node did, refused or could not do something.
+    /// A server did, refused or could not do something.
     Node(Event),
     /// A message was handed to the network.
     Sent {
@@ -41,7 +41,7 @@ pub enum Fact {
         #[serde(flatten, serialize_with = "listed")]
         brief: MessageSummary,
     },
-    /// A second copy of a message is under way.
+    /// A second copy of a message is in flight.
     Copied { original: MessageNumber, number: MessageNumber },
     /// A message arrived.
     Delivered {
@@ -70,7 +70,7 @@ pub enum Fact {
         #[serde(flatten)]
         hard_state: HardState,
     },
-    /// A save became durable. What waited for it leaves after this, and the node counts its own disk last.
+    /// A save is on disk. What waited for it leaves after this, and the server counts its own disk last.
     Durable {
         save: SaveNumber,
         /// Term and vote that the disk gives back from now on.
@@ -79,7 +79,7 @@ pub enum Fact {
         /// The last entry that is on the node's own disk and still in its log.
         through: Index,
     },
-    /// A client asked something of a node.
+    /// A client asked something of a server.
     Asked {
         request: RequestId,
         #[serde(flatten, serialize_with = "listed")]
@@ -91,17 +91,17 @@ pub enum Fact {
         #[serde(flatten, serialize_with = "listed")]
         outcome: Outcome,
     },
-    /// A process ended.
+    /// A server crashed.
     Crashed {
         #[serde(skip)]
         how: CrashKind,
     },
-    /// A process ended and left part of its last writes.
+    /// A server crashed and left part of its last writes.
     Torn {
         #[serde(flatten)]
         how: CrashKind,
     },
-    /// A process started from its disk.
+    /// A server restarted from its disk.
     Restarted {
         /// Term and vote that the disk gave back.
         #[serde(flatten)]
@@ -115,7 +115,7 @@ pub enum Fact {
         at: u64,
         bytes: u64,
     },
-    /// A node does not start: its disk is damaged.
+    /// A server does not start: its disk is damaged.
     #[strum_discriminants(strum(serialize = "damage"))]
     DamageFound {
         /// Where, in bytes.
@@ -133,11 +133,11 @@ pub enum Fact {
         /// Where none do, it can look like a torn write.
         proven: bool,
     },
-    /// A process stands still.
+    /// A server was paused.
     Paused,
-    /// A process goes on.
+    /// A server was resumed.
     Resumed,
-    /// A node's clock runs at another rate.
+    /// A server's clock runs at a different rate.
     #[strum_discriminants(strum(serialize = "clock"))]
     ClockSet { thousandths: u64 },
     /// An election timeout was set.
@@ -155,36 +155,36 @@ pub enum Fact {
     /// A link was cut.
     #[strum_discriminants(strum(serialize = "cut"))]
     WasCut(#[serde(serialize_with = "listed")] Cut),
-    /// Nodes were cut from everyone.
+    /// Servers were cut off from all others.
     Isolated { nodes: NodeSet },
-    /// Every link was set anew.
+    /// The network was split into groups.
     Partitioned {
         /// Who can reach each other.
         groups: Arc<[NodeSet]>,
     },
-    /// Links were mended.
+    /// Links were healed.
     Healed(#[serde(serialize_with = "listed")] Heal),
-    /// What is in flight there stays.
+    /// Messages on a link are held.
     Held(#[serde(serialize_with = "listed")] Traffic),
-    /// A hold ended; none: every hold.
+    /// A hold ended, or all holds.
     Released(#[serde(serialize_with = "listed")] Option<Traffic>),
-    /// What is sent there is lost.
+    /// Messages sent on a link are dropped from now on.
     Losing(#[serde(serialize_with = "listed")] Traffic),
-    /// Messages are kept again; none: all.
+    /// Messages are no longer dropped, on a link or anywhere.
     Keeping(#[serde(serialize_with = "listed")] Option<Traffic>),
     /// A setting changed.
     Set(#[serde(serialize_with = "listed")] Setting),
     /// The client's load changed.
     #[strum_discriminants(strum(serialize = "load"))]
     LoadSet {
-        /// A client submits every so many ticks; none: no more.
+        /// A client submits once in this many ticks; `None`: no more.
         every: Option<u64>,
     },
     /// One of Raft's rules was switched off, or on again.
     #[strum_discriminants(strum(serialize = "rule"))]
     RuleSet {
         rule: RuleName,
-        /// Whether it is in force from now on.
+        /// Whether it is on from now on.
         #[serde(skip)]
         in_force: bool,
     },
@@ -357,7 +357,7 @@ impl Fact {
             }
             Self::TailCut { at, bytes } => sentence(
                 format!("cuts {bytes} bytes off its disk's file, from byte {at} on"),
-                "the last write was torn; it was never synced, so nobody was promised it",
+                "the last write was torn; it was never synced, so no promise rests on it",
             ),
             Self::DamageFound { at, ref why } => sentence(
                 "does not start",

@@ -40,7 +40,7 @@ pub struct Decision {
 #[strum_discriminants(derive(EnumMessage, IntoStaticStr, VariantArray))]
 #[strum_discriminants(strum(serialize_all = "kebab-case"))]
 pub enum Event {
-    /// A node started an election.
+    /// A server started an election.
     Campaign {
         /// The term that it wants to lead.
         term: Term,
@@ -49,7 +49,7 @@ pub enum Event {
         /// The end of its log, which it shows to members.
         last: LogPosition,
     },
-    /// A node was asked to start an election, and started none.
+    /// A server was asked to start an election, and started none.
     CampaignRefused {
         term: Term,
         #[serde(flatten)]
@@ -82,7 +82,7 @@ pub enum Event {
         #[serde(flatten)]
         why: TransferEnd,
     },
-    /// A node gave its vote.
+    /// A server gave its vote.
     VoteGranted {
         /// The candidate; itself in an election of its own.
         to: NodeId,
@@ -92,7 +92,7 @@ pub enum Event {
         /// The end of the candidate's.
         theirs: LogPosition,
     },
-    /// A node refused its vote.
+    /// A server refused its vote.
     VoteDenied {
         to: NodeId,
         term: Term,
@@ -131,9 +131,9 @@ pub enum Event {
         #[serde(skip)]
         members: usize,
     },
-    /// A node learned who leads its term.
+    /// A server learned who leads its term.
     Follows { leader: NodeId, term: Term },
-    /// A node adopted a newer term.
+    /// A server adopted a higher term.
     #[strum_discriminants(strum(serialize = "term"))]
     TermAdopted {
         /// The term it is in now.
@@ -197,7 +197,7 @@ pub enum Event {
         /// The last index that it agrees on.
         match_index: Index,
     },
-    /// A leader learned that a member holds more.
+    /// A leader learned that a server holds more.
     #[strum_discriminants(strum(serialize = "match"))]
     MatchAdvanced {
         /// The member; itself once its own disk has the entries.
@@ -209,7 +209,7 @@ pub enum Event {
         #[serde(rename = "match_index")]
         to: Index,
     },
-    /// An answer to an append changed nothing.
+    /// A reply to an append changed nothing.
     AckIgnored {
         from: NodeId,
         term: Term,
@@ -243,7 +243,7 @@ pub enum Event {
         #[serde(rename = "first")]
         from: Index,
     },
-    /// A node knows more of the log to be committed.
+    /// A server knows more of the log to be committed.
     Commit {
         /// Up to here before.
         #[serde(rename = "before")]
@@ -268,13 +268,13 @@ pub enum Event {
     Applied { first: Index, last: Index },
     /// A leader showed that it is there.
     Heartbeat { term: Term },
-    /// A message that no correct peer sends was thrown away.
+    /// A message that no correct server sends was thrown away.
     Implausible {
         from: NodeId,
         #[serde(flatten)]
         why: Implausible,
     },
-    /// A node asks who would vote for it, before it starts an election.
+    /// A server asks who would vote for it, before it starts an election.
     Precampaign {
         /// The term that it would begin.
         term: Term,
@@ -283,7 +283,7 @@ pub enum Event {
         /// The end of its log, which it shows to members.
         last: LogPosition,
     },
-    /// A node would vote for another that asks.
+    /// A server would vote for another that asks.
     PrevoteGranted {
         to: NodeId,
         /// The term that would begin.
@@ -293,7 +293,7 @@ pub enum Event {
         /// The end of the other's.
         theirs: LogPosition,
     },
-    /// A node would not vote for another that asks.
+    /// A server would not vote for another that asks.
     PrevoteDenied {
         to: NodeId,
         /// The term that would begin.
@@ -302,7 +302,7 @@ pub enum Event {
         #[serde(flatten)]
         why: PrevoteDenial,
     },
-    /// A node learned that another would vote for it.
+    /// A server learned that another would vote for it.
     PrevoteCounted {
         /// Who would; itself first.
         from: NodeId,
@@ -316,13 +316,13 @@ pub enum Event {
         #[serde(skip)]
         members: usize,
     },
-    /// A node learned that another would not vote for it.
+    /// A server learned that another would not vote for it.
     PrevoteWithheld {
         from: NodeId,
         /// The term that would begin.
         term: Term,
     },
-    /// The answer to a pre-vote request counted for nothing.
+    /// The reply to a pre-vote request counted for nothing.
     PrevoteIgnored {
         from: NodeId,
         /// The term that it is about.
@@ -330,7 +330,7 @@ pub enum Event {
         #[serde(flatten)]
         why: PrevoteUseless,
     },
-    /// A node that hears a leader passed over a vote request, and its term.
+    /// A server that hears a leader passed over a vote request, and its term.
     RequestIgnored {
         from: NodeId,
         term: Term,
@@ -353,7 +353,7 @@ pub enum Event {
         /// How many make a majority, with the leader.
         needed: usize,
     },
-    /// A node took a snapshot, and deleted the entries that it covers.
+    /// A server took a snapshot, and deleted the entries that it covers.
     Compacted {
         /// The first of them that its log still had.
         first: Index,
@@ -392,7 +392,7 @@ pub enum Event {
         #[serde(flatten)]
         why: SnapshotUseless,
     },
-    /// A node goes by other members from now on.
+    /// A server goes by other members from now on.
     Configured {
         #[serde(skip)]
         why: MembersCause,
@@ -401,7 +401,7 @@ pub enum Event {
         /// Who copies the log without a vote.
         learners: NodeSet,
     },
-    /// A node ignored a message of a server that is no voter as far as it knows: only with a rule off.
+    /// A server ignored a message of a server that is no voter as far as it knows: only with a rule off.
     StrangerIgnored {
         /// Its sender.
         from: NodeId,

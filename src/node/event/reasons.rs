@@ -169,7 +169,7 @@ impl AckUseless {
             Self::Overtaken => {
                 format!("it rejects an earlier append, and nextIndex of {from} has changed since")
             }
-            Self::Installing => format!("a snapshot is still on its way to {from}"),
+            Self::Installing => format!("a snapshot is still in flight to {from}"),
             Self::NoMember => format!("{from} is no longer a member"),
         }
     }

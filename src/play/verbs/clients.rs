@@ -47,7 +47,7 @@ pub(super) const VERBS: &[Verb] = &[
         "elect s1; settle; remove s5; settle; expect s1 voters={s1 s2 s3 s4}", Form::Statement(takes!(
             |asked: ASKED_TO_CHANGE, node: NODE, name: AS_NAME| Instruction::Act { action: Action::Submit(asked, Request::Members(MemberChange { what: ChangeKind::Remove, node })), name }))),
     verb("snapshot", &["snapshot NODES [INDEX]"],
-        "Keeps what the entries up to one have made, the last applied one if none is said, and deletes these.",
+        "Replaces the entries up to INDEX, or all applied ones, with a snapshot.",
         "elect s1; settle; submit x=5; settle; snapshot s1; expect s1 first=3 kv.x=5", acts!(|nodes: NODES, through: THROUGH| Action::Node(nodes, NodeAction::Snapshot(through)))),
     verb("read", &["read [s1] KEY [as NAME]"],
         "Reads from the leader's store, once a majority has confirmed that it still leads.",

@@ -17,7 +17,7 @@ use crate::play::token::Symbol;
 #[rustfmt::skip]
 pub(super) const VERBS: &[Verb] = &[
     verb("break", &["break RULE"],
-        "Switches one of Raft's rules off, on every node.",
+        "Switches one of Raft's rules off, on every server.",
         "break one-vote-per-term",
         Form::Both(break_at_start, takes!(
             |rule: RULE| Instruction::Act { action: Action::SetRule(rule, false), name: None }))),
@@ -30,7 +30,7 @@ pub(super) const VERBS: &[Verb] = &[
         "broken: note \"A rule is off.\"",
         Form::Script(takes!(|what: LOOK_OR_TEXT| Instruction::Only(Half::Broken, what)))),
     verb("whole", &["whole: expect CONDITION", "whole: note \"TEXT\""],
-        "Expects or tells this only while all rules are in force.",
+        "Expects or tells this only while all rules are on.",
         "whole: expect safe",
         Form::Script(takes!(|what: LOOK_OR_TEXT| Instruction::Only(Half::Whole, what)))),
 ];

@@ -12,8 +12,8 @@ use std::sync::Arc;
 #[rustfmt::skip]
 pub(super) const VERBS: &[Verb] = &[
     verb("note", &["note \"TEXT\"", "note kv \"TEXT\""],
-        "Tells the student something; with `kv`, the stores of all nodes stand below it.",
-        "note \"Nobody leads yet.\"", Form::Script(takes!(|text: TEXT| Instruction::Note(text)))),
+        "Tells the student something; with `kv`, the stores of all servers stand below it.",
+        "note \"There is no leader yet.\"", Form::Script(takes!(|text: TEXT| Instruction::Note(text)))),
     verb("mark", &["mark NAME"],
         "Names this moment in the history.",
         "mark before", Form::Script(takes!(|name: MARK| Instruction::Mark(name)))),
