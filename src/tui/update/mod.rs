@@ -3,6 +3,9 @@
 //!
 //! The road of a key: its row in [`super::keymap`] says what it does, or why that is nothing now; the functions are in
 //! the modules below, and those of one list, of the help or of the alarm in [`super::sheets`].
+//! Two things can swallow a key on that road, both by the [`Kind`] of its row: `holds_back` in `lesson`, if it would
+//! pass or answer a question that was only just shown, and `skip_to_text` in `plays`, while a play runs to its next text.
+//!
 //! What the window's loop alone can do, such as ending, is given back as a [`LoopRequest`].
 
 mod acting;
