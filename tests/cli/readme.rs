@@ -180,8 +180,8 @@ fn every_play_that_the_manual_opens_is_there() {
 #[test]
 fn the_test_command_is_the_one_that_changes_must_pass() {
     let (readme, script) = (text_of("README.md"), text_of(".ci/run"));
-    assert!(readme.contains("\ncargo run --release\n"));
-    assert!(readme.contains("\ncargo test\n"));
+    assert!(readme.contains("\ncargo run --release "));
+    assert!(readme.contains("\ncargo test  "));
     assert!(
         script.lines().any(|line| line == "cargo test" || line.starts_with("cargo test --locked"))
     );
