@@ -94,7 +94,7 @@ macro_rules! fields {
 }
 
 fields! { node =>
-    /// What the node is.
+    /// What the server is.
     Role = "role", Role(node.role());
     /// Its term.
     Term = "term", Number(node.hard_state().term.0);
