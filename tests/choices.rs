@@ -2,7 +2,6 @@
 //! change. When they run out, every choice is the first one, so that short scripts mean little and long ones much.
 //!
 //! `tests/fuzz` says how to run such a test for longer, and how to repeat what failed.
-#![allow(dead_code, reason = "each test program uses some of it")]
 
 use granary::rng::{Purpose, SeededRng};
 use std::ops::RangeInclusive;
@@ -34,7 +33,7 @@ const CHANGES_MAX: usize = 8;
 #[cfg(not(any(fuzzing, new_inputs)))]
 macro_rules! random {
     ($most:expr, $count:expr, $test:expr $(,)?) => {
-        $crate::choices::try_scripts($most, $count, $test)
+        $crate::choices::try_scripts($most, $count, &mut $test)
     };
 }
 
@@ -59,7 +58,8 @@ impl Drop for Tried {
     }
 }
 
-pub fn try_scripts(most: usize, count: usize, mut test: impl FnMut(&Vec<u8>)) {
+#[cfg_attr(any(fuzzing, new_inputs), expect(dead_code, reason = "bolero does it"))]
+pub fn try_scripts(most: usize, count: usize, test: &mut dyn FnMut(&Vec<u8>)) {
     for number in 0..count as u64 {
         let mut rng = SeededRng::new(number, Purpose::Network, 0, 0);
         let mut script = Tried((0..=most / 8).flat_map(|_| rng.bits().to_le_bytes()).collect());

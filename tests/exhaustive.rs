@@ -2,7 +2,7 @@
 //! any, and with a rule broken one is. Time stands still, so that timers and messages come in any order.
 //!
 //! States that differ only in which node is which count once. The first spaces are walked whole in every test run. The
-//! wide ones take minutes to hours and up to some gigabytes: `cargo test --test exhaustive -- --ignored --nocapture`
+//! wide ones take minutes to hours and up to some gigabytes: `cargo test exhaustive:: -- --ignored --nocapture`
 //! walks each whole or as far as 3 million states go, or as many as the variable `GRANARY_STATES` says.
 
 use granary::check::{Checker, Invariant};

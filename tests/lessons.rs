@@ -1,7 +1,7 @@
 //! Every lesson keeps to the rules for lessons: enough texts, none too long, a reply to each wrong answer, and a check
 //! behind what a run can check.
 
-use crate::{files, read, root, shown};
+use crate::plays::{files, read, root, shown};
 use granary::play::lesson::{asked, task};
 use granary::play::statement::{ANSWER_LETTERS, Instruction, Question, Statement};
 use granary::play::{Play, parse_play};

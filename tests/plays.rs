@@ -2,14 +2,11 @@
 //!
 //! A golden file, `NAME.events`, has the notable events of `NAME.play` as `--trace` writes them, the number of all
 //! others, and how the play ended. That of a rule has two runs: with the rule switched off, then mended. When behaviour
-//! changes on purpose, `GOLDEN=write cargo test --test plays` writes the files anew; `git diff` then shows what
+//! changes on purpose, `GOLDEN=write cargo test plays::` writes the files anew; `git diff` then shows what
 //! changed.
 
-mod golden;
-mod lessons;
-mod play_files;
-mod rules;
-
+use crate::golden;
+use crate::play_files::files_below;
 use granary::check::Violation;
 use granary::cluster::Stamped;
 use granary::explain::lines::trace_line;
@@ -17,7 +14,6 @@ use granary::play::print::play_text;
 use granary::play::{Instruction, Play, parse_play};
 use granary::simulation::feed::is_notable;
 use granary::simulation::{BUDGET, NoObserver, Observer, Verdict, run_play};
-use play_files::files_below;
 use std::collections::BTreeMap;
 use std::fs;
 use std::path::{Path, PathBuf};
@@ -87,7 +83,7 @@ fn a_printed_play_is_read_back_as_the_same() {
     }
 }
 
-fn read(path: &Path) -> Play {
+pub fn read(path: &Path) -> Play {
     let text = fs::read_to_string(path).expect("a play is UTF-8 text");
     parse_play(&text).unwrap_or_else(|mistake| panic!("{}:{mistake}", shown(path)))
 }
@@ -150,16 +146,16 @@ impl Observer for Events {
     }
 }
 
-fn root() -> &'static Path {
+pub fn root() -> &'static Path {
     Path::new(env!("CARGO_MANIFEST_DIR"))
 }
 
-fn shown(path: &Path) -> String {
+pub fn shown(path: &Path) -> String {
     path.strip_prefix(root()).unwrap_or(path).display().to_string()
 }
 
 /// All files of the plays' folders with this extension, in the order of their names.
-fn files(extension: &str) -> Vec<PathBuf> {
+pub fn files(extension: &str) -> Vec<PathBuf> {
     let folders = ["assets/lessons", "assets/challenges", "assets/plays", "tests/plays"];
     files_below(&folders, extension)
 }

@@ -1,7 +1,7 @@
 //! The log and what it hands out, against a plain vector of entries.
 
+use crate::bytes::{place, position};
 use crate::choices::{Choices, random};
-use crate::{place, position};
 use granary::ids::{Index, Term};
 use granary::log::{Entries, RaftLog, SharedList};
 

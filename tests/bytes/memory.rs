@@ -24,6 +24,9 @@ const BASE_KIB: u64 = 64 << 10;
 /// A case: its name, what it is, and who reads it.
 type Case = (&'static str, fn() -> Vec<u8>, fn(&[u8]));
 
+const GREEDY: Case =
+    ("greed", || vec![1; 1 << 20], |bytes| assert!(bytes.repeat(90).iter().all(|byte| *byte == 1)));
+
 const CASES: [Case; 22] = [
     ("nothing", Vec::new, |_| {}),
     ("a log of 100 000 records", || file_of_noops(100_000), wal),
@@ -135,15 +138,21 @@ fn most() -> u64 {
 #[test]
 fn no_input_takes_more_than_it_may() {
     if let Ok(name) = std::env::var(CASE) {
-        let case = CASES.iter().find(|case| case.0 == name);
+        let case = CASES.iter().chain([&GREEDY]).find(|case| case.0 == name);
         return read(case.expect("it is one of the cases"));
     }
     for (name, _, _) in CASES {
-        let program = std::env::current_exe().expect("this program has a file");
-        let ran = Command::new(program).arg(THIS_TEST).env(CASE, name).output();
-        let ran = ran.expect("it can be started again");
-        assert!(ran.status.success(), "{name}: {}", String::from_utf8_lossy(&ran.stdout));
+        read_apart(name).unwrap_or_else(|said| panic!("{name}: {said}"));
     }
+}
+
+/// Has a case read by a process of its own; where that fails, gives what it said.
+fn read_apart(name: &str) -> Result<(), String> {
+    let program = std::env::current_exe().expect("this program has a file");
+    let ran = Command::new(program).arg(THIS_TEST).env(CASE, name).output();
+    let ran = ran.expect("it can be started again");
+    let said = String::from_utf8_lossy(&[ran.stdout, ran.stderr].concat()).into_owned();
+    if ran.status.success() { Ok(()) } else { Err(said) }
 }
 
 fn read((name, make, reader): &Case) {
@@ -155,17 +164,9 @@ fn read((name, make, reader): &Case) {
     assert!(took <= allowed, "{name} took {took} KiB and may take {allowed}");
 }
 
+/// So that a kernel which counts nothing is not taken for a proof.
 #[test]
 fn what_takes_more_is_noticed() {
-    // So that a kernel which counts nothing is not taken for a proof.
-    let greedy: Case = (
-        "greed",
-        || vec![1; 1 << 20],
-        |bytes| {
-            assert!(bytes.repeat(90).iter().all(|byte| *byte == 1));
-        },
-    );
-    if std::env::var(CASE).is_err() {
-        assert!(std::panic::catch_unwind(|| read(&greedy)).is_err());
-    }
+    let said = read_apart(GREEDY.0).expect_err("it takes too much");
+    assert!(said.contains("KiB and may take"), "{said}");
 }

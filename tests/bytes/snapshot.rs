@@ -1,6 +1,6 @@
 //! Snapshots as files: a written example, and what is no such file.
 
-use crate::position;
+use crate::bytes::position;
 use granary::command::{Command, Serial};
 use granary::ids::{Index, NodeSet, Term};
 use granary::log::codec::{DecodeKind, Writer};

@@ -2,8 +2,8 @@
 //! is text: nothing is asked of the terminal, no line is broken, and JSON stays JSON.
 
 use crate::bad_input::{Case, corpus};
-use crate::terminal::{having_read, steers};
-use crate::{Folder, Ran, run, run_with};
+use crate::cli::{Folder, Ran, run, run_with};
+use crate::vt::{having_read, steers};
 use granary::command::Command;
 use granary::ids::{Index, Term};
 use granary::log::wal::{new_file, put_frame};

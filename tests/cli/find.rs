@@ -1,6 +1,6 @@
 //! `find`: a play that proves itself, or how far was looked.
 
-use crate::{Folder, PROGRAM, program, run, run_command, run_with};
+use crate::cli::{Folder, PROGRAM, program, run, run_command, run_with};
 use serde_json::Value;
 use std::process::Command;
 

@@ -1,6 +1,6 @@
 //! A search as a stranger sees it: what is found is told, saved and found again; ranges of seeds add up.
 
-use crate::{Folder, program, run, run_with};
+use crate::cli::{Folder, program, run, run_with};
 use serde_json::Value;
 use std::io::Read;
 use std::process::Command;
@@ -15,7 +15,7 @@ fn records(out: &str, record: &str) -> Vec<Value> {
 }
 
 /// Runs a search that saves in this folder.
-fn search(folder: &Folder, words: &[&str]) -> crate::Ran {
+fn search(folder: &Folder, words: &[&str]) -> crate::cli::Ran {
     let out = folder.word("");
     run(&[words, &["--out", &out]].concat())
 }

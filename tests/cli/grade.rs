@@ -1,6 +1,6 @@
 //! Hand-ins of a class: what students did counts, in the exercise itself, and nothing else that their files say.
 
-use crate::{Folder, run};
+use crate::cli::{Folder, run};
 use std::path::Path;
 
 const EXERCISE: &str = include_str!("exercises/higher-term.play");

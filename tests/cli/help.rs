@@ -1,6 +1,6 @@
 //! Help, version, list of plays, completions and manual: all there, all fitting, all made from the same tables.
 
-use crate::{Folder, PROGRAM, run, text_of};
+use crate::cli::{Folder, PROGRAM, run, text_of};
 use granary::cluster::event::EVENTS;
 use granary::fuzz::Goal;
 use granary::node::RULES;

@@ -1,6 +1,6 @@
 //! `granary-tui lessons`: the list, and the guide for lecturers.
 
-use crate::run;
+use crate::cli::run;
 use granary::play::Instruction;
 use granary::simulation::{CHALLENGES, LESSONS, ShippedPlay, shipped_play};
 

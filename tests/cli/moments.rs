@@ -1,6 +1,6 @@
 //! A moment named on the command line, and its frame as text: no terminal is needed for it.
 
-use crate::{Folder, run, run_with};
+use crate::cli::{Folder, run, run_with};
 
 const STORY: &str =
     "elect s1\nflush\nmark elected\ntick 20\nsubmit set x 1 as one\nmark asked\nsettle\n";

@@ -1,7 +1,7 @@
-//! The pictures of the README are what the program draws: `GOLDEN=write cargo test --test cli pictures` makes them
+//! The pictures of the README are what the program draws: `GOLDEN=write cargo test cli::pictures` makes them
 //! anew.
 
-use crate::{Folder, PROGRAM, program, run};
+use crate::cli::{Folder, PROGRAM, program, run};
 use std::fs;
 use std::num::NonZeroU16;
 use std::process::Command;

@@ -1,6 +1,6 @@
 //! What a run prints: traces, states, JSON lines, notes; the same from every process, and quiet where nobody reads.
 
-use crate::{Folder, HOLDS, program, run, run_with};
+use crate::cli::{Folder, HOLDS, program, run, run_with};
 use granary::cluster::Stamped;
 use granary::explain::lines::{SCHEMA_VERSION, json_line, trace_line};
 use granary::play::parse_play;

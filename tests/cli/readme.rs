@@ -1,7 +1,7 @@
 //! README and manual say what is so: keys, command line and plays in them are held against the program.
 
+use crate::cli::{Folder, run, run_with, text_of};
 use crate::golden::difference;
-use crate::{Folder, run, run_with, text_of};
 use granary::simulation::{CHALLENGES, LESSONS};
 use granary::tui::keymap::{BINDINGS, Group};
 use std::path::Path;

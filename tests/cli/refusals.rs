@@ -1,6 +1,7 @@
 //! What is refused, in which words and with which exit code; and that then nothing has run.
 
-use crate::{FAILS, Folder, HOLDS, lines, run, run_with};
+use crate::cli::{FAILS, Folder, HOLDS, run, run_with};
+use crate::lines;
 use granary::play::statement::TEXT_BYTES_MAX;
 use granary::tui::pace::SPEEDS;
 
@@ -144,7 +145,7 @@ fn more_work_than_the_budget_is_1_and_says_where() {
 #[test]
 fn a_file_wins_over_a_shipped_play_of_its_name() {
     let folder = Folder::with(&[("figure-7", FAILS.as_bytes())]);
-    let mut command = crate::program(&["run", "figure-7"]);
+    let mut command = crate::cli::program(&["run", "figure-7"]);
     let output = command.current_dir(folder.path("")).output().expect("it runs");
     assert_eq!(output.status.code(), Some(1));
     assert!(output.stdout.starts_with(b"FAILED figure-7:2:1: "));

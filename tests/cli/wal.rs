@@ -1,7 +1,7 @@
 //! Write-ahead logs as files: `run --wal` makes one, `wal` shows and verifies it, and neither ever changes one.
 
 use crate::bad_input::corpus;
-use crate::{FAILS, Folder, run, run_with, text_of};
+use crate::cli::{FAILS, Folder, run, run_with, text_of};
 use granary::ids::NodeId;
 use granary::log::wal::{Recovery, Strictness, recover};
 use granary::play::parse_play;

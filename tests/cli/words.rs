@@ -1,7 +1,7 @@
 //! Every shape that a command line can have: words that are missing, twice, empty, no text, or very many; files that
 //! are no files; outputs that take nothing.
 
-use crate::{Folder, HOLDS, PROGRAM, Ran, program, run, run_with};
+use crate::cli::{Folder, HOLDS, PROGRAM, Ran, program, run, run_with};
 use std::fs::File;
 use std::process::Stdio;
 

@@ -1,6 +1,6 @@
 //! What the plays show of each kind of event: its reasons with a sentence each, and its fields.
 
-use super::play_files::files_below;
+use crate::play_files::files_below;
 use granary::cluster::{Fact, Stamped};
 use granary::explain::fields::{FIELD_NAMES, Takes};
 use granary::explain::lines::fields;

@@ -4,9 +4,9 @@
 //! Rot and wiped disks are beyond what Raft promises to survive; they are drawn in a part of the runs alone, in which
 //! nothing is asked of safety.
 
-use crate::actions::World;
 use crate::choices::Choices;
 use crate::choices::random;
+use crate::fuzz::actions::World;
 use granary::cluster::action::{Action, NodeAction};
 use granary::cluster::{ClusterView, Happenings, Progress, Setup};
 use granary::play::{Instruction, Run};

@@ -2,7 +2,7 @@
 
 use crate::choices::Choices;
 use crate::choices::random;
-use crate::corpus;
+use crate::fuzz::corpus;
 use granary::cluster::Setup;
 use granary::play::print::play_text;
 use granary::play::{NamesInUse, complete, parse_bytes, parse_line, parse_play};

@@ -3,8 +3,8 @@
 
 use crate::choices::random;
 use crate::choices::{Choices, mend_checksums};
-use crate::corpus;
-use crate::wire::any_payload;
+use crate::fuzz::corpus;
+use crate::fuzz::wire::any_payload;
 use granary::ids::{Index, NodeId, TERM_MAX, Term};
 use granary::log::wal::{Reading, Recovery, Strictness, new_file, put_frame, put_save, recover};
 use granary::log::wire::{Record, SaveMark};

@@ -3,7 +3,7 @@
 
 use crate::choices::random;
 use crate::choices::{Choices, mend_checksums};
-use crate::corpus;
+use crate::fuzz::corpus;
 use granary::command::Command;
 use granary::ids::{Index, NodeId, NodeSet, Term};
 use granary::log::wire::encode_command;

@@ -1,6 +1,6 @@
 //! Bytes from a terminal: what each case means, and floods of them in pieces, as a terminal sends them.
 
-use crate::{in_good_time, replay};
+use crate::hostile::{in_good_time, replay};
 use granary::tui::decode::Decoder;
 use granary::tui::input::{Input, Key, PASTE_MAX};
 

@@ -1,6 +1,6 @@
 //! Plays: what each case is refused for, with its place, or how it ends; and texts too large for a corpus.
 
-use crate::{in_good_time, replay};
+use crate::hostile::{in_good_time, replay};
 use granary::play::statement::TEXT_BYTES_MAX;
 use granary::play::{parse_bytes, parse_play};
 use granary::simulation::{NoObserver, Verdict, run_play};

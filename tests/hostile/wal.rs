@@ -1,7 +1,7 @@
 //! WAL images: the verdict on each case, everything that can be done to a good one, and files too large for a corpus.
 
-use crate::servers::{Server, forged};
-use crate::{in_good_time, replay};
+use crate::hostile::servers::{Server, forged};
+use crate::hostile::{in_good_time, replay};
 use granary::command::{Command, VALUE_BYTES_MAX};
 use granary::ids::{Index, NodeId, TERM_MAX, Term};
 use granary::log::codec::Writer;

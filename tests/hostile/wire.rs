@@ -1,7 +1,7 @@
 //! Messages: what each case decodes to, what servers in every role make of it, and floods.
 
-use crate::servers::{Server, forged, noops};
-use crate::{corpus, replay};
+use crate::hostile::servers::{Server, forged, noops};
+use crate::hostile::{corpus, replay};
 use granary::ids::{Index, NodeId, Term};
 use granary::log::LogPosition;
 use granary::log::codec::Writer;

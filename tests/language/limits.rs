@@ -1,6 +1,6 @@
 //! Everything has a bound, and running into it is quick.
 
-use crate::{mistake, play, wrong};
+use crate::language::{mistake, play, wrong};
 use granary::ids::Index;
 use granary::play::statement::{STATEMENTS_MAX, TEXT_BYTES_MAX};
 

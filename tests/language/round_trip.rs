@@ -1,7 +1,7 @@
 //! What is printed is read back as the same.
 
 use crate::choices::{Choices, random};
-use crate::play;
+use crate::language::play;
 use granary::cluster::Setup;
 use granary::cluster::action::{
     Action, Asked, Cut, Damage, Heal, Link, MessageAction, MessageChoice, NetworkAction,

@@ -2,10 +2,10 @@
 //! refused; none stops a server, and no length is believed.
 
 use crate::choices::{Choices, mend_checksums, random};
-use crate::inside::options::ServeArgs;
-use crate::inside::serve::folder::Folder;
-use crate::inside::serve::links::{Verdict, hello, read_hello};
-use crate::inside::serve::redis::{read_request, understand};
+use crate::servers::inside::options::ServeArgs;
+use crate::servers::inside::serve::folder::Folder;
+use crate::servers::inside::serve::links::{Verdict, hello, read_hello};
+use crate::servers::inside::serve::redis::{read_request, understand};
 use granary::follow::record::{HEADER, put_frame, put_item};
 use granary::follow::{Arrival, ClusterFile, Follower, Item, Start, read_frame};
 use granary::ids::{Index, NodeId, Term};

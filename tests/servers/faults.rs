@@ -1,8 +1,8 @@
 //! What goes wrong around a server: a write that ends in its middle, a process that stands still, folders that are not
 //! what they were, and clients that want too much.
 
-use crate::cluster::{Cluster, signal};
-use crate::redis::{self, Answer};
+use crate::servers::cluster::{Cluster, signal};
+use crate::servers::redis::{self, Answer};
 use std::fs;
 use std::io::Write;
 use std::net::TcpStream;

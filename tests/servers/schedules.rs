@@ -1,14 +1,14 @@
 //! The loop of `serve` without processes: three servers over files and queues in memory, through seeded schedules of
 //! kills, cuts and disks that fail. What they wrote down is put together and compared.
 
-use crate::inside::serve::budget::Budget;
-use crate::inside::serve::clients::{Answer, Back};
-use crate::inside::serve::disk::Disk;
-use crate::inside::serve::engine::{Engine, Heard, Input, Question};
-use crate::inside::serve::links::{Links, Waiting};
-use crate::inside::serve::log_file::LogFile;
-use crate::inside::serve::recorder::Recorder;
-use crate::inside::serve::redis::Reply;
+use crate::servers::inside::serve::budget::Budget;
+use crate::servers::inside::serve::clients::{Answer, Back};
+use crate::servers::inside::serve::disk::Disk;
+use crate::servers::inside::serve::engine::{Engine, Heard, Input, Question};
+use crate::servers::inside::serve::links::{Links, Waiting};
+use crate::servers::inside::serve::log_file::LogFile;
+use crate::servers::inside::serve::recorder::Recorder;
+use crate::servers::inside::serve::redis::Reply;
 use granary::cluster::{Cluster, Happenings, NodeView};
 use granary::command::Command;
 use granary::follow::record::HEADER;

@@ -1,6 +1,6 @@
 //! Whoever leaves finds it again: sessions of any keys that end at any moment, and `--last`.
 
-use super::pty::{PROGRAM, Pty};
+use crate::pty::{PROGRAM, Pty};
 use granary::rng::{Purpose, SeededRng};
 use std::fs;
 use std::os::unix::fs::PermissionsExt;

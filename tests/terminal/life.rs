@@ -2,7 +2,7 @@
 //!
 //! ```text
 //!   cargo test                                   each row once, with short waits; only the outcome counts
-//!   GRANARY_LIFE=20 cargo test --test terminal life -- --nocapture --test-threads 1
+//!   GRANARY_LIFE=20 cargo test terminal::life -- --nocapture --test-threads 1
 //!                                                each row 20 times, with the waits and the time limits that are stated
 //! ```
 //!
@@ -20,7 +20,7 @@ mod leaving;
 mod refusing;
 mod staying;
 
-use super::pty::{Pty, Pulse, pulse};
+use crate::pty::{Pty, Pulse, pulse};
 use std::path::Path;
 use std::time::{Duration, Instant};
 
@@ -107,7 +107,7 @@ pub fn unread(speed: &str) -> (Pty, Duration) {
 
 /// What a shell makes of a line, in a folder, with the program on its path: its exit code, and all that is said.
 pub fn shell_in(folder: &Path, line: &str) -> (Option<i32>, String) {
-    let home = Path::new(super::pty::PROGRAM).parent();
+    let home = Path::new(crate::pty::PROGRAM).parent();
     let path = std::env::var("PATH").expect("there is a path");
     let ran = std::process::Command::new("sh")
         .args(["-c", line])

@@ -1,7 +1,7 @@
 //! What somebody stumbled over who learned alone, with nothing but the window.
 
-use crate::lessons::{first_task, reads};
-use crate::window::TestWindow;
+use crate::tui::lessons::{first_task, reads};
+use crate::tui::window::TestWindow;
 use granary::tui::input::{Input, Key, KeyCode};
 use granary::tui::panes::Pane;
 use granary::tui::update::LoopRequest;

@@ -1,6 +1,6 @@
 //! Being a server in the window: what is asked, what is hidden meanwhile, and how it goes on.
 
-use crate::window::TestWindow;
+use crate::tui::window::TestWindow;
 use granary::cluster::NodeView;
 use granary::ids::NodeId;
 use granary::node::Role;
@@ -172,7 +172,7 @@ fn the_lesson_asks_and_all_of_it_can_be_answered() {
 
 #[test]
 fn a_task_does_not_tell_a_server_what_it_cannot_know() {
-    let mut window = crate::lessons::first_task("lessons/be-a-server");
+    let mut window = crate::tui::lessons::first_task("lessons/be-a-server");
     window.sees("Not yet: s1 leads, not s2.").line("be s2").sees("Not yet.").misses("s1 leads");
     window.keys("t A PgDn").line("flush");
     while window.app.ui.top() == Some(granary::tui::panes::Pane::Be) {

@@ -1,6 +1,6 @@
 //! Sentences that were false once, each with the play that showed it: what must be said there now, and what must not.
 
-use crate::window::TestWindow;
+use crate::tui::window::TestWindow;
 use granary::explain::explain;
 use granary::tui::window_verbs::{WindowCommand, read};
 

@@ -1,6 +1,6 @@
 //! Whoever leaves the story of a lesson finds servers that act on their own, and a sentence where that surprises.
 
-use crate::window::TestWindow;
+use crate::tui::window::TestWindow;
 use granary::cluster::event::Outcome;
 use granary::cluster::{ClusterView, NodeView};
 use granary::explain::explain;

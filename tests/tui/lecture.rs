@@ -1,7 +1,7 @@
 //! A lecture: its clock, and the plan of its chapters.
 
-use crate::picture::text;
-use crate::window::TestWindow;
+use crate::tui::picture::text;
+use crate::tui::window::TestWindow;
 use granary::simulation::journal::whole_text;
 use granary::simulation::{LessonProgress, Page, Simulation};
 use granary::tui::input::{Input, Key, KeyCode};

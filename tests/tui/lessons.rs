@@ -2,7 +2,7 @@
 //! and back from every text, at the size of a small terminal. What a question, a task, an alarm and `back` do when they
 //! meet.
 
-use crate::window::TestWindow;
+use crate::tui::window::TestWindow;
 use granary::cluster::NodeView;
 use granary::play::lesson::task;
 use granary::play::parse_play;

@@ -1,7 +1,7 @@
 //! The window for a projector: what the last row of a hall has to see, and nothing that moves.
 
-use crate::stories::after;
-use crate::window::TestWindow;
+use crate::tui::stories::after;
+use crate::tui::window::TestWindow;
 use granary::simulation::{LESSONS, Page};
 use granary::tui::ui::Ui;
 use std::collections::BTreeSet;

@@ -1,7 +1,7 @@
 //! A run that somebody saved, as a friend opens it: `PgDn` goes from one thing that matters to the next.
 
-use crate::stories::after;
-use crate::window::TestWindow;
+use crate::tui::stories::after;
+use crate::tui::window::TestWindow;
 use granary::play::parse_play;
 use granary::simulation::At;
 use granary::simulation::Simulation;

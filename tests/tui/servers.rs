@@ -1,7 +1,7 @@
 //! The window on real servers: what the first line says of them, and the way back to what they do now.
 
-use crate::leaving::told_again;
-use crate::window::TestWindow;
+use crate::tui::leaving::told_again;
+use crate::tui::window::TestWindow;
 use granary::cluster::Action;
 use granary::cluster::action::{NodeAction, Nodes};
 use granary::follow::{News, Silence};

@@ -1,6 +1,6 @@
 //! Clusters in well-known moments, and what a person would see after typing these lines.
 
-use crate::window::TestWindow;
+use crate::tui::window::TestWindow;
 
 /// s4 is killed, s5 is a stale leader, cut off in term 3, and s3 leads term 4.
 pub const SAME_MOMENT: &str = "elect s1; settle; submit set x 1; submit set y 1; settle; \

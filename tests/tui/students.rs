@@ -1,7 +1,7 @@
 //! What students stumbled over on their way through the course.
 
-use crate::lessons::{first_task, reads};
-use crate::window::TestWindow;
+use crate::tui::lessons::{first_task, reads};
+use crate::tui::window::TestWindow;
 use granary::explain::why::{Answer, Question};
 use granary::ids::{Index, NodeId};
 use granary::play::parse_play;

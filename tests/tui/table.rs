@@ -1,7 +1,7 @@
 //! Servers and their logs, and the lines around them: what each mark means, against what is true.
 
-use crate::stories::{SAME_MOMENT, TWO_LEADERS, after};
-use crate::window::TestWindow;
+use crate::tui::stories::{SAME_MOMENT, TWO_LEADERS, after};
+use crate::tui::window::TestWindow;
 use granary::ids::{NodeId, Term};
 use granary::tui::theme::{Palette, Theme};
 use ratatui::style::{Color, Style};

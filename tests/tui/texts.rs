@@ -1,6 +1,6 @@
 //! What no text may do to the screen: the pen that writes all of it.
 
-use crate::terminal::having_read;
+use crate::vt::having_read;
 use granary::rng::{Purpose, SeededRng};
 use granary::tui::pen::{Pen, columns, wipe};
 use granary::tui::print::write_changes;

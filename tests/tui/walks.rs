@@ -10,7 +10,7 @@ mod sizes;
 mod time;
 mod typing;
 
-use crate::window::TestWindow;
+use crate::tui::window::TestWindow;
 use granary::ids::{Index, NodeId, Term};
 use granary::node::Role;
 

@@ -1,6 +1,6 @@
 //! Why, by keys alone: walks along causes, questions about what is selected, the filter and the folds of the feed.
 
-use crate::window::TestWindow;
+use crate::tui::window::TestWindow;
 use granary::cluster::Stamped;
 use granary::cluster::event::Fact;
 use granary::explain::{explain, explain_as};
@@ -375,7 +375,7 @@ fn why_shows_what_comes_of_an_action_whatever_was_looked_at_before() {
     window.keys("c x=7 Enter s s s").misses("F follow: ").sees("x=7");
     assert_eq!(window.app.view().chosen_index(), chosen);
     // In a task, Esc does not put the task aside for it.
-    let mut window = crate::lessons::first_task("lessons/first-election");
+    let mut window = crate::tui::lessons::first_task("lessons/first-election");
     window
         .keys("/ becomes Enter")
         .sees("F follow: ")

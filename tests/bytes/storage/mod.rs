@@ -5,7 +5,7 @@ mod files;
 mod saves;
 mod twins;
 
-use crate::{hard, place, terms};
+use crate::bytes::{hard, place, terms};
 use granary::command::Command;
 use granary::ids::{Index, NodeId, Term};
 use granary::log::wal::{Recovery, SECTOR_BYTES, Strictness, new_file, put_save, recover};

@@ -5,7 +5,7 @@ mod no_record;
 mod records;
 mod tears;
 
-use crate::{hard, position, terms};
+use crate::bytes::{hard, position, terms};
 use granary::command::Command;
 use granary::ids::{Index, NodeId, TERM_MAX, Term};
 use granary::log::codec::{DecodeKind, Writer};

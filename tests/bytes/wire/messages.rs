@@ -1,7 +1,7 @@
 //! Messages: one vector of each kind, and everything hostile.
 
 use super::*;
-use crate::snapshot::snapshot;
+use crate::bytes::snapshot::snapshot;
 use std::sync::Arc;
 
 fn envelope(message: Message) -> Envelope {

@@ -3,7 +3,7 @@
 mod messages;
 mod records;
 
-use crate::{hard, position};
+use crate::bytes::{hard, position};
 use granary::command::{Command, KEY_BYTES_MAX, Serial, VALUE_BYTES_MAX};
 use granary::ids::{Index, NodeId, Term};
 use granary::log::codec::{DecodeError, DecodeKind, Writer};

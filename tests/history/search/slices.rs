@@ -1,6 +1,6 @@
 //! A search among long logs never holds up a key.
 
-use super::super::figures::cpu_seconds;
+use crate::figures::cpu_seconds;
 use granary::play::parse_play;
 use granary::simulation::simulation::OpenPlay;
 use granary::simulation::{Simulation, StatementOutcome};

@@ -2,8 +2,8 @@
 //! bytes: nothing is asked of the terminal, and every character stands in its own cell.
 
 use crate::bad_input::corpus;
-use crate::terminal::{REPLACEMENT, having_read, steers};
-use crate::window::TestWindow;
+use crate::tui::window::TestWindow;
+use crate::vt::{REPLACEMENT, having_read, steers};
 use granary::cluster::Setup;
 use granary::cluster::action::{Action, Asked, Request};
 use granary::play::{Instruction, Play, Statement};

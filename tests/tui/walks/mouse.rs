@@ -1,7 +1,7 @@
 //! The mouse: a click selects what it hits, the wheel moves what it is over.
 
 use super::elected;
-use crate::window::TestWindow;
+use crate::tui::window::TestWindow;
 use granary::ids::NodeId;
 use granary::tui::input::Input;
 use granary::tui::panes::Pane;

@@ -1,7 +1,7 @@
 //! Plays in the window: paused at their start, statement by statement, with notes to be read and expectations that are
 //! heard when they fail.
 
-use crate::window::TestWindow;
+use crate::tui::window::TestWindow;
 use granary::ids::Tick;
 use granary::simulation::SHIPPED;
 

@@ -1,7 +1,7 @@
 //! A person who presses anything: seeded walks of keys, clicks, pastes and sizes over clusters and plays. Whatever
 //! comes, the window stands, and what it draws is a function of its state.
 
-use crate::window::{SLICE, TestWindow};
+use crate::tui::window::{SLICE, TestWindow};
 use granary::rng::{Purpose, SeededRng};
 use granary::simulation::SHIPPED;
 use granary::tui::input::{Input, Key, KeyCode};

@@ -1,6 +1,6 @@
 //! What a person new to the window reads in it: reasons in full, keys that are always named, notes that hide nothing.
 
-use crate::window::TestWindow;
+use crate::tui::window::TestWindow;
 use granary::cluster::event::Fact;
 use granary::node::Event;
 

@@ -1,6 +1,6 @@
 //! A frame does not depend on how much lies outside of its windows.
 
-use crate::window::TestWindow;
+use crate::tui::window::TestWindow;
 use granary::ids::Index;
 
 /// Three nodes with so many entries of term 1 and a leader's no-op of term 2, seen from the log's start.

@@ -1,6 +1,6 @@
 //! Walks to and fro in time: a moment that is visited again looks the same, and a key never ends in a panic.
 
-use crate::window::TestWindow;
+use crate::tui::window::TestWindow;
 use granary::history::Moment;
 use granary::rng::{Purpose, SeededRng};
 use std::collections::BTreeMap;
@@ -77,7 +77,7 @@ fn a_mistake_in_a_typed_line_says_what_is_wrong_and_no_place_of_a_file() {
 
 #[test]
 fn starting_over_leaves_the_run_before_within_reach() {
-    let mut window = crate::walks::elected();
+    let mut window = crate::tui::walks::elected();
     window.keys("s s s b");
     let left = (window.view().trace_hash(), window.view().now());
     window.keys("R").sees("started again from the beginning: u goes back to the run before");

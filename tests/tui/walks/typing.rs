@@ -1,7 +1,7 @@
 //! The line at the bottom: Tab, history, mistakes, and statements that take their time.
 
 use super::elected;
-use crate::window::{SLICE, TestWindow};
+use crate::tui::window::{SLICE, TestWindow};
 use granary::ids::{NodeId, Tick};
 use granary::play::verbs::verbs;
 use granary::tui::input::{Input, Key, KeyCode};

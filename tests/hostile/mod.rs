@@ -4,17 +4,14 @@
 //! there, and nothing half-done. What each case leads to is a line of a golden file. What such input does on the screen
 //! is in `tests/tui`, at the command line in `tests/cli`; `tests/fuzz` looks for more of it.
 
-#[path = "../corpus/mod.rs"]
-mod bad_input;
-#[path = "../golden.rs"]
-mod golden;
 mod keys;
 mod plays;
 mod servers;
 mod wal;
 mod wire;
 
-use bad_input::corpus;
+use crate::bad_input::corpus;
+use crate::golden;
 use std::path::Path;
 use std::time::{Duration, Instant};
 

@@ -2,25 +2,17 @@
 //!
 //! Every test starts the real binary. How it behaves in a terminal is in `tests/terminal`.
 
-#[path = "../corpus/mod.rs"]
-mod bad_input;
 mod escapes;
 mod find;
 mod fuzz;
-#[path = "../golden.rs"]
-mod golden;
 mod grade;
 mod help;
 mod lessons;
-#[path = "../lines.rs"]
-mod lines;
 mod moments;
 mod pictures;
 mod printing;
 mod readme;
 mod refusals;
-#[path = "../corpus/terminal.rs"]
-mod terminal;
 mod wal;
 mod words;
 

@@ -1,12 +1,10 @@
 //! Every event in words and as a line for machines, as the plays show it.
 //!
 //! `assets/events.txt` has each kind of event with its fields and, for each reason, one real sentence. It is made here
-//! from the runs of all plays, and help reads it; nobody edits it. `GOLDEN=write cargo test --test explain` writes it
+//! from the runs of all plays, and help reads it; nobody edits it. `GOLDEN=write cargo test explain` writes it
 //! anew.
 
 mod lines;
-#[path = "../play_files.rs"]
-mod play_files;
 mod shown;
 mod why;
 
@@ -29,7 +27,7 @@ fn the_list_of_events_says_what_the_plays_show() {
     let gone = shown.iter().filter(|line| !now.contains(line)).map(|line| format!("- {line}"));
     let new = now.iter().filter(|line| !shown.contains(line)).map(|line| format!("+ {line}"));
     let difference: Vec<_> = gone.chain(new).collect();
-    let hint = "If this is meant: GOLDEN=write cargo test --test explain, and read git diff.";
+    let hint = "If this is meant: GOLDEN=write cargo test explain, and read git diff.";
     assert!(difference.is_empty(), "\n{}\n{hint}", difference.join("\n"));
     assert_eq!(now, shown);
 }

@@ -2,8 +2,6 @@
 //! is a run, and in it every server has the log that its real one has, byte for byte.
 
 mod bytes;
-#[path = "../choices.rs"]
-mod choices;
 mod cluster;
 mod faults;
 mod inside;

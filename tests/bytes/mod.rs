@@ -4,8 +4,6 @@
 //! Bytes are held against written examples, lists and maps against plain ones. Random and bad bytes are in `tests/fuzz`
 //! and `tests/hostile`.
 
-#[path = "../choices.rs"]
-mod choices;
 mod log;
 #[cfg(target_os = "linux")]
 mod memory;

@@ -24,8 +24,6 @@ mod elections;
 mod members;
 mod network;
 mod observe;
-#[path = "../play_files.rs"]
-mod play_files;
 mod plays;
 mod prevote;
 mod reads;
@@ -43,7 +41,8 @@ use plays::Stopped;
 use std::collections::BTreeSet;
 use std::fmt::Write as _;
 
-/// Random runs in the daily round. `GRANARY_SPEC_RUNS=100000 cargo test --test spec random` makes as many as it says.
+/// Random runs in the daily round. `GRANARY_SPEC_RUNS=100000 cargo test spec::every_event_of_random_runs` makes as many
+/// as it says.
 const RUNS: u64 = 300;
 /// Random runs for each broken rule.
 const RUNS_BROKEN: u64 = 50;

@@ -7,24 +7,22 @@
 //!
 //! ```text
 //! export RUSTFLAGS='--cfg new_inputs' BOLERO_RANDOM_ITERATIONS=1000000000 BOLERO_RANDOM_TEST_TIME_MS=600000
-//! cargo test --test fuzz wire
+//! cargo test fuzz::wire
 //! ```
 //!
-//! runs a target for ten minutes; `--nocapture` shows how far it came. `cargo bolero test wire::decoding` runs the same
-//! target under libFuzzer, where that is installed. The bytes that an engine makes are a script of [`choices`]: what to
-//! begin with, and what to change. So the inputs are nearly right, and checksums do not end every attempt at once. What
-//! a run finds becomes a file under `tests/corpus`, replayed by `tests/hostile`.
+//! runs a target for ten minutes; `--nocapture` shows how far it came. `cargo bolero test fuzz::wire::decoding` runs
+//! the same target under libFuzzer, where that is installed. The bytes that an engine makes are a script of
+//! [`choices`]: what to begin with, and what to change. So the inputs are nearly right, and checksums do not end every
+//! attempt at once. What a run finds becomes a file under `tests/corpus`, replayed by `tests/hostile`.
 
 mod actions;
-#[path = "../corpus/mod.rs"]
-mod bad_input;
-#[path = "../choices.rs"]
-mod choices;
 mod engine;
 mod keys;
 mod play;
 mod wal;
 mod wire;
+
+use crate::bad_input;
 
 /// The bytes of every case of a corpus.
 pub fn corpus(kind: &str) -> Vec<Vec<u8>> {

@@ -2,15 +2,10 @@
 //!
 //! What fits in lines is in golden files: a line, and indented below it what comes of it.
 
-#[path = "../choices.rs"]
-mod choices;
-#[path = "../golden.rs"]
-mod golden;
 mod limits;
-#[path = "../lines.rs"]
-mod lines;
 mod round_trip;
 
+use crate::lines;
 use granary::cluster::{Happenings, Progress, Setup};
 use granary::play::condition::CONDITIONS;
 use granary::play::field::FIELDS;

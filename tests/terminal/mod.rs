@@ -5,12 +5,11 @@ mod background;
 mod journal;
 #[cfg(target_os = "linux")]
 mod life;
-#[path = "../pty/mod.rs"]
-mod pty;
 mod reading;
 mod taking;
 
-use pty::Pty;
+use crate::pty;
+use crate::pty::Pty;
 use std::time::Duration;
 
 #[test]

@@ -3,7 +3,7 @@
 //! The quick half runs with all tests. The whole counts how often each mutation is found in a thousand seeds:
 //!
 //! ```text
-//! cargo test --test score -- --ignored --nocapture the_whole_score
+//! cargo test the_whole_score -- --ignored --nocapture
 //! ```
 //!
 //! `GRANARY_SEEDS` says how many seeds, where a thousand are not meant.

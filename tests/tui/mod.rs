@@ -1,8 +1,6 @@
 //! The screen: whole frames with their styles, layouts as tables, what no text may do to it, and walks by keys alone.
 
 mod alone;
-#[path = "../corpus/mod.rs"]
-mod bad_input;
 mod be;
 mod be_window;
 mod false_sentences;
@@ -24,8 +22,6 @@ mod stories;
 mod students;
 mod stumbles;
 mod table;
-#[path = "../corpus/terminal.rs"]
-mod terminal;
 mod texts;
 mod walks;
 mod why;

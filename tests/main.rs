@@ -1,0 +1,40 @@
+//! All tests, as one program: what they have in common is compiled once, and no processor waits between programs.
+//!
+//! A test is named by its path, so words choose among them: `cargo test tui::lessons`, `cargo test -- spec:: score::`.
+
+// What tests work with.
+#[path = "corpus/mod.rs"]
+mod bad_input;
+mod choices;
+#[path = "bench/figures.rs"]
+#[allow(dead_code, reason = "benches need more of it")]
+mod figures;
+mod golden;
+mod lines;
+mod play_files;
+mod pty;
+#[path = "corpus/terminal.rs"]
+mod vt;
+
+// The tests.
+mod broken;
+mod browser;
+mod bytes;
+mod cli;
+mod cluster;
+mod exhaustive;
+mod explain;
+mod fuzz;
+mod history;
+mod hostile;
+mod language;
+mod layers;
+mod lessons;
+mod node;
+mod plays;
+mod rules;
+mod score;
+mod servers;
+mod spec;
+mod terminal;
+mod tui;
