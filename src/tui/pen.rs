@@ -193,6 +193,9 @@ pub fn cells(count: impl TryInto<u16>) -> u16 {
 
 /// How many columns a text takes once everything in it is visible.
 pub fn columns(text: &str) -> u16 {
+    if text.bytes().all(|byte| matches!(byte, b' '..=b'~')) {
+        return cells(text.len());
+    }
     let all = visible(text).chars().map(columns_of).sum::<usize>();
     cells(all)
 }

@@ -159,10 +159,20 @@ impl Ring {
         let group = |node: NodeId| groups.iter().position(|group| group.contains(node));
         let servers: Vec<_> =
             self.badges.iter().map(|(node, _)| (self.middle(*node), group(*node))).collect();
-        let columns = 0..u32::from(self.area.width) * 2;
-        let rows = || 0..u32::from(self.area.height) * 4;
-        let dots = columns.flat_map(|x| rows().map(move |y| (f64::from(x), f64::from(y))));
-        let border = dots.filter(|dot| is_border(*dot, &servers)).collect();
+        let mut border = Vec::new();
+        for x in 0..u32::from(self.area.width) * 2 {
+            let mut y = 0;
+            while y < u32::from(self.area.height) * 4 {
+                let dot = (f64::from(x), f64::from(y));
+                let Some((own, other)) = rivals(dot, &servers) else { break };
+                if is_border(dot, own, other) {
+                    border.push(dot);
+                }
+                // One dot further, the two distances are at most two more alike: most dots need no look.
+                let lead = square(dot, other).sqrt() - square(dot, own).sqrt();
+                y += ((lead / 2.0 - BORDER_HALF) as u32).max(1);
+            }
+        }
         let next = servers.iter().cycle().skip(1);
         let neighbours = servers.iter().zip(next).filter(|((_, one), (_, other))| one != other);
         (border, neighbours.map(|((a, _), (b, _))| along(*a, *b, 0.5)).collect())
@@ -196,15 +206,29 @@ pub(super) fn along(from: Point, to: Point, way: f64) -> Point {
     (from.0 + (to.0 - from.0) * way, from.1 + (to.1 - from.1) * way)
 }
 
-/// Whether a dot lies midway between its nearest server and the nearest one of another group.
-fn is_border(dot: Point, servers: &[(Point, Option<usize>)]) -> bool {
-    let square = |server: Point| (server.0 - dot.0).powi(2) + (server.1 - dot.1).powi(2);
-    let nearest = |among: &dyn Fn(Option<usize>) -> bool| {
-        let candidates = servers.iter().filter(|(_, group)| among(*group));
-        candidates.min_by(|(one, _), (other, _)| square(*one).total_cmp(&square(*other)))
+/// The server that is nearest to a dot, and the nearest one of another group.
+fn rivals(dot: Point, servers: &[(Point, Option<usize>)]) -> Option<(Point, Point)> {
+    let nearest = |but_for: Option<Option<usize>>| {
+        let (mut found, mut least) = (None, f64::INFINITY);
+        for &(server, group) in servers {
+            if Some(group) != but_for && square(dot, server) < least {
+                (found, least) = (Some((server, group)), square(dot, server));
+            }
+        }
+        found
     };
-    let Some((own, group)) = nearest(&|_| true) else { return false };
-    let Some((other, _)) = nearest(&|other| other != *group) else { return false };
-    let apart = (own.0 - other.0).hypot(own.1 - other.1).max(0.001);
-    (square(*other) - square(*own)) / (2.0 * apart) <= BORDER_HALF
+    let (own, group) = nearest(None)?;
+    Some((own, nearest(Some(group))?.0))
+}
+
+/// Whether a dot lies midway between two servers.
+fn is_border(dot: Point, own: Point, other: Point) -> bool {
+    let apart = square(own, other).sqrt().max(0.001);
+    (square(dot, other) - square(dot, own)) / (2.0 * apart) <= BORDER_HALF
+}
+
+/// The square of a distance.
+fn square(one: Point, other: Point) -> f64 {
+    let (x, y) = (other.0 - one.0, other.1 - one.1);
+    x * x + y * y
 }
