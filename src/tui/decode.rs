@@ -39,8 +39,8 @@ enum State {
     /// Between keys.
     #[default]
     Ground,
-    /// Inside a character of two to four bytes.
-    Character { alt: bool, bytes: Vec<u8> },
+    /// Inside a character of two to four bytes, so many of which have come.
+    Character { alt: bool, bytes: [u8; 4], count: usize },
     /// After ESC.
     Escape,
     /// After an ESC that was taken for the Esc key because nothing came behind it.
@@ -78,8 +78,15 @@ impl Decoder {
         if is_typed {
             self.settle(out);
         }
-        for byte in bytes {
-            self.take(*byte, out);
+        for &byte in bytes {
+            // Floods are made of these two, for which the state need not be taken apart.
+            match &mut self.state {
+                State::Ground if !matches!(byte, 0x1b | 0xc2..=0xf4) => {
+                    _ = ground(byte, false, out);
+                }
+                State::Paste { text, matched: 0 } if byte != PASTE_END[0] => keep(text, byte),
+                _ => self.take(byte, out),
+            }
         }
     }
 
@@ -131,7 +138,7 @@ impl Decoder {
     fn take(&mut self, byte: u8, out: &mut Vec<Input>) {
         self.state = match std::mem::take(&mut self.state) {
             State::Ground => ground(byte, false, out),
-            State::Character { alt, bytes } => character(alt, bytes, byte, out),
+            State::Character { alt, bytes, count } => character(alt, bytes, count, byte, out),
             State::Escape | State::EscKey => escape(byte, out),
             State::Ss3 => {
                 out.extend(sequence::ss3(byte));
@@ -177,7 +184,7 @@ fn ground(byte: u8, alt: bool, out: &mut Vec<Input>) -> State {
     let key = match byte {
         0x1b => return State::Escape,
         0xc2..=0xf4 => {
-            return State::Character { alt, bytes: vec![byte] };
+            return State::Character { alt, bytes: [byte, 0, 0, 0], count: 1 };
         }
         0x80..=0xff => return State::Ground,
         b'\r' | b'\n' => Key::plain(KeyCode::Enter),
@@ -192,18 +199,20 @@ fn ground(byte: u8, alt: bool, out: &mut Vec<Input>) -> State {
     State::Ground
 }
 
-fn character(alt: bool, mut bytes: Vec<u8>, byte: u8, out: &mut Vec<Input>) -> State {
+fn character(alt: bool, mut bytes: [u8; 4], count: usize, byte: u8, out: &mut Vec<Input>) -> State {
     if !(0x80..=0xbf).contains(&byte) {
         return ground(byte, false, out);
     }
-    bytes.push(byte);
-    match str::from_utf8(&bytes) {
+    bytes[count] = byte;
+    match str::from_utf8(&bytes[..=count]) {
         Ok(text) => {
             let letter = text.chars().next().filter(|letter| !letter.is_control());
             out.extend(letter.map(|letter| Input::Key(Key { alt, ..Key::char(letter) })));
             State::Ground
         }
-        Err(error) if error.error_len().is_none() => State::Character { alt, bytes },
+        Err(error) if error.error_len().is_none() => {
+            State::Character { alt, bytes, count: count + 1 }
+        }
         Err(_) => State::Ground,
     }
 }
@@ -283,10 +292,15 @@ fn pasted(mut text: Vec<u8>, matched: usize, byte: u8, out: &mut Vec<Input>) -> 
     if byte == PASTE_END[0] {
         return State::Paste { text, matched: 1 };
     }
+    keep(&mut text, byte);
+    State::Paste { text, matched: 0 }
+}
+
+/// Puts a byte behind a paste, if there is room.
+fn keep(text: &mut Vec<u8>, byte: u8) {
     if text.len() < PASTE_MAX {
         text.push(byte);
     }
-    State::Paste { text, matched: 0 }
 }
 
 fn paste(bytes: &[u8]) -> Input {
