@@ -16,11 +16,13 @@ pub(super) struct Expander<'t> {
     pub(super) statements: Vec<Statement>,
     /// Bytes of all statements so far.
     bytes: usize,
+    /// Where the tokens of the last statement begin, if they mean the same when they are read again.
+    repeatable: Option<usize>,
 }
 
 impl<'t> Expander<'t> {
     pub(super) fn new(tokens: &'t [Token<'t>], scope: Scope) -> Self {
-        Self { tokens, scope, statements: Vec::new(), bytes: 0 }
+        Self { tokens, scope, statements: Vec::new(), bytes: 0, repeatable: None }
     }
 
     /// All of the items, with the number of the innermost repetition, where there is one.
@@ -53,11 +55,18 @@ impl<'t> Expander<'t> {
         let place = source.first().map_or(span.end, |token| token.place);
         let tokens = filled(source, turn)?;
         self.count(&tokens, place)?;
+        if self.repeatable == Some(span.tokens.start) {
+            self.statements.extend_from_within(self.statements.len() - 1..);
+            return Ok(());
+        }
         let what = in_any_case(&tokens, span.end, &self.scope)?;
         if let Some(name) = what.name() {
             self.scope.names.insert(name.clone());
         }
         let named = what.named_server().map_or(0, |server| server.0);
+        let keeps_scope = what.name().is_none() && named <= self.scope.nodes;
+        let is_repeatable = keeps_scope && matches!(tokens, Cow::Borrowed(_));
+        self.repeatable = is_repeatable.then_some(span.tokens.start);
         self.scope.nodes = self.scope.nodes.max(named);
         if let (Instruction::Mark(name), None) = (&what, turn) {
             self.scope.marks.insert(name.clone());

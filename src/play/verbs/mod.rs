@@ -121,7 +121,8 @@ impl Verb {
 
     /// Writes a statement of this verb; `None` where it has another one.
     fn write(&self, instruction: &Instruction) -> Option<String> {
-        Some(self.word.to_owned() + &(self.syntax()?.write)(instruction)?)
+        let arguments = (self.syntax()?.write)(instruction)?;
+        Some(self.word.to_owned() + &arguments)
     }
 
     fn syntax(&self) -> Option<&Syntax> {
