@@ -481,10 +481,19 @@ pub fn command() -> Command {
 pub fn read(words: impl Iterator<Item = OsString>) -> Result<Words, u8> {
     let words: Vec<_> = words.collect();
     let parse = |words: &[OsString]| {
-        let matches = command().try_get_matches_from(words)?;
+        // The pages of help take longer to make than most commands to run.
+        let matches = match Words::command().try_get_matches_from(words) {
+            Err(error) if is_help(&error) => command().try_get_matches_from(words),
+            matches => matches,
+        }?;
         Words::from_arg_matches(&matches)
     };
     parse(&words).map_err(|error| answer(&error, || parse(&harmless(&words)).err()))
+}
+
+fn is_help(error: &clap::Error) -> bool {
+    use clap::error::ErrorKind::{DisplayHelp, DisplayHelpOnMissingArgumentOrSubcommand};
+    matches!(error.kind(), DisplayHelp | DisplayHelpOnMissingArgumentOrSubcommand)
 }
 
 /// Prints what the parser says. It quotes wrong words as they are, so where it complains, it is asked again about words
