@@ -10,7 +10,7 @@ use granary::log::{Entry as LogEntry, HardState};
 use std::collections::BTreeSet;
 
 /// Looks at all servers; at the logs and stores of those that were touched.
-pub fn with_view(spec: &mut Spec, view: ClusterView<'_>, touched: &BTreeSet<u64>) -> Verdict {
+pub fn with_view(spec: &mut Spec, view: ClusterView<'_>, touched: &[u64]) -> Verdict {
     for seen in view.nodes() {
         let Some(s) = spec.servers.get_mut(&seen.id().0) else {
             return Err(format!("the specification does not know {}", seen.id()));
@@ -45,7 +45,7 @@ pub fn with_view(spec: &mut Spec, view: ClusterView<'_>, touched: &BTreeSet<u64>
 
 /// All of it, and every message in flight.
 pub fn with_whole_view(spec: &mut Spec, view: ClusterView<'_>) -> Verdict {
-    let everyone = spec.servers.keys().copied().collect();
+    let everyone: Vec<_> = spec.servers.keys().copied().collect();
     with_view(spec, view, &everyone)?;
     let seen: BTreeSet<u64> = view.flights().map(|flight| flight.number.0).collect();
     let known: BTreeSet<u64> = spec.messages.keys().copied().collect();

@@ -10,7 +10,6 @@ use granary::ids::NodeSet;
 use granary::log::LogPosition;
 use granary::node::event::{CampaignCause, StepDown, VoteDenial, VoteUseless};
 use granary::transport::MessageKind;
-use std::collections::BTreeSet;
 
 /// More ticks of one clock than fit between two looks at it.
 const TICKS_BETWEEN_LOOKS_MAX: u64 = 10;
@@ -400,7 +399,7 @@ pub fn is_own_end(s: &Server, shown: LogPosition) -> Verdict {
     Ok(())
 }
 
-pub fn is_same_set(s: &Server, told: NodeSet, known: &BTreeSet<u64>) -> Verdict {
+pub fn is_same_set(s: &Server, told: NodeSet, known: &[u64]) -> Verdict {
     demand!(
         told.iter().map(|node| node.0).eq(known.iter().copied()),
         "s{} tells of the servers {:?}, but they are {known:?}",

@@ -4,6 +4,7 @@
 //! voters, and whoever comes later knows of nobody.
 
 use super::elections::is_same_set;
+use super::ids::Ids;
 use super::state::{Follower, Role, Server, Verdict};
 use granary::cluster::event::{Outcome, Refusal};
 use granary::ids::{NodeId, NodeSet};
@@ -20,7 +21,7 @@ impl Server {
         let named = named.filter_map(|(index, it)| Some((index, members_of(&it.payload)?))).last();
         let (at, voters, learners) = match named {
             Some((index, members)) => (index, ids(members.voters), ids(members.learners)),
-            None => (0, self.everyone.clone(), BTreeSet::new()),
+            None => (0, self.everyone.clone(), Ids::default()),
         };
         let is_other = (&voters, &learners) != (&self.voters, &self.learners);
         self.duties.tell_members |= is_told && is_other;
@@ -39,7 +40,7 @@ impl Server {
     }
 }
 
-fn ids(nodes: NodeSet) -> BTreeSet<u64> {
+fn ids(nodes: NodeSet) -> Ids {
     nodes.iter().map(|node| node.0).collect()
 }
 
@@ -72,12 +73,12 @@ pub fn change(s: &Server, change: MemberChange) -> Result<Vec<u8>, String> {
     let is_fit = match (change.what, was) {
         (ChangeKind::Learner, (false, false)) => learners.insert(node),
         (ChangeKind::Promote, (false, true)) | (ChangeKind::Add, (false, _)) => {
-            learners.remove(&node);
+            learners.remove(node);
             voters.insert(node)
         }
         (ChangeKind::Remove, (true, _) | (_, true)) => {
-            learners.remove(&node);
-            voters.remove(&node);
+            learners.remove(node);
+            voters.remove(node);
             !voters.is_empty()
         }
         _ => false,
@@ -87,7 +88,7 @@ pub fn change(s: &Server, change: MemberChange) -> Result<Vec<u8>, String> {
         "s{} changes the members by {change:?}, and may not",
         s.id
     );
-    let set = |ids: &BTreeSet<u64>| ids.iter().map(|id| NodeId(*id)).collect();
+    let set = |ids: &Ids| ids.iter().map(|id| NodeId(*id)).collect();
     Ok(encode_members(Members { voters: set(&voters), learners: set(&learners) }))
 }
 
@@ -111,7 +112,7 @@ pub fn is_refused(s: &Server, change: MemberChange, why: ChangeDenial) -> bool {
             ChangeDenial::NoMember { node } => {
                 is_about_it(node) && !s.voters.contains(&id) && !s.learners.contains(&id)
             }
-            ChangeDenial::LastVoter { node } => is_about_it(node) && s.voters == [id].into(),
+            ChangeDenial::LastVoter { node } => is_about_it(node) && *s.voters == [id],
         }
 }
 

@@ -21,6 +21,7 @@ mod compare;
 mod disk;
 mod duties;
 mod elections;
+mod ids;
 mod members;
 mod network;
 mod observe;

@@ -5,6 +5,7 @@
 //! compared with what is in flight.
 
 use super::elections::shows_leader;
+use super::ids::Ids;
 use super::replication::follower_mut;
 use super::snapshots;
 use super::state::{Body, Packet, Received, Role, Server, Spec, Verdict, place};
@@ -13,7 +14,6 @@ use granary::cluster::event::{ArmedCrash, Loss, MessageSummary};
 use granary::ids::NodeId;
 use granary::log::Entries;
 use granary::transport::{AppendOutcome, Envelope, Message, MessageNumber};
-use std::collections::BTreeSet;
 
 /// A message leaves: one that the server has decided to send and whose ground is on its disk, or a leader's append.
 pub fn send(s: &mut Server, to: u64, term: u64, brief: MessageSummary) -> Result<Packet, String> {
@@ -232,7 +232,7 @@ fn packet_of(envelope: &Envelope) -> Packet {
         Message::TimeoutNow => Body::TimeoutNow,
         // Of what it holds nobody sees the entries: see `is_as_sent`.
         Message::InstallSnapshot(_) => {
-            Body::Snapshot { entries: Vec::new(), everyone: BTreeSet::new() }
+            Body::Snapshot { entries: Vec::new(), everyone: Ids::default() }
         }
         Message::InstallSnapshotReply { match_index } => {
             Body::Installed { match_index: match_index.0 }

@@ -2,6 +2,7 @@
 //!
 //! Every kind of event is named, so that a new one does not compile before the specification knows it.
 
+use super::ids::Ids;
 use super::state::{Asked, Role, Server, Spec, Verdict};
 use super::{
     commit, compare, disk, duties, elections, members, network, prevote, reads, replication,
@@ -19,9 +20,9 @@ use std::collections::BTreeSet;
 impl Spec {
     /// A cluster as it begins.
     pub fn new(setup: &Setup, view: ClusterView<'_>) -> Self {
-        let everyone: BTreeSet<u64> = (1..=setup.nodes).collect();
+        let everyone: Ids = (1..=setup.nodes).collect();
         let mut spec = Self::default();
-        for id in &everyone {
+        for id in everyone.iter() {
             let mut s = Server {
                 id: *id,
                 everyone: everyone.clone(),
@@ -49,10 +50,12 @@ impl Spec {
 
     /// Takes the events of one step and the state that it led to.
     pub fn step(&mut self, happened: &[Stamped], view: ClusterView<'_>) -> Verdict {
-        let mut touched = BTreeSet::new();
+        let mut touched = Ids::default();
         for stamped in happened {
             self.event(stamped, view).map_err(|why| format!("{why} [{stamped:?}]"))?;
-            touched.extend(stamped.node.map(|node| node.0));
+            if let Some(node) = stamped.node {
+                touched.insert(node.0);
+            }
         }
         let after = |why: String| format!("{why} [tick {}, {happened:?}]", view.now());
         duties::are_done(self).map_err(after)?;

@@ -20,7 +20,6 @@ use granary::play::parse_play;
 use granary::rng::{Purpose, SeededRng};
 use granary::simulation::shipped_play;
 use granary::transport::MessageKind;
-use std::collections::BTreeSet;
 use std::sync::Arc;
 
 /// What is done to a cluster in one run.
@@ -38,7 +37,7 @@ pub struct Watched {
     pub spec: Spec,
     happenings: Happenings,
     trail: Vec<TraceHash>,
-    kinds: BTreeSet<&'static str>,
+    kinds: Vec<&'static str>,
 }
 
 impl Watched {
@@ -50,7 +49,7 @@ impl Watched {
             spec,
             happenings: Happenings::default(),
             trail: Vec::new(),
-            kinds: BTreeSet::new(),
+            kinds: Vec::new(),
         }
     }
 
@@ -62,7 +61,11 @@ impl Watched {
         while let Ok(Progress::More) = plan.advance(&mut self.cluster, &mut self.happenings) {
             let events = &self.happenings.events;
             self.trail.push(self.cluster.trace_hash());
-            self.kinds.extend(events.iter().map(|it| it.fact.word()));
+            for word in events.iter().map(|it| it.fact.word()) {
+                if !self.kinds.contains(&word) {
+                    self.kinds.push(word);
+                }
+            }
             let verdict = self.spec.step(events, self.cluster.view());
             self.happenings.events.clear();
             verdict?;
@@ -78,7 +81,7 @@ pub struct Run {
     /// The hash of all events after each step.
     pub trail: Vec<TraceHash>,
     /// The words for the events that it had.
-    pub kinds: BTreeSet<&'static str>,
+    pub kinds: Vec<&'static str>,
 }
 
 /// A whole run.

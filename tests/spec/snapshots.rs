@@ -3,6 +3,7 @@
 
 use super::commit;
 use super::elections::{is_append_of_its_term, owe, owe_with_term};
+use super::ids::Ids;
 use super::replication::{follower, follower_mut};
 use super::state::{Body, Entry, Needs, Packet, Role, Server, Verdict};
 use granary::log::LogPosition;
@@ -10,7 +11,6 @@ use granary::log::wire::members_of;
 use granary::node::Event;
 use granary::node::event::{SnapshotCause, SnapshotUseless};
 use granary::snapshot::Snapshot;
-use std::collections::BTreeSet;
 
 pub fn event(s: &mut Server, event: &Event, by_hand: bool) -> Verdict {
     match *event {
@@ -120,11 +120,7 @@ pub fn heard(s: &Server) -> Option<u64> {
     }
 }
 
-fn covered_by(
-    s: &Server,
-    from: u64,
-    last: LogPosition,
-) -> Result<(Vec<Entry>, BTreeSet<u64>), String> {
+fn covered_by(s: &Server, from: u64, last: LogPosition) -> Result<(Vec<Entry>, Ids), String> {
     let packet = s.heard(from)?;
     let Body::Snapshot { entries, everyone } = packet.body else {
         return Err(format!("s{} heard no snapshot of s{from}", s.id));

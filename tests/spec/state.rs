@@ -3,6 +3,7 @@
 //! Plain vectors, sets and maps of plain numbers. Nothing here or in the rules that change it is shared with
 //! `granary::node`: it is the rulebook, written a second time. Read [`super::observe`] for how it is fed.
 
+use super::ids::Ids;
 use granary::cluster::action::Request;
 use granary::cluster::event::{ArmedCrash, Outcome, Retry};
 use granary::ids::NodeSet;
@@ -17,10 +18,18 @@ pub type Verdict = Result<(), String>;
 pub type Ballot = (u64, Option<u64>);
 
 /// One entry of a log: what is to be done, and the term of the leader that took it in (Figure 2).
-#[derive(Clone, PartialEq, Eq, Debug)]
+#[derive(Clone, Eq, Debug)]
 pub struct Entry {
     pub term: u64,
     pub payload: Arc<[u8]>,
+}
+
+impl PartialEq for Entry {
+    /// Whole logs are compared in every step, and most of their bytes are the very same ones.
+    fn eq(&self, other: &Self) -> bool {
+        let (mine, its) = (&self.payload, &other.payload);
+        self.term == other.term && (Arc::ptr_eq(mine, its) || mine == its)
+    }
 }
 
 /// What a server must not forget in a crash (Figure 2): in memory, or as a disk holds it. A snapshot stands for the
@@ -114,7 +123,7 @@ pub enum Body {
     Snapshot {
         entries: Vec<Entry>,
         /// With whom the cluster began.
-        everyone: BTreeSet<u64>,
+        everyone: Ids,
     },
     Installed {
         match_index: u64,
@@ -236,12 +245,12 @@ pub type Timer = (u64, u64);
 pub struct Server {
     pub id: u64,
     /// The voters with which the cluster began; for a server that came later nobody.
-    pub everyone: BTreeSet<u64>,
+    pub everyone: Ids,
     /// It came later, and knows them by a snapshot only.
     pub came_later: bool,
     /// The members by the last entry that names them, and where that stands; 0: nowhere.
-    pub voters: BTreeSet<u64>,
-    pub learners: BTreeSet<u64>,
+    pub voters: Ids,
+    pub learners: Ids,
     pub changed_at: u64,
     pub settings: NodeSettings,
     pub up: bool,
@@ -250,7 +259,7 @@ pub struct Server {
     pub memory: Image,
     pub role: Role,
     pub leader: Option<u64>,
-    pub votes: BTreeSet<u64>,
+    pub votes: Ids,
     pub followers: BTreeMap<u64, Follower>,
     /// How much of its log its own disk is counted for while it leads.
     pub own_match: u64,
@@ -281,17 +290,18 @@ pub struct Server {
     pub timer_earned: bool,
     /// Who had a vote when it was last looked at, and until how many ticks later a leader of others may not have judged
     /// yet whether enough of them are heard.
-    pub judged: (BTreeSet<u64>, u8),
+    pub judged: (Ids, u8),
 }
 
 impl Server {
     pub fn peers(&self) -> impl Iterator<Item = u64> {
-        self.voters.union(&self.learners).copied().filter(|peer| *peer != self.id)
+        let learners = self.learners.iter().filter(|id| !self.voters.contains(id));
+        self.voters.iter().chain(learners).copied().filter(|peer| *peer != self.id)
     }
 
     /// All other voters.
-    pub fn other_voters(&self) -> BTreeSet<u64> {
-        &self.voters - &[self.id].into()
+    pub fn other_voters(&self) -> Vec<u64> {
+        self.voters.iter().copied().filter(|id| *id != self.id).collect()
     }
 
     pub fn term(&self) -> u64 {
@@ -325,7 +335,7 @@ impl Server {
     }
 
     /// Who holds the entry at an index, as far as the leader knows; itself by its own disk.
-    pub fn holders(&self, index: u64) -> BTreeSet<u64> {
+    pub fn holders(&self, index: u64) -> Ids {
         let matched = |id: &u64| self.followers.get(id).map(|follower| follower.matched);
         let held = |id: &u64| if *id == self.id { Some(self.own_match) } else { matched(id) };
         self.voters.iter().copied().filter(|id| held(id) >= Some(index)).collect()
