@@ -15,21 +15,21 @@ use std::ffi::OsString;
 const SIZE: (u16, u16) = (400, 40);
 
 fn check(case: &Case, ran: &Ran, lines: usize) {
-    for (text, stream) in [(&ran.out, "output"), (&ran.err, "errors")] {
+    let streams = [(&ran.out, "output"), (&ran.err, "errors")];
+    for (text, stream) in streams.into_iter().filter(|(text, _)| !text.is_empty()) {
         let what = format!("{} on {stream}: {text:.300}", case.name);
         let steers = |letter: char| letter != '\n' && steers(letter);
         assert!(!text.contains(steers), "{what}");
         let seen = having_read(text.replace('\n', "\r\n").as_bytes(), SIZE);
         assert!(seen.callbacks().0.is_empty(), "{what}: {:?}", seen.callbacks());
-        let rows: Vec<_> = seen.screen().rows(0, SIZE.0).collect();
         let fits = |line: &str| line.chars().count() * 2 < usize::from(SIZE.0);
         if !text.lines().all(fits) || text.lines().count() >= usize::from(SIZE.1) {
             continue;
         }
-        for (row, line) in rows.iter().zip(text.lines()) {
+        for (line, row) in text.lines().zip(seen.screen().rows(0, SIZE.0)) {
             let letters = |text: &str| text.chars().filter(char::is_ascii_graphic).count();
             let shown = line.replace('\u{fffd}', "?");
-            assert_eq!(letters(row), letters(&shown), "{what}: a letter stands elsewhere");
+            assert_eq!(letters(&row), letters(&shown), "{what}: a letter stands elsewhere");
         }
     }
     let printed = ran.out.lines().count() + ran.err.lines().count();

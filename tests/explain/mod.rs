@@ -10,14 +10,14 @@ mod why;
 
 use granary::cluster::event::EVENTS;
 use granary::explain::fields::FIELD_NAMES;
-use shown::Shown;
+use shown::SHOWN;
 use std::collections::BTreeSet;
 use std::path::Path;
 
 #[test]
 fn the_list_of_events_says_what_the_plays_show() {
     let path = Path::new(env!("CARGO_MANIFEST_DIR")).join("assets/events.txt");
-    let (now, shown) = (Shown::by_all_plays().to_string(), std::fs::read_to_string(&path));
+    let (now, shown) = (SHOWN.to_string(), std::fs::read_to_string(&path));
     if std::env::var("GOLDEN").is_ok_and(|value| value == "write") {
         std::fs::write(&path, now).expect("the list can be written");
         return;
@@ -34,13 +34,12 @@ fn the_list_of_events_says_what_the_plays_show() {
 
 #[test]
 fn every_event_happens_in_a_play_and_every_field_is_explained() {
-    let shown = Shown::by_all_plays();
     let words: BTreeSet<_> = EVENTS.iter().map(|row| row.word).collect();
-    let seen: BTreeSet<_> = shown.kinds.keys().copied().collect();
+    let seen: BTreeSet<_> = SHOWN.kinds.keys().copied().collect();
     let missing: Vec<_> = words.difference(&seen).collect();
     // No play can show what only a forged message leads to, or two leaders of one term.
     assert_eq!(missing, [&"implausible"], "write a play that shows it");
-    let fields = shown.kinds.values().flat_map(|kind| &kind.fields);
+    let fields = SHOWN.kinds.values().flat_map(|kind| &kind.fields);
     let used: BTreeSet<_> = fields.map(|(name, _)| name.as_str()).collect();
     let explained: BTreeSet<_> = FIELD_NAMES.iter().map(|row| row.name).collect();
     assert_eq!(used, explained, "rows of FIELD_NAMES");

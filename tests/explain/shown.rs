@@ -11,6 +11,7 @@ use granary::simulation::{BUDGET, Observer, run_play};
 use serde_json::Value;
 use std::collections::BTreeMap;
 use std::fmt;
+use std::sync::LazyLock;
 
 /// All kinds of events that happened, by their words.
 #[derive(Default)]
@@ -28,9 +29,12 @@ pub struct Kind {
     sentences: BTreeMap<&'static str, String>,
 }
 
+/// What all plays show, for every test that asks.
+pub static SHOWN: LazyLock<Shown> = LazyLock::new(Shown::by_all_plays);
+
 impl Shown {
     /// Runs every play, also with the rules mended that it breaks.
-    pub fn by_all_plays() -> Self {
+    fn by_all_plays() -> Self {
         let mut shown = Self::default();
         for path in files_below(&["assets/plays", "tests/plays"], "play") {
             let text = std::fs::read_to_string(&path).expect("a play is UTF-8 text");

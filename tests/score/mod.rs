@@ -71,8 +71,7 @@ fn the_unbroken_engine_is_silent() {
 
 #[test]
 fn a_case_that_is_run_again_ends_the_same() {
-    for seed in 0..20 {
-        let outcome = run_seed(seed, &Options::default(), &Sought::Any);
+    for (seed, outcome) in searching::FIRST_RUNS.iter().enumerate().take(20) {
         let again = run_case(&outcome.case, &Sought::Any);
         assert_eq!(again, outcome.ending, "seed {seed}");
     }

@@ -4,8 +4,8 @@ use granary::cluster::Setup;
 use granary::cluster::action::{Action, Asked, NodeAction, Nodes, Request};
 use granary::fuzz::run::Standing;
 use granary::fuzz::{
-    Alarm, Case, Convergence, Ending, FAULTS, GOALS, MARKS, Options, PROFILES, Sought, Summary,
-    Swarm, run_case, run_seed, script, shrink,
+    Alarm, Case, Convergence, Ending, FAULTS, GOALS, MARKS, Options, Outcome, PROFILES, Sought,
+    Summary, Swarm, run_case, run_seed, script, shrink,
 };
 use granary::ids::{NodeId, NodeSet};
 use granary::node::{RULES, RuleName, Rules};
@@ -15,6 +15,12 @@ use granary::play::statement::{Instruction, Statement};
 use granary::simulation::{BUDGET, NoObserver, Verdict, run_play};
 use granary::storage::DISK_FLAWS;
 use std::collections::BTreeSet;
+use std::sync::LazyLock;
+
+/// The runs of the first hundred seeds, which several tests judge.
+pub static FIRST_RUNS: LazyLock<Vec<Outcome>> = LazyLock::new(|| {
+    (0..100).map(|seed| run_seed(seed, &Options::default(), &Sought::Any)).collect()
+});
 
 #[test]
 fn no_word_of_a_search_stands_for_two_things() {
@@ -41,11 +47,10 @@ fn sums_of_parts_are_the_sum_of_the_whole() {
 
 #[test]
 fn whatever_a_run_does_can_be_written_in_a_play() {
-    for seed in 0..100 {
-        let outcome = run_seed(seed, &Options::default(), &Sought::Any);
+    for (seed, outcome) in FIRST_RUNS.iter().enumerate() {
         let nodes = outcome.ending.standing.len();
-        for action in outcome.ending.done {
-            let what = Instruction::act(action);
+        for action in &outcome.ending.done {
+            let what = Instruction::act(action.clone());
             let statement: Statement = what.clone().into();
             let text = format!("cluster {nodes}; {}", statement_text(&statement));
             let play = parse_play(&text).unwrap_or_else(|mistake| panic!("{text}: {mistake}"));
@@ -102,8 +107,8 @@ fn what_is_found_becomes_a_short_play_that_proves_it() {
 
 #[test]
 fn a_run_that_is_saved_ends_as_it_did() {
-    for seed in (0..100).chain([501_378]) {
-        let outcome = run_seed(seed, &Options::default(), &Sought::Any);
+    let rare = run_seed(501_378, &Options::default(), &Sought::Any);
+    for (seed, outcome) in (0..).zip(&*FIRST_RUNS).chain([(501_378, &rare)]) {
         assert_saved_ends_as(&outcome.case, &outcome.ending, &format!("seed {seed}"));
     }
 }
@@ -160,8 +165,7 @@ fn a_case_without_the_alarm_is_not_made_short() {
 
 #[test]
 fn a_core_is_a_majority_and_who_is_left_out_cannot_send_into_it() {
-    for seed in 0..50 {
-        let outcome = run_seed(seed, &Options::default(), &Sought::Any);
+    for (seed, outcome) in FIRST_RUNS.iter().enumerate().take(50) {
         let nodes = outcome.swarm.setup.nodes;
         // Where the members change, nobody may be able to say of whom it has to be a majority.
         let changes = |action: &Action| matches!(action, Action::Submit(_, Request::Members(_)));

@@ -1,12 +1,20 @@
 //! A frame as text.
 
-use ratatui::buffer::Buffer;
+use ratatui::buffer::{Buffer, Cell};
+use ratatui::layout::Rect;
+
+/// The same as [`Buffer::empty`], which is slower because it clones each cell.
+pub fn blank(area: Rect) -> Buffer {
+    Buffer { area, content: (0..area.area()).map(|_| Cell::EMPTY).collect() }
+}
 
 /// The text of a frame, a line a row, with the blanks at the end of lines cut.
 pub fn text(buffer: &Buffer) -> String {
     let mut out = String::new();
-    for y in 0..buffer.area.height {
-        let line: String = (0..buffer.area.width).map(|x| buffer[(x, y)].symbol()).collect();
+    let width = usize::from(buffer.area.width);
+    for row in 0..usize::from(buffer.area.height) {
+        let line: String =
+            buffer.content[row * width..][..width].iter().map(Cell::symbol).collect();
         out.push_str(line.trim_end());
         out.push('\n');
     }

@@ -2,6 +2,7 @@
 //! bytes: nothing is asked of the terminal, and every character stands in its own cell.
 
 use crate::bad_input::corpus;
+use crate::tui::picture::blank;
 use crate::tui::window::TestWindow;
 use crate::vt::{REPLACEMENT, having_read, steers};
 use granary::cluster::Setup;
@@ -13,7 +14,6 @@ use granary::tui::input::{Input, Key, KeyCode};
 use granary::tui::pen::columns;
 use granary::tui::print::{frame_lines, write_changes};
 use granary::tui::view::View;
-use ratatui::buffer::Buffer;
 
 const SIZES: [(u16, u16); 3] = [(120, 40), (80, 24), (60, 20)];
 
@@ -51,9 +51,9 @@ fn play_of(bytes: &[u8]) -> OpenPlay {
 fn check(window: &mut TestWindow, what: &str) {
     let size = window.size;
     let layout = window.layout();
-    let (mut drawn, mut text) = (Buffer::empty(layout.area), String::new());
+    let (mut drawn, mut text) = (blank(layout.area), String::new());
     draw(&View::of(&window.app.simulation, &window.app.ui), &layout, &mut drawn);
-    write_changes(&Buffer::empty(layout.area), &drawn, &mut text);
+    write_changes(&blank(layout.area), &drawn, &mut text);
     let seen = having_read(text.as_bytes(), size);
     assert!(seen.callbacks().0.is_empty(), "{what}: {:?}", seen.callbacks());
     let mut covered = 0;
