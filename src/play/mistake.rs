@@ -23,9 +23,9 @@ pub enum Fault {
         expected: String,
         /// The word that was probably meant.
         hint: Option<String>,
-        /// The words that may stand there are too many for a sentence.
-        is_too_many: bool,
     },
+    /// The same where no word is near, and those that may stand there are too many for a sentence.
+    Unlisted { found: String, expected: String },
     /// Well-formed, but it cannot be; one sentence without its full stop.
     Impossible(String),
 }
@@ -38,7 +38,7 @@ impl Mistake {
 
     pub(super) fn unexpected(place: Place, found: String, expected: impl Into<String>) -> Self {
         let (expected, hint) = (expected.into(), None);
-        let fault = Fault::Unexpected { found, expected, hint, is_too_many: false };
+        let fault = Fault::Unexpected { found, expected, hint };
         Self { place, fault }
     }
 }
@@ -47,7 +47,7 @@ impl Fault {
     /// The sentence for somebody who has a shell: with the command that lists the words, where they are too many.
     pub fn with_help(&self) -> String {
         match self {
-            Self::Unexpected { is_too_many: true, .. } => {
+            Self::Unlisted { .. } => {
                 format!("{self}; see `granary-tui help language`")
             }
             _ => self.to_string(),
@@ -58,10 +58,11 @@ impl Fault {
 impl fmt::Display for Fault {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
-            Self::Unexpected { found, expected, hint, .. } => {
+            Self::Unexpected { found, expected, hint } => {
                 write!(f, "expected {expected}, found {found}")?;
                 hint.iter().try_for_each(|word| write!(f, "; did you mean `{word}`?"))
             }
+            Self::Unlisted { found, expected } => write!(f, "expected {expected}, found {found}"),
             Self::Impossible(sentence) => f.write_str(sentence),
         }
     }

@@ -243,8 +243,12 @@ impl<'t> Cursor<'t> {
             let why = format!("the statement is not complete: expected {expected}");
             return Mistake::impossible(self.place(), why);
         }
-        let is_too_many = shows_words && missed.iter().any(|wanted| wanted.is_too_many());
-        let fault = Fault::Unexpected { found: self.found(), expected, hint, is_too_many };
+        let found = self.found();
+        let fault = if shows_words && missed.iter().any(|wanted| wanted.is_too_many()) {
+            Fault::Unlisted { found, expected }
+        } else {
+            Fault::Unexpected { found, expected, hint }
+        };
         Mistake { place: self.place(), fault }
     }
 
