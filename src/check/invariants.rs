@@ -8,25 +8,25 @@ table! {
         source: &'static str,
     }
 
-    /// At most one node ever leads a term, over the whole run.
+    /// At most one server ever leads a term, over the whole run.
     ElectionSafety("election-safety", "§5.2"),
-    /// All votes that a node casts in a term, across crashes, name one candidate.
+    /// All votes that a server casts in a term, across crashes, name one candidate.
     VoteOnce("vote-once", "§5.2"),
-    /// Nothing leaves a node before the term, vote and entries it speaks from are on its disk.
+    /// Nothing leaves a server before the term, vote and entries it speaks from are on its disk.
     DurableFirst("durable-first", "Fig. 2"),
     /// A leader has the votes of its own term from a majority of distinct voters.
     ElectedByQuorum("elected-by-quorum", "§5.2"),
-    /// A node follows only the leader that was elected in its own term.
+    /// A server follows only the leader that was elected in its own term.
     FollowsElected("follows-elected", "§5.2"),
-    /// A node's term never falls, restarts included, and neither do the terms along a log.
+    /// A server's term never falls, restarts included, and neither do the terms along a log.
     TermMonotonic("term-monotonic", "§5.1"),
-    /// While a node leads a term its log only grows.
+    /// While a server leads a term its log only grows.
     LeaderAppendOnly("leader-append-only", "§5.3"),
     /// Two logs that hold the same index and term are equal up to there.
     LogMatching("log-matching", "§5.3"),
     /// What was committed in an earlier term is in every new leader's log.
     LeaderCompleteness("leader-completeness", "§5.4"),
-    /// No two nodes ever apply different commands at one index.
+    /// No two servers ever apply different commands at one index.
     StateMachineSafety("state-machine-safety", "§5.4.3"),
     /// A commit rests on a majority's disks, counted by the rules, and is never cut.
     CommitQuorum("commit-quorum", "§5.3, §5.4.2"),
@@ -38,7 +38,7 @@ table! {
     AcknowledgedKept("acknowledged-kept", "§8"),
     /// The clients' requests and answers have a legal order.
     Linearizable("linearizable", "§8"),
-    /// A restarted node has what its disk had synced, or refuses only if what was synced is damaged.
+    /// A restarted server has what its disk had synced, or refuses only if what was synced is damaged.
     RecoveryExact("recovery-exact", "Fig. 2"),
     /// No client's command is applied twice, however often it is sent.
     ExactlyOnce("exactly-once", "§8, diss. 6.3"),

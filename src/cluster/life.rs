@@ -18,7 +18,7 @@ impl Member {
     pub(super) fn die(&mut self, how: CrashKind, world: &mut World<'_>) {
         self.end(how, world);
         self.disk.crash();
-        self.look_at_disk();
+        self.cache_disk_contents();
     }
 
     /// It ends, and part of what was not synced stays on the disk.
@@ -39,7 +39,7 @@ impl Member {
                 self.disk.tear_zero(sectors);
             }
         }
-        self.look_at_disk();
+        self.cache_disk_contents();
     }
 
     /// It ends, if it runs, and the disk is gone too.
@@ -50,7 +50,7 @@ impl Member {
             world.recorder.note(Fact::crashed(CrashKind::Wiped));
         }
         self.disk.wipe();
-        self.look_at_disk();
+        self.cache_disk_contents();
     }
 
     /// Damages the record of an entry on the disk; tells whether the disk has one.
@@ -66,7 +66,7 @@ impl Member {
         let rotted = Fact::Rotted { index, damage, proven: at < proven_below };
         world.recorder.note(rotted);
         if !self.is_up() {
-            self.look_at_disk();
+            self.cache_disk_contents();
         }
         true
     }
@@ -88,7 +88,7 @@ impl Member {
     }
 
     /// What a restart will read. Only bytes that were touched are read for it now.
-    fn look_at_disk(&mut self) {
+    fn cache_disk_contents(&mut self) {
         let found = self.disk.saved().map_or_else(|| self.disk.peek(), Ok);
         self.process = Process::Down(found.map(Box::new));
     }

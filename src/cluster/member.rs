@@ -126,7 +126,7 @@ impl OwnClock {
     }
 
     /// How many ticks of its own fall in one of the world's.
-    pub(super) fn beat(&mut self) -> u64 {
+    pub(super) fn ticks_due(&mut self) -> u64 {
         if self.rate == CLOCK_RATE {
             return 1;
         }
@@ -164,7 +164,7 @@ impl Member {
 
     /// Puts rules in force. What is written while one is off may break Raft's promises for ever: then a disk that is
     /// read again finds them, and does not take them for damage.
-    pub(super) fn go_by(&mut self, rules: Rules) {
+    pub(super) fn set_rules(&mut self, rules: Rules) {
         if rules != Rules::ALL {
             self.disk.set_outside_model(true);
         }

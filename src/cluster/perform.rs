@@ -94,7 +94,7 @@ impl Cluster {
     fn set_rule(&mut self, rule: RuleName, in_force: bool, happenings: &mut Happenings) {
         self.rules = self.rules.with(rule, in_force);
         for member in self.members.values_mut() {
-            member.change().go_by(self.rules);
+            member.change().set_rules(self.rules);
         }
         self.note(Fact::RuleSet { rule, in_force }, happenings);
     }

@@ -16,6 +16,7 @@ use super::action::Traffic;
 use super::cluster::Cluster;
 use super::member::{Member, Process, Running};
 use super::network::Network;
+use super::settings::Setup;
 use crate::hash::{hash_of, hash_with};
 use crate::ids::{NodeId, NodeSet, Tick};
 use crate::node::{Clocks, Digest};
@@ -120,6 +121,17 @@ impl Cluster {
             work: _,
             changes_members: _,
         } = self;
+        // The others are where a run begins: what has become of them is in its members and its network.
+        let Setup {
+            node,
+            nodes: _,
+            seed: _,
+            network: _,
+            sync_ticks: _,
+            rules: _,
+            disk_flaw: _,
+            presets: _,
+        } = &**setup;
         // Room for every message, and for the links of a server that was cut off.
         let mut arrows = Vec::with_capacity(network.flights.len() + 2 * members.nodes().len());
         let links = network.sketch(clocks, *now, &mut arrows);
@@ -128,7 +140,7 @@ impl Cluster {
         Sketch {
             members: members.collect(),
             arrows,
-            rest: hash_of((links, sync_ticks, setup.node, rules, time)),
+            rest: hash_of((links, sync_ticks, node, rules, time)),
         }
     }
 }

@@ -71,7 +71,7 @@ pub enum Performed {
 pub enum Idle {
     #[error("{0} is down")]
     Down(NodeId),
-    #[error("{0} is up")]
+    #[error("{0} is already up")]
     Up(NodeId),
     /// The node stands still.
     #[error("{0} is paused")]

@@ -48,15 +48,15 @@ table! {
     Tear("tear", Frequency::Recurring),
     /// A bit or a sector below what a later mark proves synced is damaged, on a minority of disks.
     Rot("rot", Frequency::Recurring),
-    /// A clock stands still or runs at 0.1 to 10 times the right rate, for a while.
+    /// A clock stops or runs at 0.1 to 10 times the right rate, for a while.
     Clock("clock", Frequency::Recurring),
-    /// A process stands still for a while; then all that came meanwhile arrives.
+    /// A process is paused for a while; then everything that was sent to it arrives.
     Pause("pause", Frequency::Recurring),
     /// A disk stops syncing for a while.
     Stall("stall", Frequency::Recurring),
     /// Processes end all at once and, some of them, again while they come back.
     CrashLoop("crash-loop", Frequency::Recurring),
-    /// An election timer fires early.
+    /// An election timer runs out early.
     EarlyElection("early-election", Frequency::Recurring),
     /// The leader is asked to hand its leadership over.
     Transfer("transfer", Frequency::Recurring),

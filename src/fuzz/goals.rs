@@ -9,7 +9,7 @@ table! {
 
     /// A leader is elected in the core.
     Leader("L1"),
-    /// A command submitted to it commits on every node of the core.
+    /// A command submitted to it commits on every server of the core.
     Commits("L2"),
     /// All logs, stores and terms of the core become equal.
     Agrees("L3"),

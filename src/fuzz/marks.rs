@@ -14,7 +14,7 @@ table! {
     TwoLeaders("two-leaders"),
     /// A leader learned of a newer term from an answer.
     LeaderStoppedByReply("leader-stopped-by-reply"),
-    /// A node without entries won an election.
+    /// A server without entries won an election.
     EmptyLogElected("empty-log-elected"),
     /// A process stood still while two leaders were elected.
     PausedAcrossElections("paused-across-elections"),
@@ -40,7 +40,7 @@ table! {
     CrashInRecovery("crash-in-recovery"),
     /// A torn tail was cut off a disk.
     TornTailCut("torn-tail-cut"),
-    /// A node did not start on a damaged disk.
+    /// A server did not start on a damaged disk.
     DamageRefused("damage-refused"),
     /// A request with unknown outcome was committed.
     UnknownCommitted("unknown-committed"),

@@ -82,7 +82,7 @@ impl Schedule {
         self.rotted
     }
 
-    /// The next tick at which something is done; `None`: nothing ever is.
+    /// The next tick at which something is done; `None` if nothing is left to do.
     pub(super) fn next_due(&self) -> Option<u64> {
         let end = self.ends.last().map(|(tick, _)| *tick);
         self.next_fault.into_iter().chain(end).min()

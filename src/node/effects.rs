@@ -31,7 +31,7 @@ pub struct Outgoing {
 pub enum Departure {
     /// At once: what a leader sends, whose term is durable already.
     AtOnce,
-    /// First in, first out, and not before this save is durable; `None`: it speaks from what is durable already.
+    /// First in, first out, and not before this save is durable; `None` if all that it depends on is durable already.
     InTurn(Option<SaveNumber>),
 }
 

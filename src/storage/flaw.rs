@@ -17,7 +17,7 @@ table! {
     CutsAtDamage("cuts-at-damage"),
     /// A torn tail is not cut off before more is written after it.
     KeepsTornTail("keeps-torn-tail"),
-    /// Sync fails, and nobody looks: nothing is ever durable.
+    /// Sync fails, and the failure is ignored: nothing is ever durable.
     SyncLies("sync-lies"),
     /// Term and vote are written with the save after theirs, when messages have left.
     LateHardState("late-hard-state"),

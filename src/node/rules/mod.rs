@@ -53,14 +53,14 @@ table! {
     /// A candidate whose log is just as up-to-date as the voter's gets the vote.
     EqualLogsSuffice("equal-logs-suffice", "A log as good as the voter's gets the vote", "§5.4.1", "L1", ""),
     /// Elections and commits need more than half of the members, so that any two majorities share one.
-    Majority("majority", "It takes more than half to elect or commit", "§5.2, §5.3", "elected-by-quorum", "so many are no majority"),
+    Majority("majority", "It takes more than half to elect or commit", "§5.2, §5.3", "elected-by-quorum", "that is not a majority"),
     /// The half is counted of all the members, whether they are up or not.
-    AliveOrNot("alive-or-not", "More than half of all servers, up or down", "§5.2", "elected-by-quorum", "so many are no majority of all members"),
+    AliveOrNot("alive-or-not", "More than half of all servers, up or down", "§5.2", "elected-by-quorum", "that is not a majority of all members"),
     /// A voter counts once, however often its answer arrives.
     VotesCountedOnce("votes-counted-once", "Each voter counts once", "§5.2", "elected-by-quorum", "it had counted this vote before"),
     /// A vote given in an older term is no vote in this one.
     VotesOfThisTerm("votes-of-this-term", "Votes from a lower term do not count", "TLA+ spec", "elected-by-quorum", "the vote is of an older term"),
-    /// Whoever sees a newer term, in a request or an answer, adopts it and becomes a follower.
+    /// A server that sees a newer term, in a request or an answer, adopts it and becomes a follower.
     NewerTermStepsDown("newer-term-steps-down", "A leader steps down for a higher term", "§5.1", "L3", "the answer is of a newer term"),
     /// A candidate that hears the leader of its own term follows it.
     CandidateYields("candidate-yields", "A candidate follows the leader of its term", "§5.2", "L3", "the sender leads this term"),
@@ -68,7 +68,7 @@ table! {
     StaleTermRefused("stale-term-refused", "Requests from a lower term are refused", "§5.1", "follows-elected", "the request is of an older term"),
     /// Election timeouts are drawn afresh from a range, so that split votes are rare and end soon.
     RandomTimeouts("random-timeouts", "Election timeouts are random", "§5.2", "L1", "the others may time out at the same moment"),
-    /// Only the current leader's append, a vote given, a campaign of one's own or ceasing to lead starts the election timer anew.
+    /// Only the current leader's append, a vote given, a campaign of one's own or ceasing to lead restarts the election timer.
     TimerResetEarned("timer-reset-earned", "Only a leader or a vote restarts the timer", "Fig. 2", "L1", "no leader of this term was heard"),
     /// An idle leader still speaks, so that nobody campaigns against it.
     HeartbeatsKeepFollowers("heartbeats-keep-followers", "An idle leader still sends heartbeats", "§5.2", "L4", "its followers hear nothing"),
@@ -148,7 +148,7 @@ table! {
     ConfigGoesWithItsEntry("config-goes-with-its-entry", "A deleted entry takes its members with it", "diss. 4.1", "elected-by-quorum", "the entry is deleted that named these members"),
     /// Learners do not count for a majority, and neither does a leader that has removed itself.
     OnlyVotersCount("only-voters-count", "Learners do not count towards a majority", "diss. 4.2", "commit-quorum", "some of them have no vote"),
-    /// A server answers whoever asks, whoever its own members are.
+    /// A server answers every request, even from one that is not among its members.
     AnyoneMayAsk("anyone-may-ask", "A server answers servers it does not know", "diss. 4.1", "L1", "the sender need not be one of its members"),
     /// A server that is removed may win elections until it knows its removal to be committed.
     RemovedUntilCommitted("removed-until-committed", "A server may lead until its removal commits", "diss. 4.2.2", "L1", "its removal is not committed"),
