@@ -295,9 +295,9 @@ fn an_alarm_that_the_play_tells_of_itself_costs_no_key() {
     TestWindow::playing(expected).keys("PgDn PgDn").sees("▌ two").sees("✗ vote-once");
     // Nobody says anything behind it, or it is a surprise: then the alarm does.
     let at_end = expected.replace("note \"two\"\n", "");
-    TestWindow::playing(&at_end).keys("PgDn PgDn").sees("All votes that a node casts");
+    TestWindow::playing(&at_end).keys("PgDn PgDn").sees("All votes that a server casts");
     let surprise = expected.replace("expect violation vote-once\n", "");
-    TestWindow::playing(&surprise).keys("PgDn PgDn").sees("All votes that a node casts");
+    TestWindow::playing(&surprise).keys("PgDn PgDn").sees("All votes that a server casts");
 }
 
 #[test]
