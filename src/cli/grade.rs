@@ -89,7 +89,7 @@ pub fn hand_out(exercise: &OsStr) -> Result<u8> {
     Ok(FINE)
 }
 
-/// All that is in a folder and not hidden, in the order of the names; of a file itself alone. Mail programs and editors
+/// All files of a folder that are not hidden, in the order of the names; of a file itself alone. Mail programs and editors
 /// change endings, and a file without a line would count as a student who handed in nothing.
 fn files_in(file: &OsStr) -> Result<Vec<OsString>> {
     let path = Path::new(file);
@@ -100,6 +100,7 @@ fn files_in(file: &OsStr) -> Result<Vec<OsString>> {
     let paths = entries.filter_map(|entry| Some(entry.ok()?.path()));
     let is_shown = |path: &PathBuf| {
         path.file_name().is_some_and(|name| !name.as_encoded_bytes().starts_with(b"."))
+            && !path.is_dir()
     };
     let mut files: Vec<_> = paths.filter(is_shown).map(PathBuf::into_os_string).collect();
     files.sort_unstable();

@@ -1,7 +1,8 @@
 //! What a run without a window prints: events, notes and remarks as they come, then states and the verdict.
 //!
-//! Text for the eye and a diff, or JSON lines for programs. Both are contracts: lines may be added, not changed. Every
-//! object has the version `v` of `granary::explain::lines` and, where it is no event, says what it is in `record`.
+//! Text for the eye and a diff, or JSON lines for programs. The shape of lines and the keys of objects are
+//! contracts: some may be added, none changed. Sentences for people may be reworded. Every object has
+//! the version `v` of `granary::explain::lines` and, where it is no event, says what it is in `record`.
 
 use super::json::{Pairs, Record, pairs, records};
 use super::options::RunArgs;

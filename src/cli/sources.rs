@@ -97,7 +97,7 @@ fn parse(name: String, bytes: &[u8]) -> Result<NamedPlay, Unreadable> {
             Ok(NamedPlay { name, play, is_saved_run, servers: None })
         }
         Err(Mistake { place, fault }) => {
-            Err(Unreadable { name, place: Some(place), why: fault.with_help() })
+            Err(Unreadable { name, place: Some(place), why: fault.to_string() })
         }
     }
 }

@@ -66,7 +66,7 @@ impl Begun {
 pub fn condition(text: &str, nodes: u64) -> Result<Condition> {
     let setup = Setup { nodes, ..Setup::default() };
     let statements = parse_line(&format!("expect {text}"), &setup, &NamesInUse::default());
-    match &statements.map_err(|mistake| anyhow::Error::msg(mistake.fault.with_help()))?[..] {
+    match &statements.map_err(|mistake| anyhow::Error::msg(mistake.fault.to_string()))?[..] {
         [Statement { what: Instruction::Expect(condition), .. }] => Ok(condition.clone()),
         _ => bail!(ONE_CONDITION),
     }

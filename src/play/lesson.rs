@@ -115,6 +115,16 @@ fn how_often(count: u64) -> String {
     if count == 1 { "once".to_owned() } else { format!("{count} times") }
 }
 
+impl Allowed {
+    /// How often it is still allowed after these actions, in a cluster of this many nodes.
+    pub fn left(&self, done: &[Action], nodes: u64) -> u64 {
+        self.times.map_or(u64::MAX, |most| {
+            let same = done.iter().filter(|done| begins(&action_text(done), &self.beginning));
+            most.saturating_sub(same.map(|action| times(action, nodes)).sum())
+        })
+    }
+}
+
 impl Task<'_> {
     fn violations(&self) -> impl Iterator<Item = &Condition> {
         let parts = self.condition.parts().iter();
@@ -142,12 +152,8 @@ impl Task<'_> {
     /// cluster of this many nodes.
     pub fn left(&self, verb: &str, done: &[Action], nodes: u64) -> u64 {
         let of_verb = |allowed: &&&Allowed| allowed.beginning.split(' ').next() == Some(verb);
-        let left = |allowed: &&Allowed| {
-            let same = done.iter().filter(|done| begins(&action_text(done), &allowed.beginning));
-            let spent = same.map(|action| times(action, nodes)).sum();
-            allowed.times.map_or(u64::MAX, |most| most.saturating_sub(spent))
-        };
-        let most = self.allowed.iter().filter(of_verb).map(left).max();
+        let most =
+            self.allowed.iter().filter(of_verb).map(|allowed| allowed.left(done, nodes)).max();
         most.unwrap_or_else(|| self.allows(verb))
     }
 

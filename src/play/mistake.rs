@@ -24,8 +24,8 @@ pub enum Fault {
         /// The word that was probably meant.
         hint: Option<String>,
     },
-    /// The same where no word is near, and those that may stand there are too many for a sentence.
-    Unlisted { found: String, expected: String },
+    /// Nothing gives this any more: every word of the language is there.
+    NotThereYet(String),
     /// Well-formed, but it cannot be; one sentence without its full stop.
     Impossible(String),
 }
@@ -43,15 +43,17 @@ impl Mistake {
     }
 }
 
+/// What ends `expected` where the words that may stand there are too many for a sentence.
+pub(super) const WHERE_LISTED: &str = " (`granary-tui help language` lists them)";
+
 impl Fault {
-    /// The sentence for somebody who has a shell: with the command that lists the words, where they are too many.
-    pub fn with_help(&self) -> String {
-        match self {
-            Self::Unlisted { .. } => {
-                format!("{self}; see `granary-tui help language`")
-            }
-            _ => self.to_string(),
+    /// The same for somebody who has no shell in which to ask for help.
+    #[must_use]
+    pub fn without_help(mut self) -> Self {
+        if let Self::Unexpected { expected, .. } = &mut self {
+            expected.truncate(expected.trim_end_matches(WHERE_LISTED).len());
         }
+        self
     }
 }
 
@@ -62,7 +64,7 @@ impl fmt::Display for Fault {
                 write!(f, "expected {expected}, found {found}")?;
                 hint.iter().try_for_each(|word| write!(f, "; did you mean `{word}`?"))
             }
-            Self::Unlisted { found, expected } => write!(f, "expected {expected}, found {found}"),
+            Self::NotThereYet(word) => write!(f, "`{word}` is not there yet"),
             Self::Impossible(sentence) => f.write_str(sentence),
         }
     }
@@ -71,7 +73,7 @@ impl fmt::Display for Fault {
 impl fmt::Display for Mistake {
     /// `LINE:COLUMN: ` and what is wrong there.
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        write!(f, "{}: {}", self.place, self.fault.with_help())
+        write!(f, "{}: {}", self.place, self.fault)
     }
 }
 

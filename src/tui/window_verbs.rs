@@ -120,9 +120,14 @@ pub fn read(line: &str) -> Option<Result<WindowCommand, String>> {
     }
 }
 
+#[deprecated(note = "use `why_no_verb`, which knows how many servers there are")]
+pub fn not_a_verb(line: &str) -> Option<String> {
+    why_no_verb(line, 5)
+}
+
 /// Why a line is not understood that begins with no verb at all: neither one of the window nor a word of which the
 /// language has more to say. The cluster has this many servers.
-pub fn not_a_verb(line: &str, nodes: usize) -> Option<String> {
+pub fn why_no_verb(line: &str, nodes: usize) -> Option<String> {
     let is_of_word = |letter: char| letter.is_alphanumeric() || letter == '-' || letter == '_';
     let word = line.trim_start().split(|letter| !is_of_word(letter)).next().unwrap_or("");
     let word = &*word.to_ascii_lowercase();

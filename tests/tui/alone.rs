@@ -175,6 +175,7 @@ fn a_command_that_is_typed_after_c_is_not_taken_for_a_key() {
     window.keys("c read x Enter").sees("is asked to read x");
     window.keys("c del x Enter").sees("is asked to del x");
     window.keys("c get=5 Enter").sees("is asked to set get=5");
+    window.line("submit set del 7").sees("is asked to set del=7");
 }
 
 #[test]

@@ -1,7 +1,9 @@
 //! Each event of a node in words for people.
 
 use super::Event;
-use super::words::{Sentence, Wording, against, compared, count, entries, nodes, sentence, up_to};
+use super::words::{
+    Sentence, Wording, against, compared_as, count, entries, nodes, sentence, up_to,
+};
 use crate::ids::{Index, NodeId, Term};
 use crate::node::Role;
 
@@ -51,7 +53,7 @@ impl Event {
             Self::VoteGranted { to, term, mine, theirs } => {
                 // Not "has not voted": a request can come twice, and with a rule off a vote can be forgotten.
                 let free = wording.of("it was free to vote", "they were free to vote");
-                let because = format!("{free}, and {}", compared(to, theirs, mine, wording));
+                let because = format!("{free}, and {}", compared_as(to, theirs, mine, wording));
                 sentence(format!("vote{s} for {to}"), because).and(&format!("in term {term}"))
             }
             Self::VoteDenied { to, term, why } => {
@@ -219,7 +221,7 @@ impl Event {
             .and(&format!("in term {term}")),
             Self::PrevoteGranted { to, term, mine, theirs } => sentence(
                 format!("would vote for {to}"),
-                format!("{it} hear{s} no leader, and {}", compared(to, theirs, mine, wording)),
+                format!("{it} hear{s} no leader, and {}", compared_as(to, theirs, mine, wording)),
             )
             .and(&format!("in term {term}")),
             Self::PrevoteDenied { to, term, why } => {

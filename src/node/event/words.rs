@@ -35,7 +35,7 @@ impl Sentence {
     }
 }
 
-/// Who did what no server did by itself.
+/// Who caused an event that no server decided.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Actor {
     Person,
@@ -206,7 +206,12 @@ pub fn sign<T: Ord>(left: &T, right: &T) -> &'static str {
 }
 
 /// `s1's log is longer: #7 > #5, both end in term 3`: how a candidate's log compares with the voter's own.
-pub fn compared(
+pub fn compared(candidate: NodeId, theirs: LogPosition, mine: LogPosition) -> String {
+    compared_as(candidate, theirs, mine, Wording::ONE)
+}
+
+/// The same for one voter or for several.
+pub fn compared_as(
     candidate: NodeId,
     theirs: LogPosition,
     mine: LogPosition,

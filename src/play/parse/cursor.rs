@@ -6,7 +6,7 @@
 use super::scope::Scope;
 use super::wanted::{Vocabulary, Wanted, listed};
 use crate::ids::{NODES_MAX, NodeId};
-use crate::play::mistake::{Fault, Mistake, nearest, shown};
+use crate::play::mistake::{Fault, Mistake, WHERE_LISTED, nearest, shown};
 use crate::play::names::{is_number, node_word};
 use crate::play::statement::Place;
 use crate::play::token::{Symbol, Token, TokenKind};
@@ -238,17 +238,15 @@ impl<'t> Cursor<'t> {
         let is_missed = |wanted: &&Wanted| !self.is_at_end() || **wanted != Wanted::End;
         let missed: Vec<Wanted> = self.wanted.iter().filter(is_missed).copied().collect();
         let shows_words = hint.is_none() && self.word().is_some();
-        let expected = listed(&missed, shows_words);
+        let mut expected = listed(&missed, shows_words);
         if self.is_at_end() {
             let why = format!("the statement is not complete: expected {expected}");
             return Mistake::impossible(self.place(), why);
         }
-        let found = self.found();
-        let fault = if shows_words && missed.iter().any(|wanted| wanted.is_too_many()) {
-            Fault::Unlisted { found, expected }
-        } else {
-            Fault::Unexpected { found, expected, hint }
-        };
+        if shows_words && missed.iter().any(|wanted| wanted.is_too_many()) {
+            expected.push_str(WHERE_LISTED);
+        }
+        let fault = Fault::Unexpected { found: self.found(), expected, hint };
         Mistake { place: self.place(), fault }
     }
 

@@ -2,7 +2,7 @@
 
 use crate::ids::{NodeId, NodeSet, Term};
 use crate::log::LogPosition;
-use crate::node::event::words::{Wording, against, compared, count, nodes, ticks};
+use crate::node::event::words::{Wording, against, compared_as, count, nodes, ticks};
 use crate::node::rules::prevote::Heard;
 use serde::Serialize;
 use strum::IntoStaticStr;
@@ -147,7 +147,7 @@ impl VoteDenial {
             Self::AlreadyVoted { to } => {
                 format!("{it} {has} already voted for {to} in term {term}")
             }
-            Self::LogBehind { mine, theirs } => compared(candidate, theirs, mine, wording),
+            Self::LogBehind { mine, theirs } => compared_as(candidate, theirs, mine, wording),
         }
     }
 }
@@ -221,7 +221,7 @@ impl PrevoteDenial {
                 format!("{it} {is} in a higher term already: {}", against(mine, term))
             }
             Self::HearsLeader(heard) => heard.clause(me, wording),
-            Self::LogBehind { mine, theirs } => compared(asker, theirs, mine, wording),
+            Self::LogBehind { mine, theirs } => compared_as(asker, theirs, mine, wording),
         }
     }
 }
