@@ -71,7 +71,8 @@ impl Member {
         true
     }
 
-    /// Tells all who are concerned. The process goes when the disk is looked at.
+    /// Records the crash and answers the waiting clients. The caller then calls `cache_disk_contents`, which ends the
+    /// process.
     fn end(&mut self, how: CrashKind, world: &mut World<'_>) {
         world.recorder.note(Fact::crashed(how));
         if let Some(running) = self.running_mut() {

@@ -308,14 +308,14 @@ impl Member {
 /// Members are shared between copies of a cluster until one of them changes.
 #[derive(Debug)]
 pub(super) enum SharedMember {
-    /// With the number of changes since it was copied.
+    /// With the number of changes since it was made, or cloned from another.
     Shared(Arc<Member>, u8),
     /// One that changes all the time: to ask before each change whether it is shared would take longer than to copy it
     /// for the next keyframe.
     Own(Box<Member>),
 }
 
-/// A member is taken for one that changes all the time after this many changes without a copy.
+/// A member is taken for one that changes all the time after this many changes.
 const CHANGES_UNTIL_OWN: u8 = 64;
 
 impl SharedMember {

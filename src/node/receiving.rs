@@ -136,7 +136,7 @@ impl RaftNode {
         if envelope.from == self.id || !(1..=NODES_MAX).contains(&envelope.from.0) {
             return Some(Implausible::NotAMember);
         }
-        // Any node can believe these.
+        // Terms from 1 to `TERM_LEAP_MAX` are always plausible.
         if !(1..=TERM_LEAP_MAX).contains(&envelope.term.0) {
             // A server that has seen no term yet may ask about the first one.
             let asks = matches!(envelope.message, Message::PreVote(_) | Message::PreVoteReply(_));

@@ -12,7 +12,7 @@
 //!
 //! Which message waits for which save is said by the node, in [`crate::node::effects`]. On a slow disk steps 3, 4 and 6
 //! come later, and a crash in between takes with it what waits. Applying does not wait: other disks, a majority, have
-//! what is committed.
+//! what is committed. If nothing waits for the disk, as after most inputs, [`Server::carry_out`] does only steps 2 and 5.
 
 use super::event::{Outcome, Refusal, RequestId, Retry, UnknownReason};
 use super::host::Host;
@@ -119,7 +119,7 @@ impl Server {
         host.decided(&effects.events);
         effects.events.clear();
         if !self.is_simple(effects) {
-            return self.carry_out_rest(effects, host);
+            return self.carry_out_rounds(effects, host);
         }
         // Most inputs lead to one message or none.
         if effects.messages.len() > 1 {
@@ -150,16 +150,16 @@ impl Server {
             && !self.node.has_led_to_its_end()
     }
 
-    /// One input after the other, as long as carrying out leads to more.
+    /// One round after the other, as long as a round leads to another input.
     #[inline(never)]
-    fn carry_out_rest<H: Host>(
+    fn carry_out_rounds<H: Host>(
         &mut self,
         effects: &mut Effects,
         host: &mut H,
     ) -> Result<(), H::End> {
         let mut has_told = false;
         loop {
-            if let Some(number) = self.carry_out_all(effects, host)? {
+            if let Some(number) = self.one_round(effects, host)? {
                 self.node.persisted(number, effects);
             } else if !self.node.has_led_to_its_end() {
                 return Ok(());
@@ -179,7 +179,7 @@ impl Server {
 
     /// Every step in order; gives the last save that is durable by now.
     #[inline(never)]
-    fn carry_out_all<H: Host>(
+    fn one_round<H: Host>(
         &mut self,
         effects: &mut Effects,
         host: &mut H,

@@ -133,11 +133,6 @@ impl MemTransport {
         Some(self.at(self.place(number)?))
     }
 
-    /// Takes the message out of flight that arrives next by itself, if it does by now.
-    pub fn take_due(&mut self, now: Tick) -> Option<InFlight> {
-        self.take(self.at(self.place_of_next(now)?).number)
-    }
-
     /// Takes a message out of flight.
     pub fn take(&mut self, number: MessageNumber) -> Option<InFlight> {
         let place = self.place(number)?;

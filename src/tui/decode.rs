@@ -39,7 +39,7 @@ enum State {
     /// Between keys.
     #[default]
     Ground,
-    /// Inside a character of two to four bytes, so many of which have come.
+    /// Inside a character of two to four bytes, `count` of which have come.
     Character { alt: bool, bytes: [u8; 4], count: usize },
     /// After ESC.
     Escape,

@@ -62,7 +62,8 @@ fn a_carrier_is_a_plain_map_by_number() {
                     let first = plain.values().filter(|flight| flight.is_deliverable());
                     let first = first.min_by_key(|f| (f.due, f.number)).cloned();
                     let first = first.filter(|flight| flight.due.0 <= which);
-                    assert_eq!(mail.take_due(Tick(which)), first);
+                    let due = mail.next_due().filter(|(due, _)| due.0 <= which);
+                    assert_eq!(due.and_then(|(_, number)| mail.take(number)), first);
                     if let Some(first) = first {
                         plain.remove(&first.number.0);
                     }
