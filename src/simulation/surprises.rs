@@ -51,9 +51,10 @@ impl Simulation {
         self.broken(before)
             .or_else(|| no_leader(facts))
             .or_else(|| self.unheard(facts, before).map(Surprise::from))
+            // Before the next two: they speak of an entry by its index, and another one stands there now.
+            .or_else(|| self.replaced(facts, before).map(Surprise::from))
             .or_else(|| self.chance().map(Surprise::from))
             .or_else(|| self.committed_together(facts, before).map(Surprise::from))
-            .or_else(|| self.replaced(facts, before).map(Surprise::from))
             .or_else(|| no_disk(facts).map(Surprise::from))
             .or_else(|| ties(facts).map(Surprise::from))
             .or_else(|| first_noop(facts, before).map(Surprise::from))

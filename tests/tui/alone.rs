@@ -193,7 +193,7 @@ fn the_last_keys_of_the_first_minute_quit() {
 #[test]
 fn a_task_says_from_the_start_what_it_allows() {
     let mut window = first_task("challenges/shorter-log-wins");
-    let keys = "t elect, c write, i isolate, H heal, x crash, Enter deliver";
+    let keys = "t elect, c write, i isolate, H heal, x crash, deliver (Tab, then Enter twice)";
     reads(&mut window, &format!("Allowed, besides waiting: {keys}."));
     reads(window.keys("3 x"), "u undoes the last action");
     window.keys("u").sees("Not yet");
@@ -240,7 +240,7 @@ fn the_same_way_with_another_value_is_not_called_another_way() {
         solve: submit s1 set y 4\nsolve: flush\nnote \"It is committed.\"\n";
     let mut window = TestWindow::playing(play);
     window.keys("PgDn c y=1 Enter").line("flush").sees("Done").keys("PgDn");
-    reads(&mut window, "That is the way. From here on, the servers show it with these values");
+    reads(&mut window, "You solved it. The next text needs the lesson's own values");
 }
 
 #[test]

@@ -298,8 +298,15 @@ fn at_figure_8_three_keys_show_how_the_entry_is_lost() {
     window.app.present_lecture();
     go_to("This is (c)", &mut window);
     window.sees("33 of 44").sees("C  ✓ Yes.").keys("x 5 r").pass(60);
-    window.sees("s5 leads");
+    window.sees("s5 leads").sees("x=2 is lost");
     assert!(!window.row("s2").contains("x=2"), "{}", window.shown());
+}
+
+#[test]
+fn a_candidate_whose_vote_waits_for_its_disk_is_not_said_to_have_none() {
+    let mut window = TestWindow::of(3);
+    window.line("set sync 2").line("elect s1").sees("s1 saves its vote");
+    window.line("tick 2").sees("s1 has 1 of 3 votes");
 }
 
 #[test]

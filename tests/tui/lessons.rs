@@ -350,7 +350,7 @@ fn a_task_says_what_is_missing_allows_what_it_names_and_counts_the_actions() {
         .sees(" ?  hint")
         .misses("i isolate");
     window.keys("?").sees("Hint 1 of 1: Key t.").keys("i");
-    let keys = "t elect, Enter deliver, x crash";
+    let keys = "t elect, deliver (Tab, then Enter twice), x crash";
     assert_eq!(window.answer(), format!("only this is allowed here: {keys}"));
     window.line("partition s1 | s2 s3").sees("only this is allowed here").keys("Esc");
     window.keys("3 x").sees("Make s2 lead.").sees("Not yet: ").keys("1 x");

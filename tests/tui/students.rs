@@ -608,3 +608,24 @@ fn an_exercise_can_keep_to_itself_what_is_still_missing() {
             .sees("Done, in 2 actions.");
     }
 }
+
+#[test]
+fn at_an_alarm_the_key_of_a_statement_ends_the_statement() {
+    let mut window =
+        TestWindow::playing("cluster 3\nbreak one-vote-per-term\nelect s1 s2\nflush\n");
+    while !window.shown().contains("VIOLATED") {
+        assert!(window.app.simulation.next_of_play().is_some(), "{}", window.shown());
+        window.keys(".");
+    }
+    window.keys(".");
+    assert!(!window.answer().contains("still running"), "{}", window.answer());
+}
+
+#[test]
+fn the_keys_that_a_task_names_for_delivering_do_deliver() {
+    let mut window = crate::tui::lessons::first_task("lessons/nobody-wins");
+    crate::tui::lessons::reads(window.keys("1 t"), "deliver (Tab, then Enter twice)");
+    let last = window.view().last_event();
+    window.keys("Tab Enter Enter");
+    assert!(window.view().last_event() > last, "{}", window.shown());
+}

@@ -111,7 +111,7 @@ fn leads(view: &View<'_>, room: u16) -> Line<'static> {
         return Line::styled(if columns(&long) <= room { long } else { short }, style);
     }
     if let Some(node) = view.first_candidate() {
-        let text = format!(" {} {} has {} ", theme.signs.candidate, node.id(), view.votes(node));
+        let text = format!(" {} {} ", theme.signs.candidate, view.candidacy(node));
         return Line::styled(text, theme.ask());
     }
     if let Some(leader) = view.facts.leader {

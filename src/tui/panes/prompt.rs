@@ -33,8 +33,9 @@ pub fn draw(view: &View<'_>, open: &Prompt, layout: &Layout, buffer: &mut Buffer
 /// columns before the end.
 fn keys(open: &Prompt, after_text: &Pen<'_>) -> Vec<(u16, KeyCode, &'static str)> {
     let is_whole = open.candidates().is_empty() || open.kind() == PromptKind::Save;
+    let enter = if open.kind() == PromptKind::Student { "Enter saves it" } else { "Enter runs it" };
     let (key, does) =
-        if is_whole { (KeyCode::Enter, "Enter runs it") } else { (KeyCode::Tab, "Tab accepts it") };
+        if is_whole { (KeyCode::Enter, enter) } else { (KeyCode::Tab, "Tab accepts it") };
     let closes = "Esc closes ";
     let all = columns(does) + 3 + columns(closes);
     let keys = [(all, key, does), (columns(closes), KeyCode::Esc, closes)];
