@@ -8,7 +8,7 @@ use crate::cluster::{NodeView, Stamped};
 use crate::explain::facts::Facts;
 use crate::ids::{Index, NodeSet};
 use crate::log::{LogPosition, Payload};
-use crate::node::{Event, Role};
+use crate::node::{Event, Role, Rules};
 use crate::play::Run;
 use crate::text::short;
 use crate::transport::{Envelope, Message};
@@ -85,46 +85,69 @@ impl Simulation {
             let known = before.requests().iter().find(|record| record.id == id);
             known.is_some_and(|record| record.outcome.is_some())
         };
-        self.requests().iter().rev().find_map(|record| {
+        let mut unheard = self.requests().iter().rev().filter_map(|record| {
             let is_unknown = matches!(record.outcome, Some((Outcome::Unknown(_), _)));
             let (LogPosition { index, term }, asked) = (record.entry?, record.node?);
             let is_done = facts.committed_entry(index).is_some_and(|entry| entry.term == term);
-            if !is_unknown || !is_done || was_told(record.id) {
-                return None;
-            }
-            let has = |node: NodeView<'_>| node.log().term_at(index) == Some(term);
-            let holders: NodeSet =
-                before.view().nodes().filter(|node| has(*node)).map(NodeView::id).collect();
-            let is_down = facts.view.node(asked).is_some_and(|node| !node.is_up());
-            Some(if is_down && holders == [asked].into_iter().collect() {
-                format!("{asked} is down, but its messages had already left: entry {index} is committed.")
-            } else {
-                format!("Entry {index} is committed, but its client was never told.")
-            })
+            (is_unknown && is_done && !was_told(record.id)).then_some((index, term, asked))
+        });
+        let (index, term, asked) = unheard.next()?;
+        let mut first = index;
+        while unheard.next().is_some_and(|(earlier, ..)| earlier.next() == first) {
+            first = first.prev();
+        }
+        let has = |node: NodeView<'_>| node.log().term_at(index) == Some(term);
+        let holders: NodeSet =
+            before.view().nodes().filter(|node| has(*node)).map(NodeView::id).collect();
+        let is_down = facts.view.node(asked).is_some_and(|node| !node.is_up());
+        Some(if first < index {
+            format!("Entries {first} to {index} are committed, but their client was never told.")
+        } else if is_down && holders == [asked].into_iter().collect() {
+            format!(
+                "{asked} is down, but its messages had already left: entry {index} is committed."
+            )
+        } else {
+            format!("Entry {index} is committed, but its client was never told.")
         })
     }
 
-    /// A write that can never be committed any more, because something else has been since.
+    /// The writes that can never be committed any more, because something else has been since.
     fn replaced(&self, facts: &Facts<'_>, before: &Run) -> Option<String> {
         let (known, _) = before.checker().committed(before.view());
-        let write = self.requests().iter().rev().find_map(|record| {
-            let LogPosition { index, term } = record.entry.filter(|entry| entry.index > known)?;
-            facts.committed_entry(index).filter(|entry| entry.term != term)?;
+        let is_replaced =
+            |index, term| facts.committed_entry(index).is_some_and(|entry| entry.term != term);
+        // What follows a replaced entry in a log goes with it, if all rules are on.
+        let has_all_rules = self.rules() == Rules::ALL;
+        let forks: Vec<_> = (before.view().nodes())
+            .filter_map(|node| {
+                let mut open = node.log().iter_from(known.next());
+                Some((node, open.find(|entry| is_replaced(entry.index, entry.term))?.index))
+            })
+            .collect();
+        let lost = self.requests().iter().filter_map(|record| {
+            let LogPosition { index, term } = record.entry?;
             // What no server had any more was lost before.
-            before.view().nodes().find(|node| node.log().term_at(index) == Some(term))?;
+            let (_, fork) =
+                forks.iter().find(|(node, _)| node.log().term_at(index) == Some(term))?;
+            let is_lost = is_replaced(index, term) || has_all_rules && index > *fork;
             match (&record.what, &record.outcome) {
                 // With a rule off, a client may hear ok before its entry is committed.
                 (_, Some((Outcome::Ok, _))) => None,
-                (Request::Set { key, value }, _) => Some((index, key, value)),
+                (Request::Set { key, value }, _) if is_lost => {
+                    Some((index.min(*fork), format!("{}={}", short(key), short(value))))
+                }
                 _ => None,
             }
         });
-        let (index, key, value) = write?;
-        Some(format!(
-            "{}={} is lost: a different entry {index} is committed. Its client never got an ok.",
-            short(key),
-            short(value)
-        ))
+        let (places, writes): (Vec<_>, Vec<_>) = lost.unzip();
+        let why = format!("a different entry {} is committed", places.iter().min()?);
+        let several = match &writes[..] {
+            [one] => return Some(format!("{one} is lost: {why}. Its client never got an ok.")),
+            [one, other] => format!("{one} and {other}"),
+            [one, other, last] => format!("{one}, {other} and {last}"),
+            all => format!("{} writes", all.len()),
+        };
+        Some(format!("{several} are lost: {why}. Nobody got an ok."))
     }
 
     /// Entries from older terms that were committed only together with a new leader's no-op.

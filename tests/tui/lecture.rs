@@ -310,6 +310,15 @@ fn a_candidate_whose_vote_waits_for_its_disk_is_not_said_to_have_none() {
 }
 
 #[test]
+fn every_write_that_a_crash_loses_is_named() {
+    let mut window = TestWindow::shipped("lecture");
+    window.app.present_lecture();
+    go_to("Nothing. s3 can append", &mut window);
+    window.keys("x").pass(60);
+    window.sees("x=4, y=4 and z=4 are lost");
+}
+
+#[test]
 fn the_first_line_of_the_lecture_is_never_cut() {
     let mut window = TestWindow::shipped("lecture");
     window.app.present_lecture();

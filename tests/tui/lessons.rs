@@ -259,7 +259,9 @@ fn the_next_lesson_follows_for_whoever_asks_twice() {
     window.hold("PgDn", 50, 40);
     let said = window.answer();
     assert!(said.starts_with("the end of this lesson: PgDn opens the next one, "), "{said}");
-    window.keys("PgDn").sees("3 Two of five");
+    // Twice a second is no key that is held down.
+    window.hold("PgDn", 2, 400);
+    window.sees("3 Two of five");
 }
 
 #[test]

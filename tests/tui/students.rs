@@ -629,3 +629,10 @@ fn the_keys_that_a_task_names_for_delivering_do_deliver() {
     window.keys("Tab Enter Enter");
     assert!(window.view().last_event() > last, "{}", window.shown());
 }
+
+#[test]
+fn a_new_leader_waits_for_an_entry_of_its_own_term_and_not_for_more_copies_of_an_old_one() {
+    let mut window = TestWindow::of(5).sized(180, 50);
+    window.keys("1 t s s s s c x=1 Enter s 1 x 2 t s s w");
+    window.sees("waits to commit #2: it is from term 1").sees("#3 is one: 1 of 5 disks hold it");
+}

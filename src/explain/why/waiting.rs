@@ -66,15 +66,24 @@ fn leader(look: &Look<'_>, node: NodeView<'_>, answer: &mut Answer) {
     let Some(entry) = node.log().entry(next) else {
         return;
     };
-    let quorum = disks(look.facts.view, entry);
-    answer.by_rule(
-        RuleName::Majority,
-        format!(
-            "{id} leads term {term} and waits to commit #{next}: {} disks hold it, {} are needed",
-            look.of_all(quorum.has.len()),
-            quorum.needed
-        ),
-    );
+    let waits = format!("{id} leads term {term} and waits to commit #{next}");
+    let copies = |entry| {
+        let quorum = disks(look.facts.view, entry);
+        format!("{} disks hold it, {} are needed", look.of_all(quorum.has.len()), quorum.needed)
+    };
+    if entry.term < term && look.facts.view.rules().holds(RuleName::CommitOwnTermOnly) {
+        let old = entry.term;
+        let text = format!(
+            "{waits}: it is from term {old}, and commits only with an entry of term {term}"
+        );
+        answer.by_rule(RuleName::CommitOwnTermOnly, text);
+        let own = node.log().entry(node.log().first_of_run(last)).filter(|own| own.term == term);
+        if let Some(own) = own {
+            answer.by_rule(RuleName::Majority, format!("#{} is one: {}", own.index, copies(own)));
+        }
+    } else {
+        answer.by_rule(RuleName::Majority, format!("{waits}: {}", copies(entry)));
+    }
     for other in look.facts.view.nodes().filter(|other| other.id() != id) {
         let unanswered = node.progress(other.id()).map_or(0, Progress::unanswered);
         let window = node.raft().map_or(u64::MAX, |raft| raft.settings().inflight_max);

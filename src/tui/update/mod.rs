@@ -305,6 +305,9 @@ impl App {
         let before = self.last_key.replace((key, self.now));
         let is_held = before
             .is_some_and(|(same, since)| same == key && self.now < since.saturating_add(HELD_MAX));
+        if let Some(ended) = self.ui.text.ended.as_mut().filter(|_| is_held) {
+            *ended = self.now;
+        }
         match keymap::meaning(key, &self.view()) {
             Some(Ok(meaning)) => {
                 if self.holds_back(meaning.0.kind, is_held) {
