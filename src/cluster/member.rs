@@ -243,7 +243,8 @@ impl Member {
         }
         let acted = self.input(effects, |node, rng, effects| {
             node.tick(rng, effects);
-            !effects.events.is_empty() || !effects.messages.is_empty()
+            // A save comes without an event where a rule about saving is back in force.
+            !effects.events.is_empty() || !effects.messages.is_empty() || effects.save.is_some()
         });
         if acted == Some(true) {
             self.carry_out(world, effects);
