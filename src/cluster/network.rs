@@ -85,6 +85,12 @@ impl Network {
         !self.isolated.is_empty() || self.cut.values().any(|cut| !cut.is_empty())
     }
 
+    /// Whether the fate of a message is independent of those sent before it: chance neither loses nor repeats any,
+    /// and no link can be full.
+    pub(crate) fn is_predictable(&self) -> bool {
+        !self.settings.tosses_coins() && (self.flights.len() as u64) < self.settings.link_queue_max
+    }
+
     /// The nodes that were isolated by name and not healed since.
     pub fn isolated(&self) -> NodeSet {
         self.isolated

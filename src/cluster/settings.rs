@@ -83,6 +83,11 @@ impl NetworkSettings {
     pub(super) fn leaves_to_chance(&self) -> bool {
         self.loss_percent > 0 || self.duplicate_percent > 0 || self.delay_min != self.delay_max
     }
+
+    /// Whether chance decides how often a message arrives, and not only when.
+    pub(super) fn tosses_coins(&self) -> bool {
+        [self.loss_percent, self.duplicate_percent].iter().any(|percent| (1..100).contains(percent))
+    }
 }
 
 impl Setting {

@@ -44,7 +44,18 @@ struct Arrow {
 }
 
 /// For each server, by its number, the name it goes by. The first is nobody's.
-type Names = Vec<u64>;
+type Names = [u64; PLACES];
+
+/// The power of two after `NODES_MAX`: a place within it takes no check of bounds.
+const PLACES: usize = 128;
+const OWN_NAMES: Names = {
+    let (mut names, mut node) = ([0; PLACES], 0);
+    while node < PLACES {
+        names[node] = node as u64;
+        node += 1;
+    }
+    names
+};
 
 /// Any server, as an end of an arrow.
 const ANYBODY: NodeId = NodeId(0);
@@ -52,7 +63,7 @@ const ANYBODY: NodeId = NodeId(0);
 impl Cluster {
     /// The hash of the state. [`Clocks::Stand`]: of what matters where everything is done by hand from now on.
     pub fn state_hash(&self, clocks: Clocks) -> FutureHash {
-        self.sketch(clocks).hash(&self.own_names())
+        self.sketch(clocks).hash(&OWN_NAMES)
     }
 
     /// The same, where it does not matter which of the nodes `alike` is which: states that differ only in that have
@@ -62,25 +73,23 @@ impl Cluster {
         // Where the members have changed, logs name servers.
         let alike = if self.changes_members { NodeSet::EMPTY } else { alike };
         let alike = self.members.nodes().and(alike);
-        let mut order: Vec<_> = alike.iter().map(place).collect();
         // First nobody knows who the others are, and then what each of them is like.
-        let mut ranks = self.own_names();
-        for node in &order {
-            ranks[*node] = 0;
-        }
-        let mut likes = vec![0; ranks.len()];
+        let (mut names, mut likes) = (OWN_NAMES, [0; PLACES]);
+        let mut order: Vec<_> = alike.iter().map(|node| (0, place(node))).collect();
         for _ in 0..2 {
-            sketch.find_likes(&ranks, &mut likes);
-            for node in &order {
-                ranks[*node] = likes[*node] | 1 << 63;
+            for (rank, node) in &order {
+                names[*node] = *rank;
             }
-            order.sort_unstable_by_key(|node| (ranks[*node], *node));
-            if order.windows(2).all(|pair| ranks[pair[0]] < ranks[pair[1]]) {
+            sketch.find_likes(&names, &mut likes);
+            for (rank, node) in &mut order {
+                *rank = likes[*node] | 1 << 63;
+            }
+            order.sort_unstable();
+            if order.windows(2).all(|pair| pair[0].0 < pair[1].0) {
                 break;
             }
         }
-        let mut names = self.own_names();
-        for (node, name) in order.into_iter().zip(alike.iter()) {
+        for ((_, node), name) in order.into_iter().zip(alike.iter()) {
             names[node] = name.0;
         }
         sketch.hash(&names)
@@ -100,10 +109,6 @@ impl Cluster {
                     && on_disk.is_none_or(|found| found.log.hash_ahead(left))
             }
         })
-    }
-
-    fn own_names(&self) -> Names {
-        (0..=self.members.nodes().len() as u64).collect()
     }
 
     fn sketch(&self, clocks: Clocks) -> Sketch<'_> {
@@ -148,7 +153,7 @@ impl Cluster {
 impl Sketch<'_> {
     /// The hash of it all, under these names.
     fn hash(&self, names: &Names) -> FutureHash {
-        let name = |node| names.get(place(node)).copied().unwrap_or(node.0);
+        let name = |node| names[place(node)];
         let member = |(id, digest): &(NodeId, Cow<'_, Digest>)| {
             hash_with(digest.number(name), [name(*id), 0])
         };
@@ -159,23 +164,22 @@ impl Sketch<'_> {
 
     /// Finds what each server is like, given names that say so of the others.
     fn find_likes(&self, names: &Names, likes: &mut Names) {
-        let name = |node| names.get(place(node)).copied().unwrap_or(node.0);
+        let name = |node| names[place(node)];
         for (id, digest) in &self.members {
             likes[place(*id)] = digest.number(name);
         }
+        // Likes only put servers in an order, so a product mixes well enough.
         for Arrow { from, to, says } in &self.arrows {
-            if let Some(like) = likes.get_mut(place(*from)) {
-                *like = hash_with(*says, [name(*to).wrapping_add(1), 0]).wrapping_add(*like);
-            }
-            if let Some(like) = likes.get_mut(place(*to)) {
-                *like = hash_with(*says, [0, name(*from).wrapping_add(1)]).wrapping_add(*like);
+            for (end, other, says) in [(from, to, *says), (to, from, says.swap_bytes())] {
+                let seen = says.wrapping_mul(name(*other).wrapping_add(1));
+                likes[place(*end)] = likes[place(*end)].wrapping_add(seen);
             }
         }
     }
 }
 
 fn place(node: NodeId) -> usize {
-    usize::try_from(node.0).unwrap_or(usize::MAX)
+    usize::try_from(node.0).unwrap_or_default() % PLACES
 }
 
 impl Member {
@@ -274,10 +278,7 @@ impl Network {
             let (from, to) = (link.from.unwrap_or(ANYBODY), link.to.unwrap_or(ANYBODY));
             arrows.push(Arrow { from, to, says: hash_of((kind, what)) });
         }
-        let is_chancy = |percent: u64| percent > 0 && percent < 100;
-        let draws = clocks == Clocks::Run
-            || is_chancy(settings.loss_percent)
-            || is_chancy(settings.duplicate_percent);
+        let draws = clocks == Clocks::Run || settings.tosses_coins();
         hash_of((settings, draws.then_some((rng, undrawn))))
     }
 }

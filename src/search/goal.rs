@@ -28,6 +28,12 @@ pub trait Goal {
         false
     }
 
+    /// Whether it may depend on which of two things happened first at different servers. If not, the walk tries one
+    /// order, which takes fewer moves to see the same states.
+    fn minds_order(&self) -> bool {
+        true
+    }
+
     /// What of the memory decides whether the goal is reached later: states that are alike but for the rest are one.
     fn difference(&self, memory: &Self::Memory) -> u64;
 }

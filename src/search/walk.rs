@@ -6,6 +6,7 @@
 
 use super::goal::Goal;
 use super::moves::{Move, Moves, Spent};
+use super::order::{self, LastMove};
 use super::seen::Seen;
 use crate::cluster::{Cluster, ClusterView, Happenings, NodeView, Stamped};
 use crate::hash::hash_of;
@@ -38,6 +39,7 @@ struct World<M> {
     cluster: Cluster,
     memory: M,
     spent: Spent,
+    last: Option<LastMove>,
 }
 
 /// How a state was first reached.
@@ -62,6 +64,8 @@ pub struct Walk<G: Goal> {
     moves: Moves,
     /// Nodes of which it does not matter which is which.
     alike: NodeSet,
+    /// Whether moves that commute are made in one order only: see [`super::order`].
+    takes_one_order: bool,
     budget: usize,
     copies_max: usize,
     start: World<G::Memory>,
@@ -91,11 +95,13 @@ impl<G: Goal> Walk<G> {
         let servers = cluster.view().nodes().map(NodeView::id).collect();
         let is_about_members = goal.is_about_members(servers);
         let moves = if is_about_members { moves.with_changes(CHANGES) } else { moves };
-        let start = World { cluster, memory, spent: Spent::default() };
+        let takes_one_order = !goal.minds_order() && order::can_choose(&moves, cluster.view());
+        let start = World { cluster, memory, spent: Spent::default(), last: None };
         let mut walk = Self {
             goal,
             moves,
             alike: NodeSet::EMPTY,
+            takes_one_order,
             budget: budget.min(u32::MAX as usize),
             copies_max: COPIES,
             copies: VecDeque::new(),
@@ -233,7 +239,11 @@ impl<G: Goal> Walk<G> {
             None => self.made_again(at),
         };
         self.next += 1;
-        let moves = self.moves.in_state(world.cluster.view(), &world.spent);
+        let view = world.cluster.view();
+        let mut moves = self.moves.in_state(view, &world.spent);
+        if let Some(last) = world.last.filter(|_| self.takes_one_order) {
+            moves.retain(|next| !last.was_tried_after(*next, view));
+        }
         Some(Open { place: at, world, moves, next: 0 })
     }
 
@@ -281,11 +291,13 @@ impl<G: Goal> Walk<G> {
 
     /// Makes a move in a world; `None` where nothing could be done, otherwise whether the goal is reached.
     fn make(&mut self, world: &mut World<G::Memory>, by: Move) -> Option<bool> {
+        world.last = Some(LastMove::new(by, world.cluster.view()));
         let (goal, memory) = (&self.goal, &mut world.memory);
         let mut see = |view: ClusterView<'_>, events: &[Stamped]| goal.see(memory, view, events);
         if !by.make(&mut world.cluster, &mut self.happened, &mut see) {
             return None;
         }
+        self.takes_one_order &= world.cluster.view().network().is_predictable();
         self.moves.spend(by.kind, &mut world.spent);
         Some(goal.is_reached(&world.memory, world.cluster.view()))
     }

@@ -124,6 +124,14 @@ impl Goal for Wanted {
             })
     }
 
+    fn minds_order(&self) -> bool {
+        // Such a condition is about the first of several messages.
+        let picks_one = |part: &Condition| matches!(part, Condition::Message(..));
+        self.past.observations
+            || self.past.violations
+            || self.condition.parts().iter().any(picks_one)
+    }
+
     fn difference(&self, memory: &Remembered) -> u64 {
         difference(&self.condition, &memory.observations)
     }

@@ -1,5 +1,6 @@
 //! The search room: what the shortest way is, how far is looked, and which states are one.
 
+mod order;
 mod slices;
 mod state_hash;
 mod walks;

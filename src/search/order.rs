@@ -1,0 +1,111 @@
+//! Two moves that lead to the same state in either order are made in one order only.
+//!
+//! If `a` comes before `b` among the moves of a state and the two commute, then `b; a` ends where `a; b` did, and a
+//! walk that goes breadth-first has been there. So after `b` it leaves `a` out, and misses no state. Moves commute if
+//! they happen at different servers and neither takes away what the other needs: while clocks stand, the order of the
+//! messages in flight makes no difference.
+
+use super::moves::{Bounds, Move, MoveKind, Moves};
+use crate::cluster::ClusterView;
+use crate::ids::NodeId;
+use crate::transport::MessageNumber;
+
+/// The move that led to a state.
+#[derive(Clone, Copy, Debug)]
+pub(super) struct LastMove {
+    by: Move,
+    reach: Reach,
+    /// Messages after this one were sent by it.
+    newest: Option<MessageNumber>,
+}
+
+/// What a move touches.
+#[derive(Clone, Copy, Debug)]
+enum Reach {
+    /// One server, which may send to any other.
+    Server(NodeId),
+    /// The same, because a message from another one arrives.
+    Arrival {
+        from: NodeId,
+        to: NodeId,
+    },
+    /// A message in flight, and no server.
+    Message {
+        from: NodeId,
+        to: NodeId,
+    },
+    /// The links of a server, and the messages on them.
+    Links(NodeId),
+    /// One server, and the messages on their way to it.
+    Crash(NodeId),
+    Anything,
+}
+
+impl LastMove {
+    /// A move that is about to be made.
+    pub(super) fn new(by: Move, before: ClusterView<'_>) -> Self {
+        let newest = before.flights().next_back().map(|flight| flight.number);
+        Self { by, reach: Reach::of(by, before), newest }
+    }
+
+    /// Whether the walk has made these two moves in the other order.
+    pub(super) fn was_tried_after(&self, next: Move, view: ClusterView<'_>) -> bool {
+        if next >= self.by {
+            return false;
+        }
+        let reach = Reach::of(next, view);
+        let is_new = matches!(reach, Reach::Arrival { .. } | Reach::Message { .. })
+            && Some(MessageNumber(next.what)) > self.newest;
+        !is_new && (reach.spares(self.reach) || self.reach.spares(reach))
+    }
+}
+
+impl Reach {
+    fn of(by: Move, view: ClusterView<'_>) -> Self {
+        let node = NodeId(by.what);
+        let ends =
+            || view.flight(MessageNumber(by.what)).map(|it| (it.envelope.from, it.envelope.to));
+        match by.kind {
+            MoveKind::Elect | MoveKind::Heartbeat | MoveKind::Snapshot | MoveKind::Restart => {
+                Self::Server(node)
+            }
+            MoveKind::Deliver => {
+                ends().map_or(Self::Anything, |(from, to)| Self::Arrival { from, to })
+            }
+            MoveKind::Drop | MoveKind::Duplicate => {
+                ends().map_or(Self::Anything, |(from, to)| Self::Message { from, to })
+            }
+            MoveKind::Isolate => Self::Links(node),
+            MoveKind::Crash => Self::Crash(node),
+            // Clients among them: what they write depends on who came first.
+            _ => Self::Anything,
+        }
+    }
+
+    /// Whether two moves commute, for one of the two ways to pair them.
+    fn spares(self, other: Self) -> bool {
+        use Reach::{Arrival, Crash, Links, Message, Server};
+        match (self, other) {
+            (
+                Server(one) | Arrival { to: one, .. } | Message { to: one, .. },
+                Server(other) | Arrival { to: other, .. } | Message { to: other, .. },
+            )
+            | (Crash(one), Message { to: other, .. }) => one != other,
+            (Links(node), Arrival { from, to } | Message { from, to }) => {
+                node != from && node != to
+            }
+            // A message is lost whether its link is cut before it is sent or after.
+            (Links(_), Server(_) | Links(_) | Crash(_)) => true,
+            _ => false,
+        }
+    }
+}
+
+/// Whether the order of moves can be chosen from here on, as long as the network stays predictable. A crash that waits
+/// for its moment reaches further than the move that brings it about, and a bound on the messages in flight may allow
+/// one order and not the other.
+pub(super) fn can_choose(moves: &Moves, view: ClusterView<'_>) -> bool {
+    moves.bounds.in_flight == Bounds::NONE.in_flight
+        && view.network().is_predictable()
+        && view.nodes().all(|node| node.armed().is_none())
+}

@@ -1,0 +1,97 @@
+//! A walk that makes moves that commute in one order only sees the same states as one that tries every order.
+
+use granary::cluster::event::Setting;
+use granary::cluster::settings::NetworkSettings;
+use granary::cluster::{Action, Cluster, ClusterView, FutureHash, Happenings, Setup, Stamped};
+use granary::fuzz::{Options, Sought, run_seed};
+use granary::node::Clocks;
+use granary::search::{Bounds, Goal, MoveKind, Moves, Walk, WalkStatus};
+use std::cell::RefCell;
+use std::collections::BTreeSet;
+
+/// Is never reached, and notes every state that it is shown.
+struct Everything {
+    minds_order: bool,
+    states: RefCell<BTreeSet<FutureHash>>,
+}
+
+impl Goal for Everything {
+    type Memory = ();
+
+    fn see(&self, (): &mut (), _: ClusterView<'_>, _: &[Stamped]) {}
+
+    fn is_reached(&self, (): &(), view: ClusterView<'_>) -> bool {
+        self.states.borrow_mut().insert(view.fork().state_hash(Clocks::Stand));
+        false
+    }
+
+    fn minds_order(&self) -> bool {
+        self.minds_order
+    }
+
+    fn difference(&self, (): &()) -> u64 {
+        0
+    }
+}
+
+/// Walks both ways and compares the states; gives how many moves were made in every order, and in one.
+fn moves_made(start: &Cluster, moves: &Moves, what: &str) -> [u64; 2] {
+    let [every, one] = [true, false].map(|minds_order| {
+        let goal = Everything { minds_order, states: RefCell::default() };
+        let mut walk = Walk::new(goal, start.clone(), (), moves.clone(), 1500);
+        while walk.work(1000) == WalkStatus::More {}
+        walk
+    });
+    assert_eq!((one.states(), one.depth()), (every.states(), every.depth()), "{what}");
+    assert!(one.goal().states == every.goal().states, "{what}: other states");
+    [every.made(), one.made()]
+}
+
+/// A moment early in a random run, whose network then goes by these settings.
+fn moment(seed: u64, settings: &[Setting]) -> Cluster {
+    let case =
+        run_seed(seed, &Options { ticks: Some(60), ..Options::default() }, &Sought::Any).case;
+    let mut cluster = Cluster::new(case.setup);
+    let settings = settings.iter().copied().map(Action::Set);
+    for action in case.fault_actions.into_iter().chain(settings) {
+        cluster.act(&action, &mut Happenings::default()).expect("it was done before");
+    }
+    cluster
+}
+
+fn all_moves() -> Moves {
+    Moves::by_hand().with(MoveKind::Drop, 1).with(MoveKind::Snapshot, 1)
+}
+
+const NO_CHANCE: [Setting; 2] = [Setting::Loss(0), Setting::Duplicate(0)];
+
+/// Among these moments are crashes that wait, links that are nearly full, slow disks, pauses and holds.
+#[test]
+fn one_order_sees_the_same_states_in_fewer_moves() {
+    let (mut every, mut one) = (0, 0);
+    for seed in 0..60 {
+        let made = moves_made(&moment(seed, &NO_CHANCE), &all_moves(), &format!("seed {seed}"));
+        (every, one) = (every + made[0], one + made[1]);
+    }
+    assert!(one * 10 < every * 9, "{one} moves instead of {every}");
+}
+
+#[test]
+fn chance_and_a_bound_on_messages_need_every_order() {
+    for seed in 0..6 {
+        let what = format!("seed {seed}");
+        moves_made(&moment(seed, &[Setting::Loss(40)]), &all_moves(), &what);
+        let start = moment(seed, &NO_CHANCE);
+        let bounds = Bounds { in_flight: start.view().flight_count() + 3, ..Bounds::NONE };
+        moves_made(&start, &all_moves().within(bounds), &what);
+    }
+}
+
+#[test]
+fn so_does_a_link_that_fills_up_on_the_way() {
+    for (nodes, link_queue_max) in [(2, 1), (2, 2), (3, 1), (3, 2)] {
+        let network = NetworkSettings { link_queue_max, ..NetworkSettings::default() };
+        let start = Cluster::new(Setup { nodes, network, ..Setup::default() });
+        moves_made(&start, &all_moves(), &format!("{nodes} servers, {link_queue_max} on a link"));
+    }
+}
