@@ -22,6 +22,8 @@ pub(super) struct Ballots {
     touches: u64,
     /// The highest term whose votes were forgotten.
     forgotten: Term,
+    /// Term, voter and candidate of the vote that was noted last.
+    last: Option<(Term, NodeId, NodeId)>,
 }
 
 /// The votes of one term.
@@ -46,9 +48,10 @@ impl Ballots {
         voter: NodeId,
         candidate: NodeId,
     ) -> Result<(), NodeId> {
-        if let Some(election) = self.elections.get(&term)
-            && election.votes.contains(&(voter, candidate))
-        {
+        // A candidate's own vote is noted with each request that it sends.
+        let vote = (term, voter, candidate);
+        let has_it = |election: &Arc<Election>| election.votes.contains(&(voter, candidate));
+        if self.last.replace(vote) == Some(vote) || self.elections.get(&term).is_some_and(has_it) {
             return Ok(());
         }
         let cast = &mut self.election(term).votes;

@@ -210,12 +210,21 @@ impl Checker {
             Fact::Node(event) => self.observe_protocol(look, event),
             Fact::Sent { to, term, brief, .. } => self.sent(look, *to, *term, brief),
             Fact::Durable { save, hard_state, .. } => self.durable(look.node, *save, *hard_state),
+            Fact::Asked { request, what } => self.clients.asked(*request, what),
+            Fact::Answered { request, outcome } => self.answered(look, *request, outcome),
+            Fact::Delivered { .. } => {}
+            _ => self.observe_life(look),
+        }
+    }
+
+    /// The rarer things that happen to a process or its disk.
+    #[inline(never)]
+    fn observe_life(&mut self, look: Look<'_>) {
+        match &look.event.fact {
             Fact::Written { save, hard_state, .. } => {
                 let node = &mut self.nodes[look.node];
                 node.disk.written(*save, *hard_state, node.last.index);
             }
-            Fact::Asked { request, what } => self.clients.asked(*request, what),
-            Fact::Answered { request, outcome } => self.answered(look, *request, outcome),
             Fact::Crashed { how } | Fact::Torn { how } => self.crashed(look, *how),
             Fact::Restarted { hard_state, .. } => self.restarted(look, *hard_state),
             Fact::ServerStarted => {

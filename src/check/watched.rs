@@ -76,12 +76,12 @@ impl Watched {
         (self.last, self.hash, self.own) = (before, chains.at(before).unwrap_or(NOTHING), None);
         // What a snapshot covers had been read when it was in the log.
         self.changes.retain(|(index, _)| *index <= before.index);
-        for entry in node.log().iter() {
+        node.log().visit(Index::ZERO, node.log().last_index(), |entry| {
             self.note_change(&entry);
             let hash = link(self.hash, entry.term, entry.payload);
             // Whether it agrees with the others was checked when it came.
             let _ = self.put(place(entry.index, entry.term), hash, chains);
-        }
+        });
         (self.durable, self.installed) = (self.last.index, Index::ZERO);
     }
 

@@ -6,6 +6,7 @@ use super::event::{ArmedCrash, Cause, CrashKind, Fact, Outcome, RequestId};
 use super::member::{Member, PendingSync, Process, World};
 use super::network::Wire;
 use crate::ids::Index;
+use crate::log::HardState;
 use crate::node::{Decision, Effects, RaftNode, RuleName, SaveNumber};
 use crate::server::{Host, Retry, Server};
 use crate::storage::{MemDisk, Save, Storage};
@@ -17,6 +18,8 @@ struct Simulated<'a, 'w> {
     syncs: bool,
     disk: &'a mut MemDisk,
     pending: &'a mut VecDeque<PendingSync>,
+    /// The save that was just written to a disk that takes no time.
+    written: Option<SaveNumber>,
     armed: &'a mut Option<ArmedCrash>,
     world: &'a mut World<'w>,
 }
@@ -40,18 +43,22 @@ impl Host for Simulated<'_, '_> {
             return Err(CrashKind::AtSync);
         }
         self.disk.share(node.log());
-        let hard_state = self.disk.hard_state();
-        let due = self.world.recorder.now().plus(self.world.sync_ticks);
-        let due = self.pending.back().map_or(due, |before| before.due.max(due));
-        self.pending.push_back(PendingSync { save: number, end, hard_state, due });
-        if !self.syncs_at_once() {
-            self.world.recorder.note(Fact::Written { save: number, due, hard_state });
+        // Saves from when the disk took its time come first.
+        if self.syncs && self.world.sync_ticks == 0 && self.pending.is_empty() {
+            self.written = Some(number);
+        } else {
+            self.queue(number, end);
         }
         Ok(())
     }
 
+    #[inline(always)]
     fn sync(&mut self, node: &RaftNode) -> Result<Option<SaveNumber>, CrashKind> {
-        if self.syncs_at_once() { self.sync_oldest(node) } else { Ok(None) }
+        if let Some(save) = self.written.take() {
+            return self.make_durable(save, self.disk.written(), self.disk.hard_state(), node);
+        }
+        let is_last = self.syncs && self.world.sync_ticks == 0 && self.pending.len() == 1;
+        if is_last { self.sync_oldest(node) } else { Ok(None) }
     }
 
     #[inline(never)]
@@ -83,16 +90,33 @@ impl Host for Simulated<'_, '_> {
 }
 
 impl Simulated<'_, '_> {
-    /// Whether the disk takes no time, and one save waits for it: none from when it took its time is before it.
-    fn syncs_at_once(&self) -> bool {
-        self.syncs && self.world.sync_ticks == 0 && self.pending.len() == 1
+    /// A save that ends at this offset waits for the disk.
+    #[inline(never)]
+    fn queue(&mut self, save: SaveNumber, end: u64) {
+        let hard_state = self.disk.hard_state();
+        let due = self.world.recorder.now().plus(self.world.sync_ticks);
+        let due = self.pending.back().map_or(due, |before| before.due.max(due));
+        self.pending.push_back(PendingSync { save, end, hard_state, due });
+        self.world.recorder.note(Fact::Written { save, due, hard_state });
     }
 
     /// The oldest save that waits for the disk becomes durable.
+    #[inline(never)]
     fn sync_oldest(&mut self, node: &RaftNode) -> Result<Option<SaveNumber>, CrashKind> {
         let Some(PendingSync { save, end, hard_state, .. }) = self.pending.pop_front() else {
             return Ok(None);
         };
+        self.make_durable(save, end, hard_state, node)
+    }
+
+    #[inline(always)]
+    fn make_durable(
+        &mut self,
+        save: SaveNumber,
+        end: u64,
+        hard_state: HardState,
+        node: &RaftNode,
+    ) -> Result<Option<SaveNumber>, CrashKind> {
         self.disk.sync(end).map_err(|_| CrashKind::DiskFailed)?;
         if self.pending.is_empty() {
             self.disk.renew();
@@ -118,6 +142,7 @@ impl Member {
             syncs: self.syncs,
             disk: &mut self.disk,
             pending: &mut running.pending,
+            written: None,
             armed: &mut self.armed,
             world: &mut *world,
         };

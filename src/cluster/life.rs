@@ -90,7 +90,8 @@ impl Member {
 
     /// What a restart will read. Only bytes that were touched are read for it now.
     fn cache_disk_contents(&mut self) {
-        let found = self.disk.saved().map_or_else(|| self.disk.peek(), Ok);
+        let saved = if self.disk.is_as_read() { None } else { self.disk.saved() };
+        let found = saved.map_or_else(|| self.disk.peek(), Ok);
         self.process = Process::Down(found.map(Box::new));
     }
 
@@ -137,6 +138,7 @@ impl Member {
     }
 
     /// Begins to run, from what the disk gave back.
+    #[inline(always)]
     pub(super) fn start(
         &mut self,
         settings: NodeSettings,

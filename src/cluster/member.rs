@@ -7,7 +7,7 @@ use super::event::{ArmedCrash, Cause, Fact, Outcome, Refusal, RequestId};
 use super::network::Network;
 use super::trace::Recorder;
 use crate::ids::{Index, NodeId, Tick};
-use crate::log::{Config, HardState, LogPosition};
+use crate::log::{Config, HardState};
 use crate::node::{Digest, Effects, NodeSettings, RaftNode, Rules, SaveNumber};
 use crate::rng::{Purpose, SeededRng};
 use crate::server::Server;
@@ -217,26 +217,19 @@ impl Member {
         self.running().is_some_and(|running| !running.pending.is_empty())
     }
 
-    /// One tick of its own clock; tells whether it acted.
+    /// Lets one tick of its own clock pass if its node only counts it, as it mostly does. False: nothing was done.
     #[inline(always)]
-    pub(super) fn tick(&mut self, world: &mut World<'_>, effects: &mut Effects) -> bool {
-        let Some(running) = self.running_mut().filter(|running| !running.paused) else {
-            return false;
-        };
-        let node = &mut running.server.node;
-        let due = node.snapshot_due();
-        (due.is_some() || !node.pass_quiet_tick()) && self.tick_fully(due, world, effects)
+    pub(super) fn pass_quiet_tick(&mut self) -> bool {
+        let node = self.running_mut().map(|running| &mut running.server.node);
+        node.is_some_and(|node| node.snapshot_due().is_none() && node.pass_quiet_tick())
     }
 
-    /// A tick in which something may happen; `due`: the last entry of a snapshot that is to be taken.
-    #[inline(never)]
-    fn tick_fully(
-        &mut self,
-        due: Option<LogPosition>,
-        world: &mut World<'_>,
-        effects: &mut Effects,
-    ) -> bool {
-        world.recorder.about(self.id, self.life);
+    /// One tick of its own clock; tells whether it acted.
+    pub(super) fn tick(&mut self, world: &mut World<'_>, effects: &mut Effects) -> bool {
+        let Some(running) = self.running().filter(|running| !running.paused) else {
+            return false;
+        };
+        let due = running.server.node.snapshot_due();
         // Before anything else, so that whoever watches has seen every entry that is deleted.
         if let Some(last) = due {
             self.take_snapshot(Some(last.index), world, effects);

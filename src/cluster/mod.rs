@@ -19,6 +19,7 @@ pub mod settings;
 pub mod state_hash;
 pub mod step;
 mod targets;
+mod tick;
 pub mod trace;
 pub mod view;
 

@@ -10,7 +10,6 @@ use crate::ids::{NodeId, NodeMap, NodeSet, Tick};
 use crate::rng::SeededRng;
 use crate::transport::wire;
 use crate::transport::{Envelope, InFlight, MemTransport, MessageKind, MessageNumber, Transport};
-use std::collections::BTreeSet;
 use std::sync::Arc;
 
 /// The state of all links.
@@ -24,8 +23,9 @@ pub struct Network {
     pub(super) isolated: NodeSet,
     /// Nodes whose process stands still: what arrives waits.
     pub(super) paused: NodeSet,
-    pub(super) holds: BTreeSet<Traffic>,
-    pub(super) losses: BTreeSet<Traffic>,
+    /// Sorted, each once; and so are the losses.
+    pub(super) holds: Vec<Traffic>,
+    pub(super) losses: Vec<Traffic>,
     pub(super) rng: SeededRng,
     /// For how many messages the rng was not asked yet.
     pub(super) undrawn: u64,
@@ -50,8 +50,8 @@ impl Network {
             cut: Arc::new(NodeMap::new(nodes, |_| NodeSet::EMPTY)),
             isolated: NodeSet::EMPTY,
             paused: NodeSet::EMPTY,
-            holds: BTreeSet::new(),
-            losses: BTreeSet::new(),
+            holds: Vec::new(),
+            losses: Vec::new(),
             rng,
             undrawn: 0,
             last: MessageNumber(0),
@@ -61,7 +61,7 @@ impl Network {
         network
     }
 
-    /// Works out `is_plain` again: to be called whenever settings, links or nodes have changed.
+    /// Works out `is_plain` again: to be called whenever settings or links have changed.
     pub(super) fn note_whether_plain(&mut self) {
         let is_certain = !self.settings.leaves_to_chance() && !self.settings.encodes;
         let is_free = self.holds.is_empty() && self.losses.is_empty() && self.paused.is_empty();
@@ -167,7 +167,7 @@ impl Network {
     }
 
     pub(super) fn hold(&mut self, traffic: Traffic, recorder: &mut Recorder<'_>) {
-        self.holds.insert(traffic);
+        begin(&mut self.holds, traffic);
         recorder.note_all(Fact::Held(traffic));
         self.refresh();
     }
@@ -187,7 +187,7 @@ impl Network {
     }
 
     pub(super) fn lose(&mut self, traffic: Traffic, recorder: &mut Recorder<'_>) {
-        self.losses.insert(traffic);
+        begin(&mut self.losses, traffic);
         recorder.note_all(Fact::Losing(traffic));
     }
 
@@ -204,6 +204,7 @@ impl Network {
     pub(super) fn set_paused(&mut self, node: NodeId, paused: bool) {
         let changed = if paused { self.paused.insert(node) } else { self.paused.remove(node) };
         if changed {
+            self.note_whether_plain();
             self.refresh();
         }
     }
@@ -235,7 +236,7 @@ impl Network {
         recorder: &mut Recorder<'_>,
     ) {
         if let Some(place) = self.flights.place(number) {
-            note_loss(&self.flights.at(place).envelope, number, why, recorder);
+            recorder.lost(number, &self.flights.at(place).envelope, why);
             self.flights.remove(place);
         }
     }
@@ -248,6 +249,7 @@ impl Network {
         self.launch_copy(original, flight, recorder);
     }
 
+    #[inline(never)]
     fn launch_copy(
         &mut self,
         original: MessageNumber,
@@ -259,20 +261,21 @@ impl Network {
         self.launch(flight, recorder);
     }
 
+    #[inline(always)]
     fn launch(&mut self, flight: InFlight, recorder: &mut Recorder<'_>) {
         if self.is_full(&flight.envelope) {
-            note_loss(&flight.envelope, flight.number, Loss::QueueFull, recorder);
+            recorder.lost(flight.number, &flight.envelope, Loss::QueueFull);
         } else {
             self.flights.launch(flight);
         }
     }
 
     /// A link can only be full when as many messages are in flight at all, so counting them is rare.
+    #[inline(always)]
     fn is_full(&self, envelope: &Envelope) -> bool {
         let most = usize::try_from(self.settings.link_queue_max).unwrap_or(usize::MAX);
-        let on_link = |flight: &&InFlight| {
-            flight.envelope.from == envelope.from && flight.envelope.to == envelope.to
-        };
+        let link = |envelope: &Envelope| (envelope.from, envelope.to);
+        let on_link = |flight: &&InFlight| link(&flight.envelope) == link(envelope);
         self.flights.len() >= most && self.flights.iter().filter(on_link).count() >= most
     }
 
@@ -391,19 +394,18 @@ impl Network {
     ) {
         let Luck { is_lost, due, comes_twice, copy_due } = self.draw(recorder.now());
         if let Some(why) = self.loss_of(&envelope, is_lost) {
-            return note_loss(&envelope, number, why, recorder);
+            return recorder.lost(number, &envelope, why);
         }
         let held = any_matches(&self.holds, &envelope);
         let waiting = self.paused.contains(envelope.to);
         let has_bytes = self.settings.encodes && wire::fits_a_frame(&envelope.message);
         let envelope = if has_bytes { through_bytes(&envelope) } else { envelope };
         let flight = InFlight { number, envelope, sent: recorder.now(), due, held, waiting };
-        if !comes_twice {
-            return self.launch(flight, recorder);
-        }
-        let copy = InFlight { due: copy_due, ..flight.clone() };
+        let copy = comes_twice.then(|| InFlight { due: copy_due, ..flight.clone() });
         self.launch(flight, recorder);
-        self.launch_copy(number, copy, recorder);
+        if let Some(copy) = copy {
+            self.launch_copy(number, copy, recorder);
+        }
     }
 }
 
@@ -432,23 +434,22 @@ impl Traffic {
     }
 }
 
-#[inline]
-fn any_matches(traffic: &BTreeSet<Traffic>, envelope: &Envelope) -> bool {
-    let kind = || envelope.message.kind();
-    !traffic.is_empty()
-        && traffic.iter().any(|traffic| traffic.matches(envelope.from, envelope.to, kind()))
+#[inline(always)]
+fn any_matches(traffic: &[Traffic], envelope: &Envelope) -> bool {
+    let (from, to) = (envelope.from, envelope.to);
+    traffic.iter().any(|traffic| traffic.matches(from, to, envelope.message.kind()))
 }
 
-fn end(set: &mut BTreeSet<Traffic>, traffic: Option<Traffic>) -> bool {
-    match traffic {
-        Some(traffic) => set.remove(&traffic),
-        None => !std::mem::take(set).is_empty(),
+fn begin(sorted: &mut Vec<Traffic>, traffic: Traffic) {
+    if let Err(place) = sorted.binary_search(&traffic) {
+        sorted.insert(place, traffic);
     }
 }
 
-fn note_loss(envelope: &Envelope, number: MessageNumber, why: Loss, recorder: &mut Recorder<'_>) {
-    let (from, to, kind) = (envelope.from, envelope.to, envelope.message.kind());
-    recorder.note_all(Fact::Lost { number, from, to, kind, why });
+fn end(sorted: &mut Vec<Traffic>, traffic: Option<Traffic>) -> bool {
+    let before = sorted.len();
+    sorted.retain(|other| traffic.is_some_and(|traffic| traffic != *other));
+    sorted.len() < before
 }
 
 /// A message as it comes out of its bytes.

@@ -1,14 +1,15 @@
 //! What each step does to the cluster: to a node, to a message, to links, to settings.
 //!
 //! What it means for a process is in [`super::life`], for a link in [`super::network`], and how a tick passes in
-//! [`super::cluster`].
+//! `super::tick`.
 
 use super::action::{Cut, Heal, MessageAction, NetworkAction, NodeAction, Request};
 use super::bounds::check_timers;
-use super::cluster::{Cluster, Happenings, Load};
+use super::cluster::{Cluster, Happenings};
 use super::event::{Cause, CrashKind, Fact, Setting};
 use super::member::{Member, World};
 use super::step::{Idle, Performed, Step, StepError};
+use super::tick::Load;
 use crate::ids::{Index, NODES_MAX, NodeId};
 use crate::node::{ChangeKind, Effects, MemberChange, RaftNode, Role, RuleName};
 use crate::transport::MessageNumber;
@@ -26,8 +27,7 @@ impl Cluster {
             return Ok(if self.part(happenings) { Performed::Event } else { Performed::Quiet });
         }
         let done = self.perform_other(step, happenings);
-        // Requests and single messages change no link and no setting.
-        if !matches!(step, Step::Submit(..) | Step::Message(..)) {
+        if matches!(step, Step::Network(_) | Step::Isolate(_) | Step::Set(_)) {
             self.network.note_whether_plain();
         }
         done

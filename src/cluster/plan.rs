@@ -177,11 +177,8 @@ impl Plan {
         let Some(step) = self.next(cluster)? else {
             return Ok(Progress::Done);
         };
-        let performed = cluster.perform(&step, happenings).map_err(ActionError::Step);
-        if performed.is_err() {
-            self.rest = Rest::Nothing;
-        }
-        let performed = performed?;
+        let performed =
+            cluster.perform(&step, happenings).inspect_err(|_| self.rest = Rest::Nothing)?;
         self.note(performed, cluster);
         self.last = Some((step, performed));
         Ok(Progress::More)

@@ -3,7 +3,7 @@
 //! Saved sessions hold that number, so the way it is computed is part of their format. It covers all of an event but
 //! the rule that is off, which follows from the rest of the run.
 
-use super::event::{Cause, EventId, Fact, FactKind, MessageSummary, Stamped};
+use super::event::{Cause, EventId, Fact, FactKind, Loss, MessageSummary, Stamped};
 use crate::hash::{Mixer, WordHasher};
 use crate::ids::{Index, NodeId, Tick};
 use crate::log::HardState;
@@ -22,6 +22,8 @@ pub struct TraceHash(pub u64);
 pub(super) struct Trace {
     pub(super) hash: TraceHash,
     pub(super) last: EventId,
+    /// Whether the hash stays as it is: see [`super::Cluster::without_trace_hash`].
+    pub(super) is_unhashed: bool,
 }
 
 /// Takes facts during one step, in the order they are decided.
@@ -103,8 +105,12 @@ impl<'a> Recorder<'a> {
 
     /// Takes a fact about the whole cluster, whichever node is at work.
     pub(super) fn note_all(&mut self, fact: Fact) {
-        let Stamp { tick, cause, .. } = self.stamp;
-        Recorder::new(self.out, self.trace, tick, None, cause).note(fact);
+        self.about_all().note(fact);
+    }
+
+    #[inline(always)]
+    fn about_all(&mut self) -> Recorder<'_> {
+        Recorder::new(self.out, self.trace, self.stamp.tick, None, self.stamp.cause)
     }
 
     /// Takes what the node at work has decided.
@@ -151,6 +157,13 @@ impl<'a> Recorder<'a> {
         record!(self, Delivered { number, from, kind });
     }
 
+    /// A message is lost, whichever node is at work.
+    #[inline(never)]
+    pub(super) fn lost(&mut self, number: MessageNumber, envelope: &Envelope, why: Loss) {
+        let (from, to, kind) = (envelope.from, envelope.to, envelope.message.kind());
+        record!(self.about_all(), Lost { number, from, to, kind, why });
+    }
+
     /// One of its saves has become durable.
     #[inline(always)]
     pub(super) fn durable(&mut self, save: SaveNumber, hard_state: HardState, through: Index) {
@@ -171,11 +184,15 @@ impl<'a> Recorder<'a> {
 
     #[inline(always)]
     fn fold(&mut self, id: EventId, fact: impl Hash) {
+        self.trace.last = id;
+        if self.trace.is_unhashed {
+            return;
+        }
         let (words, hash) = (self.stamp.words.and(fact), self.trace.hash.0);
         let sum = words.sum.wrapping_add(id.0.wrapping_mul(Weighed::NOTHING.next_weight));
         // The upper half of a product depends on every bit of the word, the lower half does not.
         let hash = (hash.rotate_left(5) ^ sum ^ sum.rotate_left(32)).wrapping_mul(FOLD);
-        *self.trace = Trace { hash: TraceHash(hash), last: id };
+        self.trace.hash = TraceHash(hash);
     }
 
     #[inline(always)]

@@ -62,6 +62,7 @@ impl Coverage {
     }
 
     /// Takes an event, each once and in order.
+    #[inline(always)]
     pub(super) fn observe(&mut self, event: &Stamped) {
         match &event.fact {
             // By far the most.
@@ -91,6 +92,7 @@ impl Coverage {
         }
     }
 
+    #[inline(never)]
     fn crashed(&mut self, slot: usize, how: CrashKind, tick: Tick) {
         match how {
             CrashKind::AtSync => self.marks.hit(Mark::CrashBeforeSync),
@@ -104,6 +106,7 @@ impl Coverage {
         }
     }
 
+    #[inline(always)]
     fn protocol(&mut self, slot: usize, event: &Event, cause: Cause) {
         match *event {
             Event::Campaign { term, .. } => self.campaign(slot, term),
@@ -147,6 +150,7 @@ impl Coverage {
         }
     }
 
+    #[inline(never)]
     fn campaign(&mut self, slot: usize, term: Term) {
         if let Some(before) = self.elections.get(&Term(term.0.saturating_sub(1))) {
             let is_split = !before.is_won && before.candidates.len() >= 2;
@@ -169,6 +173,7 @@ impl Coverage {
         election.candidates.insert(NodeId::at_slot(slot));
     }
 
+    #[inline(never)]
     fn granted(&mut self, slot: usize, to: NodeId, term: Term) {
         let seen = &mut self.nodes[slot];
         if seen.granted == Some((term, to)) && to.slot() != slot {
@@ -185,6 +190,7 @@ impl Coverage {
         }
     }
 
+    #[inline(never)]
     fn won(&mut self, slot: usize, term: Term, last: LogPosition) {
         self.leaders_won += 1;
         self.elections.entry(term).or_default().is_won = true;
@@ -208,6 +214,7 @@ impl Coverage {
         }
     }
 
+    #[inline(never)]
     fn answered(&mut self, request: RequestId, outcome: &Outcome) {
         let entry = self.entries.remove(&request);
         match outcome {

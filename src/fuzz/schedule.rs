@@ -162,8 +162,7 @@ impl Moment<'_> {
     /// A node; more often than the others the one that leads.
     fn target(&mut self) -> NodeId {
         let (node, at_leader) = (self.node(), self.rng.range(0..=2) == 0);
-        let leader = self.cluster.leader().filter(|_| at_leader);
-        leader.unwrap_or(node)
+        at_leader.then(|| self.cluster.leader()).flatten().unwrap_or(node)
     }
 
     /// This ends what begins now, after a while.

@@ -4,7 +4,7 @@ use super::coverage::Coverage;
 use super::goals::Goal;
 use crate::check::{Checker, Invariant};
 use crate::cluster::{
-    Action, Cluster, ClusterView, Happenings, NodeView, Plan, Progress, Setup, Stamped,
+    Action, Cluster, ClusterView, Happenings, NodeView, Plan, Progress, Setup, Stamped, Step,
 };
 use crate::ids::{NodeId, NodeSet};
 use crate::node::Role;
@@ -74,31 +74,33 @@ impl Sought {
 /// What was done, without what turned out to be impossible.
 #[derive(Debug)]
 pub(super) struct Done {
-    /// All of it, or only the last one.
-    actions: Vec<Action>,
+    /// All of it; `None` where nobody will ask for it.
+    actions: Option<Vec<Action>>,
     pub(super) count: usize,
-    keeps_all: bool,
+    ends_with_ticks: bool,
 }
 
 impl Done {
     /// All of it; none where it was not kept.
     pub(super) fn all(self) -> Vec<Action> {
-        if self.keeps_all { self.actions } else { Vec::new() }
+        self.actions.unwrap_or_default()
     }
 
-    /// Notes one more action; where ticks are joined, those that follow others are one with them.
-    fn note(&mut self, action: Action, joins_ticks: bool) {
-        if let (Some(Action::Tick(before)), Action::Tick(more), true) =
-            (self.actions.last_mut(), &action, joins_ticks)
-        {
-            *before += more;
-            return;
+    fn note(&mut self, action: impl FnOnce() -> Option<Action>) {
+        if let Some(actions) = &mut self.actions {
+            actions.extend(action());
         }
-        if !self.keeps_all {
-            self.actions.clear();
+        (self.count, self.ends_with_ticks) = (self.count + 1, false);
+    }
+
+    /// `joins`: ticks that follow others are one action with them.
+    fn note_ticks(&mut self, ticks: u64, joins: bool) {
+        if !(joins && self.ends_with_ticks) {
+            self.note(|| Some(Action::Tick(ticks)));
+        } else if let Some([.., Action::Tick(before)]) = self.actions.as_deref_mut() {
+            *before += ticks;
         }
-        self.actions.push(action);
-        self.count += 1;
+        self.ends_with_ticks = true;
     }
 }
 
@@ -127,7 +129,7 @@ pub(super) struct Trial<'a> {
 impl<'a> Trial<'a> {
     /// `keeps_done`: somebody will ask for all that was done.
     pub(super) fn new(setup: &Setup, sought: &'a Sought, keeps_done: bool) -> Self {
-        let cluster = Cluster::new(setup.clone());
+        let cluster = Cluster::new(setup.clone()).without_trace_hash();
         let awaited = match sought {
             Sought::Holds(condition) => Some(condition),
             Sought::Any | Sought::OneOf(_) => None,
@@ -140,7 +142,7 @@ impl<'a> Trial<'a> {
             checker: Checker::new(cluster.view()),
             coverage: Coverage::new(setup.nodes),
             cluster,
-            done: Done { actions: Vec::new(), count: 0, keeps_all: keeps_done },
+            done: Done { actions: keeps_done.then(Vec::new), count: 0, ends_with_ticks: false },
             missed: None,
             reached: None,
             events: 0,
@@ -179,40 +181,74 @@ impl<'a> Trial<'a> {
     /// Carries out an action, or nothing of it where it is impossible or the run is over, and hears every event. While
     /// a condition is looked for, several ticks are as many actions.
     pub(super) fn act_and_hear(&mut self, action: Action, hear: &mut impl FnMut(&Stamped)) {
-        let ticks = match action {
-            Action::Tick(ticks) if self.awaited.is_some() => ticks,
-            _ => return self.act_wholly(action, hear),
-        };
-        for _ in 0..ticks {
-            self.act_wholly(Action::Tick(1), hear);
+        match action {
+            _ if self.is_over => {}
+            Action::Tick(ticks) if self.awaited.is_some() => {
+                (0..ticks).for_each(|_| self.pass(1, hear));
+            }
+            Action::Tick(ticks) => self.pass(ticks, hear),
+            // Most others are one step, and need no plan.
+            action => match Step::try_from(action) {
+                Ok(step) => self.take(&step, hear),
+                Err(action) => self.follow_plan(action, hear),
+            },
         }
     }
 
-    fn act_wholly(&mut self, action: Action, hear: &mut impl FnMut(&Stamped)) {
+    fn take(&mut self, step: &Step, hear: &mut impl FnMut(&Stamped)) {
+        if self.perform(step, hear) {
+            self.done.note(|| step.action());
+        }
+        self.end_action();
+    }
+
+    /// Lets ticks pass, and stops early if the run is over. No other action is left half done, or no play could end as
+    /// the run does.
+    fn pass(&mut self, ticks: u64, hear: &mut impl FnMut(&Stamped)) {
         if self.is_over {
             return;
         }
+        let from = self.view().now();
+        let end = from.plus(ticks);
+        while self.cluster.is_mid_tick() || self.view().now() < end && !self.is_over {
+            self.perform(&Step::Part, hear);
+        }
+        self.done.note_ticks(self.view().now().0 - from.0, self.awaited.is_some());
+        self.end_action();
+    }
+
+    /// Tells whether the step was possible.
+    #[inline(always)]
+    fn perform(&mut self, step: &Step, hear: &mut impl FnMut(&Stamped)) -> bool {
+        let was_possible = self.cluster.perform(step, &mut self.happenings).is_ok();
+        if !self.happenings.events.is_empty() {
+            self.check(hear);
+        }
+        was_possible
+    }
+
+    #[inline(never)]
+    fn follow_plan(&mut self, action: Action, hear: &mut impl FnMut(&Stamped)) {
         let Ok(plan) = &mut Plan::new(&action, &self.cluster) else {
             return;
         };
-        let (from, passes_time) = (self.view().now().0, matches!(action, Action::Tick(_)));
         let was_possible = loop {
             let progress = plan.advance(&mut self.cluster, &mut self.happenings);
             if !self.happenings.events.is_empty() {
                 self.check(hear);
             }
-            match progress {
-                // An action is never left half done, or no play could end as the run does. But ticks can be counted.
-                Ok(_) if self.is_over && passes_time && !self.cluster.is_mid_tick() => break true,
-                Ok(Progress::More) if !plan.is_done(&self.cluster) => {}
-                Ok(_) => break true,
-                Err(_) => break false,
+            if progress != Ok(Progress::More) || plan.is_done(&self.cluster) {
+                break progress.is_ok();
             }
         };
         if was_possible {
-            let done = if passes_time { Action::Tick(self.view().now().0 - from) } else { action };
-            self.done.note(done, self.awaited.is_some());
+            self.done.note(|| Some(action));
         }
+        self.end_action();
+    }
+
+    #[inline(always)]
+    fn end_action(&mut self) {
         self.look();
         // To add it up takes as long as a short action.
         self.acted += 1;
@@ -235,6 +271,7 @@ impl<'a> Trial<'a> {
 
     /// The memory that the run takes, in bytes, about. Lists may be half empty. What was done counts also where it is not
     /// kept, so that a seed is full at the same step in a search and by itself.
+    #[inline(never)]
     fn bytes(&self) -> u64 {
         let view = self.view();
         let done = self.done.count * size_of::<Action>();
@@ -248,6 +285,7 @@ impl<'a> Trial<'a> {
         self.act_and_hear(action, &mut |_| {});
     }
 
+    #[inline(never)]
     fn check(&mut self, hear: &mut impl FnMut(&Stamped)) {
         let view = self.cluster.view();
         let events = &self.happenings.events;

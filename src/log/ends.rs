@@ -3,6 +3,7 @@
 //! While all are of one length, as in many a log, that length says it all: a single entry needs no list, and a million
 //! of them take not a byte more. Knows nothing of what entries are. Read [`super::entry`] next.
 
+use crate::room::trim;
 use std::ops::Range;
 
 /// The ends of entries, in order.
@@ -97,7 +98,7 @@ impl Ends {
     }
 
     pub(super) fn shrink(&mut self) {
-        self.listed.shrink_to_fit();
+        trim(&mut self.listed);
     }
 
     fn alike(&self) -> Option<u32> {

@@ -6,6 +6,7 @@
 use super::ends::{Ends, position};
 use crate::hash::hash_of;
 use crate::ids::{Index, NodeId, Term};
+use crate::room::{append, trim};
 use serde::Serialize;
 use std::hash::{Hash, Hasher};
 use std::ops::Range;
@@ -132,7 +133,7 @@ impl Chunk {
     #[inline]
     pub(crate) fn push(&mut self, term: Term, payload: &[u8]) {
         self.expect_term(term);
-        self.bytes.extend_from_slice(payload);
+        append(&mut self.bytes, payload);
         self.ends.push(payload.len());
     }
 
@@ -145,7 +146,7 @@ impl Chunk {
         } else {
             self.push_runs(other, from, to);
         }
-        self.bytes.extend_from_slice(&other.bytes[other.end(from)..other.end(to)]);
+        append(&mut self.bytes, &other.bytes[other.end(from)..other.end(to)]);
     }
 
     #[inline(never)]
@@ -177,7 +178,7 @@ impl Chunk {
 
     pub(crate) fn shrink(&mut self) {
         self.ends.shrink();
-        self.bytes.shrink_to_fit();
+        trim(&mut self.bytes);
     }
 
     pub(super) fn term_at(&self, at: usize) -> Term {
@@ -318,7 +319,7 @@ impl Entries {
     }
 
     /// Puts copies of the entries after those of a chunk.
-    #[inline]
+    #[inline(always)]
     pub(crate) fn append_to(&self, chunk: &mut Chunk) {
         for piece in self.pieces() {
             let (from, to) = piece.ends();

@@ -92,6 +92,8 @@ impl RaftNode {
             membership,
             settings,
             rules,
+            // It only says whether a tick may take a short cut.
+            has_broken_rules: _,
             hard,
             log,
             snapshot,

@@ -99,20 +99,26 @@ impl Membership {
     /// What a log says of which nothing is known to be committed; `before` holds where it says nothing.
     pub(super) fn of(rules: Rules, before: Members, log: &RaftLog) -> Self {
         let mut membership = Self { now: before, before, in_log: Vec::new() };
-        membership.extend(&log.slice(log.first_index(), u64::MAX, usize::MAX));
+        log.visit(Index::ZERO, log.last_index(), |entry| {
+            membership.take(entry.index, entry.payload.as_bytes());
+        });
         membership.now = membership::in_force(rules, membership.last(), before);
         membership
     }
 
     /// Takes the configurations among entries at the end of the log; tells whether there are any.
+    #[inline(always)]
     fn extend(&mut self, entries: &Entries) -> bool {
         let known = self.in_log.len();
-        entries.visit_payloads(|index, payload| {
-            if let Some(members) = members_of(payload) {
-                self.in_log.push((index, members));
-            }
-        });
+        entries.visit_payloads(|index, payload| self.take(index, payload));
         self.in_log.len() > known
+    }
+
+    #[inline(always)]
+    fn take(&mut self, index: Index, payload: &[u8]) {
+        if let Some(members) = members_of(payload) {
+            self.in_log.push((index, members));
+        }
     }
 
     /// The log begins behind this index.
@@ -219,6 +225,7 @@ impl RaftNode {
     }
 
     /// Entries have come to the end of the log: a configuration among them counts at once.
+    #[inline(always)]
     pub(super) fn take_members(
         &mut self,
         entries: &Entries,
@@ -231,6 +238,7 @@ impl RaftNode {
     }
 
     /// Goes by the members that count now.
+    #[inline(never)]
     pub(super) fn look_at_members(&mut self, why: MembersCause, effects: &mut Effects) {
         let (last, committed) = (self.membership.last(), self.membership.at(self.commit_index));
         let (now, off) = self.rules.judge(|rules| membership::in_force(rules, last, committed));

@@ -34,6 +34,8 @@ pub struct RaftNode {
     pub(super) membership: Membership,
     pub(super) settings: NodeSettings,
     pub(super) rules: Rules,
+    /// Whether a rule was ever off in this life. If not, every input has left nothing to save or apply.
+    pub(super) has_broken_rules: bool,
     // Persistent state (Figure 2), as it is in memory.
     pub(super) hard: HardState,
     pub(super) log: RaftLog,
@@ -112,6 +114,7 @@ impl RaftNode {
             membership: Membership::of(identity.rules, before, &log),
             settings: identity.settings,
             rules: identity.rules,
+            has_broken_rules: identity.rules != Rules::ALL,
             hard,
             log,
             snapshot: recovered.snapshot,
@@ -143,7 +146,7 @@ impl RaftNode {
         let is_quiet = match &self.state {
             RoleState::Leader(leadership) => self.leads_quietly(leadership),
             _ => self.timer.is_none_or(|timer| timer.left > 1),
-        } && self.is_settled();
+        } && !self.has_broken_rules;
         if is_quiet {
             self.count_tick();
         }
@@ -154,10 +157,10 @@ impl RaftNode {
     #[inline(always)]
     fn count_tick(&mut self) {
         self.recent_peers.tick(self.settings.election_ticks_min());
-        match &mut self.state {
-            RoleState::Leader(leadership) => return leadership.silent += 1,
-            RoleState::Follower { silent } => *silent += 1,
-            RoleState::Candidate | RoleState::PreCandidate => {}
+        if let RoleState::Follower { silent } = &mut self.state {
+            *silent += 1;
+        } else if let RoleState::Leader(leadership) = &mut self.state {
+            return leadership.silent += 1;
         }
         if let Some(timer) = &mut self.timer {
             timer.left = timer.left.saturating_sub(1);
@@ -215,6 +218,7 @@ impl RaftNode {
     /// Puts other rules in force.
     pub fn set_rules(&mut self, rules: Rules) {
         self.rules = rules;
+        self.has_broken_rules |= rules != Rules::ALL;
     }
 
     /// Goes by other settings. A timer that runs is drawn anew where its range is another one.
@@ -273,6 +277,7 @@ impl RaftNode {
     }
 
     /// The save of this number, and all before it, are durable.
+    #[inline(always)]
     pub fn persisted(&mut self, number: SaveNumber, effects: &mut Effects) {
         self.saves.persisted(number);
         if self.is_leading() {

@@ -59,6 +59,7 @@ pub struct Waiting {
 
 impl Server {
     /// A server that starts, with what its store holds.
+    #[inline(always)]
     pub fn new(node: RaftNode, store: Store) -> Self {
         Self {
             node,
@@ -178,7 +179,7 @@ impl Server {
     }
 
     /// Every step in order; gives the last save that is durable by now.
-    #[inline(never)]
+    #[inline(always)]
     fn one_round<H: Host>(
         &mut self,
         effects: &mut Effects,
@@ -196,12 +197,16 @@ impl Server {
             host.write(*number, save, &self.node)?;
             effects.save = None;
         }
-        self.send_or_keep(&mut effects.messages, host)?;
+        // A follower's one answer need not go through the outbox if the disk takes no time.
+        if !matches!(&effects.messages[..], [only] if !self.is_due(only.departure)) {
+            self.send_or_keep(&mut effects.messages, host)?;
+        }
         let synced = host.sync(&self.node)?;
         self.synced = synced.unwrap_or(self.synced);
         if !self.outbox.is_empty() {
             self.release(host)?;
         }
+        self.send_or_keep(&mut effects.messages, host)?;
         if let Some(snapshot) = effects.installed.take() {
             self.install(&snapshot, host);
         }
@@ -300,6 +305,7 @@ impl Server {
     }
 
     /// Sends what has waited for the disk long enough. What waits for no save still waits after what does.
+    #[inline(never)]
     fn release<H: Host>(&mut self, host: &mut H) -> Result<(), H::End> {
         while self.outbox.front().is_some_and(|next| self.is_due(next.departure))
             && let Some(outgoing) = self.outbox.pop_front()

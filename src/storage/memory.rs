@@ -128,6 +128,11 @@ impl MemDisk {
         self.is_damaged
     }
 
+    /// Whether the file is what it was when it was last read back, so that reading it again costs next to nothing.
+    pub(crate) fn is_as_read(&self) -> bool {
+        self.known.as_ref().is_some_and(|known| known.length == self.written)
+    }
+
     /// Gives the disk a flaw, or takes it away.
     pub fn set_flaw(&mut self, flaw: Option<DiskFlaw>) {
         self.flaw = flaw;
@@ -143,7 +148,7 @@ impl MemDisk {
         let length = usize::try_from(self.written - offset).unwrap_or_default();
         let mut bytes = Vec::with_capacity(length);
         let first = self.pieces.partition_point(|piece| piece.end() <= offset);
-        let open = self.open.clone().seal();
+        let open = self.open.as_piece();
         for piece in self.pieces.iter_from(first).chain(&open) {
             piece.render(self.salt, &mut bytes);
         }
@@ -158,7 +163,7 @@ impl MemDisk {
     /// What [`Self::peek`] gives, told by the saves and not by their bytes, whose memory the log shares. `None` where
     /// bytes were touched or the disk has a flaw: there only reading tells.
     pub fn saved(&self) -> Option<Recovered> {
-        let open = self.open.clone().seal();
+        let open = self.open.as_piece();
         let mut found = Recovered::default();
         // The first piece is the head of the file.
         for piece in self.pieces.iter_from(1).chain(&open) {
@@ -263,20 +268,26 @@ impl MemDisk {
     }
 
     /// What the file says, as a server hears it and as it stands there; `None` if it is to be made anew.
-    fn read(&self) -> Result<(Recovered, Option<Reading>), StorageError> {
-        let (mut bytes, reading) = if let Some(known) = &self.known {
-            let bytes = self.bytes_from(known.length);
-            let reading = wal::read_on(Reading::clone(known), &bytes, self.strictness)?;
-            (bytes, reading)
-        } else {
-            let (bytes, found) = flaw::recover(self.bytes(), self.strictness, self.flaw);
-            match found? {
-                Recovery::NeverMade => return Ok((Recovered::default(), None)),
-                Recovery::Opened(reading) => (bytes, *reading),
+    #[inline(always)]
+    fn read(&self) -> Result<(Recovered, Option<Arc<Reading>>), StorageError> {
+        let (mut bytes, reading) = match &self.known {
+            Some(known) if self.is_as_read() => (Vec::new(), Arc::clone(known)),
+            Some(known) => {
+                let bytes = self.bytes_from(known.length);
+                let reading = wal::read_on(Reading::clone(known), &bytes, self.strictness)?;
+                (bytes, Arc::new(reading))
+            }
+            None => {
+                let (bytes, found) = flaw::recover(self.bytes(), self.strictness, self.flaw);
+                match found? {
+                    Recovery::NeverMade => return Ok((Recovered::default(), None)),
+                    Recovery::Opened(reading) => (bytes, reading.into()),
+                }
             }
         };
         let snapshot = self.snapshot_of(&reading)?;
-        let torn = usize::try_from(reading.torn_bytes).unwrap_or_default();
+        // A tail that was torn when the file was last read is gone.
+        let torn = usize::try_from(reading.torn_bytes).unwrap_or_default().min(bytes.len());
         let cut = (torn > 0)
             .then(|| TornTail { at: reading.length, bytes: bytes.split_off(bytes.len() - torn) });
         let recovered = Recovered {
@@ -346,6 +357,9 @@ impl MemDisk {
     /// Ends the open run; the next one begins at its end.
     #[inline(never)]
     pub(super) fn seal(&mut self) {
+        if self.open.is_empty() {
+            return;
+        }
         let next = self.open.successor();
         let open = std::mem::replace(&mut self.open, next);
         self.pieces.extend(open.seal());
@@ -355,6 +369,9 @@ impl MemDisk {
     pub(super) fn truncate(&mut self, length: u64) {
         self.known.take_if(|known| known.length > length);
         self.seal();
+        if length == self.written {
+            return;
+        }
         let whole = self.pieces.partition_point(|piece| piece.end() <= length);
         let cut = self.pieces.get(whole).cloned();
         self.pieces.truncate(whole);
@@ -398,7 +415,7 @@ impl Storage for MemDisk {
             self.truncate(reading.length);
         }
         // A driver with a flaw reads everything, since what it makes of the rest can depend on it.
-        self.known = self.flaw.is_none().then(|| Arc::new(reading));
+        self.known = self.flaw.is_none().then_some(reading);
         self.synced = self.written;
         self.hard_state = recovered.hard_state;
         self.snapshots = recovered.snapshot.iter().cloned().collect();

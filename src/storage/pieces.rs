@@ -12,6 +12,7 @@ use crate::log::wal::{
 };
 use crate::log::wire::{CONTROL, PAYLOAD_MIN, PLACE_BYTES, Record, SaveMark};
 use crate::log::{Chunk, Entries, HardState, RaftLog};
+use crate::room::trim;
 use crate::snapshot::Snapshot;
 use std::ops::Range;
 use std::sync::Arc;
@@ -148,8 +149,8 @@ impl Outlines {
     }
 
     fn shrink(&mut self) {
-        self.groups.shrink_to_fit();
-        self.hard_states.shrink_to_fit();
+        trim(&mut self.groups);
+        trim(&mut self.hard_states);
     }
 }
 
@@ -270,9 +271,18 @@ impl OpenRun {
             || self.outlines.saves >= Self::SAVES_MAX
     }
 
+    pub(super) fn is_empty(&self) -> bool {
+        self.outlines.saves == 0
+    }
+
+    /// The run that it would become now, if it has a save.
+    pub(super) fn as_piece(&self) -> Option<Piece> {
+        if self.is_empty() { None } else { self.clone().seal() }
+    }
+
     /// The run that it has become, if it has a save.
     pub(super) fn seal(mut self) -> Option<Piece> {
-        if self.outlines.saves == 0 {
+        if self.is_empty() {
             return None;
         }
         self.chunk.shrink();

@@ -96,6 +96,7 @@ impl MemTransport {
     }
 
     /// Takes a message; its number must be above all before.
+    #[inline(always)]
     pub fn launch(&mut self, flight: InFlight) {
         let number = flight.number;
         self.admit(number, flight.is_deliverable().then_some(flight.due));

@@ -1,0 +1,173 @@
+//! How a tick passes: in parts, each of which ends with an event, so that a person can stop between any two.
+
+use super::action::{Asked, Request};
+use super::cluster::{Cluster, Happenings};
+use super::event::Cause;
+use super::member::Member;
+use crate::ids::NodeId;
+
+/// How far the present tick has come. The parts of a tick have one order: disks, messages, clocks, clients.
+#[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
+pub(super) enum Phase {
+    /// Between two ticks.
+    Rest,
+    Syncs {
+        /// The first member that is still to be looked at.
+        from: NodeId,
+    },
+    Deliveries,
+    Clocks {
+        from: NodeId,
+        /// How many ticks of this member's own clock are still to come; none: not asked yet.
+        left: Option<u64>,
+    },
+}
+
+/// A client that submits by itself.
+#[derive(Clone, Copy, Hash, Debug)]
+pub(super) struct Load {
+    pub(super) every: u64,
+    countdown: u64,
+    sent: u64,
+}
+
+impl Load {
+    pub(super) fn new(every: u64) -> Self {
+        Self { every, countdown: every, sent: 0 }
+    }
+
+    #[inline(never)]
+    fn next_writes(&mut self, count: u64) -> Request {
+        self.countdown = self.every;
+        let writes = (0..count).map(|_| {
+            self.sent += 1;
+            let (key, value) = (format!("load{}", self.sent), format!("v{}", self.sent));
+            Request::Set { key: key.as_bytes().into(), value: value.as_bytes().into() }
+        });
+        Request::Together(writes.collect())
+    }
+}
+
+impl Cluster {
+    /// Whether a tick has begun and not ended.
+    pub fn is_mid_tick(&self) -> bool {
+        self.phase != Phase::Rest
+    }
+
+    /// The world's tick goes on to the next event, or to its end; tells whether there was an event.
+    #[inline(always)]
+    pub(super) fn part(&mut self, happenings: &mut Happenings) -> bool {
+        // Most parts deliver a message.
+        matches!(self.phase, Phase::Deliveries) && self.deliver_next(happenings)
+            || self.next_event(happenings)
+    }
+
+    /// Goes through the phases, from the present one on.
+    #[inline(never)]
+    fn next_event(&mut self, happenings: &mut Happenings) -> bool {
+        if self.phase == Phase::Rest {
+            self.now = self.now.plus(1);
+            self.work += self.members.values().len() as u64;
+            self.phase = Phase::Syncs { from: NodeId(1) };
+        }
+        if let Phase::Syncs { from } = self.phase {
+            if self.sync_next(from, happenings) {
+                return true;
+            }
+            self.phase = Phase::Deliveries;
+        }
+        if self.phase == Phase::Deliveries {
+            if self.deliver_next(happenings) {
+                return true;
+            }
+            self.phase = Phase::Clocks { from: NodeId(1), left: None };
+        }
+        if let Phase::Clocks { from, left } = self.phase
+            && self.clocks_next(from, left, happenings)
+        {
+            return true;
+        }
+        self.phase = Phase::Rest;
+        self.load_next(happenings)
+    }
+
+    /// The members' own clocks go on, in node order, up to the first that makes its node act; tells whether one did.
+    /// `left`: how many ticks of the first are still to come, if it has begun.
+    #[inline(always)]
+    fn clocks_next(
+        &mut self,
+        from: NodeId,
+        left: Option<u64>,
+        happenings: &mut Happenings,
+    ) -> bool {
+        if left.is_some_and(|left| left > 0 && self.tick_clock(from, left, happenings)) {
+            return true;
+        }
+        let mut next = from.slot() + usize::from(left.is_some());
+        while let Some(member) = self.members.values_mut().into_slice().get_mut(next) {
+            next += 1;
+            if !member.is_awake() {
+                continue;
+            }
+            let member = member.change();
+            let (node, mut ticks) = (member.id, member.clock.ticks_due());
+            while ticks > 0 && member.pass_quiet_tick() {
+                ticks -= 1;
+            }
+            if ticks > 0 && self.tick_clock(node, ticks, happenings) {
+                return true;
+            }
+        }
+        false
+    }
+
+    /// The same for so many ticks of one member, whose node may have something to do.
+    #[inline(never)]
+    fn tick_clock(&mut self, node: NodeId, ticks: u64, happenings: &mut Happenings) -> bool {
+        let mut acted = None;
+        self.with_context(Cause::Tick, happenings, |context| {
+            context.member(node, |member, world, effects| {
+                acted = (0..ticks).rev().find(|_| member.tick(world, effects));
+            });
+        });
+        if acted.is_some() {
+            self.phase = Phase::Clocks { from: node, left: acted };
+        }
+        acted.is_some()
+    }
+
+    fn sync_next(&mut self, from: NodeId, happenings: &mut Happenings) -> bool {
+        let mut members = self.members.values().as_slice()[from.slot()..].iter();
+        let Some(due) = members.find(|member| member.sync_is_due(self.now)).map(|member| member.id)
+        else {
+            return false;
+        };
+        self.phase = Phase::Syncs { from: due };
+        self.with_context(Cause::Tick, happenings, |context| {
+            context.member(due, Member::sync_oldest);
+        });
+        true
+    }
+
+    #[inline(always)]
+    fn deliver_next(&mut self, happenings: &mut Happenings) -> bool {
+        let due = self.network.flights.place_of_next(self.now);
+        if let Some(place) = due {
+            self.deliver(place, happenings);
+        }
+        due.is_some()
+    }
+
+    fn load_next(&mut self, happenings: &mut Happenings) -> bool {
+        let Some(load) = &mut self.load else {
+            return false;
+        };
+        load.countdown -= 1;
+        if load.countdown > 0 {
+            return false;
+        }
+        let request = load.next_writes(self.network.settings.burst);
+        self.submit(Asked::Leader, &request, happenings);
+        true
+    }
+}
