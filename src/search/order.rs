@@ -1,9 +1,10 @@
-//! Two moves that lead to the same state in either order are made in one order only.
+//! Spares a walk one of the two orders in which two moves lead to the same state. Knows no goal; read [`super::walk`]
+//! next.
 //!
 //! If `a` comes before `b` among the moves of a state and the two commute, then `b; a` ends where `a; b` did, and a
 //! walk that goes breadth-first has been there. So after `b` it leaves `a` out, and misses no state. Moves commute if
-//! they happen at different servers and neither takes away what the other needs: while clocks stand, the order of the
-//! messages in flight makes no difference.
+//! they happen at different servers and neither takes away what the other needs. Their messages are then in flight in a
+//! different order, which the state hash ignores.
 
 use super::moves::{Bounds, Move, MoveKind, Moves};
 use crate::cluster::ClusterView;
@@ -15,7 +16,7 @@ use crate::transport::MessageNumber;
 pub(super) struct LastMove {
     by: Move,
     reach: Reach,
-    /// Messages after this one were sent by it.
+    /// The newest message in flight before the move. Any newer one exists only because of the move.
     newest: Option<MessageNumber>,
 }
 
@@ -56,7 +57,7 @@ impl LastMove {
         let reach = Reach::of(next, view);
         let is_new = matches!(reach, Reach::Arrival { .. } | Reach::Message { .. })
             && Some(MessageNumber(next.what)) > self.newest;
-        !is_new && (reach.spares(self.reach) || self.reach.spares(reach))
+        !is_new && (reach.commutes_with(self.reach) || self.reach.commutes_with(reach))
     }
 }
 
@@ -77,13 +78,13 @@ impl Reach {
             }
             MoveKind::Isolate => Self::Links(node),
             MoveKind::Crash => Self::Crash(node),
-            // Clients among them: what they write depends on who came first.
+            // Requests too: each is numbered, and its number is the value that it writes.
             _ => Self::Anything,
         }
     }
 
-    /// Whether two moves commute, for one of the two ways to pair them.
-    fn spares(self, other: Self) -> bool {
+    /// Whether two moves commute. The table lists each pair once, so the caller asks both ways.
+    fn commutes_with(self, other: Self) -> bool {
         use Reach::{Arrival, Crash, Links, Message, Server};
         match (self, other) {
             (
@@ -101,11 +102,11 @@ impl Reach {
     }
 }
 
-/// Whether the order of moves can be chosen from here on, as long as the network stays predictable. A crash that waits
-/// for its moment reaches further than the move that brings it about, and a bound on the messages in flight may allow
-/// one order and not the other.
+/// Whether a walk from this state may leave orders out, for as long as its network stays predictable. It may not if a
+/// crash is armed, since any move can then lose messages; nor if the bounds could allow one order and not the other.
 pub(super) fn can_choose(moves: &Moves, view: ClusterView<'_>) -> bool {
     moves.bounds.in_flight == Bounds::NONE.in_flight
+        && moves.bounds.hold(view)
         && view.network().is_predictable()
         && view.nodes().all(|node| node.armed().is_none())
 }

@@ -291,7 +291,7 @@ impl<G: Goal> Walk<G> {
 
     /// Makes a move in a world; `None` where nothing could be done, otherwise whether the goal is reached.
     fn make(&mut self, world: &mut World<G::Memory>, by: Move) -> Option<bool> {
-        world.last = Some(LastMove::new(by, world.cluster.view()));
+        world.last = self.takes_one_order.then(|| LastMove::new(by, world.cluster.view()));
         let (goal, memory) = (&self.goal, &mut world.memory);
         let mut see = |view: ClusterView<'_>, events: &[Stamped]| goal.see(memory, view, events);
         if !by.make(&mut world.cluster, &mut self.happened, &mut see) {

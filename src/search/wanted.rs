@@ -125,11 +125,17 @@ impl Goal for Wanted {
     }
 
     fn minds_order(&self) -> bool {
-        // Such a condition is about the first of several messages.
-        let picks_one = |part: &Condition| matches!(part, Condition::Message(..));
-        self.past.observations
-            || self.past.violations
-            || self.condition.parts().iter().any(picks_one)
+        let minds = |part: &Condition| match part {
+            // The state hash knows neither timers nor which message is first.
+            Condition::At(_, tests) => {
+                tests.iter().any(|test| matches!(test.field, Field::Timer | Field::Timeout))
+            }
+            Condition::Message(..) => true,
+            // Both orders have the same events, except for the reason why a message is lost.
+            Condition::Event { kind, .. } => *kind == "lost",
+            _ => false,
+        };
+        self.past.violations || self.condition.parts().iter().any(minds)
     }
 
     fn difference(&self, memory: &Remembered) -> u64 {

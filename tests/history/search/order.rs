@@ -1,11 +1,14 @@
 //! A walk that makes moves that commute in one order only sees the same states as one that tries every order.
 
+use super::{condition, played};
 use granary::cluster::event::Setting;
 use granary::cluster::settings::NetworkSettings;
 use granary::cluster::{Action, Cluster, ClusterView, FutureHash, Happenings, Setup, Stamped};
 use granary::fuzz::{Options, Sought, run_seed};
+use granary::ids::NodeSet;
 use granary::node::Clocks;
-use granary::search::{Bounds, Goal, MoveKind, Moves, Walk, WalkStatus};
+use granary::search::wanted::{Remembered, Wanted};
+use granary::search::{Bounds, Goal, Move, MoveKind, Moves, Walk, WalkStatus};
 use std::cell::RefCell;
 use std::collections::BTreeSet;
 
@@ -93,5 +96,69 @@ fn so_does_a_link_that_fills_up_on_the_way() {
         let network = NetworkSettings { link_queue_max, ..NetworkSettings::default() };
         let start = Cluster::new(Setup { nodes, network, ..Setup::default() });
         moves_made(&start, &all_moves(), &format!("{nodes} servers, {link_queue_max} on a link"));
+    }
+}
+
+#[test]
+fn so_does_a_start_outside_the_bounds() {
+    // Only the delivery of s2's entry brings the log of s1 within the bounds.
+    let play = "cluster 3; elect s1; flush; isolate s1; submit s1 set x 1; submit s1 set x 2; elect s2; flush; \
+                heal; heartbeat s2";
+    let bounds = Bounds { entries: 2, ..Bounds::NONE };
+    let run = played(&format!("{play}; deliver s2->s1; deliver s1->s2"));
+    moves_made(run.cluster(), &all_moves().within(bounds), play);
+}
+
+/// A condition that is looked for in every order.
+struct EveryOrder(Wanted);
+
+impl Goal for EveryOrder {
+    type Memory = Remembered;
+
+    fn see(&self, memory: &mut Remembered, view: ClusterView<'_>, events: &[Stamped]) {
+        self.0.see(memory, view, events);
+    }
+
+    fn is_reached(&self, memory: &Remembered, view: ClusterView<'_>) -> bool {
+        self.0.is_reached(memory, view)
+    }
+
+    fn is_about_members(&self, servers: NodeSet) -> bool {
+        self.0.is_about_members(servers)
+    }
+
+    fn difference(&self, memory: &Remembered) -> u64 {
+        self.0.difference(memory)
+    }
+}
+
+#[test]
+fn a_condition_is_found_on_the_same_way() {
+    fn search<G: Goal>(mut walk: Walk<G>) -> (Vec<Move>, u64) {
+        while walk.work(1000) == WalkStatus::More {}
+        assert_eq!(walk.status(), WalkStatus::Found);
+        (walk.way(), walk.made())
+    }
+    // With whether one order is enough for it.
+    let table = [
+        ("cluster 3", "leaders >= 2", true),
+        ("cluster 3", "event truncated s3", true),
+        ("cluster 3", "sent *->* vote-reply = 3 and event crashed", true),
+        ("cluster 3; elect s1; flush", "s4 role=learner and s2 role=candidate", true),
+        ("cluster 3", "event lost down and event isolated", false),
+        ("cluster 3", "s1 timeout=12 and s2 role=candidate", false),
+        ("cluster 3; break one-vote-per-term", "violation election-safety", false),
+    ];
+    for (play, text, is_one_enough) in table {
+        let (run, wanted) = (played(play), Wanted::new(condition(text)));
+        let memory = || wanted.memory(run.observations(), run.checker());
+        let (start, alike) =
+            (|| run.cluster().clone(), wanted.alike(run.cluster().view().setup().nodes));
+        let one = Walk::new(wanted.clone(), start(), memory(), Moves::by_hand(), 200_000);
+        let every =
+            Walk::new(EveryOrder(wanted.clone()), start(), memory(), Moves::by_hand(), 200_000);
+        let (one, every) = (one.with_symmetric_nodes(alike), every.with_symmetric_nodes(alike));
+        let ((way, made), (expected, all)) = (search(one), search(every));
+        assert_eq!((way, made < all), (expected, is_one_enough), "{text}");
     }
 }
