@@ -1,4 +1,4 @@
-//! The spare room of a list: made before it is needed, and given back when it no longer is.
+//! Makes spare room in a list before it is needed, and gives it back afterwards. Knows nothing of what lists hold.
 
 /// Less memory than this is not worth a call to the allocator.
 const BYTES_MIN: usize = 256;

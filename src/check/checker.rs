@@ -76,10 +76,16 @@ impl Checker {
     /// Takes what happened in a step, in order, each event once, and the cluster as the step left it.
     pub fn observe(&mut self, events: &[Stamped], view: ClusterView<'_>) {
         for event in events {
-            match event.node {
-                Some(node) => self.observe_node(Look { event, view, node }),
-                None => self.observe_cluster(Look { event, view, node: NodeId(0) }),
-            }
+            self.observe_one(event, view);
+        }
+    }
+
+    /// The same for one of these events.
+    #[inline(always)]
+    pub(crate) fn observe_one(&mut self, event: &Stamped, view: ClusterView<'_>) {
+        match event.node {
+            Some(node) => self.observe_node(Look { event, view, node }),
+            None => self.observe_cluster(Look { event, view, node: NodeId(0) }),
         }
     }
 
@@ -196,6 +202,7 @@ impl Checker {
         }
     }
 
+    #[inline(always)]
     fn observe_cluster(&mut self, look: Look<'_>) {
         match &look.event.fact {
             Fact::RuleSet { rule, .. } => self.rules = self.rules.with(*rule, false),
@@ -205,6 +212,7 @@ impl Checker {
         }
     }
 
+    #[inline(always)]
     fn observe_node(&mut self, look: Look<'_>) {
         match &look.event.fact {
             Fact::Node(event) => self.observe_protocol(look, event),

@@ -43,8 +43,8 @@ impl Host for Simulated<'_, '_> {
             return Err(CrashKind::AtSync);
         }
         self.disk.share(node.log());
-        // Saves from when the disk took its time come first.
-        if self.syncs && self.world.sync_ticks == 0 && self.pending.is_empty() {
+        // A disk that was slow until now may still have saves to sync before this one.
+        if self.takes_no_time() && self.pending.is_empty() {
             self.written = Some(number);
         } else {
             self.queue(number, end);
@@ -57,8 +57,11 @@ impl Host for Simulated<'_, '_> {
         if let Some(save) = self.written.take() {
             return self.make_durable(save, self.disk.written(), self.disk.hard_state(), node);
         }
-        let is_last = self.syncs && self.world.sync_ticks == 0 && self.pending.len() == 1;
-        if is_last { self.sync_oldest(node) } else { Ok(None) }
+        if self.takes_no_time() && self.pending.len() == 1 {
+            self.sync_oldest(node)
+        } else {
+            Ok(None)
+        }
     }
 
     #[inline(never)]
@@ -90,6 +93,10 @@ impl Host for Simulated<'_, '_> {
 }
 
 impl Simulated<'_, '_> {
+    fn takes_no_time(&self) -> bool {
+        self.syncs && self.world.sync_ticks == 0
+    }
+
     /// A save that ends at this offset waits for the disk.
     #[inline(never)]
     fn queue(&mut self, save: SaveNumber, end: u64) {

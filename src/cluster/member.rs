@@ -236,7 +236,7 @@ impl Member {
         }
         let acted = self.input(effects, |node, rng, effects| {
             node.tick(rng, effects);
-            // A save comes without an event where a rule about saving is back in force.
+            // A save comes without an event after a rule about saving is switched on again.
             !effects.events.is_empty() || !effects.messages.is_empty() || effects.save.is_some()
         });
         if acted == Some(true) {

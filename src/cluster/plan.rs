@@ -185,6 +185,7 @@ impl Plan {
     }
 
     /// The step that is to be done next, none at the end.
+    #[inline(always)]
     fn next(&mut self, cluster: &Cluster) -> Result<Option<Step>, ActionError> {
         loop {
             let step = match &mut self.rest {
@@ -246,6 +247,7 @@ impl Plan {
         self.rest = Rest::Nothing;
     }
 
+    #[inline(always)]
     fn note(&mut self, performed: Performed, cluster: &Cluster) {
         if let Performed::Nothing(why) = performed {
             self.remarks.push(why);

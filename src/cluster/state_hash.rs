@@ -18,7 +18,7 @@ use super::member::{Member, Process, Running};
 use super::network::Network;
 use super::settings::Setup;
 use crate::hash::{hash_of, hash_with};
-use crate::ids::{NodeId, NodeSet, Tick};
+use crate::ids::{NODES_MAX, NodeId, NodeSet, Tick};
 use crate::node::{Clocks, Digest};
 use crate::storage::{MemDisk, Recovered, StorageError};
 use crate::transport::InFlight;
@@ -46,8 +46,9 @@ struct Arrow {
 /// For each server, by its number, the name it goes by. The first is nobody's.
 type Names = [u64; PLACES];
 
-/// The power of two after `NODES_MAX`: a place within it takes no check of bounds.
+/// A power of two, so that a mask keeps an index within bounds.
 const PLACES: usize = 128;
+const _: () = assert!(NODES_MAX < PLACES as u64, "every server needs a place of its own");
 const OWN_NAMES: Names = {
     let (mut names, mut node) = ([0; PLACES], 0);
     while node < PLACES {

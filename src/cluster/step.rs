@@ -54,28 +54,6 @@ impl Step {
     }
 }
 
-/// The other way round, for an action that is one step whatever the cluster is like. Any other is given back.
-impl TryFrom<Action> for Step {
-    type Error = Action;
-
-    #[inline(always)]
-    fn try_from(action: Action) -> Result<Self, Action> {
-        match action {
-            Action::Node(Nodes::These(nodes), action)
-                if nodes.len() == 1 && !matches!(action, NodeAction::Tick(_)) =>
-            {
-                Ok(Self::Node(nodes[0], action))
-            }
-            Action::Network(action) => Ok(Self::Network(action)),
-            Action::Submit(asked, request) => Ok(Self::Submit(asked, request)),
-            Action::Load(every) => Ok(Self::Load(every)),
-            Action::Set(setting) => Ok(Self::Set(setting)),
-            Action::SetRule(rule, in_force) => Ok(Self::SetRule(rule, in_force)),
-            action => Err(action),
-        }
-    }
-}
-
 /// What came of a step.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Performed {

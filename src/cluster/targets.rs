@@ -9,7 +9,7 @@ use crate::transport::{Envelope, InFlight};
 
 impl Cluster {
     /// The nodes meant, in node order; a remark where there is none.
-    pub(super) fn nodes(
+    pub(crate) fn nodes(
         &self,
         nodes: &Nodes,
         remarks: &mut Vec<Idle>,

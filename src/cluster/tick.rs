@@ -1,4 +1,5 @@
-//! How a tick passes: in parts, each of which ends with an event, so that a person can stop between any two.
+//! How a tick passes: in parts, each of which stops at the next event or at the end of the tick. Knows nothing of
+//! actions; read [`super::cluster`] next for how a message is delivered.
 
 use super::action::{Asked, Request};
 use super::cluster::{Cluster, Happenings};
@@ -121,7 +122,7 @@ impl Cluster {
         false
     }
 
-    /// The same for so many ticks of one member, whose node may have something to do.
+    /// The same for `ticks` ticks of one member's clock, in which its node may have something to do.
     #[inline(never)]
     fn tick_clock(&mut self, node: NodeId, ticks: u64, happenings: &mut Happenings) -> bool {
         let mut acted = None;

@@ -177,7 +177,7 @@ impl<'a> ClusterView<'a> {
 
     /// The hash of everything that happened so far.
     pub fn trace_hash(self) -> TraceHash {
-        self.cluster.trace.hash
+        self.cluster.trace_hash()
     }
 }
 
@@ -352,6 +352,12 @@ impl<'a> NodeView<'a> {
     /// How much of that file survives any crash, in bytes.
     pub fn disk_synced(self) -> u64 {
         self.member.disk.synced()
+    }
+
+    /// Whether its disk has an entry, and later bytes prove that it was synced. Reads the whole file.
+    pub(crate) fn is_proven(self, index: Index) -> bool {
+        let disk = &self.member.disk;
+        disk.record_of(index).is_some_and(|record| record.start < disk.proven())
     }
 
     /// Whether its disk syncs.

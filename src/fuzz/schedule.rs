@@ -13,7 +13,7 @@ use crate::cluster::action::{
     NodeAction, Nodes, Pick, Request, Tear, Traffic,
 };
 use crate::cluster::event::{ArmedCrash, Setting};
-use crate::cluster::{Cluster, Fact, Happenings, NodeView, Setup};
+use crate::cluster::{Cluster, NodeView, Setup};
 use crate::command::Serial;
 use crate::ids::{Index, NodeId, NodeSet};
 use crate::node::{ChangeKind, MemberChange};
@@ -328,8 +328,8 @@ impl Moment<'_> {
         }
     }
 
-    /// A record is damaged that is proven synced, on one of a minority of nodes. Whether it is proven only the disk can
-    /// tell, so it is tried on a copy of the cluster. Once the members change, a minority may be a majority later.
+    /// A record is damaged that is proven synced, on one of a minority of nodes. Once the members change, a minority
+    /// may be a majority later.
     fn rot(&mut self) {
         let (node, drawn, zeros) = (self.node(), self.rng.bits(), self.rng.range(0..=1) == 0);
         let config = self.cluster.view().config();
@@ -345,10 +345,9 @@ impl Moment<'_> {
         }
         let damage = if zeros { Damage::Zeros } else { Damage::Bit };
         let index = Index(1 + drawn % durable.0);
-        let rot = Action::Node(Nodes::These(vec![node]), NodeAction::Rot(index, damage));
-        if is_proven(self.cluster, &rot) {
+        if self.cluster.view().node(node).is_some_and(|node| node.is_proven(index)) {
             self.schedule.rotted = after;
-            self.act(rot);
+            self.act(Action::Node(Nodes::These(vec![node]), NodeAction::Rot(index, damage)));
         }
     }
 
@@ -487,12 +486,4 @@ fn tear(number: u64, drawn: u64) -> Tear {
         5 => Tear::Zero(vec![0]),
         _ => Tear::Zero(vec![drawn % 2, 1 + drawn % 2]),
     }
-}
-
-/// Whether damage is done to what a later mark proves synced.
-fn is_proven(cluster: &Cluster, rot: &Action) -> bool {
-    let (mut copy, mut happenings) = (cluster.clone(), Happenings::default());
-    let done = copy.act(rot, &mut happenings);
-    let proven = |fact: &Fact| matches!(fact, Fact::Rotted { proven: true, .. });
-    done.is_ok() && happenings.events.iter().any(|event| proven(&event.fact))
 }

@@ -3,6 +3,7 @@
 use super::coverage::Coverage;
 use super::goals::Goal;
 use crate::check::{Checker, Invariant};
+use crate::cluster::action::NodeAction;
 use crate::cluster::{
     Action, Cluster, ClusterView, Happenings, NodeView, Plan, Progress, Setup, Stamped, Step,
 };
@@ -187,19 +188,20 @@ impl<'a> Trial<'a> {
                 (0..ticks).for_each(|_| self.pass(1, hear));
             }
             Action::Tick(ticks) => self.pass(ticks, hear),
-            // Most others are one step, and need no plan.
-            action => match Step::try_from(action) {
-                Ok(step) => self.take(&step, hear),
-                Err(action) => self.follow_plan(action, hear),
-            },
+            // Most others are requests or actions on nodes, whose steps take no plan to know.
+            Action::Submit(asked, request) => {
+                let step = Step::Submit(asked, request);
+                let was_possible = self.perform(&step, hear);
+                self.end_action(was_possible, || step.action());
+            }
+            Action::Node(nodes, what) if !matches!(what, NodeAction::Tick(_)) => {
+                let was_possible = self.cluster.nodes(&nodes, &mut Vec::new()).is_ok_and(|meant| {
+                    meant.iter().all(|node| self.perform(&Step::Node(node, what.clone()), hear))
+                });
+                self.end_action(was_possible, || Some(Action::Node(nodes, what)));
+            }
+            action => self.follow_plan(action, hear),
         }
-    }
-
-    fn take(&mut self, step: &Step, hear: &mut impl FnMut(&Stamped)) {
-        if self.perform(step, hear) {
-            self.done.note(|| step.action());
-        }
-        self.end_action();
     }
 
     /// Lets ticks pass, and stops early if the run is over. No other action is left half done, or no play could end as
@@ -214,16 +216,14 @@ impl<'a> Trial<'a> {
             self.perform(&Step::Part, hear);
         }
         self.done.note_ticks(self.view().now().0 - from.0, self.awaited.is_some());
-        self.end_action();
+        self.look_whether_over();
     }
 
     /// Tells whether the step was possible.
     #[inline(always)]
     fn perform(&mut self, step: &Step, hear: &mut impl FnMut(&Stamped)) -> bool {
         let was_possible = self.cluster.perform(step, &mut self.happenings).is_ok();
-        if !self.happenings.events.is_empty() {
-            self.check(hear);
-        }
+        self.check(hear);
         was_possible
     }
 
@@ -234,21 +234,26 @@ impl<'a> Trial<'a> {
         };
         let was_possible = loop {
             let progress = plan.advance(&mut self.cluster, &mut self.happenings);
-            if !self.happenings.events.is_empty() {
-                self.check(hear);
-            }
+            self.check(hear);
             if progress != Ok(Progress::More) || plan.is_done(&self.cluster) {
                 break progress.is_ok();
             }
         };
-        if was_possible {
-            self.done.note(|| Some(action));
-        }
-        self.end_action();
+        self.end_action(was_possible, || Some(action));
     }
 
+    /// `action` is asked for only where it is kept.
     #[inline(always)]
-    fn end_action(&mut self) {
+    fn end_action(&mut self, was_possible: bool, action: impl FnOnce() -> Option<Action>) {
+        if was_possible {
+            self.done.note(action);
+        }
+        self.look_whether_over();
+    }
+
+    /// Ends the run if the condition holds or the memory is full.
+    #[inline(always)]
+    fn look_whether_over(&mut self) {
         self.look();
         // To add it up takes as long as a short action.
         self.acted += 1;
@@ -285,12 +290,23 @@ impl<'a> Trial<'a> {
         self.act_and_hear(action, &mut |_| {});
     }
 
-    #[inline(never)]
+    #[inline(always)]
     fn check(&mut self, hear: &mut impl FnMut(&Stamped)) {
+        if !self.happenings.events.is_empty() {
+            self.check_events(hear);
+        }
+    }
+
+    #[inline(never)]
+    fn check_events(&mut self, hear: &mut impl FnMut(&Stamped)) {
         let view = self.cluster.view();
         let events = &self.happenings.events;
         let known = self.checker.violations().len();
-        self.checker.observe(events, view);
+        for event in events {
+            self.checker.observe_one(event, view);
+            self.coverage.observe(event);
+            hear(event);
+        }
         let found = &self.checker.violations()[known..];
         let sought = self.sought;
         self.is_over |=
@@ -299,10 +315,6 @@ impl<'a> Trial<'a> {
             observations.observe(events);
         }
         self.events += events.len() as u64;
-        for event in events {
-            self.coverage.observe(event);
-            hear(event);
-        }
         self.happenings.events.clear();
     }
 

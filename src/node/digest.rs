@@ -93,7 +93,7 @@ impl RaftNode {
             settings,
             rules,
             // It only says whether a tick may take a short cut.
-            has_broken_rules: _,
+            had_rule_off: _,
             hard,
             log,
             snapshot,

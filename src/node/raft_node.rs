@@ -35,7 +35,7 @@ pub struct RaftNode {
     pub(super) settings: NodeSettings,
     pub(super) rules: Rules,
     /// Whether a rule was ever off in this life. If not, every input has left nothing to save or apply.
-    pub(super) has_broken_rules: bool,
+    pub(super) had_rule_off: bool,
     // Persistent state (Figure 2), as it is in memory.
     pub(super) hard: HardState,
     pub(super) log: RaftLog,
@@ -114,7 +114,7 @@ impl RaftNode {
             membership: Membership::of(identity.rules, before, &log),
             settings: identity.settings,
             rules: identity.rules,
-            has_broken_rules: identity.rules != Rules::ALL,
+            had_rule_off: identity.rules != Rules::ALL,
             hard,
             log,
             snapshot: recovered.snapshot,
@@ -146,7 +146,7 @@ impl RaftNode {
         let is_quiet = match &self.state {
             RoleState::Leader(leadership) => self.leads_quietly(leadership),
             _ => self.timer.is_none_or(|timer| timer.left > 1),
-        } && !self.has_broken_rules;
+        } && !self.had_rule_off;
         if is_quiet {
             self.count_tick();
         }
@@ -218,7 +218,7 @@ impl RaftNode {
     /// Puts other rules in force.
     pub fn set_rules(&mut self, rules: Rules) {
         self.rules = rules;
-        self.has_broken_rules |= rules != Rules::ALL;
+        self.had_rule_off |= rules != Rules::ALL;
     }
 
     /// Goes by other settings. A timer that runs is drawn anew where its range is another one.

@@ -197,7 +197,7 @@ impl Server {
             host.write(*number, save, &self.node)?;
             effects.save = None;
         }
-        // A follower's one answer need not go through the outbox if the disk takes no time.
+        // A single message that waits, such as a follower's answer, skips the outbox if the sync is done at once.
         if !matches!(&effects.messages[..], [only] if !self.is_due(only.departure)) {
             self.send_or_keep(&mut effects.messages, host)?;
         }

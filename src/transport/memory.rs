@@ -258,8 +258,15 @@ impl MemTransport {
         else {
             return;
         };
-        flight.due = due;
-        self.list_anew();
+        let before = std::mem::replace(&mut flight.due, due);
+        match &mut self.due {
+            None => self.list_anew(),
+            Some(list) if flight.is_deliverable() => {
+                withdraw(list, (before, number));
+                put(list, (due, number));
+            }
+            Some(_) => {}
+        }
     }
 
     /// Sets for every message whether it is held and whether its receiver stands still.
@@ -268,10 +275,15 @@ impl MemTransport {
         held: impl Fn(&InFlight) -> bool,
         waiting: impl Fn(&InFlight) -> bool,
     ) {
+        let mut has_changed = false;
         for flight in self.slots.iter_mut().filter_map(|slot| slot.flight.as_mut()) {
+            let was_deliverable = flight.is_deliverable();
             (flight.held, flight.waiting) = (held(flight), waiting(flight));
+            has_changed |= flight.is_deliverable() != was_deliverable;
         }
-        self.list_anew();
+        if has_changed {
+            self.list_anew();
+        }
     }
 
     /// Keeps the order of arrival as a list from now on, with that of a new message in it, if it arrives by itself. One
