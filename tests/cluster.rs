@@ -14,6 +14,7 @@ use granary::ids::{Index, NodeId, Term, Tick};
 use granary::node::{Clocks, NodeSettings, Role};
 use std::collections::HashSet;
 use std::hash::{Hash, Hasher};
+use std::sync::Arc;
 
 fn run(cluster: &mut Cluster, actions: &[Action]) -> Vec<Stamped> {
     let mut happenings = Happenings::default();
@@ -306,4 +307,17 @@ fn requests_that_arrive_together_are_one_save_and_one_message() {
     assert_eq!((each("appended"), all("answered").count()), (20, 20), "each is one by itself");
     let appends = all("sent").filter(|event| event.fact.detail_word() == Some("append"));
     assert_eq!(appends.count(), 2, "one message to each follower");
+}
+
+#[test]
+fn clearing_events_frees_what_they_own() {
+    let key: Arc<[u8]> = b"x".as_slice().into();
+    let (mut cluster, mut happenings) = (Cluster::new(Setup::default()), Happenings::default());
+    let read = Action::Submit(Asked::Leader, Request::Get { key: Arc::clone(&key) });
+    for action in [read, Action::Tick(40)] {
+        cluster.act(&action, &mut happenings).expect("the action can be carried out");
+    }
+    assert_eq!(Arc::strong_count(&key), 2, "the event of the request holds the key");
+    happenings.clear();
+    assert_eq!((Arc::strong_count(&key), happenings.events.len()), (1, 0));
 }

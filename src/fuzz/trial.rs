@@ -315,7 +315,7 @@ impl<'a> Trial<'a> {
             observations.observe(events);
         }
         self.events += events.len() as u64;
-        self.happenings.events.clear();
+        self.happenings.clear();
     }
 
     /// The live leader of the highest term in a set of nodes, if no node of the set is in a newer one.

@@ -286,8 +286,8 @@ impl RaftNode {
     /// Whether it leads and knows that it is removed for good: nothing is left for it to do.
     #[inline(always)]
     pub fn has_led_to_its_end(&self) -> bool {
-        !self.membership.now.voters.contains(self.id)
-            && self.is_leading()
+        self.is_leading()
+            && !self.membership.now.voters.contains(self.id)
             && self.pending_change().is_none()
     }
 

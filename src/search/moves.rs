@@ -327,7 +327,7 @@ impl Move {
         let Some(step) = self.step() else {
             return self.make_in_steps(cluster, happened, see);
         };
-        happened.events.clear();
+        happened.clear();
         let is_done = cluster.perform(&step, happened).is_ok();
         see(cluster.view(), &happened.events);
         is_done
@@ -343,7 +343,7 @@ impl Move {
             return false;
         };
         loop {
-            happened.events.clear();
+            happened.clear();
             match plan.advance(cluster, happened) {
                 Ok(Progress::More) => see(cluster.view(), &happened.events),
                 Ok(Progress::Done) => return true,

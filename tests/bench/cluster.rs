@@ -158,7 +158,7 @@ impl Bench {
         while self.cluster.is_mid_tick() {
             self.step(&Step::Part);
         }
-        self.happenings.events.clear();
+        self.happenings.clear();
     }
 
     #[inline(always)]
