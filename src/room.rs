@@ -28,7 +28,7 @@ pub fn trim<T>(list: &mut Vec<T>) {
     }
 }
 
-/// Adds bytes to a list that more will follow. A short one skips its first doublings.
+/// Appends bytes to a list that will keep growing. It grows by `BYTES_MIN` at least, which saves the small reallocations.
 #[inline(always)]
 pub fn append(list: &mut Vec<u8>, bytes: &[u8]) {
     if list.capacity() - list.len() < bytes.len() {

@@ -48,7 +48,7 @@ impl Ballots {
         voter: NodeId,
         candidate: NodeId,
     ) -> Result<(), NodeId> {
-        // A candidate's own vote is noted with each request that it sends.
+        // Every request of a candidate repeats its own vote, so the last one is compared before any is looked up.
         let vote = (term, voter, candidate);
         let has_it = |election: &Arc<Election>| election.votes.contains(&(voter, candidate));
         if self.last.replace(vote) == Some(vote) || self.elections.get(&term).is_some_and(has_it) {

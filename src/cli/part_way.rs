@@ -84,7 +84,7 @@ fn lines_before(play: &Play, condition: &Condition) -> Option<Vec<u64>> {
         }
         script.begin(statement, &run);
         while script.advance(&mut run, &mut happened).ok()? == Progress::More {}
-        happened.events.clear();
+        happened.clear();
         if run.judge(condition).is_ok() {
             lines.dedup();
             return Some(lines.split_off(lines.len().saturating_sub(BEFORE_MAX)));

@@ -65,7 +65,7 @@ fn effective(case: &Case, done: &[Action]) -> Vec<Action> {
         let before = (!is_always_told).then(|| cluster.state_hash(Clocks::Run));
         // What was impossible is not among what was done.
         let _ = cluster.act(action, &mut happenings);
-        happenings.events.clear();
+        happenings.clear();
         before.is_none_or(|before| cluster.state_hash(Clocks::Run) != before)
     };
     done.iter().filter(|action| changes(action)).cloned().collect()

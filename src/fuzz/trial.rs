@@ -188,7 +188,7 @@ impl<'a> Trial<'a> {
                 (0..ticks).for_each(|_| self.pass(1, hear));
             }
             Action::Tick(ticks) => self.pass(ticks, hear),
-            // Most others are requests or actions on nodes, whose steps take no plan to know.
+            // Most others are requests or actions on nodes. Their steps are those of `Plan::new`, without its cost.
             Action::Submit(asked, request) => {
                 let step = Step::Submit(asked, request);
                 let was_possible = self.perform(&step, hear);
@@ -216,7 +216,7 @@ impl<'a> Trial<'a> {
             self.perform(&Step::Part, hear);
         }
         self.done.note_ticks(self.view().now().0 - from.0, self.awaited.is_some());
-        self.look_whether_over();
+        self.end_if_reached_or_full();
     }
 
     /// Tells whether the step was possible.
@@ -248,14 +248,14 @@ impl<'a> Trial<'a> {
         if was_possible {
             self.done.note(action);
         }
-        self.look_whether_over();
+        self.end_if_reached_or_full();
     }
 
     /// Ends the run if the condition holds or the memory is full.
     #[inline(always)]
-    fn look_whether_over(&mut self) {
-        self.look();
-        // To add it up takes as long as a short action.
+    fn end_if_reached_or_full(&mut self) {
+        self.end_if_reached();
+        // Adding up the memory takes as long as a short action.
         self.acted += 1;
         if self.acted.is_multiple_of(16) && self.bytes() > self.bytes_max && !self.is_over {
             (self.is_full, self.is_over) = (true, true);
@@ -263,7 +263,7 @@ impl<'a> Trial<'a> {
     }
 
     /// Ends the run where the condition that is looked for holds.
-    fn look(&mut self) {
+    fn end_if_reached(&mut self) {
         let Some((condition, observations)) = self.awaited.as_ref().filter(|_| !self.is_over)
         else {
             return;

@@ -133,7 +133,7 @@ fn if_first(before: &Run, node: NodeId) -> Option<Outcome> {
     let elect = Action::Node(Nodes::These(vec![node]), NodeAction::Elect);
     for action in [elect, Action::Settle] {
         copy.carry_out(&Instruction::act(action), &mut happened).ok()?;
-        happened.events.clear();
+        happened.clear();
     }
     let node = copy.view().node(node).filter(|node| node.role() == Some(Role::Leader))?;
     let terms = node.log().iter().map(|entry| entry.term).collect();

@@ -362,7 +362,7 @@ impl Simulation {
             while steps < STEPS_AHEAD_MAX
                 && matches!(script.advance(&mut copy, &mut happened), Ok(Progress::More))
             {
-                happened.events.clear();
+                happened.clear();
                 steps += 1;
             }
             let what = statement.what.under(copy.view().rules());

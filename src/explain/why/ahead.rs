@@ -201,7 +201,7 @@ impl<'a> Ahead<'a> {
                 let event = happened.events.swap_remove(found?);
                 return Some(Coming { after: event.tick.0 - now.0, event });
             }
-            happened.events.clear();
+            happened.clear();
             copy.act(&Action::Tick(1), &mut happened).ok()?;
         }
     }
