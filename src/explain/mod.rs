@@ -10,6 +10,7 @@ pub mod fields;
 pub mod lines;
 pub mod reach;
 pub mod spoken;
+pub mod stores;
 pub mod why;
 
 use crate::cluster::event::Stamped;

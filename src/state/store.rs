@@ -113,4 +113,12 @@ impl Store {
     pub fn agrees_with(&self, other: &Self) -> bool {
         self.tree.len() == other.tree.len() && self.hash() == other.hash()
     }
+
+    /// The first `most` keys, in order, that the two stores bind to different values or only one of them binds. Once
+    /// their hashes are known, the cost grows with the keys found and the logarithm of the stores' size.
+    pub fn differing_keys<'a>(&'a self, other: &'a Self, most: usize) -> Vec<&'a [u8]> {
+        let mut found = Vec::new();
+        self.tree.differences(&other.tree, most, &mut found);
+        found
+    }
 }

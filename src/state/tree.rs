@@ -15,6 +15,8 @@ use std::sync::{Arc, OnceLock};
 /// The most bindings of a leaf, and the most nodes below a branch.
 const NODE_MAX: usize = 32;
 
+mod difference;
+
 /// Bindings in the order of their keys.
 #[derive(Clone, Debug, Default)]
 pub(super) struct Tree {

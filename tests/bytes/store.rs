@@ -100,3 +100,32 @@ fn a_large_store_says_what_a_plain_map_says() {
         }
     });
 }
+
+#[test]
+fn two_stores_name_the_keys_in_which_they_differ() {
+    use granary::rng::{Purpose, SeededRng};
+    let mut rng = SeededRng::new(1, Purpose::Disk, 0, 0);
+    for (keys, changes) in [(0, 3), (5, 0), (5, 9), (300, 1), (300, 400), (5000, 0), (5000, 7)] {
+        let name = |number: u64| format!("a long key {number}").into_bytes();
+        let (mut one, mut other) = (Store::default(), Store::default());
+        // In opposite orders, so that the trees have different shapes.
+        for number in 0..keys {
+            one.apply(Index(1), &Command::Set { key: &name(number), value: b"0" });
+            other.apply(Index(2), &Command::Set { key: &name(keys - 1 - number), value: b"0" });
+        }
+        for _ in 0..changes {
+            let key = &name(rng.range(0..=keys + 9));
+            let command = [Command::Set { key, value: b"1" }, Command::Delete { key }];
+            let store = if rng.range(0..=1) == 0 { &mut one } else { &mut other };
+            store.apply(Index(3), &command[usize::from(rng.range(0..=2) == 0)]);
+        }
+        let value = |store: &Store, key| store.get(key).map(|bound| bound.value.clone());
+        let mut differing: Vec<_> = one.iter().chain(other.iter()).map(|(key, _)| key).collect();
+        differing.retain(|key| value(&one, key) != value(&other, key));
+        differing.sort_unstable();
+        differing.dedup();
+        assert_eq!(one.differing_keys(&other, usize::MAX), differing);
+        differing.truncate(2);
+        assert_eq!(other.differing_keys(&one, 2), differing);
+    }
+}
