@@ -17,6 +17,7 @@ mod pty;
 mod vt;
 
 // The tests.
+mod behaviour;
 mod broken;
 mod browser;
 mod bytes;

@@ -1,6 +1,8 @@
 //! One server of Raft without a cluster around it, as a program of its own drives it.
 
+use granary::command::Command;
 use granary::ids::{Index, NodeId, NodeSet};
+use granary::log::wire::encode_command;
 use granary::log::{Config, Payload};
 use granary::node::{Effects, Identity, NodeSettings, NotTaken, RaftNode, Rules};
 use granary::rng::{Purpose, SeededRng};
@@ -24,6 +26,14 @@ fn leader() -> RaftNode {
     }
     assert_eq!(node.leader(), Some(NodeId(1)));
     node
+}
+
+#[test]
+fn a_command_that_no_log_could_read_back_is_refused() {
+    let (mut node, mut effects) = (leader(), Effects::default());
+    assert_eq!(node.propose_command(b"hello", &mut effects), Err(NotTaken::NotACommand));
+    let command = encode_command(&Command::Set { key: b"x", value: b"1" });
+    assert_eq!(node.propose_command(&command, &mut effects).map(|at| at.index), Ok(Index(2)));
 }
 
 #[test]

@@ -20,6 +20,8 @@ pub(super) struct Disk {
     fresh: Vec<u64>,
     /// The process ended in a torn write.
     pub(super) torn: bool,
+    /// An older snapshot has deleted entries from memory. No record may be able to delete them from the disk.
+    pub(super) may_keep_more: bool,
     /// Damage was done to what was synced; whether the reader can know it for damage.
     pub(super) rotted: Option<bool>,
 }
@@ -139,7 +141,7 @@ impl Disk {
 
     /// Whether a restart may give this: what was synced, or, after a torn write, the first records of the rest too.
     pub(super) fn may_give(&self, found: Image) -> bool {
-        if found == self.synced {
+        if found == self.synced || self.may_keep_more && found.last >= self.synced.last {
             return true;
         }
         let mut image = self.synced;

@@ -55,6 +55,7 @@ impl Checker {
         let hash = self.chains.at(last).unwrap_or(NOTHING);
         let changes = self.nodes[from].changes_through(last.index);
         self.nodes[look.node].install(last, hash, changes);
+        self.nodes[look.node].disk.may_keep_more |= last.index <= commit && before > last.index;
         if last.index > self.committed_log.last() {
             self.ahead.insert(look.node);
         } else {

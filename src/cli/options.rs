@@ -465,7 +465,7 @@ impl RulesOff {
 pub fn command() -> Command {
     let examples = EXAMPLES.iter().map(|(line, about)| format!("  {line:40}{about}"));
     let examples = examples.collect::<Vec<_>>().join("\n");
-    let topics = format!("Help topics: {}, language", TOPICS.map(|(name, _)| name).join(", "));
+    let topics = format!("Topics: {} language", TOPICS.map(|(name, _)| name).join(" "));
     Words::command()
         .after_long_help(format!("{topics}\n\nExamples:\n{examples}\n\n{}", keys::list()))
         .after_help(topics)

@@ -15,8 +15,8 @@ macro_rules! topics {
     };
 }
 
-pub const TOPICS: [(&str, &str); 7] =
-    topics!["learn", "window", "testing", "search", "servers", "commands", "inside"];
+pub const TOPICS: [(&str, &str); 8] =
+    topics!["learn", "window", "testing", "search", "servers", "commands", "inside", "upgrading"];
 
 /// How far code and the text beside an item stand in.
 const INDENT: &str = "    ";

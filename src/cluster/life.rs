@@ -50,6 +50,7 @@ impl Member {
             world.recorder.note(Fact::crashed(CrashKind::Wiped));
         }
         self.disk.wipe();
+        self.has_lost_disk = true;
         self.cache_disk_contents();
     }
 
@@ -148,6 +149,7 @@ impl Member {
     ) {
         self.rng = SeededRng::new(seed, Purpose::Timers, self.id.0, self.life);
         let (id, config, forced_timeout) = (self.id, self.began_with, self.forced_timeout);
+        let rules = rules.with_behaviour(self.behaviour);
         let identity = Identity { id, config, settings, rules, forced_timeout };
         let store = recovered.snapshot.as_ref().map(|snapshot| snapshot.store.clone());
         let node = RaftNode::start(identity, recovered, &mut self.rng);

@@ -8,7 +8,7 @@ use super::network::Network;
 use super::trace::Recorder;
 use crate::ids::{Index, NodeId, Tick};
 use crate::log::{Config, HardState};
-use crate::node::{Digest, Effects, NodeSettings, RaftNode, Rules, SaveNumber};
+use crate::node::{Behaviour, Digest, Effects, NodeSettings, RaftNode, Rules, SaveNumber};
 use crate::rng::{Purpose, SeededRng};
 use crate::server::Server;
 use crate::storage::{MemDisk, Recovered, StorageError};
@@ -26,6 +26,8 @@ pub(super) struct Member {
     pub(super) id: NodeId,
     /// The members that it knows without a log: none where it came later.
     pub(super) began_with: Config,
+    pub(super) behaviour: Behaviour,
+    pub(super) has_lost_disk: bool,
     /// How many processes have run from this disk; the present one included.
     pub(super) life: u64,
     pub(super) process: Process,
@@ -149,6 +151,8 @@ impl Member {
         Self {
             id,
             began_with,
+            behaviour: Behaviour::LATEST,
+            has_lost_disk: false,
             life: 0,
             process: Process::Down(Ok(Box::default())),
             disk,
@@ -165,11 +169,20 @@ impl Member {
     /// Puts rules in force. What is written while one is off may break Raft's promises for ever: then a disk that is
     /// read again finds them, and does not take them for damage.
     pub(super) fn set_rules(&mut self, rules: Rules) {
-        if rules != Rules::ALL {
+        if !rules.all_hold() {
             self.disk.set_outside_model(true);
         }
+        let rules = rules.with_behaviour(self.behaviour);
         if let Some(running) = self.running_mut() {
             running.server.node.set_rules(rules);
+        }
+    }
+
+    /// Gives its process, and every later one, another behaviour.
+    pub(super) fn set_behaviour(&mut self, behaviour: Behaviour) {
+        self.behaviour = behaviour;
+        if let Some(rules) = self.running().map(|running| running.server.node.rules()) {
+            self.set_rules(rules);
         }
     }
 
@@ -220,8 +233,11 @@ impl Member {
     /// Lets one tick of its own clock pass if its node only counts it, as it mostly does. False: nothing was done.
     #[inline(always)]
     pub(super) fn pass_quiet_tick(&mut self) -> bool {
-        let node = self.running_mut().map(|running| &mut running.server.node);
-        node.is_some_and(|node| node.snapshot_due().is_none() && node.pass_quiet_tick())
+        self.running_mut().is_some_and(|Running { server, .. }| {
+            server.transfers_waiting() == 0
+                && server.node.snapshot_due().is_none()
+                && server.node.pass_quiet_tick()
+        })
     }
 
     /// One tick of its own clock; tells whether it acted.
@@ -239,12 +255,14 @@ impl Member {
             // A save comes without an event after a rule about saving is switched on again.
             !effects.events.is_empty() || !effects.messages.is_empty() || effects.save.is_some()
         });
-        if acted == Some(true) {
+        let acted = acted == Some(true)
+            || self.running().is_some_and(|running| running.server.has_overdue_transfer());
+        if acted {
             self.carry_out(world, effects);
         } else {
             effects.clear();
         }
-        acted == Some(true) || due.is_some()
+        acted || due.is_some()
     }
 
     /// Puts an input to the node, if it is awake; its effects are yet to be carried out.

@@ -21,6 +21,7 @@ pub mod step;
 mod targets;
 mod tick;
 pub mod trace;
+mod used_names;
 pub mod view;
 
 pub use action::Action;

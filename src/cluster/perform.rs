@@ -111,6 +111,12 @@ impl Cluster {
         if let Some(idle) = obstacle(member, action) {
             return Ok(Performed::Nothing(idle));
         }
+        if *action == NodeAction::Restart {
+            if self.is_used_name(node) {
+                return Ok(Performed::Nothing(Idle::UsedName(node)));
+            }
+            self.forget_founders(node);
+        }
         self.work += 1;
         let (settings, rules, seed) = (self.setup.node, self.rules, self.setup.seed);
         let mut done = Ok(Performed::Done);
@@ -126,6 +132,9 @@ impl Cluster {
                 }
             });
         });
+        if *action == NodeAction::Resume {
+            self.note_removal(node);
+        }
         done
     }
 
@@ -208,6 +217,7 @@ fn obstacle(member: &Member, action: &NodeAction) -> Option<Idle> {
         | NodeAction::Rot(..)
         | NodeAction::Wipe
         | NodeAction::Clock(_)
+        | NodeAction::Behave(_)
         | NodeAction::Sync(_) => None,
         NodeAction::Restart => up.then_some(Idle::Up(id)),
         _ if !up => Some(Idle::Down(id)),
@@ -277,6 +287,7 @@ impl Member {
             NodeAction::Sync(syncs) => self.set_syncing(*syncs, world, effects),
             NodeAction::SyncNow => self.sync_all(world, effects),
             NodeAction::Snapshot(through) => self.take_snapshot(*through, world, effects),
+            NodeAction::Behave(behaviour) => self.set_behaviour(*behaviour),
             // It needs what the cluster knows of the others.
             NodeAction::Restart => {}
         }

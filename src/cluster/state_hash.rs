@@ -126,6 +126,7 @@ impl Cluster {
             last_request: _,
             work: _,
             changes_members: _,
+            removed,
         } = self;
         // The others are where a run begins: what has become of them is in its members and its network.
         let Setup {
@@ -146,7 +147,7 @@ impl Cluster {
         Sketch {
             members: members.collect(),
             arrows,
-            rest: hash_of((links, sync_ticks, node, rules, time)),
+            rest: hash_of((links, sync_ticks, node, rules, time, removed)),
         }
     }
 }
@@ -194,7 +195,9 @@ impl Member {
     fn new_digest(&self, clocks: Clocks, now: Tick) -> Digest {
         let Self {
             id: _,
-            began_with: _,
+            began_with,
+            behaviour,
+            has_lost_disk,
             life,
             process,
             disk,
@@ -207,7 +210,10 @@ impl Member {
             digest: _,
         } = self;
         let mut digest = Digest::new(clocks);
-        digest.take((syncs, armed, disk.is_outside_model()));
+        digest.take((syncs, armed, disk.is_outside_model(), behaviour));
+        if *has_lost_disk {
+            digest.take(began_with.voters.len());
+        }
         match process {
             Process::Down(found) => take_reading(found.as_deref(), &mut digest),
             Process::Up(running) => {

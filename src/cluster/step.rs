@@ -109,6 +109,8 @@ pub enum Idle {
     Covered(NodeId, Index),
     #[error("{0} does not know who the members were at #{1}")]
     MembersUnknown(NodeId, Index),
+    #[error("{0} was removed and has lost its disk, so it needs a new name")]
+    UsedName(NodeId),
 }
 
 /// Why a step cannot be done; the cluster is unchanged.

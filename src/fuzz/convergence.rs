@@ -6,12 +6,13 @@
 //! core for ever, and no Raft promises otherwise.
 //!
 //! Where the members change, the core is one of those that are committed. While a change is under way nobody can say
-//! whose votes will count, so nothing is demanded then; and who is no voter ends.
+//! whose votes will count, so nothing is demanded then; and a server without a vote crashes, or is cut off if clients wait at it.
 //!
 //! First somebody must lead (L1) and commit what it was elected with (L6, where a new leader has its no-op); then a
 //! command must commit (L2) and all become equal (L3). Once they are, and nothing is under way from before, nobody may
 //! campaign (L4) and no entries may be sent (L5) for as long as the longest election timeout. A core that gets no
-//! further misses what holds it up: no leader, logs that differ, or a commit that does not come, in this order.
+//! further misses what holds it up: no leader, logs that differ, or a commit that does not come, in this order. Last,
+//! no client may be left waiting (L7), in the core or outside it.
 //!
 //! Time is given by progress: the count of ticks begins anew whenever a leader is elected, an index commits, a follower
 //! is known to hold more, or a leader goes back for one; and there is a last bound, for those who elect leaders for
@@ -25,7 +26,7 @@ use crate::cluster::{ClusterView, Fact, NodeView, Stamped};
 use crate::ids::{Index, NodeId, NodeSet, Tick};
 use crate::log::wire::MEMBERS;
 use crate::log::{Config, LogPosition, Payload};
-use crate::node::Event;
+use crate::node::{Event, Role};
 use crate::rng::SeededRng;
 
 /// A core fails after this many election timeouts without progress..
@@ -62,8 +63,9 @@ impl Convergence {
         while core.len() as u64 > size {
             core.remove(NodeId(rng.range(1..=last.0)));
         }
-        let others = view.nodes().map(NodeView::id).filter(|node| !everyone.contains(*node));
-        let others = others.map(|node| Action::Node(Nodes::These(vec![node]), NodeAction::Crash));
+        let others = view.nodes().filter(|node| !everyone.contains(node.id()));
+        // A crash would answer its clients.
+        let others = others.flat_map(|node| left_out(node.id(), core, has_clients(node).into()));
         let mut actions: Vec<_> = others.collect();
         let settings = view.setup().node;
         let is_guarded = settings.prevote || settings.checkquorum;
@@ -100,6 +102,10 @@ fn settled(view: ClusterView<'_>) -> Option<Config> {
         node.is_paused() || node.log().base().index > commit || is_changed_after(node)
     };
     (!view.nodes().any(is_open)).then_some(Config { voters })
+}
+
+fn has_clients(node: NodeView<'_>) -> bool {
+    node.transfers_waiting() > 0 || node.waiting().next().is_some() || node.reads().next().is_some()
 }
 
 /// What makes all well in the core, wherever the faults have come to.
@@ -262,7 +268,7 @@ impl<'t, 'a> Watch<'t, 'a> {
             }
             self.quiet_ticks = 0;
         }
-        if self.quiet_ticks > GRACE_TICKS + self.election_max {
+        if self.quiet_ticks > GRACE_TICKS + self.election_max && !self.leaves_clients_waiting() {
             let view = self.trial.cluster.view();
             self.trial.coverage.settle(view, leader);
             return Verdict::Reached;
@@ -320,6 +326,15 @@ impl<'t, 'a> Watch<'t, 'a> {
         })
     }
 
+    /// Whether a request waits at a server that could answer it. A leader outside the core cannot know what becomes of
+    /// its entries and reads.
+    fn leaves_clients_waiting(&self) -> bool {
+        self.trial.view().nodes().filter(|node| !node.is_paused()).any(|node| {
+            let is_stranded = node.role() == Some(Role::Leader) && !self.core.contains(node.id());
+            if is_stranded { node.transfers_waiting() > 0 } else { has_clients(node) }
+        })
+    }
+
     /// Whether nothing is under way into the core any more that was sent before faults came to rest.
     fn is_drained(&self) -> bool {
         let mut flights = self.trial.cluster.view().flights();
@@ -340,6 +355,8 @@ impl<'t, 'a> Watch<'t, 'a> {
             Goal::Inherits
         } else if self.nodes().any(|node| node.commit_index() < last.index) {
             Goal::Commits
+        } else if self.disturbed_by.is_none() && self.leaves_clients_waiting() {
+            Goal::Answers
         } else {
             self.disturbed_by.unwrap_or(Goal::Stays)
         }

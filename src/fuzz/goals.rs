@@ -19,4 +19,6 @@ table! {
     Rests("L5"),
     /// With no client, what the leader held when it was elected becomes committed.
     Inherits("L6"),
+    /// Every request is answered or refused, except at a leader that is cut off from its majority.
+    Answers("L7"),
 }

@@ -456,6 +456,11 @@ impl Moment<'_> {
             _ => ChangeKind::Add,
         };
         self.act(Action::Submit(asked, Request::Members(MemberChange { what, node })));
+        // An operator who removes the leader often has it hand over, too.
+        if what == ChangeKind::Remove && view.leader() == Some(node) {
+            let heir = members.voters.iter().find(|voter| *voter != node).filter(|_| drawn < 2);
+            self.actions.extend(heir.map(|to| Action::Submit(asked, Request::Transfer { to })));
+        }
     }
 }
 

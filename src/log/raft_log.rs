@@ -272,6 +272,22 @@ impl RaftLog {
         (self.base, self.sealed) = (last, sealed);
     }
 
+    /// The first index at which two logs are known to differ. What a snapshot covers in either is not compared, but
+    /// for the term of its last entry.
+    pub(crate) fn first_difference(&self, other: &Self) -> Option<Index> {
+        let covered = self.base.index.max(other.base.index);
+        let shorter = self.last_index().min(other.last_index());
+        if shorter < covered {
+            return Some(shorter.next());
+        }
+        if self.term_at(covered) != other.term_at(covered) {
+            return Some(covered);
+        }
+        let mut pairs = self.iter_from(covered.next()).zip(other.iter_from(covered.next()));
+        let differs = pairs.find(|(one, other)| one != other).map(|(one, _)| one.index);
+        differs.or((self.last_index() != other.last_index()).then(|| shorter.next()))
+    }
+
     /// Entries from an index on: at most `count` of them, and none begun after `bytes` bytes, counted as in a message.
     pub fn slice(&self, from: Index, count: u64, bytes: usize) -> Entries {
         let last = self.last_index().min(Index(from.prev().0.saturating_add(count)));

@@ -157,8 +157,10 @@ impl RaftNode {
         if digest.clocks_run() {
             digest.take((timer, forced_timeout));
         }
-        // Whom it heard from makes no difference while the half is counted of all members, unless rules may change.
-        if digest.clocks_run() || !rules.holds(RuleName::AliveOrNot) {
+        // Whom it heard from makes no difference while the half is counted of all members, unless rules may change
+        // or a learner may be promoted.
+        let may_promote = self.is_leading() && !self.members().learners.is_empty();
+        if digest.clocks_run() || !rules.holds(RuleName::AliveOrNot) || may_promote {
             let (now, before, ticks) = recent_peers.spans();
             digest.nodes(now.iter());
             digest.nodes(before.iter());

@@ -178,7 +178,7 @@ impl RaftNode {
         leads_on
     }
 
-    /// The other voters that have spoken to this leader within the shortest election timeout.
+    /// The other voters that have replied to this leader within the shortest election timeout.
     pub fn heard_lately(&self) -> NodeSet {
         let within = self.settings.election_ticks_min();
         let is_heard = |peer: &NodeId| {
@@ -187,7 +187,7 @@ impl RaftNode {
         self.who_counts(self.peers().filter(is_heard).collect())
     }
 
-    /// Whoever speaks to a leader in its term keeps it leading (diss. 6.2).
+    /// A follower that replies to its leader keeps it leading (diss. 6.2).
     pub(super) fn note_heard(&mut self, from: NodeId) {
         if let Some(progress) = self.progress_mut(from) {
             progress.heard();
@@ -210,6 +210,10 @@ impl RaftNode {
         leadership.silent = 0;
         effects.decided(Event::Heartbeat { term: self.hard.term });
         let round = self.round_to_answer();
+        // Reads can start any number of rounds in one tick, so those say nothing about a learner's pace.
+        if round.is_none() && !self.members().learners.is_empty() {
+            self.note_heartbeat_to_learners();
+        }
         for peer in self.peers() {
             if self.needs_snapshot(peer) {
                 self.send_snapshot(peer, effects);
@@ -277,6 +281,7 @@ impl RaftNode {
         if matched == known {
             effects.decided(Event::AckIgnored { from, term, why: AckUseless::Known });
         } else {
+            progress.idle_heartbeats = 0;
             let advanced = Event::MatchAdvanced { peer: from, from: known, to: matched };
             effects.decided_without(off, advanced);
             self.advance_commit(matched, effects);

@@ -5,10 +5,11 @@
 //! at most is more or less: so a change waits until the one before is committed. The decisions stand in
 //! [`super::rules::membership`].
 
+use super::behaviour::Correction;
 use super::effects::Effects;
 use super::event::{CampaignDenial, ChangeDenial, Event, MembersCause, StepDown};
 use super::leader::Leadership;
-use super::progress::Progress;
+use super::progress::{IDLE_HEARTBEATS_MAX, Progress};
 use super::raft_node::{NotTaken, RaftNode};
 use super::role::{Role, RoleState};
 use super::rules::membership::{self, ChangeFacts};
@@ -171,12 +172,52 @@ impl RaftNode {
         let (verdict, off) = self.rules.judge(|rules| membership::may_change(rules, facts));
         let members = verdict.and_then(|()| change.applied_to(self.members()));
         let members = members.map_err(NotTaken::Members)?;
+        if change.what == ChangeKind::Promote && self.has(Correction::PromotionWaits) {
+            self.has_caught_up(change.node).map_err(NotTaken::Members)?;
+        }
         effects.rule_off = off;
         let index = self.append_own(&encode_members(members), false, effects);
         // Of fewer voters a majority may hold more.
         self.commit_what_is_held(effects);
         self.finish(effects);
         Ok(LogPosition { index, term: self.hard.term })
+    }
+
+    /// Whether a learner could vote without holding up commits (diss. 4.2.1). It has everything that is committed; or,
+    /// since under load no learner ever has, it is gaining entries and at most one round trip behind.
+    fn has_caught_up(&self, node: NodeId) -> Result<(), ChangeDenial> {
+        let Some(progress) = self.progress_of(node) else {
+            return Err(ChangeDenial::NoMember { node });
+        };
+        let commit = self.commit_index;
+        let last_change = self.membership.in_log.last().map(|(index, _)| *index);
+        let round_trip = self.settings.inflight_max.saturating_mul(self.settings.batch_entries_max);
+        let keeps_up = progress.has_kept(last_change.unwrap_or(self.log.base().index))
+            && progress.idle_heartbeats < IDLE_HEARTBEATS_MAX
+            && commit.above(progress.match_index) <= round_trip;
+        if !progress.has_kept(commit) && !keeps_up {
+            Err(ChangeDenial::Behind { node, commit })
+        } else if !self.recent_peers.heard().contains(node) {
+            Err(ChangeDenial::Silent { node })
+        } else {
+            Ok(())
+        }
+    }
+
+    #[inline(never)]
+    pub(super) fn note_heartbeat_to_learners(&mut self) {
+        for learner in self.members().learners.iter() {
+            if let Some(progress) = self.progress_mut(learner) {
+                progress.idle_heartbeats = IDLE_HEARTBEATS_MAX.min(progress.idle_heartbeats + 1);
+            }
+        }
+    }
+
+    /// The server that the last change in its log removes, if it removes one.
+    pub(crate) fn last_removed(&self) -> NodeSet {
+        self.membership.in_log.last().map_or(NodeSet::EMPTY, |(index, after)| {
+            self.membership.at(index.prev()).all().without(after.all())
+        })
     }
 
     /// The members that it goes by.

@@ -185,6 +185,7 @@
 //!
 //! Raft trusts every server. One that lies, or whose disk forgets what it had synced, can break all promises.
 
+mod behaviour;
 pub mod digest;
 pub mod effects;
 pub mod elections;
@@ -206,6 +207,8 @@ pub mod snapshot;
 pub mod status;
 pub mod transfer;
 
+pub use behaviour::Behaviour;
+pub(crate) use behaviour::Correction;
 pub use digest::{Clocks, Digest};
 pub use effects::{Departure, Effects, Outgoing, SaveNumber};
 pub use event::{Decision, Event};

@@ -27,7 +27,12 @@ pub struct Progress {
     silent: u32,
     /// Ticks of the leader's clock since a snapshot was sent that is not answered.
     installing_ticks: u32,
+    /// Heartbeats since a learner last acknowledged something new, up to [`IDLE_HEARTBEATS_MAX`].
+    pub(super) idle_heartbeats: u8,
 }
+
+/// A learner that has acknowledged nothing new for this many heartbeats is not keeping up.
+pub(super) const IDLE_HEARTBEATS_MAX: u8 = 2;
 
 /// Of two that are alike in what still matters, the hash is the same.
 impl Hash for Progress {
@@ -42,8 +47,9 @@ impl Hash for Progress {
             holding_back,
             silent: _,
             installing_ticks: _,
+            idle_heartbeats,
         } = self;
-        (match_index, next_index, unanswered, pace, holding_back).hash(to);
+        (match_index, next_index, unanswered, pace, holding_back, idle_heartbeats).hash(to);
         let next = match_index.next();
         for (first, last) in sent.iter().filter(|(_, last)| *last >= next) {
             (next.max(*first), last).hash(to);
@@ -89,6 +95,7 @@ impl Progress {
             holding_back: false,
             silent: 0,
             installing_ticks: 0,
+            idle_heartbeats: 0,
         }
     }
 
@@ -143,6 +150,14 @@ impl Progress {
     /// acknowledged has lost its disk: `match_index` stays, but entries are on their way to it again.
     pub fn holds_through(&self, last: Index) -> bool {
         self.match_index >= last && self.next_index > last && self.unanswered.is_empty()
+    }
+
+    /// Whether the follower holds all entries up to `index`, and is not being sent any of them again.
+    pub(super) fn has_kept(&self, index: Index) -> bool {
+        self.match_index >= index
+            && self.next_index > index
+            && self.installing().is_none()
+            && self.unanswered.front().is_none_or(|last| *last > index)
     }
 
     /// Whether the leader is looking for the place where the logs match.

@@ -6,6 +6,7 @@
 //! Every decision asks a rule, which may be switched off to show what it is for. `(verdict, off) = rules.judge(..)`
 //! gives what is decided, and the rule that is off and would have decided otherwise; the event carries it.
 
+use super::behaviour::Correction;
 use super::effects::{Departure, Effects, Outgoing, SaveNumber};
 use super::event::{CampaignCause, ChangeDenial, CommitCause, Event, MembersCause, StepDown};
 use super::membership::Membership;
@@ -18,7 +19,7 @@ use super::settings::NodeSettings;
 use super::transfer::Transfer;
 use crate::ids::{Index, NodeId, NodeSet};
 use crate::log::entry::NOOP;
-use crate::log::wire::members_of;
+use crate::log::wire::{decode_command, members_of};
 use crate::log::{Config, Entries, HardState, LogPosition, RaftLog};
 use crate::rng::SeededRng;
 use crate::room::with_room;
@@ -85,6 +86,8 @@ pub enum NotTaken {
     NoVote(NodeId),
     /// The members cannot be changed like this now.
     Members(ChangeDenial),
+    /// The bytes are not a command of the store, so neither a write-ahead log nor a message could carry them.
+    NotACommand,
 }
 
 /// Who a node is and what it goes by.
@@ -114,7 +117,7 @@ impl RaftNode {
             membership: Membership::of(identity.rules, before, &log),
             settings: identity.settings,
             rules: identity.rules,
-            had_rule_off: identity.rules != Rules::ALL,
+            had_rule_off: !identity.rules.all_hold(),
             hard,
             log,
             snapshot: recovered.snapshot,
@@ -215,10 +218,14 @@ impl RaftNode {
         self.rules
     }
 
+    pub(crate) fn has(&self, correction: Correction) -> bool {
+        self.rules.behaviour().has(correction)
+    }
+
     /// Puts other rules in force.
     pub fn set_rules(&mut self, rules: Rules) {
         self.rules = rules;
-        self.had_rule_off |= rules != Rules::ALL;
+        self.had_rule_off |= !rules.all_hold();
     }
 
     /// Goes by other settings. A timer that runs is drawn anew where its range is another one.
@@ -229,8 +236,22 @@ impl RaftNode {
         }
     }
 
-    /// A client's command, as any bytes but those that stand for a no-op or for a change of the members: its place in
-    /// the log, or why it is not taken.
+    /// Proposes a command of the store, as [`crate::log::wire::encode_command`] writes it, and refuses any other bytes.
+    /// Returns its place in the log.
+    pub fn propose_command(
+        &mut self,
+        payload: &[u8],
+        effects: &mut Effects,
+    ) -> Result<LogPosition, NotTaken> {
+        decode_command(payload).map_err(|_| NotTaken::NotACommand)?;
+        self.propose(payload, effects)
+    }
+
+    /// Proposes a command for a state machine of your own: any bytes but those that stand for a no-op or a membership
+    /// change. Returns its place in the log.
+    ///
+    /// You must then store and send entries yourself, too: [`crate::log::wal`] and [`crate::transport::wire`] read back
+    /// only commands of the store. With those, use [`Self::propose_command`], which refuses what they would.
     pub fn propose(
         &mut self,
         payload: &[u8],
@@ -242,7 +263,7 @@ impl RaftNode {
     }
 
     /// Puts a command in the log and no more, so that one save and one message to each follower are enough for several:
-    /// [`Self::replicate_from`] asks for these.
+    /// [`Self::replicate_from`] asks for these. The bytes are those of [`Self::propose`].
     pub fn take(&mut self, payload: &[u8], effects: &mut Effects) -> Result<LogPosition, NotTaken> {
         if payload == [NOOP] || members_of(payload).is_some() {
             return Err(NotTaken::StandsForNoop);
@@ -347,7 +368,7 @@ impl RaftNode {
 
     #[inline(always)]
     pub(super) fn needed_under(&self, rules: Rules) -> usize {
-        elections::quorum(rules, self.members(), || self.recent_peers.count())
+        elections::quorum(rules, self.members(), || self.recent_peers.heard().len())
     }
 
     /// All other members: whom a leader sends its log.
@@ -462,7 +483,7 @@ impl RaftNode {
     /// something to do.
     #[inline(always)]
     fn is_settled(&self) -> bool {
-        self.rules == Rules::ALL
+        self.rules.all_hold()
             && self.commit_index == self.applied_index
             && self.hard == self.saves.written
             && !self.saves.has_news()
@@ -477,7 +498,7 @@ impl RaftNode {
             effects.save = self.saves.begin(hard_state);
         }
         // With a rule off, more than what is committed may be applied.
-        if self.commit_index == self.applied_index && self.rules == Rules::ALL {
+        if self.commit_index == self.applied_index && self.rules.all_hold() {
             return;
         }
         let (commit, last) = (self.commit_index, self.log.last_index());

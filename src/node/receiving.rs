@@ -1,11 +1,12 @@
 //! A message arrives: whether it can be true, the one check of terms, and which role's file answers it.
 
+use super::behaviour::Correction;
 use super::effects::Effects;
 use super::event::{AckUseless, Event, Implausible, PrevoteUseless, StepDown, VoteUseless};
 use super::raft_node::RaftNode;
 use super::read;
 use super::rules::elections::{self, TermCheckKind, TermVerdict, TimerCause};
-use super::rules::{Rules, membership};
+use super::rules::membership;
 use crate::ids::{INDEX_MAX, Index, NODES_MAX, TERM_LEAP_MAX, Term};
 use crate::log::HardState;
 use crate::rng::SeededRng;
@@ -27,7 +28,7 @@ impl RaftNode {
         // Does nothing unless the rule `timer-reset-earned` is off.
         self.restart_timer(TimerCause::OtherMessage, rng);
         if self.settings.checkquorum {
-            if envelope.term == self.hard.term {
+            if envelope.term == self.hard.term && self.shows_contact(&envelope.message) {
                 self.note_heard(envelope.from);
             }
             if self.ignores_request(envelope, effects) {
@@ -38,6 +39,12 @@ impl RaftNode {
             self.dispatch(envelope, rng, effects);
         }
         self.finish(effects);
+    }
+
+    /// Whether a message shows a leader that its sender hears it (diss. 6.2). A pre-vote request shows the opposite.
+    fn shows_contact(&self, message: &Message) -> bool {
+        term_check_kind(message) == TermCheckKind::AppendReply
+            || !self.has(Correction::OnlyRepliesAreContact)
     }
 
     /// Adopts a newer term, or refuses an older one; tells whether the message is to be heard.
@@ -151,7 +158,7 @@ impl RaftNode {
         match &envelope.message {
             // With a rule broken a leader's log can look like this, and the lesson is to see where it leads.
             Message::AppendEntries(append) | Message::RoundHeartbeat { append, .. }
-                if self.rules == Rules::ALL =>
+                if self.rules.all_hold() =>
             {
                 let mut low = append.prev.term;
                 let mut rises =
@@ -172,7 +179,7 @@ impl RaftNode {
                 let sound = rising && low <= envelope.term && !differs;
                 (!sound).then_some(Implausible::EntryTerms)
             }
-            Message::InstallSnapshot(snapshot) if self.rules == Rules::ALL => {
+            Message::InstallSnapshot(snapshot) if self.rules.all_hold() => {
                 let last = snapshot.last;
                 let is_sound = last.index > Index::ZERO
                     && last.term > Term::ZERO

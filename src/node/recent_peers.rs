@@ -1,4 +1,5 @@
-//! Who was heard from lately. Only for the rule `alive-or-not` when it is off: then a majority is counted of these.
+//! Who was heard from lately. A learner must be among these to be promoted, and with the rule `alive-or-not` off a
+//! majority is counted of these.
 //!
 //! What it means for a majority is decided in [`super::rules::elections`].
 
@@ -30,8 +31,8 @@ impl RecentPeers {
         (self.now, self.before, self.ticks)
     }
 
-    /// How many were heard from within one span at least, and two at most.
-    pub(super) fn count(&self) -> usize {
-        self.now.len() + self.before.without(self.now).len()
+    /// The servers heard from within one span at least, and two at most.
+    pub(super) fn heard(&self) -> NodeSet {
+        self.now.or(self.before)
     }
 }

@@ -20,6 +20,8 @@ pub(super) struct Saves {
     pub(super) entries: Entries,
     /// What that save puts in the place of entries before them.
     pub(super) snapshot: Option<Arc<Snapshot>>,
+    /// An entry to write again before that snapshot, so that the log on disk ends with it.
+    pub(super) cut: Entries,
     /// Term and vote as last written, and as durable.
     pub(super) written: HardState,
     pub(super) durable: HardState,
@@ -136,8 +138,16 @@ impl Saves {
     /// Gives all of them that still matters.
     pub(super) fn digest(&self, digest: &mut Digest) {
         // Between two inputs there are no entries of a present one.
-        let Self { last: _, pending, entries: _, snapshot: _, written, durable, durable_index } =
-            self;
+        let Self {
+            last: _,
+            pending,
+            entries: _,
+            snapshot: _,
+            cut: _,
+            written,
+            durable,
+            durable_index,
+        } = self;
         digest.take((durable_index, pending.len()));
         digest.hard_state(*written);
         digest.hard_state(*durable);

@@ -5,6 +5,7 @@
 //! and a follower rejects them until it has arrived; only a rejection after an election timeout means that it was lost.
 //! What becomes of a snapshot is decided in [`super::rules::snapshots`]; what it holds only [`crate::server`] looks at.
 
+use super::behaviour::Correction;
 use super::effects::Effects;
 use super::event::{AckUseless, CommitCause, Event, SnapshotCause, SnapshotUseless};
 use super::raft_node::{RaftNode, WaitsFor};
@@ -143,6 +144,12 @@ impl RaftNode {
 
     fn install(&mut self, snapshot: &Arc<Snapshot>, keeps_rest: bool, effects: &mut Effects) {
         let last = snapshot.last;
+        let disk_keeps_rest = self.has(Correction::DiskFollowsSnapshot)
+            && self.log.term_at(last.index) == Some(last.term)
+            && self.log.last_index() > last.index;
+        if disk_keeps_rest {
+            self.saves.cut = self.log.slice(last.index, 1, usize::MAX);
+        }
         let rest = if keeps_rest {
             self.log.slice(last.index.next(), u64::MAX, usize::MAX)
         } else {
@@ -156,6 +163,11 @@ impl RaftNode {
         self.snapshot = Some(Arc::clone(snapshot));
         (self.commit_index, self.applied_index) = (last.index, last.index);
         self.install_members(snapshot.members, effects);
+    }
+
+    /// What must be written before the snapshot of the present save; nothing, unless a rule is off.
+    pub(crate) fn take_cut(&mut self) -> Entries {
+        std::mem::take(&mut self.saves.cut)
     }
 
     /// A snapshot of a leader of an older term changes nothing; the answer carries the newer term.

@@ -4,6 +4,7 @@
 //! the other starts an election at once, and nobody has a longer log to refuse it for. If it does not win within an
 //! election timeout, the leader takes commands again.
 
+use super::behaviour::Correction;
 use super::effects::Effects;
 use super::event::{CampaignCause, CampaignDenial, Event, TransferEnd};
 use super::raft_node::{NotTaken, RaftNode, WaitsFor};
@@ -25,11 +26,16 @@ impl RaftNode {
     /// Begins to hand leadership to another member. The same target again changes nothing, and another takes its place.
     pub fn transfer(&mut self, to: NodeId, effects: &mut Effects) -> Result<(), NotTaken> {
         let (left, voters) = (self.settings.election_ticks_min(), self.members().voters);
+        let checks_itself = self.has(Correction::TransfersEnd);
         let RoleState::Leader(leadership) = &mut self.state else {
             return Err(NotTaken::NotLeader(self.leader));
         };
-        if to != self.id && !voters.contains(to) {
+        if (to != self.id || checks_itself) && !voters.contains(to) {
             return Err(NotTaken::NoVote(to));
+        }
+        // A `TimeoutNow` cannot be called back, so it cannot promise to stay.
+        if let Some(transfer) = leadership.transfer.filter(|_| to == self.id && checks_itself) {
+            return Err(NotTaken::Transferring(transfer.to));
         }
         if to != self.id && leadership.transfer.is_none_or(|transfer| transfer.to != to) {
             let replaced = leadership.transfer.replace(Transfer { to, left });
@@ -108,6 +114,17 @@ impl RaftNode {
     pub(super) fn refuse_transfer(&self, from: NodeId, theirs: Term, effects: &mut Effects) {
         let why = CampaignDenial::StaleTerm { from, theirs };
         effects.decided(Event::CampaignRefused { term: self.hard.term, why });
+    }
+
+    /// How many more ticks a server that has stepped down waits to hear of the next leader, for the client of a
+    /// transfer. It may never hear: it can be cut off, or removed. `None`: it waits for ever.
+    pub(crate) fn successor_ticks_left(&self) -> Option<u64> {
+        let least = self.settings.election_ticks_min();
+        let most = self.settings.election_ticks.map_or(2 * least, |(_, most)| most);
+        self.has(Correction::TransfersEnd).then_some(match self.state {
+            RoleState::Follower { silent } => most.saturating_sub(silent),
+            _ => 0,
+        })
     }
 
     /// To whom it hands its leadership, if it does.

@@ -109,11 +109,15 @@ fn at<'a>(nodes: &'a Nodes, tests: &'a [FieldTest], view: ClusterView<'a>) -> Ve
 
 fn same<'a>(what: Same, nodes: &'a Nodes, view: ClusterView<'a>) -> Verdict<'a> {
     let meant = meant(nodes, view)?;
-    let (one, others) = meant.split_first().ok_or(Unmet::NoNode(nodes))?;
-    for other in others {
+    // No snapshot hides from this one what two others differ in.
+    let fullest =
+        meant.iter().min_by_key(|node| (what == Same::Log).then(|| node.log().base().index));
+    let one = fullest.ok_or(Unmet::NoNode(nodes))?;
+    for other in meant.iter().filter(|other| other.id() != one.id()) {
         let equal = match what {
             Same::Log => {
-                one.log().first_index() == other.log().first_index() && one.log() == other.log()
+                one.log().last() == other.log().last()
+                    && one.log().first_difference(other.log()).is_none()
             }
             Same::Kv => one.store().agrees_with(other.store()),
         };

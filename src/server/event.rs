@@ -111,7 +111,9 @@ impl From<NotTaken> for Refusal {
             NotTaken::Transferring(to) => Self::Transferring(to),
             NotTaken::NoVote(to) => Self::NoVote(to),
             NotTaken::Members(why) => Self::Members(why),
-            NotTaken::StandsForNoop => unreachable!("an encoded command has a tag of its own"),
+            NotTaken::StandsForNoop | NotTaken::NotACommand => {
+                unreachable!("a server encodes its commands itself")
+            }
         }
     }
 }

@@ -167,7 +167,8 @@ impl Server {
         }
     }
 
-    /// A client's request to hand leadership over. It is answered once this server follows the other.
+    /// A client's request to hand leadership over. It is answered once this server knows the next leader, or has
+    /// waited an election timeout for one.
     pub fn transfer<H: Host>(
         &mut self,
         request: RequestId,
@@ -187,9 +188,11 @@ impl Server {
     #[inline(never)]
     pub(super) fn answer_transfers(&mut self, host: &mut impl Host) {
         let (leader, transfer) = (self.node.leader(), self.node.transferring());
+        let is_overdue = self.has_overdue_transfer();
         self.transfers.retain(|(request, to)| {
             let outcome = match leader {
                 Some(leader) if leader == *to => Outcome::Transferred(leader),
+                None if is_overdue => Outcome::NotTransferred(TransferDoubt::Ended),
                 None => return true,
                 Some(_) if transfer.is_some_and(|transfer| transfer.to == *to) => return true,
                 Some(leader) if leader == self.node.id() => {
@@ -200,6 +203,13 @@ impl Server {
             host.answer(*request, outcome, None);
             false
         });
+    }
+
+    /// Whether the client of a transfer has waited long enough to hear of the next leader.
+    pub(crate) fn has_overdue_transfer(&self) -> bool {
+        !self.transfers.is_empty()
+            && self.node.leader().is_none()
+            && self.node.successor_ticks_left() == Some(0)
     }
 
     /// The node leads no more: who waits for an entry hears "unknown".

@@ -24,6 +24,7 @@ use crate::node::rules::{Rules, snapshots};
 use crate::node::{Departure, Digest, Effects, Outgoing, RaftNode, RuleName, SaveNumber};
 use crate::snapshot::Snapshot;
 use crate::state::Store;
+use crate::storage::Save;
 use std::collections::VecDeque;
 use std::sync::Arc;
 
@@ -98,6 +99,7 @@ impl Server {
         }
         for (_, to) in transfers {
             digest.nodes([*to]);
+            digest.take(node.successor_ticks_left().filter(|_| digest.clocks_run()));
         }
         for (_, key) in reads {
             digest.take(key);
@@ -193,7 +195,10 @@ impl Server {
         if !self.transfers.is_empty() {
             self.answer_transfers(host);
         }
-        if let Some((number, save)) = &effects.save {
+        if let Some((number, save)) = &mut effects.save {
+            if save.snapshot.is_some() {
+                self.write_cut(*number, save, host)?;
+            }
             host.write(*number, save, &self.node)?;
             effects.save = None;
         }
@@ -217,6 +222,23 @@ impl Server {
             self.answer_reads(host);
         }
         Ok(synced)
+    }
+
+    /// A disk keeps the entries behind a snapshot that matches its log. If a rule is off and the node has deleted
+    /// them, the snapshot's last entry is written again first, which ends the log there.
+    #[inline(never)]
+    fn write_cut<H: Host>(
+        &mut self,
+        number: SaveNumber,
+        save: &mut Save,
+        host: &mut H,
+    ) -> Result<(), H::End> {
+        let entries = self.node.take_cut();
+        if entries.is_empty() {
+            return Ok(());
+        }
+        let cut = Save { hard_state: save.hard_state.take(), entries, snapshot: None };
+        host.write(number, &cut, &self.node)
     }
 
     /// Sends the messages that need not wait for the disk, and keeps the others.

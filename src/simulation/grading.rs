@@ -9,6 +9,7 @@ use super::saving::statements_since;
 use super::session_line::FIRST;
 use super::simulation::Simulation;
 use crate::cluster::Action;
+use crate::cluster::Setup;
 use crate::cluster::action::{MessageAction, NodeAction};
 use crate::node::event::words;
 use crate::play::Play;
@@ -215,7 +216,9 @@ impl Exercise {
         let what = |statements: &[Statement]| -> Vec<_> {
             statements.iter().map(|statement| statement.what.clone()).collect()
         };
-        handed_in.setup == self.play.setup
+        // The student's session may be from an earlier release.
+        let rules = handed_in.setup.rules.with_behaviour(self.play.setup.rules.behaviour());
+        Setup { rules, ..handed_in.setup.clone() } == self.play.setup
             && what(&handed_in.statements[..begin]) == what(&self.play.statements[..self.goal])
     }
 }

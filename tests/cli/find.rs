@@ -12,6 +12,7 @@ fn what_is_found_is_a_play_that_holds() {
 # Found by granary-tui: the last expectation holds, and the last 5 actions are a shortest path there.
 cluster 5
 seed 1
+behaviour 2
 elect s1
 flush
 elect s2
@@ -33,7 +34,8 @@ fn it_goes_on_from_the_end_of_a_play() {
     ] {
         let found = run(&words);
         assert_eq!((found.code, found.err.as_str()), (0, ""));
-        let steps = "cluster 3\nseed 9\nelect s2\nflush\nelect s3\nflush\nexpect leader s3\n";
+        let steps =
+            "cluster 3\nseed 9\nbehaviour 2\nelect s2\nflush\nelect s3\nflush\nexpect leader s3\n";
         assert!(found.out.ends_with(steps), "{}", found.out);
     }
 }

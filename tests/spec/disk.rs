@@ -82,7 +82,7 @@ pub fn crash(s: &mut Server, how: CrashKind, open: &BTreeSet<u64>) -> Verdict {
     s.disk.survivors = survivors(&s.disk, how);
     s.disk.torn = matches!(how, CrashKind::Torn { .. } | CrashKind::TornZero);
     if how == CrashKind::Wiped {
-        s.disk.rotten = false;
+        (s.disk.rotten, s.disk.times_lost) = (false, s.disk.times_lost + 1);
     }
     reads::stopped(s, UnknownReason::Crashed);
     let mut answers = std::mem::take(&mut s.duties.answers);

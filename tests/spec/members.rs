@@ -5,7 +5,7 @@
 
 use super::elections::is_same_set;
 use super::ids::Ids;
-use super::state::{Follower, Role, Server, Verdict};
+use super::state::{Follower, Role, Server, Spec, Verdict};
 use granary::cluster::event::{Outcome, Refusal};
 use granary::ids::{NodeId, NodeSet};
 use granary::log::Members;
@@ -37,6 +37,23 @@ impl Server {
     /// Whether its own vote and its own disk count.
     pub fn is_voter(&self) -> bool {
         self.voters.contains(&self.id)
+    }
+}
+
+/// A server that has lost its disk starts like a new one, if any log names other members than the first.
+pub fn forget_founders(spec: &mut Spec, id: u64) {
+    let Some(founders) =
+        spec.servers.get(&id).filter(|s| s.disk.times_lost > 0).map(|s| &s.everyone)
+    else {
+        return;
+    };
+    let has_others = |other: &Server| {
+        let log = if other.up { &other.memory.log } else { &other.disk.synced.log };
+        let named = log.iter().filter_map(|entry| members_of(&entry.payload)).next_back();
+        named.is_some_and(|it| ids(it.voters) != *founders || !it.learners.is_empty())
+    };
+    if spec.servers.values().any(has_others) {
+        spec.servers.entry(id).and_modify(|s| s.came_later = true);
     }
 }
 
@@ -72,6 +89,8 @@ pub fn change(s: &Server, change: MemberChange) -> Result<Vec<u8>, String> {
     let was = (voters.contains(&node), learners.contains(&node));
     let is_fit = match (change.what, was) {
         (ChangeKind::Learner, (false, false)) => learners.insert(node),
+        // A learner that lacks even the last change has not caught up.
+        (ChangeKind::Promote, (false, true)) if s.followers[&node].matched < s.changed_at => false,
         (ChangeKind::Promote, (false, true)) | (ChangeKind::Add, (false, _)) => {
             learners.remove(node);
             voters.insert(node)
@@ -101,6 +120,11 @@ pub fn is_refused(s: &Server, change: MemberChange, why: ChangeDenial) -> bool {
     let id = change.node.0;
     let is_open = s.changed_at <= s.commit && has_committed_own(s);
     let is_about_it = |node: NodeId| is_open && node == change.node;
+    let is_promotion =
+        |node| is_about_it(node) && change.what == ChangeKind::Promote && s.learners.contains(&id);
+    if let ChangeDenial::UsedName { node } = why {
+        return node == change.node;
+    }
     s.role == Role::Leader
         && match why {
             ChangeDenial::Pending { index } => index.0 == s.changed_at && index.0 > s.commit,
@@ -113,6 +137,16 @@ pub fn is_refused(s: &Server, change: MemberChange, why: ChangeDenial) -> bool {
                 is_about_it(node) && !s.voters.contains(&id) && !s.learners.contains(&id)
             }
             ChangeDenial::LastVoter { node } => is_about_it(node) && *s.voters == [id],
+            ChangeDenial::Behind { node, commit } => {
+                let has_all = |it: &Follower| {
+                    let is_resent =
+                        it.installing || it.unanswered.iter().any(|last| *last <= s.commit);
+                    it.matched >= s.commit && it.next > s.commit && !is_resent
+                };
+                is_promotion(node) && commit.0 == s.commit && !has_all(&s.followers[&id])
+            }
+            ChangeDenial::Silent { node } => is_promotion(node),
+            ChangeDenial::UsedName { .. } => false,
         }
 }
 

@@ -156,7 +156,9 @@ pub fn deliver(spec: &mut Spec, number: u64, from: u64, to: u64) -> Verdict {
     s.hears_now = shows_leader(&packet.body) && packet.term >= s.term();
     let is_of_its_term = packet.term == s.term();
     if let Some(follower) = s.followers.get_mut(&from).filter(|_| is_of_its_term) {
-        follower.heard_now = true;
+        // Only a reply shows that the follower hears its leader.
+        follower.heard_now |=
+            matches!(packet.body, Body::Ack { .. } | Body::Refusal { .. } | Body::Installed { .. });
         if packet.round > 0 {
             let last = s.reads.answered.entry(from).or_default();
             *last = packet.round.max(*last);

@@ -76,6 +76,9 @@ impl Spec {
         if stamped.fact == Fact::ServerStarted {
             return self.join(node.0);
         }
+        if let Fact::Restarted { .. } = stamped.fact {
+            super::members::forget_founders(self, node.0);
+        }
         let Some(s) = self.servers.get_mut(&node.0) else {
             return Err(format!("there is no {node}"));
         };

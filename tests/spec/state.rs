@@ -181,6 +181,7 @@ pub struct Disk {
     pub torn: bool,
     /// It was damaged beyond what Raft's model holds.
     pub rotten: bool,
+    pub times_lost: u64,
     /// The save that is on the disk, and the first one that holds the present log: a snapshot has replaced another.
     pub synced_save: u64,
     pub replaced_in: u64,

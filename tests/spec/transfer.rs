@@ -104,6 +104,9 @@ pub fn answer(s: Option<&Server>, asked: &Asked, outcome: &Outcome) -> Option<Ve
             s.role != Role::Leader && leader.map(|node| node.0) == s.leader
         }
         Outcome::Refused(Refusal::NoVote(other)) => *other == to && !s.voters.contains(&to.0),
+        Outcome::Refused(Refusal::Transferring(other)) => {
+            to.0 == s.id && s.transfer == Some(other.0)
+        }
         Outcome::Refused(Refusal::Down) => true,
         _ => false,
     };

@@ -118,6 +118,9 @@ impl Listed for Outcome {
                     ChangeDenial::IsMember { node }
                     | ChangeDenial::HasVote { node }
                     | ChangeDenial::NoMember { node }
+                    | ChangeDenial::Behind { node, .. }
+                    | ChangeDenial::Silent { node }
+                    | ChangeDenial::UsedName { node }
                     | ChangeDenial::LastVoter { node } => ("member", json!(node)),
                 };
                 vec![("why", <&str>::from(why).into()), fact]

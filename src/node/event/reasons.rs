@@ -50,6 +50,25 @@ pub enum ChangeDenial {
         /// The server.
         node: NodeId,
     },
+    /// The learner has not caught up, as far as the leader knows.
+    #[strum(serialize = "learner-behind")]
+    Behind {
+        /// The learner.
+        node: NodeId,
+        /// The leader's commit index.
+        commit: Index,
+    },
+    /// The leader has not heard from the learner for an election timeout.
+    #[strum(serialize = "learner-silent")]
+    Silent {
+        /// The learner.
+        node: NodeId,
+    },
+    /// The server was removed, and has lost its disk.
+    UsedName {
+        /// The server.
+        node: NodeId,
+    },
 }
 
 impl ChangeDenial {
@@ -66,6 +85,15 @@ impl ChangeDenial {
             Self::HasVote { node } => format!("{node} has a vote already"),
             Self::NoMember { node } => format!("{node} is not a member"),
             Self::LastVoter { node } => format!("{node} is the last voter"),
+            Self::Behind { node, commit } => {
+                format!("as far as the leader knows, {node} has not caught up to #{commit}")
+            }
+            Self::Silent { node } => {
+                format!("the leader has not heard from {node} for an election timeout")
+            }
+            Self::UsedName { node } => {
+                format!("{node} was removed and has lost its disk, so it needs a new name")
+            }
         }
     }
 }

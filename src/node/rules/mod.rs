@@ -13,6 +13,7 @@ pub mod prevote;
 pub mod replication;
 pub mod snapshots;
 
+use super::Behaviour;
 use crate::table::table;
 use serde::{Serialize, Serializer};
 
@@ -23,9 +24,9 @@ table! {
         brief: &'static str,
         /// The section or figure of the paper or the dissertation.
         source: &'static str,
-        /// What falls first without it: an invariant, or a liveness goal, L1 to L6 (a leader is elected; what it is
+        /// What falls first without it: an invariant, or a liveness goal, L1 to L7 (a leader is elected; what it is
         /// given is committed everywhere; all logs become equal; nobody starts an election against it without need;
-        /// traffic falls to heartbeats; what it held when elected becomes committed).
+        /// traffic falls to heartbeats; what it held when elected becomes committed; every request is answered).
         protects: &'static str,
         /// The fact that would have decided otherwise, for "although .., the rule is off"; empty where the event tells
         /// it.
@@ -160,15 +161,32 @@ impl Serialize for RuleName {
     }
 }
 
-/// Which rules are in force.
+/// Which rules are on, and with which corrections a server follows them.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub struct Rules {
     broken: u64,
+    behaviour: Behaviour,
 }
 
 impl Rules {
-    /// All of them.
-    pub const ALL: Self = Self { broken: 0 };
+    /// All of them, with the latest behaviour.
+    pub const ALL: Self = Self { broken: 0, behaviour: Behaviour::LATEST };
+
+    /// Whether no rule is off, whatever the behaviour.
+    #[inline(always)]
+    pub fn all_hold(self) -> bool {
+        self.broken == 0
+    }
+
+    pub fn behaviour(self) -> Behaviour {
+        self.behaviour
+    }
+
+    /// The same rules, followed as an earlier release did, or as this one does.
+    #[must_use]
+    pub fn with_behaviour(self, behaviour: Behaviour) -> Self {
+        Self { behaviour, ..self }
+    }
 
     /// Whether the rule is in force.
     pub fn holds(self, rule: RuleName) -> bool {
@@ -190,8 +208,8 @@ impl Rules {
     #[inline(always)]
     pub fn judge<V: PartialEq>(self, decide: impl Fn(Self) -> V) -> (V, Option<RuleName>) {
         // Named here, so that a compiler leaves out the tests of single rules: mostly all are in force.
-        if self == Self::ALL {
-            return (decide(Self::ALL), None);
+        if self.all_hold() {
+            return (decide(Self { broken: 0, ..self }), None);
         }
         let verdict = decide(self);
         let off = self.off().find(|rule| decide(self.with(*rule, true)) != verdict);
@@ -202,7 +220,7 @@ impl Rules {
     #[must_use]
     pub fn with(self, rule: RuleName, in_force: bool) -> Self {
         let bit = 1 << rule as u8;
-        Self { broken: if in_force { self.broken & !bit } else { self.broken | bit } }
+        Self { broken: if in_force { self.broken & !bit } else { self.broken | bit }, ..self }
     }
 }
 

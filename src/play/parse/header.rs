@@ -7,6 +7,7 @@ use super::scope::Scope;
 use super::wanted::{Vocabulary, Wanted};
 use crate::cluster::settings::Setup;
 use crate::ids::{NODES_MAX, NodeId};
+use crate::node::Behaviour;
 use crate::play::mistake::Mistake;
 use crate::play::names::NamesInUse;
 use crate::play::presets::{Ballot, PresetLine, presets};
@@ -112,6 +113,21 @@ pub fn seed(cursor: &mut Cursor<'_>, draft: &mut Draft) -> Read {
     Ok(())
 }
 
+pub(in crate::play) fn behaviour(cursor: &mut Cursor<'_>, draft: &mut Draft) -> Read {
+    draft.setup.rules = draft.setup.rules.with_behaviour(need_behaviour(cursor)?);
+    Ok(())
+}
+
+pub(in crate::play) fn need_behaviour(cursor: &mut Cursor<'_>) -> Result<Behaviour, Mistake> {
+    let (place, number) = (cursor.place(), cursor.need_count()?);
+    Behaviour::numbered(number).ok_or_else(|| {
+        let latest = Behaviour::LATEST;
+        let why =
+            format!("behaviour {number} needs a newer granary-tui: this one knows 1 to {latest}");
+        Mistake::impossible(place, why)
+    })
+}
+
 pub fn set(cursor: &mut Cursor<'_>, draft: &mut Draft) -> Read {
     let place = cursor.place();
     let named = cursor.word().and_then(|word| SETTINGS.iter().find(|row| row.word == word));
@@ -190,7 +206,19 @@ fn preset_field(cursor: &mut Cursor<'_>, line: &mut PresetLine) -> Read {
     Ok(())
 }
 
+/// How the first line begins in a session, a saved run and a found path.
+const GENERATED: [&str; 3] =
+    ["# Written by granary-tui", "# Saved by granary-tui", "# Found by granary-tui"];
+
 impl Draft {
+    /// A play that the program wrote, and that names no behaviour, is from before there was more than one.
+    pub(super) fn date(&mut self, text: &str) {
+        let text = text.trim_start_matches('\u{feff}').trim_start();
+        if !self.given.contains("behaviour") && GENERATED.iter().any(|it| text.starts_with(it)) {
+            self.setup.rules = self.setup.rules.with_behaviour(Behaviour::FIRST);
+        }
+    }
+
     /// What the statements after it may refer to.
     pub(super) fn scope(&self) -> Scope {
         Scope::new(self.setup.nodes, NamesInUse::default())

@@ -41,7 +41,8 @@ pub fn parse_play(text: &str) -> Result<Play, Mistake> {
         let statements = statements(&tokens, rest, draft.scope())?;
         Ok((draft, statements))
     });
-    let (draft, statements) = first_wrong(tokens, wrong, read)?;
+    let (mut draft, statements) = first_wrong(tokens, wrong, read)?;
+    draft.date(&text);
     Ok(Play { title: draft.title, about: draft.about, setup: draft.setup, statements })
 }
 

@@ -16,6 +16,7 @@ use super::verbs::instruction_text;
 use crate::cluster::action::Action;
 use crate::cluster::settings::{Preset, Setup};
 use crate::ids::{Index, NodeId};
+use crate::node::Behaviour;
 pub(super) use words::{listed, range_text, value_text_unless};
 
 /// A whole play, a statement a line.
@@ -30,11 +31,26 @@ pub fn play_text(play: &Play) -> String {
 
 /// A header, a line each: what differs from the default, and the size and seed always.
 pub fn header_text(title: Option<&str>, about: Option<&str>, setup: &Setup) -> String {
+    header_naming(title, about, setup, setup.rules.behaviour() != Behaviour::LATEST)
+}
+
+/// The header of a run that is saved: it names its behaviour even if that is the latest, so later versions replay it.
+pub(crate) fn saved_header(title: Option<&str>, about: Option<&str>, setup: &Setup) -> String {
+    header_naming(title, about, setup, true)
+}
+
+fn header_naming(
+    title: Option<&str>,
+    about: Option<&str>,
+    setup: &Setup,
+    behaviour: bool,
+) -> String {
     let mut lines = Vec::new();
     lines.extend(title.map(|title| format!("title {}", quoted(title))));
     lines.extend(about.map(|about| format!("about {}", quoted(about))));
     lines.push(format!("cluster {}", setup.nodes));
     lines.push(format!("seed {}", setup.seed));
+    lines.extend(behaviour.then(|| format!("behaviour {}", setup.rules.behaviour())));
     lines.extend(changed(setup).map(|setting| format!("set {setting}")));
     lines.extend(setup.rules.off().map(|rule| format!("break {rule}")));
     if !setup.presets.is_empty() {

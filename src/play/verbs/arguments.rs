@@ -5,11 +5,13 @@
 
 use crate::cluster::action::{Nodes, Traffic};
 use crate::ids::NodeId;
+use crate::node::Behaviour;
 use crate::play::condition::Condition;
 use crate::play::mistake::Mistake;
 use crate::play::names::Name;
 use crate::play::parse::condition::condition;
 use crate::play::parse::cursor::Cursor;
+use crate::play::parse::header::need_behaviour;
 use crate::play::print::{condition_text, nodes_text, quoted, traffic_text};
 use crate::play::statement::{Instruction, Text};
 use std::fmt::Display;
@@ -78,6 +80,9 @@ pub(super) const NODES: Argument<Nodes> =
 
 pub(super) const COUNT: Argument<u64> =
     Argument { read: |cursor| cursor.need_count(), write: |count| word(count) };
+
+pub(super) const BEHAVIOUR: Argument<Behaviour> =
+    Argument { read: need_behaviour, write: |behaviour| word(behaviour) };
 
 /// A count that need not be said if it is 1.
 pub(super) const COUNT_OR_ONE: Argument<u64> =

@@ -21,6 +21,9 @@ pub(super) const VERBS: &[Verb] = &[
     verb("seed", &["seed N"],
         "Sets the seed for everything random.",
         "seed 7", Form::Header(header::seed)),
+    verb("behaviour", &["behaviour N"],
+        "Runs the servers as an earlier release did; every saved run names its own.",
+        "behaviour 1", Form::Header(header::behaviour)),
     verb("set", &["set SETTING VALUE"],
         "Changes a setting: election, delay, loss, duplicate, sync and noop at any time, the others in the header.",
         "set loss 20", Form::Both(header::set, takes!(
