@@ -139,6 +139,11 @@ pub struct ServeArgs {
     /// Seed of the random waiting times [default: 1]
     #[arg(long, value_name = "N")]
     pub seed: Option<u64>,
+    /// Accept a folder that was moved to a new disk after a crash, or new addresses in the file `cluster`
+    ///
+    /// Use it once, and only if the original folder has not run since it was copied. With a backup, writes can be lost.
+    #[arg(long)]
+    pub moved: bool,
 }
 
 /// Where a window or a search begins.

@@ -2,15 +2,12 @@
 //! refused; none stops a server, and no length is believed.
 
 use crate::choices::{Choices, mend_checksums, random};
-use crate::servers::inside::options::ServeArgs;
-use crate::servers::inside::serve::folder::Folder;
-use crate::servers::inside::serve::links::{Verdict, hello, read_hello};
+use crate::servers::inside::serve::handshake::listen;
 use crate::servers::inside::serve::redis::{read_request, understand};
 use granary::follow::record::{HEADER, put_frame, put_item};
 use granary::follow::{Arrival, ClusterFile, Follower, Item, Start, read_frame};
 use granary::ids::{Index, NodeId, Term};
 use granary::log::HardState;
-use tempfile::TempDir;
 
 const EXECUTIONS: usize = 10_000;
 
@@ -36,24 +33,22 @@ fn any_request_is_understood_refused_or_ends_the_connection() {
 }
 
 #[test]
-fn first_words_of_a_peer_are_believed_or_refused() {
-    let top = TempDir::new().expect("a folder can be made");
-    let open = |server: u64| {
-        let at = (1..=3).map(|port| ([127, 0, 0, 1], port).into()).collect();
-        let data = top.path().join("granary");
-        let args = ServeArgs { server, data, at, tick: None, seed: None };
-        Folder::open(NodeId(server), &args).expect("it is new")
-    };
-    let (one, other) = (open(1), open(2));
-    let good = hello(&other, NodeId(1), Verdict::Welcome);
-    assert_eq!(read_hello(&mut &good[..], &one, None).expect("it is a peer").0, NodeId(2));
+fn no_handshake_is_signed_without_the_word() {
+    let json =
+        br#"{"from":2,"to":1,"cluster":7,"credentials":{"folder":1,"life":1,"lineage":[1]}}"#;
+    let mut good = b"\0GRAN\x02\0\0".to_vec();
+    // The rest of the opening, and room for the listener's nonce.
+    good.resize(53 + 8, 0);
+    good.extend(u32::try_from(json.len()).expect("it is short").to_le_bytes());
+    good.extend([0; 8].iter().chain(json));
+    assert_eq!(
+        listen(&mut std::io::Cursor::new(good.clone()), 5).expect("it is whole").hello.from,
+        2
+    );
     random!(60, EXECUTIONS, |input| {
         let mut bytes = good.clone();
         Choices::of(input).change(&mut bytes);
-        if let Ok((peer, identity)) = read_hello(&mut &bytes[..], &one, None) {
-            // It may have started again since; s3 was never met.
-            assert!(peer == NodeId(3) || identity.folder == other.identity().folder);
-        }
+        assert!(!listen(&mut std::io::Cursor::new(bytes), 5).is_ok_and(|caller| caller.is_signed));
     });
 }
 

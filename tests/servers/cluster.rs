@@ -35,10 +35,44 @@ impl Cluster {
         for server in 1..=servers {
             cluster.start_again(server);
         }
-        for address in &cluster.addresses {
-            within_patience(|| redis::ask(*address, &["PING"]).ok());
-        }
+        (1..=servers).for_each(|server| cluster.wait_until_it_listens(server));
         cluster
+    }
+
+    pub fn wait_until_it_listens(&self, server: usize) {
+        within_patience(|| redis::ask(self.address(server), &["PING"]).ok());
+    }
+
+    /// Every server has the present life of every other one in its file `server`.
+    pub fn wait_until_all_have_met(&self) {
+        let all = 1..=self.servers.len();
+        all.clone().for_each(|server| self.wait_until_it_listens(server));
+        let file = |server| -> serde_json::Value {
+            serde_json::from_slice(&read(&self.folder(server).join("server"))).expect("it is JSON")
+        };
+        for (one, other) in all.clone().flat_map(|one| all.clone().map(move |other| (one, other))) {
+            let life = &file(other)["credentials"]["life"];
+            let has_met = || file(one)["peers"][other.to_string()]["life"] == *life;
+            within_patience(|| (one == other || has_met()).then_some(()));
+        }
+    }
+
+    pub fn addresses(&self) -> &[SocketAddr] {
+        &self.addresses
+    }
+
+    pub fn set(&self, key: &str, value: &str) {
+        assert_eq!(self.ask(&["SET", key, value]), Answer::simple("OK"));
+    }
+
+    /// Starts a server, which ends with 2 and says these words.
+    pub fn assert_refused(&mut self, server: usize, words: &str) {
+        let _ = fs::remove_file(self.words(server));
+        let mut command = Command::new(PROGRAM);
+        command.args(["serve", &server.to_string(), "--data"]).arg(self.top());
+        self.run(server, command);
+        let (code, said) = (self.wait(server), self.said(server));
+        assert!(code == Some(2) && said.contains(words), "{code:?}: {said}");
     }
 
     pub fn folder(&self, server: usize) -> PathBuf {
@@ -106,15 +140,24 @@ impl Cluster {
 
     /// Waits until a server ends by itself; gives its exit code.
     pub fn wait(&mut self, server: usize) -> Option<i32> {
-        let mut child = self.servers[server - 1].take().expect("it runs");
-        child.wait().expect("it ends").code()
+        let child = self.servers[server - 1].as_mut().expect("it runs");
+        let status = within_patience(|| child.try_wait().expect("it can be waited for"));
+        self.servers[server - 1] = None;
+        status.code()
     }
 
-    /// Ends all servers as Ctrl-C does.
+    /// Ends a server as Ctrl-C does.
+    pub fn stop_one(&mut self, server: usize) {
+        self.wait_until_it_listens(server);
+        signal(self.process(server), "-INT");
+        assert_eq!(self.wait(server), Some(0), "{}", self.said(server));
+    }
+
     pub fn stop(&mut self) {
-        for mut child in self.servers.iter_mut().filter_map(Option::take) {
-            signal(child.id(), "-INT");
-            assert_eq!(child.wait().expect("it ends").code(), Some(0));
+        for server in 1..=self.servers.len() {
+            if self.servers[server - 1].is_some() {
+                self.stop_one(server);
+            }
         }
     }
 
@@ -172,12 +215,13 @@ impl Cluster {
         self.wait_until_all_agree();
     }
 
+    fn said(&self, server: usize) -> String {
+        fs::read_to_string(self.words(server)).unwrap_or_default()
+    }
+
     /// Waits until a server has said something.
     pub fn wait_for_words(&self, server: usize, words: &str) -> String {
-        within_patience(|| {
-            let said = fs::read_to_string(self.words(server)).unwrap_or_default();
-            said.contains(words).then_some(said)
-        })
+        within_patience(|| Some(self.said(server)).filter(|said| said.contains(words)))
     }
 
     /// The program runs the folder, and ends with this code; gives what it says.
@@ -235,7 +279,8 @@ fn read(path: &Path) -> Vec<u8> {
     fs::read(path).unwrap_or_else(|error| panic!("{}: {error}", path.display()))
 }
 
-fn within_patience<T>(mut look: impl FnMut() -> Option<T>) -> T {
+#[track_caller]
+pub fn within_patience<T>(mut look: impl FnMut() -> Option<T>) -> T {
     let begun = Instant::now();
     loop {
         if let Some(found) = look() {

@@ -7,8 +7,6 @@ use std::fs;
 use std::io::Write;
 use std::net::TcpStream;
 use std::os::unix::fs::PermissionsExt;
-use std::path::Path;
-use std::process::Command;
 use std::thread;
 use std::time::Duration;
 
@@ -68,30 +66,6 @@ fn a_run_without_old_records_begins_with_the_logs() {
     cluster.start_again(leader);
     cluster.wait_until_all_agree();
     cluster.run_records(0, &[]);
-}
-
-fn copy(from: &Path, to: &Path) {
-    let _ = fs::remove_dir_all(to);
-    let copied = Command::new("cp").arg("-r").args([from, to]).status();
-    assert!(copied.expect("`cp` is there").success());
-}
-
-#[test]
-fn an_old_copy_of_a_folder_and_one_of_another_cluster_are_not_believed() {
-    let mut cluster = Cluster::start(3);
-    cluster.wait_until_all_agree_on_something();
-    cluster.kill(2);
-    let (folder, old) = (cluster.folder(2), cluster.top().join("old"));
-    copy(&folder, &old);
-    cluster.start_again(2);
-    cluster.wait_until_all_agree_on_something();
-    cluster.kill(2);
-    copy(&old, &folder);
-    cluster.start_again(2);
-    cluster.wait_for_words(1, "s2 runs with an old copy of its folder");
-    cluster.kill(3);
-    cluster.run(3, cluster.command_in(3, &cluster.top().join("elsewhere")));
-    cluster.wait_for_words(1, "s3 has another file `cluster`");
 }
 
 #[test]

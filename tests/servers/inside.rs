@@ -16,6 +16,7 @@ pub mod options {
         pub at: Vec<SocketAddr>,
         pub tick: Option<u64>,
         pub seed: Option<u64>,
+        pub moved: bool,
     }
 }
 

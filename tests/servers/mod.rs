@@ -4,15 +4,19 @@
 mod bytes;
 mod cluster;
 mod faults;
+mod folders;
+mod history;
 mod inside;
 mod redis;
 mod schedules;
+mod workload;
 
 use cluster::Cluster;
 use granary::cluster::Setup;
 use granary::simulation::Simulation;
 use granary::simulation::journal::Change;
 use redis::Answer;
+use workload::Workload;
 
 #[test]
 fn what_was_promised_is_there_after_kill_9_and_the_records_are_the_run() {
@@ -38,44 +42,68 @@ fn what_was_promised_is_there_after_kill_9_and_the_records_are_the_run() {
     assert!(!told.contains(" sync - on="), "a sync is no switch");
 }
 
+/// `GRANARY_KILLS` sets the number of rounds.
 #[test]
-fn under_load_nothing_promised_is_lost_whoever_is_killed() {
+fn pipelines_of_reads_and_writes_are_linearizable_through_kills_and_pauses() {
     let rounds =
         std::env::var("GRANARY_KILLS").ok().and_then(|kills| kills.parse().ok()).unwrap_or(4);
-    let mut cluster = Cluster::start(3);
-    let mut promised = Vec::new();
+    let (mut cluster, mut workload) = (Cluster::start(3), Workload::default());
     for round in 0..rounds {
-        cluster.leader();
-        for number in 0..20 {
-            let (key, value) = (format!("k{round}-{number}"), number.to_string());
-            // An answer that never came promises nothing.
-            if cluster.ask_once(&["SET", &key, &value]) == Some(Answer::simple("OK")) {
-                promised.push((key, value));
-            }
-        }
-        let server = round % 3 + 1;
-        cluster.kill(server);
-        cluster.start_again(server);
+        workload.round(&mut cluster, |cluster| {
+            let leader = cluster.leader();
+            let victims = match round % 4 {
+                0 => vec![leader],
+                1 => vec![leader % 3 + 1],
+                2 => vec![1, 2, 3],
+                _ => {
+                    cluster::signal(cluster.process(leader), "-STOP");
+                    std::thread::sleep(std::time::Duration::from_millis(600));
+                    cluster::signal(cluster.process(leader), "-CONT");
+                    Vec::new()
+                }
+            };
+            victims.iter().for_each(|server| cluster.kill(*server));
+            victims.iter().for_each(|server| cluster.start_again(*server));
+        });
     }
-    assert!(promised.len() >= rounds, "{promised:?}");
-    for (key, value) in &promised {
-        assert_eq!(cluster.ask(&["GET", key]), Answer::bulk(value), "{key}");
-    }
+    workload.judge(&cluster);
     cluster.wait_until_all_agree();
     cluster.stop();
     cluster.assert_that_records_are_the_run();
 }
 
 #[test]
-fn a_server_whose_folder_is_gone_is_not_believed() {
-    let mut cluster = Cluster::start(3);
-    assert_eq!(cluster.ask(&["SET", "x", "5"]), Answer::simple("OK"));
-    cluster.wait_until_all_agree();
-    cluster.kill(2);
-    std::fs::remove_dir_all(cluster.folder(2)).expect("the folder can be deleted");
-    cluster.start_again(2);
-    let said = cluster.wait_for_words(1, "has lost its folder");
-    assert!(said.contains("s2 has lost its folder"), "{said}");
+fn the_commands_of_a_connection_take_effect_in_their_order() {
+    let cluster = Cluster::start(3);
+    cluster.set("k", "0");
+    let lines = ["GET k", "SET k 1", "SET k 2", "GET k", "DEL k", "GET k", "SET k 3", "GET k"];
+    let (ok, value) = (|| Answer::simple("OK"), Answer::bulk);
+    let expected =
+        [value("0"), ok(), ok(), value("2"), Answer::Number(1), Answer::Nothing, ok(), value("3")];
+    cluster::within_patience(|| {
+        let answers = redis::pipeline(cluster.address(cluster.leader()), &lines);
+        // On a busy machine, leadership can change in between.
+        if answers.iter().any(|answer| matches!(answer, Answer::Error(_))) {
+            cluster.set("k", "0");
+            return None;
+        }
+        Some(assert_eq!(answers, expected))
+    });
+}
+
+#[test]
+fn a_transaction_is_refused_whole() {
+    let cluster = Cluster::start(1);
+    cluster.set("kept", "1");
+    let lines = ["MULTI", "SET m 1", "DEL kept", "EXEC", "multi", "SET m 2", "DISCARD", "EXEC"];
+    let answers =
+        redis::pipeline(cluster.address(1), &[&lines[..], &["GET m", "GET kept"]].concat());
+    let words = answers.iter().map(|answer| match answer {
+        Answer::Error(text) | Answer::Simple(text) | Answer::Bulk(text) => text.split(' ').next(),
+        _ => Some("nil"),
+    });
+    let expected = ["ERR", "ERR", "ERR", "EXECABORT", "ERR", "ERR", "OK", "ERR", "nil", "1"];
+    assert_eq!(words.flatten().collect::<Vec<_>>(), expected);
 }
 
 #[test]
@@ -104,17 +132,6 @@ fn requests_that_are_none_do_no_harm() {
     // What a web page can make a browser send ends the connection.
     assert_eq!(redis::talk(cluster.address(1), b"POST / HTTP/1.1\r\n\r\n"), b"");
     assert_eq!(cluster.ask(&["PING"]), Answer::simple("PONG"));
-}
-
-#[test]
-fn a_server_whose_log_is_gone_is_not_believed_either() {
-    let mut cluster = Cluster::start(3);
-    assert_eq!(cluster.ask(&["SET", "x", "5"]), Answer::simple("OK"));
-    cluster.wait_until_all_agree();
-    cluster.kill(2);
-    std::fs::remove_file(cluster.folder(2).join("log")).expect("the log can be deleted");
-    cluster.start_again(2);
-    cluster.wait_for_words(1, "s2 has lost its folder");
 }
 
 #[test]

@@ -28,14 +28,50 @@ impl Answer {
     }
 }
 
+pub struct Connection(BufReader<TcpStream>);
+
+impl Connection {
+    pub fn open(address: SocketAddr) -> Result<Self> {
+        let stream = TcpStream::connect_timeout(&address, PATIENCE)?;
+        stream.set_read_timeout(Some(PATIENCE))?;
+        stream.set_nodelay(true)?;
+        Ok(Self(BufReader::new(stream)))
+    }
+
+    /// Sends commands in one write.
+    pub fn send<C: AsRef<[W]>, W: AsRef<str>>(&mut self, commands: &[C]) -> Result<()> {
+        self.0.get_mut().write_all(&encode(commands))
+    }
+
+    pub fn read(&mut self) -> Result<Answer> {
+        read(&mut self.0)
+    }
+}
+
+pub fn encode<C: AsRef<[W]>, W: AsRef<str>>(commands: &[C]) -> Vec<u8> {
+    let mut bytes = Vec::new();
+    for words in commands.iter().map(AsRef::as_ref) {
+        bytes.extend(format!("*{}\r\n", words.len()).bytes());
+        for word in words.iter().map(AsRef::as_ref) {
+            bytes.extend(format!("${}\r\n{word}\r\n", word.len()).bytes());
+        }
+    }
+    bytes
+}
+
 /// Asks a server once.
 pub fn ask(address: SocketAddr, words: &[&str]) -> Result<Answer> {
-    let mut stream = TcpStream::connect_timeout(&address, PATIENCE)?;
-    stream.set_read_timeout(Some(PATIENCE))?;
-    let words = words.iter().map(|word| format!("${}\r\n{word}\r\n", word.len()));
-    let words: Vec<_> = words.collect();
-    stream.write_all(format!("*{}\r\n{}", words.len(), words.concat()).as_bytes())?;
-    read(&mut BufReader::new(stream))
+    let mut connection = Connection::open(address)?;
+    connection.send(&[words])?;
+    connection.read()
+}
+
+/// Sends lines of words as one pipeline, and reads as many replies.
+pub fn pipeline(address: SocketAddr, lines: &[&str]) -> Vec<Answer> {
+    let commands: Vec<Vec<_>> = lines.iter().map(|line| line.split(' ').collect()).collect();
+    let mut connection = Connection::open(address).expect("the server listens");
+    connection.send(&commands).expect("it takes what is sent");
+    lines.iter().map(|_| connection.read().expect("it answers")).collect()
 }
 
 /// Sends bytes as they are, and gives all that comes back until the server hangs up.

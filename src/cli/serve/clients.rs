@@ -2,7 +2,7 @@
 
 use super::budget::{Budget, Share};
 use super::engine::{Input, Question};
-use super::redis::{Asked, Reply, read_request, understand};
+use super::redis::{Asked, Reply, Transaction, read_request, understand};
 use anyhow::{Result, bail};
 use std::collections::BTreeMap;
 use std::io::{BufReader, BufWriter, Write};
@@ -32,6 +32,8 @@ pub struct Back {
     place: u64,
     answers: Sender<Answer>,
     open: Share,
+    /// Held until the answer is known.
+    unsettled: Option<Share>,
 }
 
 #[derive(Debug)]
@@ -47,7 +49,7 @@ pub struct Answer {
 impl Back {
     /// For the answer to the request in this place.
     pub fn new(place: u64, answers: &Sender<Answer>, open: Share) -> Self {
-        Self { place, answers: answers.clone(), open }
+        Self { place, answers: answers.clone(), open, unsettled: None }
     }
 
     pub fn say(self, reply: Reply) {
@@ -55,7 +57,7 @@ impl Back {
     }
 
     fn answer(self, reply: Reply, version: Option<u8>) {
-        let Self { place, answers, open } = self;
+        let Self { place, answers, open, .. } = self;
         let _ = answers.send(Answer { place, reply, version, _open: open });
     }
 }
@@ -73,13 +75,22 @@ pub fn talk(stream: TcpStream, inputs: &SyncSender<Input>, places: &Places) -> R
     });
     let mut reader = BufReader::with_capacity(1 << 16, stream);
     let (open, bytes) = (Budget::new(UNANSWERED_MAX), Budget::new(WAITING_BYTES_MAX));
+    let unsettled = Budget::new(UNANSWERED_MAX);
+    let (mut transaction, mut was_write) = (Transaction::default(), false);
     for place in 0.. {
-        let words = read_request(&mut reader)?;
-        let back = Back::new(place, &answers, open.take(1));
-        let asked = match words {
-            Ok(words) => understand(&words),
+        let asked = match read_request(&mut reader)? {
+            Ok(words) => transaction.refuse(&words).unwrap_or_else(|| understand(&words)),
             Err(wrong) => Asked::Known(Reply::Error(wrong)),
         };
+        // Reads and writes take different ways through the server, so neither may begin while the other is under way.
+        let is_write = matches!(asked, Asked::Store { .. });
+        if !matches!(asked, Asked::Known(_))
+            && std::mem::replace(&mut was_write, is_write) != is_write
+        {
+            drop(unsettled.take(UNANSWERED_MAX));
+        }
+        let mut back = Back::new(place, &answers, open.take(1));
+        back.unsettled = Some(unsettled.take(1));
         let question = match asked {
             Asked::Known(reply) => {
                 back.say(reply);

@@ -15,7 +15,7 @@ use super::links::Links;
 use super::log_file::LogFile;
 use super::recorder::Recorder;
 use super::redis::Reply;
-use super::say;
+use super::{Shared, say};
 use granary::follow::{Arrival, ClusterFile, Item};
 use granary::ids::{NodeId, NodeSet, Term};
 use granary::log::Config;
@@ -55,6 +55,8 @@ pub enum Input {
     Down {
         to: NodeId,
     },
+    /// A peer has found that this server has forgotten its promises.
+    Refused(anyhow::Error),
     Stop,
 }
 
@@ -198,8 +200,12 @@ impl Engine {
         }
     }
 
-    /// Works until it is told to stop, or a file cannot be written.
-    pub fn run(mut self, inputs: &Receiver<Input>) -> io::Result<()> {
+    /// Works until it is told to stop, or a file cannot be written. `Some`: a peer has refused its folder.
+    pub fn run(
+        mut self,
+        inputs: &Receiver<Input>,
+        shared: &Shared,
+    ) -> anyhow::Result<Option<anyhow::Error>> {
         let tick = Duration::from_millis(self.cluster.tick_ms);
         let mut next_tick = Instant::now() + tick;
         loop {
@@ -207,15 +213,22 @@ impl Engine {
                 match inputs.recv_timeout(next_tick.saturating_duration_since(Instant::now())) {
                     Ok(input) => Some(input),
                     Err(RecvTimeoutError::Timeout) => None,
-                    Err(RecvTimeoutError::Disconnected) => return Ok(()),
+                    Err(RecvTimeoutError::Disconnected) => return Ok(None),
                 };
             let (mut taken, mut bytes) = (0, 0);
             while let Some(next) = input.take() {
-                if matches!(next, Input::Stop) {
-                    self.settle()?;
-                    self.record.push(&Item::Stop);
-                    self.record.flush(self.host.log.written());
-                    return Ok(());
+                match next {
+                    Input::Stop => {
+                        self.settle()?;
+                        self.record.push(&Item::Stop);
+                        self.record.flush(self.host.log.written());
+                        return shared.folder().close(&self.server.node).map(|()| None);
+                    }
+                    Input::Refused(error) => return Ok(Some(error)),
+                    Input::Message(ref heard, _) => {
+                        shared.folder().witness(&heard.envelope, &self.server.node)?;
+                    }
+                    _ => {}
                 }
                 bytes += self.take(next)?;
                 taken += 1;
@@ -228,6 +241,7 @@ impl Engine {
                 // A process that stood still does not make up for the ticks that it missed.
                 next_tick = if now - next_tick > tick { now + tick } else { next_tick + tick };
                 self.tick()?;
+                shared.folder().note_progress(&self.server.node);
             }
             self.settle()?;
             self.tell_leader();
@@ -276,7 +290,7 @@ impl Engine {
                 self.record.push(&Item::Down { to });
                 self.links.connect(to, None);
             }
-            Input::Stop => {}
+            Input::Refused(_) | Input::Stop => {}
         }
         Ok(0)
     }

@@ -1,247 +1,312 @@
-//! The folder of a cluster, and in it that of a server: what makes them what they are, for nobody else to read.
+//! A server's folder: its lock, the file `server` with its identity, and the file `progress`.
 //!
-//! `cluster` says which servers are one cluster. `sN/server` says which server this is, how often it has started, and
-//! whom it has met: a peer that comes back with another folder, or with an older state of its own, has forgotten what
-//! it promised and is not believed. `sN/lock` keeps a second process out.
+//! The folder is checked at every start, so that a copy, an old log or an edited list of members is refused before the
+//! server votes. [`super::identity`] has the checks between peers.
 
-use super::super::options::ServeArgs;
-use super::super::output;
-use anyhow::{Context, Result, anyhow, bail};
+use super::files::{self, cannot};
+use super::identity::{Amnesia, Credentials, KnownLife, LINEAGE_MAX, Watermark, contradiction};
+use anyhow::{Context, Result, bail, ensure};
 use granary::follow::ClusterFile;
-use granary::ids::NodeId;
+use granary::ids::{Index, NodeId};
+use granary::log::codec::{Writer, frame_at};
 use granary::log::wal::NEW_FILE_BYTES;
-use rustix::fs::{FlockOperation, flock};
+use granary::node::{RaftNode, Rules};
+use granary::transport::Envelope;
+use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
-use std::fmt::Write as _;
-use std::fs::{self, DirBuilder, File, OpenOptions};
-use std::hash::{BuildHasher, Hasher, RandomState};
-use std::io::{ErrorKind, Write as _};
-use std::net::{Ipv4Addr, SocketAddr};
-use std::os::unix::fs::{DirBuilderExt, OpenOptionsExt};
+use std::fs::{self, File};
+use std::os::unix::fs::{FileExt, MetadataExt};
 use std::path::{Path, PathBuf};
-use std::sync::{Mutex, PoisonError};
+use std::time::UNIX_EPOCH;
 
-/// Read and written by their owner alone.
-const OWN_FILE: u32 = 0o600;
-const OWN_FOLDER: u32 = 0o700;
-/// Where the first server of a cluster on one machine listens.
-const FIRST_PORT: u16 = 7001;
-/// How many servers a cluster has where nobody says so.
-const SERVERS: u16 = 3;
+/// Where a refused folder sends its owner.
+const ADVICE: &str = "`granary-tui help servers` says what to do";
 
-/// One life of a server with one folder.
-#[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
-pub struct Identity {
-    /// Drawn when the folder was made.
-    pub folder: u64,
-    /// How often the server has started there.
-    pub life: u64,
-    /// Drawn at that start.
-    pub draw: u64,
+/// The file `server`. It is replaced as a whole, and is durable before any peer hears of it.
+#[derive(Clone, Debug, Default, Serialize, Deserialize)]
+struct ServerFile {
+    server: u64,
+    /// The cluster's word and first members when the folder was created; `None` in a file of the first version.
+    cluster: Option<(u64, Vec<String>)>,
+    credentials: Credentials,
+    /// Set while the server runs, and so after a crash.
+    running: Option<Fingerprint>,
+    /// A peer has found this folder out.
+    refused: Option<Amnesia>,
+    peers: BTreeMap<u64, KnownLife>,
 }
 
-/// Why a peer is not believed.
-#[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub enum Stranger {
-    /// It has another folder than before.
-    OtherFolder,
-    /// Its folder is older than it was: somebody has copied it.
-    OlderFolder,
+/// The files as the file system knows them. A copy has the same bytes, but another fingerprint.
+#[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
+struct Fingerprint {
+    /// The log's inode and time of creation: inodes alone are reused.
+    log: (u64, u64),
+    /// When the lock's inode last changed. No server writes to it, but a copy over the existing files does.
+    lock: (i64, i64),
 }
 
-/// What a server has in its folder.
+/// The file `progress`. It only has facts that are durable elsewhere, so it need not be synced: an old one proves less.
+#[derive(Clone, PartialEq, Eq, Debug, Default, Serialize, Deserialize)]
+struct Progress {
+    folder: u64,
+    /// The server's durable term, and the last committed entry on its disk.
+    own: Watermark,
+    peers: BTreeMap<u64, Watermark>,
+}
+
 #[derive(Debug)]
 pub struct Folder {
-    pub id: NodeId,
     pub path: PathBuf,
-    pub cluster: ClusterFile,
-    me: Identity,
-    met: Mutex<BTreeMap<NodeId, Identity>>,
-    /// What was said of each peer last.
-    said: Mutex<BTreeMap<NodeId, String>>,
-    /// Held as long as the process lives.
+    file: ServerFile,
+    progress: Progress,
+    saved_progress: Progress,
+    progress_file: File,
+    /// With a rule of Raft switched off, a disk may lack what its server has promised.
+    has_all_rules: bool,
     _lock: File,
 }
 
 impl Folder {
-    /// Opens the folder, or makes it, and begins the next life.
-    pub fn open(id: NodeId, args: &ServeArgs) -> Result<Self> {
-        let top = std::path::absolute(&args.data).unwrap_or_else(|_| args.data.clone());
-        make_folder(&top)?;
-        let cluster = cluster(&top.join("cluster"), args)?;
-        if !(1..=cluster.setup.nodes).contains(&id.0) {
-            bail!("there is no {id}: this cluster has {} servers", cluster.setup.nodes);
-        }
+    /// Locks and checks the folder of a server, or creates it. `moved`: its owner vouches for it.
+    pub fn open(top: &Path, id: NodeId, cluster: &ClusterFile, moved: bool) -> Result<Self> {
         let path = top.join(id.to_string());
-        make_folder(&path)?;
-        let lock = own_file().create(true).truncate(false).open(path.join("lock"));
-        let lock = lock.with_context(|| format!("{} cannot be locked", path.display()))?;
-        if flock(&lock, FlockOperation::NonBlockingLockExclusive).is_err() {
+        files::create_directory(&path)?;
+        let had_lock = path.join("lock").exists();
+        let Some(lock) = files::lock(&path.join("lock"))? else {
             bail!("another process has {}", path.display());
-        }
-        let (mut me, met) = match fs::read_to_string(path.join("server")) {
-            Ok(text) => {
-                let (mut me, met) = read_server(id, &text)
-                    .with_context(|| format!("{} cannot be read", path.join("server").display()))?;
-                // Without its log it has forgotten its votes: those who have met it must not believe it.
-                let log = fs::metadata(path.join("log"));
-                if !log.is_ok_and(|log| log.len() >= NEW_FILE_BYTES) {
-                    me = Identity { folder: draw(), ..Identity::default() };
-                }
-                (me, met)
-            }
-            Err(error) if error.kind() == ErrorKind::NotFound => {
-                if path.join("log").exists() {
-                    bail!("{} has a log, but the file `server` is gone", path.display());
-                }
-                (Identity { folder: draw(), ..Identity::default() }, BTreeMap::new())
-            }
-            Err(error) => Err(error).context("the file `server` cannot be read")?,
         };
-        (me.life, me.draw) = (me.life + 1, draw());
-        let folder = Self {
-            id,
+        let mut file = read_server_file(&path, id)?;
+        let shown = path.display();
+        ensure!(file.server == id.0, "{shown} is the folder of s{}, not of {id}", file.server);
+        if let Some(amnesia) = file.refused {
+            bail!("{id} {amnesia}, as its peers have found: {ADVICE}");
+        }
+        pin_cluster(&mut file, cluster, &path, moved)?;
+        if let Some(before) = file.running.as_ref().filter(|_| !moved) {
+            let now = Fingerprint::of(&path)?;
+            ensure!(
+                now.log == before.log && (now.lock == before.lock || !had_lock),
+                "{shown} is a copy of a server that was running or had crashed, so it may lack what {id} promised later. \
+                 If you moved it after a crash, and the original has not run since, start once with --moved. \
+                 Otherwise {ADVICE}"
+            );
+        }
+        let progress = files::read(&path.join("progress"))?.filter(|_| !moved);
+        let progress = progress.and_then(|bytes| Progress::read(&bytes));
+        let folder = file.credentials.folder;
+        let progress = progress.filter(|progress| progress.folder == folder);
+        Ok(Self {
+            progress: progress.unwrap_or(Progress { folder, ..Progress::default() }),
+            saved_progress: Progress::default(),
+            progress_file: files::open(&path.join("progress"))?,
+            has_all_rules: cluster.setup.rules == Rules::ALL,
             path,
-            cluster,
-            me,
-            met: Mutex::new(met),
-            said: Mutex::default(),
+            file,
             _lock: lock,
+        })
+    }
+
+    pub fn id(&self) -> NodeId {
+        NodeId(self.file.server)
+    }
+
+    pub fn credentials(&self) -> &Credentials {
+        &self.file.credentials
+    }
+
+    /// Begins the next life, with the term and the last index that the log gave back.
+    pub fn begin_life(&mut self, found: Watermark) -> Result<()> {
+        let had = self.progress.own;
+        ensure!(
+            !(found.is_below(had) && self.has_all_rules),
+            "{} is older than the rest of its folder: it ends at #{} in term {}, but {} had #{} in term {}. {ADVICE}",
+            self.path.join("log").display(),
+            found.index,
+            found.term,
+            self.id(),
+            had.index,
+            had.term
+        );
+        let me = &mut self.file.credentials;
+        me.life = me.life.saturating_add(1);
+        me.lineage.insert(0, files::random());
+        me.lineage.truncate(LINEAGE_MAX);
+        me.began_with = Some(found);
+        self.file.running = Some(Fingerprint::of(&self.path)?);
+        self.write_progress();
+        self.save()
+    }
+
+    /// Notes a clean stop. From now on the folder may be moved.
+    pub fn close(&mut self, node: &RaftNode) -> Result<()> {
+        self.note_progress(node);
+        self.file.running = None;
+        self.save()
+    }
+
+    /// Whether a peer may still speak the first version of the handshake, which proves less.
+    pub fn may_be_legacy(&self, peer: NodeId) -> bool {
+        self.file.peers.get(&peer.0).is_none_or(|known| known.is_legacy)
+    }
+
+    /// Checks a peer. Its new life is durable here before this returns.
+    pub fn meet(&mut self, peer: NodeId, shown: &Credentials) -> Result<Result<(), Amnesia>> {
+        let seen = self.progress.peers.get(&peer.0).filter(|_| self.has_all_rules);
+        let seen = seen.copied().unwrap_or_default();
+        if let Some(known) = self.file.peers.get(&peer.0) {
+            let verdict = shown.check(*known, seen);
+            if verdict.is_err() || *known == shown.as_known() {
+                return Ok(verdict);
+            }
+        }
+        self.file.peers.insert(peer.0, shown.as_known());
+        self.save().map(Ok)
+    }
+
+    /// A peer has found this folder out. That is final, also if the peer is down at the next start.
+    pub fn refuse(&mut self, by: NodeId, amnesia: Amnesia) -> anyhow::Error {
+        self.file.refused = Some(amnesia);
+        // If this cannot be saved, the peer will say it again.
+        let _ = self.save();
+        anyhow::anyhow!("{by} has found that {} {amnesia}: {ADVICE}", self.id())
+    }
+
+    /// Looks at a message before the node gets it. An error: it contradicts a committed entry.
+    pub fn witness(&mut self, envelope: &Envelope, node: &RaftNode) -> Result<()> {
+        let commit = node.commit_index().max(Index(self.progress.own.index));
+        if let Some(index) = contradiction(node, commit, envelope) {
+            self.note_progress(node);
+            bail!(
+                "{}, leader of term {}, contradicts #{index}, which is committed: the cluster has lost acknowledged \
+                 writes, probably to a restored folder. {} still has them. {ADVICE}",
+                envelope.from,
+                envelope.term,
+                self.path.display()
+            );
+        }
+        let proved = Watermark::proved_by(envelope, commit);
+        self.progress.peers.entry(envelope.from.0).or_default().raise(proved);
+        Ok(())
+    }
+
+    /// Updates the file `progress`, if there is any.
+    pub fn note_progress(&mut self, node: &RaftNode) {
+        let index = node.commit_index().min(node.durable_index()).0;
+        self.progress.own.raise(Watermark { term: node.durable_hard_state().term.0, index });
+        if self.progress != self.saved_progress {
+            self.write_progress();
+        }
+    }
+
+    fn write_progress(&mut self) {
+        let (mut frame, json) = (Vec::new(), serde_json::to_vec(&self.progress));
+        Writer::new(&mut frame).frame(|out| out.bytes(&json.unwrap_or_default()));
+        if self.progress_file.write_all_at(&frame, 0).is_ok() {
+            self.saved_progress = self.progress.clone();
+        }
+    }
+
+    fn save(&self) -> Result<()> {
+        let json = serde_json::to_string(&self.file)? + "\n";
+        files::replace(&self.path.join("server"), json.as_bytes())
+    }
+}
+
+impl Progress {
+    fn read(bytes: &[u8]) -> Option<Self> {
+        serde_json::from_slice(frame_at(bytes, 0, 1)?).ok()
+    }
+}
+
+impl Fingerprint {
+    fn of(folder: &Path) -> Result<Self> {
+        let look = |name| {
+            let path = folder.join(name);
+            fs::metadata(&path).with_context(cannot("read", &path))
         };
-        folder.write_server(&folder.met.lock().unwrap_or_else(PoisonError::into_inner))?;
-        Ok(folder)
-    }
-
-    /// What the others know this server by.
-    pub fn identity(&self) -> Identity {
-        self.me
-    }
-
-    /// Says what is wrong with a peer, unless that was said already.
-    pub fn report_peer(&self, peer: NodeId, why: &str) {
-        let mut said = self.said.lock().unwrap_or_else(PoisonError::into_inner);
-        if said.get(&peer).is_none_or(|said| said != why) {
-            said.insert(peer, why.to_owned());
-            output::print_error(why);
-        }
-    }
-
-    /// Whether a peer is who it was. What is new about it is durable before this returns.
-    pub fn meet(&self, peer: NodeId, now: Identity) -> Result<Result<(), Stranger>> {
-        let mut met = self.met.lock().unwrap_or_else(PoisonError::into_inner);
-        if let Some(before) = met.get(&peer) {
-            if before.folder != now.folder {
-                return Ok(Err(Stranger::OtherFolder));
-            }
-            if now.life < before.life || (now.life == before.life && now.draw != before.draw) {
-                return Ok(Err(Stranger::OlderFolder));
-            }
-            if *before == now {
-                return Ok(Ok(()));
-            }
-        }
-        let mut known = met.clone();
-        known.insert(peer, now);
-        self.write_server(&known)?;
-        *met = known;
-        Ok(Ok(()))
-    }
-
-    fn write_server(&self, met: &BTreeMap<NodeId, Identity>) -> Result<()> {
-        let mut text = String::new();
-        for (server, Identity { folder, life, draw }) in
-            std::iter::once((&self.id, &self.me)).chain(met)
-        {
-            writeln!(text, "{server} {folder:016x} {life} {draw:016x}")?;
-        }
-        let new = self.path.join("server.new");
-        write_durably(&new, text.as_bytes())?;
-        fs::rename(&new, self.path.join("server"))?;
-        Ok(File::open(&self.path)?.sync_all()?)
+        let (log, lock) = (look("log")?, look("lock")?);
+        let born = log.created().ok().and_then(|born| born.duration_since(UNIX_EPOCH).ok());
+        let born = born.and_then(|born| u64::try_from(born.as_nanos()).ok()).unwrap_or_default();
+        Ok(Self { log: (log.ino(), born), lock: (lock.ctime(), lock.ctime_nsec()) })
     }
 }
 
-/// The first line is the server's own, the others are those that it has met.
-fn read_server(id: NodeId, text: &str) -> Result<(Identity, BTreeMap<NodeId, Identity>)> {
-    let mut known = text.lines().map(|line| {
-        let words: Vec<_> = line.split(' ').collect();
-        let [server, folder, life, draw] = words[..] else { bail!("`{line}` has not four words") };
-        let server = server.strip_prefix('s').unwrap_or_default().parse().map(NodeId)?;
-        let hex = |word| u64::from_str_radix(word, 16);
-        Ok((server, Identity { folder: hex(folder)?, life: life.parse()?, draw: hex(draw)? }))
-    });
-    let (server, me) = known.next().ok_or_else(|| anyhow!("it is empty"))??;
-    if server != id {
-        bail!("this folder is that of {server}, not of {id}");
-    }
-    Ok((me, known.collect::<Result<_>>()?))
-}
-
-/// Reads what the cluster is, or says so for all: whoever comes first makes the file.
-fn cluster(path: &Path, args: &ServeArgs) -> Result<ClusterFile> {
-    if !path.exists() {
-        let cluster = new_cluster(args);
-        let new = path.with_extension(format!("{:016x}", draw()));
-        write_durably(&new, cluster.to_string().as_bytes())?;
-        // A link is made by one of those that try at the same time, and never over a file.
-        let made = fs::hard_link(&new, path);
-        fs::remove_file(&new)?;
-        match made {
-            Err(error) if error.kind() != ErrorKind::AlreadyExists => {
-                Err(error).with_context(|| format!("{} cannot be made", path.display()))?;
-            }
-            _ => {}
-        }
-    }
-    let shown = path.display();
-    let text = fs::read_to_string(path).with_context(|| format!("{shown} cannot be read"))?;
-    let cluster = ClusterFile::read(&text).map_err(|why| anyhow!("{shown}: {why}"))?;
-    let is_said_otherwise = [
-        ("--at", !args.at.is_empty() && args.at != cluster.addresses),
-        ("--tick", args.tick.is_some_and(|tick| tick != cluster.tick_ms)),
-        ("--seed", args.seed.is_some_and(|seed| seed != cluster.setup.seed)),
-    ];
-    if let Some((option, _)) = is_said_otherwise.iter().find(|(_, is_otherwise)| *is_otherwise) {
-        bail!("{option}: this cluster was made with another one; {shown} says which");
-    }
-    Ok(cluster)
-}
-
-fn new_cluster(args: &ServeArgs) -> ClusterFile {
-    let usual = || {
-        let ports = FIRST_PORT..FIRST_PORT + SERVERS;
-        ports.map(|port| SocketAddr::from((Ipv4Addr::LOCALHOST, port))).collect()
+/// Reads the file `server`; a new folder gets a new identity.
+fn read_server_file(folder: &Path, id: NodeId) -> Result<ServerFile> {
+    let (path, shown) = (folder.join("server"), folder.display());
+    let log_bytes = fs::metadata(folder.join("log")).map_or(0, |log| log.len());
+    let Some(bytes) = files::read(&path)? else {
+        ensure!(
+            log_bytes <= NEW_FILE_BYTES,
+            "{shown} has a log, but its file `server` is gone: {ADVICE}"
+        );
+        let credentials = Credentials { folder: files::random(), ..Credentials::default() };
+        return Ok(ServerFile { server: id.0, credentials, ..ServerFile::default() });
     };
-    let addresses = if args.at.is_empty() { usual() } else { args.at.clone() };
-    let mut cluster = ClusterFile { addresses, ..ClusterFile::default() };
-    cluster.word = draw();
-    cluster.setup.nodes = cluster.addresses.len() as u64;
-    // Processes pause and links fail in ways that would depose a leader for nothing, or keep a deaf one.
-    (cluster.setup.node.prevote, cluster.setup.node.checkquorum) = (true, true);
-    cluster.tick_ms = args.tick.unwrap_or(cluster.tick_ms);
-    cluster.setup.seed = args.seed.unwrap_or(cluster.setup.seed);
-    cluster
+    ensure!(
+        log_bytes >= NEW_FILE_BYTES,
+        "{shown} has lost its log, and with it the votes of {id}: {ADVICE}"
+    );
+    let file = if bytes.starts_with(b"{") {
+        serde_json::from_slice(&bytes).ok()
+    } else {
+        str::from_utf8(&bytes).ok().and_then(read_first_version)
+    };
+    file.with_context(|| format!("{} is damaged: {ADVICE}", path.display()))
 }
 
-/// A number that nobody can guess: the keys of a hasher come from the system's own source.
-pub fn draw() -> u64 {
-    RandomState::new().build_hasher().finish()
+/// One line for the server itself, then one for each peer: name, folder, life and draw.
+fn read_first_version(text: &str) -> Option<ServerFile> {
+    let mut lines = text.lines().map(|line| {
+        let [server, folder, life, draw] = line.split(' ').collect::<Vec<_>>()[..] else {
+            return None;
+        };
+        let hex = |word| u64::from_str_radix(word, 16).ok();
+        let (folder, life, draw) = (hex(folder)?, life.parse().ok()?, hex(draw)?);
+        let server = server.strip_prefix('s')?.parse().ok()?;
+        Some((server, KnownLife { folder, life, draw, is_legacy: true }))
+    });
+    let (server, KnownLife { folder, life, draw, .. }) = lines.next()??;
+    let credentials = Credentials { folder, life, lineage: vec![draw], began_with: None };
+    let peers = lines.collect::<Option<_>>()?;
+    Some(ServerFile { server, credentials, peers, ..ServerFile::default() })
 }
 
-/// A file that its owner alone may read.
-pub fn own_file() -> OpenOptions {
-    let mut options = OpenOptions::new();
-    options.read(true).write(true).mode(OWN_FILE);
-    options
-}
-
-fn make_folder(path: &Path) -> Result<()> {
-    let made = DirBuilder::new().recursive(true).mode(OWN_FOLDER).create(path);
-    made.with_context(|| format!("{} cannot be made", path.display()))
-}
-
-fn write_durably(path: &Path, bytes: &[u8]) -> Result<()> {
-    let mut file = own_file().create(true).truncate(true).open(path)?;
-    file.write_all(bytes)?;
-    Ok(file.sync_all()?)
+/// Checks that the file `cluster` still names the members that this folder began with, and notes them.
+fn pin_cluster(
+    file: &mut ServerFile,
+    cluster: &ClusterFile,
+    folder: &Path,
+    moved: bool,
+) -> Result<()> {
+    let addresses: Vec<_> = cluster.addresses.iter().map(ToString::to_string).collect();
+    let (path, id) = (folder.with_file_name("cluster"), NodeId(file.server));
+    let (shown, now) = (path.display(), addresses.len());
+    // A file of the first version names no members, but its record does, and so do the peers that it has met.
+    let first = file.cluster.clone().or_else(|| {
+        let recorded = super::recorder::first_cluster(folder)?;
+        let mut addresses = addresses.clone();
+        addresses.resize(recorded.addresses.len(), String::new());
+        Some((recorded.word, addresses))
+    });
+    let met = file.peers.keys().max().filter(|_| file.cluster.is_none());
+    if let Some(met) = met.filter(|met| **met > cluster.setup.nodes) {
+        bail!("the members in {shown} were edited: {id} has met s{met}, which is not listed");
+    }
+    if let Some((word, first)) = first {
+        ensure!(word == cluster.word, "{shown} is from another cluster than {}", folder.display());
+        ensure!(
+            first.len() == now,
+            "the members in {shown} were edited: the cluster began with {}, not with {now}. Put the file back",
+            first.len()
+        );
+        ensure!(
+            first == addresses || moved,
+            "the members in {shown} were edited: their addresses were {}. Put them back, or, if the whole cluster has \
+             moved, start each server once with --moved",
+            first.join(",")
+        );
+    }
+    file.cluster = Some((cluster.word, addresses));
+    Ok(())
 }

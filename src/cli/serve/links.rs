@@ -6,26 +6,19 @@
 
 use super::budget::{Budget, Share};
 use super::engine::Input;
-use super::folder::{Folder, Identity, Stranger};
-use super::{FIRST_WORDS_WITHIN, read_bytes};
+use super::handshake::{self, Hello, Refusal};
+use super::{FIRST_WORDS_WITHIN, Shared, read_bytes};
 use anyhow::{Result, bail};
 use granary::ids::NodeId;
-use granary::log::codec::{FRAME_HEAD_BYTES, FRAME_PAYLOAD_MAX, Reader, Writer, frame_head_at};
+use granary::log::codec::{FRAME_HEAD_BYTES, FRAME_PAYLOAD_MAX, frame_head_at};
 use granary::transport::{Envelope, wire};
 use std::collections::BTreeMap;
-use std::io::{BufReader, Read, Write};
+use std::io::{BufReader, ErrorKind, Read, Write};
 use std::net::TcpStream;
 use std::sync::Arc;
 use std::sync::mpsc::{Receiver, SyncSender, sync_channel};
 use std::thread;
 use std::time::Duration;
-use thiserror::Error;
-
-/// What no client begins with.
-pub const FIRST_BYTE: u8 = 0;
-const MAGIC: &[u8; 8] = b"\0GRAN\x01\0\0";
-/// The magic, the cluster, from, to and who the sender is.
-const HELLO_BYTES: usize = 8 + 4 + 5 * 8 + 1;
 
 /// Bytes that wait for one peer at most; the newest beyond are lost.
 const WAITING_BYTES_MAX: usize = 64 << 20;
@@ -57,13 +50,13 @@ pub struct Waiting {
 
 impl Links {
     /// Begins to connect to every peer.
-    pub fn open(folder: &Arc<Folder>, inputs: &SyncSender<Input>) -> Self {
-        let servers = (1..=folder.cluster.setup.nodes).map(NodeId);
-        let peers = servers.filter(|server| *server != folder.id);
+    pub fn open(shared: &Arc<Shared>, inputs: &SyncSender<Input>) -> Self {
+        let servers = (1..=shared.cluster.setup.nodes).map(NodeId);
+        let peers = servers.filter(|server| *server != shared.id);
         Self::over(peers.map(|peer| {
             let (queue, messages) = sync_channel(WAITING_MAX);
-            let (folder, inputs) = (Arc::clone(folder), inputs.clone());
-            thread::spawn(move || carry(peer, &folder, &messages, &inputs));
+            let (shared, inputs) = (Arc::clone(shared), inputs.clone());
+            thread::spawn(move || carry(peer, &shared, &messages, &inputs));
             (peer, queue)
         }))
     }
@@ -98,38 +91,52 @@ impl Links {
 }
 
 /// Carries messages to a peer, by one connection after the other, until the engine is gone.
-fn carry(peer: NodeId, folder: &Folder, messages: &Receiver<Waiting>, inputs: &SyncSender<Input>) {
+fn carry(peer: NodeId, shared: &Shared, messages: &Receiver<Waiting>, inputs: &SyncSender<Input>) {
     for connection in 1.. {
-        match call(peer, folder) {
-            Ok((life, mut stream)) => {
-                if inputs.send(Input::Up { to: peer, life, connection }).is_err() {
-                    return;
-                }
-                let is_over = write_on(&mut stream, connection, messages).is_none();
-                if is_over || inputs.send(Input::Down { to: peer }).is_err() {
-                    return;
-                }
+        if let Ok((life, mut stream)) = call(peer, shared, inputs) {
+            if inputs.send(Input::Up { to: peer, life, connection }).is_err() {
+                return;
             }
-            // Being away is no news.
-            Err(why) => {
-                if let Some(refused) = why.downcast_ref::<Refused>() {
-                    folder.report_peer(peer, &refused.to_string());
-                }
+            let is_over = write_on(&mut stream, connection, messages).is_none();
+            if is_over || inputs.send(Input::Down { to: peer }).is_err() {
+                return;
             }
         }
         thread::sleep(RETRY_AFTER);
     }
 }
 
-fn call(peer: NodeId, folder: &Folder) -> Result<(u64, TcpStream)> {
-    let Some(address) = folder.cluster.address(peer) else { bail!("there is no {peer}") };
-    let mut stream = TcpStream::connect_timeout(&address, Duration::from_millis(500))?;
-    stream.set_nodelay(true)?;
-    stream.set_write_timeout(Some(FIRST_WORDS_WITHIN))?;
-    stream.set_read_timeout(Some(FIRST_WORDS_WITHIN))?;
-    stream.write_all(&hello(folder, peer, Verdict::Welcome))?;
-    let life = read_hello(&mut stream, folder, Some(peer))?.1.life;
-    Ok((life, stream))
+fn call(peer: NodeId, shared: &Shared, inputs: &SyncSender<Input>) -> Result<(u64, TcpStream)> {
+    let Some(address) = shared.cluster.address(peer) else { bail!("there is no {peer}") };
+    let connect = || {
+        let stream = TcpStream::connect_timeout(&address, Duration::from_millis(500))?;
+        stream.set_nodelay(true)?;
+        stream.set_write_timeout(Some(FIRST_WORDS_WITHIN))?;
+        stream.set_read_timeout(Some(FIRST_WORDS_WITHIN))?;
+        std::io::Result::Ok(stream)
+    };
+    let (mut stream, hello) = (connect()?, hello(shared, peer));
+    let welcome = match handshake::call(&mut stream, shared.cluster.word, &hello) {
+        Err(error)
+            if error.kind() == ErrorKind::Unsupported && shared.folder().may_be_legacy(peer) =>
+        {
+            stream = connect()?;
+            handshake::call_legacy(&mut stream, &hello)?
+        }
+        welcome => welcome?,
+    };
+    match welcome {
+        Ok(theirs) if theirs.from == peer.0 && check(&theirs, shared)?.is_ok() => {
+            return Ok((theirs.credentials.life, stream));
+        }
+        Ok(_) => {}
+        Err(Refusal::Amnesia(amnesia)) => {
+            let error = shared.folder().refuse(peer, amnesia);
+            inputs.send(Input::Refused(error))?;
+        }
+        Err(refusal) => report(peer, refusal, shared),
+    }
+    bail!("no connection to {peer}")
 }
 
 /// Writes as long as the connection stands; none: nobody sends any more.
@@ -154,21 +161,24 @@ fn write_on(stream: &mut TcpStream, connection: u64, messages: &Receiver<Waiting
 pub fn hear(
     stream: TcpStream,
     connection: u64,
-    folder: &Folder,
+    shared: &Shared,
     inputs: &SyncSender<Input>,
 ) -> Result<()> {
-    let mut stream = BufReader::with_capacity(1 << 16, stream);
-    let (from, Identity { life, .. }) = match read_hello(&mut stream, folder, None) {
-        Ok(known) => known,
-        Err(why) => {
-            if let Some(refused @ Refused { from, verdict }) = why.downcast_ref() {
-                folder.report_peer(*from, &refused.to_string());
-                stream.get_mut().write_all(&hello(folder, *from, *verdict))?;
-            }
-            return Err(why);
-        }
+    let mut stream = stream;
+    let caller = handshake::listen(&mut stream, shared.cluster.word)?;
+    let (from, life) = (NodeId(caller.hello.from), caller.hello.credentials.life);
+    let verdict = if caller.is_signed || caller.is_legacy() && shared.folder().may_be_legacy(from) {
+        check(&caller.hello, shared)?
+    } else {
+        report(from, Refusal::OtherCluster, shared);
+        Err(Refusal::OtherCluster)
     };
-    stream.get_mut().write_all(&hello(folder, from, Verdict::Welcome))?;
+    let welcome = verdict.map(|()| hello(shared, from));
+    stream.write_all(&caller.answer(shared.cluster.word, &welcome)?)?;
+    if welcome.is_err() {
+        return Ok(());
+    }
+    let mut stream = BufReader::with_capacity(1 << 16, stream);
     stream.get_ref().set_read_timeout(None)?;
     let budget = Budget::new(WAITING_BYTES_MAX);
     loop {
@@ -184,7 +194,7 @@ pub fn hear(
         let mut frame = frame.to_vec();
         frame.extend(read_bytes(&mut stream, length)?);
         let envelope = wire::decode(&frame)?;
-        if (envelope.from, envelope.to) != (from, folder.id) {
+        if (envelope.from, envelope.to) != (from, shared.id) {
             bail!("a message between others");
         }
         let message = super::engine::Heard { connection, life, number, crc, envelope };
@@ -192,81 +202,36 @@ pub fn hear(
     }
 }
 
-/// What one side thinks of the other.
-#[derive(Clone, Copy, PartialEq, Eq, Debug, Error)]
-#[repr(u8)]
-pub enum Verdict {
-    #[error("is welcome")]
-    Welcome,
-    #[error(
-        "has another file `cluster`: copy one of them to all servers before they start for the first time"
-    )]
-    OtherCluster,
-    #[error(
-        "has lost its folder, and with it its votes and its log: it must not come back under this number"
-    )]
-    OtherFolder,
-    #[error("runs with an old copy of its folder, and has forgotten what it promised since")]
-    OlderFolder,
-    #[error(
-        "does not believe this server, whose folder was lost, copied, or made for another cluster"
-    )]
-    NotBelieved,
+fn hello(shared: &Shared, to: NodeId) -> Hello {
+    let credentials = shared.folder().credentials().clone();
+    Hello {
+        from: shared.id.0,
+        to: to.0,
+        cluster: handshake::checksum(&shared.cluster),
+        credentials,
+    }
 }
 
-/// A peer that is not taken for what it says.
-#[derive(Debug, Error)]
-#[error("{from} {verdict}")]
-struct Refused {
-    from: NodeId,
-    verdict: Verdict,
+/// Checks a peer's hello, and says what is wrong with it.
+fn check(hello: &Hello, shared: &Shared) -> Result<Result<(), Refusal>> {
+    let from = NodeId(hello.from);
+    let is_peer = (1..=shared.cluster.setup.nodes).contains(&from.0) && from != shared.id;
+    let is_ours = hello.cluster == handshake::checksum(&shared.cluster) && hello.to == shared.id.0;
+    let verdict = if is_peer && is_ours {
+        shared.folder().meet(from, &hello.credentials)?.map_err(Refusal::Amnesia)
+    } else {
+        Err(Refusal::OtherCluster)
+    };
+    Ok(verdict.inspect_err(|refusal| report(from, *refusal, shared)))
 }
 
-/// The first words to a server.
-pub fn hello(folder: &Folder, to: NodeId, verdict: Verdict) -> Vec<u8> {
-    let mut bytes = MAGIC.to_vec();
-    let mut out = Writer::new(&mut bytes);
-    out.u8(verdict as u8);
-    out.u32(checksum(folder));
-    let Identity { folder: own, life, draw } = folder.identity();
-    for word in [folder.id.0, to.0, own, life, draw] {
-        out.u64(word);
-    }
-    bytes
-}
-
-fn checksum(folder: &Folder) -> u32 {
-    crc32fast::hash(folder.cluster.to_string().as_bytes())
-}
-
-/// Who is at the other end. Where somebody was called, it must be that one.
-pub fn read_hello(
-    stream: &mut impl Read,
-    folder: &Folder,
-    called: Option<NodeId>,
-) -> Result<(NodeId, Identity)> {
-    let mut bytes = [0; HELLO_BYTES];
-    stream.read_exact(&mut bytes)?;
-    let mut reader = Reader::new(&bytes);
-    if reader.bytes(MAGIC.len())? != MAGIC {
-        bail!("this is no server of this version");
-    }
-    let (verdict, cluster) = (reader.u8()?, reader.u32()?);
-    let (from, to) = (NodeId(reader.u64()?), NodeId(reader.u64()?));
-    let identity = Identity { folder: reader.u64()?, life: reader.u64()?, draw: reader.u64()? };
-    let is_known = (1..=folder.cluster.setup.nodes).contains(&from.0) && from != folder.id;
-    if cluster != checksum(folder) || to != folder.id || !is_known {
-        return Err(Refused { from, verdict: Verdict::OtherCluster }.into());
-    }
-    if called.is_some_and(|called| called != from) {
-        bail!("somebody else answers for {called:?}");
-    }
-    if verdict != Verdict::Welcome as u8 {
-        return Err(Refused { from, verdict: Verdict::NotBelieved }.into());
-    }
-    match folder.meet(from, identity)? {
-        Ok(()) => Ok((from, identity)),
-        Err(Stranger::OtherFolder) => Err(Refused { from, verdict: Verdict::OtherFolder }.into()),
-        Err(Stranger::OlderFolder) => Err(Refused { from, verdict: Verdict::OlderFolder }.into()),
-    }
+fn report(peer: NodeId, refusal: Refusal, shared: &Shared) {
+    let why = match refusal {
+        Refusal::OtherCluster => {
+            "has another file `cluster`: copy one of them to all servers before they start for the first time"
+                .to_owned()
+        }
+        Refusal::Amnesia(amnesia) => amnesia.to_string(),
+    };
+    shared.report(peer, format!("{peer} {why}"));
 }

@@ -2,7 +2,8 @@
 //! those of a simulated disk.
 
 use super::disk::Disk;
-use super::folder::{Folder, own_file};
+use super::files;
+use super::folder::Folder;
 use anyhow::{Context, Result, anyhow};
 use granary::follow::ClusterFile;
 use granary::ids::NodeId;
@@ -11,9 +12,7 @@ use granary::log::wal::{self, Recovery, Strictness};
 use granary::log::wire::SaveMark;
 use granary::rng::{Purpose, SeededRng};
 use granary::storage::{Recovered, Save};
-use std::fs::File;
 use std::io::{self, SeekFrom, Write};
-use std::path::Path;
 
 /// A log that is open. Saves gather, and go out in one write.
 #[derive(Debug)]
@@ -28,14 +27,15 @@ pub struct LogFile {
 
 impl LogFile {
     /// Opens a server's log, or makes it: gives it, what it holds, and how long it was found, in bytes.
-    pub fn open(folder: &Folder) -> Result<(Self, Recovered, u64)> {
+    pub fn open(folder: &Folder, cluster: &ClusterFile) -> Result<(Self, Recovered, u64)> {
         let path = folder.path.join("log");
         let shown = || path.display().to_string();
-        let file = own_file().create(true).truncate(false).open(&path).with_context(shown)?;
-        let aside = |torn: &[u8], at: u64| keep_torn_end(&path, torn, at);
-        let opened = Self::read(Box::new(file), &folder.cluster, folder.id, aside);
+        let file = files::open(&path)?;
+        let aside =
+            |torn: &[u8], at: u64| files::write(&path.with_extension(format!("cut-{at}")), torn);
+        let opened = Self::read(Box::new(file), cluster, folder.id(), aside);
         let opened = opened.with_context(shown)?;
-        File::open(&folder.path)?.sync_all()?;
+        files::sync_name(&path)?;
         Ok(opened)
     }
 
@@ -121,12 +121,4 @@ impl LogFile {
     pub fn is_synced(&self, end: u64) -> bool {
         end <= self.synced
     }
-}
-
-/// What a crash left of a write is cut off, and kept beside the log.
-fn keep_torn_end(path: &Path, torn: &[u8], at: u64) -> Result<()> {
-    let aside = path.with_extension(format!("cut-{at}"));
-    let mut aside = own_file().create(true).truncate(true).open(aside)?;
-    aside.write_all(torn)?;
-    Ok(aside.sync_all()?)
 }

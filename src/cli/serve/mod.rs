@@ -14,7 +14,10 @@ pub mod budget;
 pub mod clients;
 pub mod disk;
 pub mod engine;
+pub mod files;
 pub mod folder;
+pub mod handshake;
+pub mod identity;
 pub mod links;
 pub mod log_file;
 pub mod recorder;
@@ -22,15 +25,18 @@ pub mod redis;
 
 use super::options::ServeArgs;
 use super::{FAILED, FINE};
-use anyhow::{Context, Result, bail};
+use anyhow::{Context, Result, anyhow, bail};
 use engine::Engine;
 use folder::Folder;
-use granary::follow::{Item, Start};
+use granary::follow::{ClusterFile, Item, Start};
 use granary::ids::NodeId;
+use identity::Watermark;
+use std::collections::BTreeMap;
 use std::io::{Read, Write};
-use std::net::{TcpListener, TcpStream};
-use std::sync::Arc;
+use std::net::{Ipv4Addr, SocketAddr, TcpListener, TcpStream};
+use std::path::Path;
 use std::sync::mpsc::{SyncSender, sync_channel};
+use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::thread;
 use std::time::{Duration, SystemTime, UNIX_EPOCH};
 
@@ -39,16 +45,48 @@ const FIRST_WORDS_WITHIN: Duration = Duration::from_secs(5);
 /// The most inputs that wait for the engine.
 const INPUTS_MAX: usize = 4096;
 
+/// What the threads of a server share.
+#[derive(Debug)]
+pub struct Shared {
+    id: NodeId,
+    cluster: ClusterFile,
+    folder: Mutex<Folder>,
+    /// What was last reported of each peer.
+    reported: Mutex<BTreeMap<NodeId, String>>,
+}
+
+impl Shared {
+    fn folder(&self) -> MutexGuard<'_, Folder> {
+        self.folder.lock().unwrap_or_else(PoisonError::into_inner)
+    }
+
+    /// Says what is wrong with a peer, unless that was said already.
+    fn report(&self, peer: NodeId, why: String) {
+        let mut reported = self.reported.lock().unwrap_or_else(PoisonError::into_inner);
+        if self.cluster.address(peer).is_some() && reported.get(&peer) != Some(&why) {
+            super::output::print_error(&why);
+            reported.insert(peer, why);
+        }
+    }
+}
+
 /// Runs a server until a signal ends it; gives the exit code.
 pub fn serve(args: &ServeArgs) -> Result<u8> {
     let id = NodeId(args.server);
-    let folder = Folder::open(id, args)?;
-    let address = folder.cluster.address(id).context("the cluster's file has no such server")?;
-    let (log, recovered, found_bytes) = log_file::LogFile::open(&folder)?;
+    let top = std::path::absolute(&args.data).unwrap_or_else(|_| args.data.clone());
+    files::create_directory(&top)?;
+    let cluster = cluster(&top.join("cluster"), args)?;
+    let Some(address) = cluster.address(id) else {
+        bail!("there is no {id}: this cluster has {} servers", cluster.setup.nodes);
+    };
+    let mut folder = Folder::open(&top, id, &cluster, args.moved)?;
+    let (log, recovered, found_bytes) = log_file::LogFile::open(&folder, &cluster)?;
+    let (term, index) = (recovered.hard_state.term.0, recovered.log.last_index().0);
+    folder.begin_life(Watermark { term, index })?;
     let start = Start {
-        cluster: folder.cluster.to_string(),
+        cluster: cluster.to_string(),
         server: id,
-        life: folder.identity().life,
+        life: folder.credentials().life,
         at_ms: now_ms(),
         version: env!("CARGO_PKG_VERSION").to_owned(),
         hard_state: recovered.hard_state,
@@ -67,20 +105,53 @@ pub fn serve(args: &ServeArgs) -> Result<u8> {
         folder.path.display()
     ));
     let (inputs, received) = sync_channel(INPUTS_MAX);
-    let folder = Arc::new(folder);
-    let links = links::Links::open(&folder, &inputs);
+    let (folder, reported) = (Mutex::new(folder), Mutex::default());
+    let shared = Arc::new(Shared { id, cluster: cluster.clone(), folder, reported });
+    let links = links::Links::open(&shared, &inputs);
     end_by_signal(inputs.clone())?;
-    listen(listener, Arc::clone(&folder), inputs);
-    let cluster = folder.cluster.clone();
+    listen(listener, Arc::clone(&shared), inputs);
     let engine = Engine::new(id, cluster, starts, recovered, log, record, links);
     // A write or a sync that failed is never tried again: the process ends, and the next one reads what is there.
-    match engine.run(&received) {
-        Ok(()) => Ok(FINE),
+    match engine.run(&received, &shared) {
+        Ok(None) => Ok(FINE),
+        Ok(Some(refusal)) => Err(refusal),
         Err(error) => {
-            super::output::print_error(&format!("{id} ends: {error}"));
+            super::output::print_error(&format!("{id} ends: {error:#}"));
             Ok(FAILED)
         }
     }
+}
+
+/// Reads the file `cluster`; the first server creates it.
+fn cluster(path: &Path, args: &ServeArgs) -> Result<ClusterFile> {
+    if !path.exists() {
+        files::create_once(path, new_cluster(args).to_string().as_bytes())?;
+    }
+    let shown = path.display();
+    let text = std::fs::read_to_string(path).with_context(files::cannot("read", path))?;
+    let cluster = ClusterFile::read(&text).map_err(|why| anyhow!("{shown}: {why}"))?;
+    let differences = [
+        ("--at", !args.at.is_empty() && args.at != cluster.addresses),
+        ("--tick", args.tick.is_some_and(|tick| tick != cluster.tick_ms)),
+        ("--seed", args.seed.is_some_and(|seed| seed != cluster.setup.seed)),
+    ];
+    if let Some((option, _)) = differences.iter().find(|(_, differs)| *differs) {
+        bail!("{option}: this cluster was made with another one; {shown} says which");
+    }
+    Ok(cluster)
+}
+
+fn new_cluster(args: &ServeArgs) -> ClusterFile {
+    let usual =
+        || (7001..=7003).map(|port| SocketAddr::from((Ipv4Addr::LOCALHOST, port))).collect();
+    let addresses = if args.at.is_empty() { usual() } else { args.at.clone() };
+    let mut cluster = ClusterFile { addresses, word: files::random(), ..ClusterFile::default() };
+    cluster.setup.nodes = cluster.addresses.len() as u64;
+    // Processes pause and links fail in ways that would depose a leader for nothing, or keep a deaf one.
+    (cluster.setup.node.prevote, cluster.setup.node.checkquorum) = (true, true);
+    cluster.tick_ms = args.tick.unwrap_or(cluster.tick_ms);
+    cluster.setup.seed = args.seed.unwrap_or(cluster.setup.seed);
+    cluster
 }
 
 /// Says something, if anybody still reads it.
@@ -107,7 +178,7 @@ fn end_by_signal(inputs: SyncSender<engine::Input>) -> Result<()> {
 }
 
 /// Takes connections. The first byte tells peers and clients apart.
-fn listen(listener: TcpListener, folder: Arc<Folder>, inputs: SyncSender<engine::Input>) {
+fn listen(listener: TcpListener, shared: Arc<Shared>, inputs: SyncSender<engine::Input>) {
     let places = clients::Places::default();
     thread::spawn(move || {
         for (number, stream) in (1..).zip(listener.incoming()) {
@@ -116,11 +187,11 @@ fn listen(listener: TcpListener, folder: Arc<Folder>, inputs: SyncSender<engine:
                 thread::sleep(Duration::from_millis(100));
                 continue;
             };
-            let (folder, inputs, places) = (Arc::clone(&folder), inputs.clone(), places.clone());
+            let (shared, inputs, places) = (Arc::clone(&shared), inputs.clone(), places.clone());
             // Without a thread this one is not heard, and the next one may be.
             let _ = thread::Builder::new().spawn(move || {
                 // A connection that ends, or says what it should not, is nobody's fault here.
-                let _ = welcome(stream, number, &folder, &inputs, &places);
+                let _ = welcome(stream, number, &shared, &inputs, &places);
             });
         }
     });
@@ -129,7 +200,7 @@ fn listen(listener: TcpListener, folder: Arc<Folder>, inputs: SyncSender<engine:
 fn welcome(
     stream: TcpStream,
     connection: u64,
-    folder: &Folder,
+    shared: &Shared,
     inputs: &SyncSender<engine::Input>,
     places: &clients::Places,
 ) -> Result<()> {
@@ -139,8 +210,8 @@ fn welcome(
     if stream.peek(&mut first)? == 0 {
         return Ok(());
     }
-    if first == [links::FIRST_BYTE] {
-        return links::hear(stream, connection, folder, inputs);
+    if first == [handshake::FIRST_BYTE] {
+        return links::hear(stream, connection, shared, inputs);
     }
     // Whoever calls this machine by its own address comes from there too.
     let (from, here) = (stream.peer_addr()?.ip(), stream.local_addr()?.ip());

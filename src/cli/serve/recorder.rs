@@ -4,17 +4,29 @@
 
 use super::super::output;
 use super::disk::Disk;
-use super::folder::{Folder, own_file};
+use super::files;
+use super::folder::Folder;
 use super::now_ms;
 use anyhow::{Context, Result, anyhow};
 use granary::follow::record::{HEADER, put_frame, put_item};
-use granary::follow::{Item, read_frame};
-use std::io::{self, SeekFrom};
+use granary::follow::{ClusterFile, Item, read_frame};
+use std::io::{self, Read, SeekFrom};
+use std::path::Path;
 
 /// Where a record ends, in bytes.
 const RECORD_BYTES_MAX: u64 = 1 << 30;
 /// How long ticks gather in which nothing happened, in milliseconds.
 const GATHERED_MS: u64 = 1000;
+
+/// The file `cluster` as it was when the record in a folder began.
+pub fn first_cluster(folder: &Path) -> Option<ClusterFile> {
+    let mut bytes = Vec::new();
+    std::fs::File::open(folder.join("record")).ok()?.take(1 << 16).read_to_end(&mut bytes).ok()?;
+    match read_frame(&bytes, HEADER.len())?.ok()?.0.items.first()? {
+        Item::Start(start) => ClusterFile::read(&start.cluster).ok(),
+        _ => None,
+    }
+}
 
 /// A record that is being written.
 #[derive(Debug)]
@@ -33,7 +45,7 @@ impl Recorder {
     /// found with so many bytes.
     pub fn open(folder: &Folder, log_bytes: u64) -> Result<(Self, u64)> {
         let path = folder.path.join("record");
-        let file = own_file().create(true).truncate(false).open(&path)?;
+        let file = files::open(&path)?;
         Self::read(Box::new(file), log_bytes, &path.display().to_string())
     }
 

@@ -87,6 +87,35 @@ fn read_length(from: &mut impl BufRead, mark: u8) -> io::Result<usize> {
     length.filter(|length| *length <= SKIPPED_BYTES_MAX).ok_or(ErrorKind::InvalidData.into())
 }
 
+/// Whether a connection is between `MULTI` and `EXEC`. Clients send the commands in between without waiting for an
+/// answer, so they must be refused too.
+#[derive(Debug, Default)]
+pub struct Transaction(bool);
+
+impl Transaction {
+    /// The answer to a request that belongs to a transaction.
+    pub fn refuse(&mut self, words: &[Vec<u8>]) -> Option<Asked> {
+        let verb = words.first().map(|verb| verb.to_ascii_uppercase()).unwrap_or_default();
+        let (is_open, answer) = match (&verb[..], self.0) {
+            (b"EXEC", true) => {
+                (false, error("EXECABORT Transaction discarded because of previous errors."))
+            }
+            (b"DISCARD", true) => (false, Asked::Known(Reply::Simple("OK"))),
+            (b"EXEC", false) => (false, error("ERR EXEC without MULTI")),
+            (b"DISCARD", false) => (false, error("ERR DISCARD without MULTI")),
+            (b"MULTI", _) | (_, true) => (
+                true,
+                error(
+                    "ERR this store has no transactions: nothing between MULTI and EXEC or DISCARD is carried out",
+                ),
+            ),
+            _ => return None,
+        };
+        self.0 = is_open;
+        Some(answer)
+    }
+}
+
 /// What the words of a request ask.
 pub fn understand(words: &[Vec<u8>]) -> Asked {
     let words: Vec<&[u8]> = words.iter().map(Vec::as_slice).collect();

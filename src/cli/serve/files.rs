@@ -1,0 +1,110 @@
+//! File operations of a server: private to their owner, durable where they say so, with errors that name the file.
+
+use anyhow::{Context, Result};
+use rustix::fs::{FlockOperation, flock};
+use rustix::io::Errno;
+use std::fs::{self, DirBuilder, File, OpenOptions};
+use std::hash::{BuildHasher, Hasher, RandomState};
+use std::io::{self, ErrorKind, Write};
+use std::os::unix::fs::{DirBuilderExt, OpenOptionsExt};
+use std::path::Path;
+
+/// A number that nobody can guess: a hasher's keys come from the system's random source.
+pub fn random() -> u64 {
+    RandomState::new().build_hasher().finish()
+}
+
+/// The context of an error: `cannot write /a/b`.
+pub fn cannot<'a>(verb: &'a str, path: &'a Path) -> impl FnOnce() -> String + 'a {
+    move || format!("cannot {verb} {}", path.display())
+}
+
+/// Options for a file that only its owner may read.
+pub fn private() -> OpenOptions {
+    let mut options = OpenOptions::new();
+    options.read(true).write(true).create(true).truncate(false).mode(0o600);
+    options
+}
+
+/// Opens a file for reading and writing, and creates it if it is missing.
+pub fn open(path: &Path) -> Result<File> {
+    private().open(path).with_context(cannot("open", path))
+}
+
+/// A file's bytes; `None` if it does not exist.
+pub fn read(path: &Path) -> Result<Option<Vec<u8>>> {
+    match fs::read(path) {
+        Err(error) if error.kind() == ErrorKind::NotFound => Ok(None),
+        read => read.map(Some).with_context(cannot("read", path)),
+    }
+}
+
+/// Makes a file's data durable. On macOS, some file systems lack the full sync and only have the plain one.
+pub fn sync(file: &File) -> io::Result<()> {
+    file.sync_data().or_else(|error| match Errno::from_io_error(&error) {
+        Some(Errno::NOTSUP | Errno::NOTTY | Errno::INVAL) => Ok(rustix::fs::fsync(file)?),
+        _ => Err(error),
+    })
+}
+
+/// Makes a file's name durable, by syncing its directory.
+pub fn sync_name(path: &Path) -> Result<()> {
+    let directory = path.parent().unwrap_or(path);
+    let synced = File::open(directory).and_then(|directory| sync(&directory));
+    synced.with_context(cannot("sync", directory))
+}
+
+/// Creates a directory and its parents, durably.
+pub fn create_directory(path: &Path) -> Result<()> {
+    let missing: Vec<_> = path.ancestors().take_while(|path| !path.exists()).collect();
+    let created = DirBuilder::new().recursive(true).mode(0o700).create(path);
+    created.with_context(cannot("create", path))?;
+    missing.into_iter().try_for_each(sync_name)
+}
+
+/// Writes a whole file and syncs it. On a full disk, no part of it stays behind.
+pub fn write(path: &Path, bytes: &[u8]) -> Result<()> {
+    let written = private().truncate(true).open(path).and_then(|mut file| {
+        file.write_all(bytes)?;
+        sync(&file)
+    });
+    written.inspect_err(|_| _ = fs::remove_file(path)).with_context(cannot("write", path))
+}
+
+/// Renames a file over another one, durably.
+pub fn rename(from: &Path, to: &Path) -> Result<()> {
+    fs::rename(from, to).with_context(cannot("replace", to))?;
+    sync_name(to)
+}
+
+/// Replaces a file as a whole: a crash leaves the old one or the new one.
+pub fn replace(path: &Path, bytes: &[u8]) -> Result<()> {
+    let new = path.with_extension("new");
+    write(&new, bytes)?;
+    rename(&new, path)
+}
+
+/// Creates a file unless it exists. If several processes try at once, one of them wins.
+pub fn create_once(path: &Path, bytes: &[u8]) -> Result<()> {
+    let new = path.with_extension(format!("{:016x}", random()));
+    write(&new, bytes)?;
+    let created = fs::hard_link(&new, path).or_else(|_| {
+        // The file exists, or the file system has no hard links: a lock on the directory decides who comes first.
+        let directory = File::open(path.parent().unwrap_or(path))?;
+        let _ = flock(&directory, FlockOperation::LockExclusive);
+        if path.exists() { Ok(()) } else { fs::rename(&new, path) }
+    });
+    let _ = fs::remove_file(&new);
+    created.with_context(cannot("create", path))?;
+    sync_name(path)
+}
+
+/// Locks a file for as long as it is open; `None` if another process has the lock.
+pub fn lock(path: &Path) -> Result<Option<File>> {
+    let file = open(path)?;
+    match flock(&file, FlockOperation::NonBlockingLockExclusive) {
+        Ok(()) => Ok(Some(file)),
+        Err(Errno::WOULDBLOCK) => Ok(None),
+        Err(error) => Err(io::Error::from(error)).with_context(cannot("lock", path)),
+    }
+}
