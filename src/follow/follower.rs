@@ -17,6 +17,7 @@ use crate::cluster::{Action, Cluster, ClusterView, Happenings, NodeView, Setup};
 use crate::command::Command;
 use crate::ids::{Index, NodeId, Tick};
 use crate::log::{RaftLog, wire as log_wire};
+use crate::node::Behaviour;
 use crate::transport::{MessageNumber, wire};
 use std::collections::{BTreeMap, VecDeque};
 use thiserror::Error;
@@ -53,6 +54,7 @@ struct Followed {
     items: VecDeque<(u64, Item)>,
     /// Which life runs here, by the server's own count; 0: none has begun.
     life: u64,
+    behaviour: Behaviour,
     is_up: bool,
     /// When it last said something; `None`: never.
     heard_ms: Option<u64>,
@@ -102,6 +104,7 @@ impl Follower {
                 id: node.id(),
                 items: VecDeque::new(),
                 life: 0,
+                behaviour: Behaviour::LATEST,
                 is_up: true,
                 heard_ms: None,
                 is_paused: false,
@@ -335,6 +338,10 @@ impl Follower {
 
     fn start(&mut self, slot: usize, start: &Start) -> Result<(), String> {
         let id = self.servers[slot].id;
+        let behaviour = self.behaviour_of_start(slot)?;
+        if std::mem::replace(&mut self.servers[slot].behaviour, behaviour) != behaviour {
+            self.on(id, NodeAction::Behave(behaviour));
+        }
         if self.servers[slot].life > 0 {
             if self.servers[slot].is_up {
                 self.end(slot, start.found_bytes)?;
@@ -361,6 +368,20 @@ impl Follower {
             node.hard_state().term,
             node.log().last_index()
         ))
+    }
+
+    /// The statement right behind a start names its behaviour; the first release wrote none.
+    fn behaviour_of_start(&mut self, slot: usize) -> Result<Behaviour, String> {
+        let items = &mut self.servers[slot].items;
+        let number = match items.front() {
+            Some((_, Item::Statement(text))) => text.strip_prefix("behaviour "),
+            _ => None,
+        };
+        let Some(number) = number else { return Ok(Behaviour::FIRST) };
+        let behaviour = number.parse().ok().and_then(Behaviour::numbered);
+        let behaviour = behaviour.ok_or(format!("behaviour {number} needs a newer granary-tui"))?;
+        items.pop_front();
+        Ok(behaviour)
     }
 
     fn on(&mut self, id: NodeId, action: NodeAction) {

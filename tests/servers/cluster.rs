@@ -22,8 +22,8 @@ pub struct Cluster {
 }
 
 impl Cluster {
-    /// Starts so many servers, on ports that the system gives.
-    pub fn start(servers: usize) -> Self {
+    /// Room for so many servers, on ports that the system gives.
+    pub fn stopped(servers: usize) -> Self {
         let ports: Vec<_> = (0..servers).map(|_| TcpListener::bind("127.0.0.1:0")).collect();
         let address = |port: &std::io::Result<TcpListener>| {
             port.as_ref().expect("a port is free").local_addr().expect("it has an address")
@@ -31,7 +31,11 @@ impl Cluster {
         let addresses = ports.iter().map(address).collect();
         drop(ports);
         let folder = TempDir::new().expect("a folder can be made");
-        let mut cluster = Self { folder, addresses, servers: (0..servers).map(|_| None).collect() };
+        Self { folder, addresses, servers: (0..servers).map(|_| None).collect() }
+    }
+
+    pub fn start(servers: usize) -> Self {
+        let mut cluster = Self::stopped(servers);
         for server in 1..=servers {
             cluster.start_again(server);
         }

@@ -135,9 +135,13 @@ fn a_server_that_sees_a_committed_entry_contradicted_stops() {
     let mut cluster = cluster();
     let witness = cluster.leader();
     let others = [witness % 3 + 1, (witness + 1) % 3 + 1];
-    others.into_iter().for_each(|server| signal(cluster.process(server), "-STOP"));
+    for server in others {
+        signal(cluster.process(server), "-STOP");
+    }
     let backups = others.map(|server| back_up(&cluster, server));
-    others.into_iter().for_each(|server| signal(cluster.process(server), "-CONT"));
+    for server in others {
+        signal(cluster.process(server), "-CONT");
+    }
     cluster.wait_until_all_agree_on_something();
     cluster.stop();
     // The witness forgets how far its peers were, so that it lets them in.

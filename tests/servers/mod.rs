@@ -9,6 +9,7 @@ mod history;
 mod inside;
 mod redis;
 mod schedules;
+mod upgrade;
 mod workload;
 
 use cluster::Cluster;
@@ -62,8 +63,12 @@ fn pipelines_of_reads_and_writes_are_linearizable_through_kills_and_pauses() {
                     Vec::new()
                 }
             };
-            victims.iter().for_each(|server| cluster.kill(*server));
-            victims.iter().for_each(|server| cluster.start_again(*server));
+            for server in &victims {
+                cluster.kill(*server);
+            }
+            for server in victims {
+                cluster.start_again(server);
+            }
         });
     }
     workload.judge(&cluster);
@@ -80,15 +85,16 @@ fn the_commands_of_a_connection_take_effect_in_their_order() {
     let (ok, value) = (|| Answer::simple("OK"), Answer::bulk);
     let expected =
         [value("0"), ok(), ok(), value("2"), Answer::Number(1), Answer::Nothing, ok(), value("3")];
-    cluster::within_patience(|| {
+    let answers = cluster::within_patience(|| {
         let answers = redis::pipeline(cluster.address(cluster.leader()), &lines);
         // On a busy machine, leadership can change in between.
         if answers.iter().any(|answer| matches!(answer, Answer::Error(_))) {
             cluster.set("k", "0");
             return None;
         }
-        Some(assert_eq!(answers, expected))
+        Some(answers)
     });
+    assert_eq!(answers, expected);
 }
 
 #[test]

@@ -10,7 +10,7 @@ use granary::follow::ClusterFile;
 use granary::ids::{Index, NodeId};
 use granary::log::codec::{Writer, frame_at};
 use granary::log::wal::NEW_FILE_BYTES;
-use granary::node::{RaftNode, Rules};
+use granary::node::RaftNode;
 use granary::transport::Envelope;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
@@ -99,7 +99,7 @@ impl Folder {
             progress: progress.unwrap_or(Progress { folder, ..Progress::default() }),
             saved_progress: Progress::default(),
             progress_file: files::open(&path.join("progress"))?,
-            has_all_rules: cluster.setup.rules == Rules::ALL,
+            has_all_rules: cluster.setup.rules.off().next().is_none(),
             path,
             file,
             _lock: lock,

@@ -10,6 +10,7 @@ use super::now_ms;
 use anyhow::{Context, Result, anyhow};
 use granary::follow::record::{HEADER, put_frame, put_item};
 use granary::follow::{ClusterFile, Item, read_frame};
+use granary::node::Behaviour;
 use std::io::{self, Read, SeekFrom};
 use std::path::Path;
 
@@ -85,6 +86,10 @@ impl Recorder {
         if self.file.is_some() {
             self.push_ticks();
             put_item(&mut self.items, item);
+            if matches!(item, Item::Start(_)) {
+                let mark = Item::Statement(format!("behaviour {}", Behaviour::LATEST));
+                put_item(&mut self.items, &mark);
+            }
         }
     }
 

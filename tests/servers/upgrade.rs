@@ -1,0 +1,87 @@
+//! Folders of the first release. `first-release` was written by it: three servers that set `before`, were stopped, lost
+//! their records, set `during`, and were killed.
+
+use super::cluster::Cluster;
+use super::redis::Answer;
+use granary::cluster::Action;
+use granary::cluster::action::NodeAction;
+use granary::follow::{ClusterFile, Follower, Item, Start};
+use granary::ids::{Index, NodeId};
+use granary::log::HardState;
+use granary::log::wal::NEW_FILE_BYTES;
+use granary::node::Behaviour;
+use std::fs;
+use std::path::Path;
+use std::process::Command;
+
+/// A copy of the folder, with ports that are free.
+fn first_release() -> Cluster {
+    let cluster = Cluster::stopped(3);
+    let folder = Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/servers/first-release");
+    let copied = Command::new("cp").arg("-R").arg(folder).arg(cluster.top()).status();
+    assert!(copied.expect("`cp` is there").success());
+    let path = cluster.top().join("cluster");
+    let mut text = fs::read_to_string(&path).expect("the file is there");
+    for server in 1..=3 {
+        let address = cluster.address(server).to_string();
+        text = text.replace(&format!("127.0.0.1:1760{server}"), &address);
+    }
+    fs::write(path, text).expect("it can be written");
+    cluster
+}
+
+#[test]
+fn old_folders_start_and_their_records_go_on() {
+    let mut cluster = first_release();
+    let told = cluster.run_records(0, &["--state"]);
+    assert_eq!(told.matches("kv={before=1 during=2}").count(), 3, "{told}");
+    (1..=3).for_each(|server| cluster.start_again(server));
+    cluster.set("later", "3");
+    assert_eq!(cluster.ask(&["GET", "before"]), Answer::bulk("1"));
+    cluster.wait_until_all_agree();
+    cluster.stop();
+    let told = cluster.run_records(0, &["--state"]);
+    assert_eq!(told.matches("kv={before=1 during=2 later=3}").count(), 3, "{told}");
+}
+
+#[test]
+fn an_old_folder_refuses_edited_members_too() {
+    let mut cluster = first_release();
+    let text = format!("word 1\ntick 20\ns1 {}\n\ncluster 1\n", cluster.address(1));
+    fs::write(cluster.top().join("cluster"), text).expect("it can be written");
+    cluster.assert_refused(1, "cluster were edited");
+}
+
+#[test]
+fn each_life_in_a_record_has_its_own_behaviour() {
+    let mut file = ClusterFile::default();
+    file.setup.nodes = 1;
+    let mut replayer = Follower::new(&file, 0, &[]);
+    let marks = [None, Some("behaviour 2"), None, Some("behaviour 99")];
+    for (life, mark) in (1..).zip(marks) {
+        let start = Start {
+            cluster: String::new(),
+            server: NodeId(1),
+            life,
+            at_ms: 0,
+            version: String::new(),
+            hard_state: HardState::default(),
+            last: Index::ZERO,
+            found_bytes: NEW_FILE_BYTES,
+            kept_bytes: NEW_FILE_BYTES,
+        };
+        replayer.hear(NodeId(1), 0, Item::Start(Box::new(start)));
+        if let Some(mark) = mark {
+            replayer.hear(NodeId(1), 0, Item::Statement(mark.into()));
+        }
+    }
+    let end = std::iter::repeat_with(|| replayer.next(u64::MAX)).find(|next| *next != Ok(true));
+    let why = end.and_then(Result::err).expect("the last life is from a newer version").why;
+    assert!(why.contains("behaviour 99"), "{why}");
+    let behaviours = replayer.take_actions().into_iter().filter_map(|action| match action {
+        Action::Node(_, NodeAction::Behave(behaviour)) => Some(behaviour),
+        _ => None,
+    });
+    let (first, latest) = (Behaviour::FIRST, Behaviour::LATEST);
+    assert_eq!(behaviours.collect::<Vec<_>>(), [first, latest, first]);
+}
