@@ -2,6 +2,7 @@
 //! behind what a run can check.
 
 use crate::plays::{files, read, root, shown};
+use granary::play::condition::Condition;
 use granary::play::lesson::{asked, task};
 use granary::play::statement::{ANSWER_LETTERS, Instruction, Question, Statement};
 use granary::play::{Play, parse_play};
@@ -33,9 +34,6 @@ const NOT_OF_THE_RUN: [&str; 4] = [
     "The paper recommends timeouts",
 ];
 
-/// The last hint of every challenge, so that it gives nothing away.
-const LAST_HINT: &str = "Think it's impossible? Press 0 to check.";
-
 #[derive(Clone, Copy)]
 struct Limit {
     characters: usize,
@@ -61,7 +59,7 @@ fn every_lesson_keeps_to_the_rules() {
 }
 
 #[test]
-fn every_challenge_has_one_last_hint_and_its_goal_says_whether_it_can_be_reached() {
+fn every_challenge_has_a_hint_and_its_goal_says_whether_it_can_be_reached() {
     let plays = of_folder("challenges");
     assert!(!plays.is_empty() && plays.len() == CHALLENGES.len());
     for (name, play) in plays {
@@ -71,7 +69,7 @@ fn every_challenge_has_one_last_hint_and_its_goal_says_whether_it_can_be_reached
             (0..play.statements.len()).filter_map(|at| task(&play.statements, at)).collect();
         assert!(!tasks.is_empty(), "{name} has no goal");
         for task in tasks {
-            assert_eq!(task.hints.last().map(|hint| &***hint), Some(LAST_HINT), "{name}");
+            assert!(!task.hints.is_empty(), "{name} has no hint");
             assert!(!task.allowed.is_empty(), "{name} allows everything");
         }
         // What can be done only while a rule is off cannot be done while all are on.
@@ -81,6 +79,35 @@ fn every_challenge_has_one_last_hint_and_its_goal_says_whether_it_can_be_reached
                 Verdict::Held,
                 "{name}"
             );
+        }
+    }
+}
+
+/// Otherwise the student would read the program's own words for what is missing.
+#[test]
+fn the_needs_of_each_shipped_task_cover_its_goal() {
+    let tests = |condition: &Condition| -> Vec<Condition> {
+        let parts = condition.parts().iter().flat_map(|part| match part {
+            Condition::At(nodes, all) => {
+                all.iter().map(|one| Condition::At(nodes.clone(), vec![one.clone()])).collect()
+            }
+            part => vec![part.clone()],
+        });
+        parts.collect()
+    };
+    for (name, play) in of_folder("lessons").into_iter().chain(of_folder("challenges")) {
+        let mut open = Vec::new();
+        for statement in &play.statements {
+            match &statement.what {
+                Instruction::Goal(condition, _) => open = tests(condition),
+                Instruction::Need(condition, _) => open.retain(|it| !tests(condition).contains(it)),
+                // For this event, the program knows more than an author can: why the entry is kept.
+                Instruction::Solve(_) => assert!(
+                    open.iter().all(|it| matches!(it, Condition::Event { kind: "truncated", .. })),
+                    "{name}: {open:?}"
+                ),
+                _ => {}
+            }
         }
     }
 }

@@ -9,6 +9,15 @@ function forget(storage, name) {
   try { window[storage].removeItem(name); } catch { /* Nothing was kept. */ }
 }
 
+/** Puts a message in the place of the window. */
+function showInstead(message) {
+  const fault = document.createElement('div');
+  fault.id = 'fault';
+  fault.textContent = message;
+  document.body.replaceChildren(fault);
+  document.body.style.overflow = 'auto';
+}
+
 /** Opens the window. The module is given as gzip in base64. */
 async function granary(packed) {
   const byId = id => document.getElementById(id);
@@ -76,10 +85,15 @@ async function granary(packed) {
     },
     fail: (...why) => fail(text(...why)),
   };
-  const bytes = Uint8Array.from(atob(packed), letter => letter.charCodeAt());
-  const unpacked = new Blob([bytes]).stream().pipeThrough(new DecompressionStream('gzip'));
-  const { instance } = await WebAssembly.instantiate(await new Response(unpacked).arrayBuffer(), { page });
-  const module = instance.exports;
+  let module;
+  try {
+    const bytes = Uint8Array.from(atob(packed), letter => letter.charCodeAt());
+    const unpacked = new Blob([bytes]).stream().pipeThrough(new DecompressionStream('gzip'));
+    module = (await WebAssembly.instantiate(await new Response(unpacked).arrayBuffer(), { page })).instance.exports;
+  } catch (error) {
+    showInstead(`Granary cannot start: it needs WebAssembly, in a browser from 2023 or later. A strict security mode may have switched it off.\n\n${error}`);
+    return;
+  }
 
   /** Puts a text where the module finds it. */
   function hand(words) {
@@ -102,11 +116,7 @@ async function granary(packed) {
     if (isBroken) return;
     isBroken = true;
     forget('sessionStorage', 'granary/run');
-    const fault = document.createElement('div');
-    fault.id = 'fault';
-    fault.textContent = `A bug has stopped Granary. To start again, load the page again.\n\n${why}\n\nWhat was done:\n\n${decoder.decode(run)}`;
-    document.body.replaceChildren(fault);
-    document.body.style.overflow = 'auto';
+    showInstead(`A bug has stopped Granary. To start again, reload the page.\n\n${why}\n\nWhat was done:\n\n${decoder.decode(run)}`);
   }
 
   // Time. The module says when it wants to be called again.
@@ -157,7 +167,8 @@ async function granary(packed) {
   let isFinger = matchMedia('(pointer: coarse)').matches;
   const on = (names, does, options) => names.split(' ').forEach(name => addEventListener(name, does, options));
   on('keydown', event => {
-    const words = event.isComposing ? '' : bytesOf(event, needed);
+    // Safari ends a composition before the Enter that confirms it, and marks that key only by its code (WebKit bug 165004).
+    const words = event.isComposing || event.keyCode === 229 ? '' : bytesOf(event, needed);
     if (!words) return;
     event.preventDefault();
     getSelection().removeAllRanges();
@@ -191,7 +202,7 @@ async function granary(packed) {
     if (!from) return;
     hasMoved ||= Math.hypot(event.clientX - from.x, event.clientY - from.y) > 6;
     // What is seen goes along with the finger: the wheel moves three lines at a time.
-    const notch = 3 * screen.high / devicePixelRatio;
+    const notch = 3 * screen.high / screen.scale;
     for (; isFinger && Math.abs(event.clientY - from.y) >= notch; from.y += notch * Math.sign(event.clientY - from.y)) {
       go(bytesOfMouse(event.clientY > from.y ? WHEEL_UP : WHEEL_DOWN, screen.cellAt(event)));
     }
@@ -240,9 +251,15 @@ async function granary(packed) {
   if (kept.slice(0, end) === location.hash) run = encoder.encode(kept.slice(end + 1));
   open(address());
   if (!isFinger) typed.focus({ preventScroll: true });
-  new ResizeObserver(() => {
-    if (!screen.fit()) return;
+  function fit() {
+    if (isBroken || !screen.fit()) return;
     call('resize', screen.columns, screen.rows);
     go('');
-  }).observe(document.querySelector('main'));
+  }
+  new ResizeObserver(fit).observe(document.querySelector('main'));
+  // On another display the page may keep its size and get other pixels. A query tells only when its one ratio is left.
+  (function watchPixelRatio() {
+    fit();
+    matchMedia(`(resolution: ${devicePixelRatio}dppx)`).addEventListener('change', watchPixelRatio, { once: true });
+  })();
 }

@@ -25,7 +25,7 @@ class Screen {
     const { clientWidth, clientHeight } = this.canvas.parentElement, scale = devicePixelRatio;
     const size = [clientWidth, clientHeight, scale].join();
     if (size === this.size) return false;
-    this.size = size;
+    Object.assign(this, { size, scale });
     const { min, max, columns } = Screen.LETTERS, { pen, canvas, text } = this;
     const letters = Math.max(min, Math.min(max, clientWidth / columns / 0.6));
     this.font = `${letters * scale}px ${Screen.FONT}`;
@@ -34,8 +34,10 @@ class Screen {
     // Whole pixels, so that there are no seams between cells.
     this.wide = Math.max(1, Math.round(advance));
     this.high = Math.round(letters * scale * 1.2);
-    this.columns = Math.min(500, Math.floor(clientWidth * scale / this.wide));
-    this.rows = Math.min(200, Math.floor(clientHeight * scale / this.high));
+    // A frame that is folded away has no height, but the window needs a cell to draw in.
+    const count = (pixels, cell, most) => Math.max(1, Math.min(most, Math.floor(pixels * scale / cell)));
+    this.columns = count(clientWidth, this.wide, 500);
+    this.rows = count(clientHeight, this.high, 200);
     [canvas.width, canvas.height] = [clientWidth * scale, clientHeight * scale];
     Object.assign(canvas.style, { width: `${clientWidth}px`, height: `${clientHeight}px` });
     Object.assign(text.style, {
@@ -55,7 +57,7 @@ class Screen {
   /** The cell at a place of the window, counted from 1. What lies below the last row belongs to it. */
   cellAt({ clientX, clientY }) {
     const { left, top } = this.canvas.getBoundingClientRect();
-    const cell = (at, size, count) => Math.max(1, Math.min(count, 1 + Math.floor(at * devicePixelRatio / size)));
+    const cell = (at, size, count) => Math.max(1, Math.min(count, 1 + Math.floor(at * this.scale / size)));
     return [cell(clientX - left, this.wide, this.columns), cell(clientY - top, this.high, this.rows)];
   }
 

@@ -13,7 +13,7 @@ const NAME_COLUMNS: usize = 16;
 /// The bindings under each heading, in the order of the help.
 pub fn by_group() -> impl Iterator<Item = (&'static str, Vec<&'static Binding>)> {
     Group::ALL.into_iter().map(|(group, title)| {
-        let rows = BINDINGS.iter().filter(|row| row.group == group);
+        let rows = BINDINGS.iter().filter(|row| row.group == group && row.is_listed());
         (title, rows.collect())
     })
 }

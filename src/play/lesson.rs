@@ -16,6 +16,7 @@
 use super::condition::Condition;
 use super::mistake::Mistake;
 use super::print::action_text;
+use super::run::Run;
 use super::statement::{Allowed, Instruction, Place, Statement, Text};
 use super::token::{TokenKind, tokens};
 use crate::cluster::action::{Action, Nodes};
@@ -77,6 +78,7 @@ pub fn task(statements: &[Statement], goal: usize) -> Option<Task<'_>> {
     while let Some(statement) = statements.get(at) {
         match &statement.what {
             Instruction::Allow(more) => allowed.extend(more),
+            Instruction::Need(..) => {}
             Instruction::Hint(hint) => {
                 hints.extend(hint);
                 tells_unmet &= hint.is_some();
@@ -96,6 +98,17 @@ pub fn task(statements: &[Statement], goal: usize) -> Option<Task<'_>> {
             if matches!(**what, Instruction::Act { action: Action::SetRule(_, false), .. })
     );
     Some(Task { condition, text, allowed, hints, tells_unmet, solution, needs_break })
+}
+
+/// What is missing for the goal at this place, in its author's words: the text of the first `need` that does not hold.
+pub(crate) fn missing<'p>(statements: &'p [Statement], goal: usize, run: &Run) -> Option<&'p str> {
+    let below = statements[goal + 1..].iter().map(|statement| &statement.what);
+    below.take_while(|what| what.describes_goal()).find_map(|what| match what {
+        Instruction::Need(condition, text) if run.judge(condition).is_err() => {
+            Some(text.trim_end_matches('.'))
+        }
+        _ => None,
+    })
 }
 
 /// Why a goal does not allow an action.
@@ -229,7 +242,7 @@ pub(super) fn mended(statements: &[Statement]) -> Vec<Statement> {
             continue;
         }
         let what = match what {
-            Instruction::Allow(_) | Instruction::Hint(_) if unreachable.is_some() => continue,
+            what if what.describes_goal() && unreachable.is_some() => continue,
             Instruction::Solve(what) if unreachable.is_some() => &**what,
             what => what,
         };
@@ -254,12 +267,12 @@ pub(super) fn check(statements: &[Statement]) -> Result<(), Mistake> {
                 return wrong("an `answer` needs an `ask` above it");
             }
             Instruction::Goal(..) => check_task(statements, at)?,
-            Instruction::Allow(_) | Instruction::Hint(_) | Instruction::Solve(_) => {
+            what if rank(what).is_some() => {
                 let before = at.checked_sub(1).map(|before| &statements[before].what);
                 let before = before.and_then(rank);
                 if before.is_none() || before > rank(&statement.what) {
                     return wrong(
-                        "below a `goal` stand `allow`, `hint` and `solve:`, in this order and nothing between",
+                        "`allow`, `need`, `hint` and `solve:` must follow a `goal`, in this order and with nothing between them",
                     );
                 }
             }
@@ -284,8 +297,9 @@ fn rank(what: &Instruction) -> Option<u8> {
     match what {
         Instruction::Goal(..) => Some(0),
         Instruction::Allow(_) => Some(1),
-        Instruction::Hint(_) => Some(2),
-        Instruction::Solve(_) => Some(3),
+        Instruction::Need(..) => Some(2),
+        Instruction::Hint(_) => Some(3),
+        Instruction::Solve(_) => Some(4),
         _ => None,
     }
 }

@@ -74,6 +74,7 @@ pub enum Symbol {
 /// Every symbol with its spellings: the longest first, the one that is written last.
 pub const SYMBOLS: &[(&str, Symbol)] = &[
     ("→", Symbol::Arrow),
+    ("▸", Symbol::Arrow),
     ("-->", Symbol::Arrow),
     ("->", Symbol::Arrow),
     ("…", Symbol::Through),
@@ -91,6 +92,7 @@ pub const SYMBOLS: &[(&str, Symbol)] = &[
     (">", Symbol::More),
     (":", Symbol::Colon),
     (";", Symbol::Semicolon),
+    ("│", Symbol::Bar),
     ("|", Symbol::Bar),
     ("*", Symbol::Star),
     ("[", Symbol::OpenLog),

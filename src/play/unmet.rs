@@ -42,14 +42,14 @@ pub enum Unmet<'a> {
     Request { name: &'a Name, found: Option<&'a Outcome>, expected: &'a ExpectedOutcome },
     #[error("{}{}", counted(*.what, *.found), instead(&Comparison::Number(*.bound)))]
     Count { what: Counted, found: u64, bound: Bound },
-    #[error("{}, could be delivered", message(.0))]
+    #[error("{} could still be delivered", message(.0))]
     NotQuiet(&'a InFlight),
     #[error("no message {} is in flight", traffic_text(*.0))]
     NoMessage(Traffic),
     /// The first match says something else, or has no such field.
     #[error("{}", message_field(.0, .1, .2))]
     Message(&'a InFlight, MessageField, &'a Comparison),
-    #[error("no new event `{}`", event_text(.0))]
+    #[error("the event `{}` has not happened", event_text(.0))]
     NoEvent(&'a Condition),
     #[error("{}", .0.sentence())]
     Broken(&'a Violation),
@@ -65,38 +65,52 @@ pub enum Counted {
     Rejected(Link),
 }
 
-/// What somebody has not done while a task waits for it: an event's word, and how a person says it.
-const DEEDS: [(&str, &str); 8] = [
-    ("already-held", "got an entry that it already has"),
+/// Events that tasks often wait for, each as something that a server has done.
+const DONE: [(&str, &str); 14] = [
+    ("already-held", "received an entry that it already has"),
     ("append-refused", "rejected an append"),
     ("campaign", "started an election"),
+    ("commit", "committed an entry"),
+    ("compacted", "taken a snapshot"),
     ("crashed", "crashed"),
+    ("installed", "installed a snapshot"),
     ("leader", "won an election"),
+    ("repeated", "recognized a repeated command"),
     ("restarted", "restarted"),
-    ("stepped-down", "stopped leading"),
+    ("stepped-down", "stepped down"),
     ("truncated", "deleted an entry"),
+    ("vote-denied", "refused a vote"),
+    ("vote-granted", "cast a vote"),
 ];
 
 impl Unmet<'_> {
-    /// The same for a student who works on a task: an event that it waits for is said as a deed.
+    /// The same for a student, who does not know the play's names for events and requests.
     pub fn in_task(&self, view: ClusterView<'_>) -> String {
-        if let Self::NoEvent(Condition::Event { kind: "truncated", node: Some(node), .. }) = self
-            && let Some(kept) = kept(view, *node)
-        {
-            return kept;
-        }
-        let deed = match self {
-            Self::NoEvent(Condition::Event { kind, node, .. }) => {
-                let deed = DEEDS.iter().find(|(word, _)| word == kind);
-                deed.map(|(_, deed)| (*node, deed))
+        match self {
+            Self::NoEvent(Condition::Event { kind, node, detail }) => {
+                let kept = node.filter(|_| *kind == "truncated").and_then(|node| kept(view, node));
+                kept.unwrap_or_else(|| not_happened(kind, *node, detail.as_deref()))
             }
-            _ => None,
-        };
-        match deed {
-            Some((Some(node), deed)) => format!("{node} has not {deed}"),
-            Some((None, deed)) => format!("no server has {deed}"),
-            None => self.to_string(),
+            Self::Request { found: None, .. } => "the client is still waiting".to_owned(),
+            Self::Request { found: Some(Outcome::Unknown(_)), .. } => {
+                "the client will never get an answer".to_owned()
+            }
+            Self::Request { found, .. } => {
+                format!("the client already has its answer, {}", brief(&outcome_text(*found)))
+            }
+            _ => self.to_string(),
         }
+    }
+}
+
+/// `s2 has not installed a snapshot`.
+fn not_happened(kind: &str, node: Option<NodeId>, detail: Option<&str>) -> String {
+    let why = detail.map_or(String::new(), |detail| format!(" with the reason `{detail}`"));
+    match (DONE.iter().find(|(word, _)| *word == kind), node) {
+        (Some((_, done)), Some(node)) => format!("{node} has not {done}{why}"),
+        (Some((_, done)), None) => format!("no server has {done}{why}"),
+        (None, Some(node)) => format!("the event `{kind}`{why} has not happened at {node}"),
+        (None, None) => format!("the event `{kind}`{why} has not happened"),
     }
 }
 
@@ -121,7 +135,7 @@ fn no_node(wanted: &Nodes) -> String {
         Nodes::Live => "no server is up".to_owned(),
         Nodes::All => "there is no server".to_owned(),
         Nodes::These(nodes) if nodes.len() == 1 => format!("there is no {}", listed(nodes)),
-        Nodes::These(nodes) => format!("there are not all of {}", listed(nodes)),
+        Nodes::These(nodes) => format!("not all of {} exist", listed(nodes)),
     }
 }
 
@@ -132,7 +146,7 @@ fn kept(view: ClusterView<'_>, id: NodeId) -> Option<String> {
     let index = last.index.next();
     let fits = node.log().term_at(last.index) == Some(last.term);
     (id != leader.id() && fits && node.log().last_index() >= index).then(|| {
-        format!("{id} keeps its entry {index}: {} has none to put in its place", leader.id())
+        format!("{id} keeps its entry {index}, since {} has none to replace it", leader.id())
     })
 }
 
@@ -151,7 +165,7 @@ fn field(node: NodeView<'_>, test: &FieldTest) -> String {
             reached(found, &test.with, &format!("applied at {id}"))
         }
         (Field::Durable, FieldValue::Number(found), _) => {
-            reached(found, &test.with, &format!("on the disk of {id}"))
+            reached(found, &test.with, &format!("on {id}'s disk"))
         }
         (Field::Len, FieldValue::Number(count), _) => {
             format!("{id} has {}{not}", entries(count))
@@ -160,32 +174,32 @@ fn field(node: NodeView<'_>, test: &FieldTest) -> String {
             format!("{id} is {}, not {}", role(found), role(*wanted))
         }
         (Field::Role, FieldValue::Role(found), _) => format!("{id} is {}", role(found)),
-        (Field::Vote, FieldValue::Node(found), Some(Value::Node(Some(wanted)))) => {
-            let other = found.map_or(String::new(), |found| format!(", but for {found}"));
-            format!("{id} has not voted for {wanted}{other}")
-        }
+        (Field::Vote, FieldValue::Node(found), Some(Value::Node(Some(wanted)))) => match found {
+            Some(found) => format!("{id} has voted for {found}, not for {wanted}"),
+            None => format!("{id} has not voted for {wanted}"),
+        },
         (Field::Vote, FieldValue::Node(Some(_)), _) => format!("{id} has voted for {found}"),
         (Field::Leader, FieldValue::Node(None), _) => format!("{id} knows of no leader"),
-        (Field::Leader, ..) => format!("{id} takes {found} for the leader{not}"),
-        (Field::Votes, FieldValue::Nodes(found), Some(Value::Nodes(wanted)))
-            if found.is_empty() =>
-        {
-            format!("{id} has no votes, but needs those of {}", nodes(*wanted))
-        }
+        (Field::Leader, ..) => format!("{id} believes that the leader is {found}{not}"),
         (Field::Votes, FieldValue::Nodes(found), Some(Value::Nodes(wanted))) => {
-            format!("{id} has the votes of {}, not of {}", nodes(found), nodes(*wanted))
+            match wanted.without(found) {
+                missing if missing.is_empty() => {
+                    format!("{id} also has a vote from {}", nodes(found.without(*wanted)))
+                }
+                missing => format!("{id} has no vote from {}", nodes(missing)),
+            }
         }
         (Field::Voters | Field::Learners, ..) => {
-            format!("{id} takes {found} for the {}{not}", test.field)
+            format!("in {id}'s configuration, the {} are {found}{not}", test.field)
         }
         (Field::Log, FieldValue::Log(log), Some(Value::Log(wanted))) => {
-            format!("{}: the log of {id} is {found}", difference(log, wanted))
+            format!("{}: {id}'s log is {found}", difference(log, wanted))
         }
-        (Field::Kv, ..) => format!("the store of {id} is {found}{not}"),
-        (Field::Key(key), FieldValue::Text(None), _) => format!("the store of {id} has no {key}"),
-        (Field::Key(key), ..) => format!("{key} is {found} in the store of {id}{not}"),
-        (Field::Match(peer), ..) => format!("{id}'s matchIndex of {peer} is {found}{not}"),
-        (Field::Next(peer), ..) => format!("{id}'s nextIndex of {peer} is {found}{not}"),
+        (Field::Kv, ..) => format!("{id}'s store is {found}{not}"),
+        (Field::Key(key), FieldValue::Text(None), _) => format!("{id}'s store has no {key}"),
+        (Field::Key(key), ..) => format!("{key} is {found} in {id}'s store{not}"),
+        (Field::Match(peer), ..) => format!("{id}'s matchIndex for {peer} is {found}{not}"),
+        (Field::Next(peer), ..) => format!("{id}'s nextIndex for {peer} is {found}{not}"),
         (field, ..) => format!("{id}'s {field} is {found}{not}"),
     }
 }
@@ -201,7 +215,9 @@ fn reached(found: u64, with: &Comparison, done: &str) -> String {
     };
     match found {
         0 if least > 0 => format!("entry {least} is not {done}"),
-        _ if found < least => format!("entry {least} is not {done}, only up to entry {found}"),
+        _ if found < least => {
+            format!("entry {least} is not {done}; the last such entry is {found}")
+        }
         0 => format!("nothing is {done}"),
         _ => format!("entry {found} is already {done}"),
     }
@@ -212,8 +228,8 @@ fn difference(log: &RaftLog, wanted: &LogLiteral) -> String {
     let found = LogLiteral::of(log);
     let at = Index(found.same_through(wanted).0 + 1);
     match (found.term_at(at), wanted.term_at(at)) {
-        (None, Some(term)) => format!("entry {at} of term {term} is missing"),
-        (Some(_), None) => format!("there is an entry {at}"),
+        (None, Some(term)) => format!("entry {at}, from term {term}, is missing"),
+        (Some(_), None) => format!("there should be no entry {at}"),
         (Some(mine), Some(term)) if mine != term => {
             format!("entry {at} is from term {mine}, not {term}")
         }
@@ -229,13 +245,13 @@ fn kind(log: &LogLiteral, at: Index) -> &'static str {
     };
     match log.runs().iter().find(is_it).map(|run| run.kind) {
         Some(EntryKind::Noop) => "a no-op",
-        Some(EntryKind::Members) => "a change of the members",
+        Some(EntryKind::Members) => "a membership change",
         _ => "a command",
     }
 }
 
 fn entries(number: u64) -> String {
-    if number == 0 { "no entry".to_owned() } else { count(number, "entry", "entries") }
+    if number == 0 { "no entries".to_owned() } else { count(number, "entry", "entries") }
 }
 
 /// `12 heartbeats from s1 to s2 were sent`
@@ -267,10 +283,10 @@ fn counted(what: Counted, count: u64) -> String {
     }
 }
 
-/// `m7, s1->s2 vote`
+/// `m7 (s1->s2 vote)`
 fn message(flight: &InFlight) -> String {
     let InFlight { envelope, number, .. } = flight;
-    format!("{number}, {}->{} {}", envelope.from, envelope.to, envelope.message.kind().word())
+    format!("{number} ({}->{} {})", envelope.from, envelope.to, envelope.message.kind().word())
 }
 
 fn request(name: &Name, found: Option<&Outcome>, expected: &ExpectedOutcome) -> String {
@@ -285,7 +301,7 @@ fn request(name: &Name, found: Option<&Outcome>, expected: &ExpectedOutcome) -> 
 fn message_field(flight: &InFlight, field: MessageField, with: &Comparison) -> String {
     match FieldValue::of_message(&flight.envelope, field) {
         Some(found) => format!("{}'s {} is {found}{}", flight.number, field.word, instead(with)),
-        None => format!("{}, has no `{}`", message(flight), field.word),
+        None => format!("{} has no `{}`", message(flight), field.word),
     }
 }
 
@@ -296,7 +312,7 @@ fn brief(value: &str) -> String {
     shortened(value, VALUE_CHARS_MAX)
 }
 
-/// `, not 5` or `; wanted: less than 5`: what was wished for in the place of what was found.
+/// `, not 5` or `, expected less than 5`: what was wished for in the place of what was found.
 fn instead(with: &Comparison) -> String {
     match with {
         Comparison::Number(Bound { operator: Operator::NotEqual, .. })
@@ -304,7 +320,7 @@ fn instead(with: &Comparison) -> String {
         Comparison::Number(Bound { operator: Operator::Equal, number }) => {
             format!(", not {number}")
         }
-        Comparison::Number(bound) => format!("; wanted: {}", number(*bound)),
+        Comparison::Number(bound) => format!(", expected {}", number(*bound)),
         Comparison::Value { is: true, .. } => {
             let wanted = comparison_text(with);
             format!(", not {}", brief(wanted.trim_start_matches('=')))
@@ -316,7 +332,7 @@ fn instead(with: &Comparison) -> String {
 fn number(Bound { operator, number }: Bound) -> String {
     match operator {
         Operator::Equal => number.to_string(),
-        Operator::NotEqual => format!("a different number from {number}"),
+        Operator::NotEqual => format!("anything but {number}"),
         Operator::Less => format!("less than {number}"),
         Operator::AtMost => format!("{number} or less"),
         Operator::More => format!("more than {number}"),

@@ -51,6 +51,7 @@ impl Simulation {
         self.broken(before)
             .or_else(|| no_leader(facts))
             .or_else(|| self.unheard(facts, before).map(Surprise::from))
+            .or_else(|| crashed_unsynced(facts, before).map(Surprise::from))
             // Before the next two: they speak of an entry by its index, and another one stands there now.
             .or_else(|| self.replaced(facts, before).map(Surprise::from))
             .or_else(|| self.chance().map(Surprise::from))
@@ -270,4 +271,26 @@ fn ties(facts: &Facts<'_>) -> Option<String> {
         }
         _ => None,
     }
+}
+
+/// An entry that a crash took out of a log, since it was not on the disk yet, and that its messages carry on.
+fn crashed_unsynced(facts: &Facts<'_>, before: &Run) -> Option<String> {
+    let mut down = facts.view.nodes().filter(|node| !node.is_up());
+    down.find_map(|node| {
+        let (id, was) = (node.id(), before.view().node(node.id())?);
+        let last = was.log().last();
+        if !was.is_up()
+            || node.log().last_index() >= last.index
+            || was.durable_index() >= last.index
+        {
+            return None;
+        }
+        let has_it = |other: NodeView<'_>| other.log().term_at(last.index) == Some(last.term);
+        let others =
+            if facts.view.nodes().any(has_it) { " Its messages had already left." } else { "" };
+        Some(format!(
+            "{id} crashed before its disk had entry {}, so it has lost it.{others}",
+            last.index
+        ))
+    })
 }

@@ -9,7 +9,7 @@ use crate::ids::{NodeId, NodeSet};
 pub fn groups(text: &str, nodes: u64) -> Result<Vec<Vec<NodeId>>, String> {
     let mut named = NodeSet::EMPTY;
     let mut groups = Vec::new();
-    for part in text.split('|') {
+    for part in text.split(['|', '│']) {
         let mut group = Vec::new();
         for letter in part.chars().filter(|letter| !letter.is_whitespace()) {
             group.push(node(letter, nodes, &mut named)?);

@@ -1,7 +1,7 @@
 //! Where everything stands: from the size, the number of servers and what is to be read to rectangles. Pure arithmetic.
 //!
-//! The logs take the full width at the top, Network stands below them at the left, the reading column at the right:
-//! from the top Text, Time and Why. Drawing, clicks and scrolling all ask here.
+//! The servers take the full width at the top, with a line for clients below them. Network stands below that at the left,
+//! the reading column at the right: from the top Text, Time and Why. Drawing, clicks and scrolling all ask here.
 
 use super::panes::Pane;
 use super::pen::cells;
@@ -14,6 +14,8 @@ pub const SIZE_MAX: (u16, u16) = (500, 200);
 
 /// The least lines of Why, its heading included; with a text above it two more.
 const WHY_MIN: u16 = 5;
+/// With more lines than this below the servers, clients keep their line while nothing is asked, so that nothing moves.
+const BELOW_CLIENTS: u16 = 14;
 /// What Why keeps whatever else wants its lines, but for a long text on a small screen.
 const WHY_KEPT: u16 = 4;
 /// In fewer lines it says nothing.
@@ -34,9 +36,9 @@ pub enum Class {
     Tiny,
     /// From 60x20: Network too.
     Small,
-    /// From 80x24: Time too.
+    /// From 80x24: timers and commands too.
     Normal,
-    /// From 120x36: servers have two lines.
+    /// From 120x36: servers have two lines, and Time is shown from the start.
     Wide,
     /// From 180x50: Time takes the full width; the selected server, clients and store have places of their own.
     Full,
@@ -83,6 +85,15 @@ pub struct LayoutNeeds {
     pub stores: bool,
 }
 
+/// The parts that come and go.
+#[derive(Clone, Copy, Debug)]
+pub(super) struct Extras {
+    /// Time, and on the largest screens the third column.
+    pub(super) time: bool,
+    /// A request waits, or has just been answered.
+    pub(super) request: bool,
+}
+
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct PanePlace {
     pub pane: Pane,
@@ -116,6 +127,11 @@ pub struct Layout {
 impl Layout {
     /// The layout of a screen of `width` columns and `height` lines, both of any value.
     pub fn of(width: u16, height: u16, needs: &LayoutNeeds) -> Self {
+        let time = Class::of(width, height) >= Class::Wide;
+        Self::with((width, height), needs, Extras { time, request: false })
+    }
+
+    pub(super) fn with((width, height): (u16, u16), needs: &LayoutNeeds, extras: Extras) -> Self {
         let area = Rect::new(0, 0, width.min(SIZE_MAX.0), height.min(SIZE_MAX.1));
         let class = Class::of(area.width, area.height);
         if class == Class::TooSmall {
@@ -127,7 +143,7 @@ impl Layout {
         match (needs.reading, needs.zoom) {
             (ReadingSpace::Screen, _) => layout.reading = Some(body),
             (_, Some(pane)) => layout.put(pane, body),
-            _ => layout.arrange(body, needs),
+            _ => layout.arrange(body, needs, extras),
         }
         let why = layout.place(Pane::Why).map(|place| place.area);
         layout.offers = why.or(layout.reading).unwrap_or(body);
@@ -148,29 +164,42 @@ impl Layout {
         self.places.iter().find(|place| place.area.contains(at))
     }
 
+    /// The line for clients: right below the servers, if no pane begins there.
+    pub(super) fn clients(&self) -> Option<Rect> {
+        let logs = self.place(Pane::Logs)?.area;
+        let line = Rect { y: logs.bottom(), height: 1, ..logs };
+        let mut others = self.places.iter().map(|place| place.area).chain(self.reading);
+        (line.y < self.keys.y && !others.any(|area| area.intersects(line))).then_some(line)
+    }
+
     fn put(&mut self, pane: Pane, area: Rect) {
         if !area.is_empty() {
             self.places.push(PanePlace { pane, area });
         }
     }
 
-    fn arrange(&mut self, body: Rect, needs: &LayoutNeeds) {
+    fn arrange(&mut self, body: Rect, needs: &LayoutNeeds, extras: Extras) {
         let servers = cells(needs.servers).clamp(1, SIZE_MAX.1);
-        let time = time_height(servers);
-        let own_time = if self.class == Class::Full { time } else { 0 };
-        let (left, third) = match self.class {
-            Class::Full => {
-                let width = (body.width - THIRD_FROM).min(THIRD_MAX);
-                let (left, third) = split_right(body, width);
-                (Rect { width: left.width - 3, ..left }, Some(third))
-            }
-            _ => (body, None),
+        let has_third = self.class == Class::Full && extras.time;
+        let own_time = if has_third { time_height(servers) } else { 0 };
+        let (left, third) = if has_third {
+            let (left, third) = split_right(body, (body.width - THIRD_FROM).min(THIRD_MAX));
+            (Rect { width: left.width - 3, ..left }, Some(third))
+        } else {
+            (body, None)
         };
         let lines = lines_per_server(self.class, servers, body.height - own_time);
         let logs = 2 + servers.saturating_mul(lines);
         // However many servers there are, the newest event stays.
         let (logs, below) = split_top(left, logs.min(left.height - 3));
         self.put(Pane::Logs, logs);
+        let needed = match needs.reading {
+            ReadingSpace::Text(lines) => lines,
+            ReadingSpace::Column => below.height.min(BELOW_CLIENTS),
+            _ => WHY_KEPT,
+        };
+        let has_clients = below.height > BELOW_CLIENTS || extras.request && below.height > needed;
+        let (clients, below) = split_top(below, u16::from(has_clients));
         let (below, bottom) =
             split_bottom(below, own_time.min(below.height.saturating_sub(WHY_KEPT)));
         let network = match self.class {
@@ -188,17 +217,20 @@ impl Layout {
             _ => 2,
         };
         let (_, column) = split_left(column, gap);
-        self.read(column, servers, needs);
         if let Some(third) = third {
-            let (server, store) = split_top(third, logs.height);
+            // Time and the stores have places of their own.
+            self.read(column, servers, &LayoutNeeds { stores: false, ..*needs }, false);
+            let (server, store) = split_top(third, logs.height + clients.height);
             self.put(Pane::Server, server);
             self.put(Pane::Store, Rect { height: below.height, ..store });
             self.put(Pane::Time, Rect { width: body.width, ..bottom });
+        } else {
+            self.read(column, servers, needs, extras.time);
         }
     }
 
     /// Shares the reading column: Text, Time, Why.
-    fn read(&mut self, column: Rect, servers: u16, needs: &LayoutNeeds) {
+    fn read(&mut self, column: Rect, servers: u16, needs: &LayoutNeeds, has_time: bool) {
         let mut rest = column;
         let mut least = WHY_MIN;
         match needs.reading {
@@ -208,7 +240,7 @@ impl Layout {
                 return;
             }
             ReadingSpace::Welcome => {
-                let time = if self.class == Class::Wide { servers + 4 } else { 0 };
+                let time = if has_time { servers + 4 } else { 0 };
                 let time = if time * 2 < column.height { time } else { 0 };
                 let (text, time) = split_bottom(column, time);
                 self.reading = Some(text);
@@ -223,36 +255,39 @@ impl Layout {
                 };
                 let beside = column.height.saturating_sub(WHY_KEPT).max(column.height.min(3));
                 // On a small screen a text comes first.
-                let is_long = self.class <= Class::Small && needed > beside;
+                let is_long = self.class <= Class::Normal && needed > beside;
                 let most = match is_long {
                     true if needed + WHY_USEFUL <= column.height => needed,
                     true => column.height,
                     false => beside,
                 };
-                let (text, below) = split_top(column, needed.max(usual).min(most));
+                let lines = if most == column.height { most } else { needed.max(usual).min(most) };
+                let (text, below) = split_top(column, lines);
                 self.reading = Some(text);
                 rest = below;
                 least += 2;
             }
         }
-        let has_text = self.reading.is_some();
-        // Where there is a third column, the stores have their place there.
-        if needs.stores && self.class != Class::Full {
+        if needs.stores {
             self.put(Pane::Store, rest);
             return;
         }
         let time = match self.class {
-            Class::Wide if has_text => servers + 3,
+            _ if !has_time => 0,
+            Class::Wide if self.reading.is_some() => servers + 3,
             Class::Wide => time_height(servers),
-            Class::Normal if !has_text => servers + 2,
+            _ => servers + 2,
+        };
+        // On a small screen Time is there only for somebody who has asked for it, and then Why gives way.
+        let is_asked_for = time > 0 && self.class < Class::Wide;
+        let time = match rest.height {
+            lines if lines >= time + if is_asked_for { WHY_USEFUL } else { least } => time,
+            lines if is_asked_for => lines,
             _ => 0,
         };
-        if time > 0 && rest.height >= time + least {
-            let (time, below) = split_top(rest, time);
-            self.put(Pane::Time, time);
-            rest = below;
-        }
-        self.put(Pane::Why, rest);
+        let (time, why) = split_top(rest, time);
+        self.put(Pane::Time, time);
+        self.put(Pane::Why, why);
     }
 }
 

@@ -1,20 +1,20 @@
 //! A row of Why in words: what one server did in a step, as one sentence, and the reason of the part that matters most.
 //!
-//! The reason always belongs to something that the sentence says: what there is no room for has no say in it.
+//! Only what goes without saying is left out. Where a line is too short, its parts are said briefly, and the pane wraps it.
 
-use super::feed_rows::{FeedRow, leaves_client};
+use super::feed_rows::FeedRow;
 use super::pen::columns;
 use super::view::View;
 use super::words::by_name;
 use crate::cluster::Stamped;
 use crate::cluster::event::Fact;
-use crate::explain::{Explained, explain_as};
+use crate::explain::Explained;
 use crate::ids::{NodeId, NodeSet};
 use crate::node::Event;
 use crate::node::event::words::{Wording, nodes};
 
 pub struct StepWords<'a> {
-    /// `s4 s5 append #6, commit #5`.
+    /// `s4 s5 append #6 and commit #5`.
     pub what: String,
     view: &'a View<'a>,
     row: &'a FeedRow,
@@ -33,8 +33,7 @@ struct Clause<'a> {
 }
 
 impl<'a> StepWords<'a> {
-    /// The words of a row whose step has these events, at least one, in so many columns. Where that is too long, first
-    /// what stands beside it is left out, then what matters less.
+    /// The words of a row whose step has these events, at least one, for lines of so many columns.
     pub fn of(view: &'a View<'a>, row: &'a FeedRow, step: &[&'a Stamped], room: u16) -> Self {
         let first = step[0];
         let words = |what, clauses| Self { what, view, row, first, clauses };
@@ -45,20 +44,10 @@ impl<'a> StepWords<'a> {
         let times = if row.count > 1 { format!(" ({} times)", row.count) } else { String::new() };
         if let Fact::Lost { from, kind, .. } = first.fact {
             let to: NodeSet = receivers(view, row, first).into_iter().collect();
-            let kind = kind.name();
-            let what = format!("{from}'s {kind} to {} is lost{times}", nodes(to));
-            // Others of the same kind may have arrived, so the short forms still say which or how many did not.
-            let what = match to.len() {
-                _ if columns(&what) <= room => what,
-                1 => format!("{from}->{} {kind} lost{times}", nodes(to)),
-                count => {
-                    let kinds = kind
-                        .strip_suffix('y')
-                        .map_or(format!("{kind}s"), |stem| format!("{stem}ies"));
-                    format!("{count} of {from}'s {kinds} are lost{times}")
-                }
-            };
-            return words(what, Vec::new());
+            return words(
+                format!("{from}'s {} to {} is lost{times}", kind.name(), nodes(to)),
+                Vec::new(),
+            );
         }
         let other = |place: &usize| view.simulation.feed().get(*place).and_then(|event| event.node);
         let mut who: Vec<_> = first.node.into_iter().collect();
@@ -68,7 +57,13 @@ impl<'a> StepWords<'a> {
         let around = columns(&names) + columns(&times);
         let clauses = fitting(clauses(view, step, row.wording()), room.saturating_sub(around));
         let said: Vec<_> = clauses.iter().map(|clause| clause.what.as_str()).collect();
-        words(format!("{names}{}{times}", said.join(", ")), clauses)
+        let said = match said.split_last() {
+            Some((last, before)) if !before.is_empty() => {
+                format!("{} and {last}", before.join(", "))
+            }
+            _ => said.concat(),
+        };
+        words(format!("{names}{said}{times}"), clauses)
     }
 
     /// `because ..`, with the section that says so.
@@ -114,12 +109,7 @@ fn clauses<'a>(view: &View<'_>, step: &[&'a Stamped], wording: Wording) -> Vec<C
     let is_campaign = has(|event| matches!(event, Event::Campaign { .. }));
     let cuts = has(|event| matches!(event, Event::Truncated { .. }));
     let clause = |(place, event): (usize, &&'a Stamped)| {
-        let Explained { what, brief, .. } = if leaves_client(event) {
-            // What was written is known, the number may be long forgotten.
-            by_name(view.simulation, event, wording)
-        } else {
-            explain_as(event, wording)
-        };
+        let Explained { what, brief, .. } = by_name(view.simulation, event, wording);
         let votes = matches!(event.fact, Fact::Node(Event::VoteGranted { .. }));
         let what = if tells_term && votes { brief.clone() } else { what };
         // Without what took its place, it would seem that what was deleted is committed.
@@ -130,24 +120,26 @@ fn clauses<'a>(view: &View<'_>, step: &[&'a Stamped], wording: Wording) -> Vec<C
     let mut clauses: Vec<_> = step.iter().enumerate().map(clause).collect();
     // Every candidate votes for itself, and has one vote then.
     clauses.retain(|clause| !is_campaign || clause.weight > 0);
+    // Who becomes leader has the votes, and an entry that was appended just now has too few copies.
+    let wins = has(|event| matches!(event, Event::Leader { .. }));
+    let appends = has(|event| matches!(event, Event::Appended { .. }));
+    clauses.retain(|clause| match clause.event.fact {
+        _ if clause.event.off.is_some() => true,
+        Fact::Node(Event::VoteCounted { .. }) => !wins,
+        Fact::Node(Event::CommitHeld { .. }) => !appends,
+        _ => true,
+    });
     clauses.dedup_by(|next, one| next.what == one.what);
     clauses
 }
 
-/// As many of the clauses as there is room for.
+/// Several clauses that do not fit into a line are said briefly.
 fn fitting(mut clauses: Vec<Clause<'_>>, room: u16) -> Vec<Clause<'_>> {
-    let length = |clauses: &[Clause<'_>]| {
-        clauses.iter().map(|clause| columns(&clause.what) + 2).sum::<u16>().saturating_sub(2)
-    };
-    if length(&clauses) > room {
+    let length = clauses.iter().map(|clause| usize::from(columns(&clause.what)) + 2).sum::<usize>();
+    if clauses.len() > 1 && length + 1 > usize::from(room) {
         for clause in &mut clauses {
             clause.what.clone_from(&clause.brief);
         }
-    }
-    while length(&clauses) > room && clauses.len() > 1 {
-        let least = clauses.iter().map(|clause| clause.weight).min();
-        clauses
-            .remove(clauses.iter().rposition(|clause| Some(clause.weight) == least).unwrap_or(0));
     }
     clauses
 }

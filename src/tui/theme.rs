@@ -168,11 +168,16 @@ impl Theme {
         self.signs.leader == ASCII.leader
     }
 
+    /// The mark of a store that differs.
+    pub(super) fn differs(&self) -> char {
+        if self.is_ascii() { '!' } else { '≠' }
+    }
+
     /// A text with signs of [`UNICODE`] as it is drawn here.
     pub fn drawn(&self, text: &str) -> String {
         let (known, own) = (UNICODE.explained(), self.signs.explained());
         let twin = |sign| known.iter().position(|one| *one == sign).map_or(sign, |at| own[at]);
-        text.chars().map(twin).collect()
+        text.chars().map(|sign| if sign == '≠' { self.differs() } else { twin(sign) }).collect()
     }
 
     /// Whether backgrounds tell what a sign alone does not.

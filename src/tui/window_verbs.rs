@@ -26,9 +26,13 @@ pub const WINDOW_VERBS: [(&str, &str, &str); 10] = [
         "CONDITION",
         "Finds the shortest path, without any ticks, to a state where the condition holds, and takes it.",
     ),
-    ("help", "", "Shows every key, with search."),
+    ("help", "", "Shows the help, with search."),
     ("lessons", "", "Lists lessons, challenges and plays; Enter opens one."),
-    ("new", "", "Begins a cluster of your own; u at its start goes back to this run."),
+    (
+        "new",
+        "[SETTINGS]",
+        "Begins a cluster of your own, such as `new cluster 3; set prevote on`; u at its start goes back.",
+    ),
     (
         "open",
         "PLAY",
@@ -138,9 +142,7 @@ pub fn why_no_verb(line: &str, nodes: usize) -> Option<String> {
         } else {
             String::new()
         };
-        return Some(format!(
-            "this cluster has begun: {add}`granary-tui --nodes 7` begins with seven"
-        ));
+        return Some(format!("this cluster has begun: {add}`new cluster 7` begins one of seven"));
     }
     if word.is_empty() || verb_named(word).is_some() {
         return None;

@@ -1,7 +1,7 @@
 //! Words that several regions share: commands, entries, requests, ranges, sets, and text from outside made visible and
 //! cut short.
 
-use super::pen::columns;
+use super::pen::{cells, columns};
 use super::view::View;
 use crate::cluster::action::Request;
 use crate::cluster::event::{self, Fact, Outcome, Refusal, RequestId, UnknownReason};
@@ -33,6 +33,32 @@ pub fn clipped(bytes: &[u8], chars_max: usize) -> String {
         text.push_str("..");
     }
     text
+}
+
+/// A value of the store; an empty one must be seen too.
+pub(super) fn value(bytes: &[u8], chars_max: usize) -> String {
+    if bytes.is_empty() { "\"\"".to_owned() } else { clipped(bytes, chars_max) }
+}
+
+/// How many columns [`value`] takes.
+pub(super) fn width(bytes: &[u8], chars_max: usize) -> u16 {
+    let is_plain =
+        (1..=chars_max).contains(&bytes.len()) && bytes.iter().all(u8::is_ascii_alphanumeric);
+    if is_plain { cells(bytes.len()) } else { columns(&value(bytes, chars_max)) }
+}
+
+/// The end of a text that fits into this many columns.
+pub(super) fn tail(text: &str, room: u16) -> &str {
+    if columns(text) <= room {
+        return text;
+    }
+    let mut used = 0_u16;
+    let fits = |(at, letter): &(usize, char)| {
+        used = used.saturating_add(columns(&text[*at..*at + letter.len_utf8()]));
+        used <= room
+    };
+    let start = text.char_indices().rev().take_while(fits).last();
+    &text[start.map_or(text.len(), |(at, _)| at)..]
 }
 
 /// A name or a sentence from outside as visible text.
@@ -75,13 +101,30 @@ pub fn by_name(simulation: &Simulation, event: &Stamped, wording: Wording) -> Ex
     }
 }
 
-/// A request by the write that it asks for, `x=5`; others by their number, `r1`.
+/// A request by what it asks for: `x=5`, `the read of x`. One that is forgotten goes by its number, `r1`.
 fn name_of(simulation: &Simulation, request: RequestId) -> String {
     let asked = simulation.requests().iter().rfind(|record| record.id == request);
-    match asked.and_then(|record| record.what.as_command()) {
-        Some(write @ Command::Set { .. }) => write.in_brief(in_line),
-        _ => request.to_string(),
+    asked.map_or_else(|| request.to_string(), |record| request_as_noun(&record.what))
+}
+
+fn request_as_noun(what: &Request) -> String {
+    match what {
+        Request::Set { .. } => request_in_brief(what),
+        Request::Numbered { what, .. } => request_as_noun(what),
+        Request::Get { key } | Request::Read { key } | Request::Peek { key } => {
+            format!("the read of {}", in_line(key))
+        }
+        Request::Delete { key } => format!("the deletion of {}", in_line(key)),
+        Request::Transfer { to } => format!("the transfer to {to}"),
+        Request::Members(change) => format!("the request about {}", change.node),
+        Request::Together(_) => request(what),
     }
+}
+
+/// A client's request where there is little room: `x=7`, `x=7 from c1 2`, `read x`.
+pub(super) fn request_in_brief(what: &Request) -> String {
+    let text = request(what);
+    text.strip_prefix("set ").map_or(text.clone(), str::to_owned)
 }
 
 /// A key or a value within a line.

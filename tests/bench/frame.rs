@@ -20,8 +20,11 @@ use granary::tui::view::View;
 use ratatui::buffer::Buffer;
 use std::hint::black_box;
 
-/// The size of the frames.
-const SIZE: (u16, u16) = (200, 60);
+type Size = (u16, u16);
+
+/// The sizes of the frames; the first frame is measured at the last one.
+const SIZES: [Size; 3] = [(80, 24), (120, 40), (200, 60)];
+const SIZE: Size = SIZES[2];
 /// Frames in one measurement.
 const FRAMES: u32 = 500;
 /// First frames in one measurement.
@@ -34,21 +37,22 @@ fn main() {
         std::env::args().skip(1).filter(|word| !word.starts_with("--")).collect();
     let is_wanted =
         |name: &str| wanted.is_empty() || wanted.iter().any(|word| name.contains(word.as_str()));
-    let (width, height) = SIZE;
-    for entries in [1_000, 1_000_000_u64] {
+    for (size, entries) in SIZES.into_iter().flat_map(|size| [(size, 1_000), (size, 1_000_000_u64)])
+    {
+        let (width, height) = size;
         let name = |what| format!("frame-{what}/granary/{width}x{height}/e{entries}");
         let (arranged, drawn, full) = (name("arrange"), name("draw"), name("full"));
         if is_wanted(&arranged) {
-            report(&arranged, "us", 1, &measured(FRAMES, &mut arranging(entries)));
+            report(&arranged, "us", 1, &measured(FRAMES, &mut arranging(size, entries)));
         }
         if is_wanted(&drawn) {
-            report(&drawn, "us", 1, &measured(FRAMES, &mut drawing(entries)));
+            report(&drawn, "us", 1, &measured(FRAMES, &mut drawing(size, entries)));
         }
         if is_wanted(&full) {
-            report(&full, "us", 1, &measured(FRAMES, &mut showing(entries)));
+            report(&full, "us", 1, &measured(FRAMES, &mut showing(size, entries)));
         }
     }
-    let name = format!("first-frame/granary/{width}x{height}");
+    let name = format!("first-frame/granary/{}x{}", SIZE.0, SIZE.1);
     if is_wanted(&name) {
         report(&name, "us", 1, &measured(STARTS, &mut first_frame));
     }
@@ -76,16 +80,16 @@ fn app(entries: u64) -> App {
     app
 }
 
-fn arranging(entries: u64) -> impl FnMut() {
+fn arranging(size: Size, entries: u64) -> impl FnMut() {
     let mut app = app(entries);
     move || {
-        black_box(app.prepare_frame(SIZE.0, SIZE.1));
+        black_box(app.prepare_frame(size.0, size.1));
     }
 }
 
-fn drawing(entries: u64) -> impl FnMut() {
+fn drawing(size: Size, entries: u64) -> impl FnMut() {
     let mut app = app(entries);
-    let layout = app.prepare_frame(SIZE.0, SIZE.1);
+    let layout = app.prepare_frame(size.0, size.1);
     let mut buffer = Buffer::empty(layout.area);
     move || {
         buffer.reset();
@@ -95,12 +99,12 @@ fn drawing(entries: u64) -> impl FnMut() {
 }
 
 /// All of a frame, from arranging it to its last byte, on a screen that is blank before.
-fn showing(entries: u64) -> impl FnMut() {
+fn showing(size: Size, entries: u64) -> impl FnMut() {
     let mut app = app(entries);
-    let blank = Buffer::empty(app.prepare_frame(SIZE.0, SIZE.1).area);
+    let blank = Buffer::empty(app.prepare_frame(size.0, size.1).area);
     let (mut buffer, mut bytes) = (blank.clone(), String::new());
     move || {
-        let layout = app.prepare_frame(SIZE.0, SIZE.1);
+        let layout = app.prepare_frame(size.0, size.1);
         buffer.reset();
         draw(&View::of(&app.simulation, &app.ui), &layout, &mut buffer);
         bytes.clear();

@@ -35,6 +35,8 @@ async function press(key) {
   await ask('Input.dispatchKeyEvent', { type: 'keyDown', ...event });
   await ask('Input.dispatchKeyEvent', { type: 'keyUp', ...event });
 }
+const display = deviceScaleFactor => ask('Emulation.setDeviceMetricsOverride', { width: 1280, height: 800, deviceScaleFactor, mobile: false });
+const beforeLoading = source => ask('Page.addScriptToEvaluateOnNewDocument', { source });
 let isPhone = false;
 async function becomePhone() {
   isPhone = true;
@@ -73,7 +75,7 @@ const figures = () => evaluate('`first frame after ${firstFrame.toFixed()} ms, a
   session = (await ask('Target.attachToTarget', { targetId, flatten: true })).sessionId;
   await Promise.all(['Page', 'Runtime', 'Network'].map(part => ask(`${part}.enable`)));
   await ask('Browser.setDownloadBehavior', { behavior: 'allow', downloadPath: folder });
-  await ask('Emulation.setDeviceMetricsOverride', { width: 1280, height: 800, deviceScaleFactor: 1, mobile: false });
-  await ask('Page.addScriptToEvaluateOnNewDocument', { source: stopwatch });
-  await study({ open: url => ask('Page.navigate', { url }), loadAgain, evaluate, press, click, requests: () => requests, figures, becomePhone });
+  await display(1);
+  await beforeLoading(stopwatch);
+  await study({ open: url => ask('Page.navigate', { url }), loadAgain, evaluate, press, click, requests: () => requests, figures, display, beforeLoading, becomePhone });
 })();

@@ -30,9 +30,9 @@ function fail(why) {
 /**
  * Opens the page from its file, uses it, and ends the process. The browser can `open` an address, `loadAgain`, `evaluate`
  * an expression, `press` a key by its name, and `click` at a place. It knows the `requests` of the page. It may have
- * `figures` to tell after a key, and `becomePhone`: then a click is a tap.
+ * `figures` to tell after a key, change its `display`, run a script `beforeLoading`, and `becomePhone`: then a click is a tap.
  */
-async function study({ open, loadAgain, evaluate, press, click, requests, figures, becomePhone }) {
+async function study({ open, loadAgain, evaluate, press, click, requests, figures, display, beforeLoading, becomePhone }) {
   const screen = () => evaluate(`document.getElementById('text')?.textContent ?? ''`);
   /** Waits until something is so, for at most a minute: the machine may be busy. */
   async function until(what, holds) {
@@ -76,12 +76,37 @@ async function study({ open, loadAgain, evaluate, press, click, requests, figure
   await sees('a link is copied', 'copied: a link to this moment');
   const colours = `new Set(new Uint32Array(document.getElementById('screen').getContext('2d').getImageData(0, 0, 1280, 800).data.buffer)).size`;
   await until('the screen has colours', async () => await evaluate(colours) > 10);
+  await press('Escape');
+  await evaluate(`document.querySelector('main').style.height = 0`);
+  await until('a frame without height has nothing in it', async () => !(await screen()).includes('Figure 8'));
+  await evaluate(`document.querySelector('main').style.height = ''`);
+  await sees('it comes back with its height', 'Network');
+  if (display) {
+    await press('PageDown');
+    await display(2);
+    await until('it takes another pixel ratio', () => evaluate(`document.getElementById('screen').width > 2000`));
+    await sees('the keys are there', '? help');
+    await clickOn('? help');
+    await sees('a click still hits', 'type to search');
+    await press('Escape');
+  }
+  await press(':');
+  await sees('a line is open', 'Esc closes');
+  await evaluate(`dispatchEvent(new KeyboardEvent('keydown', { key: 'Enter', keyCode: 229 }))`);
+  await press('z');
+  await sees('the Enter that confirms composed text does not run it', ':z');
+  await press('Escape');
   if (becomePhone) {
     await becomePhone();
     await loadAgain();
     await sees('it fits a phone', '? help');
     await clickOn('help');
     await sees('a tap presses the key beside the button below', 'type to search');
+  }
+  if (beforeLoading) {
+    await beforeLoading('delete window.WebAssembly');
+    await loadAgain();
+    await until('without WebAssembly it says so', async () => (await evaluate('document.body.innerText')).includes('needs WebAssembly'));
   }
   const others = (await requests()).filter(request => request !== url && !/^(blob|data):/.test(request));
   if (others.length) fail(`it asked for ${others}`);

@@ -42,7 +42,7 @@ fn the_long_help_has_examples_and_every_key() {
     assert_eq!(run(&["help"]).out, ran.out);
     assert_fits(&ran.out);
     let flowing = ran.out.split_whitespace().collect::<Vec<_>>().join(" ");
-    for row in BINDINGS {
+    for row in BINDINGS.iter().filter(|row| row.is_listed()) {
         let line = format!("{} {}", row.shown(), row.sentence.trim());
         assert!(flowing.contains(&line), "no key {line}");
     }
@@ -200,7 +200,7 @@ fn every_option_has_a_text_in_the_manual() {
 #[test]
 fn the_manual_has_every_key_and_no_line_that_roff_mistakes() {
     let page = run(&["man"]).out;
-    for row in BINDINGS {
+    for row in BINDINGS.iter().filter(|row| row.is_listed()) {
         let sentence = row.sentence.replace('-', "\\-");
         assert!(page.contains(&sentence), "{sentence}");
     }

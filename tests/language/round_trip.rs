@@ -463,6 +463,7 @@ fn lesson(choices: &mut Choices<'_>) -> Vec<Instruction> {
             vec![
                 Instruction::Goal(condition(choices), told(choices)),
                 Instruction::Allow(choices.several(1..=3, allowed)),
+                Instruction::Need(condition(choices), words(choices)),
                 Instruction::Hint(choices.maybe(words)),
                 Instruction::Solve(Box::new(action(choices))),
             ]

@@ -193,9 +193,9 @@ fn the_last_keys_of_the_first_minute_quit() {
 #[test]
 fn a_task_says_from_the_start_what_it_allows() {
     let mut window = first_task("challenges/shorter-log-wins");
-    let keys = "t elect, c write, i isolate, H heal, x crash, deliver (Tab, then Enter twice)";
+    let keys = "t elect, c write, i isolate, H heal, x crash, deliver (Tab lists the messages)";
     reads(&mut window, &format!("Allowed, besides waiting: {keys}."));
-    reads(window.keys("3 x"), "u undoes the last action");
+    reads(window.keys("3 x"), "Press u to undo");
     window.keys("u").sees("Not yet");
     let mut window = first_task("lessons/more-than-half-of-all");
     reads(&mut window, "x crash (3 left)");
@@ -261,7 +261,7 @@ fn a_reason_below_other_rows_says_what_it_is_the_reason_of() {
 #[test]
 fn requests_that_are_lost_are_told_apart_from_those_that_arrive() {
     let mut window = TestWindow::of(5);
-    window.line("crash s2 s3 s4; elect s1; tick").sees("3 of s1's vote requests are lost");
+    window.line("crash s2 s3 s4; elect s1; tick").sees("s1's vote request to s2 s3 s4 is lost");
 }
 
 #[test]
@@ -277,9 +277,9 @@ fn a_crash_says_who_caused_it() {
 }
 
 #[test]
-fn the_legend_says_what_t_stands_for() {
+fn the_legend_says_that_an_entry_shows_its_term() {
     for width in [80, 120] {
-        TestWindow::of(3).sized(width, 24).line("elect s1; settle").sees("t: term");
+        TestWindow::of(3).sized(width, 24).line("elect s1; settle").sees("log (term, command)");
     }
 }
 

@@ -162,7 +162,7 @@ fn the_lesson_asks_and_all_of_it_can_be_answered() {
         window.keys(letter).sees("Right.");
         before = Some(question);
     }
-    assert_eq!(right, "ABAAAABBBACB");
+    assert_eq!(right, "ABAAAABBACB");
     // Back before `be nobody`, it asks again, and a question can be left.
     window.keys("PgUp PgUp PgUp").sees("you are s3").keys("PgDn").sees("question");
     window.keys("PgUp").sees("Your link was cut.");
@@ -173,7 +173,11 @@ fn the_lesson_asks_and_all_of_it_can_be_answered() {
 #[test]
 fn a_task_does_not_tell_a_server_what_it_cannot_know() {
     let mut window = crate::tui::lessons::first_task("lessons/be-a-server");
-    window.sees("Not yet: s1 leads, not s2.").line("be s2").sees("Not yet.").misses("s1 leads");
+    window
+        .sees("Not yet: s2 does not lead.")
+        .line("be s2")
+        .sees("Not yet.")
+        .misses("does not lead");
     window.keys("t A PgDn").line("flush");
     while window.app.ui.top() == Some(granary::tui::panes::Pane::Be) {
         window.sees("A-").keys("A PgDn");

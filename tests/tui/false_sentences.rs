@@ -181,7 +181,7 @@ const TABLE: &[Case] = &[
         &["1 request waits"],
         &["no client"],
     ),
-    case("LED crash s1; submit s2 set x 1", "frame", &["s2 refuses r1"], &["s1 leads"]),
+    case("LED crash s1; submit s2 set x 1", "frame", &["s2 refuses x=1"], &["s1 leads"]),
     // 18, 19, 20, 21: after a crash.
     case(
         "LED crash all; restart all; elect s2; deliver s2->s1 vote; deliver s1->s2 vote-reply",

@@ -62,6 +62,7 @@ fn moments() -> Vec<App> {
         ("", "S"),
         ("", "!"),
         ("", "L"),
+        ("", "A"),
         ("", ":"),
         ("", ":elect s1; be s3; flush\n"),
         ("", ":be s3\n"),
@@ -243,7 +244,7 @@ fn a_line_can_be_opened_everywhere() {
 
 #[test]
 fn keys_of_what_is_not_there_yet_mean_nothing() {
-    assert!(meaning(Key::char('v'), &after("", "").view()).is_none());
+    assert!(meaning(Key::char('Z'), &after("", "").view()).is_none());
 }
 
 #[test]
@@ -275,14 +276,12 @@ fn the_footer_shows_only_what_does_something_now() {
     let beginning = [
         "space run",
         "s tick",
-        "e step",
         "L lessons",
-        "b back",
-        "x crash",
-        "p split",
-        "w why",
         "c write",
-        ": command",
+        "A actions",
+        "w why",
+        "x crash",
+        "b back",
         "? F1 help",
     ];
     assert_eq!(words("s")[..beginning.len()], beginning);
@@ -297,7 +296,8 @@ fn the_help_finds_keys_by_word_and_runs_what_does_something_now() {
     let open = after("", "?");
     let beneath = open.view().beneath();
     let all = help("", &beneath);
-    assert_eq!(all.len(), BINDINGS.len() + Group::ALL.len() + LEGEND.len() + 1);
+    let listed = BINDINGS.iter().filter(|row| row.is_listed()).count();
+    assert_eq!(all.len(), listed + Group::ALL.len() + LEGEND.len() + 1);
     let found = help("CRASH S1", &beneath);
     let [heading, kill] = &found[..] else {
         panic!("one key crashes, not {}", found.len());

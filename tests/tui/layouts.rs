@@ -36,38 +36,30 @@ fn what_is_drawn_has_a_largest_size() {
     assert_eq!((layout.area.width, layout.area.height), SIZE_MAX);
 }
 
-/// The places as the pictures of the design have them: pane, column, line, columns, lines.
+/// The line below the logs belongs to the clients. Each row: pane, column, line, columns, lines.
 #[test]
 fn five_servers_at_the_four_sizes() {
     type Row = (Size, &'static [(Pane, [u16; 4])]);
     let table: [Row; 4] = [
         ((60, 20), &[(Logs, [0, 1, 60, 7]), (Network, [0, 8, 22, 11]), (Why, [23, 8, 37, 11])]),
-        (
-            (80, 24),
-            &[
-                (Logs, [0, 1, 80, 7]),
-                (Network, [0, 8, 29, 15]),
-                (Time, [30, 8, 50, 7]),
-                (Why, [30, 15, 50, 8]),
-            ],
-        ),
+        ((80, 24), &[(Logs, [0, 1, 80, 7]), (Network, [0, 9, 29, 14]), (Why, [30, 9, 50, 14])]),
         (
             (120, 40),
             &[
                 (Logs, [0, 1, 120, 12]),
-                (Network, [0, 13, 51, 26]),
-                (Time, [53, 13, 67, 16]),
-                (Why, [53, 29, 67, 10]),
+                (Network, [0, 14, 51, 25]),
+                (Time, [53, 14, 67, 16]),
+                (Why, [53, 30, 67, 9]),
             ],
         ),
         (
             (200, 60),
             &[
                 (Logs, [0, 1, 138, 17]),
-                (Network, [0, 18, 62, 25]),
-                (Why, [64, 18, 74, 25]),
-                (Server, [141, 1, 59, 17]),
-                (Store, [141, 18, 59, 25]),
+                (Network, [0, 19, 62, 24]),
+                (Why, [64, 19, 74, 24]),
+                (Server, [141, 1, 59, 18]),
+                (Store, [141, 19, 59, 24]),
                 (Time, [0, 43, 200, 16]),
             ],
         ),
@@ -99,9 +91,9 @@ fn a_text_takes_the_place_of_time_and_the_newest_event_stays_where_it_is() {
 }
 
 #[test]
-fn a_long_text_leaves_four_lines_to_why() {
-    let layout = layout((80, 24), 5, ReadingSpace::Text(40));
-    assert_eq!(layout.place(Why).map(|place| place.area.height), Some(4));
+fn a_long_text_leaves_four_lines_to_why_unless_the_screen_is_small() {
+    let why = |size| layout(size, 5, ReadingSpace::Text(40)).place(Why).map(|it| it.area.height);
+    assert_eq!((why((120, 40)), why((80, 24))), (Some(4), None));
 }
 
 #[test]

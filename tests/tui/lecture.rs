@@ -182,7 +182,7 @@ fn what_a_hall_asks_about_the_leader_and_a_message_takes_one_key_each() {
     window.keys("PgDn").sees("s1 is up again");
     go_to("A client writes x=3", &mut window);
     // The newest message with an entry; then it is lost, and the lecture goes on from where it was.
-    window.keys("d").sees("append s3 to").sees("d again").sees("A client writes x=3");
+    window.keys("d").sees("append from s3 to").sees("d again").sees("A client writes x=3");
     let dropped = window.app.view().message_at_hand().expect("it is chosen").number;
     window.keys("d");
     assert!(window.view().flight(dropped).is_none());
@@ -217,7 +217,7 @@ fn a_hall_sees_what_x_is_on_each_server() {
             .collect::<Vec<_>>()
     };
     window.keys("PgDn PgDn PgDn").sees("Brackets mean");
-    assert_eq!(values(&mut window), ["x is", "·", "·", "·", "·", "·"]);
+    assert_eq!(values(&mut window), ["x is", "unset", "unset", "unset", "unset", "unset"]);
     window.keys("PgDn PgDn").sees("So x is 2");
     assert_eq!(values(&mut window), ["x is", "2", "2", "2", "2", "2"]);
 }

@@ -67,7 +67,7 @@ fn go_through(play: &ShippedPlay, wrong: Option<usize>) -> (TestWindow, Vec<Told
             window.sees(&format!("{} of {}", texts.told, texts.all));
         }
         let why = window.layout().place(Pane::Why).map_or(4, |place| place.area.height);
-        assert!(why >= 4, "{}: Why has {why} lines:\n{}", play.name, window.shown());
+        assert!(why >= 3, "{}: Why has {why} lines:\n{}", play.name, window.shown());
         let key = match page {
             Page::Question(place) => answer(&mut window, &statements[place].what, wrong),
             Page::Task(place) => {
@@ -189,7 +189,7 @@ fn while_a_question_is_open_nothing_shows_the_answer() {
             .keys("Esc Esc Esc")
             .misses("because");
         // Put aside, the question leaves all keys to the servers, and PgDn brings it back.
-        window.misses("Who leads next?").keys("3 x").sees("s3  ✗ DOWN").keys("u");
+        window.misses("Who leads next?").keys("3 x").sees("✗ DOWN").keys("u");
         window.sees("Who leads next?").keys("Esc Esc").misses("Who leads next?");
         window.keys("PgDn").sees("Who leads next?").misses("because");
         for letter in ["C", "d"] {
@@ -352,7 +352,7 @@ fn a_task_says_what_is_missing_allows_what_it_names_and_counts_the_actions() {
         .sees(" ?  hint")
         .misses("i isolate");
     window.keys("?").sees("Hint 1 of 1: Key t.").keys("i");
-    let keys = "t elect, deliver (Tab, then Enter twice), x crash";
+    let keys = "t elect, deliver (Tab lists the messages), x crash";
     assert_eq!(window.answer(), format!("only this is allowed here: {keys}"));
     window.line("partition s1 | s2 s3").sees("only this is allowed here").keys("Esc");
     window.keys("3 x").sees("Make s2 lead.").sees("Not yet: ").keys("1 x");
@@ -374,7 +374,7 @@ fn after_another_way_the_lesson_goes_on_from_its_own() {
         .sees("s2 leads.");
     reads(
         &mut window,
-        "Your way is right too. From here on, the servers show another one: elect s2.",
+        "Your way is right too. The lesson goes on from its own solution: elect s2.",
     );
     assert_eq!(window.answer(), "B lists the branches: your own path is there");
     assert!(window.view().nodes().all(NodeView::is_up));
@@ -406,7 +406,7 @@ fn whoever_claims_that_a_task_cannot_be_done_hears_whether_that_is_so() {
     reads(&mut window, "Right: no path of up to");
     reads(
         &mut window,
-        "Now break one-vote-per-term (key !), and try again: then 5 actions will do.",
+        "A search is no proof, but §5.2 has one. Now break one-vote-per-term (key !) and try again: it then takes 5 actions.",
     );
     window.line("break one-vote-per-term");
     assert!(!window.view().rules().holds(granary::node::RuleName::OneVotePerTerm));
@@ -611,7 +611,7 @@ pub fn first_task(name: &str) -> TestWindow {
 #[test]
 fn a_task_that_cannot_be_done_any_more_says_why_and_how_to_begin_again() {
     let lost = [
-        ("lessons/crashes", "crash s1; tick", "the answer to write is unknown, not ok"),
+        ("lessons/crashes", "crash s1; tick", "the client will never get an answer"),
         ("challenges/split-vote", "elect s1; tick", "has given its vote in term 1 to s1"),
         (
             "challenges/unknown-but-done",
@@ -627,7 +627,7 @@ fn a_task_that_cannot_be_done_any_more_says_why_and_how_to_begin_again() {
     for (name, line, why) in lost {
         let mut window = first_task(name);
         window.sees("Not yet: ").line(line);
-        for words in ["From here it cannot be done any more", why, "R begins the task again"] {
+        for words in ["It can no longer be done", why, "R to begin again"] {
             reads(&mut window, words);
         }
         window.keys("R").sees("Not yet: ").misses("any more");

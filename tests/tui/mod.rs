@@ -3,6 +3,8 @@
 mod alone;
 mod be;
 mod be_window;
+mod calm;
+mod discovery;
 mod false_sentences;
 mod finding;
 mod hostile;
@@ -18,6 +20,7 @@ mod presenter;
 mod prompt;
 mod retelling;
 mod servers;
+mod store;
 mod stories;
 mod students;
 mod stumbles;

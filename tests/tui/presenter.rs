@@ -47,7 +47,7 @@ fn whoever_presents_is_told_once_to_enlarge_the_font_and_sees_no_keys() {
     window.keys(": tick").sees(":tick").keys("Enter").misses("x crash");
     window.keys("Enter").sees("Figure 2").keys("Esc Esc Esc").misses("x crash");
     window.size = (70, 14);
-    window.sees("─ Logs ─");
+    window.sees("─ Servers ─");
 }
 
 /// The lecture speaks of bars and of what is written: both are there in every window that it can be held in.
@@ -61,10 +61,10 @@ fn a_window_that_is_a_little_too_narrow_leaves_out_the_least() {
     window.sees("x is").sees("│ 1 x=1  1 x=2");
     for size in [(79, 24), (72, 24)] {
         window.size = size;
-        window.sees("│ 1 x=1  1 x=2").misses("─ Logs ─");
+        window.sees("│ 1 x=1  1 x=2").misses("─ Servers ─");
     }
     window.size = (64, 18);
-    window.sees("1 x=1  1 x=2").sees("One of the four").misses("─ Logs ─");
+    window.sees("1 x=1  1 x=2").sees("One of the four").misses("─ Servers ─");
 }
 
 #[test]

@@ -32,14 +32,14 @@ fn a_saved_run_tells_what_happened_and_why() {
     window.sees("A saved run. PgDn tells what happened").sees("PAUSED");
     let wanted = [
         "s1 starts an election for term 1 because the saved run made its election timer run out",
-        "s2 s3 s4 s5 enter term 1, vote for s1",
+        "s2 s3 s4 s5 enter term 1 and vote for s1",
         "becomes leader of term 1",
         "s1 commits #1 because it counts 3 copies",
         "s1 is asked to set x=5",
         "s1 commits #2",
         "s1 crashes",
         "s3 starts an election for term 2",
-        "s2 s4 s5 enter term 2, vote for s3",
+        "s2 s4 s5 enter term 2 and vote for s3",
         "becomes leader of term 2",
         "s3 commits #3",
         "s1 starts from its disk",

@@ -14,9 +14,9 @@ use granary::tui::update::{LoopRequest, NotWritten};
 #[test]
 fn a_task_says_why_a_server_keeps_an_entry_that_it_is_to_delete() {
     let mut window = first_task("lessons/log-conflict-repair");
-    reads(&mut window, "Not yet: s3 has not deleted an entry.");
+    reads(&mut window, "Not yet: s3 has not led a new term");
     window.line("elect s3; settle; isolate s3; submit s3 x=7; elect s1; flush; heal; settle");
-    reads(&mut window, "Not yet: s3 keeps its entry 4: s1 has none to put in its place.");
+    reads(&mut window, "Not yet: s3 keeps its entry 4, since s1 has none to replace it.");
     window.line("submit s1 x=8; settle").sees("Done, in ");
 }
 
@@ -126,8 +126,8 @@ fn an_answer_that_is_pressed_twice_is_given_once() {
 #[test]
 fn a_message_that_was_delivered_from_its_details_closes_them() {
     let mut window = first_task("lessons/nobody-wins");
-    window.keys("1 t 2 t 3 t Tab Enter").sees("Enter deliver").misses("Your turn");
-    window.keys("Enter").sees("Your turn").sees("delivered m");
+    window.keys("1 t 2 t 3 t Tab Enter").sees("Enter  deliver").misses("Your turn");
+    window.keys("Enter").sees("Your turn").sees("delivered the vote request");
 }
 
 #[test]
@@ -229,10 +229,10 @@ fn tab_after_an_unknown_word_lists_all_commands() {
 fn a_message_that_is_chosen_among_others_has_a_name() {
     let mut window = TestWindow::of(5);
     window.keys("1 t 2 t Tab");
-    assert!(window.answer().starts_with("m1, vote request s1 to s2"), "{}", window.answer());
+    assert!(window.answer().starts_with("vote request from s1 to s2"), "{}", window.answer());
     window.keys("Down Down");
     assert!(window.answer().contains(" to s"), "{}", window.answer());
-    assert!(window.answer().contains("vote request s"), "{}", window.answer());
+    assert!(window.answer().contains("vote request from s"), "{}", window.answer());
 }
 
 #[test]
@@ -268,17 +268,17 @@ fn a_task_that_was_done_says_so_when_it_is_no_longer_so() {
         window.line(line.trim_start_matches("solve: "));
     }
     window.sees("Done, in ").misses("Since then").line("crash leader");
-    reads(&mut window, "Since then it has changed.");
+    reads(&mut window, "Things have changed since.");
 }
 
 #[test]
-fn an_answer_is_remembered_on_the_screen_until_it_is_judged() {
+fn an_answer_is_confirmed_once_and_judged_later() {
     let mut window = TestWindow::shipped("lessons/more-than-half-of-all");
     while !matches!(window.app.simulation.page(), Some(Page::Question(_))) {
         window.keys("PgDn");
     }
-    window.keys("b").sees("You said B.").keys("PgDn").sees("You said B.").keys("PgDn");
-    window.sees("✗ You guessed").misses("You said B.").keys("PgDn").misses("You said B.");
+    window.keys("b").sees("You chose B.").keys("PgDn").misses("You chose").keys("PgDn");
+    window.sees("✗ You guessed").misses("You chose");
 }
 
 #[test]
@@ -319,7 +319,8 @@ fn what_a_step_forward_does_again_is_said_before_it_does_it() {
     for size in [(60, 20), (80, 24), (120, 40)] {
         let mut window = TestWindow::of(5).sized(size.0, size.1);
         window.keys("s s 4 x 5 x s s").misses("repeat").keys("b b b");
-        window.sees("repeat").sees("crash s4; crash s5").sees("O without it");
+        window.sees("tick (at 2: crash s4; crash s5)").misses("repeat").sees("O without it");
+        window.keys("s").sees("repeat: crash s4").keys("b");
         // Whoever wants to see it again sees it again.
         window.keys("s s").sees("crashes").misses("O without it").keys("b");
         window.keys("O").misses("IN PAST").keys("s s s").misses("crashes");
@@ -378,8 +379,8 @@ fn before_its_first_sentence_a_play_tells_nothing() {
 #[test]
 fn a_task_that_only_waits_for_time_says_so() {
     let mut window = first_task("lessons/what-a-log-is-for");
-    window.sees("Not yet: the store of s1").keys("c x=1 y=2 Enter");
-    reads(&mut window, "Not yet: this takes time. Key space lets it run.");
+    window.sees("Not yet: x is not 1").keys("c x=1 y=2 Enter");
+    reads(&mut window, "Not yet: this takes time. Press space.");
     window.keys("s s s s s");
     // It is shown at once how it goes on: nothing is done again before somebody's eyes.
     window.sees("Done, in 1 action.").begin("PgDn", 0).sees("To remember");
@@ -466,7 +467,7 @@ fn whoever_writes_before_there_is_a_leader_reads_what_helps() {
     let mut window = TestWindow::of(3);
     window.keys("c x=1 Enter");
     assert_eq!(window.answer(), "refused: there is no leader; space lets the servers elect one");
-    window.keys("s").misses("refused: there");
+    assert_eq!(window.keys("s").answer(), "");
 }
 
 #[test]
@@ -476,7 +477,7 @@ fn a_key_for_messages_chooses_one_first() {
     assert_eq!(window.answer(), "no message is in flight");
     window.line("elect s1; settle; submit x=5").keys("d");
     let said = window.answer();
-    assert!(said.contains(", append s1 to s") && said.contains("d again"), "{said}");
+    assert!(said.contains("append from s1 to s") && said.contains("d again"), "{said}");
     let before = window.view().flight_count();
     window.keys("d");
     assert_eq!(window.view().flight_count(), before - 1);
@@ -498,7 +499,7 @@ fn after_an_alarm_the_key_of_a_tick_ends_the_tick() {
     window.line("break one-vote-per-term").line("elect s1; elect s2").keys("s");
     window.sees("VIOLATED");
     let tick = window.view().now();
-    window.keys("s").misses("VIOLATED");
+    window.keys("s").sees("VIOLATED").keys("s").misses("VIOLATED");
     assert!(!window.answer().contains("still running"), "{}", window.answer());
     assert_eq!(window.view().now(), tick);
     window.keys("s");
@@ -573,7 +574,7 @@ fn what_follows_a_task_is_told_of_what_the_student_has_made_where_it_is_true_of_
         assert_eq!(window.view().trace_hash(), made);
         // Who has changed it meanwhile is shown the play's own way.
         window.keys("PgUp H").line("until leaders = 1").keys("PgDn");
-        reads(&mut window, "From here on, the servers show another one: isolate leader.");
+        reads(&mut window, "The lesson goes on from its own solution: isolate leader.");
     }
 }
 
@@ -624,7 +625,7 @@ fn at_an_alarm_the_key_of_a_statement_ends_the_statement() {
 #[test]
 fn the_keys_that_a_task_names_for_delivering_do_deliver() {
     let mut window = crate::tui::lessons::first_task("lessons/nobody-wins");
-    crate::tui::lessons::reads(window.keys("1 t"), "deliver (Tab, then Enter twice)");
+    crate::tui::lessons::reads(window.keys("1 t"), "deliver (Tab lists the messages)");
     let last = window.view().last_event();
     window.keys("Tab Enter Enter");
     assert!(window.view().last_event() > last, "{}", window.shown());

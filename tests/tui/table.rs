@@ -116,11 +116,11 @@ fn the_cursor_goes_along_a_log_and_the_line_above_says_what_an_entry_waits_for()
     let mut window = after(5, "elect s1; settle; submit set x 1; submit set y 2; tick");
     window.keys("Right");
     assert!(window.app.ui.on_entry);
-    window.sees("#3 ").misses("unknown here");
+    window.sees("#3 ").misses("(not yet)");
     window.keys("Enter").sees("entry #3 of s1").keys("Esc");
     window.keys("Left Left Left");
     assert!(!window.app.ui.on_entry);
-    window.sees("unknown here");
+    window.sees("(not yet)");
 }
 
 #[test]

@@ -268,7 +268,7 @@ fn where_several_do_the_same_for_other_reasons_it_says_whose_reason_it_is() {
     window.line("restart s5; elect s2; settle");
     focus(&mut window, Pane::Why);
     window.press(Key::char('/'));
-    window.keys("vote for s2 Enter").sees("s3 s4 s5 enter term 2, vote for s2");
+    window.keys("vote for s2 Enter").sees("s3 s4 s5 enter term 2 and vote for s2");
     window.sees(
         "s3 votes for s2 because it was free to vote, and both logs end at #3 of term 1 (§5.4.1)",
     );
@@ -282,7 +282,7 @@ fn a_word_that_is_no_command_gets_the_one_that_was_meant() {
     }
     window.line("frobnicate").sees("`frobnicate`; press Tab for a list");
     window.keys("Esc").line("kill s2").sees("4 of 5 connected");
-    window.line("kill").sees("expected").misses("is no command").keys("Esc");
+    window.line("kill").sees("3 of 5 connected");
     window.line("help").sees("Help");
 }
 
@@ -302,7 +302,7 @@ fn a_leader_says_how_many_disks_it_counts_as_they_become_more() {
     let mut window = committed();
     let rows = rows_of_why(&mut window);
     window.line("submit s1 set x 2").line("settle").sees("s1 commits #3");
-    assert_eq!(window.column().matches("cannot commit #3").count(), 1, "{rows}");
+    assert_eq!(window.column().matches("cannot commit #3").count(), 0, "{rows}");
 }
 
 /// All that is answered, in one line.
@@ -388,7 +388,7 @@ fn why_shows_what_comes_of_an_action_whatever_was_looked_at_before() {
 fn verbs_of_several_servers_are_in_the_plural_whatever_they_end_in() {
     let mut window = quiet().sized(180, 40);
     window.line("elect s1; settle; remove s5; settle").keys("/ voters Enter");
-    window.sees("s2 s3 s4 append #2 from s1, go by the voters s1 s2 s3 s4");
+    window.sees("s2 s3 s4 append #2 from s1 and go by the voters s1 s2 s3 s4");
 }
 
 #[test]

@@ -31,15 +31,15 @@ pub(super) const VERBS: &[Verb] = &[
         "elect s1; settle; transfer s1 s2 as handover; settle; expect leader s2", Form::Statement(takes!(
             |asked: ASKED, to: NODE, name: AS_NAME| Instruction::Act { action: Action::Submit(asked, Request::Transfer { to }), name }))),
     verb("learner", &["learner [s1] s6 [as NAME]"],
-        "Asks the leader to let a new server copy the log, without a vote.",
+        "Asks the leader to add a member that copies the log, but has no vote.",
         "elect s1; settle; learner s6 as copies; settle; expect copies = ok; expect s1 learners={s6}", Form::Statement(takes!(
             |asked: ASKED_TO_CHANGE, node: NODE_OR_NEW, name: AS_NAME| Instruction::Act { action: Action::Submit(asked, Request::Members(MemberChange { what: ChangeKind::Learner, node })), name }))),
     verb("promote", &["promote [s1] s6 [as NAME]"],
-        "Asks the leader to give a learner its vote.",
+        "Asks the leader to make a learner a voting member.",
         "elect s1; settle; learner s6; settle; promote s6; settle; expect s6 voters={s1 s2 s3 s4 s5 s6}", Form::Statement(takes!(
             |asked: ASKED_TO_CHANGE, node: NODE, name: AS_NAME| Instruction::Act { action: Action::Submit(asked, Request::Members(MemberChange { what: ChangeKind::Promote, node })), name }))),
     verb("add", &["add [s1] s6 [as NAME]"],
-        "Asks the leader to give a server a vote, learner or not.",
+        "Asks the leader to add a member that votes at once, caught up or not.",
         "elect s1; settle; add s6; settle; expect s6 voters={s1 s2 s3 s4 s5 s6}", Form::Statement(takes!(
             |asked: ASKED_TO_CHANGE, node: NODE_OR_NEW, name: AS_NAME| Instruction::Act { action: Action::Submit(asked, Request::Members(MemberChange { what: ChangeKind::Add, node })), name }))),
     verb("remove", &["remove [s1] s5 [as NAME]"],

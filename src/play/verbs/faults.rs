@@ -24,6 +24,9 @@ pub(super) const VERBS: &[Verb] = &[
     verb("partition", &["partition s1 s2 | s3 s4 s5"],
         "Resets all links: cut between the groups, connected within each.",
         "partition s1 s2 | s3 s4 s5", acts!(|groups: GROUPS| Action::Network(NetworkAction::Partition(groups)))),
+    verb("split", &["split 12|345"],
+        "Splits the network, written as the window shows it: one digit per server. The same as `partition`.",
+        "split 12|345", acts!(|groups: GROUPS| Action::Network(NetworkAction::Partition(groups)))),
     verb("heal", &["heal", "heal s1", "heal s1 s2", "heal s1->s2"],
         "Heals a link, the links of a server, or all links.",
         "isolate s1; heal", acts!(|heal: HEAL| Action::Network(NetworkAction::Heal(heal)))),
@@ -109,7 +112,7 @@ fn need_other(cursor: &mut Cursor<'_>, one: NodeId) -> Result<NodeId, Mistake> {
     Ok(other)
 }
 
-/// `s1 s2 | s3`, each node once.
+/// `s1 s2 | s3` or `12|3`, each node once.
 const GROUPS: Argument<Vec<Vec<NodeId>>> = Argument {
     read: |cursor| {
         let (mut groups, mut named) = (Vec::new(), NodeSet::EMPTY);
@@ -129,21 +132,40 @@ const GROUPS: Argument<Vec<Vec<NodeId>>> = Argument {
 fn need_group(cursor: &mut Cursor<'_>, named: &mut NodeSet) -> Result<Vec<NodeId>, Mistake> {
     let mut group = Vec::new();
     loop {
-        let (place, found) = (cursor.place(), cursor.found());
-        let Some(node) = cursor.take_node()? else {
-            break;
+        let place = cursor.place();
+        let nodes = match cursor.take_node()? {
+            Some(node) => vec![node],
+            None => take_digits(cursor)?,
         };
-        if !named.insert(node) {
-            let why = format!("{found} is already in a group");
-            return Err(Mistake::impossible(place, why));
+        if nodes.is_empty() {
+            break;
         }
-        group.push(node);
+        if let Some(node) = nodes.iter().find(|node| !named.insert(**node)) {
+            return Err(Mistake::impossible(place, format!("`{node}` is already in a group")));
+        }
+        group.extend(nodes);
     }
     if group.is_empty() {
         return Err(cursor.missing());
     }
     group.sort_unstable();
     Ok(group)
+}
+
+/// `345` for s3, s4 and s5; empty where no digits stand.
+fn take_digits(cursor: &mut Cursor<'_>) -> Result<Vec<NodeId>, Mistake> {
+    let Some(digits) = cursor.word().filter(|word| is_number(word)) else { return Ok(Vec::new()) };
+    let wrong = |why: String| Err(Mistake::impossible(cursor.place(), why));
+    let count = cursor.scope().nodes;
+    if count > 9 {
+        return wrong("with more than nine servers, write their names: s1 s2 | s3".to_owned());
+    }
+    let nodes: Vec<_> = digits.bytes().map(|digit| NodeId(u64::from(digit - b'0'))).collect();
+    if let Some(node) = nodes.iter().find(|node| !(1..=count).contains(&node.0)) {
+        return wrong(format!("there is no {node}"));
+    }
+    cursor.advance();
+    Ok(nodes)
 }
 
 fn read_crash(cursor: &mut Cursor<'_>) -> Result<Instruction, Mistake> {

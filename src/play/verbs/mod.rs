@@ -66,7 +66,6 @@ const OTHER_WORDS: &[(&str, &str)] = &[
     ("kill", "crash"),
     ("stop", "pause"),
     ("start", "restart"),
-    ("split", "partition"),
     ("connect", "heal"),
     ("campaign", "elect"),
     ("write", "submit"),

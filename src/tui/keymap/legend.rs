@@ -17,11 +17,8 @@ pub const LEGEND: [(&str, &str); 26] = [
     ("!4", "an entry in conflict: a different one is committed at this index"),
     ("nop", "in a log: a no-op, an entry without a command, which each new leader appends"),
     ("x=5 -x ?x", "in a log: a command that sets x, deletes it, or reads it"),
-    ("·", "no entry at that index"),
-    (
-        "+4 -3 ○5",
-        "above the logs: the entry there gives s4 a vote, removes s3, or takes s5 as a learner",
-    ),
+    ("· ≠ =", "no such entry or key; a store that lags or differs; one that agrees"),
+    ("+s4 -s3 ○s5", "in a log: s4 gets a vote, s3 is removed, s5 becomes a learner"),
     ("▸#7", "nextIndex: the leader looks for the place where the logs match, and tries #7 next"),
     ("▮▮▯··", "a candidate has two votes and needs one more; two servers have not voted"),
     ("3/15", "ticks since the election timer started, and the length of its timeout"),
@@ -30,7 +27,7 @@ pub const LEGEND: [(&str, &str); 26] = [
     ("?", "on a link: a vote request"),
     ("◇ 3?", "a pre-candidate; on a link: it asks who would vote for it in term 3"),
     ("✓ ✗", "on a link: a reply, yes or no; the cross also means lost, down or violated"),
-    ("★ ▸ ✗", "in Why, below the servers' numbers: who sent it, who acts on it, who never got it"),
+    ("★ ▸ ✗", "in the lanes of Why (v): who sent it, who acts on it, who never got it"),
     ("▪ ▴ ◇", "in Time: a commit; a restart; the next election timeout"),
     (
         "4 of 5 connected",

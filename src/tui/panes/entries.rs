@@ -3,13 +3,13 @@
 //! Brackets tell the cluster's truth, the fill tells what the server knows. [`Columns`] says where everything stands.
 
 use crate::cluster::NodeView;
-use crate::command::Command;
+use crate::command::{Command, Serial};
 use crate::ids::Index;
-use crate::log::wire::{MEMBERS, decode_command};
+use crate::log::wire::{MEMBERS, decode_command, serial_of};
 use crate::log::{Entry, Payload};
 use crate::node::{ChangeKind, MemberChange};
 use crate::text::visible_bytes;
-use crate::tui::pen::{Pen, columns};
+use crate::tui::pen::{Pen, cells, columns};
 use crate::tui::theme::Theme;
 use crate::tui::view::View;
 use ratatui::buffer::Buffer;
@@ -23,6 +23,8 @@ const BYTES_MAX: usize = 32;
 /// Commands up to this many columns are written out in full, if no log is longer than this.
 const COMMAND_MAX: u16 = 10;
 const LOOKED_THROUGH_MAX: u64 = 9;
+/// This many entries at the end of the log decide how much room commands need.
+const NEWEST: u64 = 5;
 
 /// Where the entries stand, in columns of a table.
 pub struct Columns {
@@ -45,6 +47,12 @@ impl Columns {
         let (cell, gap) = (2 + term + command, u16::from(command > 0));
         let count = (to.saturating_sub(from) + gap) / (cell + gap);
         Self { lines, start: Index::FIRST, count, from, cell, gap, term }
+    }
+
+    /// The column after the last one, if all entries up to this index were shown.
+    pub(in crate::tui) fn end(&self, last: Index) -> u16 {
+        let entries = cells(last.0).saturating_mul(self.cell + self.gap);
+        self.from.saturating_add(entries.saturating_sub(self.gap))
     }
 
     /// The entry at a column of the table.
@@ -78,6 +86,35 @@ pub fn whole_commands(view: &View<'_>, room: u16) -> Option<u16> {
     whole.filter(|_| is_cut).map(|whole| whole.min(COMMAND_MAX))
 }
 
+/// The commands of the newest entries, in the longest log.
+fn newest_commands<'a>(view: &View<'a>) -> impl Iterator<Item = &'a [u8]> {
+    let longest = view.seen_nodes().map(NodeView::log).max_by_key(|log| log.last_index());
+    let first = Index(view.last_index().0.saturating_sub(NEWEST) + 1);
+    let entries = longest.into_iter().flat_map(move |log| log.iter_from(first));
+    entries.filter_map(|entry| match entry.payload {
+        Payload::Command(bytes) => Some(bytes),
+        Payload::Noop => None,
+    })
+}
+
+/// Whether clients have numbered any of the newest commands.
+pub(super) fn has_numbered_commands(view: &View<'_>) -> bool {
+    newest_commands(view).any(|bytes| serial_of(bytes).is_some())
+}
+
+/// The columns that commands keep even if the log has to scroll for it: a term alone says nothing of a client's number,
+/// or of who joins and leaves.
+pub(super) fn telling_commands(view: &View<'_>) -> u16 {
+    let needs = |bytes: &[u8]| match serial_of(bytes) {
+        Some(_) => {
+            columns(&in_short(Payload::Command(bytes), COMMAND_MAX, view.theme)).min(COMMAND_MAX)
+        }
+        None if bytes.first() == Some(&MEMBERS) => 3,
+        None => 0,
+    };
+    newest_commands(view).map(needs).max().unwrap_or(0)
+}
+
 /// The indexes: loud as far as the cluster has committed.
 pub fn draw_indexes(view: &View<'_>, grid: &Columns, pen: &mut Pen<'_>) {
     let theme = view.theme;
@@ -91,12 +128,7 @@ pub fn draw_indexes(view: &View<'_>, grid: &Columns, pen: &mut Pen<'_>) {
             _ if index <= view.last_index() => theme.label(),
             _ => theme.faint(),
         };
-        // Where no command has room, the index says who comes and who goes.
-        let change = (grid.cell == grid.term + 2).then(|| change_at(view, index)).flatten();
-        let number = match change {
-            Some(MemberChange { what, node }) => format!("{}{}", sign_of(what, theme), node.0),
-            None => index.0.to_string(),
-        };
+        let number = index.0.to_string();
         let width = columns(&number);
         // Long numbers would run together: then every fifth stands there.
         if width < grid.cell || index.0.is_multiple_of(5) || Some(index) == cursor {
@@ -104,17 +136,6 @@ pub fn draw_indexes(view: &View<'_>, grid: &Columns, pen: &mut Pen<'_>) {
             pen.go_to(grid.column(place) + indent).text(&number, style);
         }
     }
-}
-
-/// How the entry at an index changes the members: that of the leader, or else of the first server that has one.
-fn change_at(view: &View<'_>, index: Index) -> Option<MemberChange> {
-    if !view.cluster.has_changed_members() {
-        return None;
-    }
-    let leader = view.facts.leader.filter(|leader| view.sees(leader.id()));
-    let entry = leader.and_then(|leader| leader.log().entry(index));
-    let mut others = view.seen_nodes().filter_map(|node| node.log().entry(index));
-    view.cluster.change_by(entry.or_else(|| others.next())?)
 }
 
 /// What stands before a server that gets a vote, is removed, or copies the log from now on.
@@ -296,11 +317,20 @@ fn in_short(payload: Payload<'_>, room: u16, theme: &Theme) -> String {
     if bytes.first() == Some(&MEMBERS) {
         return "cfg".to_owned();
     }
-    // More than a cell's bytes are never seen.
-    let text = |bytes: &[u8]| visible_bytes(&bytes[..bytes.len().min(BYTES_MAX)]).into_owned();
     let Ok(command) = decode_command(bytes) else { return "?".to_owned() };
     let long = command.in_brief(text);
-    match command {
+    if let Some(Serial { client, number }) = serial_of(bytes) {
+        let number = format!(" c{client}:{number}");
+        // The number is what such an entry is looked at for.
+        if let Some(left) = room.checked_sub(columns(&number)).filter(|left| *left >= 3) {
+            return without_number(&command, long, left, theme) + &number;
+        }
+    }
+    without_number(&command, long, room, theme)
+}
+
+fn without_number(command: &Command<'_>, long: String, room: u16, theme: &Theme) -> String {
+    match *command {
         _ if columns(&long) <= room => long,
         Command::Set { value, .. } => {
             let value = text(value);
@@ -313,4 +343,9 @@ fn in_short(payload: Payload<'_>, room: u16, theme: &Theme) -> String {
         Command::Delete { key } => format!("-{}", text(key)),
         Command::Get { key } => format!("?{}", text(key)),
     }
+}
+
+/// More than a cell's bytes are never seen.
+fn text(bytes: &[u8]) -> String {
+    visible_bytes(&bytes[..bytes.len().min(BYTES_MAX)]).into_owned()
 }

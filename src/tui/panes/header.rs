@@ -189,7 +189,7 @@ fn connected(view: &View<'_>) -> Line<'static> {
     ])
 }
 
-/// `12│345`; of more than nine servers how many each group has.
+/// `12│345`; with more than nine servers, how many each group has: `3+7`.
 pub fn split_in_short(groups: &[NodeSet], theme: &Theme) -> String {
     let is_short = groups.iter().flat_map(|group| group.iter()).all(|node| node.0 <= 9);
     let group = |group: &NodeSet| {
@@ -199,7 +199,8 @@ pub fn split_in_short(groups: &[NodeSet], theme: &Theme) -> String {
         group.len().to_string()
     };
     let groups: Vec<String> = groups.iter().map(group).collect();
-    groups.join(&theme.signs.split.to_string())
+    // Counts must not look like the names of servers.
+    groups.join(&if is_short { theme.signs.split } else { '+' }.to_string())
 }
 
 /// Whether all is safe: at every width what is not.
@@ -219,9 +220,7 @@ fn safety(view: &View<'_>, width: u16) -> Line<'static> {
         spans.push(Span::styled(alarm, theme.alarm()));
     }
     if spans.is_empty() && width >= 78 {
-        let count = crate::check::INVARIANTS.len();
-        let said = if width >= WIDE { format!("{count} invariants") } else { "safe".to_owned() };
-        spans.push(Span::styled(format!("{} {said}", theme.signs.yes), theme.label()));
+        spans.push(Span::styled(format!("{} safe", theme.signs.yes), theme.label()));
     }
     Line::from(spans)
 }

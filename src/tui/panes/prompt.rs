@@ -10,6 +10,7 @@ use crate::tui::sheets::wrap;
 use crate::tui::theme::Theme;
 use crate::tui::view::View;
 use crate::tui::window_verbs::WINDOW_VERBS;
+use crate::tui::words::tail;
 use ratatui::buffer::Buffer;
 use ratatui::layout::{Position, Rect};
 
@@ -119,18 +120,4 @@ fn ghost(open: &Prompt) -> String {
     let rest = usage.or_else(own).unwrap_or_default().trim_start();
     let blank = if text.len() > word.len() || rest.is_empty() { "" } else { " " };
     format!("{blank}{rest}")
-}
-
-/// The end of a text that fits into this many columns.
-fn tail(text: &str, room: u16) -> &str {
-    if columns(text) <= room {
-        return text;
-    }
-    let mut used = 0_u16;
-    let fits = |(at, letter): &(usize, char)| {
-        used = used.saturating_add(columns(&text[*at..*at + letter.len_utf8()]));
-        used <= room
-    };
-    let start = text.char_indices().rev().take_while(fits).last();
-    &text[start.map_or(text.len(), |(at, _)| at)..]
 }

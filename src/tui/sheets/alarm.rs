@@ -3,7 +3,9 @@
 use super::{Row, Sheet};
 use crate::check::Violation;
 use crate::simulation::Simulation;
-use crate::tui::keymap::Mode;
+use crate::tui::input::Key;
+use crate::tui::keymap::{Mode, name};
+use crate::tui::pace::SEEN_MIN;
 use crate::tui::panes::{PLAIN, Pane, PaneRow};
 use crate::tui::scroll::Scroll;
 use crate::tui::ui::{Alarm, Opened, Ui};
@@ -18,6 +20,9 @@ pub const PANE: PaneRow = PaneRow {
     ..PLAIN
 };
 
+/// The keys that people press again and again without looking.
+const STEPPING: [Key; 2] = [Key::char('s'), Key::char('e')];
+
 impl App {
     /// Something was broken: everything waits until the person has read it.
     pub fn show_alarm(&mut self, broken: Vec<Violation>) {
@@ -27,6 +32,24 @@ impl App {
         self.ui.opened = Opened::default();
         *self.ui.scroll_of_mut(Pane::Alarm) = Scroll::default();
         self.ui.alarm = Some(Alarm { broken, was_running });
+        self.ui.alarm_key = self.last_key().filter(|key| STEPPING.contains(key));
+    }
+
+    /// Keeps the key that raised an alarm from closing it unread: the first time, and as long as it comes in quick
+    /// succession. `since` is when the key before was pressed. Tells whether it did.
+    pub(in crate::tui) fn keeps_alarm(&mut self, key: Key, since: u64) -> bool {
+        if self.ui.top() != Some(Pane::Alarm) || self.ui.alarm_key != Some(key) {
+            self.ui.alarm_key = None;
+            return false;
+        }
+        let warning =
+            format!("an invariant is violated: read this first, then {} goes on", name(key));
+        let is_warned = self.ui.status.as_ref().is_some_and(|status| status.text == warning);
+        let keeps = !is_warned || self.now < since.saturating_add(SEEN_MIN);
+        if keeps {
+            self.ui.say(warning);
+        }
+        keeps
     }
 
     /// Closes the alarm or the text and goes on, running again if it was. After an alarm the text of the moment is

@@ -145,6 +145,7 @@ impl App {
 
     /// Lays out a screen of this size, in cells, and brings every cursor into what there is.
     pub fn prepare_frame(&mut self, width: u16, height: u16) -> Layout {
+        self.ui.is_roomy = Class::of(width, height) >= Class::Wide;
         self.heed_play();
         self.follow_leader();
         self.offer_completions();
@@ -271,7 +272,8 @@ impl App {
             StatementOutcome::PlayEnded if self.ui.status.is_some() => {}
             StatementOutcome::PlayEnded => self.tell_end(),
             StatementOutcome::Reached => {
-                self.ui.is_running = false;
+                // The task says that it is done, even if it was put aside.
+                (self.ui.is_running, self.ui.text.is_closed) = (false, false);
                 self.note_progress();
             }
             StatementOutcome::Note(_) => {
@@ -297,7 +299,7 @@ impl App {
         }
     }
 
-    fn press(&mut self, key: Key) {
+    pub(super) fn press(&mut self, key: Key) {
         if key.types() && self.ui.edit(key) {
             self.offers_are_old = true;
             return;
@@ -307,6 +309,9 @@ impl App {
             .is_some_and(|(same, since)| same == key && self.now < since.saturating_add(HELD_MAX));
         if let Some(ended) = self.ui.text.ended.as_mut().filter(|_| is_held) {
             *ended = self.now;
+        }
+        if self.keeps_alarm(key, before.map_or(0, |(_, since)| since)) {
+            return;
         }
         match keymap::meaning(key, &self.view()) {
             Some(Ok(meaning)) => {
@@ -326,9 +331,13 @@ impl App {
                 }
             }
             None if self.ui.edit(key) => self.offers_are_old = true,
-            None if self.search_help(key) => {}
+            None if self.search_help(key) || self.run_action_by_key(key) => {}
             None => self.refuse(key),
         }
+    }
+
+    pub(super) fn last_key(&self) -> Option<Key> {
+        self.last_key.map(|(key, _)| key)
     }
 
     /// Where the run is, and whether it is about to go on.
@@ -420,6 +429,22 @@ impl App {
         self.ui.show_stores(!self.ui.stores || is_over);
     }
 
+    pub(super) fn show_or_hide_time(&mut self) {
+        let is_wanted = !self.view().shows_time();
+        self.ui.wants_time = Some(is_wanted);
+        if !is_wanted && matches!(self.ui.focused(), Pane::Time | Pane::Server) {
+            self.ui.focus(Pane::default());
+        }
+        let size = (self.layout.area.width, self.layout.area.height);
+        if self.view().layout(size).places == self.layout.places {
+            self.ui.say(if is_wanted {
+                "Time appears once there is room for it"
+            } else {
+                "Time is hidden"
+            });
+        }
+    }
+
     pub fn give_mouse(&mut self) {
         self.ui.preferences.gives_mouse = !self.ui.preferences.gives_mouse;
         let told = if self.ui.preferences.gives_mouse {
@@ -447,7 +472,8 @@ impl App {
     }
 
     fn follow_leader(&mut self) {
-        let follows = self.ui.follows_leader;
+        // The menu stays with its server.
+        let follows = self.ui.follows_leader && self.ui.top() != Some(Pane::Actions);
         if let Some(played) = self.ui.played.as_ref().filter(|played| played.is_played()) {
             if follows || played.holds() {
                 self.ui.selected = played.being.server;

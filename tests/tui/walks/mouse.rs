@@ -32,7 +32,7 @@ fn a_click_selects_a_server_an_entry_and_a_pane() {
 #[test]
 fn a_click_chooses_a_line_of_the_help() {
     let mut window = elected();
-    window.keys("?").click_on("s  tick").keys("Enter").misses("Help");
+    window.keys("?").click_on("s  advance").keys("Enter").misses("Help");
     assert_eq!(window.view().now().0, 1);
 }
 
@@ -55,7 +55,7 @@ fn the_wheel_scrolls_what_it_is_over() {
 fn a_click_on_a_key_of_the_last_line_presses_it() {
     let mut window = elected();
     let before = window.view().now().0;
-    window.click_on("s tick").click_on("tick  e step");
+    window.click_on("s tick").click_on("tick  L lessons");
     assert_eq!(window.view().now().0, before + 2, "on the key, and on its label");
     window
         .click_on("L lessons")

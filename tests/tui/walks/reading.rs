@@ -27,9 +27,9 @@ fn help_is_named_on_every_screen() {
 fn what_came_of_a_message_by_hand_is_said() {
     let mut window = TestWindow::of(5);
     window.keys("t e e e e Tab Enter Enter");
-    assert_eq!(window.answer(), "delivered m5, vote reply s2 to s1: s1 has 2 of 5 votes");
+    assert_eq!(window.answer(), "delivered the vote reply from s2 to s1: s1 has 2 of 5 votes");
     window.keys("d");
-    assert_eq!(window.answer(), "dropped m6, vote reply s3 to s1: it will never arrive");
+    assert_eq!(window.answer(), "dropped the vote reply from s3 to s1: it will never arrive");
 }
 
 #[test]

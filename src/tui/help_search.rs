@@ -1,0 +1,164 @@
+//! The lines of the help. It opens with the keys that one needs first; a search also finds actions, statements, lessons
+//! and settings.
+
+use super::input::{Key, KeyCode};
+use super::keymap::{self, HelpLine, HelpRow, Meaning, ON_HEADING};
+use super::sheets::actions::{self, Does};
+use super::sheets::lessons;
+use super::view::View;
+use super::window_verbs::WINDOW_VERBS;
+use crate::play::settings::SETTINGS;
+use crate::play::verbs::{Verb, verbs};
+use crate::simulation::ShippedPlay;
+
+/// The keys to begin with, in plain words.
+const FIRST: [(Key, &str); 14] = [
+    (Key::char(' '), "run or pause the clock"),
+    (Key::char('s'), "advance the clock by one tick"),
+    (Key::char('b'), "go back by one tick"),
+    (Key::char('1'), "select a server"),
+    (Key::char('x'), "crash the selected server"),
+    (Key::char('r'), "restart it"),
+    (Key::char('t'), "make it start an election"),
+    (Key::char('i'), "cut it off, or connect it again"),
+    (Key::char('p'), "split the network, such as 12|345"),
+    (Key::char('H'), "heal the network"),
+    (Key::char('c'), "write a value, such as x=5"),
+    (Key::char('w'), "ask why the selected thing is as it is"),
+    (Key::char('L'), "list the lessons"),
+    (Key::plain(KeyCode::PageDown), "go on to the next text of a lesson"),
+];
+
+const NEXT: [(Key, &str); 6] = [
+    (Key::char('A'), "list what can be done to the selected thing"),
+    (Key::char('W'), "save the run"),
+    (Key::char('q'), "quit (first Esc, to close this help)"),
+    (Key::char('v'), "show or hide the time diagram"),
+    (Key::char('K'), "show all keys of the stores, and the clients"),
+    (Key::char('u'), "undo the last action"),
+];
+
+pub(super) struct HelpItem {
+    pub(super) line: HelpLine,
+    pub(super) choice: Choice,
+}
+
+/// What Enter does on a line.
+pub(super) enum Choice {
+    /// What a key means, or why nothing can be done.
+    Key(Result<Meaning, &'static str>),
+    Action(Does),
+    Open(&'static ShippedPlay),
+}
+
+/// Every line for a search, or all keys where there is none. `beneath` is the window without the help.
+pub(super) fn lines(search: &str, beneath: &View<'_>) -> Vec<HelpItem> {
+    let mut lines = Vec::new();
+    let keys = keymap::help(search, beneath).into_iter().map(HelpItem::from);
+    if search.trim().is_empty() {
+        lines.extend(in_plain_words(&FIRST, beneath));
+        lines.push(heading("Then"));
+        lines.extend(in_plain_words(&NEXT, beneath).chain(keys));
+        return lines;
+    }
+    let search = search.to_lowercase();
+    let found = |title: &str, all: Vec<HelpItem>| {
+        let found: Vec<_> = all.into_iter().filter(|item| item.matches(&search)).collect();
+        (!found.is_empty()).then(|| heading(title)).into_iter().chain(found)
+    };
+    let (subject, menu) = menu(beneath);
+    lines.extend(found(&format!("Actions: {subject}"), menu).chain(keys));
+    lines.extend(found("Statements", statements(beneath)));
+    lines.extend(found("Settings", settings()));
+    lines.extend(found("Lessons and plays", plays()));
+    lines
+}
+
+impl HelpItem {
+    fn new(keys: &str, label: &str, about: String, choice: Choice) -> Self {
+        let line =
+            HelpLine::Key { keys: keys.to_owned(), label: label.to_owned(), about, active: true };
+        Self { line, choice }
+    }
+
+    fn matches(&self, search: &str) -> bool {
+        let HelpLine::Key { label, about, .. } = &self.line else { return false };
+        keymap::help::has_words(&format!("{label} {about}"), search)
+    }
+}
+
+impl From<HelpRow> for HelpItem {
+    fn from(row: HelpRow) -> Self {
+        Self { line: row.line, choice: Choice::Key(row.run) }
+    }
+}
+
+fn heading(title: &str) -> HelpItem {
+    HelpItem { line: HelpLine::Group(title.to_owned()), choice: Choice::Key(Err(ON_HEADING)) }
+}
+
+fn in_plain_words(keys: &[(Key, &str)], beneath: &View<'_>) -> impl Iterator<Item = HelpItem> {
+    keys.iter()
+        .filter_map(|(key, about)| keymap::help::row_of(*key, about, beneath))
+        .map(HelpItem::from)
+}
+
+/// What the menu offers besides keys.
+fn menu(beneath: &View<'_>) -> (String, Vec<HelpItem>) {
+    let (subject, items) = actions::menu(beneath);
+    let items =
+        items.into_iter().filter(|item| !item.verb().is_empty() && beneath.playing_as.is_none());
+    let line = |item: actions::MenuItem| {
+        let (word, about) = (
+            item.name.split(' ').next().unwrap_or_default(),
+            format!("{}. {}", item.name, item.about),
+        );
+        HelpItem::new("A", word, about, Choice::Action(item.does.clone()))
+    };
+    (subject, items.map(line).collect())
+}
+
+/// A statement that needs no more than the selected server is run; any other one is begun.
+fn statements(beneath: &View<'_>) -> Vec<HelpItem> {
+    let begin = |words: String| Choice::Action(Does::Begin(words + " ", String::new()));
+    let of_language = verbs().map(|verb: &Verb| {
+        let (word, usage) = (verb.word, verb.usage.first().copied().unwrap_or_default());
+        let choice = match usage.strip_prefix(word) {
+            _ if !verb.is_statement() => begin(format!("new {word}")),
+            Some("") if verb.acts() => Choice::Action(Does::Run(word.to_owned())),
+            Some(" NODES" | " NODES [INDEX]") => {
+                Choice::Action(Does::Run(format!("{word} {}", beneath.selected().id())))
+            }
+            _ => begin(word.to_owned()),
+        };
+        HelpItem::new(":", word, format!("{usage}: {}", verb.sentence), choice)
+    });
+    let of_window = WINDOW_VERBS.iter().map(|(word, takes, does)| {
+        let usage = format!("{word} {takes}");
+        HelpItem::new(":", word, format!("{}: {does}", usage.trim_end()), begin((*word).to_owned()))
+    });
+    of_language.chain(of_window).collect()
+}
+
+fn settings() -> Vec<HelpItem> {
+    let line = |row: &crate::play::settings::SettingRow| {
+        let (new, needs) =
+            if row.is_action() { ("", "") } else { ("new ", " Begins a new cluster.") };
+        let does = Does::Begin(format!("{new}set {} ", row.word), row.example.to_owned());
+        HelpItem::new(
+            ":",
+            row.word,
+            format!("set {}: {}{needs}", row.word, row.sentence),
+            Choice::Action(does),
+        )
+    };
+    SETTINGS.iter().map(line).collect()
+}
+
+fn plays() -> Vec<HelpItem> {
+    let line = |(play, title, about): (&'static ShippedPlay, &str, &str)| {
+        let kind = play.name.split_once("s/").map_or("play", |(kind, _)| kind);
+        HelpItem::new("L", "", format!("{kind} {title}: {about}"), Choice::Open(play))
+    };
+    lessons::listed().map(line).collect()
+}

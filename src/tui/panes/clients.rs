@@ -1,0 +1,72 @@
+//! The line below the servers: the request that has waited longest, and the one that has just been answered.
+
+use crate::cluster::action::Request;
+use crate::simulation::RequestRecord;
+use crate::tui::pen::{Pen, columns};
+use crate::tui::view::View;
+use crate::tui::words;
+use ratatui::buffer::Buffer;
+use ratatui::layout::Rect;
+use ratatui::text::Span;
+use std::cmp::Reverse;
+
+/// An answer stays for this many ticks: three seconds at the usual speed.
+const ANSWER_TICKS: u64 = 12;
+/// A request keeps this many columns, however long its answer is.
+const REQUEST_MIN: u16 = 12;
+const GAP: u16 = 3;
+
+/// The requests that the line is about, the newest first.
+pub(in crate::tui) fn shown<'a>(view: &View<'a>) -> Vec<&'a RequestRecord> {
+    // A server that somebody plays does not know what others were asked.
+    let seen = || {
+        let all = view.simulation.requests().iter();
+        all.filter(|record| {
+            view.playing_as.is_none() || record.node.is_some_and(|at| view.sees(at))
+        })
+    };
+    let waiting = seen().find(|record| record.outcome.is_none());
+    let answers = seen().filter_map(|record| Some((record.outcome.as_ref()?.1, record)));
+    let answered = answers.max_by_key(|(tick, _)| *tick);
+    let answered = answered.filter(|(tick, _)| tick.0 + ANSWER_TICKS > view.cluster.now().0);
+    let mut shown: Vec<_> = waiting.into_iter().chain(answered.map(|(_, record)| record)).collect();
+    shown.sort_by_key(|record| Reverse(record.id));
+    shown
+}
+
+pub(super) fn draw(view: &View<'_>, area: Rect, buffer: &mut Buffer) {
+    let (theme, shown) = (view.theme, shown(view));
+    if shown.is_empty() {
+        return;
+    }
+    let mut pen = Pen::on(buffer, area, 0, theme);
+    pen.skip(1).text("client", theme.label()).skip(2);
+    let waiting = view.simulation.requests().iter().filter(|record| record.outcome.is_none());
+    let mut unseen = if view.playing_as.is_some() { 0 } else { waiting.count() };
+    for (place, record) in shown.into_iter().enumerate() {
+        let asked = words::request_in_brief(&record.what);
+        let at = record
+            .node
+            .filter(|_| !matches!(record.what, Request::Members(_) | Request::Transfer { .. }));
+        let at = at.map_or(String::new(), |node| format!(" at {node}"));
+        let state = match record.outcome {
+            // What it waits for may be what is being asked.
+            None if view.hides_answers => Span::styled("waits", theme.loud().bold()),
+            _ => words::standing(view, record),
+        };
+        let rest = unseen.saturating_sub(usize::from(record.outcome.is_none()));
+        let beside = columns(&at) + 2 + columns(&state.content) + columns(&more(rest));
+        let room = pen.room().saturating_sub(beside);
+        if place > 0 && room < columns(&asked).saturating_add(GAP) {
+            break;
+        }
+        pen.skip(if place > 0 { GAP } else { 0 }).cut(&asked, room.max(REQUEST_MIN), theme.text());
+        pen.text(&at, theme.label()).skip(2).text(&state.content, state.style);
+        unseen = rest;
+    }
+    pen.text(&more(unseen), theme.label());
+}
+
+fn more(waiting: usize) -> String {
+    if waiting == 0 { String::new() } else { format!("   +{waiting} waiting") }
+}

@@ -1,0 +1,118 @@
+//! The list of messages in flight, the next to arrive first. It stands below the ring while Network has the focus.
+
+use crate::cluster::event::MessageSummary;
+use crate::ids::NodeId;
+use crate::transport::{InFlight, Message, MessageKind};
+use crate::tui::layout::split_top;
+use crate::tui::panes::Pane;
+use crate::tui::pen::{Pen, columns};
+use crate::tui::scroll::Extent;
+use crate::tui::view::View;
+use crate::tui::words;
+use ratatui::buffer::Buffer;
+use ratatui::layout::{Position, Rect};
+
+/// In fewer lines the ring cannot be read, and the list has them all.
+const RING_MIN: u16 = 7;
+const RING_LARGE: u16 = 11;
+/// From this width on, a message has its number and the time until it arrives.
+const WIDE: u16 = 44;
+
+/// The areas of the ring and of the list; either may be empty. Nobody can choose from a list while the clock runs.
+pub(super) fn split(view: &View<'_>, area: Rect) -> (Rect, Rect) {
+    let has_keys = view.ui.focused() == Pane::Network && !view.ui.is_on_text();
+    let is_listed =
+        has_keys && !view.ui.is_running && view.playing_as.is_none() && view.message_count() > 0;
+    let ring = match area.height.div_ceil(2) {
+        _ if !is_listed => area.height,
+        half if half < RING_MIN => 0,
+        // On a small screen, seeing every message matters more.
+        half if half < RING_LARGE && view.message_count() > usize::from(area.height - half) => 0,
+        half => half,
+    };
+    split_top(area, ring)
+}
+
+/// What the cursor moves over. The last line of a list that is too long counts the rest.
+pub(super) fn extent(view: &View<'_>, list: Rect) -> Extent {
+    let (count, lines) = (view.message_count(), usize::from(list.height));
+    Extent { count, page: (lines - usize::from(count > lines && lines > 0)).max(1) }
+}
+
+/// The place of the message at a cell of the list.
+pub(super) fn hit(view: &View<'_>, list: Rect, at: Position) -> Option<usize> {
+    let extent = extent(view, list);
+    let line = usize::from(at.y - list.y);
+    let place = view.ui.seen(Pane::Network, extent).top + line;
+    (line < extent.page && place < extent.count).then_some(place)
+}
+
+pub(super) fn draw(view: &View<'_>, list: Rect, buffer: &mut Buffer) {
+    let (theme, extent) = (view.theme, extent(view, list));
+    let scroll = view.ui.seen(Pane::Network, extent);
+    let flying = view.cluster.flights_by_arrival(scroll.top).map(|flight| {
+        let envelope = &flight.envelope;
+        (flight.number, link(view, envelope.from, envelope.to), says(flight), Some(flight))
+    });
+    let lost = view.simulation.feed().lost();
+    let lost = lost.skip(scroll.top.saturating_sub(view.cluster.flight_count()));
+    let lost =
+        lost.map(|lost| (lost.number, link(view, lost.from, lost.to), lost.kind.name(), None));
+    let rows = flying.chain(lost).zip(scroll.top..).take(extent.page);
+    for (line, ((number, link, says, flight), place)) in (0..list.height).zip(rows) {
+        let is_chosen = place == scroll.cursor;
+        if is_chosen {
+            Pen::on(buffer, list, line, theme).paint(list.width, theme.row());
+        }
+        let mut pen = Pen::on(buffer, list, line, theme);
+        pen.symbol(if is_chosen { theme.signs.selected } else { ' ' }, theme.loud());
+        if list.width >= WIDE {
+            pen.left(&number.to_string(), 6, theme.label());
+        }
+        let (state, style) = match flight {
+            None => ("lost".to_owned(), theme.lost()),
+            Some(_) if view.is_replay() => (String::new(), theme.label()),
+            Some(flight) if !flight.is_deliverable() => ("held".to_owned(), theme.label()),
+            Some(flight) if list.width >= WIDE => (arrival(view, flight), theme.label()),
+            Some(_) => (String::new(), theme.label()),
+        };
+        let name = if is_chosen { theme.loud().bold() } else { theme.text() };
+        pen.text(&link, name).skip(1);
+        let room = pen.room().saturating_sub(columns(&state) + u16::from(!state.is_empty()));
+        pen.cut(&says, room, name).go_to_last(columns(&state)).text(&state, style);
+    }
+    if extent.count > extent.page && list.height > 1 {
+        let [above, below] = theme.signs.beyond;
+        let after = extent.count - (scroll.top + extent.page).min(extent.count);
+        let counts =
+            [(above, scroll.top), (below, after)].into_iter().filter(|(_, count)| *count > 0);
+        let counts: Vec<_> = counts.map(|(sign, count)| format!("{sign} {count} more")).collect();
+        Pen::on(buffer, list, list.height - 1, theme)
+            .skip(1)
+            .text(&counts.join("  "), theme.label());
+    }
+}
+
+fn link(view: &View<'_>, from: NodeId, to: NodeId) -> String {
+    format!("{from}{}{to}", view.theme.signs.next)
+}
+
+/// `vote request`, `append #4-5`, `vote reply: no`.
+fn says(flight: &InFlight) -> String {
+    let (envelope, kind) = (&flight.envelope, flight.envelope.message.kind());
+    match (&envelope.message, MessageSummary::of(envelope).is_yes()) {
+        (Message::AppendEntries(append), _) if kind == MessageKind::Append => {
+            let (first, last) = (append.prev.index.next(), append.entries.len() as u64);
+            format!("append {}", words::entries(first, append.prev.index.plus(last)))
+        }
+        (_, Some(is_yes)) => format!("{}: {}", kind.name(), if is_yes { "yes" } else { "no" }),
+        _ => kind.name(),
+    }
+}
+
+fn arrival(view: &View<'_>, flight: &InFlight) -> String {
+    match flight.due.0.saturating_sub(view.cluster.now().0) {
+        0 => "due now".to_owned(),
+        ticks => format!("in {}", words::count(ticks, "tick", "ticks")),
+    }
+}

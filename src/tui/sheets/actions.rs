@@ -1,0 +1,306 @@
+//! The menu of actions: all that can be done to the selected server, message or entry, each with its key if it has one.
+
+use super::{Row, Sheet};
+use crate::cluster::NodeView;
+use crate::ids::{Index, NodeId};
+use crate::node::Role;
+use crate::play::print::value_text;
+use crate::play::verbs::{Verb, verb_named};
+use crate::transport::InFlight;
+use crate::tui::input::{Key, KeyCode};
+use crate::tui::keymap::{self, Mode};
+use crate::tui::panes::store_columns::newest_keys;
+use crate::tui::panes::{PLAIN, Pane, PaneRow};
+use crate::tui::prompt::PromptKind;
+use crate::tui::ui::Opened;
+use crate::tui::update::App;
+use crate::tui::view::View;
+
+pub(in crate::tui) const PANE: PaneRow = PaneRow {
+    pane: Pane::Actions,
+    name: "Actions",
+    modes: &[Mode::Of(Pane::Actions), Mode::List, Mode::Everywhere],
+    sheet: Some(sheet),
+    ..PLAIN
+};
+
+/// The most servers that the window has keys and room for.
+pub(in crate::tui) const SERVERS_MAX: usize = 9;
+/// A statement of the menu is done within this many steps.
+const STEPS_MAX: usize = 100;
+
+/// A line of the menu.
+pub(in crate::tui) struct MenuItem {
+    pub(in crate::tui) name: String,
+    /// What it does, in a sentence or two.
+    pub(in crate::tui) about: String,
+    pub(in crate::tui) does: Does,
+}
+
+/// What Enter does on a line of the menu, or of the help.
+#[derive(Clone)]
+pub(in crate::tui) enum Does {
+    Press(Key),
+    Run(String),
+    /// Opens the prompt with the beginning of a statement, and an example of how it goes on.
+    Begin(String, String),
+}
+
+impl MenuItem {
+    /// The verb that it comes down to, or `""`.
+    pub(in crate::tui) fn verb(&self) -> &str {
+        match &self.does {
+            Does::Run(line) | Does::Begin(line, _) => line.split(' ').next().unwrap_or_default(),
+            Does::Press(_) => "",
+        }
+    }
+}
+
+/// Whether the menu offers this verb, for which there is no key.
+pub(in crate::tui) fn offers(verb: &str) -> bool {
+    ["read", "peek", "snapshot", "transfer", "learner", "promote", "remove", "wipe"].contains(&verb)
+}
+
+/// What is selected, and what can be done to it now. A task leaves out what it does not allow.
+pub(in crate::tui) fn menu(view: &View<'_>) -> (String, Vec<MenuItem>) {
+    let mut menu = Menu { view: &view.beneath(), items: Vec::new() };
+    let node = view.selected();
+    let entry = view.chosen_index().filter(|index| node.log().entry(*index).is_some());
+    let subject = match (view.message_at_hand(), entry) {
+        (Some(flight), _) => menu.message(flight),
+        (None, Some(index)) if view.ui.focused() == Pane::Logs => menu.entry(node, index),
+        _ => menu.server(node),
+    };
+    menu.key(Key::char('w'), "ask why");
+    menu.key(Key::plain(KeyCode::Enter), "show all details");
+    (subject, menu.items)
+}
+
+struct Menu<'a> {
+    view: &'a View<'a>,
+    items: Vec<MenuItem>,
+}
+
+impl Menu<'_> {
+    fn server(&mut self, node: NodeView<'_>) -> String {
+        let (id, cluster) = (node.id(), self.view.cluster);
+        let is_cut_off = cluster.network().isolated().contains(id);
+        self.key(Key::char('x'), "crash it");
+        self.key(Key::char('r'), "restart it");
+        self.key(Key::char('i'), if is_cut_off { "connect it again" } else { "cut it off" });
+        if node.members().voters.contains(id) {
+            self.key(Key::char('t'), "make it start an election");
+        }
+        self.key(Key::char('c'), "write a value");
+        self.reads(
+            node,
+            "read",
+            "read a key",
+            "The leader answers once a majority confirms that it still leads.",
+        );
+        if node.applied_index() > node.log().base().index {
+            let about = "The snapshot replaces the entries that it has applied.";
+            self.run(format!("snapshot {id}"), "take a snapshot", about);
+        }
+        self.members(id);
+        self.key(Key::char('P'), if node.is_paused() { "resume it" } else { "pause it" });
+        if node.is_up() {
+            self.reads(
+                node,
+                "peek",
+                "look into its store",
+                "It answers at once, even if it is behind.",
+            );
+        }
+        let about = "It crashes, and loses its term, vote and log. Raft does not tolerate that.";
+        self.run(format!("wipe {id}"), "wipe its disk", about);
+        id.to_string()
+    }
+
+    /// A transfer of the leadership, and changes of the members.
+    fn members(&mut self, id: NodeId) {
+        let (cluster, leader) = (self.view.cluster, self.view.facts.leader);
+        let members = leader.map_or_else(|| cluster.members(), NodeView::members);
+        let about = "The leader brings it up to date, and then has it start an election.";
+        match leader {
+            Some(leader) if leader.id() == id => {
+                let others = members.voters.iter().filter(|other| *other != id);
+                if let Some(to) = others.min_by_key(|to| std::cmp::Reverse(leader.match_index(*to)))
+                {
+                    self.run(
+                        format!("transfer {id} {to}"),
+                        &format!("transfer leadership to {to}"),
+                        about,
+                    );
+                }
+            }
+            Some(leader) if members.voters.contains(id) => {
+                self.run(
+                    format!("transfer {} {id}", leader.id()),
+                    "transfer leadership to it",
+                    about,
+                );
+            }
+            _ => {}
+        }
+        for learner in members.learners.iter() {
+            let about = "A learner that has caught up becomes a member with a vote.";
+            self.run(
+                format!("promote {learner}"),
+                &format!("promote {learner}: give it a vote"),
+                about,
+            );
+        }
+        let about = "The new member begins as a learner: it copies the log. Promote it afterwards.";
+        if cluster.node_count() < SERVERS_MAX {
+            let new = NodeId::at_slot(cluster.node_count());
+            self.run(format!("learner {new}"), &format!("add a new server, {new}"), about);
+        }
+        if members.voters.contains(id) || members.learners.contains(id) {
+            let about = "The leader appends an entry that ends its membership.";
+            self.run(format!("remove {id}"), "remove it from the cluster", about);
+        } else {
+            self.run(format!("learner {id}"), "add it to the cluster", about);
+        }
+    }
+
+    fn entry(&mut self, node: NodeView<'_>, index: Index) -> String {
+        let id = node.id();
+        if index <= node.applied_index() {
+            let about = "The snapshot replaces this entry and all before it.";
+            self.run(format!("snapshot {id} {index}"), "take a snapshot up to here", about);
+        }
+        if index <= node.durable_index() {
+            let about = "One bit flips. The server notices at its next restart.";
+            self.run(format!("rot {id} {index}"), "damage it on the disk", about);
+        }
+        format!("entry #{index} of {id}")
+    }
+
+    fn message(&mut self, flight: &InFlight) -> String {
+        let envelope = &flight.envelope;
+        self.run(
+            format!("deliver {}", flight.number),
+            "deliver it now",
+            "It arrives before all others.",
+        );
+        self.key(Key::char('d'), "drop it");
+        self.key(Key::char('>'), "delay it by one tick");
+        self.key(Key::char('D'), "send a second copy");
+        self.key(
+            Key::char('o'),
+            if flight.held { "release such messages" } else { "hold such messages" },
+        );
+        format!("{} from {} to {}", envelope.message.kind().name(), envelope.from, envelope.to)
+    }
+
+    /// Asks for a key, with the newest one as the example. Only a leader can serve a `read`.
+    fn reads(&mut self, node: NodeView<'_>, verb: &str, name: &str, about: &str) {
+        let is_asked = verb == "peek" || node.role() == Some(Role::Leader);
+        let begun = if is_asked { format!("{verb} {} ", node.id()) } else { format!("{verb} ") };
+        let owner = if is_asked { node } else { self.view.facts.leader.unwrap_or(node) };
+        let mut keys = newest_keys(owner).chain(owner.store().iter().map(|(key, _)| key));
+        let example = keys.next().map_or("x".to_owned(), value_text);
+        self.push(name, about, Does::Begin(begun, example));
+    }
+
+    fn run(&mut self, statement: String, name: &str, about: &str) {
+        self.push(name, about, Does::Run(statement));
+    }
+
+    fn push(&mut self, name: &str, about: &str, does: Does) {
+        let item = MenuItem { name: name.to_owned(), about: about.to_owned(), does };
+        let acts = verb_named(item.verb()).is_some_and(Verb::acts);
+        if !acts || self.view.simulation.times_left(item.verb()) > 0 {
+            self.items.push(item);
+        }
+    }
+
+    fn key(&mut self, key: Key, name: &str) {
+        let Some(Ok((row, _))) = keymap::meaning(key, self.view) else { return };
+        // At a text, Enter goes on instead.
+        let is_meant = key.code != KeyCode::Enter || row.group == keymap::Group::Moving;
+        if is_meant && row.is_allowed(self.view) {
+            self.push(name, &crate::tui::words::sentence(row.sentence), Does::Press(key));
+        }
+    }
+}
+
+fn sheet(view: &View<'_>) -> Sheet {
+    let (subject, items) = menu(view);
+    let chosen = items.get(view.ui.scroll_of(Pane::Actions).cursor);
+    let full = chosen.map_or(String::new(), |item| item.about.clone());
+    let row = |item: MenuItem| {
+        let (sign, said) = match item.does {
+            Does::Press(Key { code: KeyCode::Char(letter), .. }) => (letter, String::new()),
+            Does::Press(_) => (' ', String::new()),
+            Does::Run(line) | Does::Begin(line, _) => (' ', format!(":{line}")),
+        };
+        Row::Item { sign: format!("{sign} "), name: item.name, said, is_wrong: false }
+    };
+    let rows = items.into_iter().map(row).collect();
+    Sheet {
+        says: subject,
+        rows,
+        full: Some(full),
+        has_short_foot: true,
+        ..Sheet::titled("Actions")
+    }
+}
+
+impl App {
+    pub(in crate::tui) fn open_actions(&mut self) {
+        // While time passes, a message would be gone before the next key.
+        self.ui.is_running &= self.view().message_at_hand().is_none();
+        self.ui.open(Pane::Actions);
+    }
+
+    pub(in crate::tui) fn run_chosen_action(&mut self) {
+        let cursor = self.ui.scroll_of(Pane::Actions).cursor;
+        if let Some(item) = menu(&self.view()).1.into_iter().nth(cursor) {
+            self.run_item(item.does);
+        }
+    }
+
+    /// In the menu, a line's own key does it too. Tells whether the key is one of those.
+    pub(in crate::tui) fn run_action_by_key(&mut self, key: Key) -> bool {
+        let has_key = |item: &MenuItem| matches!(item.does, Does::Press(own) if own == key);
+        let is_open = self.ui.opened.pane == Some(Pane::Actions);
+        let is_listed = is_open && menu(&self.view()).1.iter().any(has_key);
+        if is_listed {
+            self.run_item(Does::Press(key));
+        }
+        is_listed
+    }
+
+    /// Closes the menu or the help, and does what a line of it says.
+    pub(in crate::tui) fn run_item(&mut self, does: Does) {
+        self.ui.opened = Opened::default();
+        match does {
+            Does::Press(key) => self.press(key),
+            Does::Run(statement) => self.run_for_user(&statement),
+            Does::Begin(begun, example) => {
+                self.open_line(PromptKind::Verb, &begun);
+                if let Some(prompt) = &mut self.ui.prompt {
+                    prompt.suggest(&example);
+                }
+            }
+        }
+    }
+
+    /// Runs a statement that nobody has typed, and shows it, so that it can be learned. A new server is selected.
+    fn run_for_user(&mut self, statement: &str) {
+        let servers = self.simulation.view().node_count();
+        if let Err(why) = self.run_statements(statement) {
+            return self.ui.say(why);
+        }
+        let is_request = ["transfer", "learner", "promote", "remove"]
+            .iter()
+            .any(|verb| statement.starts_with(verb));
+        let next = if is_request && !self.ui.is_running { "; space lets time pass" } else { "" };
+        self.ui.say(format!("ran `{statement}`{next}"));
+        (self.ui.alarm, self.ui.follows_leader) = (None, false);
+        self.work(STEPS_MAX);
+        self.ui.select(NodeId::at_slot(servers), self.simulation.view().node_count());
+    }
+}

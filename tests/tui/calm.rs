@@ -1,0 +1,145 @@
+//! The window begins with little, cuts nothing unmarked, and tasks speak in their author's words.
+
+use crate::tui::lessons::{first_task, reads};
+use crate::tui::window::TestWindow;
+use granary::simulation::TaskState;
+use granary::tui::panes::Pane;
+
+fn has_time(window: &mut TestWindow) -> bool {
+    window.layout().place(Pane::Time).is_some()
+}
+
+#[test]
+fn time_is_there_from_the_start_only_on_a_large_screen_and_one_key_away_elsewhere() {
+    for (size, at_first) in
+        [((60, 20), false), ((80, 24), false), ((120, 40), true), ((200, 60), true)]
+    {
+        let mut window = TestWindow::of(5).sized(size.0, size.1);
+        assert_eq!(has_time(window.line("tick 20")), at_first, "{size:?}");
+        assert_eq!(has_time(window.keys("v")), !at_first, "{size:?}");
+        assert_eq!(has_time(window.keys("v")), at_first, "{size:?}");
+        let mut lesson = TestWindow::shipped("lessons/first-election").sized(size.0, size.1);
+        assert!(!has_time(lesson.keys("PgDn")), "{size:?}");
+        assert!(has_time(lesson.misses("Why s1").keys("v")), "{size:?}");
+    }
+}
+
+#[test]
+fn why_wraps_a_step_and_its_reason_instead_of_cutting_them() {
+    for size in [(60, 20), (80, 24)] {
+        let mut window = TestWindow::of(5).sized(size.0, size.1);
+        window.line("tick 19; submit x=5; tick 2").sees("own term 1 (§5.4.2)").misses("…");
+        window.line("add s6; tick 9; remove s2; tick 2").sees("steps down");
+    }
+}
+
+#[test]
+fn a_reason_without_room_keeps_its_reference() {
+    TestWindow::of(5).sized(40, 12).line("tick 19; submit x=5; tick 2").sees("… (§5.4.2)");
+}
+
+#[test]
+fn a_refused_vote_keeps_its_reason_when_other_things_follow() {
+    let mut window = TestWindow::of(5);
+    window
+        .line("elect s1; settle; isolate s5; submit x=1; settle; crash s2; heal; elect s5; tick 2");
+    window.sees("log is shorter");
+}
+
+#[test]
+fn a_lesson_leaves_its_set_up_out_of_why_until_somebody_looks_for_it() {
+    let mut window = TestWindow::shipped("lessons/reading-without-the-log");
+    window.keys("PgDn").sees(" earlier ").misses("commits #2");
+    window.keys("PgDn").sees("is asked to read x").misses("commits #2");
+    window.keys("Tab Tab Tab g").sees("starts an election");
+}
+
+#[test]
+fn requests_go_by_what_they_ask() {
+    let mut window = TestWindow::of(3);
+    window.line("elect s1; settle; submit x=5; settle; read x; settle");
+    window.sees("answers x=5").sees("answers the read of x").misses("r1").misses("r2");
+}
+
+#[test]
+fn entries_keep_client_numbers_and_changes_of_members_when_the_log_is_long() {
+    first_task("lessons/asked-twice")
+        .sees("y=3 c1:2")
+        .sees("y=4 c2:2")
+        .sees("c1:2 client 1, command 2");
+    first_task("lessons/replacing-a-server").sees("-s1").sees("7      8      9");
+}
+
+#[test]
+fn a_task_says_the_first_thing_that_its_author_misses() {
+    let play = "cluster 3\ngoal leader s1 and s2 role=down \"Go.\"\nneed s1 term>=1 \"s1 has not asked.\"\n\
+        need leader s1 \"the votes are on their way\"\nsolve: elect s1\nsolve: flush\nsolve: crash s2";
+    let mut window = TestWindow::playing(play);
+    reads(window.keys("PgDn"), "Not yet: s1 has not asked. ");
+    reads(window.line("elect s1"), "Not yet: the votes are on their way.");
+    reads(window.line("flush"), "Not yet: s2 is a follower, not down.");
+}
+
+fn is_done(window: &TestWindow) -> bool {
+    matches!(window.app.simulation.task_state(), Some(TaskState::Done { .. }))
+}
+
+#[test]
+fn the_first_hint_of_the_lesson_on_reads_solves_its_task() {
+    let mut window = first_task("lessons/reading-without-the-log");
+    window.keys("?").sees("Cut s3 off (i)").keys("i").pass(60);
+    assert!(is_done(&window), "{}", window.shown());
+}
+
+#[test]
+fn the_task_on_repeated_commands_takes_the_number_and_not_just_time() {
+    let mut window = first_task("lessons/asked-twice");
+    window.pass(30);
+    assert!(!is_done(&window));
+    window.keys("c y=3 Enter").pass(9);
+    reads(&mut window, "y=4 is lost");
+    window.keys("R c y=3 from c1 2 Enter").pass(9);
+    assert!(is_done(&window), "{}", window.shown());
+}
+
+#[test]
+fn the_task_of_replacing_a_server_is_done_only_once_the_removal_is_committed() {
+    let mut window = first_task("lessons/replacing-a-server");
+    window.line("promote s5; settle; remove s4").keys("s");
+    assert!(!is_done(&window));
+    window.pass(3);
+    assert!(is_done(&window), "{}", window.shown());
+}
+
+#[test]
+fn every_challenge_names_the_key_for_impossible_and_no_lesson_does() {
+    for name in ["challenges/ignorant-leader", "challenges/two-leaders"] {
+        reads(&mut first_task(name), "Think it cannot be done? Press 0.");
+    }
+    first_task("lessons/first-election").misses("Press 0");
+}
+
+#[test]
+fn a_task_that_was_put_aside_comes_back_when_it_is_solved() {
+    let mut window = first_task("lessons/what-a-log-is-for");
+    window.keys("Esc").misses("Your turn").keys("c x=1 y=2 Enter").pass(9);
+    window.sees("Done, in");
+}
+
+#[test]
+fn ticks_in_quick_succession_do_not_close_an_alarm() {
+    let mut window = TestWindow::of(3);
+    window.line("break one-vote-per-term").line("elect s1; elect s2").hold("s", 6, 300);
+    window.sees("VIOLATED").keys("s").misses("VIOLATED");
+}
+
+#[test]
+fn a_hall_is_told_why_a_crash_took_an_entry_and_that_the_clock_runs() {
+    let mut window = TestWindow::shipped("lecture");
+    window.app.present_lecture();
+    while !window.shown().contains("14 of 44") {
+        window.keys("PgDn");
+    }
+    window.keys("x").pass(2);
+    window.sees("clock running").sees("s3 crashed before its disk had entry 3");
+}

@@ -1,0 +1,126 @@
+//! Everything can be found: by the help and its search, the menu of actions, and the list of messages.
+
+use crate::tui::lessons::first_task;
+use crate::tui::window::TestWindow;
+use granary::ids::NodeId;
+use granary::simulation::TaskState;
+
+fn with_a_key() -> TestWindow {
+    let mut window = TestWindow::of(3);
+    window.line("elect s1; settle; submit x=5; settle");
+    window
+}
+
+/// Opens the menu, goes down to the line with these words, and presses Enter.
+#[track_caller]
+fn choose<'w>(window: &'w mut TestWindow, words: &str) -> &'w mut TestWindow {
+    window.keys("A");
+    let is_chosen = |line: &str| line.split('▌').skip(1).any(|rest| rest.contains(words));
+    for _ in 0..20 {
+        if window.shown().lines().any(is_chosen) {
+            return window.keys("Enter");
+        }
+        window.keys("Down");
+    }
+    panic!("no action `{words}` on:\n{}", window.shown());
+}
+
+#[test]
+fn the_help_opens_with_the_first_keys() {
+    let shown = TestWindow::of(5).keys("?").shown();
+    let keys = shown
+        .lines()
+        .skip(2)
+        .take(18)
+        .filter_map(|line| line.trim_start_matches('▌').split_whitespace().next());
+    let keys = keys.collect::<Vec<_>>().join(" ");
+    assert_eq!(keys, "space s b 1-9 x r t i p H c w L PgDn Then A W q", "{shown}");
+    TestWindow::of(5).keys("?").sees(" more: PgDn").keys("PgDn").misses("do nothing");
+}
+
+#[test]
+fn the_search_finds_actions_and_enter_does_them() {
+    let mut window = with_a_key();
+    window.keys("? snapshot Enter").misses("Help");
+    assert!(window.view().node(NodeId(1)).is_some_and(|node| node.snapshot().is_some()));
+    window.keys("? add Enter");
+    assert_eq!(window.view().node_count(), 4);
+    window.keys("? member").sees("remove it").sees("add a new server").sees("lesson 20");
+}
+
+#[test]
+fn the_search_finds_statements_lessons_and_settings_and_enter_does_them() {
+    let mut window = TestWindow::of(3);
+    window.keys("t ? flush Enter");
+    assert!(window.view().leader().is_some());
+    window.keys("? loss Enter Enter");
+    window.sees("10 %");
+    window.keys("? prevote Enter").sees(":new set prevote on").keys("Enter");
+    assert!(window.view().setup().node.prevote);
+    window.keys("? asked space twice Enter").sees("19 Asked twice");
+}
+
+#[test]
+fn a_setting_of_the_header_says_how_to_get_it() {
+    let mut window = TestWindow::of(3);
+    window.line("set prevote on").sees("`new set prevote on`").keys("Esc");
+    window.line("new cluster 12").sees("at most 9 servers").keys("Esc");
+    window.line("new crash s1").sees("takes only settings").keys("Esc");
+    assert_eq!(window.line("new cluster 7").view().node_count(), 7);
+}
+
+#[test]
+fn a_server_is_replaced_by_the_menu_alone() {
+    let mut window = with_a_key();
+    choose(&mut window, "add a new server, s4").pass(9);
+    choose(&mut window, "promote s4").pass(9);
+    choose(window.keys("3"), "remove it").pass(9);
+    window.line("expect s1 voters={s1 s2 s4} learners={} commit=5").sees("holds");
+}
+
+#[test]
+fn the_menu_reads_transfers_and_takes_snapshots() {
+    let mut window = with_a_key();
+    choose(&mut window, "read a key").keys("Enter").pass(3);
+    window.sees("read x at s1  value 5");
+    choose(window.keys("2"), "transfer leadership").pass(9);
+    assert_eq!(window.leader(), NodeId(2));
+    choose(&mut window, "take a snapshot").line("expect s2 first=4").sees("holds");
+    choose(window.keys("3 Right Left"), "snapshot up to here")
+        .line("expect s3 first=3")
+        .sees("holds");
+}
+
+#[test]
+fn the_first_page_of_the_menu_has_what_no_key_does() {
+    let mut window = with_a_key();
+    window.keys("2 A").sees("Actions ━ s2");
+    for words in
+        ["read a key", "take a snapshot", "transfer leadership", "remove it", "add a new server"]
+    {
+        window.sees(words);
+    }
+    window.keys("3").sees("Actions ━ s3").keys("x").misses("Actions").sees("s3  ✗ DOWN");
+    window.keys("A").sees("restart it").misses("crash it");
+}
+
+#[test]
+fn in_a_task_the_menu_has_only_what_is_allowed() {
+    let mut window = first_task("lessons/replacing-a-server");
+    window.sees("A actions").keys("5 A").sees("promote s5").misses("crash it").misses("add a new");
+}
+
+#[test]
+fn a_message_is_chosen_from_a_list() {
+    let mut window = first_task("lessons/nobody-wins");
+    window.keys("1 t 2 t 3 t Tab").sees("s1▸s2 vote request").sees("s3▸s5 vote request");
+    choose(window.click_on("s2▸s5"), "deliver it now").misses("s2▸s5").pass(2);
+    assert!(matches!(window.app.simulation.task_state(), Some(TaskState::Done { .. })));
+}
+
+#[test]
+fn what_the_window_shows_can_be_typed_and_a_verb_alone_means_the_selected_server() {
+    let mut window = with_a_key();
+    window.line("split 1│23").sees("split 1│23").line("heal; cut s1->s3").sees("cut s1->s3");
+    window.keys("2").line("snapshot").line("expect s2 first=3 and s1 first=1").sees("holds");
+}

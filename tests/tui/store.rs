@@ -1,0 +1,115 @@
+//! Each server's store beside its log, and the line of the clients.
+
+use crate::tui::window::TestWindow;
+use granary::tui::panes::Pane;
+use ratatui::style::Modifier;
+
+/// s1 and s2 are cut off with x=5; the others have gone on to x=1.
+const SPLIT: &str = "elect s1; settle; submit x=5 y=7; settle; split 12|345; submit x=9; elect s3; settle; submit s3 x=1; settle";
+
+fn after(nodes: u64, size: (u16, u16), line: &str) -> TestWindow {
+    let mut window = TestWindow::of(nodes).sized(size.0, size.1);
+    window.line(line);
+    assert!(window.app.ui.prompt.is_none(), "{}", window.shown());
+    window
+}
+
+/// The end of a row of the servers' pane, with single blanks.
+fn row(window: &mut TestWindow, begins: &str) -> String {
+    let width = usize::from(window.layout().inner(Pane::Logs).width);
+    let row: String = window.row(begins).chars().take(width).collect();
+    row.split_whitespace().collect::<Vec<_>>().join(" ")
+}
+
+#[track_caller]
+fn ends(window: &mut TestWindow, begins: &str, end: &str) {
+    let row = row(window, begins);
+    assert!(row.ends_with(end), "`{row}` should end in `{end}`:\n{}", window.shown());
+}
+
+#[test]
+fn every_store_is_shown_at_every_size_and_one_that_lags_is_marked() {
+    for size in [(60, 20), (80, 24), (100, 30), (120, 40), (200, 60)] {
+        let mut window = after(5, size, SPLIT);
+        ends(&mut window, "role", "x y");
+        ends(&mut window, "s1", "≠ 5 7");
+        ends(&mut window, "s4", " 1 7");
+        assert!(!row(&mut window, "s4").contains('≠'));
+    }
+}
+
+#[test]
+fn a_value_is_lit_when_it_is_applied_and_not_for_long() {
+    let mut window = after(3, (80, 24), "elect s1; settle; submit x=5; tick 9; submit x=8; tick 2");
+    let cell = |window: &mut TestWindow, row| window.frame()[(69, row)].clone();
+    let (leader, follower) = (cell(&mut window, 3), cell(&mut window, 4));
+    assert_eq!((leader.symbol(), follower.symbol()), ("8", "5"));
+    assert_ne!(leader.bg, follower.bg);
+    assert!(follower.modifier.contains(Modifier::UNDERLINED));
+    window.line("tick 9");
+    assert_eq!(cell(&mut window, 3).bg, follower.bg);
+    assert!(!cell(&mut window, 4).modifier.contains(Modifier::UNDERLINED));
+}
+
+#[test]
+fn the_log_comes_first_and_the_store_shrinks_to_a_mark() {
+    let mut window = after(3, (60, 20), "elect s1; settle; repeat 10: submit k$i=1");
+    window.line("settle; isolate s3; submit z=1; settle");
+    ends(&mut window, "role", "1 2 3 4 5 6 7 8 9 10 11 12");
+    ends(&mut window, "s2", "1 =");
+    ends(&mut window, "s3", "· ≠");
+}
+
+#[test]
+fn of_many_keys_those_that_differ_and_the_newest_are_shown_and_the_rest_is_counted() {
+    let mut window = after(9, (80, 24), "elect s1; settle; repeat 40: submit k$i=1");
+    window.line("settle; isolate s9; submit k7=2; settle; snapshot s1");
+    ends(&mut window, "role", "k40 k7 +38");
+    ends(&mut window, "s8", "1 2");
+    ends(&mut window, "s9", "≠ 1 1");
+}
+
+#[test]
+fn long_and_binary_values_are_cut_with_a_mark_and_a_long_key_keeps_its_end() {
+    let long = "elect s1; settle; submit \"user:1000:name\"=\"a rather long value\"; settle";
+    let mut window = after(3, (80, 24), long);
+    ends(&mut window, "role", ":1000:name");
+    ends(&mut window, "s2", "a rather l…");
+    let mut window = after(3, (80, 24), "elect s1; settle; submit b=\"\u{202e}\" e=\"\"; settle");
+    let shown = row(&mut window, "s2");
+    assert!(shown.ends_with("… \"\"") && !shown.contains('\u{202e}'), "{shown}");
+}
+
+#[test]
+fn a_crash_takes_the_store_and_a_restart_begins_with_an_empty_one() {
+    let mut window = after(3, (80, 24), "elect s1; settle; submit x=5; settle; crash s2");
+    ends(&mut window, "s2", "✗");
+    ends(window.line("restart s2"), "s2", "≠ empty");
+    ends(window.line("tick 5"), "s2", "· 5");
+}
+
+#[test]
+fn somebody_who_plays_a_server_sees_only_its_store() {
+    let mut window =
+        after(3, (80, 24), "elect s1; settle; submit x=5; settle; isolate s3; submit x=6; settle");
+    window.line("be s3").misses("≠").misses("x=6");
+    ends(&mut window, "s3", "· 5");
+}
+
+#[test]
+fn a_request_is_seen_while_it_waits_and_for_a_while_after_its_answer() {
+    for size in [(60, 20), (80, 24), (120, 40)] {
+        let mut window = after(5, size, "elect s1; settle; tick 20; submit x=5");
+        window.sees("client  x=5 at s1  waits");
+        window.line("tick 3").sees("client  x=5 at s1  ok");
+        window.line("tick 20").misses("client  x=5");
+    }
+    let mut window = after(5, (80, 24), SPLIT);
+    window.sees("x=1 at s3  ok").sees("x=9 at s1  stuck: no majority");
+    window.line("submit s1 a=1; submit s1 b=1").sees("+2 waiting");
+}
+
+#[test]
+fn the_whole_table_has_a_column_for_each_of_nine_servers() {
+    after(9, (80, 24), "elect s1; settle; submit x=5; settle").keys("K").sees("s8  s9");
+}
