@@ -28,6 +28,23 @@ const MODULES: Range<usize> = 16..37;
 const TOP_LEVEL: [&str; 7] =
     ["Cargo.toml", "Cargo.lock", "LICENSE", "README.md", "src", "assets", "tests"];
 
+/// What explains the cluster shows a `Tally`, and so cannot count the wrong servers.
+#[test]
+fn nothing_that_explains_counts_voters_itself() {
+    for path in
+        crate::play_files::files_below(&["src/explain", "src/tui", "src/simulation/be"], "rs")
+    {
+        let text = std::fs::read_to_string(&path).expect("source is text");
+        // What is kept for programs of earlier releases is deprecated, so the compiler refuses it here.
+        let is_kept = |item: &&str| item.contains("#[deprecated");
+        for item in text.split("\n\n").filter(|item| !is_kept(item)) {
+            for bare in [".majority()", "majority_of(", ".voters.len()", ".quorum()"] {
+                assert!(!item.contains(bare), "{} has `{bare}`", path.display());
+            }
+        }
+    }
+}
+
 #[test]
 fn modules_use_only_lower_layers() {
     let mut wrong = Vec::new();

@@ -14,7 +14,7 @@ use super::watched::{Known, Watched, last_agreed};
 use crate::cluster::event::{CrashKind, Fact, Stamped};
 use crate::cluster::{ClusterView, NodeView};
 use crate::ids::{Index, NodeId, NodeMap, NodeSet, Term};
-use crate::log::HardState;
+use crate::log::{HardState, LogPosition};
 use crate::node::{Event, Rules, SaveNumber};
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -33,6 +33,8 @@ pub struct Checker {
     pub(super) snapshots: Arc<BTreeMap<Index, u64>>,
     /// Nodes that have applied more than was ever committed.
     pub(super) ahead: NodeSet,
+    /// What a leader has committed in the step in which it crashes, and its term.
+    pub(super) unread_commit: Option<(LogPosition, Term)>,
     violations: Arc<Vec<Violation>>,
     rules: Rules,
     outside: Outside,
@@ -65,6 +67,7 @@ impl Checker {
             clients: Clients::default(),
             snapshots: Arc::default(),
             ahead: NodeSet::EMPTY,
+            unread_commit: None,
             violations: Arc::default(),
             rules: view.rules(),
             outside: Outside::default(),
@@ -242,8 +245,7 @@ impl Checker {
                 }
             }
             Fact::DamageFound { .. } if self.nodes[look.node].disk.rotted.is_none() => {
-                let what =
-                    "does not start, although nothing that was synced on its disk is damaged";
+                let what = "does not start, although no synced data on its disk is damaged";
                 self.report(look, Invariant::RecoveryExact, what.to_owned());
             }
             Fact::Rotted { proven, .. } => {
@@ -311,6 +313,9 @@ impl Checker {
         if node.ended_unread && !node.is_lost() {
             node.ended_unread = false;
             node.disk.synced = node.image(seen);
+        }
+        if let Some((last, commit_term)) = self.unread_commit.take() {
+            self.commit_as_held(look, last, commit_term);
         }
     }
 

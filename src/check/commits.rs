@@ -7,6 +7,7 @@ use super::violation::up_to;
 use super::watched::Watched;
 use crate::command::Command;
 use crate::ids::{Index, NodeId, NodeSet, Term};
+use crate::log::LogPosition;
 use crate::log::wire::{self, serial_of};
 use crate::log::{Entry, Payload};
 use crate::node::event::CommitCause;
@@ -22,16 +23,19 @@ impl Checker {
         let (from, last) = (node.commit, node.last.index);
         node.commit = to;
         if to < from {
-            let what = format!("knew that #{from} is committed, and now only #{to}");
+            let what = format!("lowers its commit index from {from} to {to}");
             self.report(look, Invariant::CommitMonotonic, what);
         }
         if self.nodes[look.node].ended_unread {
             // It ends in this very step, and nobody can read any more what its log held.
+            if let CommitCause::Counted { term, current, .. } = *by {
+                self.unread_commit = Some((LogPosition { index: to, term }, current));
+            }
             return;
         }
         if to > last {
             let held = up_to(last);
-            let what = format!("takes #{to} for committed, but its log has {held}");
+            let what = format!("treats #{to} as committed, but its log has {held}");
             self.report(look, Invariant::CommitMonotonic, what);
         }
         let commit_term = match *by {
@@ -52,6 +56,20 @@ impl Checker {
             self.extend_committed(look, to, commit_term);
         } else {
             self.agrees_with_committed(look, to);
+        }
+    }
+
+    /// A leader has committed an entry and crashed. The entry stays committed, and the disks that it counted have it.
+    pub(super) fn commit_as_held(&mut self, look: Look<'_>, last: LogPosition, commit_term: Term) {
+        let before = self.committed_log.last();
+        let holder = self.nodes.values().find(|node| {
+            let log = node.log(look.view);
+            log.is_some_and(|log| log.term_at(last.index) == Some(last.term))
+                && node.number_at(before, log, self.known())
+                    == self.committed_log.at(before, &self.chains)
+        });
+        if let Some(node) = holder.map(|node| node.id).filter(|_| last.index > before) {
+            self.extend_committed(Look { node, ..look }, last.index, commit_term);
         }
     }
 
@@ -97,7 +115,7 @@ impl Checker {
         self.commits_else(look, index, other);
         if self.clients.acknowledged() >= index {
             let what = format!(
-                "takes a different #{index} for committed, but a client was told that the first one is done"
+                "treats a different #{index} as committed, but a client was told that the first one is done"
             );
             self.report(look, Invariant::AcknowledgedKept, what);
         }
@@ -106,8 +124,8 @@ impl Checker {
 
     fn commits_else(&mut self, look: Look<'_>, index: Index, other: Option<NodeId>) {
         let whose =
-            other.map_or("was committed before".to_owned(), |other| format!("{other} does"));
-        let what = format!("takes a different #{index} for committed than {whose}");
+            other.map_or("was committed before".to_owned(), |other| format!("{other} committed"));
+        let what = format!("commits a different #{index} from the one that {whose}");
         self.report(look, Invariant::StateMachineSafety, what);
     }
 
@@ -135,7 +153,7 @@ impl Checker {
                 1 => format!("only {holders} has it on disk"),
                 _ => format!("only {holders} have it on disk"),
             };
-            let what = format!("takes #{to} for committed, but {on_disk}, and {needed} are needed");
+            let what = format!("treats #{to} as committed, but {on_disk}, and {needed} are needed");
             self.report(look, Invariant::CommitQuorum, what);
         }
     }
@@ -155,7 +173,7 @@ impl Checker {
         }
         if last > commit {
             let known = up_to(commit);
-            let what = format!("applies #{last}, but knows only {known} to be committed");
+            let what = format!("applies #{last}, but has committed {known}");
             self.report(look, Invariant::CommitMonotonic, what);
         }
         self.store_is_what_entries_make(look, first, last);
@@ -191,7 +209,7 @@ impl Checker {
     pub(super) fn matched(&mut self, look: Look<'_>, peer: NodeId, from: Index, to: Index) {
         if to < from {
             let what = format!(
-                "knew that {peer} has #{from}, and now assumes #{to}: that costs work, not safety"
+                "lowers its matchIndex for {peer} from {from} to {to}, which costs work but not safety"
             );
             self.report(look, Invariant::ProgressBounds, what);
         }

@@ -12,7 +12,7 @@ table! {
     ElectionSafety("election-safety", "§5.2"),
     /// All votes that a server casts in a term, across crashes, name one candidate.
     VoteOnce("vote-once", "§5.2"),
-    /// Nothing leaves a server before the term, vote and entries it speaks from are on its disk.
+    /// No message leaves a server before the term, vote and entries that it relies on are on disk.
     DurableFirst("durable-first", "Fig. 2"),
     /// A leader has the votes of its own term from a majority of distinct voters.
     ElectedByQuorum("elected-by-quorum", "§5.2"),
@@ -24,26 +24,26 @@ table! {
     LeaderAppendOnly("leader-append-only", "§5.3"),
     /// Two logs that hold the same index and term are equal up to there.
     LogMatching("log-matching", "§5.3"),
-    /// What was committed in an earlier term is in every new leader's log.
+    /// Every entry committed in an earlier term is in every new leader's log.
     LeaderCompleteness("leader-completeness", "§5.4"),
     /// No two servers ever apply different commands at one index.
     StateMachineSafety("state-machine-safety", "§5.4.3"),
-    /// A commit rests on a majority's disks, counted by the rules, and is never cut.
+    /// A committed entry is on a majority of the disks, counted by the rules, and is never deleted.
     CommitQuorum("commit-quorum", "§5.3, §5.4.2"),
-    /// Within a life, commit and applied never fall, and stay within the log.
+    /// Between restarts, commitIndex and lastApplied never fall, and stay within the log.
     CommitMonotonic("commit-monotonic", "Fig. 2"),
-    /// What a leader believes of a follower is true of its disk, and never falls.
+    /// A leader's matchIndex for a follower is true of that follower's disk, and never falls.
     ProgressBounds("progress-bounds", "Fig. 2"),
-    /// What a client was told is done stays done.
+    /// A command stays done once its client has been told so.
     AcknowledgedKept("acknowledged-kept", "§8"),
-    /// The clients' requests and answers have a legal order.
+    /// The clients' answers fit one order of their requests that respects real time.
     Linearizable("linearizable", "§8"),
-    /// A restarted server has what its disk had synced, or refuses only if what was synced is damaged.
+    /// A restarted server has what its disk had synced, and refuses to start only if that is damaged.
     RecoveryExact("recovery-exact", "Fig. 2"),
     /// No client's command is applied twice, however often it is sent.
     ExactlyOnce("exactly-once", "§8, diss. 6.3"),
-    /// A snapshot is what the log up to its index makes, and installing one lowers nothing.
+    /// A snapshot equals the result of the log up to its index, and installing one undoes no commit.
     SnapshotExact("snapshot-exact", "§7"),
-    /// Members change one voter at a time, once the change before and an entry of the leader's own term are committed.
+    /// Members change one voter at a time, once the previous change and an entry from the leader's own term are committed.
     QuorumsOverlap("quorums-overlap", "diss. 4.1, raft-dev, July 2015"),
 }

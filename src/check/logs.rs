@@ -29,12 +29,12 @@ impl Checker {
         let others = now.voters.or(before.voters).without(now.voters.and(before.voters));
         let what = if last > node.commit {
             format!(
-                "changes the members with #{index}, and #{last}, the change before, is not committed"
+                "changes the members with #{index} before the previous change, #{last}, is committed"
             )
         } else if committed != Some(node.term) {
             let term = node.term;
             format!(
-                "changes the members with #{index} before it has committed an entry of its term {term}"
+                "changes the members with #{index} before it has committed an entry from its own term {term}"
             )
         } else if others.len() > 1 {
             format!("changes {others} at once with #{index}")
@@ -128,11 +128,16 @@ impl Checker {
             let same_place = log.is_some_and(|log| log.term_at(index) == Some(term));
             same_place && node.number_at(index, log, self.known()) == known
         });
-        let whose = others.next().map(|node| format!("{} does", node.id));
-        let whose = whose.unwrap_or_else(|| "another log did".to_owned());
-        let what = format!(
-            "has the same #{index} from term {term} as {whose}, but the two logs differ before it"
-        );
+        let other = others.next();
+        let whose = other.map_or("another log had".to_owned(), |node| format!("{} has", node.id));
+        let entry = |node: &Watched| node.log(look.view).and_then(|log| log.entry(index));
+        let how = match (other.and_then(entry), entry(&self.nodes[look.node])) {
+            (Some(theirs), Some(mine)) if theirs != mine => "the two hold different commands",
+            (Some(_), Some(_)) => "the two logs differ before it",
+            _ if index == Index::FIRST => "the two hold different commands",
+            _ => "the two logs are not equal up to there",
+        };
+        let what = format!("has #{index} from term {term}, as {whose}, but {how}");
         self.report(look, Invariant::LogMatching, what);
     }
 
@@ -195,7 +200,7 @@ impl Checker {
             });
             let on_disk = up_to(follower.on_disk().min(agreed));
             let what = format!(
-                "assumes that {peer} has its log up to #{believed}, but {peer}'s disk has {on_disk} of it"
+                "assumes that {peer} has its log up to #{believed}, but {peer}'s disk has {on_disk}"
             );
             self.report(look, Invariant::ProgressBounds, what);
         }

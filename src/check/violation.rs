@@ -71,7 +71,7 @@ impl Violation {
             (!lost.is_empty()).then(|| format!("after {} lost {}", lost.listed(), theirs(lost)));
         let hurt = self.outside.rotted;
         let rotted = (!hurt.is_empty())
-            .then(|| format!("after what {} had synced was damaged", hurt.listed()));
+            .then(|| format!("after synced data on {} was damaged", hurt.listed()));
         let told: Vec<_> = [rules, wiped, rotted].into_iter().flatten().collect();
         if told.is_empty() { "with all rules on".to_owned() } else { told.join(", ") }
     }
@@ -83,7 +83,7 @@ fn theirs(nodes: NodeSet) -> &'static str {
 
 /// How far something reaches, where it should reach further.
 pub(super) fn up_to(index: Index) -> String {
-    if index == Index::ZERO { "nothing".to_owned() } else { format!("up to #{index} only") }
+    if index == Index::ZERO { "nothing".to_owned() } else { format!("the log only up to #{index}") }
 }
 
 /// A log by its last entry.

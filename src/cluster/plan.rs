@@ -74,7 +74,7 @@ pub enum ActionError {
 /// Why no such message is in flight.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Error)]
 pub enum Absence {
-    #[error("it waits until the disk of {0} is synced")]
+    #[error("it is waiting for {0}'s disk to sync")]
     Unsynced(NodeId),
     #[error("{0} is down, and lost what it had not sent")]
     SenderDown(NodeId),

@@ -80,11 +80,11 @@ pub enum Idle {
     NotPaused(NodeId),
     #[error("{0} already leads")]
     Leads(NodeId),
-    #[error("{0} has no vote, and starts no election")]
+    #[error("{0} does not know itself as a voter, and starts no election")]
     HasNoVote(NodeId),
     #[error("{0} does not lead")]
     DoesNotLead(NodeId),
-    #[error("{0} does not start: what its disk had synced is damaged")]
+    #[error("{0} does not start: synced data on its disk is damaged")]
     Damaged(NodeId),
     #[error("{0} is no longer in flight")]
     MessageGone(MessageNumber),
@@ -94,12 +94,12 @@ pub enum Idle {
     NobodyLive,
     #[error("nothing happened for {0} ticks")]
     QuietTicks(u64),
-    #[error("a save of {0} still waits for its disk")]
+    #[error("{0} is still waiting for its disk")]
     SyncPending(NodeId),
-    #[error("all that {0} wrote is synced")]
+    #[error("everything that {0} wrote is already synced")]
     Synced(NodeId),
     /// The disk of the node was told not to sync.
-    #[error("the disk of {0} does not sync: `sync {0} on`")]
+    #[error("{0}'s disk does not sync: `sync {0} on`")]
     DoesNotSync(NodeId),
     /// The node has not applied so much, but only up to `applied`.
     #[error("{node} has not applied #{index}, {}", only_up_to(*.applied))]
@@ -121,7 +121,7 @@ pub enum StepError {
     /// The message's receiver stands still.
     #[error("{number} cannot be delivered: {to} is paused")]
     ReceiverPaused { number: MessageNumber, to: NodeId },
-    #[error("the disk of {node} holds no entry #{index}")]
+    #[error("{node}'s disk holds no entry #{index}")]
     NoSuchEntry { node: NodeId, index: Index },
     #[error("no such messages were held")]
     NotHeld,
@@ -141,6 +141,6 @@ fn only_up_to(applied: Index) -> String {
 fn covered(node: NodeId, last: Index) -> String {
     match last {
         Index::ZERO => format!("{node} has applied no entry"),
-        _ => format!("the snapshot of {node} covers that already: it reaches up to #{last}"),
+        _ => format!("{node}'s snapshot already covers the log up to #{last}"),
     }
 }

@@ -100,7 +100,13 @@ impl<'a> ClusterView<'a> {
         MemberChange::between(before.next()?, after)
     }
 
-    /// How many voters that are.
+    /// Whether a leader has ever appended the removal of a server.
+    pub(crate) fn was_removed(self, node: NodeId) -> bool {
+        self.cluster.removed.contains(node)
+    }
+
+    #[doc(hidden)]
+    #[deprecated = "servers can disagree about that: count with a `Tally`"]
     pub fn voter_count(self) -> usize {
         self.members().voters.len()
     }

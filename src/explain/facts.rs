@@ -3,13 +3,13 @@
 //! What is so and what a server knows of it are two things, and each has its function. What is to come is said only as
 //! far as it is certain: "replaced if s2 reaches it". Read [`super::why`] for the answers that are made of this.
 
-use super::reach::{Obstacle, Reach, voters_of};
-use super::why::quorum;
+use super::claim::Claim;
+use super::reach::{Obstacle, Reach};
+use super::stores::StoreComparison;
 use crate::cluster::{ClusterView, NodeView};
 use crate::ids::{Index, NodeId, NodeSet};
-use crate::log::{Entry, HardState};
+use crate::log::Entry;
 use crate::node::event::words::{count, entries, nodes, ticks};
-use crate::node::progress::Progress;
 use crate::node::{Role, RuleName};
 use crate::transport::{AppendOutcome, Envelope, Message};
 
@@ -45,7 +45,7 @@ pub enum Open<'a> {
     OtherCovered,
     /// No server that is up leads.
     NoLeader,
-    /// Most servers are in a higher term than the leader: they accept nothing from it.
+    /// Most of the leader's voters are in a higher term: they accept nothing from it.
     LeftBehind(NodeView<'a>),
     /// The leader does not have it.
     NotOnLeader {
@@ -70,13 +70,42 @@ pub struct Facts<'a> {
     /// The live leader of the highest term.
     pub leader: Option<NodeView<'a>>,
     committed: Committed,
+    observer: Option<&'a (dyn Fn(Claim) + Sync)>,
 }
 
 impl<'a> Facts<'a> {
     /// Looks. How far the cluster has committed is known to [`crate::check`], which saw it happen.
     pub fn of(view: ClusterView<'a>, committed: Committed) -> Self {
         let leader = view.leader().and_then(|leader| view.node(leader));
-        Self { view, reach: Reach::of(view), leader, committed }
+        Self { view, reach: Reach::of(view), leader, committed, observer: None }
+    }
+
+    /// The same facts, which tell an observer every claim that is made of them.
+    #[must_use]
+    pub fn observed_by(self, observer: &'a (dyn Fn(Claim) + Sync)) -> Self {
+        Self { observer: Some(observer), ..self }
+    }
+
+    pub(crate) fn claim(&self, claim: impl FnOnce() -> Claim) {
+        if let Some(observer) = self.observer {
+            observer(claim());
+        }
+    }
+
+    /// Hands out a value, and makes its claim.
+    pub(super) fn claimed<T: Copy>(&self, value: T, claim: impl FnOnce(T) -> Claim) -> T {
+        self.claim(|| claim(value));
+        value
+    }
+
+    /// How the stores compare, with up to `keys_max` of the keys that differ.
+    pub fn stores(&self, keys_max: usize) -> StoreComparison<'a> {
+        let stores = StoreComparison::of(self.view, keys_max);
+        if let Some(reference) = stores.reference {
+            let keys = || stores.keys.iter().map(|key| key.to_vec()).collect();
+            self.claim(|| Claim::StoresDiffer(reference.id(), stores.differing, keys()));
+        }
+        stores
     }
 
     /// The last index that any server ever knew to be committed.
@@ -97,7 +126,8 @@ impl<'a> Facts<'a> {
 
     /// Whether that very entry is committed: for ever, also where no live server knows of it.
     pub fn is_committed(&self, entry: Entry<'_>) -> bool {
-        self.committed_entries(entry.index).any(|committed| committed == entry)
+        let is = self.committed_entries(entry.index).any(|committed| committed == entry);
+        self.claimed(is, |is| Claim::Committed(entry.position(), is))
     }
 
     /// Another entry that was taken for committed at the same index.
@@ -108,31 +138,26 @@ impl<'a> Facts<'a> {
     /// The live servers that know that very entry to be committed.
     pub fn know_commit_of(&self, entry: Entry<'_>) -> NodeSet {
         let covered = self.covered(entry);
-        let knows = |node: &NodeView<'_>| {
+        let knows = self.those(|node| {
             node.commit_index() >= entry.index
                 && (node.log().entry(entry.index) == Some(entry) || covered.contains(node.id()))
-        };
-        self.view.nodes().filter(knows).map(NodeView::id).collect()
+        });
+        self.claimed(knows, |knows| Claim::KnowCommitted(entry.position(), knows))
     }
 
-    /// The servers that have deleted that very entry, and keep what it made in a snapshot.
+    /// The servers that have that very entry in a snapshot. Only what is committed is ever in one.
     pub fn covered(&self, entry: Entry<'_>) -> NodeSet {
-        let covers = |node: &NodeView<'_>| node.log().base().index >= entry.index;
-        let mut all = self.view.nodes().filter(covers).peekable();
-        // Only what is committed is ever in a snapshot.
-        if all.peek().is_none() || !self.is_committed(entry) {
-            return NodeSet::EMPTY;
-        }
-        all.map(NodeView::id).collect()
+        let all = self.those(|node| node.log().base().index >= entry.index);
+        if all.is_empty() || self.is_committed(entry) { all } else { NodeSet::EMPTY }
     }
 
-    /// The disks that hold that very entry, or what it has made.
+    /// The disks that hold that very entry, in a log or in a snapshot, whether they count or not.
     pub fn held(&self, entry: Entry<'_>) -> NodeSet {
-        let has = |node: &NodeId| {
-            self.view.node(*node).is_some_and(|node| entry.index <= node.durable_index())
-        };
         let covered = self.covered(entry);
-        quorum::disks(self.view, entry).has.iter().chain(covered.iter().filter(has)).collect()
+        self.those(|node| {
+            entry.index <= node.durable_index()
+                && (node.log().entry(entry.index) == Some(entry) || covered.contains(node.id()))
+        })
     }
 
     /// Whether what is committed at an index stands in snapshots only.
@@ -146,6 +171,11 @@ impl<'a> Facts<'a> {
     /// also the entry of a leader can still give way.
     pub fn conflicts(&self, entry: Entry<'_>) -> bool {
         self.other_committed(entry).is_some() || self.is_only_covered(entry.index)
+    }
+
+    /// Whether an entry is not committed, and still may be.
+    pub fn is_open(&self, entry: Entry<'_>) -> bool {
+        self.committed_entry(entry.index).is_none() && !self.conflicts(entry)
     }
 
     /// The live leaders of the highest term that has one: more than one only while a rule is off.
@@ -162,11 +192,9 @@ impl<'a> Facts<'a> {
         self.view.nodes().any(|other| other.hard_state().term > node.hard_state().term)
     }
 
-    /// Whether a majority of the servers is in a newer term than this one.
+    /// Whether a majority of its voters is in a higher term than this server.
     pub fn is_left_behind(&self, node: NodeView<'_>) -> bool {
-        let is_newer = |other: &NodeView<'_>| other.hard_state().term > node.hard_state().term;
-        let newer: NodeSet = self.view.nodes().filter(is_newer).map(NodeView::id).collect();
-        newer.and(self.view.members().voters).len() >= self.reach.quorum()
+        self.in_higher_term(node).is_enough()
     }
 
     /// Whether a server leads although the others have gone on: another leads a higher term, or the majority that it
@@ -181,22 +209,19 @@ impl<'a> Facts<'a> {
     /// Whom a leader counts as holders of an index, or will count once the replies have arrived that are in flight.
     pub fn counted_soon(&self, leader: NodeView<'_>, index: Index) -> NodeSet {
         let (id, term) = (leader.id(), leader.hard_state().term);
-        let members = self.view.nodes().map(NodeView::id);
-        let counted = members.filter(|member| leader.match_index(*member) >= index);
+        let known = self.acknowledged(leader, index);
         let replies = self.view.flights().filter(|flight| {
             let Envelope { to, term: of, message, .. } = &flight.envelope;
             (*to, *of) == (id, term) && flight.is_deliverable() && acknowledges(message, index)
         });
-        let all: NodeSet = counted.chain(replies.map(|flight| flight.envelope.from)).collect();
-        all.and(voters_of(self.view, leader))
+        known.of(known.counted().or(replies.map(|flight| flight.envelope.from).collect())).counted()
     }
 
     /// Whether a leader may count a majority of copies as things are: it reaches enough servers,
     /// or enough have answered.
     pub fn can_count(&self, leader: NodeView<'_>, index: Index) -> bool {
-        let id = leader.id();
-        self.reach.has_majority(id)
-            || self.counted_soon(leader, index).len() >= self.reach.quorum_of(id)
+        let reached = self.reached(leader);
+        reached.is_enough() || reached.of(self.counted_soon(leader, index)).is_enough()
     }
 
     /// To whom a leader hands its leadership, what that one still needs, and for how long: `lacks #4-5`, `6 ticks`.
@@ -222,23 +247,6 @@ impl<'a> Facts<'a> {
         Some((transfer.to, needs, ticks(transfer.left)))
     }
 
-    /// In how many ticks of its own clock a leader steps down if nobody speaks to it any more, and who could keep it
-    /// leading: those whose last word is the oldest of the majority that it has. `None`: it is not set up to.
-    pub fn steps_down(&self, leader: NodeView<'_>) -> Option<(u64, NodeSet)> {
-        let raft = leader.raft().filter(|raft| raft.settings().checkquorum)?;
-        let silent = |node: NodeId| leader.progress(node).map(Progress::silent_ticks);
-        let (id, voters) = (leader.id(), raft.members().voters);
-        let others = voters.iter().filter(|node| *node != id);
-        let mut ages: Vec<_> = others.filter_map(|node| Some((silent(node)?, node))).collect();
-        ages.sort_unstable();
-        let own = usize::from(voters.contains(id));
-        let needed = self.reach.quorum_of(id).checked_sub(1 + own)?;
-        let (oldest, _) = *ages.get(needed)?;
-        let late = ages.iter().skip(needed).filter(|(age, _)| *age >= oldest && *age > 0);
-        let left = raft.settings().election_ticks_min().saturating_sub(oldest);
-        Some((left, late.map(|(_, node)| *node).collect()))
-    }
-
     /// What keeps a server from getting an answer of another, in words; `None` where nothing does.
     pub fn out_of_reach(&self, from: NodeId, to: NodeId) -> Option<String> {
         let damage = self.view.node(to).and_then(NodeView::damage);
@@ -253,38 +261,10 @@ impl<'a> Facts<'a> {
                 format!("{to} is out of reach: messages from {a} to {b} are dropped on purpose")
             }
             None if self.view.node(to).is_some_and(|node| !node.syncs()) => {
-                format!("the disk of {to} does not sync")
+                format!("{to}'s disk does not sync")
             }
             None => return None,
         })
-    }
-
-    /// When a server's election timer runs out if it hears no leader: `in 12 ticks`, or why it does not.
-    pub fn timeout(&self, node: NodeView<'_>) -> Option<String> {
-        node.election_timer()?;
-        Some(match self.runs_out_in(node) {
-            Some(left) if node.clock_rate() == 1000 => format!("in {}", ticks(left)),
-            Some(left) => format!("in about {}, by its own clock", ticks(left)),
-            None if node.is_paused() => "never while it is paused".to_owned(),
-            None => "never: its clock is stopped".to_owned(),
-        })
-    }
-
-    /// After how many ticks that is; `None` where its clock stands.
-    pub fn runs_out_in(&self, node: NodeView<'_>) -> Option<u64> {
-        let (left, rate) = (node.election_timer()?.left, node.clock_rate());
-        let runs = rate > 0 && !node.is_paused();
-        runs.then(|| left.saturating_mul(1000).div_ceil(rate))
-    }
-
-    /// What a server that is down has left: its disk, an empty one, or one that cannot be read.
-    pub fn left_behind(&self, node: NodeView<'_>) -> &'static str {
-        let is_empty = node.hard_state() == HardState::default();
-        match node.damage() {
-            Some(_) => "its disk is damaged: it cannot start",
-            None if is_empty && node.log().last_index() == Index::ZERO => "its disk is empty",
-            None => "its disk is kept",
-        }
     }
 
     /// What becomes of an entry of a server: who has it, whether it is committed, and what it waits for.
@@ -294,7 +274,7 @@ impl<'a> Facts<'a> {
             0 => "on no disk yet".to_owned(),
             _ => format!("on {}", nodes(held)),
         };
-        let on_some = format!("on {} of {}", held.len(), self.view.voter_count());
+        let on_some = format!("on {}", self.copies(entry, None));
         if self.is_committed(entry) {
             let knows = self.know_commit_of(entry);
             let remark = if let Some(other) = self.other_committed(entry) {
@@ -303,9 +283,9 @@ impl<'a> Facts<'a> {
                     other.index, other.term
                 )
             } else if knows.is_empty() {
-                "; no live server knows it".to_owned()
+                "; no server that is up knows that".to_owned()
             } else if node.is_up() && !knows.contains(node.id()) {
-                format!("; {} does not know it yet", node.id())
+                format!("; {} does not know that yet", node.id())
             } else {
                 String::new()
             };
@@ -330,7 +310,7 @@ impl<'a> Facts<'a> {
         let Some(leader) = self.leader else {
             return Open::NoLeader;
         };
-        if self.is_left_behind(leader) {
+        if self.is_left_behind(leader) && self.view.rules().holds(RuleName::StaleTermRefused) {
             return Open::LeftBehind(leader);
         }
         let theirs = leader.log().entry(index);
@@ -339,15 +319,18 @@ impl<'a> Facts<'a> {
         }
         let current = leader.hard_state().term;
         let counts_all = !self.view.rules().holds(RuleName::CommitOwnTermOnly);
+        let counting = |with: Entry<'a>| {
+            let (entry, id) = (entry.position(), leader.id());
+            self.claim(|| Claim::CommitsWith { entry, with: with.index, leader: id });
+            Open::Counting { leader, with }
+        };
         if term == current || counts_all {
-            return Open::Counting { leader, with: entry };
+            return counting(entry);
         }
         let last = leader.log().last();
         let first = leader.log().first_of_run(last.index);
-        match leader.log().entry(first).filter(|_| last.term == current) {
-            Some(with) => Open::Counting { leader, with },
-            None => Open::OldTerm(leader),
-        }
+        let own = leader.log().entry(first).filter(|_| last.term == current);
+        own.map_or(Open::OldTerm(leader), counting)
     }
 
     fn waits_for(&self, node: NodeView<'a>, entry: Entry<'a>) -> Phrase {
@@ -365,7 +348,9 @@ impl<'a> Facts<'a> {
             Open::LeftBehind(leader) => {
                 let (name, leads) = (leader.id(), leader.hard_state().term);
                 Phrase::new(
-                    format!("{name} leads term {leads}, and most servers are in a higher term"),
+                    format!(
+                        "{name} leads term {leads}, but most of its voters are in a higher term"
+                    ),
                     format!("{name} is stale"),
                 )
             }
@@ -381,7 +366,7 @@ impl<'a> Facts<'a> {
                 let current = leader.hard_state().term;
                 Phrase::new(
                     format!(
-                        "from term {term}: it is committed together with an entry from term {current} (§5.4.2)"
+                        "from term {term}: it can only be committed together with an entry from term {current} (§5.4.2)"
                     ),
                     format!("needs one from term {current} after it"),
                 )
@@ -405,6 +390,9 @@ impl<'a> Facts<'a> {
             );
         }
         match theirs {
+            _ if leader.progress(id).is_none() => {
+                format!("it stays, because {name} sends entries only to members")
+            }
             _ if !self.view.rules().holds(RuleName::ConflictReplaced) => {
                 "it stays, because conflict-replaced is off".to_owned()
             }
@@ -415,32 +403,26 @@ impl<'a> Facts<'a> {
 
     /// What a leader still needs to commit an entry by counting another, or the same.
     fn counting(&self, leader: NodeView<'a>, with: Entry<'a>, entry: Entry<'a>) -> Phrase {
-        let (name, needed) = (leader.id(), self.reach.quorum_of(leader.id()));
-        let together = if with.index == entry.index {
-            String::new()
-        } else {
-            format!("committed together with #{}: ", with.index)
-        };
-        if !self.can_count(leader, with.index) {
-            let (reached, of) = (self.reach.voters_around(name).len(), self.view.voter_count());
-            return Phrase::new(
-                format!("{together}{name} reaches {reached} of {of} and needs {needed}"),
-                format!("{name} reaches {reached} of {of}"),
-            );
-        }
-        let held = quorum::disks(self.view, with).has.len();
-        if held >= needed {
-            let voters = voters_of(self.view, leader);
-            let known =
-                voters.iter().filter(|member| leader.match_index(*member) >= with.index).count();
-            let copies = count(known as u64, "copy", "copies");
-            return Phrase::new(
-                format!("{together}{name} knows of {copies} and needs {needed}"),
+        let (name, copies) = (leader.id(), self.copies(with, Some(leader)));
+        let needed = copies.needed();
+        let (long, short) = if !self.can_count(leader, with.index) {
+            let reaches = format!("{name} reaches {}", self.reached(leader));
+            (format!("{reaches} and needs {needed}"), reaches)
+        } else if copies.is_enough() {
+            let known = self.acknowledged(leader, with.index).counted().len() as u64;
+            let copies = count(known, "copy", "copies");
+            (
+                format!("{name} knows of {copies} and needs {needed}"),
                 format!("{name} knows of {known}"),
-            );
+            )
+        } else {
+            let more = count(copies.missing() as u64, "more copy", "more copies");
+            (format!("{more} needed for a majority"), format!("{needed} needed"))
+        };
+        if with.index == entry.index {
+            return Phrase::new(long, short);
         }
-        let copies = count((needed - held) as u64, "more copy", "more copies");
-        Phrase::new(format!("{together}{copies} needed for a majority"), format!("{needed} needed"))
+        Phrase::new(format!("it waits for #{}: {long}", with.index), short)
     }
 }
 

@@ -3,13 +3,19 @@
 //! The words of an event stand where it is declared, in [`crate::node::event`] and [`crate::cluster::event::fact`];
 //! here its rule is added, and said where that rule is off. [`why`] answers questions about the present, from
 //! [`facts`]; [`causes`] leads from an event to what it came of. For machines, see [`lines`].
+//!
+//! Nothing that explains counts servers itself: it shows a [`crate::node::Tally`] that it gets from [`facts`]. What is
+//! shown is a [`claim`], which the tests judge.
 
 pub mod causes;
+pub mod claim;
+mod counts;
 pub mod facts;
 pub mod fields;
 pub mod lines;
 pub mod reach;
 pub mod spoken;
+pub mod standing;
 pub mod stores;
 pub mod why;
 

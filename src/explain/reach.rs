@@ -1,14 +1,15 @@
 //! Who reaches whom: links that carry messages both ways, between processes that run.
 //!
-//! A link counts as cut where everything sent over it is lost on purpose; held messages may still arrive. Pure
-//! counting: knows majorities, but neither roles nor terms. What is under way already is not looked at: see
-//! [`super::facts`].
+//! A link counts as cut where everything sent over it is lost on purpose; held messages may still arrive. Messages in
+//! flight are not looked at: see [`super::facts`].
 
 use crate::cluster::action::{Link, Traffic};
 use crate::cluster::{ClusterView, NodeView};
 use crate::ids::{NodeId, NodeSet};
 use crate::log::Members;
+use crate::node::{Role, Tally};
 use crate::transport::MessageKind;
+use std::cmp::Reverse;
 
 /// The links at one moment.
 pub struct Reach {
@@ -19,11 +20,12 @@ pub struct Reach {
     up: NodeSet,
     /// The nodes that are up and do not stand still.
     running: NodeSet,
-    /// The servers whose votes and disks count.
-    members: Members,
-    /// For each node in node order, whom it takes for voters, and how many of them for a quorum: less than a majority
-    /// where a rule is off.
-    quorums: Vec<(NodeSet, usize)>,
+    /// The latest configuration, and an empty tally of the server that has it.
+    authority: (Members, Tally),
+    /// For each node in node order, an empty tally of its own; the authority's if it is down or knows no members.
+    tallies: Vec<Tally>,
+    /// The running nodes that lead or may start an election, but for those that have missed a committed change.
+    contenders: NodeSet,
 }
 
 /// What keeps one node from getting an answer of another.
@@ -38,15 +40,32 @@ pub enum Obstacle {
     Lost(NodeId, NodeId),
 }
 
-/// How many a node takes for a quorum: a majority, unless a rule is off.
-pub(crate) fn quorum_of(view: ClusterView<'_>, node: NodeView<'_>) -> usize {
-    node.quorum().unwrap_or_else(|| view.members().majority())
+/// Whether a server has missed a committed membership change, so that it cannot commit anything with its voters.
+fn is_outdated(view: ClusterView<'_>, node: NodeView<'_>) -> bool {
+    let is_ahead = |other: NodeView<'_>| {
+        let (commit, last) = (other.commit_index(), node.log().last());
+        other.log().term_at(commit).is_some_and(|term| (term, commit) > (last.term, last.index))
+            && other.members_at(commit) != node.members()
+    };
+    view.has_changed_members() && view.rules().all_hold() && view.nodes().any(is_ahead)
 }
 
-/// Who counts for a node: its voters, or while it is down those of the cluster.
-pub(crate) fn voters_of(view: ClusterView<'_>, node: NodeView<'_>) -> NodeSet {
-    let own = node.raft().map(|raft| raft.members().voters);
-    own.filter(|voters| !voters.is_empty()).unwrap_or_else(|| view.members().voters)
+/// The server that knows the members best, and its configuration: the leader, or else the one with the best log.
+fn authority(view: ClusterView<'_>) -> (Members, Tally) {
+    let leader = view.leader().and_then(|leader| view.node(leader));
+    let leader = leader.filter(|leader| !is_outdated(view, *leader));
+    // The members of a server that is down are read off its whole log.
+    let members = |node: NodeView<'_>| {
+        if view.has_changed_members() { node.members() } else { view.members() }
+    };
+    let mut nodes: Vec<_> = view.nodes().collect();
+    nodes.sort_by_key(|node| Reverse((node.log().last().term, node.log().last_index())));
+    let mut known = leader.into_iter().chain(nodes).map(|node| (node, members(node)));
+    let Some((node, members)) = known.find(|(_, members)| !members.voters.is_empty()) else {
+        return (view.members(), Tally::under(NodeId(1), view.members(), view.rules()));
+    };
+    let on_disk = || Tally::under(node.id(), members, view.rules());
+    (members, node.raft().map_or_else(on_disk, |raft| raft.tally(NodeSet::EMPTY)))
 }
 
 impl Reach {
@@ -67,28 +86,51 @@ impl Reach {
             let arrives = |to: &NodeId| from == *to || !is_lost(&lost, from, *to);
             whole[from.slot()].iter().filter(arrives).collect()
         });
-        let running = view.nodes().filter(|node| node.is_up() && !node.is_paused());
+        let running = || view.nodes().filter(|node| node.is_up() && !node.is_paused());
+        let contends = |node: &NodeView<'_>| {
+            let raft = node.raft();
+            raft.is_some_and(|raft| raft.role() == Role::Leader || raft.may_campaign().is_ok())
+                && !is_outdated(view, *node)
+        };
+        let authority = authority(view);
+        let tally = |node: NodeView<'_>| {
+            let raft = node.raft().filter(|raft| !raft.members().voters.is_empty());
+            raft.map_or(authority.1, |raft| raft.tally(NodeSet::EMPTY))
+        };
         Self {
             passes: passes.collect(),
             up: view.nodes().filter(|node| node.is_up()).map(NodeView::id).collect(),
-            running: running.map(NodeView::id).collect(),
-            members: view.members(),
-            quorums: view
-                .nodes()
-                .map(|node| (voters_of(view, node), quorum_of(view, node)))
-                .collect(),
+            running: running().map(NodeView::id).collect(),
+            authority,
+            tallies: view.nodes().map(tally).collect(),
+            contenders: running().filter(contends).map(NodeView::id).collect(),
             whole,
         }
     }
 
-    /// How many nodes make a majority.
-    pub fn quorum(&self) -> usize {
-        self.members.majority()
+    /// The latest configuration: the leader's, or else that of the best log.
+    pub(super) fn members(&self) -> Members {
+        self.authority.0
     }
 
-    /// How many a node itself takes for a quorum: a majority, unless a rule is off.
-    pub fn quorum_of(&self, node: NodeId) -> usize {
-        self.quorums.get(node.slot()).map_or_else(|| self.quorum(), |(_, quorum)| *quorum)
+    /// An empty tally of the server that has that configuration.
+    pub(crate) fn authority(&self) -> Tally {
+        self.authority.1
+    }
+
+    /// The voters that a node reaches both ways.
+    pub(super) fn tally(&self, node: NodeId) -> Tally {
+        self.tallies.get(node.slot()).unwrap_or(&self.authority.1).of(self.around(node))
+    }
+
+    /// The same of the best placed node that could lead; empty if there is none.
+    pub(super) fn best(&self) -> Tally {
+        let rank = |tally: &Tally| {
+            let is_latest = tally.voters() == self.authority().voters();
+            Reverse((tally.is_enough(), is_latest, tally.counted().len()))
+        };
+        let tallies = self.contenders.iter().map(|node| self.tally(node));
+        tallies.min_by_key(rank).unwrap_or(self.authority())
     }
 
     /// Whom a node reaches both ways, itself included; nobody where it does not run.
@@ -100,19 +142,12 @@ impl Reach {
         }
     }
 
-    /// Those of them that count for it.
-    pub fn voters_around(&self, node: NodeId) -> NodeSet {
-        let voters = self.quorums.get(node.slot()).map_or(self.members.voters, |(own, _)| *own);
-        self.around(node).and(voters)
-    }
-
-    /// Whether no server reaches a majority.
+    /// Whether no server that could lead reaches a majority of its voters.
     pub fn has_no_quorum(&self) -> bool {
-        let most = self.running.iter().map(|node| self.around(node).and(self.members.voters).len());
-        most.max().unwrap_or(0) < self.quorum()
+        !self.best().is_enough()
     }
 
-    /// Whether the links let through what another sends to a node; both may be down.
+    #[doc(hidden)]
     #[deprecated = "`obstacle` says what keeps it from that"]
     pub fn hears(&self, node: NodeId, other: NodeId) -> bool {
         has(&self.passes, other, node)
@@ -140,29 +175,18 @@ impl Reach {
 
     /// Whether a node reaches both ways as many as it takes for a quorum.
     pub fn has_majority(&self, node: NodeId) -> bool {
-        self.voters_around(node).len() >= self.quorum_of(node)
+        self.tally(node).is_enough()
     }
 
     /// Whether a node's links alone keep it from a majority, whether the others run or not.
     pub fn is_cut_off(&self, node: NodeId) -> bool {
-        self.links(node).and(self.members.voters).len() < self.quorum()
+        !self.tally(node).of(self.links(node)).is_enough()
     }
 
-    /// The most nodes that one node reaches, itself included: with this many a leader could work. They need not reach
-    /// each other; see [`Self::connected`].
-    pub fn largest(&self) -> usize {
-        self.best_placed().map_or(0, |node| self.around(node).len())
-    }
-
-    /// The first of the nodes that reach the most.
-    pub fn best_placed(&self) -> Option<NodeId> {
-        self.running.iter().min_by_key(|node| std::cmp::Reverse(self.around(*node).len()))
-    }
-
-    /// The most running nodes that all reach each other; `None` where the links are too tangled to say quickly.
+    /// The most running voters of the best placed node that all reach each other; `None` where the links are too tangled to say quickly.
     pub fn connected(&self) -> Option<usize> {
         let mut steps = CONNECTED_STEPS_MAX;
-        let size = self.clique(0, self.running, &mut steps);
+        let size = self.clique(0, self.running.and(self.best().voters()), &mut steps);
         (steps > 0).then_some(size)
     }
 

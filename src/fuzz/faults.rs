@@ -16,13 +16,13 @@ table! {
     Loss("loss", Frequency::Strength(30)),
     /// Messages arrive twice by chance, up to 30 percent.
     Repetition("repetition", Frequency::Strength(30)),
-    /// Messages travel up to 10 ticks, each for itself, so they overtake each other.
+    /// Each message takes up to 10 ticks, so they overtake each other.
     Delay("delay", Frequency::Strength(9)),
-    /// A link holds only a few messages; the newest beyond are lost.
+    /// A link holds only a few messages; any further ones are lost.
     Queue("queue", Frequency::Strength(12)),
     /// A disk takes some ticks to sync.
     SlowDisk("slow-disk", Frequency::Strength(6)),
-    /// Loss, repetition, delay or sync change for a while.
+    /// Loss, duplication, delay or sync change for a while.
     Settings("settings", Frequency::Recurring),
     /// A message in flight comes up to 80 ticks later.
     LateMessage("late-message", Frequency::Recurring),
@@ -32,43 +32,43 @@ table! {
     Clog("clog", Frequency::Recurring),
     /// A link loses all messages, or those of a kind, for a while.
     LossyLink("lossy-link", Frequency::Recurring),
-    /// The cluster falls apart: in halves, one alone, a bridge, a ring, or majorities in a ring.
+    /// The network is split: in halves, with one server alone, as a bridge, a ring, or a ring of majorities.
     Partition("partition", Frequency::Recurring),
-    /// A link loses all that goes one way.
+    /// A link is cut in one direction.
     OneWay("one-way", Frequency::Recurring),
-    /// A process ends; what was not synced is gone.
+    /// A server crashes; unsynced writes are lost.
     Crash("crash", Frequency::Recurring),
-    /// A process ends between write and sync.
+    /// A server crashes between write and sync.
     CrashAtSync("crash-at-sync", Frequency::Recurring),
-    /// A process ends before one of its next messages leaves.
+    /// A server crashes before one of its next messages leaves.
     CrashAtSend("crash-at-send", Frequency::Recurring),
-    /// A disk refuses a write, and the process ends.
+    /// A disk refuses a write, and the server stops.
     WriteFails("write-fails", Frequency::Recurring),
-    /// A process ends; part of what was not synced stays, or stays with zeroed sectors.
+    /// A server crashes; part of what was not synced stays, or stays with zeroed sectors.
     Tear("tear", Frequency::Recurring),
-    /// A bit or a sector below what a later mark proves synced is damaged, on a minority of disks.
+    /// A bit or a sector that is known to be synced is damaged, on a minority of disks.
     Rot("rot", Frequency::Recurring),
     /// A clock stops or runs at 0.1 to 10 times the right rate, for a while.
     Clock("clock", Frequency::Recurring),
-    /// A process is paused for a while; then everything that was sent to it arrives.
+    /// A server is paused for a while; then everything that was sent to it arrives.
     Pause("pause", Frequency::Recurring),
     /// A disk stops syncing for a while.
     Stall("stall", Frequency::Recurring),
-    /// Processes end all at once and, some of them, again while they come back.
+    /// All servers crash at once, and some again while they restart.
     CrashLoop("crash-loop", Frequency::Recurring),
     /// An election timer runs out early.
     EarlyElection("early-election", Frequency::Recurring),
     /// The leader is asked to hand its leadership over.
     Transfer("transfer", Frequency::Recurring),
-    /// A client submits to the leader, evenly.
+    /// A client writes to the leader at a steady rate.
     Load("load", Frequency::Clients),
-    /// Clients set, read and delete few keys, at the leader and elsewhere.
+    /// Clients set, read and delete a few keys, at the leader and elsewhere.
     Requests("requests", Frequency::Clients),
-    /// Clients read without an entry of the log, at the leader and elsewhere.
+    /// Clients read without going through the log, at the leader and elsewhere.
     Reads("reads", Frequency::Clients),
     /// Clients number their commands, and send some of them again.
     Retries("retries", Frequency::Clients),
-    /// A server deletes entries that it has applied, all or some, and keeps what they made.
+    /// A server takes a snapshot of some or all of the entries that it has applied.
     Snapshots("snapshots", Frequency::Recurring),
     /// Servers are added, as learners or at once, promoted and removed.
     Members("members", Frequency::Seldom),

@@ -7,17 +7,17 @@ use crate::table::table;
 table! {
     enum Goal, GOALS: [GoalRow] {}
 
-    /// A leader is elected in the core.
+    /// A majority that stays connected elects a leader.
     Leader("L1"),
-    /// A command submitted to it commits on every server of the core.
+    /// A command submitted to the leader is committed on every server of that majority.
     Commits("L2"),
-    /// All logs, stores and terms of the core become equal.
+    /// The servers of a connected majority end up with the same log, store and term.
     Agrees("L3"),
     /// No election happens while the leader is connected to a majority both ways.
     Stays("L4"),
-    /// Traffic in the core falls to heartbeats.
+    /// Once the logs agree, only heartbeats are sent.
     Rests("L5"),
-    /// With no client, what the leader held when it was elected becomes committed.
+    /// Even without clients, a new leader commits the entries that it was elected with.
     Inherits("L6"),
     /// Every request is answered or refused, except at a leader that is cut off from its majority.
     Answers("L7"),

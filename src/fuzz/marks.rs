@@ -6,37 +6,37 @@ use std::ops::AddAssign;
 table! {
     enum Mark, MARKS: [MarkRow] {}
 
-    /// Several candidates of a term, and none won.
+    /// Several candidates stood in one term, and none won.
     SplitVote("split-vote"),
     /// Two candidates with half the votes each, in a cluster of even size.
     EvenTie("even-tie"),
     /// A leader was elected while one of an older term still led.
     TwoLeaders("two-leaders"),
-    /// A leader learned of a newer term from an answer.
+    /// A leader learned of a newer term from a reply.
     LeaderStoppedByReply("leader-stopped-by-reply"),
     /// A server without entries won an election.
     EmptyLogElected("empty-log-elected"),
-    /// A process stood still while two leaders were elected.
+    /// A server was paused while two leaders were elected.
     PausedAcrossElections("paused-across-elections"),
     /// A request for a vote came twice and was granted twice.
     DuplicateVoteAnswered("duplicate-vote-answered"),
     /// A vote came twice and counted once.
     RepeatedVoteIgnored("repeated-vote-ignored"),
-    /// An append of an older term was refused.
+    /// An append from a lower term was refused.
     StaleAppendRefused("stale-append-refused"),
     /// Two or more entries were removed at once.
     SeveralTruncated("several-truncated"),
     /// A leader went back more than five times in a row for a follower.
     ManyBacktracks("many-backtracks"),
-    /// An entry of an older term on a majority's disks waited for a newer one (Figure 8).
+    /// An entry from an older term on a majority's disks waited for a newer one (Figure 8).
     OlderTermOnMajority("older-term-on-majority"),
     /// Two or more entries committed at once.
     SeveralCommitted("several-committed"),
-    /// A process ended between write and sync.
+    /// A server crashed between write and sync.
     CrashBeforeSync("crash-before-sync"),
-    /// A process ended between sync and send, or between two messages.
+    /// A server crashed between sync and send, or between two messages.
     CrashBeforeSend("crash-before-send"),
-    /// A process ended in the very tick in which it had started.
+    /// A server crashed in the very tick in which it had started.
     CrashInRecovery("crash-in-recovery"),
     /// A torn tail was cut off a disk.
     TornTailCut("torn-tail-cut"),
@@ -46,9 +46,9 @@ table! {
     UnknownCommitted("unknown-committed"),
     /// A request with unknown outcome was not.
     UnknownLost("unknown-lost"),
-    /// A client was told "not leader" and who is.
+    /// A client was told "not leader" and who leads.
     RightHint("right-hint"),
-    /// A client was told "not leader" and the wrong one.
+    /// A client was told "not leader" and given the wrong leader.
     WrongHint("wrong-hint"),
     /// A message was lost because its link was full.
     QueueOverflow("queue-overflow"),

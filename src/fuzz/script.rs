@@ -39,7 +39,7 @@ pub fn script(case: &Case, ending: &Ending, title: &str) -> Option<Play> {
             Alarm::Missed(goal) => {
                 let _ = write!(about, " {goal} is missed: {}", goal.row().sentence);
                 instructions.push(Instruction::Note(
-                    "This is how they stand, and nothing gets better.".into(),
+                    "This is the state of the servers, and it no longer improves.".into(),
                 ));
                 instructions.extend(ending.standing.iter().map(stands));
             }

@@ -3,6 +3,7 @@
 //! An entry's payload is kept as the bytes that [`super::wire`] gives it; this file never looks inside a command.
 //! Read [`super::raft_log`] next.
 
+use super::LogPosition;
 use super::ends::{Ends, position};
 use crate::hash::hash_of;
 use crate::ids::{Index, NodeId, Term};
@@ -22,6 +23,12 @@ pub struct Entry<'a> {
     /// The term of the leader that made it.
     pub term: Term,
     pub payload: Payload<'a>,
+}
+
+impl Entry<'_> {
+    pub(crate) fn position(self) -> LogPosition {
+        LogPosition { index: self.index, term: self.term }
+    }
 }
 
 /// What an entry asks for.

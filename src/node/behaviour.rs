@@ -23,6 +23,8 @@ pub(crate) enum Correction {
     LostDiskForgetsMembers,
     /// Entries that a snapshot deletes from memory, with a rule off, are deleted from the disk too.
     DiskFollowsSnapshot,
+    /// A late vote is counted against the voters of its election, whoever votes by now.
+    ElectionKeepsItsVoters,
 }
 
 impl Behaviour {
@@ -47,7 +49,8 @@ impl Behaviour {
             | Correction::TransfersEnd
             | Correction::PromotionWaits
             | Correction::LostDiskForgetsMembers
-            | Correction::DiskFollowsSnapshot => 2,
+            | Correction::DiskFollowsSnapshot
+            | Correction::ElectionKeepsItsVoters => 2,
         };
         self.0 >= since
     }

@@ -12,7 +12,7 @@ use super::rules::RuleName;
 use super::{Departure, Outgoing};
 use crate::hash::{StateHasher, hash_with};
 use crate::ids::NodeId;
-use crate::log::{HardState, Members};
+use crate::log::HardState;
 use crate::transport::Envelope;
 use std::hash::{Hash, Hasher};
 
@@ -116,11 +116,17 @@ impl RaftNode {
         digest.nodes(*leader);
         digest.nodes(votes.iter());
         if !membership.is_first() {
-            let Members { voters, learners } = self.members();
-            digest.nodes(voters.iter());
-            digest.nodes(learners.iter());
+            digest.nodes(self.members().voters.iter());
+            digest.nodes(self.members().learners.iter());
         }
-        if let RoleState::Leader(Leadership { progress, silent, transfer, reads, batch: _ }) = state
+        if let RoleState::Leader(Leadership {
+            progress,
+            silent,
+            transfer,
+            reads,
+            batch: _,
+            election: _,
+        }) = state
         {
             digest.each(progress.iter());
             digest.nodes(transfer.map(|transfer| transfer.to));

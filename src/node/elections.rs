@@ -2,6 +2,7 @@
 //!
 //! The decisions stand in [`super::rules::elections`]; here they are carried out. Read [`super::leader`] next.
 
+use super::behaviour::Correction;
 use super::effects::Effects;
 use super::event::{CampaignCause, Event, VoteDenial, VoteUseless};
 use super::raft_node::{RaftNode, WaitsFor};
@@ -142,8 +143,10 @@ impl RaftNode {
 
     /// Counts a vote of the present campaign, or a late one of a campaign already won.
     pub(super) fn count_vote(&mut self, from: NodeId, effects: &mut Effects) {
-        let (term, needed) = (self.hard.term, self.needed());
-        if !self.counts(from) {
+        let is_past = self.is_leading() && self.has(Correction::ElectionKeepsItsVoters);
+        let election = if is_past { self.election() } else { self.tally(self.votes) };
+        let (term, needed) = (self.hard.term, election.needed());
+        if !(if is_past { election.voters().contains(from) } else { self.counts(from) }) {
             return effects.decided(Event::VoteIgnored { from, term, why: VoteUseless::NoVote });
         }
         let (counted, off) =
@@ -154,7 +157,7 @@ impl RaftNode {
                 self.votes = votes;
                 // More than `votes` only while `votes-counted-once` is off.
                 self.ballots += 1;
-                let members = self.members().voters.len();
+                let members = if is_past { election.voters() } else { self.members().voters }.len();
                 let counted = Event::VoteCounted { from, term, votes, needed, members };
                 effects.decided_without(off, counted);
                 let (has_won, off) =

@@ -15,6 +15,7 @@ use super::rules::membership;
 use super::rules::prevote;
 use super::rules::replication::{self, Refusal};
 use super::settings::APPEND_BYTES_MAX;
+use super::tally::Tally;
 use super::transfer::Transfer;
 use crate::ids::{Index, NodeId, NodeMap, NodeSet, Term};
 use crate::log::{Entries, LogPosition, config::held_by, entry::NOOP, wire::MEMBERS};
@@ -26,6 +27,8 @@ use crate::transport::{AppendEntries, AppendEntriesReply, AppendOutcome, Message
 pub struct Leadership {
     /// Of every member, and of the leader itself: its own match is what its own disk has.
     pub(super) progress: NodeMap<Progress>,
+    /// The votes with which it won.
+    pub(super) election: Box<Tally>,
     /// Ticks since the last heartbeats.
     pub(super) silent: u64,
     pub(super) transfer: Option<Transfer>,
@@ -73,6 +76,7 @@ impl RaftNode {
         });
         self.state = RoleState::Leader(Leadership {
             progress,
+            election: Box::new(self.election()),
             silent: 0,
             transfer: None,
             reads: None,

@@ -205,6 +205,7 @@ mod saves;
 pub mod settings;
 pub mod snapshot;
 pub mod status;
+mod tally;
 pub mod transfer;
 
 pub use behaviour::Behaviour;
@@ -218,3 +219,4 @@ pub use read::ReadProof;
 pub use role::Role;
 pub use rules::{RULES, RuleName, Rules};
 pub use settings::NodeSettings;
+pub use tally::Tally;

@@ -11,8 +11,8 @@ use super::role::RoleState;
 use super::rules::elections::{self, TimerCause};
 use super::rules::prevote::{self, Heard, PrevoteFacts};
 use crate::ids::{NodeId, NodeSet, Term};
-use crate::rng::SeededRng;
-use crate::transport::{Envelope, Message, PreVote, PreVoteReply};
+use crate::rng::{Purpose, SeededRng};
+use crate::transport::{Envelope, Message, PreVote, PreVoteReply, RequestVote};
 
 impl RaftNode {
     /// Wants to lead: asks first where the node is set up so, and else begins an election.
@@ -30,6 +30,24 @@ impl RaftNode {
             effects.rule_off = off;
             self.campaign(why, rng, effects);
         }
+    }
+
+    /// What this node would decide if another one sought its vote now, tried on a copy.
+    pub(crate) fn would_reply_to(&self, other: &Self) -> Option<Event> {
+        let (last, theirs) = (other.log.last(), other.hard.term);
+        let (term, message) = if prevote::asks_first(other.rules, other.settings.prevote) {
+            (theirs, Message::PreVote(PreVote { last }))
+        } else {
+            (
+                elections::campaign_term(other.rules, theirs),
+                Message::RequestVote(RequestVote { last }),
+            )
+        };
+        let (mut effects, mut rng) = (Effects::default(), SeededRng::new(0, Purpose::Timers, 0, 0));
+        let envelope = Envelope { from: other.id, to: self.id, term, message };
+        self.clone().receive(&envelope, &mut rng, &mut effects);
+        let mut events = effects.events.iter().map(|decision| decision.event);
+        events.rfind(|event| event.mentions().0 == Some(other.id))
     }
 
     /// Keeps term and vote, and asks all others about the next term.

@@ -100,7 +100,7 @@ impl Simulation {
         let is_gone = !view.nodes().any(has_it) && !view.flights().any(brings_it);
         is_gone.then(|| {
             format!(
-                "its entry #{index} is in no log any more and was never committed, so {request} was never carried out"
+                "its entry #{index} is no longer in any log and was never committed, so {request} was never carried out"
             )
         })
     }
@@ -153,7 +153,7 @@ impl Simulation {
         Some(if is_known {
             format!("no promise was broken: no client had been told that {was} done")
         } else {
-            format!("it is not known any more what clients had been told of {it}")
+            format!("there is no longer a record of what clients were told about {it}")
         })
     }
 
@@ -168,7 +168,7 @@ impl Simulation {
         let promises = self.promises_of(event)?;
         let Fact::Node(Event::Truncated { from, last, .. }) = event.fact else { return None };
         let entries = entries(from, last);
-        Some(format!("at tick {}, {node} deleted what it had at {entries}: {promises}", event.tick))
+        Some(format!("at tick {}, {node} deleted its {entries}: {promises}", event.tick))
     }
 
     /// What becomes of an entry in whose place another one is committed, and what its client was told.

@@ -186,33 +186,23 @@ impl Simulation {
 
 /// Why no server can become leader, or why the leader can commit nothing, and what helps.
 fn no_leader(facts: &Facts<'_>) -> Option<Surprise> {
-    let (view, reach) = (facts.view, &facts.reach);
-    if !reach.has_no_quorum() || view.nodes().any(|node| may_still_win(facts, node)) {
+    let (view, best) = (facts.view, facts.best_reach());
+    if best.is_enough() || view.nodes().any(|node| may_still_win(facts, node)) {
         return None;
     }
-    let voters = view.members().voters;
-    let most = view.nodes().map(|node| reach.around(node.id()).and(voters).len()).max()?;
-    let count = |is_meant: fn(&NodeView<'_>) -> bool| {
-        view.nodes().filter(|node| voters.contains(node.id()) && is_meant(node)).count()
-    };
-    let remedy = if count(|node| node.is_up() && !node.is_paused()) >= reach.quorum() {
+    let remedy = if best.of(facts.those(|node| node.is_up() && !node.is_paused())).is_enough() {
         Remedy::Heal
-    } else if count(|node| node.is_up()) >= reach.quorum() {
+    } else if best.of(facts.those(NodeView::is_up)).is_enough() {
         Remedy::Resume
     } else {
         Remedy::Restart
     };
-    let what = match facts.leader {
-        Some(leader) => format!(
-            "{} still leads term {}, but it can commit nothing new.",
-            leader.id(),
-            leader.hard_state().term
-        ),
-        None => format!(
-            "No leader is possible: {} of {} servers are up and connected.",
-            most,
-            view.voter_count()
-        ),
+    let what = if let Some(leader) = facts.leader {
+        let (id, term) = (leader.id(), leader.hard_state().term);
+        format!("{id} still leads term {term}, but it can commit nothing new.")
+    } else {
+        let servers = if facts.is_everyone(best) { "servers" } else { "voters" };
+        format!("No leader is possible: {best} {servers} are up and connected.")
     };
     Some(Surprise { what, remedy: Some(remedy) })
 }
@@ -227,16 +217,16 @@ fn may_still_win(facts: &Facts<'_>, node: NodeView<'_>) -> bool {
     });
     let votes: NodeSet =
         node.votes().iter().chain(to_come.map(|flight| flight.envelope.from)).collect();
-    node.role() == Some(Role::Candidate) && votes.len() >= facts.reach.quorum_of(node.id())
+    node.role() == Some(Role::Candidate)
+        && facts.votes(node).is_some_and(|it| it.of(votes).is_enough())
 }
 
 /// A server whose disk is stopped, where a majority needs it: it cannot vote or confirm entries.
 fn no_disk(facts: &Facts<'_>) -> Option<String> {
-    let view = facts.view;
-    let voters = view.nodes().filter(|node| view.members().voters.contains(node.id()));
-    let (write, stand): (Vec<_>, Vec<_>) =
-        voters.filter(|node| node.is_up()).partition(|node| node.syncs());
-    let stuck = stand.first().filter(|_| write.len() < facts.reach.quorum())?.id();
+    let tally = facts.best_reach();
+    let stopped = tally.of(facts.those(|node| node.is_up() && !node.syncs())).counted();
+    let working = tally.of(facts.those(|node| node.is_up() && node.syncs()));
+    let stuck = stopped.iter().next().filter(|_| !working.is_enough())?;
     Some(format!(
         "The disk of {stuck} is stopped, so {stuck} can promise nothing: `sync {stuck} on` helps."
     ))

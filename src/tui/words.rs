@@ -7,16 +7,15 @@ use crate::cluster::action::Request;
 use crate::cluster::event::{self, Fact, Outcome, Refusal, RequestId, UnknownReason};
 use crate::cluster::{NodeView, Stamped};
 use crate::command::Command;
-use crate::explain::why::quorum;
 use crate::explain::{Explained, explain_as};
 use crate::ids::{Index, NodeId};
 use crate::log::codec::DecodeError;
 use crate::log::wire::{decode_command, members_of};
 use crate::log::{Entry, LogPosition, Members, Payload};
-use crate::node::Role;
 use crate::node::event::ReadHold;
 use crate::node::event::words::{Sentence, Wording};
 pub use crate::node::event::words::{actions, count, entries};
+use crate::node::{Role, Tally};
 use crate::play::names::node_word;
 use crate::simulation::{RequestRecord, Simulation};
 use crate::snapshot::Snapshot;
@@ -311,16 +310,14 @@ fn waiting(view: &View<'_>, record: &RequestRecord) -> Span<'static> {
 
 /// `waits: 1 of 2 answers`: voters that still have to say that the leader leads.
 fn read_waits(view: &View<'_>, node: NodeView<'_>, record: &RequestRecord) -> String {
-    let raft = node.raft();
     let place = node.reads().position(|read| read == record.id).unwrap_or_default();
-    match raft.and_then(|raft| raft.read_hold(place)) {
-        Some(ReadHold::Round { round, .. }) => {
-            let answered = raft.map_or(0, |raft| raft.answered_round(round).len());
-            let needed = view.facts.reach.quorum_of(node.id()).saturating_sub(1);
-            format!("waits: {answered} of {needed} answers")
-        }
-        _ => "waits for a commit".to_owned(),
-    }
+    let replies = match node.raft().and_then(|raft| raft.read_hold(place)) {
+        Some(ReadHold::Round { round, .. }) => view.facts.replies(node, round),
+        _ => None,
+    };
+    replies.map(Tally::of_others).map_or("waits for a commit".to_owned(), |replies| {
+        format!("waits: {} of {} replies", replies.counted().len(), replies.needed())
+    })
 }
 
 /// `waits: 1 of 3 copies`: disks that hold the entry, of those it takes.
@@ -328,15 +325,14 @@ fn copies(view: &View<'_>, owner: NodeView<'_>, entry: LogPosition) -> String {
     let is_it = |held: &Entry<'_>| held.term == entry.term;
     let mut logs = std::iter::once(owner).chain(view.cluster.nodes());
     let entry = logs.find_map(|node| node.log().entry(entry.index).filter(is_it));
-    if entry.is_some_and(|entry| view.facts.is_committed(entry)) {
+    let Some(entry) = entry else { return "waits".to_owned() };
+    if view.facts.is_committed(entry) {
         return "committed, not applied yet".to_owned();
     }
-    let held = entry.map_or(0, |entry| quorum::disks(view.cluster, entry).has.len());
-    let counts = view.cluster.leader();
-    let needed =
-        counts.map_or(view.facts.reach.quorum(), |leader| view.facts.reach.quorum_of(leader));
-    if held >= needed {
+    let copies = view.facts.copies(entry, Some(owner).filter(|it| it.role() == Some(Role::Leader)));
+    if copies.is_enough() {
         return "waits for replies".to_owned();
     }
+    let (held, needed) = (copies.counted().len(), copies.needed());
     format!("waits: {held} of {needed} copies")
 }

@@ -154,12 +154,12 @@ pub fn count_vote(s: &mut Server, from: u64, term: u64, votes: NodeSet, needed: 
         s.id
     );
     demand!(
-        s.is_least_majority(needed),
+        needed == s.electors().len() / 2 + 1,
         "s{} takes {needed} of {} for a majority",
         s.id,
-        s.voters.len()
+        s.electors().len()
     );
-    demand!(s.voters.contains(&from), "s{} counts s{from}, which has no vote", s.id);
+    demand!(s.electors().contains(&from), "s{} counts s{from}, which has no vote", s.id);
     if from == s.id {
         demand!(
             disk::has_vote_everywhere(s),
@@ -209,7 +209,7 @@ pub fn vote_ignored(s: &mut Server, from: u64, term: u64, why: VoteUseless) -> V
         VoteUseless::NotCampaigning => {
             packet.term == s.term() && matches!(s.role, Role::Follower | Role::PreCandidate)
         }
-        VoteUseless::NoVote => packet.term == s.term() && granted && !s.voters.contains(&from),
+        VoteUseless::NoVote => packet.term == s.term() && granted && !s.electors().contains(&from),
         VoteUseless::Repeated => packet.term == s.term() && granted && s.votes.contains(&from),
     };
     demand!(
@@ -240,6 +240,7 @@ pub fn become_leader(s: &mut Server, term: u64, votes: NodeSet, last: LogPositio
     );
     is_own_end(s, last)?;
     (s.role, s.leader) = (Role::Leader, Some(s.id));
+    s.electorate = s.voters.clone();
     let end = s.memory.last_index();
     let fresh = || Follower { next: end + 1, ..Follower::default() };
     s.followers = s.peers().map(|peer| (peer, fresh())).collect();

@@ -16,6 +16,7 @@ macro_rules! demand {
 }
 
 mod broken;
+mod claims;
 mod commit;
 mod compare;
 mod disk;

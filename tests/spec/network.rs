@@ -179,6 +179,7 @@ pub fn lose(spec: &mut Spec, number: u64, why: Loss) -> Verdict {
         Loss::Chance | Loss::Rule | Loss::QueueFull | Loss::Dropped => true,
     };
     demand!(is_true, "m{number} is lost ({why:?}), but has no such reason");
+    spec.lost_last = Some((number, packet));
     Ok(())
 }
 

@@ -139,7 +139,10 @@ impl Spec {
     fn of_cluster(&mut self, fact: &Fact) -> Verdict {
         match fact {
             Fact::Copied { original, number } => {
-                let Some(packet) = self.messages.get(&original.0).cloned() else {
+                // A full link can lose the original before its copy is made.
+                let lost = self.lost_last.as_ref().filter(|(lost, _)| *lost == original.0);
+                let known = self.messages.get(&original.0).or(lost.map(|(_, packet)| packet));
+                let Some(packet) = known.cloned() else {
                     return Err(format!("{original} was copied, but is not under way"));
                 };
                 self.messages.insert(number.0, packet);

@@ -261,6 +261,8 @@ pub struct Server {
     pub role: Role,
     pub leader: Option<u64>,
     pub votes: Ids,
+    /// Who could vote when it was elected.
+    pub electorate: Ids,
     pub followers: BTreeMap<u64, Follower>,
     /// How much of its log its own disk is counted for while it leads.
     pub own_match: u64,
@@ -319,6 +321,11 @@ impl Server {
         self.is_majority(count) && !self.is_majority(count.saturating_sub(1))
     }
 
+    /// Whose votes count in its election: a late one counts as it would have in time.
+    pub fn electors(&self) -> &Ids {
+        if self.role == Role::Leader { &self.electorate } else { &self.voters }
+    }
+
     /// The message being heard, which must be from that server and not be settled yet.
     pub fn heard(&self, from: u64) -> Result<Packet, String> {
         let received = self.received.as_ref().filter(|received| !received.settled);
@@ -355,6 +362,7 @@ pub struct Asked {
 pub struct Spec {
     pub servers: BTreeMap<u64, Server>,
     pub messages: BTreeMap<u64, Packet>,
+    pub lost_last: Option<(u64, Packet)>,
     pub cut: BTreeSet<(u64, u64)>,
     /// Servers that were cut from everyone, those that come later included.
     pub isolated: BTreeSet<u64>,

@@ -126,7 +126,8 @@ impl Judge<'_> {
             }
             _ if answer.starts_with("Delete my entry") => self.kept() < last,
             "Append it, and say ok now" => false,
-            "Append it, and say ok once it is committed" => after.log().last_index() > last,
+            "Append it, and say ok once it is committed"
+            | "Append it, and answer once it is committed" => after.log().last_index() > last,
             "Refuse it" => after.log().last_index() == last,
             _ => panic!("nobody can judge `{answer}`"),
         }

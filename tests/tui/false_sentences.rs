@@ -25,6 +25,136 @@ const REPLACED: &str = "cluster 3; set election off; set noop off; elect s1; set
 const LED: &str = "cluster 3; set election off; elect s1; settle; ";
 
 const TABLE: &[Case] = &[
+    // Counts are those of one server at one moment.
+    case(
+        "cluster 1; elect s1; settle; add s2; settle",
+        "why leader s1",
+        &["it won with 1 of 1 votes (s1), and needed 1"],
+        &["of 2"],
+    ),
+    case(
+        "cluster 3; elect s1; settle; learner s4; settle; crash s2 s3",
+        "why nothing",
+        &["s1 reaches 1 of 3 voters (s1), and needs 2"],
+        &["2 of 3"],
+    ),
+    case(
+        "cluster 3; elect s1; settle; learner s4; settle; crash s2 s3",
+        "frame",
+        &["1 of 3 voters NO QUORUM"],
+        &["of 4"],
+    ),
+    case(
+        "cluster 3; elect s1; settle; remove s3; settle; submit x=1",
+        "why commit 3",
+        &["#3 is on 1 of 2 voters' disks (s1)"],
+        &["s3"],
+    ),
+    case(
+        "cluster 3; elect s1; settle; learner s4; settle; break only-voters-count; isolate s2 s3; submit x=1",
+        "frame",
+        &["s1 leads term 1"],
+        &["NO QUORUM", "reaches"],
+    ),
+    case(
+        "cluster 3; set checkquorum on; elect s1; settle; crash s2; tick 6; settle",
+        "why leader s1",
+        &[],
+        &["steps down"],
+    ),
+    case(
+        "cluster 3; set checkquorum on; elect s1; settle; crash s2 s3; tick 6",
+        "why leader s1",
+        &["s1 steps down as leader in 4 ticks"],
+        &[],
+    ),
+    case(
+        "cluster 3; set checkquorum on; break quorum-keeps-leading; elect s1; settle; crash s2 s3; tick 20",
+        "why leader s1",
+        &[],
+        &["steps down"],
+    ),
+    case(
+        "cluster 3; elect s1; settle; remove s3; settle; crash all",
+        "frame",
+        &["0 of 2 voters NO QUORUM"],
+        &[],
+    ),
+    case("tick 19; add s6; tick 9; remove s2", "frame", &["now    0 of 5, needs 3"], &[]),
+    case(
+        "cluster 3; set noop off; elect s1; settle; submit x=1; settle; add s4; deliver s1->s2; deliver s1->s3; crash s1; restart s1; elect s2; settle",
+        "frame",
+        &["4 of 4, needs 3", "It is from term 1"],
+        &["committed once"],
+    ),
+    case(
+        "cluster 3; elect s1; settle; sync s2 off; remove s3; flush",
+        "frame",
+        &["now    1 of 2, needs 2"],
+        &[],
+    ),
+    // A belief is said as a belief.
+    case(
+        "cluster 3; elect s1; settle; remove s3; settle; crash s2; restart s2; elect s2; deliver s2->s1 vote; deliver s1->s2 vote-reply; learner s2 s4",
+        "why r2",
+        &["as far as the leader knows, the previous change, #2, is not committed"],
+        &[],
+    ),
+    case(
+        "cluster 3; elect s1; settle; remove s3; settle; crash s2; restart s2; elect s2; deliver s2->s1 vote; deliver s1->s2 vote-reply; learner s2 s4",
+        "frame",
+        &["#2 is committed, but s2 does not"],
+        &["committed once"],
+    ),
+    case(
+        "cluster 3; set prevote on; elect s1; settle; isolate s1; tick 100; heal; elect s2; deliver s2->s1 prevote",
+        "why refused s1",
+        &["it takes itself for the leader"],
+        &["hears a majority", "hear s1"],
+    ),
+    case(
+        "cluster 3; elect s1; settle; isolate s3; submit x=1; settle; snapshot s1; heal; lose s1->s3 snapshot; heartbeat s1; flush; heartbeat s1; deliver s1->s3",
+        "why m33",
+        &["it has sent s3 a snapshot"],
+        &["snapshot is still in flight"],
+    ),
+    // Learners, snapshots and reads.
+    case(
+        "cluster 3; elect s1; settle; remove s3; settle; snapshot s1; learner s4; tick 3",
+        "why leader s4",
+        &["s4 is joining"],
+        &["removed"],
+    ),
+    case(
+        "cluster 3; elect s1; settle; learner s4; settle",
+        "why wait s4",
+        &["it has no election timer, because it is a learner"],
+        &["timers are off"],
+    ),
+    case(
+        "cluster 3; elect s1; settle; read x as r",
+        "why wait s1",
+        &["r1 is waiting at s1 until a majority confirms in round 1"],
+        &["for clients"],
+    ),
+    case(
+        "cluster 1; elect s1; settle; read x as r",
+        "why r1",
+        &["it needs no other server for a majority"],
+        &["nobody"],
+    ),
+    case(
+        "cluster 3; elect s1; settle; submit x=1; settle; isolate s3; submit x=2; settle; snapshot s1 s2",
+        "events",
+        &["s1 takes a snapshot up to #3", "no longer needs (§7)"],
+        &["diss. 6.3"],
+    ),
+    case(
+        "cluster 5; set election off; elect s1; settle; isolate s5; submit x=1; settle; heal; crash s2; elect s5; flush",
+        "why leader s5",
+        &["needs 3 (§5.2, §5.3)\ns1 s3 s4 refused: s5's log is shorter"],
+        &[],
+    ),
     // 1: what another leader may still change.
     case(
         REPLACED,
@@ -43,7 +173,7 @@ const TABLE: &[Case] = &[
     case(
         "tick 20; submit set x 1; tick 2; crash s2",
         "why commit 2",
-        &["#2 from term 1 is committed", "no server that is up knows it"],
+        &["#2 from term 1 is committed", "no server that is up knows that"],
         &["not committed"],
     ),
     case(
@@ -102,13 +232,13 @@ const TABLE: &[Case] = &[
     case(
         "cluster 5; set election off; set noop off; elect s1; settle; isolate s3; elect s1; elect s2; flush; elect s4; flush; partition s1 s3 | s2 s4 s5",
         "why leader s3",
-        &["s3 can vote for it now, 1 of 5"],
+        &["it could get 1 of 5 votes (s3)"],
         &["s1 s3 can"],
     ),
     case(
         "cluster 3; set election off; elect s2; settle; isolate s2; submit s2 set a 1; submit s2 set b 2; elect s1; deliver s1->s3 vote; deliver s3->s1 vote-reply; partition s1 | s2 s3; elect s3; flush",
         "why refused s2",
-        &["or in a higher term"],
+        &["s2 would refuse: s3's log is shorter"],
         &[],
     ),
     // 8, 9, 10: links, pauses and losses, and what helps.
@@ -147,7 +277,7 @@ const TABLE: &[Case] = &[
     case(
         "cluster 3; set election off; elect s1; deliver s1->s2 vote; drop s2->s1 vote-reply",
         "why leader s1",
-        &["s2 voted for s1, and its answer was lost"],
+        &["s2 voted for s1, but its reply never arrived"],
         &["s2 has not"],
     ),
     case(
@@ -170,15 +300,15 @@ const TABLE: &[Case] = &[
         &["disk is kept", "disk kept"],
     ),
     // 14, 15: a clock of its own.
-    case("clock s2 0", "why leader s2", &["never: its clock is stopped"], &["in 1"]),
+    case("clock s2 0", "why leader s2", &["its clock is stopped"], &["in 1"]),
     case("clock s2 0", "why nothing", &["s3 starts an election"], &["s2 starts"]),
-    case("clock s2 0", "server 2", &["never: its clock"], &["timeout in"]),
+    case("clock s2 0", "server 2", &["its clock is stopped"], &["timeout in"]),
     case("tick 20; clock s3 5; tick 2", "events", &[], &["it heard no leader for 10 ticks;"]),
     // 16, 17: who waits, and who believes what.
     case(
         "LED isolate s1; submit s1 set x 1; elect s2; flush",
         "why nothing",
-        &["1 request waits"],
+        &["1 request is waiting"],
         &["no client"],
     ),
     case("LED crash s1; submit s2 set x 1", "frame", &["s2 refuses x=1"], &["s1 leads"]),

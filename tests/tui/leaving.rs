@@ -78,7 +78,7 @@ fn crash_the_leader(window: &mut TestWindow) -> Option<String> {
     let majority = view.members().voters.len() / 2 + 1;
     let most = view.nodes().map(|node| reached(view, node)).max().expect("there are servers");
     let can_lead = most >= majority;
-    let told = format!("No leader is possible: {most} of {}", view.voter_count());
+    let told = format!("No leader is possible: {most} of {}", view.members().voters.len());
     demand(says(&told) == (!can_lead && view.leader().is_none()), "whether a leader is possible");
     demand(says("still leads term") == (!can_lead && view.leader().is_some()), "a stale leader");
     let tells = says("client was never told") || says("had already left");

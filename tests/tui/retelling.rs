@@ -166,9 +166,9 @@ fn what_was_done_in_a_saved_run_was_not_done_by_who_reads_it() {
             .misses("you or a play")
             .keys("Esc");
     }
-    window.keys("' end Enter / THE RULE Enter").sees("the saved run did this");
+    window.keys("' end Enter / THE RULE Enter").sees("the saved run asked for it");
     window.keys("w").misses("you or a play").keys("Esc");
     // What comes after it was done here, and so was what was done on another path.
-    window.keys("3 P").sees("because you or a play did this");
-    window.keys("PgUp PgUp PgUp 4 P").sees("because you or a play did this");
+    window.keys("3 P").sees("because you or the play asked for it");
+    window.keys("PgUp PgUp PgUp 4 P").sees("because you or the play asked for it");
 }

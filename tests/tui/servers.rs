@@ -70,7 +70,7 @@ fn what_they_did_was_done_by_nobody_here() {
     window.app.follow_servers();
     window.sees("silent").sees("it has written nothing down for some time").misses("you or a play");
     // From here on somebody does it.
-    window.keys("1 P").sees("you or a play did this");
+    window.keys("1 P").sees("you or the play asked for it");
 }
 
 #[test]

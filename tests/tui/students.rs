@@ -32,7 +32,7 @@ fn whoever_asks_about_a_server_that_lost_an_entry_reads_about_that_first() {
         window.sees("no promise was broken: no client had been told that it was done");
         for request in ["r1", "x=5"] {
             window.keys("Esc").line(&format!("why {request}"));
-            window.sees("its entry #2 is in no log any more and was never committed, so r1 was never carried out");
+            window.sees("its entry #2 is no longer in any log and was never committed, so r1 was never carried out");
         }
     }
     // After the next election the server is about something else.
@@ -635,5 +635,5 @@ fn the_keys_that_a_task_names_for_delivering_do_deliver() {
 fn a_new_leader_waits_for_an_entry_of_its_own_term_and_not_for_more_copies_of_an_old_one() {
     let mut window = TestWindow::of(5).sized(180, 50);
     window.keys("1 t s s s s c x=1 Enter s 1 x 2 t s s w");
-    window.sees("waits to commit #2: it is from term 1").sees("#3 is one: 1 of 5 disks hold it");
+    window.sees("waiting to commit #2: it is from term 1").sees("#3 is one: 1 of 5 disks hold it");
 }

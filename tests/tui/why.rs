@@ -101,7 +101,7 @@ fn the_node_and_the_log_cell_of_an_event_are_lit() {
 #[test]
 fn w_answers_about_what_is_selected() {
     let mut window = committed();
-    window.keys("3 w").sees("what does s3 wait for?").sees("follows s1");
+    window.keys("3 w").sees("what is s3 waiting for?").sees("follows s1");
     window.keys("Esc").line("partition s1 s2 | s3 s4 s5").line("submit s1 set y 2").line("tick 3");
     window.keys("1 Right w").sees("why is #3 not committed?");
     window.keys("Esc");
@@ -113,10 +113,7 @@ fn w_answers_about_what_is_selected() {
 fn questions_are_typed_too_and_what_if_is_one_possible_future() {
     let mut window = committed();
     window.line("partition s1 s2 | s3 s4 s5").line("submit s1 set y 2").line("tick 3");
-    window
-        .line("why commit 3")
-        .sees("2 of 5 disks hold it (s1 s2): one more is needed")
-        .sees("key H");
+    window.line("why commit 3").sees("is on 2 of 5 disks (s1 s2), and s1 needs 3").sees("key H");
     window.keys("Esc").line("why leader s3").sees("why is s3 not leader?");
     window.keys("Esc").line("why nothing").sees("why does nothing happen?");
     let hash = window.view().trace_hash();
@@ -181,7 +178,7 @@ fn an_election_begins_because_of_a_timeout_a_hand_or_a_leader() {
     for (width, height) in [(60, 20), (80, 24), (120, 40), (180, 50)] {
         let mut window = TestWindow::of(5).sized(width, height);
         window.line("tick 12").sees("s2 starts an election");
-        window.sees("because its election timer ran out: 12 ticks");
+        window.sees("because its election timer ran out after 12 ticks");
         window.line("elect s1").sees("because you or a play made its election timer run out");
         window.line("settle").line("transfer leader s3").line("until event campaign s3");
         window.sees("s3 starts an election").sees("hands its leadership to it");
@@ -322,7 +319,7 @@ fn whoever_asks_about_a_deleted_entry_hears_what_its_client_had_been_told() {
     // The same of the entry that stands there now.
     window.keys("Esc").line("why commit 2").keys("Esc 1 Right w");
     let told = answers(&window);
-    assert!(told.contains("s1 deleted what it had at #2") && told.contains(kept), "{told}");
+    assert!(told.contains("s1 deleted its #2") && told.contains(kept), "{told}");
 
     let mut window = TestWindow::of(3);
     window.line("break answer-when-committed").line(write).line("tick 9");
@@ -388,7 +385,7 @@ fn why_shows_what_comes_of_an_action_whatever_was_looked_at_before() {
 fn verbs_of_several_servers_are_in_the_plural_whatever_they_end_in() {
     let mut window = quiet().sized(180, 40);
     window.line("elect s1; settle; remove s5; settle").keys("/ voters Enter");
-    window.sees("s2 s3 s4 append #2 from s1 and go by the voters s1 s2 s3 s4");
+    window.sees("s2 s3 s4 append #2 from s1 and now count s1 s2 s3 s4 as the voters");
 }
 
 #[test]

@@ -7,7 +7,7 @@ use super::{Request, Retry, Setting, Traffic};
 use crate::cluster::action::Link;
 use crate::command::{Command, Serial};
 use crate::ids::{Index, NodeId, NodeSet};
-use crate::node::event::words::{Actor, Sentence, Wording, count, nodes, sentence};
+use crate::node::event::words::{Actor, Sentence, Wording, count, nodes, sentence, still_led};
 use crate::node::{ChangeKind, MemberChange, ReadProof};
 use crate::text::short;
 use crate::transport::MessageKind;
@@ -18,7 +18,7 @@ pub(super) use crate::node::event::words::ticks;
 pub fn since(cause: Cause, actor: Actor) -> String {
     match cause {
         Cause::Hand if actor == Actor::RealServers => format!("{} say so", actor.name()),
-        Cause::Hand => format!("{} did this", actor.name()),
+        Cause::Hand => format!("{} asked for it", actor.name()),
         Cause::Tick => "time passed".to_owned(),
         Cause::Message(number) => format!("{number} arrived"),
         Cause::Request(request) => format!("a client sent {request}"),
@@ -80,9 +80,9 @@ pub fn asked_to(what: &Request) -> String {
 
 fn change_of_members(MemberChange { what, node }: MemberChange) -> String {
     match what {
-        ChangeKind::Learner => format!("make {node} a learner"),
-        ChangeKind::Promote => format!("give the learner {node} a vote"),
-        ChangeKind::Add => format!("add the voter {node}"),
+        ChangeKind::Learner => format!("add {node} as a learner"),
+        ChangeKind::Promote => format!("promote {node} to voter"),
+        ChangeKind::Add => format!("add {node} as a voter"),
         ChangeKind::Remove => format!("remove {node}"),
     }
 }
@@ -97,10 +97,10 @@ pub fn answered(id: &str, outcome: &Outcome) -> Sentence {
         Outcome::Ok => answers("ok", "its entry is committed and applied"),
         Outcome::Value(value) => answers(
             &short(value),
-            "it went through the log, after every write that was answered before",
+            "the read went through the log, after every write that was answered before it",
         ),
         Outcome::Absent => {
-            answers("none", "it went through the log, and the store has no such key there")
+            answers("none", "the read went through the log, and the store had no such key")
         }
         Outcome::Refused(why) => {
             let what = match why {
@@ -109,7 +109,7 @@ pub fn answered(id: &str, outcome: &Outcome) -> Sentence {
                 | Refusal::Outdated(_)
                 | Refusal::NoVote(_)
                 | Refusal::Members(_) => format!("refuses {id}"),
-                Refusal::Down => format!("cannot be asked {id}"),
+                Refusal::Down => format!("does not get {id}"),
                 Refusal::NoLeader => format!("{id} is refused"),
             };
             sentence(what, refusal(*why))
@@ -118,28 +118,28 @@ pub fn answered(id: &str, outcome: &Outcome) -> Sentence {
             let value = value.as_ref().map_or("none".to_owned(), |value| short(value));
             let because = match proof {
                 Some(ReadProof { round, answered }) => format!(
-                    "{} answered round {round}, so it still led when it was asked; its store has {}",
-                    nodes(*answered),
+                    "{}; it has applied {}",
+                    still_led(*answered, round.get()),
                     entries_through(*applied)
                 ),
                 None => format!(
-                    "its own store says so, with {}, and no other server was asked whether that is current",
+                    "it has applied {}, and asked no other server whether that is current",
                     entries_through(*applied)
                 ),
             };
             answers(&value, &because)
         }
         Outcome::Repeated(by) => {
-            answers("ok", &format!("#{by} had done it before, so it was not done again"))
+            answers("ok", &format!("#{by} had already carried it out, so it was not applied again"))
         }
         Outcome::Transferred(leader) => {
-            answers("ok", &format!("{leader} leads now, and it follows"))
+            answers("ok", &format!("it now knows {leader} as the leader"))
         }
         Outcome::NotTransferred(why) => sentence(
             format!("cannot say that {id} is done"),
             match why {
-                TransferDoubt::Ended => "it hands over no more".to_owned(),
-                TransferDoubt::OtherLeads(leader) => format!("{leader} leads now"),
+                TransferDoubt::Ended => "it has stopped waiting for the transfer".to_owned(),
+                TransferDoubt::OtherLeads(leader) => format!("it now knows {leader} as the leader"),
                 TransferDoubt::Crashed => "it crashed before it heard of a new leader".to_owned(),
             },
         ),
@@ -157,12 +157,12 @@ pub fn answered(id: &str, outcome: &Outcome) -> Sentence {
     }
 }
 
-/// `what was committed up to #5`, or `nothing yet`.
+/// `the log up to #5`, or `nothing yet`.
 fn entries_through(applied: Index) -> String {
     if applied == Index::ZERO {
         "nothing yet".to_owned()
     } else {
-        format!("what was committed up to #{applied}")
+        format!("the log up to #{applied}")
     }
 }
 
@@ -175,12 +175,12 @@ fn refusal(why: Refusal) -> String {
             "only a leader takes commands, and it knows of no leader".to_owned()
         }
         Refusal::Transferring(to) => {
-            format!("it hands its leadership to {to}, whose log could not catch up otherwise")
+            format!("it is handing over to {to}, which must be able to catch up")
         }
         Refusal::Outdated(last) => format!(
-            "command {last} of this client is done, so it had heard of this one; its entry does nothing"
+            "the client's later command {last} is already done, so this one is outdated and is not applied"
         ),
-        Refusal::NoVote(to) => format!("{to} has no vote, so it cannot lead"),
+        Refusal::NoVote(to) => format!("{to} is not a voter in its log, and so cannot take over"),
         Refusal::Members(why) => why.clause(),
         Refusal::Down => "the server is down".to_owned(),
         Refusal::NoLeader => "there is no leader".to_owned(),
@@ -192,7 +192,9 @@ pub(super) fn repeated(retry: Retry, wording: Wording) -> Sentence {
     let verb = if again { "applies" } else { "does not apply" };
     sentence(
         format!("{verb} {} again", wording.entries(index, index)),
-        format!("it is command {number} of c{client}, and #{done_by} did that one or a later one"),
+        format!(
+            "it is command {number} of c{client}, and #{done_by} already carried out that command or a later one"
+        ),
     )
 }
 
@@ -203,29 +205,29 @@ pub(super) fn crashed(how: CrashKind, since: &str) -> Sentence {
         }
         CrashKind::AtSync => sentence(
             "crashes between a write and its sync",
-            "its memory and the save not yet synced are gone; what was synced before stays",
+            "it loses its memory and the unsynced save, and keeps what was synced",
         ),
         CrashKind::AtSend => sentence(
             "crashes right before a message leaves",
-            "its memory is gone and the message was never sent; what was synced stays",
+            "it loses its memory and the message, and keeps what was synced",
         ),
         CrashKind::Torn { kept: 0 } => {
-            sentence("crashes", "nothing of what was not synced is on its disk")
+            sentence("crashes", "none of its unsynced bytes reached the disk")
         }
         CrashKind::Torn { kept } => sentence(
             "crashes in the middle of a write",
-            format!("{kept} bytes of what was not synced are on its disk, and no more"),
+            format!("only {} reached the disk", count(kept, "unsynced byte", "unsynced bytes")),
         ),
         CrashKind::TornZero => sentence(
             "crashes in the middle of a write",
-            "its last save is on its disk, but sectors of it hold zeros",
+            "its last save is on its disk, but some of its sectors hold zeros",
         ),
         CrashKind::Wiped => sentence(
             "loses its disk",
             "term, vote and log are gone with it, which Raft does not tolerate",
         ),
         CrashKind::DiskFailed => {
-            sentence("stops", "its disk failed, and a server that cannot save may not speak")
+            sentence("stops", "its disk failed, and a server that cannot save must not reply")
         }
     }
 }
@@ -241,12 +243,12 @@ pub(super) fn on_disk(through: Index) -> String {
 pub(super) fn clock(rate: u64) -> String {
     match rate {
         0 => "has its clock stopped".to_owned(),
-        1000 => "has its clock run at its proper rate".to_owned(),
+        1000 => "has its clock set to the normal rate".to_owned(),
         _ => {
             let decimals = format!("{:03}", rate % 1000);
             let decimals = decimals.trim_end_matches('0');
             let point = if decimals.is_empty() { "" } else { "." };
-            format!("has its clock run {}{point}{decimals} times as fast", rate / 1000)
+            format!("has its clock set to {}{point}{decimals} times the normal rate", rate / 1000)
         }
     }
 }
@@ -256,7 +258,10 @@ pub(super) fn armed(armed: ArmedCrash) -> String {
         ArmedCrash::AtSync => "will crash at its next save, written but not synced".to_owned(),
         ArmedCrash::AtSend(1) => "will crash before its next message leaves".to_owned(),
         ArmedCrash::AtSend(nth) => {
-            format!("will crash when {} messages have left, before the next", nth.saturating_sub(1))
+            format!(
+                "will crash after sending {}",
+                count(nth.saturating_sub(1), "more message", "more messages")
+            )
         }
         ArmedCrash::WriteFails => "has a disk that will refuse its next save".to_owned(),
     }
@@ -278,7 +283,7 @@ pub(super) fn healed(heal: Heal) -> String {
         Heal::Everything => "all links are healed".to_owned(),
         Heal::Between(a, b) => format!("the link between {a} and {b} is healed"),
         Heal::OneWay(from, to) => format!("the link from {from} to {to} is healed"),
-        Heal::Node(node) => format!("all links of {node} are healed"),
+        Heal::Node(node) => format!("all of {node}'s links are healed"),
     }
 }
 
@@ -305,14 +310,14 @@ pub(super) fn every_or(traffic: Option<Traffic>, all: &str, one: &str) -> String
 pub(super) fn setting(setting: Setting) -> String {
     match setting {
         Setting::Delay(least, most) if least == most => {
-            format!("messages travel {} from now on", ticks(most))
+            format!("messages take {} from now on", ticks(most))
         }
         Setting::Delay(least, most) => {
-            format!("messages travel {least} to {most} ticks from now on")
+            format!("messages take {least} to {most} ticks from now on")
         }
-        Setting::Loss(percent) => format!("{percent} % of the messages are lost from now on"),
+        Setting::Loss(percent) => format!("{percent} % of messages are lost from now on"),
         Setting::Duplicate(percent) => {
-            format!("{percent} % of the messages arrive twice from now on")
+            format!("{percent} % of messages arrive twice from now on")
         }
         Setting::Burst(requests) => {
             let keys = count(requests, "key", "keys");
@@ -321,10 +326,10 @@ pub(super) fn setting(setting: Setting) -> String {
         Setting::Sync(0) => "disks sync at once from now on".to_owned(),
         Setting::Sync(most) => format!("disks take {} to sync from now on", ticks(most)),
         Setting::Noop(true) => "each new leader appends a no-op from now on".to_owned(),
-        Setting::Noop(false) => "new leaders append no no-op from now on".to_owned(),
+        Setting::Noop(false) => "new leaders no longer append a no-op".to_owned(),
         Setting::Election(Some((least, most))) => {
             format!("election timeouts are {least} to {most} ticks from now on")
         }
-        Setting::Election(None) => "no election timer runs from now on".to_owned(),
+        Setting::Election(None) => "election timers are off from now on".to_owned(),
     }
 }

@@ -14,7 +14,7 @@ use super::{
 };
 use crate::ids::{Index, NodeId, NodeSet, Tick};
 use crate::log::{HardState, LogPosition};
-use crate::node::event::words::{Sentence, Wording, log_end, nodes, sentence};
+use crate::node::event::words::{Sentence, Wording, count, log_end, nodes, sentence};
 use crate::node::{Event, RuleName, SaveNumber};
 use crate::transport::{MessageKind, MessageNumber};
 use serde::Serialize;
@@ -326,22 +326,21 @@ impl Fact {
                 why.clause_by(from, NodeSet::from_iter([to]), wording.actor),
             ),
             Self::Delayed { number, due } => sentence(
-                format!("{number} arrives only at tick {due}"),
+                format!("{number} is delayed until tick {due}"),
                 format!("{since}; it keeps its place in the order of sending"),
             ),
             Self::Written { save, due, .. } => sentence(
                 format!("is writing save {} to its disk", save.0),
                 format!("it is on disk once it is synced, at tick {due} at the earliest"),
             ),
-            Self::Durable { through, .. } => sentence(
-                say::on_disk(through),
-                "a save was synced, and what it wrote survives a crash",
-            ),
+            Self::Durable { through, .. } => {
+                sentence(say::on_disk(through), "a save was synced, and so survives a crash")
+            }
             Self::Asked { request, ref what } => {
                 let whom = if node.is_some() { "" } else { "the leader " };
                 sentence(
                     format!("{whom}is asked to {}", say::asked_to(what)),
-                    format!("a client sent request {request}"),
+                    "a client sent this request",
                 )
                 .and(&format!("({request})"))
             }
@@ -356,7 +355,10 @@ impl Fact {
                 .and(&format!("in term {term}"))
             }
             Self::TailCut { at, bytes } => sentence(
-                format!("cuts {bytes} bytes off its disk's file, from byte {at} on"),
+                format!(
+                    "cuts {} off its log file, from byte {at} on",
+                    count(bytes, "byte", "bytes")
+                ),
                 "the last write was torn; it was never synced, so no promise rests on it",
             ),
             Self::DamageFound { at, ref why } => sentence(
@@ -364,7 +366,10 @@ impl Fact {
                 format!("its disk is damaged at byte {at}: {}", crate::text::visible(why)),
             ),
             Self::Rotted { index, damage, .. } => sentence(
-                format!("has the record of {} damaged on its disk", wording.entries(index, index)),
+                format!(
+                    "now has a damaged record of {} on its disk",
+                    wording.entries(index, index)
+                ),
                 match damage {
                     Damage::Bit => format!("{since}; one bit of it is flipped"),
                     Damage::Zeros => format!("{since}; a sector of it holds zeros"),
@@ -372,28 +377,28 @@ impl Fact {
             ),
             Self::Paused => sentence(
                 "is paused",
-                format!("{since}; it keeps its memory, and what arrives waits"),
+                format!("{since}; it keeps its memory, and messages to it wait"),
             ),
             Self::Resumed => {
-                sentence("is resumed", format!("{since}; it now gets what arrived meanwhile"))
+                sentence("is resumed", format!("{since}; it now gets the messages that waited"))
             }
             Self::ClockSet { thousandths } => sentence(
                 say::clock(thousandths),
-                format!("{since}; Raft needs no clocks that agree"),
+                format!("{since}; Raft does not need clocks to agree"),
             ),
             Self::TimeoutSet { ticks: Some(ticks) } => {
-                sentence(format!("has its election timeouts set to {ticks} ticks"), since)
+                sentence(format!("has its election timeout set to {}", say::ticks(ticks)), since)
             }
             Self::TimeoutSet { ticks: None } => {
                 sentence("draws its election timeouts at random again", since)
             }
             Self::SyncSwitched { on: true } => sentence(
                 "syncs its disk again",
-                format!("{since}; all saves that waited are synced at once"),
+                format!("{since}; all waiting saves are synced at once"),
             ),
             Self::SyncSwitched { on: false } => sentence(
                 "stops syncing its disk",
-                format!("{since}; what it writes does not count until it is synced"),
+                format!("{since}; its writes do not count until they are synced"),
             ),
             Self::CrashArmed(armed) => sentence(say::armed(armed), since),
             Self::WasCut(cut) => sentence(say::cut(cut), say::lost_there(&since)),
@@ -409,33 +414,33 @@ impl Fact {
                 Sentence { brief, ..sentence(what, say::lost_there(&since)) }
             }
             Self::Healed(heal) => {
-                sentence(say::healed(heal), format!("{since}; what was lost meanwhile stays lost"))
+                sentence(say::healed(heal), format!("{since}; messages that were lost stay lost"))
             }
             Self::Held(traffic) => sentence(
                 format!("{} is held", say::messages(traffic)),
                 format!("{since}; it stays in flight until released"),
             ),
             Self::Released(traffic) => sentence(
-                say::every_or(traffic, "no message is held any more", "is held no more"),
-                format!("{since}; what is due arrives"),
+                say::every_or(traffic, "all held messages are released", "is released"),
+                format!("{since}; those that are due arrive now"),
             ),
             Self::Losing(traffic) => sentence(
                 format!("{} is lost from now on", say::messages(traffic)),
-                format!("{since}; what is in flight already is not touched"),
+                format!("{since}; those already in flight are not affected"),
             ),
             Self::Keeping(traffic) => sentence(
-                say::every_or(traffic, "no message is dropped any more", "is no longer dropped"),
-                format!("{since}; what was lost stays lost"),
+                say::every_or(traffic, "messages are no longer dropped", "is no longer dropped"),
+                format!("{since}; messages that were lost stay lost"),
             ),
             Self::Set(setting) => sentence(say::setting(setting), since),
             Self::LoadSet { every: Some(every) } => {
                 sentence(format!("a client writes every {}", say::ticks(every)), since)
             }
-            Self::LoadSet { every: None } => sentence("the client stops writing by itself", since),
+            Self::LoadSet { every: None } => sentence("the client of `load` stops writing", since),
             Self::Repeated(retry) => say::repeated(retry, wording),
             Self::ServerStarted => sentence(
-                "is started, a new server",
-                format!("{since}; it does nothing until a leader speaks to it"),
+                "starts as a new server",
+                format!("{since}; it does nothing until a leader contacts it"),
             )
             .and("with an empty disk"),
             Self::RuleSet { rule, in_force } => sentence(

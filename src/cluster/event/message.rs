@@ -126,7 +126,9 @@ impl MessageSummary {
     pub fn says(&self) -> String {
         match *self {
             Self::Vote(last) | Self::PreVote(last) => log_end(last),
-            Self::VoteInTransfer(last) => format!("the leader wants it to win; {}", log_end(last)),
+            Self::VoteInTransfer(last) => {
+                format!("the leader is handing over to it; {}", log_end(last))
+            }
             Self::VoteReply(granted) | Self::PreVoteReply { granted, .. } => {
                 if granted { "yes" } else { "no" }.to_owned()
             }
@@ -138,13 +140,13 @@ impl MessageSummary {
                 format!("{which} {}, {} committed", after(prev), up_to(commit))
             }
             Self::AppendReply { outcome: AppendOutcome::Accepted { match_index }, .. } => {
-                format!("{} agreed", up_to(match_index))
+                format!("{} acknowledged", up_to(match_index))
             }
             Self::AppendReply { prev, outcome: AppendOutcome::Refused { .. } } => {
                 format!("#{prev} does not match")
             }
-            Self::Snapshot(last) => format!("what the entries up to #{} have made", last.index),
-            Self::SnapshotReply(match_index) => format!("{} agreed", up_to(match_index)),
+            Self::Snapshot(last) => format!("the state up to #{}", last.index),
+            Self::SnapshotReply(match_index) => format!("{} acknowledged", up_to(match_index)),
             Self::TimeoutNow => "start an election".to_owned(),
             Self::RoundHeartbeat { prev, commit, round } => {
                 format!("round {round}, {}", Self::Append { prev, count: 0, commit }.says())

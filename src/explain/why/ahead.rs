@@ -2,16 +2,18 @@
 //!
 //! So an answer recommends only what leads to what it promises, whichever rules are on. What is wanted is an event.
 
-use super::Next;
+use super::Look;
 use crate::cluster::action::{
     Asked, Heal, MessageAction, MessageChoice, NetworkAction, NodeAction, Nodes, Pick, Request,
 };
 use crate::cluster::event::Fact;
 use crate::cluster::{Action, ClusterView, Happenings, NodeView, Stamped};
+use crate::explain::claim::Claim;
 use crate::explain::explain;
 use crate::ids::NodeId;
+use crate::node::event::EventKind;
 use crate::node::event::words::ticks;
-use crate::node::{Event, MemberChange, Role, RuleName};
+use crate::node::{MemberChange, Role, RuleName};
 use crate::transport::MessageNumber;
 use std::cell::Cell;
 
@@ -47,13 +49,17 @@ pub(crate) struct Ahead<'a> {
     view: ClusterView<'a>,
     /// What is left of [`WORK_MAX`].
     work: Cell<u64>,
+    /// How many ticks the last look ahead covered.
+    pub(crate) seen: Cell<u64>,
 }
 
 impl Coming {
-    /// `s1 commits #2 in 3 ticks`.
-    pub(crate) fn told(&self) -> String {
-        let what = explain(&self.event).sentence();
-        match self.after {
+    /// `s1 commits #2 in 3 ticks`, as what follows these statements.
+    pub(crate) fn promised(&self, look: &Look<'_>, statements: &str) -> String {
+        let (what, after) = (explain(&self.event).sentence(), self.after);
+        let statements = statements.to_owned();
+        look.facts.claim(|| Claim::Happens { statements, after, sentence: what.clone() });
+        match after {
             0 => format!("{what} at once"),
             after => format!("{what} in {}", ticks(after)),
         }
@@ -132,23 +138,18 @@ impl Deed {
 
 impl<'a> Ahead<'a> {
     pub(crate) fn of(view: ClusterView<'a>) -> Self {
-        Self { view, work: Cell::new(WORK_MAX) }
-    }
-
-    /// What is wanted, if it comes by itself: time passes, and nobody does anything.
-    pub(crate) fn by_itself(&self, wanted: Wanted<'_>) -> Option<Coming> {
-        self.after(&[], wanted)
+        Self { view, work: Cell::new(WORK_MAX), seen: Cell::new(0) }
     }
 
     /// What leads to what is wanted: time alone, what is proposed if that is faster, or else the end of faults, one or
     /// as many as it takes.
-    pub(crate) fn advice(&self, proposed: &[Deed], wanted: Wanted<'_>) -> Vec<Next> {
+    pub(crate) fn advice(&self, proposed: &[Deed], wanted: Wanted<'_>) -> Vec<(String, Coming)> {
         let alone = self.after(&[], wanted);
         let latest = alone.as_ref().map_or(u64::MAX, |coming| coming.after);
-        let mut advice: Vec<_> = alone.iter().map(|coming| next(&[], coming)).collect();
+        let mut advice: Vec<_> = alone.into_iter().map(|coming| next(&[], coming)).collect();
         let single = |deed: &Deed| {
             let coming = self.within(latest.checked_sub(1)?, &[deed], wanted)?;
-            Some(next(&[deed], &coming))
+            Some(next(&[deed], coming))
         };
         advice.extend(proposed.iter().filter_map(single).take(ADVICE_MAX));
         if !advice.is_empty() {
@@ -164,7 +165,7 @@ impl<'a> Ahead<'a> {
     }
 
     /// As few of these as still lead to what is wanted, if all of them do.
-    fn fewest(&self, mut deeds: Vec<&Deed>, wanted: Wanted<'_>) -> Option<Next> {
+    fn fewest(&self, mut deeds: Vec<&Deed>, wanted: Wanted<'_>) -> Option<(String, Coming)> {
         let mut coming = self.after(&deeds, wanted)?;
         for place in (0..deeds.len()).rev() {
             let mut fewer = deeds.clone();
@@ -173,7 +174,7 @@ impl<'a> Ahead<'a> {
                 (deeds, coming) = (fewer, sooner_or_later);
             }
         }
-        Some(next(&deeds, &coming))
+        Some(next(&deeds, coming))
     }
 
     /// The first event that is wanted, once these things are done and time passes.
@@ -198,6 +199,7 @@ impl<'a> Ahead<'a> {
             let spent = view.work() - done;
             if found.is_some() || view.now() >= last || spent >= self.work.get() {
                 self.work.set(self.work.get().saturating_sub(spent));
+                self.seen.set(view.now().0 - now.0);
                 let event = happened.events.swap_remove(found?);
                 return Some(Coming { after: event.tick.0 - now.0, event });
             }
@@ -215,15 +217,22 @@ impl<'a> Ahead<'a> {
     }
 }
 
-fn next(deeds: &[&Deed], coming: &Coming) -> Next {
+fn next(deeds: &[&Deed], coming: Coming) -> (String, Coming) {
     let statements: Vec<_> = deeds.iter().map(|deed| &*deed.statement).collect();
     let statement = if deeds.is_empty() { "tick".to_owned() } else { statements.join("; ") };
-    Next { statement, so: coming.told() }
+    (statement, coming)
 }
 
-/// Whether a server wins an election: this one, or any.
-pub(crate) fn leads(event: &Stamped, node: Option<NodeId>) -> bool {
-    matches!(event.fact, Fact::Node(Event::Leader { .. })) && (node.is_none() || event.node == node)
+/// Wants an event of this kind: at this server, or at any.
+pub(crate) fn does(
+    node: impl Into<Option<NodeId>>,
+    kind: EventKind,
+) -> impl Fn(&Stamped, ClusterView<'_>) -> bool {
+    let node = node.into();
+    move |event, _| {
+        matches!(event.fact, Fact::Node(decided) if EventKind::from(decided) == kind)
+            && (node.is_none() || event.node == node)
+    }
 }
 
 /// The servers that can start an election now, the most up-to-date log first.

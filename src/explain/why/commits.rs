@@ -3,19 +3,21 @@
 //! For every copy that is missing there is one sentence. What is counted is what the disks hold; where the leader does
 //! not know of it yet, that is said too.
 
-use super::ahead::{Deed, electable, leads};
-use super::quorum::{acknowledgement, append_in_flight, disks};
+use super::ahead::{Deed, does, electable};
+use super::messages::in_flight;
 use super::{Answer, Look};
 use crate::cluster::event::{Fact, Stamped};
 use crate::cluster::{ClusterView, NodeView};
+use crate::explain::claim::Claim;
 use crate::explain::explain;
-use crate::explain::facts::Open;
+use crate::explain::facts::{Open, acknowledges};
 use crate::ids::{Index, NodeId};
 use crate::log::Entry;
 use crate::node::Event;
-use crate::node::event::CommitCause;
 use crate::node::event::words::{count, nodes};
+use crate::node::event::{CommitCause, EventKind};
 use crate::node::rules::RuleName;
+use crate::transport::Message;
 
 pub(super) fn answer(look: &Look<'_>, index: Index, of: Option<NodeId>) -> Answer {
     let mut answer = Answer::to(format!("why is #{index} not committed?"));
@@ -27,45 +29,43 @@ pub(super) fn answer(look: &Look<'_>, index: Index, of: Option<NodeId>) -> Answe
         committed(look, entry, &mut answer);
         return answer;
     }
-    let Entry { term, .. } = entry;
+    let own = format!("{}'s #{index} is from term {}", owner.id(), entry.term);
     match look.facts.open(entry) {
-        Open::OtherCommitted(other) => {
-            answer.by_rule(
-                RuleName::ConflictReplaced,
-                format!(
-                    "a different #{index}, from term {}, is committed. {}'s is from term {term}",
-                    other.term,
-                    owner.id()
-                ),
-            );
+        Open::OtherCommitted(Entry { term, .. }) => {
+            let text = format!("{own}, but a different #{index}, from term {term}, is committed");
+            answer.by_rule(RuleName::ConflictReplaced, text);
             return answer;
         }
         Open::OtherCovered => {
-            answer.by_rule(
-                RuleName::SnapshotReplacesConflict,
-                format!(
-                    "a different #{index} is committed, and only snapshots have it. {}'s is from term {term}",
-                    owner.id()
-                ),
-            );
+            let text =
+                format!("{own}, but a different #{index} is committed, and is in a snapshot");
+            answer.by_rule(RuleName::SnapshotReplacesConflict, text);
             return answer;
         }
-        Open::NoLeader => without_leader(look, entry, &mut answer),
-        Open::LeftBehind(leader) => left_behind(look, leader, &mut answer),
+        Open::NoLeader => {
+            let copies = look.facts.listed(look.facts.copies(entry, None), "disks");
+            let on = format!("#{index} from term {} is on {copies}", entry.term);
+            answer.because(format!("{on}, but only a leader commits, and there is none"));
+            no_majority(look, answer.missing("a leader"));
+        }
+        Open::LeftBehind(leader) => {
+            let (id, term) = (leader.id(), leader.hard_state().term);
+            let higher = look.facts.listed(look.facts.in_higher_term(leader), "servers");
+            let text = format!("{id} leads term {term}, but a higher term has reached {higher}");
+            answer.by_rule(
+                RuleName::StaleTermRefused,
+                format!("{text}, which will reject its appends"),
+            );
+        }
         Open::NotOnLeader { leader, theirs } => {
             let (name, leads) = (leader.id(), leader.hard_state().term);
             let has = match theirs {
                 Some(other) => format!("has #{index} from term {}", other.term),
                 None => format!("has no #{index}"),
             };
-            answer.by_rule(
-                RuleName::ConflictReplaced,
-                format!(
-                    "#{index} on {} is from term {term}, but {name} leads term {leads} and {has}: {}",
-                    owner.id(),
-                    look.facts.replaced(owner, leader, theirs)
-                ),
-            );
+            let then = look.facts.replaced(owner, leader, theirs);
+            let text = format!("{own}, but {name} leads term {leads} and {has}: {then}");
+            answer.by_rule(RuleName::ConflictReplaced, text);
         }
         Open::OldTerm(leader) => older_term(look, leader, entry, &mut answer),
         Open::Counting { leader, with } => counting(look, leader, (entry, with), &mut answer),
@@ -82,7 +82,7 @@ fn advise(look: &Look<'_>, entry: Entry<'_>, answer: &mut Answer) {
     };
     let commits = |event: &Stamped, view: ClusterView<'_>| is_commit(event, view, entry);
     if !answer.advise(look, &proposed, &commits) && look.facts.leader.is_none() {
-        answer.advise(look, &proposed, &|event, _| leads(event, None));
+        answer.advise(look, &proposed, &does(None, EventKind::Leader));
     }
 }
 
@@ -101,12 +101,14 @@ fn entry<'a>(
     of: Option<NodeId>,
 ) -> Option<(NodeView<'a>, Entry<'a>)> {
     let (view, committed) = (look.facts.view, look.facts.committed_entry(index));
-    let has = |node: &NodeView<'_>| node.log().term_at(index).is_some();
+    let has = |node: &NodeView<'_>| node.log().entry(index).is_some();
     let is_committed = |node: &NodeView<'_>| node.log().entry(index) == committed;
-    let found = of
-        .and_then(|node| view.node(node))
+    let covers = |node: &NodeView<'_>| node.log().base().index >= index;
+    let named = of.and_then(|node| view.node(node));
+    let found = named
         .filter(has)
-        .or_else(|| view.nodes().filter(has).find(is_committed))
+        .or_else(|| view.nodes().find(|node| committed.is_some() && is_committed(node)))
+        .or_else(|| view.nodes().find(covers))
         .or_else(|| look.facts.leader.filter(has))
         .or_else(|| view.nodes().filter(has).max_by_key(|node| node.log().last().term))?;
     Some((found, found.log().entry(index)?))
@@ -147,12 +149,8 @@ fn no_entry(look: &Look<'_>, index: Index, of: Option<NodeId>, mut answer: Answe
 fn committed(look: &Look<'_>, entry: Entry<'_>, answer: &mut Answer) {
     let Entry { index, term, .. } = entry;
     let view = look.facts.view;
-    let held = look.facts.held(entry);
-    answer.because(format!(
-        "#{index} from term {term} is committed, and on {} disks ({})",
-        look.of_all(held.len()),
-        nodes(held)
-    ));
+    let copies = look.facts.listed(look.facts.copies(entry, None), "disks");
+    answer.because(format!("#{index} from term {term} is committed, and is on {copies}"));
     // The count that committed it, if it is remembered: a rule may have been off.
     let counted = |event: &Stamped| {
         matches!(event.fact, Fact::Node(Event::Commit { by: CommitCause::Counted { .. }, .. }))
@@ -166,9 +164,9 @@ fn committed(look: &Look<'_>, entry: Entry<'_>, answer: &mut Answer) {
     }
     let known = look.facts.know_commit_of(entry);
     answer.because(match known.len() {
-        0 => "no server that is up knows it".to_owned(),
-        1 => format!("{} knows it", nodes(known)),
-        _ => format!("{} know it", nodes(known)),
+        0 => "no server that is up knows that".to_owned(),
+        1 => format!("{} knows that", nodes(known)),
+        _ => format!("{} know that", nodes(known)),
     });
     if known.is_empty() {
         let proposed =
@@ -177,59 +175,39 @@ fn committed(look: &Look<'_>, entry: Entry<'_>, answer: &mut Answer) {
     }
 }
 
-fn without_leader(look: &Look<'_>, entry: Entry<'_>, answer: &mut Answer) {
-    let Entry { index, term, .. } = entry;
-    let held = disks(look.facts.view, entry).has;
-    answer
-        .because(format!(
-            "#{index} from term {term} is on {} disks ({}), but only a leader commits, and there is none",
-            look.of_all(held.len()),
-            nodes(held)
-        ))
-        .missing("a leader");
-    no_majority(look, answer);
-}
-
 /// Says where no server reaches a majority.
 pub(super) fn no_majority(look: &Look<'_>, answer: &mut Answer) {
-    let (most, needed) = (look.facts.reach.largest(), look.facts.reach.quorum());
-    if look.facts.reach.has_no_quorum() {
-        let text = format!(
-            "no server reaches more than {}, and a majority is {needed}",
-            look.of_all(most)
-        );
-        answer.by_rule(RuleName::Majority, text);
+    let best = look.facts.best_reach();
+    if best.is_enough() {
+        return;
     }
-}
-
-fn left_behind(look: &Look<'_>, leader: NodeView<'_>, answer: &mut Answer) {
-    let (id, term) = (leader.id(), leader.hard_state().term);
-    let higher = look.facts.view.nodes().filter(|node| node.hard_state().term > term);
-    answer.by_rule(
-        RuleName::StaleTermRefused,
-        format!(
-            "{id} leads term {term}, but {} are in a higher term and take nothing from it",
-            nodes(higher.map(NodeView::id).collect())
-        ),
-    );
+    let text = match (best.counted().is_empty(), look.facts.is_everyone(best)) {
+        (true, _) => "no server that could lead reaches a voter".to_owned(),
+        (_, true) => {
+            format!("no server reaches more than {best}, and a leader needs {}", best.needed())
+        }
+        (_, false) => {
+            let (id, reached) = (best.server(), look.facts.listed(best, "servers"));
+            let needs = format!("{id} reaches {reached}, and needs {}", best.needed());
+            format!("no server that could lead reaches a majority: {needs}")
+        }
+    };
+    answer.by_rule(RuleName::Majority, text);
 }
 
 /// The leader has it, and nothing from its own term after it.
 fn older_term(look: &Look<'_>, leader: NodeView<'_>, entry: Entry<'_>, answer: &mut Answer) {
     let Entry { index, term, .. } = entry;
     let (id, current) = (leader.id(), leader.hard_state().term);
-    let quorum = disks(look.facts.view, entry);
-    let enough = if quorum.missing() == 0 { ", a majority" } else { "" };
-    answer
-        .by_rule(
-            RuleName::CommitOwnTermOnly,
-            format!(
-                "{} disks hold #{index}{enough} ({}), but it is from term {term}, and {id} leads term {current}: it counts only copies of entries from its own term",
-                look.of_all(quorum.has.len()),
-                nodes(quorum.has)
-            ),
-        )
-        .missing(format!("an entry from term {current} after it, on {} disks", quorum.needed));
+    let copies = look.facts.copies(entry, Some(leader));
+    let (on, enough) =
+        (look.facts.listed(copies, "disks"), if copies.is_enough() { ", a majority" } else { "" });
+    let text = format!(
+        "#{index} is on {on}{enough}, but it is from term {term}, and {id} leads term {current}: a leader counts copies only of entries from its own term"
+    );
+    let needed = count(copies.needed() as u64, "disk", "disks");
+    answer.by_rule(RuleName::CommitOwnTermOnly, text);
+    answer.missing(format!("an entry from term {current} after it, on {needed}"));
 }
 
 /// The leader counts copies of the entry, or of one after it from its own term: who has one, and does it know?
@@ -240,32 +218,26 @@ fn counting(
     answer: &mut Answer,
 ) {
     let (id, current) = (leader.id(), leader.hard_state().term);
-    if with.index > entry.index {
-        answer.by_rule(
-            RuleName::CommitOwnTermOnly,
-            format!(
-                "#{} is from term {}, and {id} leads term {current}: it commits #{} together with #{}, its own",
-                entry.index, entry.term, entry.index, with.index
-            ),
-        );
+    let (index, own) = (entry.index, with.index);
+    if own > index {
+        let old = format!("#{index} is from term {}, and {id} leads term {current}", entry.term);
+        let text = format!("{old}: it can commit #{index} only together with its own #{own}");
+        answer.by_rule(RuleName::CommitOwnTermOnly, text);
     }
-    let what = if with.index > entry.index { format!("#{}", with.index) } else { "it".to_owned() };
-    let quorum = disks(look.facts.view, with);
-    let have =
-        format!("{} disks hold {what} ({})", look.of_all(quorum.has.len()), nodes(quorum.has));
-    let missing = quorum.missing() as u64;
-    if missing > 0 {
-        let more = if missing == 1 { "one more is" } else { &format!("{missing} more are") };
-        answer.by_rule(RuleName::Majority, format!("{have}: {more} needed"));
-        let copies = count(missing, "more copy", "more copies");
-        answer.missing(format!("{copies}: {} are enough", quorum.needed));
-    } else {
-        let text = format!("{have}, enough, but {id} does not know of all of them yet");
+    let (copies, known) =
+        (look.facts.copies(with, Some(leader)), look.facts.acknowledged(leader, own));
+    let (on, needed) =
+        (format!("#{own} is on {}", look.facts.listed(copies, "disks")), copies.needed());
+    if copies.is_enough() {
+        let text = format!("{on}, which is enough, but {id} knows of {known} so far");
         answer.by_rule(RuleName::Majority, text);
+    } else {
+        answer.by_rule(RuleName::Majority, format!("{on}, and {id} needs {needed}"));
+        answer.missing(count(copies.missing() as u64, "more copy", "more copies"));
     }
-    for node in look.facts.view.nodes().filter(|node| leader.match_index(node.id()) < with.index) {
-        let why = not_counted(look, leader, node, with);
-        answer.because(why);
+    for node in known.uncounted().iter().filter_map(|voter| look.facts.view.node(voter)) {
+        look.facts.claim(|| Claim::LacksCopy { leader: id, voter: node.id(), index: own });
+        answer.because(not_counted(look, leader, node, with));
     }
 }
 
@@ -278,45 +250,48 @@ fn not_counted(
 ) -> String {
     let (from, to, index) = (leader.id(), node.id(), entry.index);
     let holds = |rule| look.facts.view.rules().holds(rule);
-    let has_it = node.log().entry(index) == Some(entry);
+    let (has_it, term) = (node.log().entry(index) == Some(entry), leader.hard_state().term);
     if has_it && node.is_up() && index > node.durable_index() {
-        let disk =
-            if node.syncs() { "waits for its disk" } else { "has a disk that does not sync" };
-        return format!("{to} has it in memory and {disk}");
+        let disk = if node.syncs() { "has not synced it yet" } else { "does not sync" };
+        return format!("{to} has it in memory, but its disk {disk}");
     }
-    if has_it && let Some(message) = acknowledgement(look, leader, (to, index)) {
-        return format!("{to} has it; its answer {message}");
+    let reply = || in_flight(look, (to, from), |of, it| of == term && acknowledges(it, index));
+    if has_it && let Some(message) = reply() {
+        return format!("{to} has it: {message}");
     }
     if let Some(why) = look.facts.out_of_reach(from, to) {
         return why;
     }
     if has_it {
-        return format!("{to} has it, and {from} does not know that yet");
+        return format!("{to} has it, but {from} does not know that yet");
     }
-    if let Some(message) = append_in_flight(look, leader, (to, index)) {
+    if node.hard_state().term > term && holds(RuleName::StaleTermRefused) {
+        return format!("{to} is in term {}, and rejects {from}'s appends", node.hard_state().term);
+    }
+    let brings = |message: &Message| {
+        matches!(message, Message::AppendEntries(append)
+            if append.entries.first_index().is_some_and(|first| first <= index)
+                && append.entries.last_index().is_some_and(|last| index <= last))
+    };
+    if let Some(message) = in_flight(look, (from, to), |of, it| of == term && brings(it)) {
         return format!("{to}: {message}");
     }
-    match leader.progress(to) {
-        Some(progress) if progress.is_probing() && !holds(RuleName::NextBacksOff) => format!(
-            "{to}: {from} sends #{} again and again, because next-backs-off is off",
-            progress.next_index
-        ),
-        Some(progress) if progress.is_probing() => format!(
-            "{to}: {from} looks for the place where the logs match, nextIndex is {}",
-            progress.next_index
-        ),
-        Some(progress) if progress.installing().is_some() => {
-            let last = progress.installing().unwrap_or_default().index;
-            format!(
-                "{to}: it needs entries that {from} has deleted, and gets a snapshot up to #{last} first"
-            )
-        }
-        Some(progress) if progress.unanswered() > 0 => {
-            let appends = count(progress.unanswered(), "append", "appends");
-            let again =
-                if holds(RuleName::AppendsRetried) { "" } else { "; appends-retried is off" };
-            format!("{to}: {from} has sent {appends} that are not answered{again}")
-        }
-        _ => format!("{to}: {from} has not sent it yet"),
+    let Some(progress) = leader.progress(to) else { return format!("{to} does not have it") };
+    let next = progress.next_index;
+    let again = if holds(RuleName::AppendsRetried) { "" } else { "; appends-retried is off" };
+    if let Some(last) = progress.installing() {
+        format!(
+            "{from} has sent {to} a snapshot up to #{}, and has had no reply{again}",
+            last.index
+        )
+    } else if progress.is_probing() && !holds(RuleName::NextBacksOff) {
+        format!("{from} sends {to} #{next} again and again, because next-backs-off is off")
+    } else if progress.is_probing() {
+        format!("{from} is looking for the place where {to}'s log matches: nextIndex is {next}")
+    } else if progress.unanswered() > 0 {
+        let appends = count(progress.unanswered(), "append", "appends");
+        format!("{from} has sent {to} {appends} without a reply{again}")
+    } else {
+        format!("{to} does not have it, and {from}'s nextIndex for it is {next}")
     }
 }

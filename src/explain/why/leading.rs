@@ -1,401 +1,276 @@
 //! Why a server does not lead: its election timer has not run out, votes are missing, or it does not run.
 //!
 //! Where it does lead, the answer says by which votes, and whether that is of any use. Who would vote for it is asked
-//! of the rules themselves, as they are now.
+//! of copies of the servers themselves.
 
-use super::ahead::{Deed, electable, leads as wins};
-use super::quorum::{in_flight, votes};
-use super::{Answer, Look, no_such_node};
-use crate::cluster::event::{Fact, Stamped};
-use crate::cluster::{ClusterView, NodeView};
+use super::ahead::{Deed, does, electable};
+use super::messages::in_flight;
+use super::{Answer, Look};
+use crate::cluster::NodeView;
+use crate::cluster::event::Fact;
+use crate::explain::claim::Claim;
 use crate::explain::explain;
+use crate::explain::standing::{Membership, Timer};
 use crate::ids::{NodeId, NodeSet, Term};
 use crate::log::HardState;
-use crate::node::event::words::{count, nodes, place, ticks};
-use crate::node::event::{CampaignDenial, VoteDenial};
-use crate::node::rules::RuleName;
-use crate::node::rules::elections::{VoteFacts, campaign_term, grant_vote, vote_in_new_term};
-use crate::node::rules::prevote::{self, Heard, ignores_requests};
-use crate::node::{ChangeKind, Event, MemberChange, RaftNode, Role};
-use crate::transport::Message;
+use crate::node::event::words::{Wording, count};
+use crate::node::event::{EventKind, VoteDenial};
+use crate::node::{ChangeKind, Event, MemberChange, Role, RuleName, Tally};
+use crate::transport::{Message, MessageKind};
 
-pub(super) fn answer(look: &Look<'_>, id: NodeId) -> Answer {
-    let mut answer = Answer::to(format!("why is {id} not leader?"));
-    let Some(node) = look.facts.view.node(id) else {
-        no_such_node(&mut answer, look, id);
-        return answer;
-    };
-    match node.role() {
-        None => down(node, &mut answer),
-        Some(Role::Leader) => {
-            leads(look, node, &mut answer);
-            return answer;
+pub(super) fn answer(look: &Look<'_>, node: NodeView<'_>, answer: &mut Answer) {
+    let id = node.id();
+    match (node.raft(), look.facts.votes(node)) {
+        (Some(raft), Some(votes)) if raft.role() == Role::Leader => {
+            return leads(look, node, votes, answer);
         }
-        Some(_) if node.is_paused() => {
+        (Some(_), _) if node.is_paused() => {
             answer.because(format!("{id} is paused: its process does not run"));
         }
-        Some(Role::Follower | Role::Learner) if cannot_lead(look, node, &mut answer) => {
-            return answer;
+        (Some(raft), Some(votes))
+            if matches!(raft.role(), Role::Candidate | Role::PreCandidate) =>
+        {
+            gathers_votes(look, node, votes, answer);
         }
-        Some(Role::Candidate) => waits_for_votes(look, node, &mut answer),
-        Some(Role::PreCandidate) => asks_first(look, node, &mut answer),
-        Some(Role::Follower | Role::Learner) => follows(look, node, &mut answer),
+        (Some(raft), _) if raft.may_campaign().is_err() => return has_no_vote(look, node, answer),
+        (Some(_), _) => follows(look, node, answer),
+        (None, _) => {
+            answer.because(match node.damage() {
+                Some(damage) => format!("{id} is down, and its disk cannot be read: {damage}"),
+                None => format!("{id} is down: only a server that is up can start an election"),
+            });
+        }
     }
-    last_defeat(look, id, &mut answer);
-    advise(look, node, &mut answer);
-    answer
+    let defeat = look.last_at(id, |fact| matches!(fact, Fact::Node(Event::SteppedDown { .. })));
+    if let Some(event) = defeat {
+        answer.because(format!("earlier, at tick {}: {}", event.tick, explain(event)));
+    }
+    // Where nothing makes it lead at once: what gives it the entries that it lacks, or another leader.
+    if !answer.advise(look, &[Deed::elect(id)], &does(id, EventKind::Leader))
+        && !answer.advise(look, &[], &does(id, EventKind::Taken))
+        && look.facts.leader.is_none()
+    {
+        answer.advise(look, &electable(look.facts.view), &does(None, EventKind::Leader));
+    }
 }
 
-/// What makes a server lead; where nothing does at once, what gives it the entries that it lacks, or another leader.
-fn advise(look: &Look<'_>, node: NodeView<'_>, answer: &mut Answer) {
-    let (id, view) = (node.id(), look.facts.view);
-    let own = [Deed::elect(id)];
-    if answer.advise(look, &own, &|event, _| wins(event, Some(id))) {
-        return;
-    }
-    let catches_up = |event: &Stamped, _: ClusterView<'_>| {
-        event.node == Some(id) && matches!(event.fact, Fact::Node(Event::Taken { .. }))
-    };
-    if !answer.advise(look, &[], &catches_up) && look.facts.leader.is_none() {
-        answer.advise(look, &electable(view), &|event, _| wins(event, None));
-    }
-}
-
-/// Whether a server has no vote, and says so: then it starts no election.
-fn cannot_lead(look: &Look<'_>, node: NodeView<'_>, answer: &mut Answer) -> bool {
-    let (id, raft) = (node.id(), node.raft());
-    let what = match raft.map(RaftNode::may_campaign) {
-        Some(Err(CampaignDenial::Learner)) => {
-            answer.because(format!("{id} is a learner: it copies the log and has no vote"));
-            ChangeKind::Promote
-        }
-        Some(Err(CampaignDenial::Removed)) => {
-            answer.because(format!("{id} was removed, and knows that this is committed"));
-            ChangeKind::Add
-        }
-        Some(Err(CampaignDenial::New)) => {
-            answer.because(format!("{id} is new: no leader has told it who the members are"));
-            ChangeKind::Add
-        }
-        _ => return false,
-    };
-    let deed = Deed::change(MemberChange { what, node: id });
+fn has_no_vote(look: &Look<'_>, node: NodeView<'_>, answer: &mut Answer) {
+    let (id, membership) = (node.id(), look.facts.membership(node));
+    answer.because(format!("{id} {membership}, so it starts no election"));
+    let deeds = [ChangeKind::Promote, ChangeKind::Add].map(|what| MemberChange { what, node: id });
+    let deed = Deed::change(deeds[usize::from(membership != Membership::Learner)]);
     answer.advise(look, &[deed], &|event, _| {
         event.node == Some(id)
             && matches!(event.fact, Fact::Node(Event::Configured { voters, .. }) if voters.contains(id))
     });
-    true
 }
 
-fn down(node: NodeView<'_>, answer: &mut Answer) {
-    let id = node.id();
-    answer.because(match node.damage() {
-        Some(damage) => format!("{id} is down, and its disk cannot be read: {damage}"),
-        None => format!("{id} is down: only a server that is up can start an election"),
-    });
-}
-
-fn leads(look: &Look<'_>, node: NodeView<'_>, answer: &mut Answer) {
+fn leads(look: &Look<'_>, node: NodeView<'_>, votes: Tally, answer: &mut Answer) {
     let (id, term) = (node.id(), node.hard_state().term);
-    let quorum = votes(look.facts.view, node);
     answer.question = format!("why does {id} lead?");
-    answer.by_rule(
-        RuleName::Majority,
-        format!(
-            "{id} leads term {term}: it has {} votes ({}), and needed {}",
-            look.of_all(quorum.has.len()),
-            nodes(quorum.has),
-            quorum.needed
-        ),
-    );
-    if let Some((left, silent)) = look.facts.steps_down(node).filter(|(_, who)| !who.is_empty()) {
-        answer.by_rule(
-            RuleName::QuorumKeepsLeading,
-            format!("it steps down in {} unless it hears {}", ticks(left), nodes(silent)),
-        );
+    let (won, needed) = (look.facts.listed(votes, "votes"), votes.needed());
+    let text = format!("{id} leads term {term}: it won with {won}, and needed {needed}");
+    answer.by_rule(RuleName::Majority, text);
+    for rival in look.facts.view.nodes().filter(|it| it.role() == Some(Role::Leader)) {
+        let (name, theirs) = (rival.id(), rival.hard_state().term);
+        if theirs == term && name != id {
+            answer.because(format!("but {name} leads term {term} too, which must never happen"));
+        } else if theirs > term {
+            let text = format!("but {name} leads term {theirs}, and {id} has not heard of it");
+            answer.by_rule(RuleName::NewerTermStepsDown, text);
+        }
     }
-    let others = look.facts.view.nodes().filter(|other| other.id() != id);
-    let rivals = others.filter(|other| other.role() == Some(Role::Leader));
-    let (same, others): (Vec<_>, Vec<_>) = rivals
-        .filter(|other| other.hard_state().term >= term)
-        .partition(|other| other.hard_state().term == term);
-    for rival in same {
-        answer
-            .because(format!("but {} leads term {term} too, which must never happen", rival.id()));
+    if node.is_paused() {
+        answer.because(format!("but {id} is paused"));
+    } else if let Some(lacks) = look.lacks_majority(node) {
+        answer.by_rule(RuleName::Majority, format!("but {lacks} to commit anything new"));
     }
-    let steps_down = |event: &Stamped, _: ClusterView<'_>| {
-        event.node == Some(id) && matches!(event.fact, Fact::Node(Event::SteppedDown { .. }))
-    };
-    if let Some(newer) = others.iter().max_by_key(|other| other.hard_state().term) {
-        let hears = if look.facts.view.rules().holds(RuleName::NewerTermStepsDown) {
-            format!("{id} steps down when it hears of that")
-        } else {
-            format!("{id} does not learn that from a reply")
-        };
-        answer.by_rule(
-            RuleName::NewerTermStepsDown,
-            format!(
-                "but {} leads term {}, a higher one: {hears}",
-                newer.id(),
-                newer.hard_state().term
-            ),
-        );
+    let steps_down = does(id, EventKind::SteppedDown);
+    if let Some(coming) = look.ahead.after(&[], &steps_down) {
+        let explained = explain(&coming.event);
+        let text = format!("{}, {}", coming.promised(look, "tick"), explained.reason());
+        answer.by_event(&explained, format!("if nothing changes, {text}"));
+    } else if look.facts.is_stale_leader(node) {
         answer.advise(look, &[], &steps_down);
-    } else if !look.facts.reach.has_majority(id) {
-        let around = look.facts.reach.voters_around(id);
-        answer.by_rule(
-            RuleName::Majority,
-            format!(
-                "but it reaches {} servers ({}), and needs {} to commit anything new",
-                look.of_all(around.len()),
-                nodes(around),
-                look.facts.reach.quorum_of(id)
-            ),
+    }
+}
+
+/// A candidate or pre-candidate: who gave a vote, and why each of the other voters did not. Refusals come first.
+fn gathers_votes(look: &Look<'_>, node: NodeView<'_>, votes: Tally, answer: &mut Answer) {
+    let (id, is_trial) = (node.id(), node.role() == Some(Role::PreCandidate));
+    let term = node.hard_state().term;
+    let term = if is_trial { term.next() } else { term };
+    let (rule, text) = standing_for(look, node, votes);
+    answer.by_rule(rule, text);
+    let [one, several] =
+        if is_trial { ["more pre-vote", "more pre-votes"] } else { ["more vote", "more votes"] };
+    answer.missing(count(votes.missing() as u64, one, several));
+    let missing = votes.uncounted().and(node.members().voters);
+    let refusals = missing.iter().filter_map(|voter| {
+        look.facts.claim(|| Claim::LacksVote { candidate: id, voter, term });
+        Some((voter, refusal(look, (id, voter), term, is_trial)?))
+    });
+    let refusals: Vec<_> = refusals.collect();
+    name_refusals(&refusals, "", "refused", answer);
+    for voter in missing.iter().filter(|voter| refusals.iter().all(|(other, _)| other != voter)) {
+        answer.because(without_vote(look, node, voter));
+    }
+    match look.facts.timer(node) {
+        timer @ Timer::RunsOut { .. } => answer.because(format!("{timer}; then it tries again")),
+        timer => answer.because(timer.to_string()),
+    };
+    if !is_trial && refusals.is_empty() {
+        prospects(look, node, answer);
+    }
+}
+
+/// `s1 is a candidate in term 2: it has 1 of 3 votes (s1), and needs 2`.
+pub(super) fn standing_for(
+    look: &Look<'_>,
+    node: NodeView<'_>,
+    votes: Tally,
+) -> (RuleName, String) {
+    let (id, term, needed) = (node.id(), node.hard_state().term, votes.needed());
+    if node.role() == Some(Role::PreCandidate) {
+        let (term, has) = (term.next(), look.facts.listed(votes, "pre-votes"));
+        let asks = format!("{id} is asking who would vote for it in term {term}");
+        return (
+            RuleName::AskBeforeCampaigning,
+            format!("{asks}: it has {has}, and needs {needed}"),
         );
     }
-}
-
-/// A candidate: who gave a vote, and why each of the others did not.
-fn waits_for_votes(look: &Look<'_>, node: NodeView<'_>, answer: &mut Answer) {
-    let (id, term) = (node.id(), node.hard_state().term);
-    let quorum = votes(look.facts.view, node);
-    answer.by_rule(
+    let has = look.facts.listed(votes, "votes");
+    (
         RuleName::Majority,
-        format!(
-            "{id} is a candidate in term {term}: it has {} votes ({}), and needs {}",
-            look.of_all(quorum.has.len()),
-            nodes(quorum.has),
-            quorum.needed
-        ),
-    );
-    answer.missing(count(quorum.missing() as u64, "more vote", "more votes"));
-    for voter in look.facts.view.nodes().map(NodeView::id) {
-        if !quorum.has.contains(voter) {
-            without_vote(look, node, voter, answer);
+        format!("{id} is a candidate in term {term}: it has {has}, and needs {needed}"),
+    )
+}
+
+/// How a voter refused a candidate's present request, if it did.
+fn refusal(
+    look: &Look<'_>,
+    (id, voter): (NodeId, NodeId),
+    term: Term,
+    is_trial: bool,
+) -> Option<Event> {
+    let asks = |fact: &Fact| {
+        matches!(fact, Fact::Node(Event::Precampaign { .. } | Event::Campaign { .. }))
+    };
+    let asked = look.last_at(id, asks).map(|event| event.id);
+    let refused = look.last_at(voter, |fact| match *fact {
+        Fact::Node(Event::PrevoteDenied { to, term: of, .. }) => is_trial && (to, of) == (id, term),
+        Fact::Node(
+            Event::VoteDenied { to, why: VoteDenial::StaleTerm { theirs: of }, .. }
+            | Event::VoteDenied { to, term: of, .. }
+            | Event::RequestIgnored { from: to, term: of, .. },
+        ) => !is_trial && (to, of) == (id, term),
+        _ => false,
+    });
+    match refused.filter(|event| Some(event.id) > asked)?.fact {
+        Fact::Node(event) => Some(event),
+        _ => None,
+    }
+}
+
+/// One reason for all voters that refuse in the same way.
+fn name_refusals(refusals: &[(NodeId, Event)], condition: &str, verb: &str, answer: &mut Answer) {
+    let because =
+        |(voter, event): &(NodeId, Event), wording| event.sentence_as(*voter, wording).because;
+    for refusal @ (voter, event) in refusals {
+        let alike = refusals
+            .iter()
+            .filter(|it| because(it, Wording::ONE) == because(refusal, Wording::ONE));
+        let alike: NodeSet = alike.map(|(voter, _)| *voter).collect();
+        if alike.iter().next() == Some(*voter) {
+            let wording = if alike.len() > 1 { Wording::SEVERAL } else { Wording::ONE };
+            let text =
+                format!("{condition}{} {verb}: {}", alike.listed(), because(refusal, wording));
+            answer.by_rule(event.rule(*voter).unwrap_or(RuleName::OneVotePerTerm), text);
         }
     }
-    if let Some(when) = look.facts.timeout(node) {
-        answer.because(format!("its election timer runs out {when}: then it tries again"));
-    }
-    prospects(look, node, answer);
 }
 
-/// A pre-candidate: who would vote for it, and what the others said.
-fn asks_first(look: &Look<'_>, node: NodeView<'_>, answer: &mut Answer) {
-    let (id, term) = (node.id(), node.hard_state().term.next());
-    let quorum = votes(look.facts.view, node);
-    answer.by_rule(
-        RuleName::AskBeforeCampaigning,
-        format!(
-            "{id} asks who would vote for it in term {term}, and starts no election before {} say yes: {} would",
-            quorum.needed,
-            nodes(quorum.has)
-        ),
-    );
-    answer.missing(count(quorum.missing() as u64, "more yes", "more yes"));
-    for voter in look.facts.view.nodes().map(NodeView::id) {
-        if !quorum.has.contains(voter) {
-            without_prevote(look, node, voter, answer);
-        }
-    }
-    if let Some(when) = look.facts.timeout(node) {
-        answer.because(format!("its election timer runs out {when}: then it asks again"));
-    }
-}
-
-/// What a server that would not vote for a pre-candidate has said, or why it has said nothing.
-fn without_prevote(look: &Look<'_>, node: NodeView<'_>, voter: NodeId, answer: &mut Answer) {
+/// Why a voter that has not refused has not been counted either.
+fn without_vote(look: &Look<'_>, node: NodeView<'_>, voter: NodeId) -> String {
     let (id, term) = (node.id(), node.hard_state().term);
-    let is_denial = |event: &Stamped| {
-        event.node == Some(voter)
-            && matches!(event.fact, Fact::Node(Event::PrevoteDenied { to, .. }) if to == id)
-    };
-    let is_question = |event: &Stamped| {
-        event.node == Some(id) && matches!(event.fact, Fact::Node(Event::Precampaign { .. }))
-    };
-    let asked = look.past.last_of(&is_question).map(|event| event.id);
-    let denied = look.past.last_of(&is_denial).filter(|event| Some(event.id) > asked);
-    let asks = |message: &Message| matches!(message, Message::PreVote(_));
-    let answers = |message: &Message| matches!(message, Message::PreVoteReply(_));
-    let voter_term = look.facts.view.node(voter).map_or(term, |voter| voter.hard_state().term);
-    let coming = in_flight(look, (id, voter), term, asks)
-        .or_else(|| in_flight(look, (voter, id), voter_term, answers));
-    if let Some(denied) = denied {
-        answer.because(format!("{voter} said no: {}", explain(denied).because));
-    } else if let Some(message) = coming {
-        answer.because(format!("{voter}: {message}"));
-    } else if let Some(why) = look.facts.out_of_reach(id, voter) {
-        answer.because(why);
-    } else {
-        answer.because(format!("{voter} has not answered, and no message is in flight"));
-    }
-}
-
-/// Why a candidate does not have one vote.
-fn without_vote(look: &Look<'_>, node: NodeView<'_>, voter: NodeId, answer: &mut Answer) {
-    let (id, term) = (node.id(), node.hard_state().term);
-    let denied = look.past.last_of(&|event| is_denial(event, voter, id, term));
-    let asks = |message: &Message| {
-        matches!(message, Message::RequestVote(_) | Message::RequestVoteInTransfer(_))
-    };
-    let grants =
-        |message: &Message| matches!(message, Message::RequestVoteReply(reply) if reply.granted);
-    let coming = in_flight(look, (id, voter), term, asks)
-        .or_else(|| in_flight(look, (voter, id), term, grants));
     let other = look.facts.view.node(voter);
-    let given = HardState { term, vote: Some(id) };
-    if let Some(denied) = denied {
-        let explained = explain(denied);
-        let text = format!("{voter} refused: {}", explained.because);
-        answer.by_event(&explained, text);
-    } else if let Some(message) = coming {
-        answer.because(format!("{voter}: {message}"));
-    } else if voter == id {
-        answer
-            .by_rule(RuleName::VoteSurvivesCrash, "its own vote counts once it is on its own disk");
-    } else if other.is_some_and(|other| other.hard_state() == given) {
-        let is_kept = other.is_some_and(|other| other.messages_waiting() > 0);
-        let answered = if is_kept { "waits for its disk" } else { "was lost" };
-        answer.because(format!("{voter} voted for {id}, and its answer {answered}"));
+    let (asks, replies) = match node.role() {
+        Some(Role::PreCandidate) => (MessageKind::PreVote, MessageKind::PreVoteReply),
+        _ => (MessageKind::Vote, MessageKind::VoteReply),
+    };
+    let is_current = |theirs: Term, message: &Message| match message {
+        Message::PreVoteReply(reply) => reply.asked_term == term.next(),
+        _ => theirs == term,
+    };
+    let message =
+        |link, kind| in_flight(look, link, |of, it| it.kind() == kind && is_current(of, it));
+    let has_voted = asks == MessageKind::Vote
+        && other.is_some_and(|other| other.hard_state() == HardState { term, vote: Some(id) });
+    if voter == id {
+        "its own vote counts once it is on its disk".to_owned()
+    } else if let Some(message) =
+        message((voter, id), replies).or_else(|| message((id, voter), asks))
+    {
+        format!("{voter}: {message}")
+    } else if has_voted && other.is_some_and(|other| other.messages_waiting() > 0) {
+        format!("{voter} voted for {id}, but {voter}'s messages are waiting for its disk")
+    } else if has_voted {
+        format!("{voter} voted for {id}, but its reply never arrived")
     } else if node.messages_waiting() > 0 {
-        answer.because(format!("{voter} is not asked yet: that waits for the disk of {id}"));
-    } else if let Some(why) = look.facts.out_of_reach(id, voter) {
-        answer.because(why);
+        format!("{id}'s messages are waiting for its disk")
     } else {
-        answer.because(format!("{voter} gave no vote in term {term}, and no message is in flight"));
+        let silent = || format!("no vote has come from {voter}, and none is in flight");
+        look.facts.out_of_reach(id, voter).unwrap_or_else(silent)
     }
-}
-
-fn is_denial(event: &Stamped, voter: NodeId, candidate: NodeId, term: Term) -> bool {
-    event.node == Some(voter)
-        && matches!(event.fact, Fact::Node(Event::VoteDenied { to, term: at, .. })
-            if to == candidate && at == term)
 }
 
 /// A follower: whom it follows, and who could vote for it.
 fn follows(look: &Look<'_>, node: NodeView<'_>, answer: &mut Answer) {
     let (id, term) = (node.id(), node.hard_state().term);
     let known = match node.leader() {
-        Some(leader) => format!("follows {leader}, as far as it knows the leader of term {term}"),
-        None => format!("is a follower in term {term} and knows no leader"),
+        Some(leader) => format!("follows {leader}, which it knows as the leader of term {term}"),
+        None => format!("is a follower in term {term} and knows of no leader"),
     };
-    match (node.election_timer(), look.facts.timeout(node)) {
-        (Some(timer), Some(when)) => answer.by_rule(
+    match look.facts.timer(node) {
+        timer @ Timer::RunsOut { .. } => answer.by_rule(
             RuleName::HeartbeatsKeepFollowers,
-            format!(
-                "{id} {known}: its election timer of {} runs out {when}, unless it hears a leader",
-                ticks(timer.drawn)
-            ),
+            format!("{id} {known}: {timer}, unless it hears from a leader or gives a vote"),
         ),
-        _ => answer.because(format!("{id} {known}, and election timers are off")),
+        timer => answer.because(format!("{id} {known}; {timer}")),
     };
     prospects(look, node, answer);
 }
 
-/// Who could vote for a server if it started an election now, by its term, votes, logs and links.
+/// Who would vote for a server if it asked now.
 fn prospects(look: &Look<'_>, node: NodeView<'_>, answer: &mut Answer) {
-    let (id, view) = (node.id(), look.facts.view);
-    let term = campaign_term(view.rules(), node.hard_state().term);
-    let reached = look.facts.reach.voters_around(id);
-    let others = || view.nodes().filter(|other| other.is_up() && other.id() != id);
-    let verdict = |voter: &NodeView<'_>| vote(look, node, *voter, term);
-    let refusing = |is_it: fn(&VoteDenial) -> bool| -> NodeSet {
-        let refuses = |voter: &NodeView<'_>| verdict(voter).is_err_and(|why| is_it(&why));
-        others().filter(refuses).map(NodeView::id).collect()
-    };
-    let behind = refusing(|why| matches!(why, VoteDenial::LogBehind { .. }));
-    if let Some(first) = behind.iter().next().and_then(|first| view.node(first)) {
-        answer.by_rule(
-            RuleName::CandidateUpToDate,
-            format!(
-                "if {id} asked for votes now, {} would refuse: {}'s log ends at {}, {id}'s at {}",
-                nodes(behind),
-                first.id(),
-                place(first.log().last()),
-                place(node.log().last())
-            ),
-        );
+    let (id, reached) = (node.id(), look.facts.reached(node));
+    let latest = look.facts.reach.authority();
+    if !latest.voters().contains(id) && node.members().voters.contains(id) {
+        let other = latest.server();
+        answer
+            .because(format!("{id} takes itself for a voter, but by {other}'s log it is not one"));
     }
-    if let Some((heard, who)) = hear_leader(look, id) {
-        let is_sticky = ignores_requests(view.rules());
-        let rule = if is_sticky && node.raft().is_some_and(|raft| raft.settings().checkquorum) {
-            RuleName::LeaderStickiness
-        } else {
-            RuleName::AskBeforeCampaigning
-        };
-        let when = match heard.ago {
-            0 => "just now".to_owned(),
-            ago => format!("{} ago", ticks(ago)),
-        };
-        let text = format!("{} heard {} {when}, and would refuse", nodes(who), heard.leader);
-        answer.by_rule(rule, text);
-    }
-    let used = refusing(|why| matches!(why, VoteDenial::AlreadyVoted { .. }));
-    if !used.is_empty() {
-        let text = format!("{} would refuse: in term {term} that vote is given", nodes(used));
-        answer.by_rule(RuleName::OneVotePerTerm, text);
-    }
-    let ahead = refusing(|why| matches!(why, VoteDenial::StaleTerm { .. }));
-    if !ahead.is_empty() {
-        let text = format!("{} would refuse: term {term} is lower than theirs", nodes(ahead));
-        answer.by_rule(RuleName::StaleTermRefused, text);
-    }
-    let votes = |voter: &NodeView<'_>| verdict(voter).is_ok() && keeps(look, *voter).is_none();
-    let mut willing: NodeSet = others().filter(votes).map(NodeView::id).collect();
-    willing.insert(id);
-    let (willing, needed) = (willing.and(reached), look.facts.reach.quorum_of(id));
-    let (who, of_all) = (nodes(willing), look.of_all(willing.len()));
-    if willing.len() < needed && node.role() == Some(Role::Candidate) {
-        // What is missing in this term was said.
-        answer.because(format!(
-            "if it tried again now, only {who} could vote for it: {of_all}, and it needs {needed}"
-        ));
-    } else if willing.len() < needed {
+    let voters = node.members().voters.iter().filter(|voter| *voter != id);
+    let replies =
+        voters.filter_map(|voter| Some((voter, reply_of(look.facts.view.node(voter)?, node)?)));
+    let (willing, refusals): (Vec<_>, Vec<_>) = replies.partition(|(_, event)| is_granted(event));
+    name_refusals(&refusals, &format!("if {id} asked now, "), "would refuse", answer);
+    let willing: NodeSet = willing.iter().map(|(voter, _)| *voter).chain([id]).collect();
+    let willing = reached.of(willing.and(reached.counted()));
+    look.facts.claim(|| Claim::Prospects(willing));
+    if !willing.is_enough() {
+        let (votes, needed) = (look.facts.listed(willing, "votes"), willing.needed());
         answer.missing(format!(
-            "votes for {id} in term {term}: {who} can vote for it now, {of_all}, and it needs {needed}"
+            "a majority: if {id} asked now, it could get {votes}, and it needs {needed}"
         ));
     }
 }
 
-/// The other servers that would not help to replace the leader that they hear; when the first of them heard it.
-fn hear_leader(look: &Look<'_>, id: NodeId) -> Option<(Heard, NodeSet)> {
-    let others = look.facts.view.nodes().filter(|other| other.id() != id && !other.is_paused());
-    let heard = others.filter_map(|other| Some((keeps(look, other)?, other.id())));
-    let heard: Vec<_> = heard.collect();
-    Some((heard.first()?.0, heard.iter().map(|(_, node)| *node).collect()))
+pub(super) fn is_granted(event: &Event) -> bool {
+    matches!(event, Event::VoteGranted { .. } | Event::PrevoteGranted { .. })
 }
 
-/// The leader that a server hears and would not help to replace.
-pub(super) fn keeps(look: &Look<'_>, voter: NodeView<'_>) -> Option<Heard> {
-    let (raft, rules) = (voter.raft()?, look.facts.view.rules());
-    let settings = raft.settings();
-    let is_loyal = prevote::asks_first(rules, settings.prevote)
-        || (settings.checkquorum && ignores_requests(rules));
-    raft.hears_leader().filter(|_| is_loyal)
-}
-
-/// Whether a server would vote for another that asks in this term, by the rules that are on.
-pub(super) fn vote(
-    look: &Look<'_>,
-    candidate: NodeView<'_>,
-    voter: NodeView<'_>,
-    term: Term,
-) -> Result<(), VoteDenial> {
-    let (rules, own) = (look.facts.view.rules(), voter.hard_state());
-    if own.term > term {
-        return Err(VoteDenial::StaleTerm { theirs: term });
-    }
-    let vote = if own.term < term { vote_in_new_term(rules, own.vote) } else { own.vote };
-    let (mine, theirs) = (voter.log().last(), candidate.log().last());
-    grant_vote(rules, VoteFacts { candidate: candidate.id(), vote, mine, theirs })
-}
-
-/// The last time it stepped down.
-fn last_defeat(look: &Look<'_>, id: NodeId, answer: &mut Answer) {
-    let is_it = |event: &Stamped| {
-        event.node == Some(id) && matches!(event.fact, Fact::Node(Event::SteppedDown { .. }))
-    };
-    if let Some(event) = look.past.last_of(&is_it) {
-        answer.because(format!("last, at tick {}: {}", event.tick, explain(event)));
-    }
+/// What a voter would decide if a server asked for its vote now; `None` where one of them is down.
+pub(super) fn reply_of(voter: NodeView<'_>, candidate: NodeView<'_>) -> Option<Event> {
+    voter.raft()?.would_reply_to(candidate.raft()?)
 }

@@ -1,13 +1,14 @@
 //! Why a message is still in flight, and what will come of it; or what became of it.
 
 use super::ahead::Deed;
-use super::quorum::standing;
 use super::{Answer, Look};
 use crate::cluster::event::{Cause, Fact, Loss, Stamped};
 use crate::cluster::{ClusterView, NodeView};
+use crate::explain::claim::Claim;
 use crate::explain::explain;
-use crate::ids::NodeSet;
-use crate::transport::MessageNumber;
+use crate::ids::{NodeId, NodeSet, Term};
+use crate::node::event::words::ticks;
+use crate::transport::{InFlight, Message, MessageNumber};
 
 pub(super) fn answer(look: &Look<'_>, number: MessageNumber) -> Answer {
     let mut answer = Answer::to(format!("why is {number} still in flight?"));
@@ -35,7 +36,7 @@ fn gone(look: &Look<'_>, wanted: MessageNumber) -> Answer {
         _ => false,
     };
     let Some(event) = look.past.last_of(&is_it) else {
-        answer.because(format!("{wanted} is not in flight, and no record of it is left"));
+        answer.because(format!("{wanted} is not in flight, and there is no record of it"));
         return answer;
     };
     let Fact::Lost { from, to, kind, why, .. } = event.fact else {
@@ -56,4 +57,37 @@ fn gone(look: &Look<'_>, wanted: MessageNumber) -> Answer {
     let kind = kind.name();
     answer.because(format!("{from}'s {kind} to {to} was lost at tick {}: {since}", event.tick));
     answer
+}
+
+/// How the first message on a link stands that is meant, by its term and what it says.
+pub(super) fn in_flight(
+    look: &Look<'_>,
+    link: (NodeId, NodeId),
+    is_meant: impl Fn(Term, &Message) -> bool,
+) -> Option<String> {
+    let is_it = |InFlight { envelope, .. }: &&InFlight| {
+        (envelope.from, envelope.to) == link && is_meant(envelope.term, &envelope.message)
+    };
+    look.facts.view.flights().find(is_it).map(|flight| standing(look, flight))
+}
+
+/// `m17 (append) from s1 to s3 arrives in 2 ticks`, or what holds it up.
+pub(super) fn standing(look: &Look<'_>, flight: &InFlight) -> String {
+    let (view, number, envelope) = (look.facts.view, flight.number, &flight.envelope);
+    let (kind, from, to) = (envelope.message.kind().name(), envelope.from, envelope.to);
+    let what = format!("{number} ({kind}) from {from} to {to}");
+    let left = flight.due.0.saturating_sub(view.now().0).max((!view.is_mid_tick()).into());
+    let when = if left == 0 { "in this tick".to_owned() } else { format!("in {}", ticks(left)) };
+    if flight.held {
+        format!("{what} is held")
+    } else if flight.waiting {
+        format!("{what} waits until {to} is resumed")
+    } else if view.node(to).is_some_and(|node| !node.is_up()) {
+        format!("{what} is due {when}, and will be lost if {to} is still down")
+    } else if view.node(to).is_some_and(|node| node.armed().is_some()) {
+        format!("{what} is due {when}, and will be lost if {to} crashes first")
+    } else {
+        look.facts.claim(|| Claim::Arrives(number, left));
+        format!("{what} arrives {when}")
+    }
 }

@@ -10,12 +10,14 @@ pub mod commits;
 pub mod leading;
 pub mod messages;
 pub mod quiet;
+#[doc(hidden)]
 pub mod quorum;
 pub mod refusals;
 pub mod waiting;
 
 use super::facts::Facts;
-use crate::cluster::event::{RequestId, Stamped};
+use crate::cluster::NodeView;
+use crate::cluster::event::{Fact, RequestId, Stamped};
 use crate::explain::Explained;
 use crate::ids::{Index, NodeId};
 use crate::node::rules::{Rule, RuleName};
@@ -105,19 +107,34 @@ pub(crate) struct Look<'a> {
 }
 
 impl Look<'_> {
-    /// `3 of 5`.
-    pub(crate) fn of_all(&self, count: usize) -> String {
-        format!("{count} of {}", self.facts.view.voter_count())
+    /// The newest event of a server that is wanted.
+    fn last_at(&self, node: NodeId, wanted: impl Fn(&Fact) -> bool) -> Option<&Stamped> {
+        self.past.last_of(&|event| event.node == Some(node) && wanted(&event.fact))
+    }
+
+    /// `s1 reaches 1 of 3 servers (s1), and needs 2`, where that is too few.
+    fn lacks_majority(&self, node: NodeView<'_>) -> Option<String> {
+        let reached = Some(self.facts.reached(node)).filter(|reached| !reached.is_enough())?;
+        let (listed, needed) = (self.facts.listed(reached, "servers"), reached.needed());
+        Some(format!("{} reaches {listed}, and needs {needed}", node.id()))
     }
 }
 
 pub fn answer(question: Question, facts: Facts<'_>, past: &dyn Past) -> Answer {
     let look = Look { ahead: Ahead::of(facts.view), facts, past };
+    let about = |id: NodeId, question: String, answer: fn(&Look<'_>, NodeView<'_>, &mut Answer)| {
+        let mut answered = Answer::to(question);
+        match look.facts.view.node(id) {
+            Some(node) => answer(&look, node, &mut answered),
+            None => _ = answered.because(format!("there is no {id}")),
+        }
+        answered
+    };
     match question {
-        Question::NotLeader(node) => leading::answer(&look, node),
-        Question::Refused(node) => refusals::answer(&look, node),
+        Question::NotLeader(id) => about(id, format!("why is {id} not leader?"), leading::answer),
+        Question::Refused(id) => about(id, format!("why did {id} refuse?"), refusals::answer),
+        Question::Waits(id) => about(id, format!("what is {id} waiting for?"), waiting::answer),
         Question::NotCommitted(index, node) => commits::answer(&look, index, node),
-        Question::Waits(node) => waiting::answer(&look, node),
         Question::NotAnswered(request) => waiting::answer_request(&look, request),
         Question::UnderWay(message) => messages::answer(&look, message),
         Question::Nothing => quiet::answer(&look),
@@ -130,7 +147,10 @@ impl Answer {
     }
 
     pub(crate) fn because(&mut self, text: impl Into<String>) -> &mut Self {
-        self.reasons.push(Reason::plain(text));
+        let reason = Reason::plain(text);
+        if !self.reasons.contains(&reason) {
+            self.reasons.push(reason);
+        }
         self
     }
 
@@ -157,8 +177,16 @@ impl Answer {
     ) -> bool {
         let advice = look.ahead.advice(proposed, wanted);
         let has_any = !advice.is_empty();
-        self.next.extend(advice);
+        for (statement, coming) in advice {
+            self.next.push(Next { so: coming.promised(look, &statement), statement });
+        }
         has_any
+    }
+
+    /// Adds the reasons of another answer, and what that misses.
+    fn include(&mut self, other: Self) {
+        self.reasons.extend(other.reasons);
+        self.missing.extend(other.missing);
     }
 
     /// The answer with one more reason at its end.
@@ -179,10 +207,4 @@ impl Answer {
         let next = next.map(|next| format!("next: {}: {}", next.statement, next.so));
         std::iter::once(self.question.clone()).chain(reasons).chain(missing).chain(next).collect()
     }
-}
-
-/// A node that there is not.
-pub(crate) fn no_such_node(answer: &mut Answer, look: &Look<'_>, node: NodeId) {
-    let servers = look.facts.view.node_count();
-    answer.because(format!("there is no {node}: the cluster has {servers} servers"));
 }

@@ -1,28 +1,40 @@
 //! Why nothing happens: what comes next by itself, who does not run, what is held up, or that all is done.
 
-use super::ahead::{Deed, electable, leads};
+use super::ahead::{Deed, does, electable};
 use super::commits::no_majority;
-use super::{Answer, Look};
+use super::{Answer, Look, waiting};
 use crate::cluster::NodeView;
 use crate::cluster::event::{Fact, Stamped};
-use crate::ids::NodeSet;
+use crate::explain::claim::Claim;
 use crate::node::Event;
-use crate::node::event::words::{count, nodes};
+use crate::node::event::EventKind;
+use crate::node::event::words::{count, ticks};
 
 pub(super) fn answer(look: &Look<'_>) -> Answer {
-    let mut answer = Answer::to("why does nothing happen?");
-    match look.ahead.by_itself(&|event, _| is_news(event)) {
-        Some(coming) => answer.because(format!("time has to pass: {}", coming.told())),
-        None => answer.because("nothing new will happen by itself for a long time"),
-    };
-    missing_nodes(look, &mut answer);
+    let (facts, mut answer) = (&look.facts, Answer::to("why is nothing happening?"));
+    if let Some(coming) = look.ahead.after(&[], &|event, _| is_news(event)) {
+        answer.because(format!("time has to pass: {}", coming.promised(look, "tick")));
+    } else {
+        let seen = look.ahead.seen.get();
+        facts.claim(|| Claim::Quiet(seen));
+        answer.because(format!("nothing new happens by itself in the next {}", ticks(seen)));
+    }
+    let (down, paused) = (facts.those(|node| !node.is_up()), facts.those(NodeView::is_paused));
+    for (word, nodes) in [("down", down), ("paused", paused)] {
+        if !nodes.is_empty() {
+            answer.because(format!("{word}: {}", nodes.listed()));
+        }
+    }
     no_majority(look, &mut answer);
-    held(look, &mut answer);
-    if let Some(leader) = look.facts.leader {
+    let held = facts.view.flights().filter(|flight| flight.held).count();
+    if held > 0 {
+        answer.because(format!("{} held", count(held as u64, "message is", "messages are")));
+    }
+    if let Some(leader) = facts.leader {
         led(look, leader, &mut answer);
     } else {
         answer.because("there is no leader");
-        answer.advise(look, &electable(look.facts.view), &|event, _| leads(event, None));
+        answer.advise(look, &electable(facts.view), &does(None, EventKind::Leader));
     }
     answer
 }
@@ -38,6 +50,9 @@ fn is_news(event: &Stamped) -> bool {
                 | Event::Commit { .. }
                 | Event::Taken { .. }
                 | Event::Truncated { .. }
+                | Event::Installed { .. }
+                | Event::Compacted { .. }
+                | Event::TransferEnded { .. }
                 | Event::VoteGranted { .. }
                 | Event::VoteDenied { .. }
                 | Event::AppendRefused { .. }
@@ -48,65 +63,25 @@ fn is_news(event: &Stamped) -> bool {
     )
 }
 
-fn missing_nodes(look: &Look<'_>, answer: &mut Answer) {
-    let those = |fits: fn(&NodeView<'_>) -> bool| -> NodeSet {
-        look.facts.view.nodes().filter(fits).map(NodeView::id).collect()
-    };
-    let down = those(|node| !node.is_up());
-    let paused = those(|node| node.is_paused());
-    if !down.is_empty() {
-        answer.because(format!("down: {}", nodes(down)));
-    }
-    if !paused.is_empty() {
-        answer.because(format!("paused: {}", nodes(paused)));
-    }
-}
-
 fn led(look: &Look<'_>, leader: NodeView<'_>, answer: &mut Answer) {
-    let (id, term) = (leader.id(), leader.hard_state().term);
-    let (commit, last) = (leader.commit_index(), leader.log().last_index());
-    if commit < last {
-        let next = commit.next();
-        let why = super::commits::answer(look, next, Some(id));
-        answer
-            .because(format!("{id} leads term {term}, and does not know #{next} to be committed"));
-        answer.reasons.extend(why.reasons);
-        answer.missing.extend(why.missing);
-        answer.next.extend(why.next);
-        return;
+    let (id, term, next) = (leader.id(), leader.hard_state().term, leader.commit_index().next());
+    if next <= leader.log().last_index() {
+        let mut why = super::commits::answer(look, next, Some(id));
+        answer.because(format!("{id} leads term {term}, and has not committed #{next}"));
+        answer.next.append(&mut why.next);
+        return answer.include(why);
     }
-    answer.because(format!(
-        "{id} leads term {term}, and has committed all that it has, up to #{last}"
-    ));
-    waiting(look, leader, answer);
-    let appends = |event: &Stamped| matches!(event.fact, Fact::Node(Event::Appended { .. }));
-    answer.advise(look, &[Deed::submit()], &|event, _| appends(event));
-}
-
-fn waiting(look: &Look<'_>, leader: NodeView<'_>, answer: &mut Answer) {
-    let mut waits = 0;
+    answer.because(waiting::is_idle(leader));
+    let mut is_asked = look.facts.view.load().is_some();
     for node in look.facts.view.nodes() {
-        let here = node.waiting().count() + node.transfers_waiting() + node.reads().count();
-        waits += here;
-        if here > 0 {
-            let requests = count(here as u64, "request waits", "requests wait");
-            let at = if node.id() == leader.id() {
-                "at the leader"
-            } else {
-                "at a server that does not lead"
-            };
-            let paused = if node.is_paused() { ", which is paused" } else { "" };
-            answer.because(format!("{requests} {at}, {}{paused}", node.id()));
+        if let waiting @ 1.. = look.facts.requests_at(node) as u64 {
+            let requests = count(waiting, "request is", "requests are");
+            answer.because(format!("{requests} waiting at {}", node.id()));
+            is_asked = true;
         }
     }
-    if waits == 0 && look.facts.view.load().is_none() {
+    if !is_asked {
         answer.because("no client is waiting for an answer");
     }
-}
-
-fn held(look: &Look<'_>, answer: &mut Answer) {
-    let held = look.facts.view.flights().filter(|flight| flight.held).count();
-    if held > 0 {
-        answer.because(format!("{} held", count(held as u64, "message is", "messages are")));
-    }
+    answer.advise(look, &[Deed::submit()], &does(None, EventKind::Appended));
 }

@@ -1,15 +1,15 @@
 //! What a server waits for: its timer, votes, copies, its disk, messages, or to run at all.
 
 use super::ahead::Deed;
-use super::quorum::{disks, standing, votes};
-use super::{Answer, Look, commits, no_such_node};
+use super::leading::standing_for;
+use super::messages::standing;
+use super::{Answer, Look, commits};
 use crate::cluster::event::{Fact, Outcome, Refusal, RequestId, Stamped};
 use crate::cluster::{ClusterView, NodeView};
 use crate::explain::explain;
-use crate::ids::{NodeId, NodeSet};
+use crate::ids::{Index, NodeId, NodeSet};
 use crate::node::event::ReadHold;
-use crate::node::event::words::{count, nodes, ticks};
-use crate::node::progress::Progress;
+use crate::node::event::words::{count, ticks};
 use crate::node::rules::RuleName;
 use crate::node::{Event, Role};
 use crate::transport::InFlight;
@@ -17,81 +17,92 @@ use crate::transport::InFlight;
 /// How many held messages are told one by one.
 const HELD_MAX: usize = 4;
 
-pub(super) fn answer(look: &Look<'_>, id: NodeId) -> Answer {
-    let mut answer = Answer::to(format!("what does {id} wait for?"));
-    let Some(node) = look.facts.view.node(id) else {
-        no_such_node(&mut answer, look, id);
-        return answer;
-    };
+pub(super) fn answer(look: &Look<'_>, node: NodeView<'_>, answer: &mut Answer) {
+    let id = node.id();
     let begins = |event: &Stamped, _: ClusterView<'_>| {
         event.node == Some(id) && matches!(event.fact, Fact::Restarted { .. } | Fact::Resumed)
     };
-    let Some(role) = node.role() else {
-        answer.because(format!("{id} is down, {}", look.facts.left_behind(node)));
+    let (Some(raft), Some(votes)) = (node.raft(), look.facts.votes(node)) else {
+        answer.because(format!("{id} is down, and {}", look.facts.left_behind(node)));
         answer.advise(look, &[], &begins);
-        return answer;
+        return;
     };
     if node.is_paused() {
         let is_its = |flight: &&InFlight| flight.waiting && flight.envelope.to == id;
         let waiting = look.facts.view.flights().filter(is_its).count();
-        let messages = count(waiting as u64, "message waits", "messages wait");
-        answer.because(format!("{id} is paused, and {messages} for it"));
+        let messages = count(waiting as u64, "message is", "messages are");
+        answer.because(format!("{id} is paused, and {messages} waiting for it"));
         answer.advise(look, &[], &begins);
-        return answer;
+        return;
     }
-    match role {
-        Role::Leader => leader(look, node, &mut answer),
-        Role::Candidate | Role::PreCandidate => candidate(look, node, &mut answer),
-        Role::Follower | Role::Learner => follower(look, node, &mut answer),
+    match raft.role() {
+        Role::Leader => leader(look, node, answer),
+        Role::Candidate | Role::PreCandidate => {
+            let (rule, text) = standing_for(look, node, votes);
+            answer.by_rule(rule, text);
+        }
+        Role::Follower | Role::Learner => follower(look, node, answer),
     }
-    majority(look, id, &mut answer);
-    disk(look, node, &mut answer);
-    held(look, id, &mut answer);
-    answer
+    // A server that cannot lead needs no majority, only its leader.
+    let mut needed = look.facts.leader.map(NodeView::id).into_iter().collect();
+    if raft.role() == Role::Leader || raft.may_campaign().is_ok() {
+        needed = NodeSet::EMPTY;
+        if let Some(lacks) = look.lacks_majority(node) {
+            answer.by_rule(RuleName::Majority, lacks);
+            needed = look.facts.reached(node).uncounted();
+        }
+    }
+    for why in needed.iter().filter_map(|other| look.facts.out_of_reach(id, other)) {
+        answer.because(why);
+    }
+    disk(look, node, answer);
+    held(look, id, answer);
+}
+
+/// What to say of a leader that has nothing to commit.
+pub(super) fn is_idle(leader: NodeView<'_>) -> String {
+    let leads = format!("{} leads term {}", leader.id(), leader.hard_state().term);
+    match leader.log().last_index() {
+        Index::ZERO => format!("{leads}, and its log is empty"),
+        last => format!("{leads}, and has committed its whole log, up to #{last}"),
+    }
 }
 
 fn leader(look: &Look<'_>, node: NodeView<'_>, answer: &mut Answer) {
-    let (id, term) = (node.id(), node.hard_state().term);
-    let (commit, last) = (node.commit_index(), node.log().last_index());
+    let (id, term, next) = (node.id(), node.hard_state().term, node.commit_index().next());
     let hands_over = transfer(look, node, answer);
-    if commit == last {
-        if !hands_over {
-            answer.because(format!(
-                "{id} leads term {term}, and has committed all that it has, up to #{last}: it waits for clients"
-            ));
+    let Some(entry) = node.log().entry(next) else {
+        if let Some(read) = node.reads().next() {
+            read_waits(look, node, read, answer);
+        } else if !hands_over && look.facts.requests_at(node) == 0 {
+            answer.because(format!("{}: it is waiting for clients", is_idle(node)));
         }
         return;
-    }
-    let next = commit.next();
-    let Some(entry) = node.log().entry(next) else {
-        return;
     };
-    let waits = format!("{id} leads term {term} and waits to commit #{next}");
+    let waits = format!("{id} leads term {term} and is waiting to commit #{next}");
     let copies = |entry| {
-        let quorum = disks(look.facts.view, entry);
-        format!("{} disks hold it, {} are needed", look.of_all(quorum.has.len()), quorum.needed)
+        let copies = look.facts.copies(entry, Some(node));
+        format!("is on {}, and {id} needs {}", look.facts.listed(copies, "disks"), copies.needed())
     };
     if entry.term < term && look.facts.view.rules().holds(RuleName::CommitOwnTermOnly) {
         let old = entry.term;
-        let text = format!(
-            "{waits}: it is from term {old}, and commits only with an entry of term {term}"
-        );
+        let text =
+            format!("{waits}: it is from term {old}, and needs an entry from term {term} after it");
         answer.by_rule(RuleName::CommitOwnTermOnly, text);
-        let own = node.log().entry(node.log().first_of_run(last)).filter(|own| own.term == term);
-        if let Some(own) = own {
-            answer.by_rule(RuleName::Majority, format!("#{} is one: {}", own.index, copies(own)));
+        let own = node.log().entry(node.log().first_of_run(node.log().last_index()));
+        if let Some(own) = own.filter(|own| own.term == term) {
+            answer.by_rule(RuleName::Majority, format!("its own #{} {}", own.index, copies(own)));
         }
     } else {
-        answer.by_rule(RuleName::Majority, format!("{waits}: {}", copies(entry)));
+        answer.by_rule(RuleName::Majority, format!("{waits}: it {}", copies(entry)));
     }
-    for other in look.facts.view.nodes().filter(|other| other.id() != id) {
-        let unanswered = node.progress(other.id()).map_or(0, Progress::unanswered);
-        let window = node.raft().map_or(u64::MAX, |raft| raft.settings().inflight_max);
-        if unanswered >= window {
-            let appends = count(unanswered, "append is", "appends are");
-            let to = other.id();
-            answer
-                .because(format!("{appends} unanswered by {to}: it gets no more until it answers"));
+    let window = look.facts.view.setup().node.inflight_max;
+    for to in node.members().all().iter() {
+        if node.progress(to).is_some_and(|progress| progress.unanswered() >= window) {
+            let appends = count(window, "append", "appends");
+            answer.because(format!(
+                "{to} has not replied to {appends}, and gets no more until it does"
+            ));
         }
     }
     let why = commits::answer(look, next, Some(id));
@@ -104,8 +115,10 @@ fn transfer(look: &Look<'_>, node: NodeView<'_>, answer: &mut Answer) -> bool {
     let Some((to, needs, left)) = look.facts.transfer(node) else {
         return false;
     };
-    let text =
-        format!("{} transfers leadership to {to}, which {needs}; it gives up in {left}", node.id());
+    let text = format!(
+        "{} is handing its leadership to {to}, which {needs}; it gives up in {left}",
+        node.id()
+    );
     answer.by_rule(RuleName::TargetCatchesUpFirst, text);
     answer.advise(look, &[], &|event, _| {
         matches!(event.fact, Fact::Node(Event::Leader { .. } | Event::TransferEnded { .. }))
@@ -113,61 +126,18 @@ fn transfer(look: &Look<'_>, node: NodeView<'_>, answer: &mut Answer) -> bool {
     true
 }
 
-fn candidate(look: &Look<'_>, node: NodeView<'_>, answer: &mut Answer) {
-    let quorum = votes(look.facts.view, node);
-    let term = node.hard_state().term;
-    let what = if node.role() == Some(Role::PreCandidate) {
-        format!("asks who would vote for it in term {}", term.next())
-    } else {
-        format!("waits for votes in term {term}")
-    };
-    answer.by_rule(
-        RuleName::Majority,
-        format!(
-            "{} {what}: it has {} ({}), and needs {}",
-            node.id(),
-            look.of_all(quorum.has.len()),
-            nodes(quorum.has),
-            quorum.needed
-        ),
-    );
-}
-
 fn follower(look: &Look<'_>, node: NodeView<'_>, answer: &mut Answer) {
-    let id = node.id();
-    let leader = match node.leader() {
-        Some(leader) => format!("{id} waits to hear from {leader}, the leader that it knows"),
-        None => format!("{id} waits to hear from a leader, but knows of none"),
-    };
-    answer.because(match look.facts.timeout(node) {
-        Some(when) => format!("{leader}; its election timer runs out {when}"),
-        None => format!("{leader}; election timers are off"),
+    let (id, timer) = (node.id(), look.facts.timer(node));
+    answer.because(match node.leader() {
+        Some(leader) => format!(
+            "{id} is waiting to hear from {leader}, the last leader that it knows of; {timer}"
+        ),
+        None => format!("{id} knows of no leader; {timer}"),
     });
     answer.advise(look, &[Deed::elect(id)], &|event, _| {
         event.node == Some(id)
             && matches!(event.fact, Fact::Delivered { .. } | Fact::Node(Event::Campaign { .. }))
     });
-}
-
-fn majority(look: &Look<'_>, id: NodeId, answer: &mut Answer) {
-    if look.facts.reach.has_majority(id) {
-        return;
-    }
-    let around = look.facts.reach.voters_around(id);
-    let needed = look.facts.reach.quorum_of(id);
-    answer.by_rule(
-        RuleName::Majority,
-        format!(
-            "{id} reaches {} servers ({}), and needs {needed}",
-            look.of_all(around.len()),
-            nodes(around)
-        ),
-    );
-    for other in look.facts.view.nodes().map(NodeView::id).filter(|other| *other != id) {
-        if let Some(why) = look.facts.out_of_reach(id, other) {
-            answer.because(why);
-        }
-    }
 }
 
 fn disk(look: &Look<'_>, node: NodeView<'_>, answer: &mut Answer) {
@@ -181,12 +151,12 @@ fn disk(look: &Look<'_>, node: NodeView<'_>, answer: &mut Answer) {
     } else {
         "its disk does not sync".to_owned()
     };
-    let saves = count(saves as u64, "save waits", "saves wait");
+    let saves = count(saves as u64, "save is", "saves are");
     let held = match messages {
         0 => String::new(),
-        _ => format!(", and {} for that", count(messages as u64, "message waits", "messages wait")),
+        _ => format!(", holding up {}", count(messages as u64, "message", "messages")),
     };
-    answer.by_rule(RuleName::AckAfterSync, format!("{saves} for its disk{held}: {pace}"));
+    answer.by_rule(RuleName::AckAfterSync, format!("{saves} waiting for its disk{held}: {pace}"));
     answer.advise(look, &[], &|event, _| {
         event.node == Some(id) && matches!(event.fact, Fact::Durable { .. })
     });
@@ -221,7 +191,7 @@ fn told_last(look: &Look<'_>, request: RequestId, answer: &mut Answer) {
         return;
     };
     if let Fact::Answered { .. } = event.fact {
-        answer.question = format!("what was {request} answered?");
+        answer.question = format!("how was {request} answered?");
         let explained = explain(event);
         let (what, because) = (explained.sentence(), explained.because);
         answer.because(format!("at tick {}: {what}: {because}", event.tick));
@@ -232,48 +202,46 @@ fn told_last(look: &Look<'_>, request: RequestId, answer: &mut Answer) {
             | Fact::Answered { outcome: Outcome::Refused(Refusal::Transferring(_)), .. }
     );
     let asked = event.node.and_then(|node| look.facts.view.node(node));
-    if let Some(node) = asked.filter(|_| waits_for_transfer) {
-        transfer(look, node, answer);
+    if let Some(node) = asked.filter(|_| waits_for_transfer)
+        && !transfer(look, node, answer)
+        && answer.reasons.is_empty()
+    {
+        answer
+            .because(format!("{request} is waiting at {} for news of the next leader", node.id()));
     }
 }
 
 /// What a read waits for that makes no entry.
 fn read_waits(look: &Look<'_>, node: NodeView<'_>, request: RequestId, answer: &mut Answer) {
-    let (id, needed) = (node.id(), look.facts.reach.quorum_of(node.id()));
+    let id = node.id();
     if node.is_paused() {
-        answer.because(format!("{request} waits at {id}, which is paused"));
+        answer.because(format!("{request} is waiting at {id}, which is paused"));
         return;
     }
     let place = node.reads().position(|waits| waits == request).unwrap_or_default();
     match node.raft().and_then(|raft| raft.read_hold(place)) {
         Some(ReadHold::OwnTerm { term, commit }) => {
             let text = format!(
-                "{id} leads term {term} and has committed no entry of it, so it does not know all that is committed"
+                "{request} is waiting at {id} until an entry from term {term} is committed: before that, {id} may not know of every committed entry"
             );
             answer.by_rule(RuleName::ReadsAfterOwnCommit, text);
             if node.log().last().term < term {
                 answer.missing(format!("an entry from term {term}"));
                 return;
             }
-            let why = commits::answer(look, commit.next(), Some(id));
-            answer.reasons.extend(why.reasons);
-            answer.missing.extend(why.missing);
+            answer.include(commits::answer(look, commit.next(), Some(id)));
         }
         Some(ReadHold::Round { round, .. }) => {
-            let answered = node.raft().map_or(NodeSet::EMPTY, |raft| raft.answered_round(round));
-            let missing = needed.saturating_sub(answered.len() + 1) as u64;
-            let text = format!(
-                "{request} waits at {id} until a majority has answered round {round}: then it still leads"
-            );
+            let Some(replies) = look.facts.replies(node, round) else { return };
+            let (has, needed) = (look.facts.listed(replies, "servers"), replies.needed());
+            let until = format!("until a majority confirms in round {round} that {id} still leads");
+            let text =
+                format!("{request} is waiting at {id} {until}: it has {has}, and needs {needed}");
             answer.by_rule(RuleName::ReadsAreCurrent, text);
-            answer.missing(format!(
-                "{} to round {round}; {} answered",
-                count(missing, "more answer", "more answers"),
-                nodes(answered)
-            ));
+            answer.missing(count(replies.missing() as u64, "more reply", "more replies"));
         }
         None => {
-            answer.because(format!("{request} waits at {id}"));
+            answer.because(format!("{request} is waiting at {id}"));
         }
     }
 }
@@ -281,34 +249,26 @@ fn read_waits(look: &Look<'_>, node: NodeView<'_>, request: RequestId, answer: &
 /// Why a client has heard nothing.
 pub(super) fn answer_request(look: &Look<'_>, request: RequestId) -> Answer {
     let mut answer = Answer::to(format!("why is {request} not answered?"));
-    let mut nodes = look.facts.view.nodes();
-    if let Some(node) = nodes.find(|node| node.reads().any(|waits| waits == request)) {
-        read_waits(look, node, request, &mut answer);
-        answer.advise(look, &[Deed::submit()], &|event, _| {
-            matches!(event.fact, Fact::Answered { request: answered, .. } if answered == request)
-        });
-        return answer;
-    }
-    let waiting = look.facts.view.nodes().find_map(|node| {
-        let found = node.waiting().find(|(waits, _)| *waits == request);
-        found.map(|(_, index)| (node, index))
-    });
-    match waiting {
-        None => {
+    let nodes = || look.facts.view.nodes();
+    let reading = nodes().find(|node| node.reads().any(|waits| waits == request));
+    let waiting =
+        nodes().find_map(|node| Some((node, node.waiting().find(|it| it.0 == request)?.1)));
+    match (reading, waiting) {
+        (Some(node), _) => read_waits(look, node, request, &mut answer),
+        (_, Some((node, None))) => {
+            answer.because(format!("{request} is waiting at {}, which is paused", node.id()));
+        }
+        (_, Some((node, Some(index)))) => {
+            let text = format!(
+                "{request} is waiting at {} until #{index} is committed and applied",
+                node.id()
+            );
+            answer.by_rule(RuleName::AnswerWhenCommitted, text);
+            answer.include(commits::answer(look, index, Some(node.id())));
+        }
+        (None, None) => {
             told_last(look, request, &mut answer);
             return answer;
-        }
-        Some((node, None)) => {
-            answer.because(format!("{request} waits at {}, which is paused", node.id()));
-        }
-        Some((node, Some(index))) => {
-            answer.by_rule(
-                RuleName::AnswerWhenCommitted,
-                format!("{request} waits at {} until #{index} is committed and applied", node.id()),
-            );
-            let why = commits::answer(look, index, Some(node.id()));
-            answer.reasons.extend(why.reasons);
-            answer.missing.extend(why.missing);
         }
     }
     answer.advise(look, &[Deed::submit()], &|event, _| {

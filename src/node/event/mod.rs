@@ -49,13 +49,13 @@ pub enum Event {
         /// The end of its log, which it shows to members.
         last: LogPosition,
     },
-    /// A server was asked to start an election, and started none.
+    /// A server was asked to start an election, and did not.
     CampaignRefused {
         term: Term,
         #[serde(flatten)]
         why: CampaignDenial,
     },
-    /// A leader begins to hand its leadership over.
+    /// A leader started handing over its leadership.
     Transferring {
         to: NodeId,
         /// How far the other's log is known to match.
@@ -65,7 +65,7 @@ pub enum Event {
         #[serde(rename = "last_index")]
         last: Index,
     },
-    /// A leader let the other start its election.
+    /// A leader told its successor to start an election.
     HandedOver {
         to: NodeId,
         /// How far the other's log is known to match.
@@ -113,7 +113,7 @@ pub enum Event {
     },
     /// A candidate heard a refusal.
     VoteWithheld { from: NodeId, term: Term },
-    /// A vote counted for nothing.
+    /// A vote was not counted.
     VoteIgnored {
         from: NodeId,
         term: Term,
@@ -163,7 +163,7 @@ pub enum Event {
     },
     /// A follower put its leader's entries in its log.
     Taken { first: Index, last: Index, from: NodeId },
-    /// An append brought only what the log holds already.
+    /// An append brought only entries that the log already has.
     AlreadyHeld {
         /// The first entry it brought.
         first: Index,
@@ -197,7 +197,7 @@ pub enum Event {
         /// The last index that it agrees on.
         match_index: Index,
     },
-    /// A leader learned that a server holds more.
+    /// A leader learned that a server has more of its log.
     #[strum_discriminants(strum(serialize = "match"))]
     MatchAdvanced {
         /// The member; itself once its own disk has the entries.
@@ -243,7 +243,7 @@ pub enum Event {
         #[serde(rename = "first")]
         from: Index,
     },
-    /// A server knows more of the log to be committed.
+    /// A server learned that more of the log is committed.
     Commit {
         /// Up to here before.
         #[serde(rename = "before")]
@@ -266,9 +266,9 @@ pub enum Event {
     },
     /// Committed entries reached the key-value store.
     Applied { first: Index, last: Index },
-    /// A leader showed that it is there.
+    /// A leader sent heartbeats.
     Heartbeat { term: Term },
-    /// A message that no correct server sends was thrown away.
+    /// A message that no correct server sends was discarded.
     Implausible {
         from: NodeId,
         #[serde(flatten)]
@@ -283,7 +283,7 @@ pub enum Event {
         /// The end of its log, which it shows to members.
         last: LogPosition,
     },
-    /// A server would vote for another that asks.
+    /// A server granted a pre-vote.
     PrevoteGranted {
         to: NodeId,
         /// The term that would begin.
@@ -293,7 +293,7 @@ pub enum Event {
         /// The end of the other's.
         theirs: LogPosition,
     },
-    /// A server would not vote for another that asks.
+    /// A server refused a pre-vote.
     PrevoteDenied {
         to: NodeId,
         /// The term that would begin.
@@ -322,7 +322,7 @@ pub enum Event {
         /// The term that would begin.
         term: Term,
     },
-    /// The reply to a pre-vote request counted for nothing.
+    /// The reply to a pre-vote request was not counted.
     PrevoteIgnored {
         from: NodeId,
         /// The term that it is about.
@@ -330,14 +330,14 @@ pub enum Event {
         #[serde(flatten)]
         why: PrevoteUseless,
     },
-    /// A server that hears a leader passed over a vote request, and its term.
+    /// A server that has heard from a leader lately ignored a vote request, and its term.
     RequestIgnored {
         from: NodeId,
         term: Term,
         #[serde(flatten)]
         heard: Heard,
     },
-    /// A read that makes no entry has to wait.
+    /// A read that does not go through the log has to wait.
     ReadWaits {
         #[serde(flatten)]
         why: ReadHold,
@@ -360,7 +360,7 @@ pub enum Event {
         /// The last one.
         last: LogPosition,
     },
-    /// A leader sent a snapshot to a follower that needs entries which it has deleted.
+    /// A leader sent a snapshot to a follower that needs entries which the leader has deleted.
     SnapshotSent {
         /// The follower.
         peer: NodeId,
@@ -373,7 +373,7 @@ pub enum Event {
         #[serde(skip)]
         again: bool,
     },
-    /// A follower put its leader's snapshot in the place of its log and its store.
+    /// A follower replaced its log and its store with its leader's snapshot.
     Installed {
         /// The leader.
         from: NodeId,
@@ -392,7 +392,7 @@ pub enum Event {
         #[serde(flatten)]
         why: SnapshotUseless,
     },
-    /// A server goes by other members from now on.
+    /// A server adopted a different configuration of members.
     Configured {
         #[serde(skip)]
         why: MembersCause,
@@ -401,7 +401,7 @@ pub enum Event {
         /// Who copies the log without a vote.
         learners: NodeSet,
     },
-    /// A server ignored a message of a server that is no voter as far as it knows: only with a rule off.
+    /// A server ignored a message from a server that it does not know as a voter: only with a rule off.
     StrangerIgnored {
         /// Its sender.
         from: NodeId,
@@ -542,7 +542,9 @@ impl Event {
             | Self::PrevoteIgnored { why: PrevoteUseless::NoVote, .. }
             | Self::AckIgnored { why: AckUseless::NoMember, .. } => R::OnlyVotersCount,
             Self::Configured { why: MembersCause::Deleted, .. } => R::ConfigGoesWithItsEntry,
-            Self::Configured { why: MembersCause::Installed, .. } => R::SnapshotKeepsMembers,
+            Self::Compacted { .. } | Self::Configured { why: MembersCause::Installed, .. } => {
+                R::SnapshotKeepsMembers
+            }
             Self::Configured { .. } => R::ConfigWhenAppended,
             Self::StrangerIgnored { .. } => R::AnyoneMayAsk,
             Self::SteppedDown { .. } => R::CandidateYields,
@@ -570,7 +572,6 @@ impl Event {
             Self::RequestIgnored { .. } => R::LeaderStickiness,
             Self::ReadWaits { why: ReadHold::OwnTerm { .. } } => R::ReadsAfterOwnCommit,
             Self::ReadWaits { .. } | Self::ReadProved { .. } => R::ReadsAreCurrent,
-            Self::Compacted { .. } => R::SnapshotKeepsSessions,
             Self::Installed { .. } => R::SnapshotReplacesConflict,
             Self::SnapshotIgnored { why: SnapshotUseless::Older { .. }, .. } => {
                 R::OlderSnapshotIgnored

@@ -4,7 +4,7 @@
 
 mod elections;
 
-use super::words::{Wording, against, copies, nodes, place, up_to};
+use super::words::{Wording, against, copies, nodes, place};
 use crate::ids::{Index, NodeId, NodeSet, TERM_LEAP_MAX, Term};
 use crate::log::LogPosition;
 pub use elections::{
@@ -76,15 +76,17 @@ impl ChangeDenial {
     pub fn clause(self) -> String {
         match self {
             Self::Pending { index } => {
-                format!("#{index} changes the members too, and is not committed")
+                format!(
+                    "as far as the leader knows, the previous change, #{index}, is not committed"
+                )
             }
             Self::OwnTerm { term } => {
-                format!("it has committed no entry from its own term {term} yet")
+                format!("the leader has not committed an entry from its own term {term} yet")
             }
-            Self::IsMember { node } => format!("{node} is a member already"),
-            Self::HasVote { node } => format!("{node} has a vote already"),
-            Self::NoMember { node } => format!("{node} is not a member"),
-            Self::LastVoter { node } => format!("{node} is the last voter"),
+            Self::IsMember { node } => format!("{node} is already a member in the leader's log"),
+            Self::HasVote { node } => format!("{node} is already a voter in the leader's log"),
+            Self::NoMember { node } => format!("{node} is not a member in the leader's log"),
+            Self::LastVoter { node } => format!("{node} is the only voter in the leader's log"),
             Self::Behind { node, commit } => {
                 format!("as far as the leader knows, {node} has not caught up to #{commit}")
             }
@@ -119,11 +121,11 @@ impl MembersCause {
     pub(super) fn clause(self, Wording { its, plural, .. }: Wording) -> String {
         match self {
             Self::Appended | Self::Received => {
-                format!("the last change in {its} log{plural} counts, committed or not")
+                format!("the latest change in {its} log{plural} counts, committed or not")
             }
-            Self::Installed => "the snapshot says so".to_owned(),
-            Self::Deleted => "the entry is deleted that said otherwise".to_owned(),
-            Self::Committed => "the entry that says so is committed".to_owned(),
+            Self::Installed => "the snapshot names them".to_owned(),
+            Self::Deleted => "the entry that named other members was deleted".to_owned(),
+            Self::Committed => "the entry that names them is committed".to_owned(),
         }
     }
 }
@@ -151,16 +153,16 @@ impl AppendDenial {
         let place = place(prev);
         match self {
             Self::StaleTerm { theirs, mine } => {
-                format!("it comes from a lower term: {}", against(theirs, mine))
+                format!("the append is from a lower term: {}", against(theirs, mine))
             }
             Self::TooShort { last: Index::ZERO } => {
-                format!("it must follow {place}, but this log is empty")
+                format!("the append follows {place}, but this log is empty")
             }
             Self::TooShort { last } => {
-                format!("it must follow {place}, but this log ends at #{last}")
+                format!("the append follows {place}, but this log ends at #{last}")
             }
             Self::Conflict { mine } => {
-                format!("it must follow {place}, but #{} is from term {mine} here", prev.index)
+                format!("the append follows {place}, but #{} is from term {mine} here", prev.index)
             }
         }
     }
@@ -190,15 +192,17 @@ pub enum AckUseless {
 impl AckUseless {
     pub(super) fn clause(self, from: NodeId, term: Term, wording: Wording) -> String {
         match self {
-            Self::OldTerm => format!("it is from term {term}, a lower one"),
-            Self::NewerTerm => format!("it is from term {term}, a higher one"),
+            Self::OldTerm => format!("the reply is from a lower term, {term}"),
+            Self::NewerTerm => format!("the reply is from a higher term, {term}"),
             Self::NotLeading => wording.of("it does not lead", "they do not lead").to_owned(),
-            Self::Known => format!("{from} acknowledges what is known already"),
+            Self::Known => format!("{from} acknowledges nothing new"),
             Self::Overtaken => {
-                format!("it rejects an earlier append, and nextIndex of {from} has changed since")
+                format!("{from} rejects an earlier append, and its nextIndex has changed since")
             }
-            Self::Installing => format!("a snapshot is still in flight to {from}"),
-            Self::NoMember => format!("{from} is no longer a member"),
+            Self::Installing => {
+                format!("it has sent {from} a snapshot, and is still waiting for the reply to that")
+            }
+            Self::NoMember => format!("{from} is not a member in its log"),
         }
     }
 }
@@ -227,7 +231,7 @@ impl CommitCause {
     pub(super) fn clause(self, index: Index) -> String {
         match self {
             Self::Counted { term, current, .. } if term != current => {
-                format!("#{index} is from term {term} and the leader's term is {current}")
+                format!("#{index} is from term {term}, not from its own term {current}")
             }
             Self::Counted { term, holders, needed, .. } => {
                 format!(
@@ -236,9 +240,7 @@ impl CommitCause {
                 )
             }
             Self::Told { leader } => {
-                format!(
-                    "{leader}, the leader, has committed it, and their logs match up to #{index}"
-                )
+                format!("the leader {leader} says so, and the logs match up to #{index}")
             }
         }
     }
@@ -268,7 +270,7 @@ impl CommitHold {
                 format!("it counts {} and needs {needed}", copies(holders))
             }
             Self::OldTerm { current } => format!(
-                "it counts {}, a majority, but #{index} is from term {term}, not from term {current}",
+                "it counts a majority ({}), but #{index} is from term {term}, not from term {current}",
                 nodes(holders)
             ),
         }
@@ -301,12 +303,11 @@ impl ReadHold {
     pub(super) fn clause(self) -> String {
         match self {
             Self::OwnTerm { term, .. } => format!(
-                "no entry of its own term {term} is committed, so it does not know all that is"
+                "until it commits an entry from its own term {term}, it may not know of every committed entry"
             ),
-            Self::Round { round, commit } => format!(
-                "it has committed {}, and must hear in round {round} that it still leads",
-                up_to(commit)
-            ),
+            Self::Round { round, .. } => {
+                format!("a majority must first confirm, in round {round}, that it still leads")
+            }
         }
     }
 }
@@ -340,12 +341,12 @@ impl SnapshotCause {
             }
             Self::TooShort { end } => format!("{its} log{plural} ended at #{end}"),
             Self::Conflict { mine } => format!(
-                "{its} #{} was from term {mine}, the leader's from term {}, so {its} whole log{plural} {}",
+                "{its} #{} was from term {mine}, the leader's from term {}, so {its} whole log{plural} {} discarded",
                 last.index,
                 last.term,
-                wording.of("goes", "go")
+                wording.of("is", "are")
             ),
-            Self::Held => format!("{it} had all of these entries"),
+            Self::Held => format!("{it} already had all of these entries"),
         }
     }
 }
@@ -377,12 +378,12 @@ impl SnapshotUseless {
         let Wording { s, it, its, has, .. } = wording;
         match self {
             Self::StaleTerm { theirs, mine } => {
-                format!("it comes from a lower term: {}", against(theirs, mine))
+                format!("the snapshot is from a lower term: {}", against(theirs, mine))
             }
-            Self::Older { commit } => format!("{it} know{s} that #{commit} is committed"),
+            Self::Older { commit } => format!("{it} already know{s} that #{commit} is committed"),
             Self::Held => {
                 format!(
-                    "{its} own #{} is from term {} too, so {it} {has} all of that",
+                    "{its} own #{} is from term {} too, so {it} already {has} those entries",
                     last.index, last.term
                 )
             }
@@ -422,9 +423,7 @@ impl Implausible {
                 format!("it acknowledges #{claimed}, which this log does not have")
             }
             Self::TermZero => "its term is 0, and terms begin at 1".to_owned(),
-            Self::EntryTerms => {
-                "its entries have terms that no log of a leader can have in that order".to_owned()
-            }
+            Self::EntryTerms => "no leader's log can have those terms in that order".to_owned(),
         }
     }
 }

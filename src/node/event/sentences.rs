@@ -2,7 +2,7 @@
 
 use super::Event;
 use super::words::{
-    Sentence, Wording, against, compared_as, count, entries, nodes, sentence, up_to,
+    Sentence, Wording, against, compared_as, count, entries, nodes, sentence, still_led, up_to,
 };
 use crate::ids::{Index, NodeId, Term};
 use crate::node::Role;
@@ -23,27 +23,30 @@ impl Event {
                     .and(&format!("for term {term}"))
             }
             Self::CampaignRefused { term, why } => {
-                sentence(format!("start{s} no election"), why.clause(term, wording))
+                sentence(format!("{does} not start an election"), why.clause(term, wording))
             }
             Self::Transferring { to, matched, last } => sentence(
-                format!("hand{s} {its} leadership to {to}"),
+                format!("start{s} handing over to {to}"),
                 if matched < last {
-                    format!("it was asked to; {to} may lack {}", entries(matched.next(), last))
+                    format!(
+                        "it was asked to; {to} has not acknowledged {}",
+                        entries(matched.next(), last)
+                    )
                 } else {
-                    format!("it was asked to, and {to} has its whole log")
+                    format!("it was asked to, and {to} has acknowledged the whole log")
                 },
             )
             .and("and takes no commands"),
             Self::HandedOver { to, matched, last } => sentence(
-                format!("let{s} {to} start an election"),
+                format!("tell{s} {to} to start an election"),
                 if matched < last {
-                    format!("{to} is to lead, though it may lack {}", entries(matched.next(), last))
+                    format!("{to} has not acknowledged {}", entries(matched.next(), last))
                 } else {
-                    format!("{to} is to lead and has its whole log")
+                    format!("{to} has acknowledged the whole log")
                 },
             ),
             Self::TransferEnded { to, why } => {
-                sentence(format!("hand{s} {its} leadership to {to} no more"), why.clause())
+                sentence(format!("stop{s} handing over to {to}"), why.clause())
             }
             Self::VoteGranted { to, term, .. } if to == me => sentence(
                 wording.of("votes for itself", "vote for themselves"),
@@ -62,7 +65,10 @@ impl Event {
             Self::VoteCounted { from, term, votes, needed, .. } if votes.len() > needed => {
                 sentence(
                     format!("get{s} a late vote"),
-                    format!("{it} already had the {needed} votes that it needed in term {term}"),
+                    format!(
+                        "{it} already had the {} that it needed in term {term}",
+                        count(needed as u64, "vote", "votes")
+                    ),
                 )
                 .and(&format!("from {from}"))
             }
@@ -80,7 +86,7 @@ impl Event {
             ),
             Self::VoteWithheld { from, term } => sentence(
                 format!("{does} not get {from}'s vote"),
-                format!("{from} answered no in term {term}"),
+                format!("{from} refused it in term {term}"),
             ),
             Self::VoteIgnored { from, term, why } => {
                 sentence(format!("ignore{s} the vote reply"), why.clause(from, term, wording))
@@ -97,7 +103,7 @@ impl Event {
             .and(&format!("of term {term}")),
             Self::Follows { leader, term } => sentence(
                 format!("follow{s} {leader}"),
-                format!("{leader} sent an append or a heartbeat, and only a leader does that"),
+                format!("{leader} sent a message that only a leader sends"),
             )
             .and(&format!("as leader of term {term}")),
             Self::TermAdopted { from, to, by, kind: carrier } => sentence(
@@ -111,7 +117,7 @@ impl Event {
                             .and("as leader");
                     }
                     Role::Candidate => format!("give{s} up {its} election"),
-                    Role::PreCandidate => format!("ask{s} no more for votes"),
+                    Role::PreCandidate => format!("stop{s} asking for pre-votes"),
                     Role::Follower | Role::Learner => format!("stay{s} a follower"),
                 };
                 sentence(what, why.clause(term))
@@ -123,7 +129,7 @@ impl Event {
             .and(&format!("of term {term}")),
             Self::Appended { first, last, term, noop: false } => sentence(
                 format!("append{s} {}", wording.entries(first, last)),
-                "a client sent this command",
+                "a client asked for it",
             )
             .and(&format!("in term {term}")),
             Self::Taken { first, last, from } => sentence(
@@ -154,15 +160,15 @@ impl Event {
             ),
             Self::Acknowledged { to, match_index } => sentence(
                 format!("acknowledge{s} {} to {to}", wording.up_to(match_index)),
-                "the append matches its log, and nothing beyond has been compared",
+                "its log matches the leader's that far, and no later entry was compared",
             ),
             Self::MatchAdvanced { peer, from, to } if peer == me => sentence(
                 format!("set{s} {its} own matchIndex to {to}"),
-                format!("its disk has the log that far; {from} was known before"),
+                format!("its disk has the log that far; the value was {from}"),
             ),
             Self::MatchAdvanced { peer, from, to } => sentence(
                 format!("set{s} matchIndex for {peer} to {to}"),
-                format!("{peer} acknowledged {}; {from} was known before", up_to(to)),
+                format!("{peer} acknowledged {}; the value was {from}", up_to(to)),
             ),
             Self::AckIgnored { from, term, why } => {
                 sentence(format!("learn{s} nothing"), why.clause(from, term, wording))
@@ -171,18 +177,20 @@ impl Event {
             Self::BackedOff { peer, from, to, conflict_term } => {
                 let prev = from.prev();
                 let because = if conflict_term == Term::ZERO {
-                    format!("{peer} has no #{prev}")
+                    format!("{peer} replied that it has no #{prev}")
                 } else {
-                    format!("{peer}'s #{prev} is from term {conflict_term}, the leader's is not")
+                    format!(
+                        "{peer} replied that its #{prev} is from a different term, {conflict_term}"
+                    )
                 };
                 sentence(format!("set{s} {peer}'s nextIndex back to {to}"), because)
             }
             Self::Retried { peer, from } => sentence(
-                format!("send{s} {peer} all from {} on again", wording.entries(from, from)),
-                format!("{peer} may not have them"),
+                format!("resend{s} {} onwards to {peer}", wording.entries(from, from)),
+                format!("{peer} may not have those entries"),
             ),
             Self::WindowFull { peer, unanswered, from } => sentence(
-                format!("hold{s} {} and later back", wording.entries(from, from)),
+                format!("hold{s} back {} onwards", wording.entries(from, from)),
                 format!(
                     "{}, and that is the limit",
                     count(
@@ -211,7 +219,7 @@ impl Event {
                 ),
             ),
             Self::Implausible { from, why } => {
-                sentence(format!("throw{s} away a message"), why.clause(from))
+                sentence(format!("discard{s} a message"), why.clause(from))
                     .and(&format!("from {from}"))
             }
             Self::Precampaign { term, why, .. } => sentence(
@@ -221,7 +229,10 @@ impl Event {
             .and(&format!("in term {term}")),
             Self::PrevoteGranted { to, term, mine, theirs } => sentence(
                 format!("would vote for {to}"),
-                format!("{it} hear{s} no leader, and {}", compared_as(to, theirs, mine, wording)),
+                format!(
+                    "{it} {has} not heard from a leader lately, and {}",
+                    compared_as(to, theirs, mine, wording)
+                ),
             )
             .and(&format!("in term {term}")),
             Self::PrevoteDenied { to, term, why } => {
@@ -229,69 +240,71 @@ impl Event {
             }
             Self::PrevoteCounted { votes, needed, term, members, .. } => sentence(
                 format!("would get {} of {members} votes", votes.len()),
-                format!("{} would vote for it in term {term}, {needed} needed", nodes(votes)),
+                format!("{} would vote for it in term {term}; it needs {needed}", nodes(votes)),
             ),
             Self::PrevoteWithheld { from, term } => sentence(
-                format!("would not get the vote of {from}"),
-                format!("{from} answered no about term {term}"),
+                format!("would not get {from}'s vote"),
+                format!("{from} would refuse it in term {term}"),
             ),
             Self::PrevoteIgnored { from, term, why } => sentence(
-                format!("ignore{s} the pre-vote reply of {from}"),
+                format!("ignore{s} {from}'s pre-vote reply"),
                 why.clause(from, term, wording),
             ),
             Self::RequestIgnored { from, heard, .. } => {
-                sentence(format!("ignore{s} the vote request of {from}"), heard.clause(me, wording))
+                sentence(format!("ignore{s} {from}'s vote request"), heard.clause(me, wording))
             }
-            Self::ReadWaits { why } => {
-                sentence(format!("{does} not answer the read yet"), why.clause())
-            }
+            Self::ReadWaits { why } => sentence("cannot answer the read yet", why.clause()),
             Self::Configured { why, voters, learners } => {
                 let copy = match learners.len() {
                     0 => String::new(),
-                    1 => format!(", and the learner {}", nodes(learners)),
-                    _ => format!(", and the learners {}", nodes(learners)),
+                    1 => format!(", with {} as a learner", nodes(learners)),
+                    _ => format!(", with {} as learners", nodes(learners)),
                 };
                 sentence(
-                    format!("{} by the voters {}{copy}", wording.of("goes", "go"), nodes(voters)),
+                    format!(
+                        "now count{s} {} as {}{copy}",
+                        nodes(voters),
+                        if voters.len() == 1 { "the only voter" } else { "the voters" }
+                    ),
                     why.clause(wording),
                 )
             }
             Self::StrangerIgnored { from } => sentence(
                 format!("ignore{s} a message"),
-                format!("{from} is no voter as far as {it} know{s}"),
+                format!("{from} is not a voter, as far as {it} know{s}"),
             )
             .and(&format!("from {from}")),
             Self::ReadProved { round, index, answered, .. } => sentence(
                 format!("may answer the read, as of {}", wording.entries(index, index)),
-                format!("{} answered round {round}, so it still led", nodes(answered)),
+                still_led(answered, round),
             ),
             Self::Compacted { first, last } => sentence(
-                format!("replace{s} {}", wording.entries(first, last.index)),
+                format!("take{s} a snapshot {}", wording.up_to(last.index)),
                 format!(
-                    "{its} store{plural} {has} applied them, and the snapshot keeps what they made"
+                    "{its} store{plural} {has} applied {}, which {its} log{plural} no longer {}",
+                    entries(first, last.index),
+                    wording.of("needs", "need")
                 ),
-            )
-            .and("with a snapshot"),
+            ),
             Self::SnapshotSent { peer, next, last, again: false } => sentence(
                 format!("send{s} {peer} {its} snapshot{plural} {}", wording.up_to(last.index)),
-                format!("#{next} should go to {peer} next, and this log has deleted it"),
+                format!("the next entry for {peer} is #{next}, which is no longer in the log"),
             ),
             Self::SnapshotSent { peer, last, again: true, .. } => sentence(
                 format!(
                     "send{s} {peer} {its} snapshot{plural} again, {}",
                     wording.up_to(last.index)
                 ),
-                format!("{peer} should have the last one by now, and rejects what follows it"),
+                format!(
+                    "the first one should have arrived by now, but {peer} still rejects appends"
+                ),
             ),
             Self::Installed { from, last, why } => sentence(
                 format!("install{s} {from}'s snapshot {}", wording.up_to(last.index)),
                 why.clause(last, wording),
             ),
             Self::SnapshotIgnored { from, last, why } => sentence(
-                format!(
-                    "keep{s} {its} log{plural} at {from}'s snapshot {}",
-                    wording.up_to(last.index)
-                ),
+                format!("{does} not install {from}'s snapshot {}", wording.up_to(last.index)),
                 why.clause(last, wording),
             ),
         }

@@ -48,7 +48,7 @@ impl Actor {
     /// As the subject of a sentence.
     pub fn name(self) -> &'static str {
         match self {
-            Self::Person => "you or a play",
+            Self::Person => "you or the play",
             Self::SavedRun => "the saved run",
             Self::RealServers => "the records of real servers",
         }
@@ -162,7 +162,7 @@ pub fn actions(number: usize) -> String {
 /// `#9 of term 4`, or `the log's start`.
 pub fn place(at: LogPosition) -> String {
     if at.index == Index::ZERO {
-        "the log's start".to_owned()
+        "the start of the log".to_owned()
     } else {
         format!("#{} of term {}", at.index, at.term)
     }
@@ -180,7 +180,7 @@ pub fn log_end(last: LogPosition) -> String {
 /// `after #9 of term 4`, or `at the log's start`.
 pub fn after(at: LogPosition) -> String {
     if at.index == Index::ZERO {
-        "at the log's start".to_owned()
+        "at the start of the log".to_owned()
     } else {
         format!("after {}", place(at))
     }
@@ -235,4 +235,12 @@ pub fn compared_as(
         let both = wording.of("both", "all");
         format!("{candidate}'s log is {size}: {lengths}, {both} end in term {}", mine.term)
     }
+}
+
+/// How a leader knows that it still led when a read began: the other voters that replied to the round.
+pub(crate) fn still_led(replied: NodeSet, round: u64) -> String {
+    if replied.is_empty() {
+        return "it needs no other server for a majority, so it still leads".to_owned();
+    }
+    format!("{} replied to round {round}, so it still led when it was asked", nodes(replied))
 }

@@ -36,16 +36,16 @@ table! {
     /// A server that starts an election first begins a new term.
     CampaignRaisesTerm("campaign-raises-term", "Each election begins a new term", "§5.2", "vote-once", "it was in that term already"),
     /// A candidate votes for itself, on its own disk, and has then used its vote of that term.
-    OwnVoteIsAVote("own-vote-is-a-vote", "A candidate's vote for itself is its one vote", "§5.2", "vote-once", "its vote of this term is not used up by that"),
+    OwnVoteIsAVote("own-vote-is-a-vote", "A candidate's vote for itself is its one vote", "§5.2", "vote-once", "this does not use up its vote in this term"),
     /// A server has one vote in a term and cannot give it twice.
-    OneVotePerTerm("one-vote-per-term", "A server has one vote in each term", "§5.2", "vote-once", "its one vote of this term went to another"),
+    OneVotePerTerm("one-vote-per-term", "A server has one vote in each term", "§5.2", "vote-once", "it has already voted for a different server in this term"),
     /// A vote is on the voter's disk before the candidate hears of it.
     VoteSurvivesCrash("vote-survives-crash", "A vote is on disk before it is sent", "Fig. 2", "durable-first", "this vote does not reach its disk"),
-    /// A server's term is on its disk before it speaks in that term.
+    /// A server's term is on its disk before it sends anything in that term.
     TermSurvivesCrash("term-survives-crash", "A term is on disk before it is used", "Fig. 2", "durable-first", "this term does not reach its disk"),
     /// Following the leader of its own term does not give a server its vote back.
     VoteKeptInTerm("vote-kept-in-term", "Following a leader gives no vote back", "§5.2", "vote-once", "this takes back a vote that was given in this term"),
-    /// A newer term is a fresh start: the server has not voted in it yet.
+    /// A higher term is a fresh start: the server has not voted in it yet.
     VoteClearedInNewTerm("vote-cleared-in-new-term", "A new term brings a new vote", "Fig. 2", "L1", "this keeps a vote from the old term"),
     /// A server refuses a candidate whose log is behind its own.
     CandidateUpToDate("candidate-up-to-date", "No vote for a log behind the voter's own", "§5.4.1", "leader-completeness", ""),
@@ -53,43 +53,43 @@ table! {
     LastTermFirst("last-term-first", "The last term counts first, then the length", "§5.4.1", "leader-completeness", ""),
     /// A candidate whose log is just as up-to-date as the voter's gets the vote.
     EqualLogsSuffice("equal-logs-suffice", "A log as good as the voter's gets the vote", "§5.4.1", "L1", ""),
-    /// Elections and commits need more than half of the members, so that any two majorities share one.
+    /// Elections and commits need more than half of the voters, so that any two majorities share a server.
     Majority("majority", "It takes more than half to elect or commit", "§5.2, §5.3", "elected-by-quorum", "that is not a majority"),
-    /// The half is counted of all the members, whether they are up or not.
-    AliveOrNot("alive-or-not", "More than half of all servers, up or down", "§5.2", "elected-by-quorum", "that is not a majority of all members"),
-    /// A voter counts once, however often its answer arrives.
+    /// A majority is more than half of all the voters, whether they are up or not.
+    AliveOrNot("alive-or-not", "More than half of all servers, up or down", "§5.2", "elected-by-quorum", "that is not a majority of all voters"),
+    /// A voter counts once, however often its reply arrives.
     VotesCountedOnce("votes-counted-once", "Each voter counts once", "§5.2", "elected-by-quorum", "it had counted this vote before"),
-    /// A vote given in an older term is no vote in this one.
-    VotesOfThisTerm("votes-of-this-term", "Votes from a lower term do not count", "TLA+ spec", "elected-by-quorum", "the vote is of an older term"),
-    /// A server that sees a newer term, in a request or an answer, adopts it and becomes a follower.
-    NewerTermStepsDown("newer-term-steps-down", "A leader steps down for a higher term", "§5.1", "L3", "the answer is of a newer term"),
-    /// A candidate that hears the leader of its own term follows it.
+    /// A vote given in a lower term does not count in this one.
+    VotesOfThisTerm("votes-of-this-term", "Votes from a lower term do not count", "TLA+ spec", "elected-by-quorum", "the vote is from a lower term"),
+    /// A server that sees a higher term, in a request or a reply, adopts it and becomes a follower.
+    NewerTermStepsDown("newer-term-steps-down", "A leader steps down for a higher term", "§5.1", "L3", "the reply is from a higher term"),
+    /// A candidate that hears from the leader of its own term follows it.
     CandidateYields("candidate-yields", "A candidate follows the leader of its term", "§5.2", "L3", "the sender leads this term"),
-    /// A request of an older term changes nothing; its sender is told the newer term.
-    StaleTermRefused("stale-term-refused", "Requests from a lower term are refused", "§5.1", "follows-elected", "the request is of an older term"),
+    /// A request from a lower term changes nothing; its sender is told the higher term.
+    StaleTermRefused("stale-term-refused", "Requests from a lower term are refused", "§5.1", "follows-elected", "the request is from a lower term"),
     /// Election timeouts are drawn afresh from a range, so that split votes are rare and end soon.
     RandomTimeouts("random-timeouts", "Election timeouts are random", "§5.2", "L1", "the others may time out at the same moment"),
-    /// Only the current leader's append, a vote given, a campaign of one's own or ceasing to lead restarts the election timer.
-    TimerResetEarned("timer-reset-earned", "Only a leader or a vote restarts the timer", "Fig. 2", "L1", "no leader of this term was heard"),
-    /// An idle leader still speaks, so that nobody campaigns against it.
+    /// A server restarts its election timer only when it hears from its leader, gives a vote, starts an election or steps down.
+    TimerResetEarned("timer-reset-earned", "Only a leader or a vote restarts the timer", "Fig. 2", "L1", "it has not heard from a leader of this term"),
+    /// An idle leader still sends heartbeats, so that no follower starts an election.
     HeartbeatsKeepFollowers("heartbeats-keep-followers", "An idle leader still sends heartbeats", "§5.2", "L4", "its followers hear nothing"),
     /// Leadership is handed only to a server that has the leader's whole log.
-    TargetCatchesUpFirst("target-catches-up-first", "Leadership goes only to a complete log", "diss. 3.10", "L4", "the other's log is behind this one"),
+    TargetCatchesUpFirst("target-catches-up-first", "Leadership goes only to a complete log", "diss. 3.10", "L4", "the successor's log is behind this one"),
     /// Only the leader takes a client's command into its log; the others name the leader.
     OnlyLeaderAppends("only-leader-appends", "Only the leader takes commands", "§5.3", "log-matching", "it does not lead"),
     /// A leader never changes or deletes an entry of its own log; it only appends.
     LeaderKeepsItsLog("leader-keeps-its-log", "A leader never deletes its own entries", "Fig. 3, §5.3", "commit-quorum", "a leader keeps all its entries"),
     /// Entries are taken only where the index and the term of the entry before them both match.
-    EntriesFollowMatch("entries-follow-match", "New entries must fit the entry before them", "§5.3", "log-matching", "the entry before them is of another term here"),
+    EntriesFollowMatch("entries-follow-match", "New entries must fit the entry before them", "§5.3", "log-matching", "the entry before them is from a different term here"),
     /// Entries are removed only where a term conflicts with the leader's; a late, shorter append removes nothing.
     TruncateOnlyOnConflict("truncate-only-on-conflict", "Entries are deleted only for a conflict", "§5.3", "commit-quorum", "nothing there conflicts with the append"),
     /// An entry that conflicts with the leader's is replaced by the leader's.
     ConflictReplaced("conflict-replaced", "Where two logs differ, the leader's wins", "§5.3", "state-machine-safety", "an entry of its log conflicts with the leader's"),
-    /// All entries after a conflicting one go with it.
-    ConflictRemovesSuffix("conflict-removes-suffix", "All entries after a conflict go too", "§5.3", "term-monotonic", "what stood after the conflict stays"),
-    /// After a refusal the leader tries further back until the logs match.
-    NextBacksOff("next-backs-off", "After a rejection, the leader goes back", "§5.3", "L3", "just this was rejected"),
-    /// A new leader presumes nothing of what its followers hold.
+    /// All entries after a conflicting one are deleted with it.
+    ConflictRemovesSuffix("conflict-removes-suffix", "Entries after a conflict are deleted too", "§5.3", "term-monotonic", "the entries after the conflict stay"),
+    /// After a rejection the leader tries further back until the logs match.
+    NextBacksOff("next-backs-off", "After a rejection, the leader goes back", "§5.3", "L3", "exactly this append was rejected"),
+    /// A new leader assumes nothing about its followers' logs.
     MatchStartsUnknown("match-starts-unknown", "A new leader assumes nothing about other logs", "Fig. 2", "progress-bounds", "no follower has said yet what it holds"),
     /// An old acknowledgement does not lower what the leader knows a follower to hold.
     MatchNeverBack("match-never-back", "An old reply does not lower matchIndex", "Fig. 2", "progress-bounds", "the acknowledgement is an old one"),
@@ -100,19 +100,19 @@ table! {
     /// The log is on disk and comes back after a crash.
     LogSurvivesCrash("log-survives-crash", "The log survives a crash", "Fig. 2", "recovery-exact", "its disk has entries"),
     /// Entries are on disk before they are acknowledged.
-    AckAfterSync("ack-after-sync", "Entries are on disk before they are confirmed", "Fig. 2", "durable-first", "what is acknowledged need not be on disk"),
-    /// A leader counts itself as a holder of an entry only when its own disk has it.
+    AckAfterSync("ack-after-sync", "Entries are on disk before they are confirmed", "Fig. 2", "durable-first", "the acknowledged entries may not be on disk"),
+    /// A leader counts its own copy of an entry only once that is on disk.
     OwnDiskCountsLikeAny("own-disk-counts-like-any", "A leader's own copy counts once it is on disk", "diss. 10.2.1", "durable-first", "its own disk may not have it yet"),
-    /// An acknowledgement to an earlier leadership counts for nothing.
-    AcksOfThisTerm("acks-of-this-term", "Replies from a lower term do not count", "TLA+ spec", "progress-bounds", "the acknowledgement is of an older term"),
-    /// Only an entry of the leader's own term commits by counting disks; what stands before it commits with it.
+    /// An acknowledgement from a lower term does not count.
+    AcksOfThisTerm("acks-of-this-term", "Replies from a lower term do not count", "TLA+ spec", "progress-bounds", "the acknowledgement is from a lower term"),
+    /// A leader commits only entries from its own term by counting copies; earlier entries are committed with them.
     CommitOwnTermOnly("commit-own-term-only", "Copies count only for the leader's own term", "§5.4.2", "commit-quorum", ""),
     /// A follower commits no further than its log is known to match this leader's.
     CommitWithinMatch("commit-within-match", "A follower commits only what surely matches", "Fig. 2", "state-machine-safety", "the append did not check the log that far"),
-    /// What a server knows to be committed only grows.
+    /// A server's commit index never goes back.
     CommitNeverBack("commit-never-back", "What is committed stays committed", "Fig. 2", "commit-monotonic", "more than that was committed before"),
-    /// A new leader puts an entry of its own term in the log at once, which commits all that stands before it.
-    NewLeaderNoop("new-leader-noop", "A new leader appends an empty entry", "§8", "L6", "its log has no entry of this term"),
+    /// A new leader appends an entry from its own term at once, which commits every entry before it.
+    NewLeaderNoop("new-leader-noop", "A new leader appends an empty entry", "§8", "L6", "its log has no entry from this term"),
     /// Only committed entries reach the state machine, in log order, each once.
     ApplyOnlyCommitted("apply-only-committed", "Only committed entries reach the store", "§5.3", "commit-monotonic", "it does not know them to be committed"),
     /// A client hears that its command is done only when the entry is committed and applied.
@@ -120,38 +120,38 @@ table! {
     /// A read is answered only once it is proved current: by its place in the log, or by a round of heartbeats.
     ReadsAreCurrent("reads-are-current", "A read is proved current before its answer", "§8, diss. 6.4", "linearizable", "another server may lead and know a newer value"),
     /// Under pre-vote a server begins a term only after a majority said that it would vote for it.
-    AskBeforeCampaigning("ask-before-campaigning", "Pre-vote: ask first, then start an election", "diss. 9.6", "L4", "nobody was asked who would vote"),
-    /// Under check-quorum a leader that hears no majority steps down.
-    QuorumKeepsLeading("quorum-keeps-leading", "Check-quorum: no majority, no leader", "diss. 6.2", "L2", "it has heard no majority for an election timeout"),
-    /// Under check-quorum a server that hears a leader ignores vote requests.
-    LeaderStickiness("leader-stickiness", "Check-quorum: no vote while a leader is heard", "§6, diss. 4.2.3", "L4", "a leader is heard"),
-    /// A new leader answers reads only once an entry of its own term is committed.
-    ReadsAfterOwnCommit("reads-after-own-commit", "No reads before the leader's first commit", "§8, diss. 6.4", "linearizable", "it does not know yet all that is committed"),
+    AskBeforeCampaigning("ask-before-campaigning", "Pre-vote: ask first, then start an election", "diss. 9.6", "L4", "it has not asked who would vote for it"),
+    /// Under check-quorum a leader steps down if no majority replies for an election timeout.
+    QuorumKeepsLeading("quorum-keeps-leading", "Check-quorum: no majority, no leader", "diss. 6.2", "L2", "no majority has replied for an election timeout"),
+    /// Under check-quorum a server that has heard from a leader lately ignores vote requests.
+    LeaderStickiness("leader-stickiness", "Check-quorum: no vote while a leader is heard", "§6, diss. 4.2.3", "L4", "it has heard from a leader lately"),
+    /// A new leader answers reads only once an entry from its own term is committed.
+    ReadsAfterOwnCommit("reads-after-own-commit", "No reads before the leader's first commit", "§8, diss. 6.4", "linearizable", "it may not know of every committed entry yet"),
     /// A command that a client sends again, because it heard nothing, is applied once.
     RetryAppliesOnce("retry-applies-once", "A command that is sent twice is done once", "§8, diss. 6.3", "exactly-once", "the same command of this client was applied before"),
-    /// A snapshot of what a server knows to be committed changes nothing.
+    /// A server ignores a snapshot of entries that it already knows to be committed.
     OlderSnapshotIgnored("older-snapshot-ignored", "An older snapshot changes nothing", "§7", "commit-monotonic", "more than that was committed before"),
-    /// Entries behind a snapshot that matches the log stay.
+    /// If a snapshot matches the log, the entries after it stay.
     SnapshotKeepsMatchingSuffix("snapshot-keeps-matching-suffix", "Entries after a matching snapshot stay", "§7", "progress-bounds", "the log matches the snapshot"),
     /// A log that does not match a snapshot is deleted as a whole.
-    SnapshotReplacesConflict("snapshot-replaces-conflict", "A log that does not match a snapshot goes", "Fig. 13", "term-monotonic", "what stood behind the snapshot stays"),
-    /// A snapshot contains what was done for each client session.
-    SnapshotKeepsSessions("snapshot-keeps-sessions", "A snapshot remembers which commands were done", "diss. 6.3", "exactly-once", "clients may send again what it covers"),
+    SnapshotReplacesConflict("snapshot-replaces-conflict", "A snapshot replaces a log that conflicts", "Fig. 13", "term-monotonic", "the entries after the snapshot stay"),
+    /// A snapshot records each client session's last command.
+    SnapshotKeepsSessions("snapshot-keeps-sessions", "A snapshot remembers which commands were done", "diss. 6.3", "exactly-once", "clients may resend commands that it covers"),
     /// A snapshot contains the members as of its last entry.
-    SnapshotKeepsMembers("snapshot-keeps-members", "A snapshot names the members", "§7", "elected-by-quorum", "the entries are deleted that named them"),
-    /// A change of the members waits until the one before is committed.
-    OneChangeAtATime("one-change-at-a-time", "One change of the members at a time", "diss. 4.1", "quorums-overlap", "the change before is not committed"),
-    /// A new leader commits an entry of its own term before it changes the members.
-    OwnTermCommitBeforeChange("own-term-commit-before-change", "No change before the leader's first commit", "raft-dev, July 2015", "quorums-overlap", "it has committed no entry of its own term"),
+    SnapshotKeepsMembers("snapshot-keeps-members", "A snapshot names the members", "§7", "elected-by-quorum", "the entries that named the members are deleted"),
+    /// A change of the members waits until the previous one is committed.
+    OneChangeAtATime("one-change-at-a-time", "One change of the members at a time", "diss. 4.1", "quorums-overlap", "the previous change is not committed"),
+    /// A new leader commits an entry from its own term before it changes the members.
+    OwnTermCommitBeforeChange("own-term-commit-before-change", "No change before the leader's first commit", "raft-dev, July 2015", "quorums-overlap", "it has committed no entry from its own term"),
     /// A change of the members counts from the moment its entry is in the log.
     ConfigWhenAppended("config-when-appended", "New members count as soon as they are logged", "diss. 4.1", "elected-by-quorum", "a newer change is in its log"),
-    /// A deleted entry takes the members that it named with it.
-    ConfigGoesWithItsEntry("config-goes-with-its-entry", "A deleted entry takes its members with it", "diss. 4.1", "elected-by-quorum", "the entry is deleted that named these members"),
+    /// When a membership change is deleted from a log, the previous members count again.
+    ConfigGoesWithItsEntry("config-goes-with-its-entry", "A deleted entry takes its members with it", "diss. 4.1", "elected-by-quorum", "the entry that named these members is deleted"),
     /// Learners do not count for a majority, and neither does a leader that has removed itself.
     OnlyVotersCount("only-voters-count", "Learners do not count towards a majority", "diss. 4.2", "commit-quorum", "some of them have no vote"),
     /// A server answers every request, even from one that is not among its members.
     AnyoneMayAsk("anyone-may-ask", "A server answers servers it does not know", "diss. 4.1", "L1", "the sender need not be one of its members"),
-    /// A server that is removed may win elections until it knows its removal to be committed.
+    /// A removed server may win elections until it knows that its removal is committed.
     RemovedUntilCommitted("removed-until-committed", "A server may lead until its removal commits", "diss. 4.2.2", "L1", "its removal is not committed"),
 }
 

@@ -7,7 +7,7 @@ use crate::command::Command;
 use crate::ids::{Index, NodeId, Term};
 use crate::log::LogPosition;
 use crate::node::event::{CampaignCause, CommitCause, EventKind};
-use crate::node::{Event, RaftNode};
+use crate::node::{Event, RaftNode, Tally};
 use crate::play::Run;
 use crate::transport::{
     AppendEntries, AppendOutcome, Envelope, InFlight, Message, MessageKind, MessageNumber,
@@ -106,16 +106,18 @@ impl<'a> Scene<'a> {
         self.theirs() > self.mine()
     }
 
-    /// The first of the other servers.
+    /// The first of the other voters.
     pub fn another(&self) -> Option<NodeId> {
-        self.cluster.nodes().map(NodeView::id).find(|id| *id != self.me.id())
+        self.raft.election().of_others().voters().iter().next()
     }
 
     /// `1 of 5`: the votes that it has so far.
     pub fn votes(&self) -> String {
-        format!("{} of {}", self.me.votes().len(), self.voters())
+        self.raft.election().to_string()
     }
 
+    #[doc(hidden)]
+    #[deprecated = "`votes` and `copies` count them"]
     pub fn voters(&self) -> usize {
         self.me.members().voters.len()
     }
@@ -188,21 +190,24 @@ impl<'a> Scene<'a> {
         }
     }
 
-    /// The entry that a leader commits because of a reply, or cannot commit yet; its term, and on how many disks it is
-    /// as far as the leader knows.
-    pub fn counted(&self) -> (Index, Term, usize) {
+    /// The entry that a leader commits because of a reply, or cannot commit yet, and the copies of it that it counts.
+    pub fn copies(&self) -> (LogPosition, Tally) {
         let counted = self.events.iter().find_map(|event| match event.fact {
-            Fact::Node(Event::Commit {
-                to,
-                by: CommitCause::Counted { term, holders, .. },
-                ..
-            }) => Some((to, term, holders.len())),
-            Fact::Node(Event::CommitHeld { index, term, holders, .. }) => {
-                Some((index, term, holders.len()))
-            }
+            Fact::Node(
+                Event::Commit { to: index, by: CommitCause::Counted { term, holders, .. }, .. }
+                | Event::CommitHeld { index, term, holders, .. },
+            ) => Some((LogPosition { index, term }, holders)),
             _ => None,
         });
-        counted.unwrap_or_default()
+        let (entry, holders) = counted.unwrap_or_default();
+        (entry, self.raft.tally(holders))
+    }
+
+    #[doc(hidden)]
+    #[deprecated = "`copies`"]
+    pub fn counted(&self) -> (Index, Term, usize) {
+        let (entry, copies) = self.copies();
+        (entry.index, entry.term, copies.counted().len())
     }
 
     /// How long the election timer had run that runs out.

@@ -8,6 +8,7 @@ use crate::cluster::Stamped;
 use crate::cluster::event::{Fact, asked_to};
 use crate::explain::explain;
 use crate::ids::Index;
+use crate::log::LogPosition;
 use crate::node::event::EventKind::{
     self, Acknowledged, AlreadyHeld, AppendRefused, Appended, BackedOff, Campaign, Commit,
     CommitHeld, Installed, Leader, Precampaign, PrevoteCounted, PrevoteDenied, PrevoteGranted,
@@ -68,7 +69,7 @@ pub static ROWS: &[Row] = &[
         choices: &[
             (|it| format!("Vote for {}", it.from()), |_| false),
             (|it| format!("Enter term {}, and refuse", it.theirs()), |_| false),
-            (|_| "Ignore it: there is a leader".into(), |_| true),
+            (|_| "Ignore it: I know of a leader".into(), |_| true),
         ],
     },
     Row {
@@ -78,9 +79,9 @@ pub static ROWS: &[Row] = &[
         said: |it| format!("{} asks: would you vote for it in term {}? {}", it.from(), it.theirs().next(), its_log(it)),
         choices: &[
             (|_| "Yes".into(), |it| it.does(PrevoteGranted)),
-            (|_| "No: there is a leader".into(), |it| it.does(PrevoteDenied) && it.raft.hears_leader().is_some()),
+            (|_| "No: I know of a leader".into(), |it| it.does(PrevoteDenied) && it.raft.hears_leader().is_some()),
             (|_| "No: its log is behind mine".into(), |it| it.does(PrevoteDenied) && it.is_behind()),
-            (|_| "No: that term has begun already".into(),
+            (|_| "No: that term has already begun".into(),
                 |it| it.does(PrevoteDenied) && it.theirs().next() <= it.mine()),
         ],
     },
@@ -93,7 +94,7 @@ pub static ROWS: &[Row] = &[
         decided_by: |it| it.first_of(&[SteppedDown]),
         said: |it| {
             let kind = it.message().map(|message| message.kind().name()).unwrap_or_default();
-            let does = if it.raft.role() == Role::Leader { "lead" } else { "want to lead" };
+            let does = if it.raft.role() == Role::Leader { "lead" } else { "are a candidate in" };
             format!("{}'s {kind} is from term {}. You {does} term {}.", it.from(), it.theirs(), it.mine())
         },
         choices: &[
@@ -120,7 +121,7 @@ pub static ROWS: &[Row] = &[
         said: |it| format!("{}, leader of term {}, sends {}. {}", it.from(), it.theirs(), entries(it), follows(it)),
         choices: &[
             (|_| "Accept: no entry of mine conflicts".into(), |it| it.does(Acknowledged) && !it.does(Truncated)),
-            (|_| "Accept, and delete mine from the conflict on".into(), |it| it.does(Truncated)),
+            (|_| "Accept, and delete my conflicting entries".into(), |it| it.does(Truncated)),
             (|_| "Reject: the entry before is not in my log".into(), |it| it.does(AppendRefused) && !it.has(it.prev())),
             (|_| "Reject: its term is lower than mine".into(), |it| it.does(AppendRefused) && it.is_older()),
         ],
@@ -133,7 +134,7 @@ pub static ROWS: &[Row] = &[
             it.from(), it.theirs(), it.snapshot_end().index, it.snapshot_end().term),
         choices: &[
             (|_| "Replace my log with it".into(), |it| it.does(Installed)),
-            (|_| "Keep my log: it has all of that".into(), |it| it.does(SnapshotIgnored) && it.has(it.snapshot_end())),
+            (|_| "Keep my log: I already have those entries".into(), |it| it.does(SnapshotIgnored) && it.has(it.snapshot_end())),
             (|_| "Reject it: its term is lower than mine".into(), |it| it.does(SnapshotIgnored) && it.is_older()),
         ],
     },
@@ -159,7 +160,7 @@ pub static ROWS: &[Row] = &[
         about: "when an election is won", lesson: "lessons/more-than-half-of-all",
         often: |it| AtMost(6).when(it.gets(MessageKind::VoteReply) && it.raft.role() == Role::Candidate),
         decided_by: |it| it.first_of(&[Leader, VoteCounted]),
-        said: |it| format!("{} votes for you in term {}. So far you had {} votes.", it.from(), it.mine(), it.votes()),
+        said: |it| format!("{} votes for you in term {}. Before that, you had {} votes.", it.from(), it.mine(), it.votes()),
         choices: &[
             (|it| format!("Lead term {}", it.mine()), |it| it.does(Leader)),
             (|_| "Wait for more votes".into(), |it| !it.does(Leader)),
@@ -169,10 +170,10 @@ pub static ROWS: &[Row] = &[
         about: "pre-votes", lesson: "lessons/asking-first",
         often: |it| AtMost(2).when(it.gets(MessageKind::PreVoteReply)),
         decided_by: |it| it.first_of(&[Campaign, PrevoteCounted]),
-        said: |it| format!("{} would vote for you in term {}. So far {} would.", it.from(), it.mine().next(), it.votes()),
+        said: |it| format!("{} would vote for you in term {}. Before that, {} would.", it.from(), it.mine().next(), it.votes()),
         choices: &[
             (|it| format!("Start the election for term {}", it.mine().next()), |it| it.does(Campaign)),
-            (|_| "Wait for more answers".into(), |it| !it.does(Campaign)),
+            (|_| "Wait for more replies".into(), |it| !it.does(Campaign)),
         ],
     },
     Row {
@@ -180,14 +181,14 @@ pub static ROWS: &[Row] = &[
         often: |it| AtMost(3).when(it.claimed().is_some()),
         decided_by: |it| it.first_of(&[Commit, CommitHeld]),
         said: |it| {
-            let ((index, term, disks), has) = (it.counted(), it.claimed().unwrap_or_default());
-            let all = it.voters();
-            format!("{} has your log up to entry {has}. Entry {index} is from term {term}, and now on {disks} of {all} disks.", it.from())
+            let ((LogPosition { index, term }, copies), has) = (it.copies(), it.claimed().unwrap_or_default());
+            let who = if copies.voters().contains(it.from()) { "" } else { ", a learner," };
+            format!("{}{who} has your log up to entry {has}. Entry {index} is from term {term}, and you now know of {copies} copies.", it.from())
         },
         choices: &[
             (|_| "Commit nothing yet".into(), |it| it.does(CommitHeld)),
-            (|it| format!("Commit up to entry {}", it.counted().0), |it| it.does(Commit)),
-            (|it| only_if(it.counted().0 < it.me.log().last_index(), "Commit my whole log"), |_| false),
+            (|it| format!("Commit up to entry {}", it.copies().0.index), |it| it.does(Commit)),
+            (|it| only_if(it.copies().0.index < it.me.log().last_index(), "Commit my whole log"), |_| false),
         ],
     },
     Row {
@@ -197,7 +198,7 @@ pub static ROWS: &[Row] = &[
         decided_by: |it| it.first_of(&[BackedOff]),
         said: |it| format!("{} rejects your append: it does not have your entry {}.", it.from(), it.rejected()),
         choices: &[
-            (|_| "Send the same again".into(), |_| false),
+            (|_| "Send the same append again".into(), |_| false),
             (|_| "Go back, and send earlier entries too".into(), |_| true),
             (|it| format!("Delete my entry {} too", it.rejected()), |_| false),
         ],
@@ -209,7 +210,9 @@ pub static ROWS: &[Row] = &[
         said: |it| it.wanted().map_or(String::new(), |what| format!("A client asks you to {}.", asked_to(what))),
         choices: &[
             (|_| "Append it, and say ok now".into(), |_| false),
-            (|_| "Append it, and say ok once it is committed".into(), |it| it.does(Appended)),
+            // Whether a numbered command is outdated shows only when it is applied.
+            (|it| format!("Append it, and {} once it is committed", if is_numbered(it) { "answer" } else { "say ok" }),
+                |it| it.does(Appended)),
             (|_| "Refuse it".into(), |it| !it.does(Appended)),
         ],
     },
@@ -268,6 +271,10 @@ fn has_voted(it: &Scene<'_>) -> bool {
     it.theirs() == it.mine() && vote.is_some_and(|vote| vote != it.from())
 }
 
+fn is_numbered(it: &Scene<'_>) -> bool {
+    it.wanted().is_some_and(|request| request.serial().is_some())
+}
+
 fn its_log(it: &Scene<'_>) -> String {
     let last = it.asker_ends_at();
     if last.index == Index::ZERO {
@@ -310,7 +317,7 @@ fn follows(it: &Scene<'_>) -> String {
     let several = it.append().is_some_and(|append| append.entries.len() > 1);
     let follows = if several { "They follow" } else { "It follows" };
     if prev.index == Index::ZERO {
-        return format!("{follows} no other entry.");
+        return format!("{follows} the start of the log.");
     }
     format!("{follows} entry {} from term {}.", prev.index, prev.term)
 }

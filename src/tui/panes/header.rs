@@ -115,10 +115,12 @@ fn leads(view: &View<'_>, room: u16) -> Line<'static> {
         return Line::styled(text, theme.ask());
     }
     if let Some(leader) = view.facts.leader {
-        let (id, of) = (leader.id(), view.cluster.voter_count());
+        let id = leader.id();
         let does = match view.standing(leader) {
             Standing::Stale => format!("{id} stale, term {} ", leader.hard_state().term),
-            _ => format!("{id} reaches {} of {of} ", view.facts.reach.voters_around(id).len()),
+            Standing::Paused if view.is_replay() => format!("{id} is silent "),
+            Standing::Paused => format!("{id} is paused "),
+            _ => format!("{id} reaches {} ", view.facts.reached(leader)),
         };
         return stale_badge(theme, leader.hard_state().term, does);
     }
@@ -166,24 +168,27 @@ fn real_servers(view: &View<'_>) -> Vec<String> {
 /// How many are connected, or into which groups the network is split.
 fn connected(view: &View<'_>) -> Line<'static> {
     let theme = view.theme;
-    let largest = view.facts.reach.largest();
+    let best = view.facts.best_reach();
     let groups = view.facts.reach.apart();
-    let no_quorum = if view.facts.reach.has_no_quorum() { " NO QUORUM" } else { "" };
+    let no_quorum = if best.is_enough() { "" } else { " NO QUORUM" };
     if groups.len() > 1 {
         let split = Span::styled("split ", theme.lost());
         let names = Span::styled(split_in_short(&groups, theme), theme.lost().bold());
         return Line::from(vec![split, names, Span::styled(no_quorum, theme.lost().bold())]);
     }
-    let count = format!("{largest} of {}", view.cluster.node_count());
     // One may reach so many that do not all reach each other.
-    let partly = view.facts.reach.connected() != Some(largest);
-    let (before, after) = match view.facts.reach.best_placed().filter(|_| partly) {
-        Some(node) => (format!("{node} reaches "), ""),
-        None => (String::new(), " connected"),
+    let reached = best.counted().len();
+    let partly = reached > 0 && view.facts.reach.connected() != Some(reached);
+    let before = if partly { format!("{} reaches ", best.server()) } else { String::new() };
+    let after = match (partly, view.facts.is_everyone(best)) {
+        (true, _) => "",
+        (_, true) => " connected",
+        _ if best.is_enough() => " voters connected",
+        _ => " voters",
     };
     Line::from(vec![
         Span::styled(before, theme.label()),
-        Span::styled(count, theme.loud().bold()),
+        Span::styled(best.to_string(), theme.loud().bold()),
         Span::styled(after, theme.label()),
         Span::styled(no_quorum, theme.lost().bold()),
     ])

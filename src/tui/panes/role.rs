@@ -3,6 +3,7 @@
 
 use crate::cluster::NodeView;
 use crate::tui::pen::Pen;
+use crate::tui::sheets::meter;
 use crate::tui::view::{Standing, View};
 use ratatui::style::Style;
 
@@ -17,8 +18,8 @@ pub fn sign_and_word(view: &View<'_>, node: NodeView<'_>) -> (char, String) {
             None => (signs.leader, "LEADER"),
         },
         Standing::Stale => (signs.stale, "stale leader"),
-        Standing::Alone(reached) => {
-            return (signs.stale, format!("leader {reached}/{}", view.cluster.voter_count()));
+        Standing::Alone(_) => {
+            return (signs.stale, format!("leader {:#}", view.facts.reached(node)));
         }
         Standing::Candidate => (signs.candidate, "CANDIDATE"),
         Standing::PreCandidate => (signs.timeout, "PRECANDIDATE"),
@@ -91,15 +92,13 @@ pub fn draw_now(view: &View<'_>, node: NodeView<'_>, pen: &mut Pen<'_>) {
 
 /// `▮▮▯··`: has, still needed, the rest; `2/7` with more than five voters.
 pub fn draw_votes(view: &View<'_>, node: NodeView<'_>, style: Style, pen: &mut Pen<'_>) {
-    let (theme, all) = (view.theme, view.cluster.voter_count());
-    let has = node.votes().len();
-    if all > usize::from(TIMER_CELLS) {
-        let of = if view.hides_answers { String::new() } else { format!("/{all}") };
-        pen.text(&format!("{has}{of}"), style.bold());
+    let Some(votes) = view.facts.votes(node) else { return };
+    let has = votes.counted().len();
+    if votes.voters().len() > usize::from(TIMER_CELLS) {
+        let text = if view.hides_answers { has.to_string() } else { format!("{votes:#}") };
+        pen.text(&text, style.bold());
         return;
     }
-    let needed = view.facts.reach.quorum_of(node.id());
-    for place in 0..if view.hides_answers { has } else { all } {
-        pen.symbol(theme.signs.vote(place, has, needed), style);
-    }
+    let shown = if view.hides_answers { has } else { usize::MAX };
+    meter(view.theme, votes).chars().take(shown).for_each(|sign| _ = pen.symbol(sign, style));
 }

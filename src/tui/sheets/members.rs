@@ -1,51 +1,61 @@
 //! Members: whose copies will commit a change of them. It stands where a text would, until that is done.
 
-use super::{Row, Sheet};
-use crate::cluster::NodeView;
+use super::{Row, Sheet, meter};
+use crate::explain::facts::Open;
 use crate::ids::{NodeId, NodeSet};
-use crate::log::Members;
+use crate::node::Tally;
 use crate::tui::view::View;
 use ratatui::text::{Line, Span};
 
 /// Who has to copy the change that the leader waits for; `None` where it waits for none.
 pub fn sheet(view: &View<'_>) -> Option<Sheet> {
-    let leader = view.facts.leader?;
-    let index = leader.pending_change()?;
-    let (before, now) = (leader.members_at(index.prev()), leader.members());
-    let term = leader.log().term_at(index);
-    let holds = |node: &NodeView<'_>| node.log().term_at(index) == term;
-    let holders = view.cluster.nodes().filter(holds).map(NodeView::id).collect();
-    let all = before.voters.or(now.voters);
-    let rows = [("before", before), ("now", now)];
-    let rows = rows.map(|(name, members)| Row::Line(line(view, name, members, (all, holders))));
-    let said = format!("#{index} counts already, and is committed once {} of", now.majority());
-    let said = Row::Text(format!("{said} {} have it.", now.voters.listed()));
-    let rows = rows.into_iter().chain([said]).collect();
-    Some(Sheet { rows, ..Sheet::titled("Members") })
+    let (facts, leader) = (&view.facts, view.facts.leader?);
+    let (id, index) = (leader.id(), leader.pending_change()?);
+    let change = leader.log().entry(index)?;
+    let (before, now) = (facts.earlier_copies(change, leader), facts.copies(change, Some(leader)));
+    let voters = format!("{} of {}", now.needed(), now.voters().listed());
+    let said = match (!facts.is_committed(change)).then(|| facts.open(change)) {
+        None => format!("#{index} is committed, but {id} does not know that yet."),
+        Some(Open::Counting { with, .. }) => {
+            let what =
+                if with.index == index { "it".to_owned() } else { format!("#{}", with.index) };
+            format!(
+                "#{index} counts already, and is committed once {id} knows that {voters} have {what} on disk."
+            )
+        }
+        Some(Open::OldTerm(_)) => format!(
+            "#{index} counts already. It is from term {}, so {id} can commit it only with an entry from term {} (§5.4.2).",
+            change.term,
+            leader.hard_state().term
+        ),
+        Some(_) => format!("#{index} counts for {id}, but {id} is a stale leader."),
+    };
+    let all = before.voters().or(now.voters());
+    let rows =
+        [("before", before), ("now", now)].map(|(name, it)| Row::Line(line(view, name, it, all)));
+    Some(Sheet {
+        rows: rows.into_iter().chain([Row::Text(said)]).collect(),
+        ..Sheet::titled("Members")
+    })
 }
 
-/// `before  s1  s2  s3      ▮▮· 2 of 3 needed`: who holds the entry is solid.
-fn line(
-    view: &View<'_>,
-    name: &str,
-    members: Members,
-    (all, holders): (NodeSet, NodeSet),
-) -> Line<'static> {
-    let (theme, voters) = (view.theme, members.voters);
+/// `before 1 of 3, needs 2  s1 s2 s3  ▮▯·`: a disk that holds the entry is solid. The numbers come first, so that a
+/// narrow sheet cuts only what repeats them.
+fn line(view: &View<'_>, name: &str, copies: Tally, all: NodeSet) -> Line<'static> {
+    let theme = view.theme;
     let badge = |node: NodeId| {
-        let text = format!(" {node} ");
-        if !voters.contains(node) {
-            return Span::raw(" ".repeat(text.len()));
-        }
+        let text = if copies.voters().contains(node) {
+            node.to_string()
+        } else {
+            " ".repeat(node.to_string().len())
+        };
         let term = view.cluster.node(node).map(|node| node.hard_state().term);
-        let style = term.filter(|_| holders.contains(node)).map(|term| theme.solid(term));
-        Span::styled(text, style.unwrap_or(theme.text()))
+        let style = term.filter(|_| copies.counted().contains(node)).map(|term| theme.solid(term));
+        [Span::raw(" "), Span::styled(text, style.unwrap_or(theme.text()))]
     };
-    let (has, needed) = (holders.and(voters).len(), members.majority());
-    let bar: String = (0..voters.len()).map(|place| theme.signs.vote(place, has, needed)).collect();
-    let head = Span::styled(format!("{name:7}"), theme.label());
-    let counts = format!("  {bar} {needed} of {} needed", voters.len());
-    let badges = all.iter().map(badge);
-    let spans = std::iter::once(head).chain(badges).chain([Span::styled(counts, theme.text())]);
-    Line::from(spans.collect::<Vec<_>>())
+    let mut line = Line::from(Span::styled(format!("{name:7}"), theme.label()));
+    line.push_span(Span::styled(format!("{copies}, needs {} ", copies.needed()), theme.text()));
+    line.extend(all.iter().flat_map(badge));
+    line.push_span(Span::styled(format!("  {}", meter(theme, copies)), theme.text()));
+    line
 }

@@ -4,10 +4,10 @@
 use super::{Row, Sheet};
 use crate::cluster::NodeView;
 use crate::cluster::event::ArmedCrash;
-use crate::explain::why::quorum;
+use crate::explain::standing::{Membership, Timer};
 use crate::ids::{Index, NodeId};
-use crate::node::Role;
 use crate::node::progress::Progress;
+use crate::node::{ElectionTimer, Role};
 use crate::tui::theme::Theme;
 use crate::tui::view::{Standing, View};
 use crate::tui::words;
@@ -42,13 +42,16 @@ pub fn word(view: &View<'_>, node: NodeView<'_>) -> String {
     match view.standing(node) {
         Standing::Leader => format!("leader of term {term}"),
         Standing::Stale => format!("stale leader of term {term}"),
-        Standing::Alone(reached) => format!("leader, reaches {reached}"),
+        Standing::Alone(_) => format!("leader, reaches {}", view.facts.reached(node)),
         Standing::Candidate => format!("candidate in term {term}"),
         Standing::PreCandidate => format!("asks who would vote for it in term {}", term.next()),
         Standing::Follower => format!("follower in term {term}"),
         Standing::Learner => format!("learner in term {term}, without a vote"),
-        Standing::Removed => "removed, and knows that".to_owned(),
-        Standing::New => "new: no leader has spoken to it".to_owned(),
+        Standing::Removed => "removed".to_owned(),
+        Standing::New if view.facts.membership(node) == Membership::Joining => {
+            "new: its log does not name it yet".to_owned()
+        }
+        Standing::New => "new: not a member".to_owned(),
         Standing::Paused if view.is_replay() => "says nothing".to_owned(),
         Standing::Paused => "paused".to_owned(),
         Standing::Down => "down".to_owned(),
@@ -149,14 +152,14 @@ fn majority(view: &View<'_>, node: NodeView<'_>, sheet: &mut Sheet) {
     let next = node.commit_index().next();
     match node.role() {
         Some(Role::Candidate | Role::PreCandidate) => {
-            let votes = quorum::votes(view.cluster, node);
-            sheet.group("the majority it gathers");
-            sheet.majority(view.theme, votes);
+            if let Some(votes) = view.facts.votes(node) {
+                sheet.group("the majority it gathers").majority(view.theme, votes);
+            }
         }
         Some(Role::Leader) => {
-            if let Some(disks) = node.log().entry(next).and_then(|entry| view.gathering(entry)) {
+            if let Some(entry) = node.log().entry(next).filter(|it| view.facts.is_open(*it)) {
                 sheet.group(&format!("the majority it gathers for #{next}"));
-                sheet.majority(view.theme, disks);
+                sheet.majority(view.theme, view.facts.copies(entry, Some(node)));
             }
         }
         Some(Role::Follower | Role::Learner) | None => {}
@@ -168,7 +171,7 @@ fn leader(view: &View<'_>, node: NodeView<'_>, sheet: &mut Sheet) {
     sheet.group("As a leader, reset after each election");
     if let Some((to, needs, left)) = view.facts.transfer(node) {
         sheet.told("hands over to", to.to_string(), needs);
-        sheet.told("gives that up", "", format!("in {left}"));
+        sheet.told("gives up", "", format!("in {left}"));
     }
     sheet.told("", "matchIndex", "nextIndex");
     let theme = view.theme;
@@ -186,19 +189,15 @@ fn leader(view: &View<'_>, node: NodeView<'_>, sheet: &mut Sheet) {
         line.push_span(remark);
         sheet.rows.push(Row::Line(line));
     }
-    if let Some((left, silent)) = view.facts.steps_down(node) {
-        let remark = if silent.is_empty() {
-            "unless it hears a majority".to_owned()
-        } else {
-            format!("unless it hears {}", silent.listed())
-        };
-        sheet.told("steps down", format!("in {}", words::count(left, "tick", "ticks")), remark);
+    if let Some((left, _)) = view.facts.steps_down(node) {
+        let left = format!("in {}", words::count(left, "tick", "ticks"));
+        sheet.told("steps down", left, "if no more replies arrive");
     }
-    let quorum = view.facts.reach.quorum_of(node.id());
-    let own = node.match_index(node.id());
-    sheet.told("its own disk", format!("holds up to #{own}"), "and counts like any other");
-    let (of, reached) = (view.cluster.voter_count(), view.facts.reach.voters_around(node.id()));
-    sheet.told("majority", format!("{quorum} of {of}"), format!("it reaches {}", reached.len()));
+    let reached = view.facts.reached(node);
+    let counts = reached.voters().contains(node.id());
+    let remark = if counts { "and counts like any other" } else { "but it is not a voter" };
+    sheet.told("its own disk", format!("holds up to #{}", node.match_index(node.id())), remark);
+    sheet.told("reaches", reached.to_string(), format!("and needs {}", reached.needed()));
 }
 
 /// `  s4    ━━━━━━━━─  5      7`
@@ -223,17 +222,25 @@ fn election(view: &View<'_>, node: NodeView<'_>, sheet: &mut Sheet) {
         let drawn = view.cluster.setup().node.heartbeat_ticks;
         let value = format!("{}/{drawn}", silent.min(drawn));
         sheet.told("heartbeat", value, "ticks since the last one");
-    } else if let (Some(timer), Some(when)) = (node.election_timer(), view.facts.timeout(node)) {
-        let value = format!("{}/{}", timer.drawn.saturating_sub(timer.left), timer.drawn);
-        sheet.told("timer", value, format!("runs out {when}"));
     } else {
-        sheet.told("timer", "none runs", "");
+        let elapsed =
+            |it: ElectionTimer| format!("{}/{}", it.drawn.saturating_sub(it.left), it.drawn);
+        let value = node.election_timer().map_or("none".to_owned(), elapsed);
+        match view.facts.timer(node) {
+            Timer::RunsOut { after, exact } => {
+                let (about, left) =
+                    (if exact { "" } else { "about " }, words::count(after, "tick", "ticks"));
+                sheet.told("timer", value, format!("runs out in {about}{left}"))
+            }
+            timer => sheet.told("timer", value, "").text(timer.to_string()),
+        };
     }
-    if !node.votes().is_empty() {
-        let votes = node.votes();
-        let needed = view.facts.reach.quorum_of(node.id());
-        let remark = format!("{}, and {needed} are enough", votes.len());
-        sheet.told("votes", votes.listed(), remark);
+    if let Some(votes) = view.facts.votes(node).filter(|votes| !votes.counted().is_empty()) {
+        sheet.told(
+            "votes",
+            votes.counted().listed(),
+            format!("{votes}, {} needed", votes.needed()),
+        );
     }
     if let Some(forced) = node.forced_timeout() {
         sheet.told("timeout", words::count(forced, "tick", "ticks"), "set by you");

@@ -1,28 +1,20 @@
-//! Random runs, with all rules on and with each one off: what sentences and answers claim is held against the
-//! cluster at that moment, and what they say of the future against what then happens.
+//! Random runs, with all rules on and with each one off: what the sentences of events and the marks in logs claim is
+//! held against the cluster at that moment. Answers and sheets are judged in `spec::claims`.
 //!
 //! The texts are read as a person reads them, so that a sentence cannot be right in the code and wrong on the screen.
 
-use granary::cluster::action::{Action, Traffic};
 use granary::cluster::{ClusterView, Happenings, NodeView, Progress, Setup, Stamped};
 use granary::explain::explain;
 use granary::explain::facts::{Committed, Facts};
-use granary::explain::why::{Next, Question, answer};
 use granary::fuzz::{Options, Sought, run_seed};
 use granary::ids::{Index, NodeId, NodeSet};
 use granary::node::event::CommitCause;
 use granary::node::{Event, RULES, Role, RuleName, Rules};
-use granary::play::names::NamesInUse;
-use granary::play::{Instruction, Run, parse_line, parse_play};
+use granary::play::{Instruction, Run, parse_play};
 use granary::simulation::{BUDGET, Observer, run_play};
-use granary::transport::MessageKind;
 
 /// How long faults go on in a run.
 const TICKS: u64 = 250;
-/// Every so many actions all questions are asked.
-const ASKED_EVERY: usize = 25;
-/// With a rule off, one of so many of them, each time others: there are as many runs as rules.
-const SHARES: usize = 4;
 
 #[test]
 fn what_is_said_is_so() {
@@ -89,8 +81,7 @@ fn run(seed: u64, rules: Rules) {
     let place = format!("seed {seed}, off: {:?}", rules.off().collect::<Vec<_>>());
     let setup = Setup { rules, ..case.setup };
     let mut run = Run::new(setup);
-    let mut past = Vec::new();
-    for (number, action) in case.fault_actions.iter().enumerate() {
+    for action in &case.fault_actions {
         if run.begin(&Instruction::act(action.clone())).is_err() {
             continue;
         }
@@ -98,16 +89,12 @@ fn run(seed: u64, rules: Rules) {
         while let Ok(progress) = run.advance(&mut happened) {
             for event in happened.events.drain(..) {
                 is_so(&event, run.view(), rules, &place);
-                past.push(event);
             }
             if progress == Progress::Done {
                 break;
             }
         }
         marks_are_so(&run, &place);
-        if number % ASKED_EVERY == 0 {
-            answers_are_so(&run, &past, rules, number / ASKED_EVERY, &place);
-        }
     }
 }
 
@@ -216,114 +203,4 @@ fn marks_are_so(run: &Run, place: &str) {
     for node in view.nodes().filter(|node| node.is_paused() || node.clock_rate() == 0) {
         assert_eq!(facts.runs_out_in(node), None, "{place}: {}", node.id());
     }
-}
-
-/// Asks everything, or one share of it, and holds the answers against the cluster, now and later.
-fn answers_are_so(run: &Run, past: &Vec<Stamped>, rules: Rules, share: usize, place: &str) {
-    let view = run.view();
-    let shares = if rules == Rules::ALL { 1 } else { SHARES };
-    let place = format!("{place}, tick {}", view.now());
-    let ids = || view.nodes().map(NodeView::id);
-    let last = view.nodes().map(|node| node.log().last_index()).max().unwrap_or_default();
-    let mut questions = vec![Question::Nothing];
-    questions.extend(
-        ids().flat_map(|id| [Question::NotLeader(id), Question::Waits(id), Question::Refused(id)]),
-    );
-    let recent = (last.0.saturating_sub(3).max(1)..=last.0 + 1).map(Index);
-    questions.extend(
-        recent.flat_map(|index| ids().map(move |id| Question::NotCommitted(index, Some(id)))),
-    );
-    for question in questions.into_iter().skip(share % shares).step_by(shares) {
-        let answer = answer(question, facts(run), past);
-        let lines = answer.lines();
-        let told = format!("{place}:\n{}", lines.join("\n"));
-        answer.next.iter().for_each(|next| is_kept(run, next, &told));
-        for line in &lines {
-            reaches(&lines[0], line, view, &told);
-        }
-        if let (Question::NotCommitted(index, Some(id)), true) = (question, rules == Rules::ALL) {
-            let node = view.node(id).expect("there is such a server");
-            if node.log().term_at(index).is_none() {
-                continue;
-            }
-            disks_have(&lines, index, node, view, &told);
-            let is_known = view.nodes().any(|other| {
-                index <= other.commit_index()
-                    && other.log().term_at(index) == node.log().term_at(index)
-            });
-            assert!(
-                !is_known || lines[0].ends_with("committed?") && !lines[0].contains("not"),
-                "{told}"
-            );
-        }
-    }
-}
-
-/// `s1 reaches 2 of 5 servers (s1 s2)`: links that carry messages both ways, between processes that run.
-fn reaches(question: &str, line: &str, view: ClusterView<'_>, told: &str) {
-    let Some((before, _)) = line.split_once(" reaches ") else { return };
-    let Some(listed) = named(line, " servers (") else { return };
-    let id = |word: &str| word.strip_prefix('s')?.parse().ok().map(NodeId);
-    let named = before.split(' ').next_back().and_then(id);
-    let from = named.or_else(|| question.split(' ').find_map(id)).expect("somebody reaches them");
-    let runs = |id| view.node(id).is_some_and(|node| node.is_up() && !node.is_paused());
-    let network = view.network();
-    let passes = |from: NodeId, to: NodeId| {
-        let is_lost = |traffic: &Traffic| {
-            traffic.kind.is_none() && traffic.matches(from, to, MessageKind::Append)
-        };
-        from == to || !network.is_cut(from, to) && !network.losses().any(is_lost)
-    };
-    let reached = view.nodes().map(NodeView::id);
-    let reached =
-        reached.filter(|to| runs(from) && runs(*to) && passes(from, *to) && passes(*to, from));
-    let reached: NodeSet = reached.collect();
-    // Where a majority is the matter, only voters are told.
-    let own = view.node(from).map_or(NodeSet::EMPTY, |node| node.members().voters);
-    let voters = if own.is_empty() { view.members().voters } else { own };
-    assert!(listed == reached || listed == reached.and(voters), "{told}");
-}
-
-/// `3 of 5 disks hold it (s1 s2 s3)`, `on 3 of 5 disks (..)`.
-fn disks_have(
-    lines: &[String],
-    index: Index,
-    owner: NodeView<'_>,
-    view: ClusterView<'_>,
-    told: &str,
-) {
-    let has = |node: &NodeView<'_>| has_durable(*node, index, owner);
-    let holders: NodeSet = view.nodes().filter(has).map(NodeView::id).collect();
-    for line in lines.iter().filter(|line| line.contains("disks")) {
-        let listed = named(line, "hold it (").or_else(|| named(line, "disks ("));
-        let listed = listed.or_else(|| named(line, "a majority ("));
-        assert!(listed.is_none_or(|listed| listed == holders), "{told}");
-    }
-}
-
-/// Does what is recommended, as a person would, and waits as long as it says: then what it promises has happened.
-fn is_kept(run: &Run, next: &Next, told: &str) {
-    let (mut copy, mut happened) = (run.clone(), Happenings::default());
-    let at_once = next.so.strip_suffix(" at once").map(|what| (what, 0));
-    let later = || {
-        let (what, when) = next.so.rsplit_once(" in ")?;
-        Some((what, when.split(' ').next()?.parse().ok()?))
-    };
-    let (what, when): (&str, u64) = at_once.or_else(later).expect("it says when");
-    let line = next.statement.replace("KEY", "k").replace("VALUE", "v");
-    let done = if line == "tick" { Vec::new() } else { read(&line, run) };
-    let ticks = Instruction::act(Action::Tick(when));
-    for instruction in done.iter().chain([&ticks]) {
-        copy.carry_out(instruction, &mut happened).unwrap_or_else(|why| panic!("{why}: {told}"));
-    }
-    let due = run.view().now().0 + when;
-    let is_it = |event: &Stamped| event.tick.0 == due && explain(event).sentence() == what;
-    assert!(happened.events.iter().any(is_it), "not kept: {next:?}: {told}");
-}
-
-/// A line as somebody types it.
-fn read(line: &str, run: &Run) -> Vec<Instruction> {
-    let names = NamesInUse::of_servers(run.view().nodes().len() as u64);
-    let statements = parse_line(line, run.view().setup(), &names);
-    statements.expect("it can be read").into_iter().map(|statement| statement.what).collect()
 }

@@ -68,7 +68,10 @@ const TABLE: &[Case] = &[
     case(
         "set election off; elect s1; settle; break vote-cleared-in-new-term",
         NotLeader(S3),
-        &["would refuse: in term 2 that vote is given", "mend vote-cleared-in-new-term"],
+        &[
+            "would refuse: they have already voted for s1 in term 2",
+            "mend vote-cleared-in-new-term",
+        ],
         &[],
     ),
     // What cannot be done is not recommended.
@@ -89,13 +92,13 @@ const TABLE: &[Case] = &[
     case(
         "set election off; elect s1; settle; pause s1; submit s1 set x 1",
         Nothing,
-        &["1 request waits at the leader, s1, which is paused"],
+        &["paused: s1", "1 request is waiting at s1"],
         &["at other servers"],
     ),
     case(
         "set election off; elect s1; settle; isolate s3; transfer leader s3",
         Nothing,
-        &["1 request waits at the leader, s1"],
+        &["1 request is waiting at s1"],
         &["no client waits"],
     ),
     case(
@@ -122,13 +125,13 @@ const TABLE: &[Case] = &[
     case(
         "set election off; elect s1; settle; submit s1 set x 1; settle; isolate s1; elect s2; flush; elect s3; flush",
         Refused(S2),
-        &["s2 has refused nothing"],
+        &["no record that s2 refused anything"],
         &[],
     ),
     case(
         "set election off; elect s1; settle; isolate s1 s2; submit s1 set x 1",
         NotAnswered(RequestId(1)),
-        &["r1 waits at s1 until #2", "next: heal: s1 answers r1 with ok in"],
+        &["r1 is waiting at s1 until #2", "next: heal: s1 answers r1 with ok in"],
         &["next: tick"],
     ),
     case(

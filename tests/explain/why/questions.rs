@@ -49,7 +49,7 @@ const TABLE: &[Asked] = &[
         nth: 1,
         question: NotCommitted(Index(2), None),
         says: &[
-            "3 of 5 disks hold #2, a majority (s1 s2 s3), but it is from term 2, and s1 leads term 4",
+            "#2 is on 3 of 5 disks (s1 s2 s3), a majority, but it is from term 2, and s1 leads term 4",
             "(§5.4.2",
             "missing: an entry from term 4 after it, on 3 disks",
             "next: submit set KEY VALUE",
@@ -61,9 +61,9 @@ const TABLE: &[Asked] = &[
         nth: 1,
         question: NotCommitted(Index(2), None),
         says: &[
-            "2 of 5 disks hold it (s1 s2): one more is needed",
-            "missing: 1 more copy: 3 are enough",
-            "s3: s1 has sent 1 append that",
+            "is on 2 of 5 disks (s1 s2), and s1 needs 3",
+            "missing: 1 more copy",
+            "s1 has sent s3 1 append without a reply",
         ],
     },
     Asked {
@@ -74,7 +74,7 @@ const TABLE: &[Asked] = &[
         says: &[
             "s2 refuses to vote for s5: s5's log is behind: last term 1 < 2",
             "§5.4.1",
-            "s5 leads term 3 without that vote",
+            "s5 now leads term 3",
         ],
     },
     Asked {
@@ -85,7 +85,7 @@ const TABLE: &[Asked] = &[
         says: &[
             "s1 is a candidate in term 3: it has 2 of 5 votes (s1 s2), and needs 3",
             "missing: 1 more vote",
-            "s3 refused: it has already voted for s5 in term 3",
+            "s3 s4 refused: they have already voted for s5 in term 3",
             "s5 is down",
         ],
     },
@@ -96,7 +96,7 @@ const TABLE: &[Asked] = &[
         question: NotLeader(S5),
         says: &[
             "it has 2 of 5 votes (s4 s5), and needs 3",
-            "s2 refused: s5's log is behind: last term 3 < 4",
+            "s2 s3 refused: s5's log is behind: last term 3 < 4",
             "s1 is down",
         ],
     },
@@ -119,7 +119,7 @@ const TABLE: &[Asked] = &[
         statement: "expect s3 timer=1",
         nth: 1,
         question: NotLeader(S3),
-        says: &["runs out in 1 tick, unless it hears a leader", "next: elect s3"],
+        says: &["runs out in 1 tick, unless it hears from a leader", "next: elect s3"],
     },
     Asked {
         play: "first-election",
@@ -137,14 +137,14 @@ const TABLE: &[Asked] = &[
         statement: "expect all term=1",
         nth: 1,
         question: NotLeader(S3),
-        says: &["s3 leads term 1: it has 5 of 5 votes (s1 s2 s3 s4 s5), and needed 3"],
+        says: &["s3 leads term 1: it won with 3 of 5 votes (s1 s2 s3), and needed 3"],
     },
     Asked {
         play: "first-election",
         statement: "expect all log=[1n]",
         nth: 1,
         question: Nothing,
-        says: &["s3 leads term 1, and has committed all that it has, up to #1"],
+        says: &["s3 leads term 1, and has committed its whole log, up to #1"],
     },
     Asked {
         play: "figure-7",
@@ -159,8 +159,8 @@ const TABLE: &[Asked] = &[
         nth: 1,
         question: NotAnswered(RequestId(1)),
         says: &[
-            "r1 waits at s1 until #2 is committed and applied",
-            "1 of 3 disks hold it (s1): one more is needed",
+            "r1 is waiting at s1 until #2 is committed and applied",
+            "#2 is on 1 of 3 disks (s1), and s1 needs 2",
             "s3 is out of reach",
         ],
     },

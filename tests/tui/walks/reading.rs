@@ -70,8 +70,8 @@ fn the_help_ends_with_the_signs_of_the_screen() {
 fn who_decides_on_new_members_is_read_until_that_is_done() {
     let mut window = TestWindow::of(3);
     window.line("elect s1").line("settle").misses("Members").line("add s1 s4");
-    window.sees("─ Members ─").sees("before  s1  s2  s3").sees("2 of 3 needed");
-    window.sees("now     s1  s2  s3  s4   ▮▯▯· 3 of 4 needed").sees("(1)+s4");
+    window.sees("─ Members ─").sees("before 1 of 3, needs 2  s1 s2 s3");
+    window.sees("now    1 of 4, needs 3  s1 s2 s3 s4  ▮▯▯·").sees("(1)+s4");
     window.line("settle").misses("Members").sees("s4  ● follower");
     window.line("learner s1 s5").line("settle").sees("s5  ○ learner").sees("1 ○s5");
 }

@@ -2,7 +2,7 @@
 
 use crate::ids::{NodeId, NodeSet, Term};
 use crate::log::LogPosition;
-use crate::node::event::words::{Wording, against, compared_as, count, nodes, ticks};
+use crate::node::event::words::{Wording, against, compared_as, nodes, ticks};
 use crate::node::rules::prevote::Heard;
 use serde::Serialize;
 use strum::IntoStaticStr;
@@ -38,14 +38,12 @@ impl CampaignCause {
         match self {
             Self::Timeout { after } => {
                 let after = ticks(after);
-                format!(
-                    "{its} election timer{plural} ran out: {after} of {its} clock{plural} without a leader"
-                )
+                format!("{its} election timer{plural} ran out after {after} without a leader")
             }
             Self::Asked => format!("{} made {its} election timer{plural} run out", actor.name()),
-            Self::Transfer { from } => format!("{from} hands its leadership to it"),
+            Self::Transfer { from } => format!("{from} is handing its leadership to it"),
             Self::Prevote { votes, needed } => {
-                format!("{} would vote for it, {needed} needed", nodes(votes))
+                format!("{} would vote for it, and it needs {needed}", nodes(votes))
             }
         }
     }
@@ -62,7 +60,7 @@ pub enum CampaignDenial {
     StaleTerm { from: NodeId, theirs: Term },
     /// It is a learner.
     Learner,
-    /// It knows that it is no member any more.
+    /// Its log does not name it as a member: it was removed, or has yet to receive the entry that adds it.
     Removed,
     /// It knows no members yet.
     New,
@@ -70,21 +68,24 @@ pub enum CampaignDenial {
 
 impl CampaignDenial {
     pub(in crate::node::event) fn clause(self, term: Term, wording: Wording) -> String {
-        let Wording { s, is, has, it, .. } = wording;
+        let Wording { s, is, it, its, plural, .. } = wording;
         match self {
-            Self::Leads => format!("{it} lead{s} term {term} already"),
+            Self::Leads => format!("{it} already lead{s} term {term}"),
             Self::StaleTerm { from, theirs } => {
-                format!("{from} asks it as leader of a lower term: {}", against(theirs, term))
+                format!("{from}'s request is from a lower term: {}", against(theirs, term))
             }
             Self::Learner => {
-                format!("{it} {is} {}, and {has} no vote", wording.of("a learner", "learners"))
+                format!("as far as {it} know{s}, {it} {is} {}", wording.of("a learner", "learners"))
             }
             Self::Removed => {
-                format!("{it} know{s} that {it} {} removed", wording.of("was", "were"))
+                format!(
+                    "{it} {is} not among the members that {its} log{plural} {}",
+                    wording.of("names", "name")
+                )
             }
             Self::New => {
                 let whom = wording.of("it", "them");
-                format!("{it} {is} new, and no leader has told {whom} who the members are")
+                format!("no leader has told {whom} yet who the members are")
             }
         }
     }
@@ -104,8 +105,8 @@ pub enum TransferEnd {
 impl TransferEnd {
     pub(in crate::node::event) fn clause(self) -> String {
         match self {
-            Self::GivenUp => "no new leader was heard of within an election timeout".to_owned(),
-            Self::Replaced => "it was asked to hand over to another".to_owned(),
+            Self::GivenUp => "it heard of no new leader within an election timeout".to_owned(),
+            Self::Replaced => "it was asked to hand over to a different server".to_owned(),
         }
     }
 }
@@ -142,7 +143,7 @@ impl VoteDenial {
     ) -> String {
         match self {
             Self::StaleTerm { theirs } => {
-                format!("{candidate} asks for a lower term: {}", against(theirs, term))
+                format!("{candidate}'s request is from a lower term: {}", against(theirs, term))
             }
             Self::AlreadyVoted { to } => {
                 format!("{it} {has} already voted for {to} in term {term}")
@@ -177,13 +178,13 @@ impl VoteUseless {
         wording: Wording,
     ) -> String {
         match self {
-            Self::OldTerm => format!("it is from term {term}, a lower one"),
-            Self::NewerTerm => format!("it is from term {term}, a higher one"),
+            Self::OldTerm => format!("the reply is from a lower term, {term}"),
+            Self::NewerTerm => format!("the reply is from a higher term, {term}"),
             Self::NotCampaigning => wording
                 .of("it is no longer a candidate", "they are no longer candidates")
                 .to_owned(),
             Self::Repeated => format!("{from}'s vote in term {term} is already counted"),
-            Self::NoVote => format!("{from} has no vote"),
+            Self::NoVote => format!("{from} is not one of its voters"),
         }
     }
 }
@@ -216,9 +217,9 @@ impl PrevoteDenial {
     ) -> String {
         let Wording { it, is, .. } = wording;
         match self {
-            Self::OldTerm { mine } if mine == term => format!("term {term} has begun already"),
+            Self::OldTerm { mine } if mine == term => format!("term {term} has already begun"),
             Self::OldTerm { mine } => {
-                format!("{it} {is} in a higher term already: {}", against(mine, term))
+                format!("{it} {is} already in a higher term: {}", against(mine, term))
             }
             Self::HearsLeader(heard) => heard.clause(me, wording),
             Self::LogBehind { mine, theirs } => compared_as(asker, theirs, mine, wording),
@@ -230,14 +231,16 @@ impl Heard {
     pub(in crate::node::event) fn clause(
         self,
         me: NodeId,
-        Wording { it, its, has, .. }: Wording,
+        wording @ Wording { it, its, has, .. }: Wording,
     ) -> String {
         match self {
-            Self { leader, .. } if leader == me => {
-                "it leads, and still hears a majority".to_owned()
+            Self { leader, .. } if leader == me => wording
+                .of("it takes itself for the leader", "they take themselves for leaders")
+                .to_owned(),
+            Self { leader, ago: 0 } => format!("{it} {has} just heard from {its} leader {leader}"),
+            Self { leader, ago } => {
+                format!("{it} heard from {its} leader {leader} {} ago", ticks(ago))
             }
-            Self { leader, ago: 0 } => format!("{it} {has} just heard {its} leader {leader}"),
-            Self { leader, ago } => format!("{it} heard {its} leader {leader} {} ago", ticks(ago)),
         }
     }
 }
@@ -271,15 +274,15 @@ impl PrevoteUseless {
     ) -> String {
         match self {
             Self::NotAsking => {
-                let no_longer = "they no longer ask who would vote for them";
-                wording.of("it no longer asks who would vote for it", no_longer).to_owned()
+                let no_longer = "they are no longer asking for pre-votes";
+                wording.of("it is no longer asking for pre-votes", no_longer).to_owned()
             }
-            Self::Repeated => format!("{from} is counted already"),
+            Self::Repeated => format!("{from}'s pre-vote is already counted"),
             Self::OtherTerm { asks } => {
-                format!("it is about term {term}, and the question now is term {asks}")
+                format!("the reply is about term {term}, but it is now asking about term {asks}")
             }
-            Self::NewerTerm => format!("it is of term {term}, a newer one"),
-            Self::NoVote => format!("{from} has no vote"),
+            Self::NewerTerm => format!("the reply is from a higher term, {term}"),
+            Self::NoVote => format!("{from} is not one of its voters"),
         }
     }
 }
@@ -320,12 +323,15 @@ impl StepDown {
                 format!("{from} sent a higher term: {}", against(term, mine))
             }
             Self::LeaderOfOwnTerm { leader } => format!("{leader} already leads term {term}"),
-            Self::NoQuorum { heard, needed } => format!(
-                "for an election timeout it has heard from {}, and it needs {}",
-                nodes(heard),
-                count(needed.saturating_sub(1) as u64, "other", "others")
-            ),
-            Self::Removed => "it is no longer a member, and that is committed".to_owned(),
+            Self::NoQuorum { heard, needed } => {
+                let who = if heard.is_empty() {
+                    "no other voter".to_owned()
+                } else {
+                    format!("only {}", nodes(heard))
+                };
+                format!("{who} replied within an election timeout, and a majority is {needed}")
+            }
+            Self::Removed => "it has committed its own removal".to_owned(),
         }
     }
 }

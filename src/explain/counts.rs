@@ -1,0 +1,82 @@
+//! Every count that is shown: votes, copies, replies, and who is reached. Each is a [`Tally`] of one named server.
+
+use super::claim::Claim;
+use super::facts::Facts;
+use crate::cluster::NodeView;
+use crate::ids::{Index, NodeSet};
+use crate::log::Entry;
+use crate::node::Tally;
+
+impl<'a> Facts<'a> {
+    /// The votes that a server has, or that a leader won with; `None` while it is down.
+    pub fn votes(&self, node: NodeView<'_>) -> Option<Tally> {
+        Some(self.claimed(node.raft()?.election(), Claim::Votes))
+    }
+
+    /// The disks that hold an entry, among the voters of a leader, or else of the server that knows them best.
+    pub fn copies(&self, entry: Entry<'_>, leader: Option<NodeView<'_>>) -> Tally {
+        let tally = leader.map_or(self.reach.authority(), |it| self.reach.tally(it.id()));
+        self.claimed(tally.of(self.held(entry)), |tally| Claim::Copies(entry.position(), tally))
+    }
+
+    /// The same for a membership change, among the voters that the leader had before it.
+    pub fn earlier_copies(&self, change: Entry<'_>, leader: NodeView<'_>) -> Tally {
+        let before = leader.members_at(change.index.prev());
+        let tally = Tally::under(leader.id(), before, self.view.rules()).of(self.held(change));
+        self.claimed(tally, |tally| Claim::EarlierCopies(change.position(), tally))
+    }
+
+    /// The copies of an index that a leader knows of.
+    pub fn acknowledged(&self, leader: NodeView<'_>, index: Index) -> Tally {
+        let tally = self.tally(leader, |node| leader.match_index(node.id()) >= index);
+        self.claimed(tally, |tally| Claim::Acknowledged(index, tally))
+    }
+
+    /// The replies that a leader has to a round of heartbeats, its own included.
+    pub fn replies(&self, leader: NodeView<'_>, round: u64) -> Option<Tally> {
+        Some(self.claimed(leader.raft()?.round_tally(round), |tally| Claim::Replies(round, tally)))
+    }
+
+    /// The voters that a server reaches both ways, itself included.
+    pub fn reached(&self, node: NodeView<'_>) -> Tally {
+        self.claimed(self.reach.tally(node.id()), Claim::Reached)
+    }
+
+    /// The same for the best placed of the servers that could lead. If that is not enough, there is no quorum.
+    pub fn best_reach(&self) -> Tally {
+        self.claimed(self.reach.best(), Claim::BestReach)
+    }
+
+    /// A server's voters that are in a higher term than it is.
+    pub fn in_higher_term(&self, node: NodeView<'_>) -> Tally {
+        let tally = self.tally(node, |other| other.hard_state().term > node.hard_state().term);
+        self.claimed(tally, Claim::InHigherTerm)
+    }
+
+    /// Whether every server counts in a tally, so that "2 of 3" needs no more words.
+    pub fn is_everyone(&self, tally: Tally) -> bool {
+        self.view.nodes().all(|node| tally.voters().contains(node.id()))
+    }
+
+    /// `2 of 3 disks (s1 s2)`, and `2 of 3 voters' disks (s1 s2)` where there are other servers too.
+    pub(crate) fn listed(&self, tally: Tally, things: &str) -> String {
+        let things = match (things, self.is_everyone(tally)) {
+            ("servers", false) => "voters",
+            ("disks", false) => "voters' disks",
+            _ => things,
+        };
+        if tally.counted().is_empty() {
+            return format!("{tally} {things}");
+        }
+        format!("{tally} {things} ({})", tally.counted().listed())
+    }
+
+    /// The servers of which something is true.
+    pub(crate) fn those(&self, is_true: impl Fn(NodeView<'a>) -> bool) -> NodeSet {
+        self.view.nodes().filter(|node| is_true(*node)).map(NodeView::id).collect()
+    }
+
+    fn tally(&self, node: NodeView<'_>, counts: impl Fn(NodeView<'a>) -> bool) -> Tally {
+        self.reach.tally(node.id()).of(self.those(counts))
+    }
+}

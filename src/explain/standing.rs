@@ -1,0 +1,160 @@
+//! Where a server stands: whether it is a member, what its election timer does, and who waits at it.
+
+use super::claim::Claim;
+use super::facts::Facts;
+use crate::cluster::NodeView;
+use crate::ids::NodeSet;
+use crate::log::HardState;
+use crate::node::event::words::ticks;
+use crate::node::{Role, RuleName};
+use std::fmt;
+use strum::IntoStaticStr;
+
+/// What a server is by its own log. One that its log does not name cannot tell why, so there the cluster is asked.
+#[derive(Clone, Copy, PartialEq, Eq, Debug, IntoStaticStr)]
+pub enum Membership {
+    Voter,
+    Learner,
+    /// It has been added, and its log does not say so yet.
+    Joining,
+    Removed,
+    /// It was started, and never added.
+    Outside,
+}
+
+/// When a server's election timer runs out if nothing restarts it, or why it does not. Written as a clause.
+#[derive(Clone, Copy, PartialEq, Eq, Debug, IntoStaticStr)]
+pub enum Timer {
+    /// After this many ticks; `exact` unless its clock runs fast or slow.
+    RunsOut {
+        after: u64,
+        exact: bool,
+    },
+    Paused,
+    ClockStopped,
+    Down,
+    Leads,
+    /// It starts no elections, because of what it is.
+    NoVote(Membership),
+    /// The setting `election` is off.
+    Off,
+}
+
+impl fmt::Display for Membership {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.write_str(match self {
+            Self::Voter => "is a voter, as far as it knows",
+            Self::Learner => "is a learner, as far as it knows",
+            Self::Joining => "is joining, and its log does not name it as a member yet",
+            Self::Removed => "was removed",
+            Self::Outside => "is not a member",
+        })
+    }
+}
+
+impl fmt::Display for Timer {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        match self {
+            Self::RunsOut { after, exact } => {
+                let about = if *exact { "" } else { "about " };
+                write!(f, "its election timer runs out in {about}{}", ticks(*after))
+            }
+            Self::Paused => f.write_str("its election timer is paused with it"),
+            Self::ClockStopped => f.write_str("its clock is stopped, and so is its election timer"),
+            Self::Down => f.write_str("it has no election timer while it is down"),
+            Self::Leads => f.write_str("it has no election timer while it leads"),
+            Self::NoVote(what) => write!(f, "it has no election timer, because it {what}"),
+            Self::Off => f.write_str("election timers are off"),
+        }
+    }
+}
+
+impl Facts<'_> {
+    pub fn membership(&self, node: NodeView<'_>) -> Membership {
+        let (id, own) = (node.id(), node.members());
+        let membership = if own.voters.contains(id) {
+            Membership::Voter
+        } else if own.learners.contains(id) {
+            Membership::Learner
+        } else if self.reach.members().all().contains(id) {
+            Membership::Joining
+        } else if self.view.was_removed(id) {
+            Membership::Removed
+        } else {
+            Membership::Outside
+        };
+        self.claimed(membership, |membership| Claim::Membership(id, membership))
+    }
+
+    pub fn timer(&self, node: NodeView<'_>) -> Timer {
+        let rate = node.clock_rate();
+        let timer = match (node.raft(), node.election_timer()) {
+            (None, _) => Timer::Down,
+            (_, Some(_)) if node.is_paused() => Timer::Paused,
+            (_, Some(_)) if rate == 0 => Timer::ClockStopped,
+            (_, Some(timer)) => {
+                let after = timer.left.saturating_mul(1000).div_ceil(rate);
+                Timer::RunsOut { after, exact: rate == 1000 }
+            }
+            (Some(raft), None) if raft.role() == Role::Leader => Timer::Leads,
+            (Some(raft), None) => match self.membership(node) {
+                Membership::Voter => Timer::Off,
+                _ if raft.may_campaign().is_ok() && raft.settings().election_ticks.is_none() => {
+                    Timer::Off
+                }
+                membership => Timer::NoVote(membership),
+            },
+        };
+        self.claimed(timer, |timer| Claim::Timer(node.id(), timer))
+    }
+
+    /// In how many ticks a server's election timer runs out; `None` where it does not.
+    pub fn runs_out_in(&self, node: NodeView<'_>) -> Option<u64> {
+        match self.timer(node) {
+            Timer::RunsOut { after, .. } => Some(after),
+            _ => None,
+        }
+    }
+
+    #[doc(hidden)]
+    #[deprecated = "`timer` also says why there is none"]
+    pub fn timeout(&self, node: NodeView<'_>) -> Option<String> {
+        node.election_timer()?;
+        Some(
+            self.runs_out_in(node).map_or("never".to_owned(), |left| format!("in {}", ticks(left))),
+        )
+    }
+
+    /// In how many ticks of its own clock check-quorum makes a leader step down if no more replies arrive, and the
+    /// voters whose replies could put that off. `None`: nothing would make it.
+    pub fn steps_down(&self, leader: NodeView<'_>) -> Option<(u64, NodeSet)> {
+        let raft = leader.raft().filter(|raft| raft.settings().checkquorum)?;
+        // With `alive-or-not` off, the majority shrinks as the others fall silent.
+        let rules = [RuleName::QuorumKeepsLeading, RuleName::AliveOrNot];
+        rules.iter().all(|rule| raft.rules().holds(*rule)).then_some(())?;
+        let others = raft.tally(NodeSet::from_iter([raft.id()])).of_others();
+        let silence = |node| Some((raft.progress(node)?.silent_ticks(), node));
+        let mut silences: Vec<_> = others.voters().iter().filter_map(silence).collect();
+        silences.sort_unstable();
+        let (longest, _) = *silences.get(others.needed().checked_sub(1)?)?;
+        let left = raft.settings().election_ticks_min().saturating_sub(longest).max(1);
+        let late = silences.iter().filter(|(silent, _)| *silent >= longest).map(|(_, node)| *node);
+        Some((self.claimed(left, |left| Claim::StepsDown(raft.id(), left)), late.collect()))
+    }
+
+    /// How many requests of any kind wait at a server.
+    pub fn requests_at(&self, node: NodeView<'_>) -> usize {
+        let count = node.waiting().count() + node.transfers_waiting() + node.reads().count();
+        self.claimed(count, |count| Claim::Waiting(node.id(), count))
+    }
+
+    /// What a server that is down has left: its disk, an empty one, or one that cannot be read.
+    pub fn left_behind(&self, node: NodeView<'_>) -> &'static str {
+        let is_empty = node.hard_state() == HardState::default();
+        match node.damage() {
+            Some(_) => "its disk is damaged: it cannot start",
+            None if is_empty && node.log().last_index().0 == 0 => "its disk is empty",
+            None => "its disk is kept",
+        }
+    }
+}

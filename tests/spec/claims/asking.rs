@@ -1,0 +1,124 @@
+//! Every question about every server, entry, request and message, and the window with each server selected.
+
+use super::super::state::Verdict;
+use super::judge::Judge;
+use super::truth::Truth;
+use super::{Kinds, texts};
+use granary::cluster::ClusterView;
+use granary::cluster::event::RequestId;
+use granary::explain::claim::Claim;
+use granary::explain::why::{Question, answer};
+use granary::ids::Index;
+use granary::play::Run;
+use granary::simulation::Simulation;
+use granary::tui::draw::draw;
+use granary::tui::panes::header;
+use granary::tui::sheets::{chosen, members, server};
+use granary::tui::ui::Ui;
+use granary::tui::view::View;
+use ratatui::buffer::Buffer;
+use ratatui::layout::Rect;
+use std::collections::BTreeSet;
+use std::sync::Mutex;
+
+/// Of a long row of like things, this many at each end are asked about.
+const ENDS: usize = 3;
+
+pub fn everything(simulation: &Simulation, run: &Run, truth: &Truth, kinds: &mut Kinds) -> Verdict {
+    let heard = Mutex::new(Vec::new());
+    let observer = |claim| heard.lock().expect("no panic").push(claim);
+    let mut judged = Vec::new();
+    let mut judge = |text: &str, read: &str| {
+        let claims = std::mem::take(&mut *heard.lock().expect("no panic"));
+        texts::is_backed(read, &claims)
+            .and(texts::is_sane(text))
+            .map_err(|why| format!("{why}, in\n{text}"))?;
+        for claim in claims {
+            if !judged.contains(&claim) {
+                let verdict = Judge { truth, run }.claim(&claim);
+                verdict.map_err(|why| format!("{why}: {claim:?}, in\n{text}"))?;
+                kinds.extend(kinds_of(&claim).map(str::to_owned));
+                judged.push(claim);
+            }
+        }
+        Verdict::Ok(())
+    };
+    for question in questions(run.view(), truth) {
+        let lines =
+            answer(question, simulation.facts().observed_by(&observer), simulation.feed()).lines();
+        // What an event says has been judged with the event.
+        let is_event = |line: &&str| line.contains("at tick ") || line.starts_with("if it arrived");
+        let own: Vec<_> = lines.iter().map(String::as_str).filter(|line| !is_event(line)).collect();
+        judge(&lines.join("\n"), &own.join("\n"))?;
+    }
+    for node in run.view().nodes() {
+        let mut ui = Ui::default();
+        ui.selected = node.id();
+        let mut view = View::of(simulation, &ui);
+        view.facts = simulation.facts().observed_by(&observer);
+        let sheets = format!("{:?}", (server::sheet(&view), chosen::entry(&view)));
+        judge(&sheets, &sheets)?;
+        if node.id().0 == 1 {
+            let sheet = format!("{:?}", members::sheet(&view));
+            judge(&sheet, &sheet)?;
+            let header = drawn((120, 1), |area, buffer| header::draw(&view, area, buffer));
+            judge(&header, &header)?;
+            let frame = drawn((200, 60), |_, buffer| draw(&view, &view.layout((200, 60)), buffer));
+            judge(&frame, "")?;
+        }
+    }
+    Ok(())
+}
+
+fn drawn((width, height): (u16, u16), draw: impl Fn(Rect, &mut Buffer)) -> String {
+    let mut buffer = Buffer::empty(Rect::new(0, 0, width, height));
+    draw(buffer.area, &mut buffer);
+    let rows = buffer.content.chunks(width.into());
+    rows.flat_map(|row| row.iter().map(ratatui::buffer::Cell::symbol).chain(["\n"])).collect()
+}
+
+fn questions(view: ClusterView<'_>, truth: &Truth) -> Vec<Question> {
+    let mut questions = vec![Question::Nothing];
+    let mut entries = BTreeSet::new();
+    for node in view.nodes() {
+        let (id, log) = (node.id(), node.log());
+        questions.extend([Question::NotLeader(id), Question::Waits(id), Question::Refused(id)]);
+        // Where entries can stand differently: at the ends of logs and of terms, at snapshots and at commit indexes.
+        let firsts =
+            std::iter::successors(Some(log.last_index()), |it| Some(log.first_of_run(*it).prev()));
+        let edges = firsts.take(ENDS).chain([log.base().index, node.commit_index()]);
+        for index in edges.flat_map(|index| [index, index.next()]).filter(|it| *it > Index::ZERO) {
+            if entries.insert((index, log.term_at(index))) {
+                questions.push(Question::NotCommitted(index, Some(id)));
+            }
+        }
+    }
+    questions.extend(
+        entries.last().map(|(index, _)| Question::NotCommitted(index.prev().max(Index(1)), None)),
+    );
+    let last = view.last_request().0;
+    let requests = ends(truth.waiting.keys().copied().collect())
+        .into_iter()
+        .chain(last.saturating_sub(3) + 1..=last);
+    questions.extend(requests.map(|request| Question::NotAnswered(RequestId(request))));
+    questions.extend(
+        ends(view.flights().map(|it| it.number).collect()).into_iter().map(Question::UnderWay),
+    );
+    questions
+}
+
+fn ends<T>(mut all: Vec<T>) -> Vec<T> {
+    if all.len() > 2 * ENDS {
+        all.drain(ENDS..all.len() - ENDS);
+    }
+    all
+}
+
+fn kinds_of(claim: &Claim) -> impl Iterator<Item = &'static str> {
+    let reason = match claim {
+        Claim::Membership(_, membership) => Some(membership.into()),
+        Claim::Timer(_, timer) => Some(timer.into()),
+        _ => None,
+    };
+    reason.into_iter().chain([claim.into()])
+}

@@ -1,0 +1,112 @@
+//! The questions of `be`: the numbers in them are the specification's, and a right answer is what the server does.
+
+use super::super::state::{Role, Server, Verdict};
+use super::truth::Truth;
+use super::{Kinds, texts};
+use granary::cluster::event::Outcome;
+use granary::cluster::{Fact, Stamped};
+use granary::history::Moment;
+use granary::ids::NodeId;
+use granary::play::Run;
+use granary::simulation::be::{Being, ServerQuestion};
+use std::collections::BTreeSet;
+
+/// What a right answer promises beyond the step.
+pub const PREDICTIONS: &[&str] = &["say ok"];
+
+/// The kind of claim that a row of the table of questions is.
+pub fn kind(row: usize) -> String {
+    format!("question {row}")
+}
+
+#[derive(Default)]
+pub struct Played {
+    /// The question before this step, and its server then.
+    asked: Option<(ServerQuestion, Server)>,
+    /// The requests of which the right answer was to say ok.
+    promised: BTreeSet<u64>,
+}
+
+impl Played {
+    /// Each server is played in turn, for one action.
+    pub fn before(&mut self, run: &Run, truth: &Truth, turn: usize) {
+        let node = NodeId::at_slot(turn % run.view().nodes().len());
+        let mut being = Being::new(node);
+        let question =
+            truth.follows.then(|| being.look(run, Moment::default(), |_| false)).flatten();
+        self.asked = question.map(|question| (question.clone(), truth.server(node).clone()));
+    }
+
+    pub fn after(&mut self, events: &[Stamped], truth: &Truth, kinds: &mut Kinds) -> Verdict {
+        if let Some((question, before)) = self.asked.take().filter(|_| truth.follows) {
+            let after = truth.server(NodeId(before.id));
+            if after.up {
+                is_right(&question, &before, after)
+                    .map_err(|why| format!("{why}: {question:?}"))?;
+                kinds.insert(kind(question.row));
+            }
+            if question
+                .choices
+                .iter()
+                .any(|(words, is_right)| *is_right && words.contains("say ok"))
+            {
+                self.promised.extend(events.iter().find_map(|event| match event.fact {
+                    Fact::Asked { request, .. } => Some(request.0),
+                    _ => None,
+                }));
+            }
+        }
+        for event in events {
+            if let Fact::Answered { request, outcome } = &event.fact
+                && self.promised.remove(&request.0)
+            {
+                demand!(
+                    !matches!(outcome, Outcome::Refused(_)),
+                    "to say ok was right, but {request} is refused"
+                );
+                kinds.insert("say ok".to_owned());
+            }
+        }
+        Ok(())
+    }
+}
+
+fn is_right(question: &ServerQuestion, before: &Server, after: &Server) -> Verdict {
+    let text = &question.text;
+    texts::is_sane(text).and(texts::is_sane(&question.reason))?;
+    let (log, was) = (&after.memory.log, &before.memory.log);
+    if text.contains("Before that") {
+        let votes = format!(" {} of {} ", before.votes.len(), before.voters.len());
+        demand!(text.contains(&votes), "it had{votes}votes");
+    }
+    if let Some((_, rest)) = text.split_once(". Entry ") {
+        let index = rest.split(' ').next().and_then(|it| it.parse().ok()).unwrap_or_default();
+        let copies = format!(" {} of {} copies", after.holders(index).len(), before.voters.len());
+        demand!(after.role != Role::Leader || text.contains(&copies), "it knows of{copies}");
+    }
+    demand!(question.choices.iter().any(|(_, is_right)| *is_right), "no answer is right");
+    for (words, is_right) in &question.choices {
+        let begins = |starts: &[&str]| starts.iter().any(|start| words.starts_with(start));
+        let is_done = if begins(&["Lead term"]) {
+            after.role == Role::Leader
+        } else if begins(&["Commit up to"]) {
+            after.commit > before.commit
+        } else if begins(&["Commit nothing"]) {
+            after.commit == before.commit
+        } else if begins(&["Accept, and delete"]) {
+            !log.starts_with(was)
+        } else if begins(&["Vote for"]) && *is_right {
+            after.memory.vote.is_some_and(|vote| words.ends_with(&format!(" s{vote}")))
+        } else if begins(&["No", "Reject", "Refuse", "Ignore", "Keep my log"]) && *is_right {
+            log == was && (after.memory.vote == before.memory.vote || after.memory.vote.is_none())
+        } else if begins(&["Start an election", "Start the election", "Enter term"]) && *is_right {
+            words.contains(&format!("term {}", after.term()))
+        } else if begins(&["Append it"]) && *is_right {
+            log.len() > was.len()
+        } else {
+            continue;
+        };
+        demand!(is_done == *is_right, "`{words}` is {is_done}");
+    }
+    Ok(())
+}

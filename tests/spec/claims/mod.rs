@@ -1,0 +1,127 @@
+//! What answers, panes, sheets and the questions of `be` claim, judged by the specification on the runs of `fuzz`.
+//!
+//! A few times in each run, every question is asked and the window is drawn. [`judge`] judges each [`Claim`] about the
+//! present, [`predictions`] each about the future by running on, and [`texts`] sees to it that no count is shown that
+//! was not claimed. `GRANARY_CLAIMS=0..20000 cargo test spec::claims::random` runs more seeds.
+
+mod asking;
+mod be;
+mod judge;
+mod predictions;
+mod texts;
+mod truth;
+
+use granary::cluster::{Action, Happenings, Progress, Setup};
+use granary::explain::claim::Claim;
+use granary::fuzz::{Options, Sought, run_seed};
+use granary::node::{RULES, Rules};
+use granary::play::{Instruction, Run, parse_play};
+use granary::simulation::Simulation;
+use granary::simulation::be::table::ROWS;
+use std::collections::BTreeSet;
+use std::ops::Range;
+use strum::VariantNames;
+use truth::Truth;
+
+/// The seeds of an ordinary test run.
+const SEEDS: Range<u64> = 0..360;
+/// How long faults go on in a run.
+const TICKS: u64 = 300;
+/// How often in a run everything is asked.
+const MOMENTS: usize = 3;
+
+/// The kinds of claims that were judged: variants, with their reasons where they have any.
+type Kinds = BTreeSet<String>;
+
+#[test]
+fn random_runs_claim_nothing_false() {
+    let seeds = std::env::var("GRANARY_CLAIMS").map_or(SEEDS, |seeds| {
+        let (first, end) = seeds.split_once("..").expect("a range such as 0..1000");
+        first.parse().expect("a seed")..end.parse().expect("a seed")
+    });
+    let (mut kinds, mut wrong) = (Kinds::new(), Vec::new());
+    for seed in seeds.clone() {
+        // Every third run has one rule off, each in turn.
+        let off = RULES.iter().cycle().nth(usize::try_from(seed / 3).expect("a small seed"));
+        let rules =
+            off.filter(|_| seed % 3 == 2).map_or(Rules::ALL, |it| Rules::ALL.with(it.name, false));
+        let options = Options { ticks: Some(TICKS), rules, ..Options::default() };
+        let outcome = run_seed(seed, &options, &Sought::OneOf(Vec::new()));
+        let actions = &outcome.ending.done;
+        let every = outcome.ending.fault_count.div_ceil(MOMENTS).max(1);
+        // Also once after the faults, where the cluster is at rest.
+        let is_asked = |done: usize| {
+            done.is_multiple_of(every) && done <= every * MOMENTS || done == actions.len()
+        };
+        if let Err(why) = follow(outcome.case.setup, actions, is_asked, &mut kinds) {
+            let off: Vec<_> = rules.off().map(|rule| rule.to_string()).collect();
+            println!("seed {seed}, off {off:?}: {why}\n");
+            wrong.push(seed);
+        }
+    }
+    assert!(wrong.is_empty(), "something false is claimed in the seeds {wrong:?}");
+    let variants = Claim::VARIANTS.iter().chain(judge::REASONS).chain(be::PREDICTIONS);
+    let all = variants.map(ToString::to_string).chain((0..ROWS.len()).map(be::kind));
+    let missing: Vec<_> = all.filter(|kind| !kinds.contains(kind)).collect();
+    assert!(seeds.count() < SEEDS.count() || missing.is_empty(), "never claimed: {missing:?}");
+}
+
+/// The plays have what random runs seldom do, such as timers that are off, and each case that once was said wrong.
+#[test]
+fn plays_claim_nothing_false() {
+    let mut wrong = Vec::new();
+    for folder in ["tests/plays/claims", "tests/plays/members", "tests/plays/snapshots"] {
+        for (path, _) in super::plays::plays_under(folder) {
+            let play = parse_play(&std::fs::read_to_string(&path).expect("text")).expect("a play");
+            let actions = play.statements.iter().filter_map(|statement| match &statement.what {
+                Instruction::Act { action, .. } => Some(action.clone()),
+                _ => None,
+            });
+            let actions: Vec<_> = actions.collect();
+            let is_asked = |done| done + 3 > actions.len();
+            let verdict = follow(play.setup, &actions, is_asked, &mut Kinds::new());
+            wrong.extend(verdict.err().map(|why| format!("{}: {why}", path.display())));
+        }
+    }
+    assert!(wrong.is_empty(), "{}", wrong.join("\n\n"));
+}
+
+/// Does the actions beside the specification, and judges everything after those that `is_asked` picks by their count.
+fn follow(
+    setup: Setup,
+    actions: &[Action],
+    is_asked: impl Fn(usize) -> bool,
+    kinds: &mut Kinds,
+) -> Result<(), String> {
+    // The window shows a simulation, which does not hand out its steps one by one.
+    let (mut run, mut simulation) = (Run::new(setup.clone()), Simulation::new(setup));
+    let (mut truth, mut played) = (Truth::new(run.view()), be::Played::default());
+    let mut happened = Happenings::default();
+    for (done, action) in (1..).zip(actions) {
+        if run.begin(&Instruction::act(action.clone())).is_err() {
+            continue;
+        }
+        loop {
+            played.before(&run, &truth, done);
+            let progress = run.advance(&mut happened);
+            truth.step(&happened.events, run.view())?;
+            played.after(&happened.events, &truth, kinds)?;
+            happened.clear();
+            if progress != Ok(Progress::More) {
+                break;
+            }
+        }
+        simulation.begin(action.clone());
+        while simulation.is_busy() {
+            simulation.work_off();
+        }
+        if is_asked(done) {
+            assert_eq!(simulation.view().trace_hash(), run.view().trace_hash());
+            truth.look(&run);
+            asking::everything(&simulation, &run, &truth, kinds).map_err(|why| {
+                format!("after {done} actions, at tick {}: {why}", run.view().now())
+            })?;
+        }
+    }
+    Ok(())
+}

@@ -1,0 +1,136 @@
+//! Claims about the future, each tried on a copy of the run.
+
+use super::super::ids::Ids;
+use super::super::state::Verdict;
+use granary::cluster::action::{Action, MessageAction, MessageChoice, NodeAction, Nodes, Pick};
+use granary::cluster::event::Setting;
+use granary::cluster::{Cluster, Fact, Happenings, Stamped};
+use granary::explain::explain;
+use granary::ids::NodeId;
+use granary::node::{Event, Tally};
+use granary::play::names::NamesInUse;
+use granary::play::{Instruction, Run, parse_line};
+use granary::transport::{MessageKind, MessageNumber};
+
+fn done(cluster: &mut Cluster, action: &Action) -> Vec<Stamped> {
+    let mut happened = Happenings::default();
+    cluster.act(action, &mut happened).expect("it is possible");
+    happened.events
+}
+
+fn on(node: NodeId, action: NodeAction) -> Action {
+    Action::Node(Nodes::These(vec![node]), action)
+}
+
+/// Does what is recommended, as a person would type it, and waits as long as it says.
+pub fn happens(run: &Run, statements: &str, after: u64, sentence: &str) -> Verdict {
+    let (view, mut copy, mut happened) = (run.view(), run.view().fork(), Vec::new());
+    let line = statements.replace("KEY", "x").replace("VALUE", "1");
+    let names = NamesInUse::of_servers(view.nodes().len() as u64);
+    let typed = parse_line(&line, view.setup(), &names).map_err(|mistake| mistake.to_string())?;
+    for statement in typed.iter().filter(|_| line != "tick") {
+        let Instruction::Act { action, .. } = &statement.what else {
+            return Err("no action".into());
+        };
+        happened.extend(done(&mut copy, action));
+    }
+    happened.extend(done(&mut copy, &Action::Tick(after)));
+    let is_it = |event: &Stamped| {
+        event.tick.0 == view.now().0 + after && explain(event).sentence() == sentence
+    };
+    demand!(happened.iter().any(is_it), "it does not happen");
+    Ok(())
+}
+
+pub fn is_quiet(run: &Run, ticks: u64) -> Verdict {
+    let mut copy = run.view().fork();
+    done(&mut copy, &Action::Tick(ticks));
+    for (before, after) in run.view().nodes().zip(copy.view().nodes()) {
+        let state = |it: granary::cluster::NodeView<'_>| {
+            (it.leader() == Some(it.id()), it.log().base(), it.log().last(), it.commit_index())
+        };
+        demand!(state(before) == state(after), "{} changes", before.id());
+    }
+    Ok(())
+}
+
+pub fn arrives(run: &Run, message: MessageNumber, after: u64) -> Verdict {
+    let is_it =
+        |event: &Stamped| matches!(event.fact, Fact::Delivered { number, .. } if number == message);
+    let happened = done(&mut run.view().fork(), &Action::Tick(after));
+    demand!(happened.iter().any(is_it), "it does not arrive");
+    Ok(())
+}
+
+/// After how many ticks of its own clock, with nothing arriving, a server decides this; at most `most`.
+fn alone(run: &Run, node: NodeId, most: u64, is_it: fn(&Event) -> bool) -> Option<u64> {
+    let mut copy = run.view().fork();
+    done(&mut copy, &Action::Isolate(Nodes::These(vec![node])));
+    done(&mut copy, &on(node, NodeAction::Resume));
+    let decides = |event: &Stamped| {
+        matches!(&event.fact, Fact::Node(decided) if is_it(decided)) || event.fact.is_crash()
+    };
+    (1..=most).find(|_| done(&mut copy, &on(node, NodeAction::Tick(1))).iter().any(decides))
+}
+
+pub fn steps_down(run: &Run, leader: NodeId, after: u64) -> Verdict {
+    let node = run.view().node(leader).expect("it leads");
+    let found = alone(run, leader, after, |event| matches!(event, Event::SteppedDown { .. }));
+    // What waits for a paused leader, or a crash that is armed, can end its leadership sooner.
+    let may_be_sooner = node.is_paused() || node.armed().is_some();
+    demand!(found == Some(after) || may_be_sooner, "it steps down after {found:?}");
+    Ok(())
+}
+
+pub fn runs_out(run: &Run, node: NodeId, after: u64, exact: bool) -> Verdict {
+    let seen = run.view().node(node).expect("it has a timer");
+    let own = after * seen.clock_rate() / 1000;
+    let found = alone(run, node, own, |event| {
+        matches!(event, Event::Campaign { .. } | Event::Precampaign { .. })
+    });
+    let is_true = found == Some(own) || !exact && found.is_some() || seen.armed().is_some();
+    demand!(is_true, "it runs out after {found:?} ticks of its own clock");
+    Ok(())
+}
+
+/// Who votes for a server that asks now, where its requests arrive before anything else.
+pub fn votes_for(run: &Run, tally: Tally) -> Ids {
+    let (view, id) = (run.view(), tally.server());
+    let mut copy = view.fork();
+    let seen = view.node(id).expect("it is up");
+    let network = view.network();
+    let is_hindered = seen.armed().is_some() || !seen.syncs() || network.losses().next().is_some();
+    if is_hindered || view.setup().network.link_queue_max < 64 {
+        return super::truth::ids(tally.counted());
+    }
+    done(&mut copy, &Action::Set(Setting::Loss(0)));
+    let mut asked = done(&mut copy, &on(id, NodeAction::Elect));
+    asked.extend(done(&mut copy, &on(id, NodeAction::SyncNow)));
+    let mut votes = Ids::from_iter([id.0]);
+    for event in asked {
+        let Fact::Sent { number, to, brief, term } = event.fact else { continue };
+        let is_request = match brief.kind() {
+            MessageKind::PreVote => term == seen.hard_state().term,
+            kind => {
+                kind == MessageKind::Vote
+                    && term == copy.view().node(id).expect("up").hard_state().term
+            }
+        };
+        let can_reply = copy.view().flight(number).is_some_and(|flight| !flight.waiting)
+            && !network.is_cut(to, id);
+        if is_request && can_reply {
+            let deliver =
+                Action::Message(MessageChoice::Number(number), Pick::First, MessageAction::Deliver);
+            let grants = |event: &Stamped| {
+                matches!(
+                    event.fact,
+                    Fact::Node(Event::VoteGranted { .. } | Event::PrevoteGranted { .. })
+                )
+            };
+            if done(&mut copy.clone(), &deliver).iter().any(grants) {
+                votes.insert(to.0);
+            }
+        }
+    }
+    votes
+}
