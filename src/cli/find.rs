@@ -19,7 +19,8 @@ const SLICE_STEPS: usize = 100_000;
 
 records! {
     "search", "The result of a search: found, not-found, exhausted (it has seen all states that can be reached) or failed \
-        (the play to begin with did). `actions` lead there, statement by statement, and `play` is the whole play; `lines` \
+        (the play to begin with did). `depth` is the length of the path that was found, or else of the longest paths that \
+        were all tried. `actions` lead there, statement by statement, and `play` is the whole play; `lines` \
         are command lines that find it from elsewhere.",
     struct SearchLine<'a> {
         condition: &'a str, outcome: &'a str, states: Option<usize>, depth: Option<usize>, actions: Vec<String>,
@@ -113,7 +114,7 @@ fn tell(
         return;
     }
     let (condition, why) = (&visible(&args.condition), why.map(visible));
-    let (states, depth) = sought.map(|sought| (sought.states, sought.depth)).unzip();
+    let (states, depth) = sought.map(|it| (it.states, it.depth.max(it.way.len()))).unzip();
     let (actions, why) = (sought.map_or_else(Vec::new, SearchResult::way_texts), why.as_deref());
     let record = SearchLine { condition, outcome, states, depth, actions, play, why, lines };
     let mut out = Output::open();

@@ -10,7 +10,7 @@ use super::output::Output;
 use super::progress::Progress;
 use super::start::condition;
 use super::{FAILED, FINE};
-use anyhow::{Context, Result, bail};
+use anyhow::{Context, Result};
 use granary::fuzz::options::FUZZED_NODES_MAX;
 use granary::fuzz::{MARKS, Options, Outcome, Sought, Summary, search_seed};
 use granary::tui::terminal::panics;
@@ -47,9 +47,8 @@ const WAITING_MAX: u64 = 64;
 const LOOK_AGAIN: Duration = Duration::from_millis(100);
 
 pub fn run(args: &FuzzArgs) -> Result<u8> {
-    if !args.out.is_dir() {
-        bail!("--out {}: there is no such folder", args.out.display());
-    }
+    std::fs::create_dir_all(&args.out)
+        .with_context(|| format!("--out {}: cannot make this folder", args.out.display()))?;
     let stop = Arc::new(AtomicBool::new(false));
     for signal in [SIGINT, SIGTERM] {
         signal_hook::flag::register(signal, Arc::clone(&stop))
@@ -91,13 +90,22 @@ pub fn run(args: &FuzzArgs) -> Result<u8> {
             out.line(&format!("in no run: {condition}"));
         }
     }
-    if summary.full > 0 && !args.json {
+    // Why the search fails although it may have found nothing.
+    let mut complain = |why: String| {
+        if args.json { super::output::print_error(&format!("granary-tui: {why}")) } else { out.line(&why) }
+    };
+    if summary.full > 0 {
         let (full, kibibytes) = (summary.full, options.memory >> 10);
-        out.line(&format!(
+        complain(format!(
             "{full} seeds ended early, with {kibibytes} KiB full: raise --memory, or lower --jobs"
         ));
     }
-    let marks_missing = options.profile.row().needs_marks && summary.marks.missing().count() > 0;
+    let missing: Vec<_> = summary.marks.missing().map(|mark| mark.to_string()).collect();
+    let marks_missing = options.profile.row().needs_marks && !missing.is_empty();
+    if marks_missing {
+        let (profile, missing) = (options.profile, missing.join(", "));
+        complain(format!("--profile {profile} fails unless every mark is seen, and no run had {missing}"));
+    }
     out.flush();
     Ok(if found > 0 || marks_missing || summary.full > 0 {
         FAILED

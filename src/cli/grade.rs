@@ -76,6 +76,10 @@ pub fn hand_out(exercise: &OsStr) -> Result<u8> {
     if let (_, Verdict::Failed { place, failure }) = run_play(&play, BUDGET, &mut NoObserver) {
         bail!("{}:{place}: {failure}", visible(&exercise.to_string_lossy()));
     }
+    if let Some(why) = Exercise::of(play.clone()).ok().and_then(|it| it.objection_to_solution()) {
+        let name = exercise.to_string_lossy();
+        bail!("{}: its own solution would not be accepted: {why}", visible(&name));
+    }
     let end =
         play.statements.iter().find(is_solution).map_or(usize::MAX, |solve| {
             usize::try_from(solve.place.line - 1).unwrap_or(usize::MAX)

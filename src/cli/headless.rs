@@ -99,6 +99,11 @@ fn write_image(run: &Run, node: NodeId, path: &OsStr) -> Result<()> {
 /// Every play that can be read, and what is wrong with the others.
 fn read_all(args: &RunArgs) -> (Vec<NamedPlay>, Vec<anyhow::Error>) {
     let (mut plays, mut complaints) = (Vec::new(), Vec::new());
+    match args.statements.as_ref().map(|statements| sources::read_line("--do", statements)) {
+        Some(Ok(play)) => plays.push(play),
+        Some(Err(unreadable)) => complaints.push(unreadable.into()),
+        None => {}
+    }
     let mut stdin_is_read = false;
     for word in &args.files {
         let is_stdin = word == sources::STDIN;

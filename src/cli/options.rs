@@ -264,8 +264,11 @@ type ChosenPalette = Option<Palette>;
 )]
 pub struct RunArgs {
     /// Files, names of built-in plays, or - for standard input
-    #[arg(value_name = "FILE.play", required = true)]
+    #[arg(value_name = "FILE.play", required_unless_present = "statements")]
     pub files: Vec<OsString>,
+    /// Run these statements instead of a file
+    #[arg(long = "do", value_name = "STATEMENTS", conflicts_with = "files")]
+    pub statements: Option<String>,
     /// Print only verdicts and violated invariants
     ///
     /// No notes, no remarks, and with --json no events. As text, a violated invariant is reported where the play fails.
@@ -427,7 +430,7 @@ pub struct FuzzArgs {
     #[arg(long, value_name = "FLAW", hide_possible_values = true,
         value_parser = one_of(DISK_FLAWS.iter().map(|row| (row.word, row.name))))]
     flaw: Option<DiskFlaw>,
-    /// Folder for plays of the findings
+    /// Save plays of the findings in this folder
     #[arg(long, value_name = "DIR", default_value = FUZZ_OUT, value_hint = ValueHint::DirPath)]
     pub out: PathBuf,
     /// Number of threads [default: one per processor]

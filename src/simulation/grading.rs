@@ -115,6 +115,21 @@ impl Exercise {
         }
     }
 
+    /// Why the exercise's own solution would not be accepted from a student; `None` if it would, or if it has none.
+    pub fn objection_to_solution(&self) -> Option<String> {
+        let task = task(&self.play.statements, self.goal).filter(|task| !task.needs_break)?;
+        let steps = self.play.statements[task.solution].iter().filter_map(|step| match &step.what {
+            Instruction::Solve(what) => Some(Statement { place: step.place, what: (**what).clone() }),
+            _ => None,
+        });
+        let steps: Vec<_> = steps.filter(is_step).collect();
+        match self.judge(&steps.iter().collect::<Vec<_>>(), false) {
+            Judgement::NotAllowed(step) => Some(format!("the task does not allow `{step}`")),
+            Judgement::NotReached(why) if !steps.is_empty() => Some(why),
+            _ => None,
+        }
+    }
+
     pub fn grade(&self, handed_in: &Play) -> Grade {
         let student = handed_in.title.clone();
         let is_mark = |statement: &Statement, word: &str| matches!(&statement.what, Instruction::Mark(name) if &**name == word);
@@ -129,19 +144,7 @@ impl Exercise {
             };
         };
         let own = &statements[begin + 1..];
-        // These change nothing, and prove nothing here.
-        let is_step = |statement: &&Statement| {
-            !matches!(
-                statement.what,
-                Instruction::Note(_)
-                    | Instruction::Chapter(..)
-                    | Instruction::Be(_)
-                    | Instruction::Mark(_)
-                    | Instruction::Expect(_)
-                    | Instruction::Only(..)
-            )
-        };
-        let steps: Vec<_> = own.iter().filter(is_step).collect();
+        let steps: Vec<_> = own.iter().filter(|statement| is_step(statement)).collect();
         let says_impossible = own.iter().any(|statement| is_mark(statement, IMPOSSIBLE));
         let outcome = self.judge(&steps, says_impossible);
         let outcome = match outcome {
@@ -222,6 +225,19 @@ impl Exercise {
             && what(&handed_in.statements[..begin]) == what(&self.play.statements[..self.goal])
     }
 }
+
+/// Whether a statement counts in a hand-in: the others change nothing, and prove nothing here.
+fn is_step(statement: &Statement) -> bool {
+            !matches!(
+                statement.what,
+                Instruction::Note(_)
+                    | Instruction::Chapter(..)
+                    | Instruction::Be(_)
+                    | Instruction::Mark(_)
+                    | Instruction::Expect(_)
+                    | Instruction::Only(..)
+            )
+        }
 
 /// Whether it is a part of something that the task allows: of a flush that somebody went back into, a file has the
 /// parts.

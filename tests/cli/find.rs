@@ -177,3 +177,11 @@ fn a_search_can_begin_at_a_moment_of_a_play() {
     assert_eq!(found.code, 0, "{}", found.err);
     assert!(!found.out.contains("elect s2"), "{}", found.out);
 }
+
+#[test]
+fn the_depth_of_a_path_is_its_length_and_run_takes_it_from_the_command_line() {
+    let found = run(&["find", "leader s1", "--json"]);
+    assert!(found.out.contains(r#""depth":2,"actions":["elect s1","flush"]"#), "{}", found.out);
+    let ran = run(&["run", "--do", "elect s1; flush; expect leader s1"]);
+    assert_eq!((ran.code, ran.out.as_str()), (0, "ok --do\n"));
+}

@@ -200,3 +200,13 @@ fn no_statement_of_a_saved_play_can_be_left_out() {
         }
     }
 }
+
+#[test]
+fn a_search_that_fails_for_want_of_marks_says_so_beside_its_json() {
+    let folder = Folder::with(&[]);
+    let out = folder.word("new/folder");
+    let ran = run(&["fuzz", "--seeds", "0..1", "--profile", "long", "--json", "--out", &out]);
+    assert_eq!((ran.code, ran.out.lines().count()), (1, 1));
+    assert!(ran.err.contains("--profile long fails unless every mark is seen"), "{}", ran.err);
+    assert!(folder.path("new/folder").is_dir());
+}
