@@ -14,7 +14,7 @@ use super::watched::{Known, Watched, last_agreed};
 use crate::cluster::event::{CrashKind, Fact, Stamped};
 use crate::cluster::{ClusterView, NodeView};
 use crate::ids::{Index, NodeId, NodeMap, NodeSet, Term};
-use crate::log::{HardState, LogPosition};
+use crate::log::{HardState, LogPosition, RaftLog};
 use crate::node::{Event, Rules, SaveNumber};
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -127,10 +127,14 @@ impl Checker {
         let last = self.committed_log.last();
         let number = |node: &Watched, index| node.number_at(index, node.log(view), self.known());
         let committed = |index| self.committed_log.at(index, &self.chains);
-        let whole = self.nodes.values().find(|node| number(node, last) == committed(last));
+        // A disk that was damaged since its server crashed gives back nothing.
+        let readable = |node: &Watched| node.log(view).map_or(Index::ZERO, RaftLog::last_index);
+        let mut all = self.nodes.values();
+        let whole =
+            all.find(|node| readable(node) >= last && number(node, last) == committed(last));
         let agreed = || {
             self.nodes.values().map(|node| {
-                let through = last.min(node.last.index);
+                let through = last.min(readable(node));
                 (node, last_agreed(through, |index| number(node, index) == committed(index)))
             })
         };

@@ -26,11 +26,13 @@ impl Checker {
             let what = format!("lowers its commit index from {from} to {to}");
             self.report(look, Invariant::CommitMonotonic, what);
         }
+        if let CommitCause::Counted { term, current, .. } = *by
+            && look.view.node(look.node).is_some_and(|node| !node.is_up())
+        {
+            self.unread_commit = Some((LogPosition { index: to, term }, current));
+        }
         if self.nodes[look.node].ended_unread {
             // It ends in this very step, and nobody can read any more what its log held.
-            if let CommitCause::Counted { term, current, .. } = *by {
-                self.unread_commit = Some((LogPosition { index: to, term }, current));
-            }
             return;
         }
         if to > last {

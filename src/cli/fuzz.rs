@@ -92,7 +92,11 @@ pub fn run(args: &FuzzArgs) -> Result<u8> {
     }
     // Why the search fails although it may have found nothing.
     let mut complain = |why: String| {
-        if args.json { super::output::print_error(&format!("granary-tui: {why}")) } else { out.line(&why) }
+        if args.json {
+            super::output::print_error(&format!("granary-tui: {why}"));
+        } else {
+            out.line(&why);
+        }
     };
     if summary.full > 0 {
         let (full, kibibytes) = (summary.full, options.memory >> 10);
@@ -104,7 +108,9 @@ pub fn run(args: &FuzzArgs) -> Result<u8> {
     let marks_missing = options.profile.row().needs_marks && !missing.is_empty();
     if marks_missing {
         let (profile, missing) = (options.profile, missing.join(", "));
-        complain(format!("--profile {profile} fails unless every mark is seen, and no run had {missing}"));
+        complain(format!(
+            "--profile {profile} fails unless every mark is seen, and no run had {missing}"
+        ));
     }
     out.flush();
     Ok(if found > 0 || marks_missing || summary.full > 0 {

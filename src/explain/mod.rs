@@ -35,7 +35,7 @@ pub struct Explained {
     /// The same where there is little room: see [`Sentence::brief`].
     pub brief: String,
     /// The fact that decided it, with the values that were compared. Where a rule is off and would have decided
-    /// otherwise, that is said too: `although .., one-vote-per-term is off`, or `.. while majority is off`.
+    /// otherwise, that is said too: `although .., because one-vote-per-term is off`, or `.. while majority is off`.
     pub because: String,
     /// It begins with `although`.
     pub has_although: bool,
@@ -88,9 +88,11 @@ pub fn explain_as(event: &Stamped, wording: Wording) -> Explained {
             (false, format!("{because} while {word} is off"))
         }
         Some(Rule { word, although: "", .. }) => {
-            (true, format!("although {because}, {word} is off"))
+            (true, format!("although {because}, because {word} is off"))
         }
-        Some(Rule { word, although, .. }) => (true, format!("although {although}, {word} is off")),
+        Some(Rule { word, although, .. }) => {
+            (true, format!("although {although}, because {word} is off"))
+        }
     };
     let rule = event.rule().map(RuleName::row);
     let off = event.off.is_some();

@@ -118,10 +118,13 @@ impl Exercise {
     /// Why the exercise's own solution would not be accepted from a student; `None` if it would, or if it has none.
     pub fn objection_to_solution(&self) -> Option<String> {
         let task = task(&self.play.statements, self.goal).filter(|task| !task.needs_break)?;
-        let steps = self.play.statements[task.solution].iter().filter_map(|step| match &step.what {
-            Instruction::Solve(what) => Some(Statement { place: step.place, what: (**what).clone() }),
-            _ => None,
-        });
+        let steps =
+            self.play.statements[task.solution].iter().filter_map(|step| match &step.what {
+                Instruction::Solve(what) => {
+                    Some(Statement { place: step.place, what: (**what).clone() })
+                }
+                _ => None,
+            });
         let steps: Vec<_> = steps.filter(is_step).collect();
         match self.judge(&steps.iter().collect::<Vec<_>>(), false) {
             Judgement::NotAllowed(step) => Some(format!("the task does not allow `{step}`")),
@@ -228,16 +231,16 @@ impl Exercise {
 
 /// Whether a statement counts in a hand-in: the others change nothing, and prove nothing here.
 fn is_step(statement: &Statement) -> bool {
-            !matches!(
-                statement.what,
-                Instruction::Note(_)
-                    | Instruction::Chapter(..)
-                    | Instruction::Be(_)
-                    | Instruction::Mark(_)
-                    | Instruction::Expect(_)
-                    | Instruction::Only(..)
-            )
-        }
+    !matches!(
+        statement.what,
+        Instruction::Note(_)
+            | Instruction::Chapter(..)
+            | Instruction::Be(_)
+            | Instruction::Mark(_)
+            | Instruction::Expect(_)
+            | Instruction::Only(..)
+    )
+}
 
 /// Whether it is a part of something that the task allows: of a flush that somebody went back into, a file has the
 /// parts.

@@ -134,7 +134,8 @@ fn an_exercise_that_forbids_its_own_solution_is_not_handed_out() {
     let example = manual.split_once("<!-- exercise -->\n```text\n").expect("it has an example").1;
     let example = example.split_once("```").expect("it ends").0;
     let strict = example.replace("allow elect settle", "allow elect");
-    let folder = Folder::with(&[("fair.play", example.as_bytes()), ("strict.play", strict.as_bytes())]);
+    let folder =
+        Folder::with(&[("fair.play", example.as_bytes()), ("strict.play", strict.as_bytes())]);
     assert_eq!(run(&["plays", "--hand-out", &folder.word("fair.play")]).code, 0);
     let refused = run(&["plays", "--hand-out", &folder.word("strict.play")]);
     assert_eq!((refused.code, refused.out.as_str()), (2, ""));

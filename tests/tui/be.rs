@@ -78,10 +78,10 @@ impl Judge<'_> {
             _ if answer.starts_with("Enter term") && answer.ends_with("refuse") => {
                 now.term.0 == number()
             }
-            "Ignore it: there is a leader" => now == mine && before.role() == after.role(),
+            "Ignore it: I know of a leader" => now == mine && before.role() == after.role(),
             "Yes" => !self.asker_is_behind() && !self.hears() && theirs.next() > mine.term,
-            "No: there is a leader" => self.hears(),
-            "No: that term has begun already" => theirs.next() <= mine.term,
+            "No: I know of a leader" => self.hears(),
+            "No: that term has already begun" => theirs.next() <= mine.term,
             _ if answer.starts_with("Enter term") => {
                 now.term.0 == number() && after.role() == Some(Role::Follower)
             }
@@ -92,7 +92,7 @@ impl Judge<'_> {
             "Accept it: it fits my log" | "Accept: no entry of mine conflicts" => {
                 self.accepts() && self.kept() == last
             }
-            "Accept, and delete mine from the conflict on" => self.accepts() && self.kept() < last,
+            "Accept, and delete my conflicting entries" => self.accepts() && self.kept() < last,
             "Reject it: it does not fit my log" | "Reject: the entry before is not in my log" => {
                 !self.matches() && self.kept() == last && after.log().last_index() == last
             }
@@ -102,7 +102,7 @@ impl Judge<'_> {
             "Replace my log with it" => {
                 after.log().base() == self.snapshot() && before.log().base() != self.snapshot()
             }
-            "Keep my log: it has all of that" => {
+            "Keep my log: I already have those entries" => {
                 after.log().base() == before.log().base()
                     && (before.log().term_at(self.snapshot().index) == Some(self.snapshot().term)
                         || self.snapshot().index <= before.log().base().index)
@@ -116,11 +116,11 @@ impl Judge<'_> {
             }
             "Wait for more votes" => after.role() == Some(Role::Candidate),
             _ if answer.starts_with("Start the election") => now.term.0 == number(),
-            "Wait for more answers" => after.role() == Some(Role::PreCandidate),
+            "Wait for more replies" => after.role() == Some(Role::PreCandidate),
             "Commit nothing yet" => after.commit_index() == before.commit_index(),
             _ if answer.starts_with("Commit up to") => after.commit_index() == Index(number()),
             "Commit my whole log" => after.commit_index() == last,
-            "Send the same again" => after.next_index(from) >= before.next_index(from),
+            "Send the same append again" => after.next_index(from) >= before.next_index(from),
             "Go back, and send earlier entries too" => {
                 after.next_index(from) < before.next_index(from)
             }

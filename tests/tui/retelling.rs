@@ -161,13 +161,13 @@ fn what_was_done_in_a_saved_run_was_not_done_by_who_reads_it() {
     for _ in 0..4 {
         window
             .keys("PgDn w")
-            .misses("you or a play")
+            .misses("you or the play")
             .keys("Esc Enter")
-            .misses("you or a play")
+            .misses("you or the play")
             .keys("Esc");
     }
     window.keys("' end Enter / THE RULE Enter").sees("the saved run asked for it");
-    window.keys("w").misses("you or a play").keys("Esc");
+    window.keys("w").misses("you or the play").keys("Esc");
     // What comes after it was done here, and so was what was done on another path.
     window.keys("3 P").sees("because you or the play asked for it");
     window.keys("PgUp PgUp PgUp 4 P").sees("because you or the play asked for it");

@@ -68,7 +68,10 @@ fn what_they_did_was_done_by_nobody_here() {
     let silent = Action::Node(Nodes::These(vec![NodeId(3)]), NodeAction::Pause);
     window.app.hear_servers(News { actions: vec![silent], ..News::default() });
     window.app.follow_servers();
-    window.sees("silent").sees("it has written nothing down for some time").misses("you or a play");
+    window
+        .sees("silent")
+        .sees("it has written nothing down for some time")
+        .misses("you or the play");
     // From here on somebody does it.
     window.keys("1 P").sees("you or the play asked for it");
 }

@@ -37,7 +37,7 @@ fn whoever_asks_about_a_server_that_lost_an_entry_reads_about_that_first() {
     }
     // After the next election the server is about something else.
     let mut window = TestWindow::of(3);
-    window.line(LOST).line("elect s3; settle").keys("1 w").sees("what does s1 wait for?");
+    window.line(LOST).line("elect s3; settle").keys("1 w").sees("what is s1 waiting for?");
     assert_eq!(
         window.app.ui.opened.answers.last().map(|last| last.question.clone()),
         Some("why did s1 delete #2?".to_owned())
@@ -635,5 +635,5 @@ fn the_keys_that_a_task_names_for_delivering_do_deliver() {
 fn a_new_leader_waits_for_an_entry_of_its_own_term_and_not_for_more_copies_of_an_old_one() {
     let mut window = TestWindow::of(5).sized(180, 50);
     window.keys("1 t s s s s c x=1 Enter s 1 x 2 t s s w");
-    window.sees("waiting to commit #2: it is from term 1").sees("#3 is one: 1 of 5 disks hold it");
+    window.sees("waiting to commit #2: it is from term 1").sees("its own #3 is on 1 of 5 disks");
 }

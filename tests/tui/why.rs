@@ -115,7 +115,7 @@ fn questions_are_typed_too_and_what_if_is_one_possible_future() {
     window.line("partition s1 s2 | s3 s4 s5").line("submit s1 set y 2").line("tick 3");
     window.line("why commit 3").sees("is on 2 of 5 disks (s1 s2), and s1 needs 3").sees("key H");
     window.keys("Esc").line("why leader s3").sees("why is s3 not leader?");
-    window.keys("Esc").line("why nothing").sees("why does nothing happen?");
+    window.keys("Esc").line("why nothing").sees("why is nothing happening?");
     let hash = window.view().trace_hash();
     window.keys("Esc").line("why what if heal");
     window.sees("possible future").sees("s1 commits #3");
@@ -179,9 +179,9 @@ fn an_election_begins_because_of_a_timeout_a_hand_or_a_leader() {
         let mut window = TestWindow::of(5).sized(width, height);
         window.line("tick 12").sees("s2 starts an election");
         window.sees("because its election timer ran out after 12 ticks");
-        window.line("elect s1").sees("because you or a play made its election timer run out");
+        window.line("elect s1").sees("because you or the play made its election timer run out");
         window.line("settle").line("transfer leader s3").line("until event campaign s3");
-        window.sees("s3 starts an election").sees("hands its leadership to it");
+        window.sees("s3 starts an election").sees("is handing its leadership to it");
     }
 }
 

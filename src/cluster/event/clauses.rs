@@ -73,6 +73,7 @@ pub fn asked_to(what: &Request) -> String {
         Request::Numbered { serial: Serial { client, number }, what } => {
             format!("{}, as command {number} of c{client}", asked_to(what))
         }
+        Request::Delete { key } => format!("delete {}", short(key)),
         Request::Members(change) => change_of_members(*change),
         _ => request(what, short),
     }

@@ -433,6 +433,7 @@ impl Fact {
                 format!("{since}; messages that were lost stay lost"),
             ),
             Self::Set(setting) => sentence(say::setting(setting), since),
+            Self::LoadSet { every: Some(1) } => sentence("a client writes every tick", since),
             Self::LoadSet { every: Some(every) } => {
                 sentence(format!("a client writes every {}", say::ticks(every)), since)
             }

@@ -158,6 +158,10 @@ impl Event {
                 format!("ignore{s} {from}'s append"),
                 format!("{it} {does} not follow {from}, though both are in term {term}"),
             ),
+            Self::Acknowledged { to, match_index: Index::ZERO } => sentence(
+                format!("accept{s} {to}'s heartbeat"),
+                "it follows the start of the log, and so fits every log",
+            ),
             Self::Acknowledged { to, match_index } => sentence(
                 format!("acknowledge{s} {} to {to}", wording.up_to(match_index)),
                 "its log matches the leader's that far, and no later entry was compared",
@@ -240,7 +244,11 @@ impl Event {
             }
             Self::PrevoteCounted { votes, needed, term, members, .. } => sentence(
                 format!("would get {} of {members} votes", votes.len()),
-                format!("{} would vote for it in term {term}; it needs {needed}", nodes(votes)),
+                if votes.iter().eq([me]) {
+                    format!("it has only its own pre-vote for term {term}, and needs {needed}")
+                } else {
+                    format!("{} would vote for it in term {term}; it needs {needed}", nodes(votes))
+                },
             ),
             Self::PrevoteWithheld { from, term } => sentence(
                 format!("would not get {from}'s vote"),

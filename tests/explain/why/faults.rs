@@ -42,7 +42,7 @@ const TABLE: &[Case] = &[
     case(
         "set election off; elect s1; settle; isolate s3; submit s1 set x 1; settle; heal; crash s1; elect s3; flush",
         NotLeader(S3),
-        &["s2 s4 s5 would refuse", "next: elect s2: s2 becomes leader of term 3"],
+        &["s2 s4 s5 refused", "next: elect s2: s2 becomes leader of term 3"],
         &["next: elect s3"],
     ),
     // A leader without an entry at that index replaces nothing.

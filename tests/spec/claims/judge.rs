@@ -4,6 +4,7 @@ use super::super::ids::Ids;
 use super::super::state::{Role, Server, Verdict};
 use super::predictions;
 use super::truth::{Truth, ids, image, named};
+use granary::cluster::NodeView;
 use granary::explain::claim::Claim;
 use granary::explain::standing::{Membership, Timer};
 use granary::ids::{NodeId, NodeSet};
@@ -25,6 +26,7 @@ pub struct Judge<'a> {
 }
 
 impl Judge<'_> {
+    #[expect(clippy::too_many_lines, reason = "one arm for each claim")]
     pub fn claim(&self, claim: &Claim) -> Verdict {
         let (truth, run) = (self.truth, self.run);
         let server = |tally: &Tally| truth.server(tally.server());
@@ -247,7 +249,7 @@ impl Judge<'_> {
     }
 
     fn timer(&self, s: &Server, timer: Timer) -> Verdict {
-        let rate = self.run.view().node(NodeId(s.id)).map_or(0, |node| node.clock_rate());
+        let rate = self.run.view().node(NodeId(s.id)).map_or(0, NodeView::clock_rate);
         let has_none = s.up && s.timer.is_none();
         let is_true = match timer {
             Timer::RunsOut { after, exact } => {

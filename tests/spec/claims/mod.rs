@@ -15,6 +15,7 @@ use granary::cluster::{Action, Happenings, Progress, Setup};
 use granary::explain::claim::Claim;
 use granary::fuzz::{Options, Sought, run_seed};
 use granary::node::{RULES, Rules};
+use granary::play::print::{action_text, header_text};
 use granary::play::{Instruction, Run, parse_play};
 use granary::simulation::Simulation;
 use granary::simulation::be::table::ROWS;
@@ -53,9 +54,13 @@ fn random_runs_claim_nothing_false() {
         let is_asked = |done: usize| {
             done.is_multiple_of(every) && done <= every * MOMENTS || done == actions.len()
         };
-        if let Err(why) = follow(outcome.case.setup, actions, is_asked, &mut kinds) {
+        if let Err(why) = follow(outcome.case.setup.clone(), actions, is_asked, &mut kinds) {
             let off: Vec<_> = rules.off().map(|rule| rule.to_string()).collect();
-            println!("seed {seed}, off {off:?}: {why}\n");
+            let done = actions.iter().map(|action| action_text(action) + "\n").collect::<String>();
+            let play = header_text(None, None, &outcome.case.setup) + "reset counters\n" + &done;
+            let path = format!("{}/claims-{seed}.play", env!("CARGO_TARGET_TMPDIR"));
+            std::fs::write(&path, play).expect("the play can be written");
+            println!("seed {seed}, off {off:?}: {why}\nthe whole run: {path}\n");
             wrong.push(seed);
         }
     }
