@@ -61,8 +61,8 @@ pub enum Claim {
     Timer(NodeId, Timer),
     /// How many requests wait at a server.
     Waiting(NodeId, usize),
-    /// The servers whose stores differ from the first one's, and the first keys in which any do.
-    StoresDiffer(NodeId, NodeSet, Vec<Vec<u8>>),
+    /// The servers whose stores differ from the first one's, the first keys in which any do, and whether there are more.
+    StoresDiffer(NodeId, NodeSet, Vec<Vec<u8>>, bool),
     /// A leader that hears nothing more steps down after this many ticks of its own clock.
     StepsDown(NodeId, u64),
     /// A message is delivered within this many ticks, unless something is done.

@@ -103,7 +103,9 @@ impl<'a> Facts<'a> {
         let stores = StoreComparison::of(self.view, keys_max);
         if let Some(reference) = stores.reference {
             let keys = || stores.keys.iter().map(|key| key.to_vec()).collect();
-            self.claim(|| Claim::StoresDiffer(reference.id(), stores.differing, keys()));
+            self.claim(|| {
+                Claim::StoresDiffer(reference.id(), stores.differing, keys(), stores.has_more)
+            });
         }
         stores
     }

@@ -46,6 +46,8 @@ fn the_line_that_quitting_prints_brings_the_same_frame_back() {
     pty.press("x \"it's\"\r");
     pty.press("ee");
     pty.wait_for("tick    4+");
+    // The last line of that frame.
+    pty.wait_for("? help");
     let frame = pty.shown();
     pty.press("q");
     let end = pty.end();

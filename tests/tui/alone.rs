@@ -173,7 +173,7 @@ fn a_command_that_is_typed_after_c_is_not_taken_for_a_key() {
     window.line("elect s1; settle").keys("c set x 5 Enter c get x Enter");
     window.sees("is asked to get x").sees("get=5 writes a key of that name").misses("get=x");
     window.keys("c read x Enter").sees("is asked to read x");
-    window.keys("c del x Enter").sees("is asked to del x");
+    window.keys("c del x Enter").sees("is asked to delete x");
     window.keys("c get=5 Enter").sees("is asked to set get=5");
     window.line("submit set del 7").sees("is asked to set del=7");
 }

@@ -1,4 +1,4 @@
-//! Questions about the present: why is s3 not leader, why is #4 not committed, why does nothing happen.
+//! Questions about the present: why is s3 not leader, why is #4 not committed, why is nothing happening.
 //!
 //! An [`Answer`] is made of the cluster as it is ([`Facts`]), of what happened last ([`Past`]), and of what comes next
 //! on a copy ([`ahead`]), never of guesses. A sentence tells what a server knows, what is so in the cluster, or
@@ -33,13 +33,13 @@ pub enum Question {
     Refused(NodeId),
     /// Why is the entry at this index not committed? The leader's, or that of a node.
     NotCommitted(Index, Option<NodeId>),
-    /// What does this node wait for?
+    /// What is this node waiting for?
     Waits(NodeId),
     /// Why is this request not answered?
     NotAnswered(RequestId),
     /// Why is this message still under way?
     UnderWay(MessageNumber),
-    /// Why does nothing happen?
+    /// Why is nothing happening?
     Nothing,
 }
 

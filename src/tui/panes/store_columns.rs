@@ -5,7 +5,6 @@
 use crate::cluster::NodeView;
 use crate::cluster::event::Fact;
 use crate::command::Command;
-use crate::explain::stores::StoreComparison;
 use crate::ids::{Index, NodeSet};
 use crate::log::Payload;
 use crate::log::wire::decode_command;
@@ -65,7 +64,7 @@ impl<'a> StoreColumns<'a> {
             // A server cannot see the other stores.
             (view.seen_nodes().find(|node| node.is_up()), NodeSet::EMPTY, Vec::new())
         } else {
-            let stores = StoreComparison::of(view.cluster, usize::from(width / 3));
+            let stores = view.facts.stores(usize::from(width / 3));
             (stores.reference, stores.differing, stores.keys)
         };
         let mut this = Self { from, width, keys: Vec::new(), hidden: 0, reference, differing };

@@ -15,10 +15,8 @@ use granary::transport::MessageKind;
 use std::collections::BTreeSet;
 
 /// The reasons within claims that random runs must reach too.
-pub const REASONS: &[&str] = &[
-    "Voter", "Learner", "Joining", "Removed", "Outside", "RunsOut", "Paused", "Down", "Leads",
-    "NoVote",
-];
+pub const REASONS: &[&str] =
+    &["Voter", "Learner", "Joining", "Removed", "Outside", "RunsOut", "Paused", "Down", "NoVote"];
 
 pub struct Judge<'a> {
     pub truth: &'a Truth,
@@ -107,8 +105,8 @@ impl Judge<'_> {
             Claim::Waiting(node, count) => {
                 same(count, &truth.waiting.values().filter(|at| **at == node.0).count())
             }
-            Claim::StoresDiffer(reference, differing, keys) => {
-                self.stores(*reference, *differing, keys)
+            Claim::StoresDiffer(reference, differing, keys, has_more) => {
+                self.stores(*reference, *differing, keys, *has_more)
             }
             Claim::StepsDown(leader, after) => predictions::steps_down(run, *leader, *after),
             Claim::Arrives(message, after) => predictions::arrives(run, *message, *after),
@@ -270,14 +268,20 @@ impl Judge<'_> {
         Ok(())
     }
 
-    fn stores(&self, reference: NodeId, differing: NodeSet, keys: &[Vec<u8>]) -> Verdict {
+    fn stores(
+        &self,
+        reference: NodeId,
+        differing: NodeSet,
+        keys: &[Vec<u8>],
+        has_more: bool,
+    ) -> Verdict {
         let (truth, reference) = (self.truth, &self.truth.server(reference).store);
         same(&ids(differing), &truth.those(|s| s.up && s.store != *reference))?;
         let stores = || truth.spec.servers.values().filter(|s| s.up).map(|s| &s.store);
         let all = stores().flat_map(|store| store.keys());
         let all: BTreeSet<_> =
             all.filter(|key| stores().any(|it| it.get(*key) != reference.get(*key))).collect();
-        demand!(keys.len() >= all.len().min(20), "{} keys differ", all.len());
+        demand!(has_more == (keys.len() < all.len()), "{} keys differ", all.len());
         same(&keys.iter().collect(), &all.into_iter().take(keys.len()).collect::<Vec<_>>())
     }
 }

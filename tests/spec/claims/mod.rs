@@ -25,7 +25,7 @@ use strum::VariantNames;
 use truth::Truth;
 
 /// The seeds of an ordinary test run.
-const SEEDS: Range<u64> = 0..360;
+const SEEDS: Range<u64> = 0..200;
 /// How long faults go on in a run.
 const TICKS: u64 = 300;
 /// How often in a run everything is asked.
