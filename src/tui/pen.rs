@@ -56,8 +56,15 @@ impl<'b> Pen<'b> {
 
     /// Writes the text into at most `width` columns; where it is longer, it ends in the mark of a cut.
     pub fn cut(&mut self, text: &str, width: u16, style: Style) -> &mut Self {
-        let text = visible(text);
         let width = width.min(self.room());
+        // Nearly all text is plain, and fits.
+        if text.len() <= usize::from(width) && is_plain(text) {
+            for byte in text.bytes() {
+                self.put(char::from(byte), style);
+            }
+            return self;
+        }
+        let text = visible(text);
         if fits(&text, width) {
             for character in text.chars() {
                 self.symbol(character, style);
@@ -193,11 +200,16 @@ pub fn cells(count: impl TryInto<u16>) -> u16 {
 
 /// How many columns a text takes once everything in it is visible.
 pub fn columns(text: &str) -> u16 {
-    if text.bytes().all(|byte| matches!(byte, b' '..=b'~')) {
+    if is_plain(text) {
         return cells(text.len());
     }
     let all = visible(text).chars().map(columns_of).sum::<usize>();
     cells(all)
+}
+
+/// Whether a text is printable ASCII: harmless, and one column for each byte.
+fn is_plain(text: &str) -> bool {
+    text.bytes().all(|byte| matches!(byte, b' '..=b'~'))
 }
 
 /// How many columns one character takes as [`Pen::symbol`] writes it.

@@ -160,7 +160,12 @@ impl App {
             return layout;
         }
         let (view, top) = (self.view(), self.ui.top());
-        let is_seen = |pane: &Pane| pane.has_place() || Some(*pane) == top;
+        let is_seen = |pane: &Pane| match pane {
+            // To count their rows is much work, and their cursors are put right when they are drawn or moved.
+            Pane::Why if self.ui.follows_newest => false,
+            Pane::Store if self.ui.focused() != Pane::Store => false,
+            _ => layout.place(*pane).is_some() || Some(*pane) == top,
+        };
         let panes = PANES.iter().map(|row| row.pane).filter(is_seen);
         let extents: Vec<_> = panes.map(|pane| (pane, view.extent(pane, &layout))).collect();
         for (pane, extent) in extents {

@@ -40,7 +40,7 @@ fn a_click_chooses_a_line_of_the_help() {
 fn the_wheel_scrolls_what_it_is_over() {
     let mut window = elected();
     window.line("tick 40");
-    let before = window.app.ui.scroll_of(Pane::Why).cursor;
+    let before = window.app.view().rows().len() - 1;
     turn(&mut window, "Why", true);
     assert_eq!(window.app.ui.focused(), Pane::Why);
     assert_eq!(window.app.ui.scroll_of(Pane::Why).cursor, before - 3);
