@@ -299,7 +299,7 @@ fn nothing_speaks_of_a_terminal() {
     let elsewhere =
         ["terminal", "shell", "command line", "quit", "granary-tui", "mouse", "real servers"];
     for word in elsewhere {
-        tab.press(&[word]).sees("nothing has these words");
+        tab.press(&[word]).sees("no matches");
         tab.press(&["\x7f".repeat(word.len()).as_str()]);
     }
     tab.press(&["link"]).sees("copy a link");

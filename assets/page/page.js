@@ -257,7 +257,9 @@ async function granary(packed) {
     go('');
   }
   new ResizeObserver(fit).observe(document.querySelector('main'));
-  // On another display the page may keep its size and get other pixels. A query tells only when its one ratio is left.
+  on('keydown', fit, { capture: true });
+  // On another display the page may keep its size and get other pixels. A query tells only when its one ratio is left, and
+  // not in every browser: so a key looks too.
   (function watchPixelRatio() {
     fit();
     matchMedia(`(resolution: ${devicePixelRatio}dppx)`).addEventListener('change', watchPixelRatio, { once: true });

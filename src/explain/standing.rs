@@ -86,6 +86,11 @@ impl Facts<'_> {
         self.claimed(membership, |membership| Claim::Membership(id, membership))
     }
 
+    /// Whether a server has been removed, whatever its own log says.
+    pub(crate) fn is_removed(&self, id: crate::ids::NodeId) -> bool {
+        self.view.was_removed(id) && !self.reach.members().all().contains(id)
+    }
+
     pub fn timer(&self, node: NodeView<'_>) -> Timer {
         let rate = node.clock_rate();
         let timer = match (node.raft(), node.election_timer()) {

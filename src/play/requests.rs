@@ -31,11 +31,13 @@ pub struct RequestLog {
     /// Shared between copies until one of them changes.
     records: Arc<VecDeque<RequestRecord>>,
     most: usize,
+    /// The request that was answered last, and whether another has been asked since.
+    last_answer: Option<(RequestId, bool)>,
 }
 
 impl Default for RequestLog {
     fn default() -> Self {
-        Self { records: Arc::default(), most: REQUESTS_MAX }
+        Self { records: Arc::default(), most: REQUESTS_MAX, last_answer: None }
     }
 }
 
@@ -60,6 +62,7 @@ impl RequestLog {
                     self.note_entry(event.cause, *first, *term);
                 }
                 Fact::Answered { request, outcome } => {
+                    self.last_answer = Some((*request, false));
                     if let Some(record) = self.find(*request) {
                         record.outcome = Some((outcome.clone(), event.tick));
                     }
@@ -74,7 +77,14 @@ impl RequestLog {
         self.records.iter()
     }
 
+    /// The request that was answered last, and whether another has been asked since.
+    pub(crate) fn last_answer(&self) -> Option<(&RequestRecord, bool)> {
+        let (id, has_newer) = self.last_answer?;
+        Some((self.records.iter().rfind(|record| record.id == id)?, has_newer))
+    }
+
     fn ask(&mut self, record: RequestRecord) {
+        self.last_answer = self.last_answer.map(|(id, _)| (id, true));
         let records = Arc::make_mut(&mut self.records);
         records.push_back(record);
         if records.len() > self.most {

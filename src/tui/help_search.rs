@@ -24,7 +24,7 @@ const FIRST: [(Key, &str); 14] = [
     (Key::char('p'), "split the network, such as 12|345"),
     (Key::char('H'), "heal the network"),
     (Key::char('c'), "write a value, such as x=5"),
-    (Key::char('w'), "ask why the selected thing is as it is"),
+    (Key::char('w'), "explain the selected server, entry or message"),
     (Key::char('L'), "list the lessons"),
     (Key::plain(KeyCode::PageDown), "go on to the next text of a lesson"),
 ];
@@ -38,6 +38,19 @@ const NEXT: [(Key, &str); 6] = [
     (Key::char('u'), "undo the last action"),
 ];
 
+/// The words that the window uses without explaining them.
+const WORDS: [(&str, &str); 9] = [
+    ("tick", "the unit of time; a message usually takes one"),
+    ("term", "each election begins one; they are numbered, and have one leader at most"),
+    ("log", "a server's list of commands; each entry has an index and a term"),
+    ("committed", "an entry that can never be lost, so it may be applied"),
+    ("store", "the keys and values that result from applying the committed entries"),
+    ("majority", "more than half of the voters, also called a quorum"),
+    ("learner", "a member that copies the log, but has no vote"),
+    ("snapshot", "a copy of the store that replaces the entries that led to it"),
+    ("play", "a file of statements: a lesson, a story, a test or a saved run"),
+];
+
 pub(super) struct HelpItem {
     pub(super) line: HelpLine,
     pub(super) choice: Choice,
@@ -48,6 +61,8 @@ pub(super) enum Choice {
     /// What a key means, or why nothing can be done.
     Key(Result<Meaning, &'static str>),
     Action(Does),
+    /// It is run if it needs no more than a server, or else begun.
+    Verb(&'static Verb),
     Open(&'static ShippedPlay),
 }
 
@@ -68,9 +83,13 @@ pub(super) fn lines(search: &str, beneath: &View<'_>) -> Vec<HelpItem> {
     };
     let (subject, menu) = menu(beneath);
     lines.extend(found(&format!("Actions: {subject}"), menu).chain(keys));
-    lines.extend(found("Statements", statements(beneath)));
+    let explains = || Choice::Key(Err("this line explains a word: L lists the lessons"));
+    let words =
+        WORDS.map(|(word, means)| HelpItem::new("", word, format!("{word}: {means}"), explains()));
+    let words = found("Words", words.into());
+    lines.extend(found("Statements", statements()));
     lines.extend(found("Settings", settings()));
-    lines.extend(found("Lessons and plays", plays()));
+    lines.extend(found("Lessons and plays", plays()).chain(words));
     lines
 }
 
@@ -109,33 +128,27 @@ fn menu(beneath: &View<'_>) -> (String, Vec<HelpItem>) {
     let items =
         items.into_iter().filter(|item| !item.verb().is_empty() && beneath.playing_as.is_none());
     let line = |item: actions::MenuItem| {
-        let (word, about) = (
-            item.name.split(' ').next().unwrap_or_default(),
-            format!("{}. {}", item.name, item.about),
-        );
+        // Somebody who types `add` or `snapshot` means this line rather than the bare statement.
+        let word = if item.name.starts_with("add ") { "add" } else { item.verb() };
+        let about = format!("{}. {}", item.name, item.about);
         HelpItem::new("A", word, about, Choice::Action(item.does.clone()))
     };
     (subject, items.map(line).collect())
 }
 
-/// A statement that needs no more than the selected server is run; any other one is begun.
-fn statements(beneath: &View<'_>) -> Vec<HelpItem> {
-    let begin = |words: String| Choice::Action(Does::Begin(words + " ", String::new()));
-    let of_language = verbs().map(|verb: &Verb| {
-        let (word, usage) = (verb.word, verb.usage.first().copied().unwrap_or_default());
-        let choice = match usage.strip_prefix(word) {
-            _ if !verb.is_statement() => begin(format!("new {word}")),
-            Some("") if verb.acts() => Choice::Action(Does::Run(word.to_owned())),
-            Some(" NODES" | " NODES [INDEX]") => {
-                Choice::Action(Does::Run(format!("{word} {}", beneath.selected().id())))
-            }
-            _ => begin(word.to_owned()),
-        };
-        HelpItem::new(":", word, format!("{usage}: {}", verb.sentence), choice)
+fn statements() -> Vec<HelpItem> {
+    let of_language = verbs().map(|verb| {
+        let usage = verb.usage.first().copied().unwrap_or_default();
+        HelpItem::new(":", verb.word, format!("{usage}: {}", verb.sentence), Choice::Verb(verb))
     });
     let of_window = WINDOW_VERBS.iter().map(|(word, takes, does)| {
         let usage = format!("{word} {takes}");
-        HelpItem::new(":", word, format!("{}: {does}", usage.trim_end()), begin((*word).to_owned()))
+        HelpItem::new(
+            ":",
+            word,
+            format!("{}: {does}", usage.trim_end()),
+            Choice::Action(Does::Begin(format!("{word} "), String::new())),
+        )
     });
     of_language.chain(of_window).collect()
 }

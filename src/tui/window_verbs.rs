@@ -142,7 +142,9 @@ pub fn why_no_verb(line: &str, nodes: usize) -> Option<String> {
         } else {
             String::new()
         };
-        return Some(format!("this cluster has begun: {add}`new cluster 7` begins one of seven"));
+        return Some(format!(
+            "this cluster has begun: {add}`new cluster 7` starts one with seven servers"
+        ));
     }
     if word.is_empty() || verb_named(word).is_some() {
         return None;

@@ -15,6 +15,7 @@ use crate::log::{Entry, LogPosition, Members, Payload};
 use crate::node::event::ReadHold;
 use crate::node::event::words::{Sentence, Wording};
 pub use crate::node::event::words::{actions, count, entries};
+use crate::node::{ChangeKind, MemberChange};
 use crate::node::{Role, Tally};
 use crate::play::names::node_word;
 use crate::simulation::{RequestRecord, Simulation};
@@ -115,13 +116,20 @@ fn request_as_noun(what: &Request) -> String {
         }
         Request::Delete { key } => format!("the deletion of {}", in_line(key)),
         Request::Transfer { to } => format!("the transfer to {to}"),
-        Request::Members(change) => format!("the request about {}", change.node),
+        Request::Members(MemberChange { what, node }) => match what {
+            ChangeKind::Learner | ChangeKind::Add => format!("the request to add {node}"),
+            ChangeKind::Promote => format!("the request to promote {node}"),
+            ChangeKind::Remove => format!("the request to remove {node}"),
+        },
         Request::Together(_) => request(what),
     }
 }
 
-/// A client's request where there is little room: `x=7`, `x=7 from c1 2`, `read x`.
+/// A client's request where there is little room: `x=7`, `x=7 c1:2`, `read x`.
 pub(super) fn request_in_brief(what: &Request) -> String {
+    if let Request::Numbered { serial, what } = what {
+        return format!("{} c{}:{}", request_in_brief(what), serial.client, serial.number);
+    }
     let text = request(what);
     text.strip_prefix("set ").map_or(text.clone(), str::to_owned)
 }
@@ -237,11 +245,11 @@ pub fn standing(view: &View<'_>, record: &RequestRecord) -> Span<'static> {
     let Some((outcome, tick)) = &record.outcome else { return waiting(view, record) };
     match (answered(record.node, outcome), tick.0.saturating_sub(record.asked.0)) {
         (Err(told), _) => Span::styled(told, view.theme.lost()),
-        (Ok(told), 0) => Span::styled(told, view.theme.loud()),
-        (Ok(told), took) => {
+        (Ok(told), took @ 1..) if *outcome == Outcome::Ok => {
             let told = format!("{told} in {}", count(took, "tick", "ticks"));
             Span::styled(told, view.theme.loud())
         }
+        (Ok(told), _) => Span::styled(told, view.theme.loud()),
     }
 }
 
@@ -253,7 +261,7 @@ fn answered(node: Option<NodeId>, outcome: &Outcome) -> Result<String, String> {
         Outcome::Absent => Ok("no such key".to_owned()),
         Outcome::Refused(why) => Err(refused(*why, &name)),
         Outcome::Transferred(leader) => Ok(format!("{leader} leads")),
-        Outcome::Repeated(by) => Ok(format!("ok: #{by} had done it")),
+        Outcome::Repeated(by) => Ok(format!("ok: already done, by #{by}")),
         Outcome::Seen { value, applied, proof } => {
             let value = value
                 .as_ref()

@@ -84,11 +84,11 @@ async function study({ open, loadAgain, evaluate, press, click, requests, figure
   if (display) {
     await press('PageDown');
     await display(2);
-    await until('it takes another pixel ratio', () => evaluate(`document.getElementById('screen').width > 2000`));
     await sees('the keys are there', '? help');
     await clickOn('? help');
-    await sees('a click still hits', 'type to search');
+    await sees('a click still hits with another pixel ratio', 'type to search');
     await press('Escape');
+    await until('it draws with that ratio', () => evaluate(`document.getElementById('screen').width > 2000`));
   }
   await press(':');
   await sees('a line is open', 'Esc closes');

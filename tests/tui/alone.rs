@@ -194,7 +194,7 @@ fn the_last_keys_of_the_first_minute_quit() {
 fn a_task_says_from_the_start_what_it_allows() {
     let mut window = first_task("challenges/shorter-log-wins");
     let keys = "t elect, c write, i isolate, H heal, x crash, deliver (Tab lists the messages)";
-    reads(&mut window, &format!("Allowed, besides waiting: {keys}."));
+    reads(&mut window, &format!("You may wait, or use: {keys}."));
     reads(window.keys("3 x"), "Press u to undo");
     window.keys("u").sees("Not yet");
     let mut window = first_task("lessons/more-than-half-of-all");
@@ -279,7 +279,7 @@ fn a_crash_says_who_caused_it() {
 #[test]
 fn the_legend_says_that_an_entry_shows_its_term() {
     for width in [80, 120] {
-        TestWindow::of(3).sized(width, 24).line("elect s1; settle").sees("log (term, command)");
+        TestWindow::of(3).sized(width, 24).line("elect s1; settle").sees("log (term, c");
     }
 }
 

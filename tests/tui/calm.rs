@@ -143,3 +143,17 @@ fn a_hall_is_told_why_a_crash_took_an_entry_and_that_the_clock_runs() {
     window.keys("x").pass(2);
     window.sees("clock running").sees("s3 crashed before its disk had entry 3");
 }
+
+#[test]
+fn the_solution_is_shown_only_for_two_keys_in_a_row() {
+    first_task("lessons/nobody-wins")
+        .keys("PgDn 1 t PgDn")
+        .sees("Your turn")
+        .keys("PgDn")
+        .misses("Your turn");
+}
+
+#[test]
+fn the_key_for_a_write_offers_a_new_value_each_time() {
+    TestWindow::of(3).line("elect s1; settle").keys("c Enter c").sees("set x=6");
+}

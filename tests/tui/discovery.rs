@@ -124,3 +124,45 @@ fn what_the_window_shows_can_be_typed_and_a_verb_alone_means_the_selected_server
     window.line("split 1│23").sees("split 1│23").line("heal; cut s1->s3").sees("cut s1->s3");
     window.keys("2").line("snapshot").line("expect s2 first=3 and s1 first=1").sees("holds");
 }
+
+#[test]
+fn the_clock_stands_while_the_menu_is_open() {
+    assert!(!with_a_key().keys("space A").app.ui.is_running);
+}
+
+#[test]
+fn the_search_prefers_the_whole_word() {
+    with_a_key().keys("? new Enter").sees(":new ");
+}
+
+#[test]
+fn the_search_finds_other_forms_of_a_word_and_explains_words() {
+    with_a_key().keys("? replace space a space server").sees("lesson 20");
+    with_a_key().keys("? speed").sees("raise the speed");
+    with_a_key().keys("? term").sees("term: each election begins one");
+}
+
+#[test]
+fn the_menu_says_when_an_action_is_refused() {
+    let mut window = with_a_key();
+    choose(&mut window, "add a new server");
+    choose(window.keys("3"), "remove it");
+    assert!(window.answer().starts_with("remove s3: refused"), "{}", window.answer());
+}
+
+#[test]
+fn a_removed_server_that_does_not_know_it_is_marked() {
+    let mut window = with_a_key();
+    window.line("crash s3; remove s3; settle");
+    assert!(window.row("s3").contains("○ out"), "{}", window.shown());
+}
+
+#[test]
+fn what_a_key_opens_is_seen_in_a_zoomed_pane() {
+    with_a_key().keys("z A").sees("crash it").keys("Esc").misses("Network");
+}
+
+#[test]
+fn a_lesson_that_is_opened_names_the_key_that_starts_it() {
+    with_a_key().keys("3 L 4 Enter").sees("PgDn").misses("is selected");
+}

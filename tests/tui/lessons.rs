@@ -406,7 +406,7 @@ fn whoever_claims_that_a_task_cannot_be_done_hears_whether_that_is_so() {
     reads(&mut window, "Right: no path of up to");
     reads(
         &mut window,
-        "A search is no proof, but §5.2 has one. Now break one-vote-per-term (key !) and try again: it then takes 5 actions.",
+        "A search is not a proof; §5.2 gives one. Now break one-vote-per-term (key !) and try again: it then takes 5 actions.",
     );
     window.line("break one-vote-per-term");
     assert!(!window.view().rules().holds(granary::node::RuleName::OneVotePerTerm));
@@ -509,11 +509,11 @@ fn r_goes_back_to_the_last_question_or_task_before_a_lesson_starts_over() {
         window.keys("PgDn");
     }
     window.sees("▌ end").keys("R").sees("Make s2 lead.").sees("Not yet: ");
-    assert_eq!(window.answer(), "back at the task; R again leads to the one before that");
+    assert_eq!(window.answer(), "back at the task; R again goes one further back");
     window.keys("3 t R").sees("Not yet: ");
     assert_eq!(
         window.answer(),
-        "back at the task, B shows what you tried; R again leads to the one before that"
+        "back at the task, B shows what you tried; R again goes one further back"
     );
     window.keys("R").sees("Who leads next?");
     assert_eq!(window.answer(), "back at the question; R again starts the lesson again");

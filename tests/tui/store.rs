@@ -106,10 +106,18 @@ fn a_request_is_seen_while_it_waits_and_for_a_while_after_its_answer() {
     }
     let mut window = after(5, (80, 24), SPLIT);
     window.sees("x=1 at s3  ok").sees("x=9 at s1  stuck: no majority");
-    window.line("submit s1 a=1; submit s1 b=1").sees("+2 waiting");
+    window.line("submit s1 a=1; submit s1 b=1").sees("client  b=1 at s1").sees(" waiting");
+    window.line("heal; heartbeat s3; settle").sees("no answer: s1 stepped down");
 }
 
 #[test]
 fn the_whole_table_has_a_column_for_each_of_nine_servers() {
     after(9, (80, 24), "elect s1; settle; submit x=5; settle").keys("K").sees("s8  s9");
+}
+
+#[test]
+fn a_value_that_differs_gets_its_room_before_other_keys() {
+    let mut window =
+        after(3, (80, 24), "elect s1; settle; submit a=1 b=1 c=1 d=1 n=1000001; settle");
+    ends(window.line("isolate s3; submit n=1000002; settle"), "s3", "≠ 1000001");
 }

@@ -171,7 +171,7 @@ fn the_list_of_lessons_says_what_follows_below_and_where_one_is() {
 #[test]
 fn the_rulebook_opens_on_the_rule_that_is_off() {
     let mut window = TestWindow::of(3);
-    window.line("break one-vote-per-term").keys("!").sees("It guards vote-once");
+    window.line("break one-vote-per-term").keys("!").sees("one-vote-per-term (§5.2)");
 }
 
 #[test]
@@ -348,10 +348,7 @@ fn what_was_undone_is_not_done_again_by_a_tick() {
 fn a_task_begins_again_where_it_began_and_not_before_it() {
     let mut window = first_task("lessons/nobody-wins");
     window.keys("PgDn PgDn").sees("12 of 13").keys("PgUp").sees("Your turn").keys("R");
-    assert_eq!(
-        window.answer(),
-        "this is the start of the task; R again leads to the one before that"
-    );
+    assert_eq!(window.answer(), "this is the start of the task; R again goes one further back");
     window.sees("Your turn").keys("1 t R").sees("Your turn");
     assert!(window.answer().starts_with("back at the task, B shows what you tried"));
     window.keys("R").misses("Your turn").sees("7 of 13").keys("R").sees("5 of 13");

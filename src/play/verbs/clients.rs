@@ -98,9 +98,10 @@ fn read_submit(cursor: &mut Cursor<'_>) -> Result<Instruction, Mistake> {
     Ok(Instruction::Act { action: Action::Submit(asked, request), name })
 }
 
-/// `from c7 3`: command 3 of client 7, if that stands there.
+/// `from c7 3`, or `c7:3` as a log shows it: command 3 of client 7, if that stands there.
 fn take_serial(cursor: &mut Cursor<'_>) -> Result<Option<Serial>, Mistake> {
-    if !cursor.take_word("from") {
+    let is_as_shown = cursor.word().is_some() && cursor.is_symbol(1, Symbol::Colon);
+    if !cursor.take_word("from") && !is_as_shown {
         return Ok(None);
     }
     cursor.want(Wanted::Said("a client such as `c1`"));
@@ -109,6 +110,9 @@ fn take_serial(cursor: &mut Cursor<'_>) -> Result<Option<Serial>, Mistake> {
     let client = digits.and_then(|digits| digits.parse().ok());
     let client = client.filter(|client| *client <= COUNT_MAX).ok_or_else(|| cursor.missing())?;
     cursor.advance();
+    if cursor.is_symbol(0, Symbol::Colon) {
+        cursor.advance();
+    }
     Ok(Some(Serial { client, number: cursor.need_count()? }))
 }
 

@@ -164,6 +164,11 @@ fn take_digits(cursor: &mut Cursor<'_>) -> Result<Vec<NodeId>, Mistake> {
     if let Some(node) = nodes.iter().find(|node| !(1..=count).contains(&node.0)) {
         return wrong(format!("there is no {node}"));
     }
+    if count > 1 && nodes.iter().copied().collect::<NodeSet>().len() as u64 == count {
+        return wrong(
+            "one group of all servers splits nothing: write groups such as 12|345".to_owned(),
+        );
+    }
     cursor.advance();
     Ok(nodes)
 }

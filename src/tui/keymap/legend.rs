@@ -8,7 +8,10 @@ pub const LEGEND_TITLE: &str = "Signs on the screen";
 pub const LEGEND: [(&str, &str); 26] = [
     ("★ ☆", "a leader; a leader that is stale, or reaches no majority"),
     ("◆ ●", "a candidate, which asks for votes; a follower"),
-    ("○", "no vote: a learner, a server that was removed, or one that is new"),
+    (
+        "○ out",
+        "no vote: a learner, a new or a removed server; `out` if it has not heard that it was removed",
+    ),
     (
         "4",
         "in a log: a committed entry from term 4; weaker where its server does not know that yet",

@@ -1,4 +1,4 @@
-//! The line below the servers: the request that has waited longest, and the one that has just been answered.
+//! The line below the servers: requests that wait, and the one that has just been answered.
 
 use crate::cluster::action::Request;
 use crate::simulation::RequestRecord;
@@ -8,7 +8,6 @@ use crate::tui::words;
 use ratatui::buffer::Buffer;
 use ratatui::layout::Rect;
 use ratatui::text::Span;
-use std::cmp::Reverse;
 
 /// An answer stays for this many ticks: three seconds at the usual speed.
 const ANSWER_TICKS: u64 = 12;
@@ -16,22 +15,28 @@ const ANSWER_TICKS: u64 = 12;
 const REQUEST_MIN: u16 = 12;
 const GAP: u16 = 3;
 
-/// The requests that the line is about, the newest first.
+/// The requests that the line is about: first the one with the latest news, then the one that has waited longest.
 pub(in crate::tui) fn shown<'a>(view: &View<'a>) -> Vec<&'a RequestRecord> {
+    let requests = view.simulation.requests();
     // A server that somebody plays does not know what others were asked.
-    let seen = || {
-        let all = view.simulation.requests().iter();
-        all.filter(|record| {
-            view.playing_as.is_none() || record.node.is_some_and(|at| view.sees(at))
-        })
+    let is_seen = |record: &&RequestRecord| {
+        view.playing_as.is_none() || record.node.is_some_and(|at| view.sees(at))
     };
-    let waiting = seen().find(|record| record.outcome.is_none());
-    let answers = seen().filter_map(|record| Some((record.outcome.as_ref()?.1, record)));
-    let answered = answers.max_by_key(|(tick, _)| *tick);
-    let answered = answered.filter(|(tick, _)| tick.0 + ANSWER_TICKS > view.cluster.now().0);
-    let mut shown: Vec<_> = waiting.into_iter().chain(answered.map(|(_, record)| record)).collect();
-    shown.sort_by_key(|record| Reverse(record.id));
-    shown
+    let is_fresh = |record: &&RequestRecord| {
+        record
+            .outcome
+            .as_ref()
+            .is_some_and(|(_, tick)| tick.0 + ANSWER_TICKS > view.cluster.now().0)
+    };
+    let mut waiting = requests.iter().filter(|record| record.outcome.is_none()).filter(is_seen);
+    let (newest, oldest) = (waiting.next_back(), waiting.next());
+    let (answered, has_newer) = requests.last_answer().unzip();
+    let answered = answered.filter(is_seen).filter(is_fresh);
+    let order = match has_newer {
+        Some(false) => [answered, oldest, newest],
+        _ => [newest, oldest, answered],
+    };
+    order.into_iter().flatten().collect()
 }
 
 pub(super) fn draw(view: &View<'_>, area: Rect, buffer: &mut Buffer) {

@@ -9,7 +9,7 @@ use crate::tui::view::View;
 use crate::tui::words;
 use ratatui::text::{Line, Span};
 
-/// In a longer log, the first entry no longer shows its command.
+/// The legend explains the no-op while the log is shorter than this: later its cell no longer says `nop`.
 const NOOP_UNTIL: u64 = 7;
 const NAME: &str = "Servers";
 const STORE: &str = "store (K)";
@@ -63,7 +63,7 @@ fn legend(view: &View<'_>, room: u16) -> Line<'static> {
         && view.seen_nodes().any(begins_with_noop)
     {
         // In the first term nothing is in conflict, and its no-op is the first entry that a person sees.
-        sign(if room < 90 { "nop" } else { "no-op" }.to_owned(), tint, ": empty")
+        sign(if room < 90 { "nop" } else { "no-op" }.to_owned(), tint, ": no command")
     } else if is_blind {
         Vec::new()
     } else {
@@ -73,10 +73,11 @@ fn legend(view: &View<'_>, room: u16) -> Line<'static> {
     let untold = if is_blind { Vec::new() } else { word(" committed, not known here ", tint) };
     let open = word(if is_blind { "(not known yet)" } else { "(not yet)" }, tint);
     let label = |text| word(text, theme.label());
-    let (long, short) = (label("log (term, command):"), label("log:"));
-    let forms: [&[&Vec<Span<'static>>]; 5] = [
+    let [long, medium, short] = ["log (term, command):", "log (term, cmd):", "log:"].map(label);
+    let forms: [&[&Vec<Span<'static>>]; 6] = [
         &[&long, &committed, &untold, &open, &special],
         &[&long, &committed, &open, &special],
+        &[&medium, &committed, &open, &special],
         &[&short, &committed, &open, &special],
         &[&short, &committed, &open],
         &[&short],

@@ -60,7 +60,13 @@ pub fn sign_style(view: &View<'_>, node: NodeView<'_>) -> Style {
 
 /// What matters now: votes, the search for the place where logs match, or the election timer.
 pub fn draw_now(view: &View<'_>, node: NodeView<'_>, pen: &mut Pen<'_>) {
-    let theme = view.theme;
+    let (theme, id) = (view.theme, node.id());
+    // A removed server often never hears of it, and goes on as if it were a member.
+    let is_out = view.facts.is_removed(id);
+    if is_out && view.playing_as.is_none() && view.standing(node) != Standing::Removed {
+        pen.text(&format!("{} out", theme.signs.outside), theme.loud());
+        return;
+    }
     if view.gathers_votes(node) {
         draw_votes(view, node, view.theme.loud(), pen);
         return;

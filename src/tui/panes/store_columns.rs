@@ -91,6 +91,12 @@ impl<'a> StoreColumns<'a> {
             let rest = all.saturating_sub(self.keys.len() + 1);
             let count = if rest == 0 { 0 } else { columns(&more(rest)) + 1 };
             let fits = room.saturating_sub(count);
+            // Values that differ must be seen to differ.
+            let most = if differing.contains(&key) {
+                most.max(room / cells(differing.len()))
+            } else {
+                most
+            };
             // With room to spare, single digits stand further apart.
             let wanted = column_width(view, key)
                 .max(2 * u16::from(all * 3 <= usize::from(self.width - MARK)))

@@ -15,6 +15,8 @@ use crate::tui::prompt::PromptKind;
 use crate::tui::ui::Opened;
 use crate::tui::update::App;
 use crate::tui::view::View;
+use crate::tui::window::SERVERS_MAX;
+use crate::tui::words;
 
 pub(in crate::tui) const PANE: PaneRow = PaneRow {
     pane: Pane::Actions,
@@ -24,8 +26,6 @@ pub(in crate::tui) const PANE: PaneRow = PaneRow {
     ..PLAIN
 };
 
-/// The most servers that the window has keys and room for.
-pub(in crate::tui) const SERVERS_MAX: usize = 9;
 /// A statement of the menu is done within this many steps.
 const STEPS_MAX: usize = 100;
 
@@ -58,7 +58,8 @@ impl MenuItem {
 
 /// Whether the menu offers this verb, for which there is no key.
 pub(in crate::tui) fn offers(verb: &str) -> bool {
-    ["read", "peek", "snapshot", "transfer", "learner", "promote", "remove", "wipe"].contains(&verb)
+    ["read", "peek", "snapshot", "transfer", "learner", "promote", "remove", "wipe", "rot"]
+        .contains(&verb)
 }
 
 /// What is selected, and what can be done to it now. A task leaves out what it does not allow.
@@ -134,7 +135,7 @@ impl Menu<'_> {
                     );
                 }
             }
-            Some(leader) if members.voters.contains(id) => {
+            Some(leader) if members.voters.contains(id) && self.view.selected().is_up() => {
                 self.run(
                     format!("transfer {} {id}", leader.id()),
                     "transfer leadership to it",
@@ -152,12 +153,13 @@ impl Menu<'_> {
             );
         }
         let about = "The new member begins as a learner: it copies the log. Promote it afterwards.";
-        if cluster.node_count() < SERVERS_MAX {
+        if (cluster.node_count() as u64) < SERVERS_MAX {
             let new = NodeId::at_slot(cluster.node_count());
             self.run(format!("learner {new}"), &format!("add a new server, {new}"), about);
         }
         if members.voters.contains(id) || members.learners.contains(id) {
-            let about = "The leader appends an entry that ends its membership.";
+            let about =
+                "It may never hear that its membership has ended, so crash it (x) afterwards.";
             self.run(format!("remove {id}"), "remove it from the cluster", about);
         } else {
             self.run(format!("learner {id}"), "add it to the cluster", about);
@@ -221,7 +223,7 @@ impl Menu<'_> {
         // At a text, Enter goes on instead.
         let is_meant = key.code != KeyCode::Enter || row.group == keymap::Group::Moving;
         if is_meant && row.is_allowed(self.view) {
-            self.push(name, &crate::tui::words::sentence(row.sentence), Does::Press(key));
+            self.push(name, &words::sentence(row.sentence), Does::Press(key));
         }
     }
 }
@@ -250,8 +252,8 @@ fn sheet(view: &View<'_>) -> Sheet {
 
 impl App {
     pub(in crate::tui) fn open_actions(&mut self) {
-        // While time passes, a message would be gone before the next key.
-        self.ui.is_running &= self.view().message_at_hand().is_none();
+        // While time passes, lines would come and go under the cursor.
+        self.ui.is_running = false;
         self.ui.open(Pane::Actions);
     }
 
@@ -294,13 +296,21 @@ impl App {
         if let Err(why) = self.run_statements(statement) {
             return self.ui.say(why);
         }
-        let is_request = ["transfer", "learner", "promote", "remove"]
-            .iter()
-            .any(|verb| statement.starts_with(verb));
-        let next = if is_request && !self.ui.is_running { "; space lets time pass" } else { "" };
-        self.ui.say(format!("ran `{statement}`{next}"));
-        (self.ui.alarm, self.ui.follows_leader) = (None, false);
+        (self.ui.alarm, self.ui.follows_leader, self.ui.status) = (None, false, None);
+        let asked_before = self.simulation.view().last_request();
         self.work(STEPS_MAX);
         self.ui.select(NodeId::at_slot(servers), self.simulation.view().node_count());
+        if self.ui.status.is_some() || self.ui.alarm.is_some() {
+            return;
+        }
+        let own = self.simulation.requests().iter().next_back().filter(|it| it.id > asked_before);
+        let said = match own.filter(|record| record.outcome.is_some()) {
+            Some(record) => words::standing(&self.view(), record).content.into_owned(),
+            None if statement.starts_with("remove") => {
+                "space lets time pass; once it is removed, x shuts it down".to_owned()
+            }
+            None => "space lets time pass".to_owned(),
+        };
+        self.ui.say(format!("{statement}: {said}"));
     }
 }

@@ -32,22 +32,22 @@ impl App {
         self.ui.opened = Opened::default();
         *self.ui.scroll_of_mut(Pane::Alarm) = Scroll::default();
         self.ui.alarm = Some(Alarm { broken, was_running });
-        self.ui.alarm_key = self.last_key().filter(|key| STEPPING.contains(key));
+        self.ui.alarm_key =
+            self.last_key().filter(|key| STEPPING.contains(key)).map(|key| (key, false));
     }
 
     /// Keeps the key that raised an alarm from closing it unread: the first time, and as long as it comes in quick
     /// succession. `since` is when the key before was pressed. Tells whether it did.
     pub(in crate::tui) fn keeps_alarm(&mut self, key: Key, since: u64) -> bool {
-        if self.ui.top() != Some(Pane::Alarm) || self.ui.alarm_key != Some(key) {
-            self.ui.alarm_key = None;
-            return false;
-        }
-        let warning =
-            format!("an invariant is violated: read this first, then {} goes on", name(key));
-        let is_warned = self.ui.status.as_ref().is_some_and(|status| status.text == warning);
-        let keeps = !is_warned || self.now < since.saturating_add(SEEN_MIN);
+        let raised = self.ui.alarm_key.take().filter(|_| self.ui.top() == Some(Pane::Alarm));
+        let is_hasty = self.now < since.saturating_add(SEEN_MIN);
+        let keeps = raised.is_some_and(|(own, was_warned)| own == key && (is_hasty || !was_warned));
         if keeps {
-            self.ui.say(warning);
+            self.ui.alarm_key = Some((key, true));
+            self.ui.say(format!(
+                "an invariant is violated: read this first, then {} goes on",
+                name(key)
+            ));
         }
         keeps
     }

@@ -45,7 +45,7 @@ pub(super) fn between(view: &View<'_>) -> Option<Sheet> {
     let other = view.cluster.nodes().map(NodeView::id).find(|id| *id != server);
     let helps = other.map(|other| {
         let digit = other.0;
-        format!("Nothing to decide for a long time? :load 5 lets a client write, {digit} and x crash {other}.")
+        format!("If nothing happens for a while, press a to start a client, or {digit} and then x to crash {other}.")
     });
     let helps = helps.into_iter().flat_map(|helps| [blank(), Row::Text(helps)]);
     let rows = rows.chain(helps).collect();

@@ -28,7 +28,7 @@ use super::layout::{Class, Layout};
 use super::pace::HELD_MAX;
 use super::panes::{PANES, Pane};
 use super::played_server::PlayedServer;
-use super::ui::Ui;
+use super::ui::{FarKey, Opened, Ui};
 use super::view::View;
 use crate::follow::News;
 use crate::history::Moment;
@@ -325,6 +325,11 @@ impl App {
                 }
                 self.ui.status = None;
                 self.ui.has_answered = false;
+                // Only the very next key may be the second one that a warning spoke of.
+                self.ui
+                    .text
+                    .warned_of
+                    .take_if(|far| *far == FarKey::PastTask && meaning.0.kind != Kind::GoesOn);
                 let before = (self.ui.selected, self.ui.focused());
                 self.carry_out(meaning);
                 self.say_unseen(before);
@@ -375,8 +380,7 @@ impl App {
         if self.ui.status.is_some() {
             return;
         }
-        let is_read = self.ui.top().is_some();
-        if self.ui.selected != selected && self.simulation.history().is_at_start() && !is_read {
+        if self.ui.selected != selected && self.view().is_start() {
             self.ui.say(format!("{} is selected", self.ui.selected));
         } else if self.ui.focused() != focused
             && (!self.ui.stores || self.layout.place(Pane::Store).is_some())
@@ -450,6 +454,10 @@ impl App {
         }
     }
 
+    pub(super) fn zoom(&mut self) {
+        (self.ui.zoom, self.ui.opened) = (!self.ui.zoom, Opened::default());
+    }
+
     pub fn give_mouse(&mut self) {
         self.ui.preferences.gives_mouse = !self.ui.preferences.gives_mouse;
         let told = if self.ui.preferences.gives_mouse {
@@ -477,8 +485,7 @@ impl App {
     }
 
     fn follow_leader(&mut self) {
-        // The menu stays with its server.
-        let follows = self.ui.follows_leader && self.ui.top() != Some(Pane::Actions);
+        let follows = self.ui.follows_leader;
         if let Some(played) = self.ui.played.as_ref().filter(|played| played.is_played()) {
             if follows || played.holds() {
                 self.ui.selected = played.being.server;
