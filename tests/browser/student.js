@@ -82,9 +82,8 @@ async function study({ open, loadAgain, evaluate, press, click, requests, figure
   await evaluate(`document.querySelector('main').style.height = ''`);
   await sees('it comes back with its height', 'Network');
   if (display) {
-    await press('PageDown');
-    await display(2);
     await sees('the keys are there', '? help');
+    await display(2);
     await clickOn('? help');
     await sees('a click still hits with another pixel ratio', 'type to search');
     await press('Escape');
