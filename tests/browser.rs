@@ -187,7 +187,7 @@ fn every_play_opens_on_a_page() {
 fn an_address_that_asks_for_nothing_there_is_says_so() {
     Tab::open("figure-88").sees("there is no play `figure-88`; did you mean `figure-8`?");
     Tab::open("do=elct s1").sees("link:1:1:").sees("did you mean `elect`?");
-    Tab::open("do=cluster 12; tick").sees("a window can show 1 to 9 servers, not 12");
+    Tab::open("do=cluster 12; tick").sees("the window shows 1 to 9 servers, not 12");
 }
 
 /// A question that comes by itself, right when somebody goes on, is not skipped by that key.

@@ -171,7 +171,7 @@ impl Look<'_> {
         let term = self.wanted_term(candidate)?;
         let state = self.view.node(voter)?.hard_state();
         let to = state.vote.filter(|to| *to != candidate && state.term == term)?;
-        Some(format!("{voter} has given its vote in term {term} to {to}"))
+        Some(format!("{voter} has already voted for {to} in term {term}"))
     }
 
     /// The term that the goal says a server must be in.
@@ -216,7 +216,7 @@ impl Look<'_> {
             && !is_coming
             && !view.nodes().any(leads)
             && can_vote < view.members().majority();
-        is_lost.then(|| format!("no server that can run has entry {index} from term {term}"))
+        is_lost.then(|| format!("no server that can still run has entry {index} from term {term}"))
     }
 
     /// A value that no log, no message and no store has for a key, and no client may write.
@@ -244,7 +244,7 @@ impl Look<'_> {
         let is_open = self.may(&["submit", "load"]) || view.load().is_some();
         (!is_open && !is_coming && !self.nodes().any(has)).then(|| {
             let text = |bytes: &[u8]| crate::text::visible_bytes(bytes).into_owned();
-            format!("no server that can run has {}={}", text(key), text(value))
+            format!("no server that can still run has {}={}", text(key), text(value))
         })
     }
 }

@@ -148,7 +148,7 @@ impl Simulation {
             [one, other, last] => format!("{one}, {other} and {last}"),
             all => format!("{} writes", all.len()),
         };
-        Some(format!("{several} are lost: {why}. Nobody got an ok."))
+        Some(format!("{several} are lost: {why}. No client got an ok."))
     }
 
     /// Entries from older terms that were committed only together with a new leader's no-op.
@@ -227,9 +227,7 @@ fn no_disk(facts: &Facts<'_>) -> Option<String> {
     let stopped = tally.of(facts.those(|node| node.is_up() && !node.syncs())).counted();
     let working = tally.of(facts.those(|node| node.is_up() && node.syncs()));
     let stuck = stopped.iter().next().filter(|_| !working.is_enough())?;
-    Some(format!(
-        "The disk of {stuck} is stopped, so {stuck} can promise nothing: `sync {stuck} on` helps."
-    ))
+    Some(format!("{stuck}'s disk is stopped, so it can promise nothing. Type :sync {stuck} on."))
 }
 
 /// What the entry is that a new leader appends, where the play had none of it.
@@ -279,7 +277,7 @@ fn crashed_unsynced(facts: &Facts<'_>, before: &Run) -> Option<String> {
         let others =
             if facts.view.nodes().any(has_it) { " Its messages had already left." } else { "" };
         Some(format!(
-            "{id} crashed before its disk had entry {}, so it has lost it.{others}",
+            "{id} crashed before entry {} was on its disk, so its log has lost it.{others}",
             last.index
         ))
     })

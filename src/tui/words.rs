@@ -228,7 +228,7 @@ fn covered_entry(node: NodeView<'_>, snapshot: &Snapshot, index: Index) -> Strin
     let left = match left {
         Some(left) => format!("which has its {left}"),
         None if snapshot.store.iter().len() <= KEYS_LOOKED_AT => {
-            "and set nothing that is left".to_owned()
+            "and has been overwritten, or set nothing".to_owned()
         }
         None => "with many others".to_owned(),
     };
@@ -271,7 +271,7 @@ fn answered(node: Option<NodeId>, outcome: &Outcome) -> Result<String, String> {
             });
             Ok(format!("{value}: as of #{applied}, {why}"))
         }
-        Outcome::NotTransferred(_) => Err("unknown: not handed over".to_owned()),
+        Outcome::NotTransferred(_) => Err("unknown: no new leader was heard of".to_owned()),
         Outcome::Unknown(UnknownReason::StoppedLeading) => {
             Err(format!("no answer: {name} stepped down"))
         }
@@ -284,7 +284,7 @@ fn refused(why: Refusal, name: &str) -> String {
         Refusal::NotLeader(Some(leader)) => format!("refused: {name} follows {leader}"),
         Refusal::NotLeader(None) => format!("refused: {name} knows no leader"),
         Refusal::Transferring(to) => format!("refused: {name} hands over to {to}"),
-        Refusal::Outdated(last) => format!("refused: its command {last} is done"),
+        Refusal::Outdated(last) => format!("refused: this client is already at command {last}"),
         Refusal::NoVote(to) => format!("refused: {to} has no vote"),
         Refusal::Members(why) => format!("refused: {}", why.clause()),
         Refusal::Down => format!("refused: {name} is down"),

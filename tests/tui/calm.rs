@@ -141,7 +141,7 @@ fn a_hall_is_told_why_a_crash_took_an_entry_and_that_the_clock_runs() {
         window.keys("PgDn");
     }
     window.keys("x").pass(2);
-    window.sees("clock running").sees("s3 crashed before its disk had entry 3");
+    window.sees("clock running").sees("s3 crashed before entry 3 was on its");
 }
 
 #[test]

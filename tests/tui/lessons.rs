@@ -452,7 +452,7 @@ fn the_list_says_how_much_was_read_and_opens_a_lesson_where_it_was_left() {
     window.keys("L g Down").sees("Once more").sees("Which server will be the first").keys("Enter");
     window.sees("2 First election").sees("its bar is the fullest").keys("b");
     let line = "▌ 2 First election";
-    window.keys("L").misses("Once more").sees(line).keys("Enter").sees("you were here: ");
+    window.keys("L").misses("Once more").sees(line).keys("Enter").sees("resumed at ");
     let number = window.app.simulation.texts().expect("it has texts").told;
     while !window.keys("R").answer().contains("started again") {
         window.sees("back at the ");
@@ -471,7 +471,7 @@ fn a_wrong_guess_of_another_day_has_its_reply_when_the_lesson_is_opened_again() 
         window.keys(if is_question { "a" } else { "PgDn" });
     }
     window.line("open figure-8").keys("L / conflict Enter Enter");
-    window.sees("you were here: 9 of ");
+    window.sees("resumed at 9 of ");
     while !matches!(window.app.simulation.page(), Some(Page::Reply(_))) {
         window.keys("PgDn");
     }
@@ -612,7 +612,7 @@ pub fn first_task(name: &str) -> TestWindow {
 fn a_task_that_cannot_be_done_any_more_says_why_and_how_to_begin_again() {
     let lost = [
         ("lessons/crashes", "crash s1; tick", "the client will never get an answer"),
-        ("challenges/split-vote", "elect s1; tick", "has given its vote in term 1 to s1"),
+        ("challenges/split-vote", "elect s1; tick", "has already voted for s1 in term 1"),
         (
             "challenges/unknown-but-done",
             "crash s2; crash s1",
@@ -621,7 +621,7 @@ fn a_task_that_cannot_be_done_any_more_says_why_and_how_to_begin_again() {
         (
             "lessons/figure-7",
             "elect s1; settle; elect s1; settle",
-            "no server that can run has k11=t7",
+            "no server that can still run has k11=t7",
         ),
     ];
     for (name, line, why) in lost {
@@ -636,7 +636,7 @@ fn a_task_that_cannot_be_done_any_more_says_why_and_how_to_begin_again() {
         goal s2 kv.x=5 \"Save it.\"\nallow elect heal settle\nsolve: heal\nsolve: settle\n";
     let mut window = TestWindow::playing(entry);
     window.keys("PgDn").sees("Not yet: ").line("elect s2; settle").sees("Not yet: ");
-    reads(window.line("heal; settle"), "no server that can run has x=5");
+    reads(window.line("heal; settle"), "no server that can still run has x=5");
     window.keys("u u").sees("Not yet: ");
     let mut window = first_task("lessons/more-than-half-of-all");
     window.line("crash s2; crash s3").sees("Not yet: ").misses("You can only wait");

@@ -128,7 +128,9 @@ fn runs(node: NodeView<'_>) -> String {
 fn volatile(node: NodeView<'_>, sheet: &mut Sheet) {
     sheet.group("In memory, gone after a crash");
     if !node.is_up() {
-        sheet.text("down: there is no memory; commitIndex and lastApplied begin at 0 again");
+        sheet.text(
+            "it is down, so its memory is gone: commitIndex and lastApplied start at 0 again",
+        );
         return;
     }
     let (commit, applied) = (node.commit_index(), node.applied_index());
@@ -153,12 +155,12 @@ fn majority(view: &View<'_>, node: NodeView<'_>, sheet: &mut Sheet) {
     match node.role() {
         Some(Role::Candidate | Role::PreCandidate) => {
             if let Some(votes) = view.facts.votes(node) {
-                sheet.group("the majority it gathers").majority(view.theme, votes);
+                sheet.group("its votes").majority(view.theme, votes);
             }
         }
         Some(Role::Leader) => {
             if let Some(entry) = node.log().entry(next).filter(|it| view.facts.is_open(*it)) {
-                sheet.group(&format!("the majority it gathers for #{next}"));
+                sheet.group(&format!("copies of #{next}"));
                 sheet.majority(view.theme, view.facts.copies(entry, Some(node)));
             }
         }
@@ -181,7 +183,7 @@ fn leader(view: &View<'_>, node: NodeView<'_>, sheet: &mut Sheet) {
             _ if !reached.contains(id) => {
                 Span::styled(format!("{} not reached", theme.signs.no), theme.lost())
             }
-            _ if progress.is_probing() => Span::styled("looks for match", theme.label()),
+            _ if progress.is_probing() => Span::styled("seeks the last match", theme.label()),
             0 => Span::raw(""),
             count => Span::styled(format!("{count} unanswered"), theme.label()),
         };
@@ -274,12 +276,12 @@ fn disk(node: NodeView<'_>, sheet: &mut Sheet) {
     }
     if node.messages_waiting() > 0 {
         let count = node.messages_waiting().to_string();
-        sheet.told("messages", count, "wait until a save is on disk");
+        sheet.told("messages", count, "waiting for a save to reach the disk");
     }
     match node.armed() {
         Some(ArmedCrash::AtSync) => drop(sheet.told("armed", "crash", "at its next save")),
         Some(ArmedCrash::AtSend(count)) => {
-            let when = format!("before message {count} from now leaves");
+            let when = format!("before it has sent {count} more");
             sheet.told("armed", "crash", when);
         }
         Some(ArmedCrash::WriteFails) => drop(sheet.told("armed", "failure", "at its next save")),
@@ -295,12 +297,12 @@ fn clients(view: &View<'_>, node: NodeView<'_>, sheet: &mut Sheet) {
     if listed.is_empty() && reads.is_empty() {
         return;
     }
-    sheet.group("clients that wait here");
+    sheet.group("waiting clients");
     for request in reads {
         sheet.told(
             request.to_string(),
             "a read",
-            "answered once it is proved that this server leads",
+            "answered once a majority confirms that it leads",
         );
     }
     for (request, index) in listed {

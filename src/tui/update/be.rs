@@ -38,13 +38,13 @@ impl App {
             Some(server) => {
                 self.sit_down(Some(server));
                 self.ui.say(format!(
-                    "you are {server}: wherever it has a choice, you say what it does"
+                    "you are {server}: whenever it has a choice, you say what it does"
                 ));
             }
             None => {
                 self.sit_down(None);
                 if !was_somebody {
-                    self.ui.say("you are nobody: `be s3` makes you a server");
+                    self.ui.say("you are not playing a server: `be s3` starts that");
                 }
             }
         }
