@@ -9,7 +9,9 @@ use crate::ids::{NodeId, NodeSet};
 pub fn groups(text: &str, nodes: u64) -> Result<Vec<Vec<NodeId>>, String> {
     let mut named = NodeSet::EMPTY;
     let mut groups = Vec::new();
-    for part in text.split(['|', '│']) {
+    // Without a bar, blanks are meant to part the groups.
+    let has_bar = text.contains(['|', '│']);
+    for part in text.split(|sign: char| matches!(sign, '|' | '│') || !has_bar && sign == ' ') {
         let mut group = Vec::new();
         for letter in part.chars().filter(|letter| !letter.is_whitespace()) {
             group.push(node(letter, nodes, &mut named)?);

@@ -39,7 +39,7 @@ const NEXT: [(Key, &str); 6] = [
 ];
 
 /// The words that the window uses without explaining them.
-const WORDS: [(&str, &str); 9] = [
+const WORDS: [(&str, &str); 11] = [
     ("tick", "the unit of time; a message usually takes one"),
     ("term", "each election begins one; they are numbered, and have one leader at most"),
     ("log", "a server's list of commands; each entry has an index and a term"),
@@ -48,6 +48,8 @@ const WORDS: [(&str, &str); 9] = [
     ("majority", "more than half of the voters, also called a quorum"),
     ("learner", "a member that copies the log, but has no vote"),
     ("snapshot", "a copy of the store that replaces the entries that led to it"),
+    ("§5.3, Fig. 2", "a section or figure of the Raft paper, at raft.github.io"),
+    ("diss. 4.1", "a section of Diego Ongaro's dissertation on Raft"),
     ("play", "a file of statements: a lesson, a story, a test or a saved run"),
 ];
 
@@ -72,7 +74,7 @@ pub(super) fn lines(search: &str, beneath: &View<'_>) -> Vec<HelpItem> {
     let keys = keymap::help(search, beneath).into_iter().map(HelpItem::from);
     if search.trim().is_empty() {
         lines.extend(in_plain_words(&FIRST, beneath));
-        lines.push(heading("Then"));
+        lines.push(heading("More keys"));
         lines.extend(in_plain_words(&NEXT, beneath).chain(keys));
         return lines;
     }

@@ -120,13 +120,11 @@ fn clauses<'a>(view: &View<'_>, step: &[&'a Stamped], wording: Wording) -> Vec<C
     let mut clauses: Vec<_> = step.iter().enumerate().map(clause).collect();
     // Every candidate votes for itself, and has one vote then.
     clauses.retain(|clause| !is_campaign || clause.weight > 0);
-    // A new leader has the votes, a new entry has too few copies, and a read that is answered may be answered.
+    // A new entry has too few copies, and a read that is answered may be answered.
     let answers = step.iter().any(|event| matches!(event.fact, Fact::Answered { .. }));
-    let wins = has(|event| matches!(event, Event::Leader { .. }));
     let appends = has(|event| matches!(event, Event::Appended { .. }));
     clauses.retain(|clause| match clause.event.fact {
         _ if clause.event.off.is_some() => true,
-        Fact::Node(Event::VoteCounted { .. }) => !wins,
         Fact::Node(Event::CommitHeld { .. }) => !appends,
         Fact::Node(Event::ReadProved { .. }) => !answers,
         _ => true,

@@ -316,7 +316,7 @@ fn waiting(view: &View<'_>, record: &RequestRecord) -> Span<'static> {
     Span::styled(told, view.theme.loud().bold())
 }
 
-/// `waits: 1 of 2 answers`: voters that still have to say that the leader leads.
+/// `waits: has 1 reply, needs 2`: voters that still have to say that the leader leads.
 fn read_waits(view: &View<'_>, node: NodeView<'_>, record: &RequestRecord) -> String {
     let place = node.reads().position(|read| read == record.id).unwrap_or_default();
     let replies = match node.raft().and_then(|raft| raft.read_hold(place)) {
@@ -324,11 +324,12 @@ fn read_waits(view: &View<'_>, node: NodeView<'_>, record: &RequestRecord) -> St
         _ => None,
     };
     replies.map(Tally::of_others).map_or("waits for a commit".to_owned(), |replies| {
-        format!("waits: {} of {} replies", replies.counted().len(), replies.needed())
+        let has = count(replies.counted().len() as u64, "reply", "replies");
+        format!("waits: has {has}, needs {}", replies.needed())
     })
 }
 
-/// `waits: 1 of 3 copies`: disks that hold the entry, of those it takes.
+/// `waits: has 1 copy, needs 3`: disks that hold the entry.
 fn copies(view: &View<'_>, owner: NodeView<'_>, entry: LogPosition) -> String {
     let is_it = |held: &Entry<'_>| held.term == entry.term;
     let mut logs = std::iter::once(owner).chain(view.cluster.nodes());
@@ -342,5 +343,5 @@ fn copies(view: &View<'_>, owner: NodeView<'_>, entry: LogPosition) -> String {
         return "waits for replies".to_owned();
     }
     let (held, needed) = (copies.counted().len(), copies.needed());
-    format!("waits: {held} of {needed} copies")
+    format!("waits: has {}, needs {needed}", count(held as u64, "copy", "copies"))
 }

@@ -39,7 +39,7 @@ fn a_restart_is_not_shown_as_if_a_commit_had_been_undone() {
         .line("elect s1; settle; submit set x 1; settle; crash s2; restart s2")
         .keys("b b")
         .line("tick 3");
-    window.keys("B c c").sees("knows which entries are committed: up to #2 here, none there");
+    window.keys("B c c").sees("knows to be committed: up to #2 here, none there");
 }
 
 /// The client of a load writes again by itself, and nobody has asked for anything.

@@ -157,3 +157,17 @@ fn the_solution_is_shown_only_for_two_keys_in_a_row() {
 fn the_key_for_a_write_offers_a_new_value_each_time() {
     TestWindow::of(3).line("elect s1; settle").keys("c Enter c").sees("set x=6");
 }
+
+#[test]
+fn going_back_stops_at_the_start_of_a_task() {
+    let mut window = first_task("lessons/reading-without-the-log");
+    window.keys("s s b b b").sees("Your turn").sees("this is the start of the task");
+    window.keys("PgUp b").sees("PgDn goes on");
+}
+
+#[test]
+fn a_log_that_scrolls_is_marked_in_every_row() {
+    let mut window = TestWindow::of(3);
+    window.line("elect s1; settle; crash s3; repeat 30: submit x=$i");
+    assert!(window.row("s3").contains('…'), "{}", window.shown());
+}

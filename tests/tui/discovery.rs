@@ -34,7 +34,7 @@ fn the_help_opens_with_the_first_keys() {
         .take(18)
         .filter_map(|line| line.trim_start_matches('▌').split_whitespace().next());
     let keys = keys.collect::<Vec<_>>().join(" ");
-    assert_eq!(keys, "space s b 1-9 x r t i p H c w L PgDn Then A W q", "{shown}");
+    assert_eq!(keys, "space s b 1-9 x r t i p H c w L PgDn More A W q", "{shown}");
     TestWindow::of(5).keys("?").sees(" more: PgDn").keys("PgDn").misses("do nothing");
 }
 
@@ -127,7 +127,9 @@ fn what_the_window_shows_can_be_typed_and_a_verb_alone_means_the_selected_server
 
 #[test]
 fn the_clock_stands_while_the_menu_is_open() {
-    assert!(!with_a_key().keys("space A").app.ui.is_running);
+    let mut window = with_a_key();
+    assert!(!window.keys("space A").app.ui.is_running);
+    assert!(window.keys("Down Enter").app.ui.is_running);
 }
 
 #[test]
@@ -138,7 +140,7 @@ fn the_search_prefers_the_whole_word() {
 #[test]
 fn the_search_finds_other_forms_of_a_word_and_explains_words() {
     with_a_key().keys("? replace space a space server").sees("lesson 20");
-    with_a_key().keys("? speed").sees("raise the speed");
+    with_a_key().keys("? speed").sees("clock faster");
     with_a_key().keys("? term").sees("term: each election begins one");
 }
 

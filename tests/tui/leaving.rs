@@ -85,7 +85,7 @@ fn crash_the_leader(window: &mut TestWindow) -> Option<String> {
     let is_unheard = can_lead && !says("was violated") && unheard(window, &requests) > 0;
     demand(tells == is_unheard, "a write whose client knows nothing");
     let says_why =
-        !can_lead || says("All timers take") || says("Messages take") || says("The disk of");
+        !can_lead || says("All timers take") || says("Messages take") || says("disk is stopped");
     pass(window, if says_why { 0 } else { PATIENCE });
     demand(is_led(window.view()) != says_why, "whether there is a leader in the end");
     (!wrong.is_empty()).then(|| format!("{}: {said}", wrong.join(", ")))

@@ -146,7 +146,7 @@ fn there_is_a_way_from_a_lesson_to_a_cluster_of_ones_own() {
 fn verbs_that_everybody_tries_do_what_they_say() {
     let mut window = TestWindow::of(3);
     window.line("load");
-    assert_eq!(window.answer(), "a client writes every 5 ticks");
+    assert_eq!(window.answer(), "a client writes every 5 ticks: a again stops it");
     window.line("load");
     assert_eq!(window.answer(), "the client has stopped writing");
     window.line("save");

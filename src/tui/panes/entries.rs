@@ -212,6 +212,9 @@ fn draw_line(
     pen: &mut Pen<'_>,
 ) {
     let theme = view.theme;
+    if line == 0 && grid.start > Index::FIRST && node.log().last_index() > Index::ZERO {
+        pen.go_to(grid.from - 1).symbol(theme.signs.more, theme.label());
+    }
     for place in 0..grid.count {
         let (index, from) = (grid.index(place), grid.column(place));
         let is_next = line == 0 && next == Some(index);

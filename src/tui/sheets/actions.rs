@@ -131,7 +131,7 @@ impl Menu<'_> {
                     self.run(
                         format!("transfer {id} {to}"),
                         &format!("transfer leadership to {to}"),
-                        about,
+                        "For another successor, select that server (its digit).",
                     );
                 }
             }
@@ -159,7 +159,7 @@ impl Menu<'_> {
         }
         if members.voters.contains(id) || members.learners.contains(id) {
             let about =
-                "It may never hear that its membership has ended, so crash it (x) afterwards.";
+                "Its membership ends. It may never hear of that, and go on asking for votes.";
             self.run(format!("remove {id}"), "remove it from the cluster", about);
         } else {
             self.run(format!("learner {id}"), "add it to the cluster", about);
@@ -253,7 +253,8 @@ fn sheet(view: &View<'_>) -> Sheet {
 impl App {
     pub(in crate::tui) fn open_actions(&mut self) {
         // While time passes, lines would come and go under the cursor.
-        self.ui.is_running = false;
+        let was_running = std::mem::take(&mut self.ui.is_running);
+        self.ui.resumes = was_running && self.view().message_at_hand().is_none();
         self.ui.open(Pane::Actions);
     }
 
@@ -303,13 +304,15 @@ impl App {
         if self.ui.status.is_some() || self.ui.alarm.is_some() {
             return;
         }
+        let waits = if self.ui.resumes { "under way" } else { "space lets time pass" };
         let own = self.simulation.requests().iter().next_back().filter(|it| it.id > asked_before);
         let said = match own.filter(|record| record.outcome.is_some()) {
             Some(record) => words::standing(&self.view(), record).content.into_owned(),
-            None if statement.starts_with("remove") => {
-                "space lets time pass; once it is removed, x shuts it down".to_owned()
+            None if own.is_none() => "done".to_owned(),
+            None if statement.starts_with("remove") && self.simulation.times_left("crash") > 0 => {
+                format!("{waits}; once it is removed, x shuts it down")
             }
-            None => "space lets time pass".to_owned(),
+            None => waits.to_owned(),
         };
         self.ui.say(format!("{statement}: {said}"));
     }

@@ -128,7 +128,7 @@ impl App {
         self.ui.alarm = None;
         let every = self.simulation.view().load().is_none().then_some(LOAD_TICKS);
         let told = match every {
-            Some(ticks) => format!("a client writes every {ticks} ticks"),
+            Some(ticks) => format!("a client writes every {ticks} ticks: a again stops it"),
             None => "the client has stopped writing".to_owned(),
         };
         if self.may(&Action::Load(every)) {

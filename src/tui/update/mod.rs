@@ -184,6 +184,9 @@ impl App {
             Input::Background { is_light } => self.ui.preferences.heed_background(*is_light),
             Input::Resize | Input::Resumed => {}
         }
+        if self.ui.opened.pane != Some(Pane::Actions) && std::mem::take(&mut self.ui.resumes) {
+            self.ui.is_running = self.ui.alarm.is_none();
+        }
         std::mem::take(&mut self.request)
     }
 
