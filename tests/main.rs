@@ -28,6 +28,7 @@ mod explain;
 mod fuzz;
 mod history;
 mod hostile;
+mod judge;
 mod language;
 mod layers;
 mod lessons;

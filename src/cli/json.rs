@@ -41,13 +41,13 @@ macro_rules! records {
     ($($word:literal, $sentence:literal, struct $name:ident $(<$life:lifetime>)? {
         $($(#[$serde:meta])* $field:ident $(as $shown:literal)?: $type:ty),* $(,)?
     })*) => {
-        pub const RECORDS: &[super::json::RecordRow] =
+        pub const RECORDS: &[$crate::cli::json::RecordRow] =
             &[$(($word, $sentence, &[$([$($shown,)? stringify!($field)][0]),*])),*];
         $(
             #[derive(serde::Serialize)]
             pub struct $name $(<$life>)? { $($(#[$serde])* pub $field: $type),* }
 
-            impl $(<$life>)? super::json::Record for $name $(<$life>)? {
+            impl $(<$life>)? $crate::cli::json::Record for $name $(<$life>)? {
                 const WORD: &'static str = $word;
             }
         )*

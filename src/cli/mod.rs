@@ -7,6 +7,7 @@
 //!                      ├─▶ find           the shortest way to a condition, as a play
 //!                      ├─▶ fuzz           random runs, and plays of what they find
 //!                      ├─▶ serve          a real server, in a process of its own
+//!                      ├─▶ judge          the trace of somebody else's Raft
 //!                      ├─▶ lessons        the course, and the guide for who teaches it
 //!                      ├─▶ grade          what students hand in, judged
 //!                      └─▶ pages, manual  the list of plays, the language, completions, the manual
@@ -27,6 +28,7 @@ mod hand_out;
 mod headless;
 mod image;
 mod json;
+mod judge;
 mod keys;
 mod language;
 mod lessons;
@@ -74,6 +76,7 @@ pub fn run(words: impl Iterator<Item = OsString>) -> u8 {
         Some(Verb::Find(args)) => find::find(&args),
         Some(Verb::Fuzz(args)) => fuzz::run(&args),
         Some(Verb::Serve(args)) => serve::serve(&args),
+        Some(Verb::Judge(args)) => judge::run(&args),
         Some(Verb::Grade(args)) => grade::grade(&args),
         Some(Verb::Lessons { guide: Some(of), .. }) => lessons::guide(&of),
         Some(Verb::Lessons { hand_out: Some(of), .. }) => lessons::hand_out(&of),

@@ -82,6 +82,8 @@ pub enum Verb {
     Fuzz(FuzzArgs),
     /// Run a real server of a cluster, for Redis clients
     Serve(ServeArgs),
+    /// Find the first broken rule in a trace of your own Raft
+    Judge(super::judge::JudgeArgs),
     /// List the lessons and challenges
     Lessons {
         /// Print the guide for lecturers: a lecture of 45 minutes, and every question with its answer
@@ -280,6 +282,11 @@ pub struct RunArgs {
     /// else as NAME=VALUE. A - stands where there is none.
     #[arg(long)]
     pub trace: bool,
+    /// Print the messages as a trace for `granary-tui judge`
+    ///
+    /// It is an example of the format, to compare your own trace with. It ends where a play first goes back.
+    #[arg(long, conflicts_with_all = ["trace", "json"])]
+    pub messages: bool,
     /// Print the final state, one line per server
     #[arg(long)]
     pub state: bool,
@@ -481,6 +488,7 @@ pub fn command() -> Command {
         .mut_subcommand("wal", |wal| wal.after_long_help(schema::wal_page()))
         .mut_subcommand("find", |find| find.after_long_help(schema::find_page()))
         .mut_subcommand("grade", |grade| grade.after_long_help(schema::grade_page()))
+        .mut_subcommand("judge", |judge| judge.after_long_help(schema::judge_page()))
         .mut_subcommand("fuzz", |fuzz| fuzz.after_long_help(fuzz_help::page()))
 }
 

@@ -14,6 +14,7 @@ use granary::check::Violation;
 use granary::cluster::{ClusterView, Idle, NodeView, Stamped};
 use granary::explain::lines::{json_line, trace_line};
 use granary::ids::{Index, NodeId, NodeSet, Term, Tick};
+use granary::judge::TraceWriter;
 use granary::play::field::Field;
 use granary::play::field_value::process_word;
 use granary::play::state_line;
@@ -90,13 +91,16 @@ pub struct Report<'a> {
     /// One of them that no line expected.
     unexpected: Option<Violation>,
     requests: RequestLog,
+    /// With `--messages`, until the play goes back.
+    trace_writer: Option<TraceWriter>,
 }
 
 impl<'a> Report<'a> {
     pub fn new(play: &'a NamedPlay, args: &'a RunArgs, out: &'a mut Output) -> Self {
         let (name, expects) = (&*play.name, play.play.expects());
         let (place, broken, requests) = (Place::START, Vec::new(), RequestLog::whole());
-        Self { name, expects, args, out, place, broken, unexpected: None, requests }
+        let trace_writer = args.messages.then(TraceWriter::default);
+        Self { name, expects, args, out, place, broken, unexpected: None, requests, trace_writer }
     }
 
     /// Prints the final state of every node, if it is asked for.
@@ -231,6 +235,12 @@ impl Observer for Report<'_> {
         }
     }
 
+    fn stepped(&mut self, events: &[Stamped], view: ClusterView<'_>) {
+        for line in self.trace_writer.iter_mut().flat_map(|writer| writer.lines(events, view)) {
+            self.out.json(&line.to_string());
+        }
+    }
+
     fn violated(&mut self, violation: &Violation) {
         self.broken.push((self.place, violation.clone()));
         if self.args.json {
@@ -254,6 +264,7 @@ impl Observer for Report<'_> {
     }
 
     fn went_back(&mut self, place: Place, mark: &str, view: ClusterView<'_>) {
+        self.trace_writer = None;
         let record = BackLine { line: place.line, mark, id: view.last_event().0, tick: view.now() };
         self.aside(place, &record, &[&format!("the cluster is again as it was at `mark {mark}`")]);
     }

@@ -69,6 +69,14 @@ pub fn grade_page() -> String {
     records_page("every line is one object", GRADE_RECORDS)
 }
 
+/// What `judge --json` writes.
+pub fn judge_page() -> String {
+    records_page(
+        "every trace gets one line, an object with its name as `file`",
+        super::judge::RECORDS,
+    )
+}
+
 /// What `fuzz --json` writes.
 pub fn fuzz_page() -> String {
     records_page("every line is one object", FUZZ_RECORDS)

@@ -1,0 +1,144 @@
+//! `judge`: traces of other people's Raft, from files or standard input, and an exit code for all of them.
+//!
+//! `granary::judge` does the judging. [`text`] prints a report for a person, [`json`] for a program.
+
+mod json;
+pub mod text;
+
+pub use json::RECORDS;
+
+use super::output::Output;
+use super::sources::STDIN;
+use super::{FAILED, FINE, WRONG_USE};
+use anyhow::{Result, bail};
+use clap::{Args, ValueHint};
+use granary::judge::{self, Doubt, Outcome, Progress, Report, Spelling, Totals};
+use granary::text::visible_bytes;
+use std::ffi::{OsStr, OsString};
+use std::fs::File;
+use std::io::{self, BufRead, BufReader};
+use std::path::Path;
+
+/// Which traces are judged.
+///
+/// A trace has one JSON object per line for each message that leaves or arrives, and may be mixed into any log.
+/// `granary-tui help your-raft` shows how to write one. The exit code is 1 if a rule is proved broken, 2 if a trace
+/// cannot be judged, and 0 otherwise.
+#[derive(Args, Debug)]
+pub struct JudgeArgs {
+    /// Traces, one run in each, or - for standard input
+    #[arg(value_name = "FILE", required = true, value_hint = ValueHint::FilePath)]
+    files: Vec<OsString>,
+    #[command(flatten)]
+    reading: Reading,
+    /// Treat the files as one run, with a file for each server
+    ///
+    /// Each file keeps its order, and a message arrives after it was sent. Clocks play no part.
+    #[arg(long)]
+    merge: bool,
+    /// Print the facts about a stall, and hints, even if the run seems to go on
+    #[arg(long)]
+    stalls: bool,
+    /// Print a JSON line per trace
+    ///
+    /// Its fields are listed below.
+    #[arg(long)]
+    json: bool,
+}
+
+/// How the lines of a trace are spelled.
+#[derive(Args, Debug, Default, Clone)]
+pub struct Reading {
+    /// Say what a field of your trace means (can be repeated)
+    ///
+    /// `Latest.Index=last_index` names a field, `Err:OK=success` the value that means yes, and `type:Sync=append` a
+    /// type of message. `NAME=ignore` skips a field.
+    #[arg(long = "field", value_name = "NAME=MEANING", value_parser = spelling, hide_short_help = true)]
+    fields: Vec<(String, Spelling)>,
+}
+
+fn spelling(text: &str) -> Result<(String, Spelling), String> {
+    Ok((text.to_owned(), text.parse()?))
+}
+
+impl Reading {
+    pub fn spellings(&self) -> Vec<Spelling> {
+        self.fields.iter().map(|field| field.1.clone()).collect()
+    }
+}
+
+/// A trace and what was found in it.
+pub struct Judged {
+    /// Its files, made harmless.
+    pub names: Vec<String>,
+    pub report: Report,
+}
+
+pub fn run(args: &JudgeArgs) -> Result<u8> {
+    if args.files.iter().filter(|file| *file == STDIN).count() > 1 {
+        bail!("-: standard input can be read once only");
+    }
+    let spellings = args.reading.spellings();
+    let traces = args.files.chunks(if args.merge { args.files.len() } else { 1 });
+    let mut out = Output::open();
+    let mut all = Vec::new();
+    for files in traces {
+        let judged = judge_files(files, &spellings);
+        if args.json {
+            out.json(&json::line(&judged));
+        }
+        all.push(judged);
+    }
+    if !args.json {
+        text::print(&all, &args.reading, args.stalls, &mut out);
+    }
+    out.flush();
+    Ok(all.iter().map(|judged| exit_code(&judged.report.outcome)).max().unwrap_or(FINE))
+}
+
+pub fn exit_code(outcome: &Outcome) -> u8 {
+    match outcome {
+        Outcome::NothingProved => FINE,
+        Outcome::Broken(_) => FAILED,
+        Outcome::CannotJudge(_) => WRONG_USE,
+    }
+}
+
+fn judge_files(files: &[OsString], spellings: &[Spelling]) -> Judged {
+    let mut sources = Vec::new();
+    for file in files {
+        match open(file) {
+            Ok(source) => sources.push(source),
+            Err(why) => {
+                let outcome = Outcome::CannotJudge(Doubt { line: None, why });
+                let (totals, progress) = (Totals::default(), Progress::default());
+                return Judged {
+                    names: vec![shown(file)],
+                    report: Report { outcome, totals, notes: Vec::new(), progress },
+                };
+            }
+        }
+    }
+    Judged {
+        names: files.iter().map(|file| shown(file)).collect(),
+        report: judge::judge(sources, spellings),
+    }
+}
+
+pub fn open(file: &OsStr) -> Result<Box<dyn BufRead>, String> {
+    if file == STDIN {
+        return Ok(Box::new(io::stdin().lock()));
+    }
+    if Path::new(file).is_dir() {
+        return Err(
+            "this is a directory; name the files in it, as in `granary-tui judge DIRECTORY/*`"
+                .to_owned(),
+        );
+    }
+    let file = File::open(file).map_err(|error| format!("it cannot be opened: {error}"))?;
+    Ok(Box::new(BufReader::with_capacity(1 << 16, file)))
+}
+
+pub fn shown(file: &OsStr) -> String {
+    visible_bytes(file.as_encoded_bytes()).into_owned()
+}

@@ -1,0 +1,318 @@
+//! Commits: what a leader may announce, and what a server may apply (§5.3, §5.4.2, §5.4.3).
+
+use super::gaps::Gap;
+use super::logs::Position;
+use super::losses::STRANGE_LOG;
+use super::post::Reply;
+use super::server::Shown;
+use super::{Facts, Judged, Stop};
+use crate::check::Invariant;
+use crate::judge::record::{Digest, Index, Line, Name, Term};
+use crate::judge::report::Verdict;
+use crate::node::RuleName as Rule;
+use std::collections::BTreeMap;
+
+#[derive(Debug, Default)]
+pub struct Commits {
+    /// No entry after this one can be committed, by the replies that have reached leaders.
+    pub allowed: Index,
+    pub allowed_at: Option<Line>,
+    /// The logs have entries from before the trace began.
+    pub(super) has_unseen: bool,
+    /// The highest entry that a leader has announced as committed.
+    announced: Position,
+    /// The command of each entry, by index and term, and the first line that sent it.
+    commands: BTreeMap<(Index, Term), (Digest, Line)>,
+    /// The first command that was applied at each index.
+    applied: BTreeMap<Index, (Digest, Name, Line)>,
+    /// Whether applied commands have so far been those of the entries with their indexes; `None` before the first.
+    numbers_agree: Option<bool>,
+}
+
+impl Commits {
+    /// Takes entries for committed although no replies show it.
+    pub(super) fn inherit(&mut self, index: Index, line: Line) {
+        if index > self.allowed {
+            (self.allowed, self.allowed_at) = (index, Some(line));
+        }
+    }
+
+    /// Gives the first command that was sent as this entry, and its line.
+    pub(super) fn note_command(
+        &mut self,
+        entry: Position,
+        command: Digest,
+        line: Line,
+    ) -> (Digest, Line) {
+        *self.commands.entry((entry.index, entry.term)).or_insert((command, line))
+    }
+
+    pub fn command(&self, entry: Position) -> Option<(Digest, Line)> {
+        self.commands.get(&(entry.index, entry.term)).copied()
+    }
+}
+
+impl Facts {
+    pub(super) fn confirmation_arrives(&mut self, name: Name, from: Name, reply: &Reply) {
+        let (term, line) = (reply.term, self.line);
+        let server = self.server(name);
+        if reply.success && term < server.shown.term {
+            server.late_confirmation = Some(Shown { term, line });
+        }
+        let Some(reign) = self.reigns.get_mut(&term).filter(|reign| reign.leader == name) else {
+            return;
+        };
+        if reply.overstates {
+            reign.overstated = Some((from, line));
+        }
+        match reign.copies.iter_mut().find(|copy| copy.0 == from) {
+            Some(copy) if reply.credit > copy.1 => *copy = (from, reply.credit, line),
+            None if reply.credit > 0 => reign.copies.push((from, reply.credit, line)),
+            _ => {}
+        }
+        self.count_copies(name, term);
+    }
+
+    /// Raises what may be committed: an entry of the leader's own term on a majority, or any entry on all servers.
+    pub(super) fn count_copies(&mut self, name: Name, term: Term) {
+        let Some(reign) = self.reigns.get(&term).filter(|reign| reign.leader == name) else {
+            return;
+        };
+        let is_allowed = |index: &Index| {
+            let holders = self.holders(term, *index);
+            let is_own = self.logs.base(term).is_none_or(|base| base.index < *index);
+            is_own && self.is_majority(name, &holders)
+                || self.for_any_voters(name, &holders, |have, all| have == all)
+        };
+        let higher =
+            reign.copies.iter().map(|copy| copy.1).filter(|index| *index > self.commits.allowed);
+        if let Some(index) = higher.filter(is_allowed).max() {
+            self.commits.inherit(index, self.line);
+        }
+        let allowed = self.commits.allowed;
+        let server = self.server(name);
+        server.commit_max = server.commit_max.max(allowed);
+    }
+
+    /// The leader of a term, and the followers that it knows to have its log up to an index.
+    fn holders(&self, term: Term, index: Index) -> Vec<Name> {
+        let Some(reign) = self.reigns.get(&term) else { return Vec::new() };
+        let followers = reign.copies.iter().filter(|copy| copy.1 >= index).map(|copy| copy.0);
+        followers.chain([reign.leader]).collect()
+    }
+
+    /// Whether a leader may have committed entries out of the trace's sight.
+    fn commits_unseen(&self, name: Name, term: Term) -> bool {
+        let leads = self.reigns.get(&term).is_some_and(|reign| reign.leader == name);
+        leads && self.logs.base(term).is_none() || self.servers[&name].may_be_alone(name)
+    }
+
+    /// A leader sends its commit index.
+    pub(super) fn announce(&mut self, name: Name, term: Term, index: Index) -> Judged {
+        if self.commits_unseen(name, term) {
+            self.commits.inherit(index, self.line);
+        }
+        if index > self.commits.allowed {
+            let does = format!("announces #{} as committed", self.numbering.written(index));
+            return Err(self.commits_too_early(name, term, index, &does));
+        }
+        if index > self.commits.announced.index {
+            let entry = self.logs.entry(Position::of_leader(term), index);
+            self.commits.announced = entry.unwrap_or(self.commits.announced);
+        }
+        let server = self.server(name);
+        server.commit_max = server.commit_max.max(index);
+        self.stalls.note_commit(index, self.line);
+        Ok(())
+    }
+
+    fn commits_too_early(&self, name: Name, term: Term, index: Index, does: &str) -> Stop {
+        let (server, who) = (&self.servers[&name], self.names.of(name));
+        let (holders, written) = (self.holders(term, index), self.numbering.written(index));
+        let entry = self.logs.entry(Position::of_leader(term), index).unwrap_or_default();
+        let is_old = self.is_majority(name, &holders);
+        let proved = match is_old {
+            true => format!(
+                "commits {} by counting its copies, before an entry from its own term {term} is on a majority",
+                self.numbering.entry(entry)
+            ),
+            false => format!(
+                "commits #{written}, but knows it to be on only {}",
+                self.tally(name, &holders)
+            ),
+        };
+        let mut verdict = self.verdict(name, &proved, does).violating(Invariant::CommitQuorum);
+        verdict = if is_old { verdict.or([Rule::CommitOwnTermOnly]) } else { verdict };
+        verdict = verdict.or([Invariant::CommitQuorum]);
+        if let Some(campaign) = server.campaigns.get(&term) {
+            verdict = verdict
+                .citing(campaign.line, format!("{who} asks for votes in term {term}, and wins"));
+            if let Some(late) =
+                server.late_confirmation.filter(|late| late.line > campaign.line && !is_old)
+            {
+                let text = format!("a reply to an append of term {} arrives at {who}", late.term);
+                verdict = verdict.suspecting(late.line, text).or([Rule::AcksOfThisTerm]);
+            }
+        }
+        let reign = self.reigns.get(&term);
+        if let Some((from, line)) = reign.and_then(|reign| reign.overstated) {
+            let text = format!(
+                "a reply arrives in which {} confirms more than it was sent",
+                self.names.of(from)
+            );
+            verdict = verdict.suspecting(line, text).or([Rule::AckWhatWasChecked]);
+        }
+        for &(from, index, line) in reign.iter().flat_map(|reign| &reign.copies) {
+            let (from, index) = (self.names.of(from), self.numbering.written(index));
+            verdict = verdict.citing(
+                line,
+                format!("the best reply from {from} arrives: it confirms the log up to #{index}"),
+            );
+        }
+        let has_led = server.campaigns.range(..term).any(|(_, earlier)| earlier.has_won);
+        let verdict = verdict
+            .or([Rule::MatchStartsUnknown, Rule::Majority, Rule::AliveOrNot])
+            .or(has_led.then_some(Rule::AcksOfThisTerm))
+            .or(does.starts_with("applies").then_some(Rule::ApplyOnlyCommitted))
+            .or(self.members_rules());
+        let voters = self.voters_gap(name, term, holders).filter(|_| !is_old);
+        let gaps = [Gap::Entries, Gap::Replies { to_leaders: true }].into_iter().chain(voters);
+        Stop::Broken(Box::new(verdict), gaps.collect())
+    }
+
+    pub(super) fn apply(&mut self, name: Name, written: Index, command: Option<Digest>) -> Judged {
+        self.admit(name)?;
+        let index = self.numbering.applied(written);
+        let term = self.servers[&name].shown.term;
+        // Before the first election of the trace, nothing tells what was committed earlier.
+        if self.winners.is_empty() || self.commits_unseen(name, term) {
+            self.commits.inherit(index, self.line);
+        }
+        if index > self.commits.allowed {
+            return Err(self.applies_too_early(name, term, index, written));
+        }
+        let server = self.server(name);
+        server.commit_max = server.commit_max.max(index);
+        self.stalls.note_commit(index, self.line);
+        match command {
+            Some(command) => self.check_command(name, index, written, command),
+            None => Ok(()),
+        }
+    }
+
+    fn applies_too_early(&self, name: Name, term: Term, index: Index, written: Index) -> Stop {
+        let does = format!("applies #{written}");
+        if self.reigns.get(&term).is_some_and(|reign| reign.leader == name) {
+            return self.commits_too_early(name, term, index, &does);
+        }
+        let mut verdict = self
+            .verdict(
+                name,
+                &format!("applies #{written} before any leader can have committed it"),
+                &does,
+            )
+            .or([Rule::ApplyOnlyCommitted, Rule::CommitWithinMatch]);
+        if let Some(line) = self.commits.allowed_at {
+            let allowed = self.numbering.written(self.commits.allowed);
+            verdict = verdict
+                .citing(line, format!("the log can be committed up to #{allowed}, and no further"));
+        }
+        // The line of a leader's apply may be written after it has stepped down, or before its first append.
+        let has_won = self.servers[&name].campaigns.values().any(|campaign| campaign.has_won);
+        let as_leader = [
+            Rule::CommitOwnTermOnly,
+            Rule::MatchStartsUnknown,
+            Rule::Majority,
+            Rule::AcksOfThisTerm,
+        ];
+        let verdict =
+            verdict.or(as_leader.into_iter().filter(|_| has_won)).or(self.members_rules());
+        Stop::Broken(Box::new(verdict), vec![Gap::Entries, Gap::Replies { to_leaders: true }])
+    }
+
+    fn check_command(
+        &mut self,
+        name: Name,
+        index: Index,
+        written: Index,
+        command: Digest,
+    ) -> Judged {
+        let first = *self.commits.applied.entry(written).or_insert((command, name, self.line));
+        let entry = self.logs.entry(self.commits.announced, index);
+        let right = entry.and_then(|entry| Some((entry, self.commits.command(entry)?)));
+        let mut sent = self.commits.commands.range((index, Term::MIN)..=(index, Term::MAX));
+        let own = sent
+            .rfind(|(_, sent)| sent.0 == command)
+            .map(|(key, sent)| (Position::new(key.0, key.1), sent.1));
+        let is_right = right.is_some_and(|(_, (right, _))| right == command);
+        let is_stale = !is_right && right.is_some() && own.is_some();
+        if first.0 == command && !(is_stale && self.commits.numbers_agree == Some(true)) {
+            if right.is_some() {
+                self.commits.numbers_agree =
+                    Some(is_right && self.commits.numbers_agree != Some(false));
+            }
+            return Ok(());
+        }
+        let sends = |entry| format!("{} is sent for the first time", self.numbering.entry(entry));
+        let verdict = match right.zip(own).filter(|_| is_stale) {
+            Some(((right, (_, right_line)), (own, own_line))) => {
+                let (applied, committed) = (self.numbering.entry(own), self.numbering.entry(right));
+                self.verdict(
+                    name,
+                    &format!("applies {applied}, but the committed entry is {committed}"),
+                    &format!("applies the command of {applied}"),
+                )
+                .citing(own_line, sends(own))
+                .citing(right_line, sends(right))
+                .or([Rule::CommitWithinMatch, Rule::ConflictReplaced])
+            }
+            None => {
+                let other = self.names.of(first.1);
+                let differs =
+                    |log, right| self.logs.entry(log, index).is_some_and(|own| own != right);
+                let may_have_stale = entry.is_some_and(|right| {
+                    !is_right && self.servers[&name].ceiling.iter().any(|log| differs(*log, right))
+                });
+                let proved = format!("applies a different command as #{written} than {other} did");
+                self.verdict(name, &proved, &format!("applies a different command as #{written}"))
+                    .violating(Invariant::StateMachineSafety)
+                    .or(may_have_stale.then_some(Rule::CommitWithinMatch))
+                    .or([Invariant::StateMachineSafety])
+            }
+        };
+        Err(self.or_wrong_command(verdict, written, first, command).into())
+    }
+
+    fn or_wrong_command(
+        &self,
+        verdict: Verdict,
+        written: Index,
+        first: (Digest, Name, Line),
+        command: Digest,
+    ) -> Verdict {
+        let verdict = match first.0 == command {
+            true => verdict,
+            false => {
+                verdict.citing(first.2, format!("{} applies #{written}", self.names.of(first.1)))
+            }
+        };
+        // A mistake that loses a committed entry is caught earlier, unless the trace cannot show it.
+        let unseen = [
+            Rule::CommitOwnTermOnly,
+            Rule::CandidateUpToDate,
+            Rule::LastTermFirst,
+            Rule::MatchStartsUnknown,
+        ];
+        let unsaved = [Rule::OwnDiskCountsLikeAny, Rule::AckAfterSync, Rule::LogSurvivesCrash];
+        let has_crashed = self
+            .servers
+            .values()
+            .any(|it| it.is_down || it.restart_after(Line::default()).is_some());
+        verdict
+            .or([Rule::CommitWithinMatch, Rule::ApplyOnlyCommitted])
+            .or(unseen.into_iter().filter(|_| self.commits.has_unseen))
+            .or(unsaved.into_iter().filter(|_| has_crashed))
+            .or(STRANGE_LOG)
+            .or(self.members_rules())
+    }
+}

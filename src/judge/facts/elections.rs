@@ -1,0 +1,302 @@
+//! Elections: one vote in a term, no vote for a log that is behind, and no leader without a majority (§5.2, §5.4.1).
+
+use super::gaps::Gap;
+use super::logs::Position;
+use super::losses::STRANGE_LOG;
+use super::post::{Reply, Request};
+use super::server::{Call, Campaign, Shown, Vote};
+use super::{Facts, Judged, Stop};
+use crate::check::Invariant;
+use crate::judge::record::{Index, Name, Term};
+use crate::judge::report::Verdict;
+use crate::node::RuleName as Rule;
+
+/// What lets two majorities miss each other, or a server count the wrong ones, once the members change.
+pub(super) const MEMBERS_RULES: [Rule; 6] = [
+    Rule::OnlyVotersCount,
+    Rule::ConfigWhenAppended,
+    Rule::ConfigGoesWithItsEntry,
+    Rule::SnapshotKeepsMembers,
+    Rule::OneChangeAtATime,
+    Rule::OwnTermCommitBeforeChange,
+];
+
+/// What makes a candidate think that it has won.
+const ELECTION_RULES: [Rule; 4] =
+    [Rule::Majority, Rule::VotesOfThisTerm, Rule::VotesCountedOnce, Rule::AliveOrNot];
+
+impl Facts {
+    /// The log that a vote request names. Where appends are numbered differently, the first log that fits only one of
+    /// the two numberings decides.
+    pub(super) fn candidate_log(&mut self, name: Name, index: Index, term: Term) -> Position {
+        self.numbering.learn_from_vote(index, term);
+        if let Some(other) = self.numbering.alternative().filter(|_| term > 0) {
+            let server = &self.servers[&name];
+            let fits = |last| {
+                !self.logs.lacks(last, server.floor.log) && !server.cannot_hold(last, &self.logs)
+            };
+            let fits =
+                [self.numbering, other].map(|numbering| fits(numbering.candidate(index, term)));
+            if fits == [false, true] {
+                self.numbering = other;
+            }
+            self.numbering.is_settled = fits[0] != fits[1];
+        }
+        self.numbering.candidate(index, term)
+    }
+
+    /// A server asks for a vote.
+    pub(super) fn campaign(&mut self, request: Request) -> Judged {
+        let Request { from: name, term, named: last, line, .. } = request;
+        let server = self.server(name);
+        let is_first = !server.campaigns.contains_key(&term);
+        let campaign = server.campaigns.entry(term).or_insert_with(|| Campaign {
+            line,
+            last,
+            votes: Vec::new(),
+            repeats: Vec::new(),
+            has_won: false,
+            gave_up: None,
+        });
+        let has_given_up = campaign.gave_up.is_some();
+        // Once the server has moved on, its log may be different from the one that the request was made from.
+        let is_current = server.heard < term && server.shown.term <= term && last.term < term;
+        if !server.is_down && !has_given_up {
+            self.cast_vote(name, term, name)?;
+            if is_first && is_current {
+                self.check_candidate_log(name, last)?;
+            }
+        }
+        self.count_votes(name, term);
+        Ok(())
+    }
+
+    fn check_candidate_log(&self, name: Name, last: Position) -> Judged {
+        let server = &self.servers[&name];
+        let does = || format!("asks for votes with {}", self.numbering.log(last));
+        if self.logs.lacks(last, server.floor.log) {
+            let verdict = self.verdict(name, "lacks an entry that it must still have", &does());
+            let is_replaced = last.index >= server.floor.log.index;
+            let verdict = verdict.or(STRANGE_LOG.into_iter().filter(|_| is_replaced));
+            return Err(self.explain_loss(verdict, name, server.floor, server.floor.log.index));
+        }
+        if server.cannot_hold(last, &self.logs) || self.is_from_leaderless_term(name, last) {
+            let proved =
+                "has an entry that it never got from a leader, or that a leader has replaced";
+            let verdict = self.cite_ceiling(self.verdict(name, proved, &does()), name);
+            let is_own = self.logs.base(last.term).is_none() || server.narrowed.term <= last.term;
+            let has_lost =
+                server.campaigns.get(&last.term).is_some_and(|campaign| !campaign.has_won);
+            let verdict = verdict
+                .or(ELECTION_RULES.into_iter().filter(|_| has_lost))
+                .or(is_own.then_some(Rule::OnlyLeaderAppends));
+            return Err(self.unless_entries_unseen(verdict.or(STRANGE_LOG)));
+        }
+        Ok(())
+    }
+
+    /// Whether a server's entry is from a term that no server has won, and was made during the trace.
+    fn is_from_leaderless_term(&self, name: Name, entry: Position) -> bool {
+        let server = &self.servers[&name];
+        let sees_all =
+            !self.coverage.has_members && self.servers.values().all(|it| it.start.is_some());
+        let is_later = self.winners.first_key_value().is_some_and(|(first, _)| *first < entry.term);
+        let is_new = server.heard == 0 && server.campaigns.get(&entry.term).is_some();
+        sees_all && (is_later || is_new) && !self.winners.contains_key(&entry.term)
+    }
+
+    fn cast_vote(&mut self, name: Name, term: Term, candidate: Name) -> Judged {
+        let vote = Vote { candidate, line: self.line };
+        let server = self.servers.entry(name).or_default();
+        let first = *server.votes.entry(term).or_insert(vote);
+        if first.candidate == candidate {
+            return Ok(());
+        }
+        let restart = server.restart_after(first.line);
+
+        if let Some(campaign) = server.campaigns.get_mut(&term)
+            && first.candidate == name
+            && restart.is_none()
+            && !campaign.has_won
+        {
+            campaign.gave_up = Some(vote);
+            server.votes.insert(term, vote);
+            self.note("own vote", false, |facts| {
+                let (who, rival) = (facts.names.of(name), facts.names.of(candidate));
+                format!(
+                    "{who} asks for votes in term {term} and then votes for {rival}. That breaks own-vote-is-a-vote, \
+                     and does no harm as long as it does not lead that term"
+                )
+            });
+            return Ok(());
+        }
+        Err(self.second_vote(name, term, first, candidate).into())
+    }
+
+    fn second_vote(&self, name: Name, term: Term, first: Vote, candidate: Name) -> Verdict {
+        let (server, who) = (&self.servers[&name], self.names.of(name));
+        let votes = |candidate| match candidate == name {
+            true => format!("asks for votes in term {term}, and so votes for itself"),
+            false => format!("votes for {} in term {term}", self.names.of(candidate)),
+        };
+        let mut verdict = self
+            .verdict(name, &format!("votes for two candidates in term {term}"), &votes(candidate))
+            .citing(first.line, format!("{who} {}", votes(first.candidate)))
+            .violating(Invariant::VoteOnce);
+        if let Some(restart) = server.restart_after(first.line) {
+            verdict = verdict.suspecting(restart, format!("{who} restarts"));
+            verdict = verdict.or([Rule::VoteSurvivesCrash, Rule::TermSurvivesCrash]);
+        }
+        if server.followed.term >= term && server.followed.line > first.line {
+            let text = format!("{who} accepts an append of term {}", server.followed.term);
+            verdict = verdict.suspecting(server.followed.line, text).or([Rule::VoteKeptInTerm]);
+        }
+        let is_own = [first.candidate, candidate].contains(&name);
+        verdict
+            .or(is_own.then_some(Rule::OwnVoteIsAVote))
+            .or((candidate == name).then_some(Rule::CampaignRaisesTerm))
+            .or([Rule::OneVotePerTerm])
+            .or((server.heard >= term).then_some(Rule::VoteKeptInTerm))
+    }
+
+    pub(super) fn grant_vote(&mut self, name: Name, call: &Call) -> Judged {
+        let Request { from: candidate, term, named: last, .. } = call.request;
+        self.cast_vote(name, term, candidate)?;
+        // A vote may be repeated after the winner has added to the voter's log.
+        if !call.floor.log.is_more_up_to_date(last) || self.servers[&name].heard >= term {
+            return Ok(());
+        }
+        let candidate = self.names.of(candidate);
+        let proved = "votes for a candidate whose log is behind the one that it must have";
+        let is_longer = last.index >= call.floor.log.index;
+        let verdict = self
+            .verdict(name, proved, &format!("votes for {candidate} in term {term}"))
+            .citing(
+                call.request.line,
+                format!("{candidate} asks for votes with {}", self.numbering.log(last)),
+            )
+            .or(is_longer.then_some(Rule::LastTermFirst))
+            .or([Rule::CandidateUpToDate]);
+        Err(self.explain_loss(verdict, name, call.floor, call.floor.log.index))
+    }
+
+    pub(super) fn vote_arrives(&mut self, name: Name, voter: Name, reply: &Reply) {
+        let line = self.line;
+        let server = self.server(name);
+        let late = Shown { term: reply.term, line };
+        server.late_vote =
+            Some(late).filter(|_| reply.term < server.shown.term).or(server.late_vote);
+        let Some(campaign) = server.campaigns.get_mut(&reply.term) else { return };
+        if !campaign.votes.iter().any(|vote| vote.0 == voter) {
+            campaign.votes.push((voter, line));
+        } else if campaign.repeats.len() < 100 {
+            campaign.repeats.push((voter, line));
+        }
+        // A request that was made after the election ended may name a later log.
+        if !campaign.has_won && reply.named.term < reply.term {
+            campaign.last = reply.named;
+        }
+        self.count_votes(name, reply.term);
+    }
+
+    /// From the moment that a majority has arrived, a candidate may lead and add entries.
+    pub(super) fn count_votes(&mut self, name: Name, term: Term) {
+        let campaign =
+            self.servers[&name].campaigns.get(&term).filter(|campaign| !campaign.has_won);
+        let Some(campaign) = campaign else { return };
+        if !self.is_majority(name, &voters(name, campaign)) {
+            return;
+        }
+        let last = campaign.last;
+        let first = *self.winners.entry(term).or_insert(name);
+        if !self.reigns.contains_key(&term) {
+            // Two may seem to win while the members change. The first append will show which one did.
+            if first == name { self.set_base(term, last) } else { self.logs.forget_base(term) }
+        }
+        let (server, logs) = self.server_and_logs(name);
+        server.campaigns.entry(term).and_modify(|campaign| campaign.has_won = true);
+        server.may_hold(Position::of_leader(term), logs);
+    }
+
+    /// The verdict on a server that acts as leader without having won.
+    pub(super) fn not_elected(&self, name: Name, term: Term) -> Stop {
+        let (server, who) = (&self.servers[&name], self.names.of(name));
+        let does = format!("acts as the leader of term {term}");
+        let Some(campaign) = server.campaigns.get(&term) else {
+            return self.never_asked(name, term, &does).into();
+        };
+        let asks = format!("{who} asks for votes in term {term}");
+        if let Some(vote) = campaign.gave_up {
+            let votes = format!("{who} votes for {} in term {term}", self.names.of(vote.candidate));
+            let verdict =
+                self.verdict(name, "leads a term in which it has voted for a rival", &does);
+            let verdict = verdict.citing(campaign.line, asks).suspecting(vote.line, votes);
+            return verdict
+                .or([Rule::OwnVoteIsAVote, Rule::OneVotePerTerm, Rule::VoteKeptInTerm])
+                .into();
+        }
+        let voters = voters(name, campaign);
+        let proved =
+            format!("leads term {term} with the votes of only {}", self.tally(name, &voters));
+        let mut verdict = self
+            .verdict(name, &proved, &does)
+            .citing(campaign.line, asks)
+            .violating(Invariant::ElectedByQuorum);
+        let arrives = |voter| format!("the vote from {} arrives", self.names.of(voter));
+        for &(voter, line) in &campaign.votes {
+            verdict = verdict.citing(line, arrives(voter));
+        }
+        if let Some(&(voter, line)) = campaign.repeats.last() {
+            verdict = verdict
+                .suspecting(line, format!("{} again", arrives(voter)))
+                .or([Rule::VotesCountedOnce]);
+        }
+        if let Some(late) = server.late_vote.filter(|late| late.line > campaign.line) {
+            let text = format!("a vote from term {} arrives at {who}", late.term);
+            verdict = verdict.suspecting(late.line, text).or([Rule::VotesOfThisTerm]);
+        }
+        let had_votes =
+            server.campaigns.range(..term).any(|(_, earlier)| !earlier.votes.is_empty());
+        let verdict = verdict
+            .or([Rule::Majority])
+            .or(had_votes.then_some(Rule::VotesOfThisTerm))
+            .or([Rule::AliveOrNot])
+            .or(self.members_rules());
+        let gaps = self
+            .voters_gap(name, term, voters)
+            .into_iter()
+            .chain([Gap::Replies { to_leaders: false }])
+            .collect();
+        Stop::Broken(Box::new(verdict), gaps)
+    }
+
+    fn never_asked(&self, name: Name, term: Term, does: &str) -> Verdict {
+        let (server, who) = (&self.servers[&name], self.names.of(name));
+        let proved = format!("leads term {term}, in which it never asked for votes");
+        let mut verdict = self.verdict(name, &proved, does).violating(Invariant::ElectedByQuorum);
+        if let Some((won, campaign)) = server.campaigns.range(..term).rfind(|(_, it)| it.has_won) {
+            verdict = verdict
+                .citing(campaign.line, format!("{who} asks for votes in term {won}, and wins"));
+            if server.reached.term >= term {
+                let text = format!("a message of term {} reaches {who}", server.reached.term);
+                verdict =
+                    verdict.suspecting(server.reached.line, text).or([Rule::NewerTermStepsDown]);
+            }
+        }
+        verdict
+            .or([Rule::OnlyLeaderAppends, Rule::Majority, Rule::AliveOrNot])
+            .or((!server.campaigns.is_empty()).then_some(Rule::VotesOfThisTerm))
+            .or(self.members_rules())
+    }
+
+    /// The rules about members, if the trace has changed them.
+    pub(super) fn members_rules(&self) -> impl Iterator<Item = Rule> {
+        MEMBERS_RULES.into_iter().filter(|_| self.coverage.has_members)
+    }
+}
+
+/// The servers whose votes a candidate has, its own included unless it has given that away.
+fn voters(name: Name, campaign: &Campaign) -> Vec<Name> {
+    let own = campaign.gave_up.is_none().then_some(name);
+    campaign.votes.iter().map(|vote| vote.0).chain(own).collect()
+}

@@ -1,0 +1,175 @@
+//! What a reply proves about its sender: its term, and whether its log fits an append (§5.1, §5.3).
+
+use super::logs::Position;
+use super::post::{Reply, Request};
+use super::server::{Call, Floor, Shown, Suspect};
+use super::{Facts, Judged};
+use crate::check::Invariant;
+use crate::judge::record::{Name, ReplyBody, RequestKind};
+use crate::node::RuleName as Rule;
+
+impl Facts {
+    pub(super) fn judge_reply(
+        &mut self,
+        name: Name,
+        call: &Call,
+        reply: &Reply,
+        body: &ReplyBody,
+    ) -> Judged {
+        let (Request { kind, term, last_index, .. }, line) = (call.request, self.line);
+        // A snapshot may come in pieces, and a yes to one of them promises nothing.
+        let obeys = reply.success && kind != RequestKind::Snapshot;
+        self.check_term(name, call, reply, obeys)?;
+        match kind {
+            RequestKind::Snapshot => self.server(name).suspect(line, Suspect::Snapshot(last_index)),
+            RequestKind::Vote if obeys => self.grant_vote(name, call)?,
+            RequestKind::Vote => self.watch_refused_vote(name, call, reply),
+            _ if obeys => self.accept(name, call, body)?,
+            RequestKind::Append => self.reject(name, call, body)?,
+            _ => {
+                let server = self.server(name);
+                server.commit_max = server.commit_max.max(call.request.commit);
+            }
+        }
+        let said = reply.said.unwrap_or(0);
+        self.server(name).show(if obeys { said.max(term) } else { said }, line);
+        Ok(())
+    }
+
+    /// A server never goes back to a lower term.
+    fn check_term(&self, name: Name, call: &Call, reply: &Reply, obeys: bool) -> Judged {
+        let (before, term) = (call.shown, call.request.term);
+        let restart = self.servers[&name].restart_after(before.line);
+        let obeys_stale = obeys && term < before.term;
+        // Some replies only repeat the term of their request, and some have none.
+        let fallen = reply.said.filter(|said| (1..before.term).contains(said) && *said != term);
+        let does = match (obeys_stale, fallen.filter(|_| restart.is_some())) {
+            (true, _) if call.request.kind == RequestKind::Vote => {
+                format!("grants a vote in term {term}")
+            }
+            (true, _) => format!("accepts an append of term {term}"),
+            (false, Some(said)) => format!("replies with term {said}"),
+            (false, None) => return Ok(()),
+        };
+        let who = self.names.of(name);
+        let proved = match obeys_stale {
+            true => format!("obeys a request of term {term} after it was in term {}", before.term),
+            false => format!(
+                "is in a lower term after a restart than before it, when it was in term {}",
+                before.term
+            ),
+        };
+        let mut verdict = self
+            .verdict(name, &proved, &does)
+            .citing(before.line, format!("{who} sends a message in term {}", before.term));
+        if let Some(restart) = restart {
+            verdict = verdict
+                .suspecting(restart, format!("{who} restarts"))
+                .or([Rule::TermSurvivesCrash]);
+        }
+        Err(match obeys_stale {
+            true => verdict
+                .citing(call.line, format!("the request of term {term} reaches {who}"))
+                .or([Rule::StaleTermRefused]),
+            false => verdict.violating(Invariant::TermMonotonic),
+        }
+        .into())
+    }
+
+    fn accept(&mut self, name: Name, call: &Call, body: &ReplyBody) -> Judged {
+        let Request { kind, term, named: prev, least, most, commit, .. } = call.request;
+        let now = Shown { term, line: self.line };
+        // A reply may confirm less than the append brought.
+        let matched = body.match_index.map(|index| self.numbering.index(index));
+        let confirmed = match matched.filter(|index| *index < least.index) {
+            Some(index) => self.logs.entry(least, index).unwrap_or_default(),
+            None => least,
+        };
+        let (server, logs) = self.server_and_logs(name);
+        let is_overtaken = server.narrowed.term > term && server.narrowed.line > call.line;
+        if !is_overtaken && server.cannot_hold(prev, logs) {
+            let what = if call.request.has_entries { "an append" } else { "a heartbeat" };
+            let follows = format!("{what} that follows {}", self.numbering.entry(prev));
+            let verdict = self
+                .verdict(
+                    name,
+                    "accepts an append that follows an entry which it cannot have",
+                    &format!("accepts {follows}"),
+                )
+                .citing(
+                    call.request.line,
+                    format!("{} sends {follows}", self.names.of(call.request.from)),
+                )
+                .or([Rule::EntriesFollowMatch]);
+            let verdict = self.cite_ceiling(verdict, name).or(super::losses::STRANGE_LOG);
+            return Err(self.unless_entries_unseen(verdict));
+        }
+        (server.followed, server.commit_max) = (now, server.commit_max.max(commit));
+        if kind != RequestKind::Append {
+            return Ok(());
+        }
+        let diverges =
+            |log: Position| logs.shared(log, confirmed).index < log.index.min(confirmed.index);
+        let had_conflict = server.ceiling.iter().any(|log| diverges(*log));
+        server.had_conflict |= had_conflict;
+        server.may_hold(most, logs);
+        server.narrow(confirmed, now, logs);
+        server.suspect(now.line, Suspect::Append(call.request.last_index));
+        if server.heard <= term {
+            let (log, named, since) = (confirmed, confirmed, call.line);
+            for floor in [&mut server.floor, &mut server.saved] {
+                if confirmed.index >= floor.log.index {
+                    let had_conflict =
+                        had_conflict || floor.had_conflict && floor.named.term == log.term;
+                    *floor =
+                        Floor { log, line: now.line, named, since, is_own: false, had_conflict };
+                    server.was_spared = false;
+                }
+            }
+        }
+        Ok(())
+    }
+
+    fn reject(&mut self, name: Name, call: &Call, body: &ReplyBody) -> Judged {
+        let (Request { term, named: prev, last_index, .. }, line) = (call.request, self.line);
+        let server = &self.servers[&name];
+        // A server may reject whatever its snapshot covers, and any committed entry may be in one.
+        let committed =
+            server.calls.iter().map(|other| other.request.commit).fold(server.commit_max, i64::max);
+        let is_about_log = body.term == Some(term) && server.shown.term <= term;
+        if is_about_log
+            && prev.index > committed
+            && self.logs.holds(call.floor.log, prev) == Some(true)
+        {
+            // Figure 2 has no other reason to reject an append, but one such no harms nobody. It is taken for a lost
+            // entry if a hint points back, if a step can have lost it, or if the server insists.
+            let points_back =
+                body.hints.is_some_and(|hints| hints.0 <= self.numbering.written(prev.index));
+            let is_outdated = last_index < call.floor.log.index;
+            let has_suspect =
+                !self.suspects(name, call.floor, prev.index).is_empty() || call.floor.had_conflict;
+            let entry = self.numbering.entry(prev);
+            if points_back || !is_outdated && (has_suspect || server.was_spared) {
+                let proved = "rejects an append that follows an entry which it must still have";
+                let does =
+                    format!("rejects an append that follows {entry}, which no leader has replaced");
+                return Err(self.explain_loss(
+                    self.verdict(name, proved, &does),
+                    name,
+                    call.floor,
+                    prev.index,
+                ));
+            }
+            self.server(name).was_spared |= !is_outdated;
+            self.note("rejects what fits", false, |facts| {
+                format!(
+                    "{} rejects an append although it has confirmed the entry before it, {entry}",
+                    facts.names.of(name)
+                )
+            });
+        } else if body.term <= Some(term) {
+            self.server(name).suspect(line, Suspect::Rejection(prev.index));
+        }
+        Ok(())
+    }
+}

@@ -1,0 +1,162 @@
+//! Gaps in a trace: things that it may have failed to write down, so that a correct server would look wrong.
+//!
+//! A verdict that depends on a gap waits. A later line may close the gap; if none does, the trace cannot be judged.
+
+use super::Facts;
+use super::logs::Position;
+use super::post::Request;
+use crate::judge::record::{Index, Line, Name, RequestBody, RequestKind, Term};
+use crate::judge::report::Doubt;
+
+/// With this many requests and not one arrival, lines must be missing.
+const SILENCE_MAX: u64 = 20;
+
+#[derive(Clone, Debug)]
+pub enum Gap {
+    /// No line shows a reply that arrives at a leader, or at a candidate.
+    Replies { to_leaders: bool },
+    /// No append has a field for its entries.
+    Entries,
+    /// A group is too small only if servers count that took no part in this term's election.
+    Voters { term: Term, group: Vec<Name> },
+}
+
+/// Which kinds of lines a trace has been seen to write.
+#[derive(Debug, Default)]
+pub struct Coverage {
+    /// Whether a reply has arrived at a candidate, and at a leader.
+    pub(super) has_replies: [bool; 2],
+    pub(super) has_appends: bool,
+    has_entries: bool,
+    pub(super) has_members: bool,
+    /// By how much the index in an entry differs from its place.
+    pub(super) entry_offset: Option<Index>,
+    pub(super) arrivals: u64,
+    /// Requests from servers between their `crash` and `start` lines, and the first of them.
+    after_crash: Option<(Line, u64)>,
+    first_campaign: Option<(Term, Position)>,
+    /// The restarts since the last request: the first, and how many.
+    restarts: Option<(Line, usize)>,
+    /// What was not understood. After any of these no server is accused.
+    pub unclear: Vec<(Line, String)>,
+}
+
+impl Coverage {
+    pub(super) fn note_restart(&mut self, line: Line) {
+        self.restarts.get_or_insert((line, 0)).1 += 1;
+    }
+
+    pub(super) fn note_unclear(&mut self, line: Line, why: String) {
+        if self.unclear.len() < 8 && self.unclear.iter().all(|known| known.1 != why) {
+            self.unclear.push((line, why));
+        }
+    }
+}
+
+impl Facts {
+    pub(super) fn note_coverage(&mut self, to: Name, request: &Request, body: &RequestBody) {
+        let Request { kind, from, term, named, line, .. } = *request;
+        let restarts = self.coverage.restarts.take();
+        self.coverage.has_appends |= kind == RequestKind::Append;
+        self.coverage.has_entries |= body.count.is_some();
+        if self.servers[&from].is_down {
+            self.coverage.after_crash.get_or_insert((line, 0)).1 += 1;
+        }
+        if kind != RequestKind::Vote {
+            return;
+        }
+        for name in [from, to] {
+            let (lowest, highest) = self.server(name).ballots.get_or_insert((term, term));
+            (*lowest, *highest) = (term.min(*lowest), term.max(*highest));
+        }
+        let is_like_first = self.coverage.first_campaign == Some((term, named));
+        self.coverage.first_campaign.get_or_insert((term, named));
+        if let Some((line, count)) = restarts
+            && is_like_first
+            && count >= self.servers.len().min(3)
+        {
+            let why = "the servers start again here and begin with the first term. Either they saved nothing, or a \
+                       second run begins; give each run a file of its own";
+            self.coverage.note_unclear(line, why.to_owned());
+        }
+    }
+
+    /// The gap behind a verdict that a group is no majority, unless the server has named its voters.
+    pub(super) fn voters_gap(&self, name: Name, term: Term, group: Vec<Name>) -> Option<Gap> {
+        self.servers[&name].configs.is_empty().then_some(Gap::Voters { term, group })
+    }
+
+    /// What would close a gap; `None` if it is closed.
+    pub fn open_gap(&self, gap: &Gap) -> Option<String> {
+        match gap {
+            Gap::Replies { to_leaders } => (!self.coverage.has_replies[usize::from(*to_leaders)]).then(|| {
+                let what = if *to_leaders { "an append" } else { "a vote request" };
+                format!("no line shows that a reply to {what} arrives; write a `recv` line for every reply")
+            }),
+            Gap::Entries => (!self.coverage.has_entries).then(|| {
+                "no append has a field for its entries; name it with --field NAME=entries".to_owned()
+            }),
+            Gap::Voters { term, group } => {
+                let took_part = |name: &Name| {
+                    let ballots = self.servers[name].ballots;
+                    ballots.is_some_and(|(lowest, highest)| (lowest..=highest).contains(term))
+                };
+                let (voters, others): (Vec<_>, Vec<_>) = self.first_voters().partition(took_part);
+                let have = group.iter().filter(|name| voters.contains(name)).count();
+                (2 * have > voters.len()).then(|| {
+                    format!(
+                        "no vote request of term {term} goes to {}; use one name for each server, and if some servers \
+                         do not vote, list the voters in `members` lines",
+                        self.names.listed(&others)
+                    )
+                })
+            }
+        }
+    }
+
+    /// Why a trace without a verdict has shown too little to pass. `skipped` lines were not understood.
+    pub fn too_little(&self, skipped: u64, other_type: Option<&str>) -> Option<Doubt> {
+        let (totals, coverage) = (self.totals(), &self.coverage);
+        let at = |(line, why): &(Line, String)| Doubt { line: Some(*line), why: why.clone() };
+        let whole = |why: String| Some(Doubt { line: None, why });
+        if skipped * 10 > totals.requests {
+            return coverage.unclear.first().map(at);
+        }
+        if totals.lines == 0 {
+            let why = "no line is a JSON object with the key \"raft\"; `granary-tui help your-raft` shows the format. \
+                       If the key has another name, add --field NAME=raft";
+            return whole(why.to_owned());
+        }
+        if totals.requests == 0 {
+            return whole(match other_type {
+                Some(word) => format!(
+                    "no server sends a vote request or an append; if messages of type {word} are such, add \
+                     --field type:{word}=vote or =append, and --field NAME=term"
+                ),
+                None => "no server sends a vote request or an append".to_owned(),
+            });
+        }
+        if let Some((line, _)) = coverage
+            .after_crash
+            .filter(|(_, count)| count * 2 > totals.requests.max(20 * SILENCE_MAX))
+        {
+            let why = "most requests are sent between a `crash` and a `start` line; write `start` for every restart";
+            return Some(at(&(line, why.to_owned())));
+        }
+        if coverage.arrivals == 0 {
+            return whole(
+                "no request ever arrives; write a `recv` line before each message is handled"
+                    .to_owned(),
+            );
+        }
+        let to_leaders = !self.reigns.is_empty();
+        let gaps = [
+            (Gap::Replies { to_leaders }, coverage.arrivals > SILENCE_MAX),
+            (Gap::Entries, self.stalls.shown > 0),
+        ];
+        gaps.iter()
+            .filter(|(_, matters)| *matters)
+            .find_map(|(gap, _)| self.open_gap(gap))
+            .and_then(whole)
+    }
+}

@@ -1,0 +1,250 @@
+//! What a leader sends: it must have been elected, and all its messages of a term must come from one log (§5.3).
+
+use super::logs::Position;
+use super::losses::STRANGE_LOG;
+use super::post::Request;
+use super::server::Floor;
+use super::{Facts, Judged, Stop};
+use crate::check::Invariant;
+use crate::judge::causes::Cause;
+use crate::judge::record::{EntryBody, Index, Line, Name, RequestBody, RequestKind, Term};
+use crate::judge::report::Verdict;
+use crate::node::RuleName as Rule;
+
+/// A term in which a server has acted as leader.
+#[derive(Clone, Debug)]
+pub struct Reign {
+    pub leader: Name,
+    /// Its first and its latest request.
+    pub first: Line,
+    pub last: Line,
+    /// The best reply that has arrived from each follower: how much it confirms, and its line.
+    pub copies: Vec<(Name, Index, Line)>,
+    /// A reply that named a match index beyond what its sender can have.
+    pub overstated: Option<(Name, Line)>,
+}
+
+impl Facts {
+    /// Works out which part of the leader's log a request covers.
+    pub(super) fn measure(&mut self, request: &mut Request, body: &RequestBody) {
+        self.crown(request.from, request.term);
+        let log = Position::of_leader(request.term);
+        let (index, term) = (body.index.unwrap_or(0), body.index_term.unwrap_or(0));
+        let count = body.count.unwrap_or(0);
+        if body.kind == RequestKind::Append {
+            let skipped = i64::from(has_placeholder(body));
+            self.numbering.learn_from_append(index + skipped, term, count - skipped);
+            self.check_entry_indexes(index, &body.entries);
+        }
+        request.commit = body.commit.map_or(0, |commit| self.numbering.commit(commit));
+        let index = self.numbering.index(index);
+        match body.kind {
+            RequestKind::Snapshot => {
+                request.last_index =
+                    if body.index.is_some() { index } else { self.commits.allowed };
+                request.named = Position::new(index, term);
+                request.most = self.logs.through(log, request.last_index);
+            }
+            RequestKind::Append => {
+                let last_index = (index + count).max(0);
+                let written =
+                    body.entries.last().and_then(|entry| entry.term).filter(|term| *term > 0);
+                let last_term = written.or((count == 0 || term == request.term).then_some(term));
+                let last = last_term.map(|term| Position::new(last_index, term));
+                let last = last.or_else(|| self.logs.entry(log, last_index));
+                (request.named, request.last_index) = (Position::new(index, term), last_index);
+                request.least = last.unwrap_or(request.named);
+                request.most = last.unwrap_or_else(|| self.logs.through(log, last_index));
+            }
+            _ => {}
+        }
+    }
+
+    /// Entries that carry their own indexes must follow the entry before them, however they are numbered.
+    fn check_entry_indexes(&mut self, prev: Index, entries: &[EntryBody]) {
+        for (entry, expected) in entries.iter().zip(prev + 1..) {
+            let Some(index) = entry.index.filter(|index| *index > 0) else { continue };
+            if *self.coverage.entry_offset.get_or_insert(index - expected) != index - expected {
+                let why = format!(
+                    "an entry of this append has index {index}, which does not follow from prev_index {prev}; if that \
+                     field of an entry means something else, skip it with --field index=ignore"
+                );
+                self.coverage.note_unclear(self.line, why);
+                break;
+            }
+        }
+    }
+
+    /// Begins a reign at a term's first request, if the server may have been elected.
+    fn crown(&mut self, name: Name, term: Term) {
+        if self.reigns.contains_key(&term) || !self.may_lead(name, term) {
+            return;
+        }
+        match self.servers[&name].campaigns.get(&term).filter(|campaign| campaign.has_won) {
+            Some(campaign) if self.logs.base(term) != Some(campaign.last) => {
+                self.set_base(term, campaign.last)
+            }
+            Some(_) => {}
+            None => self.logs.forget_base(term),
+        }
+        let line = self.line;
+        self.reigns.insert(
+            term,
+            Reign { leader: name, first: line, last: line, copies: Vec::new(), overstated: None },
+        );
+    }
+
+    /// Whether it has won the term, or may have won it out of sight: alone, or before the trace began.
+    fn may_lead(&self, name: Name, term: Term) -> bool {
+        let server = &self.servers[&name];
+        let was_running =
+            server.start.is_none() && server.first_term.is_none_or(|first| first == term);
+        let has_won = server.campaigns.get(&term).is_some_and(|campaign| campaign.has_won);
+        has_won || term > 0 && (was_running || server.may_be_alone(name))
+    }
+
+    pub(super) fn set_base(&mut self, term: Term, base: Position) {
+        self.logs.set_base(term, base);
+        // Entries whose leader the trace does not show may have been committed long ago.
+        let unseen = self.logs.unseen_prefix(base);
+        self.commits.has_unseen |= unseen != Position::EMPTY;
+        self.commits.inherit(unseen.index, self.line);
+    }
+
+    /// A server sends an append, a heartbeat or a snapshot.
+    pub(super) fn lead(&mut self, request: Request, body: &RequestBody) -> Judged {
+        let Request { from: name, term, line, .. } = request;
+        match self.reigns.get_mut(&term) {
+            Some(reign) if reign.leader == name => reign.last = line,
+            _ => return Err(self.second_leader(name, term)),
+        }
+        self.check_named_entry(&request)?;
+        self.check_entries(&request, &body.entries)?;
+        let server = self.server(name);
+        let has_restarted =
+            server.campaigns.get(&term).is_none_or(|it| server.restart_after(it.line).is_some());
+        let is_current =
+            server.heard <= term && server.shown.term <= term && server.start.is_some();
+        if is_current && !has_restarted && request.least.index > server.floor.log.index {
+            let (log, named) = (request.least, request.least);
+            server.floor =
+                Floor { log, line, named, since: line, is_own: true, had_conflict: false };
+        }
+        let commit = if request.kind == RequestKind::Snapshot { 0 } else { request.commit };
+        self.announce(name, term, commit)
+    }
+
+    fn second_leader(&self, name: Name, term: Term) -> Stop {
+        let reign = self.reigns.get(&term).filter(|_| self.may_lead(name, term));
+        let Some(reign) = reign else { return self.not_elected(name, term) };
+        let (does, rival) =
+            (format!("acts as the leader of term {term}"), self.names.of(reign.leader));
+        self.verdict(name, &format!("and {rival} both lead term {term}"), &does)
+            .citing(reign.first, format!("{rival} {does}"))
+            .violating(Invariant::ElectionSafety)
+            .or(self.members_rules())
+            .or([Rule::Majority, Rule::OneVotePerTerm, Rule::VoteSurvivesCrash, Rule::AliveOrNot])
+            .into()
+    }
+
+    fn check_named_entry(&self, request: &Request) -> Judged {
+        let Request { from: name, term, named, kind, .. } = *request;
+        if !self.logs.lacks(Position::of_leader(term), named) {
+            return Ok(());
+        }
+        let entry = self.numbering.entry(named);
+        let does = match kind {
+            RequestKind::Snapshot => format!("sends a snapshot up to {entry}"),
+            _ => format!("sends an append that follows {entry}"),
+        };
+        let first = (kind == RequestKind::Snapshot && named.term <= term)
+            .then_some(Invariant::SnapshotExact);
+        Err(self.two_logs(name, term, named, &does, first.map(Cause::from)).into())
+    }
+
+    fn check_entries(&mut self, request: &Request, entries: &[EntryBody]) -> Judged {
+        let Request { from: name, term, last_index, .. } = *request;
+        let log = Position::of_leader(term);
+        let first = last_index + 1 - i64::try_from(entries.len()).unwrap_or(0);
+        for (entry, index) in entries.iter().zip(first..).filter(|(_, index)| *index > 0) {
+            let written = entry
+                .term
+                .map(|term| Position::new(index, term))
+                .filter(|it| *it != Position::EMPTY);
+            if let Some(written) = written.filter(|written| self.logs.lacks(log, *written)) {
+                let does = format!("sends {}", self.numbering.entry(written));
+                return Err(self.two_logs(name, term, written, &does, None).into());
+            }
+            let position = written.or_else(|| self.logs.entry(log, index));
+            let Some((position, command)) = position.zip(entry.command) else { continue };
+            let (first, line) = self.commits.note_command(position, command, self.line);
+            if first != command {
+                let entry = self.numbering.entry(position);
+                let proved = format!("sends a different command as {entry} than was sent before");
+                let verdict = self
+                    .verdict(name, &proved, &format!("sends {entry} with a different command"))
+                    .citing(line, format!("{entry} is sent for the first time"))
+                    .violating(Invariant::LogMatching)
+                    .or([Invariant::LogMatching]);
+                return Err(self
+                    .or_strange_log(verdict.or([Rule::LeaderKeepsItsLog]), name, term)
+                    .into());
+            }
+        }
+        Ok(())
+    }
+
+    /// The verdict on a leader that names an entry which is not in its log.
+    fn two_logs(
+        &self,
+        name: Name,
+        term: Term,
+        entry: Position,
+        does: &str,
+        first: Option<Cause>,
+    ) -> Verdict {
+        let (server, who) = (&self.servers[&name], self.names.of(name));
+        if entry.term > term {
+            let proved =
+                format!("acts as the leader of term {term} with an entry from term {}", entry.term);
+            let verdict = self.verdict(name, &proved, &format!("{does}, in term {term}"));
+            return self.or_strange_log(verdict.or([Rule::NewerTermStepsDown]), name, term);
+        }
+        let own = self.logs.entry(Position::of_leader(term), entry.index);
+        let own = own.map_or(String::new(), |own| {
+            format!(", but its log of term {term} has {}", self.numbering.entry(own))
+        });
+        let proved = format!(
+            "names an entry that it did not have as leader: {}{own}",
+            self.numbering.entry(entry)
+        );
+        let mut verdict = self.verdict(name, &proved, does).or(first);
+        if let Some(campaign) = server.campaigns.get(&term) {
+            let text = format!(
+                "{who} asks for votes in term {term} with {}",
+                self.numbering.log(campaign.last)
+            );
+            verdict = verdict.citing(campaign.line, text);
+        }
+        let verdict = verdict
+            .or([Rule::LeaderKeepsItsLog])
+            .or((server.heard > term).then_some(Rule::NewerTermStepsDown));
+        self.or_strange_log(verdict, name, term)
+    }
+
+    /// Adds the mistakes that give a server a log which no leader ever had.
+    fn or_strange_log(&self, verdict: Verdict, name: Name, term: Term) -> Verdict {
+        let server = &self.servers[&name];
+        let campaign = server.campaigns.get(&term);
+        let has_restarted =
+            campaign.is_some_and(|campaign| server.restart_after(campaign.line).is_some());
+        let lost = [Rule::TermSurvivesCrash, Rule::LogSurvivesCrash];
+        verdict.or(lost.into_iter().filter(|_| has_restarted)).or(STRANGE_LOG)
+    }
+}
+
+/// Whether an append begins with the entry that only fills the place before the first one.
+fn has_placeholder(body: &RequestBody) -> bool {
+    let is_empty = |term: Option<Term>| term.is_some_and(|term| term <= 0);
+    is_empty(body.index_term) && body.entries.first().is_some_and(|entry| is_empty(entry.term))
+}

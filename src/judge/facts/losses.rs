@@ -1,0 +1,131 @@
+//! Causes for a log that is outside its bounds: which step can have deleted an entry, or kept a wrong one.
+
+use super::gaps::Gap;
+use super::server::{Floor, Suspect};
+use super::{Facts, Stop};
+use crate::judge::record::{Index, Line, Name, RequestKind};
+use crate::judge::report::Verdict;
+use crate::node::RuleName as Rule;
+use std::mem::discriminant;
+
+/// The mistakes that give a server a log which no leader ever had. They can show anywhere, and much later.
+pub(super) const STRANGE_LOG: [Rule; 5] = [
+    Rule::ConflictReplaced,
+    Rule::ConflictRemovesSuffix,
+    Rule::EntriesFollowMatch,
+    Rule::OnlyLeaderAppends,
+    Rule::SnapshotReplacesConflict,
+];
+
+impl Facts {
+    /// The steps that can have deleted an entry of a floor: the first of each kind, the likeliest first.
+    pub(super) fn suspects(&self, name: Name, floor: Floor, lost: Index) -> Vec<(Line, Suspect)> {
+        let server = &self.servers[&name];
+        let waiting = server.calls.iter().filter(|call| call.request.kind == RequestKind::Append);
+        let waiting = waiting.filter(|call| call.request.term >= server.shown.term);
+        let waiting = waiting.map(|call| (call.line, Suspect::Append(call.request.last_index)));
+        let done = server.suspects.iter().copied().filter(|(line, _)| *line > floor.since);
+        let mut suspects: Vec<_> = done.chain(waiting).collect();
+        suspects.retain(|(_, suspect)| match *suspect {
+            Suspect::Append(last) | Suspect::Snapshot(last) => last < lost,
+            Suspect::Restart | Suspect::Rejection(_) => true,
+        });
+        suspects.sort_by_key(|(line, suspect)| {
+            (matches!(suspect, Suspect::Rejection(_)), *line < floor.line)
+        });
+        let mut kinds = Vec::new();
+        suspects.retain(|(_, suspect)| {
+            let is_new = !kinds.contains(&discriminant(suspect));
+            kinds.push(discriminant(suspect));
+            is_new
+        });
+        suspects
+    }
+
+    /// Completes a verdict on a server that acts as if it lacked the entry at an index of its floor.
+    pub(super) fn explain_loss(
+        &self,
+        verdict: Verdict,
+        name: Name,
+        floor: Floor,
+        lost: Index,
+    ) -> Stop {
+        let who = self.names.of(name);
+        let had = if floor.is_own { "leads and sends" } else { "confirms" };
+        let mut verdict =
+            verdict.citing(floor.line, format!("{who} {had} {}", self.numbering.log(floor.named)));
+        // If the line itself is the likeliest mistake, the steps before it are only cited.
+        let is_explained = !verdict.causes.is_empty();
+        let suspects = self.suspects(name, floor, lost);
+        for &(line, suspect) in &suspects {
+            let index = |index| self.numbering.written(index);
+            let (does, rules): (_, &[Rule]) = match suspect {
+                Suspect::Restart => {
+                    ("restarts".to_owned(), &[Rule::LogSurvivesCrash, Rule::AckAfterSync])
+                }
+                Suspect::Append(0) => (
+                    "takes a late heartbeat that names an empty log".to_owned(),
+                    &[Rule::TruncateOnlyOnConflict],
+                ),
+                Suspect::Append(last) => (
+                    format!("takes a late append that ends at #{}", index(last)),
+                    &[Rule::TruncateOnlyOnConflict],
+                ),
+                Suspect::Snapshot(last) => (
+                    format!("gets a snapshot up to #{}", index(last)),
+                    &[Rule::SnapshotKeepsMatchingSuffix, Rule::OlderSnapshotIgnored],
+                ),
+                Suspect::Rejection(_) if is_explained || suspects.len() > 1 => continue,
+                Suspect::Rejection(prev) => (
+                    format!("rejects an append that follows #{}", index(prev)),
+                    &[Rule::TruncateOnlyOnConflict],
+                ),
+            };
+            let text = format!("{who} {does}");
+            verdict = if is_explained {
+                verdict.citing(line, text)
+            } else {
+                verdict.suspecting(line, text)
+            };
+            verdict = verdict.or(rules.iter().copied());
+        }
+        let may_be_strange = self.servers[&name].had_conflict || self.commits.has_unseen;
+        let is_unexplained = verdict.causes.is_empty() && !floor.had_conflict;
+        let verdict = verdict
+            .or(is_unexplained.then_some(Rule::TruncateOnlyOnConflict))
+            .or(floor.is_own.then_some(Rule::LeaderKeepsItsLog))
+            .or(STRANGE_LOG.into_iter().filter(|_| may_be_strange || is_unexplained));
+        self.unless_entries_unseen(verdict)
+    }
+
+    /// Cites the last append that a server accepted, with the most that it can have.
+    pub(super) fn cite_ceiling(&self, verdict: Verdict, name: Name) -> Verdict {
+        let (server, who) = (&self.servers[&name], self.names.of(name));
+        let best = server
+            .ceiling
+            .iter()
+            .max_by_key(|log| (log.term, log.index))
+            .copied()
+            .unwrap_or_default();
+        let most = match best.is_endless() {
+            true => format!("the log with which it led term {}", best.term),
+            false => self.numbering.log(best),
+        };
+        match server.start {
+            _ if server.followed.term > 0 => verdict.citing(
+                server.followed.line,
+                format!("{who} accepts its last append; it has at most {most}"),
+            ),
+            Some((start, _)) => {
+                verdict.citing(start, format!("{who} starts, and accepts no append after that"))
+            }
+            None => verdict,
+        }
+    }
+
+    /// A verdict about logs holds only if the trace shows the entries of appends.
+    pub(super) fn unless_entries_unseen(&self, verdict: Verdict) -> Stop {
+        let gaps = if self.coverage.has_appends { vec![Gap::Entries] } else { Vec::new() };
+        Stop::Broken(Box::new(verdict), gaps)
+    }
+}

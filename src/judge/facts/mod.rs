@@ -1,0 +1,436 @@
+//! The facts that a trace has proved so far, and the first line that contradicts them.
+//!
+//! No Raft runs here to compare with, because every legal choice would be a difference. Three things about threads
+//! shape all checks. A request takes effect at some moment between its `recv` line and its reply. A request that leaves
+//! may have been made long before. A reply that arrives may be read later, or never. Wherever that leaves a doubt, the
+//! server gets the benefit.
+//!
+//! This file routes records. [`elections`], [`leading`], [`following`] and [`commits`] have the checks; [`server`],
+//! [`logs`] and [`post`] what they know.
+
+mod commits;
+mod elections;
+mod following;
+pub mod gaps;
+mod leading;
+pub mod logs;
+mod losses;
+pub mod numbering;
+pub mod post;
+pub mod server;
+mod stalls;
+
+use super::record::{
+    Body, Digest, Letter, Line, Name, Names, ReplyBody, RequestBody, RequestKind, Term, TraceEvent,
+};
+use super::report::{Note, Totals, Verdict};
+use crate::ids::NODES_MAX;
+use commits::Commits;
+use gaps::{Coverage, Gap};
+use leading::Reign;
+use logs::{Logs, Position};
+use numbering::Numbering;
+use post::{Content, IN_FLIGHT_MAX, Post, Reply, Request, Sent};
+use server::{Call, Server};
+use stalls::Stalls;
+use std::collections::BTreeMap;
+
+/// Why a line ends the judging.
+#[derive(Debug)]
+pub enum Stop {
+    /// The verdict holds once all of these gaps are closed.
+    Broken(Box<Verdict>, Vec<Gap>),
+    Unreadable(String),
+}
+
+impl From<Verdict> for Stop {
+    fn from(verdict: Verdict) -> Self {
+        Self::Broken(Box::new(verdict), Vec::new())
+    }
+}
+
+type Judged<T = ()> = Result<T, Stop>;
+
+#[derive(Debug, Default)]
+pub struct Facts {
+    pub names: Names,
+    /// The line that is being judged.
+    line: Line,
+    pub servers: BTreeMap<Name, Server>,
+    pub logs: Logs,
+    pub numbering: Numbering,
+    post: Post,
+    /// The message of the line that was judged last, if it has one.
+    pub message: Option<Sent>,
+    /// The first server to win each term.
+    winners: BTreeMap<Term, Name>,
+    pub reigns: BTreeMap<Term, Reign>,
+    pub commits: Commits,
+    pub coverage: Coverage,
+    stalls: Stalls,
+    notes: BTreeMap<&'static str, Note>,
+    requests: u64,
+}
+
+impl Facts {
+    pub fn take(&mut self, line: Line, event: &TraceEvent) -> Judged {
+        (self.line, self.message) = (line, None);
+        match *event {
+            TraceEvent::Start { server: name, wiped } => {
+                self.admit(name)?;
+                let (server, logs) = self.server_and_logs(name);
+                server.begin_life(line, wiped, logs);
+                if server.restart_after(Line::default()).is_some() {
+                    self.coverage.note_restart(line);
+                }
+            }
+            TraceEvent::Crash { server } => {
+                self.admit(server)?;
+                self.server(server).is_down = true;
+            }
+            TraceEvent::Members { server, ref voters } => self.change_members(server, voters)?,
+            TraceEvent::Apply { server, index, command } => self.apply(server, index, command)?,
+            TraceEvent::Send(ref letter) if letter.from != letter.to => self.send(letter)?,
+            TraceEvent::Receive(ref letter) if letter.from != letter.to => self.receive(letter)?,
+            TraceEvent::Send(_) | TraceEvent::Receive(_) => {}
+            TraceEvent::Unclear(ref why) => self.coverage.note_unclear(line, why.clone()),
+            TraceEvent::Unreadable(ref why) => return Err(Stop::Unreadable(why.clone())),
+        }
+        Ok(())
+    }
+
+    fn change_members(&mut self, name: Name, voters: &[Name]) -> Judged {
+        self.admit(name)?;
+        let mut voters = voters.to_vec();
+        voters.sort();
+        voters.dedup();
+        self.coverage.has_members = true;
+        let server = self.server(name);
+        server.has_joined |= server.configs.is_empty() && !voters.contains(&name);
+        server.configure(voters);
+        let term = server.shown.term;
+        self.count_votes(name, term);
+        self.count_copies(name, term);
+        Ok(())
+    }
+
+    /// A message leaves. It is filed even if it proves something, since later lines may have to confirm the verdict.
+    fn send(&mut self, letter: &Letter) -> Judged {
+        let (content, judged) = match &letter.body {
+            Body::Request(body) => {
+                self.admit(letter.from)?;
+                self.admit(letter.to)?;
+                let request = self.request(letter, body)?;
+                (Content::Request(request), self.judge_request(letter.to, request, body))
+            }
+            Body::Reply(body) => self.reply(letter, body)?,
+            Body::Other => (Content::Other, Ok(())),
+        };
+        let (line, digest) = (self.line, letter.content());
+        self.post.send(letter.key(), line, digest, content);
+        self.message = Some(Sent { content, line, digest, has_arrived: false });
+        judged
+    }
+
+    fn request(&mut self, letter: &Letter, body: &RequestBody) -> Judged<Request> {
+        let mut request = Request {
+            kind: body.kind,
+            from: letter.from,
+            term: body.term,
+            line: self.line,
+            named: Position::EMPTY,
+            last_index: 0,
+            least: Position::EMPTY,
+            most: Position::EMPTY,
+            has_entries: body.count.is_some_and(|count| count > 0),
+            commit: 0,
+        };
+        let (index, term) = (body.index.unwrap_or(0), body.index_term.unwrap_or(0));
+        match body.kind {
+            RequestKind::PreVote => request.named = self.numbering.candidate(index, term),
+            RequestKind::Vote if body.term < 1 => {
+                let why =
+                    format!("this vote request has term {}, but terms must begin at 1", body.term);
+                return Err(Stop::Unreadable(why));
+            }
+            RequestKind::Vote => request.named = self.candidate_log(letter.from, index, term),
+            _ => self.measure(&mut request, body),
+        }
+        Ok(request)
+    }
+
+    fn judge_request(&mut self, to: Name, request: Request, body: &RequestBody) -> Judged {
+        let Request { kind, from, term, line, .. } = request;
+        self.stalls.note_request(&request);
+        if kind == RequestKind::PreVote {
+            return Ok(());
+        }
+        self.requests += 1;
+        self.note_coverage(to, &request, body);
+        if kind == RequestKind::Vote {
+            self.campaign(request)?;
+        } else if !self.server(from).is_down {
+            self.lead(request, body)?;
+        }
+        // What a server sends after its `crash` line may never have been saved.
+        let server = self.server(from);
+        if !server.is_down {
+            server.show(term, line);
+        }
+        Ok(())
+    }
+
+    fn reply(&mut self, letter: &Letter, body: &ReplyBody) -> Judged<(Content, Judged)> {
+        let (name, line) = (letter.from, self.line);
+        let key = letter.request_key().or_else(|| self.unnamed_request(letter, body));
+        let call = key.and_then(|key| self.servers.get_mut(&name)?.end_call(key));
+        let request = match (call, key.and_then(|key| self.post.get(key))) {
+            (Some(call), _) => call.request,
+            (_, Some(Sent { content: Content::Request(request), has_arrived: true, .. })) => {
+                request
+            }
+            (_, Some(Sent { content: Content::Request(_), .. })) => {
+                return Err(self
+                    .unmatched("this reply answers a request that no line has received", "recv"));
+            }
+            (_, None) if !body.is_prompt && body.term.and(body.success.as_ref().ok()).is_some() => {
+                return Err(
+                    self.unmatched("this reply answers a request that no line has sent", "send")
+                );
+            }
+            _ => return Ok((Content::Other, Ok(()))),
+        };
+        let success = match (&body.success, request.kind) {
+            (Err(why), RequestKind::Vote | RequestKind::Append) => {
+                return Err(Stop::Unreadable(why.clone()));
+            }
+            // It confirms nothing, and only tells a stale leader of the higher term.
+            _ if body.term > Some(request.term) && body.match_index == Some(0) => false,
+            (success, _) => *success == Ok(true),
+        };
+        let reply = self.summarize(name, &request, body, success);
+        let (server, logs) = self.server_and_logs(name);
+        if !success && request.kind != RequestKind::Snapshot && body.success.is_ok() {
+            server.refusal = Some((line, letter.to, reply));
+        }
+        let judged = match call {
+            _ if request.kind == RequestKind::PreVote => Ok(()),
+            Some(call) if !server.is_down => self.judge_reply(name, &call, &reply, body),
+            _ => {
+                server.leave_open(&request, logs);
+                Ok(())
+            }
+        };
+        Ok((Content::Reply(reply), judged))
+    }
+
+    /// Without ids, a reply answers the last request of its kind that has come from that server.
+    fn unnamed_request(&mut self, letter: &Letter, body: &ReplyBody) -> Option<Digest> {
+        let class =
+            |kind: RequestKind| if kind.is_from_leader() { RequestKind::Append } else { kind };
+        let fits = |call: &Call| {
+            call.request.from == letter.to && body.kind.map(class) == Some(class(call.request.kind))
+        };
+        let server = self.servers.get_mut(&letter.from)?;
+        let (fitting, others) = server.calls.iter().copied().partition(fits);
+        let mut fitting: Vec<Call> = fitting;
+        let last = fitting.pop()?;
+        server.calls = others.into();
+        server.calls.push_back(last);
+        fitting.iter().for_each(|call| server.leave_open(&call.request, &self.logs));
+        if !body.is_prompt && fitting.iter().any(|call| call.key != last.key) {
+            let why = "this reply could answer more than one request; give each request a msg_id, and repeat it in the \
+                       reply as in_reply_to";
+            self.coverage.note_unclear(self.line, why.to_owned());
+        }
+        Some(last.key)
+    }
+
+    fn summarize(
+        &mut self,
+        name: Name,
+        request: &Request,
+        body: &ReplyBody,
+        success: bool,
+    ) -> Reply {
+        let Request { kind, term, line: asked, named, last_index, .. } = *request;
+        // Any number in the reply may tell the leader that the server has more, and the leader may believe what is true.
+        let told = body.hints.map(|hints| hints.1).max(body.match_index);
+        let told = told.map_or(0, |told| self.numbering.index(told).max(told));
+        let (server, logs) = self.server_and_logs(name);
+        let covered = if success && kind == RequestKind::Append { last_index } else { 0 };
+        let is_more = told > covered && kind.is_from_leader();
+        let credit = if is_more {
+            told.min(server.most_of(term, success, logs)).max(covered)
+        } else {
+            covered
+        };
+        let overstates =
+            success && body.match_index.is_some_and(|index| self.numbering.index(index) > credit);
+        Reply { kind, term, asked, named, said: body.term, success, credit, overstates }
+    }
+
+    fn receive(&mut self, letter: &Letter) -> Judged {
+        let key = letter.key();
+        let meant = self.post.receive(key, letter.content());
+        let Some(newest) = meant.last().copied() else {
+            let are_servers =
+                [letter.from, letter.to].iter().all(|name| self.servers.contains_key(name));
+            let is_raft = match &letter.body {
+                Body::Request(_) => true,
+                Body::Reply(reply) => reply.term.is_some() || are_servers,
+                Body::Other => are_servers && letter.id.is_some(),
+            };
+            let what = "this message arrives, but no line has sent it";
+            return if is_raft { Err(self.unmatched(what, "send")) } else { Ok(()) };
+        };
+        self.message = Some(newest);
+        if let Content::Request(request) = newest.content {
+            if meant.iter().any(|sent| !sent.has_arrived && sent.digest != newest.digest) {
+                let why = "two requests in flight have this msg_id; make ids unique across restarts, or repeat the \
+                           whole body in `recv` lines";
+                self.coverage.note_unclear(self.line, why.to_owned());
+            }
+            self.coverage.arrivals += 1;
+            let line = self.line;
+            let (server, logs) = self.server_and_logs(letter.to);
+            server.receive(key, request, line, logs);
+        }
+        // Of several replies to one request, the server may have got the best.
+        let replies = meant.iter().filter_map(|sent| match sent.content {
+            Content::Reply(reply) => Some(reply),
+            _ => None,
+        });
+        let (mut best, mut is_first): (Option<Reply>, _) = (None, true);
+        for reply in replies.rev() {
+            let is_same = |best: &Reply| {
+                best.asked == reply.asked || best.term == reply.term && best.kind == reply.kind
+            };
+            if best.is_none_or(|best| {
+                !is_same(&best) || (reply.success, reply.credit) > (best.success, best.credit)
+            }) {
+                self.reply_arrives(letter.to, letter.from, &reply, std::mem::take(&mut is_first));
+                best = Some(reply);
+            }
+        }
+        Ok(())
+    }
+
+    fn reply_arrives(&mut self, name: Name, from: Name, reply: &Reply, is_newest: bool) {
+        let line = self.line;
+        self.server(name).reach(reply.said.unwrap_or(0), line);
+        match reply.kind {
+            RequestKind::PreVote => return,
+            RequestKind::Vote if reply.success => self.vote_arrives(name, from, reply),
+            RequestKind::Vote => {}
+            _ => self.confirmation_arrives(name, from, reply),
+        }
+        self.coverage.has_replies[usize::from(reply.kind.is_from_leader())] = true;
+        if is_newest {
+            self.watch_backing_off(name, from, reply);
+        }
+    }
+
+    fn unmatched(&self, what: &str, word: &str) -> Stop {
+        let limit = if self.post.has_forgotten() {
+            format!(". Or it is too late: the judge waits for {IN_FLIGHT_MAX} newer messages")
+        } else {
+            String::new()
+        };
+        Stop::Unreadable(format!(
+            "{what}; write a `{word}` line for every message, with the same src, dest and id, from the start of the \
+             run. If each server has a file of its own, use --merge{limit}"
+        ))
+    }
+
+    /// Makes a name a server's.
+    fn admit(&mut self, name: Name) -> Judged {
+        self.server(name);
+        if self.servers.len() as u64 > NODES_MAX {
+            return Err(Stop::Unreadable(format!("a trace may have at most {NODES_MAX} servers")));
+        }
+        Ok(())
+    }
+
+    fn server(&mut self, name: Name) -> &mut Server {
+        self.servers.entry(name).or_default()
+    }
+
+    fn server_and_logs(&mut self, name: Name) -> (&mut Server, &Logs) {
+        (self.servers.entry(name).or_default(), &self.logs)
+    }
+
+    /// Whether a test holds for one of the sets of voters that a server may go by. It gets how many of these voters
+    /// are in the group, and how many there are.
+    fn for_any_voters(&self, name: Name, group: &[Name], test: fn(usize, usize) -> bool) -> bool {
+        let among = |voters: &Vec<Name>| group.iter().filter(|name| voters.contains(name)).count();
+        match &self.servers[&name].configs[..] {
+            [] => {
+                let voters = self.first_voters();
+                test(
+                    group.iter().filter(|name| voters.clone().any(|voter| voter == **name)).count(),
+                    voters.count(),
+                )
+            }
+            configs => configs.iter().any(|voters| test(among(voters), voters.len())),
+        }
+    }
+
+    /// The voters of a server that has no `members` line.
+    fn first_voters(&self) -> impl Iterator<Item = Name> + Clone {
+        self.servers.iter().filter(|(_, server)| !server.has_joined).map(|(name, _)| *name)
+    }
+
+    fn is_majority(&self, name: Name, group: &[Name]) -> bool {
+        self.for_any_voters(name, group, |have, voters| 2 * have > voters)
+    }
+
+    /// `n1 and n2, 2 of 5`: those of a group that a server may count, and of how many.
+    fn tally(&self, name: Name, group: &[Name]) -> String {
+        let all: Vec<_> = self.first_voters().collect();
+        let voters = self.servers[&name].configs.last().unwrap_or(&all);
+        let counted: Vec<_> =
+            voters.iter().copied().filter(|voter| group.contains(voter)).collect();
+        format!("{} of {} servers ({})", counted.len(), voters.len(), self.names.listed(&counted))
+    }
+
+    /// A verdict on the present line. Both texts continue the server's name.
+    fn verdict(&self, name: Name, proved: &str, does: &str) -> Verdict {
+        let who = self.names.of(name);
+        let verdict = Verdict {
+            line: self.line,
+            server: self.names.bare(name).to_owned(),
+            proved: format!("{who} {proved}"),
+            invariant: None,
+            evidence: Vec::new(),
+            causes: Vec::new(),
+        };
+        verdict.citing(self.line, format!("{who} {does}"))
+    }
+
+    /// Counts something that is worth a note; the text is that of the first time.
+    fn note(&mut self, topic: &'static str, is_hint: bool, text: impl FnOnce(&Self) -> String) {
+        match self.notes.get_mut(topic) {
+            Some(note) => note.times += 1,
+            None => drop(
+                self.notes
+                    .insert(topic, Note { line: self.line, text: text(self), times: 1, is_hint }),
+            ),
+        }
+    }
+
+    pub fn notes(&self) -> Vec<Note> {
+        self.notes.values().cloned().chain(self.vote_refused_without_cause()).collect()
+    }
+
+    pub fn totals(&self) -> Totals {
+        let unseen = self.reigns.keys().filter(|term| !self.winners.contains_key(term)).count();
+        Totals {
+            lines: self.line.order,
+            servers: self.servers.len() as u64,
+            requests: self.requests,
+            leaders: (self.winners.len() + unseen) as u64,
+            committed: self.commits.allowed.unsigned_abs(),
+        }
+    }
+}

@@ -1,0 +1,125 @@
+//! Files as one trace. Each keeps its own order, and a message arrives only after it was sent; clocks play no part.
+
+use super::{Cursor, LINE_BYTES_MAX, Reader};
+use crate::judge::recent::Recent;
+use crate::judge::record::{Digest, Line, Names, Record, TraceEvent};
+use std::collections::BTreeMap;
+use std::io::{BufRead, Read};
+
+/// How many records of each file are read ahead, to see whether a message is sent a second time.
+const AHEAD: usize = 1024;
+
+struct File<R> {
+    source: Option<R>,
+    cursor: Cursor,
+    /// Its logical clock: later than all that its records so far depend on.
+    clock: u64,
+}
+
+/// The records of one file, or of one file for each server.
+pub struct Merge<R> {
+    files: Vec<File<R>>,
+    buffer: Vec<u8>,
+    /// When each message was sent, by the logical clock.
+    sent: Recent<u64, 100_000>,
+    /// How often each message is sent in the records that were read ahead.
+    upcoming: BTreeMap<Digest, usize>,
+}
+
+impl<R: BufRead> Merge<R> {
+    pub fn new(sources: impl IntoIterator<Item = R>) -> Self {
+        let file =
+            |(source, at)| File { source: Some(source), cursor: Cursor::of_file(at), clock: 0 };
+        let files = sources.into_iter().zip(0..).map(file).collect();
+        Self { files, buffer: Vec::new(), sent: Recent::default(), upcoming: BTreeMap::new() }
+    }
+
+    /// The lines at which files break off.
+    pub fn torn(&self) -> impl Iterator<Item = Line> {
+        self.files.iter().filter_map(|file| file.cursor.torn)
+    }
+
+    /// `keep` gets the text of every line that has a record.
+    pub fn next(
+        &mut self,
+        reader: &mut Reader,
+        names: &mut Names,
+        keep: &mut impl FnMut(Line, &[u8]),
+    ) -> Option<Record> {
+        let is_merged = self.files.len() > 1;
+        for at in 0..self.files.len() {
+            self.fill(at, if is_merged { AHEAD } else { 1 }, reader, names, keep);
+        }
+        if !is_merged {
+            return self.files.first_mut()?.cursor.records.pop_front();
+        }
+        let turns =
+            self.files.iter().enumerate().filter_map(|(at, file)| Some((self.turn(file)?, at)));
+        let ((_, clock), at) = turns.min()?;
+        let record = self.files[at].cursor.records.pop_front()?;
+        self.files[at].clock = clock + 1;
+        if let TraceEvent::Send(letter) = &record.event {
+            let key = letter.key();
+            self.sent.insert(key, clock + 1);
+            if let Some(count) = self.upcoming.remove(&key).filter(|count| *count > 1) {
+                self.upcoming.insert(key, count - 1);
+            }
+        }
+        Some(record)
+    }
+
+    /// The file with the least turn is next: how much speaks against its next record, and that record's logical time.
+    fn turn(&self, file: &File<R>) -> Option<(u8, u64)> {
+        let TraceEvent::Receive(letter) = &file.cursor.records.front()?.event else {
+            return Some((0, file.clock));
+        };
+        let key = letter.key();
+        Some(match (self.sent.get(key), self.upcoming.contains_key(&key)) {
+            (Some(sent), false) => (0, file.clock.max(*sent)),
+            // It may be the later copy that arrives. A reply's later copy may say more, so replies wait longest.
+            (Some(sent), true) => (1 + u8::from(letter.is_reply), file.clock.max(*sent)),
+            // Nothing sends it: it comes from a client, or the judge will complain.
+            (None, false) => (3, file.clock),
+            (None, true) => (4, file.clock),
+        })
+    }
+
+    fn fill(
+        &mut self,
+        at: usize,
+        wanted: usize,
+        reader: &mut Reader,
+        names: &mut Names,
+        keep: &mut impl FnMut(Line, &[u8]),
+    ) {
+        let is_merged = self.files.len() > 1;
+        let File { source, cursor, .. } = &mut self.files[at];
+        while cursor.records.len() < wanted
+            && let Some(open) = source
+        {
+            let known = cursor.records.len();
+            self.buffer.clear();
+            match open.take(LINE_BYTES_MAX as u64 + 1).read_until(b'\n', &mut self.buffer) {
+                Ok(0) => *source = None,
+                Ok(_) => reader.read(
+                    self.buffer.strip_suffix(b"\n").unwrap_or(&self.buffer),
+                    names,
+                    cursor,
+                ),
+                Err(error) => cursor.fail(cursor.line, format!("cannot be read: {error}")),
+            }
+            if cursor.records.len() > known {
+                keep(cursor.line, &self.buffer);
+            }
+            for record in cursor.records.range(known..) {
+                match &record.event {
+                    TraceEvent::Send(letter) if is_merged => {
+                        *self.upcoming.entry(letter.key()).or_default() += 1
+                    }
+                    TraceEvent::Unreadable(_) => *source = None,
+                    _ => {}
+                }
+            }
+        }
+    }
+}

@@ -1,0 +1,205 @@
+//! The body of a message: which kind it is, and Figure 2's fields. A field that is needed and missing is an error.
+
+use super::Reader;
+use super::fields::{Field, Fields, Scope, TypeWord, plain};
+use super::json::Json;
+use crate::judge::record::{Body, EntryBody, Letter, Name, ReplyBody, RequestBody, RequestKind};
+use crate::text::short;
+
+/// The ends of types that name a reply.
+const REPLY_ENDS: [&str; 7] = ["reply", "response", "resp", "res", "result", "ack", "ok"];
+
+impl Reader {
+    /// `is_sent`: this is the line that must say all about the message. A `recv` line needs only the id.
+    pub(super) fn letter(
+        &mut self,
+        (from, to): (Name, Name),
+        body: &Json<'_>,
+        is_sent: bool,
+    ) -> Result<Letter, String> {
+        let fields = self.vocabulary.fields(Scope::Body, body);
+        let tag = || {
+            let mut objects =
+                body.members().iter().filter(|(_, value)| !value.members().is_empty());
+            objects
+                .find(|(key, _)| self.vocabulary.message_type(key).is_some())
+                .map(|it| it.0.to_string())
+        };
+        let word = fields.get(Field::Type).map(Json::to_string).or_else(tag);
+        let meaning = word.as_deref().and_then(|word| self.vocabulary.message_type(word));
+        let reply_to = fields.get(Field::ReplyTo);
+        let names_reply = || {
+            let word = plain(word.as_deref().unwrap_or_default());
+            REPLY_ENDS.iter().any(|end| word.ends_with(end))
+        };
+        let is_reply = reply_to.is_some() || meaning.is_some() && names_reply();
+        let id = if is_reply { reply_to } else { fields.get(Field::Id) }.map(Json::digest);
+        let body = match meaning {
+            Some(TypeWord::Ignore) => Ok(Body::Other),
+            Some(TypeWord::Raft(kind)) if is_reply => self.reply(Some(kind), &fields, is_sent),
+            None if is_reply => self.reply(None, &fields, is_sent),
+            Some(TypeWord::Raft(kind)) => self.request(kind, &fields).map(Body::Request),
+            None if is_sent => self.unknown_type(word.as_deref(), &fields).map(|()| Body::Other),
+            None if id.is_none() && word.is_none() => {
+                Err(fields.advice("this message", &[Field::Id]))
+            }
+            None => Ok(Body::Other),
+        };
+        let body = if is_sent || id.is_none() { body? } else { body.unwrap_or(Body::Other) };
+        Ok(Letter { from, to, id, is_reply, body })
+    }
+
+    /// A message without a term belongs to clients. One with a term may have changed a vote or a log.
+    fn unknown_type(&mut self, word: Option<&str>, fields: &Fields<'_>) -> Result<(), String> {
+        let has = |field| fields.get(field).is_some();
+        let Some(word) = word else {
+            let is_reply = has(Field::Success) || has(Field::Reject);
+            let missing = if is_reply { Field::ReplyTo } else { Field::Type };
+            return if has(Field::Term) {
+                Err(fields.advice("this message", &[missing]))
+            } else {
+                Ok(())
+            };
+        };
+        let word = short(word.as_bytes());
+        if has(Field::PrevIndex) || has(Field::LastIndex) {
+            let meaning = if has(Field::PrevIndex) { "append" } else { "vote" };
+            return Err(format!(
+                "unknown message type {word}; say whether it is a vote, prevote, append, heartbeat or snapshot, \
+                 as in --field type:{word}={meaning}"
+            ));
+        }
+        if has(Field::Term) {
+            self.skipped += 1;
+            self.unclear(format!(
+                "messages of type {word} have a term and are not understood; name them with --field type:{word}=vote \
+                 (or prevote, append, heartbeat, snapshot), or skip them with --field type:{word}=ignore"
+            ));
+        } else {
+            self.other_type.get_or_insert(word);
+        }
+        Ok(())
+    }
+
+    fn request(&mut self, kind: RequestKind, fields: &Fields<'_>) -> Result<RequestBody, String> {
+        use Field::{Commit, LastIndex, LastTerm, PrevIndex, PrevTerm, Term};
+        let kind = match kind {
+            RequestKind::Vote if fields.get(Field::PreVote).and_then(Json::flag) == Some(true) => {
+                RequestKind::PreVote
+            }
+            RequestKind::Heartbeat if fields.get(PrevIndex).and(fields.get(PrevTerm)).is_some() => {
+                RequestKind::Append
+            }
+            kind => kind,
+        };
+        let (what, needed): (_, &[_]) = match kind {
+            RequestKind::PreVote => ("", &[]),
+            RequestKind::Vote => ("this vote request", &[Term, LastIndex, LastTerm]),
+            RequestKind::Append => ("this append", &[Term, PrevIndex, PrevTerm, Commit]),
+            RequestKind::Heartbeat => ("this heartbeat", &[Term]),
+            RequestKind::Snapshot => ("this snapshot", &[Term]),
+        };
+        let says_nothing = |field: &Field| fields.get(*field).is_none();
+        // Some programs have one type for both, and leave the log out of a heartbeat.
+        if kind == RequestKind::Append
+            && [PrevIndex, PrevTerm, Field::Entries].iter().all(says_nothing)
+            && [PrevIndex, PrevTerm].iter().all(|field| fields.written(*field).is_some())
+        {
+            return self.request(RequestKind::Heartbeat, fields);
+        }
+        fields.require(what, needed)?;
+        if kind == RequestKind::Vote {
+            self.watch_flags(fields, "vote requests", Some(false));
+        }
+        let is_append = kind == RequestKind::Append;
+        let (count, entries) = if is_append { self.entries(fields)? } else { (None, Vec::new()) };
+        Ok(RequestBody {
+            kind,
+            term: fields.number(Term)?.unwrap_or(0),
+            index: fields.number(if is_append { PrevIndex } else { LastIndex })?,
+            index_term: fields.number(if is_append { PrevTerm } else { LastTerm })?,
+            commit: fields.number(Commit)?,
+            count,
+            entries,
+        })
+    }
+
+    fn entries(&mut self, fields: &Fields<'_>) -> Result<(Option<i64>, Vec<EntryBody>), String> {
+        let items = match fields.written(Field::Entries) {
+            None if fields.unknown.iter().any(|unknown| !unknown.value.items().is_empty()) => {
+                return Err(fields.advice("this append", &[Field::Entries]));
+            }
+            None => return Ok((None, Vec::new())),
+            Some(Json::Null) => &[],
+            Some(Json::List(items)) => &items[..],
+            Some(other) => {
+                let count = other.number().filter(|count| *count >= 0);
+                let count = count.ok_or("expected a list or its length as entries")?;
+                return Ok((Some(count), Vec::new()));
+            }
+        };
+        let mut entries = Vec::with_capacity(items.len());
+        for item in items {
+            let fields = self.vocabulary.fields(Scope::Entry, item);
+            entries.push(EntryBody {
+                term: fields.get(Field::Term).and_then(Json::number),
+                index: fields.get(Field::Index).and_then(Json::number),
+                command: fields.written(Field::Command).map(|command| self.command(command)),
+            });
+        }
+        Ok((i64::try_from(items.len()).ok(), entries))
+    }
+
+    fn reply(
+        &mut self,
+        kind: Option<RequestKind>,
+        fields: &Fields<'_>,
+        is_sent: bool,
+    ) -> Result<Body, String> {
+        let term = fields.number(Field::Term)?;
+        let said = fields.get(Field::Success).map(|value| (value, true));
+        let said = said.or(fields.get(Field::Reject).map(|value| (value, false)));
+        if !is_sent && term.is_none() && said.is_none() {
+            return Ok(Body::Other);
+        }
+        let success = match said {
+            Some((value, yes)) => value.flag().map(|flag| flag == yes).ok_or_else(|| {
+                format!(
+                    "expected true or false as success, found {}; name the value that means yes with \
+                     --field NAME:VALUE=success",
+                    short(value.to_string().as_bytes())
+                )
+            }),
+            None => Err(fields.advice("this reply", &[Field::Success])),
+        };
+        if success == Ok(true) {
+            self.watch_flags(fields, "replies that say yes", None);
+        }
+        let positions = [Field::Match, Field::LastIndex, Field::PrevIndex, Field::Commit];
+        let others = fields.unknown.iter().map(|unknown| unknown.value);
+        let others = others.chain(positions.iter().filter_map(|field| fields.get(*field)));
+        let numbers = others.filter_map(Json::number).filter(|number| *number > 0);
+        let hints =
+            numbers.map(|number| (number, number)).reduce(|a, b| (a.0.min(b.0), a.1.max(b.1)));
+        let match_index = fields.get(Field::Match).and_then(Json::number);
+        Ok(Body::Reply(ReplyBody { kind, term, success, match_index, hints, is_prompt: false }))
+    }
+
+    /// An unknown flag that changes may turn a vote into a pre-vote, or a yes into a no. `usual` is the value that
+    /// raises no doubt; without it, the first one seen.
+    fn watch_flags(&mut self, fields: &Fields<'_>, what: &'static str, usual: Option<bool>) {
+        for unknown in &fields.unknown {
+            let Json::Flag(flag) = *unknown.value else { continue };
+            let name = unknown.path();
+            if self.flags.len() < 100
+                && *self.flags.entry((what, name.clone())).or_insert(usual.unwrap_or(flag)) != flag
+            {
+                let meaning = if usual.is_some() { "prevote" } else { "success" };
+                self.unclear(format!(
+                    "{what} have the unknown flag {name}; explain it with --field {name}:true={meaning} or \
+                     --field {name}:false={meaning}, or skip it with --field {name}=ignore"
+                ));
+            }
+        }
+    }
+}

@@ -1,0 +1,270 @@
+//! The reader: lines of any log in, records out. It skips what is not a trace, and says what it cannot understand.
+
+mod etcd;
+pub mod fields;
+pub mod json;
+pub mod merge;
+mod message;
+
+use super::record::{Digest, Line, Name, Names, Record, TraceEvent};
+use crate::text::{short, visible};
+use fields::{EventWord, Field, Fields, Scope, Vocabulary};
+use json::Json;
+use std::borrow::Cow;
+use std::collections::{BTreeMap, BTreeSet, VecDeque};
+
+/// The longest line of a trace, in bytes.
+pub const LINE_BYTES_MAX: usize = 4 << 20;
+
+/// How many braces of a line may turn out not to begin JSON. Each attempt can take the whole line.
+const FALSE_STARTS_MAX: usize = 16;
+/// How many different things that are not understood are named.
+const UNCLEAR_MAX: usize = 8;
+
+/// What the files of one trace have in common.
+#[derive(Debug)]
+pub struct Reader {
+    vocabulary: Vocabulary,
+    /// The trace's names, on loan while a line is read.
+    names: Names,
+    /// The events of the line that is being read.
+    events: Vec<TraceEvent>,
+    ms: Option<i64>,
+    /// Lines that belong to the trace and were not understood.
+    pub skipped: u64,
+    /// A type of message that was taken for a client's.
+    pub other_type: Option<String>,
+    /// The first words of each command, if somebody will show them.
+    pub labels: Option<BTreeMap<Digest, String>>,
+    unclear: BTreeSet<String>,
+    flags: BTreeMap<(&'static str, String), bool>,
+    etcd_voters: BTreeMap<Name, Vec<Name>>,
+}
+
+/// How far one file has been read.
+#[derive(Debug, Default)]
+pub struct Cursor {
+    pub line: Line,
+    /// A line that breaks off. That does no harm if it is the last one of its process.
+    pub torn: Option<Line>,
+    pub records: VecDeque<Record>,
+}
+
+impl Cursor {
+    pub fn of_file(file: u32) -> Self {
+        Self { line: Line { file, ..Line::default() }, ..Self::default() }
+    }
+
+    /// Ends the file at a line that cannot be read.
+    pub fn fail(&mut self, line: Line, why: String) {
+        self.records.push_back(Record { line, ms: None, event: TraceEvent::Unreadable(why) });
+    }
+}
+
+impl Reader {
+    pub fn new(vocabulary: Vocabulary) -> Self {
+        Self {
+            vocabulary,
+            names: Names::default(),
+            events: Vec::new(),
+            ms: None,
+            skipped: 0,
+            other_type: None,
+            labels: None,
+            unclear: BTreeSet::new(),
+            flags: BTreeMap::new(),
+            etcd_voters: BTreeMap::new(),
+        }
+    }
+
+    /// Reads the next line of a file, and queues its records.
+    pub fn read(&mut self, bytes: &[u8], names: &mut Names, cursor: &mut Cursor) {
+        cursor.line.number = cursor.line.number.saturating_add(1);
+        let line = cursor.line;
+        if let Some(why) = refusal(bytes, line) {
+            return cursor.fail(line, why);
+        }
+        let text = str::from_utf8(bytes).map_or_else(|_| String::from_utf8_lossy(bytes), Cow::from);
+        let text = without_colours(&text);
+        std::mem::swap(&mut self.names, names);
+        let read = self.scan(&text, 0);
+        std::mem::swap(&mut self.names, names);
+        if read == Ok(true) && self.events.is_empty() {
+            cursor.torn = cursor.torn.or(Some(line));
+        }
+        for event in self.events.drain(..) {
+            let ends_process = matches!(event, TraceEvent::Start { .. } | TraceEvent::Crash { .. });
+            if let Some(torn) = cursor.torn.take().or((read == Ok(true)).then_some(line))
+                && !ends_process
+            {
+                let why = "this line of the trace is not complete JSON; write each object whole, on one line, \
+                           with a single call";
+                cursor.fail(torn, why.to_owned());
+            }
+            cursor.records.push_back(Record { line, ms: self.ms, event });
+        }
+        if let Err(why) = read {
+            cursor.fail(line, why);
+        }
+    }
+
+    /// Takes every object of a trace in a text. Tells whether the rest looks like a piece of one.
+    fn scan(&mut self, text: &str, depth: usize) -> Result<bool, String> {
+        let (mut rest, mut false_starts, mut is_torn) = (text, 0, false);
+        while let Some(start) = rest.find('{') {
+            rest = &rest[start..];
+            if let Some((object, length)) = Json::leading(rest) {
+                is_torn |= self.take(&object, depth)?;
+                rest = &rest[length..];
+                continue;
+            }
+            if rest.contains("'raft':") {
+                return Err(
+                    "expected JSON, found single quotes; in Python, print json.dumps(line)"
+                        .to_owned(),
+                );
+            }
+            let marks = ["\"raft\":", "\"Raft\":", "\"msg_id\":", "\"in_reply_to\":", "\"nid\":"];
+            is_torn |= marks.iter().any(|mark| rest.contains(mark))
+                || "{\"raft\":".starts_with(rest.trim_end()) && rest.contains('"');
+            false_starts += 1;
+            rest = if false_starts < FALSE_STARTS_MAX { &rest[1..] } else { "" };
+        }
+        Ok(is_torn)
+    }
+
+    /// Takes an object of a trace, or looks for one inside it: loggers wrap their lines in JSON of their own.
+    fn take(&mut self, object: &Json<'_>, depth: usize) -> Result<bool, String> {
+        let fields = self.vocabulary.fields(Scope::Envelope, object);
+        if let Some(word) = fields.get(Field::Event).and_then(Json::text)
+            && !word.contains('{')
+        {
+            self.ms = fields.get(Field::Ms).and_then(|ms| ms.scaled(1.0));
+            return self.event(word, object, &fields).map(|()| false);
+        }
+        if let Some(event) = etcd::event_of(object) {
+            self.ms = object.get("ts").and_then(|seconds| seconds.scaled(1000.0));
+            return self.etcd_event(event).map(|()| false);
+        }
+        let mut is_torn = false;
+        for (_, value) in object.members().iter().filter(|_| depth < 3) {
+            is_torn |= match value {
+                Json::Object(_) => self.take(value, depth + 1)?,
+                Json::Text(text) => self.scan(&without_colours(text), depth + 1)?,
+                _ => false,
+            };
+        }
+        Ok(is_torn)
+    }
+
+    fn event(&mut self, word: &str, object: &Json<'_>, fields: &Fields<'_>) -> Result<(), String> {
+        let Some(meaning) = self.vocabulary.event(word) else {
+            return self.unknown_event(word, fields);
+        };
+        let event = match meaning {
+            EventWord::Ignore => return Ok(()),
+            EventWord::Send | EventWord::Receive => {
+                let is_sent = meaning == EventWord::Send;
+                fields.require("this message", &[Field::Src, Field::Dest])?;
+                let ends = (self.named(fields, Field::Src)?, self.named(fields, Field::Dest)?);
+                let letter =
+                    self.letter(ends, fields.get(Field::Body).unwrap_or(object), is_sent)?;
+                if is_sent { TraceEvent::Send(letter) } else { TraceEvent::Receive(letter) }
+            }
+            EventWord::Start => {
+                let wiped = fields.get(Field::Wiped).and_then(Json::flag) == Some(true);
+                TraceEvent::Start { server: self.named(fields, Field::Node)?, wiped }
+            }
+            EventWord::Crash => TraceEvent::Crash { server: self.named(fields, Field::Node)? },
+            EventWord::Members => {
+                fields.require("this line", &[Field::Members])?;
+                let voters = fields.get(Field::Members).map(Json::items).unwrap_or_default();
+                let voters =
+                    voters.iter().map(|voter| self.name(voter)).collect::<Result<_, _>>()?;
+                TraceEvent::Members { server: self.named(fields, Field::Node)?, voters }
+            }
+            EventWord::Apply => {
+                fields.require("this line", &[Field::Index])?;
+                TraceEvent::Apply {
+                    server: self.named(fields, Field::Node)?,
+                    index: fields.number(Field::Index)?.unwrap_or_default(),
+                    command: fields.written(Field::Command).map(|command| self.command(command)),
+                }
+            }
+        };
+        self.events.push(event);
+        Ok(())
+    }
+
+    /// An ordinary log may have a key `raft` too. It matters only if the line names a server.
+    fn unknown_event(&mut self, word: &str, fields: &Fields<'_>) -> Result<(), String> {
+        let word = short(word.as_bytes());
+        let advice = format!(
+            "unknown event {word}; name it with --field raft:{word}=send (or recv, start, crash, apply, members), or \
+             skip it with --field raft:{word}=ignore"
+        );
+        if fields.get(Field::Src).and(fields.get(Field::Dest)).is_some() {
+            return Err(advice);
+        }
+        if fields.get(Field::Node).is_some() {
+            self.skipped += 1;
+            self.unclear(advice);
+        }
+        Ok(())
+    }
+
+    fn named(&mut self, fields: &Fields<'_>, field: Field) -> Result<Name, String> {
+        fields
+            .get(field)
+            .map_or_else(|| Err(fields.advice("this line", &[field])), |name| self.name(name))
+    }
+
+    fn name(&mut self, name: &Json<'_>) -> Result<Name, String> {
+        let text = || visible(&name.to_string()).chars().take(60).collect();
+        let name = self.names.intern(name.digest(), text);
+        name.ok_or_else(|| "a trace may name at most 65,536 servers and clients".to_owned())
+    }
+
+    fn command(&mut self, command: &Json<'_>) -> Digest {
+        let digest = command.digest();
+        if let Some(labels) = &mut self.labels {
+            labels.entry(digest).or_insert_with(|| command.to_string().chars().take(16).collect());
+        }
+        digest
+    }
+
+    /// Says once that something is not understood.
+    fn unclear(&mut self, what: String) {
+        if self.unclear.len() < UNCLEAR_MAX && self.unclear.insert(what.clone()) {
+            self.events.push(TraceEvent::Unclear(what));
+        }
+    }
+}
+
+/// Why a line is not even looked at.
+fn refusal(bytes: &[u8], line: Line) -> Option<String> {
+    let why = match bytes {
+        _ if bytes.len() > LINE_BYTES_MAX => {
+            "this line is longer than 4 MiB; write the number of entries instead of a long list, and leave out the \
+             data of snapshots"
+        }
+        _ if line.number > 1 => return None,
+        [0xff, 0xfe, ..] | [0xfe, 0xff, ..] | [b'{', 0, ..] | [0, b'{', ..] => {
+            "this file is UTF-16; convert it with `iconv -f UTF-16 -t UTF-8`"
+        }
+        [0x1f, 0x8b, ..] => "this file is compressed; try `gunzip < FILE | granary-tui judge -`",
+        _ => return None,
+    };
+    Some(why.to_owned())
+}
+
+/// The text without the escape sequences that colour it.
+pub fn without_colours(text: &str) -> Cow<'_, str> {
+    if !text.contains('\x1b') {
+        return text.into();
+    }
+    let mut pieces = text.split("\x1b[");
+    let first = pieces.next().unwrap_or_default().to_owned();
+    let ends = |letter: char| ('@'..='~').contains(&letter);
+    pieces.fold(first, |all, piece| all + piece.split_once(ends).map_or("", |it| it.1)).into()
+}

@@ -1,0 +1,209 @@
+//! A record: one line of a trace, whichever way it was spelled. Indexes are still numbered as the trace numbers them.
+
+use crate::hash::hash_of;
+use std::collections::BTreeMap;
+
+/// A term. Other people's programs use -1 and 0 for "none".
+pub type Term = i64;
+/// An index into a log.
+pub type Index = i64;
+/// The hash of a command or an id: equal for values that differ only in how they are written.
+pub type Digest = u64;
+
+/// A line of a trace. Lines are ordered as they were judged, also across merged files.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug, Default)]
+pub struct Line {
+    pub(super) order: u64,
+    /// Which of the merged files, from 0.
+    pub file: u32,
+    /// From 1.
+    pub number: u32,
+}
+
+/// The name of a server or a client, by its place in [`Names`].
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
+pub struct Name(u16);
+
+/// All names of a trace.
+#[derive(Debug, Default)]
+pub struct Names {
+    texts: Vec<String>,
+    by_digest: BTreeMap<Digest, Name>,
+}
+
+impl Names {
+    /// The name with this digest; `None` if it is new and there is no room for another.
+    pub fn intern(&mut self, digest: Digest, text: impl FnOnce() -> String) -> Option<Name> {
+        if let Some(name) = self.by_digest.get(&digest) {
+            return Some(*name);
+        }
+        let name = Name(u16::try_from(self.texts.len()).ok()?);
+        let text = text();
+        // A bare number would read like a term or an index.
+        let is_number = text.bytes().all(|byte| byte.is_ascii_digit());
+        self.texts.push(if is_number { format!("server {text}") } else { text });
+        self.by_digest.insert(digest, name);
+        Some(name)
+    }
+
+    /// The name as a sentence has it: `n3`, `server 3`.
+    pub fn of(&self, name: Name) -> &str {
+        &self.texts[usize::from(name.0)]
+    }
+
+    /// The name as the trace has it.
+    pub fn bare(&self, name: Name) -> &str {
+        self.of(name).trim_start_matches("server ")
+    }
+
+    /// `n1, n2 and n3`, or `servers 1 and 2`.
+    pub fn listed(&self, names: &[Name]) -> String {
+        match names {
+            [] => "no server".to_owned(),
+            [one] => self.of(*one).to_owned(),
+            [first @ .., last] => {
+                let noun = if self.of(*last) == self.bare(*last) { "" } else { "servers " };
+                let first: Vec<_> = first.iter().map(|name| self.bare(*name)).collect();
+                format!("{noun}{} and {}", first.join(", "), self.bare(*last))
+            }
+        }
+    }
+}
+
+#[derive(Clone, Debug)]
+pub struct Record {
+    pub line: Line,
+    /// The writer's clock, in milliseconds. No proof rests on it.
+    #[expect(dead_code, reason = "for the window")]
+    pub ms: Option<i64>,
+    pub event: TraceEvent,
+}
+
+#[derive(Clone, Debug)]
+pub enum TraceEvent {
+    /// A server's process begins. `wiped`: it may have lost what it had promised.
+    Start {
+        server: Name,
+        wiped: bool,
+    },
+    Crash {
+        server: Name,
+    },
+    /// The servers whose votes and copies this one counts from now on.
+    Members {
+        server: Name,
+        voters: Vec<Name>,
+    },
+    Apply {
+        server: Name,
+        index: Index,
+        command: Option<Digest>,
+    },
+    Send(Letter),
+    Receive(Letter),
+    /// Something that was not understood and could make a correct server look wrong.
+    Unclear(String),
+    /// The line cannot be read, so nothing after it can be judged.
+    Unreadable(String),
+}
+
+/// A message with its envelope.
+#[derive(Clone, Debug)]
+pub struct Letter {
+    pub from: Name,
+    pub to: Name,
+    /// The id of the request that this is, or that it replies to.
+    pub id: Option<Digest>,
+    pub is_reply: bool,
+    pub body: Body,
+}
+
+#[derive(Clone, Debug)]
+pub enum Body {
+    Request(RequestBody),
+    Reply(ReplyBody),
+    /// It is no message of Raft, or the line has only its id.
+    Other,
+}
+
+#[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
+pub enum RequestKind {
+    PreVote,
+    Vote,
+    Append,
+    /// A heartbeat that names no entry.
+    Heartbeat,
+    Snapshot,
+}
+
+impl RequestKind {
+    /// Whether only a leader sends it.
+    pub fn is_from_leader(self) -> bool {
+        !matches!(self, Self::PreVote | Self::Vote)
+    }
+}
+
+#[derive(Clone, Debug)]
+pub struct RequestBody {
+    pub kind: RequestKind,
+    pub term: Term,
+    /// The entry that it names: the last one of a candidate or a snapshot, or the one before an append.
+    pub index: Option<Index>,
+    pub index_term: Option<Term>,
+    pub commit: Option<Index>,
+    /// The number of entries; `None` if it has no field for them.
+    pub count: Option<i64>,
+    /// Empty if the trace has only their number.
+    pub entries: Vec<EntryBody>,
+}
+
+#[derive(Clone, Copy, Debug)]
+pub struct EntryBody {
+    pub term: Option<Term>,
+    pub index: Option<Index>,
+    pub command: Option<Digest>,
+}
+
+#[derive(Clone, Debug)]
+pub struct ReplyBody {
+    /// The kind of request that its type names.
+    pub kind: Option<RequestKind>,
+    pub term: Option<Term>,
+    /// Whether it says yes; else what to tell a person if it has to.
+    pub success: Result<bool, String>,
+    pub match_index: Option<Index>,
+    /// The least and the greatest of its other positive numbers, which may be hints about the sender's log.
+    pub hints: Option<(i64, i64)>,
+    /// It answers the last request that reached its sender, as in a program without threads.
+    pub is_prompt: bool,
+}
+
+impl Letter {
+    /// What the message says, as one number; `None` if the line does not say it.
+    pub fn content(&self) -> Option<Digest> {
+        match &self.body {
+            Body::Request(it) => {
+                Some(hash_of((it.kind, it.term, it.index, it.index_term, it.commit, it.count)))
+            }
+            Body::Reply(it) => {
+                Some(hash_of((it.kind, it.term, it.success.as_ref().ok(), it.match_index)))
+            }
+            Body::Other => None,
+        }
+    }
+
+    /// The same for the line that sends a message and the lines that receive it.
+    pub fn key(&self) -> Digest {
+        let id = self.id.or_else(|| self.content()).unwrap_or_default();
+        key(self.from, self.to, self.is_reply, id)
+    }
+
+    /// The key of the request that this reply names.
+    pub fn request_key(&self) -> Option<Digest> {
+        Some(key(self.to, self.from, false, self.id?))
+    }
+}
+
+fn key(from: Name, to: Name, is_reply: bool, id: Digest) -> Digest {
+    hash_of((from, to, is_reply, id))
+}

@@ -1,0 +1,138 @@
+//! What the judge says of a trace: a verdict, a doubt, or that nothing is proved.
+
+use super::causes::Cause;
+use super::record::Line;
+use crate::check::Invariant;
+
+/// All that is known after the last line, or after the first that proves a rule broken.
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub struct Report {
+    pub outcome: Outcome,
+    pub totals: Totals,
+    /// Things that are worth knowing and change no exit code.
+    pub notes: Vec<Note>,
+    /// What the run was last seen doing.
+    pub progress: Progress,
+}
+
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub enum Outcome {
+    /// No line proves a rule broken. That does not make the program correct.
+    NothingProved,
+    Broken(Box<Verdict>),
+    CannotJudge(Doubt),
+}
+
+/// Why a trace cannot be judged, with what would help.
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub struct Doubt {
+    pub line: Option<Line>,
+    pub why: String,
+}
+
+/// A broken rule and its proof.
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub struct Verdict {
+    /// The first line that proves it.
+    pub line: Line,
+    /// The server at fault, as the trace names it.
+    pub server: String,
+    /// What the lines prove, as a sentence without its full stop.
+    pub proved: String,
+    /// The invariant that this violates, if it surely violates one.
+    pub invariant: Option<Invariant>,
+    /// The lines of the proof, in order.
+    pub evidence: Vec<Evidence>,
+    /// The mistakes that would explain it, the likeliest first; never empty. None of them is proved.
+    pub causes: Vec<Cause>,
+}
+
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub struct Evidence {
+    pub line: Line,
+    pub text: String,
+    /// The mistake was most likely made at this line.
+    pub is_suspect: bool,
+}
+
+#[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
+pub struct Totals {
+    /// Lines of the trace, without those of the log around it.
+    pub lines: u64,
+    pub servers: u64,
+    /// Vote requests, appends, heartbeats and snapshots.
+    pub requests: u64,
+    /// Terms that a server has won.
+    pub leaders: u64,
+    /// Entries that a leader could commit by the replies that reached it.
+    pub committed: u64,
+}
+
+/// The first line at which something was seen, and how often it was.
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub struct Note {
+    pub line: Line,
+    pub text: String,
+    pub times: u64,
+    /// It may explain a stall, but runs that pass have it too.
+    pub is_hint: bool,
+}
+
+/// Facts for a run that has stopped committing. They accuse no server.
+#[derive(Clone, PartialEq, Eq, Debug, Default)]
+pub struct Progress {
+    /// The run ends with many requests that lead to no commit.
+    pub has_stalled: bool,
+    /// The last line that shows a new commit.
+    pub since: Option<Line>,
+    /// That commit, and what has followed.
+    pub summary: String,
+    /// The leader at that line, and the latest ones after it.
+    pub leaders: Vec<Evidence>,
+    /// The last no of each server, in the order of their names.
+    pub refusals: Vec<(Option<Line>, String)>,
+}
+
+impl Verdict {
+    /// The line at which the mistake was most likely made.
+    pub fn suspect_line(&self) -> Line {
+        let suspect = self.evidence.iter().find(|evidence| evidence.is_suspect);
+        suspect.map_or(self.line, |evidence| evidence.line)
+    }
+
+    #[must_use]
+    pub(super) fn citing(mut self, line: Line, text: String) -> Self {
+        let at = self.evidence.partition_point(|known| known.line < line);
+        if self.evidence.get(at).is_none_or(|known| known.line != line) {
+            self.evidence.insert(at, Evidence { line, text, is_suspect: false });
+        }
+        self
+    }
+
+    /// Cites a line, and makes it the suspect if there is none yet.
+    #[must_use]
+    pub(super) fn suspecting(self, line: Line, text: String) -> Self {
+        let has_suspect = self.evidence.iter().any(|evidence| evidence.is_suspect);
+        let mut verdict = self.citing(line, text);
+        for evidence in &mut verdict.evidence {
+            evidence.is_suspect |= evidence.line == line && !has_suspect;
+        }
+        verdict
+    }
+
+    /// Adds causes that are less likely than those that it has.
+    #[must_use]
+    pub(super) fn or<C: Into<Cause>>(mut self, causes: impl IntoIterator<Item = C>) -> Self {
+        for cause in causes.into_iter().map(Into::into) {
+            if !self.causes.contains(&cause) {
+                self.causes.push(cause);
+            }
+        }
+        self
+    }
+
+    #[must_use]
+    pub(super) fn violating(self, invariant: Invariant) -> Self {
+        Self { invariant: Some(invariant), ..self }
+    }
+}

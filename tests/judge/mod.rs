@@ -1,0 +1,17 @@
+//! The judge of other people's traces. All traces here are made by Granary's own servers, or line by line.
+
+mod random;
+
+use granary::judge::{Outcome, Report, Verdict, judge};
+
+fn judged(text: &str) -> Report {
+    judge([text.as_bytes()], &[])
+}
+
+fn causes(verdict: &Verdict) -> Vec<&'static str> {
+    verdict.causes.iter().map(|cause| cause.word()).collect()
+}
+
+fn verdict_of(report: Report) -> Option<Verdict> {
+    if let Outcome::Broken(verdict) = report.outcome { Some(*verdict) } else { None }
+}

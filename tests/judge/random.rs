@@ -1,0 +1,179 @@
+//! Random runs as traces: with all rules on no server is accused, and with one rule off that rule is named.
+//!
+//! `JUDGE_SEEDS=0..100000 cargo test --release judge::random::no_run` runs more seeds.
+
+use super::{causes, judged, verdict_of};
+use granary::cluster::{Cluster, Happenings, Plan, Progress};
+use granary::fuzz::{Options, Sought, run_seed};
+use granary::judge::{Outcome, Report, TraceWriter, judge};
+use granary::node::{RULES, RuleName, Rules};
+use rand::rngs::Xoshiro256PlusPlus;
+use rand::{RngExt, SeedableRng};
+use serde_json::Value;
+use std::collections::BTreeMap;
+use std::ops::Range;
+
+fn seeds(usual: Range<u64>) -> Range<u64> {
+    let Ok(range) = std::env::var("JUDGE_SEEDS") else { return usual };
+    let (first, end) = range.split_once("..").expect("JUDGE_SEEDS is a range such as 0..1000");
+    first.parse().expect("a seed is a number")..end.parse().expect("a seed is a number")
+}
+
+pub fn trace_of(seed: u64, rules: Rules) -> Vec<Value> {
+    let ticks = if seed.is_multiple_of(16) { 1000 } else { 250 };
+    let options = Options { rules, ticks: Some(ticks), memory: 1 << 26, ..Options::default() };
+    let outcome = run_seed(seed, &options, &Sought::OneOf(Vec::new()));
+    let mut cluster = Cluster::new(outcome.case.setup);
+    let (mut writer, mut happened, mut lines) =
+        (TraceWriter::default(), Happenings::default(), Vec::new());
+    for action in &outcome.ending.done {
+        let mut plan = Plan::new(action, &cluster).expect("it was possible before");
+        let mut progress = Ok(Progress::More);
+        while progress == Ok(Progress::More) && lines.len() < 30_000 {
+            progress = plan.advance(&mut cluster, &mut happened);
+            lines.extend(writer.lines(&happened.events, cluster.view()));
+            happened.clear();
+        }
+        if lines.len() >= 30_000 {
+            break;
+        }
+    }
+    lines
+}
+
+/// The server that writes a line.
+fn author(line: &Value) -> &str {
+    let key = match line["raft"].as_str() {
+        Some("send") => "src",
+        Some("recv") => "dest",
+        _ => "node",
+    };
+    line[key].as_str().expect("every line has a server")
+}
+
+/// The same for all lines about one message, and about other replies to its request.
+fn message(line: &Value) -> (Option<u64>, Option<u64>) {
+    (line["body"]["msg_id"].as_u64(), line["body"]["in_reply_to"].as_u64())
+}
+
+/// The lines as threads would write them: `recv` some time before the step, `send` and `apply` some time after it.
+fn with_threads<'a>(lines: &'a [Value], skew: u64, rng: &mut Xoshiro256PlusPlus) -> Vec<&'a Value> {
+    // Between two lines there is room for those that move there.
+    let place = |at: usize| at as u64 * 8;
+    let mut places: Vec<u64> = (0..lines.len()).map(place).collect();
+    let (mut next_start, mut next_arrival) = (BTreeMap::new(), BTreeMap::new());
+    for (at, line) in lines.iter().enumerate().rev() {
+        let later = place(at) + rng.random_range(0..=skew * 8);
+        match line["raft"].as_str() {
+            Some("start") => _ = next_start.insert(author(line), place(at)),
+            Some("recv") => _ = next_arrival.insert(message(line), place(at)),
+            Some("apply") => places[at] = later,
+            Some("send") => {
+                let limits = [next_start.get(author(line)), next_arrival.get(&message(line))];
+                places[at] =
+                    limits.into_iter().flatten().fold(later, |place, limit| place.min(limit - 2));
+            }
+            _ => {}
+        }
+    }
+    let (mut started, mut sent) = (BTreeMap::new(), BTreeMap::new());
+    for (at, line) in lines.iter().enumerate() {
+        match line["raft"].as_str() {
+            Some("start") => _ = started.insert(author(line), place(at)),
+            Some("send") => {
+                _ = sent
+                    .entry(message(line))
+                    .and_modify(|it| *it = places[at].max(*it))
+                    .or_insert(places[at])
+            }
+            Some("recv") => {
+                let earlier = place(at).saturating_sub(rng.random_range(0..=skew * 8));
+                let limits = [started.get(author(line)), sent.get(&message(line))];
+                places[at] =
+                    limits.into_iter().flatten().fold(earlier, |place, limit| place.max(limit + 1));
+            }
+            _ => {}
+        }
+    }
+    let mut order: Vec<_> = (0..lines.len()).collect();
+    order.sort_by_key(|at| places[*at]);
+    order.into_iter().map(|at| &lines[at]).collect()
+}
+
+pub fn text<'a>(lines: impl IntoIterator<Item = &'a Value>) -> String {
+    let mut bytes = Vec::new();
+    for line in lines {
+        serde_json::to_writer(&mut bytes, line).expect("a line is JSON");
+        bytes.push(b'\n');
+    }
+    String::from_utf8(bytes).expect("JSON is text")
+}
+
+fn merged(lines: &[&Value]) -> Report {
+    let mut files: BTreeMap<_, Vec<_>> = BTreeMap::new();
+    for line in lines {
+        files.entry(author(line)).or_default().push(*line);
+    }
+    let files: Vec<_> = files.into_values().map(text).collect();
+    judge(files.iter().map(String::as_bytes), &[])
+}
+
+#[test]
+fn no_run_is_accused_however_threads_move_its_lines() {
+    let (mut wrong, mut total, mut passed) = (Vec::new(), 0, 0);
+    let seeds = seeds(0..60);
+    for seed in seeds.clone() {
+        let lines = trace_of(seed, Rules::ALL);
+        let mut rng = Xoshiro256PlusPlus::seed_from_u64(seed);
+        let moved = with_threads(&lines, [0, 3, 10, 40, 400][rng.random_range(0..5)], &mut rng);
+        let text = text(moved.iter().copied());
+        let reports =
+            [judged(&text)].into_iter().chain(seed.is_multiple_of(4).then(|| merged(&moved)));
+        for (way, report) in reports.enumerate() {
+            total += report.totals.lines;
+            match report.outcome {
+                Outcome::NothingProved => passed += u64::from(way == 0),
+                // A single server sends nothing, and some networks lose everything.
+                Outcome::CannotJudge(doubt) if doubt.line.is_none() => {}
+                outcome => {
+                    let file = format!("{}/judge-{seed}.jsonl", env!("CARGO_TARGET_TMPDIR"));
+                    std::fs::write(&file, &text).expect("the trace can be kept");
+                    wrong.push(format!("{file}, way {way}: {outcome:?}"));
+                }
+            }
+        }
+    }
+    println!("{seeds:?}: {total} lines, {passed} runs with nothing proved");
+    assert!(wrong.is_empty(), "{}", wrong.join("\n"));
+    assert!(passed * 4 > (seeds.end - seeds.start) * 3, "only {passed} runs were judged");
+}
+
+/// The seeds in which a run without the rule is accused, and those of them in which the rule is not named.
+fn accusations(rule: RuleName, seeds: Range<u64>) -> (usize, Vec<String>) {
+    let verdicts = seeds.filter_map(|seed| {
+        let lines = trace_of(seed, Rules::ALL.with(rule, false));
+        let mut rng = Xoshiro256PlusPlus::seed_from_u64(seed);
+        let moved = with_threads(&lines, [0, 3, 30][rng.random_range(0..3)], &mut rng);
+        Some((seed, verdict_of(judged(&text(moved)))?))
+    });
+    let verdicts: Vec<_> = verdicts.collect();
+    let misnamed =
+        verdicts.iter().filter(|(_, verdict)| !causes(verdict).contains(&rule.row().word));
+    let misnamed = misnamed.map(|(seed, verdict)| {
+        format!("{rule}, seed {seed}: {}: {:?}", verdict.proved, causes(verdict))
+    });
+    (verdicts.len(), misnamed.collect())
+}
+
+#[test]
+fn a_verdict_names_the_rule_that_is_off() {
+    let (mut accused, mut wrong) = (0, Vec::new());
+    for (rule, first) in RULES.iter().zip((0..).step_by(2)) {
+        let (count, misnamed) = accusations(rule.name, seeds(first..first + 2));
+        println!("{}: {count} verdicts, {} without it", rule.word, misnamed.len());
+        accused += count;
+        wrong.extend(misnamed);
+    }
+    assert!(wrong.is_empty(), "{}", wrong.join("\n"));
+    assert!(accused >= 10, "only {accused} runs were accused");
+}
