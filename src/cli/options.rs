@@ -10,7 +10,8 @@ use super::pages::HELP_COLUMNS;
 use super::topics::TOPICS;
 use super::{FINE, WRONG_USE, fuzz_help, keys, schema};
 use clap::{
-    Args, Command, CommandFactory, FromArgMatches, Parser, Subcommand, ValueHint, value_parser,
+    Arg, ArgAction, Args, Command, CommandFactory, FromArgMatches, Parser, Subcommand, ValueHint,
+    value_parser,
 };
 use clap_complete::Shell;
 use granary::follow::cluster_file::TICK_MS;
@@ -115,7 +116,7 @@ pub enum Verb {
     Man,
     /// Print a page of the manual, or the help on a command
     Help {
-        /// A page (learn, window, testing, search, servers, commands, inside, language), or a command such as `run`
+        /// A page (learn, window, testing, search, your-raft, servers, commands, inside, language), or a command such as `run`
         topic: Option<String>,
     },
 }
@@ -480,10 +481,14 @@ impl RulesOff {
 pub fn command() -> Command {
     let examples = EXAMPLES.iter().map(|(line, about)| format!("  {line:40}{about}"));
     let examples = examples.collect::<Vec<_>>().join("\n");
-    let topics = format!("Topics: {} language", TOPICS.map(|(name, _)| name).join(" "));
+    let topics = TOPICS.map(|(name, _)| name).join(", ");
+    let version = Arg::new("version").short('V').long("version").action(ArgAction::Version);
+    let about_help = format!("Print help on a command, or on: {topics}, language");
     Words::command()
-        .after_long_help(format!("{topics}\n\nExamples:\n{examples}\n\n{}", keys::list()))
-        .after_help(topics)
+        .after_long_help(format!("Examples:\n{examples}\n\n{}", keys::list()))
+        .disable_version_flag(true)
+        .arg(version.help("Print version").hide_short_help(true))
+        .mut_subcommand("help", |help| help.about(about_help))
         .mut_subcommand("run", |run| run.after_long_help(schema::page()))
         .mut_subcommand("wal", |wal| wal.after_long_help(schema::wal_page()))
         .mut_subcommand("find", |find| find.after_long_help(schema::find_page()))

@@ -15,8 +15,17 @@ macro_rules! topics {
     };
 }
 
-pub const TOPICS: [(&str, &str); 8] =
-    topics!["learn", "window", "testing", "search", "servers", "commands", "inside", "upgrading"];
+pub const TOPICS: [(&str, &str); 9] = topics![
+    "learn",
+    "window",
+    "testing",
+    "search",
+    "your-raft",
+    "servers",
+    "commands",
+    "inside",
+    "upgrading"
+];
 
 /// How far code and the text beside an item stand in.
 const INDENT: &str = "    ";

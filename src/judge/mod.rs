@@ -113,7 +113,7 @@ impl Judge {
         }
         match self.facts.take(line, &record.event) {
             Err(Stop::Unreadable(why)) => {
-                self.ending = Some(Outcome::CannotJudge(Doubt { line: Some(line), why }))
+                self.ending = Some(Outcome::CannotJudge(Doubt { line: Some(line), why }));
             }
             // Whatever follows a broken rule would rest on it.
             Err(Stop::Broken(verdict, gaps)) => drop(self.pending.get_or_insert((verdict, gaps))),

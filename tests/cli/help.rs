@@ -11,8 +11,19 @@ use granary::tui::keymap::BINDINGS;
 const COLUMNS_MAX: usize = 80;
 const SCREEN_LINES: usize = 24;
 
-const VERBS: [&str; 10] =
-    ["run", "wal", "find", "fuzz", "serve", "lessons", "grade", "plays", "completions", "man"];
+const VERBS: [&str; 11] = [
+    "run",
+    "wal",
+    "find",
+    "fuzz",
+    "serve",
+    "judge",
+    "lessons",
+    "grade",
+    "plays",
+    "completions",
+    "man",
+];
 
 fn assert_fits(text: &str) {
     for line in text.lines() {

@@ -11,7 +11,7 @@ mod lessons;
 mod moments;
 mod pictures;
 mod printing;
-mod readme;
+pub mod readme;
 mod refusals;
 mod wal;
 mod words;

@@ -29,7 +29,7 @@ fn code_in(file: &str, name: &str) -> String {
 }
 
 /// A block of a manual's page is as expected, or becomes so with `GOLDEN=write`.
-fn assert_block(page: &str, name: &str, expected: &str) {
+pub fn assert_block(page: &str, name: &str, expected: &str) {
     // Tests of one page may run at the same time, and each writes the whole file.
     static WRITING: Mutex<()> = Mutex::new(());
     let _alone = WRITING.lock();
@@ -93,6 +93,7 @@ fn the_command_line_is_that_of_the_help() {
         &["find", "-h"],
         &["fuzz", "-h"],
         &["serve", "-h"],
+        &["judge", "-h"],
     ];
     let pages = pages.map(|words| run(words).out);
     let blocks = pages.map(|page| format!("```text\n{page}```\n"));

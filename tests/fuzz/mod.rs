@@ -19,6 +19,7 @@ mod actions;
 mod engine;
 mod keys;
 mod play;
+mod trace;
 mod wal;
 mod wire;
 

@@ -1,6 +1,12 @@
 //! The judge of other people's traces. All traces here are made by Granary's own servers, or line by line.
 
+mod command;
+mod legal;
+mod mistakes;
+mod plays;
 mod random;
+mod reading;
+pub mod script;
 
 use granary::judge::{Outcome, Report, Verdict, judge};
 
@@ -14,4 +20,13 @@ fn causes(verdict: &Verdict) -> Vec<&'static str> {
 
 fn verdict_of(report: Report) -> Option<Verdict> {
     if let Outcome::Broken(verdict) = report.outcome { Some(*verdict) } else { None }
+}
+
+/// Why a trace cannot be judged.
+#[track_caller]
+fn doubt(text: &str) -> String {
+    match judged(text).outcome {
+        Outcome::CannotJudge(doubt) => doubt.why,
+        outcome => panic!("{outcome:?}"),
+    }
 }

@@ -42,7 +42,7 @@ pub fn trace_of(seed: u64, rules: Rules) -> Vec<Value> {
 }
 
 /// The server that writes a line.
-fn author(line: &Value) -> &str {
+pub fn author(line: &Value) -> &str {
     let key = match line["raft"].as_str() {
         Some("send") => "src",
         Some("recv") => "dest",

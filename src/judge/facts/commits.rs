@@ -131,15 +131,13 @@ impl Facts {
         let (holders, written) = (self.holders(term, index), self.numbering.written(index));
         let entry = self.logs.entry(Position::of_leader(term), index).unwrap_or_default();
         let is_old = self.is_majority(name, &holders);
-        let proved = match is_old {
-            true => format!(
+        let proved = if is_old {
+            format!(
                 "commits {} by counting its copies, before an entry from its own term {term} is on a majority",
                 self.numbering.entry(entry)
-            ),
-            false => format!(
-                "commits #{written}, but knows it to be on only {}",
-                self.tally(name, &holders)
-            ),
+            )
+        } else {
+            format!("commits #{written}, but knows it to be on only {}", self.tally(name, &holders))
         };
         let mut verdict = self.verdict(name, &proved, does).violating(Invariant::CommitQuorum);
         verdict = if is_old { verdict.or([Rule::CommitOwnTermOnly]) } else { verdict };
@@ -253,34 +251,47 @@ impl Facts {
             }
             return Ok(());
         }
-        let sends = |entry| format!("{} is sent for the first time", self.numbering.entry(entry));
         let verdict = match right.zip(own).filter(|_| is_stale) {
-            Some(((right, (_, right_line)), (own, own_line))) => {
-                let (applied, committed) = (self.numbering.entry(own), self.numbering.entry(right));
-                self.verdict(
-                    name,
-                    &format!("applies {applied}, but the committed entry is {committed}"),
-                    &format!("applies the command of {applied}"),
-                )
-                .citing(own_line, sends(own))
-                .citing(right_line, sends(right))
-                .or([Rule::CommitWithinMatch, Rule::ConflictReplaced])
-            }
-            None => {
-                let other = self.names.of(first.1);
-                let differs =
-                    |log, right| self.logs.entry(log, index).is_some_and(|own| own != right);
-                let may_have_stale = entry.is_some_and(|right| {
-                    !is_right && self.servers[&name].ceiling.iter().any(|log| differs(*log, right))
-                });
-                let proved = format!("applies a different command as #{written} than {other} did");
-                self.verdict(name, &proved, &format!("applies a different command as #{written}"))
-                    .violating(Invariant::StateMachineSafety)
-                    .or(may_have_stale.then_some(Rule::CommitWithinMatch))
-                    .or([Invariant::StateMachineSafety])
-            }
+            Some(((right, (_, line)), own)) => self.applies_stale_entry(name, own, (right, line)),
+            None => self.applies_other_command(name, written, first.1, entry.filter(|_| !is_right)),
         };
         Err(self.or_wrong_command(verdict, written, first, command).into())
+    }
+
+    /// Each entry comes with the first line that sent it.
+    fn applies_stale_entry(
+        &self,
+        name: Name,
+        own: (Position, Line),
+        right: (Position, Line),
+    ) -> Verdict {
+        let (applied, committed) = (self.numbering.entry(own.0), self.numbering.entry(right.0));
+        let proved = format!("applies {applied}, but the committed entry is {committed}");
+        self.verdict(name, &proved, &format!("applies the command of {applied}"))
+            .citing(own.1, format!("{applied} is sent for the first time"))
+            .citing(right.1, format!("{committed} is sent for the first time"))
+            .or([Rule::CommitWithinMatch, Rule::ConflictReplaced])
+    }
+
+    /// `committed`: the entry that the server should have applied, if that is known.
+    fn applies_other_command(
+        &self,
+        name: Name,
+        written: Index,
+        other: Name,
+        committed: Option<Position>,
+    ) -> Verdict {
+        let ceiling = &self.servers[&name].ceiling;
+        let differs = |log, right: Position| {
+            self.logs.entry(log, right.index).is_some_and(|own| own != right)
+        };
+        let may_have_stale =
+            committed.is_some_and(|right| ceiling.iter().any(|log| differs(*log, right)));
+        let does = format!("applies a different command as #{written}");
+        self.verdict(name, &format!("{does} than {} did", self.names.of(other)), &does)
+            .violating(Invariant::StateMachineSafety)
+            .or(may_have_stale.then_some(Rule::CommitWithinMatch))
+            .or([Invariant::StateMachineSafety])
     }
 
     fn or_wrong_command(
@@ -290,11 +301,10 @@ impl Facts {
         first: (Digest, Name, Line),
         command: Digest,
     ) -> Verdict {
-        let verdict = match first.0 == command {
-            true => verdict,
-            false => {
-                verdict.citing(first.2, format!("{} applies #{written}", self.names.of(first.1)))
-            }
+        let verdict = if first.0 == command {
+            verdict
+        } else {
+            verdict.citing(first.2, format!("{} applies #{written}", self.names.of(first.1)))
         };
         // A mistake that loses a committed entry is caught earlier, unless the trace cannot show it.
         let unseen = [

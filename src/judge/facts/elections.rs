@@ -101,7 +101,7 @@ impl Facts {
         let sees_all =
             !self.coverage.has_members && self.servers.values().all(|it| it.start.is_some());
         let is_later = self.winners.first_key_value().is_some_and(|(first, _)| *first < entry.term);
-        let is_new = server.heard == 0 && server.campaigns.get(&entry.term).is_some();
+        let is_new = server.heard == 0 && server.campaigns.contains_key(&entry.term);
         sees_all && (is_later || is_new) && !self.winners.contains_key(&entry.term)
     }
 
@@ -135,9 +135,12 @@ impl Facts {
 
     fn second_vote(&self, name: Name, term: Term, first: Vote, candidate: Name) -> Verdict {
         let (server, who) = (&self.servers[&name], self.names.of(name));
-        let votes = |candidate| match candidate == name {
-            true => format!("asks for votes in term {term}, and so votes for itself"),
-            false => format!("votes for {} in term {term}", self.names.of(candidate)),
+        let votes = |candidate| {
+            if candidate == name {
+                format!("asks for votes in term {term}, and so votes for itself")
+            } else {
+                format!("votes for {} in term {term}", self.names.of(candidate))
+            }
         };
         let mut verdict = self
             .verdict(name, &format!("votes for two candidates in term {term}"), &votes(candidate))

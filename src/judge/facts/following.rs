@@ -52,12 +52,13 @@ impl Facts {
             (false, None) => return Ok(()),
         };
         let who = self.names.of(name);
-        let proved = match obeys_stale {
-            true => format!("obeys a request of term {term} after it was in term {}", before.term),
-            false => format!(
+        let proved = if obeys_stale {
+            format!("obeys a request of term {term} after it was in term {}", before.term)
+        } else {
+            format!(
                 "is in a lower term after a restart than before it, when it was in term {}",
                 before.term
-            ),
+            )
         };
         let mut verdict = self
             .verdict(name, &proved, &does)
@@ -67,11 +68,12 @@ impl Facts {
                 .suspecting(restart, format!("{who} restarts"))
                 .or([Rule::TermSurvivesCrash]);
         }
-        Err(match obeys_stale {
-            true => verdict
+        Err(if obeys_stale {
+            verdict
                 .citing(call.line, format!("the request of term {term} reaches {who}"))
-                .or([Rule::StaleTermRefused]),
-            false => verdict.violating(Invariant::TermMonotonic),
+                .or([Rule::StaleTermRefused])
+        } else {
+            verdict.violating(Invariant::TermMonotonic)
         }
         .into())
     }

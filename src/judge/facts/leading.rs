@@ -82,7 +82,7 @@ impl Facts {
         }
         match self.servers[&name].campaigns.get(&term).filter(|campaign| campaign.has_won) {
             Some(campaign) if self.logs.base(term) != Some(campaign.last) => {
-                self.set_base(term, campaign.last)
+                self.set_base(term, campaign.last);
             }
             Some(_) => {}
             None => self.logs.forget_base(term),

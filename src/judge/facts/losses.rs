@@ -107,9 +107,10 @@ impl Facts {
             .max_by_key(|log| (log.term, log.index))
             .copied()
             .unwrap_or_default();
-        let most = match best.is_endless() {
-            true => format!("the log with which it led term {}", best.term),
-            false => self.numbering.log(best),
+        let most = if best.is_endless() {
+            format!("the log with which it led term {}", best.term)
+        } else {
+            self.numbering.log(best)
         };
         match server.start {
             _ if server.followed.term > 0 => verdict.citing(

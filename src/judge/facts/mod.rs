@@ -237,7 +237,9 @@ impl Facts {
         let last = fitting.pop()?;
         server.calls = others.into();
         server.calls.push_back(last);
-        fitting.iter().for_each(|call| server.leave_open(&call.request, &self.logs));
+        for call in &fitting {
+            server.leave_open(&call.request, &self.logs);
+        }
         if !body.is_prompt && fitting.iter().any(|call| call.key != last.key) {
             let why = "this reply could answer more than one request; give each request a msg_id, and repeat it in the \
                        reply as in_reply_to";

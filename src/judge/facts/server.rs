@@ -83,6 +83,7 @@ pub struct Campaign {
 }
 
 #[derive(Debug, Default)]
+#[expect(clippy::struct_excessive_bools, reason = "each is a fact of its own")]
 pub struct Server {
     /// The latest `start` line, and whether the server had run before it.
     pub start: Option<(Line, bool)>,

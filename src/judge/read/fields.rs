@@ -269,13 +269,18 @@ impl Vocabulary {
                 || find(Key::ROOT.and(name)).map(|(key, rank, field)| (key, rank + 100, field));
             match find(key).or_else(|| is_wrapped.then(inner).flatten()) {
                 Some((key, rank, field)) if holds(field, value) => {
-                    let slot = &mut fields.known[field as usize];
-                    if slot.is_none_or(|(best, _)| rank < best) {
-                        *slot = Some((rank, self.as_taught(key, value)));
-                    }
+                    let found = (rank, self.as_taught(key, value), Unknown { parent, name, value });
+                    // Of two fields with one meaning, the other must mean something else.
+                    let other = match &mut fields.known[field as usize] {
+                        Some(best) if best.0 <= rank => Some(found),
+                        slot => slot.replace(found),
+                    };
+                    fields
+                        .unknown
+                        .extend(other.map(|other| other.2).filter(|_| field != Field::Ignore));
                 }
                 _ if value.members().is_empty() => {
-                    fields.unknown.push(Unknown { parent, name, value })
+                    fields.unknown.push(Unknown { parent, name, value });
                 }
                 _ => self.gather(scope, value, (name, key), fields),
             }
@@ -332,14 +337,15 @@ impl Unknown<'_> {
 /// The fields of one object, by their meanings.
 #[derive(Debug)]
 pub struct Fields<'j> {
-    known: [Option<(u8, &'j Json<'j>)>; FIELDS.len()],
+    /// For each meaning: the rank of its spelling, its value, and the field as it is written.
+    known: [Option<(u8, &'j Json<'j>, Unknown<'j>)>; FIELDS.len()],
     pub unknown: Vec<Unknown<'j>>,
 }
 
 impl<'j> Fields<'j> {
     /// The field's value, even if that is `null`.
     pub fn written(&self, field: Field) -> Option<&'j Json<'j>> {
-        self.known[field as usize].map(|(_, value)| value)
+        self.known[field as usize].map(|found| found.1)
     }
 
     pub fn get(&self, field: Field) -> Option<&'j Json<'j>> {
@@ -374,8 +380,11 @@ impl<'j> Fields<'j> {
         let mut left = self.unknown.clone();
         let options = missing.iter().map(|field| {
             let likeliest = (0..left.len()).rev().max_by_key(|at| likeness(&left[*at], *field));
-            let unknown =
-                likeliest.filter(|at| likeness(&left[*at], *field) > 0).map(|at| left.remove(at));
+            // A name that has nothing in common with the field is offered only if there is no other.
+            let least = usize::from(self.unknown.len() > 1);
+            let unknown = likeliest
+                .filter(|at| likeness(&left[*at], *field) > least)
+                .map(|at| left.remove(at));
             let name = unknown.map_or("NAME".to_owned(), |unknown| unknown.path());
             let is_code = unknown.is_some_and(|it| !matches!(it.value, Json::Flag(_)));
             let value = if *field == Field::Success && is_code { ":VALUE" } else { "" };

@@ -114,7 +114,7 @@ impl<R: BufRead> Merge<R> {
             for record in cursor.records.range(known..) {
                 match &record.event {
                     TraceEvent::Send(letter) if is_merged => {
-                        *self.upcoming.entry(letter.key()).or_default() += 1
+                        *self.upcoming.entry(letter.key()).or_default() += 1;
                     }
                     TraceEvent::Unreadable(_) => *source = None,
                     _ => {}

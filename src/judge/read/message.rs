@@ -35,7 +35,6 @@ impl Reader {
         let is_reply = reply_to.is_some() || meaning.is_some() && names_reply();
         let id = if is_reply { reply_to } else { fields.get(Field::Id) }.map(Json::digest);
         let body = match meaning {
-            Some(TypeWord::Ignore) => Ok(Body::Other),
             Some(TypeWord::Raft(kind)) if is_reply => self.reply(Some(kind), &fields, is_sent),
             None if is_reply => self.reply(None, &fields, is_sent),
             Some(TypeWord::Raft(kind)) => self.request(kind, &fields).map(Body::Request),
@@ -43,7 +42,7 @@ impl Reader {
             None if id.is_none() && word.is_none() => {
                 Err(fields.advice("this message", &[Field::Id]))
             }
-            None => Ok(Body::Other),
+            Some(TypeWord::Ignore) | None => Ok(Body::Other),
         };
         let body = if is_sent || id.is_none() { body? } else { body.unwrap_or(Body::Other) };
         Ok(Letter { from, to, id, is_reply, body })

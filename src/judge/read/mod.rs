@@ -124,9 +124,8 @@ impl Reader {
                         .to_owned(),
                 );
             }
-            let marks = ["\"raft\":", "\"Raft\":", "\"msg_id\":", "\"in_reply_to\":", "\"nid\":"];
-            is_torn |= marks.iter().any(|mark| rest.contains(mark))
-                || "{\"raft\":".starts_with(rest.trim_end()) && rest.contains('"');
+            is_torn |=
+                is_piece_of_trace(&rest[..rest[1..].find('{').map_or(rest.len(), |next| next + 1)]);
             false_starts += 1;
             rest = if false_starts < FALSE_STARTS_MAX { &rest[1..] } else { "" };
         }
@@ -239,6 +238,14 @@ impl Reader {
             self.events.push(TraceEvent::Unclear(what));
         }
     }
+}
+
+/// Whether the text from a brace that begins no JSON to the next brace was part of a line of a trace.
+fn is_piece_of_trace(piece: &str) -> bool {
+    let marks = ["\"raft\":", "\"Raft\":", "\"msg_id\":", "\"in_reply_to\":", "\"nid\":"];
+    let piece = piece.trim_end();
+    let is_beginning = piece.len() > 1 && "{\"raft\":".starts_with(piece);
+    is_beginning || piece.ends_with("\"body\":") || marks.iter().any(|mark| piece.contains(mark))
 }
 
 /// Why a line is not even looked at.

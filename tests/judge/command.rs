@@ -1,0 +1,92 @@
+//! `granary-tui judge`: what it prints, and its exit codes.
+
+use super::mistakes::truncating;
+use super::script::Script;
+use crate::cli::{Folder, program, run, run_command, run_with};
+use serde_json::Value;
+
+fn traces() -> Folder {
+    let (bad, good, stalled) =
+        (truncating().text(), Script::healthy().text(), super::reading::stalled().text());
+    Folder::with(&[
+        ("run.log", bad.as_bytes()),
+        (
+            "longer.log",
+            format!("started\n{{\"raft\":\"start\",\"node\":\"n1\"}}\n{bad}").as_bytes(),
+        ),
+        ("good.log", good.as_bytes()),
+        ("stalled.log", stalled.as_bytes()),
+        ("empty.log", b""),
+    ])
+}
+
+fn judge_in(folder: &Folder, words: &[&str]) -> (i32, String) {
+    let ran = run_command(program(&[&["judge"], words].concat()).current_dir(folder.path("")), b"");
+    (ran.code, ran.out)
+}
+
+#[test]
+fn the_reports_are_those_in_the_manual() {
+    let folder = traces();
+    for (file, expected) in [("run.log", 1), ("stalled.log", 0)] {
+        let (code, out) = judge_in(&folder, &[file]);
+        assert_eq!(code, expected);
+        crate::cli::readme::assert_block(
+            "your-raft",
+            file,
+            &format!("```text\n$ granary-tui judge {file}\n{out}```\n"),
+        );
+    }
+}
+
+#[test]
+fn of_many_files_each_cause_is_shown_once_with_its_shortest_proof() {
+    let (code, out) = judge_in(&traces(), &["longer.log", "good.log", "run.log"]);
+    assert_eq!((code, out.matches("Proved").count()), (1, 1));
+    assert!(
+        out.contains("\nrun.log:19: ") && out.contains("Same likely cause: longer.log:21"),
+        "{out}"
+    );
+    assert!(
+        out.ends_with("3 traces: 2 with a broken rule, 1 with none proved, 0 not judged\n"),
+        "{out}"
+    );
+}
+
+#[test]
+fn a_trace_that_cannot_be_judged_gives_exit_code_2() {
+    for file in ["empty.log", "missing.log", "."] {
+        let (code, out) = judge_in(&traces(), &["good.log", file]);
+        assert!(code == 2 && out.contains(&format!("{file}: cannot be judged: ")), "{out}");
+    }
+    assert!(run(&["judge", "--field", "x=nonsense", "-"]).err.contains("prev_index"));
+}
+
+#[test]
+fn json_has_one_line_for_each_trace() {
+    let (_, out) = judge_in(&traces(), &["--json", "run.log", "stalled.log", "empty.log"]);
+    let lines: Vec<Value> =
+        out.lines().map(|line| serde_json::from_str(line).expect("it is JSON")).collect();
+    let verdicts: Vec<_> = lines.iter().map(|line| &line["verdict"]).collect();
+    assert_eq!(verdicts, ["broken", "nothing-proved", "cannot-judge"]);
+    assert!(
+        lines[0]["rule"] == "truncate-only-on-conflict"
+            && lines[0]["evidence"][1]["suspect"] == true
+    );
+    assert!(lines[1]["progress"]["stalled"] == true && lines[1]["progress"]["line"] == 13);
+}
+
+#[test]
+fn a_play_can_be_piped_into_the_judge() {
+    for (play, code) in [("first-election", 0), ("rules/one-vote-per-term", 1)] {
+        let trace = run(&["run", "--messages", play]).out;
+        assert_eq!(run_with(&["judge", "-"], trace.as_bytes()).code, code, "{play}");
+    }
+}
+
+#[test]
+fn names_from_a_trace_cannot_steer_the_terminal() {
+    let trace = truncating().text().replace("n2", "\\u001b]0;n2\\u0007");
+    let ran = run_with(&["judge", "-"], trace.as_bytes());
+    assert!(ran.code == 1 && !ran.out.contains(['\x1b', '\x07']), "{:?}", ran.out);
+}

@@ -1,0 +1,203 @@
+//! What looks odd and is legal, and what a trace may leave out. None of it is accused.
+
+use super::script::{Script, append, granted, no, snapshot, vote, yes};
+use super::{doubt, judged};
+use granary::judge::{Outcome, Report};
+use serde_json::{Value, json};
+
+#[track_caller]
+fn passes(script: &Script) -> Report {
+    let report = judged(&script.text());
+    assert_eq!(report.outcome, Outcome::NothingProved);
+    report
+}
+
+/// Adds a number to these fields of every message.
+fn shift(script: &mut Script, keys: &[&str], by: i64) {
+    for body in script.lines.iter_mut().filter_map(|line| line.get_mut("body")) {
+        for key in keys {
+            if let Some(index) = body.get_mut(key) {
+                *index = (index.as_i64().expect("an index is a number") + by).into();
+            }
+        }
+    }
+}
+
+#[test]
+fn an_empty_log_may_end_anywhere_and_votes_may_count_differently() {
+    for (in_appends, in_votes, commit) in
+        [(0, 0, 0), (-1, -1, -1), (1, 1, 1), (0, 1, 0), (-1, 0, -1), (-1, -1, 0)]
+    {
+        let mut script = Script::healthy();
+        shift(&mut script, &["prev_log_index"], in_appends);
+        shift(&mut script, &["last_log_index"], in_votes);
+        shift(&mut script, &["leader_commit"], commit);
+        let totals = passes(&script).totals;
+        assert_eq!((totals.leaders, totals.committed), (2, 3));
+    }
+}
+
+#[test]
+fn an_empty_log_may_be_0_in_votes_although_the_first_entry_is_too() {
+    let mut script = Script::healthy();
+    shift(&mut script, &["prev_log_index", "last_log_index", "leader_commit"], -1);
+    for line in script.lines.iter_mut().filter(|line| line["body"]["last_log_index"] == -1) {
+        line["body"]["last_log_index"] = 0.into();
+    }
+    passes(&script);
+}
+
+#[test]
+fn a_reply_may_confirm_more_than_its_request_if_that_is_true() {
+    let mut script = Script::of(3);
+    script.elect(1, 1, (0, 0), &[2]);
+    let lost = script.send(1, 2, append(1, (0, 0), &[1, 1], 0));
+    script.arrive(lost);
+    script.reply(lost, yes(1));
+    script.call(1, 2, append(1, (0, 0), &[], 0), json!({"term": 1, "success": true, "have": 2}));
+    script.apply(1, 2, "2.1");
+    passes(&script);
+}
+
+#[test]
+fn a_server_may_reject_what_a_snapshot_may_cover() {
+    let mut script = Script::replicated();
+    script.call(1, 2, append(1, (2, 1), &[], 2), yes(1));
+    script.call(1, 2, append(1, (1, 1), &[1], 2), json!({"term": 1, "success": false, "hint": 1}));
+    script.call(1, 3, snapshot(1, (2, 1)), json!({"term": 1}));
+    script.call(1, 3, append(1, (2, 1), &[], 2), yes(1));
+    assert!(passes(&script).notes.is_empty());
+}
+
+#[test]
+fn rejecting_an_outdated_append_is_only_a_note() {
+    let mut script = Script::replicated();
+    script.call(1, 2, append(1, (1, 1), &[], 0), no(1));
+    assert!(passes(&script).notes[0].text.contains("although it has confirmed"));
+}
+
+#[test]
+fn a_candidate_that_gives_up_is_only_a_note() {
+    let mut script = Script::of(3);
+    script.elect(1, 1, (0, 0), &[]);
+    script.elect(2, 1, (0, 0), &[1]);
+    assert!(passes(&script).notes[0].text.contains("own-vote-is-a-vote"));
+}
+
+#[test]
+fn a_vote_may_be_repeated_after_the_log_has_grown() {
+    let mut script = Script::replicated();
+    script.call(1, 2, vote(1, (0, 0)), granted(1));
+    passes(&script);
+}
+
+#[test]
+fn a_leader_may_lose_entries_that_it_sent_before_saving_them() {
+    let mut script = Script::replicated();
+    script.restart(1);
+    script.send(1, 3, vote(2, (0, 0)));
+    passes(&script);
+}
+
+#[test]
+fn a_reply_after_the_crash_line_promises_nothing() {
+    let mut script = Script::of(3);
+    let first = script.send(1, 2, vote(1, (0, 0)));
+    script.arrive(first);
+    script.event("crash", 2, &json!({}));
+    script.reply(first, granted(1));
+    script.event("start", 2, &json!({}));
+    script.elect(3, 1, (0, 0), &[2]);
+    passes(&script);
+}
+
+#[test]
+fn pre_votes_are_no_votes_whichever_way_they_are_marked() {
+    let marked = |key: &str, value: Value| {
+        let mut script = Script::of(3);
+        for candidate in [1, 3] {
+            let mut request = vote(1, (0, 0));
+            request[key] = value.clone();
+            script.call(candidate, 2, request, granted(0));
+        }
+        script.elect(1, 1, (0, 0), &[2]);
+        script
+    };
+    passes(&marked("type", "PreVoteRequest".into()));
+    passes(&marked("pre_vote", true.into()));
+    assert!(doubt(&marked("dry_run", true.into()).text()).contains("--field dry_run:true=prevote"));
+}
+
+#[test]
+fn a_trace_may_begin_with_a_leader_and_with_entries() {
+    let mut running = Script::default();
+    running.call(1, 2, append(7, (40, 6), &[7], 40), yes(7));
+    running.apply(3, 39, "old");
+    running.call(2, 3, vote(8, (41, 7)), granted(8));
+    running.call(2, 3, append(8, (41, 7), &[8], 41), yes(8));
+    passes(&running);
+    let mut from_disk = Script::of(3);
+    from_disk.apply(1, 5, "old");
+    from_disk.elect(1, 4, (9, 3), &[2]);
+    from_disk.call(1, 2, append(4, (9, 3), &[], 7), yes(4));
+    passes(&from_disk);
+}
+
+#[test]
+fn a_command_stays_the_same_however_it_is_encoded() {
+    let mut script = Script::replicated();
+    for (server, command) in
+        [(1, json!({"k": 5, "v": [], "id": 1})), (2, json!({"id": "1", "v": null, "k": 5.0}))]
+    {
+        script.event("apply", server, &json!({"index": 1, "command": command}));
+    }
+    passes(&script);
+}
+
+#[test]
+fn servers_that_do_not_vote_are_named_by_members_lines() {
+    let mut script = Script::replicated();
+    script.lines.insert(0, json!({"raft": "start", "node": "n4"}));
+    assert!(doubt(&script.text()).contains("`members` lines"));
+    script.lines.insert(1, json!({"raft": "members", "node": "n1", "members": ["n1", "n2", "n3"]}));
+    passes(&script);
+}
+
+#[test]
+fn lines_that_were_never_written_are_no_proof() {
+    let without = |is_left_out: fn(&Value) -> bool| {
+        let mut script = Script::healthy();
+        script.lines.retain(|line| !is_left_out(line));
+        doubt(&script.text())
+    };
+    assert!(
+        without(|line| line["raft"] == "recv" && line["body"]["in_reply_to"].is_number())
+            .contains("for every reply")
+    );
+    assert!(
+        without(|line| line["raft"] == "recv" && line["body"]["msg_id"].is_number())
+            .contains("no line has received")
+    );
+    assert!(
+        without(|line| line["raft"] == "send" && line["src"] == "n1")
+            .contains("no line has sent it")
+    );
+}
+
+#[test]
+fn two_runs_in_one_file_are_not_taken_for_amnesia() {
+    let mut second = Script::of(3);
+    second.elect(3, 1, (0, 0), &[2]);
+    assert!(doubt(&(Script::healthy().text() + &second.text())).contains("a second run begins"));
+}
+
+#[test]
+fn an_id_that_is_used_again_accuses_nobody() {
+    let mut script = Script::replicated();
+    let first = script.send(1, 3, append(1, (0, 0), &[], 0));
+    let mut second = script.lines[script.lines.len() - 1].clone();
+    (second["body"]["prev_log_index"], second["body"]["prev_log_term"]) = (2.into(), 1.into());
+    script.lines.push(second);
+    script.finish(first, yes(1));
+    assert!(doubt(&script.text()).contains("make ids unique"));
+}

@@ -1,0 +1,227 @@
+//! Traces as people have them: in other spellings, inside logs, cut off, in several files, or from etcd.
+
+use super::mistakes::truncating;
+use super::script::{Script, append, no, vote, yes};
+use super::{causes, doubt, judged, verdict_of};
+use granary::judge::{LINE_BYTES_MAX, Outcome, Report, Spelling, judge};
+use serde_json::{Value, json};
+
+fn taught(text: &str, fields: &[&str]) -> Report {
+    let spellings: Vec<Spelling> = fields.iter().map(|field| field.parse().expect(field)).collect();
+    judge([text.as_bytes()], &spellings)
+}
+
+/// The mistake of [`truncating`] is found at this line, and a healthy run passes.
+#[track_caller]
+fn is_read(rewrite: impl Fn(&Script) -> String, fields: &[&str], line: u32) {
+    let report = taught(&rewrite(&truncating()), fields);
+    let verdict = verdict_of(report.clone()).unwrap_or_else(|| panic!("{:?}", report.outcome));
+    assert_eq!((causes(&verdict)[0], verdict.line.number), ("truncate-only-on-conflict", line));
+    let healthy = taught(&rewrite(&Script::healthy()), fields);
+    assert_eq!((healthy.outcome, healthy.totals.committed), (Outcome::NothingProved, 3));
+}
+
+fn each_line(rewrite: impl Fn(&str) -> String) -> impl Fn(&Script) -> String {
+    move |script| script.text().lines().map(&rewrite).collect()
+}
+
+fn renamed(pairs: &[(&str, &str)]) -> impl Fn(&Script) -> String {
+    move |script| pairs.iter().fold(script.text(), |text, (old, new)| text.replace(old, new))
+}
+
+#[test]
+fn a_trace_is_found_inside_any_log() {
+    is_read(each_line(|line| format!("12:00:01 INFO {{node=1}} {line} (sent)\r\n")), &[], 19);
+    is_read(
+        each_line(|line| format!("\x1b[32m{}\x1b[0m\n", line.replace(':', "\x1b[1m:\x1b[0m "))),
+        &[],
+        19,
+    );
+    is_read(each_line(|line| format!("{{\"raft\":\"ticking\"}} {{oops\n{line}\n")), &[], 38);
+    is_read(each_line(|line| format!("{}\n", json!({"level": "info", "msg": line}))), &[], 19);
+    is_read(each_line(|line| format!("{{\"level\":\"info\",\"fields\":{line}}},\n")), &[], 19);
+    is_read(|script| format!("\u{feff}{}", script.text()), &[], 19);
+    is_read(each_line(|line| format!("{line}\r")), &[], 1);
+}
+
+#[test]
+fn usual_spellings_are_known() {
+    let go = [
+        ("prev_log_index", "PrevLogIdx"),
+        ("append_entries", "Raft.AppendEntries"),
+        ("\"term", "\"Term"),
+    ];
+    is_read(renamed(&go), &[], 19);
+    is_read(
+        renamed(&[
+            ("src", "from"),
+            ("dest", "to"),
+            ("body", "msg"),
+            ("recv", "RECEIVED"),
+            ("true", "1"),
+        ]),
+        &[],
+        19,
+    );
+    is_read(
+        renamed(&[
+            ("\"term\":1", "\"term\":\"1\""),
+            ("\"n1\"", "1"),
+            ("\"dest\":1", "\"dest\":\"1\""),
+        ]),
+        &[],
+        19,
+    );
+}
+
+#[test]
+fn an_unknown_spelling_is_named_with_the_option_that_helps() {
+    for (old, new, field) in [
+        ("prev_log_index", "pli", "pli=prev_index"),
+        ("last_log_term", "my_term", "my_term=last_term"),
+        ("\"entries\"", "\"batch\"", "batch=entries"),
+        ("success", "fine", "fine=success"),
+        ("append_entries", "Sync", "type:Sync=append"),
+        ("\"send\"", "\"out\"", "raft:out=send"),
+        ("\"src\"", "\"origin\"", "origin=src"),
+    ] {
+        let pairs = [(old, new)];
+        let why = doubt(&renamed(&pairs)(&truncating()));
+        assert!(why.contains(&format!("--field {field}")), "{why}");
+        is_read(renamed(&pairs), &[field], 19);
+    }
+    let code =
+        [("\"success\":true", "\"Err\":\"OK\""), ("\"success\":false", "\"Err\":\"NoMatch\"")];
+    assert!(doubt(&renamed(&code)(&truncating())).contains("--field Err:VALUE=success"));
+    is_read(renamed(&code), &["Err:OK=success"], 19);
+    let nested = [("\"prev_log_index\":0,\"prev_log_term\":0", "\"At\":{\"I\":0,\"T\":0}")];
+    is_read(renamed(&nested), &["At.I=prev_index", "At.T=prev_term"], 19);
+}
+
+#[test]
+fn a_line_may_break_off_only_where_its_process_ends() {
+    let text = Script::healthy().text();
+    let report = judged(&format!("{}\nFAIL\n", &text[..text.len() - 9]));
+    assert!(
+        report.outcome == Outcome::NothingProved && report.notes[0].text.contains("breaks off")
+    );
+    let restarted =
+        format!("{text}{{\"raft\":\"send\",\"sr{{\"raft\":\"start\",\"node\":\"n1\"}}\n");
+    assert_eq!(judged(&restarted).outcome, Outcome::NothingProved);
+    assert!(doubt(&text.replacen("\"msg_id\":3}}", "\"msg", 1)).contains("not complete JSON"));
+}
+
+#[test]
+fn what_is_no_trace_never_passes() {
+    let healthy = Script::healthy().text();
+    let sends: String = healthy.lines().filter(|line| line.contains("request_vote")).collect();
+    for (text, why) in [
+        (String::new(), "no line is a JSON object"),
+        ("PASS\nok 6.5840/raft1\n".to_owned(), "no line is a JSON object"),
+        (Script::of(3).text(), "no server sends"),
+        (sends, "no request ever arrives"),
+        (healthy.replace('"', "'"), "json.dumps"),
+        (healthy.chars().flat_map(|letter| [letter, '\0']).collect(), "UTF-16"),
+        (healthy.replace("\"term\":2", "\"term\":1e99"), "expected a whole number"),
+        (format!("{healthy}{}", "x".repeat(LINE_BYTES_MAX + 1)), "longer than 4 MiB"),
+    ] {
+        assert!(doubt(&text).contains(why), "{why}");
+    }
+}
+
+#[test]
+fn an_unknown_message_with_a_term_stops_verdicts_until_it_is_explained() {
+    let mut script = truncating();
+    script.lines.insert(
+        3,
+        json!({"raft": "send", "src": "n1", "dest": "n2", "body": {"type": "Gossip", "term": 0}}),
+    );
+    assert!(doubt(&script.text()).contains("--field type:Gossip=ignore"));
+    assert!(verdict_of(taught(&script.text(), &["type:Gossip=ignore"])).is_some());
+}
+
+#[test]
+fn files_are_merged_by_cause_whatever_their_clocks_say() {
+    let script = truncating();
+    let files = ["n3", "n2", "n1"].map(|name| {
+        let own = script.lines.iter().filter(|line| super::random::author(line) == name);
+        let clock = if name == "n2" { -5000 } else { 5000 };
+        own.map(|line| line.to_string().replacen('{', &format!("{{\"ms\":{clock},"), 1) + "\n")
+            .collect::<String>()
+    });
+    let verdict =
+        verdict_of(judge(files.iter().map(String::as_bytes), &[])).expect("n2 has lost an entry");
+    assert_eq!((verdict.line.file, verdict.line.number, verdict.suspect_line().number), (1, 9, 7));
+    assert!(doubt(&files[1]).contains("--merge"));
+}
+
+/// A line as etcd writes it. `message`: its type, sender, receiver, term, index, term of that entry, entries and commit.
+fn etcd(
+    name: &str,
+    node: u8,
+    (kind, from, to): (&str, u8, u8),
+    [term, index, log_term, entries, commit]: [i64; 5],
+) -> String {
+    let message = json!({
+        "type": kind.trim_start_matches('!'), "term": term, "from": from.to_string(), "to": to.to_string(),
+        "entries": entries, "logTerm": log_term, "index": index, "commit": commit, "reject": kind.starts_with('!'),
+    });
+    let event = json!({"name": name, "nid": node.to_string(), "conf": [["1", "2", "3"], []], "msg": message});
+    format!("{}\n", json!({"level": "debug", "ts": 17.5, "msg": "trace", "event": event}))
+}
+
+#[test]
+fn the_trace_of_etcd_is_read_as_it_is() {
+    let both = |ends: (&str, u8, u8), fields| {
+        etcd("Send", ends.1, ends, fields) + &etcd("Receive", ends.2, ends, fields)
+    };
+    let text = [
+        both(("MsgVote", 1, 2), [2, 3, 1, 0, 0]),
+        both(("MsgVoteResp", 2, 1), [2, 0, 0, 0, 0]),
+        both(("MsgApp", 1, 2), [2, 3, 1, 1, 3]),
+        both(("MsgAppResp", 2, 1), [2, 4, 0, 0, 0]),
+        both(("MsgSnap", 1, 3), [2, 0, 0, 4, 0]),
+        both(("MsgAppResp", 3, 1), [2, 4, 0, 0, 0]),
+        both(("MsgHeartbeat", 1, 2), [2, 0, 0, 0, 4]),
+    ]
+    .concat();
+    let report = judged(&text);
+    assert_eq!((report.outcome, report.totals.committed), (Outcome::NothingProved, 4));
+    let verdict = verdict_of(judged(&(text + &both(("MsgHeartbeat", 1, 2), [2, 0, 0, 0, 5]))));
+    assert_eq!(verdict.as_ref().map(|verdict| causes(verdict)[0]), Some("commit-quorum"));
+}
+
+/// n1 leads, and n2 and n3 reject the same append again and again.
+pub fn stalled() -> Script {
+    let mut script = Script::replicated();
+    script.apply(1, 2, "2.1");
+    for _ in 0..25 {
+        script.call(1, 3, append(1, (2, 1), &[1], 2), no(1));
+        script.call(1, 2, append(1, (2, 1), &[1], 2), Value::Null);
+    }
+    script
+}
+
+#[test]
+fn a_stalled_run_gets_facts_and_no_verdict() {
+    let report = judged(&stalled().text());
+    let progress = report.progress;
+    assert_eq!((report.outcome, progress.has_stalled), (Outcome::NothingProved, true));
+    assert_eq!(progress.since.map(|line| line.number), Some(13));
+    assert!(progress.leaders[0].text.starts_with("n1 begins to lead term 1"));
+    assert!(progress.refusals[2].1.starts_with("n3 rejects an append of term 1 from n1"));
+    assert!(report.notes[0].is_hint && report.notes[0].text.contains("has not gone back"));
+}
+
+#[test]
+fn endless_elections_are_a_stall_and_an_idle_leader_is_not() {
+    let (mut electing, mut idle) = (Script::of(3), Script::replicated());
+    for term in 1..40 {
+        electing.call(1, 2, vote(term, (0, 0)), json!({"term": term, "vote_granted": false}));
+        idle.call(1, 2, append(1, (2, 1), &[], 2), yes(1));
+    }
+    let report = judged(&electing.text());
+    assert!(report.progress.has_stalled && report.progress.leaders.is_empty());
+    assert!(report.notes[0].text.contains("no line shows another vote"));
+    assert!(!judged(&idle.text()).progress.has_stalled);
+}
