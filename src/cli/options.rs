@@ -283,7 +283,7 @@ pub struct RunArgs {
     /// else as NAME=VALUE. A - stands where there is none.
     #[arg(long)]
     pub trace: bool,
-    /// Print the messages as a trace for `granary-tui judge`
+    /// Print the messages as a trace for `judge`
     ///
     /// It is an example of the format, to compare your own trace with. It ends where a play first goes back.
     #[arg(long, conflicts_with_all = ["trace", "json"])]

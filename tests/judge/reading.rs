@@ -209,7 +209,7 @@ fn a_stalled_run_gets_facts_and_no_verdict() {
     assert_eq!((report.outcome, progress.has_stalled), (Outcome::NothingProved, true));
     assert_eq!(progress.since.map(|line| line.number), Some(13));
     assert!(progress.leaders[0].text.starts_with("n1 begins to lead term 1"));
-    assert!(progress.refusals[2].1.starts_with("n3 rejects an append of term 1 from n1"));
+    assert!(progress.refusals[2].1.starts_with("n3 rejects n1's append of term 1"));
     assert!(report.notes[0].is_hint && report.notes[0].text.contains("has not gone back"));
 }
 

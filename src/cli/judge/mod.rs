@@ -36,7 +36,7 @@ pub struct JudgeArgs {
     /// Each file keeps its order, and a message arrives after it was sent. Clocks play no part.
     #[arg(long)]
     merge: bool,
-    /// Print the facts about a stall, and hints, even if the run seems to go on
+    /// Print the facts about a stall for every run
     #[arg(long)]
     stalls: bool,
     /// Print a JSON line per trace
@@ -53,7 +53,7 @@ pub struct Reading {
     ///
     /// `Latest.Index=last_index` names a field, `Err:OK=success` the value that means yes, and `type:Sync=append` a
     /// type of message. `NAME=ignore` skips a field.
-    #[arg(long = "field", value_name = "NAME=MEANING", value_parser = spelling, hide_short_help = true)]
+    #[arg(long = "field", value_name = "NAME=MEANING", value_parser = spelling)]
     fields: Vec<(String, Spelling)>,
 }
 
@@ -90,7 +90,7 @@ pub fn run(args: &JudgeArgs) -> Result<u8> {
         all.push(judged);
     }
     if !args.json {
-        text::print(&all, &args.reading, args.stalls, &mut out);
+        text::print(&all, args.stalls, &mut out);
     }
     out.flush();
     Ok(all.iter().map(|judged| exit_code(&judged.report.outcome)).max().unwrap_or(FINE))

@@ -1,19 +1,17 @@
 //! The judge's reports for a person. Of many traces, each likely cause is shown once, with its shortest proof.
 
-use super::{Judged, Reading};
+use super::Judged;
 use crate::cli::output::Output;
 use crate::cli::pages::wrapped;
-use crate::cli::sources::STDIN;
 use granary::judge::{Line, Outcome, Verdict};
 use granary::node::event::words::count;
-use granary::simulation::saving::shell_word;
 
 /// The width of the paragraphs.
 const COLUMNS: usize = 100;
 /// How many other traces with the same cause are named.
 const OTHERS_MAX: usize = 5;
 
-pub fn print(all: &[Judged], reading: &Reading, shows_stalls: bool, out: &mut Output) {
+pub fn print(all: &[Judged], shows_stalls: bool, out: &mut Output) {
     let mut by_cause: Vec<Vec<(&Judged, &Verdict)>> = Vec::new();
     for judged in all {
         match &judged.report.outcome {
@@ -33,7 +31,7 @@ pub fn print(all: &[Judged], reading: &Reading, shows_stalls: bool, out: &mut Ou
     }
     for group in &mut by_cause {
         group.sort_by_key(|(_, verdict)| verdict.line);
-        broken(group[0].0, group[0].1, reading, out);
+        broken(group[0].0, group[0].1, out);
         let others =
             group[1..].iter().take(OTHERS_MAX).map(|(judged, verdict)| judged.place(verdict.line));
         let more = group.len().checked_sub(OTHERS_MAX + 1).filter(|more| *more > 0);
@@ -51,7 +49,7 @@ pub fn print(all: &[Judged], reading: &Reading, shows_stalls: bool, out: &mut Ou
     }
 }
 
-fn broken(judged: &Judged, verdict: &Verdict, reading: &Reading, out: &mut Output) {
+fn broken(judged: &Judged, verdict: &Verdict, out: &mut Output) {
     let cause = verdict.causes[0];
     out.line(&format!(
         "{}: {} ({}) is the likely cause: {}",
@@ -78,7 +76,6 @@ fn broken(judged: &Judged, verdict: &Verdict, reading: &Reading, out: &mut Outpu
     if !others.is_empty() {
         paragraph("Less likely", &others.join(", "), out);
     }
-    let _ = (reading, STDIN, shell_word);
     out.line(&format!("  What the rule is for: granary-tui {}", cause.play()));
 }
 

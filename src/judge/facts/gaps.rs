@@ -5,7 +5,7 @@
 use super::Facts;
 use super::logs::Position;
 use super::post::Request;
-use crate::judge::record::{Index, Line, Name, RequestBody, RequestKind, Term};
+use crate::judge::record::{Line, Name, RequestBody, RequestKind, Term};
 use crate::judge::report::Doubt;
 
 /// With this many requests and not one arrival, lines must be missing.
@@ -29,8 +29,6 @@ pub struct Coverage {
     pub(super) has_appends: bool,
     has_entries: bool,
     pub(super) has_members: bool,
-    /// By how much the index in an entry differs from its place.
-    pub(super) entry_offset: Option<Index>,
     pub(super) arrivals: u64,
     /// Requests from servers between their `crash` and `start` lines, and the first of them.
     after_crash: Option<(Line, u64)>,

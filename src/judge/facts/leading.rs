@@ -34,7 +34,6 @@ impl Facts {
         if body.kind == RequestKind::Append {
             let skipped = i64::from(has_placeholder(body));
             self.numbering.learn_from_append(index + skipped, term, count - skipped);
-            self.check_entry_indexes(index, &body.entries);
         }
         request.commit = body.commit.map_or(0, |commit| self.numbering.commit(commit));
         let index = self.numbering.index(index);
@@ -57,21 +56,6 @@ impl Facts {
                 request.most = last.unwrap_or_else(|| self.logs.through(log, last_index));
             }
             _ => {}
-        }
-    }
-
-    /// Entries that carry their own indexes must follow the entry before them, however they are numbered.
-    fn check_entry_indexes(&mut self, prev: Index, entries: &[EntryBody]) {
-        for (entry, expected) in entries.iter().zip(prev + 1..) {
-            let Some(index) = entry.index.filter(|index| *index > 0) else { continue };
-            if *self.coverage.entry_offset.get_or_insert(index - expected) != index - expected {
-                let why = format!(
-                    "an entry of this append has index {index}, which does not follow from prev_index {prev}; if that \
-                     field of an entry means something else, skip it with --field index=ignore"
-                );
-                self.coverage.note_unclear(self.line, why);
-                break;
-            }
         }
     }
 
@@ -119,7 +103,7 @@ impl Facts {
             _ => return Err(self.second_leader(name, term)),
         }
         self.check_named_entry(&request)?;
-        self.check_entries(&request, &body.entries)?;
+        self.check_entries(&request, &body.entries).inspect_err(|_| self.doubt_places(body))?;
         let server = self.server(name);
         let has_restarted =
             server.campaigns.get(&term).is_none_or(|it| server.restart_after(it.line).is_some());
@@ -192,6 +176,23 @@ impl Facts {
             }
         }
         Ok(())
+    }
+
+    /// Entries that carry other indexes than their places in the append may be meant to go somewhere else.
+    fn doubt_places(&mut self, body: &RequestBody) {
+        let prev = body.index.unwrap_or(0);
+        let mut indexes = body
+            .entries
+            .iter()
+            .zip(prev + 1..)
+            .filter_map(|(entry, place)| Some((entry.index?, place)));
+        if let Some((index, _)) = indexes.find(|(index, place)| *index > 0 && index != place) {
+            let why = format!(
+                "an entry of this append has index {index}, which does not follow from prev_index {prev}; if that \
+                 field of an entry means something else, skip it with --field index=ignore"
+            );
+            self.coverage.note_unclear(self.line, why);
+        }
     }
 
     /// The verdict on a leader that names an entry which is not in its log.

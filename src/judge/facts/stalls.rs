@@ -183,7 +183,7 @@ impl Facts {
                 format!("refuses to vote in term {term} for {to}, which has {log}")
             }
             RequestKind::Append => {
-                format!("rejects an append of term {term} from {to} that follows {log}")
+                format!("rejects {to}'s append of term {term} after {log}")
             }
             _ => format!("rejects a heartbeat of term {term} from {to}"),
         };

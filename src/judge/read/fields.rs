@@ -55,7 +55,7 @@ fields! {
     PreVote in Body = "prevote is_prevote";
     Index in Envelope | Entry = "index command_index log_index idx";
     Command in Envelope | Entry = "command cmd op data";
-    Ignore in Envelope | Body | Entry = "ignore leadership_transfer leader_transfer transfer force done";
+    Ignore in Body | Entry = "ignore leadership_transfer leader_transfer transfer force done";
 }
 
 /// Keys whose objects count as part of the body.

@@ -74,6 +74,7 @@ fn the_sentence_reaches_the_terminal_as_plain_as_a_file() {
 
 /// Command lines that print without a window, all subcommands among them, and what they end with where they are read.
 const HEADLESS: &[(&str, i32)] = &[
+    ("judge -", 2),
     ("-h", 0),
     ("--help", 0),
     ("--version", 0),
@@ -156,6 +157,7 @@ fn the_list_of_headless_lines_has_every_subcommand() {
     let named: BTreeSet<&str> = commands
         .lines()
         .take_while(|line| line.starts_with("  "))
+        .filter(|line| !line.starts_with("   "))
         .filter_map(|line| line.split_whitespace().next())
         .collect();
     assert!(named.len() >= 4, "{help}");
