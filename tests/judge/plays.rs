@@ -6,7 +6,7 @@ use granary::cluster::{ClusterView, Stamped};
 use granary::judge::{TraceWriter, Verdict};
 use granary::node::RULES;
 use granary::play::Play;
-use granary::simulation::{BUDGET, Observer, run_play, shipped_play};
+use granary::simulation::{BUDGET, Observer, ShippedPlay, run_play, shipped_play};
 
 #[derive(Default)]
 struct Tracer(TraceWriter, Vec<serde_json::Value>);
@@ -49,7 +49,7 @@ fn the_play_of_a_rule_is_accused_of_that_rule_and_only_without_it() {
     let unseen = unseen();
     for rule in RULES.iter().map(|rule| rule.word) {
         let play = shipped_play(&format!("rules/{rule}"))
-            .and_then(|it| it.play())
+            .and_then(ShippedPlay::play)
             .expect("each rule has a play");
         let is_named = verdict_on(&play).map(|verdict| causes(&verdict).contains(&rule));
         let is_seen = !unseen.iter().any(|word| word == rule) && !shown_elsewhere.contains(&rule);

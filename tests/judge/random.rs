@@ -81,10 +81,8 @@ fn with_threads<'a>(lines: &'a [Value], skew: u64, rng: &mut Xoshiro256PlusPlus)
         match line["raft"].as_str() {
             Some("start") => _ = started.insert(author(line), place(at)),
             Some("send") => {
-                _ = sent
-                    .entry(message(line))
-                    .and_modify(|it| *it = places[at].max(*it))
-                    .or_insert(places[at])
+                let latest = sent.entry(message(line)).or_insert(0);
+                *latest = places[at].max(*latest);
             }
             Some("recv") => {
                 let earlier = place(at).saturating_sub(rng.random_range(0..=skew * 8));
