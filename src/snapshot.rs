@@ -5,26 +5,30 @@
 //! of who takes one, when, or why.
 //!
 //! ```text
-//! GRSN 1 | configuration, last index and term | set set .. | session session ..
+//! GRSN 1 | configuration with addresses, last index and term | set set .. | session session ..
 //! ```
 
 use crate::command::{Command, Serial};
 use crate::hash::hash_of;
 use crate::ids::{INDEX_MAX, Index, Term};
 use crate::log::codec::{
-    DecodeError, DecodeKind, FRAME_HEAD_BYTES, Reader, Writer, error_at, frame_at,
+    DecodeError, DecodeKind, FRAME_HEAD_BYTES, FRAME_PAYLOAD_MAX, Reader, Writer, error_at,
+    frame_at, frame_head_at,
 };
 use crate::log::wire::{
-    PAYLOAD_MIN, Record, SnapshotPoint, decode_command, decode_record, encode_command,
-    encode_members, members_of, serial_of,
+    PAYLOAD_MIN, Record, SnapshotPoint, addresses_of, decode_command, decode_record,
+    encode_members_at, members_of, put_command, serial_of,
 };
 use crate::log::{Entry, LogPosition, Members, Payload, wal};
 use crate::state::Store;
+use std::convert::Infallible;
 use std::hash::{Hash, Hasher};
 use std::sync::OnceLock;
 
 /// What every file begins with: "GRSN", then the version.
 pub const HEADER: [u8; 8] = *b"GRSN\x01\0\0\0";
+/// How much of a file is written, read or sent at once.
+pub(crate) const CHUNK_BYTES: usize = 256 << 10;
 /// The tag of a client session.
 const SESSION: u8 = 0x13;
 
@@ -48,27 +52,50 @@ impl Snapshot {
 
     /// The record with which a write-ahead log names it. The file is rendered for it, once.
     pub fn point(&self) -> SnapshotPoint {
-        *self.point.get_or_init(|| {
-            let bytes = self.bytes();
-            let (length, crc) = (bytes.len() as u64, crc32fast::hash(&bytes));
-            SnapshotPoint { last: self.last, length, crc }
-        })
+        if let Some(point) = self.point.get() {
+            return *point;
+        }
+        let Ok(point) = self.write(|_| Ok::<_, Infallible>(()));
+        point
     }
 
     pub fn bytes(&self) -> Vec<u8> {
-        let mut bytes = HEADER.to_vec();
-        let members = encode_members(self.members);
+        let mut bytes = Vec::new();
+        let Ok(_) = self.write(|chunk| {
+            bytes.extend_from_slice(chunk);
+            Ok::<_, Infallible>(())
+        });
+        bytes
+    }
+
+    /// Renders the file in chunks of about [`CHUNK_BYTES`], so that it is never in memory as a whole.
+    pub(crate) fn write<E>(
+        &self,
+        mut out: impl FnMut(&[u8]) -> Result<(), E>,
+    ) -> Result<SnapshotPoint, E> {
+        let (mut length, mut crc) = (0, crc32fast::Hasher::new());
+        let mut flush = |chunk: &mut Vec<u8>| {
+            length += chunk.len() as u64;
+            crc.update(chunk);
+            out(chunk).map(|()| chunk.clear())
+        };
+        let mut chunk = HEADER.to_vec();
+        let mut command = encode_members_at(self.members, &self.store.addresses());
         let LogPosition { index, term } = self.last;
-        let entry = Entry { index, term, payload: Payload::Command(&members) };
-        wal::put_frame(&mut bytes, &Record::Entry(entry));
+        let entry = Entry { index, term, payload: Payload::Command(&command) };
+        wal::put_frame(&mut chunk, &Record::Entry(entry));
         for (key, bound) in self.store.iter() {
-            let command = encode_command(&Command::Set { key, value: &bound.value });
+            command.clear();
+            put_command(&mut command, &Command::Set { key, value: &bound.value });
             let payload = Payload::Command(&command);
             let entry = Entry { index: bound.set_by, term: Term::ZERO, payload };
-            wal::put_frame(&mut bytes, &Record::Entry(entry));
+            wal::put_frame(&mut chunk, &Record::Entry(entry));
+            if chunk.len() >= CHUNK_BYTES {
+                flush(&mut chunk)?;
+            }
         }
         for (client, done) in self.store.sessions() {
-            Writer::new(&mut bytes).frame(|out| {
+            Writer::new(&mut chunk).frame(|out| {
                 out.u64(done.by.0);
                 out.u64(0);
                 out.u8(SESSION);
@@ -77,44 +104,27 @@ impl Snapshot {
                 out.u8(0);
             });
         }
-        bytes
+        flush(&mut chunk)?;
+        Ok(*self.point.get_or_init(|| SnapshotPoint {
+            last: self.last,
+            length,
+            crc: crc.finalize(),
+        }))
     }
 
     /// The snapshot whose file these bytes are, from the first to the last.
     pub fn read(bytes: &[u8]) -> Result<Self, DecodeError> {
-        if !bytes.starts_with(&HEADER) {
-            return Err(error_at(DecodeKind::NotASnapshot, 0));
-        }
-        let mut reading = Reading { bytes, at: HEADER.len() };
-        let (last, members) = reading.members()?;
-        let (mut store, mut before): (_, &[u8]) = (Store::default(), &[]);
-        let mut client = None;
-        while let Some((at, payload)) = reading.next()? {
-            if payload[PAYLOAD_MIN - 1] == SESSION {
-                let (serial, by) = session(payload).map_err(|error| within(error, at))?;
-                if client >= Some(serial.client) || by > last.index {
-                    return Err(error_at(DecodeKind::OutOfOrder, at));
-                }
-                client = Some(serial.client);
-                store.note_done(serial, by);
-                continue;
-            }
-            let record = decode_record(payload).map_err(|error| within(error, at))?;
-            let (index, key, value) = bound(&record, at)?;
-            if key <= before || index > last.index || store.sessions().next().is_some() {
-                return Err(error_at(DecodeKind::OutOfOrder, at));
-            }
-            before = key;
-            store.apply(index, &Command::Set { key, value });
-        }
-        Ok(Self::new(last, members, store))
+        let mut reader = SnapshotReader::default();
+        bytes.chunks(CHUNK_BYTES).try_for_each(|chunk| reader.push(chunk))?;
+        reader.finish()
     }
 
     /// One number for all that it holds, computed once.
     fn number(&self) -> u64 {
         *self.hash.get_or_init(|| {
             let sessions: Vec<_> = self.store.sessions().collect();
-            hash_of((self.last, self.members, self.store.hash(), sessions))
+            let hash = hash_of((self.last, self.members, self.store.hash(), sessions));
+            self.store.addresses().iter().fold(hash, |hash, address| hash_of((hash, address)))
         })
     }
 }
@@ -133,35 +143,87 @@ impl Hash for Snapshot {
     }
 }
 
-/// A walk over the frames of a file.
-struct Reading<'a> {
-    bytes: &'a [u8],
+/// Builds a snapshot from its file, chunk by chunk.
+#[derive(Debug, Default)]
+pub(crate) struct SnapshotReader {
+    /// Bytes that are no whole frame yet, and their offset in the file.
+    rest: Vec<u8>,
     at: usize,
+    crc: crc32fast::Hasher,
+    head: Option<(LogPosition, Members)>,
+    store: Store,
+    last_key: Vec<u8>,
+    last_client: Option<u64>,
 }
 
-impl<'a> Reading<'a> {
-    /// The next payload, and where it begins; `None` at the end of the file.
-    fn next(&mut self) -> Result<Option<(usize, &'a [u8])>, DecodeError> {
-        if self.at == self.bytes.len() {
-            return Ok(None);
+impl SnapshotReader {
+    pub(crate) fn push(&mut self, chunk: &[u8]) -> Result<(), DecodeError> {
+        self.crc.update(chunk);
+        let (mut rest, mut used) = (std::mem::take(&mut self.rest), 0);
+        rest.extend_from_slice(chunk);
+        if self.at == 0 && rest.len() >= HEADER.len() {
+            if !rest.starts_with(&HEADER) {
+                return Err(error_at(DecodeKind::NotASnapshot, 0));
+            }
+            used = HEADER.len();
         }
-        let payload = frame_at(self.bytes, self.at, PAYLOAD_MIN)
-            .ok_or_else(|| error_at(DecodeKind::BadChecksum, self.at))?;
-        let at = self.at + FRAME_HEAD_BYTES;
-        self.at = at + payload.len();
-        Ok(Some((at, payload)))
+        while let Some((length, _, behind)) = frame_head_at(&rest, used)
+            && (length <= behind.len() || length > FRAME_PAYLOAD_MAX)
+        {
+            let payload = frame_at(&rest, used, PAYLOAD_MIN)
+                .ok_or_else(|| error_at(DecodeKind::BadChecksum, self.at + used))?;
+            self.take(self.at + used + FRAME_HEAD_BYTES, payload)?;
+            used += FRAME_HEAD_BYTES + length;
+        }
+        rest.drain(..used);
+        (self.rest, self.at) = (rest, self.at + used);
+        Ok(())
+    }
+
+    /// The file ends here.
+    pub(crate) fn finish(self) -> Result<Snapshot, DecodeError> {
+        if self.at == 0 {
+            return Err(error_at(DecodeKind::NotASnapshot, 0));
+        }
+        if !self.rest.is_empty() {
+            return Err(error_at(DecodeKind::BadChecksum, self.at));
+        }
+        let (last, members) = self.head.ok_or(error_at(DecodeKind::TooShort, self.at))?;
+        let point = SnapshotPoint { last, length: self.at as u64, crc: self.crc.finalize() };
+        Ok(Snapshot { point: point.into(), ..Snapshot::new(last, members, self.store) })
+    }
+
+    /// Takes the payload that begins at an offset.
+    fn take(&mut self, at: usize, payload: &[u8]) -> Result<(), DecodeError> {
+        let Some((last, _)) = self.head else { return self.take_head(at, payload) };
+        if payload[PAYLOAD_MIN - 1] == SESSION {
+            let (serial, by) = session(payload).map_err(|error| within(error, at))?;
+            if self.last_client.replace(serial.client) >= Some(serial.client) || by > last.index {
+                return Err(error_at(DecodeKind::OutOfOrder, at));
+            }
+            self.store.note_done(serial, by);
+            return Ok(());
+        }
+        let record = decode_record(payload).map_err(|error| within(error, at))?;
+        let (index, key, value) = bound(&record, at)?;
+        if *key <= *self.last_key || index > last.index || self.last_client.is_some() {
+            return Err(error_at(DecodeKind::OutOfOrder, at));
+        }
+        key.clone_into(&mut self.last_key);
+        self.store.apply(index, &Command::Set { key, value });
+        Ok(())
     }
 
     /// How far the snapshot reaches, and who takes part there.
-    fn members(&mut self) -> Result<(LogPosition, Members), DecodeError> {
-        let (at, payload) =
-            self.next()?.ok_or_else(|| error_at(DecodeKind::TooShort, self.bytes.len()))?;
+    fn take_head(&mut self, at: usize, payload: &[u8]) -> Result<(), DecodeError> {
         let record = decode_record(payload).map_err(|error| within(error, at))?;
         if let Record::Entry(Entry { index, term, payload }) = record
             && let Some(members) = members_of(payload.as_bytes())
             && index.0 <= INDEX_MAX
         {
-            return Ok((LogPosition { index, term }, members));
+            self.head = Some((LogPosition { index, term }, members));
+            self.store.note_addresses(addresses_of(payload.as_bytes()));
+            return Ok(());
         }
         Err(error_at(DecodeKind::NotAnEntry, at + PAYLOAD_MIN - 1))
     }

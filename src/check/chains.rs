@@ -44,7 +44,9 @@ fn fold(product: u128) -> u64 {
 /// The first number seen at each place, over all nodes and the whole run.
 #[derive(Clone, Debug, Default)]
 pub(super) struct Chains {
-    /// The number of the entry first seen at each index from 1.
+    /// The last index that `first` leaves out: 0, unless the run began with snapshots.
+    skipped: Index,
+    /// The number of the entry first seen at each later index.
     first: SharedList<u64>,
     /// From an index on, the term of these entries.
     terms: SharedList<(Index, Term)>,
@@ -53,6 +55,10 @@ pub(super) struct Chains {
 }
 
 impl Chains {
+    pub(super) fn behind(skipped: Index) -> Self {
+        Self { skipped, ..Self::default() }
+    }
+
     /// The number of the logs that hold this entry; `None` if nobody ever has.
     pub(super) fn at(&self, at: LogPosition) -> Option<u64> {
         if at.index == Index::ZERO {
@@ -68,7 +74,7 @@ impl Chains {
     /// The number of the entry first seen at an index.
     #[inline]
     pub(super) fn first_at(&self, index: Index) -> Option<u64> {
-        let slot = usize::try_from(index.0).ok()?.checked_sub(1)?;
+        let slot = usize::try_from(index.above(self.skipped)).ok()?.checked_sub(1)?;
         self.first.get(slot).copied()
     }
 
@@ -87,8 +93,7 @@ impl Chains {
     /// Learns of an entry; a log that holds the same index and term and differs up to there is an error.
     #[inline]
     pub(super) fn learn(&mut self, at: LogPosition, hash: u64) -> Result<(), ()> {
-        let seen = self.first.len() as u64;
-        if at.index.0 == seen + 1 {
+        if at.index.above(self.skipped) == self.first.len() as u64 + 1 {
             self.first.push(hash);
             if self.terms.last().is_none_or(|(_, term)| *term != at.term) {
                 self.terms.push((at.index, at.term));

@@ -53,7 +53,7 @@ impl Checker {
     /// Begins to watch a cluster that has just been set up; what its presets say counts as having happened, and is
     /// taken as it is.
     pub fn new(view: ClusterView<'_>) -> Self {
-        let mut chains = Chains::default();
+        let (mut chains, committed_log) = super::resume::behind_snapshots(view);
         let (all, began) = (view.nodes().map(NodeView::id).collect(), view.setup().nodes);
         let nodes = NodeMap::new(all, |id| {
             let node = view.node(id).expect("it is one of the nodes");
@@ -62,7 +62,7 @@ impl Checker {
         let mut checker = Self {
             nodes,
             chains,
-            committed_log: CommittedLog::default(),
+            committed_log,
             ballots: Ballots::default(),
             clients: Clients::default(),
             snapshots: Arc::default(),
@@ -202,7 +202,7 @@ impl Checker {
         };
         let (log, through) = (most.log(view), most.commit);
         let term = log.and_then(|log| log.term_at(through)).unwrap_or_default();
-        for index in 1..=through.0 {
+        for index in self.committed_log.last().next().0..=through.0 {
             if let Some(hash) = most.number_at(Index(index), log, self.known()) {
                 self.committed_log.push(hash, term, &self.chains);
             }

@@ -19,6 +19,11 @@ pub(super) struct CommittedLog {
 }
 
 impl CommittedLog {
+    /// A log of which nothing is known up to an index.
+    pub(super) fn behind(last: Index) -> Self {
+        Self { last, ..Self::default() }
+    }
+
     pub(super) fn last(&self) -> Index {
         self.last
     }

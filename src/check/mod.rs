@@ -21,6 +21,7 @@ mod disks;
 mod elections;
 mod invariants;
 mod logs;
+mod resume;
 mod snapshots;
 mod violation;
 mod watched;

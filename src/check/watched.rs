@@ -49,7 +49,7 @@ impl Watched {
         let voters = if first.contains(node.id()) { first } else { NodeSet::EMPTY };
         let mut watched = Self {
             id: node.id(),
-            changes: Vec::new(),
+            changes: node.snapshot().map(|it| (it.last.index, it.members)).into_iter().collect(),
             began_with: Config { voters }.into(),
             is_up: node.is_up(),
             term: node.hard_state().term,

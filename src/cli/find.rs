@@ -71,8 +71,7 @@ pub fn find(args: &FindArgs) -> Result<u8> {
 
 /// The simulation to search in, where it begins; or why that moment was not reached.
 pub fn begun(args: &FindArgs) -> Result<Result<Simulation, String>> {
-    let mut begun = Begun::of(&args.start, &args.rules, "end")?;
-    begun.simulation.set_bytes_max(args.memory);
+    let mut begun = Begun::of(&args.start, &args.rules, "end", args.memory)?;
     let opened = begun.simulation.open_wholly();
     Ok(match opened {
         Ok(()) => Ok(begun.simulation),

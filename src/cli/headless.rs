@@ -6,11 +6,12 @@ use super::image;
 use super::options::RunArgs;
 use super::output::{self, Output};
 use super::report::{self, Report};
-use super::sources::{self, NamedPlay, Unreadable};
+use super::sources::{self, NamedPlay, Source, Unreadable};
 use super::{FAILED, FINE, WRONG_USE};
 use anyhow::{Context, Result, anyhow, bail};
 use granary::cluster::NodeView;
 use granary::ids::{NODES_MAX, NodeId};
+use granary::serve::{Checked, Recording};
 use granary::simulation::{Failure, Run, Verdict, run_play};
 use std::ffi::OsStr;
 
@@ -40,13 +41,11 @@ pub fn run(args: &RunArgs) -> u8 {
     }
     let mut out = Output::open();
     let mut all_held = true;
-    for mut named in plays {
-        if args.mended {
-            named.play = named.play.mended();
-        }
-        let rules = &mut named.play.setup.rules;
-        *rules = args.rules.off(*rules);
-        let (run, held) = run_one(&named, args, &mut out);
+    for source in plays {
+        let (run, held) = match source {
+            Source::Play(named) => run_one(*named, args, &mut out),
+            Source::Records(name, recording) => run_records(&name, *recording, args, &mut out),
+        };
         all_held &= held;
         for (node, path) in &images {
             if let Err(error) = write_image(&run, *node, path) {
@@ -59,12 +58,15 @@ pub fn run(args: &RunArgs) -> u8 {
 }
 
 /// Which disks are to be written where; all that can be wrong with it is told before anything runs.
-fn images<'a>(args: &'a RunArgs, plays: &[NamedPlay]) -> Result<Vec<(NodeId, &'a OsStr)>> {
+fn images<'a>(args: &'a RunArgs, plays: &[Source]) -> Result<Vec<(NodeId, &'a OsStr)>> {
     let mut images: Vec<(NodeId, &OsStr)> = Vec::new();
     if !args.wal.is_empty() && args.files.len() > 1 {
         bail!("--wal: the disks of one play are written, and {} are named", args.files.len());
     }
-    let most = plays.first().map_or(NODES_MAX, |named| named.play.setup.nodes);
+    let most = match plays.first() {
+        Some(Source::Play(named)) => named.play.setup.nodes,
+        _ => NODES_MAX,
+    };
     for pair in args.wal.chunks_exact(2) {
         let (word, path) = (&pair[0], pair[1].as_os_str());
         let node = (1..=most).map(NodeId).find(|node| *word == *node.to_string());
@@ -87,7 +89,8 @@ fn images<'a>(args: &'a RunArgs, plays: &[NamedPlay]) -> Result<Vec<(NodeId, &'a
 /// a file beside it.
 fn write_image(run: &Run, node: NodeId, path: &OsStr) -> Result<()> {
     let view = run.view();
-    let bytes = view.node(node).map(NodeView::disk_bytes).unwrap_or_default();
+    let bytes =
+        view.node(node).with_context(|| format!("--wal: this run has no {node}"))?.disk_bytes();
     image::write_new(path, &bytes).with_context(|| image::shown(path))?;
     if let Some(snapshot) = view.node(node).and_then(NodeView::snapshot) {
         let beside = image::snapshot_name(path, snapshot.last.index);
@@ -97,10 +100,10 @@ fn write_image(run: &Run, node: NodeId, path: &OsStr) -> Result<()> {
 }
 
 /// Every play that can be read, and what is wrong with the others.
-fn read_all(args: &RunArgs) -> (Vec<NamedPlay>, Vec<anyhow::Error>) {
+fn read_all(args: &RunArgs) -> (Vec<Source>, Vec<anyhow::Error>) {
     let (mut plays, mut complaints) = (Vec::new(), Vec::new());
     match args.statements.as_ref().map(|statements| sources::read_line("--do", statements)) {
-        Some(Ok(play)) => plays.push(play),
+        Some(Ok(play)) => plays.push(Source::Play(Box::new(play))),
         Some(Err(unreadable)) => complaints.push(unreadable.into()),
         None => {}
     }
@@ -112,7 +115,7 @@ fn read_all(args: &RunArgs) -> (Vec<NamedPlay>, Vec<anyhow::Error>) {
             continue;
         }
         stdin_is_read |= is_stdin;
-        match sources::read(word) {
+        match sources::read_any(word, &args.rules) {
             Ok(play) => plays.push(play),
             Err(unreadable) => complaints.push(unreadable.into()),
         }
@@ -121,19 +124,38 @@ fn read_all(args: &RunArgs) -> (Vec<NamedPlay>, Vec<anyhow::Error>) {
 }
 
 /// Runs one play and prints what is asked for; gives the state it ends in, and whether it held.
-fn run_one(named: &NamedPlay, args: &RunArgs, out: &mut Output) -> (Run, bool) {
-    let mut report = Report::new(named, args, out);
-    let (run, mut verdict) = run_play(&named.play, args.budget, &mut report);
-    if args.no_invariants && is_by_invariant(&verdict) {
-        verdict = Verdict::Held;
+fn run_one(mut named: NamedPlay, args: &RunArgs, out: &mut Output) -> (Run, bool) {
+    if args.mended {
+        named.play = named.play.mended();
     }
+    named.play.setup.rules = args.rules.off(named.play.setup.rules);
+    let mut report = Report::new(&named.name, named.play.expects(), args, out);
+    let (run, verdict) = run_play(&named.play, args.budget, &mut report);
+    let held = conclude(&mut report, &run, verdict, None, args);
+    (run, held && (named.play.expects() || !args.strict))
+}
+
+/// The same for the records of server processes, which expect that they fit together.
+fn run_records(name: &str, recording: Recording, args: &RunArgs, out: &mut Output) -> (Run, bool) {
+    let mut report = Report::new(name, true, args, out);
+    let Checked { run, verdict, summary, .. } = recording.check(args.budget, &mut report);
+    let held = conclude(&mut report, &run, verdict, Some(&summary), args);
+    (run, held && summary.is_ok())
+}
+
+fn conclude(
+    report: &mut Report<'_>,
+    run: &Run,
+    verdict: Verdict,
+    of_records: Option<&Result<String, String>>,
+    args: &RunArgs,
+) -> bool {
+    let verdict =
+        if args.no_invariants && is_by_invariant(&verdict) { Verdict::Held } else { verdict };
     report.requests();
     report.states(run.view());
-    let misfit = named.servers.as_ref().and_then(|servers| servers.as_ref().err());
-    report.verdict(&verdict, misfit.map(String::as_str));
-    let held =
-        verdict == Verdict::Held && misfit.is_none() && (named.play.expects() || !args.strict);
-    (run, held)
+    report.verdict(&verdict, of_records);
+    verdict == Verdict::Held
 }
 
 /// Whether all that the play expects holds, and only an invariant was broken.

@@ -6,7 +6,7 @@
 //!                      ├─▶ wal            what a write-ahead log file holds
 //!                      ├─▶ find           the shortest way to a condition, as a play
 //!                      ├─▶ fuzz           random runs, and plays of what they find
-//!                      ├─▶ serve          a real server, in a process of its own
+//!                      ├─▶ serve          a server process, its members and its records
 //!                      ├─▶ judge          the trace of somebody else's Raft
 //!                      ├─▶ lessons        the course, and the guide for who teaches it
 //!                      ├─▶ grade          what students hand in, judged
@@ -40,7 +40,6 @@ mod pager;
 mod pages;
 mod part_way;
 mod progress;
-mod records;
 mod report;
 mod requests;
 mod schema;
@@ -76,6 +75,8 @@ pub fn run(words: impl Iterator<Item = OsString>) -> u8 {
         Some(Verb::Find(args)) => find::find(&args),
         Some(Verb::Fuzz(args)) => fuzz::run(&args),
         Some(Verb::Serve(args)) => serve::serve(&args),
+        Some(Verb::Members(args)) => Ok(serve::members(&args)),
+        Some(Verb::NewRun(args)) => Ok(serve::new_run(&args)),
         Some(Verb::Judge(args)) => judge::run(&args),
         Some(Verb::Grade(args)) => grade::grade(&args),
         Some(Verb::Lessons { guide: Some(of), .. }) => lessons::guide(&of),

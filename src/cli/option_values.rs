@@ -1,6 +1,7 @@
 //! What may stand behind an option, read from its word. Where it is wrong, the person is told what it may be.
 
 use clap::builder::{PossibleValuesParser, RangedU64ValueParser, TypedValueParser};
+use granary::ids::NODES_MAX;
 use granary::tui::layout::SIZE_MAX;
 use std::ops::Range;
 
@@ -23,15 +24,27 @@ pub fn up_to(most: u64) -> RangedU64ValueParser<usize> {
     RangedU64ValueParser::new().range(1..=most)
 }
 
+pub fn bytes(word: &str) -> Result<u64, String> {
+    let units = [(['K', 'k'], 10), (['M', 'm'], 20), (['G', 'g'], 30)];
+    let bytes = units.iter().find_map(|(letters, shift)| {
+        word.strip_suffix(letters)?.parse::<u64>().ok()?.checked_mul(1 << shift)
+    });
+    bytes
+        .filter(|bytes| *bytes > 0)
+        .ok_or_else(|| "expected a size such as 64K, 512M or 4G".to_owned())
+}
+
 pub fn memory(word: &str) -> Result<u64, String> {
-    let (number, unit) = match word.strip_suffix(['M', 'm']) {
-        Some(number) => (number, 1 << 20),
-        None => (word.strip_suffix(['G', 'g']).unwrap_or_default(), 1 << 30),
-    };
-    let bytes = number.parse().ok().and_then(|number: u64| number.checked_mul(unit));
-    bytes.filter(|bytes| *bytes >= MEMORY_MIN).ok_or_else(|| {
+    bytes(word).ok().filter(|bytes| *bytes >= MEMORY_MIN).ok_or_else(|| {
         format!("expected a size such as 512M or 4G, at least {}M", MEMORY_MIN >> 20)
     })
+}
+
+/// `3`, or `s3` as the list of members writes it.
+pub fn server(word: &str) -> Result<u64, String> {
+    let number = word.strip_prefix('s').unwrap_or(word).parse().ok();
+    let number = number.filter(|number| (1..=NODES_MAX).contains(number));
+    number.ok_or_else(|| format!("expected the number of a server, 1 to {NODES_MAX}"))
 }
 
 pub fn size(word: &str) -> Result<(u16, u16), String> {

@@ -4,7 +4,7 @@
 //! where they are wrong, an exit code. A wrong word is shown harmless.
 
 use super::lessons::PLAN;
-use super::option_values::{memory, one_of, seeds, size, up_to};
+use super::option_values::{bytes, memory, one_of, seeds, server, size, up_to};
 use super::output::{self, Output};
 use super::pages::HELP_COLUMNS;
 use super::topics::TOPICS;
@@ -28,7 +28,6 @@ use granary::tui::terminal_info::ColorChoice;
 use granary::tui::theme::Palette;
 use std::ffi::OsString;
 use std::iter;
-use std::net::SocketAddr;
 use std::num::NonZero;
 use std::ops::Range;
 use std::path::PathBuf;
@@ -81,8 +80,12 @@ pub enum Verb {
     Find(FindArgs),
     /// Search random runs for violated invariants
     Fuzz(FuzzArgs),
-    /// Run a real server of a cluster, for Redis clients
+    /// Run a server process of a cluster, for Redis clients
     Serve(ServeArgs),
+    /// List or change the members of a running cluster
+    Members(MembersArgs),
+    /// Delete a cluster's records, and record a new run
+    NewRun(DataArgs),
     /// Find the first broken rule in a trace of your own Raft
     Judge(super::judge::JudgeArgs),
     /// List the lessons and challenges
@@ -116,26 +119,25 @@ pub enum Verb {
     Man,
     /// Print a page of the manual, or the help on a command
     Help {
-        /// A page (learn, window, testing, search, your-raft, servers, commands, inside, language), or a command such as `run`
+        /// A page such as `learn`, or a command such as `run`
         topic: Option<String>,
     },
 }
 
 /// A server as a process of its own.
 ///
-/// Clients are heard from this machine only, and every user of it reaches the server. The record holds all keys and
+/// It accepts clients from this machine only, and every user of it can be one. The record holds all keys and
 /// values. Anyone who has the file `cluster` can speak for any server.
 #[derive(Args, Debug)]
 pub struct ServeArgs {
     /// Number of the server, from 1
     #[arg(value_name = "N", value_parser = value_parser!(u64).range(1..=NODES_MAX))]
     pub server: u64,
-    /// Folder of the cluster; the first server makes it
-    #[arg(long, value_name = "DIR", default_value = "granary")]
-    pub data: PathBuf,
-    /// Address of every server, in their order [default: three on this machine, from port 7001]
+    #[command(flatten)]
+    pub folder: DataArgs,
+    /// HOST:PORT of every founder, in their order [default: three on this machine, from port 7001]
     #[arg(long, value_name = "A,B,C", value_delimiter = ',')]
-    pub at: Vec<SocketAddr>,
+    pub at: Vec<String>,
     /// Length of a tick in milliseconds; an election begins after 10 to 19 [default: 100]
     #[arg(long, value_name = "MS", value_parser = value_parser!(u64).range(*TICK_MS.start()..=*TICK_MS.end()))]
     pub tick: Option<u64>,
@@ -147,6 +149,62 @@ pub struct ServeArgs {
     /// Use it once, and only if the original folder has not run since it was copied. With a backup, writes can be lost.
     #[arg(long)]
     pub moved: bool,
+    /// At a new server's first start, ask this member if no founder is left
+    #[arg(long, value_name = "HOST:PORT")]
+    pub join: Option<String>,
+    /// Refuse writes that make the store larger than this [default: 1G]
+    #[arg(long, value_name = "SIZE", value_parser = bytes)]
+    pub max_store: Option<u64>,
+    /// Take a snapshot when the log is this long, or as long as the store [default: 32M]
+    #[arg(long, value_name = "SIZE", value_parser = bytes)]
+    pub max_log: Option<u64>,
+    /// End the record at this length [default: 1G]
+    #[arg(long, value_name = "SIZE", value_parser = bytes)]
+    pub max_record: Option<u64>,
+}
+
+#[derive(Args, Debug)]
+pub struct DataArgs {
+    /// Folder of the cluster
+    #[arg(long, value_name = "DIR", default_value = "granary", global = true, value_hint = ValueHint::DirPath)]
+    pub data: PathBuf,
+}
+
+/// Without a command, lists every member with its role, its address, and how many entries it lags behind the leader.
+///
+/// Only somebody who can read the file `cluster` can do any of this.
+#[derive(Args, Debug)]
+#[command(disable_help_subcommand = true)]
+pub struct MembersArgs {
+    #[command(flatten)]
+    pub folder: DataArgs,
+    #[command(subcommand)]
+    pub verb: Option<MembersVerb>,
+}
+
+#[derive(Subcommand, Debug)]
+pub enum MembersVerb {
+    /// Add a server as a learner; it gets its vote once it runs and has caught up
+    Add {
+        /// Number of the server: the next one that was never used
+        #[arg(value_name = "N", value_parser = server)]
+        server: u64,
+        /// Where it will listen
+        #[arg(value_name = "HOST:PORT")]
+        address: String,
+    },
+    /// Remove a server for good
+    Remove {
+        /// Number of the server
+        #[arg(value_name = "N", value_parser = server)]
+        server: u64,
+    },
+    /// Hand leadership to a server
+    Lead {
+        /// Number of the server
+        #[arg(value_name = "N", value_parser = server)]
+        server: u64,
+    },
 }
 
 /// Where a window or a search begins.
@@ -481,14 +539,19 @@ impl RulesOff {
 pub fn command() -> Command {
     let examples = EXAMPLES.iter().map(|(line, about)| format!("  {line:40}{about}"));
     let examples = examples.collect::<Vec<_>>().join("\n");
-    let topics = TOPICS.map(|(name, _)| name).join(", ");
+    let pages = TOPICS.map(|(name, _)| name).join(" ");
+    let help = "Print the help on a command, or a page of the manual: try `learn`";
     let version = Arg::new("version").short('V').long("version").action(ArgAction::Version);
-    let about_help = format!("Print help on a command, or on: {topics}, language");
     Words::command()
-        .after_long_help(format!("Examples:\n{examples}\n\n{}", keys::list()))
+        .after_long_help(format!(
+            "Pages, for `help`:\n  {pages} language\n\nExamples:\n{examples}\n\n{}",
+            keys::list()
+        ))
+        // Without a blank line below the first, the short help fits a screen of 24 lines.
+        .help_template("{about}\n{usage-heading} {usage}\n\n{all-args}{after-help}")
         .disable_version_flag(true)
         .arg(version.help("Print version").hide_short_help(true))
-        .mut_subcommand("help", |help| help.about(about_help))
+        .mut_subcommand("help", |verb| verb.about(help))
         .mut_subcommand("run", |run| run.after_long_help(schema::page()))
         .mut_subcommand("wal", |wal| wal.after_long_help(schema::wal_page()))
         .mut_subcommand("find", |find| find.after_long_help(schema::find_page()))

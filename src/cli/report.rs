@@ -8,7 +8,7 @@ use super::json::{Pairs, Record, pairs, records};
 use super::options::RunArgs;
 use super::output::Output;
 use super::requests;
-use super::sources::{NamedPlay, Unreadable};
+use super::sources::Unreadable;
 use super::wal_words::LogJson;
 use granary::check::Violation;
 use granary::cluster::{ClusterView, Idle, NodeView, Stamped};
@@ -65,7 +65,7 @@ records! {
 
     "verdict", "How the play ended: ok, failed or over-budget; where and why, or null. `failed` is what failed: \
         expectation, invariant (all that the play expects holds), statement (it cannot be done), or nothing-expected; \
-        else null. If the play expects nothing, `why` says so.",
+        else null. If the play expects nothing, `why` says so; of records that fit, it says what was checked.",
     struct VerdictLine {
         verdict: &'static str, line: Option<u64>, column: Option<u64>, why: Option<String>, failed: Option<&'static str>,
     }
@@ -96,8 +96,7 @@ pub struct Report<'a> {
 }
 
 impl<'a> Report<'a> {
-    pub fn new(play: &'a NamedPlay, args: &'a RunArgs, out: &'a mut Output) -> Self {
-        let (name, expects) = (&*play.name, play.play.expects());
+    pub fn new(name: &'a str, expects: bool, args: &'a RunArgs, out: &'a mut Output) -> Self {
         let (place, broken, requests) = (Place::START, Vec::new(), RequestLog::whole());
         let trace_writer = args.messages.then(TraceWriter::default);
         Self { name, expects, args, out, place, broken, unexpected: None, requests, trace_writer }
@@ -134,8 +133,10 @@ impl<'a> Report<'a> {
     }
 
     /// Prints how it ended. Where an expectation failed after an alarm that no line expected, that comes first: it is
-    /// usually the cause.
-    pub fn verdict(&mut self, verdict: &Verdict, misfit: Option<&str>) {
+    /// usually the cause. `of_records`: what was checked of the records of server processes, or why they do not fit.
+    pub fn verdict(&mut self, verdict: &Verdict, of_records: Option<&Result<String, String>>) {
+        let misfit = of_records.and_then(|summary| summary.as_ref().err());
+        let checked = of_records.and_then(|summary| summary.as_deref().ok());
         let failure = match verdict {
             Verdict::Held => misfit.map(|why| (self.place, why.to_owned())),
             Verdict::Failed { place, failure } => Some((*place, failure.to_string())),
@@ -147,7 +148,7 @@ impl<'a> Report<'a> {
             )),
         };
         if self.args.json {
-            self.object(&self.verdict_object(verdict, failure));
+            self.object(&self.verdict_object(verdict, failure, checked));
         } else {
             let is_told = self.args.trace
                 || matches!(
@@ -160,11 +161,16 @@ impl<'a> Report<'a> {
                 self.out.line(&format!("ALARM {}:{place}: {}", self.name, violation.sentence()));
             }
             let line = match failure {
+                None if checked.is_some() => {
+                    format!("ok {}: {}", self.name, checked.unwrap_or_default())
+                }
                 None if self.expects => format!("ok {}", self.name),
                 None if self.args.strict => format!("FAILED {}: {EXPECTS_NOTHING}", self.name),
                 None => format!("ok {}: {EXPECTS_NOTHING}", self.name),
                 Some((place, why)) => {
-                    let is_by_invariant = self.expects && failed(verdict) == Some("invariant");
+                    let is_by_invariant = self.expects
+                        && of_records.is_none()
+                        && failed(verdict) == Some("invariant");
                     let but = if is_by_invariant { EXPECTATIONS_HOLD } else { "" };
                     format!("FAILED {}:{place}: {why}{but}", self.name)
                 }
@@ -174,7 +180,12 @@ impl<'a> Report<'a> {
         self.out.flush();
     }
 
-    fn verdict_object(&self, verdict: &Verdict, failure: Option<(Place, String)>) -> VerdictLine {
+    fn verdict_object(
+        &self,
+        verdict: &Verdict,
+        failure: Option<(Place, String)>,
+        checked: Option<&str>,
+    ) -> VerdictLine {
         let is_empty = *verdict == Verdict::Held && failure.is_none() && !self.expects;
         let (word, failed) = match verdict {
             Verdict::Held if failure.is_some() => ("failed", Some("record")),
@@ -185,7 +196,8 @@ impl<'a> Report<'a> {
         };
         let (place, why) = failure.unzip();
         let why = why.map(|why| visible(&why).into_owned());
-        let why = why.or_else(|| is_empty.then(|| EXPECTS_NOTHING.to_owned()));
+        let why =
+            why.or_else(|| is_empty.then_some(EXPECTS_NOTHING).or(checked).map(str::to_owned));
         let (line, column) = place.map(|place| (place.line, place.column)).unzip();
         VerdictLine { verdict: word, line, column, why, failed }
     }

@@ -2,11 +2,12 @@
 //!
 //! Every refusal is one line that begins with the name that was asked for. Nothing is run here.
 
-use super::records::{self, Servers};
+use super::options::RulesOff;
 use anyhow::{Context, Result, bail};
 use granary::play::mistake::{Mistake, nearest};
 use granary::play::statement::{Place, TEXT_BYTES_MAX};
 use granary::play::{Play, parse_bytes};
+use granary::serve::Recording;
 use granary::simulation::journal::folder_of_servers;
 use granary::simulation::retelling::is_saved_run;
 use granary::simulation::{all_shipped, shipped_play};
@@ -22,14 +23,18 @@ pub const STDIN: &str = "-";
 
 /// A play and the name that its lines are told by, made harmless.
 pub struct NamedPlay {
-    /// A file's name as it was given, or a shipped play's; of real servers, their folder's.
+    /// A file's name as it was given, or a shipped play's.
     pub name: String,
     pub play: Play,
     /// It is a run that somebody saved.
     pub is_saved_run: bool,
-    /// Where it is what real servers did: they may go on, or their records do not fit together,
-    /// and the play ends there.
-    pub servers: Option<Result<Servers, String>>,
+}
+
+/// What a word on the command line can mean.
+pub enum Source {
+    Play(Box<NamedPlay>),
+    /// The records of server processes, and the name of their folder.
+    Records(String, Box<Recording>),
 }
 
 /// A play that cannot be read: one line that begins with its name.
@@ -57,12 +62,24 @@ impl std::error::Error for Unreadable {}
 
 /// Reads the play that a word on the command line means.
 pub fn read(word: &OsStr) -> Result<NamedPlay, Unreadable> {
+    match read_any(word, &RulesOff::default())? {
+        Source::Play(play) => Ok(*play),
+        Source::Records(name, _) => Err(Unreadable {
+            name,
+            place: None,
+            why: "this is the folder of a cluster, not a play".to_owned(),
+        }),
+    }
+}
+
+/// The same, or the records in a folder; with some rules switched off.
+pub fn read_any(word: &OsStr, rules: &RulesOff) -> Result<Source, Unreadable> {
     let name = match word.as_encoded_bytes() {
         b"" => "''".to_owned(),
         bytes => visible_bytes(bytes).into_owned(),
     };
-    if records::is_cluster(Path::new(word)) {
-        return read_servers(name, Path::new(word));
+    if Recording::exists(Path::new(word)) {
+        return read_records(name, Path::new(word), rules);
     }
     let bytes = match bytes_of(word) {
         Ok(bytes) => bytes,
@@ -70,16 +87,16 @@ pub fn read(word: &OsStr) -> Result<NamedPlay, Unreadable> {
     };
     // A window on real servers writes down only where their records are.
     match str::from_utf8(&bytes).ok().and_then(folder_of_servers) {
-        Some(folder) => read_servers(name, Path::new(folder)),
-        None => parse(name, &bytes),
+        Some(folder) => read_records(name, Path::new(folder), rules),
+        None => parse(name, &bytes).map(|play| Source::Play(Box::new(play))),
     }
 }
 
-fn read_servers(asked: String, folder: &Path) -> Result<NamedPlay, Unreadable> {
-    match records::read(folder) {
-        Ok((play, servers)) => {
+fn read_records(asked: String, folder: &Path, off: &RulesOff) -> Result<Source, Unreadable> {
+    match Recording::open(folder, |rules| off.off(rules)) {
+        Ok(recording) => {
             let name = visible_bytes(folder.as_os_str().as_encoded_bytes()).into_owned();
-            Ok(NamedPlay { name, play, is_saved_run: false, servers: Some(servers) })
+            Ok(Source::Records(name, Box::new(recording)))
         }
         Err(error) => Err(Unreadable { name: asked, place: None, why: format!("{error:#}") }),
     }
@@ -94,7 +111,7 @@ fn parse(name: String, bytes: &[u8]) -> Result<NamedPlay, Unreadable> {
     match parse_bytes(bytes) {
         Ok(play) => {
             let is_saved_run = is_saved_run(bytes);
-            Ok(NamedPlay { name, play, is_saved_run, servers: None })
+            Ok(NamedPlay { name, play, is_saved_run })
         }
         Err(Mistake { place, fault }) => {
             Err(Unreadable { name, place: Some(place), why: fault.to_string() })

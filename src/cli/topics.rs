@@ -15,7 +15,7 @@ macro_rules! topics {
     };
 }
 
-pub const TOPICS: [(&str, &str); 9] = topics![
+pub const TOPICS: [(&str, &str); 10] = topics![
     "learn",
     "window",
     "testing",
@@ -23,6 +23,7 @@ pub const TOPICS: [(&str, &str); 9] = topics![
     "your-raft",
     "servers",
     "commands",
+    "formats",
     "inside",
     "upgrading"
 ];

@@ -3,12 +3,13 @@
 //! The play language asks for the same, and names the place of a number that is out of bounds. Here is what a program
 //! meets that puts its own numbers in.
 
-use super::action::{NodeAction, Request};
+use super::action::{NetworkAction, NodeAction, Request};
 use super::event::{ArmedCrash, Setting};
 use super::settings::{BURST_MAX, NetworkSettings, Setup};
 use super::step::Step;
 use crate::command::{KEY_BYTES_MAX, VALUE_BYTES_MAX};
 use crate::ids::NODES_MAX;
+use crate::log::addresses::ADDRESS_BYTES_MAX;
 use crate::node::NodeSettings;
 use std::ops::RangeInclusive;
 use thiserror::Error;
@@ -26,6 +27,9 @@ pub struct OutOfBounds {
 fn bounds(least: u64, most: u64) -> String {
     if most == u64::MAX { format!("{least} or more") } else { format!("{least} to {most}") }
 }
+
+/// In a replay of server processes, a sync takes this many ticks: it ends only when a record says so.
+pub(crate) const NEVER: u64 = 1_000_000;
 
 /// The slowest and the fastest clock that runs, in thousandths of the world's.
 const CLOCK_RATES: RangeInclusive<u64> = 100..=10_000;
@@ -80,6 +84,17 @@ impl Step {
             Self::Submit(_, request) => check_request(request),
             Self::Node(_, NodeAction::Clock(rate)) if *rate > 0 => {
                 check("the rate of a clock that runs", *rate, CLOCK_RATES)
+            }
+            Self::Node(_, NodeAction::Flow(batch, inflight)) => {
+                check("batch and inflight", *batch.min(inflight), 1..=u64::MAX)
+            }
+            Self::Network(NetworkAction::Address(node, address)) => {
+                check("the number of the server", node.0, 1..=NODES_MAX)?;
+                check(
+                    "the length of the address",
+                    address.len() as u64,
+                    0..=ADDRESS_BYTES_MAX as u64,
+                )
             }
             Self::Node(_, NodeAction::Timeout(Some(ticks))) => {
                 check("the election timeout", *ticks, 1..=u64::MAX)

@@ -210,7 +210,11 @@ impl Member {
         self.work(world, effects, |server, effects, host| match *request {
             Request::Transfer { to } => server.transfer(id, to, effects, host),
             Request::Read { ref key } => server.read(id, key, effects, host),
-            Request::Members(change) => server.change_members(id, change, effects, host),
+            Request::Members(change) => {
+                let addresses = host.world.network.addresses.as_ref();
+                let address = addresses.and_then(|all| all.get(&change.node)).cloned();
+                server.change_members_at(id, change, address, effects, host)
+            }
             _ => {
                 let commands = request.numbered_from(id);
                 let commands =

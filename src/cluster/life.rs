@@ -7,7 +7,7 @@ use super::action::{Damage, Tear};
 use super::event::{ArmedCrash, Cause, CrashKind, Fact, Outcome, Refusal};
 use super::member::{Member, Process, Running, World};
 use crate::ids::Index;
-use crate::node::{Effects, Identity, NodeSettings, RaftNode, RuleName, Rules};
+use crate::node::{Correction, Effects, Identity, NodeSettings, RaftNode, RuleName, Rules};
 use crate::rng::{Purpose, SeededRng};
 use crate::server::Server;
 use crate::storage::{Recovered, RotKind, Storage, StorageError};
@@ -112,6 +112,7 @@ impl Member {
         match found {
             Ok(recovered) => {
                 self.life += 1;
+                self.disk.renews_torn = self.behaviour.has(Correction::TornLogsAreRewritten);
                 world.recorder.about(self.id, self.life);
                 Self::note_recovery(&recovered, rules, world);
                 self.start(settings, rules, recovered, seed);
@@ -150,6 +151,7 @@ impl Member {
         self.rng = SeededRng::new(seed, Purpose::Timers, self.id.0, self.life);
         let (id, config, forced_timeout) = (self.id, self.began_with, self.forced_timeout);
         let rules = rules.with_behaviour(self.behaviour);
+        let settings = self.with_own_flow(settings);
         let identity = Identity { id, config, settings, rules, forced_timeout };
         let store = recovered.snapshot.as_ref().map(|snapshot| snapshot.store.clone());
         let node = RaftNode::start(identity, recovered, &mut self.rng);

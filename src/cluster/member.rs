@@ -27,6 +27,8 @@ pub(super) struct Member {
     /// The members that it knows without a log: none where it came later.
     pub(super) began_with: Config,
     pub(super) behaviour: Behaviour,
+    /// Its own `batch` and `inflight`, where it does not go by the cluster's.
+    pub(super) flow: Option<(u64, u64)>,
     pub(super) has_lost_disk: bool,
     /// How many processes have run from this disk; the present one included.
     pub(super) life: u64,
@@ -152,6 +154,7 @@ impl Member {
             id,
             began_with,
             behaviour: Behaviour::LATEST,
+            flow: None,
             has_lost_disk: false,
             life: 0,
             process: Process::Down(Ok(Box::default())),
@@ -188,9 +191,22 @@ impl Member {
 
     /// Its process goes by other settings.
     pub(super) fn set(&mut self, settings: NodeSettings) {
+        let settings = self.with_own_flow(settings);
         if let Process::Up(running) = &mut self.process {
             running.server.node.set_settings(settings, &mut self.rng);
         }
+    }
+
+    pub(super) fn set_flow(&mut self, batch: u64, inflight: u64) {
+        self.flow = Some((batch, inflight));
+        if let Some(settings) = self.running().map(|running| *running.server.node.settings()) {
+            self.set(settings);
+        }
+    }
+
+    pub(super) fn with_own_flow(&self, settings: NodeSettings) -> NodeSettings {
+        let Some((batch_entries_max, inflight_max)) = self.flow else { return settings };
+        NodeSettings { batch_entries_max, inflight_max, ..settings }
     }
 
     pub(super) fn is_up(&self) -> bool {

@@ -15,6 +15,7 @@ mod member;
 pub mod network;
 mod perform;
 pub mod plan;
+mod resume;
 pub mod settings;
 pub mod state_hash;
 pub mod step;

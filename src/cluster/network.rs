@@ -7,6 +7,7 @@ use super::event::{Fact, Loss};
 use super::settings::NetworkSettings;
 use super::trace::Recorder;
 use crate::ids::{NodeId, NodeMap, NodeSet, Tick};
+use crate::log::addresses::Addresses;
 use crate::rng::SeededRng;
 use crate::transport::wire;
 use crate::transport::{Envelope, InFlight, MemTransport, MessageKind, MessageNumber, Transport};
@@ -26,6 +27,8 @@ pub struct Network {
     /// Sorted, each once; and so are the losses.
     pub(super) holds: Vec<Traffic>,
     pub(super) losses: Vec<Traffic>,
+    /// Where new servers are said to listen; only the replay of server processes has any.
+    pub(super) addresses: Option<Arc<Addresses>>,
     pub(super) rng: SeededRng,
     /// For how many messages the rng was not asked yet.
     pub(super) undrawn: u64,
@@ -52,6 +55,7 @@ impl Network {
             paused: NodeSet::EMPTY,
             holds: Vec::new(),
             losses: Vec::new(),
+            addresses: None,
             rng,
             undrawn: 0,
             last: MessageNumber(0),

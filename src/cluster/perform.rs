@@ -201,6 +201,10 @@ impl Cluster {
                 NetworkAction::Cut(cut) => network.cut(*cut, recorder),
                 NetworkAction::Partition(groups) => network.partition(groups, recorder),
                 NetworkAction::Heal(heal) => network.heal(*heal, recorder),
+                NetworkAction::Address(node, address) => {
+                    let addresses = Arc::make_mut(network.addresses.get_or_insert_default());
+                    addresses.insert(*node, Arc::clone(address));
+                }
             }
             Ok(())
         })
@@ -218,6 +222,7 @@ fn obstacle(member: &Member, action: &NodeAction) -> Option<Idle> {
         | NodeAction::Wipe
         | NodeAction::Clock(_)
         | NodeAction::Behave(_)
+        | NodeAction::Flow(..)
         | NodeAction::Sync(_) => None,
         NodeAction::Restart => up.then_some(Idle::Up(id)),
         _ if !up => Some(Idle::Down(id)),
@@ -288,6 +293,7 @@ impl Member {
             NodeAction::SyncNow => self.sync_all(world, effects),
             NodeAction::Snapshot(through) => self.take_snapshot(*through, world, effects),
             NodeAction::Behave(behaviour) => self.set_behaviour(*behaviour),
+            NodeAction::Flow(batch, inflight) => self.set_flow(*batch, *inflight),
             // It needs what the cluster knows of the others.
             NodeAction::Restart => {}
         }

@@ -197,6 +197,7 @@ impl Member {
             id: _,
             began_with,
             behaviour,
+            flow,
             has_lost_disk,
             life,
             process,
@@ -211,6 +212,9 @@ impl Member {
         } = self;
         let mut digest = Digest::new(clocks);
         digest.take((syncs, armed, disk.is_outside_model(), behaviour));
+        if let Some(flow) = flow {
+            digest.take(flow);
+        }
         if *has_lost_disk {
             digest.take(began_with.voters.len());
         }
@@ -259,6 +263,8 @@ impl Network {
             paused: _,
             holds,
             losses,
+            // No server decides anything by them.
+            addresses: _,
             rng,
             undrawn,
             last: _,

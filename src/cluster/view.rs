@@ -68,6 +68,18 @@ impl<'a> ClusterView<'a> {
         self.cluster.sync_ticks
     }
 
+    /// Whether it only replays the records of server processes: nothing happens in it by itself.
+    pub(crate) fn is_replay(self) -> bool {
+        // A server that has just been added gets its clock stopped by the next action.
+        let mut founders = self.nodes().filter(|node| node.id().0 <= self.setup().nodes);
+        self.sync_ticks() == super::bounds::NEVER && founders.all(|node| node.clock_rate() == 0)
+    }
+
+    /// What to call a server that stands still. A record cannot tell whether its process is paused or gone.
+    pub(crate) fn paused_word(self) -> &'static str {
+        if self.is_replay() { "silent" } else { "paused" }
+    }
+
     /// Every how many ticks a client submits by itself; none: it does not.
     pub fn load(self) -> Option<u64> {
         self.cluster.load.map(|load| load.every)

@@ -257,7 +257,7 @@ impl<'a> Facts<'a> {
                 format!("{node} is down, and its disk is damaged")
             }
             Some(Obstacle::Down(node)) => format!("{node} is down"),
-            Some(Obstacle::Paused(node)) => format!("{node} is paused"),
+            Some(Obstacle::Paused(node)) => format!("{node} is {}", self.view.paused_word()),
             Some(Obstacle::Cut(a, b)) => format!("{to} is out of reach: the link {a}▸{b} is cut"),
             Some(Obstacle::Lost(a, b)) => {
                 format!("{to} is out of reach: messages from {a} to {b} are dropped on purpose")

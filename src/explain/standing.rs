@@ -59,7 +59,7 @@ impl fmt::Display for Timer {
                 let about = if *exact { "" } else { "about " };
                 write!(f, "its election timer runs out in {about}{}", ticks(*after))
             }
-            Self::Paused => f.write_str("its election timer is paused with it"),
+            Self::Paused => f.write_str("its election timer stands still with it"),
             Self::ClockStopped => f.write_str("its clock is stopped, and so is its election timer"),
             Self::Down => f.write_str("it has no election timer while it is down"),
             Self::Leads => f.write_str("it has no election timer while it leads"),

@@ -1,21 +1,37 @@
-//! Real servers, followed: what each wrote down of its inputs, put together to a run.
+//! Replay of server processes: the inputs that each one recorded, merged into a run.
 //!
 //! ```text
 //!  s1/record ─┐               ┌──────────┐
-//!  s2/record ─┼──▶ items ────▶│ Follower │──▶ actions, for any cluster that began with the same set-up
+//!  s2/record ─┼──▶ items ────▶│ Replayer │──▶ actions, for any cluster that began in the same state
 //!  s3/record ─┘               └──────────┘
 //! ```
 //!
-//! A server writes down what came in, and never what it did: that follows, since the same code runs here. Knows no file
-//! and no clock. Read [`record`] for the bytes, [`cluster_file`] for what makes servers one cluster, and [`follower`]
+//! A server records what came in, and never what it did: that follows, since the same code runs here. Knows no file
+//! and no clock. Read [`record`] for the bytes, [`cluster_file`] for what makes servers one cluster, and [`replayer`]
 //! for the order in which things happened.
 
 pub mod cluster_file;
-pub mod follower;
+pub(crate) mod directive;
+mod in_flight;
 pub mod news;
 pub mod record;
+pub mod replayer;
+mod takeover;
 
 pub use cluster_file::ClusterFile;
-pub use follower::{Follower, Misfit, Silence, detach, is_replay};
 pub use news::{News, because, is_unsynced};
 pub use record::{Arrival, Frame, Item, Start, read_frame};
+pub use replayer::{Divergence, Replayer, Stall};
+pub use takeover::{detach, is_replay};
+
+#[doc(hidden)]
+pub use follower::{Follower, Misfit, Silence};
+
+/// Names from the first release.
+#[doc(hidden)]
+pub mod follower {
+    pub use super::replayer::{
+        Divergence as Misfit, Replayer as Follower, SILENCE_MS, Stall as Silence,
+    };
+    pub use super::takeover::{detach, is_replay};
+}

@@ -1,6 +1,7 @@
-//! What is told of real servers that are followed: what they did, and who says nothing.
+//! News of server processes that a window follows: their actions, and which of them are silent.
 
-use super::follower::{NEVER, Silence};
+use super::replayer::Stall;
+use crate::cluster::bounds::NEVER;
 use crate::cluster::event::{Fact, Loss};
 use crate::cluster::{Action, Stamped};
 use crate::ids::NodeId;
@@ -14,7 +15,7 @@ pub struct News {
     /// Those that say nothing, the longest first, and for how many seconds.
     pub silent: Vec<(NodeId, u64)>,
     /// Those that stood still before that was known.
-    pub silences: Vec<Silence>,
+    pub silences: Vec<Stall>,
     /// None of them runs any more, as far as anybody knows.
     pub is_over: bool,
 }
@@ -23,6 +24,15 @@ pub struct News {
 /// told.
 pub fn is_unsynced(event: &Stamped) -> bool {
     matches!(event.fact, Fact::Written { due, .. } if due.0 >= event.tick.0 + NEVER)
+}
+
+/// What a server process did, where the words for a simulated server would claim too much.
+pub(crate) fn what(event: &Stamped) -> Option<&'static str> {
+    match event.fact {
+        Fact::Paused => Some("fell silent"),
+        Fact::Resumed => Some("came back"),
+        _ => None,
+    }
 }
 
 /// Why an event of real servers happened, where the reason of a simulated one would be wrong.
@@ -34,8 +44,10 @@ pub fn because(event: &Stamped) -> Option<&'static str> {
             "its process has ended; it keeps what was synced"
         }
         Fact::Lost { why: Loss::Dropped, .. } => "it never arrived",
-        Fact::Paused => "it has written nothing down for some time",
-        Fact::Resumed => "it writes down again what it does",
+        Fact::Paused => {
+            "it has recorded nothing for some time: its process is gone or stands still"
+        }
+        Fact::Resumed => "it records its inputs again",
         _ => return None,
     })
 }

@@ -8,11 +8,13 @@
 //! Frames are those of the write-ahead log. Numbers are LEB128. Reading is total: any bytes give frames up to the first
 //! that is not whole, or an error where a whole frame says what this version does not know.
 
+use crate::command::Command;
 use crate::ids::{Index, NodeId, Term};
 use crate::log::HardState;
 use crate::log::codec::{
     DecodeError, DecodeKind, FRAME_HEAD_BYTES, Reader, Writer, error_at, frame_at,
 };
+use crate::log::wire::read_command;
 
 /// What every record begins with: "GRIN", then the version.
 pub const HEADER: [u8; 8] = *b"GRIN\x01\0\0\0";
@@ -29,7 +31,7 @@ pub enum Item {
     /// This many ticks of its own clock.
     Ticks(u64),
     Message(Arrival),
-    /// A client's command, as a log holds it.
+    /// A client's command, as a log holds it; or several `SET`s that came together, one behind the other.
     Request(Vec<u8>),
     /// All that was written is durable now.
     Synced,
@@ -44,7 +46,7 @@ pub enum Item {
     Down {
         to: NodeId,
     },
-    /// Whatever else it is asked, in the language of plays.
+    /// Any other input, as a line of text: `granary-tui help formats` lists them.
     Statement(String),
     /// A client reads this key, without an entry.
     Read(Vec<u8>),
@@ -121,10 +123,7 @@ pub fn put_item(bytes: &mut Vec<u8>, item: &Item) {
             }
             out.u32(message.crc);
         }
-        Item::Request(command) => {
-            out.u8(REQUEST);
-            sized(out, command);
-        }
+        Item::Request(commands) => put_request(bytes, commands),
         Item::Synced => out.u8(SYNCED),
         Item::Stop => out.u8(STOP),
         Item::Up { to, life } => {
@@ -141,11 +140,28 @@ pub fn put_item(bytes: &mut Vec<u8>, item: &Item) {
             out.u8(STATEMENT);
             sized(out, text.as_bytes());
         }
-        Item::Read(key) => {
-            out.u8(READ);
-            sized(out, key);
-        }
+        Item::Read(key) => put_read(bytes, key),
     }
+}
+
+/// Puts an [`Item::Request`] without owning its bytes.
+pub(crate) fn put_request(bytes: &mut Vec<u8>, commands: &[u8]) {
+    bytes.push(REQUEST);
+    sized(&mut Writer::new(bytes), commands);
+}
+
+pub(crate) fn put_read(bytes: &mut Vec<u8>, key: &[u8]) {
+    bytes.push(READ);
+    sized(&mut Writer::new(bytes), key);
+}
+
+/// The commands of an [`Item::Request`]: one or more.
+pub(crate) fn read_commands(bytes: &[u8]) -> Result<Vec<Command<'_>>, DecodeError> {
+    let (mut reader, mut commands) = (Reader::new(bytes), Vec::new());
+    while commands.is_empty() || reader.left() > 0 {
+        commands.push(read_command(&mut reader)?);
+    }
+    Ok(commands)
 }
 
 fn put_start(out: &mut Writer<'_>, start: &Start) {

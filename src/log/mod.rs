@@ -3,6 +3,7 @@
 //! [`entry`] is what travels, [`raft_log`] what a server keeps, [`config`] who takes part; [`wire`] and [`wal`] turn
 //! both into bytes and back. Nothing here decides: the log carries out what [`crate::node`] has decided.
 
+pub(crate) mod addresses;
 pub mod codec;
 pub mod config;
 mod ends;

@@ -3,6 +3,7 @@
 //! Total in both directions: any bytes give a value or a [`DecodeError`], and what is decoded has used up all of them.
 //! What the values mean is decided elsewhere. Read [`super::wal`] next.
 
+use super::addresses::{self, Addresses};
 use super::codec::{DecodeError, DecodeKind, Reader, Writer, error_at};
 use super::config::Members;
 use super::entry::{Entry, HardState, NOOP, Payload};
@@ -119,13 +120,29 @@ pub fn serial_of(bytes: &[u8]) -> Option<Serial> {
 
 /// Tag and body of a configuration: the payload of its entry.
 pub fn encode_members(members: Members) -> Vec<u8> {
+    encode_members_at(members, &Addresses::new())
+}
+
+/// The same with addresses, if there are any.
+pub(crate) fn encode_members_at(members: Members, addresses: &Addresses) -> Vec<u8> {
     let mut bytes = vec![MEMBERS];
     let mut out = Writer::new(&mut bytes);
-    for nodes in [members.voters, members.learners] {
-        out.count(nodes.len());
+    let follow = if addresses.is_empty() { 0 } else { addresses::FOLLOW as usize };
+    for (nodes, flag) in [(members.voters, 0), (members.learners, follow)] {
+        out.count(nodes.len() | flag);
         nodes.iter().for_each(|node| out.u64(node.0));
     }
+    if !addresses.is_empty() {
+        addresses::put(&mut out, addresses);
+    }
     bytes
+}
+
+/// The addresses in a configuration; none in any other payload.
+pub(crate) fn addresses_of(bytes: &[u8]) -> Addresses {
+    let found =
+        (bytes.first() == Some(&MEMBERS)).then(|| configuration(&mut Reader::from(bytes, 1)));
+    found.and_then(Result::ok).map(|(_, addresses)| addresses).unwrap_or_default()
 }
 
 /// The configuration that tag and body say; `None` where they are another payload.
@@ -270,10 +287,7 @@ pub fn length_by_body(bytes: &[u8]) -> Option<usize> {
             Some(reader.at())
         }
         MEMBERS => {
-            for _ in 0..2 {
-                let count = usize::try_from(reader.u32().ok()?).ok()?;
-                reader.bytes(count.checked_mul(size_of::<u64>())?).ok()?;
-            }
+            configuration(&mut reader).ok()?;
             Some(reader.at())
         }
         NOOP => Some(PAYLOAD_MIN),
@@ -290,22 +304,28 @@ fn command_at(bytes: &[u8], at: usize) -> Result<Command<'_>, DecodeError> {
     if bytes.get(at) == Some(&OF_SESSION) {
         let (_tag, _client, _number) = (reader.u8()?, reader.u64()?, reader.u64()?);
     }
-    let at = reader.at();
-    let command = match reader.u8()? {
-        SET => Command::Set { key: key(&mut reader)?, value: value(&mut reader)? },
-        DELETE => Command::Delete { key: key(&mut reader)? },
-        GET => Command::Get { key: key(&mut reader)? },
-        tag => return Err(error_at(DecodeKind::UnknownTag(tag), at)),
-    };
+    let command = read_command(&mut reader)?;
     reader.finish()?;
     Ok(command)
+}
+
+/// Reads the tag and the body of a command; more may follow.
+#[inline(always)]
+pub(crate) fn read_command<'a>(reader: &mut Reader<'a>) -> Result<Command<'a>, DecodeError> {
+    let at = reader.at();
+    Ok(match reader.u8()? {
+        SET => Command::Set { key: key(reader)?, value: value(reader)? },
+        DELETE => Command::Delete { key: key(reader)? },
+        GET => Command::Get { key: key(reader)? },
+        tag => return Err(error_at(DecodeKind::UnknownTag(tag), at)),
+    })
 }
 
 /// The configuration whose tag stands at a place; it reaches to the end.
 fn members_at(bytes: &[u8], at: usize) -> Result<Members, DecodeError> {
     let mut reader = Reader::from(bytes, at);
     reader.u8()?;
-    let (voters, learners) = (nodes(&mut reader)?, nodes(&mut reader)?);
+    let (Members { voters, learners }, _) = configuration(&mut reader)?;
     reader.finish()?;
     if voters.is_empty() || !voters.and(learners).is_empty() {
         return Err(error_at(DecodeKind::NotMembers, at));
@@ -313,10 +333,20 @@ fn members_at(bytes: &[u8], at: usize) -> Result<Members, DecodeError> {
     Ok(Members { voters, learners })
 }
 
+/// The body of a configuration.
+fn configuration(reader: &mut Reader<'_>) -> Result<(Members, Addresses), DecodeError> {
+    let voters = nodes(reader.u32()?, reader)?;
+    let count = reader.u32()?;
+    let learners = nodes(count & !addresses::FOLLOW, reader)?;
+    let has_addresses = count & addresses::FOLLOW != 0;
+    let addresses = if has_addresses { addresses::read(reader)? } else { Addresses::new() };
+    Ok((Members { voters, learners }, addresses))
+}
+
 /// Servers whose numbers rise.
-fn nodes(reader: &mut Reader<'_>) -> Result<NodeSet, DecodeError> {
+fn nodes(count: u32, reader: &mut Reader<'_>) -> Result<NodeSet, DecodeError> {
     let (mut nodes, mut last) = (NodeSet::EMPTY, 0);
-    for _ in 0..reader.u32()? {
+    for _ in 0..count {
         let at = reader.at();
         let node = reader.u64()?;
         if node <= last || node > NODES_MAX {

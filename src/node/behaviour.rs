@@ -25,6 +25,8 @@ pub(crate) enum Correction {
     DiskFollowsSnapshot,
     /// A late vote is counted against the voters of its election, whoever votes by now.
     ElectionKeepsItsVoters,
+    /// A snapshot also shortens a simulated log that was once torn within a save, as it does a real one.
+    TornLogsAreRewritten,
 }
 
 impl Behaviour {
@@ -50,7 +52,8 @@ impl Behaviour {
             | Correction::PromotionWaits
             | Correction::LostDiskForgetsMembers
             | Correction::DiskFollowsSnapshot
-            | Correction::ElectionKeepsItsVoters => 2,
+            | Correction::ElectionKeepsItsVoters
+            | Correction::TornLogsAreRewritten => 2,
         };
         self.0 >= since
     }

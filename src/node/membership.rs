@@ -16,8 +16,9 @@ use super::rules::membership::{self, ChangeFacts};
 use super::rules::{RuleName, Rules};
 use super::transfer::Transfer;
 use crate::ids::{Index, NodeId, NodeSet};
-use crate::log::wire::{encode_members, members_of};
+use crate::log::wire::{encode_members_at, members_of};
 use crate::log::{Entries, LogPosition, Members, RaftLog};
+use std::sync::Arc;
 use strum::IntoStaticStr;
 
 /// A change of the members: one server is more, less, or gets its vote.
@@ -158,6 +159,16 @@ impl RaftNode {
         change: MemberChange,
         effects: &mut Effects,
     ) -> Result<LogPosition, NotTaken> {
+        self.change_members_at(change, None, effects)
+    }
+
+    /// The same; if the change takes a server in, its entry also has the address.
+    pub(crate) fn change_members_at(
+        &mut self,
+        change: MemberChange,
+        address: Option<Arc<str>>,
+        effects: &mut Effects,
+    ) -> Result<LogPosition, NotTaken> {
         if !self.is_leading() {
             return Err(NotTaken::NotLeader(self.leader));
         }
@@ -176,7 +187,9 @@ impl RaftNode {
             self.has_caught_up(change.node).map_err(NotTaken::Members)?;
         }
         effects.rule_off = off;
-        let index = self.append_own(&encode_members(members), false, effects);
+        let address = address.filter(|_| !self.members().all().contains(change.node));
+        let addresses = address.map(|address| (change.node, address)).into_iter().collect();
+        let index = self.append_own(&encode_members_at(members, &addresses), false, effects);
         // Of fewer voters a majority may hold more.
         self.commit_what_is_held(effects);
         self.finish(effects);
@@ -185,7 +198,7 @@ impl RaftNode {
 
     /// Whether a learner could vote without holding up commits (diss. 4.2.1). It has everything that is committed; or,
     /// since under load no learner ever has, it is gaining entries and at most one round trip behind.
-    fn has_caught_up(&self, node: NodeId) -> Result<(), ChangeDenial> {
+    pub(crate) fn has_caught_up(&self, node: NodeId) -> Result<(), ChangeDenial> {
         let Some(progress) = self.progress_of(node) else {
             return Err(ChangeDenial::NoMember { node });
         };
@@ -228,6 +241,11 @@ impl RaftNode {
     /// The members as of an entry of its log: what a snapshot up to there holds.
     pub fn members_at(&self, index: Index) -> Members {
         self.membership.at(index)
+    }
+
+    /// The entries of its log that change the members.
+    pub(crate) fn changes(&self) -> impl DoubleEndedIterator<Item = Index> {
+        self.membership.in_log.iter().map(|(index, _)| *index)
     }
 
     /// The members before the first entry of its log that names any.

@@ -40,7 +40,11 @@ struct UnderWay {
 impl Run {
     /// A new cluster, just set up.
     pub fn new(setup: Setup) -> Self {
-        let cluster = Cluster::new(setup);
+        Self::of(Cluster::new(setup))
+    }
+
+    /// A run of a cluster in which nothing has happened yet.
+    pub(crate) fn of(cluster: Cluster) -> Self {
         Self {
             checker: Checker::new(cluster.view()),
             cluster,

@@ -80,8 +80,21 @@ impl Server {
         effects: &mut Effects,
         host: &mut H,
     ) -> Result<(), H::End> {
+        self.change_members_at(request, change, None, effects, host)
+    }
+
+    /// The same, with the address of the server that the change is about.
+    pub(crate) fn change_members_at<H: Host>(
+        &mut self,
+        request: RequestId,
+        change: MemberChange,
+        address: Option<Arc<str>>,
+        effects: &mut Effects,
+        host: &mut H,
+    ) -> Result<(), H::End> {
         effects.clear();
-        let (proposed, mut early) = (self.node.change_members(change, effects), Vec::new());
+        let proposed = self.node.change_members_at(change, address, effects);
+        let mut early = Vec::new();
         match self.answer_in_time(request, proposed, &mut early, host) {
             Some(_) => self.carry_out_taken(early, effects, host),
             None => Ok(()),

@@ -283,7 +283,17 @@ impl Server {
         host: &mut H,
     ) -> Result<(), H::End> {
         effects.clear();
-        let mut store = self.store_at(last.index);
+        let (snapshot, off) = self.snapshot_of(last, self.store_at(last.index));
+        self.node.compact(snapshot, off, effects);
+        self.carry_out(effects, host)
+    }
+
+    /// The snapshot of a store as of an entry, and the rule that is off and would have put more into it.
+    pub(crate) fn snapshot_of(
+        &self,
+        last: LogPosition,
+        mut store: Store,
+    ) -> (Snapshot, Option<RuleName>) {
         let (rules, before) = (self.node.rules(), self.node.members_before_log());
         let there = self.node.members_at(last.index);
         let (members, lost) = rules.judge(|rules| snapshots::members(rules, there, before));
@@ -292,9 +302,7 @@ impl Server {
         if !keeps_sessions {
             store.forget_sessions();
         }
-        let snapshot = Snapshot::new(last, members, store);
-        self.node.compact(snapshot, off, effects);
-        self.carry_out(effects, host)
+        (Snapshot::new(last, members, store), off)
     }
 
     /// The store as it was when an entry had just been applied: made of the last snapshot and the entries since.
@@ -357,14 +365,17 @@ impl Server {
                 Payload::Command(bytes) if bytes.first() == Some(&wire::OF_SESSION) => {
                     apply_once(&mut self.store, (rules, entry.index), bytes, host)
                 }
-                // Bytes that are no command are a change of the members, which no store needs to know.
                 Payload::Command(bytes) => {
-                    wire::decode_command(bytes).map_or(Outcome::Ok, |command| {
+                    if let Ok(command) = wire::decode_command(bytes) {
                         if let Command::Delete { key } = command {
                             deletes_nothing = self.store.get(key).is_none();
                         }
                         self.store.apply(entry.index, &command).into()
-                    })
+                    } else {
+                        // Bytes that are no command are a change of the members.
+                        self.store.note_addresses(wire::addresses_of(bytes));
+                        Outcome::Ok
+                    }
                 }
             };
             let is_early = entry.index > self.node.commit_index();
@@ -390,7 +401,7 @@ pub fn replay(store: &mut Store, rules: Rules, entry: Entry<'_>) {
         return;
     };
     let Ok(command) = wire::decode_command(bytes) else {
-        return;
+        return store.note_addresses(wire::addresses_of(bytes));
     };
     if let Some(serial) = wire::serial_of(bytes) {
         let last = store.done_for(serial.client).map(|done| done.number);

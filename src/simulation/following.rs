@@ -1,6 +1,7 @@
-//! Real servers that go on while somebody looks: what they did since waits here, and is done as long as the present
-//! moment is the end of what they did. A person who goes back, or does something else, finds them again at that end.
+//! Following server processes live. Their new actions wait here, and are done as long as the present moment is the end
+//! of their run. A person who goes back, or does something else, finds them again at that end.
 
+use super::kept_steps::{budget, bytes_of};
 use super::player::Queued;
 use super::reports::Reports;
 use super::simulation::{Simulation, StatementOutcome};
@@ -9,15 +10,12 @@ use crate::cluster::action::NodeAction;
 use crate::cluster::event::{Cause, EventId, since};
 use crate::cluster::{Action, Stamped};
 use crate::explain::{Explained, explain_as};
-use crate::follow::{self, News, Silence};
+use crate::follow::{self, News, Stall};
 use crate::history::{Moment, TravelError};
 use crate::ids::Tick;
 use crate::node::event::words::{Actor, Wording};
+use crate::play::Instruction;
 use std::collections::VecDeque;
-
-/// This many things that were done are kept to be gone back to, with real servers: about an hour of idle ones. Beyond,
-/// the older half is forgotten.
-const KEPT_MAX: usize = 200_000;
 
 /// How far real servers are followed.
 #[derive(Clone, Debug, Default)]
@@ -27,12 +25,15 @@ pub(super) struct Following {
     /// This run no longer follows them.
     is_left: bool,
     waiting: VecDeque<Action>,
+    /// About the memory that those take, and the steps that can be gone back to.
+    waiting_bytes: u64,
+    kept_bytes: u64,
     /// The end of what was done here of theirs; `None`: that is not reached yet.
     end: Option<Moment>,
     /// What was heard last, without what they did.
     heard: News,
     /// Those that stood still before that was known here.
-    silences: Vec<Silence>,
+    silences: Vec<Stall>,
     /// Where the simulation took over from them.
     takeovers: Vec<Takeover>,
 }
@@ -50,7 +51,9 @@ impl Simulation {
     pub fn join_servers(&mut self, folder: &str) {
         // Somebody may go back before anything is heard of them.
         let end = self.next_of_play().is_none().then(|| self.history.here());
-        self.following = Some(Following { folder: folder.to_owned(), end, ..Following::default() });
+        let kept_bytes = self.story.statements().iter().map(|it| bytes_of_step(&it.what)).sum();
+        let folder = folder.to_owned();
+        self.following = Some(Following { folder, kept_bytes, end, ..Following::default() });
     }
 
     /// The folder that tells all of this run: nothing was done but what its servers did, or the start is not kept.
@@ -68,9 +71,27 @@ impl Simulation {
     pub fn hear_servers(&mut self, mut news: News) -> bool {
         let Some(following) = &mut self.following else { return false };
         let is_new = !news.actions.is_empty();
+        following.waiting_bytes += news.actions.iter().map(bytes_of).sum::<u64>();
         following.waiting.extend(std::mem::take(&mut news.actions));
         following.silences.append(&mut news.silences);
         std::mem::replace(&mut following.heard, news) != following.heard || is_new
+    }
+
+    /// Whether so many of their actions wait that further ones had better stay in their records.
+    #[cfg(not(target_family = "wasm"))]
+    pub(crate) fn has_enough_news(&self) -> bool {
+        let most = budget(self.history.bytes_max()) / 2;
+        self.following.as_ref().is_some_and(|following| following.waiting_bytes > most)
+    }
+
+    /// A sentence that says from which tick on the run is kept, if older steps were dropped.
+    pub fn dropped_steps(&self) -> Option<String> {
+        let (_, first) =
+            self.history.keyframes().nearest(Moment::default(), self.history.tree())?;
+        let (first, tick) = (first.view(), first.view().now());
+        (first.last_event().0 > 0).then(|| {
+            format!("older steps were dropped to save memory: this run begins at tick {tick}")
+        })
     }
 
     /// They are not followed any more.
@@ -180,7 +201,11 @@ impl Simulation {
 
     /// The same, as the sentence of several servers or in full.
     pub fn explain_as(&self, event: &Stamped, wording: Wording) -> Explained {
-        let explained = explain_as(event, wording.by(self.actor(event)));
+        let actor = self.actor(event);
+        let mut explained = explain_as(event, wording.by(actor));
+        if let Some(what) = follow::news::what(event).filter(|_| actor == Actor::RealServers) {
+            (explained.what, explained.brief) = (what.to_owned(), what.to_owned());
+        }
         Explained { because: self.because(event, |_| explained.because), ..explained }
     }
 
@@ -201,10 +226,14 @@ impl Simulation {
             return alarms;
         }
         let next: Vec<_> = following.waiting.drain(..most.min(following.waiting.len())).collect();
+        let bytes = next.iter().map(bytes_of).sum::<u64>();
+        following.waiting_bytes -= bytes;
+        following.kept_bytes += bytes;
+        let is_too_long = following.kept_bytes > budget(self.history.bytes_max());
         for action in next {
             alarms.extend(self.do_at_once(Queued::act(action)));
         }
-        if self.history.tree().record_count() > KEPT_MAX || self.history.is_full() {
+        if is_too_long || self.history.is_full() {
             self.forget_the_old();
         }
         let end = self.history.here();
@@ -233,10 +262,15 @@ impl Simulation {
         (self.history, self.story, self.reports) = (later, Story::default(), Reports::default());
         if let Some(following) = &mut self.following {
             following.takeovers.clear();
+            following.kept_bytes = since.iter().map(bytes_of_step).sum();
         }
         for what in since {
             // What was told before is not told again.
             drop(self.do_at_once(Queued::new(what.into())));
         }
     }
+}
+
+fn bytes_of_step(step: &Instruction) -> u64 {
+    if let Instruction::Act { action, .. } = step { bytes_of(action) } else { 0 }
 }

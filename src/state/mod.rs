@@ -4,3 +4,4 @@ pub mod store;
 mod tree;
 
 pub use store::{Binding, Store};
+pub(crate) use tree::BINDING_BYTES;

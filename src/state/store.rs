@@ -5,7 +5,7 @@
 pub use super::tree::Memory;
 use super::tree::Tree;
 use crate::command::{Command, Reply, Serial};
-use crate::ids::Index;
+use crate::ids::{Index, NodeId};
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
@@ -33,6 +33,8 @@ pub struct Store {
     tree: Tree,
     /// `None` before the first command of a session; shared between copies until one of them changes.
     sessions: Option<Arc<BTreeMap<u64, Done>>>,
+    /// The addresses that applied configurations had, kept here so that snapshots have them.
+    addresses: Option<Arc<BTreeMap<NodeId, Arc<str>>>>,
 }
 
 impl Store {
@@ -75,6 +77,18 @@ impl Store {
     /// Forgets what was done for client sessions, and keeps all keys.
     pub fn forget_sessions(&mut self) {
         self.sessions = None;
+    }
+
+    /// The addresses of the server processes that were added to the cluster, also of those that were removed since.
+    pub(crate) fn addresses(&self) -> BTreeMap<NodeId, Arc<str>> {
+        self.addresses.as_deref().cloned().unwrap_or_default()
+    }
+
+    #[inline(never)]
+    pub(crate) fn note_addresses(&mut self, addresses: BTreeMap<NodeId, Arc<str>>) {
+        if !addresses.is_empty() {
+            Arc::make_mut(self.addresses.get_or_insert_default()).extend(addresses);
+        }
     }
 
     /// What a key is bound to.

@@ -35,7 +35,7 @@ pub struct Memory {
 }
 
 /// What a binding takes beside its bytes: its place in a leaf, with some air, and two allocations.
-const BINDING_BYTES: usize = 128;
+pub(crate) const BINDING_BYTES: usize = 128;
 
 /// A key and what it is bound to.
 #[derive(Clone, Debug)]

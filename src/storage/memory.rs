@@ -23,6 +23,7 @@ const SHARED_ENTRIES_MIN: usize = 256;
 const SHARED_BYTES_MIN: u64 = 8 << 10;
 
 #[derive(Clone, Debug)]
+#[expect(clippy::struct_excessive_bools, reason = "they are independent of each other")]
 pub struct MemDisk {
     /// Draws the salt of every new file.
     rng: SeededRng,
@@ -33,6 +34,8 @@ pub struct MemDisk {
     pub(super) snapshots: Vec<Arc<Snapshot>>,
     /// Whether [`Self::renew`] has something to look at.
     has_new_snapshot: bool,
+    /// Whether it also renews a file that has a torn save, which only its bytes tell.
+    pub(crate) renews_torn: bool,
     /// The place of the first piece that may share the memory of the server's log and does not yet.
     pub(super) unshared: usize,
     /// The length of the file.
@@ -65,6 +68,7 @@ impl MemDisk {
             open: OpenRun::starting_at(NEW_FILE_BYTES),
             snapshots: Vec::new(),
             has_new_snapshot: false,
+            renews_torn: false,
             unshared: 1,
             written: NEW_FILE_BYTES,
             synced: NEW_FILE_BYTES,
@@ -87,6 +91,16 @@ impl MemDisk {
             snapshot: None,
         });
         disk.synced = disk.written;
+        disk
+    }
+
+    /// The same for all that another disk gave back, its snapshot included.
+    pub(crate) fn holding(rng: SeededRng, found: &Recovered) -> Self {
+        let mut disk = Self::new(rng);
+        let entries = found.log.slice(found.log.first_index(), u64::MAX, usize::MAX);
+        let (hard_state, snapshot) = (Some(found.hard_state), found.snapshot.clone());
+        disk.append(&Save { hard_state, entries, snapshot });
+        (disk.synced, disk.has_new_snapshot) = (disk.written, false);
         disk
     }
 
@@ -245,7 +259,8 @@ impl MemDisk {
 
     #[inline(never)]
     fn write_anew(&mut self) {
-        let Some(Recovered { hard_state, log, snapshot, .. }) = self.saved() else {
+        let read = || (self.renews_torn && self.flaw.is_none()).then(|| self.peek().ok())?;
+        let Some(Recovered { hard_state, log, snapshot, .. }) = self.saved().or_else(read) else {
             return;
         };
         let entries = log.slice(log.first_index(), u64::MAX, usize::MAX);

@@ -35,14 +35,19 @@ pub const MESSAGE_PAYLOAD_MIN: usize = 25;
 /// The bytes of a message.
 pub fn encode(envelope: &Envelope) -> Vec<u8> {
     let mut bytes = Vec::new();
-    Writer::new(&mut bytes).frame(|out| {
+    put(&mut bytes, envelope);
+    bytes
+}
+
+/// Puts them after these bytes.
+pub(crate) fn put(bytes: &mut Vec<u8>, envelope: &Envelope) {
+    Writer::new(bytes).frame(|out| {
         out.u8(kind_byte(&envelope.message));
         out.u64(envelope.from.0);
         out.u64(envelope.to.0);
         out.u64(envelope.term.0);
         put_body(out, &envelope.message);
     });
-    bytes
 }
 
 /// The message that these bytes are, from the first to the last. Errors count from the start of the frame.

@@ -297,13 +297,18 @@ fn waiting(view: &View<'_>, record: &RequestRecord) -> Span<'static> {
     let leads = |node: NodeView<'_>| node.role() == Some(Role::Leader);
     let told = match (node, record.entry) {
         (Some(node), Some(_)) if leads(node) && node.is_paused() => {
-            return Span::styled("stuck: paused", view.theme.lost());
+            return Span::styled(
+                format!("stuck: {}", view.cluster.paused_word()),
+                view.theme.lost(),
+            );
         }
         (Some(node), Some(entry)) if leads(node) && !view.facts.can_count(node, entry.index) => {
             return Span::styled("stuck: no majority", view.theme.lost());
         }
         (Some(node), Some(entry)) => copies(view, node, entry),
-        (Some(node), None) if node.is_paused() => format!("waits: {} is paused", node.id()),
+        (Some(node), None) if node.is_paused() => {
+            format!("waits: {} is {}", node.id(), view.cluster.paused_word())
+        }
         (Some(node), None) if node.reads().any(|read| read == record.id) => {
             read_waits(view, node, record)
         }

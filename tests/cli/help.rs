@@ -11,12 +11,14 @@ use granary::tui::keymap::BINDINGS;
 const COLUMNS_MAX: usize = 80;
 const SCREEN_LINES: usize = 24;
 
-const VERBS: [&str; 11] = [
+const VERBS: [&str; 13] = [
     "run",
     "wal",
     "find",
     "fuzz",
     "serve",
+    "members",
+    "new-run",
     "judge",
     "lessons",
     "grade",

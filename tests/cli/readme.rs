@@ -93,6 +93,8 @@ fn the_command_line_is_that_of_the_help() {
         &["find", "-h"],
         &["fuzz", "-h"],
         &["serve", "-h"],
+        &["members", "-h"],
+        &["new-run", "-h"],
         &["judge", "-h"],
     ];
     let pages = pages.map(|words| run(words).out);

@@ -141,7 +141,7 @@ fn what_real_servers_lost_was_lost_by_nobody_here() {
     for (fact, since) in [
         (lost(Loss::Rule), "no connection stands there"),
         (lost(Loss::Dropped), "it never arrived"),
-        (Fact::Resumed, "it writes down again what it does"),
+        (Fact::Resumed, "it records its inputs again"),
     ] {
         assert_eq!(because(&on_s3(fact)), Some(since));
     }

@@ -19,6 +19,8 @@ mod actions;
 mod engine;
 mod keys;
 mod play;
+mod records;
+mod servers;
 mod trace;
 mod wal;
 mod wire;

@@ -1,46 +1,124 @@
 //! A cluster of processes in a folder of its own.
 
 use super::redis::{self, Answer};
+use rustix::net::{self, AddressFamily, SocketType};
 use std::fs::{self, File};
-use std::net::{SocketAddr, TcpListener};
+use std::net::SocketAddr;
 use std::path::{Path, PathBuf};
 use std::process::{Child, Command, Stdio};
+use std::sync::atomic::{AtomicU32, Ordering};
 use std::thread;
 use std::time::{Duration, Instant};
 use tempfile::TempDir;
 
-const PROGRAM: &str = env!("CARGO_BIN_EXE_granary-tui");
+pub const PROGRAM: &str = env!("CARGO_BIN_EXE_granary-tui");
 /// After this something that should come never will.
 const PATIENCE: Duration = Duration::from_secs(60);
 const PAUSE: Duration = Duration::from_millis(20);
 
 pub struct Cluster {
     folder: TempDir,
+    founders: usize,
     addresses: Vec<SocketAddr>,
+    /// What every server gets on its command line.
+    options: Vec<String>,
     /// By number, from 1; none: not running.
     servers: Vec<Option<Child>>,
 }
 
+/// An address that no other test has. It is below the ports that the system gives to outgoing connections, so it stays
+/// free while its server is down.
+pub fn free_address() -> SocketAddr {
+    static NEXT: AtomicU32 = AtomicU32::new(0);
+    loop {
+        let port =
+            20_000 + (std::process::id() % 24 * 500 + NEXT.fetch_add(1, Ordering::SeqCst)) % 12_000;
+        let address =
+            SocketAddr::from(([127, 0, 0, 1], u16::try_from(port).expect("it is a port")));
+        // It must not listen: a process that another test starts now inherits it for a moment.
+        let probe =
+            net::socket(AddressFamily::INET, SocketType::STREAM, None).expect("one can be made");
+        net::sockopt::set_socket_reuseaddr(&probe, true).expect("it has that option");
+        if net::bind(&probe, &address).is_ok() {
+            return address;
+        }
+    }
+}
+
 impl Cluster {
-    /// Room for so many servers, on ports that the system gives.
-    pub fn stopped(servers: usize) -> Self {
-        let ports: Vec<_> = (0..servers).map(|_| TcpListener::bind("127.0.0.1:0")).collect();
-        let address = |port: &std::io::Result<TcpListener>| {
-            port.as_ref().expect("a port is free").local_addr().expect("it has an address")
-        };
-        let addresses = ports.iter().map(address).collect();
-        drop(ports);
-        let folder = TempDir::new().expect("a folder can be made");
-        Self { folder, addresses, servers: (0..servers).map(|_| None).collect() }
+    /// Room for so many founders.
+    pub fn stopped(founders: usize) -> Self {
+        Self {
+            folder: TempDir::new().expect("a folder can be made"),
+            founders,
+            addresses: (0..founders).map(|_| free_address()).collect(),
+            options: Vec::new(),
+            servers: (0..founders).map(|_| None).collect(),
+        }
     }
 
     pub fn start(servers: usize) -> Self {
-        let mut cluster = Self::stopped(servers);
-        for server in 1..=servers {
-            cluster.start_again(server);
-        }
-        (1..=servers).for_each(|server| cluster.wait_until_it_listens(server));
-        cluster
+        Self::stopped(servers).start_with("")
+    }
+
+    /// Starts the founders, with these options now and later.
+    pub fn start_with(mut self, options: &str) -> Self {
+        self.options = options.split_whitespace().map(str::to_owned).collect();
+        (1..=self.founders).for_each(|server| self.start_again(server));
+        (1..=self.founders).for_each(|server| self.wait_until_it_listens(server));
+        self
+    }
+
+    /// Room for one more server, at this address; gives its number.
+    pub fn make_room(&mut self, address: SocketAddr) -> usize {
+        self.addresses.push(address);
+        self.servers.push(None);
+        self.servers.len()
+    }
+
+    /// Adds a server, starts it, and waits until it votes; gives its number.
+    pub fn add(&mut self) -> usize {
+        let server = self.make_room(free_address());
+        self.change(&format!("add {server} {}", self.address(server)));
+        self.start_again(server);
+        self.wait_until_it_votes(server);
+        server
+    }
+
+    pub fn wait_until_it_votes(&self, server: usize) {
+        within_patience(|| {
+            let (_, table) = self.admin("members");
+            let row = table.lines().find(|row| row.starts_with(&format!("s{server} ")))?;
+            (row.contains("follower") || row.contains("leader")).then_some(())
+        });
+    }
+
+    /// Runs `members` with these words until it succeeds. A change that was not committed in time may be done already.
+    #[track_caller]
+    pub fn change(&self, words: &str) {
+        let mut may_be_done = false;
+        within_patience(|| {
+            let (code, said) = self.admin(&format!("members {words}"));
+            let is_passing = ["cannot reach", "in time"].iter().any(|it| said.contains(it));
+            assert!(code != 2 || may_be_done || is_passing, "{said}");
+            may_be_done |= code == 1;
+            (code == 0 || code == 2 && !is_passing).then_some(())
+        });
+    }
+
+    /// Runs the program on the cluster's folder; gives its exit code and what it says.
+    pub fn admin(&self, words: &str) -> (i32, String) {
+        outcome(Command::new(PROGRAM).args(words.split(' ')).arg("--data").arg(self.top()))
+    }
+
+    pub fn running(&self) -> Vec<usize> {
+        (1..=self.servers.len()).filter(|server| self.servers[server - 1].is_some()).collect()
+    }
+
+    /// A server that runs and does not lead.
+    pub fn follower(&self) -> usize {
+        let leader = self.leader();
+        self.running().into_iter().find(|server| *server != leader).expect("there is one")
     }
 
     pub fn wait_until_it_listens(&self, server: usize) {
@@ -59,10 +137,6 @@ impl Cluster {
             let has_met = || file(one)["peers"][other.to_string()]["life"] == *life;
             within_patience(|| (one == other || has_met()).then_some(()));
         }
-    }
-
-    pub fn addresses(&self) -> &[SocketAddr] {
-        &self.addresses
     }
 
     pub fn set(&self, key: &str, value: &str) {
@@ -102,10 +176,11 @@ impl Cluster {
 
     /// The same, with another folder for the cluster.
     pub fn command_in(&self, server: usize, folder: &Path) -> Command {
-        let addresses: Vec<_> = self.addresses.iter().map(ToString::to_string).collect();
+        let addresses: Vec<_> =
+            self.addresses[..self.founders].iter().map(ToString::to_string).collect();
         let mut command = Command::new(PROGRAM);
         command.args(["serve", &server.to_string(), "--tick", "20", "--at", &addresses.join(",")]);
-        command.arg("--data").arg(folder).stdin(Stdio::null());
+        command.args(&self.options).arg("--data").arg(folder).stdin(Stdio::null());
         command
     }
 
@@ -158,11 +233,7 @@ impl Cluster {
     }
 
     pub fn stop(&mut self) {
-        for server in 1..=self.servers.len() {
-            if self.servers[server - 1].is_some() {
-                self.stop_one(server);
-            }
-        }
+        self.running().into_iter().for_each(|server| self.stop_one(server));
     }
 
     /// Asks until somebody answers for good.
@@ -172,8 +243,9 @@ impl Cluster {
 
     /// Asks every server once; none: nobody said for good what became of it.
     pub fn ask_once(&self, words: &[&str]) -> Option<Answer> {
-        let answers = self.addresses.iter().filter_map(|address| redis::ask(*address, words).ok());
-        let elsewhere = ["MOVED", "TRYAGAIN", "UNKNOWN"];
+        let answers =
+            self.running().into_iter().filter_map(|it| redis::ask(self.address(it), words).ok());
+        let elsewhere = ["MOVED", "CLUSTERDOWN", "UNKNOWN"];
         let mut answers = answers.filter(|answer| match answer {
             Answer::Error(why) => !elsewhere.iter().any(|word| why.starts_with(word)),
             _ => true,
@@ -182,35 +254,60 @@ impl Cluster {
     }
 
     pub fn leader(&self) -> usize {
-        within_patience(|| {
-            (1..=self.servers.len()).find(|server| self.info(*server).contains("role:master"))
-        })
+        let leads =
+            |server: &usize| self.info(*server, "role").is_some_and(|role| role == "master");
+        within_patience(|| self.running().into_iter().find(leads))
     }
 
-    fn info(&self, server: usize) -> String {
-        match redis::ask(self.address(server), &["INFO"]) {
-            Ok(Answer::Bulk(text)) => text,
-            _ => String::new(),
+    /// A field of `INFO`, if the server answers.
+    pub fn info(&self, server: usize, field: &str) -> Option<String> {
+        self.infos(server, [field]).map(|[value]| value)
+    }
+
+    pub fn number(&self, server: usize, field: &str) -> u64 {
+        within_patience(|| self.info(server, field)).parse().expect("it is a number")
+    }
+
+    fn infos<const N: usize>(&self, server: usize, fields: [&str; N]) -> Option<[String; N]> {
+        let Ok(Answer::Bulk(text)) = redis::ask(self.address(server), &["INFO"]) else {
+            return None;
+        };
+        let value =
+            |field| text.lines().find_map(|line| line.strip_prefix(field)?.strip_prefix(':'));
+        Some(fields.map(|field| value(field).expect("INFO has that field").to_owned()))
+    }
+
+    /// All that run have applied the same, and all that they have.
+    pub fn wait_until_all_agree(&self) {
+        within_patience(|| {
+            let state = |server| self.infos(server, ["last_index", "applied_index", "store"]);
+            let states: Vec<_> = self.running().into_iter().map(state).collect::<Option<_>>()?;
+            states.iter().all(|it| *it == states[0] && it[0] == it[1]).then_some(())
+        });
+    }
+
+    /// Writes so many values of 1000 bytes to so many keys, `k0` and up, in pipelines.
+    pub fn fill(&self, writes: usize, keys: usize) {
+        let set = |number| format!("SET k{} {number:01000}", number % keys);
+        for lines in (0..writes).map(set).collect::<Vec<_>>().chunks(20) {
+            let lines: Vec<_> = lines.iter().map(String::as_str).collect();
+            within_patience(|| {
+                let answers = redis::pipeline(self.address(self.leader()), &lines);
+                answers.iter().all(|it| *it == Answer::simple("OK")).then_some(())
+            });
         }
     }
 
-    /// All have applied the same.
-    pub fn wait_until_all_agree(&self) {
-        within_patience(|| {
-            let says = |server| {
-                let info = self.info(server);
-                let picked = info.lines().filter(|line| {
-                    ["last_index", "applied_index", "store"]
-                        .iter()
-                        .any(|name| line.starts_with(name))
-                });
-                picked.map(str::to_owned).collect::<Vec<_>>()
-            };
-            let first = says(1);
-            let has_all =
-                first.len() == 3 && first[0].split(':').nth(1) == first[1].split(':').nth(1);
-            (has_all && (2..=self.servers.len()).all(|server| says(server) == first)).then_some(())
-        });
+    /// The most memory that a server's process ever had, in bytes; 0 where the system does not tell.
+    pub fn peak_memory(&self, server: usize) -> u64 {
+        self.figure(server, "status", "VmHWM:") << 10
+    }
+
+    /// A number from a file about a server's process; 0 where the system has no such files.
+    pub fn figure(&self, server: usize, file: &str, name: &str) -> u64 {
+        let text = fs::read_to_string(format!("/proc/{}/{file}", self.process(server)));
+        let number = |line: &str| line.strip_prefix(name)?.split_whitespace().next()?.parse().ok();
+        text.unwrap_or_default().lines().find_map(number).unwrap_or_default()
     }
 
     /// All have applied a write that is made now.
@@ -219,7 +316,7 @@ impl Cluster {
         self.wait_until_all_agree();
     }
 
-    fn said(&self, server: usize) -> String {
+    pub fn said(&self, server: usize) -> String {
         fs::read_to_string(self.words(server)).unwrap_or_default()
     }
 
@@ -235,10 +332,8 @@ impl Cluster {
 
     /// The same for any file.
     pub fn run_file(code: i32, options: &[&str], file: &Path) -> String {
-        let ran = Command::new(PROGRAM).arg("run").args(options).arg(file).output();
-        let ran = ran.expect("the program runs");
-        let said = String::from_utf8_lossy(&[ran.stdout, ran.stderr].concat()).into_owned();
-        assert_eq!(ran.status.code(), Some(code), "{said}");
+        let (ended, said) = outcome(Command::new(PROGRAM).arg("run").args(options).arg(file));
+        assert_eq!(ended, code, "{said}");
         said
     }
 
@@ -250,9 +345,8 @@ impl Cluster {
         for (number, _) in (1..).zip(&logs) {
             command.arg("--wal").arg(format!("s{number}")).arg(self.simulated(number));
         }
-        let ran = command.output().expect("the program runs");
-        let said = [ran.stdout, ran.stderr].concat();
-        assert_eq!(ran.status.code(), Some(0), "{}", String::from_utf8_lossy(&said));
+        let (code, said) = outcome(&mut command);
+        assert_eq!(code, 0, "{said}");
         for (number, folder) in (1..).zip(&logs) {
             let (real, simulated) = (read(&folder.join("log")), read(&self.simulated(number)));
             assert!(real == simulated, "s{number}: {} and {} bytes", real.len(), simulated.len());
@@ -270,7 +364,17 @@ impl Drop for Cluster {
             let _ = child.kill();
             let _ = child.wait();
         }
+        if thread::panicking() {
+            (1..=self.servers.len()).for_each(|server| eprint!("{}", self.said(server)));
+        }
     }
+}
+
+/// Runs a command; gives its exit code and all that it says.
+pub fn outcome(command: &mut Command) -> (i32, String) {
+    let ran = command.output().expect("the program runs");
+    let said = String::from_utf8_lossy(&[ran.stdout, ran.stderr].concat()).into_owned();
+    (ran.status.code().expect("it exits"), said)
 }
 
 /// Sends a signal to a process.

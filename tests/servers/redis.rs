@@ -1,7 +1,7 @@
 //! As much of a Redis client as the tests need.
 
 use std::io::{BufRead, BufReader, Error, ErrorKind, Read, Result, Write};
-use std::net::{SocketAddr, TcpStream};
+use std::net::{Shutdown, SocketAddr, TcpStream};
 use std::time::Duration;
 
 /// After this a server that does not answer hangs.
@@ -26,6 +26,10 @@ impl Answer {
     pub fn bulk(text: &str) -> Self {
         Self::Bulk(text.to_owned())
     }
+
+    pub fn is_error(&self, beginning: &str) -> bool {
+        matches!(self, Self::Error(text) if text.starts_with(beginning))
+    }
 }
 
 pub struct Connection(BufReader<TcpStream>);
@@ -41,6 +45,10 @@ impl Connection {
     /// Sends commands in one write.
     pub fn send<C: AsRef<[W]>, W: AsRef<str>>(&mut self, commands: &[C]) -> Result<()> {
         self.0.get_mut().write_all(&encode(commands))
+    }
+
+    pub fn send_bytes(&mut self, bytes: &[u8]) -> Result<()> {
+        self.0.get_mut().write_all(bytes)
     }
 
     pub fn read(&mut self) -> Result<Answer> {
@@ -81,7 +89,7 @@ pub fn talk(address: SocketAddr, bytes: &[u8]) -> Vec<u8> {
     stream.write_all(bytes).expect("it takes what is sent");
     let mut back = Vec::new();
     // Hanging up on what was not read is an error here, and an end all the same.
-    let _ = stream.read_to_end(&mut back);
+    let _ = stream.shutdown(Shutdown::Write).and(stream.read_to_end(&mut back));
     back
 }
 

@@ -1,11 +1,11 @@
 //! Folders of the first release. `first-release` was written by it: three servers that set `before`, were stopped, lost
 //! their records, set `during`, and were killed.
 
-use super::cluster::Cluster;
+use super::cluster::{Cluster, within_patience};
 use super::redis::Answer;
 use granary::cluster::Action;
 use granary::cluster::action::NodeAction;
-use granary::follow::{ClusterFile, Follower, Item, Start};
+use granary::follow::{ClusterFile, Item, Replayer, Start};
 use granary::ids::{Index, NodeId};
 use granary::log::HardState;
 use granary::log::wal::NEW_FILE_BYTES;
@@ -45,6 +45,19 @@ fn old_folders_start_and_their_records_go_on() {
 }
 
 #[test]
+fn old_logs_are_compacted_and_their_records_keep_the_state_that_they_began_with() {
+    let mut cluster = first_release().start_with("--max-log 16K");
+    cluster.fill(100, 2);
+    cluster.wait_until_all_agree();
+    for server in 1..=3 {
+        within_patience(|| (cluster.number(server, "snapshot_index") > 0).then_some(()));
+    }
+    cluster.stop();
+    let told = cluster.run_records(0, &["--state"]);
+    assert_eq!(told.matches("kv={before=1 during=2 k0=").count(), 3, "{told}");
+}
+
+#[test]
 fn an_old_folder_refuses_edited_members_too() {
     let mut cluster = first_release();
     let text = format!("word 1\ntick 20\ns1 {}\n\ncluster 1\n", cluster.address(1));
@@ -56,7 +69,7 @@ fn an_old_folder_refuses_edited_members_too() {
 fn each_life_in_a_record_has_its_own_behaviour() {
     let mut file = ClusterFile::default();
     file.setup.nodes = 1;
-    let mut replayer = Follower::new(&file, 0, &[]);
+    let mut replayer = Replayer::new(&file, 0, &[]);
     let marks = [None, Some("behaviour 2"), None, Some("behaviour 99")];
     for (life, mark) in (1..).zip(marks) {
         let start = Start {

@@ -17,7 +17,7 @@ const PIPELINE_MAX: u64 = 6;
 #[derive(Default)]
 pub struct Workload {
     /// Values are padded to this many bytes.
-    pub value_bytes: usize,
+    value_bytes: usize,
     /// Orders all sending and answering, and gives each write a value of its own.
     clock: AtomicU64,
     acknowledged: AtomicU64,
@@ -34,9 +34,15 @@ impl Drop for SetOnDrop<'_> {
 }
 
 impl Workload {
-    /// Runs clients from before a fault until they have been served again after it.
+    pub fn with_values_of(value_bytes: usize) -> Self {
+        Self { value_bytes, ..Self::default() }
+    }
+
+    /// Runs clients from before a fault until they have been served again after it, by a server that ran before it.
     pub fn round(&mut self, cluster: &mut Cluster, fault: impl FnOnce(&mut Cluster)) {
-        let (addresses, is_over) = (cluster.addresses().to_vec(), AtomicBool::new(false));
+        let addresses: Vec<_> =
+            cluster.running().into_iter().map(|it| cluster.address(it)).collect();
+        let is_over = AtomicBool::new(false);
         let (this, addresses, is_over) = (&*self, &addresses, &is_over);
         let history = thread::scope(|scope| {
             let end = SetOnDrop(is_over);

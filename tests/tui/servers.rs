@@ -4,7 +4,7 @@ use crate::tui::leaving::told_again;
 use crate::tui::window::TestWindow;
 use granary::cluster::Action;
 use granary::cluster::action::{NodeAction, Nodes};
-use granary::follow::{News, Silence};
+use granary::follow::{News, Stall};
 use granary::ids::{NodeId, Tick};
 
 /// A window that follows three servers, at tick 20 of their run.
@@ -25,13 +25,13 @@ fn hear(window: &mut TestWindow, ticks: u64, news: News) -> &mut TestWindow {
 }
 
 #[test]
-fn the_first_line_says_who_says_nothing_and_whose_record_is_missing() {
+fn the_first_line_says_who_is_silent_and_whose_record_is_missing() {
     let mut window = following();
-    hear(&mut window, 5, News::default()).sees(" LIVE ").sees("   25 ").misses("nothing for");
+    hear(&mut window, 5, News::default()).sees(" LIVE ").sees("   25 ").misses("silent for");
     let silent = vec![(NodeId(3), 3)];
-    hear(&mut window, 1, News { silent, ..News::default() }).sees("‖ s3 says nothing for 3 s");
+    hear(&mut window, 1, News { silent, ..News::default() }).sees("‖ s3 is silent for 3 s");
     let silent = vec![(NodeId(3), 400), (NodeId(1), 130)];
-    hear(&mut window, 1, News { silent, ..News::default() }).sees("‖ s1 s3 say nothing for 2 min");
+    hear(&mut window, 1, News { silent, ..News::default() }).sees("‖ s1 s3 are silent for 2 min");
     let missing = Some((NodeId(2), 4));
     hear(&mut window, 1, News { missing, ..News::default() }).sees("‖ no record of s2 for 4 s");
     hear(&mut window, 1, News { is_over: true, ..News::default() }).misses(" LIVE ");
@@ -68,10 +68,7 @@ fn what_they_did_was_done_by_nobody_here() {
     let silent = Action::Node(Nodes::These(vec![NodeId(3)]), NodeAction::Pause);
     window.app.hear_servers(News { actions: vec![silent], ..News::default() });
     window.app.follow_servers();
-    window
-        .sees("silent")
-        .sees("it has written nothing down for some time")
-        .misses("you or the play");
+    window.sees("silent").sees("it has recorded nothing for some time").misses("you or the play");
     // From here on somebody does it.
     window.keys("1 P").sees("you or the play asked for it");
 }
@@ -79,7 +76,7 @@ fn what_they_did_was_done_by_nobody_here() {
 #[test]
 fn who_stood_still_before_that_was_known_stands_still_on_another_way() {
     let mut window = following();
-    let silence = Silence { server: NodeId(3), after: Tick(22), until: Tick(28) };
+    let silence = Stall { server: NodeId(3), after: Tick(22), until: Tick(28) };
     hear(&mut window, 10, News { silences: vec![silence], ..News::default() });
     window.keys("b b b b b").sees("   25 ").misses("silent").keys("1 x").sees("paused");
     window.keys("End b b b b b b b b b").sees("   21 ").keys("2 x").misses("paused");

@@ -25,7 +25,10 @@ pub(super) fn answer(look: &Look<'_>, node: NodeView<'_>, answer: &mut Answer) {
             return leads(look, node, votes, answer);
         }
         (Some(_), _) if node.is_paused() => {
-            answer.because(format!("{id} is paused: its process does not run"));
+            answer.because(format!(
+                "{id} is {}: its process does not run",
+                look.facts.view.paused_word()
+            ));
         }
         (Some(raft), Some(votes))
             if matches!(raft.role(), Role::Candidate | Role::PreCandidate) =>
@@ -81,7 +84,7 @@ fn leads(look: &Look<'_>, node: NodeView<'_>, votes: Tally, answer: &mut Answer)
         }
     }
     if node.is_paused() {
-        answer.because(format!("but {id} is paused"));
+        answer.because(format!("but {id} is {}", look.facts.view.paused_word()));
     } else if let Some(lacks) = look.lacks_majority(node) {
         answer.by_rule(RuleName::Majority, format!("but {lacks} to commit anything new"));
     }

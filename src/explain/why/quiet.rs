@@ -20,7 +20,7 @@ pub(super) fn answer(look: &Look<'_>) -> Answer {
         answer.because(format!("nothing new happens by itself in the next {}", ticks(seen)));
     }
     let (down, paused) = (facts.those(|node| !node.is_up()), facts.those(NodeView::is_paused));
-    for (word, nodes) in [("down", down), ("paused", paused)] {
+    for (word, nodes) in [("down", down), (facts.view.paused_word(), paused)] {
         if !nodes.is_empty() {
             answer.because(format!("{word}: {}", nodes.listed()));
         }

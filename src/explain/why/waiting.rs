@@ -31,7 +31,10 @@ pub(super) fn answer(look: &Look<'_>, node: NodeView<'_>, answer: &mut Answer) {
         let is_its = |flight: &&InFlight| flight.waiting && flight.envelope.to == id;
         let waiting = look.facts.view.flights().filter(is_its).count();
         let messages = count(waiting as u64, "message is", "messages are");
-        answer.because(format!("{id} is paused, and {messages} waiting for it"));
+        answer.because(format!(
+            "{id} is {}, and {messages} waiting for it",
+            look.facts.view.paused_word()
+        ));
         answer.advise(look, &[], &begins);
         return;
     }
@@ -215,7 +218,10 @@ fn told_last(look: &Look<'_>, request: RequestId, answer: &mut Answer) {
 fn read_waits(look: &Look<'_>, node: NodeView<'_>, request: RequestId, answer: &mut Answer) {
     let id = node.id();
     if node.is_paused() {
-        answer.because(format!("{request} is waiting at {id}, which is paused"));
+        answer.because(format!(
+            "{request} is waiting at {id}, which is {}",
+            look.facts.view.paused_word()
+        ));
         return;
     }
     let place = node.reads().position(|waits| waits == request).unwrap_or_default();
@@ -256,7 +262,11 @@ pub(super) fn answer_request(look: &Look<'_>, request: RequestId) -> Answer {
     match (reading, waiting) {
         (Some(node), _) => read_waits(look, node, request, &mut answer),
         (_, Some((node, None))) => {
-            answer.because(format!("{request} is waiting at {}, which is paused", node.id()));
+            answer.because(format!(
+                "{request} is waiting at {}, which is {}",
+                node.id(),
+                look.facts.view.paused_word()
+            ));
         }
         (_, Some((node, Some(index)))) => {
             let text = format!(

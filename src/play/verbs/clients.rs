@@ -2,7 +2,7 @@
 
 use super::arguments::{AS_NAME, Argument, NODE, NODES, acts, takes, word};
 use super::{Form, Syntax, Verb, verb};
-use crate::cluster::action::{Action, Asked, NodeAction, Request};
+use crate::cluster::action::{Action, Asked, NetworkAction, NodeAction, Request};
 use crate::cluster::event::Setting;
 use crate::command::{KEY_BYTES_MAX, Serial, VALUE_BYTES_MAX};
 use crate::ids::Index;
@@ -12,7 +12,7 @@ use crate::play::mistake::Mistake;
 use crate::play::names::{is_number, node_word};
 use crate::play::parse::cursor::Cursor;
 use crate::play::parse::wanted::Wanted;
-use crate::play::print::{value_text, value_text_unless};
+use crate::play::print::{quoted, value_text, value_text_unless};
 use crate::play::settings;
 use crate::play::statement::{COMPARED_MAX, COUNT_MAX, Instruction};
 use crate::play::token::{Symbol, Token, TokenKind};
@@ -46,6 +46,9 @@ pub(super) const VERBS: &[Verb] = &[
         "Asks the leader to remove a member.",
         "elect s1; settle; remove s5; settle; expect s1 voters={s1 s2 s3 s4}", Form::Statement(takes!(
             |asked: ASKED_TO_CHANGE, node: NODE, name: AS_NAME| Instruction::Act { action: Action::Submit(asked, Request::Members(MemberChange { what: ChangeKind::Remove, node })), name }))),
+    verb("address", &["address s6 \"HOST:PORT\""],
+        "Puts an address into the entry that will add a server, as server processes do.",
+        "elect s1; settle; address s6 \"db6:7006\"; learner s6", acts!(|node: NODE_OR_NEW, address: ADDRESS| Action::Network(NetworkAction::Address(node, address)))),
     verb("snapshot", &["snapshot NODES [INDEX]"],
         "Replaces the entries up to INDEX, or all applied ones, with a snapshot.",
         "elect s1; settle; submit x=5; settle; snapshot s1; expect s1 first=3 kv.x=5", acts!(|nodes: NODES, through: THROUGH| Action::Node(nodes, NodeAction::Snapshot(through)))),
@@ -187,6 +190,11 @@ const ASKED_TO_CHANGE: Argument<Asked> = Argument {
 
 const NODE_OR_NEW: Argument<NodeId> =
     Argument { read: |cursor| cursor.need_node_or_new(), write: |node| word(node) };
+
+const ADDRESS: Argument<Arc<str>> = Argument {
+    read: |cursor| cursor.need_quoted("an address in double quotes").map(Arc::from),
+    write: |address| word(quoted(address)),
+};
 
 /// A key, in quotes where its word would be taken for a node.
 const KEY: Argument<Arc<[u8]>> = Argument {

@@ -1,6 +1,6 @@
 //! Verbs that do harm, and those that end it.
 
-use super::arguments::{Argument, BEHAVIOUR, NODES, acts, takes, unless_one, word};
+use super::arguments::{Argument, BEHAVIOUR, COUNT, NODES, acts, takes, unless_one, word};
 use super::{Form, Syntax, Verb, verb};
 use crate::cluster::action::{Action, Cut, Damage, Heal, NetworkAction, NodeAction, Tear};
 use crate::cluster::event::ArmedCrash;
@@ -60,6 +60,9 @@ pub(super) const VERBS: &[Verb] = &[
     verb("behave", &["behave NODES N"],
         "Gives servers another `behaviour`, as when they are upgraded one by one.",
         "behave s1 1", acts!(|nodes: NODES, behaviour: BEHAVIOUR| Action::Node(nodes, NodeAction::Behave(behaviour)))),
+    verb("flow", &["flow NODES BATCH INFLIGHT"],
+        "Gives servers their own values of the settings `batch` and `inflight`.",
+        "flow s1 4096 16", acts!(|nodes: NODES, batch: COUNT, inflight: COUNT| Action::Node(nodes, NodeAction::Flow(batch, inflight)))),
     verb("sync", &["sync NODES off", "sync NODES on", "sync NODES now"],
         "Stops a disk from syncing, or syncs all that waits; `now` without waiting for a slow disk.",
         "sync s1 off; elect s1; sync s1 on; set sync 9; submit s1 set x 1; sync s1 now", Form::Statement(Syntax { read: read_sync, write: write_sync })),

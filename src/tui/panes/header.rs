@@ -118,8 +118,7 @@ fn leads(view: &View<'_>, room: u16) -> Line<'static> {
         let id = leader.id();
         let does = match view.standing(leader) {
             Standing::Stale => format!("{id} stale, term {} ", leader.hard_state().term),
-            Standing::Paused if view.is_replay() => format!("{id} is silent "),
-            Standing::Paused => format!("{id} is paused "),
+            Standing::Paused => format!("{id} is {} ", view.cluster.paused_word()),
             _ => format!("{id} reaches {} ", view.facts.reached(leader)),
         };
         return stale_badge(theme, leader.hard_state().term, does);
@@ -159,8 +158,8 @@ fn real_servers(view: &View<'_>) -> Vec<String> {
     });
     let silent: NodeSet = news.silent.iter().map(|(server, _)| *server).collect();
     let silent = news.silent.last().map(|(_, seconds)| {
-        let say = if silent.len() > 1 { "say" } else { "says" };
-        format!("{held} {} {say} nothing for {}", silent.listed(), words::long_time(*seconds))
+        let is = if silent.len() > 1 { "are" } else { "is" };
+        format!("{held} {} {is} silent for {}", silent.listed(), words::long_time(*seconds))
     });
     missing.into_iter().chain(silent).collect()
 }

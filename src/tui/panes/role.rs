@@ -27,8 +27,7 @@ pub fn sign_and_word(view: &View<'_>, node: NodeView<'_>) -> (char, String) {
         Standing::Learner => (signs.outside, "learner"),
         Standing::Removed => (signs.outside, "removed"),
         Standing::New => (signs.outside, "new"),
-        Standing::Paused if view.is_replay() => (signs.held, "silent"),
-        Standing::Paused => (signs.held, "paused"),
+        Standing::Paused => (signs.held, view.cluster.paused_word()),
         Standing::Down => (signs.down, "DOWN"),
         Standing::Damaged => (signs.down, "DISK DAMAGED"),
     };

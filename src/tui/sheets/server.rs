@@ -52,8 +52,7 @@ pub fn word(view: &View<'_>, node: NodeView<'_>) -> String {
             "new: its log does not name it yet".to_owned()
         }
         Standing::New => "new: not a member".to_owned(),
-        Standing::Paused if view.is_replay() => "says nothing".to_owned(),
-        Standing::Paused => "paused".to_owned(),
+        Standing::Paused => view.cluster.paused_word().to_owned(),
         Standing::Down => "down".to_owned(),
         Standing::Damaged => "its disk is damaged".to_owned(),
     }
@@ -310,7 +309,7 @@ fn clients(view: &View<'_>, node: NodeView<'_>, sheet: &mut Sheet) {
         let what = record.map_or(String::new(), |record| words::request(&record.what));
         let (value, remark) = match index {
             Some(index) => (format!("{what} as #{index}"), "answered once that entry is applied"),
-            None => (what, "the process is paused"),
+            None => (what, "the process does not run"),
         };
         sheet.told(request.to_string(), value, remark);
     }

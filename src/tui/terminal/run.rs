@@ -75,13 +75,13 @@ fn until_left(
         let asks_within = servers.is_some().then_some(ASKED_EVERY);
         let timeout = [timeout, asks_within].into_iter().flatten().min();
         let inputs = window.device.screen.next_inputs(timeout)?;
-        match servers.as_mut().map(|servers| servers()) {
+        match servers.as_mut().filter(|_| !window.app.has_enough_news()).map(|servers| servers()) {
             Some(Ok(news)) => window.follow_servers(news),
             Some(Err(why)) => {
                 window.warn(why);
                 servers = None;
             }
-            None => {}
+            None => window.follow_waiting(),
         }
         if window.turn(&inputs) {
             return Ok(());

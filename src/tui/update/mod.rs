@@ -231,11 +231,23 @@ impl App {
         run.is_some_and(|run| run.hear_servers(news))
     }
 
+    /// Whether the run that follows real servers has as many of their actions waiting as it has memory for.
+    #[cfg(not(target_family = "wasm"))]
+    pub(super) fn has_enough_news(&self) -> bool {
+        let earlier = self.earlier_runs.iter().map(|(run, _)| run);
+        earlier.chain([&self.simulation]).any(Simulation::has_enough_news)
+    }
+
     /// Does some of what real servers did; tells whether anything changed.
     pub fn follow_servers(&mut self) -> bool {
-        let before = self.simulation.history().here();
+        let (before, dropped) = (self.simulation.history().here(), self.simulation.dropped_steps());
         for alarm in self.simulation.follow_servers(FOLLOWED_AT_ONCE) {
             self.report(alarm);
+        }
+        if let Some(now) =
+            self.simulation.dropped_steps().filter(|now| Some(now) != dropped.as_ref())
+        {
+            self.ui.say(now);
         }
         if let Some(full) = self.simulation.stop_if_full() {
             self.simulation.leave_servers();

@@ -87,6 +87,8 @@ const HEADLESS: &[(&str, i32)] = &[
     ("find --nodes 3 leader", 0),
     ("find --help", 0),
     ("serve --help", 0),
+    ("members --data no-such-folder", 2),
+    ("new-run --data no-such-folder", 2),
     ("fuzz --seeds 0..2 --jobs 1", 0),
     ("fuzz --help", 0),
     ("grade figure-8 no-such-file", 2),

@@ -1,0 +1,40 @@
+//! A cluster that begins with the disks of servers that have run before: with snapshots, and with other members than
+//! its founders. No play can say that; the records of server processes can.
+
+use super::cluster::Cluster;
+use super::member::{Member, SharedMember};
+use super::settings::Setup;
+use crate::ids::{NodeId, NodeSet};
+use crate::log::Config;
+use crate::rng::{Purpose, SeededRng};
+use crate::storage::{MemDisk, Recovered};
+
+impl Cluster {
+    /// `disks` has one for each server from s1 on. A server without one is down, and its first life is still to come.
+    pub(crate) fn resume(setup: &Setup, disks: Vec<Option<Recovered>>) -> Self {
+        let mut cluster = Self::new(setup.clone());
+        let founders = NodeSet::first(setup.nodes);
+        for (id, found) in (1..).map(NodeId).zip(disks) {
+            let rng = SeededRng::new(setup.seed, Purpose::Disk, id.0, 0);
+            let disk = match &found {
+                Some(found) => MemDisk::holding(rng, found),
+                None => MemDisk::new(rng),
+            };
+            let voters = if founders.contains(id) { founders } else { NodeSet::EMPTY };
+            let mut member = Member::new(id, setup.seed, disk, Config { voters });
+            if let Some(found) = found {
+                member.life = 1;
+                member.start(setup.node, setup.rules, found, setup.seed);
+            }
+            member.set_rules(setup.rules);
+            if founders.contains(id) {
+                cluster.members[id] = SharedMember::new(member);
+            } else {
+                cluster.members.insert(id, SharedMember::new(member));
+                cluster.network.join(id);
+            }
+        }
+        cluster.changes_members = true;
+        cluster
+    }
+}

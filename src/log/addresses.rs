@@ -1,0 +1,39 @@
+//! Addresses of servers, as a configuration carries them behind its members.
+//!
+//! The entry that adds a server process has that server's address, and a snapshot has those of all servers that were
+//! ever added. Raft does not look at them. Simulated servers need none.
+
+use super::codec::{DecodeError, DecodeKind, Reader, Writer, error_at};
+use crate::ids::{NODES_MAX, NodeId};
+use std::collections::BTreeMap;
+use std::sync::Arc;
+
+pub(crate) type Addresses = BTreeMap<NodeId, Arc<str>>;
+
+/// The longest host name, a colon and a port.
+pub(crate) const ADDRESS_BYTES_MAX: usize = 253 + 6;
+
+/// This bit in a configuration's count of learners says that addresses follow.
+pub(super) const FOLLOW: u32 = 1 << 31;
+
+pub(super) fn put(out: &mut Writer<'_>, addresses: &Addresses) {
+    out.count(addresses.len());
+    for (node, address) in addresses {
+        out.u64(node.0);
+        out.sized(address.as_bytes());
+    }
+}
+
+/// Reads one or more addresses, in the order of their servers.
+pub(super) fn read(reader: &mut Reader<'_>) -> Result<Addresses, DecodeError> {
+    let (mut addresses, wrong) = (Addresses::new(), error_at(DecodeKind::NotMembers, reader.at()));
+    for _ in 0..reader.u32()? {
+        let (node, length) = (NodeId(reader.u64()?), reader.u32()? as usize);
+        let is_next = addresses.last_key_value().is_none_or(|(last, _)| node > *last);
+        if !is_next || !(1..=NODES_MAX).contains(&node.0) || length > ADDRESS_BYTES_MAX {
+            return Err(wrong);
+        }
+        addresses.insert(node, str::from_utf8(reader.bytes(length)?).map_err(|_| wrong)?.into());
+    }
+    if addresses.is_empty() { Err(wrong) } else { Ok(addresses) }
+}

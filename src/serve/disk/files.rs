@@ -1,0 +1,193 @@
+//! File operations of a server: private to their owner, durable where they say so, with errors that name the file.
+
+use anyhow::{Context, Result};
+use rustix::fs::{FlockOperation, flock};
+use rustix::io::Errno;
+use std::fs::{self, DirBuilder, File, OpenOptions};
+use std::hash::{BuildHasher, Hasher, RandomState};
+use std::io::{self, ErrorKind, Read, Seek, SeekFrom, Write};
+use std::os::unix::fs::{DirBuilderExt, OpenOptionsExt};
+use std::path::{Path, PathBuf};
+
+/// A number that nobody can guess: a hasher's keys come from the system's random source.
+pub fn random() -> u64 {
+    RandomState::new().build_hasher().finish()
+}
+
+/// The context of an error: `cannot write /a/b`.
+pub fn cannot<'a>(verb: &'a str, path: &'a Path) -> impl FnOnce() -> String + 'a {
+    move || format!("cannot {verb} {}", path.display())
+}
+
+/// Options for a file that only its owner may read.
+pub fn private() -> OpenOptions {
+    let mut options = OpenOptions::new();
+    options.read(true).write(true).create(true).truncate(false).mode(0o600);
+    options
+}
+
+/// Opens a file for reading and writing, and creates it if it is missing.
+pub fn open(path: &Path) -> Result<File> {
+    private().open(path).with_context(cannot("open", path))
+}
+
+/// A file's bytes; `None` if it does not exist.
+pub fn read(path: &Path) -> Result<Option<Vec<u8>>> {
+    match fs::read(path) {
+        Err(error) if error.kind() == ErrorKind::NotFound => Ok(None),
+        read => read.map(Some).with_context(cannot("read", path)),
+    }
+}
+
+/// Makes a file's data durable. On macOS, some file systems lack the full sync and only have the plain one.
+pub fn sync(file: &File) -> io::Result<()> {
+    file.sync_data().or_else(|error| match Errno::from_io_error(&error) {
+        Some(Errno::NOTSUP | Errno::NOTTY | Errno::INVAL) => Ok(rustix::fs::fsync(file)?),
+        _ => Err(error),
+    })
+}
+
+/// Makes a file's name durable, by syncing its directory.
+pub fn sync_name(path: &Path) -> Result<()> {
+    let directory = path.parent().unwrap_or(path);
+    let synced = File::open(directory).and_then(|directory| sync(&directory));
+    synced.with_context(cannot("sync", directory))
+}
+
+/// Creates a directory and its parents, durably.
+pub fn create_directory(path: &Path) -> Result<()> {
+    let missing: Vec<_> = path.ancestors().take_while(|path| !path.exists()).collect();
+    let created = DirBuilder::new().recursive(true).mode(0o700).create(path);
+    created.with_context(cannot("create", path))?;
+    missing.into_iter().try_for_each(sync_name)
+}
+
+/// Writes a whole file and syncs it. On a full disk, no part of it stays behind.
+pub fn write(path: &Path, bytes: &[u8]) -> Result<()> {
+    let written = private().truncate(true).open(path).and_then(|mut file| {
+        file.write_all(bytes)?;
+        sync(&file)
+    });
+    written.inspect_err(|_| _ = fs::remove_file(path)).with_context(cannot("write", path))
+}
+
+/// Renames a file over another one, durably.
+pub fn rename(from: &Path, to: &Path) -> Result<()> {
+    fs::rename(from, to).with_context(cannot("replace", to))?;
+    sync_name(to)
+}
+
+/// Replaces a file as a whole: a crash leaves the old one or the new one.
+pub fn replace(path: &Path, bytes: &[u8]) -> Result<()> {
+    let new = path.with_extension("new");
+    write(&new, bytes)?;
+    rename(&new, path)
+}
+
+/// Creates a file unless it exists. If several processes try at once, one of them wins.
+pub fn create_once(path: &Path, bytes: &[u8]) -> Result<()> {
+    let new = path.with_extension(format!("{:016x}", random()));
+    write(&new, bytes)?;
+    let created = fs::hard_link(&new, path).or_else(|_| {
+        // The file exists, or the file system has no hard links: a lock on the directory decides who comes first.
+        let directory = File::open(path.parent().unwrap_or(path))?;
+        let _ = flock(&directory, FlockOperation::LockExclusive);
+        if path.exists() { Ok(()) } else { fs::rename(&new, path) }
+    });
+    let _ = fs::remove_file(&new);
+    created.with_context(cannot("create", path))?;
+    sync_name(path)
+}
+
+/// Locks a file for as long as it is open; `None` if another process has the lock.
+pub fn lock(path: &Path) -> Result<Option<File>> {
+    let file = open(path)?;
+    match flock(&file, FlockOperation::NonBlockingLockExclusive) {
+        Ok(()) => Ok(Some(file)),
+        Err(Errno::WOULDBLOCK) => Ok(None),
+        Err(error) => Err(io::Error::from(error)).with_context(cannot("lock", path)),
+    }
+}
+
+/// Gives a file a second name, or copies it where the file system cannot.
+pub fn link_or_copy(from: &Path, to: &Path) -> Result<()> {
+    if fs::hard_link(from, to).is_err() {
+        let mut copy = TempFile::beside(to)?;
+        let copied = File::open(from).and_then(|mut from| io::copy(&mut from, &mut copy.file));
+        copied.with_context(cannot("copy", from))?;
+        copy.sync()?;
+        copy.keep_as(to)?;
+    }
+    sync_name(to)
+}
+
+/// Deletes the files in a folder whose names are meant.
+pub fn remove_all(folder: &Path, is_meant: impl Fn(&str) -> bool) -> Result<()> {
+    for entry in fs::read_dir(folder).with_context(cannot("read", folder))? {
+        let path = entry.with_context(cannot("read", folder))?.path();
+        if path.file_name().and_then(|name| name.to_str()).is_some_and(&is_meant) {
+            fs::remove_file(&path).with_context(cannot("delete", &path))?;
+        }
+    }
+    Ok(())
+}
+
+/// Appends to a vector what a file has at an offset, up to `most` bytes; gives how many that was.
+pub fn read_at(mut file: &File, offset: u64, most: usize, into: &mut Vec<u8>) -> io::Result<usize> {
+    file.seek(SeekFrom::Start(offset))?;
+    into.reserve(most);
+    file.take(most as u64).read_to_end(into)
+}
+
+/// A large file that is being written. It is deleted unless it is kept; after a crash, the next start deletes it.
+#[derive(Debug)]
+pub struct TempFile {
+    pub file: File,
+    /// `None` once it is kept.
+    path: Option<PathBuf>,
+    unsynced: usize,
+}
+
+impl TempFile {
+    pub const SUFFIX: &str = ".tmp";
+    /// A sync of the log may have to wait for what other files have not synced, so that is kept small.
+    const UNSYNCED_MAX: usize = 4 << 20;
+
+    /// A new file whose name begins with that of another.
+    pub fn beside(other: &Path) -> Result<Self> {
+        let mut path = other.as_os_str().to_owned();
+        path.push(format!(".{:08x}{}", random() >> 32, Self::SUFFIX));
+        let path = PathBuf::from(path);
+        Ok(Self { file: open(&path)?, path: Some(path), unsynced: 0 })
+    }
+
+    pub fn path(&self) -> &Path {
+        self.path.as_deref().unwrap_or(Path::new(""))
+    }
+
+    pub fn append(&mut self, bytes: &[u8]) -> Result<()> {
+        self.file.write_all(bytes).with_context(cannot("write", self.path()))?;
+        self.unsynced += bytes.len();
+        if self.unsynced >= Self::UNSYNCED_MAX { self.sync() } else { Ok(()) }
+    }
+
+    pub fn sync(&mut self) -> Result<()> {
+        self.unsynced = 0;
+        sync(&self.file).with_context(cannot("sync", self.path()))
+    }
+
+    /// Gives it its name, durably. It must have been synced.
+    pub fn keep_as(mut self, path: &Path) -> Result<()> {
+        rename(self.path(), path)?;
+        self.path = None;
+        Ok(())
+    }
+}
+
+impl Drop for TempFile {
+    fn drop(&mut self) {
+        if let Some(path) = &self.path {
+            let _ = fs::remove_file(path);
+        }
+    }
+}

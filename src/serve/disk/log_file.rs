@@ -1,0 +1,368 @@
+//! The write-ahead log in a real file. Its bytes are those of a simulated disk, also after a snapshot has shortened it.
+//!
+//! Saves gather, and go out in one write. A save that names a snapshot may replace the file instead, by a [`NewLog`]
+//! that begins behind the snapshot. The snapshot's file is durable first, and the old one is deleted last, so a crash
+//! at any point leaves a log and the snapshot that it names.
+
+use super::files::{self, TempFile, cannot};
+use super::folder::Folder;
+use super::snapshot_file;
+use crate::cluster::Setup;
+use crate::ids::Index;
+use crate::log::codec::{FRAME_HEAD_BYTES, frame_at};
+use crate::log::wal::{self, Damage, Reading, Recovery, Strictness};
+use crate::log::wire::{PAYLOAD_MIN, Record, SaveMark, SnapshotPoint};
+use crate::log::{Entries, HardState, RaftLog};
+use crate::rng::{Purpose, SeededRng};
+use crate::serve::mailbox::in_background;
+use crate::storage::{Recovered, Save};
+use anyhow::{Context, Result, anyhow};
+use std::fs::{self, File};
+use std::io::{self, Seek, SeekFrom, Write};
+use std::os::unix::fs::{FileExt, OpenOptionsExt};
+use std::path::{Path, PathBuf};
+use std::sync::Arc;
+
+/// How much of a log is read at once. It must hold the longest entry.
+const BLOCK_BYTES: usize = 4 << 20;
+/// The buffer for saves keeps this much memory between two syncs.
+const BUFFER_BYTES: usize = 4 << 20;
+/// On Linux, a write to a file that is opened with `O_DSYNC` is also its `fdatasync`.
+const WRITES_SYNC: bool = cfg!(target_os = "linux");
+/// While small saves keep coming, the file ends in up to this many zeros. A sync that does not change the file's length
+/// need not write its inode, and takes half the time.
+const AHEAD_BYTES: u64 = 256 << 10;
+/// A log's place in the sequence of salts is looked for among so many.
+const SALTS_MAX: usize = 1 << 22;
+
+#[derive(Debug)]
+pub struct LogFile {
+    pub path: PathBuf,
+    file: File,
+    /// The simulated disk's sequence of salts, behind this file's.
+    salts: SeededRng,
+    salt: u64,
+    hard_state: HardState,
+    gathered: Vec<u8>,
+    synced: u64,
+    /// Where the zeros end, and the length at the last call of [`Self::trim_if_idle`].
+    ahead: u64,
+    seen: u64,
+    /// The last index of the snapshot that the durable file names.
+    base: Index,
+    /// What the next save that names a snapshot will use.
+    staged: Option<Staged>,
+    /// The same, once that save has gathered.
+    named: Option<(SnapshotPoint, Staged)>,
+}
+
+/// A snapshot's file that is durable, and perhaps the beginning of the log behind it.
+#[derive(Debug)]
+pub struct Staged {
+    pub snapshot: TempFile,
+    pub log: Option<NewLog>,
+}
+
+/// A log that begins behind a snapshot, as one save with all entries since. Committed entries can be written ahead.
+#[derive(Debug)]
+pub struct NewLog {
+    file: TempFile,
+    salt: u64,
+    length: u64,
+    /// The last entry that it has.
+    pub last: Index,
+}
+
+impl LogFile {
+    /// Opens a server's log, or creates it. Gives what it holds, and its length as it was found, without zeros at its end.
+    pub fn open(folder: &Folder, setup: &Setup) -> Result<(Self, Recovered, u64)> {
+        let path = folder.path.join("log");
+        let file = files::open(&path)?;
+        let mut found = file.metadata().with_context(cannot("read", &path))?.len();
+        let mut salts = SeededRng::new(setup.seed, Purpose::Disk, folder.id().0, 0);
+        let (salt, recovered, synced) = if let Some(reading) = read(&path, found, setup)? {
+            let (salt, length, torn) = (reading.salt, reading.length, reading.torn_bytes);
+            let (proven, recovered) = (reading.proven, recovered(&path, reading)?);
+            found = length;
+            if torn > 0 {
+                let mut bytes = Vec::new();
+                files::read_at(&file, length, usize::try_from(torn)?, &mut bytes)?;
+                bytes
+                    .truncate(bytes.iter().rposition(|byte| *byte != 0).map_or(0, |last| last + 1));
+                found += bytes.len() as u64;
+                files::write(&path.with_extension(format!("cut-{length}")), &bytes)?;
+            }
+            settle(&file, proven, length).with_context(cannot("write", &path))?;
+            std::iter::repeat_with(|| salts.bits()).take(SALTS_MAX).find(|drawn| *drawn == salt);
+            (salt, recovered, length)
+        } else {
+            let salt = salts.bits();
+            files::write(&path, &wal::new_file(salt))?;
+            (salt, Recovered::default(), wal::NEW_FILE_BYTES)
+        };
+        files::sync_name(&path)?;
+        let (hard_state, base) = (recovered.hard_state, recovered.log.base().index);
+        let current = format!("log.snapshot-{base}");
+        files::remove_all(&folder.path, |name| {
+            name.ends_with(TempFile::SUFFIX) || name.starts_with("log.snapshot-") && name != current
+        })?;
+        let (file, gathered) = (open_for_saves(&path)?, Vec::new());
+        let log = Self {
+            path,
+            file,
+            salts,
+            salt,
+            hard_state,
+            gathered,
+            synced,
+            ahead: 0,
+            seen: synced,
+            base,
+            staged: None,
+            named: None,
+        };
+        Ok((log, recovered, found))
+    }
+
+    /// The length of the file with all that has gathered.
+    pub fn len(&self) -> u64 {
+        self.synced + self.gathered.len() as u64
+    }
+
+    pub fn unsynced(&self) -> usize {
+        self.gathered.len()
+    }
+
+    pub fn next_salt(&self) -> u64 {
+        self.salts.clone().bits()
+    }
+
+    /// Sets the files for the snapshot that the next input may save; gives back those that were not used.
+    pub fn stage(&mut self, staged: Option<Staged>) -> Option<Staged> {
+        std::mem::replace(&mut self.staged, staged)
+    }
+
+    pub fn gather(&mut self, save: &Save) {
+        let hard_state = save.hard_state.filter(|hard| *hard != self.hard_state);
+        let point = save.snapshot.as_ref().map(|snapshot| snapshot.point());
+        if hard_state.is_none() && save.entries.is_empty() && point.is_none() {
+            return;
+        }
+        if let Some(point) = point {
+            assert!(self.named.is_none(), "a snapshot is synced before the next one is staged");
+            self.named = Some((point, self.staged.take().expect("a snapshot is staged first")));
+        }
+        let mark = SaveMark { own_offset: self.len(), synced: self.synced, salt: self.salt };
+        wal::put_save_behind(&mut self.gathered, mark, hard_state, point, &save.entries);
+        self.hard_state = hard_state.unwrap_or(self.hard_state);
+    }
+
+    /// Makes all that has gathered durable; `log` is what the file then gives back. After an error, the server must end.
+    /// `Some`: the log could not be shortened, for this reason, and has grown instead.
+    pub fn sync(&mut self, log: &RaftLog, folder: &mut Folder) -> Result<Option<anyhow::Error>> {
+        let Some((point, Staged { snapshot, log: begun })) = self.named.take() else {
+            return self.append().map(|()| None);
+        };
+        snapshot.keep_as(&snapshot_file::path(&self.path, point.last.index))?;
+        let mut trouble = None;
+        match self.shortened(point, begun, log, folder) {
+            Ok(Some(new)) => self.replace(new)?,
+            kept => {
+                trouble = kept.err();
+                self.append()?;
+            }
+        }
+        let old = std::mem::replace(&mut self.base, point.last.index);
+        let old = snapshot_file::path(&self.path, old);
+        in_background(move || _ = fs::remove_file(old));
+        Ok(trouble)
+    }
+
+    /// Cuts off the zeros, if nothing was written since the last call.
+    pub fn trim_if_idle(&mut self) {
+        if std::mem::replace(&mut self.seen, self.synced) == self.synced {
+            self.trim();
+        }
+    }
+
+    pub fn trim(&mut self) {
+        if std::mem::take(&mut self.ahead) > self.synced {
+            let _ = self.file.set_len(self.synced);
+        }
+    }
+
+    fn append(&mut self) -> Result<()> {
+        if self.gathered.is_empty() {
+            return Ok(());
+        }
+        let is_small = (self.gathered.len() as u64) < AHEAD_BYTES / 16;
+        if is_small && self.len() > self.ahead && self.synced != self.seen {
+            self.ahead = self.len() + AHEAD_BYTES;
+            // If the file cannot grow, the write says so.
+            let _ = self.file.set_len(self.ahead);
+        }
+        let written = self.file.write_all_at(&self.gathered, self.synced);
+        written.with_context(cannot("write", &self.path))?;
+        if !WRITES_SYNC {
+            files::sync(&self.file).with_context(cannot("sync", &self.path))?;
+        }
+        self.synced = self.len();
+        self.gathered.clear();
+        self.gathered.shrink_to(BUFFER_BYTES);
+        Ok(())
+    }
+
+    /// A durable file that can take this one's place, if it has at most half the length.
+    fn shortened(
+        &self,
+        point: SnapshotPoint,
+        begun: Option<NewLog>,
+        log: &RaftLog,
+        folder: &mut Folder,
+    ) -> Result<Option<NewLog>> {
+        let behind = |last: Index| log.slice(last.next(), u64::MAX, usize::MAX);
+        let all = behind(point.last.index);
+        let save = wal::save_bytes(true, all.len() as u64, all.payload_bytes());
+        let frame = wal::NEW_FILE_BYTES + wal::SNAPSHOT_POINT_FRAME_BYTES + wal::MARK_FRAME_BYTES;
+        if frame + save > self.len() / 2 {
+            in_background(move || drop(begun));
+            return Ok(None);
+        }
+        let mut new =
+            begun.map_or_else(|| NewLog::begin(&self.path, self.next_salt(), point), Ok)?;
+        new.append(&behind(new.last))?;
+        new.finish(self.hard_state)?;
+        folder.expect_log(new.file.path())?;
+        Ok(Some(new))
+    }
+
+    fn replace(&mut self, new: NewLog) -> Result<()> {
+        new.file.keep_as(&self.path)?;
+        let old = std::mem::replace(&mut self.file, open_for_saves(&self.path)?);
+        // Closing the last handle frees the old file's blocks, which takes time.
+        in_background(move || drop(old));
+        (self.salt, self.synced, self.ahead) = (self.salts.bits(), new.length, 0);
+        self.gathered.clear();
+        Ok(())
+    }
+}
+
+impl NewLog {
+    /// Where the hard state stands. It is written last, since it can change until then.
+    const HARD_STATE_AT: u64 = wal::NEW_FILE_BYTES + wal::MARK_FRAME_BYTES;
+
+    pub fn begin(log: &Path, salt: u64, point: SnapshotPoint) -> Result<Self> {
+        let (mut bytes, at) = (wal::new_file(salt), wal::NEW_FILE_BYTES);
+        let mark = SaveMark { own_offset: at, synced: at, salt };
+        wal::put_save_behind(
+            &mut bytes,
+            mark,
+            Some(HardState::default()),
+            Some(point),
+            &Entries::NONE,
+        );
+        let mut new =
+            Self { file: TempFile::beside(log)?, salt, length: 0, last: point.last.index };
+        new.write(&mut bytes)?;
+        Ok(new)
+    }
+
+    pub fn append(&mut self, entries: &Entries) -> Result<()> {
+        let mut bytes = Vec::new();
+        for entry in entries.iter() {
+            wal::put_frame(&mut bytes, &Record::Entry(entry));
+            self.last = entry.index;
+            if bytes.len() >= BLOCK_BYTES / 4 {
+                self.write(&mut bytes)?;
+            }
+        }
+        self.write(&mut bytes)
+    }
+
+    fn finish(&mut self, hard_state: HardState) -> Result<()> {
+        // A last mark says that all before it is synced, so that damage there cannot pass for a torn write.
+        let (mut bytes, at) = (Vec::new(), self.length);
+        let mark = SaveMark { own_offset: at, synced: at, salt: self.salt };
+        wal::put_frame(&mut bytes, &Record::SaveMark(mark));
+        self.write(&mut bytes)?;
+        wal::put_frame(&mut bytes, &Record::HardState(hard_state));
+        let written = self.file.file.write_all_at(&bytes, Self::HARD_STATE_AT);
+        written.with_context(cannot("write", self.file.path()))?;
+        self.file.sync()
+    }
+
+    fn write(&mut self, bytes: &mut Vec<u8>) -> Result<()> {
+        self.length += bytes.len() as u64;
+        self.file.append(bytes).map(|()| bytes.clear())
+    }
+}
+
+/// What a log held when it had this length.
+pub fn load(path: &Path, length: u64, setup: &Setup) -> Result<Recovered> {
+    read(path, length, setup)?.map_or(Ok(Recovered::default()), |it| recovered(path, it))
+}
+
+fn recovered(path: &Path, reading: Reading) -> Result<Recovered> {
+    let snapshot =
+        reading.snapshot.map(|(_, point)| snapshot_file::load(path, point)).transpose()?;
+    let Reading { hard_state, log, .. } = reading;
+    Ok(Recovered { hard_state, log, snapshot: snapshot.map(Arc::new), ..Recovered::default() })
+}
+
+/// Reads a log block by block, so that it is in memory only once. `None`: its creation was never finished.
+fn read(path: &Path, length: u64, setup: &Setup) -> Result<Option<Reading>> {
+    let strictness =
+        if setup.rules.all_hold() { Strictness::Strict } else { Strictness::RaftRuleBroken };
+    let damaged =
+        |damage: Damage| anyhow!("{}: {damage}; `granary-tui wal` shows more", path.display());
+    let file = File::open(path).with_context(cannot("open", path))?;
+    let (mut reading, mut bytes) = (None::<Reading>, Vec::new());
+    let block = |at: u64, most: usize, bytes: &mut Vec<u8>| {
+        let left = usize::try_from(length - at).unwrap_or(usize::MAX);
+        bytes.clear();
+        files::read_at(&file, at, left.min(most), bytes).with_context(cannot("read", path))
+    };
+    loop {
+        let at = reading.as_ref().map_or(0, |reading| reading.length);
+        let is_full = block(at, BLOCK_BYTES, &mut bytes)? == BLOCK_BYTES;
+        let first = if at == 0 { wal::HEADER.len() } else { 0 };
+        let mut end = first;
+        while let Some(payload) = frame_at(&bytes, end, PAYLOAD_MIN).filter(|_| is_full) {
+            end += FRAME_HEAD_BYTES + payload.len();
+        }
+        let is_last = end == first;
+        if is_last {
+            // Whether an end is torn or damaged depends on all that follows it.
+            end = block(at, usize::MAX, &mut bytes)?;
+        }
+        reading = match reading {
+            Some(before) => Some(wal::read_on(before, &bytes[..end], strictness).map_err(damaged)?),
+            None => match wal::recover(&bytes[..end], strictness).map_err(damaged)? {
+                Recovery::Opened(reading) => Some(*reading),
+                Recovery::NeverMade => return Ok(None),
+            },
+        };
+        if is_last {
+            return Ok(reading);
+        }
+    }
+}
+
+/// Cuts a file to its length, and writes once more what no mark proves to be durable: after a sync that failed, the
+/// system may have dropped those bytes and still show them.
+fn settle(mut file: &File, proven: u64, length: u64) -> io::Result<()> {
+    file.set_len(length)?;
+    let mut bytes = Vec::new();
+    for at in (proven..length).step_by(BLOCK_BYTES) {
+        bytes.clear();
+        files::read_at(file, at, BLOCK_BYTES, &mut bytes)?;
+        file.seek(SeekFrom::Start(at))?;
+        file.write_all(&bytes)?;
+    }
+    files::sync(file)
+}
+
+fn open_for_saves(path: &Path) -> Result<File> {
+    let flags = if WRITES_SYNC { rustix::fs::OFlags::DSYNC.bits().cast_signed() } else { 0 };
+    File::options().write(true).custom_flags(flags).open(path).with_context(cannot("open", path))
+}

@@ -1,0 +1,10 @@
+//! The files of a server process. `granary-tui help formats` has their bytes.
+
+pub mod cluster_file;
+pub mod compaction;
+pub mod files;
+pub mod folder;
+pub mod log_file;
+pub mod record_reader;
+pub mod recorder;
+pub mod snapshot_file;

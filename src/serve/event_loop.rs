@@ -1,0 +1,342 @@
+//! The event loop of a server process, with group commit. One thread has all sockets, the replica and its files.
+//!
+//! A turn takes everything that has come, and then lets out what follows, in this order:
+//!
+//! 1. The inputs are written to the record.
+//! 2. Messages and replies that need not wait for the disk leave. Followers write while the leader does.
+//! 3. The log is written and synced, once for all saves.
+//! 4. That is recorded too, and what waited for it leaves.
+//!
+//! Nothing is known outside that a record lacks. So the records of all servers hold the cause of everything that anybody
+//! received, also after `kill -9`.
+
+use super::admin::Question;
+use super::disk::compaction::Compactor;
+use super::disk::folder::Folder;
+use super::disk::log_file::Staged;
+use super::listener::{self, Listener};
+use super::mailbox::{Mail, Mailbox, in_background};
+use super::peers::handshake::{Call, Caller, Refusal, Welcome};
+use super::peers::links::{self, Links, Verdict};
+use super::peers::transfer::Received;
+use super::redis::clients::{Backend, Clients};
+use super::replica::{Replica, Surroundings};
+use super::{Exit, Options, UPKEEP, membership};
+use crate::ids::{NodeId, Term};
+use anyhow::Result;
+use mio::net::TcpListener;
+use mio::{Events, Poll, Waker};
+use std::io::ErrorKind;
+use std::net::TcpStream;
+use std::sync::mpsc::Receiver;
+use std::time::{Duration, Instant};
+
+const EVENTS_MAX: usize = 1024;
+/// Syncs of this size keep a disk busy. If they outrun a snapshot or a follower, they get only a third of the time.
+const LARGE_SYNC_BYTES: usize = 256 << 10;
+/// The disk keeps room for so many times the log's usual length: for the log while a follower catches up, and for the
+/// next snapshot.
+const DISK_RESERVE: u64 = 6;
+
+#[derive(Debug)]
+pub struct EventLoop {
+    poll: Poll,
+    pub mailbox: Mailbox,
+    mail: Receiver<Mail>,
+    around: Surroundings,
+    folder: Folder,
+    replica: Replica,
+    compactor: Compactor,
+    listener: Listener,
+    links: Links,
+    clients: Clients,
+    ticks: Timer,
+    upkeeps: Timer,
+    /// The leader, and the trouble with snapshots, that were reported last.
+    told_leader: Option<(NodeId, Term)>,
+    told_trouble: Option<Instant>,
+}
+
+/// What ends a life of the server.
+enum End {
+    Exit(Exit),
+    NewRun(u64),
+}
+
+#[derive(Debug)]
+struct Timer {
+    period: Duration,
+    next: Instant,
+}
+
+impl Timer {
+    /// A process that stood still does not make up for the periods that it missed.
+    fn fires(&mut self, now: Instant) -> bool {
+        let is_due = now >= self.next;
+        if is_due {
+            self.next = if now - self.next > self.period { now } else { self.next } + self.period;
+        }
+        is_due
+    }
+}
+
+impl EventLoop {
+    pub fn new(
+        (socket, address): (TcpListener, &str),
+        (folder, replica): (Folder, Replica),
+        around: Surroundings,
+        options: &Options,
+    ) -> Result<Self> {
+        let poll = Poll::new()?;
+        let registry = || poll.registry().try_clone();
+        let (mailbox, mail) = Mailbox::new(Waker::new(poll.registry(), listener::WAKER)?);
+        let tools = (registry()?, mailbox.clone(), around.notifier.clone());
+        let links = Links::new(&around.cluster, address, &folder, tools);
+        let listener = Listener::new(
+            socket,
+            (around.cluster.word, links.patience()),
+            registry()?,
+            mailbox.clone(),
+        )?;
+        let (now, tick) = (Instant::now(), Duration::from_millis(around.cluster.tick_ms));
+        Ok(Self {
+            compactor: Compactor::new(options.log_bytes),
+            clients: Clients::new(listener::clients_max(), options.store_bytes),
+            ticks: Timer { period: tick, next: now + tick },
+            upkeeps: Timer { period: UPKEEP, next: now },
+            told_leader: None,
+            told_trouble: None,
+            poll,
+            mailbox,
+            mail,
+            around,
+            folder,
+            replica,
+            listener,
+            links,
+        })
+    }
+
+    /// After an error the server must not go on: a write or a sync that failed is never tried again.
+    pub fn run(mut self) -> Result<Exit> {
+        let mut events = Events::with_capacity(EVENTS_MAX);
+        loop {
+            self.links.directory.update(&self.replica, &self.around.cluster);
+            let end = self.turn(&mut events)?;
+            self.commit()?;
+            self.tell_leader();
+            let Some(end) = end else { continue };
+            self.replica.stop();
+            self.let_out();
+            self.folder.note_progress(self.replica.node(), self.replica.recorder.checkpoint());
+            match end {
+                End::Exit(exit @ Exit::Refused(_)) => return Ok(exit),
+                End::Exit(exit) => return self.folder.close(exit == Exit::Removed).map(|()| exit),
+                End::NewRun(run) => {
+                    self.folder.set_run(run);
+                    self.replica = self.replica.restart(&mut self.folder, &self.around)?;
+                    self.links.restart(&self.folder);
+                    self.upkeeps.next = Instant::now();
+                    self.around.notifier.say(format!("{} begins a new run", self.folder.id()));
+                }
+            }
+        }
+    }
+
+    /// Waits for something to do, and puts all that has come to the replica.
+    fn turn(&mut self, events: &mut Events) -> Result<Option<End>> {
+        self.wait(events)?;
+        while let Ok(mail) = self.mail.try_recv() {
+            if let Some(end) = self.on_mail(mail)? {
+                return Ok(Some(end));
+            }
+        }
+        let (folder, replica) = (&mut self.folder, &mut self.replica);
+        self.links.receive(|arrival, envelope| {
+            folder.witness(envelope, replica.node()).map(|()| replica.receive(arrival, envelope))
+        })?;
+        self.links.directory.update(&self.replica, &self.around.cluster);
+        let now = Instant::now();
+        if self.ticks.fires(now) {
+            self.tick();
+        }
+        if self.upkeeps.fires(now) {
+            self.upkeep(now);
+        }
+        self.listener.work(&mut self.clients);
+        self.clients.take_answers(&mut self.replica, &self.links);
+        self.clients.serve(&mut Backend { replica: &mut self.replica, links: &self.links });
+        self.compactor.advance(&mut self.replica, self.links.reachable(), &self.mailbox);
+        let is_removed =
+            self.links.directory.removed.contains(self.folder.id()) && !self.replica.leads();
+        Ok(is_removed.then_some(End::Exit(Exit::Removed)))
+    }
+
+    fn wait(&mut self, events: &mut Events) -> Result<()> {
+        let now = Instant::now();
+        let timers = self.ticks.next.min(self.upkeeps.next);
+        let has_work = self.clients.has_work() || self.listener.has_work();
+        let due =
+            if has_work { now } else { self.links.due(now).map_or(timers, |due| due.min(timers)) };
+        match self.poll.poll(events, Some(due.saturating_duration_since(now))) {
+            Err(error) if error.kind() == ErrorKind::Interrupted => events.clear(),
+            polled => polled?,
+        }
+        for event in &*events {
+            if event.token().0 < links::TOKENS {
+                self.links.on(event);
+            } else if !self.listener.on(event) {
+                self.clients.on(event);
+            }
+        }
+        Ok(())
+    }
+
+    /// Steps 1 to 4.
+    fn commit(&mut self) -> Result<()> {
+        self.let_out();
+        if self.replica.has_unsynced() {
+            let (began, is_large) =
+                (Instant::now(), self.replica.log().unsynced() >= LARGE_SYNC_BYTES);
+            if let Some(error) = self.replica.sync(&mut self.folder)? {
+                self.on_compaction_failure(&error);
+            }
+            self.let_out();
+            if is_large && self.compactor.is_outrun(&self.replica, self.links.reachable()) {
+                std::thread::sleep((2 * began.elapsed()).min(self.ticks.period));
+            }
+        }
+        Ok(())
+    }
+
+    fn let_out(&mut self) {
+        let now = Instant::now();
+        self.links.enqueue(&mut self.replica, now);
+        self.clients.take_answers(&mut self.replica, &self.links);
+        self.replica.record();
+        self.links.flush(&mut self.replica, now);
+        self.clients.flush();
+    }
+
+    fn tick(&mut self) {
+        self.replica.tick();
+        if let Some(learner) = membership::promote(&mut self.replica, &self.links) {
+            self.around.notifier.say(format!("{learner} has caught up, and gets its vote"));
+        }
+    }
+
+    fn upkeep(&mut self, now: Instant) {
+        self.links.upkeep(&mut self.replica, &self.folder, now);
+        self.listener.upkeep();
+        self.clients.upkeep();
+        let reserve = self.compactor.threshold(&self.replica).saturating_mul(DISK_RESERVE);
+        self.replica.upkeep(reserve);
+        self.folder.note_progress(self.replica.node(), self.replica.recorder.checkpoint());
+    }
+
+    fn on_mail(&mut self, mail: Mail) -> Result<Option<End>> {
+        match mail {
+            Mail::Stop => return Ok(Some(End::Exit(Exit::Stopped))),
+            Mail::Dialed { peer, life, answer } => {
+                let verdict = self.links.on_dialed(
+                    (peer, life),
+                    answer,
+                    &mut self.folder,
+                    &mut self.replica,
+                )?;
+                return Ok(verdict.map(|verdict| self.end_of(verdict)));
+            }
+            Mail::Called(called) => {
+                self.listener.on_handshake_done();
+                return called.map_or(Ok(None), |(stream, caller)| self.on_called(stream, &caller));
+            }
+            Mail::SnapshotWritten(Ok(written)) => self.compactor.on_written(written),
+            Mail::SnapshotWritten(Err(error)) => self.on_compaction_failure(&error),
+            Mail::SnapshotSent { peer, life, number } => {
+                self.links.on_snapshot_sent(peer, life, number);
+            }
+            Mail::SnapshotReceived(Ok(received)) if self.links.accepts(&received) => {
+                self.install(*received)?;
+            }
+            Mail::SnapshotReceived(Ok(late)) => in_background(move || drop(late)),
+            Mail::SnapshotReceived(Err(error)) => self.tell_trouble(format!("{error:#}")),
+        }
+        Ok(None)
+    }
+
+    fn on_called(&mut self, mut stream: TcpStream, caller: &Caller) -> Result<Option<End>> {
+        let Call::Admin(question) = &caller.call else {
+            let verdict =
+                self.links.on_called(stream, caller, &mut self.folder, &mut self.replica)?;
+            return Ok(verdict.map(|verdict| self.end_of(verdict)));
+        };
+        let welcome = if caller.is_signed {
+            self.links.directory.update(&self.replica, &self.around.cluster);
+            Welcome::Admin(membership::answer(question, &mut self.replica, &self.links))
+        } else {
+            Welcome::Refused(Refusal::OtherCluster)
+        };
+        let _ = caller.answer(&mut stream, self.around.cluster.word, &welcome);
+        let begins_run = caller.is_signed && *question == Question::NewRun;
+        Ok(begins_run.then(|| End::NewRun(self.folder.run().saturating_add(1))))
+    }
+
+    fn end_of(&mut self, verdict: Verdict) -> End {
+        match verdict {
+            Verdict::Amnesia { found_by, amnesia } => {
+                End::Exit(Exit::Refused(self.folder.refuse(found_by, amnesia)))
+            }
+            Verdict::Removed => End::Exit(Exit::Removed),
+            Verdict::LaterRun(run) => End::NewRun(run),
+        }
+    }
+
+    fn install(&mut self, received: Received) -> Result<()> {
+        let Received { arrival, envelope, file, connection } = received;
+        self.folder.witness(&envelope, self.replica.node())?;
+        let before = self.replica.node().log().base();
+        self.replica.receive_snapshot(arrival, &envelope, Staged { snapshot: file, log: None });
+        self.commit()?;
+        let (id, base) = (self.folder.id(), self.replica.node().log().base());
+        if base != before {
+            self.around.notifier.say(format!(
+                "{id} has installed a snapshot up to #{} from {}",
+                base.index, arrival.from
+            ));
+        }
+        in_background(move || drop((connection, envelope)));
+        Ok(())
+    }
+
+    fn on_compaction_failure(&mut self, error: &anyhow::Error) {
+        self.compactor.on_failure();
+        self.tell_trouble(format!(
+            "{} cannot shorten its log, and will try again: {error:#}",
+            self.folder.id()
+        ));
+    }
+
+    /// What fails at every attempt is said once a minute.
+    fn tell_trouble(&mut self, what: String) {
+        if self.told_trouble.is_none_or(|at| at.elapsed() >= Duration::from_secs(60)) {
+            self.told_trouble = Some(Instant::now());
+            self.around.notifier.warn(what);
+        }
+    }
+
+    fn tell_leader(&mut self) {
+        let (id, node) = (self.folder.id(), self.replica.node());
+        let Some(now @ (leader, term)) =
+            node.leader().map(|leader| (leader, node.hard_state().term))
+        else {
+            return;
+        };
+        if self.told_leader.replace(now) != Some(now) {
+            self.around.notifier.say(if leader == id {
+                format!("{id} leads term {term}")
+            } else {
+                format!("{id} follows {leader}, leader of term {term}")
+            });
+        }
+    }
+}

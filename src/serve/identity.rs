@@ -1,0 +1,123 @@
+//! Identity checks: whether a peer still has what it promised, and whether a leader contradicts committed entries.
+//!
+//! Raft assumes that a disk never goes back in time. A folder that was emptied, or restored from a backup, has
+//! forgotten votes and entries, and a majority that counts it can lose acknowledged writes. Pure: no files, no sockets.
+
+use crate::ids::Index;
+use crate::log::LogPosition;
+use crate::node::RaftNode;
+use crate::transport::{AppendEntriesReply, AppendOutcome, Envelope, Message};
+use serde::{Deserialize, Serialize};
+use thiserror::Error;
+
+/// How many of its latest lives a server can prove to descend from.
+pub const LINEAGE_MAX: usize = 64;
+
+/// What a server shows its peers. It stays the same for one life, from a start to the next.
+#[derive(Clone, PartialEq, Eq, Debug, Default, Serialize, Deserialize)]
+pub struct Credentials {
+    /// A random number, drawn when the folder was created.
+    pub folder: u64,
+    /// How often the server has started from that folder.
+    pub life: u64,
+    /// A random number for each life, the present one first. A restored copy draws other numbers than the original did.
+    pub lineage: Vec<u64>,
+    /// The term and the last index that this life began with. The first version of the handshake does not have them.
+    pub began_with: Option<Watermark>,
+}
+
+/// A term and an index that a server's disk can never fall below.
+#[derive(Clone, Copy, PartialEq, Eq, Debug, Default, Serialize, Deserialize)]
+pub struct Watermark {
+    pub term: u64,
+    pub index: u64,
+}
+
+/// The life of a peer that a server met last.
+#[derive(Clone, Copy, PartialEq, Eq, Debug, Serialize, Deserialize)]
+pub struct KnownLife {
+    pub folder: u64,
+    pub life: u64,
+    pub draw: u64,
+    /// The peer spoke the first version of the handshake.
+    pub is_legacy: bool,
+}
+
+/// Why a server must not take part any more.
+#[derive(Clone, Copy, PartialEq, Eq, Debug, Error, Serialize, Deserialize)]
+#[serde(rename_all = "kebab-case")]
+pub enum Amnesia {
+    #[error("has lost its folder, and with it its votes and its log")]
+    LostFolder,
+    #[error("runs with an old copy of its folder, and has forgotten what it promised since")]
+    OldCopy,
+}
+
+impl Watermark {
+    pub fn is_below(self, other: Self) -> bool {
+        self.term < other.term || self.index < other.index
+    }
+
+    pub fn raise(&mut self, to: Self) {
+        *self = Self { term: self.term.max(to.term), index: self.index.max(to.index) };
+    }
+
+    /// What a message proves about its sender's disk. Entries that are not committed may still be deleted, so only
+    /// committed ones count.
+    pub fn proved_by(envelope: &Envelope, commit: Index) -> Self {
+        let index = match &envelope.message {
+            Message::AppendEntries(append) => append.leader_commit,
+            Message::AppendEntriesReply(AppendEntriesReply {
+                outcome: AppendOutcome::Accepted { match_index },
+                ..
+            }) => commit.min(*match_index),
+            _ => Index::ZERO,
+        };
+        Self { term: envelope.term.0, index: index.0 }
+    }
+}
+
+impl Credentials {
+    pub fn as_known(&self) -> KnownLife {
+        let draw = self.lineage.first().copied().unwrap_or_default();
+        let is_legacy = self.began_with.is_none();
+        KnownLife { folder: self.folder, life: self.life, draw, is_legacy }
+    }
+
+    /// Checks that this life descends from the one that was met before, and has what that one was seen to have.
+    pub fn check(&self, known: KnownLife, seen: Watermark) -> Result<(), Amnesia> {
+        if self.folder != known.folder {
+            return Err(Amnesia::LostFolder);
+        }
+        let age = self.life.checked_sub(known.life).ok_or(Amnesia::OldCopy)?;
+        let ancestor = usize::try_from(age).ok().and_then(|age| self.lineage.get(age));
+        let has_forked = ancestor.is_some_and(|draw| *draw != known.draw);
+        let has_shrunk = age > 0 && self.began_with.is_some_and(|start| start.is_below(seen));
+        if has_forked || has_shrunk { Err(Amnesia::OldCopy) } else { Ok(()) }
+    }
+}
+
+/// The first entry up to `commit` for which a current leader has another term than this node. Raft rules that out,
+/// unless a majority has lost part of its logs.
+pub fn contradiction(node: &RaftNode, commit: Index, envelope: &Envelope) -> Option<Index> {
+    if envelope.term < node.hard_state().term {
+        return None;
+    }
+    let log = node.log();
+    let differs = |theirs: &LogPosition| match log.term_at(theirs.index) {
+        Some(mine) => mine != theirs.term,
+        // Terms never fall along a log.
+        None => theirs.index < log.base().index && theirs.term > log.base().term,
+    };
+    let (first, entries) = match &envelope.message {
+        Message::AppendEntries(append) | Message::RoundHeartbeat { append, .. } => {
+            (append.prev, Some(append.entries.iter()))
+        }
+        Message::InstallSnapshot(snapshot) => (snapshot.last, None),
+        _ => return None,
+    };
+    let entries = entries.into_iter().flatten();
+    let entries = entries.map(|entry| LogPosition { index: entry.index, term: entry.term });
+    let committed = std::iter::once(first).chain(entries).take_while(|it| it.index <= commit);
+    committed.into_iter().find(differs).map(|theirs| theirs.index)
+}

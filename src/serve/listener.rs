@@ -1,0 +1,222 @@
+//! The listener: it accepts connections, and tells peers from clients by their first byte.
+//!
+//! Clients never take the descriptors that peers and files need. A connection that cannot be a client, because it comes
+//! from another machine or there are too many, only gets a moment to show that it is a peer.
+
+use super::mailbox::{Mail, Mailbox};
+use super::peers::handshake;
+use super::peers::links;
+use super::redis::clients::Clients;
+use super::socket::{self, Socket};
+use mio::event::Event;
+use mio::net::TcpListener;
+use mio::{Interest, Registry, Token};
+use rustix::process::{Resource, Rlimit, getrlimit, setrlimit};
+use std::collections::BTreeMap;
+use std::io::{self, ErrorKind};
+use std::net::Shutdown;
+use std::time::Duration;
+
+const LISTENER: Token = Token(links::TOKENS);
+pub const WAKER: Token = Token(links::TOKENS + 1);
+
+const CLIENTS_MAX: u64 = 4096;
+/// Descriptors for peers, files, handshakes and the lobby.
+const RESERVED_DESCRIPTORS: u64 = 128;
+/// Connections that cannot be clients, and the periods of upkeep that each may stay.
+const LOBBY_MAX: usize = 32;
+const LOBBY_UPKEEPS: u32 = 5;
+const HANDSHAKES_MAX: usize = 32;
+const ACCEPTS_PER_TURN: usize = 16;
+
+#[derive(Debug)]
+pub struct Listener {
+    socket: TcpListener,
+    may_accept: bool,
+    next_token: usize,
+    /// Connections that have sent nothing yet, and may be clients.
+    silent: BTreeMap<usize, Socket>,
+    lobby: BTreeMap<usize, Visitor>,
+    /// Those of both that have had an event.
+    woken: Vec<usize>,
+    handshakes: usize,
+    word: u64,
+    patience: Duration,
+    registry: Registry,
+    mailbox: Mailbox,
+}
+
+#[derive(Debug)]
+struct Visitor {
+    socket: Socket,
+    /// The error that it gets; `None` once it has.
+    refusal: Option<&'static str>,
+    upkeeps: u32,
+}
+
+/// How many clients this process has descriptors for. It raises its limit, if it may.
+pub fn clients_max() -> usize {
+    let (Rlimit { current, maximum }, wanted) =
+        (getrlimit(Resource::Nofile), CLIENTS_MAX + RESERVED_DESCRIPTORS);
+    let raised = maximum.map_or(wanted, |maximum| maximum.min(wanted));
+    let mut have = current.unwrap_or(wanted);
+    if have < raised
+        && setrlimit(Resource::Nofile, Rlimit { current: Some(raised), maximum }).is_ok()
+    {
+        have = raised;
+    }
+    let clients = have.saturating_sub(RESERVED_DESCRIPTORS).max(have / 4).min(CLIENTS_MAX);
+    usize::try_from(clients).unwrap_or_default()
+}
+
+impl Listener {
+    pub fn new(
+        mut socket: TcpListener,
+        (word, patience): (u64, Duration),
+        registry: Registry,
+        mailbox: Mailbox,
+    ) -> io::Result<Self> {
+        registry.register(&mut socket, LISTENER, Interest::READABLE)?;
+        let (silent, lobby, woken) = Default::default();
+        let next_token = WAKER.0 + 1;
+        Ok(Self {
+            socket,
+            may_accept: true,
+            next_token,
+            silent,
+            lobby,
+            woken,
+            handshakes: 0,
+            word,
+            patience,
+            registry,
+            mailbox,
+        })
+    }
+
+    pub fn has_work(&self) -> bool {
+        self.may_accept
+    }
+
+    /// Tells whether the event was its own.
+    pub fn on(&mut self, event: &Event) -> bool {
+        let token = event.token().0;
+        let visitor = self.lobby.get_mut(&token).map(|visitor| &mut visitor.socket);
+        if let Some(socket) = self.silent.get_mut(&token).or(visitor) {
+            socket.on(event);
+            self.woken.push(token);
+            return true;
+        }
+        self.may_accept |= event.token() == LISTENER;
+        event.token() == LISTENER
+    }
+
+    /// Hands on the connections that have spoken, and accepts new ones.
+    pub fn work(&mut self, clients: &mut Clients) {
+        for token in std::mem::take(&mut self.woken) {
+            self.sort(token, clients);
+        }
+        for _ in 0..ACCEPTS_PER_TURN {
+            if !self.may_accept {
+                return;
+            }
+            match self.socket.accept() {
+                Ok((stream, _)) => _ = self.admit(stream, clients),
+                Err(error) if error.kind() == ErrorKind::ConnectionAborted => {}
+                // If descriptors have run out, the next upkeep tries again.
+                Err(_) => self.may_accept = false,
+            }
+        }
+    }
+
+    pub fn on_handshake_done(&mut self) {
+        self.handshakes -= 1;
+    }
+
+    pub fn upkeep(&mut self) {
+        self.may_accept = true;
+        self.lobby.retain(|_, visitor| {
+            visitor.upkeeps += 1;
+            if visitor.upkeeps == LOBBY_UPKEEPS {
+                visitor.refuse();
+            }
+            visitor.upkeeps < 2 * LOBBY_UPKEEPS
+        });
+    }
+
+    fn admit(&mut self, stream: mio::net::TcpStream, clients: &Clients) -> io::Result<()> {
+        // Whoever calls this machine by its own address comes from there too.
+        let (from, here) =
+            (stream.peer_addr()?.ip().to_canonical(), stream.local_addr()?.ip().to_canonical());
+        let token = self.next_token;
+        self.next_token += 1;
+        let socket = Socket::register(stream, &self.registry, Token(token))?;
+        let refusal = if !from.is_loopback() && from != here {
+            "-DENIED this server takes clients from its own machine only\r\n"
+        } else if clients.len() + self.silent.len() >= clients.max() {
+            "-ERR max number of clients reached\r\n"
+        } else {
+            self.silent.insert(token, socket);
+            return Ok(());
+        };
+        if self.lobby.len() >= LOBBY_MAX
+            && let Some((_, mut oldest)) = self.lobby.pop_first()
+        {
+            oldest.refuse();
+        }
+        self.lobby.insert(token, Visitor { socket, refusal: Some(refusal), upkeeps: 0 });
+        Ok(())
+    }
+
+    fn sort(&mut self, token: usize, clients: &mut Clients) {
+        let visitor = self.lobby.get(&token);
+        let is_refused = visitor.is_some_and(|visitor| visitor.refusal.is_none());
+        let socket = self.silent.get(&token).or(visitor.map(|visitor| &visitor.socket));
+        let (Some(socket), mut first) = (socket.filter(|socket| socket.is_readable), [0]) else {
+            return;
+        };
+        match socket.stream.peek(&mut first) {
+            Err(error) if error.kind() == ErrorKind::WouldBlock => {}
+            Ok(0) | Err(_) => _ = self.take(token),
+            Ok(_) if first == [handshake::FIRST_BYTE] && !is_refused => {
+                if let Some(socket) = self.take(token).filter(|_| self.handshakes < HANDSHAKES_MAX)
+                {
+                    self.shake_hands(socket);
+                }
+            }
+            Ok(_) => match self.silent.remove(&token) {
+                Some(socket) => clients.insert(token, socket),
+                None => self.lobby.get_mut(&token).into_iter().for_each(Visitor::refuse),
+            },
+        }
+    }
+
+    fn take(&mut self, token: usize) -> Option<Socket> {
+        self.silent.remove(&token).or_else(|| Some(self.lobby.remove(&token)?.socket))
+    }
+
+    fn shake_hands(&mut self, socket: Socket) {
+        let (word, patience, stream) =
+            (self.word, self.patience, socket.into_blocking(&self.registry));
+        self.handshakes += 1;
+        let listen = move || {
+            let mut stream = stream?;
+            socket::set_patience(&stream, patience)?;
+            let caller =
+                handshake::listen(&mut socket::Deadline::new(&mut stream, 2 * patience), word)?;
+            Ok((stream, caller))
+        };
+        self.mailbox.spawn(listen, Mail::Called);
+    }
+}
+
+impl Visitor {
+    /// Sends its error, once, and drops what it has sent: closing on unread bytes could destroy that reply.
+    fn refuse(&mut self) {
+        if let Some(refusal) = self.refusal.take() {
+            let _ = self.socket.write(refusal.as_bytes());
+            let _ = self.socket.stream.shutdown(Shutdown::Write);
+        }
+        let _ = self.socket.read(&mut Vec::with_capacity(64 << 10));
+    }
+}

@@ -1,0 +1,251 @@
+//! Server processes: the same Raft code with its log in a file, its peers over TCP, and Redis clients.
+//!
+//! [`ServerProcess`] runs one server, [`Admin`] changes the members of a running cluster, and [`Recording`] opens the
+//! inputs that the servers recorded as a run. `granary-tui help servers` is the manual.
+//!
+//! ```
+//! use granary::ids::NodeId;
+//! use granary::serve::{Exit, Options, ServerProcess};
+//!
+//! # let folder = tempfile::tempdir()?;
+//! # let (data, address) = (folder.path(), std::net::TcpListener::bind("127.0.0.1:0")?.local_addr()?.to_string());
+//! let mut options = Options::new(data, NodeId(1));
+//! options.addresses = vec![address];
+//! let server = ServerProcess::start(&options, |notice| eprintln!("{notice}"))?;
+//! let stopper = server.stopper();
+//! let running = std::thread::spawn(move || server.run());
+//! stopper.stop();
+//! assert_eq!(running.join().expect("it does not panic")?, Exit::Stopped);
+//! # Ok::<(), anyhow::Error>(())
+//! ```
+//!
+//! # Inside
+//!
+//! ```text
+//!              ┌──▶ peers ──┐                 ┌──▶ disk: log, snapshots, record
+//!  listener ───┼──▶ redis ──┼──▶ replica ─────┤
+//!              └──▶ admin ──┘  (a Server)     └──▶ messages and replies
+//! ```
+//!
+//! Begin with `event_loop`, which has the order of effects. It never blocks on anything but the log's sync: handshakes
+//! and snapshots run in threads, and report to its `mailbox`.
+
+mod admin;
+mod disk;
+mod event_loop;
+mod identity;
+mod listener;
+mod mailbox;
+mod membership;
+mod peers;
+mod recording;
+mod redis;
+mod replica;
+mod socket;
+
+pub use admin::{Admin, AdminError, Member, MemberList};
+pub use recording::{Checked, Recording};
+
+use crate::follow::cluster_file::ClusterSpec;
+use crate::ids::NodeId;
+use anyhow::{Context, Result, bail, ensure};
+use disk::folder::{self, Folder};
+use disk::{cluster_file, log_file::LogFile};
+use event_loop::EventLoop;
+use mailbox::{Mail, Mailbox};
+use replica::{Replica, Surroundings};
+use std::fmt;
+use std::path::{Path, PathBuf};
+use std::sync::Arc;
+use std::time::{Duration, SystemTime, UNIX_EPOCH};
+
+/// How often a server looks after its connections, whatever the length of a tick.
+const UPKEEP: Duration = Duration::from_millis(100);
+/// Where the message about a refused folder points.
+const A_DISK_DIED: &str = "see \"A disk died\" in `granary-tui help servers`";
+
+/// How a server is started.
+#[derive(Clone, PartialEq, Eq, Debug)]
+#[non_exhaustive]
+pub struct Options {
+    /// The folder of the cluster. The first server creates it.
+    pub data: PathBuf,
+    pub server: NodeId,
+    /// The `HOST:PORT` of every founder, in their order; if empty, three on this machine from port 7001. Like the next
+    /// two, it counts when the cluster is created, and may later be repeated but not changed.
+    pub addresses: Vec<String>,
+    /// The length of a tick; 100 by default.
+    pub tick_ms: Option<u64>,
+    pub seed: Option<u64>,
+    /// A member that a new server can ask for its own address, in case no founder answers.
+    pub join: Option<String>,
+    /// Accept a folder that was moved after a crash, or new addresses of the founders.
+    pub moved: bool,
+    /// A leader refuses writes that would make the store larger: its keys and values, and 128 bytes for each key.
+    pub store_bytes: u64,
+    /// A snapshot is taken when the log has this length, or that of the store if it is larger.
+    pub log_bytes: u64,
+    /// The record ends at this length.
+    pub record_bytes: u64,
+}
+
+impl Options {
+    pub fn new(data: impl Into<PathBuf>, server: NodeId) -> Self {
+        Self {
+            data: data.into(),
+            server,
+            addresses: Vec::new(),
+            tick_ms: None,
+            seed: None,
+            join: None,
+            moved: false,
+            store_bytes: 1 << 30,
+            log_bytes: 32 << 20,
+            record_bytes: 1 << 30,
+        }
+    }
+}
+
+/// A line for the person who runs a server.
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub enum Notice {
+    Info(String),
+    Warning(String),
+}
+
+impl fmt::Display for Notice {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        let (Self::Info(text) | Self::Warning(text)) = self;
+        f.write_str(text)
+    }
+}
+
+/// Why a server has ended, other than by an error.
+#[derive(Clone, PartialEq, Eq, Debug)]
+#[non_exhaustive]
+pub enum Exit {
+    Stopped,
+    /// It is no member any more.
+    Removed,
+    /// A peer has found that its folder was lost or is an old copy, as this sentence says.
+    Refused(String),
+}
+
+/// A server that has its port and its folder.
+#[derive(Debug)]
+pub struct ServerProcess(EventLoop);
+
+/// Stops a server from another thread.
+#[derive(Clone, Debug)]
+pub struct Stopper(Mailbox);
+
+impl ServerProcess {
+    /// Opens the port, checks the folder and reads the log. It also raises the process's limit on open files, if that is
+    /// too low for all clients.
+    pub fn start(
+        options: &Options,
+        notify: impl Fn(Notice) + Send + Sync + 'static,
+    ) -> Result<Self> {
+        let (id, notifier) = (options.server, Notifier(Arc::new(notify)));
+        let top = std::path::absolute(&options.data).unwrap_or_else(|_| options.data.clone());
+        let cluster = open_cluster(&top, options)?;
+        let address = address_of(id, &top, &cluster, options)?;
+        let mut folder = Folder::open(&top, id, &cluster, options.moved)?;
+        let socket = listen(id, &address)?;
+        if id.0 > cluster.setup.nodes {
+            folder.set_address(&address);
+        }
+        let log = LogFile::open(&folder, &cluster.setup)?;
+        let shown = folder.path.display();
+        notifier.say(format!("{id} listens at {address} and keeps its log in {shown}. Ctrl-C ends it; so does kill -9."));
+        for rule in cluster.setup.rules.off() {
+            notifier.warn(format!(
+                "{id} runs without the rule {rule}, as `cluster` says: Raft's promises may not hold"
+            ));
+        }
+        let around = Surroundings { cluster, record_bytes: options.record_bytes, notifier };
+        let replica = Replica::start(log, &mut folder, &around)?;
+        EventLoop::new((socket, &address), (folder, replica), around, options).map(Self)
+    }
+
+    pub fn stopper(&self) -> Stopper {
+        Stopper(self.0.mailbox.clone())
+    }
+
+    /// Serves until it is stopped. An error: a file could not be written, or a leader contradicts a committed entry.
+    pub fn run(self) -> Result<Exit> {
+        self.0.run()
+    }
+}
+
+impl Stopper {
+    /// The server syncs its log, notes a clean stop, and returns from [`ServerProcess::run`].
+    pub fn stop(&self) {
+        self.0.post(Mail::Stop);
+    }
+}
+
+#[derive(Clone)]
+struct Notifier(Arc<dyn Fn(Notice) + Send + Sync>);
+
+impl Notifier {
+    fn say(&self, text: String) {
+        self.0(Notice::Info(text));
+    }
+
+    fn warn(&self, text: String) {
+        self.0(Notice::Warning(text));
+    }
+}
+
+impl fmt::Debug for Notifier {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.write_str("Notifier")
+    }
+}
+
+/// Reads the file `cluster`, or creates it. Nothing is created unless the port is free, so a second try may name another.
+fn open_cluster(top: &Path, options: &Options) -> Result<ClusterSpec> {
+    if cluster_file::read(top)?.is_none() {
+        let (cluster, id) = (cluster_file::propose(options)?, options.server);
+        // Another founder may be starting at this moment, and write the file before its own folder.
+        let is_lost = top.join(id.to_string()).join("server").exists();
+        ensure!(!is_lost, "{} is gone: copy it from another server", top.join("cluster").display());
+        let Some(address) = cluster.addresses.get(id.slot()).filter(|_| id.0 > 0) else {
+            bail!(
+                "there is no {id}: {} has no file `cluster`, and a new cluster would have {} servers",
+                top.display(),
+                cluster.setup.nodes
+            );
+        };
+        listen(id, address)?;
+        cluster_file::create(top, &cluster)?;
+    }
+    let cluster = cluster_file::require(top)?;
+    cluster_file::check(top, &cluster, options)?;
+    Ok(cluster)
+}
+
+/// A founder's address is in the file `cluster`. Any other server asks the cluster, at its first start.
+fn address_of(id: NodeId, top: &Path, cluster: &ClusterSpec, options: &Options) -> Result<String> {
+    let founder = cluster.founders().find(|(founder, _)| *founder == id);
+    if let Some(address) =
+        founder.map(|(_, it)| it.to_string()).or_else(|| folder::noted_address(top, id))
+    {
+        return Ok(address);
+    }
+    let asked = Admin::open(top)?.address_of(id, options.join.as_deref());
+    let add = format!("`granary-tui members add {} ADDRESS` adds a server", id.0);
+    let asked = asked.with_context(|| format!("{id} is not a founder, and must ask a member for its address ({add}; --join names one to ask)"))?;
+    asked.with_context(|| format!("there is no {id} in this cluster: {add}"))
+}
+
+fn listen(id: NodeId, address: &str) -> Result<mio::net::TcpListener> {
+    socket::listen(address).with_context(|| format!("{id} cannot listen at {address}"))
+}
+
+/// Milliseconds since 1970.
+fn now_ms() -> u64 {
+    let since = SystemTime::now().duration_since(UNIX_EPOCH).unwrap_or_default();
+    u64::try_from(since.as_millis()).unwrap_or(u64::MAX)
+}

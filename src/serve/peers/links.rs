@@ -1,0 +1,374 @@
+//! The links of one server to its peers: dialling, numbering messages, and replacing connections that have gone silent.
+//!
+//! What is sent while no connection stands is lost, as Raft allows. Messages are numbered all the same, so that a record
+//! can say which of them arrived. [`admission`] decides who may connect.
+
+mod admission;
+
+use super::connection::{Inbound, Outbound};
+use super::directory::Directory;
+use super::handshake::{self, Call, Hello, SnapshotOffer};
+use super::transfer::{self, Lease};
+use crate::follow::cluster_file::ClusterSpec;
+use crate::follow::directive::Directive;
+use crate::follow::{Arrival, Item};
+use crate::ids::{NODES_MAX, NodeId, NodeSet};
+use crate::node::{RaftNode, Role};
+use crate::serve::disk::folder::Folder;
+use crate::serve::mailbox::{Mail, Mailbox};
+use crate::serve::replica::Replica;
+use crate::serve::{Notifier, UPKEEP, socket};
+use crate::snapshot::Snapshot;
+use crate::transport::{Envelope, Message};
+use anyhow::Result;
+use mio::event::Event;
+use mio::{Registry, Token};
+use std::cmp::Reverse;
+use std::collections::BTreeMap;
+use std::io::ErrorKind;
+use std::sync::Arc;
+use std::time::{Duration, Instant};
+
+pub use admission::Verdict;
+
+/// Tokens below this one are those of links: two for each server.
+#[expect(clippy::cast_possible_truncation, reason = "it is a small number")]
+pub const TOKENS: usize = 2 * NODES_MAX as usize;
+/// A connection may be silent for the shortest election timeout, but at least this long.
+const SILENCE_MIN: Duration = Duration::from_millis(500);
+/// An attempt to connect is given up early, since TCP waits ever longer between its own.
+const CONNECT_MIN: Duration = Duration::from_millis(300);
+
+#[derive(Debug)]
+pub struct Links {
+    pub directory: Directory,
+    peers: BTreeMap<NodeId, Peer>,
+    /// This life's hello, to whoever.
+    me: Hello,
+    word: u64,
+    /// How long a connection may be silent.
+    patience: Duration,
+    upkeeps: u32,
+    /// The followers whose answers complete a majority.
+    needed: NodeSet,
+    /// Kept while a snapshot is being received. A newer one ends the transfer.
+    receiving: Lease,
+    registry: Registry,
+    mailbox: Mailbox,
+    notifier: Notifier,
+}
+
+#[derive(Debug, Default)]
+struct Peer {
+    outbound: Option<Outbound>,
+    inbound: Option<Inbound>,
+    is_dialing: bool,
+    dial_after: Option<Instant>,
+    /// How many messages this life has sent there, lost ones included.
+    sent: u64,
+    /// The life and the number of the last message from there, and of the last snapshot.
+    heard: (u64, u64),
+    heard_snapshot: (u64, u64),
+    sending: Option<(SnapshotOffer, Lease)>,
+    /// What was last said to be wrong with it.
+    complaint: Option<String>,
+}
+
+fn token(peer: NodeId, is_inbound: bool) -> Token {
+    Token(2 * peer.slot() + usize::from(is_inbound))
+}
+
+impl Links {
+    pub fn new(
+        cluster: &ClusterSpec,
+        address: &str,
+        folder: &Folder,
+        (registry, mailbox, notifier): (Registry, Mailbox, Notifier),
+    ) -> Self {
+        let timeout = cluster.tick_ms.saturating_mul(cluster.setup.node.election_ticks_min());
+        let me = Hello {
+            from: folder.id().0,
+            to: 0,
+            cluster: crc32fast::hash(cluster.to_string().as_bytes()),
+            credentials: folder.credentials().clone(),
+            address: address.to_owned(),
+            run: folder.run(),
+        };
+        Self {
+            directory: Directory::default(),
+            peers: BTreeMap::new(),
+            me,
+            word: cluster.word,
+            patience: Duration::from_millis(timeout).max(SILENCE_MIN),
+            upkeeps: 0,
+            needed: NodeSet::EMPTY,
+            receiving: Lease::default(),
+            registry,
+            mailbox,
+            notifier,
+        }
+    }
+
+    /// The server has begun another life, which has no connections yet.
+    pub fn restart(&mut self, folder: &Folder) {
+        (self.me.credentials, self.me.run) = (folder.credentials().clone(), folder.run());
+        self.peers.clear();
+        self.receiving = Lease::default();
+    }
+
+    pub fn id(&self) -> NodeId {
+        NodeId(self.me.from)
+    }
+
+    pub fn patience(&self) -> Duration {
+        self.patience
+    }
+
+    /// The peers that a connection goes to.
+    pub fn reachable(&self) -> NodeSet {
+        self.peers_where(|peer| peer.outbound.is_some())
+    }
+
+    /// This server, and the peers that it has any connection with.
+    pub fn alive(&self) -> NodeSet {
+        let mut alive = self.peers_where(|peer| peer.outbound.is_some() || peer.inbound.is_some());
+        alive.insert(self.id());
+        alive
+    }
+
+    /// The reachable peers that run the first release.
+    pub fn legacy(&self) -> NodeSet {
+        self.peers_where(|peer| peer.outbound.as_ref().is_some_and(|it| it.end.is_legacy))
+    }
+
+    fn peers_where(&self, is_so: impl Fn(&Peer) -> bool) -> NodeSet {
+        self.peers.iter().filter(|(_, peer)| is_so(peer)).map(|(id, _)| *id).collect()
+    }
+
+    pub fn on(&mut self, event: &Event) {
+        let (id, is_inbound) = (NodeId::at_slot(event.token().0 / 2), event.token().0 % 2 == 1);
+        let Some(peer) = self.peers.get_mut(&id) else { return };
+        let inbound = peer.inbound.as_mut().map(|it| &mut it.end);
+        let end = if is_inbound { inbound } else { peer.outbound.as_mut().map(|it| &mut it.end) };
+        if let Some(end) = end {
+            end.socket.on(event);
+        }
+    }
+
+    /// When there is something to read or write without a new event.
+    pub fn due(&self, now: Instant) -> Option<Instant> {
+        let due = |peer: &Peer| match &peer.inbound {
+            Some(inbound) if inbound.end.socket.is_readable => Some(now),
+            _ => peer.outbound.as_ref()?.due(now),
+        };
+        self.peers.values().filter_map(due).min()
+    }
+
+    /// Hands over the messages that have arrived.
+    pub fn receive(
+        &mut self,
+        mut take: impl FnMut(Arrival, &Envelope) -> Result<()>,
+    ) -> Result<()> {
+        let me = self.id();
+        for (id, peer) in &mut self.peers {
+            while let Some(inbound) = &mut peer.inbound {
+                match inbound.next(*id, me) {
+                    Ok(Some((arrival, envelope))) => {
+                        if is_next(&mut peer.heard, arrival) {
+                            take(arrival, &envelope)?;
+                        }
+                    }
+                    Ok(None) => break,
+                    Err(_) => peer.inbound = None,
+                }
+            }
+        }
+        Ok(())
+    }
+
+    /// Whether a snapshot that was received is to be handed to the node.
+    pub fn accepts(&mut self, received: &transfer::Received) -> bool {
+        let peer = self.peers.entry(received.arrival.from).or_default();
+        received.connection.is_current() && is_next(&mut peer.heard_snapshot, received.arrival)
+    }
+
+    /// Numbers the messages that the replica has made, and queues them. Nothing is written yet.
+    pub fn enqueue(&mut self, replica: &mut Replica, now: Instant) {
+        let spare = self.spare_followers(replica.node());
+        let mut unsent = Vec::new();
+        for envelope in replica.take_messages() {
+            let (to, term) = (envelope.to, envelope.term);
+            let peer = self.peers.entry(to).or_default();
+            peer.sent += 1;
+            let (number, Some(outbound)) = (peer.sent, &mut peer.outbound) else { continue };
+            if let Message::InstallSnapshot(snapshot) = envelope.message {
+                let offer = SnapshotOffer::of(&snapshot, term, outbound.end.life, number);
+                if !self.send_snapshot(to, offer, snapshot) {
+                    unsent.push(Directive::Unsent { to, number });
+                }
+            } else {
+                outbound.push(number, envelope, spare.contains(to), now);
+            }
+        }
+        for directive in unsent {
+            replica.recorder.push(&directive.into());
+        }
+    }
+
+    /// The followers that a leader does not need for a majority. Their appends wait a moment and travel together, which
+    /// saves them most syncs. If a needed one falls behind, a spare one overtakes it and takes its place.
+    fn spare_followers(&mut self, node: &RaftNode) -> NodeSet {
+        if node.role() != Role::Leader || node.transferring().is_some() {
+            return NodeSet::EMPTY;
+        }
+        let members = node.members();
+        let wanted = members.majority() - usize::from(members.voters.contains(node.id()));
+        let (mut left, mut needed) = (self.reachable().and(members.voters), NodeSet::EMPTY);
+        let rank = |id: &NodeId| {
+            (node.progress(*id).map(|it| it.match_index), self.needed.contains(*id), Reverse(*id))
+        };
+        while needed.len() < wanted
+            && let Some(best) = left.iter().max_by_key(rank)
+        {
+            left.remove(best);
+            needed.insert(best);
+        }
+        self.needed = needed;
+        members.all().without(needed)
+    }
+
+    /// Begins a transfer, unless the same one is running: the node repeats a snapshot after an election timeout.
+    fn send_snapshot(&mut self, to: NodeId, offer: SnapshotOffer, snapshot: Arc<Snapshot>) -> bool {
+        if self.legacy().contains(to) {
+            self.complain(
+                to,
+                "needs a snapshot, but runs an earlier release: upgrade it".to_owned(),
+            );
+            return false;
+        }
+        let (call, lease) = (Call::Snapshot(self.hello(to), offer), Lease::default());
+        let (peer, number) = (self.peers.entry(to).or_default(), offer.number);
+        let is_running =
+            peer.sending.as_ref().is_some_and(|(it, _)| SnapshotOffer { number, ..*it } == offer);
+        let Some(address) = self.directory.address(to).filter(|_| !is_running).cloned() else {
+            return false;
+        };
+        // The receiver syncs as it goes, which may take longer than a heartbeat would.
+        let (word, patience, watch) = (self.word, 3 * self.patience, lease.watch());
+        peer.sending = Some((offer, lease));
+        let life = self.me.credentials.life;
+        self.mailbox.spawn(
+            move || transfer::send((&address, word, patience), &call, &snapshot, watch),
+            move |_| Mail::SnapshotSent { peer: to, life, number },
+        );
+        true
+    }
+
+    pub fn on_snapshot_sent(&mut self, peer: NodeId, life: u64, number: u64) {
+        if let Some(peer) = self.peers.get_mut(&peer).filter(|_| life == self.me.credentials.life) {
+            peer.sending.take_if(|(offer, _)| offer.number == number);
+        }
+    }
+
+    /// Writes what is due. The record must have its causes.
+    pub fn flush(&mut self, replica: &mut Replica, now: Instant) {
+        for (id, peer) in &mut self.peers {
+            if peer.outbound.as_mut().is_some_and(|outbound| outbound.flush(now).is_err()) {
+                peer.hang_up(*id, replica);
+            }
+        }
+    }
+
+    /// Sends pulses, closes silent connections and those of removed servers, and dials where there is none.
+    pub fn upkeep(&mut self, replica: &mut Replica, folder: &Folder, now: Instant) {
+        let limit =
+            u32::try_from(self.patience.as_millis() / UPKEEP.as_millis()).unwrap_or(u32::MAX);
+        self.upkeeps = self.upkeeps.wrapping_add(1);
+        let is_pulse_due = self.upkeeps.is_multiple_of(limit / 3);
+        for (id, peer) in &mut self.peers {
+            let is_over = |end: &mut super::connection::Endpoint| {
+                end.silent += u32::from(!end.is_legacy);
+                end.silent > limit || self.directory.removed.contains(*id)
+            };
+            peer.inbound.take_if(|inbound| is_over(&mut inbound.end));
+            if peer.outbound.as_mut().is_some_and(|outbound| is_over(&mut outbound.end)) {
+                peer.hang_up(*id, replica);
+            }
+            if is_pulse_due {
+                peer.pulse();
+            }
+        }
+        for id in self.directory.servers().iter() {
+            if self.peers.get(&id).is_none_or(|peer| peer.dial_after.is_none_or(|at| at <= now)) {
+                self.dial(id, folder);
+            }
+        }
+    }
+
+    fn dial(&mut self, id: NodeId, folder: &Folder) {
+        let (hello, life) = (self.hello(id), self.me.credentials.life);
+        let address = self.directory.address(id).filter(|_| id != self.id()).cloned();
+        let peer = self.peers.entry(id).or_default();
+        let Some(address) = address.filter(|_| !peer.is_dialing && peer.outbound.is_none()) else {
+            return;
+        };
+        peer.is_dialing = true;
+        let (word, patience, may_be_legacy) = (self.word, self.patience, folder.may_be_legacy(id));
+        let dial = move || {
+            let connect = || socket::connect(&address, (patience / 3).max(CONNECT_MIN), patience);
+            let mut stream = connect()?;
+            let welcome = match handshake::call(&mut stream, word, &Call::Link(hello.clone())) {
+                Err(error) if error.kind() == ErrorKind::Unsupported && may_be_legacy => {
+                    stream = connect()?;
+                    handshake::call_legacy(&mut stream, &hello)?
+                }
+                welcome => welcome?,
+            };
+            Ok((stream, welcome))
+        };
+        self.mailbox.spawn(dial, move |answer| Mail::Dialed { peer: id, life, answer });
+    }
+
+    fn hello(&self, to: NodeId) -> Hello {
+        Hello { to: to.0, ..self.me.clone() }
+    }
+
+    /// Says what is wrong with a peer, unless that was said last.
+    fn complain(&mut self, id: NodeId, why: String) {
+        let complaint = &mut self.peers.entry(id).or_default().complaint;
+        if complaint.as_ref() != Some(&why) {
+            self.notifier.warn(format!("{id} {why}"));
+            *complaint = Some(why);
+        }
+    }
+}
+
+impl Peer {
+    fn hang_up(&mut self, id: NodeId, replica: &mut Replica) {
+        if self.outbound.take().is_some() {
+            replica.recorder.push(&Item::Down { to: id });
+        }
+    }
+
+    fn pulse(&mut self) {
+        if let Some(inbound) = &mut self.inbound {
+            inbound.shrink();
+            if !inbound.end.is_legacy {
+                inbound.pulse();
+            }
+        }
+        if let Some(outbound) = &mut self.outbound {
+            outbound.shrink();
+            if !outbound.end.is_legacy {
+                outbound.pulse();
+            }
+        }
+    }
+}
+
+/// What an older connection brings late is lost: so a record tells which messages never came.
+fn is_next(heard: &mut (u64, u64), arrival: Arrival) -> bool {
+    let is_next = (arrival.life, arrival.number) > *heard;
+    *heard = (arrival.life, arrival.number).max(*heard);
+    is_next
+}

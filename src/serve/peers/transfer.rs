@@ -1,0 +1,114 @@
+//! The transfer of a snapshot: in chunks, on a connection and in threads of its own, so that heartbeats never wait for
+//! it. The receiver's node gets it as one message, once it is whole and durable.
+
+use super::handshake::{self, Call, Hello, SnapshotOffer, Welcome};
+use crate::follow::Arrival;
+use crate::ids::{Index, NodeId, Term};
+use crate::log::LogPosition;
+use crate::log::wire::SnapshotPoint;
+use crate::serve::disk::files::TempFile;
+use crate::serve::disk::snapshot_file;
+use crate::serve::socket;
+use crate::snapshot::Snapshot;
+use crate::transport::{Envelope, Message};
+use anyhow::{Context, Result, ensure};
+use std::io::{self, ErrorKind, Read, Write};
+use std::net::TcpStream;
+use std::path::Path;
+use std::sync::{Arc, Weak};
+use std::time::Duration;
+
+/// A transfer goes on for as long as this is kept.
+#[derive(Debug, Default)]
+pub struct Lease(Arc<()>);
+
+/// A connection that fails once its lease is gone.
+#[derive(Debug)]
+pub struct Leased {
+    stream: TcpStream,
+    lease: Weak<()>,
+}
+
+#[derive(Debug)]
+pub struct Received {
+    pub arrival: Arrival,
+    pub envelope: Envelope,
+    pub file: TempFile,
+    /// The sender waits until this is closed, and sends no second copy until then.
+    pub connection: Leased,
+}
+
+impl Lease {
+    pub fn watch(&self) -> Weak<()> {
+        Arc::downgrade(&self.0)
+    }
+}
+
+impl Leased {
+    pub fn is_current(&self) -> bool {
+        self.lease.strong_count() > 0
+    }
+
+    fn stream(&mut self) -> io::Result<&mut TcpStream> {
+        if self.is_current() {
+            Ok(&mut self.stream)
+        } else {
+            Err(ErrorKind::ConnectionAborted.into())
+        }
+    }
+}
+
+impl Read for Leased {
+    fn read(&mut self, into: &mut [u8]) -> io::Result<usize> {
+        self.stream()?.read(into)
+    }
+}
+
+impl SnapshotOffer {
+    pub fn of(snapshot: &Snapshot, term: Term, life: u64, number: u64) -> Self {
+        let SnapshotPoint { last, length, crc } = snapshot.point();
+        let (last_index, last_term) = (last.index.0, last.term.0);
+        Self { life, number, term: term.0, last_index, last_term, length, crc }
+    }
+
+    pub fn point(self) -> SnapshotPoint {
+        let last = LogPosition { index: Index(self.last_index), term: Term(self.last_term) };
+        SnapshotPoint { last, length: self.length, crc: self.crc }
+    }
+}
+
+/// Sends a snapshot, and waits until the receiver's node has it.
+pub fn send(
+    (address, word, patience): (&str, u64, Duration),
+    call: &Call,
+    snapshot: &Snapshot,
+    lease: Weak<()>,
+) -> Result<()> {
+    let mut stream = socket::connect(address, patience, patience)?;
+    ensure!(matches!(handshake::call(&mut stream, word, call)?, Welcome::Peer(_)), "it is refused");
+    let mut connection = Leased { stream, lease };
+    snapshot.write(|chunk| connection.stream()?.write_all(chunk))?;
+    Ok(connection.read_to_end(&mut Vec::new()).map(drop)?)
+}
+
+/// Receives the snapshot that a caller has offered, into a file beside the log.
+pub fn receive(
+    stream: TcpStream,
+    (hello, offer): (&Hello, SnapshotOffer),
+    log: &Path,
+    lease: Weak<()>,
+) -> Result<Box<Received>> {
+    let (from, to) = (NodeId(hello.from), NodeId(hello.to));
+    let mut connection = Leased { stream, lease };
+    let (snapshot, file) = snapshot_file::receive(log, offer.point(), &mut connection)
+        .with_context(|| format!("{to} did not get the snapshot from {from}"))?;
+    let (life, number, crc) = (hello.credentials.life, offer.number, offer.crc);
+    let message = Message::InstallSnapshot(Arc::new(snapshot));
+    let envelope = Envelope { from, to, term: Term(offer.term), message };
+    Ok(Box::new(Received {
+        arrival: Arrival { from, life, number, crc },
+        envelope,
+        file,
+        connection,
+    }))
+}

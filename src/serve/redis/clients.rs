@@ -1,0 +1,372 @@
+//! All clients of a server, and the limits that they share: connections, commands in flight, memory and the store's size.
+//!
+//! At a limit on commands or memory, clients wait. Only one that holds memory and does nothing with it is sent away.
+
+use super::client::{Client, Wait};
+use super::keys::{Cursors, Query, slot};
+use super::output::Reply;
+use super::status::{self, Capacity};
+use crate::command::Command;
+use crate::serve::peers::links::Links;
+use crate::serve::replica::Replica;
+use crate::serve::socket::Socket;
+use crate::server::{Outcome, Refusal, RequestId};
+use crate::state::BINDING_BYTES;
+use mio::event::Event;
+use std::collections::{BTreeMap, HashMap};
+use std::io;
+
+/// Buffers beyond each client's own, for all of them together.
+const MEMORY_BYTES: usize = 64 << 20;
+/// Commands that wait for their entry, and their bytes.
+const LOGGED_MAX: usize = 8192;
+const LOGGED_BYTES_MAX: usize = 4 << 20;
+const SMALL_BYTES: usize = 256;
+/// Reads that wait for their proof, counted by [`Query::weight`].
+const READS_MAX: usize = 1024;
+/// Periods of upkeep in which a client may hold scarce memory without using it, or put off hanging up.
+const IDLE_MAX: u32 = 20;
+
+/// What commands are put to.
+pub struct Backend<'a> {
+    pub replica: &'a mut Replica,
+    pub links: &'a Links,
+}
+
+#[derive(Debug)]
+pub enum Work {
+    Set,
+    Delete,
+    LoggedGet,
+    Read(Query),
+}
+
+#[derive(Debug)]
+struct Pending {
+    /// The client, and the place among its commands.
+    place: (usize, usize),
+    work: Work,
+    slot: u16,
+    bytes: usize,
+    /// By how much it may make the store grow.
+    growth: u64,
+}
+
+/// The commands in flight, and the memory in use.
+#[derive(Debug)]
+pub struct Traffic {
+    pub capacity: Capacity,
+    pending: BTreeMap<RequestId, Pending>,
+    logged: usize,
+    logged_bytes: usize,
+    growth: u64,
+    reads: usize,
+    memory: usize,
+}
+
+#[derive(Debug)]
+struct Entry {
+    client: Client,
+    /// What [`Traffic::memory`] has of it.
+    counted: usize,
+    is_ready: bool,
+    is_parked: bool,
+}
+
+#[derive(Debug)]
+pub struct Clients {
+    all: HashMap<usize, Entry>,
+    traffic: Traffic,
+    /// Those that may be able to go on, those that wait for others, and those that may have something to write.
+    ready: Vec<usize>,
+    parked: Vec<usize>,
+    to_flush: Vec<usize>,
+    lacks_memory: bool,
+    cursors: Cursors,
+}
+
+impl Traffic {
+    pub fn room(&self) -> usize {
+        MEMORY_BYTES.saturating_sub(self.memory)
+    }
+
+    /// Puts a command into the log. `Some`: it is refused, with this reply.
+    pub fn log(
+        &mut self,
+        command: &Command<'_>,
+        place: (usize, usize),
+        backend: &mut Backend<'_>,
+    ) -> Result<Option<Reply>, Wait> {
+        let replica = &mut *backend.replica;
+        let (work, bytes, growth) = match *command {
+            Command::Set { key, value } => {
+                let before = replica.store().get(key).map(|bound| bound.value.len());
+                let growth = before.map_or(BINDING_BYTES + key.len() + value.len(), |it| {
+                    value.len().saturating_sub(it)
+                });
+                (Work::Set, key.len() + value.len(), growth as u64)
+            }
+            Command::Delete { key } => (Work::Delete, key.len(), 0),
+            Command::Get { key } => (Work::LoggedGet, key.len(), 0),
+        };
+        // A small command does not queue behind large ones.
+        let bytes_max = if bytes <= SMALL_BYTES { 2 * LOGGED_BYTES_MAX } else { LOGGED_BYTES_MAX };
+        if self.logged >= LOGGED_MAX || self.logged_bytes >= bytes_max || replica.is_handing_over()
+        {
+            return Err(Wait::Server);
+        }
+        let most = self.capacity.store_bytes_max;
+        let is_full = growth > 0 && replica.store().memory().held + self.growth + growth > most;
+        if is_full && replica.leads() {
+            // What is in flight may write the same key twice, or make room.
+            let why = format!(
+                "OOM command not allowed: the store has reached its limit of {most} bytes; DEL makes room"
+            );
+            return if self.logged > 0 { Err(Wait::Server) } else { Ok(Some(Reply::Error(why))) };
+        }
+        (self.logged, self.logged_bytes, self.growth) =
+            (self.logged + 1, self.logged_bytes + bytes, self.growth + growth);
+        let slot = slot(command.key());
+        self.pending.insert(replica.request(command), Pending { place, work, slot, bytes, growth });
+        Ok(None)
+    }
+
+    /// Begins a read. While memory is scarce, only a client that holds none may, and only of one key.
+    pub fn read(
+        &mut self,
+        query: Query,
+        holds_memory: bool,
+        place: (usize, usize),
+        backend: &mut Backend<'_>,
+    ) -> Result<(), Wait> {
+        if self.reads >= READS_MAX || backend.replica.is_handing_over() {
+            return Err(Wait::Server);
+        }
+        if self.room() == 0 && (holds_memory || query.weight() > 1) {
+            return Err(Wait::Memory);
+        }
+        self.reads += query.weight();
+        let (request, slot) = (
+            backend.replica.read(&query.shown_key()),
+            query.first_key().map_or(0, |key| slot(key)),
+        );
+        self.pending
+            .insert(request, Pending { place, work: Work::Read(query), slot, bytes: 0, growth: 0 });
+        Ok(())
+    }
+
+    fn finish(&mut self, request: RequestId) -> Option<Pending> {
+        let pending = self.pending.remove(&request)?;
+        if let Work::Read(query) = &pending.work {
+            self.reads -= query.weight();
+        } else {
+            self.logged -= 1;
+            (self.logged_bytes, self.growth) =
+                (self.logged_bytes - pending.bytes, self.growth - pending.growth);
+        }
+        Some(pending)
+    }
+}
+
+impl Entry {
+    fn wake(&mut self, id: usize, ready: &mut Vec<usize>) {
+        if !std::mem::replace(&mut self.is_ready, true) {
+            ready.push(id);
+        }
+    }
+
+    fn count(&mut self, traffic: &mut Traffic) {
+        let held = self.client.held();
+        traffic.memory = traffic.memory + held - std::mem::replace(&mut self.counted, held);
+    }
+}
+
+impl Clients {
+    pub fn new(clients_max: usize, store_bytes_max: u64) -> Self {
+        let capacity = Capacity { clients: 0, clients_max, store_bytes_max };
+        let traffic = Traffic {
+            capacity,
+            pending: BTreeMap::new(),
+            logged: 0,
+            logged_bytes: 0,
+            growth: 0,
+            reads: 0,
+            memory: 0,
+        };
+        let (ready, parked, to_flush) = Default::default();
+        Self {
+            all: HashMap::new(),
+            traffic,
+            ready,
+            parked,
+            to_flush,
+            lacks_memory: false,
+            cursors: Cursors::default(),
+        }
+    }
+
+    pub fn len(&self) -> usize {
+        self.all.len()
+    }
+
+    pub fn max(&self) -> usize {
+        self.traffic.capacity.clients_max
+    }
+
+    pub fn has_work(&self) -> bool {
+        !self.ready.is_empty() || !self.to_flush.is_empty()
+    }
+
+    pub fn insert(&mut self, id: usize, socket: Socket) {
+        let entry = Entry {
+            client: Client::new(socket, id),
+            counted: 0,
+            is_ready: false,
+            is_parked: false,
+        };
+        self.all.entry(id).or_insert(entry).wake(id, &mut self.ready);
+    }
+
+    pub fn on(&mut self, event: &Event) {
+        if let Some(entry) = self.all.get_mut(&event.token().0) {
+            entry.client.socket.on(event);
+            entry.wake(event.token().0, &mut self.ready);
+        }
+    }
+
+    /// Lets every client that can go on begin its commands.
+    pub fn serve(&mut self, backend: &mut Backend<'_>) {
+        self.traffic.capacity.clients = self.all.len();
+        for id in std::mem::take(&mut self.ready) {
+            let Some(entry) = self.all.get_mut(&id) else { continue };
+            entry.is_ready = false;
+            let wait = entry.client.serve(&mut self.traffic, backend);
+            entry.count(&mut self.traffic);
+            self.to_flush.push(id);
+            self.lacks_memory |= matches!(wait, Ok(Wait::Memory));
+            match wait {
+                Ok(Wait::NextTurn) => entry.wake(id, &mut self.ready),
+                Ok(Wait::Server | Wait::Memory)
+                    if !std::mem::replace(&mut entry.is_parked, true) =>
+                {
+                    self.parked.push(id);
+                }
+                Ok(_) => {}
+                Err(_) => self.remove(id),
+            }
+        }
+        backend.replica.end_batch();
+    }
+
+    /// Turns the replica's answers into replies.
+    pub fn take_answers(&mut self, replica: &mut Replica, links: &Links) {
+        let (answers, server) = replica.take_answers();
+        let mut has_answers = false;
+        for (request, outcome) in answers {
+            has_answers = true;
+            let Some(Pending { place: (id, place), work, slot, .. }) = self.traffic.finish(request)
+            else {
+                continue;
+            };
+            let Some(entry) = self.all.get_mut(&id) else { continue };
+            let reply = match (outcome, &work) {
+                (Outcome::Refused(Refusal::NotLeader(leader)), _) => {
+                    status::redirect(leader, slot, links)
+                }
+                (Outcome::Unknown(_), Work::Set | Work::Delete) => Reply::error(
+                    "UNKNOWN this server stopped leading: the command may be carried out or not",
+                ),
+                (Outcome::Refused(_) | Outcome::Unknown(_), _) => status::redirect(
+                    server.node.leader().filter(|it| *it != links.id()),
+                    slot,
+                    links,
+                ),
+                // The store has only gone forward since the proof, and this client's next write waits for the reply.
+                (_, Work::Read(query)) => query.answer(&server.store, &mut self.cursors),
+                (Outcome::Value(value), _) => Reply::Bulk(value),
+                (_, Work::LoggedGet) => Reply::Nil,
+                (outcome, Work::Delete) => Reply::Integer((outcome != Outcome::Absent).into()),
+                (_, Work::Set) => Reply::OK,
+            };
+            entry.client.answer(place, &work, reply);
+            entry.count(&mut self.traffic);
+            entry.wake(id, &mut self.ready);
+            if self.to_flush.last() != Some(&id) {
+                self.to_flush.push(id);
+            }
+        }
+        if has_answers {
+            self.unpark();
+        }
+    }
+
+    /// Writes replies. The record must have their causes.
+    pub fn flush(&mut self) {
+        let (mut ids, before) = (std::mem::take(&mut self.to_flush), self.traffic.memory);
+        for id in ids.drain(..) {
+            let Some(entry) = self.all.get_mut(&id) else { continue };
+            let goes_on: io::Result<bool> = entry.client.flush();
+            entry.count(&mut self.traffic);
+            match goes_on {
+                Ok(true) => entry.wake(id, &mut self.ready),
+                Ok(false) => {}
+                Err(_) => self.remove(id),
+            }
+        }
+        self.to_flush = ids;
+        if self.lacks_memory && self.traffic.memory < before {
+            self.unpark();
+        }
+    }
+
+    /// Frees the buffers of idle clients, and sends away those that keep memory from others.
+    pub fn upkeep(&mut self) {
+        let mut idlers = Vec::new();
+        for (id, entry) in &mut self.all {
+            let client = &mut entry.client;
+            client.idle = if client.has_unanswered() { 0 } else { client.idle.saturating_add(1) };
+            if client.idle == IDLE_MAX {
+                client.shrink();
+            }
+            if client.idle >= IDLE_MAX
+                && (client.is_lingering() || self.lacks_memory && client.held() > 0)
+            {
+                idlers.push((client.is_lingering(), client.held(), *id));
+            }
+        }
+        idlers.sort_unstable();
+        while let Some((is_lingering, _, id)) = idlers.pop()
+            && (is_lingering || self.traffic.memory > MEMORY_BYTES / 2)
+        {
+            match self.all.get_mut(&id).filter(|entry| !entry.client.is_ending()) {
+                Some(entry) => {
+                    let why = "ERR this connection holds more memory than the server can spare: read the replies, \
+                               or send shorter pipelines; the commands behind this one were not carried out";
+                    entry.client.end(Some(Reply::error(why)));
+                    entry.client.idle = 0;
+                    entry.count(&mut self.traffic);
+                    entry.wake(id, &mut self.ready);
+                }
+                None => self.remove(id),
+            }
+        }
+        self.lacks_memory = false;
+        self.unpark();
+    }
+
+    /// Those that have waited come before the others.
+    fn unpark(&mut self) {
+        let later = self.ready.len();
+        for id in self.parked.drain(..) {
+            if let Some(entry) = self.all.get_mut(&id) {
+                entry.is_parked = false;
+                entry.wake(id, &mut self.ready);
+            }
+        }
+        self.ready.rotate_left(later);
+    }
+
+    fn remove(&mut self, id: usize) {
+        self.traffic.memory -= self.all.remove(&id).map_or(0, |entry| entry.counted);
+    }
+}

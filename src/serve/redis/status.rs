@@ -1,0 +1,147 @@
+//! What a server says of itself and its cluster: `INFO`, `CLUSTER`, `HELLO`, and where a client should go instead.
+//!
+//! To a cluster client, the leader is the one master with all slots, and the other members are its replicas.
+
+use super::output::Reply;
+use crate::ids::NodeId;
+use crate::node::Role;
+use crate::serve::peers::links::Links;
+use crate::serve::replica::Replica;
+use crate::serve::socket::host_and_port;
+use std::fmt::Write as _;
+
+const LAST_SLOT: i64 = 16383;
+
+#[derive(Clone, Copy, Debug)]
+pub enum Report {
+    Info,
+    Slots,
+    Nodes,
+    /// `CLUSTER INFO`
+    State,
+}
+
+/// The numbers of `INFO` that the replica does not know.
+#[derive(Clone, Copy, Debug)]
+pub struct Capacity {
+    pub clients: usize,
+    pub clients_max: usize,
+    pub store_bytes_max: u64,
+}
+
+/// `leader`, unless this server has no connection with it: a client would find it no better.
+fn living(leader: Option<NodeId>, links: &Links) -> Option<NodeId> {
+    leader.filter(|leader| links.alive().contains(*leader))
+}
+
+fn place(server: NodeId, links: &Links) -> (&str, u16) {
+    links.directory.address(server).map_or(("", 0), |address| host_and_port(address))
+}
+
+fn name(server: NodeId) -> String {
+    format!("{:040x}", server.0)
+}
+
+/// The reply of a server that does not lead.
+pub fn redirect(leader: Option<NodeId>, slot: u16, links: &Links) -> Reply {
+    match living(leader, links).map(|leader| place(leader, links)) {
+        Some((host, port @ 1..)) => Reply::Error(format!("MOVED {slot} {host}:{port}")),
+        _ => Reply::error("CLUSTERDOWN The cluster is down: no leader is known"),
+    }
+}
+
+pub fn hello(version: u8, client: usize, replica: &Replica) -> Reply {
+    let leads = replica.node().role() == Role::Leader;
+    Reply::Map(vec![
+        ("server", Reply::bulk("granary")),
+        ("version", Reply::bulk(env!("CARGO_PKG_VERSION"))),
+        ("proto", Reply::count(version)),
+        ("id", Reply::count(client)),
+        ("mode", Reply::bulk("cluster")),
+        ("role", Reply::bulk(if leads { "master" } else { "replica" })),
+        ("modules", Reply::Array(Vec::new())),
+    ])
+}
+
+pub fn report(report: Report, replica: &Replica, links: &Links, capacity: Capacity) -> Reply {
+    let (leader, members) = (living(replica.node().leader(), links), replica.node().members());
+    match report {
+        Report::Info => Reply::Text(info(replica, capacity)),
+        Report::Slots => {
+            let range = leader.map(|leader| {
+                let replicas = members.voters.and(links.alive()).iter().filter(|it| *it != leader);
+                let servers = std::iter::once(leader).chain(replicas).map(|server| {
+                    let (host, port) = place(server, links);
+                    Reply::Array(vec![
+                        Reply::bulk(host),
+                        Reply::count(port),
+                        Reply::bulk(name(server)),
+                    ])
+                });
+                Reply::Array(
+                    [0, LAST_SLOT].map(Reply::Integer).into_iter().chain(servers).collect(),
+                )
+            });
+            Reply::Array(range.into_iter().collect())
+        }
+        Report::Nodes => Reply::Text(
+            members.all().iter().map(|it| node_line(it, leader, replica, links)).collect(),
+        ),
+        Report::State => {
+            let (state, slots) = if leader.is_some() { ("ok", LAST_SLOT + 1) } else { ("fail", 0) };
+            Reply::Text(format!(
+                "cluster_enabled:1\r\ncluster_state:{state}\r\ncluster_slots_assigned:16384\r\n\
+                 cluster_slots_ok:{slots}\r\ncluster_known_nodes:{}\r\ncluster_size:1\r\n",
+                members.all().len()
+            ))
+        }
+    }
+}
+
+fn node_line(server: NodeId, leader: Option<NodeId>, replica: &Replica, links: &Links) -> String {
+    let ((host, port), term) = (place(server, links), replica.node().hard_state().term);
+    let myself = if server == links.id() { "myself," } else { "" };
+    let (role, master, slots) = match leader {
+        Some(leader) if leader == server => ("master", None, format!(" 0-{LAST_SLOT}")),
+        leader => ("slave", leader.map(name), String::new()),
+    };
+    let (fail, link) =
+        if links.alive().contains(server) { ("", "connected") } else { (",fail", "disconnected") };
+    let (name, master) = (name(server), master.as_deref().unwrap_or("-"));
+    format!("{name} {host}:{port}@{port} {myself}{role}{fail} {master} 0 0 {term} {link}{slots}\n")
+}
+
+fn info(replica: &Replica, capacity: Capacity) -> String {
+    let (node, store, record) = (replica.node(), replica.store(), replica.recorder.checkpoint());
+    let leader = node.leader().map_or_else(|| "none".to_owned(), |leader| leader.to_string());
+    let recording = match &record.ended {
+        Some(why) => format!("ended; {why}; `granary-tui new-run` begins a new run"),
+        None => "on".to_owned(),
+    };
+    let fields: [(&str, &dyn std::fmt::Display); 20] = [
+        ("server", &node.id()),
+        ("role", if node.role() == Role::Leader { &"master" } else { &"slave" }),
+        ("leader", &leader),
+        ("term", &node.hard_state().term),
+        ("last_index", &node.log().last_index()),
+        ("commit_index", &node.commit_index()),
+        ("applied_index", &node.applied_index()),
+        ("snapshot_index", &node.log().base().index),
+        ("keys", &store.iter().len()),
+        ("log_bytes", &replica.log().len()),
+        ("store", &format_args!("{:016x}", store.hash()).to_string()),
+        ("used_memory_dataset", &store.memory().held),
+        ("maxmemory", &capacity.store_bytes_max),
+        ("record", &recording),
+        ("record_bytes", &record.length),
+        ("connected_clients", &capacity.clients),
+        ("maxclients", &capacity.clients_max),
+        ("redis_mode", &"cluster"),
+        ("cluster_enabled", &1),
+        ("loading", &0),
+    ];
+    fields.iter().fold("# Granary\r\n".to_owned(), |mut text, (name, value)| {
+        let _ = write!(text, "{name}:{value}\r\n");
+        text
+    })
+}

@@ -1,0 +1,395 @@
+//! The replica: a [`Server`] on a real log, with every input recorded. It knows no sockets.
+//!
+//! Inputs only gather their effects. The event loop then calls [`Replica::record`] before anything leaves, and
+//! [`Replica::sync`] once for all saves.
+
+use super::disk::folder::Folder;
+use super::disk::log_file::{LogFile, Staged};
+use super::disk::recorder::{Opening, Recorder};
+use super::identity::Watermark;
+use super::mailbox::in_background;
+use super::{Notifier, now_ms};
+use crate::command::Command;
+use crate::follow::cluster_file::ClusterSpec;
+use crate::follow::directive::Directive;
+use crate::follow::record::{put_read, put_request, read_commands};
+use crate::follow::{Arrival, Item, Start};
+use crate::ids::{NodeId, NodeSet};
+use crate::log::Config;
+use crate::log::wire::put_command;
+use crate::node::{
+    Decision, Effects, Identity, MemberChange, NodeSettings, RaftNode, Role, RuleName, SaveNumber,
+};
+use crate::rng::{Purpose, SeededRng};
+use crate::server::{Host, Outcome, RequestId, Server};
+use crate::snapshot::Snapshot;
+use crate::state::{BINDING_BYTES, Store};
+use crate::storage::{Recovered, Save};
+use crate::transport::Envelope;
+use anyhow::Result;
+use std::collections::VecDeque;
+use std::convert::Infallible;
+use std::sync::Arc;
+
+/// Entries in one append, and unanswered appends. Together they are well above what clients may have in flight, so a
+/// follower that is behind gains on them.
+const FLOW: (u64, u64) = (2048, 32);
+/// A batch of `SET`s is put to the server at this size.
+const BATCH_BYTES: usize = 1 << 20;
+/// What a key takes in a snapshot beside its bytes and those of its value.
+const SNAPSHOT_BYTES_PER_KEY: u64 = 33;
+
+#[derive(Debug)]
+pub struct Replica {
+    server: Server,
+    rng: SeededRng,
+    effects: Effects,
+    host: ProcessHost,
+    pub recorder: Recorder,
+    last_request: RequestId,
+    /// `SET`s that will share one save and one append, and their requests.
+    batch: Vec<u8>,
+    batched: Vec<RequestId>,
+}
+
+#[derive(Debug)]
+struct ProcessHost {
+    log: LogFile,
+    /// Saves that are not durable yet.
+    pending: VecDeque<SaveNumber>,
+    outgoing: Vec<Envelope>,
+    answers: Vec<(RequestId, Outcome)>,
+    deleted_nothing: Option<RequestId>,
+    /// Something was saved, sent or answered whose cause is not in the record's file yet.
+    has_output: bool,
+}
+
+impl Host for ProcessHost {
+    type End = Infallible;
+
+    fn decided(&mut self, _: &[Decision]) {}
+
+    fn write(&mut self, number: SaveNumber, save: &Save, _: &RaftNode) -> Result<(), Infallible> {
+        self.log.gather(save);
+        self.pending.push_back(number);
+        self.has_output = true;
+        Ok(())
+    }
+
+    fn sync(&mut self, _: &RaftNode) -> Result<Option<SaveNumber>, Infallible> {
+        Ok(None)
+    }
+
+    fn send(&mut self, envelope: Envelope) -> Result<(), Infallible> {
+        self.outgoing.push(envelope);
+        self.has_output = true;
+        Ok(())
+    }
+
+    fn deletes_nothing(&mut self, request: RequestId) {
+        self.deleted_nothing = Some(request);
+    }
+
+    /// A delete that found no key is answered with [`Outcome::Absent`].
+    fn answer(&mut self, request: RequestId, outcome: Outcome, _: Option<RuleName>) {
+        let found_nothing = self.deleted_nothing.take() == Some(request);
+        self.answers.push((request, if found_nothing { Outcome::Absent } else { outcome }));
+        self.has_output = true;
+    }
+}
+
+/// What every life of a server begins with.
+#[derive(Debug)]
+pub struct Surroundings {
+    pub cluster: ClusterSpec,
+    pub record_bytes: u64,
+    pub notifier: Notifier,
+}
+
+impl Replica {
+    /// Begins a life, from a log that was found with so many bytes. It is recorded before any peer can hear of it.
+    pub fn start(
+        (log, recovered, found_bytes): (LogFile, Recovered, u64),
+        folder: &mut Folder,
+        around: &Surroundings,
+    ) -> Result<Self> {
+        let (setup, id) = (&around.cluster.setup, folder.id());
+        let (hard_state, last, base) =
+            (recovered.hard_state, recovered.log.last_index(), recovered.log.base().index);
+        folder.begin_life(Watermark { term: hard_state.term.0, index: last.0 })?;
+        let start = Start {
+            cluster: around.cluster.to_string(),
+            server: id,
+            life: folder.credentials().life,
+            at_ms: now_ms(),
+            version: env!("CARGO_PKG_VERSION").to_owned(),
+            hard_state,
+            last,
+            found_bytes,
+            kept_bytes: log.len(),
+        };
+        let (run, checkpoint) = (folder.run(), folder.checkpoint().clone());
+        let opening = Opening { folder: &folder.path, start: &start, run, base, checkpoint };
+        let mut recorder = Recorder::open(&opening, around.record_bytes, around.notifier.clone());
+        let settings = with_larger_flow(setup.node);
+        recorder.push(&Item::Start(Box::new(start)));
+        let flow =
+            Directive::Flow { batch: settings.batch_entries_max, inflight: settings.inflight_max };
+        let behaviour = Directive::Behaviour(setup.rules.behaviour().number());
+        for directive in [behaviour, flow, Directive::Run(run), Directive::Base(base)] {
+            recorder.push(&directive.into());
+        }
+        recorder.flush(log.len());
+        let founders = NodeSet::first(setup.nodes);
+        let config =
+            Config { voters: if founders.contains(id) { founders } else { NodeSet::EMPTY } };
+        let identity = Identity { id, config, settings, rules: setup.rules, forced_timeout: None };
+        // The replay counts lives from the beginning of the record.
+        let mut rng =
+            SeededRng::new(setup.seed, Purpose::Timers, id.0, recorder.checkpoint().starts);
+        let store = recovered.snapshot.as_ref().map(|snapshot| snapshot.store.clone());
+        let node = RaftNode::start(identity, recovered, &mut rng);
+        folder.note_progress(&node, recorder.checkpoint());
+        let host = ProcessHost {
+            log,
+            pending: VecDeque::new(),
+            outgoing: Vec::new(),
+            answers: Vec::new(),
+            deleted_nothing: None,
+            has_output: false,
+        };
+        Ok(Self {
+            server: Server::new(node, store.unwrap_or_default()),
+            rng,
+            effects: Effects::default(),
+            host,
+            recorder,
+            last_request: RequestId(0),
+            batch: Vec::new(),
+            batched: Vec::new(),
+        })
+    }
+
+    /// Begins the next life without reading the log again. Everything must be synced.
+    pub fn restart(self, folder: &mut Folder, around: &Surroundings) -> Result<Self> {
+        let Self { server, host, .. } = self;
+        let (hard_state, log) = (server.node.durable_hard_state(), server.node.log().clone());
+        let snapshot = server.node.snapshot().cloned();
+        in_background(move || drop(server));
+        let (recovered, length) =
+            (Recovered { hard_state, log, snapshot, ..Recovered::default() }, host.log.len());
+        Self::start((host.log, recovered, length), folder, around)
+    }
+
+    pub fn node(&self) -> &RaftNode {
+        &self.server.node
+    }
+
+    pub fn store(&self) -> &Store {
+        &self.server.store
+    }
+
+    pub fn log(&self) -> &LogFile {
+        &self.host.log
+    }
+
+    pub fn leads(&self) -> bool {
+        self.node().role() == Role::Leader
+    }
+
+    /// Whether leadership is on its way to another server.
+    pub fn is_handing_over(&self) -> bool {
+        self.server.transfers_waiting() > 0
+    }
+
+    pub fn take_messages(&mut self) -> impl Iterator<Item = Envelope> {
+        self.host.outgoing.drain(..)
+    }
+
+    /// The answers so far, and the store as it is now.
+    pub fn take_answers(&mut self) -> (impl Iterator<Item = (RequestId, Outcome)>, &Server) {
+        (self.host.answers.drain(..), &self.server)
+    }
+
+    /// This life ends: that is recorded, and the requests that still wait are answered "unknown".
+    pub fn stop(&mut self) {
+        self.host.log.trim();
+        self.recorder.push(&Item::Stop);
+        self.host.answers.extend(self.server.end());
+        self.host.has_output = true;
+    }
+
+    /// Looks after the files. `reserve`: the bytes that the record must leave free on the disk.
+    pub fn upkeep(&mut self, reserve: u64) {
+        self.host.log.trim_if_idle();
+        self.recorder.leave_room(reserve);
+    }
+
+    pub fn tick(&mut self) {
+        self.recorder.tick();
+        self.input(|server, rng, effects, host| {
+            server.node.tick(rng, effects);
+            server.carry_out(effects, host)
+        });
+        self.host.has_output |= self.recorder.is_overdue();
+    }
+
+    pub fn receive(&mut self, arrival: Arrival, envelope: &Envelope) {
+        self.recorder.push(&Item::Message(arrival));
+        self.input(|server, rng, effects, host| {
+            server.node.receive(envelope, rng, effects);
+            server.carry_out(effects, host)
+        });
+    }
+
+    /// The same for a snapshot, whose file is durable.
+    pub fn receive_snapshot(&mut self, arrival: Arrival, envelope: &Envelope, staged: Staged) {
+        self.with_staged(staged, |replica| replica.receive(arrival, envelope));
+    }
+
+    /// A command for the log. A `SET` waits for [`Self::end_batch`].
+    pub fn request(&mut self, command: &Command<'_>) -> RequestId {
+        let is_set = matches!(command, Command::Set { .. });
+        if !is_set {
+            self.end_batch();
+        }
+        let request = self.next_request();
+        put_command(&mut self.batch, command);
+        self.batched.push(request);
+        if !is_set || self.batch.len() >= BATCH_BYTES {
+            self.end_batch();
+        }
+        request
+    }
+
+    pub fn end_batch(&mut self) {
+        if self.batched.is_empty() {
+            return;
+        }
+        let (mut batch, mut batched) =
+            (std::mem::take(&mut self.batch), std::mem::take(&mut self.batched));
+        self.recorder.push_with(|items| put_request(items, &batch));
+        let commands = read_commands(&batch).expect("they were encoded here");
+        let requests = batched.drain(..).zip(commands).map(|(id, command)| (None, id, command));
+        self.input(|server, _, effects, host| server.requests(requests, effects, host));
+        batch.clear();
+        (self.batch, self.batched) = (batch, batched);
+    }
+
+    /// A read without an entry: its answer shows that the store is current.
+    pub fn read(&mut self, key: &Arc<[u8]>) -> RequestId {
+        let request = self.next_request();
+        self.recorder.push_with(|items| put_read(items, key));
+        self.input(|server, _, effects, host| server.read(request, key, effects, host));
+        request
+    }
+
+    pub fn change_members(&mut self, change: MemberChange, address: Option<Arc<str>>) {
+        let request = self.next_request();
+        self.recorder.push(&Directive::Change(change, address.clone()).into());
+        self.input(|server, _, effects, host| {
+            server.change_members_at(request, change, address, effects, host)
+        });
+    }
+
+    pub fn transfer(&mut self, to: NodeId) {
+        let request = self.next_request();
+        self.recorder.push(&Directive::Transfer(to).into());
+        self.input(|server, _, effects, host| server.transfer(request, to, effects, host));
+    }
+
+    /// About the length that a snapshot's file would have now.
+    pub fn snapshot_bytes_now(&self) -> u64 {
+        let (store, keys) = (self.store(), self.store().iter().len() as u64);
+        store.memory().held - keys * (BINDING_BYTES as u64 - SNAPSHOT_BYTES_PER_KEY)
+    }
+
+    /// A snapshot of all that is applied, if that is more than the last one has.
+    pub fn snapshot_now(&self) -> Option<Snapshot> {
+        let last = self.node().may_cover(self.node().applied_index())?;
+        Some(self.server.snapshot_of(last, self.store().clone()).0)
+    }
+
+    /// Puts a snapshot whose file is durable in the place of its entries.
+    pub fn compact(&mut self, snapshot: Snapshot, staged: Staged) {
+        self.recorder.push(&Directive::Snapshot(snapshot.last.index).into());
+        self.with_staged(staged, |replica| {
+            replica.input(|server, _, effects, host| {
+                server.node.compact(snapshot, None, effects);
+                server.carry_out(effects, host)
+            });
+        });
+    }
+
+    /// Writes the record, if anything has followed from its latest items.
+    pub fn record(&mut self) {
+        if std::mem::take(&mut self.host.has_output) {
+            self.recorder.flush(self.host.log.len());
+        }
+    }
+
+    pub fn has_unsynced(&self) -> bool {
+        !self.host.pending.is_empty()
+    }
+
+    /// Makes all saves durable, and those that follow from that. `Some`: the log could not be shortened.
+    pub fn sync(&mut self, folder: &mut Folder) -> Result<Option<anyhow::Error>> {
+        self.record();
+        let trouble = self.host.log.sync(self.server.node.log(), folder)?;
+        self.recorder.push(&Item::Synced);
+        for _ in 0..self.host.pending.len() {
+            self.on_synced();
+        }
+        // A server that is its own majority wins an election with the sync of its vote, and appends a no-op.
+        while self.has_unsynced() {
+            self.record();
+            self.host.log.sync(self.server.node.log(), folder)?;
+            self.on_synced();
+        }
+        Ok(trouble)
+    }
+
+    fn on_synced(&mut self) {
+        if let Some(save) = self.host.pending.pop_front() {
+            let Ok(()) = self.server.synced(save, &mut self.effects, &mut self.host);
+        }
+    }
+
+    fn next_request(&mut self) -> RequestId {
+        self.last_request.0 += 1;
+        self.last_request
+    }
+
+    fn with_staged(&mut self, staged: Staged, input: impl FnOnce(&mut Self)) {
+        // The input may free a whole log and a whole store.
+        let before = self.server.clone();
+        self.host.log.stage(Some(staged));
+        input(self);
+        let unused = self.host.log.stage(None);
+        in_background(move || drop((before, unused)));
+    }
+
+    fn input(
+        &mut self,
+        input: impl FnOnce(
+            &mut Server,
+            &mut SeededRng,
+            &mut Effects,
+            &mut ProcessHost,
+        ) -> Result<(), Infallible>,
+    ) {
+        self.effects.clear();
+        let Ok(()) = input(&mut self.server, &mut self.rng, &mut self.effects, &mut self.host);
+        if self.recorder.is_large() {
+            self.recorder.flush(self.host.log.len());
+        }
+    }
+}
+
+/// The defaults of a simulated cluster are small enough to watch. What the file `cluster` sets stays.
+fn with_larger_flow(settings: NodeSettings) -> NodeSettings {
+    let flow = |settings: NodeSettings| (settings.batch_entries_max, settings.inflight_max);
+    let is_default = flow(settings) == flow(NodeSettings::default());
+    let (batch_entries_max, inflight_max) = if is_default { FLOW } else { flow(settings) };
+    NodeSettings { batch_entries_max, inflight_max, ..settings }
+}

@@ -1,0 +1,160 @@
+//! Sockets: a connection that never blocks, and the addresses behind a host name.
+
+use mio::event::Event;
+use mio::net::{TcpListener, TcpStream};
+use mio::{Interest, Registry, Token};
+use rustix::buffer::spare_capacity;
+use std::io::{self, ErrorKind, IoSlice, Read, Write};
+use std::net::{SocketAddr, ToSocketAddrs};
+use std::time::{Duration, Instant};
+
+/// A connection and its readiness. The system reports only changes, so readiness is remembered until it is used up.
+#[derive(Debug)]
+pub struct Socket {
+    pub stream: TcpStream,
+    pub is_readable: bool,
+    pub is_writable: bool,
+    /// The end may already wait behind the data, and will not be reported again.
+    has_hung_up: bool,
+}
+
+impl Socket {
+    pub fn register(mut stream: TcpStream, registry: &Registry, token: Token) -> io::Result<Self> {
+        stream.set_nodelay(true)?;
+        registry.register(&mut stream, token, Interest::READABLE | Interest::WRITABLE)?;
+        Ok(Self { stream, is_readable: false, is_writable: true, has_hung_up: false })
+    }
+
+    /// Takes a connection over from a thread.
+    pub fn adopt(
+        stream: std::net::TcpStream,
+        registry: &Registry,
+        token: Token,
+    ) -> io::Result<Self> {
+        stream.set_nonblocking(true)?;
+        Self::register(TcpStream::from_std(stream), registry, token)
+    }
+
+    /// Hands the connection to a thread.
+    pub fn into_blocking(mut self, registry: &Registry) -> io::Result<std::net::TcpStream> {
+        registry.deregister(&mut self.stream)?;
+        let stream = std::net::TcpStream::from(self.stream);
+        stream.set_nonblocking(false)?;
+        Ok(stream)
+    }
+
+    pub fn on(&mut self, event: &Event) {
+        self.has_hung_up |= event.is_read_closed() || event.is_error();
+        self.is_readable |= event.is_readable() || self.has_hung_up;
+        self.is_writable |= event.is_writable() || event.is_write_closed() || event.is_error();
+    }
+
+    /// Reads into the spare capacity of a buffer, which must have some. The end of the stream is an error.
+    pub fn read(&mut self, buffer: &mut Vec<u8>) -> io::Result<usize> {
+        let room = buffer.capacity() - buffer.len();
+        match rustix::io::read(&self.stream, spare_capacity(buffer)).map_err(io::Error::from) {
+            Ok(0) => Err(ErrorKind::UnexpectedEof.into()),
+            Ok(count) => {
+                // A short read has emptied the socket: no second call is needed to find that out.
+                self.is_readable = count == room || self.has_hung_up;
+                Ok(count)
+            }
+            Err(error) => nothing(error, &mut self.is_readable),
+        }
+    }
+
+    /// Writes as much as fits; 0 if nothing does.
+    pub fn write(&mut self, bytes: &[u8]) -> io::Result<usize> {
+        self.stream.write(bytes).or_else(|error| nothing(error, &mut self.is_writable))
+    }
+
+    pub fn write_vectored(&mut self, slices: &[IoSlice<'_>]) -> io::Result<usize> {
+        self.stream.write_vectored(slices).or_else(|error| nothing(error, &mut self.is_writable))
+    }
+}
+
+fn nothing(error: io::Error, is_ready: &mut bool) -> io::Result<usize> {
+    match error.kind() {
+        ErrorKind::WouldBlock => *is_ready = false,
+        ErrorKind::Interrupted => {}
+        _ => return Err(error),
+    }
+    Ok(0)
+}
+
+/// IPv4 comes first: that is where Redis clients look for `localhost`.
+fn resolve(address: &str) -> io::Result<Vec<SocketAddr>> {
+    let mut all: Vec<_> = address.to_socket_addrs()?.collect();
+    all.sort_by_key(SocketAddr::is_ipv6);
+    Ok(all)
+}
+
+/// Whether two addresses are the same, also under different names. This may ask a name server.
+pub fn are_same(one: &str, other: &str) -> bool {
+    let ((_, port), (_, other_port)) = (host_and_port(one), host_and_port(other));
+    let first = |address| resolve(address).ok()?.first().copied();
+    one == other || port == other_port && first(one).is_some_and(|it| Some(it) == first(other))
+}
+
+/// An IPv6 address comes without its brackets, as Redis writes it.
+pub fn host_and_port(address: &str) -> (&str, u16) {
+    let (host, port) = address.rsplit_once(':').unwrap_or((address, ""));
+    (host.trim_matches(['[', ']']), port.parse().unwrap_or_default())
+}
+
+pub fn listen(address: &str) -> io::Result<TcpListener> {
+    let mut last = io::Error::from(ErrorKind::AddrNotAvailable);
+    for address in resolve(address)? {
+        match TcpListener::bind(address) {
+            Err(error) if error.kind() == ErrorKind::AddrNotAvailable => last = error,
+            bound => return bound,
+        }
+    }
+    Err(last)
+}
+
+/// A blocking connection, on which no read or write takes longer than `patience`.
+pub fn connect(
+    address: &str,
+    within: Duration,
+    patience: Duration,
+) -> io::Result<std::net::TcpStream> {
+    let mut last = Err(ErrorKind::AddrNotAvailable.into());
+    for address in resolve(address)? {
+        last = last.or_else(|_| std::net::TcpStream::connect_timeout(&address, within));
+    }
+    let stream = last?;
+    stream.set_nodelay(true)?;
+    set_patience(&stream, patience)?;
+    Ok(stream)
+}
+
+pub fn set_patience(stream: &std::net::TcpStream, patience: Duration) -> io::Result<()> {
+    stream.set_read_timeout(Some(patience))?;
+    stream.set_write_timeout(Some(patience))
+}
+
+/// A blocking connection that cannot be read after a time, however slowly its bytes trickle in.
+pub struct Deadline<'a>(&'a mut std::net::TcpStream, Instant);
+
+impl<'a> Deadline<'a> {
+    pub fn new(stream: &'a mut std::net::TcpStream, after: Duration) -> Self {
+        Self(stream, Instant::now() + after)
+    }
+}
+
+impl Read for Deadline<'_> {
+    fn read(&mut self, into: &mut [u8]) -> io::Result<usize> {
+        if Instant::now() < self.1 { self.0.read(into) } else { Err(ErrorKind::TimedOut.into()) }
+    }
+}
+
+impl Write for Deadline<'_> {
+    fn write(&mut self, bytes: &[u8]) -> io::Result<usize> {
+        self.0.write(bytes)
+    }
+
+    fn flush(&mut self) -> io::Result<()> {
+        Ok(())
+    }
+}

@@ -1,0 +1,158 @@
+//! The port of a server process: requests of clients, handshakes, and what a peer sends after one. No bytes end the
+//! server, and a stranger is never welcome.
+
+use crate::choices::{Choices, random};
+use crate::servers::cluster::Cluster;
+use crate::servers::redis::{self, Answer};
+use granary::follow::ClusterFile;
+use granary::ids::{NodeId, Term};
+use granary::transport::{Envelope, Message, wire};
+use serde_json::{Value, json};
+use std::hash::Hasher;
+use std::io::{Read, Write};
+use std::net::{Shutdown, TcpStream};
+
+const EXECUTIONS: usize = 1500;
+
+#[test]
+fn any_request_is_answered_or_ends_its_connection() {
+    let cluster = Cluster::start(1);
+    cluster.set("x", "5");
+    let lines = [
+        "SET x 5",
+        "GET x",
+        "DEL x",
+        "MGET x y",
+        "EXISTS x",
+        "KEYS *[a-\\]^]?*",
+        "SCAN 0 MATCH x* COUNT 2",
+        "HELLO 3 SETNAME me",
+        "CLUSTER KEYSLOT {a}b",
+        "COMMAND INFO get",
+        "CONFIG GET s*",
+        "SELECT 0",
+        "CLIENT SETINFO a b",
+        "MULTI",
+        "EXEC",
+        "INFO",
+        "PING",
+    ];
+    random!(30, EXECUTIONS, |input| {
+        let choices = &mut Choices::of(input);
+        let mut bytes = Vec::new();
+        for line in [(); 3].map(|()| choices.one_of(&lines)) {
+            // Either the words change, or the bytes around them.
+            let mut line = line.as_bytes().to_vec();
+            Choices::of(&choices.bytes(4)).change(&mut line);
+            let line = String::from_utf8_lossy(&line);
+            bytes.extend(redis::encode(&[line.split(' ').collect::<Vec<_>>()]));
+        }
+        let is_whole = choices.is_so();
+        if !is_whole {
+            choices.change(&mut bytes);
+        }
+        let replies = redis::talk(cluster.address(1), &[&bytes[..], b"PING last\r\n"].concat());
+        let in_transaction = replies.ends_with(b"is carried out\r\n");
+        assert!(!is_whole || replies.ends_with(b"last\r\n") || in_transaction);
+    });
+    cluster.set("x", "6");
+}
+
+/// s2, as far as a handshake with s1 goes. It names no address, so s1 calls nobody that its cluster does not have.
+struct Peer {
+    cluster: Cluster,
+    file: ClusterFile,
+}
+
+impl Peer {
+    fn new() -> Self {
+        let mut cluster = Cluster::stopped(2);
+        cluster.start_again(1);
+        cluster.wait_until_it_listens(1);
+        let text = std::fs::read_to_string(cluster.top().join("cluster")).expect("it is there");
+        Self { cluster, file: ClusterFile::read(&text).expect("it is one") }
+    }
+
+    fn hello(&self) -> Value {
+        let began_with = json!({ "term": u64::MAX, "index": u64::MAX });
+        let credentials =
+            json!({ "folder": 1, "life": 1, "lineage": [1], "began_with": began_with });
+        let cluster = crc32fast::hash(self.file.to_string().as_bytes());
+        json!({ "from": 2, "to": 1, "cluster": cluster, "credentials": credentials, "address": "", "run": 0 })
+    }
+
+    /// Calls with a word, sends what `change` makes of the call, and then the rest; tells whether it was welcome.
+    fn call(
+        &self,
+        word: u64,
+        call: &Value,
+        change: impl FnOnce(&mut Vec<u8>),
+        rest: &[u8],
+    ) -> bool {
+        let mut stream = TcpStream::connect(self.cluster.address(1)).expect("it listens");
+        let (mut opening, mut nonce) = (b"\0GRAN\x02\0\0".to_vec(), [0; 8]);
+        opening.resize(53, 0);
+        stream
+            .write_all(&opening)
+            .and_then(|()| stream.read_exact(&mut nonce))
+            .expect("it answers");
+        let json = call.to_string().into_bytes();
+        #[expect(deprecated, reason = "the handshake has SipHash-2-4")]
+        let mut hasher = std::hash::SipHasher::new_with_keys(word, u64::from_le_bytes(nonce));
+        hasher.write(&json);
+        let length = u32::try_from(json.len()).expect("it is short").to_le_bytes();
+        let mut bytes = [&length[..], &hasher.finish().to_le_bytes(), &json].concat();
+        change(&mut bytes);
+        let mut welcome = Vec::new();
+        let _ = stream.write_all(&[&bytes, rest].concat()).and(stream.shutdown(Shutdown::Write));
+        let _ = stream.read_to_end(&mut welcome);
+        ["{\"peer\":", "{\"admin\":"]
+            .iter()
+            .any(|it| String::from_utf8_lossy(&welcome).contains(it))
+    }
+
+    fn assert_that_the_server_runs(&self) {
+        let pong = redis::ask(self.cluster.address(1), &["PING"]).ok();
+        assert_eq!(pong, Some(Answer::simple("PONG")), "{}", self.cluster.said(1));
+    }
+}
+
+#[test]
+fn no_handshake_is_welcome_without_the_word() {
+    let peer = Peer::new();
+    let calls = [json!({ "link": peer.hello() }), json!({ "admin": "list" })];
+    assert!(calls.iter().all(|call| peer.call(peer.file.word, call, |_| {}, &[])));
+    random!(12, EXECUTIONS / 3, |input| {
+        let choices = &mut Choices::of(input);
+        let call = choices.one_of(&calls);
+        assert!(!peer.call(!peer.file.word, &call, |bytes| choices.change(bytes), &[]));
+    });
+    peer.assert_that_the_server_runs();
+}
+
+/// Checksums stay as they were: what is inside a frame has its own targets.
+#[test]
+fn any_bytes_on_a_link_or_for_a_snapshot_are_taken_or_end_the_connection() {
+    let peer = Peer::new();
+    let envelope =
+        Envelope { from: NodeId(2), to: NodeId(1), term: Term(0), message: Message::TimeoutNow };
+    let messages = [&[0; 8], &1_u64.to_le_bytes(), &wire::encode(&envelope)[..], &[0; 8]].concat();
+    let snapshot = super::records::snapshot_file();
+    random!(24, EXECUTIONS / 5, |input| {
+        let choices = &mut Choices::of(input);
+        let (call, mut bytes) = if choices.is_so() {
+            (json!({ "link": peer.hello() }), messages.clone())
+        } else {
+            // No snapshot has the term 0, so none is installed.
+            let offer = json!({
+                "life": 1, "number": choices.number(), "term": choices.number(), "last_index": 9, "last_term": 0,
+                "length": choices.number(), "crc": 0,
+            });
+            (json!({ "snapshot": [peer.hello(), offer] }), snapshot.clone())
+        };
+        choices.change(&mut bytes);
+        peer.call(peer.file.word, &call, |_| {}, &bytes);
+    });
+    peer.assert_that_the_server_runs();
+    peer.cluster.wait_for_words(1, "s1 did not get the snapshot from s2");
+}

@@ -1,0 +1,219 @@
+//! What Redis clients meet: replies byte for byte, the order of commands, redirects and limits.
+
+use super::cluster::{Cluster, within_patience};
+use super::redis::{self, Answer, Connection};
+use std::fmt::Write as _;
+
+fn bytes_of(lines: &[&str]) -> Vec<u8> {
+    redis::encode(&lines.iter().map(|line| line.split(' ').collect()).collect::<Vec<Vec<_>>>())
+}
+
+fn talk(cluster: &Cluster, bytes: &[u8]) -> String {
+    String::from_utf8(redis::talk(cluster.address(1), bytes)).expect("it is text")
+}
+
+/// The replies are those of Redis 8 in cluster mode.
+#[test]
+fn replies_are_those_of_redis() {
+    let cluster = Cluster::start(1);
+    cluster.set("{k}a", "1");
+    let expected = [
+        ("ping", "+PONG\r\n"),
+        ("PING hello", "$5\r\nhello\r\n"),
+        ("ECHO hello", "$5\r\nhello\r\n"),
+        ("SELECT 0", "+OK\r\n"),
+        ("SELECT 1", "-ERR SELECT is not allowed in cluster mode\r\n"),
+        ("GET {k}b", "$-1\r\n"),
+        ("EXISTS {k}a {k}b {k}a", ":2\r\n"),
+        ("MGET {k}a {k}b", "*2\r\n$1\r\n1\r\n$-1\r\n"),
+        ("DBSIZE", ":1\r\n"),
+        ("KEYS {[j-l]}?", "*1\r\n$4\r\n{k}a\r\n"),
+        ("SCAN 0 MATCH *b COUNT 100", "*2\r\n$1\r\n0\r\n*0\r\n"),
+        ("SCAN x", "-ERR invalid cursor\r\n"),
+        ("CLUSTER KEYSLOT {k}a", ":7629\r\n"),
+        ("GET", "-ERR wrong number of arguments for 'get' command\r\n"),
+        ("NOPE a", "-ERR unknown command 'NOPE', with args beginning with: 'a' \r\n"),
+        ("HELLO 4", "-NOPROTO unsupported protocol version\r\n"),
+        ("CLIENT SETNAME me", "+OK\r\n"),
+        ("CLIENT GETNAME", "$2\r\nme\r\n"),
+        ("EXEC", "-ERR EXEC without MULTI\r\n"),
+        ("QUIT", "+OK\r\n"),
+        ("PING", ""),
+    ];
+    let (lines, replies): (Vec<_>, String) = expected.into_iter().unzip();
+    assert_eq!(talk(&cluster, &bytes_of(&lines)), replies);
+    assert_eq!(talk(&cluster, b"PING\r\n\r\n*0\r\nping\n"), "+PONG\r\n+PONG\r\n");
+    assert_eq!(talk(&cluster, b"*1\r\n:1\r\n"), "-ERR Protocol error: expected '$', got ':'\r\n");
+    assert_eq!(talk(&cluster, b"*x\r\n"), "-ERR Protocol error: invalid multibulk length\r\n");
+}
+
+#[test]
+fn hello_has_all_fields_and_keeps_the_version() {
+    let cluster = Cluster::start(1);
+    cluster.set("x", "5");
+    let said = talk(&cluster, &bytes_of(&["HELLO 3", "HELLO", "GET none", "HELLO 2", "GET none"]));
+    assert_eq!(said.matches("%7\r\n$6\r\nserver\r\n").count(), 2, "{said}");
+    for field in ["$2\r\nid\r\n:", "$4\r\nrole\r\n$6\r\nmaster\r\n", "$7\r\nmodules\r\n*0\r\n"] {
+        assert_eq!(said.matches(field).count(), 3, "{said}");
+    }
+    assert!(said.contains("_\r\n*14\r\n") && said.ends_with("$-1\r\n"), "{said}");
+}
+
+#[test]
+fn the_commands_of_a_connection_take_effect_in_their_order() {
+    let cluster = Cluster::start(3);
+    let (mut lines, mut expected) = (Vec::new(), Vec::new());
+    for round in 0..10 {
+        for value in 0..=20 {
+            lines.push(format!("SET k {round}-{value}"));
+            expected.push(Answer::simple("OK"));
+        }
+        lines.extend(["GET k", "MGET k", "DEL k", "GET k", "EXISTS k"].map(str::to_owned));
+        let last = Answer::Bulk(format!("{round}-20"));
+        expected.extend([last.clone(), Answer::List(vec![last]), Answer::Number(1)]);
+        expected.extend([Answer::Nothing, Answer::Number(0)]);
+    }
+    let lines: Vec<_> = lines.iter().map(String::as_str).collect();
+    let answers = within_patience(|| {
+        let answers = redis::pipeline(cluster.address(cluster.leader()), &lines);
+        // On a busy machine, leadership can change in between.
+        (!answers.iter().any(|answer| answer.is_error(""))).then_some(answers)
+    });
+    assert_eq!(answers, expected);
+}
+
+#[test]
+fn a_transaction_is_refused_whole() {
+    let cluster = Cluster::start(1);
+    cluster.set("kept", "1");
+    let lines = ["MULTI", "SET m 1", "DEL kept", "EXEC", "multi", "SET m 2", "DISCARD", "EXEC"];
+    let answers =
+        redis::pipeline(cluster.address(1), &[&lines[..], &["GET m", "GET kept"]].concat());
+    let words = answers.iter().map(|answer| match answer {
+        Answer::Error(text) | Answer::Simple(text) | Answer::Bulk(text) => text.split(' ').next(),
+        _ => Some("nil"),
+    });
+    let expected = ["ERR", "ERR", "ERR", "EXECABORT", "ERR", "ERR", "OK", "ERR", "nil", "1"];
+    assert_eq!(words.flatten().collect::<Vec<_>>(), expected);
+}
+
+#[test]
+fn a_request_beyond_a_limit_is_refused_and_the_connection_goes_on() {
+    let cluster = Cluster::start(1);
+    cluster.set("x", "5");
+    let (long, longer) = ("v".repeat((1 << 20) + 1), "v".repeat(3 << 20));
+    let wrong: [&[&str]; 6] = [
+        &["SET", "", "1"],
+        &["SET", "x", &long],
+        &["SET", "x", &longer],
+        &["SET", "x", "1", "NX"],
+        &["DEL", "x", "y"],
+        &vec!["MGET"; 70_000],
+    ];
+    let mut connection = Connection::open(cluster.address(1)).expect("it listens");
+    for words in wrong {
+        connection.send(&[words, &["GET", "x"]]).expect("it reads");
+        assert!(connection.read().expect("it answers").is_error("ERR"), "{}", words[0]);
+        assert_eq!(connection.read().expect("it answers"), Answer::bulk("5"));
+    }
+}
+
+#[test]
+fn what_a_web_page_can_send_is_not_carried_out() {
+    let cluster = Cluster::start(1);
+    cluster.set("x", "5");
+    for first in ["POST / HTTP/1.1\r\nHost: localhost\r\n\r\n", "SET x 6\r\n", "PING\r\nDEL x\r\n"]
+    {
+        let said = talk(&cluster, &[first.as_bytes(), &bytes_of(&["DEL x"])].concat());
+        assert!(said.ends_with("the only inline command is PING; send the others as arrays\r\n"));
+    }
+    assert_eq!(cluster.ask(&["GET", "x"]), Answer::bulk("5"));
+}
+
+#[test]
+fn a_follower_names_the_leader_and_the_living_or_says_that_the_cluster_is_down() {
+    let mut cluster = Cluster::stopped(3);
+    cluster.start_again(1);
+    cluster.wait_until_it_listens(1);
+    let said = talk(&cluster, &bytes_of(&["SET x 5", "CLUSTER SLOTS", "CLUSTER INFO", "INFO"]));
+    assert!(said.starts_with("-CLUSTERDOWN ") && said.contains("cluster_state:fail"), "{said}");
+    assert!(said.contains("\r\ncluster_enabled:1\r\nloading"), "{said}");
+    cluster.start_again(2);
+    cluster.set("x", "5");
+    within_patience(|| {
+        cluster.change("lead 2");
+        let said = talk(&cluster, &bytes_of(&["GET x", "CLUSTER SLOTS", "CLUSTER NODES"]));
+        let mut expected =
+            format!("-MOVED 16287 {}\r\n*1\r\n*4\r\n:0\r\n:16383\r\n", cluster.address(2));
+        for server in [2, 1] {
+            let port = cluster.address(server).port();
+            let _ = write!(expected, "*3\r\n$9\r\n127.0.0.1\r\n:{port}\r\n$40\r\n{server:040}\r\n");
+        }
+        let nodes = said.strip_prefix(&expected)?;
+        assert!(nodes.contains(" myself,slave ") && nodes.contains(" slave,fail "), "{nodes}");
+        Some(())
+    });
+}
+
+#[test]
+fn scan_lists_every_key_once() {
+    let cluster = Cluster::start(1);
+    cluster.fill(100, 100);
+    let (mut cursor, mut keys) = ("0".to_owned(), Vec::new());
+    while keys.is_empty() || cursor != "0" {
+        let Answer::List(page) = cluster.ask(&["SCAN", &cursor, "COUNT", "7"]) else { panic!() };
+        let [Answer::Bulk(next), Answer::List(found)] = &page[..] else { panic!("{page:?}") };
+        cursor.clone_from(next);
+        keys.extend(found.iter().cloned());
+    }
+    assert_eq!(keys.len(), 100);
+    assert!((0..100).all(|key| keys.contains(&Answer::Bulk(format!("k{key}")))));
+}
+
+#[test]
+fn a_long_pipeline_may_be_written_whole_before_any_reply_is_read() {
+    let cluster = Cluster::start(1);
+    let value = "v".repeat(100);
+    cluster.set("x", &value);
+    let mut connection = Connection::open(cluster.address(1)).expect("it listens");
+    connection.send(&vec![["GET", "x"]; 300_000]).expect("it reads");
+    assert!((0..300_000).all(|_| connection.read().is_ok_and(|it| it == Answer::bulk(&value))));
+}
+
+#[test]
+fn clients_beyond_the_limit_get_an_error_and_leave_descriptors_for_peers() {
+    let mut cluster = Cluster::stopped(2);
+    cluster.start_after(1, "ulimit -n 256");
+    assert_eq!(cluster.number(1, "maxclients"), 128);
+    let ping = || {
+        let mut connection = Connection::open(cluster.address(1)).expect("it listens");
+        connection.send(&[["PING"]]).expect("it reads");
+        (connection.read().expect("it answers"), connection)
+    };
+    let served = || within_patience(|| Some(ping()).filter(|it| !it.0.is_error("")).map(|it| it.1));
+    let mut clients: Vec<_> = (0..128).map(|_| served()).collect();
+    assert!((0..200).all(|_| ping().0.is_error("ERR max number of clients reached")));
+    cluster.start_again(2);
+    cluster.wait_for_words(1, " term ");
+    clients.pop();
+    within_patience(|| cluster.info(1, "role"));
+}
+
+#[test]
+fn clients_that_hoard_memory_are_sent_away_and_others_are_served() {
+    let cluster = Cluster::start(1);
+    cluster.set("x", "5");
+    cluster.set("large", &"v".repeat(1 << 20));
+    let connect = |bytes: &[u8]| {
+        let mut connection = Connection::open(cluster.address(1)).expect("it listens");
+        connection.send_bytes(bytes).expect("it reads");
+        connection
+    };
+    let announcing = |length| format!("*3\r\n$3\r\nSET\r\n$1\r\nx\r\n${length}\r\n{:20000}", "");
+    let hoards =
+        [announcing(512 << 20).into(), announcing(1 << 20).into(), bytes_of(&["GET large"; 500])];
+    let _hoarders: Vec<_> = hoards.iter().cycle().take(180).map(|bytes| connect(bytes)).collect();
+    assert_eq!(cluster.ask(&["GET", "x"]), Answer::bulk("5"));
+    cluster.set("other", &"w".repeat(1 << 20));
+    assert!(cluster.peak_memory(1) < 150 << 20, "{}", cluster.peak_memory(1));
+}

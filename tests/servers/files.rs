@@ -1,0 +1,99 @@
+//! The start of a server: its options, its port, and the file `cluster` as people edit it.
+
+use super::cluster::{Cluster, PROGRAM, free_address, outcome};
+use super::redis::Answer;
+use std::fs;
+use std::net::TcpListener;
+use std::os::unix::fs::PermissionsExt;
+use std::process::Command;
+
+#[test]
+fn a_second_process_on_a_folder_and_other_options_are_refused() {
+    let cluster = Cluster::start(1);
+    let (code, said) = outcome(&mut cluster.command(1));
+    assert!(code == 2 && said.contains("another process has"), "{said}");
+    let (code, said) = outcome(cluster.command(1).args(["--seed", "9"]));
+    assert!(code == 2 && said.contains("--seed: this cluster was made with another one"), "{said}");
+}
+
+#[test]
+fn a_busy_port_or_one_address_twice_leaves_nothing_behind() {
+    let mut cluster = Cluster::stopped(1);
+    let busy = TcpListener::bind(free_address()).expect("the port is free");
+    let (busy, free) = (busy.local_addr().expect("it has one"), cluster.address(1));
+    let wrong = [
+        (busy.to_string(), "cannot listen at"),
+        (format!("{free},{free}"), "--at: two servers cannot have the same address"),
+        (format!("{free},localhost:{}", free.port()), "--at: two servers cannot have the same"),
+    ];
+    for (addresses, why) in wrong {
+        let mut command = Command::new(PROGRAM);
+        let (code, said) =
+            outcome(command.args(["serve", "1", "--at", &addresses, "--data"]).arg(cluster.top()));
+        assert!(code == 2 && said.contains(why), "{said}");
+    }
+    cluster.start_again(1);
+    cluster.set("x", "5");
+}
+
+#[test]
+fn the_file_cluster_may_be_saved_by_any_editor() {
+    let mut cluster = Cluster::start(2);
+    cluster.set("x", "5");
+    let path = cluster.top().join("cluster");
+    let text = fs::read_to_string(&path).expect("the file is there");
+    let variants = [
+        format!("\u{feff}# Our cluster\r\n\r\n{}", text.replace('\n', "\r\n")),
+        text.replace(' ', "\t").replace('\n', " \t\n"),
+        text.replace("tick 20", "  tick  20 # fast").trim_end().to_owned(),
+    ];
+    for variant in variants {
+        cluster.stop_one(2);
+        fs::write(&path, variant).expect("it can be written");
+        cluster.start_again(2);
+        cluster.wait_until_all_agree_on_something();
+    }
+    cluster.stop();
+    cluster.assert_that_records_are_the_run();
+    let mistakes = [
+        (text.replace("tick 20", "tick fast"), "cluster: line 2: `tick` needs"),
+        (
+            text.replace(&cluster.address(2).to_string(), "there"),
+            "line 4: `there` is not an address",
+        ),
+        (text.replace("seed", "sead"), "cluster: line 7: "),
+    ];
+    for (mistake, why) in mistakes {
+        fs::write(&path, mistake).expect("it can be written");
+        cluster.assert_refused(1, why);
+    }
+}
+
+#[test]
+fn a_founder_may_have_a_host_name_and_a_rule_that_is_off_is_said() {
+    let mut cluster = Cluster::stopped(1);
+    fs::create_dir(cluster.top()).expect("a folder can be made");
+    let port = cluster.address(1).port();
+    let text =
+        format!("word 1\ntick 20\ns1 localhost:{port}\n\ncluster 1\nbreak vote-survives-crash\n");
+    fs::write(cluster.top().join("cluster"), text).expect("it can be written");
+    let mut command = Command::new(PROGRAM);
+    command.args(["serve", "1", "--data"]).arg(cluster.top());
+    cluster.run(1, command);
+    cluster.wait_for_words(1, "s1 runs without the rule vote-survives-crash");
+    assert_eq!(cluster.ask(&["SET", "x", "5"]), Answer::simple("OK"));
+}
+
+#[test]
+fn only_the_owner_can_read_what_a_server_writes() {
+    let mut cluster = Cluster::stopped(1).start_with("--max-log 16K");
+    cluster.fill(100, 2);
+    cluster.stop();
+    for folder in [cluster.top(), cluster.folder(1)] {
+        for entry in fs::read_dir(folder).expect("it can be listed") {
+            let entry = entry.expect("it has a name");
+            let mode = entry.metadata().expect("it is there").permissions().mode();
+            assert_eq!(mode & 0o077, 0, "{}: {mode:o}", entry.path().display());
+        }
+    }
+}

@@ -1,0 +1,158 @@
+//! `granary-tui members`: the steps of the manual, and what is refused.
+
+use super::cluster::{Cluster, PROGRAM, free_address, outcome, within_patience};
+use super::redis::{self, Answer};
+use std::fs;
+use std::process::Command;
+
+#[track_caller]
+fn assert_refused(cluster: &Cluster, words: &str, why: &str) {
+    let said = within_patience(|| {
+        let (code, said) = cluster.admin(&format!("members {words}"));
+        assert_ne!(code, 0, "{words}: {said}");
+        (code == 2).then_some(said)
+    });
+    assert!(said.contains(why), "{words}: {said}");
+}
+
+#[test]
+fn a_server_whose_disk_died_is_replaced_at_its_address() {
+    let mut cluster = Cluster::stopped(3).start_with("--max-log 16K");
+    cluster.fill(100, 5);
+    cluster.wait_until_all_have_met();
+    cluster.kill(2);
+    fs::remove_dir_all(cluster.folder(2)).expect("a folder can be deleted");
+    cluster.assert_refused(2, "\"A disk died\"");
+    cluster.change("remove 2");
+    let new = cluster.make_room(cluster.address(2));
+    cluster.change(&format!("add {new} {}", cluster.address(new)));
+    cluster.start_again(new);
+    cluster.wait_until_it_votes(new);
+    cluster.wait_until_all_agree();
+    cluster.kill(1);
+    cluster.set("after", "1");
+    assert_eq!(cluster.ask(&["DBSIZE"]), Answer::Number(6));
+    // The run lacks the record that was lost.
+    assert_eq!(cluster.admin("new-run").0, 0);
+    cluster.start_again(1);
+    cluster.wait_until_all_agree_on_something();
+    cluster.stop();
+    cluster.run_records(0, &[]);
+}
+
+#[test]
+fn three_become_five_and_the_founders_may_all_leave() {
+    let mut cluster = Cluster::stopped(3).start_with("--max-log 16K");
+    cluster.set("x", "5");
+    let named = cluster.make_room(free_address());
+    let name = format!("localhost:{}", cluster.address(named).port());
+    cluster.change(&format!("add 4 {name}"));
+    let (_, table) = cluster.admin("members");
+    assert!(table.contains(&format!("s4      learner   {name}  ")), "{table}");
+    assert!(table.starts_with("server  role      address") && table.contains("(unreachable)"));
+    cluster.start_again(named);
+    cluster.wait_until_it_votes(named);
+    let fifth = cluster.add();
+    for founder in 1..=3 {
+        cluster.change(&format!("remove {founder}"));
+        assert_eq!(cluster.wait(founder), Some(0));
+        cluster.wait_for_words(founder, "was removed from the cluster, and ends");
+    }
+    cluster.assert_refused(1, "s1 was removed from the cluster");
+    // From now on, only snapshots have the addresses.
+    cluster.fill(100, 2);
+    for server in [named, fifth] {
+        within_patience(|| (cluster.number(server, "snapshot_index") > 20).then_some(()));
+    }
+    for server in [named, fifth] {
+        cluster.kill(server);
+        cluster.start_again(server);
+    }
+    within_patience(|| {
+        cluster.change("lead 4");
+        let moved = redis::ask(cluster.address(fifth), &["GET", "x"]).ok()?;
+        moved.is_error(&format!("MOVED 16287 {name}")).then_some(())
+    });
+    assert_eq!(cluster.ask(&["GET", "x"]), Answer::bulk("5"));
+    cluster.wait_until_all_agree();
+    cluster.stop();
+    let trace = cluster.run_records(0, &["--trace"]);
+    assert!(trace.contains(" s5 "), "the run has the new servers");
+}
+
+#[test]
+fn a_server_that_was_removed_while_it_was_down_learns_so_from_any_peer() {
+    let mut cluster = Cluster::start(3);
+    cluster.wait_until_all_agree_on_something();
+    cluster.kill(3);
+    cluster.change("remove 3");
+    cluster.start_again(3);
+    assert_eq!(cluster.wait(3), Some(0));
+    cluster.wait_for_words(3, "s3 was removed from the cluster, and ends");
+}
+
+#[test]
+fn a_new_server_on_another_machine_needs_only_the_file_cluster_and_one_address() {
+    let mut cluster = Cluster::start(1);
+    cluster.set("x", "5");
+    let second = cluster.add();
+    cluster.change("remove 1");
+    assert_eq!(cluster.wait(1), Some(0));
+    let third = cluster.make_room(free_address());
+    cluster.change(&format!("add 3 {}", cluster.address(third)));
+    let elsewhere = cluster.top().with_file_name("elsewhere");
+    fs::create_dir(&elsewhere).expect("a folder can be made");
+    fs::copy(cluster.top().join("cluster"), elsewhere.join("cluster")).expect("it can be copied");
+    let (code, said) = outcome(&mut cluster.command_in(third, &elsewhere));
+    assert!(code == 2 && said.contains("--join"), "{said}");
+    let mut command = cluster.command_in(third, &elsewhere);
+    command.args(["--join", &cluster.address(second).to_string()]);
+    cluster.run(third, command);
+    cluster.wait_until_it_votes(third);
+    cluster.wait_until_all_agree();
+}
+
+#[test]
+fn changes_that_would_do_harm_are_refused() {
+    let mut cluster = Cluster::start(3);
+    cluster.wait_until_all_agree_on_something();
+    let (free, taken) = (free_address(), cluster.address(1));
+    assert_refused(&cluster, &format!("add 2 {free}"), "s2 is a member already");
+    assert_refused(&cluster, &format!("add 5 {free}"), "the next one is 4");
+    assert_refused(&cluster, &format!("add 4 {taken}"), "s1 has the address");
+    assert_refused(&cluster, &format!("add 4 localhost:{}", taken.port()), "s1 has the address");
+    assert_refused(&cluster, "add 4 nowhere", "is not an address");
+    assert_refused(&cluster, "remove 4", "s4 is not a member");
+    assert_refused(&cluster, "lead 4", "s4 is not a member");
+    cluster.kill(3);
+    cluster.set("x", "5");
+    within_patience(|| cluster.admin("members").1.contains("(unreachable)").then_some(()));
+    assert_refused(&cluster, "lead 3", "cannot reach s3");
+    assert_refused(&cluster, "remove 2", "there would be no majority");
+    cluster.change("remove 3");
+    assert_refused(&cluster, &format!("add 3 {free}"), "a number is never used again");
+    cluster.change("remove 2");
+    assert_refused(&cluster, "remove 1", "s1 is the last voter");
+    let (code, said) = outcome(&mut cluster.command(4));
+    assert!(code == 2 && said.contains("`granary-tui members add 4 ADDRESS`"), "{said}");
+}
+
+#[test]
+fn only_somebody_with_the_clusters_file_can_list_or_change_members() {
+    let cluster = Cluster::start(1);
+    cluster.set("x", "5");
+    let elsewhere = cluster.top().with_file_name("elsewhere");
+    fs::create_dir(&elsewhere).expect("a folder can be made");
+    let guessed = format!("word 1\ntick 20\ns1 {}\n\ncluster 1\n", cluster.address(1));
+    fs::write(elsewhere.join("cluster"), guessed).expect("it can be written");
+    for words in
+        ["members".to_owned(), format!("members add 2 {}", free_address()), "new-run".into()]
+    {
+        let (code, said) =
+            outcome(Command::new(PROGRAM).args(words.split(' ')).arg("--data").arg(&elsewhere));
+        assert!(code == 0 || said.contains("has another file `cluster`"), "{said}");
+        assert_eq!(code, 2, "{words}: {said}");
+    }
+    assert_eq!(cluster.admin("members").1.lines().count(), 2);
+    assert!(!cluster.said(1).contains("new run"));
+}
