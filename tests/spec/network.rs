@@ -106,7 +106,8 @@ fn send_append(
         s.memory.term_at(prev_index) == Some(prev_term)
             && prev_index + count <= s.memory.last_index()
             && count <= s.settings.batch_entries_max
-            && commit == s.commit,
+            // A change is sent on first, and then commits what its majority holds.
+            && (commit == s.commit || commit < s.commit && s.changed_at == s.memory.last_index()),
         "s{} sends {count} entries behind {prev:?} and commit {commit}, which its log and commit are not",
         s.id
     );

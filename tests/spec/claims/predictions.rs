@@ -105,14 +105,16 @@ pub fn votes_for(run: &Run, tally: Tally) -> Ids {
     }
     done(&mut copy, &Action::Set(Setting::Loss(0)));
     let mut asked = done(&mut copy, &on(id, NodeAction::Elect));
+    let is_trial = asked.iter().any(|it| matches!(it.fact, Fact::Node(Event::Precampaign { .. })));
     asked.extend(done(&mut copy, &on(id, NodeAction::SyncNow)));
     let mut votes = Ids::from_iter([id.0]);
     for event in asked {
         let Fact::Sent { number, to, brief, term } = event.fact else { continue };
         let is_request = match brief.kind() {
-            MessageKind::PreVote => term == seen.hard_state().term,
+            MessageKind::PreVote => is_trial && term == seen.hard_state().term,
             kind => {
                 kind == MessageKind::Vote
+                    && !is_trial
                     && term == copy.view().node(id).expect("up").hard_state().term
             }
         };
