@@ -3,6 +3,7 @@
 use super::super::state::{Role, Server, Verdict};
 use super::truth::Truth;
 use super::{Kinds, texts};
+use granary::cluster::action::{Action, Asked};
 use granary::cluster::event::Outcome;
 use granary::cluster::{Fact, Stamped};
 use granary::history::Moment;
@@ -28,9 +29,14 @@ pub struct Played {
 }
 
 impl Played {
-    /// Each server is played in turn, for one action.
-    pub fn before(&mut self, run: &Run, truth: &Truth, turn: usize) {
-        let node = NodeId::at_slot(turn % run.view().nodes().len());
+    /// The server that a client asks is played; otherwise each in turn, for one action.
+    pub fn before(&mut self, run: &Run, truth: &Truth, action: &Action, turn: usize) {
+        let asked = match action {
+            Action::Submit(Asked::Node(node), _) => Some(*node),
+            Action::Submit(Asked::Leader, _) => run.view().leader(),
+            _ => None,
+        };
+        let node = asked.unwrap_or(NodeId::at_slot(turn % run.view().nodes().len()));
         let mut being = Being::new(node);
         let question =
             truth.follows.then(|| being.look(run, Moment::default(), |_| false)).flatten();

@@ -107,7 +107,7 @@ fn follow(
             continue;
         }
         loop {
-            played.before(&run, &truth, done);
+            played.before(&run, &truth, action, done);
             let progress = run.advance(&mut happened);
             truth.step(&happened.events, run.view())?;
             played.after(&happened.events, &truth, kinds)?;
