@@ -25,7 +25,10 @@ fn reopened(session: &str) -> Simulation {
 
 #[test]
 fn a_generated_play_without_a_mark_has_the_first_behaviour() {
-    for first_line in [MAGIC, "# Saved by granary-tui: what was done", "# Found by granary-tui"] {
+    let finding = "about \"Found by `granary-tui fuzz`.\"";
+    for first_line in
+        [MAGIC, finding, "# Saved by granary-tui: what was done", "# Found by granary-tui"]
+    {
         assert_eq!(voters_after(&format!("{first_line}\ncluster 1\n{PROMOTION}")), 2);
         assert_eq!(voters_after(&format!("{first_line}\ncluster 1\nbehaviour 2\n{PROMOTION}")), 1);
     }

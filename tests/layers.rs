@@ -31,8 +31,7 @@ const TOP_LEVEL: [&str; 7] =
 /// What explains the cluster shows a `Tally`, and so cannot count the wrong servers.
 #[test]
 fn nothing_that_explains_counts_voters_itself() {
-    for path in
-        crate::play_files::files_below(&["src/explain", "src/tui", "src/simulation/be"], "rs")
+    for path in crate::play_files::files_below(&["src/explain", "src/tui", "src/simulation"], "rs")
     {
         let text = std::fs::read_to_string(&path).expect("source is text");
         // What is kept for programs of earlier releases is deprecated, so the compiler refuses it here.

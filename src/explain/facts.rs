@@ -398,8 +398,10 @@ impl<'a> Facts<'a> {
             _ if !self.view.rules().holds(RuleName::ConflictReplaced) => {
                 "it stays, because conflict-replaced is off".to_owned()
             }
-            Some(_) => format!("replaced if {name} reaches {id}"),
-            None => format!("replaced only if {name} appends an entry there and reaches {id}"),
+            Some(_) => format!("it is replaced if {name} reaches {id}"),
+            None => {
+                format!("it is replaced only if {name} appends an entry there and reaches {id}")
+            }
         }
     }
 

@@ -10,6 +10,7 @@ use crate::cluster::{Cluster, Happenings};
 use crate::node::Clocks;
 use crate::play::condition::{Bound, Comparison, Condition, FieldTest, Operator, Value};
 use crate::play::field::Field;
+use crate::play::print::FOUND_BY_FUZZ;
 use crate::play::statement::{Instruction, Play, Statement};
 use std::fmt::Write as _;
 
@@ -26,7 +27,7 @@ pub fn script(case: &Case, ending: &Ending, title: &str) -> Option<Play> {
         // What could stand in the header and comes first would be read as part of it.
         instructions.insert(0, Instruction::ResetCounters);
     }
-    let mut about = String::from("Found by `granary-tui fuzz`.");
+    let mut about = String::from(FOUND_BY_FUZZ);
     for alarm in ending.alarms.iter().copied() {
         match alarm {
             Alarm::Reached => {

@@ -25,6 +25,8 @@ pub(crate) enum Correction {
     DiskFollowsSnapshot,
     /// A late vote is counted against the voters of its election, whoever votes by now.
     ElectionKeepsItsVoters,
+    /// An append from a lower term is rejected, not discarded, where it conflicts with the end of a snapshot.
+    StaleLeadersAreTold,
     /// A snapshot also shortens a simulated log that was once torn within a save, as it does a real one.
     TornLogsAreRewritten,
 }
@@ -52,6 +54,7 @@ impl Behaviour {
             | Correction::PromotionWaits
             | Correction::LostDiskForgetsMembers
             | Correction::DiskFollowsSnapshot
+            | Correction::StaleLeadersAreTold
             | Correction::ElectionKeepsItsVoters
             | Correction::TornLogsAreRewritten => 2,
         };

@@ -92,8 +92,8 @@
 //! So far, a server that was cut off begins one term after another. When it comes back, its high term ends the
 //! leadership of a leader that was well. And a leader that hears no majority does not notice: it takes commands that it
 //! cannot commit. Two settings mend both ([`prevote`]). With *pre-vote* a server first asks who would vote for it, and
-//! nobody does who hears a leader. With *check-quorum* a leader that has heard no majority for an election timeout
-//! steps down, and whoever hears a leader ignores requests for votes.
+//! no server will that hears from a leader. With *check-quorum* a leader steps down if no majority has replied for an
+//! election timeout, and a server that hears from a leader ignores vote requests.
 //!
 //! # Clients that read, and clients that ask twice (§8)
 //!

@@ -169,14 +169,16 @@ impl RaftNode {
                         Some(term) => rises(term),
                         None => append.entries.term_runs().all(rises),
                     };
-                // What a snapshot covers is committed, so no leader has another entry there.
+                // What a snapshot covers is committed, so only a stale leader has another entry there.
                 let base = self.log.base();
                 let differs =
                     append.prev.index < base.index
                         && append.entries.starting_at(base.index).first().is_some_and(|entry| {
                             entry.index == base.index && entry.term != base.term
                         });
-                let sound = rising && low <= envelope.term && !differs;
+                let is_stale =
+                    || envelope.term < self.hard.term && self.has(Correction::StaleLeadersAreTold);
+                let sound = rising && low <= envelope.term && (!differs || is_stale());
                 (!sound).then_some(Implausible::EntryTerms)
             }
             Message::InstallSnapshot(snapshot) if self.rules.all_hold() => {

@@ -7,6 +7,7 @@ use super::simulation::Simulation;
 use crate::cluster::action::{NodeAction, Nodes};
 use crate::cluster::event::{Fact, Stamped};
 use crate::cluster::{Action, Happenings, NodeView};
+use crate::explain::reach::Reach;
 use crate::history::Moment;
 use crate::ids::{Index, NodeId, Term};
 use crate::node::event::CampaignCause;
@@ -145,14 +146,16 @@ fn if_first(before: &Run, node: NodeId) -> Option<Outcome> {
 /// The entries that more than half of all servers have, and that are not known to be committed.
 fn on_majority(run: &Run) -> Vec<(Index, Term)> {
     let view = run.view();
+    let voters = Reach::of(view).authority();
     let has = |index: Index, term: Term| {
-        view.nodes().filter(|node| node.log().term_at(index) == Some(term)).count()
+        let holders = view.nodes().filter(|node| node.log().term_at(index) == Some(term));
+        voters.of(holders.map(NodeView::id).collect()).is_enough()
     };
     let (committed, _) = run.checker().committed(view);
     let logs = view.nodes().flat_map(|node| node.log().iter_from(committed.next()));
     let mut entries: Vec<_> = logs.map(|entry| (entry.index, entry.term)).collect();
     entries.sort_unstable();
     entries.dedup();
-    entries.retain(|(index, term)| has(*index, *term) >= view.members().majority());
+    entries.retain(|(index, term)| has(*index, *term));
     entries
 }

@@ -94,7 +94,7 @@ impl Simulation {
         let mut changes = changes.peekable();
         if changes.peek().is_none() {
             told.reasons
-                .push(Reason::plain("nothing changed: no leader, no commit, no log".to_owned()));
+                .push(Reason::plain("no election, commit, deletion or answer followed".to_owned()));
         }
         for event in changes.take(WHAT_IF_EVENTS_MAX) {
             let ticks = event.tick.0.saturating_sub(before.view.now().0);
@@ -102,7 +102,7 @@ impl Simulation {
             told.reasons.push(Reason::of_event(&explain(event), text));
         }
         told.reasons.push(Reason::plain(format!(
-            "before: {}; then: {}",
+            "now: {}; afterwards: {}",
             standing(&before),
             standing(&after)
         )));
@@ -157,8 +157,8 @@ fn standing(facts: &Facts<'_>) -> String {
         format!("{} leads term {}", leader.id(), leader.hard_state().term)
     });
     match facts.committed() {
-        Index::ZERO => format!("{leads}, nothing is committed"),
-        index => format!("{leads}, #{index} is committed"),
+        Index::ZERO => format!("{leads}, and nothing is committed"),
+        index => format!("{leads}, and #{index} is committed"),
     }
 }
 

@@ -190,7 +190,7 @@ fn no_statement_of_a_saved_play_can_be_left_out() {
         let lines: Vec<_> = text.lines().collect();
         let is_said = |line: &str| {
             let verb = line.split(' ').next().unwrap_or_default();
-            !["", "title", "about", "cluster", "seed"].contains(&verb)
+            !["", "title", "about", "cluster", "seed", "behaviour"].contains(&verb)
         };
         for (place, line) in lines.iter().enumerate().filter(|(_, line)| is_said(line)) {
             let mut shorter = lines.clone();

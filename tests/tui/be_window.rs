@@ -225,3 +225,17 @@ fn a_letter_that_comes_before_its_question_changes_nothing() {
     window.keys("a").sees("You guessed").keys("b").sees("You guessed");
     assert_eq!(window.answer(), "your answer is noted: PgDn goes on");
 }
+
+#[test]
+fn the_clock_is_not_said_to_stand_while_it_runs() {
+    let mut window = TestWindow::of(3);
+    window.line("be s3").keys("space A").misses("space runs the clock");
+}
+
+#[test]
+fn only_messages_of_the_paper_are_said_to_be_named_by_it() {
+    let mut window = TestWindow::of(3);
+    window.line("elect s1").keys("Tab Enter").sees("as Figure 2 names it");
+    window.keys("Esc").line("settle; transfer s1 s2").keys("Enter");
+    window.sees("what it says").misses("Figure 2");
+}

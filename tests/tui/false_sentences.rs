@@ -25,6 +25,12 @@ const REPLACED: &str = "cluster 3; set election off; set noop off; elect s1; set
 const LED: &str = "cluster 3; set election off; elect s1; settle; ";
 
 const TABLE: &[Case] = &[
+    case(
+        "cluster 3; set checkquorum on; break quorum-keeps-leading; elect s1; settle; crash s2 s3; tick 20",
+        "server 1",
+        &[],
+        &["in 0 ticks", "if no more replies"],
+    ),
     // Counts are those of one server at one moment.
     case(
         "cluster 1; elect s1; settle; add s2; settle",
@@ -194,7 +200,12 @@ const TABLE: &[Case] = &[
         &["committed, on s1 s2 s3"],
         &["nothing committed"],
     ),
-    case("LED", "why what if crash all", &["then: there is no leader, #1 is committed"], &[]),
+    case(
+        "LED",
+        "why what if crash all",
+        &["afterwards: there is no leader, and #1 is committed"],
+        &[],
+    ),
     // 3: what is under way counts.
     case(
         "LED submit s1 set x 1; deliver s1->s2 append; crash s2 s3",

@@ -14,7 +14,7 @@ use crate::explain::standing::{Membership, Timer};
 use crate::ids::{NodeId, NodeSet, Term};
 use crate::log::HardState;
 use crate::node::event::words::{Wording, count};
-use crate::node::event::{EventKind, VoteDenial};
+use crate::node::event::{EventKind, PrevoteDenial, VoteDenial};
 use crate::node::{ChangeKind, Event, MemberChange, Role, RuleName, Tally};
 use crate::transport::{Message, MessageKind};
 
@@ -59,7 +59,7 @@ pub(super) fn answer(look: &Look<'_>, node: NodeView<'_>, answer: &mut Answer) {
 
 fn has_no_vote(look: &Look<'_>, node: NodeView<'_>, answer: &mut Answer) {
     let (id, membership) = (node.id(), look.facts.membership(node));
-    answer.because(format!("{id} {membership}, so it starts no election"));
+    answer.because(format!("{id} {membership}; it starts no election"));
     let deeds = [ChangeKind::Promote, ChangeKind::Add].map(|what| MemberChange { what, node: id });
     let deed = Deed::change(deeds[usize::from(membership != Membership::Learner)]);
     answer.advise(look, &[deed], &|event, _| {
@@ -79,7 +79,7 @@ fn leads(look: &Look<'_>, node: NodeView<'_>, votes: Tally, answer: &mut Answer)
         if theirs == term && name != id {
             answer.because(format!("but {name} leads term {term} too, which must never happen"));
         } else if theirs > term {
-            let text = format!("but {name} leads term {theirs}, and {id} has not heard of it");
+            let text = format!("but {name} leads a higher term, {theirs}");
             answer.by_rule(RuleName::NewerTermStepsDown, text);
         }
     }
@@ -177,8 +177,7 @@ fn refusal(
 
 /// One reason for all voters that refuse in the same way.
 fn name_refusals(refusals: &[(NodeId, Event)], condition: &str, verb: &str, answer: &mut Answer) {
-    let because =
-        |(voter, event): &(NodeId, Event), wording| event.sentence_as(*voter, wording).because;
+    let because = |(voter, event): &(NodeId, Event), wording| reason_of(*voter, event, wording);
     for refusal @ (voter, event) in refusals {
         let alike = refusals
             .iter()
@@ -190,6 +189,20 @@ fn name_refusals(refusals: &[(NodeId, Event)], condition: &str, verb: &str, answ
                 format!("{condition}{} {verb}: {}", alike.listed(), because(refusal, wording));
             answer.by_rule(event.rule(*voter).unwrap_or(RuleName::OneVotePerTerm), text);
         }
+    }
+}
+
+/// Why a voter agrees or refuses.
+pub(super) fn reason_of(voter: NodeId, event: &Event, wording: Wording) -> String {
+    let because = event.sentence_as(voter, wording).because;
+    match *event {
+        Event::VoteDenied { why: VoteDenial::LogBehind { mine, theirs }, .. }
+        | Event::PrevoteDenied { why: PrevoteDenial::LogBehind { mine, theirs }, .. }
+            if mine == theirs =>
+        {
+            format!("{because}, and {} is off", RuleName::EqualLogsSuffice)
+        }
+        _ => because,
     }
 }
 

@@ -1,7 +1,7 @@
 //! What a server refused last, by which rule, and whether it still would.
 
 use super::ahead::{Deed, does};
-use super::leading::{is_granted, reply_of};
+use super::leading::{is_granted, reason_of, reply_of};
 use super::{Answer, Look};
 use crate::cluster::event::{Fact, Outcome, Refusal, Stamped};
 use crate::cluster::{ClusterView, NodeView};
@@ -66,7 +66,7 @@ fn of_vote(look: &Look<'_>, voter: NodeView<'_>, candidate: NodeId, answer: &mut
     }
     let Some(reply) = reply_of(voter, asking) else { return };
     let verb = if is_granted(&reply) { "agree" } else { "refuse" };
-    let because = reply.sentence_as(id, Wording::ONE).because;
+    let because = reason_of(id, &reply, Wording::ONE);
     answer.because(format!("if {candidate} asked now, {id} would {verb}: {because}"));
     let votes = |event: &Stamped, _: ClusterView<'_>| {
         event.node == Some(id)

@@ -239,7 +239,7 @@ fn read_waits(look: &Look<'_>, node: NodeView<'_>, request: RequestId, answer: &
         }
         Some(ReadHold::Round { round, .. }) => {
             let Some(replies) = look.facts.replies(node, round) else { return };
-            let (has, needed) = (look.facts.listed(replies, "servers"), replies.needed());
+            let (has, needed) = (look.facts.listed(replies, "confirmations"), replies.needed());
             let until = format!("until a majority confirms in round {round} that {id} still leads");
             let text =
                 format!("{request} is waiting at {id} {until}: it has {has}, and needs {needed}");

@@ -423,7 +423,9 @@ impl Implausible {
                 format!("it acknowledges #{claimed}, which this log does not have")
             }
             Self::TermZero => "its term is 0, and terms begin at 1".to_owned(),
-            Self::EntryTerms => "no leader's log can have those terms in that order".to_owned(),
+            Self::EntryTerms => {
+                "no current leader's log can have entries with those terms".to_owned()
+            }
         }
     }
 }

@@ -37,7 +37,7 @@ pub const CONDITIONS: &[ConditionRow] = &[
         "elect s1; flush; expect all term=1 len=1", |cursor| at(cursor, Nodes::All)),
     row("live", &["live FIELD OP VALUE .."], "Every server that is up is like this.",
         "crash s2; expect live role=follower", |cursor| at(cursor, Nodes::Live)),
-    row("same", &["same log [NODES]", "same kv [NODES]"], "These servers have equal logs, or equal keys and values.",
+    row("same", &["same log [NODES]", "same kv [NODES]"], "These servers have equal logs, snapshots aside, or equal keys and values.",
         "elect s1; settle; expect same log; expect same kv s1 s2", same),
     row("inflight", &["inflight [LINK [KIND]] OP N"], "The number of messages in flight.",
         "elect s1; expect inflight s1->* vote = 4", |cursor| Ok(Condition::Inflight(any_traffic(cursor)?, need_bound(cursor)?))),

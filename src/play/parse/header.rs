@@ -11,6 +11,7 @@ use crate::node::Behaviour;
 use crate::play::mistake::Mistake;
 use crate::play::names::NamesInUse;
 use crate::play::presets::{Ballot, PresetLine, presets};
+use crate::play::print::FOUND_BY_FUZZ;
 use crate::play::settings::{SETTINGS, read_in_header};
 use crate::play::statement::{COMPARED_MAX, Place};
 use crate::play::token::{Symbol, Token};
@@ -214,7 +215,9 @@ impl Draft {
     /// A play that the program wrote, and that names no behaviour, is from before there was more than one.
     pub(super) fn date(&mut self, text: &str) {
         let text = text.trim_start_matches('\u{feff}').trim_start();
-        if !self.given.contains("behaviour") && GENERATED.iter().any(|it| text.starts_with(it)) {
+        let is_generated = GENERATED.iter().any(|it| text.starts_with(it))
+            || self.about.as_ref().is_some_and(|about| about.starts_with(FOUND_BY_FUZZ));
+        if is_generated && !self.given.contains("behaviour") {
             self.setup.rules = self.setup.rules.with_behaviour(Behaviour::FIRST);
         }
     }

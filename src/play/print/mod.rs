@@ -19,6 +19,9 @@ use crate::ids::{Index, NodeId};
 use crate::node::Behaviour;
 pub(super) use words::{listed, range_text, value_text_unless};
 
+/// How `about` begins in the play of a finding.
+pub(crate) const FOUND_BY_FUZZ: &str = "Found by `granary-tui fuzz`.";
+
 /// A whole play, a statement a line.
 pub fn play_text(play: &Play) -> String {
     let mut text = header_text(play.title.as_deref(), play.about.as_deref(), &play.setup);
@@ -31,7 +34,8 @@ pub fn play_text(play: &Play) -> String {
 
 /// A header, a line each: what differs from the default, and the size and seed always.
 pub fn header_text(title: Option<&str>, about: Option<&str>, setup: &Setup) -> String {
-    header_naming(title, about, setup, setup.rules.behaviour() != Behaviour::LATEST)
+    let is_finding = about.is_some_and(|about| about.starts_with(FOUND_BY_FUZZ));
+    header_naming(title, about, setup, is_finding || setup.rules.behaviour() != Behaviour::LATEST)
 }
 
 /// The header of a run that is saved: it names its behaviour even if that is the latest, so later versions replay it.

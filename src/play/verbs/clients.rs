@@ -35,7 +35,7 @@ pub(super) const VERBS: &[Verb] = &[
         "elect s1; settle; learner s6 as copies; settle; expect copies = ok; expect s1 learners={s6}", Form::Statement(takes!(
             |asked: ASKED_TO_CHANGE, node: NODE_OR_NEW, name: AS_NAME| Instruction::Act { action: Action::Submit(asked, Request::Members(MemberChange { what: ChangeKind::Learner, node })), name }))),
     verb("promote", &["promote [s1] s6 [as NAME]"],
-        "Asks the leader to make a learner a voting member.",
+        "Asks the leader to give a learner a vote; refused until it has caught up.",
         "elect s1; settle; learner s6; settle; promote s6; settle; expect s6 voters={s1 s2 s3 s4 s5 s6}", Form::Statement(takes!(
             |asked: ASKED_TO_CHANGE, node: NODE, name: AS_NAME| Instruction::Act { action: Action::Submit(asked, Request::Members(MemberChange { what: ChangeKind::Promote, node })), name }))),
     verb("add", &["add [s1] s6 [as NAME]"],

@@ -65,7 +65,7 @@ fn sheet(view: &View<'_>) -> Sheet {
         let mut rows = vec![Row::Strong(format!("{right} of {all} right."))];
         let missed = being.missed();
         if !missed.is_empty() {
-            rows.extend([Row::Text(String::new()), Row::Loud("To read again:".to_owned())]);
+            rows.extend([Row::Text(String::new()), Row::Loud("Worth reading again:".to_owned())]);
         }
         rows.extend(missed.iter().map(|row| {
             let lesson = lessons::title_of(row.lesson).unwrap_or_default();

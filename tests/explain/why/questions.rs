@@ -241,7 +241,7 @@ fn what_if_is_one_possible_future_and_changes_nothing() {
     assert!(text.contains("one possible future"), "{text}");
     assert!(text.contains("50 ticks"), "{text}");
     assert!(text.contains("s1 steps down as leader: s3 sent a higher term: 2 > 1"), "{text}");
-    assert!(text.contains("before:"), "{text}");
+    assert!(text.contains("afterwards:"), "{text}");
     assert_eq!((simulation.view().trace_hash(), simulation.feed().len()), (hash, events));
 }
 

@@ -21,9 +21,6 @@ use ratatui::layout::Rect;
 use std::collections::BTreeSet;
 use std::sync::Mutex;
 
-/// Of a long row of like things, this many at each end are asked about.
-const ENDS: usize = 3;
-
 pub fn everything(simulation: &Simulation, run: &Run, truth: &Truth, kinds: &mut Kinds) -> Verdict {
     let heard = Mutex::new(Vec::new());
     let observer = |claim| heard.lock().expect("no panic").push(claim);
@@ -43,7 +40,7 @@ pub fn everything(simulation: &Simulation, run: &Run, truth: &Truth, kinds: &mut
         }
         Verdict::Ok(())
     };
-    for question in questions(run.view(), truth) {
+    for question in questions(run.view()) {
         let lines =
             answer(question, simulation.facts().observed_by(&observer), simulation.feed()).lines();
         // What an event says has been judged with the event.
@@ -77,41 +74,20 @@ fn drawn((width, height): (u16, u16), draw: impl Fn(Rect, &mut Buffer)) -> Strin
     rows.flat_map(|row| row.iter().map(ratatui::buffer::Cell::symbol).chain(["\n"])).collect()
 }
 
-fn questions(view: ClusterView<'_>, truth: &Truth) -> Vec<Question> {
+fn questions(view: ClusterView<'_>) -> Vec<Question> {
     let mut questions = vec![Question::Nothing];
     let mut entries = BTreeSet::new();
     for node in view.nodes() {
         let (id, log) = (node.id(), node.log());
         questions.extend([Question::NotLeader(id), Question::Waits(id), Question::Refused(id)]);
-        // Where entries can stand differently: at the ends of logs and of terms, at snapshots and at commit indexes.
-        let firsts =
-            std::iter::successors(Some(log.last_index()), |it| Some(log.first_of_run(*it).prev()));
-        let edges = firsts.take(ENDS).chain([log.base().index, node.commit_index()]);
-        for index in edges.flat_map(|index| [index, index.next()]).filter(|it| *it > Index::ZERO) {
-            if entries.insert((index, log.term_at(index))) {
-                questions.push(Question::NotCommitted(index, Some(id)));
-            }
-        }
+        let indexes = (1..=log.last_index().0 + 1).map(Index);
+        let new = indexes.filter(|index| entries.insert((*index, log.term_at(*index))));
+        questions.extend(new.map(|index| Question::NotCommitted(index, Some(id))));
+        questions.push(Question::NotCommitted(node.commit_index().next(), None));
     }
-    questions.extend(
-        entries.last().map(|(index, _)| Question::NotCommitted(index.prev().max(Index(1)), None)),
-    );
-    let last = view.last_request().0;
-    let requests = ends(truth.waiting.keys().copied().collect())
-        .into_iter()
-        .chain(last.saturating_sub(3) + 1..=last);
-    questions.extend(requests.map(|request| Question::NotAnswered(RequestId(request))));
-    questions.extend(
-        ends(view.flights().map(|it| it.number).collect()).into_iter().map(Question::UnderWay),
-    );
+    questions.extend((1..=view.last_request().0).map(RequestId).map(Question::NotAnswered));
+    questions.extend(view.flights().map(|flight| Question::UnderWay(flight.number)));
     questions
-}
-
-fn ends<T>(mut all: Vec<T>) -> Vec<T> {
-    if all.len() > 2 * ENDS {
-        all.drain(ENDS..all.len() - ENDS);
-    }
-    all
 }
 
 fn kinds_of(claim: &Claim) -> impl Iterator<Item = &'static str> {
