@@ -58,6 +58,11 @@ pub enum Claim {
         index: Index,
     },
     Membership(NodeId, Membership),
+    /// A server takes itself for a member, and is none in the log of the leader, or in the best log.
+    LeftOut {
+        server: NodeId,
+        by: NodeId,
+    },
     Timer(NodeId, Timer),
     /// How many requests wait at a server.
     Waiting(NodeId, usize),

@@ -3,7 +3,7 @@
 use super::claim::Claim;
 use super::facts::Facts;
 use crate::cluster::NodeView;
-use crate::ids::NodeSet;
+use crate::ids::{NodeId, NodeSet};
 use crate::log::HardState;
 use crate::node::event::words::ticks;
 use crate::node::{Role, RuleName};
@@ -89,6 +89,15 @@ impl Facts<'_> {
     /// Whether a server has been removed, whatever its own log says.
     pub(crate) fn is_removed(&self, id: crate::ids::NodeId) -> bool {
         self.view.was_removed(id) && !self.reach.members().all().contains(id)
+    }
+
+    /// The server whose later configuration leaves out one that is up and takes itself for a member.
+    pub fn left_out_by(&self, node: NodeView<'_>) -> Option<NodeId> {
+        let id = node.id();
+        let is_unaware =
+            node.raft()?.members().all().contains(id) && !self.reach.members().all().contains(id);
+        let other = Some(self.reach.authority().server()).filter(|_| is_unaware)?;
+        Some(self.claimed(other, |by| Claim::LeftOut { server: id, by }))
     }
 
     pub fn timer(&self, node: NodeView<'_>) -> Timer {

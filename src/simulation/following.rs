@@ -177,6 +177,8 @@ impl Simulation {
             Actor::RealServers
         } else if event.cause == Cause::Hand && self.is_of_saved(event) {
             Actor::SavedRun
+        } else if self.play().is_none() {
+            Actor::You
         } else {
             Actor::Person
         }

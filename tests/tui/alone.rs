@@ -273,7 +273,7 @@ fn a_vote_has_both_of_its_conditions_for_a_reason() {
 
 #[test]
 fn a_crash_says_who_caused_it() {
-    TestWindow::of(3).keys("x").sees("because you or the play asked for it; it");
+    TestWindow::of(3).keys("x").sees("because you asked for it; it");
 }
 
 #[test]

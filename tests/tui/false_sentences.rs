@@ -26,6 +26,12 @@ const LED: &str = "cluster 3; set election off; elect s1; settle; ";
 
 const TABLE: &[Case] = &[
     case(
+        "cluster 3; elect s1; settle; remove s3; tick 25",
+        "why wait s3",
+        &["waiting for?\ns3 is no longer a member in"],
+        &[],
+    ),
+    case(
         "cluster 3; set checkquorum on; break quorum-keeps-leading; elect s1; settle; crash s2 s3; tick 20",
         "server 1",
         &[],

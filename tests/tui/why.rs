@@ -179,7 +179,7 @@ fn an_election_begins_because_of_a_timeout_a_hand_or_a_leader() {
         let mut window = TestWindow::of(5).sized(width, height);
         window.line("tick 12").sees("s2 starts an election");
         window.sees("because its election timer ran out after 12 ticks");
-        window.line("elect s1").sees("because you or the play made its election timer run out");
+        window.line("elect s1").sees("because you made its election timer run out");
         window.line("settle").line("transfer leader s3").line("until event campaign s3");
         window.sees("s3 starts an election").sees("is handing its leadership to it");
     }

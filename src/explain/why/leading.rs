@@ -20,6 +20,7 @@ use crate::transport::{Message, MessageKind};
 
 pub(super) fn answer(look: &Look<'_>, node: NodeView<'_>, answer: &mut Answer) {
     let id = node.id();
+    answer.reasons.extend(look.is_left_out(node));
     match (node.raft(), look.facts.votes(node)) {
         (Some(raft), Some(votes)) if raft.role() == Role::Leader => {
             return leads(look, node, votes, answer);
@@ -260,12 +261,6 @@ fn follows(look: &Look<'_>, node: NodeView<'_>, answer: &mut Answer) {
 /// Who would vote for a server if it asked now.
 fn prospects(look: &Look<'_>, node: NodeView<'_>, answer: &mut Answer) {
     let (id, reached) = (node.id(), look.facts.reached(node));
-    let latest = look.facts.reach.authority();
-    if !latest.voters().contains(id) && node.members().voters.contains(id) {
-        let other = latest.server();
-        answer
-            .because(format!("{id} takes itself for a voter, but by {other}'s log it is not one"));
-    }
     let voters = node.members().voters.iter().filter(|voter| *voter != id);
     let replies =
         voters.filter_map(|voter| Some((voter, reply_of(look.facts.view.node(voter)?, node)?)));

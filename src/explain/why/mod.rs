@@ -112,6 +112,14 @@ impl Look<'_> {
         self.past.last_of(&|event| event.node == Some(node) && wanted(&event.fact))
     }
 
+    /// Says that a server which is up is no longer a member, where it does not know that itself.
+    fn is_left_out(&self, node: NodeView<'_>) -> Option<Reason> {
+        let (id, other) = (node.id(), self.facts.left_out_by(node)?);
+        Some(Reason::plain(format!(
+            "{id} is no longer a member in {other}'s log, but does not know that"
+        )))
+    }
+
     /// `s1 reaches 1 of 3 servers (s1), and needs 2`, where that is too few.
     fn lacks_majority(&self, node: NodeView<'_>) -> Option<String> {
         let reached = Some(self.facts.reached(node)).filter(|reached| !reached.is_enough())?;

@@ -19,6 +19,7 @@ const HELD_MAX: usize = 4;
 
 pub(super) fn answer(look: &Look<'_>, node: NodeView<'_>, answer: &mut Answer) {
     let id = node.id();
+    answer.reasons.extend(look.is_left_out(node));
     let begins = |event: &Stamped, _: ClusterView<'_>| {
         event.node == Some(id) && matches!(event.fact, Fact::Restarted { .. } | Fact::Resumed)
     };

@@ -1,9 +1,9 @@
 //! Each event of a node in words for people.
 
-use super::Event;
 use super::words::{
     Sentence, Wording, against, compared_as, count, entries, nodes, sentence, still_led, up_to,
 };
+use super::{CampaignDenial, Event};
 use crate::ids::{Index, NodeId, Term};
 use crate::node::Role;
 
@@ -21,6 +21,12 @@ impl Event {
             Self::Campaign { term, why, .. } => {
                 sentence(format!("start{s} an election"), why.clause(wording))
                     .and(&format!("for term {term}"))
+            }
+            Self::CampaignRefused { term, why: why @ CampaignDenial::StaleTerm { from, .. } } => {
+                sentence(
+                    format!("ignore{s} {from}'s request to take over"),
+                    why.clause(term, wording),
+                )
             }
             Self::CampaignRefused { term, why } => {
                 sentence(format!("{does} not start an election"), why.clause(term, wording))
@@ -194,7 +200,7 @@ impl Event {
                 format!("{peer} may not have those entries"),
             ),
             Self::WindowFull { peer, unanswered, from } => sentence(
-                format!("hold{s} back {} onwards", wording.entries(from, from)),
+                format!("hold{s} back {} onwards from {peer}", wording.entries(from, from)),
                 format!(
                     "{}, and that is the limit",
                     count(
@@ -203,8 +209,7 @@ impl Event {
                         &format!("appends to {peer} are unanswered")
                     )
                 ),
-            )
-            .and(&format!("from {peer}")),
+            ),
             Self::Commit { from, to, by } => {
                 sentence(format!("commit{s} {}", wording.entries(from.next(), to)), by.clause(to))
             }
@@ -265,8 +270,8 @@ impl Event {
             Self::Configured { why, voters, learners } => {
                 let copy = match learners.len() {
                     0 => String::new(),
-                    1 => format!(", with {} as a learner", nodes(learners)),
-                    _ => format!(", with {} as learners", nodes(learners)),
+                    1 => format!(" with {} as a learner", nodes(learners)),
+                    _ => format!(" with {} as learners", nodes(learners)),
                 };
                 sentence(
                     format!(

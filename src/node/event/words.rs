@@ -42,6 +42,8 @@ pub enum Actor {
     /// A run that was opened from a file: not the person who looks at it.
     SavedRun,
     RealServers,
+    /// The person at the window, where no play is open.
+    You,
 }
 
 impl Actor {
@@ -49,6 +51,7 @@ impl Actor {
     pub fn name(self) -> &'static str {
         match self {
             Self::Person => "you or the play",
+            Self::You => "you",
             Self::SavedRun => "the saved run",
             Self::RealServers => "the records of real servers",
         }

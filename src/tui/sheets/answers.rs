@@ -60,8 +60,11 @@ pub(super) fn sheet(view: &View<'_>) -> Option<Sheet> {
     let answers = &view.ui.opened.answers;
     let mut sheet = Sheet::titled(answers.first()?.question.clone());
     for (place, answer) in answers.iter().enumerate() {
-        let group = if place == 0 { "because" } else { &answer.question };
-        sheet.group(group);
+        if place > 0 {
+            sheet.group(&answer.question);
+        } else if answer.question.starts_with("why") {
+            sheet.group("because");
+        }
         for reason in &answer.reasons {
             let section = match reason.rule {
                 None => String::new(),

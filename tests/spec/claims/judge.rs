@@ -101,6 +101,14 @@ impl Judge<'_> {
             Claim::Membership(node, membership) => {
                 self.membership(truth.server(*node), *membership)
             }
+            Claim::LeftOut { server, by } => {
+                let names_it = |node: &NodeId| {
+                    let (voters, learners) = truth.members(truth.server(*node));
+                    voters.contains(&server.0) || learners.contains(&server.0)
+                };
+                self.knows_best(truth.server(*by))?;
+                same(&[server, by].map(names_it), &[true, false])
+            }
             Claim::Timer(node, timer) => self.timer(truth.server(*node), *timer),
             Claim::Waiting(node, count) => {
                 same(count, &truth.waiting.values().filter(|at| **at == node.0).count())
@@ -153,8 +161,8 @@ impl Judge<'_> {
         if counts_all { Ok(()) } else { self.is_majority(tally, voters.len()) }
     }
 
-    fn copies(&self, entry: LogPosition, tally: Tally) -> Verdict {
-        let (truth, s) = (self.truth, self.truth.server(tally.server()));
+    fn knows_best(&self, s: &Server) -> Verdict {
+        let truth = self.truth;
         let end = |s: &Server| (image(s).last_term(), image(s).last_index());
         let is_better = |it: &Server| end(it) > end(s) && !truth.members(it).0.is_empty();
         let leads = s.up && s.role == Role::Leader;
@@ -163,6 +171,12 @@ impl Judge<'_> {
             "s{} neither leads nor has the best log",
             s.id
         );
+        Ok(())
+    }
+
+    fn copies(&self, entry: LogPosition, tally: Tally) -> Verdict {
+        let (truth, s) = (self.truth, self.truth.server(tally.server()));
+        self.knows_best(s)?;
         if truth.members(s).0.is_empty() {
             return Ok(());
         }
