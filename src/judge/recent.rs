@@ -1,18 +1,26 @@
 //! A map that forgets its oldest keys, so that a long trace takes no more memory than a short one.
 
-use std::collections::BTreeMap;
+use crate::hash::StateHasher;
+use std::hash::BuildHasherDefault;
+
+/// A hash map for the look-ups that every line makes.
+#[expect(
+    clippy::disallowed_types,
+    reason = "its hasher has no random seed, and nothing goes through it in order"
+)]
+pub type LookupMap<K, V> = std::collections::HashMap<K, V, BuildHasherDefault<StateHasher>>;
 
 /// Keeps at least the `KEPT` keys that were used last, and at most twice as many.
 #[derive(Debug)]
 pub struct Recent<V, const KEPT: usize> {
-    new: BTreeMap<u64, V>,
-    old: BTreeMap<u64, V>,
+    new: LookupMap<u64, V>,
+    old: LookupMap<u64, V>,
     has_forgotten: bool,
 }
 
 impl<V, const KEPT: usize> Default for Recent<V, KEPT> {
     fn default() -> Self {
-        Self { new: BTreeMap::new(), old: BTreeMap::new(), has_forgotten: false }
+        Self { new: LookupMap::default(), old: LookupMap::default(), has_forgotten: false }
     }
 }
 
@@ -21,15 +29,16 @@ impl<V, const KEPT: usize> Recent<V, KEPT> {
         self.new.get(&key).or_else(|| self.old.get(&key))
     }
 
+    /// A key that was inserted twice without this may come back with its older value.
     pub fn remove(&mut self, key: u64) -> Option<V> {
-        let (new, old) = (self.new.remove(&key), self.old.remove(&key));
-        new.or(old)
+        self.new.remove(&key).or_else(|| self.old.remove(&key))
     }
 
     pub fn insert(&mut self, key: u64, value: V) {
         if self.new.len() >= KEPT {
             self.has_forgotten |= !self.old.is_empty();
-            self.old = std::mem::take(&mut self.new);
+            std::mem::swap(&mut self.old, &mut self.new);
+            self.new.clear();
         }
         self.new.insert(key, value);
     }

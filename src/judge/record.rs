@@ -74,7 +74,6 @@ impl Names {
 pub struct Record {
     pub line: Line,
     /// The writer's clock, in milliseconds. No proof rests on it.
-    #[expect(dead_code, reason = "for the window")]
     pub ms: Option<i64>,
     pub event: TraceEvent,
 }

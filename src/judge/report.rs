@@ -3,6 +3,8 @@
 use super::causes::Cause;
 use super::record::Line;
 use crate::check::Invariant;
+use crate::node::event::words::count;
+use std::fmt;
 
 /// All that is known after the last line, or after the first that proves a rule broken.
 #[derive(Clone, PartialEq, Eq, Debug)]
@@ -93,7 +95,34 @@ pub struct Progress {
     pub refusals: Vec<(Option<Line>, String)>,
 }
 
+/// `53 requests, 1 leader, 2 entries committed`.
+impl fmt::Display for Totals {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        let (requests, leaders) =
+            (count(self.requests, "request", "requests"), count(self.leaders, "leader", "leaders"));
+        write!(f, "{requests}, {leaders}, {} committed", count(self.committed, "entry", "entries"))
+    }
+}
+
+impl Progress {
+    /// Since when nothing is committed; `label` names a line.
+    pub fn sentence(&self, label: impl Fn(Line) -> String) -> String {
+        let since = self.since.map_or(String::new(), |line| format!(" after {}", label(line)));
+        format!("Nothing is committed{since}: {}.", self.summary)
+    }
+}
+
 impl Verdict {
+    /// The lines of the proof and their texts, with a mark behind that of the suspect.
+    pub fn marked_evidence(&self, mark: &str) -> Vec<(Option<Line>, String)> {
+        let suspect = Some(self.suspect_line()).filter(|_| self.evidence.len() > 1);
+        let mark = |line| if suspect == Some(line) { mark } else { "" };
+        self.evidence
+            .iter()
+            .map(|it| (Some(it.line), format!("{}{}", it.text, mark(it.line))))
+            .collect()
+    }
+
     /// The line at which the mistake was most likely made.
     pub fn suspect_line(&self) -> Line {
         let suspect = self.evidence.iter().find(|evidence| evidence.is_suspect);

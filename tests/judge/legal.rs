@@ -60,6 +60,28 @@ fn a_reply_may_confirm_more_than_its_request_if_that_is_true() {
 }
 
 #[test]
+fn a_leader_may_work_out_old_entries_from_the_hint_of_a_rejection() {
+    let mut script = Script::of(3);
+    script.elect(1, 1, (0, 0), &[2]);
+    for follower in [2, 3] {
+        let call = script.send(1, follower, append(1, (0, 0), &[1, 1, 1], 0));
+        script.arrive(call);
+        script.reply(call, yes(1));
+    }
+    script.elect(1, 2, (4, 1), &[2]);
+    for follower in [2, 3] {
+        script.call(
+            1,
+            follower,
+            append(2, (4, 1), &[], 0),
+            json!({"term": 2, "success": false, "conflict_term": 1}),
+        );
+    }
+    script.apply(1, 3, "3.1");
+    passes(&script);
+}
+
+#[test]
 fn a_server_may_reject_what_a_snapshot_may_cover() {
     let mut script = Script::replicated();
     script.call(1, 2, append(1, (2, 1), &[], 2), yes(1));

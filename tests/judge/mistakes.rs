@@ -147,3 +147,17 @@ fn a_verdict_waits_for_the_line_that_shows_who_votes() {
     script.send(1, 4, vote(1, (0, 0)));
     assert_eq!(blamed(&script, "majority").line.number as usize, line);
 }
+
+#[test]
+fn a_leader_without_a_committed_entry_is_named_although_threads_hide_the_vote() {
+    let mut script = Script::of(3);
+    script.elect(1, 1, (0, 0), &[2]);
+    let asking = script.send(3, 2, vote(2, (0, 0)));
+    script.arrive(asking);
+    script.call(1, 2, append(1, (0, 0), &[1], 0), yes(1));
+    script.send(1, 2, append(1, (1, 1), &[], 1));
+    script.reply(asking, granted(2));
+    script.reply_arrives(asking);
+    script.send(3, 2, append(2, (0, 0), &[], 0));
+    assert!(blamed(&script, "candidate-up-to-date").proved.contains("without #1 of term 1"));
+}

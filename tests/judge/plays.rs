@@ -39,8 +39,9 @@ fn unseen() -> Vec<String> {
 
 #[test]
 fn the_play_of_a_rule_is_accused_of_that_rule_and_only_without_it() {
-    // Their plays end before a message shows the mistake; other tests have traces that do.
+    // Their plays end before a message shows the mistake; longer runs do.
     let shown_elsewhere = [
+        "commit-never-back",
         "last-term-first",
         "match-starts-unknown",
         "newer-term-steps-down",

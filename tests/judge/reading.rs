@@ -52,6 +52,7 @@ fn usual_spellings_are_known() {
         ("\"term", "\"Term"),
     ];
     is_read(renamed(&go), &[], 19);
+    is_read(renamed(&[("append_entries", "AppendEntires")]), &[], 19);
     is_read(
         renamed(&[
             ("src", "from"),
@@ -122,6 +123,7 @@ fn what_is_no_trace_never_passes() {
         (sends, "no request ever arrives"),
         (healthy.replace('"', "'"), "json.dumps"),
         (healthy.chars().flat_map(|letter| [letter, '\0']).collect(), "UTF-16"),
+        (format!("{:#}", Value::from(Script::healthy().lines)), "jq -c"),
         (healthy.replace("\"term\":2", "\"term\":1e99"), "expected a whole number"),
         (format!("{healthy}{}", "x".repeat(LINE_BYTES_MAX + 1)), "longer than 4 MiB"),
     ] {
@@ -138,6 +140,40 @@ fn an_unknown_message_with_a_term_stops_verdicts_until_it_is_explained() {
     );
     assert!(doubt(&script.text()).contains("--field type:Gossip=ignore"));
     assert!(verdict_of(taught(&script.text(), &["type:Gossip=ignore"])).is_some());
+}
+
+#[test]
+fn the_messages_of_clients_are_skipped() {
+    let mut script = Script::healthy();
+    let put = json!({"type": "KVServer.PutAppend", "key": "x", "client": 7, "seq": 1});
+    script.call(9, 2, put, json!({"err": "OK"}));
+    let report = judged(&script.text());
+    assert_eq!((report.outcome, report.totals.servers), (Outcome::NothingProved, 3));
+}
+
+#[test]
+fn without_ids_a_reply_answers_the_last_request() {
+    let without_ids = |script: &Script| {
+        let mut bodies = std::collections::BTreeMap::new();
+        let lines = script.lines.iter().cloned().map(|mut line| {
+            let Some(body) = line.get_mut("body").and_then(Value::as_object_mut) else {
+                return line;
+            };
+            let (id, reply_to) = (body.remove("msg_id"), body.remove("in_reply_to"));
+            if reply_to.is_some() {
+                let kind =
+                    if body.contains_key("success") { "append_ok" } else { "RequestVoteReply" };
+                body.insert("type".to_owned(), kind.into());
+            }
+            *body = bodies
+                .entry(format!("{id:?} {reply_to:?}"))
+                .or_insert_with(|| body.clone())
+                .clone();
+            line
+        });
+        super::random::text(&lines.collect::<Vec<_>>())
+    };
+    is_read(without_ids, &[], 19);
 }
 
 #[test]

@@ -20,7 +20,8 @@ pub struct Commits {
     /// The logs have entries from before the trace began.
     pub(super) has_unseen: bool,
     /// The highest entry that a leader has announced as committed.
-    announced: Position,
+    pub announced: Position,
+    announced_by: Shown,
     /// The command of each entry, by index and term, and the first line that sent it.
     commands: BTreeMap<(Index, Term), (Digest, Line)>,
     /// The first command that was applied at each index.
@@ -116,9 +117,11 @@ impl Facts {
             let does = format!("announces #{} as committed", self.numbering.written(index));
             return Err(self.commits_too_early(name, term, index, &does));
         }
-        if index > self.commits.announced.index {
-            let entry = self.logs.entry(Position::of_leader(term), index);
-            self.commits.announced = entry.unwrap_or(self.commits.announced);
+        if index > self.commits.announced.index
+            && let Some(entry) = self.logs.entry(Position::of_leader(term), index)
+        {
+            (self.commits.announced, self.commits.announced_by) =
+                (entry, Shown { term, line: self.line });
         }
         let server = self.server(name);
         server.commit_max = server.commit_max.max(index);
@@ -164,7 +167,9 @@ impl Facts {
             let (from, index) = (self.names.of(from), self.numbering.written(index));
             verdict = verdict.citing(
                 line,
-                format!("the best reply from {from} arrives: it confirms the log up to #{index}"),
+                format!(
+                    "the best reply from {from} arrives: it shows the log up to #{index} at most"
+                ),
             );
         }
         let has_led = server.campaigns.range(..term).any(|(_, earlier)| earlier.has_won);
@@ -216,7 +221,7 @@ impl Facts {
                 .citing(line, format!("the log can be committed up to #{allowed}, and no further"));
         }
         // The line of a leader's apply may be written after it has stepped down, or before its first append.
-        let has_won = self.servers[&name].campaigns.values().any(|campaign| campaign.has_won);
+        let has_won = self.servers[&name].has_won();
         let as_leader = [
             Rule::CommitOwnTermOnly,
             Rule::MatchStartsUnknown,
@@ -306,23 +311,53 @@ impl Facts {
         } else {
             verdict.citing(first.2, format!("{} applies #{written}", self.names.of(first.1)))
         };
-        // A mistake that loses a committed entry is caught earlier, unless the trace cannot show it.
-        let unseen = [
-            Rule::CommitOwnTermOnly,
-            Rule::CandidateUpToDate,
-            Rule::LastTermFirst,
-            Rule::MatchStartsUnknown,
-        ];
+        self.or_lost_commit(verdict.or([Rule::CommitWithinMatch, Rule::ApplyOnlyCommitted]))
+    }
+
+    /// A new leader has every entry that was committed in a lower term (§5.4).
+    pub(super) fn check_completeness(&self, name: Name, term: Term) -> Judged {
+        let (entry, by) = (self.commits.announced, self.commits.announced_by);
+        if by.term >= term || !self.logs.lacks(Position::of_leader(term), entry) {
+            return Ok(());
+        }
+        let entry = self.numbering.entry(entry);
+        let mut verdict = self
+            .verdict(
+                name,
+                &format!("leads term {term} without {entry}, which is committed"),
+                &format!("acts as the leader of term {term}"),
+            )
+            .citing(
+                by.line,
+                format!("the leader of term {} announces {entry} as committed", by.term),
+            )
+            .violating(Invariant::LeaderCompleteness);
+        if let Some(campaign) = self.servers[&name].campaigns.get(&term) {
+            let text = format!(
+                "{} asks for votes with {}, and wins",
+                self.names.of(name),
+                self.numbering.log(campaign.last)
+            );
+            verdict = verdict.suspecting(campaign.line, text);
+        }
+        Err(self.unless_entries_unseen(self.or_lost_commit(verdict)))
+    }
+
+    /// Adds the mistakes that can lose a committed entry. Most are caught earlier, unless threads or a crash hide them.
+    fn or_lost_commit(&self, verdict: Verdict) -> Verdict {
+        let voting = [Rule::CandidateUpToDate, Rule::LastTermFirst];
+        let unseen = [Rule::CommitOwnTermOnly, Rule::MatchStartsUnknown];
         let unsaved = [Rule::OwnDiskCountsLikeAny, Rule::AckAfterSync, Rule::LogSurvivesCrash];
         let has_crashed = self
             .servers
             .values()
             .any(|it| it.is_down || it.restart_after(Line::default()).is_some());
         verdict
-            .or([Rule::CommitWithinMatch, Rule::ApplyOnlyCommitted])
+            .or(voting)
             .or(unseen.into_iter().filter(|_| self.commits.has_unseen))
             .or(unsaved.into_iter().filter(|_| has_crashed))
-            .or(STRANGE_LOG)
             .or(self.members_rules())
+            .or([Rule::TruncateOnlyOnConflict, Rule::LeaderKeepsItsLog])
+            .or(STRANGE_LOG)
     }
 }

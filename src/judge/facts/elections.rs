@@ -90,7 +90,9 @@ impl Facts {
             let verdict = verdict
                 .or(ELECTION_RULES.into_iter().filter(|_| has_lost))
                 .or(is_own.then_some(Rule::OnlyLeaderAppends));
-            return Err(self.unless_entries_unseen(verdict.or(STRANGE_LOG)));
+            return Err(
+                self.unless_entries_unseen(verdict.or(STRANGE_LOG).or([Rule::LeaderKeepsItsLog]))
+            );
         }
         Ok(())
     }

@@ -90,7 +90,7 @@ impl Facts {
         let (server, logs) = self.server_and_logs(name);
         let is_overtaken = server.narrowed.term > term && server.narrowed.line > call.line;
         if !is_overtaken && server.cannot_hold(prev, logs) {
-            let what = if call.request.has_entries { "an append" } else { "a heartbeat" };
+            let what = if call.request.has_entries() { "an append" } else { "a heartbeat" };
             let follows = format!("{what} that follows {}", self.numbering.entry(prev));
             let verdict = self
                 .verdict(

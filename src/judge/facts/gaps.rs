@@ -125,10 +125,12 @@ impl Facts {
                        If the key has another name, add --field NAME=raft";
             return whole(why.to_owned());
         }
-        if totals.requests == 0 {
+        let has_no_appends =
+            self.reigns.is_empty() && !self.winners.is_empty() && other_type.is_some();
+        if totals.requests == 0 || has_no_appends {
             return whole(match other_type {
                 Some(word) => format!(
-                    "no server sends a vote request or an append; if messages of type {word} are such, add \
+                    "vote requests or appends are missing; if messages of type {word} are such, add \
                      --field type:{word}=vote or =append, and --field NAME=term"
                 ),
                 None => "no server sends a vote request or an append".to_owned(),

@@ -52,6 +52,7 @@ impl Facts {
                 let last = last_term.map(|term| Position::new(last_index, term));
                 let last = last.or_else(|| self.logs.entry(log, last_index));
                 (request.named, request.last_index) = (Position::new(index, term), last_index);
+                request.first_index = last_index + 1 - count;
                 request.least = last.unwrap_or(request.named);
                 request.most = last.unwrap_or_else(|| self.logs.through(log, last_index));
             }
@@ -102,6 +103,9 @@ impl Facts {
             Some(reign) if reign.leader == name => reign.last = line,
             _ => return Err(self.second_leader(name, term)),
         }
+        if self.reigns[&term].first == line {
+            self.check_completeness(name, term)?;
+        }
         self.check_named_entry(&request)?;
         self.check_entries(&request, &body.entries).inspect_err(|_| self.doubt_places(body))?;
         let server = self.server(name);
@@ -147,10 +151,9 @@ impl Facts {
     }
 
     fn check_entries(&mut self, request: &Request, entries: &[EntryBody]) -> Judged {
-        let Request { from: name, term, last_index, .. } = *request;
+        let Request { from: name, term, first_index, .. } = *request;
         let log = Position::of_leader(term);
-        let first = last_index + 1 - i64::try_from(entries.len()).unwrap_or(0);
-        for (entry, index) in entries.iter().zip(first..).filter(|(_, index)| *index > 0) {
+        for (entry, index) in entries.iter().zip(first_index..).filter(|(_, index)| *index > 0) {
             let written = entry
                 .term
                 .map(|term| Position::new(index, term))
@@ -240,7 +243,10 @@ impl Facts {
         let has_restarted =
             campaign.is_some_and(|campaign| server.restart_after(campaign.line).is_some());
         let lost = [Rule::TermSurvivesCrash, Rule::LogSurvivesCrash];
-        verdict.or(lost.into_iter().filter(|_| has_restarted)).or(STRANGE_LOG)
+        verdict
+            .or(lost.into_iter().filter(|_| has_restarted))
+            .or(STRANGE_LOG)
+            .or([Rule::CampaignRaisesTerm])
     }
 }
 

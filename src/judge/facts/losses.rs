@@ -73,7 +73,11 @@ impl Facts {
                 ),
                 Suspect::Snapshot(last) => (
                     format!("gets a snapshot up to #{}", index(last)),
-                    &[Rule::SnapshotKeepsMatchingSuffix, Rule::OlderSnapshotIgnored],
+                    &[
+                        Rule::SnapshotKeepsMatchingSuffix,
+                        Rule::OlderSnapshotIgnored,
+                        Rule::CommitNeverBack,
+                    ],
                 ),
                 Suspect::Rejection(_) if is_explained || suspects.len() > 1 => continue,
                 Suspect::Rejection(prev) => (
@@ -89,11 +93,15 @@ impl Facts {
             };
             verdict = verdict.or(rules.iter().copied());
         }
-        let may_be_strange = self.servers[&name].had_conflict || self.commits.has_unseen;
+        let has_mixed_log = self.servers[&name].had_conflict || self.commits.has_unseen;
+        let may_be_strange =
+            floor.had_conflict || has_mixed_log && (is_explained || suspects.is_empty());
+        let has_led =
+            floor.is_own || (is_explained || suspects.is_empty()) && self.servers[&name].has_won();
         let is_unexplained = verdict.causes.is_empty() && !floor.had_conflict;
         let verdict = verdict
             .or(is_unexplained.then_some(Rule::TruncateOnlyOnConflict))
-            .or(floor.is_own.then_some(Rule::LeaderKeepsItsLog))
+            .or(has_led.then_some(Rule::LeaderKeepsItsLog))
             .or(STRANGE_LOG.into_iter().filter(|_| may_be_strange || is_unexplained));
         self.unless_entries_unseen(verdict)
     }

@@ -139,10 +139,11 @@ impl Facts {
             term: body.term,
             line: self.line,
             named: Position::EMPTY,
+            first_index: 1,
             last_index: 0,
             least: Position::EMPTY,
             most: Position::EMPTY,
-            has_entries: body.count.is_some_and(|count| count > 0),
+
             commit: 0,
         };
         let (index, term) = (body.index.unwrap_or(0), body.index_term.unwrap_or(0));
@@ -259,6 +260,9 @@ impl Facts {
         // Any number in the reply may tell the leader that the server has more, and the leader may believe what is true.
         let told = body.hints.map(|hints| hints.1).max(body.match_index);
         let told = told.map_or(0, |told| self.numbering.index(told).max(told));
+        // From the term in a hint, a leader can work out which of its older entries the server has.
+        let base = self.logs.base(term).filter(|_| body.hints.is_some());
+        let told = told.max(base.map_or(0, |base| base.index));
         let (server, logs) = self.server_and_logs(name);
         let covered = if success && kind == RequestKind::Append { last_index } else { 0 };
         let is_more = told > covered && kind.is_from_leader();
@@ -419,6 +423,13 @@ impl Facts {
                     .insert(topic, Note { line: self.line, text: text(self), times: 1, is_hint }),
             ),
         }
+    }
+
+    /// All servers, with `n9` before `n10`.
+    pub fn servers_by_name(&self) -> Vec<Name> {
+        let mut servers: Vec<_> = self.servers.keys().copied().collect();
+        servers.sort_by_key(|name| (self.names.of(*name).len(), self.names.of(*name)));
+        servers
     }
 
     pub fn notes(&self) -> Vec<Note> {

@@ -21,13 +21,19 @@ pub struct Request {
     pub line: Line,
     /// The last entry of a candidate or a snapshot, or the entry before an append.
     pub named: Position,
-    /// The index of the last entry that it covers.
+    /// The indexes of its first entry, and of the last that it covers.
+    pub first_index: Index,
     pub last_index: Index,
     /// A server that accepts it has at least this log, and gets at most that one from it.
     pub least: Position,
     pub most: Position,
-    pub has_entries: bool,
     pub commit: Index,
+}
+
+impl Request {
+    pub fn has_entries(&self) -> bool {
+        self.kind == RequestKind::Append && self.first_index <= self.last_index
+    }
 }
 
 /// A reply, with what the judge needs of its request.
@@ -57,7 +63,6 @@ pub enum Content {
 #[derive(Clone, Copy, Debug)]
 pub struct Sent {
     pub content: Content,
-    #[expect(dead_code, reason = "for the window")]
     pub line: Line,
     pub digest: Option<Digest>,
     pub has_arrived: bool,

@@ -164,6 +164,10 @@ impl Server {
         }
     }
 
+    pub fn has_won(&self) -> bool {
+        self.campaigns.values().any(|campaign| campaign.has_won)
+    }
+
     /// Whether it may be the only voter, which needs no messages to lead and to commit.
     pub fn may_be_alone(&self, own_name: Name) -> bool {
         self.configs.iter().any(|voters| *voters == [own_name])

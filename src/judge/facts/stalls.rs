@@ -138,8 +138,7 @@ impl Facts {
             }
             _ => summary,
         };
-        let mut servers: Vec<_> = self.servers.keys().copied().collect();
-        servers.sort_by_key(|name| (self.names.of(*name).len(), self.names.of(*name)));
+        let servers = self.servers_by_name();
         Progress {
             has_stalled: campaigning.max(offering) >= STALLED_AFTER * servers.len().max(1) as u64,
             since: shown_at,

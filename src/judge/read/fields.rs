@@ -1,6 +1,7 @@
 //! Field names: what a key of a trace means. Case and punctuation do not count, and `--field` teaches more names.
 
-use super::json::Json;
+use super::json::{Json, Member};
+use crate::judge::recent::LookupMap;
 use crate::judge::record::RequestKind;
 use crate::text::short;
 use std::str::FromStr;
@@ -119,12 +120,22 @@ pub fn plain(name: &str) -> String {
 }
 
 fn letters(name: &str) -> impl Iterator<Item = u8> {
-    let counts = |byte: &u8| byte.is_ascii_alphanumeric() || !byte.is_ascii();
-    name.bytes().filter(counts).map(|byte| byte.to_ascii_lowercase())
+    /// Each byte in lower case, or 0 if it does not count. Every key of a trace passes here.
+    static FOLDED: [u8; 256] = {
+        let (mut folded, mut byte) = ([0; 256], u8::MAX);
+        while byte > 0 {
+            if byte.is_ascii_alphanumeric() || !byte.is_ascii() {
+                folded[byte as usize] = byte.to_ascii_lowercase();
+            }
+            byte -= 1;
+        }
+        folded
+    };
+    name.bytes().map(|byte| FOLDED[usize::from(byte)]).filter(|byte| *byte != 0)
 }
 
 /// The FNV hash of a name's letters. The key of a nested field continues that of its parent.
-#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
+#[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 struct Key(u64);
 
 impl Key {
@@ -190,8 +201,8 @@ fn expected(rows: impl Iterator<Item = &'static str>) -> String {
 /// All names that a trace may use.
 #[derive(Clone, Debug)]
 pub struct Vocabulary {
-    /// For each scope, sorted: a key, its meaning, and its rank among the spellings.
-    keys: [Vec<(Key, u8, Field)>; 3],
+    /// For each scope and key: its rank among the spellings, and its meaning.
+    keys: [LookupMap<Key, (u8, Field)>; 3],
     events: Vec<(Key, EventWord)>,
     taught: Vec<Taught>,
 }
@@ -199,11 +210,11 @@ pub struct Vocabulary {
 impl Vocabulary {
     pub fn new(spellings: &[Spelling]) -> Self {
         let taught: Vec<_> = spellings.iter().map(|spelling| spelling.0.clone()).collect();
-        let mut keys = [const { Vec::new() }; 3];
+        let mut keys: [LookupMap<_, _>; 3] = Default::default();
         let mut events = Vec::new();
         let mut add = |key, rank, field: Field| {
             for scope in FIELDS[field as usize].1 {
-                keys[*scope as usize].push((key, rank, field));
+                keys[*scope as usize].insert(key, (rank, field));
             }
         };
         for (field, ..) in FIELDS {
@@ -216,10 +227,6 @@ impl Vocabulary {
                 Taught::Event(key, word) => events.push((key, word)),
                 Taught::Type(..) => {}
             }
-        }
-        for keys in &mut keys {
-            keys.sort_by_key(|&(key, rank, _)| (key, rank));
-            keys.dedup_by_key(|row| row.0);
         }
         for (event, words) in EVENT_WORDS {
             events.extend(words.split(' ').map(|word| (Key::ROOT.and(word), event)));
@@ -247,7 +254,7 @@ impl Vocabulary {
     /// The fields of an object, and of the objects in it.
     pub fn fields<'j>(&self, scope: Scope, object: &'j Json<'j>) -> Fields<'j> {
         let mut fields = Fields { known: [None; FIELDS.len()], unknown: Vec::new() };
-        self.gather(scope, object, ("", Key::ROOT), &mut fields);
+        self.gather(scope, object, (None, Key::ROOT), &mut fields);
         fields
     }
 
@@ -255,21 +262,21 @@ impl Vocabulary {
         &self,
         scope: Scope,
         object: &'j Json<'j>,
-        (parent, path): (&'j str, Key),
+        (parent, path): (Option<&'j Member<'j>>, Key),
         fields: &mut Fields<'j>,
     ) {
         let keys = &self.keys[scope as usize];
-        let find = |key| keys.binary_search_by_key(&key, |row| row.0).ok().map(|at| keys[at]);
-        let is_wrapped = !parent.is_empty()
-            && scope == Scope::Body
-            && (WRAPPERS.contains(&&*plain(parent)) || is_tag(self.message_type(parent)));
-        for (name, value) in object.members() {
+        let find = |key| keys.get(&key).map(|&(rank, field)| (key, rank, field));
+        let wraps =
+            |name: &str| WRAPPERS.contains(&&*plain(name)) || is_tag(self.message_type(name));
+        let is_wrapped = scope == Scope::Body && parent.is_some_and(|parent| wraps(&parent.0));
+        for member @ (name, value) in object.members() {
             let key = path.and(name);
             let inner =
                 || find(Key::ROOT.and(name)).map(|(key, rank, field)| (key, rank + 100, field));
             match find(key).or_else(|| is_wrapped.then(inner).flatten()) {
                 Some((key, rank, field)) if holds(field, value) => {
-                    let found = (rank, self.as_taught(key, value), Unknown { parent, name, value });
+                    let found = (rank, self.as_taught(key, value), Unknown { parent, member });
                     // Of two fields with one meaning, the other must mean something else.
                     let other = match &mut fields.known[field as usize] {
                         Some(best) if best.0 <= rank => Some(found),
@@ -280,9 +287,9 @@ impl Vocabulary {
                         .extend(other.map(|other| other.2).filter(|_| field != Field::Ignore));
                 }
                 _ if value.members().is_empty() => {
-                    fields.unknown.push(Unknown { parent, name, value });
+                    fields.unknown.push(Unknown { parent, member });
                 }
-                _ => self.gather(scope, value, (name, key), fields),
+                _ => self.gather(scope, value, (Some(member), key), fields),
             }
         }
     }
@@ -319,16 +326,19 @@ fn holds(field: Field, value: &Json<'_>) -> bool {
 /// A field without a known meaning.
 #[derive(Clone, Copy, Debug)]
 pub struct Unknown<'j> {
-    parent: &'j str,
-    name: &'j str,
-    pub value: &'j Json<'j>,
+    parent: Option<&'j Member<'j>>,
+    member: &'j Member<'j>,
 }
 
-impl Unknown<'_> {
+impl<'j> Unknown<'j> {
+    pub fn value(&self) -> &'j Json<'j> {
+        &self.member.1
+    }
+
     /// Its name as `--field` takes it.
     pub fn path(&self) -> String {
-        let dot = if self.parent.is_empty() { "" } else { "." };
-        let path = format!("{}{dot}{}", self.parent, self.name);
+        let parent = self.parent.map_or(String::new(), |parent| format!("{}.", parent.0));
+        let path = parent + &self.member.0;
         let is_word = |letter: char| letter.is_ascii_alphanumeric() || "._-".contains(letter);
         if path.len() <= 60 && path.chars().all(is_word) { path } else { short(path.as_bytes()) }
     }
@@ -386,7 +396,7 @@ impl<'j> Fields<'j> {
                 .filter(|at| likeness(&left[*at], *field) > least)
                 .map(|at| left.remove(at));
             let name = unknown.map_or("NAME".to_owned(), |unknown| unknown.path());
-            let is_code = unknown.is_some_and(|it| !matches!(it.value, Json::Flag(_)));
+            let is_code = unknown.is_some_and(|it| !matches!(it.value(), Json::Flag(_)));
             let value = if *field == Field::Success && is_code { ":VALUE" } else { "" };
             format!("--field {name}{value}={}", field.word())
         });
@@ -398,8 +408,8 @@ impl<'j> Fields<'j> {
 
 /// How much an unknown field looks like a missing one; 0 if it cannot be that one.
 fn likeness(unknown: &Unknown<'_>, field: Field) -> usize {
-    let is_number = unknown.value.number().is_some();
-    let fit = match (field, unknown.value) {
+    let is_number = unknown.value().number().is_some();
+    let fit = match (field, unknown.value()) {
         (Field::Success, Json::Flag(_)) | (Field::Entries | Field::Members, Json::List(_)) => 100,
         (Field::Entries | Field::Members, _) | (_, Json::List(_) | Json::Null) => return 0,
         (Field::Type, _) if is_number => return 0,

@@ -9,6 +9,9 @@ use std::fmt;
 /// The largest term or index. Sums of a few of them cannot overflow.
 const NUMBER_MAX: i128 = 1 << 53;
 
+/// A key of an object, and its value.
+pub type Member<'a> = (Cow<'a, str>, Json<'a>);
+
 #[derive(Clone, PartialEq, Debug)]
 pub enum Json<'a> {
     Null,
@@ -17,7 +20,7 @@ pub enum Json<'a> {
     Fraction(f64),
     Text(Cow<'a, str>),
     List(Vec<Json<'a>>),
-    Object(Vec<(Cow<'a, str>, Json<'a>)>),
+    Object(Vec<Member<'a>>),
 }
 
 impl<'a> Json<'a> {
@@ -29,7 +32,7 @@ impl<'a> Json<'a> {
     }
 
     /// The members of an object; none for any other value.
-    pub fn members(&self) -> &[(Cow<'a, str>, Self)] {
+    pub fn members(&self) -> &[Member<'a>] {
         if let Self::Object(members) = self { members } else { &[] }
     }
 
@@ -82,6 +85,18 @@ impl<'a> Json<'a> {
             Self::Text(text) if text.eq_ignore_ascii_case("false") => Some(false),
             _ => None,
         }
+    }
+
+    /// A command in few letters: `x=5` if it has a key and a value somewhere in it, else all of it.
+    pub fn label(&self) -> String {
+        self.assignment().unwrap_or_else(|| self.to_string())
+    }
+
+    fn assignment(&self) -> Option<String> {
+        let field = |word| self.members().iter().find(|(key, _)| key.eq_ignore_ascii_case(word));
+        let own =
+            field("key").zip(field("value")).map(|(key, value)| format!("{}={}", key.1, value.1));
+        own.or_else(|| self.members().iter().find_map(|(_, value)| value.assignment()))
     }
 
     /// A hash that survives what encoders do to a value on its way: keys in another order, `5` as `"5"` or `5.0`, and

@@ -2,8 +2,8 @@
 
 use super::{Cursor, LINE_BYTES_MAX, Reader};
 use crate::judge::recent::Recent;
-use crate::judge::record::{Digest, Line, Names, Record, TraceEvent};
-use std::collections::BTreeMap;
+use crate::judge::record::{Digest, Line, Name, Names, Record, TraceEvent};
+use std::collections::{BTreeMap, BTreeSet};
 use std::io::{BufRead, Read};
 
 /// How many records of each file are read ahead, to see whether a message is sent a second time.
@@ -24,6 +24,8 @@ pub struct Merge<R> {
     sent: Recent<u64, 100_000>,
     /// How often each message is sent in the records that were read ahead.
     upcoming: BTreeMap<Digest, usize>,
+    /// The names that have sent anything so far.
+    senders: BTreeSet<Name>,
 }
 
 impl<R: BufRead> Merge<R> {
@@ -31,7 +33,13 @@ impl<R: BufRead> Merge<R> {
         let file =
             |(source, at)| File { source: Some(source), cursor: Cursor::of_file(at), clock: 0 };
         let files = sources.into_iter().zip(0..).map(file).collect();
-        Self { files, buffer: Vec::new(), sent: Recent::default(), upcoming: BTreeMap::new() }
+        Self {
+            files,
+            buffer: Vec::new(),
+            sent: Recent::default(),
+            upcoming: BTreeMap::new(),
+            senders: BTreeSet::new(),
+        }
     }
 
     /// The lines at which files break off.
@@ -78,9 +86,9 @@ impl<R: BufRead> Merge<R> {
             (Some(sent), false) => (0, file.clock.max(*sent)),
             // It may be the later copy that arrives. A reply's later copy may say more, so replies wait longest.
             (Some(sent), true) => (1 + u8::from(letter.is_reply), file.clock.max(*sent)),
-            // Nothing sends it: it comes from a client, or the judge will complain.
-            (None, false) => (3, file.clock),
-            (None, true) => (4, file.clock),
+            // It comes from a client, or else the judge will complain.
+            (None, false) => (3 + u8::from(self.senders.contains(&letter.from)), file.clock),
+            (None, true) => (5, file.clock),
         })
     }
 
@@ -115,6 +123,7 @@ impl<R: BufRead> Merge<R> {
                 match &record.event {
                     TraceEvent::Send(letter) if is_merged => {
                         *self.upcoming.entry(letter.key()).or_default() += 1;
+                        self.senders.insert(letter.from);
                     }
                     TraceEvent::Unreadable(_) => *source = None,
                     _ => {}

@@ -1,13 +1,22 @@
 //! The body of a message: which kind it is, and Figure 2's fields. A field that is needed and missing is an error.
 
 use super::Reader;
-use super::fields::{Field, Fields, Scope, TypeWord, plain};
+use super::fields::{Field, Fields, Scope, TypeWord, Unknown, plain};
 use super::json::Json;
 use crate::judge::record::{Body, EntryBody, Letter, Name, ReplyBody, RequestBody, RequestKind};
 use crate::text::short;
+use std::borrow::Cow;
 
-/// The ends of types that name a reply.
-const REPLY_ENDS: [&str; 7] = ["reply", "response", "resp", "res", "result", "ack", "ok"];
+/// Whether a type is that of a reply. The short endings count only as words: `AppendEntires` is a request.
+fn names_reply(word: &str) -> bool {
+    let is_boundary = |(at, letter): &(usize, char)| {
+        !letter.is_alphabetic()
+            || letter.is_uppercase() && word[at + letter.len_utf8()..].contains(char::is_lowercase)
+    };
+    let last = plain(&word[word.char_indices().rfind(is_boundary).map_or(0, |it| it.0)..]);
+    ["res", "rsp", "ack", "ok"].contains(&&*last)
+        || ["reply", "response", "resp", "result"].iter().any(|end| last.ends_with(end))
+}
 
 impl Reader {
     /// `is_sent`: this is the line that must say all about the message. A `recv` line needs only the id.
@@ -23,16 +32,25 @@ impl Reader {
                 body.members().iter().filter(|(_, value)| !value.members().is_empty());
             objects
                 .find(|(key, _)| self.vocabulary.message_type(key).is_some())
-                .map(|it| it.0.to_string())
+                .map(|it| Cow::from(&*it.0))
         };
-        let word = fields.get(Field::Type).map(Json::to_string).or_else(tag);
-        let meaning = word.as_deref().and_then(|word| self.vocabulary.message_type(word));
+        let word = fields
+            .get(Field::Type)
+            .map(|word| word.text().map_or_else(|| word.to_string().into(), Cow::from));
+        let word = word.or_else(tag);
+        let (meaning, is_named_reply) =
+            word.as_deref().map_or((None, false), |word| self.meaning_of(word));
         let reply_to = fields.get(Field::ReplyTo);
-        let names_reply = || {
-            let word = plain(word.as_deref().unwrap_or_default());
-            REPLY_ENDS.iter().any(|end| word.ends_with(end))
-        };
-        let is_reply = reply_to.is_some() || meaning.is_some() && names_reply();
+        let has_any = |some: &[Field]| some.iter().any(|field| fields.get(*field).is_some());
+        let only_answers = has_any(&[Field::Success, Field::Reject])
+            && !has_any(&[Field::PrevIndex, Field::LastIndex, Field::Commit]);
+        let is_reply = reply_to.is_some() || meaning.is_some() && (is_named_reply || only_answers);
+        // A client's command may be called append too, but it has hardly any numbers.
+        let numbers = || fields.unknown.iter().filter(|it| it.value().number().is_some()).count();
+        let is_for_store = meaning == Some(TypeWord::Raft(RequestKind::Append))
+            && !has_any(&[Field::Term, Field::PrevIndex])
+            && numbers() < 3;
+        let meaning = meaning.filter(|_| !is_for_store);
         let id = if is_reply { reply_to } else { fields.get(Field::Id) }.map(Json::digest);
         let body = match meaning {
             Some(TypeWord::Raft(kind)) if is_reply => self.reply(Some(kind), &fields, is_sent),
@@ -46,6 +64,18 @@ impl Reader {
         };
         let body = if is_sent || id.is_none() { body? } else { body.unwrap_or(Body::Other) };
         Ok(Letter { from, to, id, is_reply, body })
+    }
+
+    /// What a type means, and whether it is a reply's. A trace has only a few types, so the answers are kept.
+    fn meaning_of(&mut self, word: &str) -> (Option<TypeWord>, bool) {
+        if let Some(known) = self.types.iter().find(|known| known.0 == word) {
+            return known.1;
+        }
+        let meaning = (self.vocabulary.message_type(word), names_reply(word));
+        if self.types.len() < 32 {
+            self.types.push((word.to_owned(), meaning));
+        }
+        meaning
     }
 
     /// A message without a term belongs to clients. One with a term may have changed a vote or a log.
@@ -125,7 +155,7 @@ impl Reader {
 
     fn entries(&mut self, fields: &Fields<'_>) -> Result<(Option<i64>, Vec<EntryBody>), String> {
         let items = match fields.written(Field::Entries) {
-            None if fields.unknown.iter().any(|unknown| !unknown.value.items().is_empty()) => {
+            None if fields.unknown.iter().any(|unknown| !unknown.value().items().is_empty()) => {
                 return Err(fields.advice("this append", &[Field::Entries]));
             }
             None => return Ok((None, Vec::new())),
@@ -175,7 +205,7 @@ impl Reader {
             self.watch_flags(fields, "replies that say yes", None);
         }
         let positions = [Field::Match, Field::LastIndex, Field::PrevIndex, Field::Commit];
-        let others = fields.unknown.iter().map(|unknown| unknown.value);
+        let others = fields.unknown.iter().map(Unknown::value);
         let others = others.chain(positions.iter().filter_map(|field| fields.get(*field)));
         let numbers = others.filter_map(Json::number).filter(|number| *number > 0);
         let hints =
@@ -188,7 +218,7 @@ impl Reader {
     /// raises no doubt; without it, the first one seen.
     fn watch_flags(&mut self, fields: &Fields<'_>, what: &'static str, usual: Option<bool>) {
         for unknown in &fields.unknown {
-            let Json::Flag(flag) = *unknown.value else { continue };
+            let Json::Flag(flag) = *unknown.value() else { continue };
             let name = unknown.path();
             if self.flags.len() < 100
                 && *self.flags.entry((what, name.clone())).or_insert(usual.unwrap_or(flag)) != flag

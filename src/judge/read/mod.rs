@@ -8,7 +8,7 @@ mod message;
 
 use super::record::{Digest, Line, Name, Names, Record, TraceEvent};
 use crate::text::{short, visible};
-use fields::{EventWord, Field, Fields, Scope, Vocabulary};
+use fields::{EventWord, Field, Fields, Scope, TypeWord, Vocabulary};
 use json::Json;
 use std::borrow::Cow;
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
@@ -36,6 +36,7 @@ pub struct Reader {
     pub other_type: Option<String>,
     /// The first words of each command, if somebody will show them.
     pub labels: Option<BTreeMap<Digest, String>>,
+    types: Vec<(String, (Option<TypeWord>, bool))>,
     unclear: BTreeSet<String>,
     flags: BTreeMap<(&'static str, String), bool>,
     etcd_voters: BTreeMap<Name, Vec<Name>>,
@@ -71,6 +72,7 @@ impl Reader {
             skipped: 0,
             other_type: None,
             labels: None,
+            types: Vec::new(),
             unclear: BTreeSet::new(),
             flags: BTreeMap::new(),
             etcd_voters: BTreeMap::new(),
@@ -110,6 +112,12 @@ impl Reader {
 
     /// Takes every object of a trace in a text. Tells whether the rest looks like a piece of one.
     fn scan(&mut self, text: &str, depth: usize) -> Result<bool, String> {
+        if depth == 0 && text.trim_start().starts_with("\"raft\": \"") {
+            return Err(
+                "this JSON is spread over several lines; write each object on one, as `jq -c` does"
+                    .to_owned(),
+            );
+        }
         let (mut rest, mut false_starts, mut is_torn) = (text, 0, false);
         while let Some(start) = rest.find('{') {
             rest = &rest[start..];
@@ -140,6 +148,14 @@ impl Reader {
         {
             self.ms = fields.get(Field::Ms).and_then(|ms| ms.scaled(1.0));
             return self.event(word, object, &fields).map(|()| false);
+        }
+        if fields
+            .written(Field::Event)
+            .and(fields.get(Field::Src))
+            .and(fields.get(Field::Dest))
+            .is_some()
+        {
+            return Err("expected `send` or `recv` as the value of `raft`".to_owned());
         }
         if let Some(event) = etcd::event_of(object) {
             self.ms = object.get("ts").and_then(|seconds| seconds.scaled(1000.0));
@@ -227,7 +243,7 @@ impl Reader {
     fn command(&mut self, command: &Json<'_>) -> Digest {
         let digest = command.digest();
         if let Some(labels) = &mut self.labels {
-            labels.entry(digest).or_insert_with(|| command.to_string().chars().take(16).collect());
+            labels.entry(digest).or_insert_with(|| command.label().chars().take(16).collect());
         }
         digest
     }
