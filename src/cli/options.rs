@@ -211,6 +211,8 @@ pub enum MembersVerb {
 #[derive(Args, Debug, Default, Clone)]
 pub struct Start {
     /// Begin with this play: a file, or the name of a built-in play
+    ///
+    /// A window also opens the trace of your own Raft: see `granary-tui help your-raft`.
     #[arg(value_name = "FILE.play", hide_short_help = true)]
     pub file: Option<OsString>,
     /// Begin with these statements
@@ -311,6 +313,8 @@ pub struct WindowArgs {
     /// Leave the mouse to the terminal
     #[arg(long, hide_short_help = true)]
     pub no_mouse: bool,
+    #[command(flatten)]
+    pub trace: super::judge::window::TraceArgs,
 }
 
 /// A set of colours; none: by the terminal's background. It has a name because clap takes a field that is written as an
@@ -551,6 +555,7 @@ pub fn command() -> Command {
         .help_template("{about}\n{usage-heading} {usage}\n\n{all-args}{after-help}")
         .disable_version_flag(true)
         .arg(version.help("Print version").hide_short_help(true))
+        .mut_arg("fields", |fields| fields.hide_short_help(true))
         .mut_subcommand("help", |verb| verb.about(help))
         .mut_subcommand("run", |run| run.after_long_help(schema::page()))
         .mut_subcommand("wal", |wal| wal.after_long_help(schema::wal_page()))

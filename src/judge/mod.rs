@@ -25,6 +25,8 @@ mod facts;
 mod read;
 mod recent;
 mod record;
+#[doc(hidden)]
+pub mod replay;
 mod report;
 mod writer;
 

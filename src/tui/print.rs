@@ -39,7 +39,7 @@ pub fn frame_lines(app: &mut App, size: (u16, u16), styled: bool) -> Vec<String>
 }
 
 /// One row; `styled`: with its colours.
-fn line(buffer: &Buffer, row: u16, styled: bool) -> String {
+pub(super) fn line(buffer: &Buffer, row: u16, styled: bool) -> String {
     let cells = cells(buffer, row);
     let look = |cell: &Cell| if styled { look(cell) } else { PLAIN };
     let is_seen = |cell: &&Cell| cell.symbol() != " " || look(cell) != PLAIN;

@@ -90,3 +90,16 @@ fn names_from_a_trace_cannot_steer_the_terminal() {
     let ran = run_with(&["judge", "-"], trace.as_bytes());
     assert!(ran.code == 1 && !ran.out.contains(['\x1b', '\x07']), "{:?}", ran.out);
 }
+
+#[test]
+fn the_steps_for_the_course_are_those_in_the_go_file() {
+    let file = run(&["judge", "--go-file"]).out;
+    assert!(file.contains("\npackage labrpc\n"));
+    let steps: Vec<_> = file.lines().filter_map(|line| line.strip_prefix("//\t")).collect();
+    assert_eq!(steps.len(), 3);
+    crate::cli::readme::assert_block(
+        "your-raft",
+        "go steps",
+        &format!("```text\n{}\n```\n", steps.join("\n")),
+    );
+}

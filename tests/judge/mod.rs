@@ -7,6 +7,7 @@ mod plays;
 mod random;
 mod reading;
 pub mod script;
+mod window;
 
 use granary::judge::{Outcome, Report, Verdict, judge};
 

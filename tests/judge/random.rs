@@ -5,6 +5,8 @@
 use super::{causes, judged, verdict_of};
 use granary::cluster::{Cluster, Happenings, Plan, Progress};
 use granary::fuzz::{Options, Sought, run_seed};
+use granary::ids::Index;
+use granary::judge::replay::{Certainty, LogCell, Replay};
 use granary::judge::{Outcome, Report, TraceWriter, judge};
 use granary::node::{RULES, RuleName, Rules};
 use rand::rngs::Xoshiro256PlusPlus;
@@ -19,7 +21,12 @@ fn seeds(usual: Range<u64>) -> Range<u64> {
     first.parse().expect("a seed is a number")..end.parse().expect("a seed is a number")
 }
 
-pub fn trace_of(seed: u64, rules: Rules) -> Vec<Value> {
+fn trace_of(seed: u64, rules: Rules) -> Vec<Value> {
+    watched_trace_of(seed, rules, |_, _| {})
+}
+
+/// `watch` gets the number of lines so far and the cluster, after each action.
+fn watched_trace_of(seed: u64, rules: Rules, mut watch: impl FnMut(usize, &Cluster)) -> Vec<Value> {
     let ticks = if seed.is_multiple_of(16) { 1000 } else { 250 };
     let options = Options { rules, ticks: Some(ticks), memory: 1 << 26, ..Options::default() };
     let outcome = run_seed(seed, &options, &Sought::OneOf(Vec::new()));
@@ -34,6 +41,7 @@ pub fn trace_of(seed: u64, rules: Rules) -> Vec<Value> {
             lines.extend(writer.lines(&happened.events, cluster.view()));
             happened.clear();
         }
+        watch(lines.len(), &cluster);
         if lines.len() >= 30_000 {
             break;
         }
@@ -174,4 +182,52 @@ fn a_verdict_names_the_rule_that_is_off() {
     }
     assert!(wrong.is_empty(), "{}", wrong.join("\n"));
     assert!(accused >= 10, "only {accused} runs were accused");
+}
+
+#[test]
+fn the_true_logs_lie_between_the_bounds_that_the_window_shows() {
+    let mut entries = 0;
+    for seed in seeds(0..20) {
+        let mut moments = Vec::new();
+        let lines = watched_trace_of(seed, Rules::ALL, |lines, cluster| {
+            moments.push((lines, cluster.clone()));
+        });
+        let replay = Replay::of(vec![text(&lines).as_bytes()], &[]);
+        for (lines, cluster) in
+            moments.iter().filter(|moment| !moment.1.view().has_changed_members())
+        {
+            let done = replay.steps.partition_point(|step| step.line.number as usize <= *lines);
+            for (node, server) in
+                cluster.view().nodes().zip(&replay.servers).filter(|it| it.0.is_up())
+            {
+                let (known, log) = (replay.known(*server, done), node.log());
+                let last = log.last_index().0.max(known.last_index().unsigned_abs());
+                for index in log.first_index().0..=last {
+                    let real = log.term_at(Index(index)).map(|term| term.0.cast_signed());
+                    // Only a leader has entries that no line has shown.
+                    let is_own = |term| {
+                        replay.steps[..done]
+                            .iter()
+                            .any(|it| it.server == *server && it.known.term == term)
+                    };
+                    let fits = match replay.cell(&known, index.cast_signed(), done) {
+                        LogCell::Entry { certainty: Certainty::MayHave, .. } | LogCell::Unclear => {
+                            true
+                        }
+                        LogCell::Entry { term, .. } => real == Some(term),
+                        LogCell::Nothing => {
+                            cluster.view().node_count() == 1 || real.is_none_or(is_own)
+                        }
+                    };
+                    assert!(
+                        fits,
+                        "seed {seed}, line {lines}: {} has {real:?} as #{index}: {known:?}",
+                        node.id()
+                    );
+                    entries += 1;
+                }
+            }
+        }
+    }
+    assert!(entries > 10_000, "{entries}");
 }

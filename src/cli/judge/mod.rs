@@ -3,7 +3,8 @@
 //! `granary::judge` does the judging. [`text`] prints a report for a person, [`json`] for a program.
 
 mod json;
-pub mod text;
+mod text;
+pub mod window;
 
 pub use json::RECORDS;
 
@@ -27,7 +28,7 @@ use std::path::Path;
 #[derive(Args, Debug)]
 pub struct JudgeArgs {
     /// Traces, one run in each, or - for standard input
-    #[arg(value_name = "FILE", required = true, value_hint = ValueHint::FilePath)]
+    #[arg(value_name = "FILE", required_unless_present = "go_file", value_hint = ValueHint::FilePath)]
     files: Vec<OsString>,
     #[command(flatten)]
     reading: Reading,
@@ -36,6 +37,16 @@ pub struct JudgeArgs {
     /// Each file keeps its order, and a message arrives after it was sent. Clocks play no part.
     #[arg(long)]
     merge: bool,
+    #[command(flatten)]
+    reporting: Reporting,
+    /// Print the Go file that writes traces for MIT 6.5840
+    #[arg(long, exclusive = true)]
+    go_file: bool,
+}
+
+/// How reports are printed.
+#[derive(Args, Debug)]
+pub struct Reporting {
     /// Print the facts about a stall for every run
     #[arg(long)]
     stalls: bool,
@@ -75,33 +86,36 @@ pub struct Judged {
 }
 
 pub fn run(args: &JudgeArgs) -> Result<u8> {
+    if args.go_file {
+        Output::open().pages(include_bytes!("../../../assets/trace/trace.go"));
+        return Ok(FINE);
+    }
     if args.files.iter().filter(|file| *file == STDIN).count() > 1 {
         bail!("-: standard input can be read once only");
     }
     let spellings = args.reading.spellings();
     let traces = args.files.chunks(if args.merge { args.files.len() } else { 1 });
-    let mut out = Output::open();
-    let mut all = Vec::new();
-    for files in traces {
-        let judged = judge_files(files, &spellings);
-        if args.json {
-            out.json(&json::line(&judged));
-        }
-        all.push(judged);
-    }
-    if !args.json {
-        text::print(&all, args.stalls, &mut out);
-    }
-    out.flush();
-    Ok(all.iter().map(|judged| exit_code(&judged.report.outcome)).max().unwrap_or(FINE))
+    let all: Vec<_> = traces.map(|files| judge_files(files, &spellings)).collect();
+    Ok(report(&all, &args.reading, &args.reporting))
 }
 
-pub fn exit_code(outcome: &Outcome) -> u8 {
-    match outcome {
+/// Prints the reports, and gives the exit code for all of them.
+pub fn report(all: &[Judged], reading: &Reading, reporting: &Reporting) -> u8 {
+    let mut out = Output::open();
+    if reporting.json {
+        for judged in all {
+            out.json(&json::line(judged));
+        }
+    } else {
+        text::print(all, reading, reporting.stalls, &mut out);
+    }
+    out.flush();
+    let code = |judged: &Judged| match judged.report.outcome {
         Outcome::NothingProved => FINE,
         Outcome::Broken(_) => FAILED,
         Outcome::CannotJudge(_) => WRONG_USE,
-    }
+    };
+    all.iter().map(code).max().unwrap_or(FINE)
 }
 
 fn judge_files(files: &[OsString], spellings: &[Spelling]) -> Judged {

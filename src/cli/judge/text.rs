@@ -1,17 +1,18 @@
 //! The judge's reports for a person. Of many traces, each likely cause is shown once, with its shortest proof.
 
-use super::Judged;
+use super::{Judged, Reading};
 use crate::cli::output::Output;
 use crate::cli::pages::wrapped;
+use crate::cli::sources::STDIN;
 use granary::judge::{Line, Outcome, Verdict};
-use granary::node::event::words::count;
+use granary::simulation::saving::shell_word;
 
 /// The width of the paragraphs.
 const COLUMNS: usize = 100;
 /// How many other traces with the same cause are named.
 const OTHERS_MAX: usize = 5;
 
-pub fn print(all: &[Judged], shows_stalls: bool, out: &mut Output) {
+pub fn print(all: &[Judged], reading: &Reading, shows_stalls: bool, out: &mut Output) {
     let mut by_cause: Vec<Vec<(&Judged, &Verdict)>> = Vec::new();
     for judged in all {
         match &judged.report.outcome {
@@ -31,7 +32,7 @@ pub fn print(all: &[Judged], shows_stalls: bool, out: &mut Output) {
     }
     for group in &mut by_cause {
         group.sort_by_key(|(_, verdict)| verdict.line);
-        broken(group[0].0, group[0].1, out);
+        broken(group[0].0, group[0].1, reading, out);
         let others =
             group[1..].iter().take(OTHERS_MAX).map(|(judged, verdict)| judged.place(verdict.line));
         let more = group.len().checked_sub(OTHERS_MAX + 1).filter(|more| *more > 0);
@@ -49,7 +50,7 @@ pub fn print(all: &[Judged], shows_stalls: bool, out: &mut Output) {
     }
 }
 
-fn broken(judged: &Judged, verdict: &Verdict, out: &mut Output) {
+fn broken(judged: &Judged, verdict: &Verdict, reading: &Reading, out: &mut Output) {
     let cause = verdict.causes[0];
     out.line(&format!(
         "{}: {} ({}) is the likely cause: {}",
@@ -60,50 +61,40 @@ fn broken(judged: &Judged, verdict: &Verdict, out: &mut Output) {
     ));
     let invariant =
         verdict.invariant.map_or(String::new(), |invariant| format!(" That violates {invariant}."));
-    paragraph("Proved", &format!("{}.{invariant}", verdict.proved), out);
-    let suspect = verdict.suspect_line();
-    let rows = verdict.evidence.iter().map(|evidence| {
-        let mark = if evidence.line == suspect && verdict.evidence.len() > 1 {
-            "   <- look here"
-        } else {
-            ""
-        };
-        (Some(evidence.line), format!("{}{mark}", evidence.text))
-    });
-    judged.print_lines(&rows.collect::<Vec<_>>(), out);
-    paragraph("In your code", cause.advice(), out);
+    paragraph(&format!("Proved: {}.{invariant}", verdict.proved), out);
+    judged.print_lines(&verdict.marked_evidence("   <- look here"), out);
+    paragraph(&format!("In your code: {}", cause.advice()), out);
     let others: Vec<_> = verdict.causes[1..].iter().map(|cause| cause.word()).collect();
     if !others.is_empty() {
-        paragraph("Less likely", &others.join(", "), out);
+        paragraph(&format!("Less likely: {}", others.join(", ")), out);
+    }
+    if judged.names.iter().all(|name| name != STDIN) {
+        let fields = reading.fields.iter().flat_map(|field| ["--field", &field.0]);
+        let files = (judged.names.len() > 1)
+            .then_some("--merge")
+            .into_iter()
+            .chain(judged.names.iter().map(String::as_str));
+        let words: Vec<_> = fields.chain(files).map(shell_word).collect();
+        out.line(&format!("  To see it: granary-tui {}", words.join(" ")));
     }
     out.line(&format!("  What the rule is for: granary-tui {}", cause.play()));
 }
 
 fn nothing_proved(judged: &Judged, shows_stalls: bool, out: &mut Output) {
     let (totals, progress) = (judged.report.totals, &judged.report.progress);
-    out.line(&format!(
-        "{}: no broken rule is proved: {}, {}, {} committed",
-        judged.names.join(" "),
-        count(totals.requests, "request", "requests"),
-        count(totals.leaders, "leader", "leaders"),
-        count(totals.committed, "entry", "entries"),
-    ));
+    out.line(&format!("{}: no broken rule is proved: {totals}", judged.names.join(" ")));
     let shows_stalls = shows_stalls || progress.has_stalled;
     for note in judged.report.notes.iter().filter(|note| shows_stalls || !note.is_hint) {
         let times =
             if note.times > 1 { format!(" (the first of {})", note.times) } else { String::new() };
         let label =
             format!("{}, {}", if note.is_hint { "Hint" } else { "Note" }, judged.label(note.line));
-        paragraph(&label, &format!("{}{times}.", note.text), out);
+        paragraph(&format!("{label}: {}{times}.", note.text), out);
     }
     if !shows_stalls {
         return;
     }
-    let since = match progress.since {
-        Some(line) => format!("Nothing is committed after {}", judged.label(line)),
-        None => "Nothing is committed".to_owned(),
-    };
-    paragraph(&since, &format!("{}.", progress.summary), out);
+    paragraph(&progress.sentence(|line| judged.label(line)), out);
     out.line(if progress.leaders.is_empty() { "  No server ever leads." } else { "  Who led:" });
     let leaders: Vec<_> =
         progress.leaders.iter().map(|it| (Some(it.line), it.text.clone())).collect();
@@ -112,9 +103,9 @@ fn nothing_proved(judged: &Judged, shows_stalls: bool, out: &mut Output) {
     judged.print_lines(&progress.refusals, out);
 }
 
-fn paragraph(label: &str, text: &str, out: &mut Output) {
+fn paragraph(text: &str, out: &mut Output) {
     let mut indent = "  ";
-    for row in wrapped(&format!("{label}: {text}"), COLUMNS) {
+    for row in wrapped(text, COLUMNS) {
         out.line(&format!("{indent}{row}"));
         indent = "    ";
     }

@@ -18,41 +18,41 @@ const WAY_MAX: f64 = 0.93;
 const WAY_LOST: f64 = 0.35;
 
 /// Where everything stands.
-pub(super) struct Ring {
+pub(in crate::tui) struct Ring {
     area: Rect,
     /// Each server with its badge, in the order of servers.
-    pub(super) badges: Vec<(NodeId, Rect)>,
+    pub(in crate::tui) badges: Vec<(NodeId, Rect)>,
     /// Messages, the most telling first.
-    pub(super) heads: Vec<Head>,
+    pub(in crate::tui) heads: Vec<Head>,
 }
 
 /// A message: the coloured part of its link, and the cell of its sign.
-pub(super) struct Head {
-    pub(super) number: MessageNumber,
-    pub(super) from: Point,
-    pub(super) to: Point,
+pub(in crate::tui) struct Head {
+    pub(in crate::tui) number: MessageNumber,
+    pub(in crate::tui) from: Point,
+    pub(in crate::tui) to: Point,
     /// `None` where there is no room for it.
-    pub(super) sign: Option<Position>,
+    pub(in crate::tui) sign: Option<Position>,
     /// It was lost in the last action.
-    pub(super) lost: bool,
+    pub(in crate::tui) lost: bool,
 }
 
 /// A message that may be drawn, in flight or lost.
-pub(super) struct Course {
-    pub(super) number: MessageNumber,
-    pub(super) from: NodeId,
-    pub(super) to: NodeId,
+pub(in crate::tui) struct Course {
+    pub(in crate::tui) number: MessageNumber,
+    pub(in crate::tui) from: NodeId,
+    pub(in crate::tui) to: NodeId,
     /// 0 is drawn over all others, and gets its sign first.
-    pub(super) rank: u8,
+    pub(in crate::tui) rank: u8,
     /// How far it is, from 0 to 1.
-    pub(super) way: f64,
+    pub(in crate::tui) way: f64,
     /// How many columns its sign takes.
-    pub(super) width: u16,
-    pub(super) lost: bool,
+    pub(in crate::tui) width: u16,
+    pub(in crate::tui) lost: bool,
 }
 
 impl Course {
-    pub(super) fn of(flight: &InFlight, now: Tick, width: u16) -> Self {
+    pub(in crate::tui) fn of(flight: &InFlight, now: Tick, width: u16) -> Self {
         let ticks = |from: Tick, to: Tick| to.0.saturating_sub(from.0) as f64;
         let age = ticks(flight.sent, now);
         let way = (age + 0.4) / (age + ticks(now, flight.due)).max(1.0);
@@ -69,7 +69,12 @@ impl Course {
     }
 
     /// A message that never arrives.
-    pub(super) fn lost(number: MessageNumber, from: NodeId, to: NodeId, kind: MessageKind) -> Self {
+    pub(in crate::tui) fn lost(
+        number: MessageNumber,
+        from: NodeId,
+        to: NodeId,
+        kind: MessageKind,
+    ) -> Self {
         Self { number, from, to, rank: rank(kind), way: WAY_LOST, width: 1, lost: true }
     }
 }
@@ -86,7 +91,7 @@ fn rank(kind: MessageKind) -> u8 {
 impl Ring {
     /// Servers stand on the ring in their order, s1 on top; the ring is stretched until the badges touch all four
     /// sides.
-    pub(super) fn new(count: usize, badge: (u16, u16), area: Rect) -> Self {
+    pub(in crate::tui) fn new(count: usize, badge: (u16, u16), area: Rect) -> Self {
         let angle = |slot: usize| (360.0 * slot as f64 / count as f64 - 90.0).to_radians();
         let xs: Vec<_> = (0..count).map(|slot| angle(slot).cos()).collect();
         let ys: Vec<_> = (0..count).map(|slot| angle(slot).sin()).collect();
@@ -100,14 +105,14 @@ impl Ring {
     }
 
     /// Whether no badge covers another one.
-    pub(super) fn is_apart(&self) -> bool {
+    pub(in crate::tui) fn is_apart(&self) -> bool {
         let before = |place: usize| self.badges[..place].iter();
         let mut badges = self.badges.iter().enumerate();
         badges.all(|(place, (_, badge))| !before(place).any(|(_, other)| other.intersects(*badge)))
     }
 
     /// Places messages: the most telling first, so that it is the others that give way.
-    pub(super) fn place(&mut self, mut courses: Vec<Course>) {
+    pub(in crate::tui) fn place(&mut self, mut courses: Vec<Course>) {
         courses.sort_by_key(|course| (course.rank, course.number));
         for course in courses {
             let (start, end) = self.between_badges(course.from, course.to);
@@ -126,12 +131,12 @@ impl Ring {
         }
     }
 
-    pub(super) fn badge(&self, node: NodeId) -> Rect {
+    pub(in crate::tui) fn badge(&self, node: NodeId) -> Rect {
         self.badges.get(node.slot()).map_or(Rect::ZERO, |(_, badge)| *badge)
     }
 
     /// The middle of a server's badge.
-    pub(super) fn middle(&self, node: NodeId) -> Point {
+    pub(in crate::tui) fn middle(&self, node: NodeId) -> Point {
         let badge = self.badge(node);
         let x = f64::from(badge.x.saturating_sub(self.area.x)) * 2.0 + f64::from(badge.width) - 0.5;
         let y = f64::from(badge.y.saturating_sub(self.area.y)) * 4.0
@@ -141,7 +146,7 @@ impl Ring {
     }
 
     /// Where the link between two servers leaves the first badge, and where it meets the second.
-    pub(super) fn between_badges(&self, from: NodeId, to: NodeId) -> (Point, Point) {
+    pub(in crate::tui) fn between_badges(&self, from: NodeId, to: NodeId) -> (Point, Point) {
         let (a, b) = (self.middle(from), self.middle(to));
         let steps = || (0..=60).map(|step| f64::from(step) / 60.0);
         let is_in = |badge: Rect, way: f64| badge.contains(self.cell(along(a, b, way)));
@@ -152,7 +157,7 @@ impl Ring {
 
     /// The dots of the border between groups, and the points where it crosses the ring: every point belongs to its
     /// nearest server.
-    pub(super) fn border(&self, groups: &[NodeSet]) -> (Vec<Point>, Vec<Point>) {
+    pub(in crate::tui) fn border(&self, groups: &[NodeSet]) -> (Vec<Point>, Vec<Point>) {
         if groups.len() < 2 {
             return (Vec::new(), Vec::new());
         }
@@ -178,7 +183,7 @@ impl Ring {
         (border, neighbours.map(|((a, _), (b, _))| along(*a, *b, 0.5)).collect())
     }
 
-    pub(super) fn cell(&self, (x, y): Point) -> Position {
+    pub(in crate::tui) fn cell(&self, (x, y): Point) -> Position {
         let (x, y) = ((x / 2.0).round().max(0.0) as u16, (y / 4.0).max(0.0) as u16);
         Position::new(self.area.x + x, self.area.y + y)
     }
@@ -202,7 +207,7 @@ fn stretch(values: &[f64], slot: usize, room: u16) -> u16 {
 }
 
 /// A point on the way from one to another.
-pub(super) fn along(from: Point, to: Point, way: f64) -> Point {
+pub(in crate::tui) fn along(from: Point, to: Point, way: f64) -> Point {
     (from.0 + (to.0 - from.0) * way, from.1 + (to.1 - from.1) * way)
 }
 

@@ -1,0 +1,106 @@
+//! A trace in the window, or one frame of it as text.
+
+use super::{Reading, open, shown};
+use crate::cli::FINE;
+use crate::cli::options::WindowArgs;
+use crate::cli::output::Output;
+use crate::cli::sources::STDIN;
+use crate::cli::window::{open_screen, printing_theme};
+use anyhow::{Context, Error, Result, anyhow, bail};
+use clap::{Args, ValueHint};
+use granary::judge::Outcome;
+use granary::judge::replay::Replay;
+use granary::tui::terminal::run::ExitReason;
+use granary::tui::terminal::{self, trace};
+use granary::tui::theme::Palette;
+use granary::tui::trace::TraceWindow;
+use granary::tui::window::SERVERS_MAX;
+use std::ffi::OsString;
+use std::path::Path;
+
+/// The window's options that are only for traces.
+#[derive(Args, Debug)]
+pub struct TraceArgs {
+    /// Open the trace of one run, with a file for each server
+    #[arg(long, value_name = "FILE", num_args = 1.., conflicts_with_all = ["file", "statements", "last"],
+        hide_short_help = true, value_hint = ValueHint::FilePath)]
+    merge: Vec<OsString>,
+    #[command(flatten)]
+    reading: Reading,
+}
+
+impl TraceArgs {
+    /// Whether an option says that the file is a trace.
+    pub fn are_given(&self) -> bool {
+        !self.merge.is_empty() || !self.reading.fields.is_empty()
+    }
+}
+
+/// Opens the trace that the words name, and gives the exit code; `None` if no line of the file belongs to a trace.
+pub fn open_trace(args: &WindowArgs) -> Result<Option<u8>> {
+    let is_meant = args.trace.are_given();
+    let files: Vec<_> = args.start.file.iter().chain(&args.trace.merge).collect();
+    if !is_meant && !files.first().is_some_and(|file| Path::new(file).is_file()) {
+        return Ok(None);
+    }
+    if files.is_empty() || files.iter().any(|file| *file == STDIN) {
+        bail!("name the file of a trace: the window needs standard input for its keys");
+    }
+    let names: Vec<_> = files.iter().map(|file| shown(file)).collect();
+    let sources =
+        files.iter().map(|file| open(file).map_err(|why| anyhow!("{}: {why}", shown(file))));
+    let replay = Replay::of(sources.collect::<Result<_>>()?, &args.trace.reading.spellings());
+    match &replay.report.outcome {
+        _ if replay.steps.is_empty() && !is_meant => return Ok(None),
+        Outcome::CannotJudge(doubt) if replay.steps.is_empty() => {
+            bail!("{}: cannot be judged: {}", names[0], doubt.why)
+        }
+        _ if replay.servers.len() as u64 > SERVERS_MAX => {
+            bail!(
+                "{}: a window shows 1 to {SERVERS_MAX} servers, not {}; use `granary-tui judge`",
+                names[0],
+                replay.servers.len()
+            );
+        }
+        _ if args.svg.is_some() || args.cast.is_some() || args.hand_out || args.from.is_some() => {
+            bail!(
+                "{}: --svg, --cast, --hand-out and --from are for plays; --print shows a trace as text",
+                names[0]
+            );
+        }
+        _ => {}
+    }
+    let mut window = TraceWindow::new(replay, names);
+    match args.start.at.as_deref() {
+        None => {}
+        Some("start") => window.go_to(0),
+        Some("end") => window.go_to(usize::MAX),
+        Some(moment) => {
+            let line = moment.strip_prefix("line ").and_then(|number| number.parse().ok());
+            window
+                .go_before_line(line.context("--at: in a trace, use `start`, `end` or `line N`")?);
+        }
+    }
+    show(window, args).map(Some)
+}
+
+fn show(mut window: TraceWindow, args: &WindowArgs) -> Result<u8> {
+    let terminal_info = terminal::read_surroundings();
+    if args.print {
+        window.preferences.theme = printing_theme(args, &terminal_info);
+        let lines =
+            window.frame_lines(args.size, window.preferences.theme.palette != Palette::Never);
+        Output::open().pages((lines.join("\n") + "\n").as_bytes());
+        return Ok(FINE);
+    }
+    terminal::check_terminal(&terminal_info).map_err(|why| {
+        let reason = why.split_once(". ").map_or(&*why, |(reason, _)| reason);
+        Error::msg(format!("{reason}. Without a window, use `granary-tui judge FILE`"))
+    })?;
+    window.set_speed(args.speed);
+    let screen = open_screen(args, &terminal_info, &mut window.preferences)?;
+    Ok(match trace::run(window, screen) {
+        ExitReason::Quit => FINE,
+        ExitReason::Ended(ending) => ending.end_program(),
+    })
+}

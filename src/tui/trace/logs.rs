@@ -1,0 +1,139 @@
+//! Servers: each one's role, term and vote as its messages show them, and the two bounds on its log.
+
+use super::TraceWindow;
+use crate::ids::Term;
+use crate::judge::replay::{Act, Certainty, Content, Known, LogCell, SeenRole};
+use crate::tui::panes::heading::Heading;
+use crate::tui::pen::{Pen, columns};
+use crate::tui::theme::Theme;
+use ratatui::buffer::Buffer;
+use ratatui::layout::Rect;
+use ratatui::style::Style;
+use ratatui::text::{Line, Span};
+
+/// The most columns of a server's name.
+const NAME_COLUMNS_MAX: u16 = 10;
+const ROLE_COLUMNS: u16 = 12;
+
+/// A term of the trace, for its colour.
+pub(super) fn term(term: i64) -> Term {
+    Term(term.try_into().unwrap_or(0))
+}
+
+/// The sign, the word and the colours of a role.
+pub(super) fn role(known: &Known, theme: &Theme) -> (char, &'static str, Style) {
+    let signs = theme.signs;
+    match known.role {
+        SeenRole::Leader => (signs.leader, "LEADER", theme.solid(term(known.term)).bold()),
+        SeenRole::Candidate => (signs.candidate, "candidate", theme.ask()),
+        SeenRole::Follower => (signs.follower, "follower", theme.tint(term(known.term))),
+        SeenRole::Down => (signs.down, "down", theme.lost()),
+        SeenRole::Unknown => ('?', "not shown", theme.label()),
+    }
+}
+
+pub(super) fn name_columns(window: &TraceWindow) -> u16 {
+    let names = window.replay.servers.iter().map(|server| columns(window.replay.name(*server)));
+    names.max().unwrap_or(0).min(NAME_COLUMNS_MAX)
+}
+
+pub(super) fn heading(theme: &Theme, width: u16) -> Heading {
+    let opening = if width >= 100 {
+        " as their messages show them; log (term, command): "
+    } else {
+        " log (term, command): "
+    };
+    let says = Line::from(vec![
+        Span::styled(opening, theme.label()),
+        Span::styled(" committed ", theme.solid(Term(1))),
+        Span::raw(" "),
+        Span::styled(" must have ", theme.tint(Term(1))),
+        Span::styled(" (may have) ", theme.label()),
+    ]);
+    Heading { says, ..Heading::default() }
+}
+
+pub(super) fn draw(window: &TraceWindow, area: Rect, buffer: &mut Buffer) {
+    let (theme, replay) = (&window.preferences.theme, &window.replay);
+    let servers: Vec<_> =
+        replay.servers.iter().map(|server| (*server, replay.known(*server, window.done))).collect();
+    let name = name_columns(window);
+    let is_wide = area.width >= 100;
+    let (vote, applied) = (name.max(4) + 1, if is_wide { 8 } else { 0 });
+    let left = 1 + name + 1 + ROLE_COLUMNS + 6 + vote + applied;
+    let cell = if is_wide { 9 } else { 7 };
+    let shown = i64::from(area.width.saturating_sub(left) / cell).max(1);
+    let last = servers.iter().map(|(_, known)| known.last_index()).max().unwrap_or(0);
+    let end = focus(window).map_or(last, |focus| last.min(focus + shown / 3));
+    let first = (end + 2 - shown + window.scroll).min(last + 2 - shown).max(1);
+    let mut pen = Pen::on(buffer, area, 0, theme);
+    pen.skip(name + 2).left("last role", ROLE_COLUMNS + 1, theme.label()).left(
+        "term",
+        5,
+        theme.label(),
+    );
+    pen.left("vote", vote, theme.label()).left("applied", applied, theme.label());
+    for index in first..first + shown {
+        pen.skip(1).left(&replay.written(index).to_string(), cell - 1, theme.label());
+    }
+    for ((server, known), row) in servers.iter().zip(1..) {
+        let mut pen = Pen::on(buffer, area, row, theme);
+        let acts = window.last_step().is_some_and(|step| step.server == *server);
+        let (sign, word, style) = role(known, theme);
+        pen.symbol(if acts { theme.signs.selected } else { ' ' }, theme.loud());
+        pen.left(replay.name(*server), name, theme.loud()).skip(1).left(
+            &format!("{sign} {word}"),
+            ROLE_COLUMNS,
+            style,
+        );
+        let term = if known.term > 0 { known.term.to_string() } else { String::new() };
+        pen.right(&term, 5, theme.loud()).skip(1).left(
+            known.vote.map_or("", |vote| replay.name(vote)),
+            vote,
+            theme.text(),
+        );
+        pen.left(
+            &known.applied.map_or(String::new(), |index| format!("#{index}")),
+            applied,
+            theme.text(),
+        );
+        for index in first..first + shown {
+            draw_cell(replay.cell(known, index, window.done), cell - 1, theme, pen.skip(1));
+        }
+    }
+}
+
+fn draw_cell(cell: LogCell<'_>, width: u16, theme: &Theme, pen: &mut Pen<'_>) {
+    match cell {
+        LogCell::Nothing => pen.left(&theme.signs.free.to_string(), width, theme.faint()),
+        LogCell::Unclear => pen.left("?", width, theme.label()),
+        LogCell::Entry { term: number, command, certainty } => {
+            let (text, label) = (format!("{number} {command}"), theme.label());
+            match certainty {
+                Certainty::Committed => pen.left(&text, width, theme.solid(term(number))),
+                Certainty::MustHave => pen.left(&text, width, theme.tint(term(number))),
+                Certainty::MayHave => {
+                    let end = pen.column() + width;
+                    pen.text("(", label)
+                        .cut(text.trim_end(), width - 2, label)
+                        .text(")", label)
+                        .go_to(end)
+                }
+            }
+        }
+    };
+}
+
+/// The index that the next step is about, or else the last one.
+fn focus(window: &TraceWindow) -> Option<i64> {
+    let next = window.replay.steps.get(window.done);
+    next.into_iter().chain(window.last_step()).find_map(|step| match step.act {
+        Act::Send { content, .. } | Act::Receive { content, .. } => match content {
+            Content::Request(request) => Some(request.named.index),
+            Content::Reply(reply) => Some(reply.named.index),
+            Content::Other => None,
+        }
+        .filter(|index| *index > 0),
+        _ => None,
+    })
+}

@@ -1,0 +1,109 @@
+//! Network: the servers on a ring, and the messages that have left and will arrive. A trace does not show cuts.
+
+use super::{TraceWindow, logs};
+use crate::ids::NodeId;
+use crate::judge::replay::{Act, Content, RequestKind};
+use crate::transport::MessageNumber;
+use crate::tui::dots::Dots;
+use crate::tui::panes::ring::{Course, Ring};
+use crate::tui::pen::{Pen, columns, wipe};
+use ratatui::buffer::Buffer;
+use ratatui::layout::Rect;
+use ratatui::style::Style;
+
+/// How many steps back messages are looked for, and how many are drawn.
+const STEPS_BACK: usize = 5000;
+const MESSAGES_MAX: usize = 60;
+/// With more servers, their links would hide the messages.
+const LINKS_MAX: usize = 6;
+
+pub(super) fn draw(window: &TraceWindow, area: Rect, buffer: &mut Buffer) {
+    let (theme, replay) = (&window.preferences.theme, &window.replay);
+    if area.width < 12 || area.height < 3 {
+        return;
+    }
+    let count = replay.servers.len();
+    let mut ring = Ring::new(count, (logs::name_columns(window) + 4, 1), area);
+    let (courses, signs): (Vec<_>, Vec<_>) = courses(window).into_iter().unzip();
+    ring.place(courses);
+    let sign = |number: MessageNumber| usize::try_from(number.0).ok().and_then(|at| signs.get(at));
+    let mut dots = Dots::new(area);
+    for (one, other) in (0..count)
+        .flat_map(|one| (0..one).map(move |other| (one, other)))
+        .filter(|_| count <= LINKS_MAX)
+    {
+        let (from, to) = ring.between_badges(NodeId::at_slot(one), NodeId::at_slot(other));
+        dots.line(from, to, (theme.link(), '.'));
+    }
+    for head in &ring.heads {
+        dots.line(head.from, head.to, (sign(head.number).map_or(theme.text(), |sign| sign.1), ':'));
+    }
+    dots.draw(|ink| ink, theme, buffer);
+    for head in &ring.heads {
+        if let Some((at, (text, style))) = head.sign.zip(sign(head.number)) {
+            Pen::on(buffer, Rect::new(at.x, at.y, area.right() - at.x, 1), 0, theme)
+                .text(text, style.bold());
+        }
+    }
+    for (server, (_, badge)) in replay.servers.iter().zip(&ring.badges) {
+        let (sign, _, style) = logs::role(&replay.known(*server, window.done), theme);
+        wipe(*badge, buffer);
+        let mut pen = Pen::on(buffer, *badge, 0, theme);
+        pen.text(&format!("[{sign} "), style)
+            .left(replay.name(*server), badge.width.saturating_sub(4), style)
+            .text("]", style);
+    }
+}
+
+/// The messages in flight, the newest first and numbered so, each with its sign. One that no step receives is shown
+/// only as it leaves.
+fn courses(window: &TraceWindow) -> Vec<(Course, (String, Style))> {
+    let replay = &window.replay;
+    let slot = |name| replay.servers.iter().position(|server| *server == name).map(NodeId::at_slot);
+    let sent =
+        replay.steps[..window.done].iter().rev().zip(0..STEPS_BACK).filter_map(|(step, age)| {
+            let Act::Send { to, content, arrives } = step.act else { return None };
+            let takes = arrives.or((age == 0).then_some(2)).filter(|takes| *takes > age)?;
+            #[expect(clippy::cast_precision_loss, reason = "it is a place on the screen")]
+            let way = 0.15 + 0.7 * (age + 1) as f64 / takes as f64;
+            Some((slot(step.server)?, slot(to)?, way, sign(window, &content)))
+        });
+    let numbered = sent.take(MESSAGES_MAX).zip(0..).map(|((from, to, way, sign), number)| {
+        (
+            Course {
+                number: MessageNumber(number),
+                from,
+                to,
+                rank: 0,
+                way,
+                width: columns(&sign.0),
+                lost: false,
+            },
+            sign,
+        )
+    });
+    numbered.collect()
+}
+
+/// The signs of the main window.
+fn sign(window: &TraceWindow, content: &Content) -> (String, Style) {
+    let (theme, signs) = (&window.preferences.theme, window.preferences.theme.signs);
+    match content {
+        Content::Request(request) => {
+            let text = match request.kind {
+                RequestKind::PreVote | RequestKind::Vote => "?".to_owned(),
+                RequestKind::Snapshot => signs.snapshot.to_string(),
+                _ if !request.has_entries() => return (signs.heartbeat.to_string(), theme.text()),
+                _ => {
+                    let more = if request.last_index > request.first_index { "+" } else { "" };
+                    format!("#{}{more}", window.replay.written(request.first_index))
+                }
+            };
+            (text, theme.line(logs::term(request.term)))
+        }
+        Content::Reply(reply) if matches!(reply.kind, RequestKind::Vote | RequestKind::Append) => {
+            ((if reply.success { signs.yes } else { signs.no }).to_string(), theme.text())
+        }
+        Content::Reply(_) | Content::Other => (signs.heartbeat.to_string(), theme.text()),
+    }
+}

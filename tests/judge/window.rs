@@ -1,0 +1,112 @@
+//! The window on a trace: where it opens, what it shows and leaves out, and its keys.
+
+use super::mistakes::truncating;
+use super::script::Script;
+use crate::cli::{Folder, run};
+use crate::pty::Pty;
+use granary::judge::replay::Replay;
+use granary::tui::input::{Input, Key, KeyCode};
+use granary::tui::trace::TraceWindow;
+use ratatui::layout::Rect;
+
+fn window(script: &Script) -> TraceWindow {
+    TraceWindow::new(Replay::of(vec![script.text().as_bytes()], &[]), vec!["run.log".to_owned()])
+}
+
+/// The frame after these keys; `\n` is Enter.
+fn after(window: &mut TraceWindow, keys: &str) -> String {
+    for key in keys.chars() {
+        let key = if key == '\n' { Key::plain(KeyCode::Enter) } else { Key::char(key) };
+        window.update(&Input::Key(key), Rect::new(0, 0, 80, 24));
+    }
+    window.frame_lines((80, 24), false).join("\n") + "\n"
+}
+
+#[test]
+fn it_opens_just_before_the_proof_as_the_manual_shows() {
+    let frame = after(&mut window(&truncating()), "");
+    assert!(frame.contains("line 18") && frame.contains("the next line proves it"), "{frame}");
+    crate::cli::readme::assert_block("your-raft", "window", &format!("```text\n{frame}```\n"));
+}
+
+#[test]
+fn each_step_has_its_line_and_going_back_gives_the_same_frame() {
+    let (script, mut window) = (truncating(), window(&truncating()));
+    let opened = after(&mut window, "");
+    assert!(after(&mut window, "s").contains("a rule is broken"));
+    assert!(after(&mut window, "s").contains("the steps end here"));
+    assert!(after(&mut window, "[").contains(&script.lines[14].to_string()[..70]));
+    assert!(after(&mut window, "'4\n").contains("Line 4 of run.log"));
+    assert_eq!(after(&mut window, "Gb"), opened);
+}
+
+#[test]
+fn an_entry_is_only_possible_until_it_is_confirmed() {
+    let mut window = window(&truncating());
+    let row = |frame: String| frame.lines().nth(4).expect("n2 has a row").to_owned();
+    assert!(!row(after(&mut window, "'10\n")).contains("1.1"));
+    assert!(row(after(&mut window, "s")).contains("(1 1"));
+    assert!(row(after(&mut window, "s")).contains(" 1 1.1  1 2.1"));
+}
+
+#[test]
+fn keys_that_would_act_on_the_servers_are_refused() {
+    let mut window = window(&truncating());
+    let panes = |frame: &str| frame.lines().take(23).collect::<String>();
+    let opened = after(&mut window, "");
+    for key in ["x", "r", "t", "c", "p", "i", ":", "a", "d", "w", "K", "!"] {
+        let frame = after(&mut window, key);
+        assert_eq!(panes(&frame), panes(&opened));
+        assert!(
+            ["no key can act", "not why", "does nothing"].iter().any(|why| frame.contains(why)),
+            "{key}"
+        );
+    }
+}
+
+#[test]
+fn no_step_has_a_reason_a_timer_or_a_rule_at_any_size() {
+    let mut window = window(&Script::healthy());
+    for done in 0..=Script::healthy().lines.len() {
+        window.go_to(done);
+        for size in [(0, 0), (1, 1), (49, 30), (50, 16), (80, 24), (120, 40), (300, 90)] {
+            let frame = window.frame_lines(size, false).join("\n");
+            assert!(
+                !["because", "timer", "disk", "store", "§"].iter().any(|word| frame.contains(word)),
+                "{frame}"
+            );
+        }
+    }
+}
+
+#[test]
+fn a_stalled_run_opens_at_its_last_commit_with_the_facts() {
+    let frame = after(&mut window(&super::reading::stalled()), "\n");
+    assert!(frame.contains(" line 13") && frame.contains("n3 rejects n1's append"), "{frame}");
+}
+
+#[test]
+fn the_program_tells_a_trace_from_a_play() {
+    let text = truncating().text().replace("prev_log_index", "pli");
+    let folder = Folder::with(&[("run.log", text.as_bytes()), ("bad.play", b"elct s1")]);
+    let file = folder.word("run.log");
+    assert!(run(&["--print", &file]).out.contains("--field pli=prev_index"));
+    assert!(
+        run(&["--print", "--field", "pli=prev_index", "--at", "line 12", &file])
+            .out
+            .contains("proof at line 19")
+    );
+    assert!(run(&["--print", &folder.word("bad.play")]).err.contains("did you mean `elect`"));
+    assert!(run(&[&file]).err.contains("granary-tui judge FILE"));
+}
+
+#[test]
+fn it_runs_in_a_terminal_and_gives_that_back() {
+    let folder = Folder::with(&[("run.log", truncating().text().as_bytes())]);
+    let mut pty = Pty::open_with(80, 24, &[crate::cli::PROGRAM, &folder.word("run.log")], &[]);
+    pty.wait_for("the next line proves it");
+    pty.press("g++++ ");
+    pty.wait_for("a rule is broken");
+    pty.press("q");
+    pty.wait_until("the window is closed", |screen| !screen.alternate_screen());
+}
