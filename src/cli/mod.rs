@@ -8,6 +8,7 @@
 //!                      ├─▶ fuzz           random runs, and plays of what they find
 //!                      ├─▶ serve          a server process, its members and its records
 //!                      ├─▶ judge          the trace of somebody else's Raft
+//!                      ├─▶ drive          Maelstrom nodes as children, under faults
 //!                      ├─▶ lessons        the course, and the guide for who teaches it
 //!                      ├─▶ grade          what students hand in, judged
 //!                      └─▶ pages, manual  the list of plays, the language, completions, the manual
@@ -19,6 +20,7 @@
 
 mod completions;
 mod crash_report;
+mod drive;
 mod find;
 mod findings;
 mod fuzz;
@@ -78,6 +80,7 @@ pub fn run(words: impl Iterator<Item = OsString>) -> u8 {
         Some(Verb::Members(args)) => Ok(serve::members(&args)),
         Some(Verb::NewRun(args)) => Ok(serve::new_run(&args)),
         Some(Verb::Judge(args)) => judge::run(&args),
+        Some(Verb::Drive(args)) => drive::run(&args),
         Some(Verb::Grade(args)) => grade::grade(&args),
         Some(Verb::Lessons { guide: Some(of), .. }) => lessons::guide(&of),
         Some(Verb::Lessons { hand_out: Some(of), .. }) => lessons::hand_out(&of),

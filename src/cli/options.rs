@@ -88,6 +88,8 @@ pub enum Verb {
     NewRun(DataArgs),
     /// Find the first broken rule in a trace of your own Raft
     Judge(super::judge::JudgeArgs),
+    /// Run your Maelstrom nodes under faults, and judge them
+    Drive(super::drive::DriveArgs),
     /// List the lessons and challenges
     Lessons {
         /// Print the guide for lecturers: a lecture of 45 minutes, and every question with its answer
@@ -562,6 +564,7 @@ pub fn command() -> Command {
         .mut_subcommand("find", |find| find.after_long_help(schema::find_page()))
         .mut_subcommand("grade", |grade| grade.after_long_help(schema::grade_page()))
         .mut_subcommand("judge", |judge| judge.after_long_help(schema::judge_page()))
+        .mut_subcommand("drive", |drive| drive.after_long_help(schema::judge_page()))
         .mut_subcommand("fuzz", |fuzz| fuzz.after_long_help(fuzz_help::page()))
 }
 

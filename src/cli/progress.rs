@@ -80,14 +80,14 @@ impl Progress {
 }
 
 /// A line that is wider than the terminal cannot be written over: it would go on in the next.
-fn columns() -> usize {
+pub fn columns() -> usize {
     let columns = tcgetwinsize(io::stderr()).map_or(0, |size| usize::from(size.ws_col));
     // Some terminals do not say how wide they are.
     columns.checked_sub(1).map_or(COLUMNS_MAX, |columns| columns.min(COLUMNS_MAX))
 }
 
 /// Cut or filled up to so many columns.
-fn fitted(line: &str, columns: usize) -> String {
+pub fn fitted(line: &str, columns: usize) -> String {
     format!("{line:columns$.columns$}")
 }
 
@@ -101,7 +101,7 @@ fn as_float(count: u64) -> f64 {
     count as f64
 }
 
-fn write(text: &str) {
+pub fn write(text: &str) {
     // Progress that cannot be shown is no reason to stop.
     let mut stderr = io::stderr();
     let _ = stderr.write_all(text.as_bytes()).and_then(|()| stderr.flush());

@@ -11,7 +11,7 @@ use granary::tui::keymap::BINDINGS;
 const COLUMNS_MAX: usize = 80;
 const SCREEN_LINES: usize = 24;
 
-const VERBS: [&str; 13] = [
+const VERBS: [&str; 14] = [
     "run",
     "wal",
     "find",
@@ -20,6 +20,7 @@ const VERBS: [&str; 13] = [
     "members",
     "new-run",
     "judge",
+    "drive",
     "lessons",
     "grade",
     "plays",

@@ -96,6 +96,7 @@ fn the_command_line_is_that_of_the_help() {
         &["members", "-h"],
         &["new-run", "-h"],
         &["judge", "-h"],
+        &["drive", "-h"],
     ];
     let pages = pages.map(|words| run(words).out);
     let blocks = pages.map(|page| format!("```text\n{page}```\n"));

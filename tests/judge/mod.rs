@@ -1,8 +1,10 @@
 //! The judge of other people's traces. All traces here are made by Granary's own servers, or line by line.
 
 mod command;
+mod drive;
 mod legal;
 mod mistakes;
+mod node;
 mod plays;
 mod random;
 mod reading;

@@ -75,6 +75,7 @@ fn the_sentence_reaches_the_terminal_as_plain_as_a_file() {
 /// Command lines that print without a window, all subcommands among them, and what they end with where they are read.
 const HEADLESS: &[(&str, i32)] = &[
     ("judge -", 2),
+    ("drive --help", 0),
     ("-h", 0),
     ("--help", 0),
     ("--version", 0),

@@ -1,0 +1,157 @@
+//! `granary-tui drive`: real child processes, also ones that flood, hang or die.
+
+use super::node;
+use crate::cli::{Folder, Ran, program, run, run_command};
+use std::process::Command;
+use std::time::{Duration, Instant};
+
+/// A shell node's first lines: it notes its process, starts another, and answers `init`.
+const GREETS: &str = r#"sleep 600 & echo $$ $! >> pids; read -r line; echo '{"dest":"c0","body":{"type":"init_ok"}}'"#;
+
+fn driver(folder: &Folder, options: &str, node: &[String]) -> Command {
+    let mut command = program(&["drive"]);
+    command.args(options.split(' ')).arg("--").args(node).current_dir(folder.path(""));
+    command
+}
+
+fn shell(script: &str) -> Vec<String> {
+    ["sh", "-c", &format!("{GREETS}; {script}")].map(str::to_owned).into()
+}
+
+fn pids(folder: &Folder) -> Vec<String> {
+    let text = std::fs::read_to_string(folder.path("pids")).unwrap_or_default();
+    text.split_whitespace().map(str::to_owned).collect()
+}
+
+fn wait_until(what: &str, holds: impl Fn() -> bool) {
+    let began = Instant::now();
+    while !holds() {
+        assert!(began.elapsed() < Duration::from_secs(30), "{what}");
+        std::thread::sleep(Duration::from_millis(20));
+    }
+}
+
+fn assert_all_have_ended(folder: &Folder) {
+    assert_eq!(pids(folder).len(), 6);
+    wait_until("a process is left behind", || {
+        let states =
+            Command::new("ps").args(["-o", "stat=", "-p", &pids(folder).join(",")]).output();
+        let by_proc = |pid: &String| {
+            std::fs::read_to_string(format!("/proc/{pid}/stat"))
+                .map_or(true, |stat| stat.contains(") Z"))
+        };
+        states.map_or_else(
+            |_| pids(folder).iter().all(by_proc),
+            |ps| {
+                String::from_utf8_lossy(&ps.stdout)
+                    .lines()
+                    .all(|state| state.trim().starts_with('Z'))
+            },
+        )
+    });
+}
+
+fn drive_shell(script: &str) -> Ran {
+    let folder = Folder::with(&[]);
+    let ran = run_command(&mut driver(&folder, "--seconds 1", &shell(script)), b"");
+    assert_all_have_ended(&folder);
+    ran
+}
+
+#[test]
+fn a_sound_node_is_not_accused_under_kills_and_its_trace_is_kept() {
+    // On a loaded machine, a short run may end before anything is applied.
+    let has_kill_and_commit = |seconds: u32| {
+        let folder = Folder::with(&[]);
+        let options = format!("--seconds {seconds} --kill --seed 2");
+        let ran = run_command(&mut driver(&folder, &options, &node::command()), b"");
+        assert!(
+            ran.code != 1 && ran.err.contains(&format!(" of {seconds} s: ")),
+            "{}{}",
+            ran.out,
+            ran.err
+        );
+        let again =
+            run_command(program(&["judge", "drive-1/run.log"]).current_dir(folder.path("")), b"");
+        assert_eq!((again.code, &again.out), (ran.code, &ran.out));
+        let trace =
+            std::fs::read_to_string(folder.path("drive-1/run.log")).expect("the trace is kept");
+        ran.out.starts_with("drive-1/run.log: no broken rule is proved")
+            && trace.contains(r#""raft":"crash""#)
+            && trace.contains(r#""raft":"apply""#)
+    };
+    assert!(has_kill_and_commit(4) || has_kill_and_commit(20));
+}
+
+#[test]
+fn a_node_that_truncates_is_caught_and_the_run_ends_there() {
+    let folder = Folder::with(&[]);
+    let mut command = driver(&folder, "--seconds 120 --seed 1 --out here", &node::command());
+    let ran = run_command(command.env("NODE_MISTAKE", "truncates"), b"");
+    assert!(
+        ran.code == 1 && ran.out.contains("truncate-only-on-conflict"),
+        "{}{}",
+        ran.out,
+        ran.err
+    );
+    let again = run_command(&mut driver(&folder, "--out here", &node::command()), b"");
+    assert!(again.code == 2 && again.err.contains("here exists"), "{}", again.err);
+}
+
+#[test]
+fn a_node_that_floods_is_survived() {
+    assert!(
+        drive_shell("yes noise >&2 & yes noise")
+            .err
+            .contains("n1 prints lines that are not messages, such as noise")
+    );
+    assert_eq!(drive_shell("exec cat /dev/zero").code, 2);
+    let ran = drive_shell(r#"exec yes '{"dest":"n2","body":{"type":"chatter"}}'"#);
+    assert!(
+        ran.code == 2 && ran.out.contains("messages of type chatter"),
+        "{}{}",
+        ran.out,
+        ran.err
+    );
+}
+
+#[test]
+fn a_node_that_hangs_is_survived() {
+    let ran = drive_shell("trap '' TERM INT HUP; wait");
+    assert!(ran.code == 2 && ran.out.contains("cannot be judged"), "{}{}", ran.out, ran.err);
+}
+
+#[test]
+fn a_node_that_dies_is_reported_with_its_last_words() {
+    let ran = drive_shell("echo 'index out of range' >&2; exit 7");
+    assert!(
+        ran.code == 2
+            && ran.err.contains("(exit status: 7)")
+            && ran.err.contains("n2: index out of range"),
+        "{}",
+        ran.err
+    );
+}
+
+#[test]
+fn no_process_is_left_however_the_driver_ends() {
+    for (signal, code) in [("INT", Some(130)), ("TERM", Some(143)), ("KILL", None)] {
+        let folder = Folder::with(&[]);
+        let mut child =
+            driver(&folder, "--seconds 600", &shell("read -r write; echo > ready; wait"))
+                .spawn()
+                .expect("it is built");
+        wait_until("the nodes start", || pids(&folder).len() == 6 && folder.path("ready").exists());
+        crate::pty::signal(child.id(), signal);
+        assert_eq!(child.wait().expect("it ends").code(), code);
+        assert_all_have_ended(&folder);
+    }
+}
+
+#[test]
+fn a_program_that_is_not_there_leaves_no_folder() {
+    let folder = Folder::with(&[]);
+    let ran = run(&["drive", "--out", &folder.word("out"), "--", "./no-such-node"]);
+    assert!(ran.code == 2 && ran.err.contains("./no-such-node cannot be started"), "{}", ran.err);
+    assert!(!folder.path("out").exists());
+}
