@@ -31,7 +31,7 @@ const TOP_LEVEL: [&str; 7] =
 /// What explains the cluster shows a `Tally`, and so cannot count the wrong servers.
 #[test]
 fn nothing_that_explains_counts_voters_itself() {
-    for path in crate::play_files::files_below(&["src/explain", "src/tui", "src/simulation"], "rs")
+    for path in crate::play_files::files_below(&["src/sim/explain", "src/tui", "src/session"], "rs")
     {
         let text = std::fs::read_to_string(&path).expect("source is text");
         // What is kept for programs of earlier releases is deprecated, so the compiler refuses it here.
@@ -47,10 +47,13 @@ fn nothing_that_explains_counts_voters_itself() {
 #[test]
 fn modules_use_only_lower_layers() {
     let mut wrong = Vec::new();
-    for entry in fs::read_dir(root().join("src")).expect("src is there") {
-        let path = entry.expect("src can be listed").path();
+    let folders = ["src", "src/raft", "src/sim"].map(|folder| fs::read_dir(root().join(folder)));
+    for entry in folders.into_iter().flat_map(|entries| entries.expect("the folder is there")) {
+        let path = entry.expect("the folder can be listed").path();
         let module = path.file_stem().expect("a file has a name").to_string_lossy().into_owned();
-        check(&path, &module, &mut wrong);
+        if !["raft", "sim", "mod"].contains(&&*module) {
+            check(&path, &module, &mut wrong);
+        }
     }
     assert!(wrong.is_empty(), "{}", wrong.join("\n"));
 }
@@ -90,6 +93,7 @@ fn check(path: &Path, module: &str, wrong: &mut Vec<String>) {
 
 /// How many layers are above that of a module.
 fn above(module: &str) -> usize {
+    let module = if module == "simulation" { "session" } else { module };
     let found = layers().iter().position(|layer| layer.contains(&module));
     found.unwrap_or_else(|| panic!("{module} has no layer"))
 }
@@ -105,7 +109,9 @@ fn references_upwards(module: &str, text: &str) -> Vec<String> {
             None => used.push(first_word(rest)),
         }
     }
-    used.retain(|used| used != module && above(used) <= above(module));
+    used.retain(|used| {
+        used != module && !["raft", "sim"].contains(&&**used) && above(used) <= above(module)
+    });
     used
 }
 

@@ -14,7 +14,7 @@ use crate::ids::{NodeId, Tick};
 use crate::log::wire::addresses_of;
 use crate::node::Rules;
 use crate::play::{Failure, Place, Run};
-use crate::simulation::kept_steps::{KeptSteps, bytes_of};
+use crate::session::following::kept_steps::{KeptSteps, bytes_of};
 use crate::simulation::{Observer, Simulation, Verdict};
 use crate::storage::Recovered;
 use anyhow::{Context, Error, Result, bail};

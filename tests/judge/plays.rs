@@ -61,7 +61,7 @@ fn the_play_of_a_rule_is_accused_of_that_rule_and_only_without_it() {
 
 #[test]
 fn the_manual_lists_exactly_the_rules_that_no_verdict_can_name() {
-    let files = crate::play_files::files_below(&["src/judge/facts"], "rs");
+    let files = crate::play_files::files_below(&["src/sim/judge/facts"], "rs");
     let source: String =
         files.iter().map(|file| std::fs::read_to_string(file).expect("source is text")).collect();
     let never_named =

@@ -1,0 +1,337 @@
+//! Why elections begin and end, and why votes are given, refused or of no use.
+
+use crate::ids::{NodeId, NodeSet, Term};
+use crate::log::LogPosition;
+use crate::node::event::words::{Wording, against, compared_as, nodes, ticks};
+use crate::node::rules::prevote::Heard;
+use serde::Serialize;
+use strum::IntoStaticStr;
+
+/// What made a node start an election.
+#[derive(Clone, Copy, PartialEq, Eq, Hash, Debug, Serialize, IntoStaticStr)]
+#[serde(untagged)]
+#[strum(serialize_all = "kebab-case")]
+pub enum CampaignCause {
+    /// Its election timeout ran out.
+    Timeout {
+        /// The timeout, in ticks of the node's own clock.
+        after: u64,
+    },
+    /// Somebody made it run out.
+    Asked,
+    /// The leader hands over to it.
+    Transfer { from: NodeId },
+    /// A majority said that it would vote for it.
+    Prevote {
+        /// Who would; itself included.
+        votes: NodeSet,
+        /// How many make a majority.
+        needed: usize,
+    },
+}
+
+impl CampaignCause {
+    pub(in crate::raft::node::event) fn clause(
+        self,
+        Wording { its, plural, actor, .. }: Wording,
+    ) -> String {
+        match self {
+            Self::Timeout { after } => {
+                let after = ticks(after);
+                format!("{its} election timer{plural} ran out after {after} without a leader")
+            }
+            Self::Asked => format!("{} made {its} election timer{plural} run out", actor.name()),
+            Self::Transfer { from } => format!("{from} is handing its leadership to it"),
+            Self::Prevote { votes, needed } => {
+                format!("{} would vote for it, and it needs {needed}", nodes(votes))
+            }
+        }
+    }
+}
+
+/// Why a node that was asked to starts no election.
+#[derive(Clone, Copy, PartialEq, Eq, Hash, Debug, Serialize, IntoStaticStr)]
+#[serde(untagged)]
+#[strum(serialize_all = "kebab-case")]
+pub enum CampaignDenial {
+    /// It leads already.
+    Leads,
+    /// A leader of an older term asks it to take over.
+    StaleTerm { from: NodeId, theirs: Term },
+    /// It is a learner.
+    Learner,
+    /// Its log does not name it as a member: it was removed, or has yet to receive the entry that adds it.
+    Removed,
+    /// It knows no members yet.
+    New,
+}
+
+impl CampaignDenial {
+    pub(in crate::raft::node::event) fn clause(self, term: Term, wording: Wording) -> String {
+        let Wording { s, is, it, its, plural, .. } = wording;
+        match self {
+            Self::Leads => format!("{it} already lead{s} term {term}"),
+            Self::StaleTerm { from, theirs } => {
+                format!("{from}'s request is from a lower term: {}", against(theirs, term))
+            }
+            Self::Learner => {
+                format!("as far as {it} know{s}, {it} {is} {}", wording.of("a learner", "learners"))
+            }
+            Self::Removed => {
+                format!(
+                    "{it} {is} not among the members that {its} log{plural} {}",
+                    wording.of("names", "name")
+                )
+            }
+            Self::New => {
+                let whom = wording.of("it", "them");
+                format!("no leader has told {whom} yet who the members are")
+            }
+        }
+    }
+}
+
+/// Why leadership is handed over no more.
+#[derive(Clone, Copy, PartialEq, Eq, Hash, Debug, Serialize, IntoStaticStr)]
+#[serde(untagged)]
+#[strum(serialize_all = "kebab-case")]
+pub enum TransferEnd {
+    /// The other has not won in time.
+    GivenUp,
+    /// Another is to lead instead.
+    Replaced,
+}
+
+impl TransferEnd {
+    pub(in crate::raft::node::event) fn clause(self) -> String {
+        match self {
+            Self::GivenUp => "it heard of no new leader within an election timeout".to_owned(),
+            Self::Replaced => "it was asked to hand over to a different server".to_owned(),
+        }
+    }
+}
+
+#[derive(Clone, Copy, PartialEq, Eq, Hash, Debug, Serialize, IntoStaticStr)]
+#[serde(untagged)]
+#[strum(serialize_all = "kebab-case")]
+pub enum VoteDenial {
+    /// The request is from an older term.
+    StaleTerm {
+        /// The candidate's term.
+        theirs: Term,
+    },
+    /// The vote of this term went to another.
+    AlreadyVoted {
+        #[serde(rename = "voted")]
+        to: NodeId,
+    },
+    /// The candidate's log is behind.
+    LogBehind {
+        /// The end of the voter's log.
+        mine: LogPosition,
+        /// The end of the candidate's.
+        theirs: LogPosition,
+    },
+}
+
+impl VoteDenial {
+    pub(in crate::raft::node::event) fn clause(
+        self,
+        candidate: NodeId,
+        term: Term,
+        wording @ Wording { it, has, .. }: Wording,
+    ) -> String {
+        match self {
+            Self::StaleTerm { theirs } => {
+                format!("{candidate}'s request is from a lower term: {}", against(theirs, term))
+            }
+            Self::AlreadyVoted { to } => {
+                format!("{it} {has} already voted for {to} in term {term}")
+            }
+            Self::LogBehind { mine, theirs } => compared_as(candidate, theirs, mine, wording),
+        }
+    }
+}
+
+/// Why a vote reply counts for nothing.
+#[derive(Clone, Copy, PartialEq, Eq, Hash, Debug, Serialize, IntoStaticStr)]
+#[serde(untagged)]
+#[strum(serialize_all = "kebab-case")]
+pub enum VoteUseless {
+    /// It is from an older term.
+    OldTerm,
+    /// It is from a newer term, and the rule that would have the node adopt it is off.
+    NewerTerm,
+    /// The node is no candidate and does not lead.
+    NotCampaigning,
+    /// This voter has been counted.
+    Repeated,
+    /// Its sender has no vote.
+    NoVote,
+}
+
+impl VoteUseless {
+    pub(in crate::raft::node::event) fn clause(
+        self,
+        from: NodeId,
+        term: Term,
+        wording: Wording,
+    ) -> String {
+        match self {
+            Self::OldTerm => format!("the reply is from a lower term, {term}"),
+            Self::NewerTerm => format!("the reply is from a higher term, {term}"),
+            Self::NotCampaigning => wording
+                .of("it is no longer a candidate", "they are no longer candidates")
+                .to_owned(),
+            Self::Repeated => format!("{from}'s vote in term {term} is already counted"),
+            Self::NoVote => format!("{from} is not one of its voters"),
+        }
+    }
+}
+
+/// Why a server would not vote for one that asks.
+#[derive(Clone, Copy, PartialEq, Eq, Hash, Debug, Serialize, IntoStaticStr)]
+#[serde(untagged)]
+#[strum(serialize_all = "kebab-case")]
+pub enum PrevoteDenial {
+    /// It is in that term already, or in a later one.
+    OldTerm { mine: Term },
+    /// It hears a leader.
+    HearsLeader(Heard),
+    /// The asker's log is behind.
+    LogBehind {
+        /// The end of its own log.
+        mine: LogPosition,
+        /// The end of the asker's.
+        theirs: LogPosition,
+    },
+}
+
+impl PrevoteDenial {
+    pub(in crate::raft::node::event) fn clause(
+        self,
+        me: NodeId,
+        asker: NodeId,
+        term: Term,
+        wording: Wording,
+    ) -> String {
+        let Wording { it, is, .. } = wording;
+        match self {
+            Self::OldTerm { mine } if mine == term => format!("term {term} has already begun"),
+            Self::OldTerm { mine } => {
+                format!("{it} {is} already in a higher term: {}", against(mine, term))
+            }
+            Self::HearsLeader(heard) => heard.clause(me, wording),
+            Self::LogBehind { mine, theirs } => compared_as(asker, theirs, mine, wording),
+        }
+    }
+}
+
+impl Heard {
+    pub(in crate::raft::node::event) fn clause(
+        self,
+        me: NodeId,
+        wording @ Wording { it, its, has, .. }: Wording,
+    ) -> String {
+        match self {
+            Self { leader, .. } if leader == me => wording
+                .of("it takes itself for the leader", "they take themselves for leaders")
+                .to_owned(),
+            Self { leader, ago: 0 } => format!("{it} {has} just heard from {its} leader {leader}"),
+            Self { leader, ago } => {
+                format!("{it} heard from {its} leader {leader} {} ago", ticks(ago))
+            }
+        }
+    }
+}
+
+/// Why the answer to a pre-vote request counts for nothing.
+#[derive(Clone, Copy, PartialEq, Eq, Hash, Debug, Serialize, IntoStaticStr)]
+#[serde(untagged)]
+#[strum(serialize_all = "kebab-case")]
+pub enum PrevoteUseless {
+    /// The node is no pre-candidate any more.
+    NotAsking,
+    /// This server has been counted.
+    Repeated,
+    /// It is about another term than the one that the node asks about now.
+    OtherTerm {
+        #[serde(rename = "current")]
+        asks: Term,
+    },
+    /// It is from a newer term, and the rule that would have the node adopt it is off.
+    NewerTerm,
+    /// Its sender has no vote.
+    NoVote,
+}
+
+impl PrevoteUseless {
+    pub(in crate::raft::node::event) fn clause(
+        self,
+        from: NodeId,
+        term: Term,
+        wording: Wording,
+    ) -> String {
+        match self {
+            Self::NotAsking => {
+                let no_longer = "they are no longer asking for pre-votes";
+                wording.of("it is no longer asking for pre-votes", no_longer).to_owned()
+            }
+            Self::Repeated => format!("{from}'s pre-vote is already counted"),
+            Self::OtherTerm { asks } => {
+                format!("the reply is about term {term}, but it is now asking about term {asks}")
+            }
+            Self::NewerTerm => format!("the reply is from a higher term, {term}"),
+            Self::NoVote => format!("{from} is not one of its voters"),
+        }
+    }
+}
+
+/// What makes a candidate or leader follow.
+#[derive(Clone, Copy, PartialEq, Eq, Hash, Debug, Serialize, IntoStaticStr)]
+#[serde(untagged)]
+#[strum(serialize_all = "kebab-case")]
+pub enum StepDown {
+    /// A message of a newer term.
+    NewerTerm {
+        /// The term the node was in.
+        #[serde(rename = "before")]
+        mine: Term,
+        #[serde(rename = "by")]
+        from: NodeId,
+    },
+    /// Another won the node's own term.
+    #[strum(serialize = "own-term-leader")]
+    LeaderOfOwnTerm {
+        #[serde(rename = "by")]
+        leader: NodeId,
+    },
+    /// A leader has not heard a majority for an election timeout.
+    NoQuorum {
+        heard: NodeSet,
+        /// How many are needed, itself included.
+        needed: usize,
+    },
+    /// A leader knows its own removal to be committed.
+    Removed,
+}
+
+impl StepDown {
+    pub(in crate::raft::node::event) fn clause(self, term: Term) -> String {
+        match self {
+            Self::NewerTerm { from, mine } => {
+                format!("{from} sent a higher term: {}", against(term, mine))
+            }
+            Self::LeaderOfOwnTerm { leader } => format!("{leader} already leads term {term}"),
+            Self::NoQuorum { heard, needed } => {
+                let who = if heard.is_empty() {
+                    "no other voter".to_owned()
+                } else {
+                    format!("only {}", nodes(heard))
+                };
+                format!("{who} replied within an election timeout, and a majority is {needed}")
+            }
+            Self::Removed => "it has committed its own removal".to_owned(),
+        }
+    }
+}

@@ -1,0 +1,290 @@
+//! What students hand in, judged: their own steps, done in the exercise itself.
+//!
+//! A hand-in is a play. Of it only the title counts, which names the student, and what stands below `mark hand-in`.
+//! These steps take the place of the model solution, so a hand-in cannot change where the exercise begins, what is
+//! allowed in it, or what it asks for. Reads and writes no files.
+
+use crate::cluster::Action;
+use crate::cluster::Setup;
+use crate::cluster::action::{MessageAction, NodeAction};
+use crate::node::event::words;
+use crate::play::Play;
+use crate::play::lesson::{Task, task};
+use crate::play::names::Name;
+use crate::play::print::{header_text, statement_text};
+use crate::play::runner::{NoObserver, Observer, Verdict, run_play};
+use crate::play::statement::{Instruction, Place, Statement, TEXT_BYTES_MAX};
+use crate::session::saved::saving::statements_since;
+use crate::session::saved::session_line::FIRST;
+use crate::session::simulation::Simulation;
+use std::fmt;
+
+/// The mark below which the student's own steps stand.
+const HAND_IN: &str = "hand-in";
+/// The mark of a student who says that the goal cannot be reached.
+const IMPOSSIBLE: &str = "impossible";
+/// The most work that one hand-in may be, in server ticks and deliveries.
+const BUDGET: u64 = 1_000_000;
+
+/// A play up to its first goal, with what belongs to that.
+pub struct Exercise {
+    play: Play,
+    /// The place of the goal among the statements.
+    goal: usize,
+}
+
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub struct Grade {
+    /// Who handed it in, by its title.
+    pub student: Option<String>,
+    pub outcome: Judgement,
+    /// What the student did, as it is written.
+    pub steps: Vec<String>,
+}
+
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub enum Judgement {
+    /// With this many actions besides letting time pass.
+    Reached(usize),
+    /// How it is instead.
+    NotReached(String),
+    /// This step.
+    NotAllowed(String),
+    /// It is no hand-in.
+    Unreadable(String),
+}
+
+impl Judgement {
+    pub fn word(&self) -> &'static str {
+        match self {
+            Self::Reached(_) => "reached",
+            Self::NotReached(_) => "not reached",
+            Self::NotAllowed(_) => "not allowed",
+            Self::Unreadable(_) => "unreadable",
+        }
+    }
+}
+
+/// The reason, or how many actions it took.
+impl fmt::Display for Judgement {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        match self {
+            Self::Reached(actions) => f.write_str(&words::actions(*actions)),
+            Self::NotReached(why) | Self::NotAllowed(why) | Self::Unreadable(why) => {
+                f.write_str(why)
+            }
+        }
+    }
+}
+
+/// Hears when a goal was reached.
+#[derive(Default)]
+struct Watch {
+    /// Statements that have begun.
+    begun: usize,
+    /// How many had when the goal was reached.
+    reached: Option<usize>,
+}
+
+impl Observer for Watch {
+    fn begins(&mut self, _: Place) {
+        self.begun += 1;
+    }
+    fn reached(&mut self) {
+        self.reached = Some(self.begun);
+    }
+}
+
+impl Exercise {
+    /// The exercise of a play; why there is none, where the play has no goal or does not come as far.
+    pub fn of(mut play: Play) -> Result<Self, String> {
+        let is_goal = |statement: &Statement| statement.what.is_goal();
+        let goal = play.statements.iter().position(is_goal);
+        let goal = goal.ok_or("this play has no `goal`, so there is nothing to reach")?;
+        let end = task(&play.statements, goal).map_or(goal + 1, |task| task.solution.end);
+        play.statements.truncate(end);
+        let start = Play { statements: play.statements[..=goal].to_vec(), ..play.clone() };
+        match run_play(&start, BUDGET, &mut NoObserver).1 {
+            Verdict::Held => Ok(Self { play, goal }),
+            Verdict::Failed { place, failure } => {
+                Err(format!("the exercise fails before its goal, at {place}: {failure}"))
+            }
+            Verdict::OverBudget { place, .. } => {
+                Err(format!("the exercise takes too long before its goal, at {place}"))
+            }
+        }
+    }
+
+    /// Why the exercise's own solution would not be accepted from a student; `None` if it would, or if it has none.
+    pub fn objection_to_solution(&self) -> Option<String> {
+        let task = task(&self.play.statements, self.goal).filter(|task| !task.needs_break)?;
+        let steps =
+            self.play.statements[task.solution].iter().filter_map(|step| match &step.what {
+                Instruction::Solve(what) => {
+                    Some(Statement { place: step.place, what: (**what).clone() })
+                }
+                _ => None,
+            });
+        let steps: Vec<_> = steps.filter(is_step).collect();
+        match self.judge(&steps.iter().collect::<Vec<_>>(), false) {
+            Judgement::NotAllowed(step) => Some(format!("the task does not allow `{step}`")),
+            Judgement::NotReached(why) if !steps.is_empty() => Some(why),
+            _ => None,
+        }
+    }
+
+    pub fn grade(&self, handed_in: &Play) -> Grade {
+        let student = handed_in.title.clone();
+        let is_mark = |statement: &Statement, word: &str| matches!(&statement.what, Instruction::Mark(name) if &**name == word);
+        let statements = &handed_in.statements;
+        let begin = statements.iter().position(|statement| is_mark(statement, HAND_IN));
+        let Some(begin) = begin else {
+            let why = "it has no line `mark hand-in`: save it with W during the task";
+            return Grade {
+                student,
+                outcome: Judgement::Unreadable(why.to_owned()),
+                steps: Vec::new(),
+            };
+        };
+        let own = &statements[begin + 1..];
+        let steps: Vec<_> = own.iter().filter(|statement| is_step(statement)).collect();
+        let says_impossible = own.iter().any(|statement| is_mark(statement, IMPOSSIBLE));
+        let outcome = self.judge(&steps, says_impossible);
+        let outcome = match outcome {
+            Judgement::NotReached(why) if !self.begins_like(handed_in, begin) => {
+                Judgement::NotReached(format!("{why}; its file begins differently"))
+            }
+            outcome => outcome,
+        };
+        Grade { student, outcome, steps: steps.into_iter().map(statement_text).collect() }
+    }
+
+    fn judge(&self, steps: &[&Statement], says_impossible: bool) -> Judgement {
+        let Some(task) = task(&self.play.statements, self.goal) else {
+            return Judgement::NotReached(String::new());
+        };
+        if task.needs_break {
+            return if says_impossible {
+                Judgement::Reached(0)
+            } else {
+                Judgement::NotReached("it cannot be done: 0 says so in the task".to_owned())
+            };
+        }
+        if says_impossible && steps.is_empty() {
+            return Judgement::NotReached("says that it cannot be done".to_owned());
+        }
+        let mut done = Vec::new();
+        for step in steps {
+            let is_allowed = match &step.what {
+                Instruction::Act { action, name } => {
+                    let refusal = task.refuses(&done, action, self.play.setup.nodes);
+                    done.push(action.clone());
+                    (refusal.is_none() || is_part(&task, action)) && !self.gives(name.as_ref())
+                }
+                Instruction::Until { .. } => true,
+                _ => false,
+            };
+            if !is_allowed {
+                return Judgement::NotAllowed(statement_text(step));
+            }
+        }
+        if steps.is_empty() {
+            return Judgement::NotReached("nothing was done".to_owned());
+        }
+        let mut play = self.play.clone();
+        play.statements.truncate(task.solution.start);
+        play.statements.extend(steps.iter().map(|step| Statement {
+            place: step.place,
+            what: Instruction::Solve(Box::new(step.what.clone())),
+        }));
+        let mut watch = Watch::default();
+        let (run, verdict) = run_play(&play, BUDGET, &mut watch);
+        if let Some(begun) = watch.reached {
+            let own = steps[..begun - task.solution.start].iter();
+            let own = own.filter_map(|step| step.what.action());
+            return Judgement::Reached(own.filter(|action| !action.passes_time()).count());
+        }
+        Judgement::NotReached(match (verdict, run.judge(task.condition)) {
+            (Verdict::OverBudget { .. }, _) => "it takes too long".to_owned(),
+            (_, Err(unmet)) => unmet.in_task(run.view()),
+            (verdict, Ok(())) => format!("{verdict:?}"),
+        })
+    }
+
+    /// Whether the exercise gives a request this name: it means that request then, and no other.
+    fn gives(&self, name: Option<&Name>) -> bool {
+        let given = &self.play.statements[..self.goal];
+        name.is_some() && given.iter().any(|statement| statement.what.name() == name)
+    }
+
+    /// Whether the file has the exercise's own beginning. It does not count, but tells that somebody changed it.
+    fn begins_like(&self, handed_in: &Play, begin: usize) -> bool {
+        let what = |statements: &[Statement]| -> Vec<_> {
+            statements.iter().map(|statement| statement.what.clone()).collect()
+        };
+        // The student's session may be from an earlier release.
+        let rules = handed_in.setup.rules.with_behaviour(self.play.setup.rules.behaviour());
+        Setup { rules, ..handed_in.setup.clone() } == self.play.setup
+            && what(&handed_in.statements[..begin]) == what(&self.play.statements[..self.goal])
+    }
+}
+
+/// Whether a statement counts in a hand-in: the others change nothing, and prove nothing here.
+fn is_step(statement: &Statement) -> bool {
+    !matches!(
+        statement.what,
+        Instruction::Note(_)
+            | Instruction::Chapter(..)
+            | Instruction::Be(_)
+            | Instruction::Mark(_)
+            | Instruction::Expect(_)
+            | Instruction::Only(..)
+    )
+}
+
+/// Whether it is a part of something that the task allows: of a flush that somebody went back into, a file has the
+/// parts.
+fn is_part(task: &Task<'_>, action: &Action) -> bool {
+    match action {
+        Action::Message(_, _, MessageAction::Deliver) => {
+            task.allows("flush") > 0 || task.allows("settle") > 0
+        }
+        Action::Node(_, NodeAction::Heartbeat) => task.allows("settle") > 0,
+        _ => false,
+    }
+}
+
+impl Simulation {
+    /// Whether the task at hand is the one that is judged: the first of its play.
+    pub fn is_judged_task(&self) -> bool {
+        let is_goal = |statement: &Statement| statement.what.is_goal();
+        let goal = self.goal_place();
+        goal.is_some() && goal == self.statements().iter().position(is_goal)
+    }
+
+    /// The task at hand as a hand-in of this student: the exercise's beginning, and what was done in the task. `None`
+    /// where there is no task, or it is too much for a play.
+    pub fn hand_in(&self, student: &str) -> Option<String> {
+        let (open, _) = self.play()?;
+        let goal = self.goal_place()?;
+        let title = open.play.title.as_deref().unwrap_or(&open.name);
+        let mut text =
+            header_text(Some(student), Some(&format!("Handed in for {title}")), &open.play.setup);
+        let before = open.play.statements[..goal].iter().map(statement_text);
+        for line in before.chain([String::new(), format!("mark {HAND_IN}")]) {
+            text += &line;
+            text.push('\n');
+        }
+        let from = self.story.after(goal).steps;
+        let own = statements_since(self, from, false).ok()?;
+        // Below the mark nothing could be taken for the header.
+        for line in own.iter().skip_while(|line| *line == FIRST) {
+            text += line;
+            text.push('\n');
+        }
+        if self.claims_impossible() {
+            text.extend(["mark ", IMPOSSIBLE, "\n"]);
+        }
+        Some(text).filter(|text| text.len() <= TEXT_BYTES_MAX)
+    }
+}

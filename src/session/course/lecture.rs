@@ -1,0 +1,46 @@
+//! The chapters of a lecture: a play that says for which minute each of its parts is planned.
+
+use crate::play::statement::{Instruction, Play, Statement};
+use crate::session::simulation::Simulation;
+
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub struct Chapter<'a> {
+    pub title: &'a str,
+    /// When it is to begin.
+    pub minute: u64,
+    /// When the next one is; `None` for the last.
+    pub until: Option<u64>,
+    /// How many statements of the play stand before it.
+    pub place: usize,
+}
+
+/// The chapters of these statements, in order.
+pub fn chapters(statements: &[Statement]) -> Vec<Chapter<'_>> {
+    let begins =
+        statements.iter().enumerate().filter_map(|(place, statement)| match &statement.what {
+            Instruction::Chapter(minute, title) => Some((place, *minute, &**title)),
+            _ => None,
+        });
+    let begins: Vec<_> = begins.collect();
+    let untils = begins.iter().skip(1).map(|(_, minute, _)| Some(*minute)).chain([None]);
+    let all = begins.iter().zip(untils);
+    all.map(|(&(place, minute, title), until)| Chapter { title, minute, until, place }).collect()
+}
+
+/// The line of a play behind the first text of the chapter that is planned for a minute; none where it has no chapters.
+pub fn line_from(play: &Play, minute: u64) -> Option<u64> {
+    let chapters = chapters(&play.statements);
+    let chapter = chapters.iter().rfind(|chapter| chapter.minute <= minute).or(chapters.first())?;
+    let mut rest = play.statements[chapter.place..].iter();
+    let text = rest.find(|statement| statement.what.words().is_some())?;
+    Some(text.place.line + 1)
+}
+
+impl Simulation {
+    /// The chapter at hand, if the open play is a lecture: the first one before it begins.
+    pub fn chapter(&self) -> Option<Chapter<'_>> {
+        let chapters = chapters(self.statements());
+        let begun = chapters.iter().rfind(|chapter| chapter.place < self.story.position());
+        begun.or(chapters.first()).copied()
+    }
+}

@@ -1,0 +1,178 @@
+//! The plays that come with the program: one table, their text part of the binary.
+//!
+//! The texts are the files of `assets/lessons`, `assets/challenges` and `assets/plays`, and a play's name is its
+//! file's; a lesson's is `lessons/` and its file's name without the number. Knows nothing of who runs them; a test
+//! walks the folders and these tables and finds them equal.
+
+use crate::play::{Play, parse_play};
+use crate::session::simulation::OpenPlay;
+
+/// A play that comes with the program.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub struct ShippedPlay {
+    /// What it is asked for by: `figure-7`.
+    pub name: &'static str,
+    pub text: &'static str,
+}
+
+/// The course, in its order. Its folder is read by `assets/embed.rs`.
+pub const LESSONS: &[ShippedPlay] = &include!(concat!(env!("OUT_DIR"), "/lessons.rs"));
+
+/// What is to be brought about, if it can be; the easier ones first.
+pub const CHALLENGES: &[ShippedPlay] = &include!(concat!(env!("OUT_DIR"), "/challenges.rs"));
+
+macro_rules! shipped {
+    ($($name:literal),+ $(,)?) => {
+        /// Every play that comes with the program, in the order in which one would learn from them.
+        pub const SHIPPED: &[ShippedPlay] = &[$(ShippedPlay {
+            name: $name,
+            text: include_str!(concat!("../../../assets/plays/", $name, ".play")),
+        }),+];
+    };
+}
+
+shipped![
+    "lecture",
+    "first-election",
+    "split-vote",
+    "minority-leader",
+    "crash-and-recover",
+    "log-conflict-repair",
+    "lost-disk",
+    "late-append",
+    "figure-7",
+    "figure-8",
+    "figure-8-saved",
+    "leadership-transfer",
+    "returning-server",
+    "returning-server-prevote",
+    "half-connected",
+    "one-way-leader",
+    "stale-read",
+    "too-soon-to-read",
+    "asked-twice",
+    "too-far-behind",
+    "late-snapshot",
+    "empty-voter",
+    "learner-first",
+    "promoted-learner",
+    "leader-removes-itself",
+    "removed-leader-wins",
+    "removed-server",
+];
+
+macro_rules! rule_plays {
+    ($($rule:literal),+ $(,)?) => {
+        /// A play for every rule of the rulebook, in its order: the rule is switched off, and what it prevents happens.
+        /// [`Play::mended`](crate::play::Play::mended), the same play holds with the rule in force.
+        pub const RULE_PLAYS: &[ShippedPlay] = &[$(ShippedPlay {
+            name: concat!("rules/", $rule),
+            text: include_str!(concat!("../../../assets/plays/rules/", $rule, ".play")),
+        }),+];
+    };
+}
+
+rule_plays![
+    "campaign-raises-term",
+    "own-vote-is-a-vote",
+    "one-vote-per-term",
+    "vote-survives-crash",
+    "term-survives-crash",
+    "vote-kept-in-term",
+    "vote-cleared-in-new-term",
+    "candidate-up-to-date",
+    "last-term-first",
+    "equal-logs-suffice",
+    "majority",
+    "alive-or-not",
+    "votes-counted-once",
+    "votes-of-this-term",
+    "newer-term-steps-down",
+    "candidate-yields",
+    "stale-term-refused",
+    "random-timeouts",
+    "timer-reset-earned",
+    "heartbeats-keep-followers",
+    "target-catches-up-first",
+    "only-leader-appends",
+    "leader-keeps-its-log",
+    "entries-follow-match",
+    "truncate-only-on-conflict",
+    "conflict-replaced",
+    "conflict-removes-suffix",
+    "next-backs-off",
+    "match-starts-unknown",
+    "match-never-back",
+    "appends-retried",
+    "ack-what-was-checked",
+    "log-survives-crash",
+    "ack-after-sync",
+    "own-disk-counts-like-any",
+    "acks-of-this-term",
+    "commit-own-term-only",
+    "commit-within-match",
+    "commit-never-back",
+    "new-leader-noop",
+    "apply-only-committed",
+    "answer-when-committed",
+    "reads-are-current",
+    "ask-before-campaigning",
+    "quorum-keeps-leading",
+    "leader-stickiness",
+    "reads-after-own-commit",
+    "retry-applies-once",
+    "older-snapshot-ignored",
+    "snapshot-keeps-matching-suffix",
+    "snapshot-replaces-conflict",
+    "snapshot-keeps-sessions",
+    "snapshot-keeps-members",
+    "one-change-at-a-time",
+    "own-term-commit-before-change",
+    "config-when-appended",
+    "config-goes-with-its-entry",
+    "only-voters-count",
+    "anyone-may-ask",
+    "removed-until-committed",
+];
+
+/// Every play that comes with the program: those to learn from, then those of the rules.
+pub fn all_shipped() -> impl Iterator<Item = &'static ShippedPlay> {
+    LESSONS.iter().chain(CHALLENGES).chain(SHIPPED).chain(RULE_PLAYS)
+}
+
+pub fn shipped_play(name: &str) -> Option<&'static ShippedPlay> {
+    all_shipped().find(|play| play.name == name)
+}
+
+impl ShippedPlay {
+    /// What it says; `None` where it is no play, which a test rules out.
+    pub fn play(&self) -> Option<Play> {
+        parse_play(self.text).ok()
+    }
+
+    /// The same to be opened, by its title; that of a lesson begins with its number.
+    pub fn open(&self) -> Option<OpenPlay> {
+        Some(OpenPlay::named(self.name, self.play()?))
+    }
+}
+
+impl OpenPlay {
+    /// A play of somebody's own.
+    pub fn new(name: impl Into<String>, play: Play) -> Self {
+        Self { name: name.into(), play, shipped: None }
+    }
+
+    /// A play that was open by this name in a run that was written down.
+    pub(in crate::session) fn again(name: String, play: Play) -> Self {
+        let is_it = |shipped: &&ShippedPlay| shipped.open().is_some_and(|open| open.name == name);
+        Self { shipped: all_shipped().find(is_it), ..Self::new(name, play) }
+    }
+
+    /// A play that was asked for by this name, by its title if it has one; that of a lesson begins with its number.
+    pub fn named(asked: &str, play: Play) -> Self {
+        let title = play.title.clone().unwrap_or_else(|| asked.to_owned());
+        let number = LESSONS.iter().position(|lesson| lesson.name == asked);
+        let name = number.map_or(title.clone(), |number| format!("{} {title}", number + 1));
+        Self { shipped: shipped_play(asked), ..Self::new(name, play) }
+    }
+}

@@ -1,0 +1,223 @@
+//! What happened, kept for looking back: the events that a person wants to see, the newest ones of them.
+//!
+//! Each branch has its own; the present path is put together from them. Routine is left out where it comes in: messages
+//! that simply went and came, heartbeats that a cut link swallowed. The whole trace is made again by running the same
+//! statements again.
+
+pub mod branches;
+pub(super) mod reports;
+pub mod timeline;
+
+use crate::check::Violation;
+use crate::cluster::event::{EventId, Fact, Loss, MessageSummary, Stamped};
+use crate::follow;
+use crate::history::tree::Tree;
+use crate::history::{BranchId, History};
+use crate::ids::{NodeId, Term};
+use crate::node::Event;
+use crate::transport::{MessageKind, MessageNumber};
+use branches::{Branches, Dated};
+use std::collections::VecDeque;
+use timeline::Timeline;
+
+/// The most events that are kept; the oldest go first.
+pub const FEED_MAX: usize = 10_000;
+/// The most messages lost in one action that are kept for looking at.
+pub const LOST_MAX: usize = 200;
+
+/// The most messages that were sent and whose words are kept, in case they are lost.
+pub const SENT_MAX: usize = 512;
+
+/// The most events that are looked back through for the same being said already.
+const LOOKED_BACK_MAX: usize = 64;
+
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub struct LostMessage {
+    pub number: MessageNumber,
+    pub from: NodeId,
+    pub to: NodeId,
+    pub kind: MessageKind,
+    pub why: Loss,
+    /// The sender's term and what it said; `None` where it had been under way for long.
+    pub said: Option<(Term, MessageSummary)>,
+}
+
+/// The notable events of every branch, and those of the present path up to the present moment.
+#[derive(Clone, Debug)]
+pub struct Feed {
+    events: Branches<Stamped>,
+    timeline: Timeline,
+    lost: VecDeque<LostMessage>,
+    sent: VecDeque<(MessageNumber, Term, MessageSummary)>,
+}
+
+impl Default for Feed {
+    fn default() -> Self {
+        Self {
+            events: Branches::new(FEED_MAX),
+            timeline: Timeline::default(),
+            lost: VecDeque::new(),
+            sent: VecDeque::new(),
+        }
+    }
+}
+
+impl Dated for Stamped {
+    fn event(&self) -> EventId {
+        self.id
+    }
+}
+
+impl Feed {
+    /// Takes what happened on a branch, at its end, and what broke by it: an event that broke something is kept,
+    /// routine or not.
+    pub fn observe(&mut self, branch: BranchId, events: &[Stamped], broken: &[Violation]) {
+        self.timeline.observe(branch, events);
+        for event in events {
+            self.note_message(&event.fact);
+            let breaks = broken.iter().any(|violation| violation.event == event.id);
+            let is_new = || !is_held_still(event, self.events.newest_first());
+            if breaks || (is_notable(event) && is_new()) {
+                self.events.push(branch, event.clone());
+            }
+        }
+    }
+
+    /// Takes what happened on a branch, at its end, and is not worth telling.
+    pub fn pass_over(&mut self, branch: BranchId, events: &[Stamped]) {
+        self.timeline.observe(branch, events);
+        for event in events {
+            self.note_message(&event.fact);
+        }
+    }
+
+    /// Notes that a branch begins after an event.
+    pub fn begin_branch(&mut self, branch: BranchId, behind: EventId) {
+        self.events.begin(branch, behind);
+        self.timeline.begin_branch(branch, behind);
+    }
+
+    /// The messages that were lost last are these.
+    pub(super) fn put_lost(&mut self, lost: VecDeque<LostMessage>) {
+        self.lost = lost;
+    }
+
+    /// The present moment of a history is another one: on this branch, after this event.
+    pub fn show(&mut self, history: &History, branch: BranchId, last: EventId) {
+        self.events.show(history.tree(), branch, last);
+        self.timeline.show(history.tree(), branch, last);
+        self.lost.clear();
+        self.sent.clear();
+        for flight in history.view().flights() {
+            let sent = (flight.number, flight.envelope.term, MessageSummary::of(&flight.envelope));
+            keep(&mut self.sent, sent, SENT_MAX);
+        }
+    }
+
+    /// The events of the way to the end of a branch, in order.
+    pub fn through(&self, tree: &Tree, branch: BranchId) -> impl Iterator<Item = &Stamped> {
+        self.events.through(tree, branch)
+    }
+
+    /// Who led when, and what was sent.
+    pub fn timeline(&self) -> &Timeline {
+        &self.timeline
+    }
+
+    fn note_message(&mut self, fact: &Fact) {
+        match *fact {
+            Fact::Sent { number, term, brief, .. } => {
+                keep(&mut self.sent, (number, term, brief), SENT_MAX);
+            }
+            Fact::Lost { number, from, to, kind, why } => {
+                let said = self.sent.binary_search_by_key(&number, |sent| sent.0);
+                let lost = LostMessage {
+                    number,
+                    from,
+                    to,
+                    kind,
+                    why,
+                    said: said.ok().map(|place| (self.sent[place].1, self.sent[place].2)),
+                };
+                keep(&mut self.lost, lost, LOST_MAX);
+            }
+            _ => {}
+        }
+    }
+
+    /// Notes that a new action begins: what the one before lost is looked at no more.
+    pub fn begin_action(&mut self) {
+        self.lost.clear();
+    }
+
+    /// How many events of the path are kept.
+    pub fn len(&self) -> usize {
+        self.events.len()
+    }
+
+    pub fn is_empty(&self) -> bool {
+        self.events.is_empty()
+    }
+
+    /// How many events of the path there were that are not kept.
+    pub fn gone(&self) -> usize {
+        self.events.gone()
+    }
+
+    /// The same of the way to the end of a branch.
+    pub fn gone_through(&self, tree: &Tree, branch: BranchId) -> usize {
+        self.events.gone_through(tree, branch)
+    }
+
+    /// The event in a place, the oldest kept one in place 0.
+    pub fn get(&self, place: usize) -> Option<&Stamped> {
+        self.events.get(place)
+    }
+
+    /// The events of the path, the newest first.
+    pub fn newest_first(&self) -> impl Iterator<Item = &Stamped> {
+        (0..self.len()).rev().filter_map(|place| self.get(place))
+    }
+
+    pub fn newest(&self) -> Option<&Stamped> {
+        self.get(self.len().checked_sub(1)?)
+    }
+
+    /// The messages that were lost since the last action began, in order.
+    pub fn lost(&self) -> impl ExactSizeIterator<Item = &LostMessage> {
+        self.lost.iter()
+    }
+}
+
+/// Whether a leader only says again that an entry is held back, with no more disks than before.
+fn is_held_still<'a>(event: &Stamped, before: impl Iterator<Item = &'a Stamped>) -> bool {
+    let Fact::Node(Event::CommitHeld { index, holders, why, .. }) = &event.fact else {
+        return false;
+    };
+    let newest = before.take(LOOKED_BACK_MAX);
+    let mut held = newest.filter_map(|earlier| match &earlier.fact {
+        Fact::Node(Event::CommitHeld { index, holders, why, .. })
+            if is_same_life(earlier, event) =>
+        {
+            Some((index, holders, why))
+        }
+        _ => None,
+    });
+    held.next() == Some((index, holders, why))
+}
+
+fn is_same_life(a: &Stamped, b: &Stamped) -> bool {
+    (a.node, a.life) == (b.node, b.life)
+}
+
+/// Keeps one more, and at most so many: the oldest goes.
+fn keep<T>(kept: &mut VecDeque<T>, one: T, most: usize) {
+    kept.push_back(one);
+    kept.drain(..kept.len().saturating_sub(most));
+}
+
+/// Whether a person wants to see each such event: what it leaves out is ordinary traffic.
+pub fn is_notable(event: &Stamped) -> bool {
+    let is_routine_lost = matches!(event.fact, Fact::Lost { kind, .. } if kind.is_routine());
+    event.row().notable && !is_routine_lost && !follow::is_unsynced(event)
+}

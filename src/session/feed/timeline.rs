@@ -1,0 +1,194 @@
+//! Who led when, and what was sent: what a diagram of time is drawn from. Read off events.
+
+use super::branches::{Branches, Dated};
+use crate::cluster::event::{Cause, EventId, Fact, Stamped};
+use crate::history::tree::{BranchId, Tree};
+use crate::ids::{NodeId, Term, Tick};
+use crate::node::Event;
+use crate::node::event::CommitCause;
+use crate::transport::MessageNumber;
+
+/// The most changes of roles that are kept of a branch.
+const TURNS_MAX: usize = 4_096;
+/// The most other marks that are kept of a branch.
+const MARKS_MAX: usize = 8_192;
+
+/// What a server is over a stretch of time.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub enum Lane {
+    Leads,
+    Candidate,
+    Follows,
+    Down,
+}
+
+/// A server became something else.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub struct Turn {
+    event: EventId,
+    pub tick: Tick,
+    pub server: NodeId,
+    /// What it is since then.
+    pub lane: Lane,
+    pub term: Term,
+    pub term_before: Term,
+}
+
+/// Something that happened at one moment.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub struct Mark {
+    event: EventId,
+    pub tick: Tick,
+    pub what: Marked,
+}
+
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub enum Marked {
+    /// This leader found that a majority has an entry.
+    Commit(NodeId),
+    /// This server started from its disk.
+    Restart(NodeId),
+    /// A vote, its answer, or entries left their sender.
+    Sent {
+        number: MessageNumber,
+        from: NodeId,
+        to: NodeId,
+        term: Term,
+    },
+    Arrived(MessageNumber),
+    Lost(MessageNumber),
+    /// Somebody did this to the network or to a server.
+    Done(Intervention),
+}
+
+/// What somebody did that changes who reaches whom.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub enum Intervention {
+    /// The network was split into groups.
+    Partition,
+    Cut,
+    /// A server was cut from all others.
+    Isolate,
+    Heal,
+    Crash(NodeId),
+}
+
+impl Turn {
+    /// Whether it happened after an event.
+    pub fn is_after(&self, event: EventId) -> bool {
+        self.event > event
+    }
+
+    /// Whether it happened before a mark.
+    pub fn is_before(&self, mark: &Mark) -> bool {
+        self.event < mark.event
+    }
+}
+
+impl Dated for Turn {
+    fn event(&self) -> EventId {
+        self.event
+    }
+}
+
+impl Dated for Mark {
+    fn event(&self) -> EventId {
+        self.event
+    }
+}
+
+/// What happened when, on the way to the present moment.
+#[derive(Clone, Debug)]
+pub struct Timeline {
+    turns: Branches<Turn>,
+    marks: Branches<Mark>,
+}
+
+impl Default for Timeline {
+    fn default() -> Self {
+        Self { turns: Branches::new(TURNS_MAX), marks: Branches::new(MARKS_MAX) }
+    }
+}
+
+impl Timeline {
+    /// Changes of roles and terms, the newest first.
+    pub fn turns(&self) -> impl Iterator<Item = &Turn> {
+        self.turns.newest_first()
+    }
+
+    /// The highest term on the way to the end of a branch, each time that it rises.
+    pub fn terms(&self, tree: &Tree, branch: BranchId) -> impl Iterator<Item = (Tick, Term)> {
+        let mut highest = Term::ZERO;
+        self.turns.through(tree, branch).filter_map(move |turn| {
+            let rises = turn.term > highest;
+            highest = highest.max(turn.term);
+            rises.then_some((turn.tick, turn.term))
+        })
+    }
+
+    /// All else, the newest first.
+    pub fn marks(&self) -> impl Iterator<Item = &Mark> {
+        self.marks.newest_first()
+    }
+
+    pub(in crate::session) fn observe(&mut self, branch: BranchId, events: &[Stamped]) {
+        for stamped in events {
+            if let Some(turn) = turn(stamped) {
+                self.turns.push(branch, turn);
+            }
+            if let Some(what) = mark(stamped) {
+                let mark = Mark { event: stamped.id, tick: stamped.tick, what };
+                self.marks.push(branch, mark);
+            }
+        }
+    }
+
+    pub(in crate::session) fn begin_branch(&mut self, branch: BranchId, behind: EventId) {
+        self.turns.begin(branch, behind);
+        self.marks.begin(branch, behind);
+    }
+
+    pub(super) fn show(&mut self, tree: &Tree, branch: BranchId, last: EventId) {
+        self.turns.show(tree, branch, last);
+        self.marks.show(tree, branch, last);
+    }
+}
+
+fn turn(stamped: &Stamped) -> Option<Turn> {
+    let (lane, term, term_before) = match &stamped.fact {
+        Fact::Node(Event::Campaign { term, .. }) => {
+            (Lane::Candidate, *term, Term(term.0.saturating_sub(1)))
+        }
+        Fact::Node(Event::Leader { term, .. }) => (Lane::Leads, *term, *term),
+        Fact::Node(Event::TermAdopted { from, to, .. }) => (Lane::Follows, *to, *from),
+        Fact::Node(Event::SteppedDown { term, .. }) => (Lane::Follows, *term, *term),
+        Fact::Crashed { .. } | Fact::Torn { .. } => (Lane::Down, Term::ZERO, Term::ZERO),
+        Fact::Restarted { hard_state, .. } => (Lane::Follows, hard_state.term, hard_state.term),
+        _ => return None,
+    };
+    let (event, tick, server) = (stamped.id, stamped.tick, stamped.node?);
+    Some(Turn { event, tick, server, lane, term, term_before })
+}
+
+fn mark(stamped: &Stamped) -> Option<Marked> {
+    let is_by_hand = stamped.cause == Cause::Hand;
+    Some(match &stamped.fact {
+        Fact::Node(Event::Commit { by: CommitCause::Counted { .. }, .. }) => {
+            Marked::Commit(stamped.node?)
+        }
+        Fact::Restarted { .. } => Marked::Restart(stamped.node?),
+        Fact::Sent { number, to, term, brief } if !brief.kind().is_routine() => {
+            Marked::Sent { number: *number, from: stamped.node?, to: *to, term: *term }
+        }
+        Fact::Delivered { number, kind, .. } if !kind.is_routine() => Marked::Arrived(*number),
+        Fact::Lost { number, kind, .. } if !kind.is_routine() => Marked::Lost(*number),
+        Fact::Crashed { .. } | Fact::Torn { .. } if is_by_hand => {
+            Marked::Done(Intervention::Crash(stamped.node?))
+        }
+        Fact::Partitioned { .. } => Marked::Done(Intervention::Partition),
+        Fact::WasCut(_) => Marked::Done(Intervention::Cut),
+        Fact::Isolated { .. } => Marked::Done(Intervention::Isolate),
+        Fact::Healed(_) => Marked::Done(Intervention::Heal),
+        _ => return None,
+    })
+}

@@ -1,0 +1,73 @@
+//! A session: everything that a person can do with a simulated cluster, without a screen.
+//!
+//! [`Simulation`] is the state behind a window: a history with its branches, an open play, and queued work.
+//!
+//! ```
+//! use granary::cluster::Setup;
+//! use granary::session::Simulation;
+//!
+//! let mut session = Simulation::new(Setup::default());
+//! session.read("elect s1; settle")?;
+//! session.work_off();
+//! assert!(session.view().leader().is_some());
+//! while session.undo()? {}
+//! assert!(session.view().leader().is_none());
+//! # Ok::<(), Box<dyn std::error::Error>>(())
+//! ```
+//!
+//! # Inside
+//!
+//! | where | job | its state |
+//! |---|---|---|
+//! | top level | queuing statements, time travel, opening, searching, alarms | `Player` |
+//! | `feed/` | past events, for the feed and the time diagram | `Reports` |
+//! | `story/` | stepping through the open play, and leaving it | `Story` |
+//! | `why/` | answers to "why?" and "what if?" | none |
+//! | `saved/` | sessions for `--last`, and saved runs | `Journal` |
+//! | `course/` | lessons, lectures, role play, grading | `Student` |
+//! | `following/` | keeping up with server processes | `Following` |
+//!
+//! The fields of each state are private to its folder. A new topic that only reads is a function over `&Simulation`.
+
+#[doc(hidden)]
+pub mod alarms;
+#[doc(hidden)]
+pub mod course;
+#[doc(hidden)]
+pub mod feed;
+#[doc(hidden)]
+pub mod finding;
+pub(crate) mod following;
+#[doc(hidden)]
+pub mod moments;
+#[doc(hidden)]
+pub mod opening;
+mod player;
+#[doc(hidden)]
+pub mod saved;
+#[doc(hidden)]
+pub mod simulation;
+#[doc(hidden)]
+pub mod story;
+#[doc(hidden)]
+pub mod why;
+
+pub use crate::play::requests::{RequestLog, RequestRecord};
+pub use crate::play::runner::{self, BUDGET, NoObserver, Observer, Verdict, run_play};
+pub use crate::play::{Failure, Run};
+pub use course::lesson::{Claim, TaskState};
+pub use course::progress::{CourseProgress, LessonProgress};
+pub use course::shipped::{
+    CHALLENGES, LESSONS, RULE_PLAYS, SHIPPED, ShippedPlay, all_shipped, shipped_play,
+};
+pub use course::{grading, lecture, lesson, progress, role_play as be, shipped};
+pub use feed::{Feed, branches, timeline};
+pub use finding::SearchResult;
+#[expect(deprecated, reason = "the old name")]
+pub use finding::Sought;
+pub use opening::{At, Unreached};
+pub use saved::{folding, journal, repeating, saving};
+pub use simulation::{Simulation, StatementOutcome};
+pub use story::narration::{NextText, Page, Texts};
+pub use story::{auto_narration as retelling, leaving, narration as telling, surprises};
+pub use why::{causes, lost_writes as promises};

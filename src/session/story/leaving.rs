@@ -1,0 +1,100 @@
+//! What happens when somebody leaves the story of a play: from there on its servers act on their own.
+//!
+//! A play can have what no real cluster has, such as leaders without a no-op and messages that are lost on purpose. All
+//! of that ends with the first action of the person, by ordinary statements. What may surprise them then is told by
+//! [`super::surprises`].
+
+use super::chance::Chance;
+use crate::cluster::action::NetworkAction;
+use crate::cluster::event::Setting;
+use crate::cluster::{Action, Happenings};
+use crate::follow;
+use crate::history::Moment;
+use crate::play::Run;
+use crate::play::statement::Instruction;
+use crate::session::player::Queued;
+use crate::session::simulation::Simulation;
+
+/// The shortest election timeout, in ticks, for servers of a play that has no election timers.
+const ELECTION_TICKS_MIN: u64 = 10;
+
+/// The cluster as it was when somebody left the story.
+#[derive(Clone, Debug)]
+pub(super) struct LeftStory {
+    pub(in crate::session) at: Moment,
+    pub(in crate::session) run: Box<Run>,
+    /// What chance decided since.
+    pub(super) chance: Option<Chance>,
+}
+
+impl Simulation {
+    /// Whether the person's next action leaves the story of the open play. In a task it does not:
+    /// there the student acts.
+    pub fn would_leave_story(&self) -> bool {
+        // Somebody who went back a little is still on the play's path.
+        let is_on_path = self.history.is_at(self.story.fork_at(&self.history));
+        let is_told = self.has_texts() && is_on_path && !self.player.is_doing_play();
+        // What is done after the end of a saved run goes on with that run.
+        let is_open = || self.is_lesson() || self.next_of_play().is_some();
+        is_told && !self.is_retold() && self.goal_place().is_none() && is_open()
+    }
+
+    /// A copy of the present run to try an action on. If that action leaves the story of a play, or the records of real
+    /// servers, the servers of the copy act on their own.
+    pub(in crate::session) fn trial_copy(&self) -> Run {
+        let mut copy = self.history.present().clone();
+        let is_replay = follow::is_replay(self.view());
+        for action in
+            if is_replay { self.actions_to_take_over() } else { self.actions_to_wake_servers() }
+        {
+            // Each is one of those that can always be done.
+            let _ = copy.carry_out(&Instruction::act(action), &mut Happenings::default());
+        }
+        copy
+    }
+
+    /// The actions that make the servers act on their own when the story is left.
+    fn actions_to_wake_servers(&self) -> Vec<Action> {
+        if !self.would_leave_story() {
+            return Vec::new();
+        }
+        let (view, settings) = (self.view(), self.view().setup().node);
+        let noop = (!settings.noop).then_some(Action::Set(Setting::Noop(true)));
+        let loses = view.network().losses().next().is_some();
+        let keep = loses.then_some(Action::Network(NetworkAction::Keep(None)));
+        let least = ELECTION_TICKS_MIN.max(3 * settings.heartbeat_ticks + 1);
+        let timers = settings.election_ticks.is_none();
+        let timers = timers.then_some(Action::Set(Setting::Election(Some((least, 2 * least - 1)))));
+        noop.into_iter().chain(keep).chain(timers).collect()
+    }
+
+    /// Call this before an action of the person. If the action leaves the story, the servers act on their own from here
+    /// on. Returns whether that took actions of its own: these are undone together with the next one.
+    pub(in crate::session) fn leave_story(&mut self) -> bool {
+        if !self.would_leave_story() {
+            return false;
+        }
+        let wakes = self.actions_to_wake_servers();
+        self.story.left = Some(LeftStory {
+            at: self.story.fork_at(&self.history),
+            run: Box::new(self.history.present().clone()),
+            chance: None,
+        });
+        for (place, action) in wakes.iter().enumerate() {
+            let joined = place > 0;
+            self.player.queue(Queued { joined, takes_over: true, ..Queued::act(action.clone()) });
+        }
+        self.work_off();
+        !wakes.is_empty()
+    }
+
+    /// After time travel, finds out again what the cluster was like when the story was left.
+    pub(in crate::session) fn restore_left_story(&mut self) {
+        let at = self.story.fork_at(&self.history);
+        let is_known = self.story.left.as_ref().is_some_and(|left_story| left_story.at == at);
+        if !is_known && self.has_texts() && self.went_on_otherwise() {
+            let run = self.history.run_at(at).ok();
+            self.story.left = run.map(|run| LeftStory { at, run: Box::new(run), chance: None });
+        }
+    }
+}

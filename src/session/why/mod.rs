@@ -1,0 +1,171 @@
+//! Questions put to a simulation: answers from the present, and a look at one possible future.
+//!
+//! "What if" is not guessed: a copy of the present run does the statement, goes on for some ticks, and is thrown
+//! away. What the answers say is decided in [`crate::explain::why`].
+
+pub mod causes;
+pub mod lost_writes;
+
+use super::feed::Feed;
+use super::simulation::Simulation;
+use crate::cluster::action::{MessageAction, MessageChoice, Pick};
+use crate::cluster::event::{Cause, Fact};
+use crate::cluster::{Action, Happenings, Progress, Stamped};
+use crate::explain::explain;
+use crate::explain::facts::{Committed, Facts};
+use crate::explain::why::{Answer, Past, Question, Reason, answer};
+use crate::ids::Index;
+use crate::node::Event;
+use crate::node::event::{CommitCause, words};
+use crate::play::mistake::Mistake;
+use crate::play::print::statement_text;
+use crate::play::run::Run;
+use crate::play::script::{Failure, Script};
+use crate::play::statement::{Instruction, Statement};
+use crate::transport::MessageNumber;
+
+/// How many ticks a possible future is looked at.
+pub const WHAT_IF_TICKS: u64 = 50;
+/// The most steps that a possible future takes, the statement's own included.
+pub const WHAT_IF_STEPS_MAX: usize = 100_000;
+/// The most events that are told of it.
+pub const WHAT_IF_EVENTS_MAX: usize = 8;
+
+impl Past for Feed {
+    fn last_of(&self, wanted: &dyn Fn(&Stamped) -> bool) -> Option<&Stamped> {
+        self.newest_first().find(|event| wanted(event))
+    }
+}
+
+impl Simulation {
+    /// What is so in the cluster now.
+    pub fn facts(&self) -> Facts<'_> {
+        facts_of(self.history().present())
+    }
+
+    /// Answers a question about the present.
+    pub fn why(&self, question: Question) -> Answer {
+        let told = answer(question, self.facts(), self.feed());
+        // Who asks about an index may mean the entry that was deleted there.
+        let former = match question {
+            Question::NotCommitted(index, Some(node)) => {
+                self.promise_of_former(node, index).or_else(|| self.fate_of_conflict(node, index))
+            }
+            Question::NotAnswered(request) => self.fate_of(request),
+            _ => None,
+        };
+        former.iter().fold(told, |told, former| told.ending(former))
+    }
+
+    /// What its receiver would do if a message arrived now, found on a copy.
+    pub fn if_delivered(&self, number: MessageNumber) -> Vec<Stamped> {
+        let message = MessageChoice::Number(number);
+        let deliver = Action::Message(message, Pick::First, MessageAction::Deliver);
+        let (mut fork, mut happened) = (self.history().present().clone(), Happenings::default());
+        fork.stop();
+        // What cannot be delivered leads to nothing.
+        let _ = fork.carry_out(&Instruction::act(deliver), &mut happened);
+        happened.events.retain(|event| {
+            event.cause == Cause::Message(number) && matches!(event.fact, Fact::Node(_))
+        });
+        happened.events
+    }
+
+    /// What would come of each statement of a line, each done on a copy of the present.
+    pub fn what_if_read(&self, line: &str) -> Result<Vec<Answer>, Mistake> {
+        let statements = self.parse(line)?;
+        Ok(statements.iter().map(|statement| self.what_if(statement)).collect())
+    }
+
+    /// What would come of a statement: it is done on a copy, and [`WHAT_IF_TICKS`] ticks after it.
+    pub fn what_if(&self, statement: &Statement) -> Answer {
+        let text = statement_text(statement);
+        let mut told = Answer { question: format!("what if: {text}?"), ..Answer::default() };
+        let (mut fork, mut happened) = (self.trial_copy(), Happenings::default());
+        let ticks = Instruction::act(Action::Tick(WHAT_IF_TICKS));
+        for statement in [statement, &ticks.into()] {
+            if let Err(why) = carry_out(&mut fork, statement, &mut happened) {
+                told.reasons.push(Reason::plain(format!("that is not possible: {why}")));
+                return told;
+            }
+        }
+        let (before, after) = (self.facts(), facts_of(&fork));
+        told.reasons.push(Reason::plain(format!(
+            "a copy of the cluster ran for {WHAT_IF_TICKS} ticks after it, with no other change; this is one possible future"
+        )));
+        let changes = happened.events.iter().filter(|event| is_change(event));
+        let mut changes = changes.peekable();
+        if changes.peek().is_none() {
+            told.reasons
+                .push(Reason::plain("no election, commit, deletion or answer followed".to_owned()));
+        }
+        for event in changes.take(WHAT_IF_EVENTS_MAX) {
+            let ticks = event.tick.0.saturating_sub(before.view.now().0);
+            let text = format!("after {}: {}", words::ticks(ticks), plain(event));
+            told.reasons.push(Reason::of_event(&explain(event), text));
+        }
+        told.reasons.push(Reason::plain(format!(
+            "now: {}; afterwards: {}",
+            standing(&before),
+            standing(&after)
+        )));
+        told
+    }
+}
+
+/// An event in words, without its section, which the reason has.
+fn plain(event: &Stamped) -> String {
+    let explained = explain(event);
+    format!("{}: {}", explained.sentence(), explained.because)
+}
+
+/// Does a statement to its end, or as far as the limit on steps goes.
+fn carry_out(
+    fork: &mut Run,
+    statement: &Statement,
+    happened: &mut Happenings,
+) -> Result<(), Failure> {
+    let mut script = Script::default();
+    script.begin(statement, fork);
+    for _ in 0..WHAT_IF_STEPS_MAX {
+        if script.advance(fork, happened)? == Progress::Done {
+            break;
+        }
+        happened.events.retain(is_change);
+    }
+    Ok(())
+}
+
+/// What one would look for in a future.
+fn is_change(event: &Stamped) -> bool {
+    matches!(
+        event.fact,
+        Fact::Node(
+            Event::Leader { .. }
+                | Event::SteppedDown { .. }
+                | Event::Truncated { .. }
+                | Event::Commit { by: CommitCause::Counted { .. }, .. }
+                | Event::Campaign { .. }
+        ) | Fact::Answered { .. }
+            | Fact::Restarted { .. }
+            | Fact::Crashed { .. }
+            | Fact::Torn { .. }
+            | Fact::DamageFound { .. }
+    )
+}
+
+/// `s3 leads term 4, #13 is committed`.
+fn standing(facts: &Facts<'_>) -> String {
+    let leads = facts.leader.map_or("there is no leader".to_owned(), |leader| {
+        format!("{} leads term {}", leader.id(), leader.hard_state().term)
+    });
+    match facts.committed() {
+        Index::ZERO => format!("{leads}, and nothing is committed"),
+        index => format!("{leads}, and #{index} is committed"),
+    }
+}
+
+fn facts_of(run: &Run) -> Facts<'_> {
+    let (through, logs) = run.checker().committed(run.view());
+    Facts::of(run.view(), Committed { through, logs })
+}
