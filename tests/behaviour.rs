@@ -1,4 +1,4 @@
-//! What an earlier release saved is replayed as it ran; everything else gets the corrected behaviour.
+//! Behaviour versions: files from an earlier release replay as they ran, and everything else gets the latest behaviour.
 
 use granary::check::Invariant;
 use granary::fuzz::{Alarm, Goal, Options, Sought, run_seed};
@@ -8,7 +8,7 @@ use granary::simulation::journal::{MAGIC, whole_text};
 use granary::simulation::saving::play_text;
 use granary::simulation::{BUDGET, NoObserver, Simulation, Verdict, run_play};
 
-/// The first behaviour promotes a learner that is down, and has two voters then.
+/// The first behaviour promotes a learner that is down, which leaves two voters.
 const PROMOTION: &str = "elect s1\nlearner s2\ncrash s2\npromote s2\n";
 
 fn voters_after(text: &str) -> usize {
@@ -24,7 +24,7 @@ fn reopened(session: &str) -> Simulation {
 }
 
 #[test]
-fn a_generated_play_without_a_mark_has_the_first_behaviour() {
+fn a_generated_play_without_a_behaviour_line_gets_the_first_behaviour() {
     let finding = "about \"Found by `granary-tui fuzz`.\"";
     for first_line in
         [MAGIC, finding, "# Saved by granary-tui: what was done", "# Found by granary-tui"]
@@ -81,7 +81,7 @@ fn fuzz_notices_a_request_that_is_never_answered() {
 }
 
 #[test]
-fn a_restart_brings_back_nothing_that_a_snapshot_deleted() {
+fn a_restart_does_not_bring_back_entries_that_a_snapshot_deleted() {
     let rules = Rules::ALL.with(RuleName::SnapshotKeepsMatchingSuffix, false);
     assert_eq!(raised(Alarm::Broken(Invariant::RecoveryExact), rules, 84), [true, false]);
 }

@@ -1,7 +1,6 @@
-//! With any of Raft's rules switched off, and with several, a cluster goes on whatever happens to it: it may lose
-//! everything that Raft promises, but it never panics.
+//! Robustness with Raft rules switched off: the cluster may lose every guarantee, but it must never panic.
 //!
-//! What is wrong with a run without one rule, and how soon that is found, is in `tests/score` and `tests/spec`.
+//! `tests/score` and `tests/spec` check which violations follow, and how soon they are detected.
 
 use granary::cluster::action::{Action, NodeAction, Nodes};
 use granary::cluster::{Cluster, Happenings, Setup};
@@ -14,13 +13,13 @@ use granary::play::parse_play;
 use granary::rng::{Purpose, SeededRng};
 use granary::simulation::{BUDGET, NoObserver, Verdict, run_play, shipped_play};
 
-/// Random runs in the daily round, each without other rules.
+/// Random runs by default, each with different rules off.
 const SEEDS: u64 = 500;
-/// And where one has the time.
+/// Random runs in the ignored, longer test.
 const MANY_SEEDS: u64 = 2000;
-/// So long everything may fail in a run.
+/// Ticks of faults per run.
 const TICKS: u64 = 400;
-/// Sentences and lines take longer than the runs.
+/// Events are rendered only for every tenth seed, because that is slower than the run itself.
 const TOLD_EVERY: u64 = 10;
 
 #[test]
@@ -32,7 +31,7 @@ fn no_set_of_broken_rules_makes_a_cluster_panic() {
 
 #[test]
 #[ignore = "takes minutes"]
-fn no_broken_rule_does_in_thousands_of_runs() {
+fn no_broken_rule_makes_a_cluster_panic_in_thousands_of_runs() {
     for (case, seed) in cases(MANY_SEEDS).iter().zip(0..) {
         for row in RULES {
             run(case, Rules::ALL.with(row.name, false));
@@ -67,7 +66,7 @@ fn elections_work_while_votes_or_terms_are_not_saved() {
 }
 
 #[test]
-fn a_rule_that_is_mended_holds_again_everywhere() {
+fn a_mended_rule_applies_again_on_every_server() {
     let mut cluster = Cluster::new(Setup::default());
     let mut happenings = Happenings::default();
     for in_force in [false, true] {
@@ -87,7 +86,7 @@ fn a_rule_that_is_mended_holds_again_everywhere() {
 }
 
 #[test]
-fn a_disk_written_while_a_rule_was_off_is_read_again_even_after_it_is_mended() {
+fn a_disk_written_while_a_rule_was_off_still_recovers_after_the_rule_is_mended() {
     let broken = shipped_play("rules/conflict-removes-suffix").expect("each rule has a play");
     let end = "crash s2; mend conflict-removes-suffix; restart s2; expect s2 role=follower log=[1 2 3 1 4]";
     let play = parse_play(&format!("{}{end}\n", broken.text)).expect("the longer play can be read");
@@ -95,7 +94,7 @@ fn a_disk_written_while_a_rule_was_off_is_read_again_even_after_it_is_mended() {
     assert_eq!(verdict, Verdict::Held);
 }
 
-/// A set of broken rules that goes with a seed: two to five, or nearly all.
+/// Rules with two to five switched off, or for every tenth seed, most of them.
 fn some_rules(seed: u64) -> Rules {
     let mut rng = SeededRng::new(seed, Purpose::Network, 999, 1);
     let count = if seed.is_multiple_of(10) { 40 } else { rng.range(2..=5) };
@@ -106,7 +105,7 @@ fn some_rules(seed: u64) -> Rules {
     })
 }
 
-/// What random runs do while everything may fail.
+/// The fault phases of random runs.
 fn cases(seeds: u64) -> Vec<Case> {
     (0..seeds).map(case).collect()
 }
@@ -116,7 +115,7 @@ fn case(seed: u64) -> Case {
     Case { convergence: None, ..run_seed(seed, &options, &Sought::Any).case }
 }
 
-/// Does the same under other rules, whatever alarms ring. Now and then every event of it is told too, and has its word.
+/// Replays a case under `rules`, ignoring alarms. For some seeds, it also renders every event as a sentence and as JSON.
 fn run(case: &Case, rules: Rules) -> Ending {
     let case = Case { setup: Setup { rules, ..case.setup.clone() }, ..case.clone() };
     if case.setup.seed.is_multiple_of(TOLD_EVERY) {
@@ -135,7 +134,7 @@ fn run(case: &Case, rules: Rules) -> Ending {
     run_case(&case, &Sought::OneOf(Vec::new()))
 }
 
-/// Carries out an action, which may turn out to be impossible.
+/// Runs an action, and ignores it if it is impossible.
 fn act(cluster: &mut Cluster, action: &Action, happenings: &mut Happenings) {
     let _ = cluster.act(action, happenings);
 }

@@ -1,6 +1,6 @@
-//! The window of a web page, without a browser: what a person does goes in, what the page is told comes out.
+//! The browser front end, tested without a browser: keys go in, and calls to the page come out.
 //!
-//! `tests/browser/same.js` does the first test again in WebAssembly, and `tests/browser/student.js` uses the real page.
+//! `tests/browser/same.js` repeats the first test in WebAssembly, and `tests/browser/student.js` uses the real page.
 
 use granary::simulation::all_shipped;
 use granary::tui::browser::{Browser, Opening, Page, open};
@@ -17,11 +17,11 @@ use std::time::Duration;
 const SIZE: (u16, u16) = (120, 40);
 const DAY: Duration = Duration::from_secs(24 * 60 * 60);
 
-/// All that a page was told, and what it keeps.
+/// The calls that a page has received, and its resulting state.
 struct Told {
     /// Microseconds.
     now: u64,
-    /// Every call, in a line with its texts.
+    /// Every call with its arguments, one per line.
     calls: Vec<u8>,
     screen: vt100::Parser,
     said: String,
@@ -61,7 +61,7 @@ impl TestPage {
 }
 
 impl Page for TestPage {
-    /// It goes on whenever somebody looks.
+    /// Each reading advances the clock.
     fn now(&self) -> u64 {
         let mut told = self.0.borrow_mut();
         told.now += 50;
@@ -124,7 +124,7 @@ impl Tab {
         tab
     }
 
-    /// The same page loaded again.
+    /// Reloads the page, keeping its storage.
     fn load_again(&self, address: &str) -> Self {
         let told = self.page.0.borrow();
         let run = String::from_utf8(told.run.clone()).expect("a run is text");
@@ -165,7 +165,7 @@ const ESC: &str = "\x1b";
 const KEYS: [&str; 16] =
     ["", PGDN, PGDN, "1", PGDN, PGDN, "s", "e", " ", " ", "w", ESC, "x", "s", "r", "?"];
 
-/// Writes down what it saw, for the comparison with WebAssembly.
+/// Also writes `browser.json`, for the comparison with WebAssembly.
 #[test]
 fn every_play_opens_on_a_page() {
     let mut plays = Vec::new();
@@ -184,15 +184,15 @@ fn every_play_opens_on_a_page() {
 }
 
 #[test]
-fn an_address_that_asks_for_nothing_there_is_says_so() {
+fn an_invalid_address_shows_an_error() {
     Tab::open("figure-88").sees("there is no play `figure-88`; did you mean `figure-8`?");
     Tab::open("do=elct s1").sees("link:1:1:").sees("did you mean `elect`?");
     Tab::open("do=cluster 12; tick").sees("the window shows 1 to 9 servers, not 12");
 }
 
-/// A question that comes by itself, right when somebody goes on, is not skipped by that key.
+/// The key that leads to a question must not also skip it.
 #[test]
-fn whoever_is_a_server_has_time_to_see_each_question() {
+fn a_role_play_question_is_not_skipped_by_a_quick_key() {
     let mut tab = Tab::open("lessons/be-a-server");
     let look = |tab: &Tab| tab.page.0.borrow_mut().now += 1_000_000;
     tab.press(&[PGDN, PGDN]).sees("question 1");
@@ -206,7 +206,7 @@ fn whoever_is_a_server_has_time_to_see_each_question() {
 }
 
 #[test]
-fn the_way_to_each_text_is_seen() {
+fn the_steps_to_each_text_are_animated() {
     let mut tab = Tab::open("figure-8");
     tab.press(&[PGDN]);
     while tab.window.app.simulation.next_of_play().is_some() {
@@ -223,9 +223,9 @@ fn the_way_to_each_text_is_seen() {
     }
 }
 
-/// What is played again is seen as it goes on, without a key.
+/// No key is needed for the frames to update.
 #[test]
-fn time_that_passes_again_is_drawn() {
+fn a_clock_running_in_the_past_is_drawn() {
     let mut tab = Tab::open("");
     tab.press(&["s"; 90]).press(&["b"; 90]).sees("tick    0");
     tab.press(&[" "]);
@@ -248,19 +248,19 @@ fn a_link_opens_the_same_moment() {
 }
 
 #[test]
-fn what_was_done_survives_loading_again_and_again() {
+fn a_run_survives_repeated_reloads() {
     let mut tab = Tab::open("");
     tab.press(&["s", "s", "4", "x"]);
     let once = tab.load_again("");
     once.sees("tick    2").sees("✗ DOWN");
     assert_eq!(once.window.app.ui.selected.0, 4);
-    // Nothing was done since, so the page still has to keep what it kept.
+    // Nothing has happened since the reload, so the stored run must still be there.
     let mut twice = once.load_again("");
     twice.press(&["s"]).sees("tick    3").sees("✗ DOWN");
 }
 
 #[test]
-fn a_saved_run_is_a_play_for_the_page() {
+fn a_saved_run_can_be_opened_on_the_page() {
     let mut tab = Tab::open("");
     tab.press(&["s", "2", "x", "W", "\r"])
         .sees("saved as 5-servers-tick-1.play; to open it, drop it on this page");
@@ -271,7 +271,7 @@ fn a_saved_run_is_a_play_for_the_page() {
 }
 
 #[test]
-fn the_course_is_kept_with_what_another_tab_has_written() {
+fn course_progress_is_merged_with_that_of_other_tabs() {
     let mut tab = Tab::open("lessons/first-election");
     tab.page.0.borrow_mut().course.0 = "figure-8 3/18\n".to_owned();
     tab.press(&[PGDN]);
@@ -291,9 +291,9 @@ fn a_wrong_guess_is_asked_again_after_a_day() {
     assert!(asked(DAY));
 }
 
-/// Every sentence that a person can meet in the help, and what keys of a terminal answer.
+/// Covers the help, and the responses to keys that only work in a terminal.
 #[test]
-fn nothing_speaks_of_a_terminal() {
+fn no_text_on_the_page_mentions_a_terminal() {
     let mut tab = Tab::open("");
     tab.press(&["?"]);
     let elsewhere =
@@ -314,7 +314,7 @@ fn nothing_speaks_of_a_terminal() {
 }
 
 #[test]
-fn a_lecture_opens_with_keys_to_tap_and_says_how_a_page_is_enlarged() {
+fn a_lecture_opens_with_keys_to_tap_and_says_how_to_enlarge_the_page() {
     let mut tab = Tab::open("lecture");
     tab.sees("PgDn");
     assert!(!tab.screen().contains("Enlarge"), "{}", tab.screen());
@@ -322,7 +322,7 @@ fn a_lecture_opens_with_keys_to_tap_and_says_how_a_page_is_enlarged() {
 }
 
 #[test]
-fn only_keys_that_are_needed_are_taken_from_the_browser() {
+fn the_page_captures_only_the_browser_shortcuts_that_it_needs() {
     let needed = |tab: &Tab| tab.page.0.borrow().needed_keys.clone();
     let mut tab = Tab::open("");
     assert_eq!(needed(&tab), "Ctrl-U Ctrl-D");
@@ -333,7 +333,7 @@ fn only_keys_that_are_needed_are_taken_from_the_browser() {
 }
 
 #[test]
-fn what_there_is_to_read_is_said() {
+fn new_content_is_announced_for_screen_readers() {
     let said = |tab: &Tab| tab.page.0.borrow().said.clone();
     let mut tab = Tab::open("");
     assert!(said(&tab).contains("There is no leader yet."), "{}", said(&tab));

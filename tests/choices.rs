@@ -1,12 +1,12 @@
-//! Random tests: a script of random bytes is a row of choices, such as which number, which of several, which bytes to
-//! change. When they run out, every choice is the first one, so that short scripts mean little and long ones much.
+//! Support for property tests: a script of random bytes is read as a series of choices. Once it runs out, every choice is
+//! the first option, so shorter scripts give simpler cases.
 //!
-//! `tests/fuzz` says how to run such a test for longer, and how to repeat what failed.
+//! `tests/fuzz` explains how to run these tests for longer, and how to reproduce a failure.
 
 use granary::rng::{Purpose, SeededRng};
 use std::ops::RangeInclusive;
 
-/// Numbers at the edges of what a field holds.
+/// Boundary values of the formats' fields.
 const EDGES: [u64; 16] = [
     0,
     1,
@@ -25,11 +25,11 @@ const EDGES: [u64; 16] = [
     u64::MAX - 1,
     u64::MAX,
 ];
-/// The most changes that are made to one input.
+/// The maximum number of mutations per input.
 const CHANGES_MAX: usize = 8;
 
-/// `random!(400, 96, |script| ..)`: a test that is tried with 96 random scripts of at most 400 bytes, the same each
-/// time. With `--cfg new_inputs` bolero makes them, others in every run.
+/// `random!(400, 96, |script| ..)` runs a test on 96 fixed pseudo-random scripts of at most 400 bytes. With `--cfg
+/// new_inputs`, bolero generates new scripts in every run.
 #[cfg(not(any(fuzzing, new_inputs)))]
 macro_rules! random {
     ($most:expr, $count:expr, $test:expr $(,)?) => {
@@ -47,7 +47,7 @@ macro_rules! random {
 
 pub(crate) use random;
 
-/// A script that is tried, told where the test fails.
+/// The current script, which is printed if the test panics.
 struct Tried(Vec<u8>);
 
 impl Drop for Tried {
@@ -68,7 +68,7 @@ pub fn try_scripts(most: usize, count: usize, test: &mut dyn FnMut(&Vec<u8>)) {
     }
 }
 
-/// What is left of the bytes.
+/// The unread part of a script.
 pub struct Choices<'a>(&'a [u8]);
 
 impl<'a> Choices<'a> {
@@ -112,7 +112,7 @@ impl<'a> Choices<'a> {
         self.is_so().then(|| make(self))
     }
 
-    /// As many of something as a number within the range says.
+    /// A list whose length is chosen from `counts`.
     pub fn several<T>(
         &mut self,
         counts: RangeInclusive<usize>,
@@ -123,12 +123,12 @@ impl<'a> Choices<'a> {
         (0..count).map(|_| make(self)).collect()
     }
 
-    /// One of 65 536 numbers, all as likely.
+    /// One of 65 536 equally likely numbers.
     pub fn seed(&mut self) -> u64 {
         self.within(0, 0xffff)
     }
 
-    /// A small number, one at an edge, or any.
+    /// A small number, a boundary value, or any number.
     pub fn number(&mut self) -> u64 {
         match self.below(4) {
             0 | 1 => self.below(8) as u64,
@@ -142,12 +142,12 @@ impl<'a> Choices<'a> {
         (0..count).map(|_| self.byte()).collect()
     }
 
-    /// All that is left.
+    /// Takes the rest of the script.
     pub fn rest(&mut self) -> &'a [u8] {
         std::mem::take(&mut self.0)
     }
 
-    /// Changes bytes here and there, as long as choices are left.
+    /// Mutates `bytes` at random places, while choices remain.
     pub fn change(&mut self, bytes: &mut Vec<u8>) {
         for _ in 0..CHANGES_MAX {
             if self.is_empty() || bytes.is_empty() {
@@ -187,7 +187,7 @@ impl<'a> Choices<'a> {
     }
 }
 
-/// Gives every frame from `at` on the checksum that its payload has, as far as lengths lead.
+/// Recomputes the checksum of every frame from `at` on, as far as the length fields are valid.
 pub fn mend_checksums(bytes: &mut [u8], mut at: usize) {
     while let Some(head) = bytes.get(at..at + 8) {
         let length = u32::from_le_bytes([head[0], head[1], head[2], head[3]]) as usize;

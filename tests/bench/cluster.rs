@@ -1,7 +1,7 @@
-//! How fast the whole cluster is, beside the figures of other engines: one thread, real messages through the real
-//! network, events recorded. One metric a line: `name value unit  min= max= n=`.
+//! Throughput benchmark of the simulated cluster, comparable with other engines: one thread, every message through the
+//! simulated network, and events recorded. Prints one metric per line: `name value unit  min= max= n=`.
 //!
-//! `cargo bench --bench cluster` prints all; words behind `--` pick those whose name holds one of them.
+//! `cargo bench --bench cluster` runs all metrics. Words after `--` select those whose name contains one of them.
 
 #[path = "figures.rs"]
 mod figures;
@@ -17,7 +17,7 @@ use std::sync::Arc;
 
 /// Commands write to this many keys in turn.
 const KEYS: u64 = 1024;
-/// Each figure is measured this often.
+/// Measurements per metric.
 const REPEATS: usize = 7;
 
 fn main() {
@@ -25,7 +25,7 @@ fn main() {
         std::env::args().skip(1).filter(|word| !word.starts_with("--")).collect();
     let is_wanted =
         |name: &str| wanted.is_empty() || wanted.iter().any(|word| name.contains(word.as_str()));
-    // Before all others: memory that another run has given back is not asked for again.
+    // This runs first, because memory freed by other runs would be reused without being counted.
     let name = "raft-memory-entry/granary/n3";
     if is_wanted(name) {
         report(name, "bytes/entry/node", 0, &[memory(3, 64)]);
@@ -36,7 +36,7 @@ fn main() {
             report(&name, "cluster_ticks/s", 0, &ticks(nodes));
         }
         for window in [1, 64] {
-            // Watched by the checker of the invariants or not, in the same minutes.
+            // With and without the invariant checker, back to back so that the figures are comparable.
             for (metric, is_checked) in [("raft-commits", false), ("raft-commits-checked", true)] {
                 let name = format!("{metric}/granary/n{nodes}/f{window}");
                 if is_wanted(&name) {
@@ -61,7 +61,7 @@ fn ticks(nodes: u64) -> Vec<f64> {
         .collect()
 }
 
-/// At most `window` commands are on their way at once; each is done when every node has applied it.
+/// Commits per second with at most `window` commands outstanding. A command is done when every server has applied it.
 fn commits(nodes: u64, window: u64, is_checked: bool) -> Vec<f64> {
     let mut bench = Bench::new(nodes, 50);
     if is_checked {
@@ -82,7 +82,7 @@ fn commits(nodes: u64, window: u64, is_checked: bool) -> Vec<f64> {
     rates
 }
 
-/// What an entry takes on each node, in log and disk together, once a million of them are applied.
+/// Bytes per entry and server, in log and disk together, after a million entries.
 #[expect(clippy::cast_precision_loss, reason = "counts here are far below 2^53")]
 fn memory(nodes: u64, window: u64) -> f64 {
     let entries = 1_000_000;
@@ -94,7 +94,7 @@ fn memory(nodes: u64, window: u64) -> f64 {
     taken / (entries * nodes) as f64
 }
 
-/// The memory that this process has, as far as the system tells.
+/// Resident memory in bytes, or 0 if the system does not report it.
 fn resident_bytes() -> f64 {
     let status = std::fs::read_to_string("/proc/self/status").unwrap_or_default();
     let line = status.lines().find_map(|line| line.strip_prefix("VmRSS:"));
@@ -107,10 +107,10 @@ struct Bench {
     checker: Option<Checker>,
     happenings: Happenings,
     leader: NodeId,
-    /// The index of the last entry that is no command.
+    /// The index of the last entry before the commands.
     base: Index,
     sent: u64,
-    /// Up to where a heartbeat has told of commits.
+    /// The commit index that a heartbeat last announced.
     told: Index,
 }
 
@@ -178,14 +178,14 @@ impl Bench {
                 return;
             }
             let sent = self.sent;
-            // All that may be sent now arrives together.
+            // Submit everything that the window allows as one batch.
             let next = end.min(done + window);
             if next > sent {
                 let requests = Request::Together((sent..next).map(request).collect());
                 self.step(&Step::Submit(Asked::Node(self.leader), requests));
                 self.sent = next;
             }
-            // Where no append carries the news of a commit, a heartbeat does.
+            // If no append will announce the commit, a heartbeat must.
             if self.sent == sent && self.leader_is_ahead() {
                 self.step(&Step::Node(self.leader, NodeAction::Heartbeat));
             }
@@ -193,7 +193,7 @@ impl Bench {
         }
     }
 
-    /// Whether the leader has applied all that was sent, and is not yet known to have told.
+    /// Whether the leader has applied every command and has not announced that yet. Records the announcement.
     fn leader_is_ahead(&mut self) -> bool {
         let applied =
             self.cluster.view().node(self.leader).map_or(Index::ZERO, NodeView::applied_index);
@@ -204,7 +204,7 @@ impl Bench {
         is_news
     }
 
-    /// Every node holds what the commands alone give.
+    /// Asserts that every store has exactly the result of the commands.
     fn check(&self) {
         let mut expected: BTreeMap<Arc<[u8]>, Arc<[u8]>> = BTreeMap::new();
         for number in 0..self.sent {
@@ -229,7 +229,7 @@ fn request(number: u64) -> Request {
     Request::Set { key: key.as_slice().into(), value: value.as_slice().into() }
 }
 
-/// A letter and a number behind it, in as many digits as there are.
+/// Overwrites the digits of `form` with `number`.
 fn digits<const N: usize>(form: &[u8; N], mut number: u64) -> [u8; N] {
     let mut text = *form;
     for place in text.iter_mut().skip(1).rev() {

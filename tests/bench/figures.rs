@@ -1,7 +1,7 @@
-//! What all benches measure with and print: processor time, and one metric a line: `name value unit  min= max= n=`.
+//! Helpers for the benchmarks: CPU time, and the output format `name value unit  min= max= n=`.
 
-/// The processor time that this thread has used, in seconds. To give way makes the system book what was used until now;
-/// without, it does so every few milliseconds.
+/// This thread's CPU time, in seconds. Yielding makes the kernel update the count, which otherwise lags by a few
+/// milliseconds.
 pub fn cpu_seconds() -> f64 {
     std::thread::yield_now();
     let nanoseconds = std::fs::read_to_string("/proc/thread-self/schedstat")
@@ -10,13 +10,13 @@ pub fn cpu_seconds() -> f64 {
     nanoseconds.map_or_else(wall_seconds, |nanoseconds| nanoseconds / 1e9)
 }
 
-/// Where the system does not tell: real time.
+/// The fallback for systems without `schedstat`.
 fn wall_seconds() -> f64 {
     let since = std::time::SystemTime::now().duration_since(std::time::UNIX_EPOCH);
     since.map_or(0.0, |since| since.as_secs_f64())
 }
 
-/// Prints a metric: the middle one of its figures and the outer ones, with so many decimals.
+/// Prints the median, minimum and maximum of `figures`.
 pub fn report(name: &str, unit: &str, decimals: usize, figures: &[f64]) {
     let mut figures = figures.to_vec();
     figures.sort_by(f64::total_cmp);

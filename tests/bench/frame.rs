@@ -1,8 +1,8 @@
-//! What a frame costs: arranging it, drawing it, and all that lies before the first one. One metric a line:
-//! `name value unit  min= max= n=`.
+//! Frame benchmark: layout, drawing, and the time to the first frame. Prints one metric per line: `name value unit  min=
+//! max= n=`.
 //!
-//! A frame must cost the same whatever the log's length, so that each is measured with a thousand and a million
-//! entries. `cargo bench --bench frame` prints all; words behind `--` pick those whose name holds one of them.
+//! A frame's cost must not depend on the log's length, so each is measured with a thousand and a million entries. `cargo
+//! bench --bench frame` runs all metrics. Words after `--` select those whose name contains one of them.
 
 #[path = "figures.rs"]
 mod figures;
@@ -29,7 +29,7 @@ const SIZE: Size = SIZES[2];
 const FRAMES: u32 = 500;
 /// First frames in one measurement.
 const STARTS: u32 = 50;
-/// Each figure is measured this often.
+/// Measurements per metric.
 const REPEATS: usize = 7;
 
 fn main() {
@@ -58,7 +58,7 @@ fn main() {
     }
 }
 
-/// A cluster of five with so many entries in each log, a leader, and a client that writes.
+/// A cluster of five with about `entries` entries in each log, a leader, and a writing client.
 fn app(entries: u64) -> App {
     let old = entries - 10;
     let text = format!(
@@ -98,7 +98,7 @@ fn drawing(size: Size, entries: u64) -> impl FnMut() {
     }
 }
 
-/// All of a frame, from arranging it to its last byte, on a screen that is blank before.
+/// A whole frame, from layout to the last byte written to a blank screen.
 fn showing(size: Size, entries: u64) -> impl FnMut() {
     let mut app = app(entries);
     let blank = Buffer::empty(app.prepare_frame(size.0, size.1).area);
@@ -113,7 +113,7 @@ fn showing(size: Size, entries: u64) -> impl FnMut() {
     }
 }
 
-/// From nothing to a drawn frame: a new cluster, its first buffer.
+/// Creates a cluster and draws its first frame.
 fn first_frame() {
     let mut app = App::new(Simulation::new(Setup::default()));
     let layout = app.prepare_frame(SIZE.0, SIZE.1);
@@ -122,7 +122,7 @@ fn first_frame() {
     black_box(&buffer);
 }
 
-/// Microseconds that one call takes, measured often.
+/// Microseconds per call, measured [`REPEATS`] times.
 fn measured(calls: u32, call: &mut dyn FnMut()) -> Vec<f64> {
     call();
     let one = |_| {

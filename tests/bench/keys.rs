@@ -1,8 +1,7 @@
-//! How long a key waits for its answer: from the byte that the terminal sends to the last byte of the frame that shows
-//! what it did. One metric a line: `name value unit  min= max= n=`; the value is the 99th percentile.
+//! Key latency benchmark: from the key's byte to the last byte of the frame that shows it. Prints one metric per line,
+//! `name value unit  min= max= n=`, where the value is the 99th percentile.
 //!
-//! `cargo bench --bench keys` types letters into the real program's line, which any window shows at the bottom, at
-//! several distances between keys, while the cluster is paused and at full speed.
+//! `cargo bench --bench keys` types into the real program's prompt at several intervals, both paused and at full speed.
 
 #[path = "../pty/mod.rs"]
 #[allow(dead_code, unused_imports, reason = "tests need more of it")]
@@ -14,9 +13,9 @@ use std::time::{Duration, Instant};
 
 /// Keys in one measurement.
 const KEYS: usize = 400;
-/// So many letters stand in the line before it is emptied.
+/// The prompt is cleared after this many letters.
 const LETTERS_MAX: usize = 40;
-/// Milliseconds between two keys: also shorter and longer than a frame of a running cluster.
+/// Milliseconds between keys, both shorter and longer than a frame of a running cluster.
 const DISTANCES: [u64; 6] = [0, 5, 10, 15, 33, 50];
 
 fn main() {

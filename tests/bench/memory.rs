@@ -1,8 +1,8 @@
-//! The memory of the window's own loop: a client writes a new key in every tick, time passes in batches, and all of it
-//! can be taken back. What the system says is printed beside what the program counts, and how long a key waits then.
+//! Memory benchmark of a long session: a client writes a new key in every tick, with full history. Prints the system's
+//! figure beside the program's own count, and the latency of the keys that move in time.
 //!
-//! `cargo bench --bench memory` goes to 10^7 writes, or to the end of the memory that a run may take;
-//! `cargo bench --bench memory -- 8192` gives it so many MiB.
+//! `cargo bench --bench memory` runs to 10^7 writes, or to the memory limit. `cargo bench --bench memory -- 8192` sets
+//! that limit in MiB.
 
 #[path = "figures.rs"]
 mod figures;
@@ -11,7 +11,7 @@ use figures::{cpu_seconds, report};
 use granary::cluster::Setup;
 use granary::simulation::Simulation;
 
-/// Ticks that pass in one go.
+/// Ticks per batch.
 const BATCH: u64 = 100;
 const SLICE_STEPS: usize = 100;
 
@@ -37,7 +37,7 @@ fn main() {
     }
 }
 
-/// Lets time pass up to a tick; tells whether the memory was full before.
+/// Runs the clock up to tick `end`. Returns whether memory filled up first.
 fn run_to(simulation: &mut Simulation, end: u64) -> bool {
     while simulation.view().now().0 < end {
         simulation.pass_ticks(BATCH.min(end - simulation.view().now().0)).expect("time passes");
@@ -60,10 +60,10 @@ fn tell(simulation: &Simulation, name: &str, writes: u64) {
     report(&format!("memory-keyframes/granary/n5/{name}"), "keyframes", 0, &[count(copies)]);
 }
 
-/// A key by its meaning, and what it does.
+/// A key's name and its effect.
 type Key = (&'static str, fn(&mut Simulation));
 
-/// How long the keys wait that go back and forth, at the end of the run.
+/// Measures the latency of the keys that move in time, at the end of the run.
 fn keys(simulation: &mut Simulation, name: &str) {
     let end = simulation.history().here();
     let keys: [Key; 4] = [
@@ -85,7 +85,7 @@ fn keys(simulation: &mut Simulation, name: &str) {
     }
 }
 
-/// The most memory that this process ever had, in MiB; 0 where the system does not tell.
+/// Peak resident memory in MiB, or 0 if the system does not report it.
 fn peak_mebibytes() -> f64 {
     let text = std::fs::read_to_string("/proc/self/status").unwrap_or_default();
     let line = text.lines().find_map(|line| line.strip_prefix("VmHWM:"));

@@ -1,11 +1,11 @@
-//! The log and what it hands out, against a plain vector of entries.
+//! `RaftLog`, `Entries` and `SharedList`, compared with plain vectors.
 
 use crate::bytes::{place, position};
 use crate::choices::{Choices, random};
 use granary::ids::{Index, Term};
 use granary::log::{Entries, RaftLog, SharedList};
 
-/// What a log is when nobody minds the cost: term and payload of each entry from index 1 on.
+/// The reference model: the term and payload of each entry, from index 1.
 type Plain = Vec<(u64, Vec<u8>)>;
 
 fn payload(seed: u64) -> Vec<u8> {
@@ -57,7 +57,7 @@ fn an_empty_log_ends_before_its_first_entry() {
 }
 
 #[test]
-fn a_log_behind_a_base_knows_the_term_there_and_nothing_before_it() {
+fn a_compacted_log_knows_the_term_of_its_base_and_nothing_before_it() {
     let mut log = RaftLog::behind(position(5, 2));
     assert_eq!((log.first_index(), log.last()), (Index(6), position(5, 2)));
     log.extend(&entries(6, &[3, 3]));
@@ -73,7 +73,7 @@ fn a_log_behind_a_base_knows_the_term_there_and_nothing_before_it() {
 }
 
 #[test]
-fn runs_of_terms_have_a_first_and_a_last() {
+fn the_first_and_last_index_of_each_term_are_found() {
     let log = log(&[1, 1, 4, 4, 4, 6]);
     let firsts: Vec<u64> = (0..=7).map(|at| log.first_of_run(Index(at)).0).collect();
     assert_eq!(firsts, [0, 1, 1, 3, 3, 3, 6, 7]);
@@ -83,7 +83,7 @@ fn runs_of_terms_have_a_first_and_a_last() {
 }
 
 #[test]
-fn arriving_entries_are_held_new_or_in_conflict() {
+fn incoming_entries_are_classified_as_held_new_or_conflicting() {
     let mine = log(&[1, 1, 4, 4]);
     let table = [
         (entries(1, &[1, 1]), 2, None),
@@ -102,7 +102,7 @@ fn arriving_entries_are_held_new_or_in_conflict() {
 }
 
 #[test]
-fn what_was_handed_out_stays_when_the_log_is_cut() {
+fn slices_and_clones_are_unaffected_when_the_log_is_cut() {
     let mut log = log(&[1; 300]);
     let held = log.slice(Index(250), 100, 9999);
     let copy = log.clone();
@@ -115,12 +115,12 @@ fn what_was_handed_out_stays_when_the_log_is_cut() {
 
 #[test]
 #[should_panic(expected = "contiguous")]
-fn a_gap_is_our_own_bug() {
+fn extending_a_log_with_a_gap_panics() {
     log(&[1, 1]).extend(&entries(4, &[1]));
 }
 
 #[test]
-fn ranges_are_equal_by_what_they_say_and_not_by_where_they_lie() {
+fn entry_ranges_compare_by_content_regardless_of_memory_layout() {
     let alike: Plain = (0..600).map(|_| (1, vec![7; 20])).collect();
     let mut other = alike.clone();
     other[450].1[3] = 8;
@@ -139,7 +139,7 @@ fn ranges_are_equal_by_what_they_say_and_not_by_where_they_lie() {
 }
 
 #[test]
-fn a_log_takes_terms_that_fall() {
+fn a_log_accepts_decreasing_terms() {
     let mut log = log(&[3, 1]);
     log.extend(&entries(3, &[2]));
     let terms: Vec<_> = log.iter_from(Index(0)).map(|entry| entry.term.0).collect();
@@ -150,7 +150,7 @@ fn a_log_takes_terms_that_fall() {
 enum Act {
     Append(u64, Vec<u64>),
     Cut(u64),
-    /// Write a slice of the log again behind its own end.
+    /// Appends a slice of the log to the log.
     Extend(u64, u64),
 }
 
@@ -190,7 +190,7 @@ fn act(log: &mut RaftLog, plain: &mut Plain, act: &Act) {
 }
 
 #[test]
-fn a_log_is_a_plain_list_of_entries() {
+fn a_log_behaves_like_a_vector_of_entries() {
     random!(3000, 100, |input| {
         let mut choices = Choices::of(input);
         let asked = choices.several(1..=19, |choices| {
@@ -232,7 +232,7 @@ fn a_log_is_a_plain_list_of_entries() {
 }
 
 #[test]
-fn a_range_of_entries_is_a_plain_list() {
+fn a_range_of_entries_behaves_like_a_vector() {
     random!(2200, 100, |input| {
         let mut choices = Choices::of(input);
         let first = choices.within(1, 49);
@@ -242,7 +242,7 @@ fn a_range_of_entries_is_a_plain_list() {
             choices.several(0..=699, |choices| (choices.within(1, 3), payload(choices.seed())));
         let mut whole = log(&vec![1; place(first) - 1]);
         whole.extend(&entries_of(first, &plain));
-        // Gathered in one piece, and cut from a log in many.
+        // Once as a single chunk, and once sliced from a log with many.
         for range in [entries_of(first, &plain), whole.slice(Index(first), u64::MAX, usize::MAX)] {
             assert_eq!(range.len(), plain.len());
             assert_eq!(range.is_empty(), plain.is_empty());
@@ -276,7 +276,7 @@ fn is_cut_like_a_plain_list(
 }
 
 #[test]
-fn a_shared_list_is_a_plain_list() {
+fn a_shared_list_behaves_like_a_vector() {
     random!(40, 250, |input| {
         let mut choices = Choices::of(input);
         let (mut list, mut plain) = (SharedList::default(), Vec::new());

@@ -1,7 +1,7 @@
-//! Memory: whatever the input, reading it takes at most 64 MiB and ten times what was given.
+//! Memory bound of the parsers: reading any input takes at most 64 MiB plus ten times its size.
 //!
-//! The kernel counts the most that a process ever held. So every case is read in a process of its own: this program
-//! starts itself, and says by [`CASE`] which one it is to be.
+//! The kernel reports only a process's peak, so each case runs in its own process. The test binary starts itself, and
+//! names the case in [`CASE`].
 
 use granary::ids::{Index, Term};
 use granary::log::codec::Writer;
@@ -15,13 +15,13 @@ use granary::tui::decode::Decoder;
 use std::fs;
 use std::process::Command;
 
-/// Names the case that a process is to read.
+/// The environment variable that names a child's case.
 const CASE: &str = "GRANARY_MEMORY_CASE";
-/// All that such a process runs.
-const THIS_TEST: &str = "no_input_takes_more_than_it_may";
+/// The only test that a child runs.
+const THIS_TEST: &str = "reading_any_input_stays_within_the_memory_bound";
 const BASE_KIB: u64 = 64 << 10;
 
-/// A case: its name, what it is, and who reads it.
+/// A name, a function that builds the input, and the parser.
 type Case = (&'static str, fn() -> Vec<u8>, fn(&[u8]));
 
 const GREEDY: Case =
@@ -126,7 +126,7 @@ fn pasted(word: &str) -> Vec<u8> {
     format!("\u{1b}[200~{}", word.repeat((10 << 20) / word.len())).into_bytes()
 }
 
-/// The most memory that this process ever held, in KiB.
+/// This process's peak resident memory, in KiB.
 fn most() -> u64 {
     let status = fs::read_to_string("/proc/self/status").expect("Linux has it");
     let line = status.lines().find_map(|line| line.strip_prefix("VmHWM:"));
@@ -136,7 +136,7 @@ fn most() -> u64 {
 }
 
 #[test]
-fn no_input_takes_more_than_it_may() {
+fn reading_any_input_stays_within_the_memory_bound() {
     if let Ok(name) = std::env::var(CASE) {
         let case = CASES.iter().chain([&GREEDY]).find(|case| case.0 == name);
         return read(case.expect("it is one of the cases"));
@@ -146,7 +146,7 @@ fn no_input_takes_more_than_it_may() {
     }
 }
 
-/// Has a case read by a process of its own; where that fails, gives what it said.
+/// Runs a case in a child process. The error is the child's output.
 fn read_apart(name: &str) -> Result<(), String> {
     let program = std::env::current_exe().expect("this program has a file");
     let ran = Command::new(program).arg(THIS_TEST).env(CASE, name).output();
@@ -164,9 +164,9 @@ fn read((name, make, reader): &Case) {
     assert!(took <= allowed, "{name} took {took} KiB and may take {allowed}");
 }
 
-/// So that a kernel which counts nothing is not taken for a proof.
+/// Guards against a kernel that does not report memory, which would let every case pass.
 #[test]
-fn what_takes_more_is_noticed() {
+fn exceeding_the_memory_bound_is_detected() {
     let said = read_apart(GREEDY.0).expect_err("it takes too much");
     assert!(said.contains("KiB and may take"), "{said}");
 }

@@ -1,8 +1,7 @@
-//! What is sent and kept: the bytes of messages, logs and files, disks, and the lists and maps that hold all of it in
-//! memory.
+//! Data formats and containers: the bytes of messages, logs and snapshots, simulated disks, and in-memory collections.
 //!
-//! Bytes are held against written examples, lists and maps against plain ones. Random and bad bytes are in `tests/fuzz`
-//! and `tests/hostile`.
+//! Formats are checked against fixed examples, and collections against standard ones. Random and invalid input is in
+//! `tests/fuzz` and `tests/hostile`.
 
 mod log;
 #[cfg(target_os = "linux")]

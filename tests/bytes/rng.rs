@@ -1,13 +1,13 @@
-//! Chance is drawn apart: who differs in seed, purpose, node or life draws other numbers, from the first one on.
+//! Seeded random streams: a different seed, purpose, server or life gives different numbers, from the first draw on.
 
 use granary::rng::{Purpose, SeededRng};
 use std::collections::BTreeSet;
 
-/// The numbers that are looked at one by one.
+/// The number of initial draws that are checked.
 const DRAWS: usize = 4;
 
 #[test]
-fn every_word_of_the_seeding_reaches_every_draw() {
+fn every_part_of_the_seed_changes_every_draw() {
     let base = || SeededRng::new(7, Purpose::Timers, 1, 0);
     let others = [
         SeededRng::new(8, Purpose::Timers, 1, 0),
@@ -24,7 +24,7 @@ fn every_word_of_the_seeding_reaches_every_draw() {
 }
 
 #[test]
-fn the_nodes_of_a_cluster_seldom_time_out_together() {
+fn the_servers_of_a_cluster_rarely_draw_the_same_timeout() {
     let mut all_at_once = 0;
     for seed in 0..1000 {
         let mut nodes: Vec<_> =
@@ -34,7 +34,7 @@ fn the_nodes_of_a_cluster_seldom_time_out_together() {
             all_at_once += usize::from(drawn.len() == 1);
         }
     }
-    // Five equal ones of ten: once in 10^4.
+    // Five draws from ten values are all equal once in 10^4.
     assert!(all_at_once <= 5, "{all_at_once} of 4000");
 }
 

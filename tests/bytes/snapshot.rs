@@ -1,4 +1,4 @@
-//! Snapshots as files: a written example, and what is no such file.
+//! Snapshot files: their format, invalid files, and how they combine with the write-ahead log.
 
 use crate::bytes::position;
 use granary::command::{Command, Serial};
@@ -15,7 +15,7 @@ use granary::state::Store;
 use granary::storage::{MemDisk, Save, Storage};
 use std::sync::Arc;
 
-/// Two entries have set k to v, as command 3 of client 7.
+/// A snapshot at index 2, where command 3 of client 7 set k to v.
 pub fn snapshot() -> Snapshot {
     let mut store = Store::default();
     store.apply(Index(2), &Command::Set { key: b"k", value: b"v" });
@@ -38,7 +38,7 @@ fn a_snapshot_is_read_back_from_its_file() {
 }
 
 #[test]
-fn what_is_out_of_order_is_no_snapshot() {
+fn a_snapshot_file_with_misordered_or_foreign_records_is_refused() {
     let bytes = snapshot().bytes();
     let (head, members, set, session) =
         (&bytes[..8], &bytes[8..65], &bytes[65..100], &bytes[100..]);
@@ -73,7 +73,7 @@ fn log_with(last: (u64, u64), next: u64) -> Vec<u8> {
 }
 
 #[test]
-fn entries_behind_a_snapshot_stay_only_if_the_log_has_its_last_one() {
+fn entries_after_a_snapshot_survive_only_if_the_log_has_its_last_entry() {
     let read = |bytes: &[u8]| match recover(bytes, Strictness::Strict) {
         Ok(Recovery::Opened(reading)) => Ok((reading.log.base(), reading.log.last())),
         Ok(Recovery::NeverMade) => panic!("it was made"),
@@ -90,7 +90,7 @@ fn entries_behind_a_snapshot_stay_only_if_the_log_has_its_last_one() {
 }
 
 #[test]
-fn a_file_is_written_anew_once_a_snapshot_covers_half_of_it() {
+fn a_log_file_is_rewritten_once_a_snapshot_covers_half_of_it() {
     let mut disk = MemDisk::new(SeededRng::new(1, Purpose::Disk, 1, 0));
     let hard_state = Some(HardState { term: Term(1), vote: None });
     let mut save = |entries, snapshot| {

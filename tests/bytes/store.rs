@@ -1,4 +1,4 @@
-//! The store beside a plain ordered map: whatever is set, deleted and read, both say the same.
+//! The key-value store, compared with a `BTreeMap` under random commands.
 
 use crate::choices::{Choices, random};
 use granary::command::{Command, Reply};
@@ -8,7 +8,7 @@ use std::collections::BTreeMap;
 
 type Bindings = BTreeMap<Vec<u8>, (Vec<u8>, Index)>;
 
-/// Keys of few letters, many of which begin with the same eight bytes or differ in zeros at their end only.
+/// Short keys, many of which share their first eight bytes or differ only in trailing zeros.
 fn key(choices: &mut Choices<'_>) -> Vec<u8> {
     let letter = |choices: &mut Choices<'_>| choices.byte() % 2;
     match choices.below(3) {
@@ -18,13 +18,13 @@ fn key(choices: &mut Choices<'_>) -> Vec<u8> {
     }
 }
 
-/// A key, and a value to set it to; none deletes it.
+/// A key and its new value, or `None` to delete it.
 fn command(choices: &mut Choices<'_>) -> (Vec<u8>, Option<Vec<u8>>) {
     let key = key(choices);
     (key, (choices.below(5) < 3).then(|| choices.bytes(2)))
 }
 
-/// Does the same to both.
+/// Applies the command to both the store and the map.
 fn apply(
     store: &mut Store,
     map: &mut Bindings,
@@ -50,7 +50,7 @@ fn values(map: &Bindings) -> Vec<(&Vec<u8>, &Vec<u8>)> {
 }
 
 #[test]
-fn a_store_says_what_a_plain_map_says() {
+fn a_store_behaves_like_an_ordered_map() {
     random!(600, 500, |input| {
         let mut choices = Choices::of(input);
         let (mut store, mut map) = (Store::default(), Bindings::new());
@@ -70,9 +70,9 @@ fn a_store_says_what_a_plain_map_says() {
     });
 }
 
-/// Thousands of keys in any order, half of them deleted again, and copies that stay what they were.
+/// Thousands of keys in any order, many of them deleted again. Clones made on the way must not change.
 #[test]
-fn a_large_store_says_what_a_plain_map_says() {
+fn a_large_store_and_its_clones_behave_like_ordered_maps() {
     random!(8, 250, |input| {
         let mut choices = Choices::of(input);
         let (step, count) = (choices.within(1, 4999), choices.within(1, 4999));

@@ -1,4 +1,4 @@
-//! The carrier in memory: what is in flight, in which order it was sent and falls due, and what holds it up.
+//! The simulated transport: messages in flight, their order of sending and arrival, and holds.
 
 use crate::choices::{Choices, random};
 use granary::ids::{NodeId, Term, Tick};
@@ -25,14 +25,14 @@ fn flight(number: u64, to: u64, due: u64) -> InFlight {
 
 #[test]
 #[should_panic(expected = "order of sending")]
-fn a_number_used_twice_is_our_own_bug() {
+fn reusing_a_message_number_panics() {
     let mut mail = MemTransport::default();
     mail.launch(flight(7, 2, 3));
     mail.launch(flight(7, 2, 9));
 }
 
 #[test]
-fn every_kind_of_message_has_its_word() {
+fn message_kinds_are_listed_in_enum_order_with_their_names() {
     for (place, (kind, word)) in MessageKind::ALL.into_iter().enumerate() {
         assert_eq!((kind as usize, kind.word()), (place, word));
     }
@@ -40,7 +40,7 @@ fn every_kind_of_message_has_its_word() {
 }
 
 #[test]
-fn a_carrier_is_a_plain_map_by_number() {
+fn the_transport_behaves_like_a_map_by_message_number() {
     random!(1200, 500, |input| {
         let mut choices = Choices::of(input);
         let (mut mail, mut plain) = (MemTransport::default(), BTreeMap::new());
@@ -48,7 +48,7 @@ fn a_carrier_is_a_plain_map_by_number() {
         while !choices.is_empty() {
             let act = choices.below(5);
             let (which, mut due) = (choices.within(0, 199), choices.within(0, 49));
-            // Every other run sends its messages so that they arrive in that order, until one is moved.
+            // Half of the runs send messages that are due in order, until one is rescheduled.
             if is_in_turn && act <= 1 {
                 due = sent;
             }

@@ -1,10 +1,10 @@
-//! Text from outside cannot steer a terminal, and reads the same however often it is made visible.
+//! Escaping of untrusted text, so that it cannot control a terminal.
 
 use granary::text::{MARKS_MAX, visible, visible_bytes, visible_json};
 use std::borrow::Cow;
 
 #[test]
-fn what_steers_or_hides_is_spelled_out() {
+fn control_and_invisible_characters_are_escaped() {
     let table = [
         ("a\nb\r\tc", r"a\nb\r\tc"),
         ("\u{7}\u{8}\u{7f}\0", r"\x07\x08\x7f\x00"),
@@ -26,7 +26,7 @@ fn what_steers_or_hides_is_spelled_out() {
 }
 
 #[test]
-fn what_is_only_unusual_stays_and_is_not_copied() {
+fn harmless_unicode_is_returned_unchanged_without_a_copy() {
     for text in ["", "plain text", "日本語", "e\u{301}", "Ωμέγα \\n \u{fffd}", "שלום", "🐦"]
     {
         assert!(matches!(visible(text), Cow::Borrowed(same) if same == text), "{text:?}");
@@ -35,14 +35,14 @@ fn what_is_only_unusual_stays_and_is_not_copied() {
 }
 
 #[test]
-fn bytes_that_are_no_text_are_spelled_one_by_one() {
+fn invalid_utf_8_is_escaped_byte_by_byte() {
     assert_eq!(visible_bytes(b"a\xffb\xc3"), r"a\xffb\xc3");
     assert_eq!(visible_bytes(b"\xed\xa0\x80"), r"\xed\xa0\x80");
     assert_eq!(visible_bytes(b"\xf0\x9f\x90 ok\n"), r"\xf0\x9f\x90 ok\n");
 }
 
 #[test]
-fn a_tower_of_accents_is_cut_off() {
+fn combining_marks_beyond_the_limit_are_escaped() {
     let tower = format!("o{}x", "\u{301}".repeat(1000));
     let shown = visible(&tower);
     assert_eq!(shown.matches('\u{301}').count(), MARKS_MAX);
@@ -51,7 +51,7 @@ fn a_tower_of_accents_is_cut_off() {
 }
 
 #[test]
-fn a_line_of_json_stays_the_same_json() {
+fn an_escaped_json_line_parses_to_the_same_value() {
     for text in [
         format!("o{}x", "\u{301}".repeat(1000)),
         "a\u{202e}b\u{2028}c\u{7f}d\u{9b}e\u{e0041}".to_owned(),
@@ -65,7 +65,7 @@ fn a_line_of_json_stays_the_same_json() {
 }
 
 #[test]
-fn twice_is_as_good_as_once() {
+fn escaping_is_idempotent() {
     for letter in (0..=0x10_ffff).filter_map(char::from_u32) {
         let text = format!("a{letter}b");
         let once = visible(&text).into_owned();

@@ -1,5 +1,5 @@
-//! The escape corpus through every line that prints: in plays, words, file names and write-ahead logs. What comes out
-//! is text: nothing is asked of the terminal, no line is broken, and JSON stays JSON.
+//! Escape sequences in plays, arguments, file names and write-ahead logs. All output must be plain text: no terminal
+//! commands, no broken lines, and valid JSON.
 
 use crate::bad_input::{Case, corpus};
 use crate::cli::{Folder, Ran, run, run_with};
@@ -11,7 +11,7 @@ use granary::log::wire::{Record, encode_command};
 use granary::log::{Entry, HardState, Payload};
 use std::ffi::OsString;
 
-/// The terminal; what is wrapped or scrolled off it is not compared.
+/// The terminal's size. Output that would wrap or scroll is not compared.
 const SIZE: (u16, u16) = (400, 40);
 
 fn check(case: &Case, ran: &Ran, lines: usize) {
@@ -36,21 +36,21 @@ fn check(case: &Case, ran: &Ran, lines: usize) {
     assert!(lines == 0 || printed == lines, "{}: {printed} lines, not {lines}", case.name);
 }
 
-/// The text as a string of the play language; what no play can spell is left out.
+/// The case as a string literal of the play language, without line breaks.
 fn quoted(case: &Case) -> String {
     let text = String::from_utf8_lossy(&case.bytes);
     let text = text.replace('\\', "\\\\").replace('"', "\\\"").replace('$', "\\$");
     format!("\"{}\"", text.replace(['\n', '\r'], ""))
 }
 
-/// The text as a word of a command line, which holds no NUL.
+/// The case as a command-line argument, which cannot contain NUL.
 fn word(case: &Case) -> String {
     let text = String::from_utf8_lossy(&case.bytes);
     text.replace('\0', "").chars().take(60).collect()
 }
 
 #[test]
-fn in_everything_that_a_play_says() {
+fn escapes_in_a_play_are_printed_as_plain_text() {
     for case in corpus("escapes") {
         let text = quoted(&case);
         let play = format!(
@@ -75,7 +75,7 @@ fn in_everything_that_a_play_says() {
 }
 
 #[test]
-fn in_mistakes_of_plays_and_of_words() {
+fn escapes_in_error_messages_are_printed_as_plain_text() {
     for case in corpus("escapes") {
         let raw = String::from_utf8_lossy(&case.bytes).into_owned();
         for play in
@@ -111,7 +111,7 @@ fn in_mistakes_of_plays_and_of_words() {
 
 #[cfg(unix)]
 #[test]
-fn in_the_names_of_files() {
+fn escapes_in_file_names_are_printed_as_plain_text() {
     use std::os::unix::ffi::OsStringExt;
     for case in corpus("escapes") {
         let mut name: Vec<u8> = case.bytes.iter().copied().take(100).collect();
@@ -133,7 +133,7 @@ fn in_the_names_of_files() {
 }
 
 #[test]
-fn in_write_ahead_logs() {
+fn escapes_in_write_ahead_logs_are_printed_as_plain_text() {
     for case in corpus("escapes") {
         let mut bytes = new_file(1);
         let hard = HardState { term: Term(1), vote: None };
@@ -145,7 +145,7 @@ fn in_write_ahead_logs() {
             let entry = Entry { index: Index(index), term: Term(1), payload };
             put_frame(&mut bytes, &Record::Entry(entry));
         }
-        // And once more in bytes that are no record.
+        // The same bytes again, outside any record.
         bytes.extend(&case.bytes);
         bytes.push(7);
         let folder = Folder::with(&[("s1.wal", &bytes)]);
@@ -159,7 +159,7 @@ fn in_write_ahead_logs() {
 }
 
 #[test]
-fn and_it_is_spelled_out() {
+fn control_characters_in_a_note_are_spelled_out() {
     let play = "note \"a\u{1b}]0;b\u{7}\u{9b}31m\u{202e}\u{200b}\"\n";
     let ran = run_with(&["run", "-"], play.as_bytes());
     assert_eq!(
@@ -170,7 +170,7 @@ fn and_it_is_spelled_out() {
 
 #[cfg(unix)]
 #[test]
-fn in_words_that_are_no_text() {
+fn arguments_that_are_not_utf_8_are_refused_without_echoing_escapes() {
     use std::os::unix::ffi::OsStringExt;
     let odd = OsString::from_vec(b"odd\xff\x1b[31m".to_vec());
     for words in [

@@ -1,11 +1,11 @@
-//! `find`: a play that proves itself, or how far was looked.
+//! The `find` command: it prints a play that reaches the condition, or else reports how far it searched.
 
 use crate::cli::{Folder, PROGRAM, program, run, run_command, run_with};
 use serde_json::Value;
 use std::process::Command;
 
 #[test]
-fn what_is_found_is_a_play_that_holds() {
+fn a_found_path_is_printed_as_a_passing_play() {
     let found = run(&["find", "leaders >= 2"]);
     assert_eq!((found.code, found.err.as_str()), (0, ""));
     let expected = "\
@@ -26,7 +26,7 @@ expect leaders >= 2
 }
 
 #[test]
-fn it_goes_on_from_the_end_of_a_play() {
+fn a_search_starts_from_the_end_of_a_given_play() {
     let folder = Folder::with(&[("led.play", b"cluster 3\nseed 9\nelect s2\nflush\n")]);
     for words in [
         ["find", "leader s3", &folder.word("led.play")],
@@ -41,7 +41,7 @@ fn it_goes_on_from_the_end_of_a_play() {
 }
 
 #[test]
-fn a_broken_rule_is_part_of_what_is_found() {
+fn a_found_play_includes_the_rules_that_were_switched_off() {
     let words =
         ["find", "violation election-safety", "--nodes", "3", "--break", "one-vote-per-term"];
     let found = run(&words);
@@ -53,7 +53,7 @@ fn a_broken_rule_is_part_of_what_is_found() {
 }
 
 #[test]
-fn what_is_not_found_ends_with_1_and_says_how_far_was_looked() {
+fn a_failed_search_exits_with_1_and_says_how_far_it_looked() {
     let ran = run(&["find", "violation election-safety", "--budget", "2000"]);
     assert_eq!((ran.code, ran.out.as_str()), (1, ""));
     assert_eq!(
@@ -66,14 +66,14 @@ fn what_is_not_found_ends_with_1_and_says_how_far_was_looked() {
 }
 
 #[test]
-fn a_play_that_fails_on_its_way_is_told_as_such() {
+fn a_starting_play_that_fails_is_reported_with_its_position() {
     let ran = run(&["find", "leader", "--do", "cluster 3; expect leader"]);
     assert_eq!((ran.code, ran.out.as_str()), (1, ""));
     assert!(ran.err.starts_with("--do:1:12: "), "{}", ran.err);
 }
 
 #[test]
-fn where_nothing_is_found_a_command_line_is_told_that_finds_it() {
+fn a_failed_search_suggests_commands_that_succeed() {
     let folder = Folder::with(&[]);
     for words in [
         &["violation acknowledged-kept", "--break", "commit-own-term-only"][..],
@@ -84,7 +84,7 @@ fn where_nothing_is_found_a_command_line_is_told_that_finds_it() {
 }
 
 #[test]
-fn what_is_advised_overwrites_no_file() {
+fn suggested_commands_overwrite_no_file() {
     let led: &[u8] = b"cluster 3\nrepeat 5: elect s1\n";
     let folder = Folder::with(&[("part-1.play", led), ("part-2.play", b"# mine")]);
     let advice = follow_advice(&folder, &["s1 term>=11", "part-1.play", "--budget", "300"], "");
@@ -94,22 +94,22 @@ fn what_is_advised_overwrites_no_file() {
 }
 
 #[test]
-fn no_part_is_advised_that_holds_already() {
+fn no_intermediate_goal_is_suggested_that_already_holds() {
     let folder = Folder::with(&[("led.play", b"cluster 3\nrepeat 9: elect s1\n")]);
     let advice = follow_advice(&folder, &["s1 term>=11", "led.play", "--budget", "3"], "");
     assert_eq!(advice, ["granary-tui find 's1 term>=11' led.play"]);
 }
 
 #[test]
-fn what_is_advised_for_standard_input_needs_it_no_more() {
+fn suggestions_for_a_play_from_standard_input_work_without_that_input() {
     let folder = Folder::with(&[]);
     let input = "cluster 3\nrepeat 5: elect s1\nmark here\nrepeat 5: elect s1\n";
     let words = ["s1 term>=7", "-", "--at", "here", "--budget", "3"];
     follow_advice(&folder, &words, input);
 }
 
-/// Runs a search that finds nothing, and then the lines that it advises: each finds something that did not hold
-/// already, and the last is a play that holds.
+/// Runs a search that fails, and then the commands that it suggests. Each must find something new, and the last must
+/// print a passing play.
 fn follow_advice(folder: &Folder, words: &[&str], input: &str) -> Vec<String> {
     let mut search = program(&[&["find"], words].concat());
     let ran = run_command(search.current_dir(folder.path("")), input.as_bytes());
@@ -136,7 +136,7 @@ fn follow_advice(folder: &Folder, words: &[&str], input: &str) -> Vec<String> {
 }
 
 #[test]
-fn clients_read_where_a_read_can_be_wrong() {
+fn a_search_for_a_linearizability_violation_reads_the_written_key() {
     for key in ["x", "y"] {
         let play = format!(
             "cluster 3; elect s1; settle; isolate s1; elect s2; flush; submit s2 {key}=2; settle"
@@ -149,7 +149,7 @@ fn clients_read_where_a_read_can_be_wrong() {
 }
 
 #[test]
-fn with_json_a_search_is_one_line_whatever_it_came_to() {
+fn json_output_is_one_line_for_every_outcome() {
     let line = |words: &[&str]| -> Value {
         let ran = run(&[&["find", "--json"], words].concat());
         assert_eq!(ran.out.lines().count(), 1, "{}{}", ran.out, ran.err);
@@ -179,7 +179,7 @@ fn a_search_can_begin_at_a_moment_of_a_play() {
 }
 
 #[test]
-fn the_depth_of_a_path_is_its_length_and_run_takes_it_from_the_command_line() {
+fn the_reported_depth_is_the_length_of_the_path_and_run_do_replays_it() {
     let found = run(&["find", "leader s1", "--json"]);
     assert!(found.out.contains(r#""depth":2,"actions":["elect s1","flush"]"#), "{}", found.out);
     let ran = run(&["run", "--do", "elect s1; flush; expect leader s1"]);

@@ -1,4 +1,4 @@
-//! A search as a stranger sees it: what is found is told, saved and found again; ranges of seeds add up.
+//! The `fuzz` command: findings are reported, saved and reproducible, and seed ranges can be split.
 
 use crate::cli::{Folder, program, run, run_with};
 use serde_json::Value;
@@ -8,35 +8,35 @@ use std::process::Command;
 /// A search that finds something at once.
 const BROKEN: [&str; 3] = ["fuzz", "--break", "majority"];
 
-/// The objects of `--json` that say to be this.
+/// The `--json` objects of one record type.
 fn records(out: &str, record: &str) -> Vec<Value> {
     let objects = out.lines().map(|line| serde_json::from_str::<Value>(line).expect("JSON"));
     objects.filter(|object| object["record"] == record).collect()
 }
 
-/// Runs a search that saves in this folder.
+/// Runs a search with `folder` as its `--out`.
 fn search(folder: &Folder, words: &[&str]) -> crate::cli::Ran {
     let out = folder.word("");
     run(&[words, &["--out", &out]].concat())
 }
 
 #[test]
-fn a_search_that_finds_nothing_says_what_it_has_seen() {
+fn a_search_that_finds_nothing_reports_its_coverage() {
     let ran = run(&["fuzz", "--seeds", "0..20"]);
     assert_eq!(ran.code, 0, "{}", ran.out);
     let first = ran.out.lines().next().unwrap_or_default();
     assert!(first.starts_with("20 seeds, "), "{first}");
     assert!(first.ends_with(" events: nothing found"), "{first}");
     assert!(ran.out.contains("\nseen: split-vote "), "{}", ran.out);
-    // Progress is told in plain lines where there is no terminal.
+    // Without a terminal, progress is printed as plain lines.
     assert!(ran.err.contains(" of 20 seeds, "), "{}", ran.err);
     assert!(!ran.err.contains(['\r', '\x1b']), "{:?}", ran.err);
 }
 
 #[test]
-fn seeds_that_programs_round_are_there_as_text() {
+fn json_also_gives_each_seed_as_text_to_survive_rounding() {
     let folder = Folder::with(&[]);
-    // 2^53 + 1 is the first whole number that a double does not have.
+    // 2^53 + 1 is the first integer that a double cannot represent.
     let seeds = "9007199254740993..9007199254741013";
     let ran =
         search(&folder, &["fuzz", "--json", "--first", "--until", "leader", "--seeds", seeds]);
@@ -46,7 +46,7 @@ fn seeds_that_programs_round_are_there_as_text() {
 }
 
 #[test]
-fn what_is_found_is_told_and_saved_as_a_short_play() {
+fn a_finding_is_reported_and_saved_as_a_short_play() {
     let folder = Folder::with(&[]);
     let ran = search(&folder, &[&BROKEN[..], &["--seeds", "0..3"]].concat());
     assert_eq!(ran.code, 1, "{}", ran.err);
@@ -61,7 +61,7 @@ fn what_is_found_is_told_and_saved_as_a_short_play() {
     assert_eq!(play.code, 0, "{}{}", play.out, play.err);
     let mended = run(&["run", "--mended", saved]);
     assert_eq!(mended.code, 0, "{}", mended.out);
-    // Seeds that ring the same alarm are counted.
+    // Seeds that raise the same alarm are only counted.
     assert_eq!(ran.out.matches("again:").count(), 1, "{}", ran.out);
     assert!(ran.out.contains(" in 3\n"), "{}", ran.out);
     assert!(ran.out.contains("made shorter than the run"), "{}", ran.out);
@@ -70,7 +70,7 @@ fn what_is_found_is_told_and_saved_as_a_short_play() {
     let frame = run(&[&look[..], &["--print"]].concat());
     assert_eq!(frame.code, 0, "{}", frame.err);
 
-    // The line that finds it again does, and does not write over what was saved.
+    // The printed command reproduces the finding, and does not overwrite the saved play.
     let again = line("again:").trim().replace('\'', "");
     let again: Vec<_> = again.split(' ').skip(1).collect();
     let second = run(&again);
@@ -81,7 +81,7 @@ fn what_is_found_is_told_and_saved_as_a_short_play() {
 }
 
 #[test]
-fn however_seeds_are_shared_out_the_findings_are_the_same() {
+fn findings_do_not_depend_on_how_seeds_are_split_among_jobs() {
     let findings = |words: &[&str]| -> Vec<String> {
         let folder = Folder::with(&[]);
         let out = search(&folder, &[&BROKEN[..], &["--json"], words].concat()).out;
@@ -96,7 +96,7 @@ fn however_seeds_are_shared_out_the_findings_are_the_same() {
 }
 
 #[test]
-fn a_long_search_that_has_not_seen_everything_fails() {
+fn the_long_profile_fails_if_a_coverage_mark_was_never_seen() {
     let ran = run(&["fuzz", "--profile", "long", "--seeds", "0..1", "--ticks", "5"]);
     assert_eq!(ran.code, 1);
     assert!(ran.out.contains(": nothing found\n"), "{}", ran.out);
@@ -104,7 +104,7 @@ fn a_long_search_that_has_not_seen_everything_fails() {
 }
 
 #[test]
-fn a_flaw_of_disks_is_found_and_no_play_can_say_it() {
+fn a_disk_flaw_is_found_but_not_saved_as_a_play() {
     let folder = Folder::with(&[]);
     let ran = search(&folder, &["fuzz", "--flaw", "sync-lies", "--seeds", "0..3"]);
     assert_eq!(ran.code, 1, "{}", ran.out);
@@ -114,7 +114,7 @@ fn a_flaw_of_disks_is_found_and_no_play_can_say_it() {
 }
 
 #[test]
-fn an_interrupted_search_ends_with_what_it_has_so_far() {
+fn an_interrupted_search_prints_its_results_so_far() {
     let mut child = program(&["fuzz", "--seeds", "0..100000", "--jobs", "1"])
         .spawn()
         .expect("the program is built");
@@ -129,7 +129,7 @@ fn an_interrupted_search_ends_with_what_it_has_so_far() {
     let mut out = String::new();
     let mut stdout = child.stdout.take().expect("its output is a pipe");
     stdout.read_to_string(&mut out).expect("it prints UTF-8");
-    // Before it listens, the signal ends it as it does any program.
+    // Until its handler is installed, the signal simply kills it.
     if code.is_some() {
         assert_eq!(code, Some(130), "{out}");
         assert!(out.contains(" events: nothing found\n"), "{out}");
@@ -137,7 +137,7 @@ fn an_interrupted_search_ends_with_what_it_has_so_far() {
 }
 
 #[test]
-fn a_run_that_needs_more_than_its_part_of_the_memory_ends_early_and_that_is_told() {
+fn a_run_that_exceeds_its_share_of_memory_ends_early_and_is_reported() {
     let words =
         ["fuzz", "--seeds", "0..2", "--ticks", "1000000", "--jobs", "31", "--memory", "16M"];
     let ran = run(&words);
@@ -146,7 +146,7 @@ fn a_run_that_needs_more_than_its_part_of_the_memory_ends_early_and_that_is_told
 }
 
 #[test]
-fn a_run_ends_where_it_is_told_to_and_the_search_at_the_first() {
+fn until_ends_a_run_at_its_condition_and_first_ends_the_search() {
     let folder = Folder::with(&[]);
     // A commit that only half of the cluster holds comes long before a lost write.
     let lost = ["--until", "violation acknowledged-kept", "--break", "majority", "--first"];
@@ -164,7 +164,7 @@ fn a_run_ends_where_it_is_told_to_and_the_search_at_the_first() {
 }
 
 #[test]
-fn any_condition_can_be_looked_for_in_random_runs() {
+fn until_searches_random_runs_for_any_condition() {
     let folder = Folder::with(&[]);
     let ran = search(&folder, &["fuzz", "--until", "leaders >= 2", "--first", "--seeds", "0..200"]);
     assert_eq!(ran.code, 1, "{}{}", ran.out, ran.err);
@@ -202,7 +202,7 @@ fn no_statement_of_a_saved_play_can_be_left_out() {
 }
 
 #[test]
-fn a_search_that_fails_for_want_of_marks_says_so_beside_its_json() {
+fn missing_coverage_is_reported_on_standard_error_in_json_mode() {
     let folder = Folder::with(&[]);
     let out = folder.word("new/folder");
     let ran = run(&["fuzz", "--seeds", "0..1", "--profile", "long", "--json", "--out", &out]);

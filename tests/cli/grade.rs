@@ -1,11 +1,11 @@
-//! Hand-ins of a class: what students did counts, in the exercise itself, and nothing else that their files say.
+//! The `grade` command and hand-outs. Only a student's actions count, and they are replayed in the original exercise.
 
 use crate::cli::{Folder, run};
 use std::path::Path;
 
 const EXERCISE: &str = include_str!("exercises/higher-term.play");
 
-/// A file that a student hands in: the exercise's beginning, and these steps.
+/// A hand-in: the exercise's setup, followed by `steps`.
 fn hand_in(student: &str, steps: &str) -> String {
     let (_, start) = EXERCISE.split_once("cluster").expect("it has a header");
     let (start, _) = start.split_once("goal").expect("it has a goal");
@@ -15,11 +15,11 @@ fn hand_in(student: &str, steps: &str) -> String {
 const SOLVED: &str = "isolate s3\ntick 40\nheal\ntick 30\n";
 
 #[test]
-fn the_steps_of_each_student_are_judged_in_the_exercise_itself() {
+fn each_students_steps_are_graded_in_the_original_exercise() {
     let right = hand_in("Student 1", SOLVED);
     let nothing = hand_in("Student 2", "");
     let not_allowed = hand_in("Student 3", "restart s4 s5\nisolate s1\ntick 40\n");
-    // Whoever lets s4 and s5 live has an easier start, in their own file.
+    // This student made the setup easier in their own file, by leaving s4 and s5 up.
     let easier = hand_in("Student 4", "isolate s1\ntick 60\n").replace("crash s4 s5\n", "");
     let claimed = hand_in("Student 5", "expect leader s1\n");
     let forever = hand_in("Student 6", "tick 1000000\n");
@@ -60,7 +60,7 @@ fn the_steps_of_each_student_are_judged_in_the_exercise_itself() {
 }
 
 #[test]
-fn programs_get_a_line_for_each_file_and_a_class_that_did_well_ends_with_0() {
+fn json_has_a_line_per_file_and_the_exit_code_is_0_if_all_pass() {
     let right = hand_in("Student \u{1b}[31m1", SOLVED);
     let folder = Folder::with(&[("e.play", EXERCISE.as_bytes()), ("1.play", right.as_bytes())]);
     let ran = run(&["grade", "--json", &folder.word("e.play"), &folder.word("1.play")]);
@@ -72,7 +72,7 @@ fn programs_get_a_line_for_each_file_and_a_class_that_did_well_ends_with_0() {
 }
 
 #[test]
-fn a_task_that_cannot_be_done_is_solved_by_saying_so() {
+fn an_impossible_task_is_solved_by_saying_so() {
     let said = "title \"Student 1\"\nmark hand-in\nmark impossible\n";
     let tried = "title \"Student 2\"\nmark hand-in\nelect s1\n";
     let folder = Folder::with(&[("1.play", said.as_bytes()), ("2.play", tried.as_bytes())]);
@@ -83,7 +83,7 @@ fn a_task_that_cannot_be_done_is_solved_by_saying_so() {
 }
 
 #[test]
-fn what_has_no_goal_is_no_exercise_and_a_hand_out_has_no_solution() {
+fn a_play_without_a_goal_cannot_be_graded_and_a_hand_out_has_no_solution() {
     let ran = run(&["grade", "figure-7", "figure-7"]);
     assert_eq!((ran.code, ran.out.as_str()), (2, ""));
     assert!(ran.err.contains("no `goal`"), "{}", ran.err);
@@ -106,7 +106,7 @@ fn an_exercise_whose_solution_fails_is_not_handed_out() {
 }
 
 #[test]
-fn each_file_of_a_folder_gets_a_line_whatever_it_is_called() {
+fn every_visible_file_of_a_folder_is_graded_regardless_of_its_extension() {
     let (first, second) = (hand_in("Student 1", SOLVED), hand_in("Student 2", ""));
     let files = [
         ("b.play.txt", second.as_bytes()),

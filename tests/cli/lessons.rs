@@ -1,11 +1,11 @@
-//! `granary-tui lessons`: the list, and the guide for lecturers.
+//! The `lessons` command: the list, the lecturer's guide, and hand-outs.
 
 use crate::cli::run;
 use granary::play::Instruction;
 use granary::simulation::{CHALLENGES, LESSONS, ShippedPlay, shipped_play};
 
 #[test]
-fn every_lesson_and_challenge_is_listed_with_the_word_that_opens_it() {
+fn every_lesson_and_challenge_is_listed_with_the_name_that_opens_it() {
     let listed = run(&["lessons"]);
     assert_eq!((listed.code, listed.err.as_str()), (0, ""));
     for shipped in LESSONS.iter().chain(CHALLENGES) {
@@ -35,7 +35,7 @@ fn the_guide_begins_with_the_lecture_and_has_every_question_with_its_right_answe
 }
 
 #[test]
-fn the_guide_of_a_lesson_is_asked_for_by_its_name() {
+fn the_guide_of_one_lesson_is_selected_by_name() {
     let guide = run(&["lessons", "--guide", "figure-8"]);
     assert!(guide.out.starts_with("Lesson 11: Figure 8\n"), "{}", guide.out);
     assert!(!guide.out.contains("Lesson 12"));

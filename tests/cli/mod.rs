@@ -1,6 +1,6 @@
-//! The program as a stranger sees it, without a terminal: help, wrong words, exit codes, pipes and what it prints.
+//! Command-line tests without a terminal: help, invalid arguments, exit codes, pipes and output.
 //!
-//! Every test starts the real binary. How it behaves in a terminal is in `tests/terminal`.
+//! Every test starts the real binary. Tests with a terminal are in `tests/terminal`.
 
 mod escapes;
 mod find;
@@ -22,35 +22,34 @@ use std::path::{Path, PathBuf};
 use std::process::{Command, Stdio};
 use tempfile::TempDir;
 
-/// The real program.
 pub const PROGRAM: &str = env!("CARGO_BIN_EXE_granary-tui");
 
-/// A play that holds, and one that fails at its second line.
+/// A play that passes, and one that fails at its second line.
 pub const HOLDS: &str = "cluster 3\nelect s1\nsettle\nexpect leader s1\n";
 pub const FAILS: &str = "cluster 3\nexpect leader s1\n";
 
-/// What a run of the program left.
+/// The exit code and output of one invocation.
 pub struct Ran {
     pub code: i32,
     pub out: String,
     pub err: String,
 }
 
-/// Runs the program with these words, and nothing on standard input.
+/// Runs the program with these arguments and empty standard input.
 pub fn run<W: AsRef<OsStr>>(words: &[W]) -> Ran {
     run_with(words, b"")
 }
 
-/// Runs the program with these words and this on standard input.
+/// Runs the program with these arguments and `input` on standard input.
 pub fn run_with<W: AsRef<OsStr>>(words: &[W], input: &[u8]) -> Ran {
     run_command(&mut program(words), input)
 }
 
-/// Runs a command that [`program`] made with this on standard input.
+/// Runs a command from [`program`] with `input` on standard input.
 pub fn run_command(command: &mut Command, input: &[u8]) -> Ran {
     let mut child = command.spawn().expect("the program is built");
     let mut stdin = child.stdin.take().expect("its input is a pipe");
-    // It may end without reading all.
+    // It may exit without reading everything.
     let _ = stdin.write_all(input);
     drop(stdin);
     let output = child.wait_with_output().expect("it ends");
@@ -61,7 +60,7 @@ pub fn run_command(command: &mut Command, input: &[u8]) -> Ran {
     }
 }
 
-/// The program with pipes on all sides.
+/// A command for the program, with all three streams piped.
 pub fn program<W: AsRef<OsStr>>(words: &[W]) -> Command {
     let mut command = Command::new(PROGRAM);
     command
@@ -75,7 +74,7 @@ pub fn program<W: AsRef<OsStr>>(words: &[W]) -> Command {
     command
 }
 
-/// A folder with files in it, which goes away with the test.
+/// A temporary folder with files in it.
 pub struct Folder(TempDir);
 
 impl Folder {
@@ -96,7 +95,7 @@ impl Folder {
     }
 }
 
-/// A file of the package.
+/// Reads a file of the package.
 pub fn text_of(name: &str) -> String {
     let path = Path::new(env!("CARGO_MANIFEST_DIR")).join(name);
     std::fs::read_to_string(path).expect("a file of the package can be read")

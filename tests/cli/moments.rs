@@ -1,11 +1,11 @@
-//! A moment named on the command line, and its frame as text: no terminal is needed for it.
+//! Options `--print` and `--at`, which print the frame of a chosen moment as text, and the documented JSON records.
 
 use crate::cli::{Folder, run, run_with};
 
 const STORY: &str =
     "elect s1\nflush\nmark elected\ntick 20\nsubmit set x 1 as one\nmark asked\nsettle\n";
 
-/// The frame that these words print.
+/// The frame that `--print` prints with these arguments.
 fn frame(words: &[&str]) -> String {
     let ran = run_with(&[&["--print"], words].concat(), STORY.as_bytes());
     assert_eq!((ran.code, ran.err.as_str()), (0, ""), "{words:?}");
@@ -18,7 +18,7 @@ fn tick_of(frame: &str) -> &str {
 }
 
 #[test]
-fn a_frame_has_the_size_that_is_asked_for() {
+fn a_frame_has_the_requested_size() {
     for (size, (width, height)) in [
         ("80x24", (80, 24)),
         ("120x40", (120, 40)),
@@ -36,7 +36,7 @@ fn a_frame_has_the_size_that_is_asked_for() {
 }
 
 #[test]
-fn a_play_is_opened_at_its_start_and_a_line_at_its_end() {
+fn a_play_opens_at_its_start_and_do_opens_at_its_end() {
     assert_eq!(tick_of(&frame(&["-"])), "0");
     assert_eq!(tick_of(&frame(&["-", "--at", "end"])), "20");
     assert_eq!(tick_of(&frame(&["--do", "tick 7"])), "7");
@@ -45,7 +45,7 @@ fn a_play_is_opened_at_its_start_and_a_line_at_its_end() {
 }
 
 #[test]
-fn a_mark_a_tick_and_the_end_are_moments() {
+fn at_accepts_a_mark_a_tick_or_a_line() {
     let elected = frame(&["-", "--at", "elected"]);
     assert!(elected.contains("s1 leads term 1"), "{elected}");
     assert_eq!(tick_of(&elected), "0");
@@ -55,27 +55,27 @@ fn a_mark_a_tick_and_the_end_are_moments() {
     for tick in ["1", "13", "20"] {
         assert_eq!(tick_of(&frame(&["-", "--at", &format!("tick {tick}")])), tick);
     }
-    // A line is one before what it says; `tick 20` is on the fourth.
+    // `line N` is the moment before that line runs; `tick 20` is on line 4.
     assert_eq!(tick_of(&frame(&["-", "--at", "line 4"])), "0");
     assert_eq!(tick_of(&frame(&["-", "--at", "line 5"])), "20");
-    // Behind the end time passes on.
+    // Past the end of the play, the clock runs on.
     assert_eq!(tick_of(&frame(&["-", "--at", "tick 33"])), "33");
     assert_eq!(tick_of(&frame(&["--at", "tick 9"])), "9");
 }
 
 #[test]
-fn the_frame_of_a_play_that_fails_is_that_of_its_failure() {
+fn a_failing_play_prints_the_frame_of_its_failure() {
     let ran = run(&["--print", "--do", "elect s1; expect leader s1; tick"]);
     assert_eq!(ran.code, 1);
     assert!(ran.err.starts_with("--do:1:11: "), "{}", ran.err);
-    // Its frame is that of the failure, with the reason: s1 asks for votes, and nobody has answered.
+    // s1 has asked for votes and has no reply yet. The frame gives the reason.
     assert_eq!(ran.out.lines().count(), 40);
     assert!(ran.out.contains("there is no leader"), "{}", ran.out);
     assert!(ran.out.contains("term 1"), "{}", ran.out);
 }
 
 #[test]
-fn colours_are_for_terminals_or_on_demand() {
+fn piped_output_has_colours_only_on_request() {
     assert!(!frame(&["--do", "elect s1"]).contains('\x1b'));
     assert!(!frame(&["--do", "elect s1", "--color", "never"]).contains('\x1b'));
     let styled = frame(&["--do", "elect s1; flush", "--color", "always"]);
@@ -101,7 +101,7 @@ fn colours_are_for_terminals_or_on_demand() {
 }
 
 #[test]
-fn the_documented_records_are_those_that_are_written() {
+fn the_help_lists_exactly_the_json_records_and_fields_that_are_written() {
     let help = run(&["run", "--help"]).out;
     let (_, documented) = help.split_once("`record`:\n").expect("the help lists the records");
     let mut rows: Vec<(String, String)> = Vec::new();
@@ -142,7 +142,7 @@ fn the_documented_records_are_those_that_are_written() {
     }
 }
 
-/// The keys of an object's own level, in their order.
+/// The top-level keys of a JSON object, in order.
 fn line_keys(line: &str) -> Vec<String> {
     let parsed: serde_json::Value = serde_json::from_str(line).expect("a line is JSON");
     let object = parsed.as_object().expect("a line is an object");
@@ -152,18 +152,18 @@ fn line_keys(line: &str) -> Vec<String> {
 }
 
 #[test]
-fn a_file_is_found_without_the_end_of_its_name() {
+fn a_file_is_found_without_its_play_extension() {
     let folder = Folder::with(&[("friend.play", STORY.as_bytes())]);
     assert_eq!(run(&["run", &folder.word("friend")]).code, 0);
 }
 
 #[test]
-fn what_is_opened_stops_where_its_memory_is_full() {
+fn opening_a_play_stops_at_the_memory_limit() {
     let line = "elect s1; settle; load 1; tick 1000000";
     let full = "stopped: the run fills its 16 MiB of memory; `--memory` raises the limit\n";
     for words in [&["--print"][..], &["find", "leader s2"]] {
         let ran = run(&[words, &["--memory", "16M", "--do", line]].concat());
-        // A frame says it itself.
+        // With `--print`, the message is in the frame.
         let said = ran.out + &ran.err;
         assert_eq!(ran.code, 1, "{said}");
         assert!(said.contains(full), "{said}");

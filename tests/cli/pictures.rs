@@ -1,5 +1,4 @@
-//! The pictures of the README are what the program draws: `GOLDEN=write cargo test cli::pictures` makes them
-//! anew.
+//! SVG pictures and asciicast recordings. `GOLDEN=write cargo test cli::pictures` redraws the README's pictures.
 
 use crate::cli::{Folder, PROGRAM, program, run};
 use std::fs;
@@ -9,7 +8,7 @@ use std::process::Command;
 const SPLIT: &str = "tick 20; submit set x 5; tick 3; partition s1 s2 | s3 s4 s5; submit s2 set y 2; tick 20; submit set z 1; tick 1";
 
 #[test]
-fn the_pictures_of_the_readme_are_what_is_drawn() {
+fn the_pictures_in_the_readme_match_what_the_program_draws() {
     let split = ["--do", SPLIT];
     let pictures: [(&str, &[&str]); 4] = [
         ("split-dark.svg", &split),
@@ -36,7 +35,7 @@ fn the_pictures_of_the_readme_are_what_is_drawn() {
     }
 }
 
-/// A recording played to its end, as the description of asciicast v2 says: a header, then `[seconds, "o", output]`.
+/// Plays an asciicast v2 recording to its end: a header, then `[seconds, "o", output]` lines.
 fn played(recording: &str) -> vt100::Parser {
     let mut lines =
         recording.lines().map(|line| serde_json::from_str(line).expect("a line is JSON"));
@@ -86,7 +85,7 @@ fn a_recording_ends_with_the_frame_that_is_printed() {
     }
 }
 
-/// What a command writes to a file of this name.
+/// The SVG or recording that the program writes; the extension of `name` selects which.
 fn written(name: &str, words: &[&str], change: impl Fn(&mut Command)) -> String {
     let folder = Folder::with(&[]);
     let option = if name.ends_with("svg") { "--svg" } else { "--cast" };
@@ -110,7 +109,7 @@ fn pictures_and_recordings_are_the_same_in_every_terminal_and_locale() {
 }
 
 #[test]
-fn a_moving_picture_that_is_not_played_shows_its_last_frame() {
+fn an_animated_picture_shows_its_last_frame_when_it_is_not_played() {
     let moving = written("a.svg", &["first-election"], |_| ());
     let rules: Vec<_> = moving.split("}}.f").collect();
     assert!(rules.len() > 20, "a picture that moves");
@@ -123,13 +122,13 @@ fn a_moving_picture_that_is_not_played_shows_its_last_frame() {
 }
 
 #[test]
-fn words_in_a_picture_keep_their_distance_without_style_sheets() {
+fn a_picture_preserves_spaces_without_a_style_sheet() {
     let still = written("a.svg", &["first-election", "--at", "end"], |_| ());
     assert!(still.starts_with("<svg xmlns=\"http://www.w3.org/2000/svg\" xml:space=\"preserve\""));
 }
 
 #[test]
-fn a_recording_says_its_colours_and_leaves_the_terminal_to_a_prompt() {
+fn a_recording_declares_its_colours_and_resets_the_terminal_at_its_end() {
     for (theme, ground) in [("light", "#ffffff"), ("dark", "#121216")] {
         let recording = written("a.cast", &["first-election", "--theme", theme], |_| ());
         let header = recording.lines().next().expect("it has a header");
@@ -160,7 +159,7 @@ fn a_long_play_is_recorded_to_its_end() {
 
 #[cfg(target_os = "linux")]
 #[test]
-fn a_picture_stays_whole_where_a_new_one_has_no_room() {
+fn an_existing_picture_survives_when_the_new_one_cannot_be_written() {
     let folder = Folder::with(&[("a.svg", b"an old one")]);
     let script = r#"trap "" XFSZ; ulimit -f 8; exec "$0" --svg "$1" figure-8"#;
     let ran = Command::new("sh").args(["-c", script, PROGRAM, &folder.word("a.svg")]).output();
@@ -171,7 +170,7 @@ fn a_picture_stays_whole_where_a_new_one_has_no_room() {
 
 #[cfg(unix)]
 #[test]
-fn a_picture_can_be_written_to_what_is_no_file() {
+fn a_picture_can_be_written_to_dev_stdout() {
     let ran = run(&["figure-8", "--at", "end", "--svg", "/dev/stdout"]);
     assert_eq!((ran.code, ran.err.as_str()), (0, ""));
     assert!(ran.out.starts_with("<svg") && ran.out.ends_with("</svg>\n"));

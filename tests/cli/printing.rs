@@ -1,4 +1,5 @@
-//! What a run prints: traces, states, JSON lines, notes; the same from every process, and quiet where nobody reads.
+//! Output of the `run` command: traces, states, JSON lines, notes and verdicts. It is deterministic, and a closed pipe is
+//! harmless.
 
 use crate::cli::{Folder, HOLDS, program, run, run_with};
 use granary::cluster::Stamped;
@@ -9,10 +10,10 @@ use granary::simulation::{BUDGET, Observer, run_play};
 use serde_json::Value;
 use std::io::Read;
 
-/// Chance everywhere: losses, copies, delays, elections, a load.
+/// Every source of randomness: loss, duplicates, delays, elections and a load.
 const BUSY: &str = "cluster 5\nseed 9\nset loss 10\nset duplicate 10\nset delay 1..4\nset sync 2\nload 3\ntick 400\n";
 
-/// Every event as both spellings have it.
+/// Every event as a trace line and as a JSON line.
 #[derive(Default)]
 struct Lines {
     trace: String,
@@ -39,7 +40,7 @@ fn lines_of(text: &str) -> Lines {
 }
 
 #[test]
-fn the_trace_is_every_event_and_the_same_in_every_process() {
+fn the_trace_has_every_event_and_is_the_same_in_every_process() {
     let words = ["run", "--trace", "-"];
     let (first, second) = (run_with(&words, BUSY.as_bytes()), run_with(&words, BUSY.as_bytes()));
     assert_eq!(first.code, 0);
@@ -55,7 +56,7 @@ fn the_trace_is_every_event_and_the_same_in_every_process() {
 }
 
 #[test]
-fn the_final_state_is_one_line_a_node() {
+fn the_final_state_has_one_line_per_server() {
     let play = "cluster 3\nelect s1\nsettle\nsubmit set x 5\nsubmit set \"a b\" \"\"\nsettle\ncrash s2\npause s3\n";
     let ran = run_with(&["run", "--state", "-"], play.as_bytes());
     let expected = "\
@@ -68,7 +69,7 @@ ok -: it expects nothing
 }
 
 #[test]
-fn the_state_is_printed_where_a_play_fails_too() {
+fn the_state_is_also_printed_when_a_play_fails() {
     let ran = run_with(&["run", "--state", "-"], b"cluster 1\nexpect s1 term=7\ntick 100\n");
     assert_eq!(ran.code, 1);
     let state =
@@ -78,7 +79,7 @@ fn the_state_is_printed_where_a_play_fails_too() {
 }
 
 #[test]
-fn notes_and_remarks_stand_before_the_verdict_with_their_lines() {
+fn notes_and_remarks_come_before_the_verdict_with_their_line_numbers() {
     let play = "cluster 3\nnote \"one\"\n\ncrash s2; crash s2\nnote \"two\"\nexpect s2 role=leader\nnote \"never\"\n";
     let ran = run_with(&["run", "-"], play.as_bytes());
     let lines: Vec<_> = ran.out.lines().collect();
@@ -91,7 +92,7 @@ fn notes_and_remarks_stand_before_the_verdict_with_their_lines() {
 }
 
 #[test]
-fn with_json_every_line_is_an_object_that_says_what_it_is() {
+fn every_json_line_is_a_versioned_object_that_names_its_type() {
     let play = "cluster 3\nnote \"say \\\"hi\\\"\"\nelect s1\nsettle\nsubmit set x 5\nsettle\ncrash s3; crash s3\nexpect s1 term=9\n";
     let ran = run_with(&["run", "--json", "--state", "-"], play.as_bytes());
     assert_eq!((ran.code, ran.err.as_str()), (1, ""));
@@ -118,7 +119,7 @@ fn with_json_every_line_is_an_object_that_says_what_it_is() {
 }
 
 #[test]
-fn a_json_verdict_is_ok_or_over_budget_too() {
+fn json_has_verdicts_for_ok_and_over_budget() {
     let ok = run_with(&["run", "--json", "-"], b"cluster 1\n");
     let line = r#"{"v":2,"record":"verdict","file":"-","verdict":"ok","line":null,"column":null,"why":"it expects nothing","failed":null}"#;
     assert_eq!(ok.out, format!("{line}\n"));
@@ -128,8 +129,8 @@ fn a_json_verdict_is_ok_or_over_budget_too() {
 }
 
 #[test]
-fn the_verdict_decides_the_exit_code_whoever_reads() {
-    // Both write more than a pipe holds, so that they notice early that nobody reads.
+fn the_verdict_decides_the_exit_code_even_if_the_output_is_closed() {
+    // Both write more than a pipe holds, so they notice the closed pipe early.
     let busy = "load 1\ntick 2000\n";
     let fails = format!("{busy}expect s1 term=99\n");
     let holds = format!("{busy}expect safe\n");
@@ -154,7 +155,7 @@ fn the_verdict_decides_the_exit_code_whoever_reads() {
 }
 
 #[test]
-fn what_clients_asked_and_heard_is_a_table() {
+fn requests_and_their_answers_are_printed_as_a_table() {
     let play = "cluster 3\nelect s1\nsettle\nsubmit set x \"a b\"\nsettle\nsubmit get x\ntick 2\nsubmit s2 del x\n\
                 crash s1\nsubmit y=1\n";
     let ran = run_with(&["run", "--requests", "-"], play.as_bytes());
@@ -183,7 +184,7 @@ fn every_request_is_in_the_table_however_many_there_are() {
 }
 
 #[test]
-fn files_are_told_in_the_order_in_which_they_were_named() {
+fn files_are_reported_in_argument_order() {
     let folder = Folder::with(&[("b.play", HOLDS.as_bytes()), ("a.play", HOLDS.as_bytes())]);
     let (a, b) = (folder.word("a.play"), folder.word("b.play"));
     let ran = run(&["run", &b, &a, &b]);
@@ -191,7 +192,7 @@ fn files_are_told_in_the_order_in_which_they_were_named() {
 }
 
 #[test]
-fn a_mended_play_breaks_no_rule() {
+fn mended_runs_a_play_with_all_rules_on() {
     let play = b"cluster 3\nset election off\nbreak majority\nelect s1\nbreak one-vote-per-term\nexpect leader s1\nexpect violation elected-by-quorum; expect violation commit-quorum\n";
     let broken = run_with(&["run", "-"], play);
     assert_eq!((broken.code, broken.out.as_str()), (0, "ok -\n"));
@@ -201,7 +202,7 @@ fn a_mended_play_breaks_no_rule() {
 }
 
 #[test]
-fn what_is_broken_is_told_where_it_happens_with_the_rules_that_were_off() {
+fn a_violation_is_reported_where_it_happens_with_the_rules_that_were_off() {
     let play =
         b"cluster 4\nset election off\nbreak majority\npartition s1 s2 | s3 s4\nelect s1\nflush\n";
     let told = "elected-by-quorum was violated at tick 0: s1 leads term 1 with the votes of {s1 s2}, but needs 3, while \
@@ -223,7 +224,7 @@ fn what_is_broken_is_told_where_it_happens_with_the_rules_that_were_off() {
     assert!(json.contains(&format!("\"id\":{},", object["id"])));
 }
 
-/// The write is acknowledged before it is safe, and lost at line 8; the play looks for it at line 12 only.
+/// The write is acknowledged before it is committed (line 7) and then lost. The only expectation is at line 12.
 const LOST: &str = "\
 cluster 3
 set election off
@@ -240,7 +241,7 @@ expect s3 role=leader
 ";
 
 #[test]
-fn a_broken_invariant_is_told_at_the_line_during_which_it_broke() {
+fn a_violation_is_reported_at_the_line_that_caused_it() {
     let (play, _) = LOST.split_once("expect").expect("it expects something");
     let ran = run_with(&["run", "-"], play.as_bytes());
     assert_eq!((ran.code, ran.out.lines().count()), (1, 1), "{}", ran.out);
@@ -248,7 +249,7 @@ fn a_broken_invariant_is_told_at_the_line_during_which_it_broke() {
 }
 
 #[test]
-fn a_failed_expectation_is_told_behind_the_first_alarm_before_it() {
+fn a_failed_expectation_is_preceded_by_the_first_alarm() {
     let ran = run_with(&["run", "-"], LOST.as_bytes());
     let lines: Vec<_> = ran.out.lines().collect();
     assert_eq!((ran.code, lines.len()), (1, 2), "{}", ran.out);
@@ -280,7 +281,7 @@ fn every_json_line_has_its_file_and_the_line_of_its_statement() {
 }
 
 #[test]
-fn a_mistake_in_a_file_is_a_json_line_too() {
+fn a_parse_error_is_also_a_json_line() {
     let folder = Folder::with(&[("bad.play", b"cluster 3\n  elekt s1\n")]);
     let bad = folder.word("bad.play");
     let ran = run(&["run", "--json", &bad, "no-such-play"]);
@@ -297,7 +298,7 @@ fn a_mistake_in_a_file_is_a_json_line_too() {
 }
 
 #[test]
-fn quiet_leaves_verdicts_and_violations() {
+fn quiet_prints_only_verdicts_and_violations() {
     let play = LOST.replace("isolate s1", "note \"why\"; restart s1; isolate s1");
     let text = run_with(&["run", "--quiet", "-"], play.as_bytes());
     let first: Vec<_> = text.out.lines().filter_map(|line| line.split(' ').next()).collect();
@@ -313,7 +314,7 @@ fn quiet_leaves_verdicts_and_violations() {
 }
 
 #[test]
-fn a_rule_can_be_broken_from_outside_to_see_whether_a_play_depends_on_it() {
+fn the_break_option_shows_whether_a_play_depends_on_a_rule() {
     let play = LOST.replace("break answer-when-committed\n", "").replace("role=leader", "term=2");
     let line = |words: &[&str]| {
         let ran = run_with(&[&["run", "-"], words].concat(), play.as_bytes());
@@ -329,7 +330,7 @@ fn a_rule_can_be_broken_from_outside_to_see_whether_a_play_depends_on_it() {
 }
 
 #[test]
-fn a_program_is_told_what_has_failed() {
+fn the_json_verdict_names_the_kind_of_failure() {
     let failed = |play: &str, words: &[&str]| {
         let ran = run_with(&[&["run", "-", "--quiet", "--json"], words].concat(), play.as_bytes());
         let last = ran.out.lines().last().expect("a verdict");
@@ -355,7 +356,7 @@ fn a_program_is_told_what_has_failed() {
 }
 
 #[test]
-fn a_play_that_expects_nothing_fails_where_that_is_asked_for() {
+fn strict_fails_a_play_that_expects_nothing() {
     let ran = run_with(&["run", "--strict", "-"], b"");
     assert_eq!((ran.code, ran.out.as_str()), (1, "FAILED -: it expects nothing\n"));
 }

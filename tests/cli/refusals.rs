@@ -1,4 +1,4 @@
-//! What is refused, in which words and with which exit code; and that then nothing has run.
+//! Invalid arguments and plays: the error message, the exit code, and that nothing runs.
 
 use crate::cli::{FAILS, Folder, HOLDS, run, run_with};
 use crate::lines;
@@ -6,7 +6,7 @@ use granary::play::statement::TEXT_BYTES_MAX;
 use granary::tui::pace::SPEEDS;
 
 #[test]
-fn wrong_words_are_refused_with_a_reason_and_nothing_is_printed() {
+fn invalid_arguments_are_refused_with_a_reason_and_no_output() {
     lines::check("cli/refused.txt", |text| lines::each(text, refusal));
 }
 
@@ -19,7 +19,7 @@ fn refusal(line: &str) -> String {
     format!("{} {}", ran.code, paragraph.collect::<Vec<_>>().join(" "))
 }
 
-/// The words of a command line; those with blanks, or nothing, stand in single quotes.
+/// Splits a command line at spaces. Single quotes keep an argument together.
 fn words(line: &str) -> Vec<&str> {
     let parts = line.split('\'').enumerate();
     parts
@@ -31,7 +31,7 @@ fn words(line: &str) -> Vec<&str> {
 }
 
 #[test]
-fn right_words_come_as_far_as_the_terminal() {
+fn valid_arguments_fail_only_for_lack_of_a_terminal() {
     let mut lines = vec![
         vec![],
         vec!["--nodes", "1", "--seed", "0"],
@@ -57,7 +57,7 @@ fn right_words_come_as_far_as_the_terminal() {
 }
 
 #[test]
-fn the_sentence_without_a_terminal_names_only_options_that_there_are() {
+fn the_error_about_a_missing_terminal_names_only_existing_options() {
     let sentence = run::<&str>(&[]).err;
     let help = [run(&["-h"]).out, run(&["run", "-h"]).out].concat();
     let options: Vec<_> = sentence
@@ -71,7 +71,7 @@ fn the_sentence_without_a_terminal_names_only_options_that_there_are() {
 }
 
 #[test]
-fn a_mistake_says_where_what_and_what_instead_and_nothing_runs() {
+fn a_parse_error_gives_its_position_and_a_suggestion_and_no_play_runs() {
     let folder = Folder::with(&[
         ("good.play", HOLDS.as_bytes()),
         ("bad.play", b"cluster 3\n  note \"here\"\n  elekt s1\n"),
@@ -84,7 +84,7 @@ fn a_mistake_says_where_what_and_what_instead_and_nothing_runs() {
 }
 
 #[test]
-fn every_wrong_file_is_named_at_once() {
+fn all_invalid_files_are_reported_together() {
     let folder = Folder::with(&[("bad.play", b"elect"), ("worse.play", b"\n\n}")]);
     let (bad, worse) = (folder.word("bad.play"), folder.word("worse.play"));
     let ran = run(&["run", &bad, "figure-7", &worse, &folder.word("none.play")]);
@@ -97,7 +97,7 @@ fn every_wrong_file_is_named_at_once() {
 }
 
 #[test]
-fn what_is_no_text_and_what_is_too_large_is_refused() {
+fn a_file_that_is_not_utf_8_or_is_too_large_is_refused() {
     let large = [b"#".repeat(TEXT_BYTES_MAX), b"\n".to_vec()].concat();
     let folder = Folder::with(&[
         ("bytes.play", b"cluster 3\ntick \xff\n"),
@@ -120,7 +120,7 @@ fn what_is_no_text_and_what_is_too_large_is_refused() {
 }
 
 #[test]
-fn a_play_that_fails_is_1_and_the_others_still_run() {
+fn a_failing_play_exits_with_1_and_the_others_still_run() {
     let folder =
         Folder::with(&[("holds.play", HOLDS.as_bytes()), ("fails.play", FAILS.as_bytes())]);
     let (holds, fails) = (folder.word("holds.play"), folder.word("fails.play"));
@@ -134,7 +134,7 @@ fn a_play_that_fails_is_1_and_the_others_still_run() {
 }
 
 #[test]
-fn more_work_than_the_budget_is_1_and_says_where() {
+fn exceeding_the_budget_exits_with_1_and_names_the_line() {
     let ran = run_with(&["run", "--budget", "100", "-"], b"cluster 3\ntick 10\ntick 1000000\n");
     assert_eq!(ran.code, 1);
     let line = "FAILED -:3:1: more work than its budget of 100 server ticks and deliveries; --budget allows more\n";
@@ -143,7 +143,7 @@ fn more_work_than_the_budget_is_1_and_says_where() {
 }
 
 #[test]
-fn a_file_wins_over_a_shipped_play_of_its_name() {
+fn a_file_takes_precedence_over_a_shipped_play_of_the_same_name() {
     let folder = Folder::with(&[("figure-7", FAILS.as_bytes())]);
     let mut command = crate::cli::program(&["run", "figure-7"]);
     let output = command.current_dir(folder.path("")).output().expect("it runs");

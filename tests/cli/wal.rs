@@ -1,4 +1,4 @@
-//! Write-ahead logs as files: `run --wal` makes one, `wal` shows and verifies it, and neither ever changes one.
+//! Write-ahead log files: `run --wal` creates one, `wal` lists and verifies it, and neither modifies an existing one.
 
 use crate::bad_input::corpus;
 use crate::cli::{FAILS, Folder, run, run_with, text_of};
@@ -10,13 +10,13 @@ use serde_json::Value;
 use std::fs;
 use std::path::Path;
 
-/// One save that was synced after another, then one that a crash tears.
+/// Several synced saves, then one that a crash tears.
 const TORN: &str = "cluster 3\nelect s1\nsettle\nsubmit set x 5\nsettle\nset sync 3\nsubmit set y 6\ntick 1\ntear s1 60\n";
-/// The same log, with a bit flipped in its second entry.
+/// A log with a bit flipped in its second entry.
 const ROTTEN: &str =
     "cluster 3\nelect s1\nsettle\nsubmit set x 5\nsubmit set y 6\nsettle\ncrash s1\nrot s1 2\n";
 
-/// The image of s1 after a play.
+/// Writes s1's disk image after `play`, and returns its path.
 fn image_after(play: &str, folder: &Folder) -> String {
     let image = folder.word("s1.wal");
     let ran = run_with(&["run", "--wal", "s1", &image, "-"], play.as_bytes());
@@ -24,7 +24,7 @@ fn image_after(play: &str, folder: &Folder) -> String {
     image
 }
 
-/// Shows a file in both ways, and holds that its bytes are the same afterwards.
+/// Lists a file as text and as JSON, and asserts that the file is unchanged.
 fn shown(image: &str) -> (i32, String, Vec<Value>) {
     let before = fs::read(image).expect("it can be read");
     let (text, json) = (run(&["wal", image]), run(&["wal", "--json", image]));
@@ -38,7 +38,7 @@ fn shown(image: &str) -> (i32, String, Vec<Value>) {
 }
 
 #[test]
-fn a_whole_file_is_told_record_by_record_with_what_a_restart_finds() {
+fn an_intact_file_is_listed_record_by_record_with_the_recovered_state() {
     let folder = Folder::with(&[]);
     let play = "cluster 3\nelect s1\nsettle\nsubmit set x 5\nsettle\nsubmit del \"a b\"\nsettle\nsubmit get x\nsettle\n";
     let (code, text, objects) = shown(&image_after(play, &folder));
@@ -75,7 +75,7 @@ a mark proves that all below byte 379 was synced; what was lost from there on ca
 }
 
 #[test]
-fn a_log_behind_a_snapshot_is_read_with_the_file_of_the_snapshot_beside_it() {
+fn a_log_with_a_snapshot_needs_the_snapshot_file_beside_it() {
     let folder = Folder::with(&[]);
     let play = "cluster 3\nelect s1\nsettle\nsubmit set x 5\nsettle\nsnapshot s1\nsubmit set y 6\nsettle\n";
     let image = image_after(play, &folder);
@@ -95,7 +95,7 @@ fn a_log_behind_a_snapshot_is_read_with_the_file_of_the_snapshot_beside_it() {
 }
 
 #[test]
-fn a_torn_tail_is_fine_and_its_bytes_are_there_to_be_looked_at() {
+fn a_torn_tail_is_accepted_and_its_bytes_are_shown() {
     let folder = Folder::with(&[]);
     let image = image_after(TORN, &folder);
     let (code, text, objects) = shown(&image);
@@ -113,7 +113,7 @@ fn a_torn_tail_is_fine_and_its_bytes_are_there_to_be_looked_at() {
 }
 
 #[test]
-fn damage_is_named_by_its_offset_and_the_broken_rule_and_is_1() {
+fn damage_is_reported_with_its_offset_and_cause_and_exits_with_1() {
     let folder = Folder::with(&[]);
     let image = image_after(ROTTEN, &folder);
     let (code, text, objects) = shown(&image);
@@ -127,11 +127,11 @@ fn damage_is_named_by_its_offset_and_the_broken_rule_and_is_1() {
 }
 
 #[test]
-fn a_record_that_breaks_a_rule_is_shown_with_the_rule_and_what_follows_is_not_read() {
+fn an_invalid_record_is_shown_with_its_flaw_and_the_rest_is_not_read() {
     let folder = Folder::with(&[]);
     let image = image_after(TORN, &folder);
     let mut bytes = fs::read(&image).expect("it can be read");
-    // The first save once more: its mark belongs elsewhere.
+    // Repeat the first save, so that its mark has the wrong offset.
     let again = bytes[57..140].to_vec();
     bytes.truncate(298);
     bytes.extend(again);
@@ -147,7 +147,7 @@ fn a_record_that_breaks_a_rule_is_shown_with_the_rule_and_what_follows_is_not_re
 }
 
 #[test]
-fn the_corpus_is_told_as_recovery_judges_it() {
+fn the_verdict_on_every_corpus_file_agrees_with_recovery() {
     for case in corpus("wal") {
         let folder = Folder::with(&[("case.wal", &case.bytes)]);
         let (image, bytes) = (folder.word("case.wal"), &case.bytes);
@@ -168,7 +168,7 @@ fn the_corpus_is_told_as_recovery_judges_it() {
 }
 
 #[test]
-fn a_file_written_while_a_rule_was_broken_is_damaged_unless_that_is_said() {
+fn a_file_written_with_a_rule_off_counts_as_damaged_without_the_broken_option() {
     let folder = Folder::with(&[]);
     let image = folder.word("s3.wal");
     let ran = run(&["run", "--wal", "s3", &image, "rules/one-vote-per-term"]);
@@ -184,7 +184,7 @@ fn a_file_written_while_a_rule_was_broken_is_damaged_unless_that_is_said() {
 }
 
 #[test]
-fn files_that_were_never_made_are_fine_and_hold_nothing() {
+fn an_unfinished_new_file_is_accepted_as_empty() {
     for bytes in [&b""[..], b"GR", b"GRAN\x01\0\0\0", &[0; 57]] {
         let folder = Folder::with(&[("new.wal", bytes)]);
         let ran = run(&["wal", &folder.word("new.wal")]);
@@ -199,7 +199,7 @@ fn files_that_were_never_made_are_fine_and_hold_nothing() {
 }
 
 #[test]
-fn what_is_no_write_ahead_log_is_2_and_nothing_is_told() {
+fn a_file_that_is_not_a_log_exits_with_2_and_prints_nothing() {
     let folder = Folder::with(&[
         ("play.wal", FAILS.as_bytes()),
         ("version.wal", b"GRAN\x02\0\0\0 and more"),
@@ -222,7 +222,7 @@ fn what_is_no_write_ahead_log_is_2_and_nothing_is_told() {
 }
 
 #[test]
-fn several_files_and_standard_input_are_told_one_by_one_and_the_worst_decides() {
+fn several_inputs_are_reported_in_turn_and_the_worst_decides_the_exit_code() {
     let folder = Folder::with(&[]);
     let whole = image_after(TORN, &folder);
     let rotten = folder.word("rotten.wal");
@@ -242,7 +242,7 @@ fn several_files_and_standard_input_are_told_one_by_one_and_the_worst_decides() 
 }
 
 #[test]
-fn a_disk_is_written_to_a_new_file_or_nothing_is_run() {
+fn run_refuses_to_start_unless_the_wal_target_is_a_valid_new_file() {
     let folder = Folder::with(&[("old.wal", b"mine"), ("a.play", FAILS.as_bytes())]);
     let (play, old, new) = (folder.word("a.play"), folder.word("old.wal"), folder.word("new.wal"));
     let nowhere = folder.word("no/such/folder.wal");
@@ -265,14 +265,14 @@ fn a_disk_is_written_to_a_new_file_or_nothing_is_run() {
     }
     assert_eq!(fs::read(&old).expect("it is there"), b"mine");
     assert!(!Path::new(&new).exists());
-    // A play that fails leaves a disk too.
+    // A failing play also writes its disk.
     let ran = run(&["run", "--wal", "s1", &new, &play]);
     assert_eq!(ran.code, 1);
     assert_eq!(fs::read(&new).expect("it is there").len(), 57);
 }
 
 #[test]
-fn the_file_is_what_the_disk_holds_byte_for_byte() {
+fn the_written_file_equals_the_simulated_disk_byte_for_byte() {
     let folder = Folder::with(&[]);
     let image = image_after("cluster 3\nseed 9\ntick 40\n", &folder);
     let play = parse_play("cluster 3\nseed 9\ntick 40\n").expect("a play");
@@ -284,7 +284,7 @@ fn the_file_is_what_the_disk_holds_byte_for_byte() {
 
 #[cfg(unix)]
 #[test]
-fn the_file_is_for_the_eyes_of_its_owner() {
+fn the_written_file_is_readable_only_by_its_owner() {
     use std::os::unix::fs::PermissionsExt;
     let folder = Folder::with(&[]);
     let image = image_after(TORN, &folder);
@@ -293,11 +293,11 @@ fn the_file_is_for_the_eyes_of_its_owner() {
 }
 
 #[test]
-fn the_bound_on_files_is_the_one_that_is_told() {
+fn the_size_limit_matches_the_documented_one() {
     let folder = Folder::with(&[("large.wal", b"")]);
     let file =
         fs::File::options().write(true).open(folder.path("large.wal")).expect("it can be written");
-    // A hole: no disk is filled.
+    // A sparse file, which takes no space.
     file.set_len((256 << 20) + 1).expect("a file can have holes");
     let ran = run(&["wal", &folder.word("large.wal")]);
     assert_eq!((ran.code, ran.out.as_str()), (2, ""));

@@ -1,12 +1,11 @@
-//! Every shape that a command line can have: words that are missing, twice, empty, no text, or very many; files that
-//! are no files; outputs that take nothing.
+//! Unusual command lines: very many or very long arguments, special files, pipes, and output that cannot be written.
 
 use crate::cli::{Folder, HOLDS, PROGRAM, Ran, program, run, run_with};
 use std::fs::File;
 use std::process::Stdio;
 
 #[test]
-fn ten_thousand_words_are_taken_or_refused_in_a_few_lines() {
+fn huge_command_lines_are_accepted_or_refused_briefly() {
     let many = |word: &str| vec![word.to_owned(); 10_000];
     let refused = run(&many("x"));
     assert_eq!((refused.code, refused.out.as_str()), (2, ""));
@@ -29,7 +28,7 @@ fn ten_thousand_words_are_taken_or_refused_in_a_few_lines() {
 
 #[cfg(unix)]
 #[test]
-fn files_that_are_no_files_are_refused_in_good_time() {
+fn unreadable_and_special_files_are_refused_without_hanging() {
     use std::os::unix::fs::{PermissionsExt, symlink};
     let folder = Folder::with(&[("secret", b"cluster 1\n")]);
     symlink(folder.path("two"), folder.path("one")).expect("a link can be made");
@@ -53,7 +52,7 @@ fn files_that_are_no_files_are_refused_in_good_time() {
             assert!(told.contains(why), "{verb} {name}: {}", ran.err);
         }
     }
-    // A log is no pipe: it is not opened, which would wait for a writer.
+    // `wal` must not open a FIFO, which would block until there is a writer.
     for file in [folder.word("pipe"), "/dev/null".to_owned(), "/dev/zero".to_owned()] {
         let ran = run(&["wal", &file]);
         assert_eq!((ran.code, ran.out.as_str()), (2, ""));
@@ -65,7 +64,7 @@ fn files_that_are_no_files_are_refused_in_good_time() {
 
 #[cfg(unix)]
 #[test]
-fn a_play_can_come_through_a_pipe_with_a_name() {
+fn a_play_can_be_read_from_a_named_pipe() {
     let folder = Folder::with(&[]);
     let made = std::process::Command::new("mkfifo").arg(folder.path("pipe")).status();
     assert!(made.expect("mkfifo is there").success());
@@ -76,7 +75,7 @@ fn a_play_can_come_through_a_pipe_with_a_name() {
 }
 
 #[test]
-fn a_minus_is_standard_input() {
+fn a_dash_means_standard_input() {
     assert_eq!(run_with(&["run", "-"], HOLDS.as_bytes()).code, 0);
     assert_eq!(run_with(&["run", "-"], b"").code, 0);
     let ran = run_with(&["wal", "-"], b"GRAN\x01\0\0\0");
@@ -84,7 +83,7 @@ fn a_minus_is_standard_input() {
     assert!(ran.out.starts_with("ok -: an unfinished new file"), "{}", ran.out);
 }
 
-/// Lines that print, each by another road.
+/// Commands that print, each through a different code path.
 const PRINTING: [&[&str]; 10] = [
     &["--help"],
     &["--version"],
@@ -100,7 +99,7 @@ const PRINTING: [&[&str]; 10] = [
 
 #[cfg(target_os = "linux")]
 #[test]
-fn a_full_device_is_told_and_is_2() {
+fn a_full_output_device_is_reported_and_exits_with_2() {
     let folder = Folder::with(&[]);
     let image = folder.word("s1.wal");
     assert_eq!(run(&["run", "--wal", "s1", &image, "figure-7"]).code, 0);
@@ -123,7 +122,7 @@ fn a_full_device_is_told_and_is_2() {
 }
 
 #[test]
-fn a_closed_pipe_ends_every_line_quietly() {
+fn every_command_exits_quietly_on_a_closed_pipe() {
     let folder = Folder::with(&[]);
     let image = folder.word("s1.wal");
     assert_eq!(run(&["run", "--wal", "s1", &image, "figure-7"]).code, 0);
@@ -138,7 +137,7 @@ fn a_closed_pipe_ends_every_line_quietly() {
 }
 
 #[test]
-fn where_no_error_can_be_told_the_exit_code_still_says_it() {
+fn the_exit_code_reports_an_error_even_if_standard_error_is_closed() {
     let mut child = program(&["run", "/no/such/file"]).spawn().expect("the program is built");
     drop(child.stderr.take());
     let output = child.wait_with_output().expect("it ends");
@@ -147,7 +146,7 @@ fn where_no_error_can_be_told_the_exit_code_still_says_it() {
 
 #[cfg(unix)]
 #[test]
-fn a_log_that_grows_while_it_is_read_is_whole_or_torn() {
+fn a_log_that_grows_while_it_is_read_is_never_reported_as_damaged() {
     use std::io::Write;
     let folder = Folder::with(&[]);
     let image = folder.word("s1.wal");
@@ -161,7 +160,7 @@ fn a_log_that_grows_while_it_is_read_is_whole_or_torn() {
     for piece in whole.chunks(997) {
         let reader =
             program(&["wal".as_ref(), growing.as_os_str()]).spawn().expect("the program is built");
-        // It is read while this is written.
+        // This write races with the reader.
         file.write_all(piece).expect("there is room");
         let output = reader.wait_with_output().expect("it ends");
         told.push(Ran {

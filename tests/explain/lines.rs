@@ -1,6 +1,6 @@
-//! The lines for machines: a stable trace, and JSON that any reader takes.
+//! Machine-readable event lines: the trace format and JSON.
 //!
-//! What is spelled out here is a contract with scripts; a change here is a new version.
+//! The expected lines are a contract with scripts. Changing one requires a new schema version.
 
 use granary::cluster::action::Request;
 use granary::cluster::event::{Cause, EventId, Fact, Loss, RequestId, Stamped};
@@ -87,7 +87,7 @@ fn spelled() -> Vec<(Stamped, &'static str, &'static str)> {
 }
 
 #[test]
-fn lines_are_spelled_as_scripts_know_them() {
+fn trace_and_json_lines_keep_their_exact_format() {
     for (event, trace, json) in spelled() {
         assert_eq!(trace_line(&event), trace);
         assert_eq!(json_line(&event, "a.play", 3), json);
@@ -95,7 +95,7 @@ fn lines_are_spelled_as_scripts_know_them() {
 }
 
 #[test]
-fn text_of_clients_can_steer_neither_a_terminal_nor_a_reader() {
+fn control_characters_from_clients_are_escaped_in_traces_json_and_sentences() {
     let nasty =
         "a\0\x07\x1b[2J\r\n\x7f\u{85}\u{9b}\u{200b}\u{202e}\u{2028}\u{2066}\u{feff}\u{e0041}\"\\ä";
     let mut key = nasty.as_bytes().to_vec();
@@ -128,9 +128,8 @@ fn different_bytes_never_look_the_same() {
     }
 }
 
-/// With real servers nobody has dropped anything: what is said of that is said of them.
 #[test]
-fn what_real_servers_lost_was_lost_by_nobody_here() {
+fn losses_of_real_servers_are_not_attributed_to_the_user() {
     let lost = |why| Fact::Lost {
         number: MessageNumber(4),
         from: NodeId(1),
@@ -151,9 +150,9 @@ fn what_real_servers_lost_was_lost_by_nobody_here() {
     assert_eq!(explain_as(&event, wording).because, "the records of real servers say so");
 }
 
-/// So that an arrow can show whose request or answer it was.
+/// The window needs the sender to draw an arrow.
 #[test]
-fn whatever_is_said_to_a_pre_vote_names_who_asked() {
+fn every_pre_vote_event_caused_by_a_message_names_its_sender() {
     let text = include_str!("../../assets/plays/returning-server-prevote.play");
     let mut run = Prevotes::default();
     run_play(&parse_play(text).expect("the play can be read"), BUDGET, &mut run);

@@ -1,8 +1,7 @@
-//! Every event in words and as a line for machines, as the plays show it.
+//! Explanations of events: sentences, machine-readable lines, and answers to why.
 //!
-//! `assets/events.txt` has each kind of event with its fields and, for each reason, one real sentence. It is made here
-//! from the runs of all plays, and help reads it; nobody edits it. `GOLDEN=write cargo test explain` writes it
-//! anew.
+//! `assets/events.txt` lists each kind of event with its fields and one real sentence per reason. The help reads it. It
+//! is generated from the runs of all plays: `GOLDEN=write cargo test explain` rewrites it.
 
 mod lines;
 mod shown;
@@ -15,7 +14,7 @@ use std::collections::BTreeSet;
 use std::path::Path;
 
 #[test]
-fn the_list_of_events_says_what_the_plays_show() {
+fn the_event_list_matches_the_events_of_all_plays() {
     let path = Path::new(env!("CARGO_MANIFEST_DIR")).join("assets/events.txt");
     let (now, shown) = (SHOWN.to_string(), std::fs::read_to_string(&path));
     if std::env::var("GOLDEN").is_ok_and(|value| value == "write") {
@@ -37,7 +36,7 @@ fn every_event_happens_in_a_play_and_every_field_is_explained() {
     let words: BTreeSet<_> = EVENTS.iter().map(|row| row.word).collect();
     let seen: BTreeSet<_> = SHOWN.kinds.keys().copied().collect();
     let missing: Vec<_> = words.difference(&seen).collect();
-    // No play can show what only a forged message leads to, or two leaders of one term.
+    // Only a forged message, or two leaders in one term, can cause this event.
     assert_eq!(missing, [&"implausible"], "write a play that shows it");
     let fields = SHOWN.kinds.values().flat_map(|kind| &kind.fields);
     let used: BTreeSet<_> = fields.map(|(name, _)| name.as_str()).collect();

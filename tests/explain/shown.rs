@@ -1,4 +1,4 @@
-//! What the plays show of each kind of event: its reasons with a sentence each, and its fields.
+//! Catalogue of the events in all plays: for each kind, its fields and one sentence per reason.
 
 use crate::play_files::files_below;
 use granary::cluster::{Fact, Stamped};
@@ -13,7 +13,7 @@ use std::collections::BTreeMap;
 use std::fmt;
 use std::sync::LazyLock;
 
-/// All kinds of events that happened, by their words.
+/// Every kind of event that happened, by name.
 #[derive(Default)]
 pub struct Shown {
     pub kinds: BTreeMap<&'static str, Kind>,
@@ -23,17 +23,16 @@ pub struct Shown {
 #[derive(Default)]
 pub struct Kind {
     count: usize,
-    /// Its fields as they stand in a line, and how many events had each.
+    /// The fields in output order, and how many events had each.
     pub fields: Vec<(String, usize)>,
-    /// For each reason the shortest sentence, so that a new play seldom changes it.
+    /// The shortest sentence for each reason, so that a new play rarely changes it.
     sentences: BTreeMap<&'static str, String>,
 }
 
-/// What all plays show, for every test that asks.
+/// Built once, and shared by the tests.
 pub static SHOWN: LazyLock<Shown> = LazyLock::new(Shown::by_all_plays);
 
 impl Shown {
-    /// Runs every play, also with the rules mended that it breaks.
     fn by_all_plays() -> Self {
         let mut shown = Self::default();
         for path in files_below(&["assets/plays", "tests/plays"], "play") {
@@ -51,7 +50,7 @@ impl Observer for Shown {
             let kind = self.kinds.entry(event.fact.word()).or_default();
             kind.count += 1;
             let detail = event.fact.detail_word().unwrap_or("-");
-            // The first ones of a kind show what the later ones say.
+            // After 2000 events of a kind, only new reasons and events with a rule off are checked.
             if kind.count > 2000 && kind.sentences.contains_key(detail) && event.off.is_none() {
                 kind.count -= 1;
                 continue;
@@ -75,7 +74,7 @@ impl Observer for Shown {
     }
 }
 
-/// Servers that did the same share a sentence: `s1 s2 append #3`.
+/// Asserts that the verb has a plural, for shared sentences such as `s1 s2 append #3`.
 fn has_verb_for_several(event: &Stamped) {
     let verb = |wording| {
         let what = explain_as(event, wording).what;

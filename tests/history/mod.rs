@@ -1,4 +1,4 @@
-//! Runs as a whole: any moment again, a run saved and done again, and the shortest way to a condition.
+//! History of a run: time travel, saving and restoring, and the search for a shortest path to a condition.
 
 mod moments;
 mod saving;

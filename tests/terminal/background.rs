@@ -1,4 +1,4 @@
-//! The terminal is asked for its background, and its answer is never taken for keys.
+//! Background colour detection: the terminal is queried, and its reply is never read as keys.
 
 use crate::pty::{PROGRAM, Pty};
 use std::time::Duration;
@@ -6,7 +6,7 @@ use std::time::Duration;
 const LIGHT: &[u8] = b"\x1b]11;rgb:fdfd/f6f6/e3e3\x1b\\\x1b[?62;22c";
 const DARK: &[u8] = b"\x1b]11;rgb:0000/2b2b/3636\x07\x1b[?62;22c";
 
-/// What asks for the background.
+/// The query for the background colour.
 const QUESTION: &[u8] = b"\x1b]11;?";
 
 fn answering(answer: &'static [u8], words: &[&str], env: &[(&str, &str)]) -> Pty {
@@ -28,7 +28,7 @@ fn asked(pty: &Pty) -> bool {
 }
 
 #[test]
-fn the_colours_are_those_for_the_background_that_the_terminal_tells() {
+fn the_theme_follows_the_background_that_the_terminal_reports() {
     let says_dark = [("COLORFGBG", "15;0")];
     let [light, dark, none] = [LIGHT, DARK, crate::pty::ATTRIBUTES]
         .map(|answer| colours(&mut answering(answer, &[], &says_dark)));
@@ -39,7 +39,7 @@ fn the_colours_are_those_for_the_background_that_the_terminal_tells() {
 }
 
 #[test]
-fn a_late_answer_in_pieces_is_no_key() {
+fn a_late_reply_in_pieces_is_not_read_as_keys() {
     let mut pty = answering(b"", &[], &[]);
     let shown =
         |pty: &Pty| pty.shown().lines().map(|line| line.trim_end().to_owned()).collect::<Vec<_>>();
@@ -55,7 +55,7 @@ fn a_late_answer_in_pieces_is_no_key() {
 }
 
 #[test]
-fn an_answer_that_comes_after_q_does_not_reach_the_shell() {
+fn a_reply_that_arrives_after_q_does_not_reach_the_shell() {
     let mut pty = Pty::in_a_shell("\"$0\"; echo ended; read -r line; echo \"typed: [$line]\"", &[]);
     pty.answer = b"";
     pty.wait_until("a screen of its own", vt100::Screen::alternate_screen);
@@ -69,20 +69,20 @@ fn an_answer_that_comes_after_q_does_not_reach_the_shell() {
 }
 
 #[test]
-fn a_terminal_is_asked_only_where_its_background_matters() {
+fn the_terminal_is_queried_only_when_its_background_matters() {
     assert!(asked(&answering(DARK, &[], &[])));
     assert!(asked(&answering(DARK, &["--theme", "light"], &[])));
     for words in [["--theme", "16"], ["--theme", "any"], ["--color", "never"]] {
         assert!(!asked(&answering(DARK, &words, &[])), "{words:?}");
     }
-    // GNU screen answers the second question itself, long before the terminal around it has answered the first.
+    // GNU screen answers the second query itself, long before the outer terminal answers the first.
     let in_screen = [("STY", "123.pts-0"), ("TERM", "screen.xterm-256color")];
     for env in [("TERM", "linux"), ("NO_COLOR", "1")].into_iter().chain(in_screen) {
         assert!(!asked(&answering(DARK, &[], &[env])), "{env:?}");
     }
 }
 
-/// Whether each letter stands on a ground of its own, so that the terminal's cannot hide it.
+/// Whether every cell has an explicit background colour, so that the terminal's own cannot hide the text.
 fn is_on_paper(pty: &Pty) -> bool {
     let screen = pty.screen();
     let (height, width) = screen.size();
@@ -92,7 +92,7 @@ fn is_on_paper(pty: &Pty) -> bool {
 }
 
 #[test]
-fn colours_for_another_background_than_the_terminals_bring_their_own() {
+fn a_theme_that_does_not_match_the_terminal_paints_its_own_background() {
     let mut pty = answering(DARK, &[], &[]);
     assert!(!is_on_paper(&pty), "the terminal's own background is kept");
     pty.press("T");

@@ -1,4 +1,4 @@
-//! Whoever leaves finds it again: sessions of any keys that end at any moment, and `--last`.
+//! The session journal: `--last` restores a session, whenever and however it ended.
 
 use crate::pty::{PROGRAM, Pty};
 use granary::rng::{Purpose, SeededRng};
@@ -7,7 +7,7 @@ use std::os::unix::fs::PermissionsExt;
 use std::path::Path;
 use std::time::Duration;
 
-/// What is pressed: what acts, what moves in time, and what changes the speed.
+/// Keys that act on the cluster, move in time, or change the speed.
 const KEYS: [&str; 26] = [
     " ",
     " ",
@@ -38,7 +38,7 @@ const KEYS: [&str; 26] = [
 ];
 /// A screen on which every pane has room.
 const SIZE: (u16, u16) = (160, 50);
-/// How many sessions the ordinary tests have; `GRANARY_SESSIONS` says another number.
+/// The default number of sessions; `GRANARY_SESSIONS` overrides it.
 const SESSIONS: u64 = 5;
 
 fn open(state: &Path, words: &[&str]) -> Pty {
@@ -49,8 +49,7 @@ fn open(state: &Path, words: &[&str]) -> Pty {
     pty
 }
 
-/// A frame without what tells of the window and not of the run: whether time passes, and the last lines, which answer
-/// the last key and name the next.
+/// The parts of a frame that depend only on the run: without the clock's state and the last two lines.
 fn of_the_run(frame: &str) -> Vec<String> {
     let mut lines: Vec<String> = frame.lines().map(|line| line.trim_end().to_owned()).collect();
     lines.truncate(usize::from(SIZE.1) - 2);
@@ -63,7 +62,7 @@ fn of_the_run(frame: &str) -> Vec<String> {
     lines
 }
 
-/// A session of some keys that is killed at some moment, and that comes back as it was shown last.
+/// Presses random keys, kills the program, and checks that `--last` restores the last frame.
 fn a_killed_session_comes_back(seed: u64) {
     let state = tempfile::tempdir().expect("there is room for a folder");
     let mut rng = SeededRng::new(seed, Purpose::Network, 0, 0);
@@ -73,7 +72,7 @@ fn a_killed_session_comes_back(seed: u64) {
         pty.press(KEYS[usize::try_from(key).expect("there are few")]);
         pty.read_for(Duration::from_millis(rng.range(0..=30)));
     }
-    // Killed between the last bytes of a frame and its end, it has written down what the terminal has got.
+    // If it was killed while finishing a frame, the journal already covers that frame.
     let shown = pty.kill().map(|frame| of_the_run(&frame));
     let files = fs::read_dir(state.path().join("granary")).into_iter().flatten().flatten();
     if !files.into_iter().any(|file| file.path().extension().is_some_and(|end| end == "play")) {
@@ -90,13 +89,13 @@ fn a_killed_session_comes_back(seed: u64) {
 }
 
 #[test]
-fn killed_sessions_come_back_as_they_were_seen_last() {
+fn a_killed_session_is_restored_as_it_was_last_shown() {
     let sessions = std::env::var("GRANARY_SESSIONS").ok().and_then(|count| count.parse().ok());
     (0..sessions.unwrap_or(SESSIONS)).for_each(a_killed_session_comes_back);
 }
 
 #[test]
-fn what_is_written_down_is_for_nobody_else_and_the_newest_are_kept() {
+fn each_session_is_kept_in_a_file_that_only_its_owner_can_read() {
     let state = tempfile::tempdir().expect("there is room for a folder");
     let folder = state.path().join("granary");
     for _ in 0..3 {
@@ -119,7 +118,7 @@ fn what_is_written_down_is_for_nobody_else_and_the_newest_are_kept() {
 }
 
 #[test]
-fn a_window_that_can_write_nothing_works_and_says_so_at_its_end() {
+fn a_window_that_cannot_write_its_journal_works_and_says_so_on_exit() {
     let state = tempfile::tempdir().expect("there is room for a folder");
     let file = state.path().join("no-folder");
     fs::write(&file, "").expect("there is room for a file");
@@ -140,14 +139,14 @@ fn open_on_a_full_disk(state: &Path) -> Pty {
     let shell = ["sh", "-c", script, PROGRAM];
     let mut pty = Pty::open_with(SIZE.0, SIZE.1, &shell, &[("XDG_STATE_HOME", state)]);
     pty.wait_for_frame("tick");
-    // All at once: the next line would take what the window says off the screen.
+    // Sent all at once, because a later line would clear the warning.
     pty.press(&":crash s2; restart s2\r".repeat(20));
     pty
 }
 
 #[cfg(target_os = "linux")]
 #[test]
-fn once_the_disk_has_room_again_the_run_is_written_down_again() {
+fn the_journal_resumes_once_the_disk_has_space_again() {
     let state = tempfile::tempdir().expect("there is room for a folder");
     let mut pty = open_on_a_full_disk(state.path());
     pty.wait_for("this run is not saved for --last");
@@ -169,7 +168,7 @@ fn once_the_disk_has_room_again_the_run_is_written_down_again() {
 }
 
 #[test]
-fn a_run_that_no_line_can_hold_is_brought_back_by_a_file() {
+fn a_run_too_long_for_a_command_line_is_restored_from_a_file() {
     let state = tempfile::tempdir().expect("there is room for a folder");
     let mut pty = open(state.path(), &[]);
     for number in 0..40 {

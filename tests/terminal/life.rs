@@ -1,19 +1,19 @@
-//! Process life: how the program ends, stops and endures in a pseudo-terminal, row by row, and how soon.
+//! Process lifecycle in a pseudo-terminal: exiting, suspending and crashing, and how quickly the program reacts.
 //!
 //! ```text
-//!   cargo test                                   each row once, with short waits; only the outcome counts
+//!   cargo test                                   each case once, with short waits; only the outcome counts
 //!   GRANARY_LIFE=20 cargo test terminal::life -- --nocapture --test-threads 1
-//!                                                each row 20 times, with the waits and the time limits that are stated
+//!                                                each case 20 times, with full waits and time limits
 //! ```
 //!
-//! | file | rows |
+//! | file | cases |
 //! |---|---|
-//! | `leaving` | the quit key; SIGTERM, SIGINT, SIGHUP and SIGQUIT; the terminal closed |
-//! | `staying` | SIGTSTP and SIGCONT; a storm of SIGWINCH and no size; nobody reads the terminal |
-//! | `refusing` | no terminal, or none that can move a cursor; a closed pipe behind headless commands |
-//! | `breaking` | a panic anywhere; SIGKILL |
+//! | `exiting` | the quit key; SIGTERM, SIGINT, SIGHUP and SIGQUIT; a closed terminal |
+//! | `interruptions` | SIGTSTP and SIGCONT; a storm of SIGWINCH, and size 0x0; a terminal that is not read |
+//! | `refusing` | no terminal, or one that cannot move a cursor; a closed pipe after a headless command |
+//! | `crashes` | a panic in any thread; SIGKILL |
 //!
-//! How a process fares is read from `/proc`, so all of this is for Linux.
+//! These tests read `/proc`, so they run only on Linux.
 
 mod breaking;
 mod leaving;
@@ -24,29 +24,29 @@ use crate::pty::{Pty, Pulse, pulse};
 use std::path::Path;
 use std::time::{Duration, Instant};
 
-/// How often each row is tried; beyond one, with the stated waits, and the stated limits are asserted.
+/// How often each case runs.
 pub fn times() -> u32 {
     let asked = std::env::var("GRANARY_LIFE").ok();
     asked.map_or(1, |times| times.parse().expect("GRANARY_LIFE is a number of times"))
 }
 
-/// Whether the stated waits and limits count: on a busy machine they would tell nothing of the program.
+/// Whether full waits and time limits apply. By default they do not, because a busy machine would miss the limits.
 pub fn is_thorough() -> bool {
     times() > 1
 }
 
-/// A wait: as long as stated, or short.
+/// The full wait in a thorough run, else the short one.
 pub fn wait(stated: Duration, short: Duration) -> Duration {
     if is_thorough() { stated } else { short }
 }
 
-/// Does something as often as is asked for; what it takes each time must be within the limit.
+/// Calls `once` [`times`] times, and reports the durations that it returns.
 pub fn within(limit: Duration, row: &str, mut once: impl FnMut() -> Duration) {
     let taken: Vec<Duration> = (0..times()).map(|_| once()).collect();
     tell(limit, row, &taken);
 }
 
-/// Says how long something took, and holds it against the limit.
+/// Prints the median and the longest duration. In a thorough run, asserts that they are within `limit`.
 pub fn tell(limit: Duration, row: &str, taken: &[Duration]) {
     let mut taken = taken.to_vec();
     taken.sort_unstable();
@@ -58,10 +58,10 @@ pub fn tell(limit: Duration, row: &str, taken: &[Duration]) {
     assert!(!is_thorough() || longest <= limit, "{row}: {longest:?}");
 }
 
-/// Opens the program and brings it where it is to be.
+/// Starts the program and brings it into some state.
 pub type Open = fn() -> Pty;
 
-/// What a program may be at when something happens to it.
+/// The states in which the program is interrupted.
 pub const SITUATIONS: &[(&str, Open)] = &[
     ("paused", || Pty::opened(&[])),
     ("running", || running("x1")),
@@ -89,23 +89,23 @@ fn with_open(mut pty: Pty, keys: &str, shown: &str) -> Pty {
     pty
 }
 
-/// The program stuck in a write because nobody reads the terminal, and how long it ran before.
+/// The program, blocked in a write because the terminal is not read, and how long it ran before that.
 pub fn unread(speed: &str) -> (Pty, Duration) {
     let mut pty = Pty::opened(&["--speed", speed]);
     let begin = Instant::now();
     pty.press(" ");
     pty.wait_for("RUN");
-    // Large frames are soon more than the terminal holds.
+    // Large frames soon fill the terminal's buffer.
     for round in 0..10 {
         pty.resize(200 + round % 2, 60);
         pulse::pause(Duration::from_millis(40));
     }
-    // Longer than the slowest tick: nothing but a write holds it up.
+    // Longer than the slowest tick, so only a blocked write explains the sleep.
     let (_, since) = Pulse::asleep(pty.pid, Duration::from_millis(1100));
     (pty, since.saturating_duration_since(begin))
 }
 
-/// What a shell makes of a line, in a folder, with the program on its path: its exit code, and all that is said.
+/// Runs a shell command in `folder`, with the program on the path. Returns the exit code and all output.
 pub fn shell_in(folder: &Path, line: &str) -> (Option<i32>, String) {
     let home = Path::new(crate::pty::PROGRAM).parent();
     let path = std::env::var("PATH").expect("there is a path");

@@ -1,5 +1,4 @@
-//! The real program in a pseudo-terminal: what a person sees and what their keys do. How it ends and what it endures is
-//! in `life`.
+//! End-to-end tests of the binary in a pseudo-terminal. Exits, signals and crashes are in `life`.
 
 mod background;
 mod journal;
@@ -13,7 +12,7 @@ use crate::pty::Pty;
 use std::time::Duration;
 
 #[test]
-fn it_opens_paused_at_tick_0_on_a_screen_of_its_own() {
+fn the_window_opens_paused_at_tick_0_on_the_alternate_screen() {
     let mut pty = Pty::opened(&[]);
     assert!(pty.shown().contains("tick    0"));
     assert!(pty.screen().alternate_screen());
@@ -29,7 +28,7 @@ fn it_opens_paused_at_tick_0_on_a_screen_of_its_own() {
 }
 
 #[test]
-fn frames_are_whole() {
+fn a_frame_is_written_as_one_synchronized_update() {
     let mut pty = Pty::opened(&[]);
     pty.press("q");
     let end = pty.end();
@@ -53,7 +52,7 @@ fn running_moves_the_clock_and_pausing_stops_it() {
 }
 
 #[test]
-fn a_new_size_is_drawn_whole() {
+fn a_resize_redraws_the_whole_screen() {
     let mut pty = Pty::opened(&[]);
     for (width, height) in [(120, 40), (60, 20), (1, 1), (200, 60), (80, 24)] {
         pty.resize(width, height);
@@ -67,7 +66,7 @@ fn a_new_size_is_drawn_whole() {
 }
 
 #[test]
-fn ctrl_z_says_why_where_nobody_could_bring_it_back() {
+fn ctrl_z_is_refused_when_no_shell_could_resume_the_program() {
     let mut pty = Pty::opened(&[]);
     pty.press("\x1a");
     pty.wait_for("no shell waits");
@@ -75,7 +74,7 @@ fn ctrl_z_says_why_where_nobody_could_bring_it_back() {
     assert_eq!(pty.end().code, 0);
 }
 
-/// Nothing is written and nothing wakes; then Ctrl+C ends it.
+/// Asserts that the program neither writes nor wakes up, and that Ctrl-C still ends it.
 #[cfg(target_os = "linux")]
 fn sleeps_and_ends(mut pty: Pty) {
     pty.wait_for_silence(Duration::from_millis(300));
@@ -90,12 +89,12 @@ fn sleeps_and_ends(mut pty: Pty) {
 
 #[cfg(target_os = "linux")]
 #[test]
-fn while_paused_nothing_is_written_and_nothing_wakes() {
+fn a_paused_window_neither_writes_nor_wakes_up() {
     sleeps_and_ends(Pty::opened(&[]));
 }
 
 #[test]
-fn hostile_bytes_neither_end_it_nor_make_it_deaf() {
+fn the_window_still_responds_after_hostile_input_bytes() {
     let mut pty = Pty::opened(&[]);
     let long = [b"\x1b[".as_slice(), &b"1".repeat(100_000), b"~"].concat();
     let corpus: [&[u8]; 10] = [
@@ -114,7 +113,7 @@ fn hostile_bytes_neither_end_it_nor_make_it_deaf() {
         pty.send(bytes);
         pty.wait_for_silence(Duration::from_millis(1));
     }
-    // What is unfinished ends by itself after a silence.
+    // Unfinished sequences time out.
     pty.wait_for_silence(Duration::from_millis(1500));
     pty.press(" ");
     pty.wait_for("RUN");
@@ -123,7 +122,7 @@ fn hostile_bytes_neither_end_it_nor_make_it_deaf() {
 }
 
 #[test]
-fn a_key_that_comes_in_one_piece_with_esc_is_a_key_of_its_own() {
+fn a_key_read_together_with_esc_counts_as_a_separate_key() {
     let mut pty = Pty::opened(&[]);
     pty.press("?");
     pty.wait_for("Help");
@@ -141,7 +140,7 @@ fn a_key_that_comes_in_one_piece_with_esc_is_a_key_of_its_own() {
 }
 
 #[test]
-fn a_paste_of_many_megabytes_goes_by() {
+fn the_window_still_responds_after_a_paste_of_several_megabytes() {
     let mut pty = Pty::opened(&[]);
     let mut text = b"\x1b[200~".to_vec();
     text.resize(4 * 1024 * 1024, b'q');
@@ -167,8 +166,8 @@ fn new_leader(screen: &vt100::Screen) -> Option<char> {
 }
 
 #[test]
-fn the_first_sixty_seconds_are_as_the_readme_says() {
-    // As it is written, but eight times as fast.
+fn the_introductory_tour_works_as_documented() {
+    // The documented steps, at eight times the speed.
     let mut pty = Pty::opened(&["--speed", "x8"]);
     pty.wait_until("a follower", |screen| row_of(screen, "s5").contains("follower"));
     pty.press(" ");
@@ -213,7 +212,7 @@ fn the_first_sixty_seconds_are_as_the_readme_says() {
 }
 
 #[test]
-fn at_full_speed_keys_are_heard_and_q_and_signals_end_it() {
+fn at_full_speed_keys_work_and_ctrl_c_or_sigterm_ends_the_program() {
     let running = || {
         let mut pty = Pty::opened(&["--speed", "max"]);
         pty.press(" ");
@@ -235,7 +234,7 @@ fn at_full_speed_keys_are_heard_and_q_and_signals_end_it() {
 }
 
 #[test]
-fn a_long_statement_is_stopped_and_q_ends_it() {
+fn esc_stops_a_long_statement_and_q_quits_during_one() {
     let mut pty = Pty::opened(&[]);
     let line = format!(":{}\r", ["tick 1000000"; 100].join(";"));
     pty.press(&line);
@@ -250,7 +249,7 @@ fn a_long_statement_is_stopped_and_q_ends_it() {
 }
 
 #[test]
-fn a_play_opens_paused_and_goes_on_text_by_text_within_two_seconds() {
+fn a_play_opens_paused_and_animates_briefly_from_text_to_text() {
     let mut pty = Pty::opened(&["first-election"]);
     pty.wait_for("Five servers start with");
     pty.press("\x1b[6~");
@@ -272,7 +271,7 @@ fn a_play_opens_paused_and_goes_on_text_by_text_within_two_seconds() {
 }
 
 #[test]
-fn statements_on_the_line_are_a_play() {
+fn statements_given_with_do_can_be_stepped_through_like_a_play() {
     let mut pty = Pty::opened(&["--do", "elect s3; settle", "--at", "start"]);
     pty.wait_for("no leader");
     pty.press("..");
@@ -283,7 +282,7 @@ fn statements_on_the_line_are_a_play() {
 
 #[cfg(target_os = "linux")]
 #[test]
-fn paused_after_a_run_nothing_is_written_and_nothing_wakes() {
+fn a_window_paused_after_running_neither_writes_nor_wakes_up() {
     let mut pty = Pty::opened(&["--speed", "max"]);
     pty.press(" ");
     pty.wait_for("leader");

@@ -1,16 +1,16 @@
-//! Pages that are longer than the terminal come through the person's pager.
+//! The pager, for output that is longer than the terminal.
 
 use crate::pty::Pty;
 use std::os::unix::fs::PermissionsExt as _;
 
-/// What the terminal shows after a line of a shell in which `"$0"` is the program, with a pager if one is named.
+/// The screen after running a shell command in which `"$0"` is the program.
 fn shown_after(line: &str, env: &[(&str, &str)]) -> String {
     let mut pty = Pty::in_a_shell(&format!("clear; {line}; echo code $?, all shown"), env);
     pty.wait_for("all shown");
     pty.shown()
 }
 
-/// A pager that shows the first line of what it gets.
+/// A pager that prints only the first line of its input.
 const FIRST_LINE: (&str, &str) = ("PAGER", "sed -n '1s/^/PAGED /p'");
 
 #[test]
@@ -25,7 +25,7 @@ fn a_page_that_is_longer_than_the_terminal_is_shown_by_the_pager() {
 }
 
 #[test]
-fn what_fits_and_what_a_program_reads_has_no_pager() {
+fn short_or_piped_output_is_not_paged() {
     for line in
         ["\"$0\" completions bash | tail -n 3", "\"$0\" help window | tail -n 3", "\"$0\" help man"]
     {
@@ -45,7 +45,7 @@ fn without_a_pager_the_page_is_printed() {
 }
 
 #[test]
-fn where_none_is_named_it_is_less() {
+fn the_default_pager_is_less() {
     let folder = tempfile::tempdir().expect("there is room for a folder");
     let less = folder.path().join("less");
     std::fs::write(&less, "#!/bin/sh\necho \"less has $(wc -l) lines and $LESS\"\n")

@@ -1,21 +1,21 @@
-//! What a run leaves behind at a real terminal: the line it prints, what it copies, what it saves.
+//! Exporting a run from a real terminal: the replay command printed on exit, the clipboard, and saved plays.
 
 use crate::pty::{PROGRAM, Pty};
 use std::process::Command;
 
-/// What it printed behind the window.
+/// The replay commands printed after the window closed.
 fn printed(written: &[u8]) -> String {
     let written = String::from_utf8_lossy(written);
     let (_, behind) = written.rsplit_once("\x1b[?1049l").expect("the window was left");
     let lines = behind.replace('\r', "");
     let lines = lines.trim();
-    // A line alone would look like an error.
+    // Without this heading, the command would look like an error.
     let line = lines.strip_prefix("To return to this moment:\n");
     assert!(line.is_some() || lines.is_empty(), "{lines}");
     line.unwrap_or_default().to_owned()
 }
 
-/// What a shell makes of this line, with the program on its path.
+/// The output of a shell command, with the program on the path.
 fn in_a_shell(line: &str) -> String {
     let folder = std::path::Path::new(PROGRAM).parent().expect("it is in a folder");
     let path = std::env::var("PATH").expect("there is a path");
@@ -36,7 +36,7 @@ fn trimmed(frame: &str) -> Vec<String> {
 }
 
 #[test]
-fn the_line_that_quitting_prints_brings_the_same_frame_back() {
+fn the_command_printed_on_exit_restores_the_same_frame() {
     let mut pty = Pty::opened(&["--color", "never"]);
     pty.press("t");
     pty.press("sss");
@@ -60,14 +60,14 @@ fn the_line_that_quitting_prints_brings_the_same_frame_back() {
 }
 
 #[test]
-fn quitting_prints_nothing_where_nothing_was_done() {
+fn quitting_prints_nothing_if_nothing_was_done() {
     let mut pty = Pty::opened(&[]);
     pty.press("q");
     assert_eq!(printed(&pty.end().written), "");
 }
 
 #[test]
-fn a_saved_run_and_a_lesson_are_brought_back_by_their_names() {
+fn the_commands_printed_on_exit_refer_to_a_saved_run_and_a_lesson_by_name() {
     let folder = tempfile::tempdir().expect("there is room for a folder");
     let name = folder.path().join("mine.play").to_str().expect("its name is text").to_owned();
     let mut pty = Pty::open(160, 40);
@@ -92,7 +92,7 @@ fn a_saved_run_and_a_lesson_are_brought_back_by_their_names() {
 }
 
 #[test]
-fn a_copy_is_the_line_for_the_clipboard() {
+fn y_copies_the_replay_command_to_the_clipboard() {
     let mut pty = Pty::opened(&[]);
     pty.press("s");
     pty.wait_for("tick    1");
@@ -102,12 +102,12 @@ fn a_copy_is_the_line_for_the_clipboard() {
     let end = pty.end();
     assert_eq!(printed(&end.written), "granary-tui --do 'tick'");
     let written = String::from_utf8_lossy(&end.written);
-    // That line in base 64.
+    // The same command in base64.
     assert!(written.contains("\x1b]52;c;Z3JhbmFyeS10dWkgLS1kbyAndGljayc="), "{written:?}");
 }
 
 #[test]
-fn gnu_screen_hands_a_copy_on_to_the_terminal_around_it() {
+fn a_copy_under_gnu_screen_is_passed_through_to_the_outer_terminal() {
     let mut pty = Pty::open_with(80, 24, &[PROGRAM], &[("STY", "123.pts-0")]);
     pty.wait_for("PAUSED");
     pty.press("s");
@@ -123,7 +123,7 @@ fn gnu_screen_hands_a_copy_on_to_the_terminal_around_it() {
 }
 
 #[test]
-fn a_saved_run_is_a_play_that_holds_and_no_file_is_lost_by_it() {
+fn a_saved_run_is_a_passing_play_and_overwriting_needs_confirmation() {
     let folder = tempfile::tempdir().expect("there is room for a folder");
     let file = folder.path().join("mine.play");
     let name = file.to_str().expect("its name is text").to_owned();
@@ -149,7 +149,7 @@ fn a_saved_run_is_a_play_that_holds_and_no_file_is_lost_by_it() {
         .expect("s1 is expected to be something");
     let told = in_a_shell(&format!("granary-tui run {name} || test $? = 1"));
     assert!(told.starts_with(&format!("FAILED {name}:{}:1: ", line + 1)), "{told}");
-    // The same name again: only typing it twice writes over what is there.
+    // Overwriting requires typing the name a second time.
     pty.press("W");
     pty.wait_for("save as:");
     pty.press("\r");
@@ -166,7 +166,7 @@ fn a_saved_run_is_a_play_that_holds_and_no_file_is_lost_by_it() {
     assert_eq!(pty.end().code, 0);
 }
 
-/// A library that makes every disk refuse to change rights, as those of Windows do under Linux.
+/// Builds a preload library that makes `fchmod` fail, as it does on Windows drives under Linux.
 #[cfg(target_os = "linux")]
 fn without_rights(folder: &std::path::Path) -> String {
     let code =
@@ -181,7 +181,7 @@ fn without_rights(folder: &std::path::Path) -> String {
 
 #[cfg(target_os = "linux")]
 #[test]
-fn a_play_is_saved_over_where_the_disk_knows_no_rights() {
+fn a_play_can_be_overwritten_on_a_file_system_without_permissions() {
     let folder = tempfile::tempdir().expect("there is room for a folder");
     let file = folder.path().join("mine.play");
     std::fs::write(&file, "an old one").expect("there is room for a file");
@@ -201,7 +201,7 @@ fn a_play_is_saved_over_where_the_disk_knows_no_rights() {
 }
 
 #[test]
-fn whoever_quits_after_starting_over_or_in_a_play_of_a_rule_gets_the_run_before_back() {
+fn quitting_after_starting_over_or_opening_a_rules_play_prints_the_earlier_run() {
     let mut pty = Pty::opened(&[]);
     pty.press("sss");
     pty.wait_for("tick    3");

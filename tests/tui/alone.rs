@@ -1,4 +1,4 @@
-//! What somebody stumbled over who learned alone, with nothing but the window.
+//! Usability regressions from self-study: comparing branches, tasks, the lesson list, and reasons in the Why pane.
 
 use crate::tui::lessons::{first_task, reads};
 use crate::tui::window::TestWindow;
@@ -6,9 +6,9 @@ use granary::tui::input::{Input, Key, KeyCode};
 use granary::tui::panes::Pane;
 use granary::tui::update::LoopRequest;
 
-/// An alarm stops in the middle of a tick.
+/// An alarm stops the run in the middle of a tick.
 #[test]
-fn after_an_alarm_a_key_that_acts_does_so_at_once() {
+fn an_action_key_takes_effect_at_once_after_an_alarm() {
     let mut window = TestWindow::of(5);
     window.line("break one-vote-per-term").line("isolate s5").line("elect s1; elect s2");
     window.keys("s").sees("VIOLATED").keys("H");
@@ -17,7 +17,7 @@ fn after_an_alarm_a_key_that_acts_does_so_at_once() {
 }
 
 #[test]
-fn the_list_of_lessons_leads_back_to_ones_own_run_from_anywhere_in_a_play() {
+fn the_lesson_list_returns_to_the_users_own_run_from_anywhere_in_a_play() {
     let mut window = TestWindow::of(3);
     window.line("elect s2").keys("s s s").sees("s2 leads");
     window.keys("L 1 Enter PgDn PgDn PgDn L").sees("u go back").keys("u").sees("s2 leads");
@@ -25,10 +25,10 @@ fn the_list_of_lessons_leads_back_to_ones_own_run_from_anywhere_in_a_play() {
 }
 
 #[test]
-fn a_play_without_a_text_says_how_it_goes_on() {
+fn a_play_without_texts_names_the_key_for_its_next_line() {
     let mut window = TestWindow::playing("title \"Mine\"\nelect s1\ntick 3\nexpect leader s1\n");
     window.sees("press . for its next line").keys(". .").sees("s1 leads");
-    // Where there is a text, it says so.
+    // A play with texts needs no such hint.
     TestWindow::shipped("figure-8").misses("press . for its next line");
 }
 
@@ -42,16 +42,16 @@ fn a_restart_is_not_shown_as_if_a_commit_had_been_undone() {
     window.keys("B c c").sees("knows to be committed: up to #2 here, none there");
 }
 
-/// The client of a load writes again by itself, and nobody has asked for anything.
+/// A load retries by itself, and the user has not sent a request.
 #[test]
-fn a_load_without_a_leader_refuses_nobody() {
+fn a_load_without_a_leader_shows_no_refusal() {
     let mut window = TestWindow::of(3);
     window.line("elect s1; settle; load 1").keys("1 x s s s");
     assert!(!window.answer().contains("refused"), "{}", window.answer());
 }
 
 #[test]
-fn whoever_delivers_the_message_of_the_solution_has_gone_its_way() {
+fn delivering_the_solutions_messages_by_number_counts_as_the_same_solution() {
     let play = "title \"A way\"\ncluster 3\nset election off\ngoal s1 votes={s1 s2} \"Get s2's vote.\"\n\
         allow elect deliver\nsolve: elect s1\nsolve: deliver s1->s2 vote\nsolve: deliver s2->s1 vote-reply\n\
         note \"s2 has voted.\"\n";
@@ -61,7 +61,7 @@ fn whoever_delivers_the_message_of_the_solution_has_gone_its_way() {
 }
 
 #[test]
-fn a_key_on_a_heading_of_the_rules_says_that_it_is_one() {
+fn acting_on_a_heading_in_the_rule_list_says_that_it_is_a_heading() {
     let mut window = TestWindow::of(3);
     for key in ["b", "Enter"] {
         window.keys("!").click_on("Begin with these").keys(key);
@@ -70,7 +70,7 @@ fn a_key_on_a_heading_of_the_rules_says_that_it_is_one() {
 }
 
 #[test]
-fn a_click_in_time_shows_what_happened_there() {
+fn a_click_in_the_time_pane_seeks_to_that_moment() {
     let mut window = TestWindow::of(3).sized(120, 40);
     window.line("elect s1; settle; tick 40").keys("Tab Tab Tab Up Up Up");
     assert!(!window.app.ui.follows_newest);
@@ -81,9 +81,8 @@ fn a_click_in_time_shows_what_happened_there() {
     assert!(window.app.ui.follows_newest);
 }
 
-/// What somebody did in a cluster of their own is not lost where they look at another one.
 #[test]
-fn the_run_that_is_left_by_the_list_of_lessons_can_be_gone_back_to() {
+fn the_lesson_list_switches_back_to_the_previous_run() {
     let mut window = TestWindow::of(3);
     window
         .line("elect s2")
@@ -96,16 +95,16 @@ fn the_run_that_is_left_by_the_list_of_lessons_can_be_gone_back_to() {
 }
 
 #[test]
-fn each_client_that_hears_nothing_is_named() {
+fn every_client_left_without_an_answer_is_named() {
     let mut window = TestWindow::of(3).sized(120, 40);
     window.line("elect s1; settle; partition s1 | s2 s3; submit s1 set x 6; submit s1 set x 7");
     window.line("elect s2; settle; heal; settle; tick 3");
     window.sees("leaves the client of x=6 without").sees("leaves the client of x=7 without");
 }
 
-/// The leader is chosen as long as nobody has done anything to a server.
+/// The selection follows the leader only until the user acts on a server.
 #[test]
-fn what_is_done_next_is_done_to_the_same_server() {
+fn the_selection_stays_on_the_server_that_was_acted_on() {
     let mut window = TestWindow::of(5);
     window.line("elect s2; settle").keys("i space").pass(60);
     assert_ne!(window.leader().0, 2);
@@ -114,19 +113,19 @@ fn what_is_done_next_is_done_to_the_same_server() {
 }
 
 #[test]
-fn two_tries_are_compared_at_the_same_tick() {
+fn two_branches_are_compared_at_the_same_tick() {
     let mut window = TestWindow::of(3);
     window.line("elect s1; settle").keys("s s s s s s").keys("b b b").line("submit s1 set x 1");
     window.keys("s B Up c").sees("here and there, at tick 4");
 }
 
 #[test]
-fn the_help_finds_first_what_is_called_that() {
+fn the_help_search_ranks_a_match_by_name_first() {
     let mut window = TestWindow::of(3);
     window.keys("? r u l e Enter").sees("Begin with these");
 }
 
-/// All pages of the comparison with the chosen branch.
+/// All pages of the comparison with the selected branch.
 fn comparison(window: &mut TestWindow) -> Vec<String> {
     let mut pages = vec![window.keys("c").column()];
     while window.column().contains("more line") {
@@ -136,7 +135,7 @@ fn comparison(window: &mut TestWindow) -> Vec<String> {
 }
 
 #[test]
-fn a_comparison_is_of_the_moment_that_it_announces_and_begins_with_the_network() {
+fn a_comparison_uses_the_announced_tick_and_starts_with_the_network() {
     let mut window = TestWindow::of(5);
     window.line("tick 16").keys("p 12|345 Enter c x=9 Enter").line("tick 24");
     window.keys("u u u c x=9 Enter s s s B").sees("c compares both at tick 19.");
@@ -150,7 +149,7 @@ fn a_comparison_is_of_the_moment_that_it_announces_and_begins_with_the_network()
 }
 
 #[test]
-fn the_present_branch_is_compared_at_its_end() {
+fn the_current_branch_is_compared_at_its_end() {
     let mut window = TestWindow::of(3);
     window.line("elect s1; settle; tick").line("crash s2; tick").keys("b B");
     window
@@ -160,7 +159,7 @@ fn the_present_branch_is_compared_at_its_end() {
 }
 
 #[test]
-fn a_comparison_calls_a_stale_leader_so() {
+fn a_comparison_marks_a_stale_leader_as_stale() {
     let mut window = TestWindow::of(3);
     window.line("elect s1; settle; isolate s1").line("elect s2; settle").keys("u u").line("tick");
     let pages = comparison(window.keys("B")).concat();
@@ -168,7 +167,7 @@ fn a_comparison_calls_a_stale_leader_so() {
 }
 
 #[test]
-fn a_command_that_is_typed_after_c_is_not_taken_for_a_key() {
+fn a_command_word_typed_after_c_is_not_taken_for_a_store_key() {
     let mut window = TestWindow::of(3);
     window.line("elect s1; settle").keys("c set x 5 Enter c get x Enter");
     window.sees("is asked to get x").sees("get=5 writes a key of that name").misses("get=x");
@@ -179,7 +178,7 @@ fn a_command_that_is_typed_after_c_is_not_taken_for_a_key() {
 }
 
 #[test]
-fn the_last_keys_of_the_first_minute_quit() {
+fn the_last_step_of_the_manuals_tour_quits() {
     let manual = include_str!("../../assets/manual/window.md");
     let step = manual.lines().find(|line| line.starts_with("6. ")).expect("it has six steps");
     let keys: Vec<_> = step.split('`').skip(1).step_by(2).collect();
@@ -191,7 +190,7 @@ fn the_last_keys_of_the_first_minute_quit() {
 }
 
 #[test]
-fn a_task_says_from_the_start_what_it_allows() {
+fn a_task_lists_its_allowed_actions_from_the_start() {
     let mut window = first_task("challenges/shorter-log-wins");
     let keys = "t elect, c write, i isolate, H heal, x crash, deliver (Tab lists the messages)";
     reads(&mut window, &format!("You may wait, or use: {keys}."));
@@ -206,21 +205,21 @@ const EXERCISE: &str = "title \"Lead\"\ncluster 3\nelect s1\nsettle\nisolate s2\
     goal leader s3 \"Make s3 lead.\"\nallow elect heal crash 1\nhint \"Key t.\"\n";
 
 #[test]
-fn the_last_line_offers_no_key_that_the_task_refuses() {
+fn the_footer_offers_no_key_that_the_task_refuses() {
     let mut window = TestWindow::playing(EXERCISE).sized(120, 40);
     window.keys("PgDn 3").sees("Make s3 lead").misses("i isolate").keys("2").sees("i rejoin");
     window.sees("x crash").keys("x 1").misses("x crash");
 }
 
 #[test]
-fn a_task_that_is_done_shows_no_hint_but_how_to_hand_it_in() {
+fn a_solved_task_replaces_its_hint_with_how_to_hand_it_in() {
     let mut window = TestWindow::playing(EXERCISE);
     window.keys("PgDn ?").sees("Hint 1").keys("3 t s s s").misses("Hint 1");
     reads(&mut window, "Done, in 1 action. W saves your hand-in.");
 }
 
 #[test]
-fn a_hand_in_that_says_impossible_is_confirmed_as_that() {
+fn saving_a_hand_in_that_claims_impossible_confirms_the_claim() {
     let mut window = TestWindow::playing(EXERCISE);
     window.keys("PgDn 0 W Ada").press(Key::plain(KeyCode::Enter));
     window.app.saved("ada.play", Ok(()));
@@ -228,14 +227,14 @@ fn a_hand_in_that_says_impossible_is_confirmed_as_that() {
 }
 
 #[test]
-fn a_search_of_the_lessons_looks_at_titles_first_and_says_that_there_is_more() {
+fn the_lesson_search_matches_titles_first_and_mentions_further_matches() {
     let mut window = TestWindow::of(5);
     window.keys("L / figure Enter").sees("▌ 10 Figure 7").sees("matches: n goes to the next");
     window.keys("n").sees("▌ 11 Figure 8");
 }
 
 #[test]
-fn the_same_way_with_another_value_is_not_called_another_way() {
+fn the_same_solution_with_a_different_value_is_not_called_an_alternative() {
     let play = "cluster 3\nelect s1\nsettle\ngoal s1 commit=2 \"Write.\"\n\
         solve: submit s1 set y 4\nsolve: flush\nnote \"It is committed.\"\n";
     let mut window = TestWindow::playing(play);
@@ -244,14 +243,14 @@ fn the_same_way_with_another_value_is_not_called_another_way() {
 }
 
 #[test]
-fn the_rules_open_on_the_one_that_the_lesson_is_about() {
+fn the_rule_list_opens_on_the_lessons_rule() {
     let mut window = first_task("lessons/figure-8");
     window.keys("!").sees("commit-own-term-only (");
     first_task("lessons/more-than-half-of-all").keys("!").sees("one-vote-per-term (");
 }
 
 #[test]
-fn a_reason_below_other_rows_says_what_it_is_the_reason_of() {
+fn a_reason_below_other_rows_names_its_event() {
     let mut window = TestWindow::of(5).sized(120, 40);
     window.line("elect s1; settle; submit x=5; settle").keys("/ appends Enter");
     window.app.ui.scroll_of_mut(Pane::Why).top = window.app.ui.scroll_of(Pane::Why).cursor;
@@ -259,13 +258,13 @@ fn a_reason_below_other_rows_says_what_it_is_the_reason_of() {
 }
 
 #[test]
-fn requests_that_are_lost_are_told_apart_from_those_that_arrive() {
+fn a_lost_vote_request_names_only_the_servers_that_it_misses() {
     let mut window = TestWindow::of(5);
     window.line("crash s2 s3 s4; elect s1; tick").sees("s1's vote request to s2 s3 s4 is lost");
 }
 
 #[test]
-fn a_vote_has_both_of_its_conditions_for_a_reason() {
+fn the_reason_for_a_vote_gives_both_conditions() {
     let mut window = TestWindow::of(5);
     window.line("elect s2; tick").sees("because they were free to vote, and their logs");
     window.sees("are empty (§5.4.1)").misses("both logs");
@@ -284,7 +283,7 @@ fn the_legend_says_that_an_entry_shows_its_term() {
 }
 
 #[test]
-fn stores_without_a_common_value_are_said_to_differ() {
+fn the_store_pane_says_when_stores_differ() {
     let mut window = TestWindow::of(3);
     window
         .line("elect s1; settle; isolate s3; submit x=1; settle")
@@ -293,7 +292,7 @@ fn stores_without_a_common_value_are_said_to_differ() {
 }
 
 #[test]
-fn a_new_server_is_called_by_the_next_free_name() {
+fn errors_about_new_servers_suggest_the_next_free_name() {
     let mut window = TestWindow::of(3);
     window.line("cluster 7").sees("`add s4` adds a server").keys("Esc");
     window.line("add server").sees("the next new one, `s4`");

@@ -1,5 +1,5 @@
-//! Being a server. Every answer to every question is held against what the server is like before and after: the right
-//! ones are true, and the wrong ones are not.
+//! Role-play questions (`be`). Every answer is checked against the server's state before and after the step: the right
+//! answers must be true, and the wrong ones false.
 
 use granary::cluster::{Action, Happenings, NodeView, Progress, Setup};
 use granary::fuzz::{Options, Sought, run_seed};
@@ -12,7 +12,7 @@ use granary::simulation::be::{Being, ServerQuestion};
 use granary::transport::{AppendEntries, Envelope, Message};
 use std::collections::BTreeMap;
 
-/// Carries out actions, and gives each question with the run before and after the step that it is about.
+/// Runs `actions`, and passes each question to `hear` with the run before and after its step.
 fn ask(
     setup: Setup,
     actions: &[Action],
@@ -42,7 +42,7 @@ fn ask(
     }
 }
 
-/// What a server is asked about, and what it was like before and after.
+/// The played server before and after a step, and the message that it received.
 struct Judge<'a> {
     before: NodeView<'a>,
     after: NodeView<'a>,
@@ -50,7 +50,7 @@ struct Judge<'a> {
 }
 
 impl Judge<'_> {
-    /// Whether an answer is what the server did, for a reason that is true: by the paper, and by what changed.
+    /// Whether the server did what `answer` says, and the reason that it gives is true by the paper.
     fn is_true(&self, answer: &str) -> bool {
         let (before, after) = (self.before, self.after);
         let (mine, now) = (before.hard_state(), after.hard_state());
@@ -133,7 +133,7 @@ impl Judge<'_> {
         }
     }
 
-    /// The last entry of its log that it had before and still has.
+    /// The index of the last entry that survived the step.
     fn kept(&self) -> Index {
         let is_same = |index: &u64| {
             let term = |node: NodeView<'_>| node.log().term_at(Index(*index));
@@ -169,7 +169,7 @@ impl Judge<'_> {
         prev.index < log.base().index || log.term_at(prev.index) == Some(prev.term)
     }
 
-    /// Whether its log has the leader's entries now, as far as they were sent.
+    /// Whether the log now has all entries of the append.
     fn accepts(&self) -> bool {
         let theirs = self.message.map_or(Term::ZERO, |message| message.term);
         let log = self.after.log();
@@ -186,17 +186,16 @@ impl Judge<'_> {
     }
 }
 
-/// What has been judged so far.
 #[derive(Default)]
 struct Judged {
-    /// How many questions of each kind.
+    /// The number of questions of each kind.
     kinds: BTreeMap<usize, usize>,
-    /// Answers that are not what they are said to be, the first of each kind.
+    /// Answers wrongly marked as right or wrong: the first of each kind.
     wrong: BTreeMap<(usize, String), String>,
 }
 
 impl Judged {
-    /// Holds every answer of a question against the server, unless that did not live to tell.
+    /// Checks every answer of a question, unless the server crashed during the step.
     fn take(&mut self, server: NodeId, question: &ServerQuestion, before: &Run, after: &Run) {
         let message = question.message.and_then(|number| before.view().flight(number));
         let (then, now) = (before.view().node(server), after.view().node(server));
@@ -259,11 +258,11 @@ fn with_any_rule_off_the_right_answers_are_still_what_the_server_does() {
     judged.is_all_true();
 }
 
-/// A usual run, as class after class has it: clients, a crash of the leader, and a split.
+/// A typical classroom run: clients, a crash of the leader, and a partition.
 const USUAL: &str = "load 10; tick 60; crash leader; tick 60; restart all; partition s1 s2 | s3 s4 s5; tick 60; heal; tick 60";
 
 #[test]
-fn a_usual_run_asks_often_enough_and_not_too_often() {
+fn a_typical_run_asks_between_5_and_25_questions() {
     let play = parse_play(USUAL).expect("it is a play");
     let actions: Vec<_> =
         play.statements.iter().filter_map(|one| one.what.action().cloned()).collect();

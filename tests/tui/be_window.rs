@@ -1,4 +1,4 @@
-//! Being a server in the window: what is asked, what is hidden meanwhile, and how it goes on.
+//! Role play in the window: its questions, what stays hidden meanwhile, and how the run continues.
 
 use crate::tui::window::TestWindow;
 use granary::cluster::NodeView;
@@ -14,7 +14,7 @@ fn stage(window: &TestWindow) -> Option<Stage> {
     window.app.ui.played.as_ref().map(|played| played.stage)
 }
 
-/// These words are in the reading column, on however many lines.
+/// Asserts that the reading column contains `words`, ignoring line breaks.
 #[track_caller]
 fn reads(window: &mut TestWindow, words: &str) {
     let column = window.column().replace('▌', " ");
@@ -27,7 +27,7 @@ fn vote(window: &TestWindow) -> Option<NodeId> {
 }
 
 #[test]
-fn it_asks_shows_why_and_goes_on() {
+fn role_play_asks_a_question_explains_the_answer_and_continues() {
     let mut window = TestWindow::of(3);
     window.line("elect s1; elect s2").line("be s3").line("deliver s1->s3 vote");
     window.sees("You are s3").sees("Vote for s1");
@@ -40,7 +40,7 @@ fn it_asks_shows_why_and_goes_on() {
     );
     window.sees("you are s3: 1 of 1 right");
     assert_eq!(vote(&window), Some(NodeId(1)));
-    // Nothing ran before, so nothing goes on by itself.
+    // The clock was paused before the question, so it stays paused.
     let now = window.app.now;
     assert!(!window.app.go_on_in_time(now + 500_000_000));
     window.keys("PgDn");
@@ -57,7 +57,7 @@ fn it_asks_shows_why_and_goes_on() {
 }
 
 #[test]
-fn both_reasons_to_refuse_are_right_where_both_are_true() {
+fn either_reason_to_refuse_is_right_when_both_are_true() {
     // s3 has voted for s1 in term 2, and has an entry that s2 lacks.
     const TWO_REASONS: &str = "elect s1; settle; isolate s2; submit s1 set x 1; settle; heal; \
         crash s1; restart s1; elect s1 s2; deliver s1->s3 vote; be s3; deliver s2->s3 vote";
@@ -70,7 +70,7 @@ fn both_reasons_to_refuse_are_right_where_both_are_true() {
 }
 
 #[test]
-fn time_that_runs_stops_at_a_question_and_goes_on_after_it() {
+fn a_running_clock_pauses_at_a_question_and_resumes_after_it() {
     let mut window = TestWindow::of(3);
     window.line("be s3").keys("space");
     let mut questions = 0;
@@ -79,7 +79,7 @@ fn time_that_runs_stops_at_a_question_and_goes_on_after_it() {
         while stage(&window) == Some(Stage::Asked) {
             questions += 1;
             assert!(!window.app.ui.is_running && !window.app.has_work());
-            // Skipped, it counts for nothing. The answer is read for a moment; then the clock goes on by itself.
+            // A skipped question is not scored. The answer shows for a moment, then the clock resumes.
             window.sees("PAUSED").keys("PgDn").misses("Right.");
             let now = window.app.now;
             assert!(!window.app.go_on_in_time(now) && window.app.go_on_in_time(now + 9_000_000));
@@ -91,9 +91,9 @@ fn time_that_runs_stops_at_a_question_and_goes_on_after_it() {
     assert_eq!(stage(&window), None);
 }
 
-/// What s3 cannot know changes nothing on the screen: neither what s1 has in its log, nor that it is down, nor any cut.
+/// The screen must not depend on what s3 cannot know: s1's log, its crash, or a cut link.
 #[test]
-fn a_screen_that_asks_shows_nothing_of_the_other_servers() {
+fn a_question_screen_reveals_nothing_about_the_other_servers() {
     const ASKS: &str = "be s3; elect s2; deliver s2->s3 vote";
     for size in SIZES {
         let stages = [
@@ -121,7 +121,7 @@ fn a_screen_that_asks_shows_nothing_of_the_other_servers() {
 }
 
 #[test]
-fn at_a_question_only_its_own_keys_do_something() {
+fn unrelated_keys_do_nothing_while_a_question_is_open() {
     let mut window = TestWindow::of(3);
     window.line("elect s1").line("be s3").line("deliver s1->s3 vote");
     for key in ["w", "Enter", "K", "x", "s", "space", "L", "B", "V", "z", "S", "Tab", "u", "1"] {
@@ -135,7 +135,7 @@ fn at_a_question_only_its_own_keys_do_something() {
 }
 
 #[test]
-fn whoever_goes_back_is_asked_again() {
+fn a_question_is_asked_again_after_undo() {
     let mut window = TestWindow::of(3);
     window.line("elect s1").line("be s3").line("deliver s1->s3 vote").keys("B PgDn");
     window.sees("0 of 1 right").keys("u").line("deliver s1->s3 vote").keys("A PgDn");
@@ -143,7 +143,7 @@ fn whoever_goes_back_is_asked_again() {
 }
 
 #[test]
-fn the_lesson_asks_and_all_of_it_can_be_answered() {
+fn every_question_of_the_role_play_lesson_can_be_answered() {
     let mut window = TestWindow::shipped("lessons/be-a-server");
     let (mut right, mut before) = (String::new(), None::<ServerQuestion>);
     while window.app.simulation.page().is_none_or(|page| !matches!(page, Page::Task(_))) {
@@ -163,7 +163,7 @@ fn the_lesson_asks_and_all_of_it_can_be_answered() {
         before = Some(question);
     }
     assert_eq!(right, "ABAAAABBACB");
-    // Back before `be nobody`, it asks again, and a question can be left.
+    // Going back before `be nobody` asks again, and PgUp leaves an open question.
     window.keys("PgUp PgUp PgUp").sees("you are s3").keys("PgDn").sees("question");
     window.keys("PgUp").sees("Your link was cut.");
     window.keys("PgUp PgUp PgUp PgUp PgUp PgUp PgUp PgUp").misses("you are s3");
@@ -185,9 +185,9 @@ fn a_task_does_not_tell_a_server_what_it_cannot_know() {
     window.sees("Done, in ");
 }
 
-/// From the first text on until nobody is s3 any more.
+/// From the first text until the role play ends.
 #[test]
-fn the_lesson_shows_nothing_of_the_others_between_two_questions_either() {
+fn the_lesson_hides_the_other_servers_between_questions_too() {
     let mut window = TestWindow::shipped("lessons/be-a-server");
     window.keys("PgDn");
     let mut texts = 0;
@@ -203,7 +203,7 @@ fn the_lesson_shows_nothing_of_the_others_between_two_questions_either() {
 }
 
 #[test]
-fn a_letter_that_comes_before_its_question_changes_nothing() {
+fn an_answer_key_does_nothing_while_no_question_is_open() {
     let mut lesson = TestWindow::shipped("lessons/be-a-server");
     lesson.keys("PgDn");
     let mut own = TestWindow::of(3);
@@ -217,7 +217,7 @@ fn a_letter_that_comes_before_its_question_changes_nothing() {
         assert!(window.app.ui.prompt.is_none() && window.app.ui.opened.pane.is_none());
         assert_eq!(window.view().trace_hash(), hash);
     }
-    // In any lesson it is the same after a wrong answer.
+    // The same holds in any lesson after a wrong answer.
     let mut window = TestWindow::shipped("lessons/first-election");
     while !matches!(window.app.simulation.page(), Some(Page::Question(_))) {
         window.keys("PgDn");
@@ -227,13 +227,13 @@ fn a_letter_that_comes_before_its_question_changes_nothing() {
 }
 
 #[test]
-fn the_clock_is_not_said_to_stand_while_it_runs() {
+fn the_hint_to_run_the_clock_is_hidden_while_it_runs() {
     let mut window = TestWindow::of(3);
     window.line("be s3").keys("space A").misses("space runs the clock");
 }
 
 #[test]
-fn only_messages_of_the_paper_are_said_to_be_named_by_it() {
+fn only_messages_from_the_paper_cite_figure_2() {
     let mut window = TestWindow::of(3);
     window.line("elect s1").keys("Tab Enter").sees("as Figure 2 names it");
     window.keys("Esc").line("settle; transfer s1 s2").keys("Enter");

@@ -1,4 +1,4 @@
-//! The window begins with little, cuts nothing unmarked, and tasks speak in their author's words.
+//! Clarity of the window: few panes at first, no text cut off without a mark, and task feedback in the author's words.
 
 use crate::tui::lessons::{first_task, reads};
 use crate::tui::window::TestWindow;
@@ -10,7 +10,7 @@ fn has_time(window: &mut TestWindow) -> bool {
 }
 
 #[test]
-fn time_is_there_from_the_start_only_on_a_large_screen_and_one_key_away_elsewhere() {
+fn the_time_pane_is_shown_by_default_only_on_large_screens_and_v_toggles_it() {
     for (size, at_first) in
         [((60, 20), false), ((80, 24), false), ((120, 40), true), ((200, 60), true)]
     {
@@ -34,12 +34,12 @@ fn why_wraps_a_step_and_its_reason_instead_of_cutting_them() {
 }
 
 #[test]
-fn a_reason_without_room_keeps_its_reference() {
+fn a_truncated_reason_keeps_its_section_reference() {
     TestWindow::of(5).sized(40, 12).line("tick 19; submit x=5; tick 2").sees("… (§5.4.2)");
 }
 
 #[test]
-fn a_refused_vote_keeps_its_reason_when_other_things_follow() {
+fn a_refused_vote_keeps_its_reason_when_other_events_follow() {
     let mut window = TestWindow::of(5);
     window
         .line("elect s1; settle; isolate s5; submit x=1; settle; crash s2; heal; elect s5; tick 2");
@@ -47,7 +47,7 @@ fn a_refused_vote_keeps_its_reason_when_other_things_follow() {
 }
 
 #[test]
-fn a_lesson_leaves_its_set_up_out_of_why_until_somebody_looks_for_it() {
+fn why_hides_a_lessons_setup_until_the_user_scrolls_to_it() {
     let mut window = TestWindow::shipped("lessons/reading-without-the-log");
     window.keys("PgDn").sees(" earlier ").misses("commits #2");
     window.keys("PgDn").sees("is asked to read x").misses("commits #2");
@@ -55,7 +55,7 @@ fn a_lesson_leaves_its_set_up_out_of_why_until_somebody_looks_for_it() {
 }
 
 #[test]
-fn requests_go_by_what_they_ask() {
+fn requests_are_named_by_their_command_instead_of_their_number() {
     let mut window = TestWindow::of(3);
     window.line("elect s1; settle; submit x=5; settle; read x; settle");
     window.sees("answers x=5").sees("answers the read of x").misses("r1").misses("r2");
@@ -71,7 +71,7 @@ fn entries_keep_client_numbers_and_changes_of_members_when_the_log_is_long() {
 }
 
 #[test]
-fn a_task_says_the_first_thing_that_its_author_misses() {
+fn a_task_reports_its_first_unmet_need() {
     let play = "cluster 3\ngoal leader s1 and s2 role=down \"Go.\"\nneed s1 term>=1 \"s1 has not asked.\"\n\
         need leader s1 \"the votes are on their way\"\nsolve: elect s1\nsolve: flush\nsolve: crash s2";
     let mut window = TestWindow::playing(play);
@@ -92,7 +92,7 @@ fn the_first_hint_of_the_lesson_on_reads_solves_its_task() {
 }
 
 #[test]
-fn the_task_on_repeated_commands_takes_the_number_and_not_just_time() {
+fn the_task_on_repeated_commands_needs_the_client_number() {
     let mut window = first_task("lessons/asked-twice");
     window.pass(30);
     assert!(!is_done(&window));
@@ -120,7 +120,7 @@ fn every_challenge_names_the_key_for_impossible_and_no_lesson_does() {
 }
 
 #[test]
-fn a_task_that_was_put_aside_comes_back_when_it_is_solved() {
+fn a_dismissed_task_reappears_when_it_is_solved() {
     let mut window = first_task("lessons/what-a-log-is-for");
     window.keys("Esc").misses("Your turn").keys("c x=1 y=2 Enter").pass(9);
     window.sees("Done, in");
@@ -134,7 +134,7 @@ fn ticks_in_quick_succession_do_not_close_an_alarm() {
 }
 
 #[test]
-fn a_hall_is_told_why_a_crash_took_an_entry_and_that_the_clock_runs() {
+fn the_lecture_explains_an_entry_lost_in_a_crash_and_shows_that_the_clock_runs() {
     let mut window = TestWindow::shipped("lecture");
     window.app.present_lecture();
     while !window.shown().contains("14 of 44") {
@@ -145,7 +145,7 @@ fn a_hall_is_told_why_a_crash_took_an_entry_and_that_the_clock_runs() {
 }
 
 #[test]
-fn the_solution_is_shown_only_for_two_keys_in_a_row() {
+fn the_solution_needs_two_page_downs_in_a_row() {
     first_task("lessons/nobody-wins")
         .keys("PgDn 1 t PgDn")
         .sees("Your turn")
@@ -154,7 +154,7 @@ fn the_solution_is_shown_only_for_two_keys_in_a_row() {
 }
 
 #[test]
-fn the_key_for_a_write_offers_a_new_value_each_time() {
+fn the_write_key_suggests_a_new_value_each_time() {
     TestWindow::of(3).line("elect s1; settle").keys("c Enter c").sees("set x=6");
 }
 
@@ -166,7 +166,7 @@ fn going_back_stops_at_the_start_of_a_task() {
 }
 
 #[test]
-fn a_log_that_scrolls_is_marked_in_every_row() {
+fn a_scrolled_log_is_marked_in_every_row() {
     let mut window = TestWindow::of(3);
     window.line("elect s1; settle; crash s3; repeat 30: submit x=$i");
     assert!(window.row("s3").contains('…'), "{}", window.shown());

@@ -1,4 +1,4 @@
-//! Everything can be found: by the help and its search, the menu of actions, and the list of messages.
+//! Discoverability of features through the help, its search, the action menu and the message list.
 
 use crate::tui::lessons::first_task;
 use crate::tui::window::TestWindow;
@@ -11,7 +11,7 @@ fn with_a_key() -> TestWindow {
     window
 }
 
-/// Opens the menu, goes down to the line with these words, and presses Enter.
+/// Opens the action menu, moves down to the line with `words`, and presses Enter.
 #[track_caller]
 fn choose<'w>(window: &'w mut TestWindow, words: &str) -> &'w mut TestWindow {
     window.keys("A");
@@ -26,7 +26,7 @@ fn choose<'w>(window: &'w mut TestWindow, words: &str) -> &'w mut TestWindow {
 }
 
 #[test]
-fn the_help_opens_with_the_first_keys() {
+fn the_help_opens_with_the_most_important_keys() {
     let shown = TestWindow::of(5).keys("?").shown();
     let keys = shown
         .lines()
@@ -39,7 +39,7 @@ fn the_help_opens_with_the_first_keys() {
 }
 
 #[test]
-fn the_search_finds_actions_and_enter_does_them() {
+fn the_help_search_finds_actions_and_enter_runs_them() {
     let mut window = with_a_key();
     window.keys("? snapshot Enter").misses("Help");
     assert!(window.view().node(NodeId(1)).is_some_and(|node| node.snapshot().is_some()));
@@ -49,7 +49,7 @@ fn the_search_finds_actions_and_enter_does_them() {
 }
 
 #[test]
-fn the_search_finds_statements_lessons_and_settings_and_enter_does_them() {
+fn the_help_search_finds_statements_lessons_and_settings_and_enter_runs_them() {
     let mut window = TestWindow::of(3);
     window.keys("t ? flush Enter");
     assert!(window.view().leader().is_some());
@@ -61,7 +61,7 @@ fn the_search_finds_statements_lessons_and_settings_and_enter_does_them() {
 }
 
 #[test]
-fn a_setting_of_the_header_says_how_to_get_it() {
+fn typing_a_header_setting_explains_how_to_apply_it() {
     let mut window = TestWindow::of(3);
     window.line("set prevote on").sees("`new set prevote on`").keys("Esc");
     window.line("new cluster 12").sees("at most 9 servers").keys("Esc");
@@ -70,7 +70,7 @@ fn a_setting_of_the_header_says_how_to_get_it() {
 }
 
 #[test]
-fn a_server_is_replaced_by_the_menu_alone() {
+fn a_server_can_be_replaced_using_only_the_menu() {
     let mut window = with_a_key();
     choose(&mut window, "add a new server, s4").pass(9);
     choose(&mut window, "promote s4").pass(9);
@@ -92,7 +92,7 @@ fn the_menu_reads_transfers_and_takes_snapshots() {
 }
 
 #[test]
-fn the_first_page_of_the_menu_has_what_no_key_does() {
+fn the_first_page_of_the_menu_lists_the_actions_without_a_key() {
     let mut window = with_a_key();
     window.keys("2 A").sees("Actions ━ s2");
     for words in
@@ -105,13 +105,13 @@ fn the_first_page_of_the_menu_has_what_no_key_does() {
 }
 
 #[test]
-fn in_a_task_the_menu_has_only_what_is_allowed() {
+fn in_a_task_the_menu_lists_only_allowed_actions() {
     let mut window = first_task("lessons/replacing-a-server");
     window.sees("A actions").keys("5 A").sees("promote s5").misses("crash it").misses("add a new");
 }
 
 #[test]
-fn a_message_is_chosen_from_a_list() {
+fn a_message_can_be_selected_from_the_list_and_delivered() {
     let mut window = first_task("lessons/nobody-wins");
     window.keys("1 t 2 t 3 t Tab").sees("s1▸s2 vote request").sees("s3▸s5 vote request");
     choose(window.click_on("s2▸s5"), "deliver it now").misses("s2▸s5").pass(2);
@@ -119,26 +119,26 @@ fn a_message_is_chosen_from_a_list() {
 }
 
 #[test]
-fn what_the_window_shows_can_be_typed_and_a_verb_alone_means_the_selected_server() {
+fn displayed_notation_can_be_typed_and_a_bare_verb_applies_to_the_selected_server() {
     let mut window = with_a_key();
     window.line("split 1│23").sees("split 1│23").line("heal; cut s1->s3").sees("cut s1->s3");
     window.keys("2").line("snapshot").line("expect s2 first=3 and s1 first=1").sees("holds");
 }
 
 #[test]
-fn the_clock_stands_while_the_menu_is_open() {
+fn the_clock_pauses_while_the_menu_is_open() {
     let mut window = with_a_key();
     assert!(!window.keys("space A").app.ui.is_running);
     assert!(window.keys("Down Enter").app.ui.is_running);
 }
 
 #[test]
-fn the_search_prefers_the_whole_word() {
+fn the_help_search_prefers_a_whole_word_match() {
     with_a_key().keys("? new Enter").sees(":new ");
 }
 
 #[test]
-fn the_search_finds_other_forms_of_a_word_and_explains_words() {
+fn the_help_search_finds_related_words_and_glossary_entries() {
     with_a_key().keys("? replace space a space server").sees("lesson 20");
     with_a_key().keys("? speed").sees("clock faster");
     with_a_key().keys("? term").sees("term: each election begins one");
@@ -160,11 +160,11 @@ fn a_removed_server_that_does_not_know_it_is_marked() {
 }
 
 #[test]
-fn what_a_key_opens_is_seen_in_a_zoomed_pane() {
+fn the_menu_is_visible_over_a_zoomed_pane() {
     with_a_key().keys("z A").sees("crash it").keys("Esc").misses("Network");
 }
 
 #[test]
-fn a_lesson_that_is_opened_names_the_key_that_starts_it() {
+fn a_newly_opened_lesson_names_the_key_that_starts_it() {
     with_a_key().keys("3 L 4 Enter").sees("PgDn").misses("is selected");
 }

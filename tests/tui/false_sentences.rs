@@ -1,4 +1,5 @@
-//! Sentences that were false once, each with the play that showed it: what must be said there now, and what must not.
+//! Regression tests for false sentences. Each case has a play, the phrases that must appear after it, and those that must
+//! not.
 
 use crate::tui::window::TestWindow;
 use granary::explain::explain;
@@ -6,7 +7,7 @@ use granary::tui::window_verbs::{WindowCommand, read};
 
 struct Case {
     play: &'static str,
-    /// A question as it is typed, `events`, `frame`, or `server` for the sheet of the selected server.
+    /// Where to look: a typed question, `events`, `frame [INDEX]`, or `server N` for that server's sheet.
     place: &'static str,
     says: &'static [&'static str],
     never: &'static [&'static str],
@@ -37,7 +38,7 @@ const TABLE: &[Case] = &[
         &[],
         &["in 0 ticks", "if no more replies"],
     ),
-    // Counts are those of one server at one moment.
+    // A count belongs to one server at one moment.
     case(
         "cluster 1; elect s1; settle; add s2; settle",
         "why leader s1",
@@ -105,7 +106,7 @@ const TABLE: &[Case] = &[
         &["now    1 of 2, needs 2"],
         &[],
     ),
-    // A belief is said as a belief.
+    // A server's belief is not stated as a fact.
     case(
         "cluster 3; elect s1; settle; remove s3; settle; crash s2; restart s2; elect s2; deliver s2->s1 vote; deliver s1->s2 vote-reply; learner s2 s4",
         "why r2",
@@ -167,7 +168,7 @@ const TABLE: &[Case] = &[
         &["needs 3 (§5.2, §5.3)\ns1 s3 s4 refused: s5's log is shorter"],
         &[],
     ),
-    // 1: what another leader may still change.
+    // Entries that a different leader may still replace.
     case(
         REPLACED,
         "why commit 1",
@@ -181,7 +182,7 @@ const TABLE: &[Case] = &[
         &["replaced if s2 reaches s1"],
         &["will be replaced"],
     ),
-    // 2: committed, though nobody who lives knows it.
+    // Entries that are committed although no live server knows it.
     case(
         "tick 20; submit set x 1; tick 2; crash s2",
         "why commit 2",
@@ -212,7 +213,7 @@ const TABLE: &[Case] = &[
         &["afterwards: there is no leader, and #1 is committed"],
         &[],
     ),
-    // 3: what is under way counts.
+    // Messages in flight count.
     case(
         "LED submit s1 set x 1; deliver s1->s2 append; crash s2 s3",
         "why nothing",
@@ -231,7 +232,7 @@ const TABLE: &[Case] = &[
         &["s1 becomes leader of term 1 in 1 tick"],
         &["nobody is elected"],
     ),
-    // 4: what a leader knows is not what is.
+    // A leader's knowledge can lag behind the facts.
     case("tick 20; submit set x 1; submit set y 2; tick 3", "events", &[], &["it is only on"]),
     case(
         "cluster 5; set election off; elect s1; settle; sync s1 off; submit s1 set x 1; flush",
@@ -239,7 +240,7 @@ const TABLE: &[Case] = &[
         &[],
         &["it is only on"],
     ),
-    // 5, 6, 7: what is needed for a vote, and what follows from a refusal.
+    // Conditions for a vote, and consequences of a refusal.
     case(
         "LED isolate s1; elect s2; flush; heal s1->s2; heartbeat s1; flush",
         "why refused s2",
@@ -258,7 +259,7 @@ const TABLE: &[Case] = &[
         &["s2 would refuse: s3's log is shorter"],
         &[],
     ),
-    // 8, 9, 10: links, pauses and losses, and what helps.
+    // Cut links, pauses and dropped messages, each with the right remedy.
     case(
         "cluster 5; set election off; elect s1; settle; cut s2 s3; cut s2 s4; cut s2 s5; cut s3 s4; cut s3 s5; cut s4 s5",
         "frame",
@@ -290,7 +291,7 @@ const TABLE: &[Case] = &[
         &["are dropped", "next: keep"],
         &["is cut", "heal"],
     ),
-    // 11, 12: votes and messages that were lost, or will be.
+    // Votes and messages that were lost, or will be.
     case(
         "cluster 3; set election off; elect s1; deliver s1->s2 vote; drop s2->s1 vote-reply",
         "why leader s1",
@@ -309,19 +310,19 @@ const TABLE: &[Case] = &[
         &["lost if s3 is still down"],
         &["arrives in"],
     ),
-    // 13: an empty disk is not kept.
+    // A wiped disk is not described as kept.
     case(
         "cluster 3; tick 20; wipe s3",
         "frame",
         &["disk is empty"],
         &["disk is kept", "disk kept"],
     ),
-    // 14, 15: a clock of its own.
+    // Servers whose clock runs at a different rate.
     case("clock s2 0", "why leader s2", &["its clock is stopped"], &["in 1"]),
     case("clock s2 0", "why nothing", &["s3 starts an election"], &["s2 starts"]),
     case("clock s2 0", "server 2", &["its clock is stopped"], &["timeout in"]),
     case("tick 20; clock s3 5; tick 2", "events", &[], &["it heard no leader for 10 ticks;"]),
-    // 16, 17: who waits, and who believes what.
+    // Waiting clients, and the leader that a server believes in.
     case(
         "LED isolate s1; submit s1 set x 1; elect s2; flush",
         "why nothing",
@@ -329,7 +330,7 @@ const TABLE: &[Case] = &[
         &["no client"],
     ),
     case("LED crash s1; submit s2 set x 1", "frame", &["s2 refuses x=1"], &["s1 leads"]),
-    // 18, 19, 20, 21: after a crash.
+    // After a crash.
     case(
         "LED crash all; restart all; elect s2; deliver s2->s1 vote; deliver s1->s2 vote-reply",
         "server 2",
@@ -349,10 +350,10 @@ const TABLE: &[Case] = &[
         &["it has given no vote;", "given no vote "],
     ),
     case("cluster 3; tick 5; tear s2", "events", &[], &["in the middle of a write"]),
-    // 22, 23: the past, and what never was.
+    // Past events, and messages that never existed.
     case("cluster 3; set delay 1..4; seed 560; tick 26", "events", &[], &["its log ends before"]),
     case("tick 5", "why m999", &["m999 is not in flight"], &["any more"]),
-    // A leader of an old term decides nothing: only the entry that conflicts with the committed one is marked.
+    // A stale leader decides nothing: only the entry that conflicts with the committed one is marked.
     case(
         "tick 17; isolate s2; submit s2 set y 6; tick 20; crash s1",
         "frame",
@@ -362,7 +363,7 @@ const TABLE: &[Case] = &[
 ];
 
 #[test]
-fn what_was_false_is_not_said_again() {
+fn explanations_give_the_true_phrase_and_omit_the_false_one_in_corner_cases() {
     let mut wrong = Vec::new();
     for case in TABLE {
         let text = said(case);
@@ -377,7 +378,7 @@ fn what_was_false_is_not_said_again() {
     assert!(wrong.is_empty(), "\n{}", wrong.join("\n"));
 }
 
-/// The play up to its end, and what is said at that place.
+/// Runs the play to its end, and returns the text at the case's place.
 fn said(case: &Case) -> String {
     let play = case.play.replace("LED", LED);
     let mut window = TestWindow::playing(&play.replace(';', "\n")).sized(120, 40);

@@ -1,4 +1,4 @@
-//! Keys, the pace of the clock, and what the environment says: tables of what goes in and what comes out.
+//! Input decoding, tick and frame pacing, and detection of the terminal's capabilities.
 
 use granary::tui::decode::{ANSWER_TIMEOUT, Decoder, KEY_TIMEOUT, PASTE_TIMEOUT, REST_TIMEOUT};
 use granary::tui::input::{Input, Key, KeyCode, PASTE_MAX};
@@ -14,7 +14,7 @@ fn decode(bytes: &[u8]) -> Vec<Input> {
     inputs
 }
 
-/// So many microseconds pass in which nothing comes.
+/// Lets `time` microseconds pass without input.
 fn wait(decoder: &mut Decoder, time: u64, inputs: &mut Vec<Input>) {
     while decoder.timeout().is_some_and(|timeout| timeout <= time) {
         decoder.settle(inputs);
@@ -37,7 +37,7 @@ fn ctrl(letter: char) -> Input {
     Input::Key(Key::ctrl(letter))
 }
 
-/// One key each: the bytes that terminals send for characters and control characters.
+/// Characters and control characters, with the bytes that terminals send for them.
 fn characters() -> Vec<(&'static [u8], Input)> {
     vec![
         (b"a", letter('a')),
@@ -62,7 +62,7 @@ fn characters() -> Vec<(&'static [u8], Input)> {
     ]
 }
 
-/// One key each: the sequences that terminals send for it.
+/// Special keys, mouse events and a paste, with their escape sequences.
 fn sequences() -> Vec<(&'static [u8], Input)> {
     vec![
         (b"\x1b[A", plain(KeyCode::Up)),
@@ -94,14 +94,14 @@ fn sequences() -> Vec<(&'static [u8], Input)> {
 }
 
 #[test]
-fn keys_are_what_terminals_send_for_them() {
+fn terminal_bytes_decode_to_their_keys() {
     for (bytes, input) in characters().into_iter().chain(sequences()) {
         assert_eq!(decode(bytes), [input], "{}", bytes.escape_ascii());
     }
 }
 
 #[test]
-fn keys_are_the_same_in_pieces_as_in_one() {
+fn keys_decode_the_same_byte_by_byte() {
     for (bytes, input) in characters().into_iter().chain(sequences()) {
         let mut decoder = Decoder::default();
         let mut inputs = Vec::new();
@@ -114,7 +114,7 @@ fn keys_are_the_same_in_pieces_as_in_one() {
 }
 
 #[test]
-fn what_a_slow_line_tears_apart_is_still_no_typed_key() {
+fn a_sequence_split_by_a_slow_link_is_not_read_as_typed_keys() {
     let on_a_terminal =
         sequences().into_iter().filter(|(bytes, _)| !bytes.starts_with(b"\x1b[200~"));
     for (bytes, input) in on_a_terminal {
@@ -123,7 +123,7 @@ fn what_a_slow_line_tears_apart_is_still_no_typed_key() {
             decoder.feed(&bytes[..place], &mut inputs);
             wait(&mut decoder, 60_000, &mut inputs);
             decoder.feed(&bytes[place..], &mut inputs);
-            // An ESC alone is the Esc key by then.
+            // By then a lone ESC counts as the Esc key.
             inputs.retain(|input| place > 1 || *input != plain(KeyCode::Esc));
             let is_esc = input == plain(KeyCode::Esc);
             assert!(is_esc || inputs == [input.clone()], "{} at {place}", bytes.escape_ascii());
@@ -132,7 +132,7 @@ fn what_a_slow_line_tears_apart_is_still_no_typed_key() {
 }
 
 #[test]
-fn keys_typed_after_esc_are_what_they_are() {
+fn keys_typed_after_the_esc_timeout_are_plain_keys() {
     for keys in ["[", "[[", "x", "OO", "H", "]]"] {
         let (mut decoder, mut inputs) = (Decoder::default(), Vec::new());
         decoder.feed(b"\x1b", &mut inputs);
@@ -144,7 +144,7 @@ fn keys_typed_after_esc_are_what_they_are() {
 }
 
 #[test]
-fn the_background_is_told_in_every_way_that_terminals_write_it() {
+fn background_colour_replies_are_decoded_in_every_format() {
     let light = [
         "\x1b]11;rgb:ffff/ffff/ffff\x07",
         "\x1b]11;rgb:fd/f6/e3\x1b\\",
@@ -174,7 +174,7 @@ fn the_background_is_told_in_every_way_that_terminals_write_it() {
 }
 
 #[test]
-fn while_an_answer_is_expected_what_is_begun_waits_longer() {
+fn a_partial_sequence_waits_longer_while_a_reply_is_expected() {
     let (mut decoder, mut inputs) = (Decoder::default(), Vec::new());
     decoder.awaits_answer = true;
     decoder.feed(b"\x1b", &mut inputs);
@@ -189,7 +189,7 @@ fn while_an_answer_is_expected_what_is_begun_waits_longer() {
 }
 
 #[test]
-fn what_means_nothing_vanishes_and_the_next_key_is_heard() {
+fn unknown_sequences_are_dropped_and_the_next_key_is_decoded() {
     let nothing: [&[u8]; 20] = [
         b"\x1b[24;80R",
         b"\x1b[?62;22c",
@@ -219,7 +219,7 @@ fn what_means_nothing_vanishes_and_the_next_key_is_heard() {
 }
 
 #[test]
-fn every_two_bytes_leave_it_hearing() {
+fn the_decoder_recovers_from_esc_followed_by_any_two_bytes() {
     for first in 0..=255 {
         for second in 0..=255 {
             let mut decoder = Decoder::default();
@@ -234,7 +234,7 @@ fn every_two_bytes_leave_it_hearing() {
 }
 
 #[test]
-fn a_key_waits_shortly_for_its_rest_and_a_paste_longer() {
+fn a_partial_key_times_out_sooner_than_a_partial_paste() {
     let mut decoder = Decoder::default();
     let mut inputs = Vec::new();
     assert_eq!(decoder.timeout(), None);
@@ -250,7 +250,7 @@ fn a_key_waits_shortly_for_its_rest_and_a_paste_longer() {
 }
 
 #[test]
-fn keys_pressed_right_behind_esc_are_keys_of_their_own() {
+fn control_keys_right_after_esc_are_separate_keys() {
     let esc = plain(KeyCode::Esc);
     assert_eq!(decode(b"\x1b\x03"), [esc.clone(), ctrl('c')]);
     assert_eq!(decode(b"\x1b\r"), [esc, plain(KeyCode::Enter)]);
@@ -272,7 +272,7 @@ fn ctrl_c_ends_a_paste_whose_end_mark_was_lost() {
 }
 
 #[test]
-fn a_paste_is_kept_up_to_its_bound() {
+fn a_paste_is_cut_at_its_limit() {
     let bytes = [b"\x1b[200~".as_slice(), &vec![b'x'; PASTE_MAX * 3], b"\x1b[201~q"].concat();
     assert_eq!(decode(&bytes), [Input::Paste("x".repeat(PASTE_MAX)), letter('q')]);
 }
@@ -280,7 +280,7 @@ fn a_paste_is_kept_up_to_its_bound() {
 const FOUR_A_SECOND: Speed = SPEEDS[2];
 
 #[test]
-fn ticks_fall_due_by_time_and_not_by_how_often_one_asks() {
+fn ticks_fall_due_by_elapsed_time_regardless_of_polling() {
     let mut often = Pace::start(0);
     let mut count = 0;
     for now in (0..=10_000_000).step_by(7_000) {
@@ -291,7 +291,7 @@ fn ticks_fall_due_by_time_and_not_by_how_often_one_asks() {
 }
 
 #[test]
-fn who_sleeps_until_the_next_tick_finds_exactly_one_due() {
+fn exactly_one_tick_is_due_after_the_announced_wait() {
     for speed in SPEEDS {
         let mut pace = Pace::start(5);
         let mut now = 5;
@@ -306,7 +306,7 @@ fn who_sleeps_until_the_next_tick_finds_exactly_one_due() {
 }
 
 #[test]
-fn a_sleep_is_not_made_up_for() {
+fn catching_up_after_a_long_sleep_is_limited() {
     let hour = 3_600_000_000;
     for speed in SPEEDS {
         let mut pace = Pace::start(0);
@@ -317,7 +317,7 @@ fn a_sleep_is_not_made_up_for() {
 }
 
 #[test]
-fn another_speed_keeps_what_is_left_of_a_tick() {
+fn a_speed_change_keeps_the_elapsed_fraction_of_a_tick() {
     let mut pace = Pace::start(0);
     assert_eq!(pace.due(200_000, FOUR_A_SECOND), 0);
     let twice = SPEEDS[3];
@@ -326,7 +326,7 @@ fn another_speed_keeps_what_is_left_of_a_tick() {
 }
 
 #[test]
-fn after_a_suspend_the_tick_goes_on_where_it_was() {
+fn a_tick_resumes_where_it_was_after_a_suspend() {
     let mut pace = Pace::start(0);
     assert_eq!(pace.due(200_000, FOUR_A_SECOND), 0);
     pace.restart(60_000_000);
@@ -335,7 +335,7 @@ fn after_a_suspend_the_tick_goes_on_where_it_was() {
 }
 
 #[test]
-fn frames_are_at_most_thirty_a_second_and_the_first_is_at_once() {
+fn frames_are_limited_to_thirty_per_second_and_the_first_is_immediate() {
     let mut frames = Frames::default();
     let drawn = (0..1_000_000).step_by(1000).filter(|&now| {
         let may = frames.wait(now) == 0;
@@ -351,7 +351,7 @@ fn frames_are_at_most_thirty_a_second_and_the_first_is_at_once() {
 }
 
 #[test]
-fn a_clock_that_goes_back_or_to_the_end_is_survived() {
+fn pacing_survives_a_clock_that_jumps_back_or_to_its_maximum() {
     let mut pace = Pace::start(1_000_000);
     assert_eq!(pace.due(0, FOUR_A_SECOND), 0);
     assert!(pace.due(u64::MAX, SPEEDS[8]) >= 1);
@@ -360,7 +360,7 @@ fn a_clock_that_goes_back_or_to_the_end_is_survived() {
 }
 
 #[test]
-fn a_batch_of_ticks_grows_to_the_time_it_may_take_and_shrinks_beyond() {
+fn the_tick_batch_grows_and_shrinks_to_fit_its_time_budget() {
     let mut batch = Batch::default();
     let took = |ticks: u64, per_tick: u64| ticks * per_tick;
     let mut had = Vec::new();
@@ -446,7 +446,7 @@ fn a_locale_that_is_not_utf_8_gets_ascii() {
 }
 
 #[test]
-fn a_locale_whose_name_hides_its_characters_is_asked_for_them() {
+fn a_locale_name_without_a_charset_falls_back_to_the_charmap() {
     let table = [("vi_VN", true), ("sr_RS@latin", true), ("de_DE.utf8", false), ("C", false)];
     for (name, hides) in table {
         let lang = Some(name.to_owned());
@@ -459,7 +459,7 @@ fn a_locale_whose_name_hides_its_characters_is_asked_for_them() {
 }
 
 #[test]
-fn the_linux_console_gets_ascii_for_its_fonts_have_no_more() {
+fn the_linux_console_gets_ascii() {
     for (term, is_ascii) in
         [("linux", true), ("linux-16color", true), ("screen.linux", true), ("xterm", false)]
     {
@@ -470,7 +470,7 @@ fn the_linux_console_gets_ascii_for_its_fonts_have_no_more() {
 }
 
 #[test]
-fn a_terminal_without_a_cursor_is_known_by_its_name() {
+fn a_terminal_without_cursor_movement_is_detected_from_term() {
     assert!(terminal_info("-", "-", "xterm").can_move_a_cursor());
     for term in ["dumb", "", "-"] {
         assert!(!terminal_info("-", "-", term).can_move_a_cursor());

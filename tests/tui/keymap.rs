@@ -1,4 +1,4 @@
-//! The table of keys: no key means two things, every row speaks, and a key that does nothing says why.
+//! Key bindings: no key has two meanings, every binding is described, and an inactive key says why.
 
 use granary::cluster::Setup;
 use granary::play::parse_play;
@@ -12,8 +12,8 @@ use granary::tui::update::App;
 use granary::tui::view::View;
 use std::collections::BTreeSet;
 
-/// A window on a cluster, on a play of this text or of this name, after these keys: letters, `\n` for Enter, `\t` for
-/// Tab, `>` for `PgDn`, `^` for Esc.
+/// Opens `what` (a play's text, a shipped play's name, or else a new cluster) and presses `keys`: letters, `\n` for
+/// Enter, `\t` for Tab, `>` for `PgDn`, `^` for Esc.
 fn after(what: &str, keys: &str) -> App {
     let simulation = if what.contains('\n') {
         let play = parse_play(what).expect("the play can be read");
@@ -44,7 +44,7 @@ fn after(what: &str, keys: &str) -> App {
 
 const BROKEN: &str = "cluster 4\nset election off\nbreak majority\n";
 
-/// A window in each context.
+/// Windows that together cover every key mode.
 fn moments() -> Vec<App> {
     let all = [
         ("", ""),
@@ -106,7 +106,7 @@ fn keys() -> Vec<Key> {
         .collect()
 }
 
-/// What a key does, by its label.
+/// The label of the binding that `key` triggers.
 fn press(key: Key, moment: &View<'_>) -> Option<&'static str> {
     meaning(key, moment).and_then(Result::ok).map(|(row, _)| row.label.usual())
 }
@@ -124,7 +124,7 @@ fn no_key_has_two_meanings_in_one_mode() {
 }
 
 #[test]
-fn every_row_speaks() {
+fn every_binding_has_keys_a_label_and_a_description() {
     let moments = moments();
     for row in BINDINGS {
         assert!(!row.keys.is_empty());
@@ -146,7 +146,7 @@ fn every_row_speaks() {
 }
 
 #[test]
-fn every_key_in_every_mode_means_something_says_why_or_is_silent() {
+fn an_inactive_key_gives_a_reason_and_alt_keys_are_unbound() {
     for app in moments() {
         let moment = app.view();
         for key in keys() {
@@ -185,7 +185,7 @@ fn the_keys_that_people_try_first_work() {
 }
 
 #[test]
-fn leaving_works_everywhere_and_esc_never_quits() {
+fn ctrl_c_and_ctrl_z_work_everywhere_and_esc_never_quits() {
     for app in moments() {
         let moment = app.view();
         assert_eq!(press(Key::ctrl('c'), &moment), Some("quit"));
@@ -197,7 +197,7 @@ fn leaving_works_everywhere_and_esc_never_quits() {
 }
 
 #[test]
-fn while_a_line_is_typed_letters_are_letters() {
+fn letters_trigger_no_binding_while_a_line_is_typed() {
     let typing = after("", "?:");
     for letter in ' '..='~' {
         assert!(meaning(Key::char(letter), &typing.view()).is_none(), "{letter:?}");
@@ -220,7 +220,7 @@ fn enter_on_a_message_shows_its_details_and_then_delivers_it() {
 }
 
 #[test]
-fn while_a_play_has_texts_the_keys_of_every_clicker_turn_them() {
+fn page_keys_turn_the_texts_of_a_play() {
     let (next, back) = (Key::plain(KeyCode::PageDown), Key::plain(KeyCode::PageUp));
     for (keys, top) in [("^", None), ("", Some(Pane::Text)), ("\t\n", Some(Pane::Details))] {
         let app = after("figure-8", keys);
@@ -235,7 +235,7 @@ fn while_a_play_has_texts_the_keys_of_every_clicker_turn_them() {
 }
 
 #[test]
-fn a_line_can_be_opened_everywhere() {
+fn the_prompt_can_be_opened_in_every_mode() {
     for app in moments().into_iter().filter(|app| app.ui.prompt.is_none()) {
         let opened = press(Key::char(':'), &app.view());
         assert_eq!(opened, Some("command"), "{:?}", app.ui.top());
@@ -243,12 +243,12 @@ fn a_line_can_be_opened_everywhere() {
 }
 
 #[test]
-fn keys_of_what_is_not_there_yet_mean_nothing() {
+fn an_unbound_key_has_no_meaning() {
     assert!(meaning(Key::char('Z'), &after("", "").view()).is_none());
 }
 
 #[test]
-fn a_refusal_names_the_way_out() {
+fn a_refused_key_names_the_key_that_helps() {
     let app = after("", "x");
     let down = app.view();
     let why = meaning(Key::char('x'), &down).and_then(Result::err);
@@ -257,7 +257,7 @@ fn a_refusal_names_the_way_out() {
 }
 
 #[test]
-fn the_footer_shows_only_what_does_something_now() {
+fn the_footer_shows_only_active_keys() {
     for app in moments() {
         let moment = app.view();
         let rows = footer(&moment);
@@ -292,7 +292,7 @@ fn the_footer_shows_only_what_does_something_now() {
 }
 
 #[test]
-fn the_help_finds_keys_by_word_and_runs_what_does_something_now() {
+fn the_help_finds_keys_by_word_and_runs_only_active_ones() {
     let open = after("", "?");
     let beneath = open.view().beneath();
     let all = help("", &beneath);
@@ -309,13 +309,13 @@ fn the_help_finds_keys_by_word_and_runs_what_does_something_now() {
 }
 
 #[test]
-fn panes_stand_in_the_order_of_their_names() {
+fn the_pane_table_is_in_the_order_of_the_enum() {
     for (place, row) in PANES.iter().enumerate() {
         assert_eq!(row.pane as usize, place, "{}", row.name);
     }
 }
 
-/// By that word a run that is gone on with finds the pane that was looked at.
+/// A resumed session finds its focused pane by that word.
 #[test]
 fn no_two_panes_with_a_place_end_in_the_same_word() {
     let placed = PANES.iter().filter(|row| row.pane.has_place());

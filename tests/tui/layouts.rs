@@ -1,4 +1,4 @@
-//! Where everything stands, as tables.
+//! Pane layout at each screen size.
 
 use granary::tui::layout::{Class, Layout, LayoutNeeds, ReadingSpace, SIZE_MAX};
 use granary::tui::panes::Pane::{self, Logs, Network, Server, Store, Time, Why};
@@ -11,7 +11,7 @@ fn layout(size: Size, servers: usize, reading: ReadingSpace) -> Layout {
 }
 
 #[test]
-fn the_class_goes_by_width_and_height_both() {
+fn the_size_class_depends_on_both_width_and_height() {
     let table = [
         ((1, 1), Class::TooSmall),
         ((39, 200), Class::TooSmall),
@@ -31,14 +31,14 @@ fn the_class_goes_by_width_and_height_both() {
 }
 
 #[test]
-fn what_is_drawn_has_a_largest_size() {
+fn the_drawn_area_has_a_maximum_size() {
     let layout = layout((u16::MAX, u16::MAX), 5, ReadingSpace::Nothing);
     assert_eq!((layout.area.width, layout.area.height), SIZE_MAX);
 }
 
-/// The line below the logs belongs to the clients. Each row: pane, column, line, columns, lines.
+/// Each place is x, y, width, height. The line below the logs is the client line.
 #[test]
-fn five_servers_at_the_four_sizes() {
+fn panes_have_their_expected_places_at_the_four_standard_sizes() {
     type Row = (Size, &'static [(Pane, [u16; 4])]);
     let table: [Row; 4] = [
         ((60, 20), &[(Logs, [0, 1, 60, 7]), (Network, [0, 8, 22, 11]), (Why, [23, 8, 37, 11])]),
@@ -78,7 +78,7 @@ fn five_servers_at_the_four_sizes() {
 }
 
 #[test]
-fn a_text_takes_the_place_of_time_and_the_newest_event_stays_where_it_is() {
+fn a_text_replaces_the_time_pane_without_moving_the_newest_event() {
     for (size, lines) in [((60, 20), 7), ((80, 24), 7), ((120, 40), 8), ((200, 60), 9)] {
         let (without, with) =
             (layout(size, 5, ReadingSpace::Nothing), layout(size, 5, ReadingSpace::Text(4)));
@@ -97,7 +97,7 @@ fn a_long_text_leaves_four_lines_to_why_unless_the_screen_is_small() {
 }
 
 #[test]
-fn places_lie_on_the_screen_and_never_overlap_and_logs_and_why_are_always_there() {
+fn panes_stay_on_screen_without_overlap_and_always_include_logs_and_why() {
     let texts =
         [ReadingSpace::Nothing, ReadingSpace::Text(9), ReadingSpace::Column, ReadingSpace::Screen];
     for servers in [1, 2, 3, 5, 6, 7, 9, 40] {

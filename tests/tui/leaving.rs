@@ -1,4 +1,4 @@
-//! Whoever leaves the story of a lesson finds servers that act on their own, and a sentence where that surprises.
+//! Detours from a lesson: once the user acts, the servers run on their own, and surprising outcomes are explained.
 
 use crate::tui::window::TestWindow;
 use granary::cluster::event::Outcome;
@@ -10,12 +10,12 @@ use granary::simulation::journal::whole_text;
 use granary::simulation::{LESSONS, Page, RequestRecord, SHIPPED, Simulation};
 use granary::tui::panes::Pane;
 
-/// How many ticks somebody watches after a crash.
+/// Ticks to watch after a crash.
 const WATCHED: usize = 25;
-/// In so many more there is a leader, or there never will be one.
+/// Further ticks within which a leader is elected, if one ever is.
 const PATIENCE: usize = 200;
 
-/// Ticks that pass by themselves, with every alarm read.
+/// Runs the clock for `ticks`, closing every alarm.
 fn pass(window: &mut TestWindow, ticks: usize) {
     for _ in 0..ticks {
         window.pass(1);
@@ -25,7 +25,7 @@ fn pass(window: &mut TestWindow, ticks: usize) {
     }
 }
 
-/// Whom a server reaches both ways, itself included, of those that run.
+/// The number of running voters that `from` reaches both ways, itself included.
 fn reached(view: ClusterView<'_>, from: NodeView<'_>) -> usize {
     let runs = |node: &NodeView<'_>| node.is_up() && !node.is_paused();
     let is_joined = |to: NodeId| {
@@ -37,7 +37,7 @@ fn reached(view: ClusterView<'_>, from: NodeView<'_>) -> usize {
     if runs(&from) { all.filter(|to| voters.contains(*to) && is_joined(*to)).count() } else { 0 }
 }
 
-/// Whether somebody leads who can still commit.
+/// Whether there is a leader that can still commit.
 fn is_led(view: ClusterView<'_>) -> bool {
     let majority = view.members().voters.len() / 2 + 1;
     let newer = |than: NodeView<'_>| {
@@ -49,7 +49,7 @@ fn is_led(view: ClusterView<'_>) -> bool {
     })
 }
 
-/// The writes that are committed although their clients do not know, and did not hear that in the lesson.
+/// The number of writes that were pending in `before` and are now committed without their clients knowing.
 fn unheard(window: &TestWindow, before: &[RequestRecord]) -> usize {
     let simulation = &window.app.simulation;
     let facts = simulation.facts();
@@ -64,7 +64,7 @@ fn unheard(window: &TestWindow, before: &[RequestRecord]) -> usize {
     simulation.requests().iter().filter(is_it).count()
 }
 
-/// Crashes the leader at a text, and holds what is said against the facts; gives what is wrong with it.
+/// Crashes the leader and checks the window's commentary against the facts. Returns the mismatches, if any.
 fn crash_the_leader(window: &mut TestWindow) -> Option<String> {
     let requests: Vec<_> = window.app.simulation.requests().iter().cloned().collect();
     window.line("crash leader");
@@ -92,7 +92,7 @@ fn crash_the_leader(window: &mut TestWindow) -> Option<String> {
 }
 
 #[test]
-fn what_if_the_leader_crashes_right_now_has_a_true_answer_at_every_text() {
+fn crashing_the_leader_at_any_text_of_a_lesson_is_explained_truthfully() {
     let lecture = SHIPPED.iter().filter(|play| play.name == "lecture");
     let (mut tried, mut wrong) = (0, Vec::new());
     for play in LESSONS.iter().chain(lecture) {
@@ -102,10 +102,10 @@ fn what_if_the_leader_crashes_right_now_has_a_true_answer_at_every_text() {
             while matches!(window.app.ui.top(), Some(Pane::Alarm | Pane::Be)) {
                 window.keys("PgDn");
             }
-            // Whoever is a server would be asked all the time.
+            // Role play would interrupt with questions.
             window.app.ui.played = None;
             let page = window.app.simulation.page();
-            // In a task it is the student's turn: nobody leaves.
+            // Acting during a task is not a detour.
             if matches!(page, Some(Page::Task(_))) || window.view().leader().is_none() {
                 continue;
             }
@@ -122,7 +122,7 @@ fn what_if_the_leader_crashes_right_now_has_a_true_answer_at_every_text() {
     assert!(tried > 200, "only {tried} texts have a leader");
 }
 
-/// The lecture at the text that says this.
+/// The lecture, at the text that contains `words`.
 fn lecture_at(words: &str) -> TestWindow {
     let mut window = TestWindow::shipped("lecture");
     while !window.app.simulation.note().is_some_and(|text| text.contains(words)) {
@@ -143,7 +143,7 @@ fn a_new_leader_gets_no_credit_for_what_the_old_one_committed() {
 }
 
 #[test]
-fn the_servers_act_on_their_own_for_whoever_goes_back_a_little_first() {
+fn servers_act_on_their_own_in_a_detour_from_an_earlier_tick() {
     let mut window = lecture_at("s1 is up again, and follows s3");
     window.keys("b").sees("You went back in time. PgDn: back.");
     assert!(!window.view().setup().node.noop, "as the lecture has it");
@@ -151,7 +151,7 @@ fn the_servers_act_on_their_own_for_whoever_goes_back_a_little_first() {
     assert!(window.view().setup().node.noop, "as real servers have it");
 }
 
-/// The events that are told, before and after somebody closes the window and opens the run again.
+/// The event sentences before and after the session is saved and reopened.
 pub fn told_again(window: &TestWindow) -> [Vec<String>; 2] {
     let told = |simulation: &Simulation| {
         let newest_first = simulation.feed().newest_first();
@@ -164,7 +164,7 @@ pub fn told_again(window: &TestWindow) -> [Vec<String>; 2] {
 }
 
 #[test]
-fn nobody_is_said_to_have_changed_the_settings_with_which_the_servers_act() {
+fn the_settings_changed_for_a_detour_produce_no_events() {
     let mut window = lecture_at("Now all logs are the same");
     let before = window.app.simulation.feed().len();
     window.line("crash leader");
@@ -174,7 +174,7 @@ fn nobody_is_said_to_have_changed_the_settings_with_which_the_servers_act() {
 }
 
 #[test]
-fn what_chance_decided_is_said_with_what_else_could_have_come_of_it() {
+fn an_election_decided_by_chance_is_explained_with_its_true_alternative() {
     let mut told = 0;
     for name in ["lessons/figure-8", "lessons/figure-7"] {
         let mut window = TestWindow::shipped(name);
@@ -200,7 +200,7 @@ fn what_chance_decided_is_said_with_what_else_could_have_come_of_it() {
     assert!(told > 3, "it was said {told} times");
 }
 
-/// Goes back to before the election, and has the other server ask first: its entry is lost, or not, as was said.
+/// Goes back to before the election, lets the other server campaign first, and checks that the entry's fate changes.
 fn check_the_other_way(window: &mut TestWindow, other: char, fate: &str) {
     let index = Index(fate.split(' ').next().and_then(|index| index.parse().ok()).expect(fate));
     let has = |window: &TestWindow| {

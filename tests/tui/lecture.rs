@@ -1,4 +1,4 @@
-//! A lecture: its clock, and the plan of its chapters.
+//! Lecture mode: its clock and chapter plan, and what the audience sees.
 
 use crate::tui::picture::text;
 use crate::tui::window::TestWindow;
@@ -23,7 +23,7 @@ note \"fourth\"
 
 const MINUTE: u64 = 60_000_000;
 
-/// On to the text that says this.
+/// Advances to the text that contains `words`.
 fn go_to(words: &str, window: &mut TestWindow) {
     while !window.app.simulation.note().is_some_and(|text| text.contains(words)) {
         assert!(window.app.simulation.next_of_play().is_some(), "no text says `{words}`");
@@ -47,25 +47,24 @@ fn the_clock_starts_with_the_first_key_and_is_compared_with_the_chapter() {
     window.sees("8 min, plan 5-9").keys("PgDn").sees("3 of 4  8 min, plan 5-9");
     window.app.now += 4 * MINUTE;
     window.sees("12 min, plan 5-9").keys("PgDn").sees("fourth").sees("12 min, plan 9-");
-    // Whoever has a remote control has no R and no L.
+    // A presenter's remote has no R or L key.
     window.keys("PgDn").sees("this is the end of the lecture: PgUp goes back");
 }
 
 #[test]
-fn on_the_way_to_a_text_a_hall_reads_only_what_decides() {
+fn the_audience_sees_only_decisive_events_between_texts() {
     let play =
         "title \"A way\"\nchapter 0 \"One\"\nnote \"first\"\nelect s1\nsettle\nnote \"second\"\n";
     let mut window = TestWindow::playing(play);
     window.app.present_lecture();
     window.keys("PgDn").sees("first").begin("PgDn", 8).sees("votes for s1 in term 1");
-    // Why, the text says that follows.
+    // The next text gives the reasons.
     window.misses("enters term 1").misses("because").work_off();
     window.sees("second");
 }
 
-/// The end of a deletion was seen, or not, depending on how long the text before it was read.
 #[test]
-fn each_way_is_shown_however_long_the_text_before_it_was_read() {
+fn the_animation_between_texts_plays_however_long_the_previous_text_was_shown() {
     let play = "chapter 0 \"One\"\nnote \"first\"\nelect s1\nflush\nnote \"second\"\nelect s2\nflush\nnote \"third\"\n";
     let mut window = TestWindow::playing(play);
     window.app.present_lecture();
@@ -86,7 +85,7 @@ fn each_way_is_shown_however_long_the_text_before_it_was_read() {
     }
 }
 
-/// A screen with a clock of its own.
+/// A fake terminal with its own clock.
 #[derive(Default)]
 struct Hall {
     now: Cell<u64>,
@@ -97,7 +96,7 @@ impl Device for Hall {
     type Ending = ();
 
     fn now(&self) -> u64 {
-        // Whoever asks takes a little time.
+        // Reading the clock advances it, so that loops that wait for it end.
         self.now.set(self.now.get() + 1);
         self.now.get()
     }
@@ -136,12 +135,12 @@ impl Device for Hall {
 }
 
 #[test]
-fn after_a_vote_the_hall_reads_why_each_other_answer_is_wrong() {
+fn after_a_poll_the_audience_sees_why_each_other_answer_is_wrong() {
     let play = "title \"A vote\"\nchapter 0 \"One\"\n\
         ask \"Who?\" | \"s1\" \"It is down.\" | *\"s2\" | \"s3\" \"It is slow.\"\nanswer \"It was s2.\"\n";
     let mut window = TestWindow::playing(play);
     window.app.present_lecture();
-    // Whoever presses the letter that most have given reads about that at once.
+    // Pressing the letter of the most popular answer shows its reply at once.
     window.keys("PgDn").sees("Who?").misses("It is").keys("c").sees("Who?").sees("It is slow.");
     window.misses("It was s2.").keys("PgDn").sees("Who?").sees("B  ✓ It was s2.");
     window.sees("A  s1").sees("It is down.").sees("C  s3").sees("It is slow.");
@@ -173,7 +172,7 @@ fn after_each_question_of_the_lecture_all_answers_fit() {
 }
 
 #[test]
-fn what_a_hall_asks_about_the_leader_and_a_message_takes_one_key_each() {
+fn crashing_the_leader_or_dropping_a_message_needs_no_selection_in_a_lecture() {
     let mut window = TestWindow::shipped("lecture");
     window.app.present_lecture();
     go_to("s3 sends heartbeats", &mut window);
@@ -181,13 +180,13 @@ fn what_a_hall_asks_about_the_leader_and_a_message_takes_one_key_each() {
     assert!(window.app.ui.is_running, "nobody has to start the clock");
     window.keys("PgDn").sees("s1 is up again");
     go_to("A client writes x=3", &mut window);
-    // The newest message with an entry; then it is lost, and the lecture goes on from where it was.
+    // `d` selects the newest message with an entry, and then drops it; PgDn returns to the lecture.
     window.keys("d").sees("append from s3 to").sees("d again").sees("A client writes x=3");
     let dropped = window.app.view().message_at_hand().expect("it is chosen").number;
     window.keys("d");
     assert!(window.view().flight(dropped).is_none());
     window.keys("PgDn").sees("A client writes x=3");
-    // What became of a write that only the old leader has.
+    // The fate of a write that only the old leader has.
     window.keys("i");
     for _ in 0..60 {
         window.app.pass_ticks(1);
@@ -197,9 +196,9 @@ fn what_a_hall_asks_about_the_leader_and_a_message_takes_one_key_each() {
     window.misses("disk").keys("PgDn").sees("A client writes x=3");
 }
 
-/// The log of a figure has entries at one index of which none is committed.
+/// In Figure 8 (b) the logs have different entries at one index, and none of them is committed.
 #[test]
-fn nothing_is_marked_as_wrong_before_something_else_is_committed() {
+fn no_entry_is_marked_as_a_conflict_until_a_rival_is_committed() {
     let mut window = TestWindow::shipped("lecture");
     window.app.present_lecture();
     go_to("(b) s1 crashes", &mut window);
@@ -207,7 +206,7 @@ fn nothing_is_marked_as_wrong_before_something_else_is_committed() {
 }
 
 #[test]
-fn a_hall_sees_what_x_is_on_each_server() {
+fn the_audience_sees_the_value_of_x_on_each_server() {
     let mut window = TestWindow::shipped("lecture");
     window.app.present_lecture();
     let values = |window: &mut TestWindow| {
@@ -222,9 +221,9 @@ fn a_hall_sees_what_x_is_on_each_server() {
     assert_eq!(values(&mut window), ["x is", "2", "2", "2", "2", "2"]);
 }
 
-/// Somebody quits, or the terminal is closed, at any text: also behind a request that has a name.
+/// The window can be closed at any text, including one after a named request.
 #[test]
-fn a_lecture_that_is_gone_on_with_is_at_the_same_text_in_the_same_view() {
+fn a_resumed_lecture_shows_the_same_text_in_the_same_view() {
     let mut window = TestWindow::shipped("lecture");
     window.app.present_lecture();
     window.keys("PgDn").app.now += 17 * MINUTE;
@@ -241,9 +240,9 @@ fn a_lecture_that_is_gone_on_with_is_at_the_same_text_in_the_same_view() {
     }
 }
 
-/// Not at the minute that the window's own clock shows.
+/// The window's own clock must not matter.
 #[test]
-fn the_clock_of_a_lecture_that_is_opened_later_goes_on_from_its_minute() {
+fn the_clock_of_a_reopened_lecture_resumes_from_its_saved_minute() {
     let mut window = TestWindow::playing(LECTURE);
     window.app.present_lecture();
     window.keys("PgDn PgDn").app.now += 7 * MINUTE;
@@ -258,7 +257,7 @@ fn the_clock_of_a_lecture_that_is_opened_later_goes_on_from_its_minute() {
 }
 
 #[test]
-fn the_clock_goes_on_after_another_play_was_opened() {
+fn the_lecture_clock_keeps_running_while_a_different_play_is_open() {
     let mut window = TestWindow::playing(LECTURE);
     window.app.present_lecture();
     window.keys("PgDn").app.now += 3 * MINUTE;
@@ -280,7 +279,7 @@ fn the_texts_of_the_lecture_leave_the_last_column_free() {
 }
 
 #[test]
-fn a_no_op_that_the_lecture_leaves_out_is_said_to_be_left_out() {
+fn a_detour_explains_that_the_lecture_omits_no_ops() {
     for text in ["Brackets mean", "s3's bar was full", "This is (c)"] {
         let mut window = TestWindow::shipped("lecture");
         window.app.present_lecture();
@@ -291,7 +290,7 @@ fn a_no_op_that_the_lecture_leaves_out_is_said_to_be_left_out() {
     }
 }
 
-/// The guide names these keys.
+/// The lecturer's guide names these keys.
 #[test]
 fn at_figure_8_three_keys_show_how_the_entry_is_lost() {
     let mut window = TestWindow::shipped("lecture");
@@ -303,7 +302,7 @@ fn at_figure_8_three_keys_show_how_the_entry_is_lost() {
 }
 
 #[test]
-fn a_candidate_whose_vote_waits_for_its_disk_is_not_said_to_have_none() {
+fn a_candidate_whose_vote_is_not_yet_on_disk_is_shown_as_saving_it() {
     let mut window = TestWindow::of(3);
     window.line("set sync 2").line("elect s1").sees("s1 saves its vote");
     window.line("tick 2").sees("s1 has 1 of 3 votes");

@@ -1,6 +1,5 @@
-//! Lessons and challenges as a student goes through them: with right and wrong guesses, every hint, the model solution,
-//! and back from every text, at the size of a small terminal. What a question, a task, an alarm and `back` do when they
-//! meet.
+//! Lessons and challenges from a student's side: right and wrong guesses, hints, model solutions, hand-ins and going
+//! back, and how questions, tasks and alarms interact.
 
 use crate::tui::window::TestWindow;
 use granary::cluster::NodeView;
@@ -18,7 +17,7 @@ use granary::tui::input::{Key, KeyCode};
 use granary::tui::panes::Pane;
 use granary::tui::update::LoopRequest;
 
-/// What is read in the text's place, in one line.
+/// The contents of the reading area, as one line.
 fn read(window: &mut TestWindow) -> String {
     let (layout, frame) = (window.layout(), window.frame());
     let area = layout.reading.expect("there is a text");
@@ -37,7 +36,7 @@ pub fn reads(window: &mut TestWindow, words: &str) {
     assert!(read.contains(&in_one_line(words)), "no `{words}` in `{read}`:\n{}", window.shown());
 }
 
-/// A text with the place in the play where it stands, and the hash of all that happened up to it.
+/// A page of the play, and the trace hash at that page.
 type Told = (Page, u64);
 
 fn told(window: &TestWindow) -> Told {
@@ -45,14 +44,14 @@ fn told(window: &TestWindow) -> Told {
     (page, window.view().trace_hash().0)
 }
 
-/// Which answer is chosen where: the right one, or a wrong one of this number.
+/// The right answer, or else the wrong answer with the given number.
 fn choice(question: &Question, wrong: Option<usize>) -> usize {
     let Some(number) = wrong else { return question.right };
     let wrong: Vec<_> = (0..question.choices.len()).filter(|at| *at != question.right).collect();
     wrong[number % wrong.len()]
 }
 
-/// Goes through a whole play with these guesses, and reads every word of it; gives the texts in order.
+/// Goes through a whole play with these guesses, checking that every text is shown in full. Returns the pages in order.
 fn go_through(play: &ShippedPlay, wrong: Option<usize>) -> (TestWindow, Vec<Told>) {
     let mut window = TestWindow::shipped(play.name);
     let statements = play.play().expect("it is a play").statements;
@@ -72,7 +71,7 @@ fn go_through(play: &ShippedPlay, wrong: Option<usize>) -> (TestWindow, Vec<Told
             Page::Question(place) => answer(&mut window, &statements[place].what, wrong),
             Page::Task(place) => {
                 work_on_task(&mut window, place);
-                // It is shown only to whoever asks for it twice.
+                // The solution takes two presses.
                 "PgDn PgDn".to_owned()
             }
             Page::Reply(_) => {
@@ -126,11 +125,11 @@ fn work_on_task(window: &mut TestWindow, place: usize) {
 }
 
 #[test]
-fn each_lesson_and_challenge_is_gone_through_with_right_guesses_and_back_from_every_text() {
+fn every_lesson_and_challenge_can_be_read_to_its_end_and_back() {
     let lecture = SHIPPED.iter().filter(|play| play.name == "lecture");
     for play in LESSONS.iter().chain(CHALLENGES).chain(lecture) {
         let (mut window, pages) = go_through(play, None);
-        // A challenge ends with its task: behind that there is nothing to read.
+        // A challenge ends with its task, so no page follows it.
         let is_on_last = window.app.simulation.page() == pages.last().map(|(page, _)| *page);
         let last = pages.len() - usize::from(is_on_last);
         for before in pages[..last].iter().rev() {
@@ -143,7 +142,7 @@ fn each_lesson_and_challenge_is_gone_through_with_right_guesses_and_back_from_ev
 }
 
 #[test]
-fn each_wrong_answer_has_its_reply_and_the_lesson_goes_on() {
+fn each_wrong_answer_gets_its_reply_and_the_lesson_continues() {
     for lesson in LESSONS {
         let statements = lesson.play().expect("it is a play").statements;
         let questions = statements.iter().filter_map(|statement| match &statement.what {
@@ -188,7 +187,7 @@ fn while_a_question_is_open_nothing_shows_the_answer() {
             .sees("answer the question first")
             .keys("Esc Esc Esc")
             .misses("because");
-        // Put aside, the question leaves all keys to the servers, and PgDn brings it back.
+        // A dismissed question frees the keys for the cluster, and PgDn brings it back.
         window.misses("Who leads next?").keys("3 x").sees("✗ DOWN").keys("u");
         window.sees("Who leads next?").keys("Esc Esc").misses("Who leads next?");
         window.keys("PgDn").sees("Who leads next?").misses("because");
@@ -208,26 +207,26 @@ fn while_a_question_is_open_nothing_shows_the_answer() {
 }
 
 #[test]
-fn a_wrong_guess_gets_its_reply_first_and_why_stands_on_what_decided() {
+fn a_wrong_guess_gets_its_reply_first_and_why_shows_the_deciding_event() {
     let mut window = TestWindow::playing(QUESTION);
     window.keys("PgDn PgDn a PgDn").sees("✗ You guessed \"s3\".").sees("It has not asked.");
     window.sees("because it has 2 of 3 votes").misses("It was s1.");
     window.keys("PgDn").sees("It was s1.").misses("✓ It").misses("✗ You");
     window.keys("PgUp").sees("between").keys("PgUp").sees("Who leads next?").keys("PgDn PgDn");
-    // The old guess holds until there is another one.
+    // The old guess stays until a new one is made.
     window.sees("✗ You guessed").keys("PgUp PgUp B PgDn").sees("✓ It was s1.");
     window.keys("PgDn").sees("three").sees("Clients and store").misses("newest last");
 }
 
 #[test]
-fn a_key_that_comes_too_soon_passes_no_question_and_no_task() {
+fn a_quickly_repeated_key_skips_no_question_or_task() {
     let mut window = TestWindow::playing(QUESTION);
     window.keys("PgDn").hold("PgDn", 2, 300).sees("Who leads next?");
     assert_eq!(
         window.answer(),
         "a question: press the letter of your answer, or PgDn again to skip it"
     );
-    // Whoever keeps the key down gets no further, however long.
+    // Holding the key down never skips it.
     window.hold("PgDn", 100, 40).sees("Who leads next?").keys("PgDn").sees("between");
 
     let mut window = TestWindow::playing(TASK);
@@ -238,7 +237,7 @@ fn a_key_that_comes_too_soon_passes_no_question_and_no_task() {
 }
 
 #[test]
-fn a_solution_that_was_shown_is_not_done_again_as_the_students_own() {
+fn a_shown_solution_is_not_replayed_as_the_students_own() {
     let mut window = TestWindow::playing(TASK);
     window.keys("PgDn PgDn").sees("Make s2 lead.").keys("PgDn PgDn").sees("s2 leads.");
     // The same first step, and then only the clock.
@@ -247,25 +246,25 @@ fn a_solution_that_was_shown_is_not_done_again_as_the_students_own() {
 }
 
 #[test]
-fn the_next_lesson_follows_for_whoever_asks_twice() {
+fn pressing_page_down_again_at_the_end_opens_the_next_lesson() {
     let mut window = TestWindow::shipped("lessons/first-election").sized(80, 24);
     let texts = window.app.simulation.texts().expect("it has texts").all;
     while window.app.simulation.texts().expect("it has texts").told < texts {
         window.keys("PgDn");
     }
-    // Statements may stand behind the last text, and end it too.
+    // Statements may follow the last text.
     window.keys("PgDn");
     assert!(window.answer().starts_with("the end of this lesson: "), "{}", window.answer());
     window.hold("PgDn", 50, 40);
     let said = window.answer();
     assert!(said.starts_with("the end of this lesson: PgDn opens the next one, "), "{said}");
-    // Twice a second is no key that is held down.
+    // Two presses 400 ms apart do not count as a held key.
     window.hold("PgDn", 2, 400);
     window.sees("3 Two of five");
 }
 
 #[test]
-fn while_the_play_goes_on_the_text_stays_in_its_place() {
+fn the_text_stays_in_place_while_the_play_advances() {
     for size in [(80, 24), (120, 40), (180, 50)] {
         let mut window = TestWindow::shipped("lessons/first-election").sized(size.0, size.1);
         window.keys("PgDn PgDn");
@@ -290,12 +289,12 @@ fn while_the_play_goes_on_the_text_stays_in_its_place() {
 }
 
 #[test]
-fn an_alarm_that_the_play_tells_of_itself_costs_no_key() {
+fn an_alarm_that_the_play_expects_and_explains_needs_no_key() {
     let expected = "title \"Two leaders\"\ncluster 3\nset election off\nset noop off\nnote \"one\"\n\
         break one-vote-per-term\nelect s1 s2\nflush\nnote \"two\"\n\
         expect violation election-safety\nexpect violation vote-once\n";
     TestWindow::playing(expected).keys("PgDn PgDn").sees("▌ two").sees("✗ vote-once");
-    // Nobody says anything behind it, or it is a surprise: then the alarm does.
+    // The alarm opens if no text follows it, or if the play does not expect it.
     let at_end = expected.replace("note \"two\"\n", "");
     TestWindow::playing(&at_end).keys("PgDn PgDn").sees("All votes that a server casts");
     let surprise = expected.replace("expect violation vote-once\n", "");
@@ -303,7 +302,7 @@ fn an_alarm_that_the_play_tells_of_itself_costs_no_key() {
 }
 
 #[test]
-fn a_text_that_is_longer_than_its_place_scrolls() {
+fn a_text_longer_than_its_area_scrolls() {
     for lesson in LESSONS {
         let mut window = TestWindow::shipped(lesson.name).sized(60, 20);
         let statements = lesson.play().expect("it is a play").statements;
@@ -364,7 +363,7 @@ fn a_task_says_what_is_missing_allows_what_it_names_and_counts_the_actions() {
 }
 
 #[test]
-fn after_another_way_the_lesson_goes_on_from_its_own() {
+fn after_an_alternative_solution_the_lesson_continues_from_its_own() {
     let mut window = TestWindow::playing(&TASK.replace("s1 role=follower", "s3 role=follower"));
     window
         .keys("PgDn PgDn 3 x 2 t")
@@ -382,14 +381,14 @@ fn after_another_way_the_lesson_goes_on_from_its_own() {
 }
 
 #[test]
-fn two_writes_in_one_line_are_the_way_of_the_lesson() {
+fn two_writes_in_one_line_count_as_the_lessons_own_solution() {
     let mut window = first_task("lessons/what-a-log-is-for");
     window.keys("c x=1 y=2 Enter s s s s s s").sees("Done, in 1 action.").keys("PgDn");
     window.misses("Your way is right too");
 }
 
 #[test]
-fn whoever_claims_that_a_task_cannot_be_done_hears_whether_that_is_so() {
+fn a_claim_that_a_task_is_impossible_is_confirmed_or_refuted() {
     let mut window = TestWindow::playing(TASK);
     window.keys("PgDn PgDn 0").sees("It can be done in 2 actions. Try again?");
     window.keys("t").misses("Another try").sees("Not yet: ");
@@ -410,7 +409,7 @@ fn whoever_claims_that_a_task_cannot_be_done_hears_whether_that_is_so() {
     );
     window.line("break one-vote-per-term");
     assert!(!window.view().rules().holds(granary::node::RuleName::OneVotePerTerm));
-    // An alarm has the text's place until it is read; then the text is there again.
+    // An alarm covers the text until it is closed.
     window.line("elect s1 s2; deliver s1->s3 vote; deliver s2->s3 vote").sees("vote-once");
     window.keys("Enter").line("deliver s3->s1 vote-reply; deliver s3->s2 vote-reply");
     while window.app.ui.alarm.is_some() {
@@ -421,7 +420,7 @@ fn whoever_claims_that_a_task_cannot_be_done_hears_whether_that_is_so() {
 }
 
 #[test]
-fn going_back_brings_the_cluster_back_and_what_was_broken_before_is_whole_again() {
+fn back_in_a_play_restores_the_cluster_its_rules_and_its_invariants() {
     let text = "title \"Back\"\ncluster 3\nset election off\nnote \"one\"\nmark begin\n\
         break one-vote-per-term\nelect s1 s2\nflush\nnote \"two\"\nback begin\nnote \"three\"\nelect s3\nflush\nnote \"four\"\n";
     let mut window = TestWindow::playing(text);
@@ -439,7 +438,7 @@ fn going_back_brings_the_cluster_back_and_what_was_broken_before_is_whole_again(
 }
 
 #[test]
-fn the_list_says_how_much_was_read_and_opens_a_lesson_where_it_was_left() {
+fn the_lesson_list_shows_progress_and_resumes_a_lesson() {
     let mut window = TestWindow::of(5);
     window.line("open lessons/first-election").keys("PgDn PgDn PgDn a PgDn PgDn").sees("5 of 16");
     let (name, read) = window.app.unsaved_progress.take().expect("it is to be written down");
@@ -462,7 +461,7 @@ fn the_list_says_how_much_was_read_and_opens_a_lesson_where_it_was_left() {
 }
 
 #[test]
-fn a_wrong_guess_of_another_day_has_its_reply_when_the_lesson_is_opened_again() {
+fn a_wrong_guess_from_an_earlier_session_gets_its_reply_after_resuming() {
     let mut window = TestWindow::of(5);
     // The first question of this lesson is answered only some texts later.
     window.line("open lessons/log-conflict-repair");
@@ -482,7 +481,7 @@ fn a_wrong_guess_of_another_day_has_its_reply_when_the_lesson_is_opened_again() 
 }
 
 #[test]
-fn a_challenge_is_solved_only_by_whoever_solves_it() {
+fn a_challenge_counts_as_solved_only_when_the_student_solves_it() {
     let mut window = TestWindow::of(5);
     window.line("open challenges/two-leaders").keys("PgDn").sees("1 of 2");
     window.keys("L").sees("not solved").misses("✓ read").keys("Esc");
@@ -493,7 +492,7 @@ fn a_challenge_is_solved_only_by_whoever_solves_it() {
 }
 
 #[test]
-fn back_at_the_prompt_knows_every_name_of_the_run() {
+fn back_at_the_prompt_accepts_the_runs_marks() {
     let mut window = TestWindow::of(3);
     window.line("mark here").line("elect s1; flush").sees("★ s1 leads").line("back here");
     window.misses("★ s1 leads").line("back there").sees("there is no moment there");
@@ -521,24 +520,24 @@ fn r_goes_back_to_the_last_question_or_task_before_a_lesson_starts_over() {
 }
 
 #[test]
-fn digits_choose_a_lesson_and_the_list_begins_with_what_is_still_to_be_done() {
+fn digits_select_a_lesson_and_the_list_opens_on_the_first_unfinished_one() {
     let mut window = TestWindow::of(5);
     window.keys("L").sees("▌ 1 What a log is for").keys("3").sees("▌ 3 Two");
     window.keys("1").sees("▌ 1 What").keys("2").sees("▌ 12 What is on the disk");
     window.keys("3").sees("▌ 3 Two").keys("Up 1 0").sees("▌ 10 Figure 7").keys("Enter");
     window.sees("Figure 7").keys("L").sees("▌ 10 Figure 7").keys("0").sees("there is no lesson 0");
-    // Another day.
+    // A later session.
     let read = "what-a-log-is-for 16/16\nfirst-election 3/16\n";
     let mut window = TestWindow::of(5);
     window.app.ui.preferences.course.progress = CourseProgress::read(read);
     window.keys("L").sees("▌ 2 First election");
 }
 
-/// What a student sees of an exercise that was handed out: it has no solution.
+/// An exercise as students get it, without a solution.
 const EXERCISE: &str = include_str!("../cli/exercises/higher-term.play");
 
 #[test]
-fn in_a_task_the_student_saves_a_hand_in_that_reaches_the_goal_again() {
+fn a_saved_hand_in_reaches_the_goal_when_it_is_graded() {
     let mut window = TestWindow::playing(EXERCISE);
     window.keys("PgDn PgDn").sees("Make s3 the leader").line("isolate s3; tick 40; heal; tick 30");
     window.sees("Done, in 2 actions.").keys("PgDn").sees("goal reached: W saves your hand-in");
@@ -559,7 +558,7 @@ fn in_a_task_the_student_saves_a_hand_in_that_reaches_the_goal_again() {
 }
 
 #[test]
-fn without_a_solution_a_claim_is_only_noted() {
+fn without_a_solution_a_claim_of_impossible_is_only_recorded() {
     let mut window = TestWindow::playing(EXERCISE);
     window.keys("PgDn PgDn 0").sees("You say that it cannot be done.");
     let text = window.app.simulation.hand_in("Ada").expect("there is a task");
@@ -567,7 +566,7 @@ fn without_a_solution_a_claim_is_only_noted() {
 }
 
 #[test]
-fn what_solves_a_task_in_the_window_solves_it_as_a_hand_in() {
+fn a_solution_that_works_in_the_window_also_passes_as_a_hand_in() {
     for play in LESSONS.iter().chain(CHALLENGES) {
         let whole = play.play().expect("it is a play");
         let is_goal = |one: &Statement| matches!(one.what, Instruction::Goal(..));
@@ -609,7 +608,7 @@ pub fn first_task(name: &str) -> TestWindow {
 }
 
 #[test]
-fn a_task_that_cannot_be_done_any_more_says_why_and_how_to_begin_again() {
+fn a_task_that_can_no_longer_be_solved_says_why_and_how_to_restart() {
     let lost = [
         ("lessons/crashes", "crash s1; tick", "the client will never get an answer"),
         ("challenges/split-vote", "elect s1; tick", "has already voted for s1 in term 1"),
@@ -643,7 +642,7 @@ fn a_task_that_cannot_be_done_any_more_says_why_and_how_to_begin_again() {
     reads(window.line("crash s4"), "You can only wait now, or begin the task again (R).");
 }
 
-/// Something that a student might do in a task.
+/// A random action that a student might try in a task.
 fn any_step(rng: &mut SeededRng, nodes: u64) -> String {
     let mut pick = |most| rng.range(1..=most);
     let (one, other) = (pick(nodes), pick(nodes));
@@ -665,7 +664,7 @@ fn any_step(rng: &mut SeededRng, nodes: u64) -> String {
 }
 
 #[test]
-fn no_task_is_done_after_it_was_said_that_it_cannot_be() {
+fn a_task_reported_as_lost_is_never_solved_afterwards() {
     let (mut missed, mut tried) = (0, 0);
     for play in LESSONS.iter().chain(CHALLENGES) {
         let statements = play.play().expect("it is a play").statements;
@@ -703,7 +702,7 @@ fn no_task_is_done_after_it_was_said_that_it_cannot_be() {
 }
 
 #[test]
-fn a_task_that_is_begun_again_goes_on_with_nothing_that_was_tried_before() {
+fn a_restarted_task_replays_nothing_from_the_earlier_attempt() {
     let mut window = first_task("lessons/what-a-log-is-for");
     window.line("submit y=2").line("tick 3").line("submit x=7").line("tick 9");
     window.keys("R").line("submit y=2").pass(20);

@@ -1,4 +1,4 @@
-//! The screen: whole frames with their styles, layouts as tables, what no text may do to it, and walks by keys alone.
+//! Tests of the window without a terminal: keys go in, frames come out. `window` has the driver that they share.
 
 mod alone;
 mod be;

@@ -1,4 +1,4 @@
-//! A frame as text.
+//! Frame buffers, and their conversion to text.
 
 use ratatui::buffer::{Buffer, Cell};
 use ratatui::layout::Rect;
@@ -8,7 +8,7 @@ pub fn blank(area: Rect) -> Buffer {
     Buffer { area, content: (0..area.area()).map(|_| Cell::EMPTY).collect() }
 }
 
-/// The text of a frame, a line a row, with the blanks at the end of lines cut.
+/// The text of a frame, one line per row, without trailing spaces.
 pub fn text(buffer: &Buffer) -> String {
     let mut out = String::new();
     let width = usize::from(buffer.area.width);

@@ -1,4 +1,4 @@
-//! The window for a projector: what the last row of a hall has to see, and nothing that moves.
+//! Presenter view for a projector: readable from the back row, with a layout that does not shift.
 
 use crate::tui::stories::after;
 use crate::tui::window::TestWindow;
@@ -14,7 +14,7 @@ fn beside(shown: &str, has_stores: bool) -> String {
 }
 
 #[test]
-fn from_text_to_text_nothing_moves_and_each_text_stands_there_in_full() {
+fn the_layout_stays_fixed_between_texts_and_every_text_fits() {
     let mut window = TestWindow::shipped("lecture");
     window.keys("V");
     let (mut first_entries, mut longest) = (BTreeSet::new(), 0);
@@ -39,7 +39,7 @@ fn from_text_to_text_nothing_moves_and_each_text_stands_there_in_full() {
 }
 
 #[test]
-fn whoever_presents_is_told_once_to_enlarge_the_font_and_sees_no_keys() {
+fn the_presenter_view_suggests_a_larger_font_once_and_hides_the_keys() {
     let mut window = after(5, "elect s1; settle");
     window.keys("V").sees("Enlarge the terminal's font until this line fills the window.");
     window.keys("space space").sees("★ s1 leads term 1").misses("crash").misses("newest last");
@@ -50,9 +50,9 @@ fn whoever_presents_is_told_once_to_enlarge_the_font_and_sees_no_keys() {
     window.sees("─ Servers ─");
 }
 
-/// The lecture speaks of bars and of what is written: both are there in every window that it can be held in.
+/// The lecture refers to timer bars and written values, so both must show at every usable size.
 #[test]
-fn a_window_that_is_a_little_too_narrow_leaves_out_the_least() {
+fn a_slightly_narrow_window_keeps_the_presenter_view_and_its_values() {
     let mut window = TestWindow::shipped("lecture");
     window.app.present_lecture();
     while !window.app.simulation.note().is_some_and(|text| text.contains("One of the four")) {
@@ -68,7 +68,7 @@ fn a_window_that_is_a_little_too_narrow_leaves_out_the_least() {
 }
 
 #[test]
-fn the_first_line_says_the_point() {
+fn the_first_line_summarises_leaders_and_elections() {
     let mut window = after(5, "elect s1; settle; partition s1 s2 | s3 s4 s5");
     window.keys("V").sees("☆ s1 leads term 1, but it reaches only 2 of 5");
     window.line("elect s3").sees("◆ s3 has 1 of 5 votes").line("settle");
@@ -76,7 +76,7 @@ fn the_first_line_says_the_point() {
 }
 
 #[test]
-fn what_a_hall_asks_is_tried_and_left_again() {
+fn a_presenter_can_try_a_crash_and_return_to_the_lecture() {
     let mut window = TestWindow::shipped("lecture");
     window.keys("V PgDn PgDn PgDn x").sees("The servers act on their own. PgDn: back.");
     window
@@ -86,7 +86,7 @@ fn what_a_hall_asks_is_tried_and_left_again() {
 }
 
 #[test]
-fn a_click_selects_no_other_server_than_the_one_that_is_seen() {
+fn a_click_in_the_presenter_view_does_not_change_the_selection() {
     let mut window = after(5, "elect s1; settle");
     window.keys("V 2").click_on("s4  ● follower").sees("▌s2").keys("V").sees("▌s2");
 }
@@ -107,7 +107,7 @@ fn a_question_has_its_answers_beside_the_network() {
 }
 
 #[test]
-fn a_run_that_is_gone_on_with_is_presented_as_it_was() {
+fn a_resumed_run_keeps_the_presenter_view() {
     let mut window = after(5, "tick");
     let mut other = Ui::default();
     other.restore_focus(&window.keys("V").app.ui.focus_words(), 0);
@@ -115,7 +115,7 @@ fn a_run_that_is_gone_on_with_is_presented_as_it_was() {
 }
 
 #[test]
-fn no_badge_hides_another_one() {
+fn server_badges_never_hide_each_other() {
     for (columns, lines) in [(80, 24), (120, 40), (200, 60)] {
         for nodes in 1..=9 {
             for keys in ["", "V"] {
@@ -132,7 +132,7 @@ fn no_badge_hides_another_one() {
 }
 
 #[test]
-fn a_text_that_has_no_room_loses_its_empty_lines() {
+fn a_text_that_does_not_fit_drops_its_blank_lines() {
     let mut window = TestWindow::shipped("lecture").sized(60, 20);
     window.keys("V");
     let replies = loop {
@@ -155,7 +155,7 @@ fn a_text_that_has_no_room_loses_its_empty_lines() {
 }
 
 #[test]
-fn a_text_that_is_too_long_all_the_same_ends_in_the_mark_of_a_cut() {
+fn a_text_that_still_does_not_fit_ends_in_an_ellipsis() {
     let text = format!("cluster 9\nnote \"{}finis\"\n", "word ".repeat(100));
     let mut window = TestWindow::playing(&text).sized(60, 20);
     let shown = window.keys("V PgDn").misses("timer").misses("finis").shown();
@@ -163,7 +163,7 @@ fn a_text_that_is_too_long_all_the_same_ends_in_the_mark_of_a_cut() {
 }
 
 #[test]
-fn stores_that_were_looked_at_are_on_the_screen_again() {
+fn a_resumed_run_shows_the_store_pane_again() {
     let mut window = after(5, "submit x=5; settle");
     window.keys("K");
     let mut simulation = window.app.simulation.clone();
@@ -174,7 +174,7 @@ fn stores_that_were_looked_at_are_on_the_screen_again() {
 }
 
 #[test]
-fn a_session_opens_on_its_pane_by_the_title_that_the_release_saved() {
+fn a_session_restores_its_pane_from_a_title_saved_by_an_earlier_release() {
     let mut ui = Ui::default();
     for (saved, title) in
         [("s2 Network", "Network"), ("s2 leader Nodes and logs", "Servers and logs")]

@@ -1,4 +1,4 @@
-//! The line that a person types, and where in the window the eye is.
+//! Line editing at the prompt, scrolling, and focus.
 
 use granary::ids::NodeId;
 use granary::tui::groups::groups;
@@ -14,7 +14,7 @@ fn prompt(text: &str) -> Prompt {
     Prompt::open(PromptKind::Verb, text)
 }
 
-/// The line with `^` where the cursor stands.
+/// The line with `^` at the cursor.
 fn shown(prompt: &Prompt) -> String {
     let (before, behind) = prompt.text().split_at(prompt.cursor());
     format!("{before}^{behind}")
@@ -48,7 +48,7 @@ fn key(word: &str) -> Key {
 }
 
 #[test]
-fn it_edits_as_every_shell_does() {
+fn editing_keys_work_as_in_a_shell() {
     let table = [
         ("", "a b c", "abc^"),
         ("ac", "Left b", "ab^c"),
@@ -72,7 +72,7 @@ fn it_edits_as_every_shell_does() {
 }
 
 #[test]
-fn wide_letters_and_accents_are_moved_over_whole() {
+fn the_cursor_moves_over_wide_characters_and_accents_as_units() {
     assert_eq!(typed("日本", "Left x"), "日x^本");
     assert_eq!(typed("e\u{301}\u{300}a", "Left Left"), "^e\u{301}\u{300}a");
     assert_eq!(typed("e\u{301}a", "Home Del"), "^a");
@@ -81,7 +81,7 @@ fn wide_letters_and_accents_are_moved_over_whole() {
 }
 
 #[test]
-fn keys_that_edit_nothing_are_left_to_others() {
+fn keys_that_do_not_edit_are_not_consumed() {
     let mut prompt = prompt("abc");
     for code in [KeyCode::Enter, KeyCode::Esc, KeyCode::Tab, KeyCode::Up, KeyCode::Function(5)] {
         assert!(!prompt.edit(Key::plain(code)));
@@ -93,7 +93,7 @@ fn keys_that_edit_nothing_are_left_to_others() {
 }
 
 #[test]
-fn every_edit_at_every_place_leaves_a_line() {
+fn every_edit_at_every_position_keeps_the_cursor_on_a_char_boundary() {
     let text = "a  é\u{301}=日.b|";
     for (key, _) in EDITS {
         for steps in 0..12 {
@@ -109,7 +109,7 @@ fn every_edit_at_every_place_leaves_a_line() {
 }
 
 #[test]
-fn a_paste_is_one_line() {
+fn a_paste_is_reduced_to_its_first_line() {
     let mut line = prompt("set ");
     line.paste("a\tb\r\n");
     assert_eq!(shown(&line), "set a b^");
@@ -122,7 +122,7 @@ fn a_paste_is_one_line() {
 }
 
 #[test]
-fn a_line_has_a_bound() {
+fn the_length_of_a_line_is_limited() {
     let mut line = prompt("");
     line.paste(&"é".repeat(LINE_MAX));
     assert_eq!(line.text().len(), LINE_MAX);
@@ -138,7 +138,7 @@ fn candidate(replaces: std::ops::Range<usize>, text: &str) -> Candidate {
 }
 
 #[test]
-fn tab_puts_in_what_is_offered_in_turn() {
+fn tab_cycles_through_the_completions() {
     let mut line = prompt("re s1");
     line.edit(Key::ctrl('a'));
     assert!(!line.complete());
@@ -171,7 +171,7 @@ fn an_error_stays_until_the_next_edit() {
 }
 
 #[test]
-fn older_lines_come_back_and_so_does_the_one_begun() {
+fn history_recalls_older_lines_and_restores_the_unfinished_one() {
     let mut history = TypedLines::default();
     for line in ["tick", "tick", " ", "crash s1", "heal"] {
         history.remember(line);
@@ -192,7 +192,7 @@ fn older_lines_come_back_and_so_does_the_one_begun() {
 }
 
 #[test]
-fn a_history_has_a_bound() {
+fn a_full_history_drops_its_oldest_line() {
     let mut history = TypedLines::default();
     for number in 0..=HISTORY_MAX {
         history.remember(&format!("tick {number}"));
@@ -202,7 +202,7 @@ fn a_history_has_a_bound() {
 }
 
 #[test]
-fn groups_are_typed_by_digits() {
+fn partition_groups_are_parsed_from_digits() {
     let names = |text| -> Result<Vec<Vec<u64>>, String> {
         let groups = groups(text, 5)?;
         Ok(groups.iter().map(|group| group.iter().map(|node| node.0).collect()).collect())
@@ -224,7 +224,7 @@ fn groups_are_typed_by_digits() {
 }
 
 #[test]
-fn a_window_follows_its_cursor_no_further_than_it_must() {
+fn a_list_scrolls_only_as_far_as_needed_to_show_its_cursor() {
     let extent = Extent { count: 20, page: 5 };
     let mut view = Scroll::default();
     let table = [
@@ -248,7 +248,7 @@ fn a_window_follows_its_cursor_no_further_than_it_must() {
 }
 
 #[test]
-fn a_cursor_is_always_in_the_window_and_the_window_in_the_list() {
+fn the_cursor_stays_on_the_page_and_the_page_within_the_list() {
     for count in 0..8 {
         for page in 0..8 {
             for (cursor, top) in [(0, 0), (3, 0), (0, 5), (7, 7), (usize::MAX, usize::MAX)] {
@@ -265,7 +265,7 @@ fn a_cursor_is_always_in_the_window_and_the_window_in_the_list() {
 const PAGE: Extent = Extent { count: 100, page: 10 };
 
 #[test]
-fn choosing_a_node_ends_following_the_leader() {
+fn selecting_a_server_stops_following_the_leader() {
     let mut ui = Ui::default();
     assert!(ui.follows_leader);
     assert!(!ui.select(NodeId(6), 5));
@@ -282,7 +282,7 @@ fn choosing_a_node_ends_following_the_leader() {
 }
 
 #[test]
-fn the_log_stays_at_its_newest_until_it_is_moved() {
+fn the_log_follows_its_newest_entry_until_it_is_scrolled() {
     let mut ui = Ui::default();
     ui.fit(Pane::Logs, PAGE);
     assert_eq!(ui.scroll_of(Pane::Logs), Scroll { cursor: 99, top: 90 });
@@ -299,7 +299,7 @@ fn the_log_stays_at_its_newest_until_it_is_moved() {
 }
 
 #[test]
-fn moving_moves_what_lies_on_top() {
+fn movement_keys_go_to_the_topmost_pane() {
     let mut ui = Ui::default();
     ui.open(Pane::Help);
     assert!(ui.go(Motion::PageDown, 5, PAGE));
@@ -308,7 +308,7 @@ fn moving_moves_what_lies_on_top() {
 }
 
 #[test]
-fn esc_closes_the_line_before_the_overlay_and_then_nothing() {
+fn esc_closes_the_prompt_first_and_then_the_overlay() {
     let mut ui = Ui::default();
     ui.open(Pane::Help);
     ui.open_prompt(PromptKind::Search, "");
@@ -323,7 +323,7 @@ fn esc_closes_the_line_before_the_overlay_and_then_nothing() {
 }
 
 #[test]
-fn each_kind_of_line_has_its_own_history() {
+fn each_kind_of_prompt_has_its_own_history() {
     let mut ui = Ui::default();
     ui.preferences.typed.remember("heal");
     ui.preferences.searched.remember("leader");
@@ -338,7 +338,7 @@ fn each_kind_of_line_has_its_own_history() {
 }
 
 #[test]
-fn speeds_end_at_both_ends() {
+fn the_speed_stops_at_its_lowest_and_highest_setting() {
     let mut ui = Ui::default();
     assert_eq!(ui.preferences.speed().label, "x1");
     assert!(ui.preferences.set_speed("x4"));
@@ -353,7 +353,7 @@ fn speeds_end_at_both_ends() {
 }
 
 #[test]
-fn what_is_typed_or_pasted_first_takes_the_place_of_an_offered_name() {
+fn typing_or_pasting_replaces_a_suggested_name() {
     let offered = || Prompt::open(PromptKind::Save, "run.play");
     assert_eq!(offered().text(), "run.play");
     let mut typed = offered();

@@ -1,4 +1,4 @@
-//! A run that somebody saved, as a friend opens it: `PgDn` goes from one thing that matters to the next.
+//! Automatic narration of a saved run: `PgDn` steps from one important event to the next.
 
 use crate::tui::stories::after;
 use crate::tui::window::TestWindow;
@@ -9,7 +9,7 @@ use granary::simulation::retelling::is_saved_run;
 use granary::simulation::saving::saved_text;
 use granary::simulation::simulation::OpenPlay;
 
-/// What somebody did in these lines, saved and opened again.
+/// Runs `lines`, saves the run and reopens it. Also returns the original's final trace hash.
 fn saved(lines: &str) -> (TestWindow, u64) {
     let mut window = after(5, "");
     for line in lines.lines() {
@@ -25,7 +25,7 @@ fn saved(lines: &str) -> (TestWindow, u64) {
 }
 
 #[test]
-fn a_saved_run_tells_what_happened_and_why() {
+fn a_saved_run_narrates_what_happened_and_why() {
     let (mut window, end) = saved(
         "elect s1; settle; submit set x 5; settle; crash s1; elect s3; settle; restart s1; partition s1 s2 | s3 s4 s5",
     );
@@ -73,7 +73,7 @@ fn a_saved_run_can_be_played_and_left_and_stops_at_its_end() {
     }
     window.sees("This is where it was left.");
     assert_eq!(window.view().trace_hash().0, end);
-    // From the end the run goes on, or is told from its start.
+    // At the end, PgDn starts the narration over.
     window.keys("PgDn").sees("A saved run.").keys("PgDn PgDn PgDn").sees("becomes leader");
     let here = window.view().trace_hash();
     window.keys("x").sees("This is no longer the saved run. PgDn: back.").keys("s s PgDn");
@@ -85,7 +85,7 @@ fn a_saved_run_can_be_played_and_left_and_stops_at_its_end() {
 }
 
 #[test]
-fn a_note_and_an_alarm_are_told_in_their_place() {
+fn the_narration_includes_notes_and_alarms() {
     let (mut window, _) =
         saved("break one-vote-per-term; elect s1 s2; flush\nnote \"Watch s3.\"\ntick");
     let mut seen = (false, false);
@@ -101,7 +101,7 @@ fn a_note_and_an_alarm_are_told_in_their_place() {
 }
 
 #[test]
-fn one_goes_back_past_all_that_happened_in_one_step() {
+fn page_up_goes_back_past_several_events_of_one_step() {
     let (mut window, _) = saved("elect s1; settle; fail s1; submit set x 5; elect s2; settle");
     let mut told = vec![window.view().trace_hash()];
     while !window.column().contains("where it was left") {
@@ -114,7 +114,7 @@ fn one_goes_back_past_all_that_happened_in_one_step() {
 }
 
 #[test]
-fn all_that_happened_in_one_step_is_told() {
+fn every_event_of_one_step_is_narrated() {
     let (mut window, _) = saved("elect s1; settle; fail s1; submit set x 5; elect s2; settle");
     while !window.column().contains("s1 stops") {
         assert!(!window.column().contains("where it was left"), "it is not told");
@@ -126,21 +126,21 @@ fn all_that_happened_in_one_step_is_told() {
 }
 
 #[test]
-fn a_note_of_ones_own_is_shown_in_a_saved_run() {
+fn a_users_own_note_is_shown_in_a_saved_run() {
     let (mut window, _) = saved("elect s1; settle; crash s1");
     window.keys("PgDn").line("note \"Look at s2.\"").sees("Look at s2.");
     window.keys("PgDn").misses("Look at s2.").sees("vote for s1");
 }
 
 #[test]
-fn only_on_a_branch_of_ones_own_is_a_saved_run_in_the_past() {
+fn a_saved_run_shows_in_past_only_on_the_users_own_branch() {
     let (mut window, _) = saved("elect s1; settle; crash s1; tick 9");
     window.keys("PgDn PgDn").sees("PAUSED").misses("IN PAST");
     window.keys("3 x s s b").sees("IN PAST");
 }
 
 #[test]
-fn a_long_saved_run_says_from_when_on_it_is_told() {
+fn a_long_saved_run_says_at_which_tick_its_narration_starts() {
     let text = "# Saved by granary-tui: what was done, from a cluster of its own.\n\
         elect s1; settle\nrepeat 6000: crash s5; restart s5; tick\n";
     let play = parse_play(text).expect("it is a play");
@@ -156,7 +156,7 @@ fn a_long_saved_run_says_from_when_on_it_is_told() {
 }
 
 #[test]
-fn what_was_done_in_a_saved_run_was_not_done_by_who_reads_it() {
+fn actions_of_a_saved_run_are_not_attributed_to_the_viewer() {
     let (mut window, _) = saved("elect s1; settle; break one-vote-per-term; crash s2; settle");
     for _ in 0..4 {
         window
@@ -168,7 +168,7 @@ fn what_was_done_in_a_saved_run_was_not_done_by_who_reads_it() {
     }
     window.keys("' end Enter / THE RULE Enter").sees("the saved run asked for it");
     window.keys("w").misses("you or the play").keys("Esc");
-    // What comes after it was done here, and so was what was done on another path.
+    // Actions after its end, or on a different branch, are the viewer's.
     window.keys("3 P").sees("because you or the play asked for it");
     window.keys("PgUp PgUp PgUp 4 P").sees("because you or the play asked for it");
 }

@@ -1,4 +1,4 @@
-//! The window on real servers: what the first line says of them, and the way back to what they do now.
+//! The window attached to real servers: their status in the header, and returning to the live view.
 
 use crate::tui::leaving::told_again;
 use crate::tui::window::TestWindow;
@@ -16,7 +16,7 @@ fn following() -> TestWindow {
     window
 }
 
-/// They did this many ticks more, and this is heard of them besides.
+/// Delivers `news` from the servers, with `ticks` more ticks.
 fn hear(window: &mut TestWindow, ticks: u64, news: News) -> &mut TestWindow {
     let actions = (0..ticks).map(|_| Action::Tick(1)).collect();
     window.app.hear_servers(News { actions, ..news });
@@ -25,7 +25,7 @@ fn hear(window: &mut TestWindow, ticks: u64, news: News) -> &mut TestWindow {
 }
 
 #[test]
-fn the_first_line_says_who_is_silent_and_whose_record_is_missing() {
+fn the_header_names_silent_servers_and_missing_records() {
     let mut window = following();
     hear(&mut window, 5, News::default()).sees(" LIVE ").sees("   25 ").misses("silent for");
     let silent = vec![(NodeId(3), 3)];
@@ -38,24 +38,24 @@ fn the_first_line_says_who_is_silent_and_whose_record_is_missing() {
 }
 
 #[test]
-fn end_leads_back_to_what_they_do_now_from_the_past_and_from_another_way() {
+fn end_returns_to_the_live_view_from_the_past_and_from_a_branch() {
     let mut window = following();
     hear(&mut window, 5, News::default()).keys("b b b").sees("IN PAST").sees("End live");
     hear(&mut window, 7, News::default()).sees("7 to come").misses("SIMULATED");
-    // The eye is in a list, where this key moves.
+    // A list has the focus, so End moves its cursor instead.
     window.keys("B End").sees("IN PAST").keys("Esc");
     window.keys("x").sees("SIMULATED from tick 22  7 to come").misses("its proper rate");
     window.keys("s s s");
     window.keys("End");
     hear(&mut window, 1, News::default()).sees(" LIVE ").sees("   33 ").misses("SIMULATED");
-    // Acting at the end of what they did is another way too.
+    // Acting at the live moment starts a branch too.
     window.keys("x").sees("SIMULATED from tick 33").misses(" LIVE ");
     window.keys("End");
     hear(&mut window, 1, News::default()).sees(" LIVE ").sees("   34 ").misses("SIMULATED");
 }
 
 #[test]
-fn nobody_is_a_real_server_but_anybody_can_be_a_simulated_one() {
+fn role_play_is_refused_on_real_servers_but_works_on_a_simulated_branch() {
     let mut window = following();
     hear(&mut window, 5, News::default()).line("be s2").sees("real servers do not wait");
     window.misses("you are").keys("x").line("be s2").sees("you are s2");
@@ -63,18 +63,18 @@ fn nobody_is_a_real_server_but_anybody_can_be_a_simulated_one() {
 }
 
 #[test]
-fn what_they_did_was_done_by_nobody_here() {
+fn events_of_real_servers_are_not_attributed_to_the_user() {
     let mut window = following();
     let silent = Action::Node(Nodes::These(vec![NodeId(3)]), NodeAction::Pause);
     window.app.hear_servers(News { actions: vec![silent], ..News::default() });
     window.app.follow_servers();
     window.sees("silent").sees("it has recorded nothing for some time").misses("you or the play");
-    // From here on somebody does it.
+    // This pause is the user's.
     window.keys("1 P").sees("you or the play asked for it");
 }
 
 #[test]
-fn who_stood_still_before_that_was_known_stands_still_on_another_way() {
+fn a_stall_detected_later_applies_to_a_branch_that_starts_within_it() {
     let mut window = following();
     let silence = Stall { server: NodeId(3), after: Tick(22), until: Tick(28) };
     hear(&mut window, 10, News { silences: vec![silence], ..News::default() });
@@ -83,7 +83,7 @@ fn who_stood_still_before_that_was_known_stands_still_on_another_way() {
 }
 
 #[test]
-fn what_the_program_changed_to_take_over_is_not_told_later_either() {
+fn the_settings_changed_for_a_branch_produce_no_events_after_reopening() {
     let mut window = following();
     hear(&mut window, 5, News::default()).keys("x").sees("SIMULATED from tick 25");
     let [told, again] = told_again(&window);
@@ -91,7 +91,7 @@ fn what_the_program_changed_to_take_over_is_not_told_later_either() {
 }
 
 #[test]
-fn what_is_looked_for_or_supposed_is_tried_on_servers_that_act_on_their_own() {
+fn find_searches_a_simulated_branch_of_the_real_servers() {
     let mut window = following();
     hear(&mut window, 5, News::default()).line("find leader s2");
     window.sees("SIMULATED from tick 25").misses(" LIVE ");

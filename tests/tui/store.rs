@@ -1,4 +1,4 @@
-//! Each server's store beside its log, and the line of the clients.
+//! Store columns beside the logs, and the client line.
 
 use crate::tui::window::TestWindow;
 use granary::tui::panes::Pane;
@@ -14,7 +14,7 @@ fn after(nodes: u64, size: (u16, u16), line: &str) -> TestWindow {
     window
 }
 
-/// The end of a row of the servers' pane, with single blanks.
+/// A row of the servers' pane, with runs of spaces collapsed.
 fn row(window: &mut TestWindow, begins: &str) -> String {
     let width = usize::from(window.layout().inner(Pane::Logs).width);
     let row: String = window.row(begins).chars().take(width).collect();
@@ -39,7 +39,7 @@ fn every_store_is_shown_at_every_size_and_one_that_lags_is_marked() {
 }
 
 #[test]
-fn a_value_is_lit_when_it_is_applied_and_not_for_long() {
+fn a_value_is_highlighted_briefly_when_it_is_applied() {
     let mut window = after(3, (80, 24), "elect s1; settle; submit x=5; tick 9; submit x=8; tick 2");
     let cell = |window: &mut TestWindow, row| window.frame()[(69, row)].clone();
     let (leader, follower) = (cell(&mut window, 3), cell(&mut window, 4));
@@ -52,7 +52,7 @@ fn a_value_is_lit_when_it_is_applied_and_not_for_long() {
 }
 
 #[test]
-fn the_log_comes_first_and_the_store_shrinks_to_a_mark() {
+fn the_store_shrinks_to_a_mark_when_the_log_needs_the_space() {
     let mut window = after(3, (60, 20), "elect s1; settle; repeat 10: submit k$i=1");
     window.line("settle; isolate s3; submit z=1; settle");
     ends(&mut window, "role", "1 2 3 4 5 6 7 8 9 10 11 12");
@@ -61,7 +61,7 @@ fn the_log_comes_first_and_the_store_shrinks_to_a_mark() {
 }
 
 #[test]
-fn of_many_keys_those_that_differ_and_the_newest_are_shown_and_the_rest_is_counted() {
+fn differing_and_newest_keys_are_shown_and_the_rest_are_counted() {
     let mut window = after(9, (80, 24), "elect s1; settle; repeat 40: submit k$i=1");
     window.line("settle; isolate s9; submit k7=2; settle; snapshot s1");
     ends(&mut window, "role", "k40 k7 +38");
@@ -81,7 +81,7 @@ fn long_and_binary_values_are_cut_with_a_mark_and_a_long_key_keeps_its_end() {
 }
 
 #[test]
-fn a_crash_takes_the_store_and_a_restart_begins_with_an_empty_one() {
+fn a_crash_clears_the_store_and_a_restart_rebuilds_it() {
     let mut window = after(3, (80, 24), "elect s1; settle; submit x=5; settle; crash s2");
     ends(&mut window, "s2", "✗");
     ends(window.line("restart s2"), "s2", "≠ empty");
@@ -89,7 +89,7 @@ fn a_crash_takes_the_store_and_a_restart_begins_with_an_empty_one() {
 }
 
 #[test]
-fn somebody_who_plays_a_server_sees_only_its_store() {
+fn role_play_shows_only_the_played_servers_store() {
     let mut window =
         after(3, (80, 24), "elect s1; settle; submit x=5; settle; isolate s3; submit x=6; settle");
     window.line("be s3").misses("≠").misses("x=6");
@@ -97,7 +97,7 @@ fn somebody_who_plays_a_server_sees_only_its_store() {
 }
 
 #[test]
-fn a_request_is_seen_while_it_waits_and_for_a_while_after_its_answer() {
+fn a_request_is_shown_while_it_waits_and_briefly_after_its_answer() {
     for size in [(60, 20), (80, 24), (120, 40)] {
         let mut window = after(5, size, "elect s1; settle; tick 20; submit x=5");
         window.sees("client  x=5 at s1  waits");
@@ -111,12 +111,12 @@ fn a_request_is_seen_while_it_waits_and_for_a_while_after_its_answer() {
 }
 
 #[test]
-fn the_whole_table_has_a_column_for_each_of_nine_servers() {
+fn the_store_table_has_a_column_for_each_of_nine_servers() {
     after(9, (80, 24), "elect s1; settle; submit x=5; settle").keys("K").sees("s8  s9");
 }
 
 #[test]
-fn a_value_that_differs_gets_its_room_before_other_keys() {
+fn a_differing_value_gets_space_before_other_keys() {
     let mut window =
         after(3, (80, 24), "elect s1; settle; submit a=1 b=1 c=1 d=1 n=1000001; settle");
     ends(window.line("isolate s3; submit n=1000002; settle"), "s3", "≠ 1000001");

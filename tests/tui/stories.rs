@@ -1,4 +1,4 @@
-//! Clusters in well-known moments, and what a person would see after typing these lines.
+//! Shared scenarios: statements that bring a cluster into a known state.
 
 use crate::tui::window::TestWindow;
 
@@ -15,7 +15,7 @@ pub const TWO_LEADERS: &str = "tick 17; submit set x 5; tick 3; submit set y 1; 
      partition s1 s2 | s3 s4 s5; submit set x 6; submit set y 7; tick 22; submit set x 8; tick 4; \
      submit set y 9";
 
-/// A cluster of so many servers after these statements.
+/// A window on a new cluster, after the statements in `line`.
 pub fn after(servers: u64, line: &str) -> TestWindow {
     let mut window = TestWindow::of(servers);
     if !line.is_empty() {

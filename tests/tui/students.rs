@@ -1,4 +1,4 @@
-//! What students stumbled over on their way through the course.
+//! Usability regressions from working through the course: tasks, questions, branches and the lesson list.
 
 use crate::tui::lessons::{first_task, reads};
 use crate::tui::window::TestWindow;
@@ -12,7 +12,7 @@ use granary::tui::prompt::{Prompt, PromptKind};
 use granary::tui::update::{LoopRequest, NotWritten};
 
 #[test]
-fn a_task_says_why_a_server_keeps_an_entry_that_it_is_to_delete() {
+fn a_task_says_why_a_server_keeps_the_entry_that_it_should_delete() {
     let mut window = first_task("lessons/log-conflict-repair");
     reads(&mut window, "Not yet: s3 has not led a new term");
     window.line("elect s3; settle; isolate s3; submit s3 x=7; elect s1; flush; heal; settle");
@@ -24,7 +24,7 @@ fn a_task_says_why_a_server_keeps_an_entry_that_it_is_to_delete() {
 const LOST: &str = "elect s1; settle; isolate s1; submit s1 x=5; elect s2; flush; submit s2 y=1; settle; heal; tick 9";
 
 #[test]
-fn whoever_asks_about_a_server_that_lost_an_entry_reads_about_that_first() {
+fn why_on_a_server_that_lost_an_entry_explains_the_loss_first() {
     for size in [(80, 24), (120, 40)] {
         let mut window = TestWindow::of(3).sized(size.0, size.1);
         window.line(LOST).keys("1 w").sees("why did s1 delete #2?");
@@ -35,7 +35,7 @@ fn whoever_asks_about_a_server_that_lost_an_entry_reads_about_that_first() {
             window.sees("its entry #2 is no longer in any log and was never committed, so r1 was never carried out");
         }
     }
-    // After the next election the server is about something else.
+    // After the next election, the loss moves to the end of the answers.
     let mut window = TestWindow::of(3);
     window.line(LOST).line("elect s3; settle").keys("1 w").sees("what is s1 waiting for?");
     assert_eq!(
@@ -45,7 +45,7 @@ fn whoever_asks_about_a_server_that_lost_an_entry_reads_about_that_first() {
     window.keys("Esc").line("why z=9").sees("no client has asked for z=9");
 }
 
-/// All that was answered last, in one line.
+/// The open answers, as one line.
 fn answered(window: &TestWindow) -> String {
     let answers = &window.app.ui.opened.answers;
     answers.iter().flat_map(Answer::lines).collect::<Vec<_>>().join(" ")
@@ -80,7 +80,7 @@ fn a_question_in_whole_sentences_is_understood() {
 }
 
 #[test]
-fn an_answer_that_is_longer_than_its_place_says_how_it_goes_on() {
+fn a_long_answer_says_how_to_scroll() {
     let mut window = TestWindow::of(3);
     window.line(LOST).keys("1 w").sees("Down more");
     for _ in 0..60 {
@@ -92,7 +92,7 @@ fn an_answer_that_is_longer_than_its_place_says_how_it_goes_on() {
 }
 
 #[test]
-fn a_task_that_was_put_aside_comes_back_before_it_is_solved_for_the_student() {
+fn a_dismissed_task_reappears_before_its_solution_is_shown() {
     let mut window = first_task("lessons/first-election");
     window.keys("Esc").misses("Your turn").keys("PgDn").sees("Your turn").sees("Not yet");
     window.keys("Esc ?").sees("type to search").keys("Esc PgDn").sees("Your turn").misses("Hint");
@@ -100,7 +100,7 @@ fn a_task_that_was_put_aside_comes_back_before_it_is_solved_for_the_student() {
 }
 
 #[test]
-fn an_answer_that_is_pressed_twice_is_given_once() {
+fn an_answer_key_pressed_twice_counts_once() {
     let mut window = TestWindow::shipped("lessons/more-than-half-of-all");
     while !matches!(window.app.simulation.page(), Some(Page::Question(_))) {
         window.keys("PgDn");
@@ -114,7 +114,7 @@ fn an_answer_that_is_pressed_twice_is_given_once() {
         while !matches!(window.app.simulation.page(), Some(Page::Question(_))) {
             window.keys("PgUp");
         }
-        // Whoever comes back answers with the first key, however soon.
+        // After going back, the first key press answers, however soon it comes.
         window.hold(letter, 1, 50);
         assert!(window.answer().starts_with("your answer is "), "{}", window.answer());
         while !matches!(window.app.simulation.page(), Some(Page::Question(_))) {
@@ -124,14 +124,14 @@ fn an_answer_that_is_pressed_twice_is_given_once() {
 }
 
 #[test]
-fn a_message_that_was_delivered_from_its_details_closes_them() {
+fn delivering_a_message_from_its_details_closes_them() {
     let mut window = first_task("lessons/nobody-wins");
     window.keys("1 t 2 t 3 t Tab Enter").sees("Enter  deliver").misses("Your turn");
     window.keys("Enter").sees("Your turn").sees("delivered the vote request");
 }
 
 #[test]
-fn there_is_a_way_from_a_lesson_to_a_cluster_of_ones_own() {
+fn a_lesson_can_be_left_for_a_new_cluster() {
     let mut window = TestWindow::shipped("lessons/crashes");
     window
         .keys("PgDn PgDn L g")
@@ -143,7 +143,7 @@ fn there_is_a_way_from_a_lesson_to_a_cluster_of_ones_own() {
 }
 
 #[test]
-fn verbs_that_everybody_tries_do_what_they_say() {
+fn load_and_save_work_without_their_usual_arguments() {
     let mut window = TestWindow::of(3);
     window.line("load");
     assert_eq!(window.answer(), "a client writes every 5 ticks: a again stops it");
@@ -158,7 +158,7 @@ fn verbs_that_everybody_tries_do_what_they_say() {
 }
 
 #[test]
-fn the_list_of_lessons_says_what_follows_below_and_where_one_is() {
+fn the_lesson_list_names_the_current_section_and_those_below() {
     for size in [(80, 24), (120, 40)] {
         let mut window = TestWindow::of(5).sized(size.0, size.1);
         window.keys("L").sees("▾ Challenges, Plays ").sees("1 What a log is for");
@@ -175,7 +175,7 @@ fn the_rulebook_opens_on_the_rule_that_is_off() {
 }
 
 #[test]
-fn a_lesson_that_was_read_stays_read() {
+fn a_finished_lesson_stays_marked_as_read_after_a_restart() {
     let mut window = TestWindow::shipped("lessons/log-conflict-repair");
     while window.app.simulation.next_of_play().is_some() {
         window.keys("PgDn");
@@ -184,7 +184,7 @@ fn a_lesson_that_was_read_stays_read() {
 }
 
 #[test]
-fn two_branches_differ_in_entries_that_can_be_recognized() {
+fn a_branch_comparison_shows_the_commands_of_differing_entries() {
     let mut window = TestWindow::of(3);
     window
         .line("elect s1; settle; mark here; submit x=5; settle")
@@ -194,20 +194,20 @@ fn two_branches_differ_in_entries_that_can_be_recognized() {
 }
 
 #[test]
-fn what_a_client_writes_by_itself_looks_different_each_time() {
+fn writes_of_a_load_are_shortened_to_their_distinct_part() {
     let mut window = TestWindow::of(5);
     window.line("elect s1; load 3; tick 16").sees("…v4").sees("…v5").misses("lo…");
 }
 
 #[test]
-fn what_several_servers_do_has_a_reason_of_several() {
+fn a_row_about_several_servers_has_its_reason_in_the_plural() {
     let mut window = TestWindow::of(5);
     window.line("elect s1; settle; submit x=5; settle").keys("/ appends Enter");
     window.sees("s2 s3 s4 s5 append #2").sees("because their logs match the leader's up to #1");
 }
 
 #[test]
-fn that_a_rule_is_off_is_no_part_of_the_sentence() {
+fn the_rule_off_marker_is_set_apart_from_the_sentence() {
     let mut window = TestWindow::of(5);
     window.line("break majority; elect s1; settle");
     let rows: Vec<_> = window.shown().lines().map(|row| row.trim_end().to_owned()).collect();
@@ -226,7 +226,7 @@ fn tab_after_an_unknown_word_lists_all_commands() {
 }
 
 #[test]
-fn a_message_that_is_chosen_among_others_has_a_name() {
+fn selecting_a_message_names_it_in_the_status_line() {
     let mut window = TestWindow::of(5);
     window.keys("1 t 2 t Tab");
     assert!(window.answer().starts_with("vote request from s1 to s2"), "{}", window.answer());
@@ -236,12 +236,12 @@ fn a_message_that_is_chosen_among_others_has_a_name() {
 }
 
 #[test]
-fn whoever_acts_in_the_past_is_told_of_the_new_branch() {
+fn acting_in_the_past_announces_a_new_branch() {
     let mut window = TestWindow::of(3);
     window.keys("s s s b b x");
     assert_eq!(window.answer(), "a new branch begins here: B shows the other one");
     window.keys("u U r").misses("a new branch");
-    // What was done there before leads along the same branch.
+    // Repeating an undone action stays on the same branch.
     let mut window = TestWindow::of(3);
     window.keys("x u x");
     assert_eq!(
@@ -251,7 +251,7 @@ fn whoever_acts_in_the_past_is_told_of_the_new_branch() {
 }
 
 #[test]
-fn with_majority_off_the_numbers_say_what_that_changes() {
+fn counts_say_when_they_depend_on_majority_being_off() {
     let mut window = TestWindow::of(5).sized(120, 40);
     window.line("break majority; elect s1; deliver s1->s2 vote; deliver s2->s1 vote-reply");
     window.keys("Enter").sees("while majority is off").misses("so many are no majority");
@@ -259,7 +259,7 @@ fn with_majority_off_the_numbers_say_what_that_changes() {
 }
 
 #[test]
-fn a_task_that_was_done_says_so_when_it_is_no_longer_so() {
+fn a_solved_task_says_when_its_goal_no_longer_holds() {
     let mut window = first_task("lessons/first-election");
     let done = window.app.simulation.task().expect("it is a task").solution.clone();
     let statements = window.app.simulation.play().expect("it is open").0.play.statements.clone();
@@ -282,7 +282,7 @@ fn an_answer_is_confirmed_once_and_judged_later() {
 }
 
 #[test]
-fn an_alarm_that_follows_from_another_one_tells_that_too() {
+fn a_later_alarm_names_the_first_violation_of_the_run() {
     let mut window = TestWindow::of(3);
     window.line("break one-vote-per-term; elect s1 s2; deliver s1->s3 vote; deliver s2->s3 vote");
     window.sees("vote-once was violated").misses("The first violation").keys("Enter");
@@ -292,7 +292,7 @@ fn an_alarm_that_follows_from_another_one_tells_that_too() {
 }
 
 #[test]
-fn a_search_in_the_list_finds_what_is_called_so_and_no_heading() {
+fn the_lesson_search_opens_a_matching_play_and_never_a_heading() {
     let chosen = |words: &str| {
         let mut window = TestWindow::of(3);
         window.keys(&format!("L / {words} Enter Enter"));
@@ -315,13 +315,13 @@ fn a_lesson_is_opened_by_its_number_too() {
 }
 
 #[test]
-fn what_a_step_forward_does_again_is_said_before_it_does_it() {
+fn the_footer_announces_the_actions_that_a_step_forward_will_repeat() {
     for size in [(60, 20), (80, 24), (120, 40)] {
         let mut window = TestWindow::of(5).sized(size.0, size.1);
         window.keys("s s 4 x 5 x s s").misses("repeat").keys("b b b");
         window.sees("tick (at 2: crash s4; crash s5)").misses("repeat").sees("O without it");
         window.keys("s").sees("repeat: crash s4").keys("b");
-        // Whoever wants to see it again sees it again.
+        // Stepping on repeats them.
         window.keys("s s").sees("crashes").misses("O without it").keys("b");
         window.keys("O").misses("IN PAST").keys("s s s").misses("crashes");
         assert_eq!(window.app.simulation.history().tree().branch_count(), 2);
@@ -331,7 +331,7 @@ fn what_a_step_forward_does_again_is_said_before_it_does_it() {
 }
 
 #[test]
-fn what_was_undone_is_not_done_again_by_a_tick() {
+fn a_tick_does_not_repeat_an_undone_action() {
     let mut window = TestWindow::of(5);
     window.keys("s s 4 x s u u");
     assert_eq!(window.answer(), "undone: crash s4");
@@ -339,13 +339,13 @@ fn what_was_undone_is_not_done_again_by_a_tick() {
     assert_eq!(window.answer(), "a new branch begins here: B shows the other one");
     window.sees("5 of 5 connected").keys("space space").pass(3);
     window.sees("5 of 5 connected");
-    // Redo still does it again, and so does whoever goes back by ticks.
+    // Redo does repeat it, and so does a tick after stepping back by ticks.
     let mut window = TestWindow::of(5);
     window.keys("s s 4 x s u u U").sees("4 of 5 connected").keys("b b s s").sees("4 of 5");
 }
 
 #[test]
-fn a_task_begins_again_where_it_began_and_not_before_it() {
+fn restarting_a_task_returns_to_its_start_and_no_further() {
     let mut window = first_task("lessons/nobody-wins");
     window.keys("PgDn PgDn").sees("12 of 13").keys("PgUp").sees("Your turn").keys("R");
     assert_eq!(window.answer(), "this is the start of the task; R again goes one further back");
@@ -355,18 +355,18 @@ fn a_task_begins_again_where_it_began_and_not_before_it() {
 }
 
 #[test]
-fn a_solution_is_shown_only_to_whoever_asks_twice() {
+fn a_solution_is_shown_only_after_a_second_page_down() {
     let mut window = first_task("lessons/nobody-wins");
     window.keys("PgDn").sees("Your turn").misses("One way to do it");
     assert_eq!(window.answer(), "your turn: PgDn again shows how it is done");
     window.keys("PgDn").sees("One way to do it");
-    // Whoever has done it goes on at once.
+    // A solved task needs only one.
     let mut window = first_task("lessons/first-election");
     window.line("crash s3; until leader s5").sees("Done").keys("PgDn").misses("Your turn");
 }
 
 #[test]
-fn before_its_first_sentence_a_play_tells_nothing() {
+fn a_play_shows_its_first_text_without_narrating_its_setup() {
     for play in ["lessons/what-a-log-is-for", "lecture"] {
         let mut window = TestWindow::shipped(play);
         window.begin("PgDn", 0).sees("Five servers keep the same data.");
@@ -374,17 +374,17 @@ fn before_its_first_sentence_a_play_tells_nothing() {
 }
 
 #[test]
-fn a_task_that_only_waits_for_time_says_so() {
+fn a_task_that_only_needs_time_says_so() {
     let mut window = first_task("lessons/what-a-log-is-for");
     window.sees("Not yet: x is not 1").keys("c x=1 y=2 Enter");
     reads(&mut window, "Not yet: this takes time. Press space.");
     window.keys("s s s s s");
-    // It is shown at once how it goes on: nothing is done again before somebody's eyes.
+    // The next text appears at once, without replaying the solution.
     window.sees("Done, in 1 action.").begin("PgDn", 0).sees("To remember");
 }
 
 #[test]
-fn what_a_task_does_not_allow_stands_there_until_something_else_is_done() {
+fn a_tasks_refusal_stays_visible_until_the_next_action() {
     let mut window = first_task("challenges/two-leaders");
     let only = "only this is allowed here: i isolate, p split, H heal";
     window.keys("3 t");
@@ -395,7 +395,7 @@ fn what_a_task_does_not_allow_stands_there_until_something_else_is_done() {
 }
 
 #[test]
-fn whoever_asks_why_while_an_alarm_stands_reads_why_it_rang() {
+fn why_during_an_alarm_explains_the_violation() {
     let mut window = TestWindow::of(3);
     window.line("break one-vote-per-term; elect s1 s2; deliver s1->s3 vote; deliver s2->s3 vote");
     window.sees("vote-once was violated").sees("w why").keys("w");
@@ -406,7 +406,7 @@ fn whoever_asks_why_while_an_alarm_stands_reads_why_it_rang() {
 }
 
 #[test]
-fn an_entry_that_is_held_back_again_and_again_is_one_line() {
+fn an_entry_that_is_held_back_repeatedly_takes_one_line() {
     let mut window = TestWindow::shipped("figure-8");
     while window.app.simulation.texts().is_some_and(|texts| texts.told < 9) {
         window.keys("PgDn");
@@ -416,7 +416,7 @@ fn an_entry_that_is_held_back_again_and_again_is_one_line() {
 }
 
 #[test]
-fn a_server_that_was_left_has_its_score_again() {
+fn a_reopened_role_play_lesson_keeps_its_score() {
     let mut window = TestWindow::of(3);
     window.keys("L 2 2 Enter PgDn PgDn a PgDn");
     while window.app.simulation.texts().is_none_or(|texts| texts.told < 2) {
@@ -441,7 +441,7 @@ fn a_file_is_opened_from_within_the_window() {
 }
 
 #[test]
-fn whoever_has_read_a_play_is_back_in_the_own_run_with_one_key() {
+fn after_a_play_one_key_returns_to_the_users_own_run() {
     let mut window = TestWindow::of(3);
     window.keys("s s s").line("open rules/majority");
     while window.app.simulation.next_of_play().is_some() {
@@ -453,14 +453,14 @@ fn whoever_has_read_a_play_is_back_in_the_own_run_with_one_key() {
 }
 
 #[test]
-fn whoever_does_what_the_solution_does_is_not_shown_it_again() {
+fn a_student_who_matches_the_solution_is_not_shown_it_again() {
     let mut window = first_task("challenges/two-leaders");
     window.keys("2 i").line("until leaders >= 2").sees("Done, in 1 action.");
     window.begin("PgDn", 0).misses("Your way is right too").sees("The old leader cannot know");
 }
 
 #[test]
-fn whoever_writes_before_there_is_a_leader_reads_what_helps() {
+fn a_write_without_a_leader_says_how_to_get_one() {
     let mut window = TestWindow::of(3);
     window.keys("c x=1 Enter");
     assert_eq!(window.answer(), "refused: there is no leader; space lets the servers elect one");
@@ -468,7 +468,7 @@ fn whoever_writes_before_there_is_a_leader_reads_what_helps() {
 }
 
 #[test]
-fn a_key_for_messages_chooses_one_first() {
+fn a_message_key_first_selects_a_message() {
     let mut window = TestWindow::of(3);
     window.keys("d");
     assert_eq!(window.answer(), "no message is in flight");
@@ -481,17 +481,16 @@ fn a_key_for_messages_chooses_one_first() {
 }
 
 #[test]
-fn back_in_a_play_nothing_of_ones_own_is_done_again() {
+fn returning_to_a_play_does_not_repeat_the_users_actions() {
     let mut window = TestWindow::shipped("lessons/figure-8");
     window.keys("PgDn PgDn 1 x s s PgDn").sees("PAUSED").misses("IN PAST");
     window.misses("O without it").keys("s").sees("5 of 5 connected");
     window.keys("PgDn PgDn").sees("3 of 18");
 }
 
-/// An alarm stops in the middle of a tick. Whoever presses the key of a tick again has that tick ended, and reads of no
-/// command that they never gave.
+/// An alarm stops the run in the middle of a tick. The status line must not mention a command that the user never gave.
 #[test]
-fn after_an_alarm_the_key_of_a_tick_ends_the_tick() {
+fn after_an_alarm_the_tick_key_finishes_the_tick() {
     let mut window = TestWindow::of(3);
     window.line("break one-vote-per-term").line("elect s1; elect s2").keys("s");
     window.sees("VIOLATED");
@@ -504,7 +503,7 @@ fn after_an_alarm_the_key_of_a_tick_ends_the_tick() {
 }
 
 #[test]
-fn on_the_way_to_a_text_nothing_has_a_short_name() {
+fn narration_between_texts_uses_no_abbreviations() {
     let play =
         "cluster 3\nelect s1\nsettle\nnote \"first\"\nsubmit set x 1\nsettle\nnote \"second\"\n";
     let mut window = TestWindow::playing(play);
@@ -520,14 +519,14 @@ fn on_the_way_to_a_text_nothing_has_a_short_name() {
 }
 
 #[test]
-fn a_task_names_the_keys_that_it_allows_also_to_whoever_types() {
+fn a_task_names_its_allowed_keys_when_it_refuses_a_typed_action() {
     let mut window = first_task("lessons/what-a-log-is-for");
     window.sees("Clients and store").keys("p 12|345 Enter");
     window.sees("only this is allowed here: c write");
 }
 
 #[test]
-fn whoever_asks_about_an_entry_in_conflict_reads_what_becomes_of_it() {
+fn why_on_a_conflicting_entry_says_what_will_happen_to_it() {
     let mut window = TestWindow::of(3);
     window.line(
         "elect s1; settle; isolate s1; submit s1 x=5; elect s2; flush; submit s2 y=1; settle",
@@ -540,7 +539,7 @@ fn whoever_asks_about_an_entry_in_conflict_reads_what_becomes_of_it() {
 }
 
 #[test]
-fn a_client_that_hears_nothing_any_more_has_a_row_of_its_own() {
+fn a_client_left_without_an_answer_gets_its_own_row() {
     for size in [(80, 24), (120, 40)] {
         let mut window = TestWindow::of(5).sized(size.0, size.1);
         window
@@ -555,7 +554,7 @@ fn a_client_that_hears_nothing_any_more_has_a_row_of_its_own() {
 }
 
 #[test]
-fn what_follows_a_task_is_told_of_what_the_student_has_made_where_it_is_true_of_that() {
+fn the_text_after_a_task_keeps_the_students_cluster_if_it_is_true_of_it() {
     for size in [(80, 24), (120, 40)] {
         let mut window = first_task("challenges/two-leaders").sized(size.0, size.1);
         window.line("partition s1 s2 | s3 s4 s5; until leaders >= 2").sees("Done, in 1 action.");
@@ -569,14 +568,14 @@ fn what_follows_a_task_is_told_of_what_the_student_has_made_where_it_is_true_of_
             .sees("The old leader cannot know");
         window.keys("PgDn").sees("this is the end of the play");
         assert_eq!(window.view().trace_hash(), made);
-        // Who has changed it meanwhile is shown the play's own way.
+        // If the student has changed the cluster since, the play's own solution is used.
         window.keys("PgUp H").line("until leaders = 1").keys("PgDn");
         reads(&mut window, "The lesson goes on from its own solution: isolate leader.");
     }
 }
 
 #[test]
-fn a_saved_run_has_a_name_that_says_what_it_is_and_never_that_of_another() {
+fn the_suggested_file_name_describes_the_run_and_avoids_existing_files() {
     let mut window = TestWindow::of(5);
     window.keys("s s s W").sees("save as: 5-servers-tick-3.play");
     let asked = window.press(Key::plain(KeyCode::Enter));
@@ -591,7 +590,7 @@ fn a_saved_run_has_a_name_that_says_what_it_is_and_never_that_of_another() {
 }
 
 #[test]
-fn an_exercise_can_keep_to_itself_what_is_still_missing() {
+fn hint_off_hides_what_an_exercise_still_needs() {
     const PLAY: &str = "title \"A\"\ncluster 3\ngoal leader s2 \"Make s2 lead.\"\nallow tick elect\n\
         hint \"Key t.\"\nhint off\nsolve: elect s2\nsolve: flush\n";
     for (text, tells) in [(PLAY.to_owned(), false), (PLAY.replace("hint off\n", ""), true)] {
@@ -608,7 +607,7 @@ fn an_exercise_can_keep_to_itself_what_is_still_missing() {
 }
 
 #[test]
-fn at_an_alarm_the_key_of_a_statement_ends_the_statement() {
+fn after_an_alarm_the_statement_key_finishes_the_statement() {
     let mut window =
         TestWindow::playing("cluster 3\nbreak one-vote-per-term\nelect s1 s2\nflush\n");
     while !window.shown().contains("VIOLATED") {
@@ -620,7 +619,7 @@ fn at_an_alarm_the_key_of_a_statement_ends_the_statement() {
 }
 
 #[test]
-fn the_keys_that_a_task_names_for_delivering_do_deliver() {
+fn the_delivery_keys_named_by_a_task_work() {
     let mut window = crate::tui::lessons::first_task("lessons/nobody-wins");
     crate::tui::lessons::reads(window.keys("1 t"), "deliver (Tab lists the messages)");
     let last = window.view().last_event();

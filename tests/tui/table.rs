@@ -1,4 +1,4 @@
-//! Servers and their logs, and the lines around them: what each mark means, against what is true.
+//! The table of servers and logs, and the header: each mark is checked against the cluster's true state.
 
 use crate::tui::stories::{SAME_MOMENT, TWO_LEADERS, after};
 use crate::tui::window::TestWindow;
@@ -7,7 +7,7 @@ use granary::tui::theme::{Palette, Theme};
 use ratatui::style::{Color, Style};
 
 #[test]
-fn two_leaders_at_every_size() {
+fn a_stale_and_a_current_leader_are_told_apart_at_every_size() {
     let mut window = after(5, TWO_LEADERS);
     let sizes = [
         ((60, 20), " 1  1  1 !1 !1", " 1  1  1  2  2 (2)"),
@@ -28,7 +28,7 @@ fn two_leaders_at_every_size() {
 }
 
 #[test]
-fn colours_change_no_word_of_the_table_and_ascii_is_ascii() {
+fn palettes_change_no_text_and_ascii_mode_is_pure_ascii() {
     let mut window = after(5, TWO_LEADERS);
     let table =
         |window: &mut TestWindow| window.shown().lines().take(8).collect::<Vec<_>>().join("\n");
@@ -42,7 +42,7 @@ fn colours_change_no_word_of_the_table_and_ascii_is_ascii() {
 }
 
 #[test]
-fn one_to_nine_servers_have_their_rows() {
+fn clusters_of_one_to_nine_have_a_row_per_server() {
     for servers in [1, 3, 7, 9] {
         let mut window = after(servers, "tick 30; load 2; tick 9; crash s1");
         for size in [(60, 20), (80, 24), (120, 40), (200, 60)] {
@@ -55,7 +55,7 @@ fn one_to_nine_servers_have_their_rows() {
 }
 
 #[test]
-fn brackets_are_the_truth_of_the_cluster() {
+fn only_the_stale_leaders_entries_are_marked_as_conflicts() {
     let mut window = after(5, SAME_MOMENT).sized(200, 60);
     window.app.ui.follows_newest = false;
     let mut row = |name: &str| window.row(name).chars().skip(30).take(107).collect::<String>();
@@ -64,8 +64,8 @@ fn brackets_are_the_truth_of_the_cluster() {
 }
 
 #[test]
-fn a_committed_entry_is_never_a_conflict_whoever_leads() {
-    // The leader crashed, and a stale one of an older term is the only one that leads.
+fn a_committed_entry_is_never_marked_as_a_conflict() {
+    // The leader has crashed, and only a stale leader is left.
     let mut window = after(5, "tick 17; isolate s2; submit s2 set y 6; tick 20; crash s1");
     window.sees("s2 reaches 1 of 5");
     for server in ["s1", "s3", "s4", "s5"] {
@@ -75,7 +75,7 @@ fn a_committed_entry_is_never_a_conflict_whoever_leads() {
 }
 
 #[test]
-fn without_a_leader_only_what_is_committed_decides() {
+fn without_a_leader_only_committed_entries_decide_conflicts() {
     let two_leaders = "elect s1; settle; isolate s1; submit s1 set x 1; elect s2;";
     for (line, decided) in [
         ("flush; crash s2", true),
@@ -90,7 +90,7 @@ fn without_a_leader_only_what_is_committed_decides() {
 }
 
 #[test]
-fn a_leader_that_reaches_no_majority_is_not_shown_as_one_that_leads() {
+fn a_leader_that_reaches_no_majority_is_marked() {
     for line in [
         "isolate s1",
         "partition s1 s2 | s3 s4 s5",
@@ -112,7 +112,7 @@ fn a_leader_that_reaches_no_majority_is_not_shown_as_one_that_leads() {
 }
 
 #[test]
-fn the_cursor_goes_along_a_log_and_the_line_above_says_what_an_entry_waits_for() {
+fn the_cursor_moves_along_a_log_and_the_line_above_describes_the_entry() {
     let mut window = after(5, "elect s1; settle; submit set x 1; submit set y 2; tick");
     window.keys("Right");
     assert!(window.app.ui.on_entry);
@@ -124,7 +124,7 @@ fn the_cursor_goes_along_a_log_and_the_line_above_says_what_an_entry_waits_for()
 }
 
 #[test]
-fn a_rule_that_is_off_is_in_the_first_line_at_every_size_until_it_is_mended() {
+fn a_rule_that_is_off_shows_in_the_header_at_every_size_until_it_is_mended() {
     let mut window = after(5, "elect s1; settle; break majority");
     let first =
         |window: &mut TestWindow| window.shown().lines().next().unwrap_or_default().to_owned();
@@ -138,13 +138,13 @@ fn a_rule_that_is_off_is_in_the_first_line_at_every_size_until_it_is_mended() {
 }
 
 #[test]
-fn a_damaged_disk_is_told_from_a_crash() {
+fn a_damaged_disk_is_distinguished_from_a_crash() {
     let mut window = after(5, "elect s1; settle; crash s2 s3; rot s3 1; restart s3");
     assert!(window.row("s2").contains("✗ DOWN"));
     assert!(window.row("s3").contains("✗ DISK DAMAGED"), "{}", window.shown());
 }
 
-/// How light one of the 256 colours is, from 0 to 100, as an eye sees it.
+/// The perceived lightness of one of the 256 colours, from 0 to 100.
 fn lightness(color: Option<Color>) -> f64 {
     let Some(Color::Indexed(index)) = color else { panic!("no colour of the 256") };
     let level = |step: u8| if step == 0 { 0 } else { 55 + 40 * step };
@@ -159,7 +159,7 @@ fn lightness(color: Option<Color>) -> f64 {
 }
 
 #[test]
-fn terms_that_stand_side_by_side_differ_in_more_than_their_hue() {
+fn the_colours_of_adjacent_terms_differ_in_lightness() {
     for palette in [Palette::Dark, Palette::Light] {
         let theme = Theme::new(palette, false);
         let apart = |fill: fn(&Theme, Term) -> Style, one, other| {
@@ -171,7 +171,7 @@ fn terms_that_stand_side_by_side_differ_in_more_than_their_hue() {
                 (apart(Theme::solid, term, term + 1), apart(Theme::tint, term, term + 1));
             assert!(solid > 8.0 && tint > 4.0, "{palette:?} {term}: {solid:.0}, {tint:.0}");
         }
-        // In the lecture, Figure 8 has them in one log.
+        // The lecture's Figure 8 has terms 2 and 5 in one log.
         let (solid, tint) = (apart(Theme::solid, 2, 5), apart(Theme::tint, 2, 5));
         assert!(solid > 15.0 && tint > 7.0, "{palette:?}: {solid:.0}, {tint:.0}");
     }

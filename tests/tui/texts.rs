@@ -1,4 +1,4 @@
-//! What no text may do to the screen: the pen that writes all of it.
+//! Text drawing with `Pen`: truncation, wide and combining characters, wrapping, and incremental updates.
 
 use crate::vt::having_read;
 use granary::rng::{Purpose, SeededRng};
@@ -14,7 +14,7 @@ const HOSTILE: &str =
     "\u{1b}[2J\u{9b}31m\u{202e}evil\u{200b}\u{feff}\r\n\t\u{7}\u{85}\u{2028}\u{ad}\u{e0001}漢";
 
 #[test]
-fn a_text_is_cut_with_a_mark_and_never_wider_than_its_room() {
+fn a_long_text_is_cut_to_its_width_with_an_ellipsis() {
     let theme = Theme::default();
     let table = [
         ("granary", 7, "granary"),
@@ -37,7 +37,7 @@ fn a_text_is_cut_with_a_mark_and_never_wider_than_its_room() {
 }
 
 #[test]
-fn an_overlay_that_cuts_a_wide_character_in_two_keeps_its_own_first_column() {
+fn an_overlay_that_splits_a_wide_character_blanks_its_other_half() {
     let theme = Theme::default();
     let mut buffer = Buffer::empty(Rect::new(0, 0, 4, 1));
     let area = buffer.area;
@@ -48,7 +48,7 @@ fn an_overlay_that_cuts_a_wide_character_in_two_keeps_its_own_first_column() {
 }
 
 #[test]
-fn marks_stay_on_their_letter_and_take_no_column() {
+fn combining_marks_stay_on_their_letter_and_take_no_column() {
     let theme = Theme::default();
     let mut buffer = Buffer::empty(Rect::new(0, 0, 4, 1));
     let area = buffer.area;
@@ -59,7 +59,7 @@ fn marks_stay_on_their_letter_and_take_no_column() {
 }
 
 #[test]
-fn every_symbol_of_either_table_takes_one_column() {
+fn every_unicode_and_ascii_symbol_takes_one_column() {
     let told = |symbols: &Signs| format!("{symbols:?}");
     assert!(told(&ASCII).is_ascii());
     let drawn = told(&UNICODE);
@@ -71,7 +71,7 @@ fn every_symbol_of_either_table_takes_one_column() {
 }
 
 #[test]
-fn numbers_too_long_for_their_column_are_told_in_thousands() {
+fn numbers_too_wide_for_their_column_get_a_unit_suffix() {
     let theme = Theme::default();
     let table = [
         (7, 3, "  7"),
@@ -91,17 +91,16 @@ fn numbers_too_long_for_their_column_are_told_in_thousands() {
 }
 
 #[test]
-fn a_note_is_broken_between_words() {
+fn a_note_wraps_between_words() {
     let text = "one two three\n\nfour";
     assert_eq!(wrap(text, 7), ["one two", "three", "", "four"]);
     assert_eq!(wrap("", 7), Vec::<String>::new());
     assert!(wrap(&HOSTILE.repeat(3), 20).iter().all(|line| columns(line) <= 20));
 }
 
-/// A screen that is written change by change shows what one does that is written at once, also where wide characters
-/// come and go.
+/// Includes wide characters that appear and disappear.
 #[test]
-fn a_screen_follows_from_frame_to_frame() {
+fn incremental_updates_give_the_same_screen_as_a_full_redraw() {
     let (width, height) = (12, 3);
     let mut rng = SeededRng::new(1, Purpose::Faults, 0, 0);
     let blank = Buffer::empty(Rect::new(0, 0, width, height));

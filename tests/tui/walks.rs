@@ -1,4 +1,4 @@
-//! Stories told by keys alone: what a person presses, and what the screen and the cluster then say.
+//! Walkthroughs driven by keys, checking the screen and the cluster on the way. This file has the basic Raft scenarios.
 
 mod alarms;
 mod answers;
@@ -14,7 +14,7 @@ use crate::tui::window::TestWindow;
 use granary::ids::{Index, NodeId, Term};
 use granary::node::Role;
 
-/// A cluster of five that has elected s1 in term 1, and has told everyone so.
+/// A settled cluster of five, led by s1 in term 1.
 pub fn elected() -> TestWindow {
     let mut window = TestWindow::of(5);
     window.keys("t").line("settle");
@@ -59,7 +59,7 @@ fn followers_learn_of_a_commit_later_than_the_leader() {
             break;
         }
         if known(&window) == 1 {
-            // The brackets are the cluster's truth, the fill is what the server knows.
+            // Brackets show the true commit state; the fill shows what the server knows.
             assert!(window.row("s1").contains(" 1 x=5") && window.row("s2").contains(" 1 x=5"));
             let (column, row) = window.place_of("s1  ★ LEADER");
             let frame = window.frame();
@@ -73,7 +73,7 @@ fn followers_learn_of_a_commit_later_than_the_leader() {
 }
 
 #[test]
-fn a_killed_leader_is_replaced_and_comes_back_from_its_disk() {
+fn a_crashed_leader_is_replaced_and_restarts_from_its_disk() {
     let mut window = elected();
     window.keys("c x 5 Enter").line("settle");
     window.keys("x").sees("s1  ✗ DOWN").sees("4 of 5 connected").keys("x");
@@ -93,7 +93,7 @@ fn a_killed_leader_is_replaced_and_comes_back_from_its_disk() {
     assert_eq!(s1.store().get(b"x").map(|bound| bound.value.to_vec()), Some(b"5".to_vec()));
 }
 
-/// Two sides that both write: s1 leads term 1 of {s1 s2}, somebody a newer term of {s3 s4 s5}.
+/// A partition with writes on both sides: s1 leads {s1 s2} in term 1, and s3 leads {s3 s4 s5} in term 2.
 fn split() -> TestWindow {
     let mut window = elected();
     window.keys("p 12|345 Enter").sees("split 12│345");
@@ -118,7 +118,7 @@ fn two_sides_of_a_split_have_leaders_of_different_terms() {
 }
 
 #[test]
-fn entries_of_the_minority_are_seen_as_conflicts_and_then_replaced() {
+fn entries_of_the_minority_are_marked_as_conflicts_and_then_replaced() {
     let mut window = split();
     assert!(window.row("s1").contains("!1 a=1 !1 b=2"), "{}", window.shown());
     window.keys("H").misses("split 12");
@@ -138,7 +138,7 @@ fn entries_of_the_minority_are_seen_as_conflicts_and_then_replaced() {
 }
 
 #[test]
-fn a_candidate_that_cannot_win_says_so() {
+fn a_candidate_in_a_minority_raises_its_term_but_never_leads() {
     let mut window = elected();
     window.keys("p 12|345 Enter 2 t").line("settle");
     assert!(window.row("s2").contains("◆ CANDIDATE"));

@@ -1,4 +1,4 @@
-//! Why, by keys alone: walks along causes, questions about what is selected, the filter and the folds of the feed.
+//! The Why pane: following causes, questions about the selection, and filtering and folding of the feed.
 
 use crate::tui::window::TestWindow;
 use granary::cluster::Stamped;
@@ -12,7 +12,7 @@ use granary::tui::step_words::{StepWords, receivers};
 use granary::tui::view::View;
 use granary::tui::window_verbs::{WINDOW_VERBS, WindowCommand, complete, read};
 
-/// Five nodes that campaign only when they are told to.
+/// Five servers with their election timers off.
 fn quiet() -> TestWindow {
     TestWindow::playing("cluster 5\nset election off\n").sized(120, 40)
 }
@@ -34,14 +34,14 @@ fn focus(window: &mut TestWindow, pane: Pane) {
     panic!("there is no way to that pane");
 }
 
-/// How many rows Why has, in sight or not.
+/// The number of rows in Why, visible or not.
 fn rows_of_why(window: &mut TestWindow) -> usize {
     let layout = window.layout();
     window.app.view().extent(Pane::Why, &layout).count
 }
 
 #[test]
-fn a_walk_goes_back_along_causes_and_forth_again() {
+fn bracket_keys_follow_causes_back_and_forth() {
     let mut window = committed();
     focus(&mut window, Pane::Why);
     window.line("filter commit").keys("k");
@@ -76,7 +76,7 @@ fn a_walk_goes_back_along_causes_and_forth_again() {
 }
 
 #[test]
-fn an_event_without_a_line_of_its_own_has_one_while_the_walk_stands_on_it() {
+fn a_hidden_event_gets_a_row_while_the_cause_walk_is_on_it() {
     let mut window = committed();
     focus(&mut window, Pane::Why);
     let lines = rows_of_why(&mut window);
@@ -88,7 +88,7 @@ fn an_event_without_a_line_of_its_own_has_one_while_the_walk_stands_on_it() {
 }
 
 #[test]
-fn the_node_and_the_log_cell_of_an_event_are_lit() {
+fn selecting_an_event_highlights_its_server_and_log_entry() {
     let mut window = committed();
     focus(&mut window, Pane::Why);
     window.press(Key::char('/'));
@@ -99,7 +99,7 @@ fn the_node_and_the_log_cell_of_an_event_are_lit() {
 }
 
 #[test]
-fn w_answers_about_what_is_selected() {
+fn w_explains_the_selected_item() {
     let mut window = committed();
     window.keys("3 w").sees("what is s3 waiting for?").sees("follows s1");
     window.keys("Esc").line("partition s1 s2 | s3 s4 s5").line("submit s1 set y 2").line("tick 3");
@@ -110,7 +110,7 @@ fn w_answers_about_what_is_selected() {
 }
 
 #[test]
-fn questions_are_typed_too_and_what_if_is_one_possible_future() {
+fn questions_can_be_typed_and_what_if_changes_nothing() {
     let mut window = committed();
     window.line("partition s1 s2 | s3 s4 s5").line("submit s1 set y 2").line("tick 3");
     window.line("why commit 3").sees("is on 2 of 5 disks (s1 s2), and s1 needs 3").sees("key H");
@@ -134,7 +134,7 @@ fn the_feed_shows_what_the_filter_lets_through() {
 }
 
 #[test]
-fn what_is_tried_again_and_again_is_one_line_with_a_count() {
+fn repeated_events_fold_into_one_line_with_a_count() {
     let mut window = committed();
     window.line("lose s1->s3 append").line("submit s1 set y 2").line("tick 60");
     focus(&mut window, Pane::Why);
@@ -146,7 +146,7 @@ fn what_is_tried_again_and_again_is_one_line_with_a_count() {
 }
 
 #[test]
-fn a_majority_that_is_gathered_is_shown_with_its_names() {
+fn a_leaders_details_name_the_servers_that_have_a_copy() {
     let mut window = committed();
     for line in ["hold s3->s1", "hold s4->s1", "hold s5->s1", "hold s1->s3", "hold s1->s4"] {
         window.line(line);
@@ -157,7 +157,7 @@ fn a_majority_that_is_gathered_is_shown_with_its_names() {
 }
 
 #[test]
-fn the_verbs_of_the_window_are_none_of_the_language() {
+fn window_commands_parse_complete_and_do_not_clash_with_play_verbs() {
     for (own, _, does) in WINDOW_VERBS {
         assert!(verbs().all(|verb| verb.word != own), "{own}");
         assert!(does.ends_with('.'));
@@ -174,7 +174,7 @@ fn the_verbs_of_the_window_are_none_of_the_language() {
 }
 
 #[test]
-fn an_election_begins_because_of_a_timeout_a_hand_or_a_leader() {
+fn an_election_is_attributed_to_a_timeout_the_user_or_a_transfer() {
     for (width, height) in [(60, 20), (80, 24), (120, 40), (180, 50)] {
         let mut window = TestWindow::of(5).sized(width, height);
         window.line("tick 12").sees("s2 starts an election");
@@ -185,9 +185,8 @@ fn an_election_begins_because_of_a_timeout_a_hand_or_a_leader() {
     }
 }
 
-/// Every row says what its reason is of: nothing else is a reason for it.
 #[test]
-fn the_reason_below_a_row_belongs_to_what_the_row_says() {
+fn the_reason_below_a_row_belongs_to_an_event_that_the_row_names() {
     for name in ["figure-8", "leadership-transfer", "lessons/a-higher-term", "log-conflict-repair"]
     {
         let mut window = TestWindow::shipped(name);
@@ -212,7 +211,7 @@ fn the_reason_below_a_row_belongs_to_what_the_row_says() {
                     let to = receivers(&view, row, event).into_iter().collect();
                     return reason.contains(&why.clause(from, to));
                 }
-                // Of several servers it begins with "they" or "their".
+                // For several servers, the reason begins with "they" or "their".
                 let of_all = explain_as(event, row.wording()).because;
                 let because = if row.others.is_empty() || reason.contains(&of_all) {
                     &*of_all
@@ -229,8 +228,8 @@ fn the_reason_below_a_row_belongs_to_what_the_row_says() {
 }
 
 #[test]
-fn what_several_servers_did_has_no_reason_of_one() {
-    // These say something of a message.
+fn a_row_about_several_servers_has_no_singular_reason() {
+    // In these, "it" is a message.
     const OF_MESSAGES: [&str; 3] = ["because it comes ", "because it must ", "because it is from "];
     let mut several = 0;
     for play in granary::simulation::LESSONS {
@@ -247,7 +246,7 @@ fn what_several_servers_did_has_no_reason_of_one() {
             let reason = StepWords::of(&view, row, &step, 90).reason();
             let is_of_one = reason.contains("because it ") || reason.contains("because its ");
             let is_of_message = OF_MESSAGES.iter().any(|begin| reason.contains(begin));
-            // Where the reasons differ, one server's is told with its name.
+            // If the reasons differ, one server's reason is given with its name.
             let names_one =
                 step[0].node.is_some_and(|node| reason.starts_with(&format!("{node} ")));
             assert!(!is_of_one || is_of_message || names_one, "{}: {reason}", play.name);
@@ -259,7 +258,7 @@ fn what_several_servers_did_has_no_reason_of_one() {
 }
 
 #[test]
-fn where_several_do_the_same_for_other_reasons_it_says_whose_reason_it_is() {
+fn a_row_whose_servers_have_different_reasons_says_whose_reason_it_gives() {
     let mut window = committed();
     window.line("crash s5").line("submit s1 set x 2").line("settle");
     window.line("restart s5; elect s2; settle");
@@ -272,7 +271,7 @@ fn where_several_do_the_same_for_other_reasons_it_says_whose_reason_it_is() {
 }
 
 #[test]
-fn a_word_that_is_no_command_gets_the_one_that_was_meant() {
+fn an_unknown_command_gets_a_suggestion() {
     let mut window = TestWindow::of(5);
     for (typed, meant) in [("lesons", "lessons"), ("elct s1", "elect"), ("qiut", "quit")] {
         window.line(typed).sees(&format!("did you mean `{meant}`?")).keys("Esc");
@@ -284,14 +283,14 @@ fn a_word_that_is_no_command_gets_the_one_that_was_meant() {
 }
 
 #[test]
-fn a_leader_that_the_others_have_left_behind_is_stale_though_it_reaches_them() {
+fn a_leader_of_a_lower_term_is_stale_even_if_it_reaches_the_others() {
     let mut window = TestWindow::of(5);
     window.line("tick 17; isolate s2; submit s2 set y 6; tick 20; crash s1; heal");
     window.sees("☆ s2 stale, term 1").sees("s2  ☆ stale leader");
 }
 
 #[test]
-fn a_leader_says_how_many_disks_it_counts_as_they_become_more() {
+fn the_count_of_copies_is_updated_until_the_entry_commits() {
     let mut window = committed();
     window.line("partition s1 s2 | s3 s4 s5").line("submit s1 set x 2");
     window.sees("because it counts 1 copy (s1) and needs 3");
@@ -302,21 +301,21 @@ fn a_leader_says_how_many_disks_it_counts_as_they_become_more() {
     assert_eq!(window.column().matches("cannot commit #3").count(), 0, "{rows}");
 }
 
-/// All that is answered, in one line.
+/// The open answers, as one line.
 fn answers(window: &TestWindow) -> String {
     let answers = window.app.ui.opened.answers.iter();
     answers.flat_map(granary::explain::why::Answer::lines).collect::<Vec<_>>().join(". ")
 }
 
 #[test]
-fn whoever_asks_about_a_deleted_entry_hears_what_its_client_had_been_told() {
+fn why_on_a_deleted_entry_says_what_its_client_was_told() {
     let write =
         "elect s1; settle; isolate s1; submit s1 x=5; elect s2; flush; submit s2 y=1; settle; heal";
     let kept = "no promise was broken: no client had been told that it was done";
     let mut window = TestWindow::of(3);
     window.line(write).line("tick 9").keys("/ deletes Enter w");
     assert!(answers(&window).contains(kept), "{}", answers(&window));
-    // The same of the entry that stands there now.
+    // The same for the entry that replaced it.
     window.keys("Esc").line("why commit 2").keys("Esc 1 Right w");
     let told = answers(&window);
     assert!(told.contains("s1 deleted its #2") && told.contains(kept), "{told}");
@@ -342,7 +341,7 @@ fn a_deleted_entry_without_a_client_broke_no_promise() {
 }
 
 #[test]
-fn after_a_search_the_window_says_how_why_follows_the_run_again() {
+fn after_a_search_the_window_names_the_key_that_resumes_following() {
     let mut window = committed();
     window.keys("/ becomes Enter");
     assert!(window.answer().contains("F follows the newest events again"), "{}", window.answer());
@@ -350,7 +349,7 @@ fn after_a_search_the_window_says_how_why_follows_the_run_again() {
 }
 
 #[test]
-fn why_shows_what_comes_of_an_action_whatever_was_looked_at_before() {
+fn an_action_makes_why_follow_the_newest_events_again() {
     for size in [(80, 24), (120, 40)] {
         let mut window = committed().sized(size.0, size.1);
         // An earlier event, and an entry.
@@ -362,7 +361,7 @@ fn why_shows_what_comes_of_an_action_whatever_was_looked_at_before() {
         window.keys("/ becomes Enter Enter Esc").sees("F follow: ").line("why x=7").keys("Esc");
         window.sees("F follow: ");
     }
-    // Who has chosen an entry sees the newest events all the same, and the entry stays chosen.
+    // With an entry selected, Why still follows the newest events, and the selection stays.
     let mut window = committed();
     window
         .line("submit x=2; settle; submit x=3; settle")
@@ -371,7 +370,7 @@ fn why_shows_what_comes_of_an_action_whatever_was_looked_at_before() {
     let chosen = window.app.view().chosen_index();
     window.keys("c x=7 Enter s s s").misses("F follow: ").sees("x=7");
     assert_eq!(window.app.view().chosen_index(), chosen);
-    // In a task, Esc does not put the task aside for it.
+    // In a task, this Esc does not dismiss the task.
     let mut window = crate::tui::lessons::first_task("lessons/first-election");
     window
         .keys("/ becomes Enter")
@@ -382,7 +381,7 @@ fn why_shows_what_comes_of_an_action_whatever_was_looked_at_before() {
 }
 
 #[test]
-fn verbs_of_several_servers_are_in_the_plural_whatever_they_end_in() {
+fn every_verb_in_a_row_about_several_servers_is_plural() {
     let mut window = quiet().sized(180, 40);
     window.line("elect s1; settle; remove s5; settle").keys("/ voters Enter");
     window.sees("s2 s3 s4 append #2 from s1 and now count s1 s2 s3 s4 as the voters");

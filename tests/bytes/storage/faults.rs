@@ -1,9 +1,9 @@
-//! Torn writes and rot.
+//! Disk faults: torn writes and bit rot.
 
 use super::*;
 
 #[test]
-fn a_tear_at_any_byte_keeps_the_whole_records_before_it_and_the_rest_aside() {
+fn a_tear_at_any_byte_keeps_the_complete_records_and_sets_the_rest_aside() {
     let whole = nine_synced_two_not();
     let unsynced = whole.written() - whole.synced();
     // Two saves: a mark of 49 bytes and an entry each.
@@ -31,7 +31,7 @@ fn a_tear_at_any_byte_keeps_the_whole_records_before_it_and_the_rest_aside() {
 }
 
 #[test]
-fn what_a_tear_left_stays_through_another_crash() {
+fn bytes_that_survive_a_tear_survive_a_second_crash() {
     let mut disk = nine_synced_two_not();
     disk.tear(u64::MAX);
     disk.crash();
@@ -39,7 +39,7 @@ fn what_a_tear_left_stays_through_another_crash() {
 }
 
 #[test]
-fn a_tear_in_sectors_touches_only_the_last_save_that_was_not_synced() {
+fn a_sector_tear_affects_only_the_last_unsynced_save() {
     let mut whole = nine_synced_two_not();
     let begin = whole.written();
     whole.write(&save(None, entries(12, 14, 1, 900))).unwrap();
@@ -72,7 +72,7 @@ fn a_tear_in_sectors_touches_only_the_last_save_that_was_not_synced() {
 }
 
 #[test]
-fn rot_in_what_is_proven_is_found_at_the_record() {
+fn rot_in_provably_synced_data_is_reported_at_its_record() {
     for shape in [1, 3, 40] {
         let mut disk = MemDisk::new(rng(1));
         keep(&mut disk, &save(Some(hard(2, None)), Entries::NONE));
@@ -98,7 +98,7 @@ fn rot_in_what_is_proven_is_found_at_the_record() {
                 assert_eq!(at, record.start);
                 assert_eq!(rotten.bytes(), after, "a refused file is left as it was");
                 assert!(rotten.write(&Save::default()).is_err());
-                // It can be damaged again, and looked for.
+                // A damaged disk can be damaged further.
                 assert!(rotten.rot(Index(121), kind, &mut chance).is_some());
             }
         }
@@ -106,7 +106,7 @@ fn rot_in_what_is_proven_is_found_at_the_record() {
 }
 
 #[test]
-fn rot_finds_the_record_that_counts_and_only_on_the_disk() {
+fn rot_hits_only_the_current_synced_record_of_an_index() {
     let mut disk = MemDisk::new(rng(1));
     keep(&mut disk, &save(Some(hard(5, None)), entries(1, 6, 1, 6)));
     keep(&mut disk, &save(None, entries(3, 4, 2, 6)));
@@ -163,7 +163,7 @@ fn rot_flips_one_bit_or_zeroes_one_sector_of_the_record() {
 }
 
 #[test]
-fn a_live_node_goes_on_writing_over_rot_and_only_its_restart_finds_it() {
+fn rot_is_detected_only_at_recovery_and_does_not_block_writes() {
     let mut disk = nine_synced_two_not();
     let mut chance = rng(9);
     let at = disk.rot(Index(4), RotKind::Bit, &mut chance).unwrap();

@@ -1,4 +1,4 @@
-//! Servers over real files: the order of effects that the simulation runs, on disks of the operating system.
+//! Power cuts with real files: the simulator's order of effects also keeps writes durable on the operating system's disks.
 
 use granary::command::Command;
 use granary::ids::{NodeId, NodeSet};
@@ -19,7 +19,7 @@ use std::io::{Read, Write};
 use std::path::Path;
 
 #[test]
-fn power_cuts_lose_no_write_that_a_client_was_promised() {
+fn power_cuts_lose_no_acknowledged_write() {
     let mut machine = Machine::new(Rules::ALL);
     let lost = machine.lives(25);
     assert_eq!(lost, [0; 0], "promised and lost");
@@ -27,7 +27,7 @@ fn power_cuts_lose_no_write_that_a_client_was_promised() {
 }
 
 #[test]
-fn power_cuts_lose_promised_writes_where_followers_answer_before_they_sync() {
+fn power_cuts_lose_acknowledged_writes_if_followers_reply_before_they_sync() {
     let rules = Rules::ALL.with(RuleName::AckAfterSync, false);
     assert!(!Machine::new(rules).lives(25).is_empty());
 }
@@ -38,7 +38,7 @@ struct Machine {
     rules: Rules,
     rng: SeededRng,
     requests: u64,
-    /// Requests that were answered with ok: each has set a key of its own.
+    /// Requests that were answered with ok. Each set a different key.
     promised: Vec<u64>,
 }
 
@@ -49,7 +49,7 @@ impl Machine {
         Self { folder, rules, rng, requests: 0, promised: Vec::new() }
     }
 
-    /// Runs the servers again and again, each time up to a power cut at a random send, and gives what was lost.
+    /// Runs the servers `count` times, each time until a power cut at a random send. Returns the lost writes.
     fn lives(&mut self, count: u64) -> Vec<u64> {
         (1..=count).flat_map(|life| self.live(life)).collect()
     }
@@ -83,7 +83,7 @@ impl Machine {
         lost
     }
 
-    /// Disks, clocks, a command for whoever leads, and messages.
+    /// Syncs disks, advances clocks, sends the leader a command, and delivers messages.
     fn tick(
         &mut self,
         servers: &mut BTreeMap<NodeId, (Server, FileDisk, SeededRng)>,
@@ -125,7 +125,7 @@ fn leads_safely(node: &RaftNode) -> bool {
     node.role() == Role::Leader && committed == Some(node.hard_state().term)
 }
 
-/// What is between the servers.
+/// The network between the servers, and their answers to clients.
 #[derive(Default)]
 struct Wires {
     envelopes: VecDeque<Envelope>,
@@ -136,7 +136,6 @@ struct Wires {
 #[derive(Debug)]
 struct PowerCut;
 
-/// One server's surroundings.
 struct FileHost<'a> {
     disk: &'a mut FileDisk,
     wires: &'a mut Wires,
@@ -169,15 +168,15 @@ impl Host for FileHost<'_> {
     }
 }
 
-/// A disk in a file, with the bytes of a write-ahead log.
+/// A write-ahead log in a real file.
 struct FileDisk {
     file: File,
     salt: u64,
-    /// Its length, and how much of it would survive a power cut; in bytes.
+    /// The file's length in bytes; `synced` of them would survive a power cut.
     written: u64,
     synced: u64,
     unsynced: Option<SaveNumber>,
-    /// It syncs only now and then, not with every write.
+    /// Whether it syncs only occasionally, instead of after every write.
     is_slow: bool,
 }
 
@@ -224,7 +223,7 @@ impl FileDisk {
         Some(number)
     }
 
-    /// Of what was not synced a random part is lost.
+    /// Loses a random part of the unsynced bytes.
     fn cut_power(self, rng: &mut SeededRng) {
         self.file.set_len(rng.range(self.synced..=self.written)).unwrap();
     }

@@ -1,4 +1,4 @@
-//! The disk in memory: its bytes are those of a file written eagerly, and a crash leaves what was synced.
+//! The simulated disk, `MemDisk`: it has the bytes of a real log file, and a crash keeps what was synced.
 
 mod faults;
 mod files;
@@ -24,7 +24,7 @@ fn payload(index: u64, term: u64, length: usize) -> Vec<u8> {
     encode_command(&Command::Set { key: key.as_bytes(), value: &value })
 }
 
-/// Entries `first` to `last` of one term, their values so long.
+/// Entries `first` to `last` from one term, with values of `length` bytes.
 fn entries(first: u64, last: u64, term: u64, length: usize) -> Entries {
     let bytes: Vec<_> = (first..=last).map(|index| payload(index, term, length)).collect();
     Entries::gather(Index(first), bytes.iter().map(|b| (Term(term), &b[..])))

@@ -1,9 +1,9 @@
-//! What is written, synced and read again.
+//! Writing, syncing and recovering on a simulated disk.
 
 use super::*;
 
 #[test]
-fn a_new_disk_holds_a_new_file_that_is_synced() {
+fn a_new_disk_holds_a_synced_empty_log_file() {
     let mut disk = MemDisk::new(rng(1));
     assert_eq!((disk.written(), disk.synced()), (57, 57));
     assert_eq!(disk.bytes(), new_file(salt_of(&disk)));
@@ -13,7 +13,7 @@ fn a_new_disk_holds_a_new_file_that_is_synced() {
 }
 
 #[test]
-fn a_preset_disk_gives_back_what_it_was_given() {
+fn a_preset_disk_recovers_the_given_state() {
     let mut log = RaftLog::default();
     for index in 1..=700 {
         log.append(Term(1 + index / 300), &payload(index, 1, 6));
@@ -29,7 +29,7 @@ fn a_preset_disk_gives_back_what_it_was_given() {
 }
 
 #[test]
-fn a_save_that_says_nothing_new_writes_nothing() {
+fn a_save_without_changes_writes_nothing() {
     let mut disk = MemDisk::new(rng(1));
     assert_eq!(disk.write(&Save::default()), Ok(57));
     assert_eq!(disk.write(&save(Some(HardState::default()), Entries::NONE)), Ok(57));
@@ -37,16 +37,16 @@ fn a_save_that_says_nothing_new_writes_nothing() {
     let end = disk.write(&state).unwrap();
     assert_eq!(end, 57 + 49 + 34);
     assert_eq!(disk.write(&state), Ok(end));
-    // A term and vote that are no news are left out of a save that has entries.
+    // An unchanged term and vote are left out of a save that has entries.
     let both = save(state.hard_state, entries(1, 1, 1, 6));
     assert_eq!(disk.write(&both), Ok(end + 49 + 24 + payload(1, 1, 6).len() as u64));
-    // After a restart too, news is what the file would not give back.
+    // After a restart, changes are relative to the recovered state.
     disk.recover().unwrap();
     assert_eq!(disk.write(&state), Ok(disk.written()));
 }
 
 #[test]
-fn a_file_is_read_after_a_crash_before_it_is_written() {
+fn a_crashed_disk_refuses_writes_until_it_is_recovered() {
     let mut disk = nine_synced_two_not();
     disk.crash();
     let next = save(None, entries(10, 10, 1, 6));
@@ -56,7 +56,7 @@ fn a_file_is_read_after_a_crash_before_it_is_written() {
 }
 
 #[test]
-fn a_wiped_disk_is_blank_with_another_salt() {
+fn a_wiped_disk_is_blank_and_has_a_new_salt() {
     let mut disk = nine_synced_two_not();
     let salt = salt_of(&disk);
     disk.crash();
@@ -68,7 +68,7 @@ fn a_wiped_disk_is_blank_with_another_salt() {
 }
 
 #[test]
-fn a_broken_rule_of_raft_is_damage_unless_the_disk_is_told_of_it() {
+fn a_breach_of_raft_counts_as_damage_unless_the_disk_is_set_outside_the_model() {
     let mut disk = MemDisk::new(rng(1));
     keep(&mut disk, &save(Some(hard(3, Some(1))), entries(1, 1, 3, 6)));
     keep(&mut disk, &save(Some(hard(3, Some(2))), entries(2, 2, 1, 6)));
@@ -83,7 +83,7 @@ fn a_broken_rule_of_raft_is_damage_unless_the_disk_is_told_of_it() {
 }
 
 #[test]
-fn proven_is_what_the_last_mark_says_that_no_crash_can_take() {
+fn the_proven_offset_comes_from_the_last_synced_mark() {
     let mut disk = nine_synced_two_not();
     let (synced, written) = (disk.synced(), disk.written());
     assert!(disk.proven() < synced, "only marks that may go say so");
@@ -96,7 +96,7 @@ fn proven_is_what_the_last_mark_says_that_no_crash_can_take() {
 }
 
 #[test]
-fn a_copy_goes_its_own_way() {
+fn a_cloned_disk_is_independent_of_the_original() {
     let disk = nine_synced_two_not();
     let mut copy = disk.clone();
     copy.crash();
@@ -107,7 +107,7 @@ fn a_copy_goes_its_own_way() {
 }
 
 #[test]
-fn an_error_of_a_disk_says_where_and_why() {
+fn a_disk_error_says_where_and_why() {
     let mut disk = nine_synced_two_not();
     let mut chance = rng(9);
     let at = disk.rot(Index(1), RotKind::Bit, &mut chance).unwrap();

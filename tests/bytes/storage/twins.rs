@@ -1,20 +1,19 @@
-//! Anything in any order, done to a disk and to a file that is written eagerly.
+//! Model test of the simulated disk: random operations must give the same bytes as an eagerly written file.
 
 use super::*;
 use crate::choices::{Choices, random};
 
-/// One thing done to a disk.
 #[derive(Clone, Debug)]
 enum Act {
-    /// Raise the term by so much, perhaps vote, write so many entries of so many bytes over the last so many.
+    /// Term increase, vote, number of entries, bytes per value, and number of entries to overwrite.
     Write(u64, Option<u64>, u64, usize, u64),
-    /// Sync so many of the saves that are not synced, in thousandths.
+    /// Syncs this share of the unsynced saves, in thousandths.
     Sync(u64),
     Crash,
     Tear(u64),
     TearZero(Vec<u64>),
     Restart,
-    /// Share the memory of the server's log.
+    /// Shares memory with the server's log.
     Share,
 }
 
@@ -30,7 +29,7 @@ fn any_act(choices: &mut Choices<'_>) -> Act {
     }
 }
 
-/// Mostly a short entry of the same term behind the last one.
+/// Usually appends one short entry in the same term.
 fn any_write(choices: &mut Choices<'_>) -> Act {
     let raise = if choices.below(4) == 0 { choices.within(0, 2) } else { 0 };
     let vote = (raise > 0 && choices.is_so()).then(|| choices.within(1, 3));
@@ -48,11 +47,11 @@ fn any_write(choices: &mut Choices<'_>) -> Act {
     Act::Write(raise, vote, count, length, over)
 }
 
-/// A disk beside a file written eagerly, and the server that writes them.
+/// A disk, an eagerly written file, and the state of the server that writes both.
 struct Twins {
     disk: MemDisk,
     bytes: Vec<u8>,
-    /// Where saves end that are not synced.
+    /// The end offsets of the unsynced saves.
     ends: Vec<usize>,
     synced: usize,
     salt: u64,
@@ -101,7 +100,7 @@ impl Twins {
             }
             Act::TearZero(sectors) => {
                 self.disk.tear_zero(sectors);
-                // Which bytes these are is proved by a test of its own.
+                // `faults` checks which bytes are zeroed.
                 let torn = self.disk.bytes();
                 assert_eq!(torn.len(), self.bytes.len());
                 assert_eq!(torn[..self.synced], self.bytes[..self.synced]);
@@ -143,7 +142,7 @@ impl Twins {
         assert_eq!(end, self.bytes.len() as u64);
     }
 
-    /// Both are read; what was synced is there, and the rest is cut at the same place.
+    /// Recovers both, and checks that they keep the synced data and cut the rest at the same offset.
     fn restart(&mut self) {
         assert!(self.disk.bytes() == self.bytes, "rendered as if written eagerly");
         let eager = match recover(&self.bytes, Strictness::Strict) {
@@ -165,7 +164,7 @@ impl Twins {
 }
 
 #[test]
-fn whatever_is_done_the_bytes_are_those_written_eagerly() {
+fn random_operations_give_the_same_bytes_as_an_eagerly_written_file() {
     random!(900, 300, |input| {
         let (mut choices, mut twins) = (Choices::of(input), Twins::new());
         while !choices.is_empty() {
@@ -176,7 +175,7 @@ fn whatever_is_done_the_bytes_are_those_written_eagerly() {
 }
 
 #[test]
-fn sharing_with_any_log_changes_no_byte() {
+fn sharing_memory_with_any_log_changes_no_byte() {
     random!(130, 300, |input| {
         let mut choices = Choices::of(input);
         let mut disk = MemDisk::new(rng(7));

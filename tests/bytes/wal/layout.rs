@@ -1,9 +1,9 @@
-//! The layout of the file, what its records do, and files that were never wholly made or are of another kind.
+//! Layout of a log file, the effect of its records, and unfinished or foreign files.
 
 use super::*;
 
 #[test]
-fn a_new_file_has_the_bytes_of_the_document() {
+fn a_new_file_has_the_documented_bytes() {
     let expected = "4752414e01000000290000000980e85500000000000000000000000000000000\
                     1208000000000000000000000000000000efcdab8967452301";
     let digits = new_file(SALT).into_iter().flat_map(|byte| [byte >> 4, byte & 15]);
@@ -18,7 +18,7 @@ fn a_new_file_has_the_bytes_of_the_document() {
 }
 
 #[test]
-fn a_save_is_a_mark_then_term_and_vote_then_entries_and_its_length_is_known_beforehand() {
+fn a_save_writes_mark_hard_state_and_entries_with_a_predictable_length() {
     let by_hand = File::new().mark_synced(57).hard(2, Some(1)).entry(1, 1).entry(2, 2);
     let payload = encode_command(&Command::Set { key: b"key", value: &[b'v'; 6] });
     let items = [(Term(1), &payload[..]), (Term(2), &payload[..])];
@@ -46,7 +46,7 @@ fn an_entry_at_or_below_the_last_replaces_the_suffix() {
 }
 
 #[test]
-fn a_log_longer_than_a_chunk_comes_back_and_can_be_replaced_from_its_middle() {
+fn a_log_longer_than_a_chunk_is_recovered_and_can_be_replaced_from_its_middle() {
     let mut file = File::new().mark().hard(2, None);
     for index in 1..=1000 {
         file = file.entry(index, 1);
@@ -57,10 +57,10 @@ fn a_log_longer_than_a_chunk_comes_back_and_can_be_replaced_from_its_middle() {
     assert_eq!(reading.log.term_at(Index(299)), Some(Term(1)));
 }
 
-// Files never wholly made, and files of another kind.
+// Unfinished and foreign files.
 
 #[test]
-fn a_file_never_wholly_made_is_a_new_file() {
+fn a_file_whose_creation_was_interrupted_counts_as_new() {
     let made = new_file(SALT);
     let mut table: Vec<Vec<u8>> = (0..NEW).map(|cut| made[..cut].to_vec()).collect();
     table.extend((0..=NEW).map(|length| vec![0; length]));
@@ -72,7 +72,7 @@ fn a_file_never_wholly_made_is_a_new_file() {
 }
 
 #[test]
-fn a_file_with_another_header_or_without_a_first_mark_is_refused() {
+fn a_file_with_a_wrong_header_or_no_first_mark_is_refused() {
     let made = new_file(SALT);
     let changed = |at: usize, to: u8| {
         let mut bytes = made.clone();

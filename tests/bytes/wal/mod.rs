@@ -1,4 +1,4 @@
-//! The WAL's bytes and the verdict on reading them: vectors, every rule of reading, tears and flips at every place.
+//! Write-ahead log format and recovery: fixed examples, every recovery rule, and tears and bit flips at every offset.
 
 mod layout;
 mod no_record;
@@ -20,7 +20,7 @@ const SALT: u64 = 0x0123_4567_89ab_cdef;
 /// The length of a new file, and where its first save begins.
 const NEW: usize = 57;
 
-/// A file in the making: records go behind its end, damage goes where it is wanted.
+/// A builder of log files, valid or damaged.
 #[derive(Clone)]
 struct File(pub Vec<u8>);
 
@@ -46,7 +46,7 @@ impl File {
         self.record(&Record::SaveMark(SaveMark { own_offset, synced, salt }))
     }
 
-    /// A mark that says what is true, with all before it synced.
+    /// A valid mark which says that everything before it is synced.
     fn mark(self) -> Self {
         let end = self.end();
         self.mark_as(end, end, SALT)

@@ -1,4 +1,4 @@
-//! Offsets at which no good record stands: the four rules that tell damage from a torn end.
+//! Unreadable records: the four rules that distinguish damage from a torn tail.
 
 use super::*;
 
@@ -13,7 +13,7 @@ fn rule_1_zeros_at_the_end_are_cut_off_and_not_kept() {
 }
 
 #[test]
-fn rule_2_a_later_mark_that_says_more_was_synced_proves_damage() {
+fn rule_2_a_later_mark_that_covers_the_gap_proves_damage() {
     let synced = File::new().mark().hard(1, None).entry(1, 1);
     let at = synced.0.len();
     let torn = synced.bytes(&[0; 30]);
@@ -21,8 +21,8 @@ fn rule_2_a_later_mark_that_says_more_was_synced_proves_damage() {
     let proof = damage(at, Flaw::SyncedBytesLost { mark });
     assert_eq!(torn.clone().mark().damage(), proof);
     assert_eq!(torn.clone().mark_synced(at + 1).entry(9, 9).damage(), proof);
-    // What proves nothing: a mark that says no more than this was synced, of another file, elsewhere, ahead of itself,
-    // damaged; any other record.
+    // These prove nothing: a mark that covers only the bytes before the gap, has the wrong salt or offset, claims more
+    // than its own offset, or is cut short; and any other record.
     let no_proof = [
         torn.clone().mark_synced(at),
         torn.clone().mark_as(mark, mark, SALT + 1),
@@ -39,7 +39,7 @@ fn rule_2_a_later_mark_that_says_more_was_synced_proves_damage() {
 }
 
 #[test]
-fn rule_2_names_the_first_mark_that_is_a_proof() {
+fn rule_2_names_the_first_mark_that_proves_the_damage() {
     let synced = File::new().mark().hard(1, None).entry(1, 1);
     let at = synced.0.len();
     let torn = synced.bytes(&[0; 30]).mark_synced(at);
@@ -49,10 +49,10 @@ fn rule_2_names_the_first_mark_that_is_a_proof() {
 }
 
 #[test]
-fn rule_2_no_value_of_a_client_can_imitate_a_mark() {
+fn rule_2_a_clients_value_cannot_imitate_a_mark() {
     let before = File::new().mark().hard(1, None);
     let at = before.0.len();
-    // Where a value begins in the file: frame, place, tag, two lengths and the key.
+    // The value's offset in the file: after the frame header, index and term, tag, two lengths and the key.
     let own_offset = (at + 8 + 16 + 1 + 4 + 3 + 4) as u64;
     let torn_with = |salt| {
         let mark = File(Vec::new()).mark_as(own_offset, own_offset, salt).0;
@@ -64,7 +64,7 @@ fn rule_2_no_value_of_a_client_can_imitate_a_mark() {
         file
     };
     assert_eq!(tear(torn_with(SALT + 1)).read().length, at as u64);
-    // With the salt it would be taken for one: this is what the salt is for.
+    // With the right salt it would pass for a mark, which is why the salt exists.
     let mark = own_offset;
     assert_eq!(tear(torn_with(SALT)).damage(), damage(at, Flaw::SyncedBytesLost { mark }));
 }
@@ -81,7 +81,7 @@ fn rule_3_a_whole_record_with_a_bad_checksum_or_a_bad_length_is_damage() {
         let flaw = if byte < 4 { Flaw::BadLength } else { Flaw::BadChecksum };
         assert_eq!(file.damage(), damage(at, flaw), "byte {byte}");
     }
-    // A length that became too short, or zero, is told from the body as well.
+    // A wrong length, even zero, is detected from the body.
     for wrong in [0, 1, 16, 10_000, u32::MAX] {
         let mut file = whole.clone();
         file.0[at..at + 4].copy_from_slice(&wrong.to_le_bytes());
@@ -115,12 +115,12 @@ fn rule_4_a_record_with_a_zeroed_sector_is_a_torn_tail() {
         let mut torn = file.clone();
         let (from, to) = (512 * sector, 512 * (sector + 1));
         torn.0[from.max(at)..to.min(at + 1536)].fill(0);
-        // The mark behind says that this was synced: without it, nothing does.
+        // The following mark proves that this was synced. Without the mark, it is a torn tail.
         assert!(matches!(torn.damage().flaw, Flaw::SyncedBytesLost { .. }));
         torn.0.truncate(at + 1536);
         let reading = torn.read();
         assert_eq!((reading.length, terms(&reading.log)), (at as u64, vec![]));
-        // One byte short of a whole zeroed sector is not what a tear looks like.
+        // A sector with one nonzero byte does not look like a tear.
         torn.0[from.max(at)] = 1;
         if sector > 0 {
             assert_eq!(torn.damage(), damage(at, Flaw::BadChecksum));
@@ -129,7 +129,7 @@ fn rule_4_a_record_with_a_zeroed_sector_is_a_torn_tail() {
 }
 
 #[test]
-fn a_damage_says_where_and_which_rule() {
+fn a_damage_report_gives_the_offset_and_the_cause() {
     let damage = File::new().mark().entry(2, 1).damage();
     assert_eq!(
         damage.to_string(),

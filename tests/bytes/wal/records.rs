@@ -1,9 +1,9 @@
-//! Records whose checksum is good and that break a rule.
+//! Records that have a valid checksum but invalid contents.
 
 use super::*;
 
 #[test]
-fn a_good_record_that_breaks_a_rule_is_damage_wherever_it_stands() {
+fn an_invalid_record_with_a_valid_checksum_is_always_damage() {
     let base = || File::new().mark().hard(5, Some(2)).entry(1, 3).entry(2, 4);
     let at = base().0.len();
     let end = at as u64;
@@ -24,7 +24,7 @@ fn a_good_record_that_breaks_a_rule_is_damage_wherever_it_stands() {
     ];
     for (file, flaw) in table {
         assert_eq!(file.damage(), damage(at, flaw));
-        // What follows does not excuse it, and neither does the end of the file.
+        // It is damage at the end of the file, and also with garbage after it.
         let longer = file.bytes(&[0; 100]).bytes(&[9; 3]);
         assert_eq!(longer.damage(), damage(at, flaw));
         let lenient = recover(&longer.0, Strictness::RaftRuleBroken);
@@ -33,7 +33,7 @@ fn a_good_record_that_breaks_a_rule_is_damage_wherever_it_stands() {
 }
 
 #[test]
-fn a_good_record_that_does_not_decode_is_damage() {
+fn an_undecodable_record_with_a_valid_checksum_is_damage() {
     let base = || File::new().mark().hard(5, Some(2)).entry(1, 3).entry(2, 4);
     let end = base().0.len() as u64;
     let control = |index: u64, term: u64, record: &Record<'_>| {
@@ -67,7 +67,7 @@ fn a_good_record_that_does_not_decode_is_damage() {
 }
 
 #[test]
-fn a_breach_of_raft_is_damage_unless_it_is_known_that_a_rule_was_broken() {
+fn a_breach_of_raft_is_damage_unless_a_rule_is_known_to_have_been_off() {
     let base = || File::new().mark().hard(5, Some(2)).entry(1, 3).entry(2, 4);
     let at = base().end();
     let vote = |to: Option<u64>| Breach::VoteChanged {
@@ -111,7 +111,7 @@ fn a_breach_of_raft_is_damage_unless_it_is_known_that_a_rule_was_broken() {
 }
 
 #[test]
-fn what_raft_does_is_no_breach() {
+fn legal_raft_histories_are_not_reported_as_breaches() {
     let base = || File::new().mark().hard(5, None).entry(1, 3);
     let table = [
         (base().hard(5, Some(1)), "a vote where there was none"),

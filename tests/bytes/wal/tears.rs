@@ -1,8 +1,8 @@
-//! Tears and flips at every place of a file.
+//! Tears and bit flips at every offset of a log file.
 
 use super::*;
 
-/// A file of several saves, the offsets at which a record ends, and how much is synced by its last mark.
+/// A file of several saves, the end offsets of its records, and the offset that its last mark says is synced.
 fn sample() -> (File, Vec<u64>, u64) {
     let mut ends = vec![57];
     let mut file = File::new();
@@ -30,7 +30,7 @@ fn sample() -> (File, Vec<u64>, u64) {
 }
 
 #[test]
-fn a_file_cut_at_any_byte_gives_the_records_before() {
+fn a_file_cut_at_any_byte_recovers_the_records_before_the_cut() {
     let (file, ends, _) = sample();
     for length in NEW..=file.0.len() {
         let cut = length as u64;
@@ -43,7 +43,7 @@ fn a_file_cut_at_any_byte_gives_the_records_before() {
 }
 
 #[test]
-fn a_bit_flipped_anywhere_is_seen_and_its_record_named() {
+fn a_bit_flip_anywhere_is_detected_at_its_record() {
     let (file, ends, _) = sample();
     let mut bytes = file.0;
     for bit in 0..bytes.len() * 8 {
@@ -62,7 +62,7 @@ fn a_bit_flipped_anywhere_is_seen_and_its_record_named() {
 }
 
 #[test]
-fn any_sectors_of_the_last_save_may_be_zero_and_what_was_synced_stays() {
+fn zeroing_any_sectors_of_the_last_save_loses_no_synced_data() {
     let (file, ends, synced) = sample();
     let exact = opened(&file.0[..usize::try_from(synced).unwrap()]);
     let sectors: Vec<u64> = (synced / SECTOR_BYTES..=file.end() / SECTOR_BYTES).collect();
@@ -84,7 +84,7 @@ fn any_sectors_of_the_last_save_may_be_zero_and_what_was_synced_stays() {
 }
 
 #[test]
-fn a_sector_zeroed_below_what_a_mark_proves_is_refused() {
+fn a_zeroed_sector_in_provably_synced_data_is_refused() {
     let (file, _, _) = sample();
     let proven = usize::try_from(file.read().proven).unwrap();
     for sector in 0..proven / 512 {

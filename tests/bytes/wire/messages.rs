@@ -1,4 +1,4 @@
-//! Messages: one vector of each kind, and everything hostile.
+//! Wire format of messages: a fixed example of each kind, and malformed input.
 
 use super::*;
 use crate::bytes::snapshot::snapshot;
@@ -103,7 +103,7 @@ fn golden() -> Vec<(Envelope, &'static str)> {
     ]
 }
 
-/// How far it reaches, its whole length, where this piece begins and how long it is; then the bytes of the file.
+/// The snapshot's last position and total length, this chunk's offset and length, and then the file's bytes.
 const INSTALL_SNAPSHOT: &str = "cb000000 62ddd41a 05 0100000000000000 0200000000000000 \
      0300000000000000 0200000000000000 0100000000000000 8e00000000000000 0000000000000000 8e000000 \
      4752534e 01000000 31000000 d24a81e7 0200000000000000 0100000000000000 05 03000000 \
@@ -112,7 +112,7 @@ const INSTALL_SNAPSHOT: &str = "cb000000 62ddd41a 05 0100000000000000 0200000000
      22000000 b20f4fd5 0200000000000000 0000000000000000 13 0700000000000000 0300000000000000 00";
 
 #[test]
-fn every_kind_of_message_has_its_bytes() {
+fn every_kind_of_message_encodes_to_its_fixed_bytes_and_back() {
     for (envelope, bytes) in golden() {
         assert_eq!(encode(&envelope), hex(bytes), "{:?}", envelope.message);
         assert_eq!(decode(&hex(bytes)), Ok(envelope));
@@ -127,7 +127,7 @@ fn a_message_cut_anywhere_is_too_short() {
             let refused = decode(&bytes[..cut]).unwrap_err();
             assert_eq!(refused.kind, DecodeKind::TooShort, "cut at {cut}");
         }
-        // And with a frame that fits the shorter payload.
+        // The same with a valid frame around the shortened payload.
         for cut in 25..bytes.len() - 8 {
             let refused = decode(&framed(&bytes[8..8 + cut])).unwrap_err();
             assert_eq!(refused.kind, DecodeKind::TooShort, "payload cut at {cut}");
@@ -136,7 +136,7 @@ fn a_message_cut_anywhere_is_too_short() {
 }
 
 #[test]
-fn a_flipped_bit_is_always_seen() {
+fn a_flipped_bit_is_always_detected() {
     for (envelope, _) in golden() {
         let mut bytes = encode(&envelope);
         for bit in 0..bytes.len() * 8 {
@@ -148,7 +148,7 @@ fn a_flipped_bit_is_always_seen() {
 }
 
 #[test]
-fn a_hostile_message_is_refused_with_its_place() {
+fn a_malformed_message_is_refused_with_the_offset_of_the_error() {
     let head = hex("03 0100000000000000 0200000000000000 0300000000000000");
     let head_of = |kind: u8| [&[kind][..], &head[1..]].concat();
     let lengthy = |length: u32| [&length.to_le_bytes()[..], &[0; 44]].concat();

@@ -1,4 +1,4 @@
-//! Bytes of commands, entries, control records and messages: vectors, round trips, and everything hostile.
+//! Encoding of commands, entries, control records and messages: fixed examples, round trips, and malformed input.
 
 mod messages;
 mod records;

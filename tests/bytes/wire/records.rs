@@ -1,9 +1,9 @@
-//! Commands, entries and control records.
+//! Encoding of commands, entries and control records.
 
 use super::*;
 
 #[test]
-fn commands_have_the_bytes_of_the_document() {
+fn commands_have_the_documented_bytes() {
     let table: [(Command<'_>, &str); 4] = [
         (
             Command::Set { key: b"hello", value: b"world" },
@@ -20,7 +20,7 @@ fn commands_have_the_bytes_of_the_document() {
 }
 
 #[test]
-fn a_command_of_a_client_session_has_client_and_number_in_front() {
+fn a_session_command_is_prefixed_with_its_client_and_number() {
     let (serial, command) =
         (Serial { client: 7, number: 3 }, Command::Set { key: b"x", value: b"1" });
     let mut bytes = Vec::new();
@@ -72,7 +72,7 @@ fn a_configuration_lists_voters_and_learners_in_order() {
 }
 
 #[test]
-fn a_command_out_of_bounds_is_refused_with_its_place() {
+fn a_malformed_command_is_refused_with_the_offset_of_the_error() {
     let long = u32::try_from(KEY_BYTES_MAX + 1).unwrap();
     let huge = u32::try_from(VALUE_BYTES_MAX + 1).unwrap();
     let sized = |tag: u8, length: u32| [&[tag][..], &length.to_le_bytes(), &[7; 5000]].concat();
@@ -113,14 +113,14 @@ fn a_command_out_of_bounds_is_refused_with_its_place() {
 }
 
 #[test]
-fn the_longest_key_and_value_pass() {
+fn the_longest_key_and_value_round_trip() {
     let (key, value) = (vec![1; KEY_BYTES_MAX], vec![2; VALUE_BYTES_MAX]);
     let command = Command::Set { key: &key, value: &value };
     assert_eq!(decode_command(&encode_command(&command)), Ok(command));
 }
 
 #[test]
-fn records_have_the_bytes_of_the_document() {
+fn records_have_the_documented_bytes() {
     let hello = encode_command(&Command::Set { key: b"hello", value: b"world" });
     let foxtrot = encode_command(&Command::Delete { key: b"foxtrot" });
     let mark =
@@ -159,7 +159,7 @@ fn records_have_the_bytes_of_the_document() {
 }
 
 #[test]
-fn a_payload_that_breaks_a_rule_of_decoding_is_refused_with_its_place() {
+fn a_malformed_record_is_refused_with_the_offset_of_the_error() {
     let vote = |present: u8, vote: u64| {
         let mut bytes = encode_record(&hard_state(5, Some(vote)));
         bytes[17] = present;
@@ -201,7 +201,7 @@ fn a_payload_that_breaks_a_rule_of_decoding_is_refused_with_its_place() {
 }
 
 #[test]
-fn no_prefix_of_a_payload_decodes_and_its_body_says_how_long_it_is() {
+fn no_prefix_of_a_record_decodes_and_its_body_determines_its_length() {
     let set = encode_command(&Command::Set { key: b"key", value: &[0; 20] });
     let delete = encode_command(&Command::Delete { key: b"k" });
     let records = [

@@ -1,4 +1,4 @@
-//! From a commit back to the client's request, and from there on to what it led to.
+//! Causal chains: from an event back to the request or timeout that caused it, and forward to its effects.
 
 use super::{after, go_on};
 use granary::cluster::Stamped;
@@ -26,7 +26,7 @@ fn words(chain: &[Stamped]) -> Vec<String> {
 const ELECTED: [&str; 2] = ["elect s1", "settle"];
 
 #[test]
-fn a_commit_goes_back_to_an_acknowledgement_an_append_and_a_submit() {
+fn a_commit_traces_back_to_an_acknowledgement_an_append_and_a_request() {
     let mut simulation = after(&ELECTED);
     go_on(&mut simulation, &["submit s1 set x 1", "until s1 commit=2 max 20"]);
     let commit = newest(&simulation, "commit");
@@ -49,7 +49,7 @@ fn a_commit_goes_back_to_an_acknowledgement_an_append_and_a_submit() {
 }
 
 #[test]
-fn what_an_event_led_to_is_what_it_is_the_cause_of() {
+fn effects_are_the_inverse_of_causes() {
     let mut simulation = after(&ELECTED);
     go_on(&mut simulation, &["submit s1 set x 1", "settle"]);
     let chain = simulation.causes_of(newest(&simulation, "answered").id);
@@ -64,7 +64,7 @@ fn what_an_event_led_to_is_what_it_is_the_cause_of() {
 }
 
 #[test]
-fn a_leader_goes_back_to_votes_and_a_timeout() {
+fn an_election_win_traces_back_to_votes_and_a_timeout() {
     let simulation = after(&["timeout s3 4", "tick 12"]);
     let told = words(&simulation.causes_of(newest(&simulation, "leader").id));
     let wanted =
@@ -75,7 +75,7 @@ fn a_leader_goes_back_to_votes_and_a_timeout() {
 }
 
 #[test]
-fn a_slow_disk_stands_between_a_leader_and_its_own_count() {
+fn a_leaders_own_copy_traces_back_through_its_slow_disk() {
     let mut simulation = after(&ELECTED);
     go_on(&mut simulation, &["set sync 3", "submit s1 set x 1", "tick 4"]);
     let own = (1..=simulation.view().last_event().0)
@@ -90,7 +90,7 @@ fn a_slow_disk_stands_between_a_leader_and_its_own_count() {
 }
 
 #[test]
-fn the_chain_is_the_same_however_far_back_it_lies() {
+fn a_chain_stays_the_same_after_a_long_run() {
     let mut simulation = after(&ELECTED);
     go_on(&mut simulation, &["submit s1 set x 1", "settle"]);
     let commit = newest(&simulation, "commit").id;
@@ -102,7 +102,7 @@ fn the_chain_is_the_same_however_far_back_it_lies() {
 }
 
 #[test]
-fn a_message_held_for_long_is_still_led_back_to_its_sending() {
+fn a_long_held_message_still_traces_back_to_its_sending() {
     let mut simulation = after(&ELECTED);
     go_on(
         &mut simulation,
@@ -114,7 +114,7 @@ fn a_message_held_for_long_is_still_led_back_to_its_sending() {
 }
 
 #[test]
-fn events_of_the_path_are_those_that_happened_there() {
+fn event_ids_resolve_to_the_events_of_the_current_branch() {
     let mut simulation = after(&["elect s1", "tick 5000", "tick 5000", "crash s1", "tick 20"]);
     let first: Vec<_> = (1..40).map(|id| simulation.event(EventId(id))).collect();
     for _ in 0..2 {

@@ -1,7 +1,7 @@
-//! Random runs, with all rules on and with each one off: what the sentences of events and the marks in logs claim is
-//! held against the cluster at that moment. Answers and sheets are judged in `spec::claims`.
+//! Truth of event sentences and log marks: in random runs, with all rules on and with each one off, every claim is
+//! checked against the cluster at that moment. Answers and sheets are checked in `spec::claims`.
 //!
-//! The texts are read as a person reads them, so that a sentence cannot be right in the code and wrong on the screen.
+//! The checks parse the rendered text, so that a sentence cannot be right in the code and wrong on the screen.
 
 use granary::cluster::{ClusterView, Happenings, NodeView, Progress, Setup, Stamped};
 use granary::explain::explain;
@@ -13,19 +13,19 @@ use granary::node::{Event, RULES, Role, RuleName, Rules};
 use granary::play::{Instruction, Run, parse_play};
 use granary::simulation::{BUDGET, Observer, run_play};
 
-/// How long faults go on in a run.
+/// Ticks of faults per run.
 const TICKS: u64 = 250;
 
 #[test]
-fn what_is_said_is_so() {
+fn event_sentences_and_log_marks_are_true_in_random_runs() {
     for seed in 1..=16 {
         run(seed, Rules::ALL);
     }
 }
 
 #[test]
-fn with_a_rule_off_no_reason_is_that_of_the_healthy_case() {
-    // On two processors at once: there are many rules.
+fn event_sentences_and_log_marks_are_true_with_any_rule_off() {
+    // Two threads, because there are many rules.
     std::thread::scope(|scope| {
         for half in 0..2 {
             scope.spawn(move || {
@@ -37,10 +37,9 @@ fn with_a_rule_off_no_reason_is_that_of_the_healthy_case() {
     });
 }
 
-/// In the play of each rule there is an event that says: although .., the rule is off. Without these six nothing
-/// happens where something should, and nothing has no event.
+/// Six rules are exempt: switching them off makes something fail to happen, which produces no event.
 #[test]
-fn the_event_for_which_a_rule_was_broken_can_be_found() {
+fn each_rules_play_has_an_event_that_says_the_rule_is_off() {
     const SILENT: [RuleName; 6] = [
         RuleName::TimerResetEarned,
         RuleName::HeartbeatsKeepFollowers,
@@ -74,7 +73,7 @@ impl Observer for Despite {
     }
 }
 
-/// Does what a random run does, and listens.
+/// Replays a random run, checking every event and the marks after every action.
 fn run(seed: u64, rules: Rules) {
     let options = Options { ticks: Some(TICKS), rules, ..Options::default() };
     let case = run_seed(seed, &options, &Sought::OneOf(Vec::new())).case;
@@ -98,7 +97,7 @@ fn run(seed: u64, rules: Rules) {
     }
 }
 
-/// The servers that a text names behind these words: `counts s1 s2, ..`.
+/// The servers listed in `text` after `words`, as in `counts s1 s2`.
 fn named(text: &str, words: &str) -> Option<NodeSet> {
     let (_, rest) = text.split_once(words)?;
     let list = rest.split([',', ')', ';', ':']).next()?;
@@ -112,7 +111,7 @@ fn has_durable(node: NodeView<'_>, index: Index, like: NodeView<'_>) -> bool {
     index <= node.durable_index() && is_same
 }
 
-/// Holds the sentence of an event against the cluster right behind it.
+/// Checks an event's sentence against the cluster right after it.
 fn is_so(event: &Stamped, view: ClusterView<'_>, rules: Rules, place: &str) {
     let text = explain(event).to_string();
     let told = format!("{place}, event {}: {text}", event.id.0);
@@ -156,7 +155,7 @@ fn is_so(event: &Stamped, view: ClusterView<'_>, rules: Rules, place: &str) {
     }
 }
 
-/// Whom a leader counts has the entry on its disk, as long as no rule is off.
+/// With all rules on, every server that a leader counts must have the entry on disk.
 fn holders_have(
     text: &str,
     index: Index,
@@ -177,9 +176,9 @@ fn facts(run: &Run) -> Facts<'_> {
     Facts::of(run.view(), Committed { through, logs })
 }
 
-/// What the logs, the header and the timers show: an entry that a server takes for committed is marked as that, and as
-/// a conflict where another server takes a different one for it; every leader is named; only a
-/// clock that runs, runs out.
+/// Checks the facts behind the logs, the header and the timers. An entry that any server has committed is marked as
+/// committed, and as a conflict if another server has committed a different one. Every leader of the highest term is
+/// named. A stopped clock never runs out.
 fn marks_are_so(run: &Run, place: &str) {
     const LOOKED_AT: u64 = 6;
     let (view, facts) = (run.view(), facts(run));

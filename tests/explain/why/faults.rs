@@ -1,4 +1,4 @@
-//! Moments at which an answer was false once: what it must say there, and what it must not.
+//! Regression tests for false answers. Each case has a play, a question, and phrases that must and must not appear.
 
 use granary::cluster::RequestId;
 use granary::explain::why::Question::{
@@ -38,7 +38,7 @@ const TABLE: &[Case] = &[
         &[],
         &["under way", "next: tick: s2 commits"],
     ),
-    // A server whose log is behind cannot be elected: another one can.
+    // A server whose log is behind cannot win, so a different one is suggested.
     case(
         "set election off; elect s1; settle; isolate s3; submit s1 set x 1; settle; heal; crash s1; elect s3; flush",
         NotLeader(S3),
@@ -52,7 +52,7 @@ const TABLE: &[Case] = &[
         &["replaced only if"],
         &["it replaces that of"],
     ),
-    // Rules that are off are no reason.
+    // A rule that is off is not given as a reason.
     case(
         "set election off; set noop off; break commit-own-term-only; elect s1; settle; submit s1 set x 1; deliver s1->s2 append; elect s2; flush",
         NotCommitted(Index(1), None),
@@ -74,7 +74,7 @@ const TABLE: &[Case] = &[
         ],
         &[],
     ),
-    // What cannot be done is not recommended.
+    // Impossible steps are not suggested.
     case(
         "set election off; elect s1; settle; pause s3; submit s1 set x 1",
         UnderWay(MessageNumber(34)),
@@ -88,7 +88,7 @@ const TABLE: &[Case] = &[
         &["next: keep"],
         &["heal"],
     ),
-    // Who waits, and where.
+    // Waiting requests, and the servers that they wait at.
     case(
         "set election off; elect s1; settle; pause s1; submit s1 set x 1",
         Nothing,
@@ -107,21 +107,21 @@ const TABLE: &[Case] = &[
         &["s3, which has its whole log, but s1 does not know that yet"],
         &["lacks"],
     ),
-    // What was, and is no more.
+    // A past state is not described as current.
     case(
         "set election off; elect s1; settle; cut s1->s2; submit s1 set x 1; heal",
         UnderWay(MessageNumber(33)),
         &["the link was cut then, and is healed now"],
         &["is cut"],
     ),
-    // A disk that stands still is due at no tick.
+    // A stopped disk has no due tick.
     case(
         "set election off; elect s1; settle; sync s1 off; submit s1 set x 1",
         Waits(S1),
         &["its disk does not sync", "next: sync s1 on"],
         &["due at tick"],
     ),
-    // A refusal of the past, and what is so now.
+    // Past refusals, and the current state.
     case(
         "set election off; elect s1; settle; submit s1 set x 1; settle; isolate s1; elect s2; flush; elect s3; flush",
         Refused(S2),
@@ -143,7 +143,7 @@ const TABLE: &[Case] = &[
 ];
 
 #[test]
-fn what_was_false_is_not_said_again() {
+fn answers_give_the_true_phrase_and_omit_the_false_one_in_corner_cases() {
     let mut wrong = Vec::new();
     for case in TABLE {
         let text = at_end(case.play).why(case.question).lines().join("\n");
@@ -158,7 +158,7 @@ fn what_was_false_is_not_said_again() {
     assert!(wrong.is_empty(), "\n{}", wrong.join("\n"));
 }
 
-/// A play in one line, at its end.
+/// Runs a one-line play to its end.
 fn at_end(play: &str) -> Simulation {
     let play = parse_play(&play.replace("; ", "\n")).expect("the play can be read");
     let mut simulation = Simulation::open(OpenPlay::new("case", play));

@@ -1,4 +1,4 @@
-//! Why: causes as links, questions about the present, and the feed that shows both.
+//! Answers to why: causal chains, questions about the current state, and the truth of what is said.
 
 mod causes;
 mod claims;
@@ -15,7 +15,7 @@ pub fn after(lines: &[&str]) -> Simulation {
     simulation
 }
 
-/// Does further lines.
+/// Runs further lines, which must not fail.
 pub fn go_on(simulation: &mut Simulation, lines: &[&str]) {
     for line in lines {
         simulation.read(line).expect("the line is right");

@@ -1,4 +1,4 @@
-//! Questions asked of the shipped plays, at moments of the paper: the answers were written from the paper first.
+//! Questions at key moments of the shipped plays. The expected answers were derived from the Raft paper.
 
 use granary::cluster::event::RequestId;
 use granary::explain::why::Question::{
@@ -11,7 +11,7 @@ use granary::play::print::statement_text;
 use granary::simulation::simulation::OpenPlay;
 use granary::simulation::{Simulation, StatementOutcome, shipped_play};
 
-/// A play up to and with its statement that begins so, the `nth` of them from 1.
+/// Runs a shipped play up to and including the `nth` statement (from 1) that starts with `statement`.
 pub fn played(name: &str, statement: &str, nth: usize) -> Simulation {
     let text = shipped_play(name).expect("the play is shipped").text;
     let play = parse_play(text).expect("the play can be read");
@@ -32,7 +32,7 @@ struct Asked {
     statement: &'static str,
     nth: usize,
     question: Question,
-    /// What the answer must say, each within one line.
+    /// Phrases that the answer must contain, each within one line.
     says: &'static [&'static str],
 }
 
@@ -167,7 +167,7 @@ const TABLE: &[Asked] = &[
 ];
 
 #[test]
-fn the_answers_are_those_of_the_paper() {
+fn answers_at_key_moments_agree_with_the_paper() {
     let mut wrong = Vec::new();
     for asked in TABLE {
         let simulation = played(asked.play, asked.statement, asked.nth);
@@ -183,7 +183,7 @@ fn the_answers_are_those_of_the_paper() {
     assert!(wrong.is_empty(), "\n{}", wrong.join("\n"));
 }
 
-/// Every question there is, with nodes and indexes that exist and some that do not.
+/// Every kind of question, about servers and indexes that exist and some that do not.
 fn questions() -> Vec<Question> {
     let nodes = [S1, S3, S5, NodeId(9)].into_iter();
     let of_nodes = nodes.flat_map(|node| [NotLeader(node), Refused(node), Waits(node)]);
@@ -210,7 +210,7 @@ fn every_question_has_an_answer_at_every_moment_of_every_play() {
     }
 }
 
-/// An answer gives a reason, and whatever it suggests can be read as a statement.
+/// Asserts that an answer has a reason, and that every suggestion parses as a statement.
 fn complete(answer: &Answer, play: &str) {
     assert!(answer.question.ends_with('?'), "{play}: {answer:?}");
     assert!(!answer.reasons.is_empty(), "{play}: {answer:?}");
@@ -246,7 +246,7 @@ fn what_if_is_one_possible_future_and_changes_nothing() {
 }
 
 #[test]
-fn what_if_tells_when_it_cannot_be_done() {
+fn what_if_reports_an_impossible_action() {
     let simulation = super::after(&["elect s1"]);
     let answers = simulation.what_if_read("deliver m99").expect("it can be read");
     let text = answers[0].lines().join("\n");

@@ -1,4 +1,4 @@
-//! The search room: what the shortest way is, how far is looked, and which states are one.
+//! State-space search: shortest paths, budgets and bounds, partial-order reduction, and state hashing.
 
 mod order;
 mod slices;
@@ -10,13 +10,12 @@ use granary::play::parse_play;
 use granary::play::statement::Instruction;
 use granary::simulation::{BUDGET, NoObserver, run_play};
 
-/// The end of a play.
+/// Runs a play to its end.
 fn played(text: &str) -> granary::play::Run {
     let play = parse_play(text).expect("the play is well formed");
     run_play(&play, BUDGET, &mut NoObserver).0
 }
 
-/// A condition as it is written.
 fn condition(text: &str) -> Condition {
     let play = parse_play(&format!("expect {text}")).expect("the condition is well formed");
     match &play.statements[0].what {

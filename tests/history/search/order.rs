@@ -1,4 +1,4 @@
-//! A walk that makes moves that commute in one order only sees the same states as one that tries every order.
+//! Partial-order reduction: trying commuting moves in one order finds the same states as trying every order.
 
 use super::{condition, played};
 use granary::cluster::event::Setting;
@@ -12,7 +12,7 @@ use granary::search::{Bounds, Goal, Move, MoveKind, Moves, Walk, WalkStatus};
 use std::cell::RefCell;
 use std::collections::BTreeSet;
 
-/// Is never reached, and notes every state that it is shown.
+/// A goal that is never reached, and records every state.
 struct Everything {
     minds_order: bool,
     states: RefCell<BTreeSet<FutureHash>>,
@@ -37,7 +37,7 @@ impl Goal for Everything {
     }
 }
 
-/// Walks both ways and compares the states; gives how many moves were made in every order, and in one.
+/// Searches with and without the reduction, and compares the states. Returns the move counts: every order, then one.
 fn moves_made(start: &Cluster, moves: &Moves, what: &str) -> [u64; 2] {
     let [every, one] = [true, false].map(|minds_order| {
         let goal = Everything { minds_order, states: RefCell::default() };
@@ -50,7 +50,7 @@ fn moves_made(start: &Cluster, moves: &Moves, what: &str) -> [u64; 2] {
     [every.made(), one.made()]
 }
 
-/// A moment early in a random run, whose network then goes by these settings.
+/// An early state of a random run, with these network settings applied.
 fn moment(seed: u64, settings: &[Setting]) -> Cluster {
     let case =
         run_seed(seed, &Options { ticks: Some(60), ..Options::default() }, &Sought::Any).case;
@@ -68,9 +68,9 @@ fn all_moves() -> Moves {
 
 const NO_CHANCE: [Setting; 2] = [Setting::Loss(0), Setting::Duplicate(0)];
 
-/// Among these moments are crashes that wait, links that are nearly full, slow disks, pauses and holds.
+/// The start states include pending crashes, nearly full links, slow disks, pauses and holds.
 #[test]
-fn one_order_sees_the_same_states_in_fewer_moves() {
+fn the_reduction_visits_the_same_states_in_fewer_moves() {
     let (mut every, mut one) = (0, 0);
     for seed in 0..60 {
         let made = moves_made(&moment(seed, &NO_CHANCE), &all_moves(), &format!("seed {seed}"));
@@ -80,7 +80,7 @@ fn one_order_sees_the_same_states_in_fewer_moves() {
 }
 
 #[test]
-fn chance_and_a_bound_on_messages_need_every_order() {
+fn the_reduction_misses_no_state_with_random_loss_or_a_bound_on_messages() {
     for seed in 0..6 {
         let what = format!("seed {seed}");
         moves_made(&moment(seed, &[Setting::Loss(40)]), &all_moves(), &what);
@@ -91,7 +91,7 @@ fn chance_and_a_bound_on_messages_need_every_order() {
 }
 
 #[test]
-fn so_does_a_link_that_fills_up_on_the_way() {
+fn the_reduction_misses_no_state_when_a_link_fills_up() {
     for (nodes, link_queue_max) in [(2, 1), (2, 2), (3, 1), (3, 2)] {
         let network = NetworkSettings { link_queue_max, ..NetworkSettings::default() };
         let start = Cluster::new(Setup { nodes, network, ..Setup::default() });
@@ -100,7 +100,7 @@ fn so_does_a_link_that_fills_up_on_the_way() {
 }
 
 #[test]
-fn so_does_a_start_outside_the_bounds() {
+fn the_reduction_misses_no_state_from_a_start_outside_the_bounds() {
     // Only the delivery of s2's entry brings the log of s1 within the bounds.
     let play = "cluster 3; elect s1; flush; isolate s1; submit s1 set x 1; submit s1 set x 2; elect s2; flush; \
                 heal; heartbeat s2";
@@ -109,7 +109,7 @@ fn so_does_a_start_outside_the_bounds() {
     moves_made(run.cluster(), &all_moves().within(bounds), play);
 }
 
-/// A condition that is looked for in every order.
+/// A condition with the reduction switched off.
 struct EveryOrder(Wanted);
 
 impl Goal for EveryOrder {
@@ -133,13 +133,13 @@ impl Goal for EveryOrder {
 }
 
 #[test]
-fn a_condition_is_found_on_the_same_way() {
+fn the_reduction_finds_the_same_path_to_a_condition() {
     fn search<G: Goal>(mut walk: Walk<G>) -> (Vec<Move>, u64) {
         while walk.work(1000) == WalkStatus::More {}
         assert_eq!(walk.status(), WalkStatus::Found);
         (walk.way(), walk.made())
     }
-    // With whether one order is enough for it.
+    // The last column says whether the reduction applies.
     let table = [
         ("cluster 3", "leaders >= 2", true),
         ("cluster 3", "event truncated s3", true),

@@ -1,14 +1,14 @@
-//! A search among long logs never holds up a key.
+//! Responsiveness of a search: each slice of work stays short, even with long logs.
 
 use crate::figures::cpu_seconds;
 use granary::play::parse_play;
 use granary::simulation::simulation::OpenPlay;
 use granary::simulation::{Simulation, StatementOutcome};
 
-/// The longest that a slice of work may take, in seconds of the processor.
+/// The limit for one slice, in seconds of CPU time.
 const SLICE_MAX: f64 = 0.1;
 
-/// Each server has read its log from its own disk, so that none shares the memory of another's.
+/// Each server recovers its log from its own disk, so that the logs share no memory.
 fn with_long_logs(entries: usize, settings: &str) -> Simulation {
     let text = format!(
         "{settings}preset all term=1 log=[1x{entries}] commit={entries}\n\
@@ -25,7 +25,7 @@ fn with_long_logs(entries: usize, settings: &str) -> Simulation {
 
 #[test]
 fn no_slice_of_a_search_reads_whole_logs() {
-    // Where a disk lags behind, a state is known by what that gives back, too.
+    // With a slow disk, the state hash also covers what the disk would recover.
     for settings in ["", "set sync 2\n"] {
         let mut simulation = with_long_logs(100_000, settings);
         let (mut longest, mut begin) = (0.0_f64, cpu_seconds());

@@ -1,4 +1,4 @@
-//! The state hash: equal states behave alike, and each thing that decides the future changes it.
+//! The state hash: states with equal hashes behave alike, and everything that affects the future changes the hash.
 
 use super::played;
 use granary::cluster::action::{MessageAction, MessageChoice, NodeAction, Nodes, Pick};
@@ -16,7 +16,7 @@ fn hash_running(play: &str) -> FutureHash {
     played(&play.replace("; ", "\n")).cluster().state_hash(Clocks::Run)
 }
 
-/// Plays that begin alike, and what is done next, each with a future of its own.
+/// Statements that each lead from a new cluster to a different state.
 const DIFFERENT: &[&str] = &[
     "elect s1",
     "elect s2",
@@ -60,7 +60,7 @@ const DIFFERENT: &[&str] = &[
 ];
 
 #[test]
-fn whatever_decides_the_future_changes_it() {
+fn states_with_different_futures_have_different_hashes() {
     let mut found: BTreeMap<FutureHash, &str> = BTreeMap::new();
     found.insert(hash("cluster 3"), "nothing");
     for instructions in DIFFERENT {
@@ -69,7 +69,7 @@ fn whatever_decides_the_future_changes_it() {
     }
 }
 
-/// Pairs of states that differ in one thing only, and what that is.
+/// Pairs of states that differ in exactly one respect, which comes first.
 const ONE_THING: &[(&str, &str, &str)] = &[
     (
         "the votes that were counted",
@@ -104,13 +104,13 @@ const ONE_THING: &[(&str, &str, &str)] = &[
 ];
 
 #[test]
-fn each_single_thing_is_seen() {
+fn a_single_difference_changes_the_hash() {
     let unseen = ONE_THING.iter().filter(|(_, one, other)| hash(one) == hash(other));
     let unseen: Vec<_> = unseen.map(|(what, ..)| what).collect();
     assert!(unseen.is_empty(), "{unseen:?}");
 }
 
-/// Pairs of ways to the same future while clocks stand, and whether they are one while clocks run, too.
+/// Pairs of paths to the same state while clocks are stopped, and whether that also holds while they run.
 const SAME: &[(&str, &str, bool)] = &[
     ("elect s1; deliver s1->s2; deliver s1->s3", "elect s1; deliver s1->s3; deliver s1->s2", false),
     ("elect s1; flush", "elect s1; dup s1->s2; drop s1->s2; flush", true),
@@ -127,7 +127,7 @@ const SAME: &[(&str, &str, bool)] = &[
 ];
 
 #[test]
-fn what_is_past_does_not() {
+fn different_paths_to_the_same_state_have_the_same_hash() {
     for (one, other, also_running) in SAME {
         let (one, other) = (format!("cluster 3; {one}"), format!("cluster 3; {other}"));
         assert_eq!(hash(&one), hash(&other), "{one} / {other}");
@@ -137,7 +137,7 @@ fn what_is_past_does_not() {
 }
 
 #[test]
-fn while_clocks_run_time_and_chance_count() {
+fn timers_and_the_seed_change_the_hash_while_clocks_run() {
     let all = [
         "seed 1",
         "seed 2",
@@ -161,7 +161,6 @@ fn while_clocks_run_time_and_chance_count() {
     }
 }
 
-/// A random move: its number in a list of all.
 fn random_move(cluster: &Cluster, rng: &mut SeededRng) -> Action {
     let flights: Vec<_> = cluster.view().flights().map(|flight| flight.number).collect();
     let node = |rng: &mut SeededRng| Nodes::These(vec![NodeId(rng.range(1..=3))]);
@@ -208,7 +207,7 @@ fn successors(cluster: &Cluster) -> Vec<FutureHash> {
     hashes
 }
 
-/// Random ways from one start; where two come to one hash, they go on to the same hashes.
+/// Takes random paths from `start`, and asserts that states with equal hashes have equal successors.
 fn assert_alike(start: &Cluster) {
     let mut seen: BTreeMap<FutureHash, (Vec<FutureHash>, u64)> = BTreeMap::new();
     let mut met = 0;
@@ -229,7 +228,7 @@ fn assert_alike(start: &Cluster) {
 }
 
 #[test]
-fn states_with_one_hash_behave_alike() {
+fn states_with_the_same_hash_have_the_same_successors() {
     for play in [
         "cluster 3",
         "cluster 3; sync s1 off",
@@ -242,7 +241,7 @@ fn states_with_one_hash_behave_alike() {
 }
 
 #[test]
-fn who_is_who_does_not_matter_where_nodes_are_alike() {
+fn the_symmetric_hash_ignores_the_names_of_interchangeable_servers() {
     let instructions = |a: &str, b: &str, c: &str| {
         let text = format!(
             "cluster 3\nelect {a}\ndeliver {a}->{b}\nelect {c}\nflush\nsubmit {c} x=1\ndeliver {c}->{b}\ncrash {a}"

@@ -1,4 +1,4 @@
-//! Walks to conditions: the way that is found is shortest and can be played; what is not found is not claimed.
+//! Search for a condition: the path found is shortest and playable, and a failed search says how far it got.
 
 use super::{condition, played};
 use granary::cluster::Happenings;
@@ -24,7 +24,7 @@ fn done(mut walk: Walk<Wanted>) -> Walk<Wanted> {
     walk
 }
 
-/// The way as a line.
+/// The found path, as a line of statements.
 fn way(walk: &Walk<Wanted>) -> String {
     let mut cluster = walk.start().clone();
     let mut happened = Happenings::default();
@@ -38,7 +38,7 @@ fn way(walk: &Walk<Wanted>) -> String {
 }
 
 #[test]
-fn the_shortest_ways_to_what_a_student_asks_for() {
+fn typical_conditions_get_their_known_shortest_paths() {
     let table = [
         ("cluster 3", "leader", "elect s1; flush"),
         ("cluster 5; elect s1; flush", "leaders >= 2", "elect s2; isolate s1; flush"),
@@ -69,7 +69,7 @@ fn the_shortest_ways_to_what_a_student_asks_for() {
 }
 
 #[test]
-fn the_way_that_is_found_can_be_played() {
+fn a_found_path_runs_as_a_passing_play() {
     for wanted in ["leaders >= 2", "event truncated", "s1 commit=3 and s3 commit<2"] {
         let walk = done(walk("cluster 3", wanted, Moves::by_hand(), 200_000));
         let play = format!("cluster 3\n{}\nexpect {wanted}", way(&walk));
@@ -80,7 +80,7 @@ fn the_way_that_is_found_can_be_played() {
 }
 
 #[test]
-fn a_server_may_be_named_that_is_taken_in_on_the_way() {
+fn a_condition_may_name_a_server_that_joins_on_the_path() {
     let play = parse_play("cluster 3\nelect s1\nsettle").expect("a play");
     let mut simulation = Simulation::open(OpenPlay::new("play", play));
     simulation.open_at(At::End);
@@ -105,8 +105,8 @@ fn a_server_may_be_named_that_is_taken_in_on_the_way() {
 }
 
 #[test]
-fn no_shorter_way_is_passed_over() {
-    // Walked again with one move less on every way: all of it is looked at, and nothing found.
+fn no_shorter_path_is_missed() {
+    // With one state fewer, the search has covered every shorter path and found nothing.
     let found = done(walk("cluster 3", "event truncated s3", Moves::by_hand(), 200_000));
     let before = found.states() - 1;
     let again = done(walk("cluster 3", "event truncated s3", Moves::by_hand(), before));
@@ -116,7 +116,7 @@ fn no_shorter_way_is_passed_over() {
 }
 
 #[test]
-fn slices_copies_and_names_do_not_change_what_is_found() {
+fn slicing_caching_and_symmetry_do_not_change_the_result() {
     let wanted = "event truncated s3";
     let whole = done(walk("cluster 3", wanted, Moves::by_hand(), 200_000));
     let mut sliced = walk("cluster 3", wanted, Moves::by_hand(), 200_000);
@@ -141,7 +141,7 @@ fn slices_copies_and_names_do_not_change_what_is_found() {
 }
 
 #[test]
-fn a_budget_ends_a_walk_and_says_how_far_it_came() {
+fn a_search_stops_at_its_budget_and_reports_its_depth() {
     let walk = done(walk("cluster 5", "s1 term=9", Moves::by_hand(), 500));
     assert_eq!(walk.status(), WalkStatus::OverBudget);
     assert_eq!((walk.states(), walk.way().len()), (500, 0));
@@ -149,7 +149,7 @@ fn a_budget_ends_a_walk_and_says_how_far_it_came() {
 }
 
 #[test]
-fn bounds_make_an_end() {
+fn a_bounded_search_exhausts_its_states() {
     let bounds = Bounds { terms: 1, entries: 1, in_flight: 2 };
     let moves =
         Moves::none().with(MoveKind::Elect, ANY).with(MoveKind::Deliver, ANY).within(bounds);
@@ -160,7 +160,7 @@ fn bounds_make_an_end() {
 }
 
 #[test]
-fn each_kind_is_made_only_so_often() {
+fn each_kind_of_move_is_limited_to_its_quota() {
     let moves = Moves::none().with(MoveKind::Crash, 1).with(MoveKind::Restart, ANY);
     let one = done(walk("cluster 3", "s1 role=down and s2 role=down", moves.clone(), 1000));
     assert_eq!(one.status(), WalkStatus::Exhausted);
@@ -170,8 +170,8 @@ fn each_kind_is_made_only_so_often() {
 }
 
 #[test]
-fn what_was_counted_is_part_of_the_way() {
-    // The state is the same after each heartbeat that is lost; what was sent is not.
+fn message_counters_distinguish_otherwise_equal_states() {
+    // Each lost heartbeat leaves the same state, but a different count.
     let play = "cluster 2\nelect s1\nflush\nlose s1->s2\nreset counters";
     let walk = done(walk(play, "sent s1->s2 heartbeat = 3", Moves::by_hand(), 5000));
     assert_eq!(way(&walk), "heartbeat s1; heartbeat s1; heartbeat s1");

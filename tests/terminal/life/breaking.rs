@@ -1,17 +1,17 @@
-//! A bug of the program, and a program that is killed.
+//! Panics and SIGKILL: the terminal is restored, the run is saved, and no file is left half written.
 
 use super::{shell_in, times};
 use crate::pty::{Pty, pulse, signal};
 use granary::play::parse_play;
 use std::path::Path;
 
-/// What a hostile text in a panic looks like.
+/// A panic message with escape sequences.
 const HOSTILE: &str = "X\u{1b}]0;owned\u{7}\u{202e}";
 
-/// What the name of the saved play begins with.
+/// The stem of the saved play's file name.
 const SAVED: &str = "granary-bug";
 
-/// The program in a folder, asked to panic at a place, with something done and the clock running or not.
+/// Starts the program in `folder`, set to panic in `place`, and runs a few actions.
 fn opened_to_break(folder: &Path, place: &str, is_running: bool) -> Pty {
     let env = [
         ("GRANARY_PANIC_ON_KEY", HOSTILE),
@@ -31,7 +31,7 @@ fn opened_to_break(folder: &Path, place: &str, is_running: bool) -> Pty {
 }
 
 #[test]
-fn a_panic_anywhere_restores_the_terminal_then_speaks_and_saves_what_was_done() {
+fn a_panic_in_any_thread_restores_the_terminal_reports_the_bug_and_saves_the_run() {
     for _ in 0..times() {
         for place in ["loop", "frame", "reader", "signals"] {
             for is_running in [false, true] {
@@ -84,7 +84,7 @@ fn nodes_of(frame: &str) -> Vec<&str> {
 }
 
 #[test]
-fn a_second_panic_saves_beside_the_first() {
+fn a_second_panic_does_not_overwrite_the_first_saved_run() {
     let folder = tempfile::tempdir().expect("there is room for a folder");
     for count in 1..=3 {
         let mut pty = opened_to_break(folder.path(), "loop", false);
@@ -95,13 +95,12 @@ fn a_second_panic_saves_beside_the_first() {
     }
 }
 
-/// A shell that starts the program, and once more when somebody says so.
-/// A frame that a kill has cut in the middle may leave the text bold.
+/// Starts the program, and starts it again after Enter. In between it turns on bold, as a frame cut off by a kill might.
 const TWICE: &str =
     r#""$0"; echo "killed $?"; read line; printf "\033[1m"; "$0"; echo "ended $?"; stty -a"#;
 
 #[test]
-fn behind_a_kill_the_next_start_says_so_and_leaves_the_terminal_sane() {
+fn the_next_start_after_a_kill_reports_the_raw_terminal_and_restores_it() {
     for _ in 0..times() {
         let mut pty = Pty::in_a_shell(TWICE, &[]);
         pty.wait_for("PAUSED");
@@ -120,7 +119,7 @@ fn behind_a_kill_the_next_start_says_so_and_leaves_the_terminal_sane() {
 }
 
 #[test]
-fn a_sane_terminal_is_not_said_to_be_raw() {
+fn a_sane_terminal_is_not_reported_as_raw() {
     let mut pty = Pty::opened(&[]);
     let frame = pty.wait_for_frame("PAUSED");
     assert!(!frame.contains("raw"), "{frame}");
@@ -128,12 +127,12 @@ fn a_sane_terminal_is_not_said_to_be_raw() {
     assert_eq!(pty.end().code, 0);
 }
 
-/// Killed by the machine in the middle of a save: no file may be longer than 512 bytes.
+/// Limits files to 512 bytes, so that the kernel kills the program in the middle of a save.
 const CUT_SHORT: &str = r#"cd "$FOLDER"; ulimit -f 1; exec "$0" --do "$STATEMENTS""#;
 const WHOLE: &str = r#"cd "$FOLDER"; exec "$0" --do "$STATEMENTS""#;
 
 fn save(script: &str, folder: &Path, keys: &str) -> Pty {
-    // No two alike: what repeats is saved in a line.
+    // All statements differ, because repeats would be saved as one line.
     let instructions = (1..=40).map(|ticks| format!("crash s1; restart s1; tick {ticks}"));
     let instructions = instructions.collect::<Vec<_>>().join("; ");
     let env = [
@@ -162,7 +161,7 @@ fn a_kill_in_the_middle_of_a_save_leaves_what_was_there() {
         assert_eq!(whole.end().code, 0);
         let saved = std::fs::read_to_string(&file).expect("it is saved");
         assert!(saved.len() > 1000 && saved.ends_with('\n'), "{saved}");
-        // What was killed could not take its draft away; nobody takes that for a play.
+        // A killed save leaves its temporary file behind, which must not look like a play.
         let names = std::fs::read_dir(folder.path()).expect("the folder is there").flatten();
         let is_play = |name: &std::ffi::OsString| name.to_string_lossy().ends_with(".play");
         assert_eq!(names.map(|entry| entry.file_name()).filter(is_play).count(), 1);
@@ -175,7 +174,7 @@ fn a_kill_in_the_middle_of_a_save_leaves_what_was_there() {
 }
 
 #[test]
-fn a_kill_while_it_saves_time_and_again_leaves_a_whole_play() {
+fn a_kill_during_repeated_saves_leaves_a_complete_play() {
     let folder = tempfile::tempdir().expect("there is room for a folder");
     let file = folder.path().join("mine.play");
     let mut whole = save(WHOLE, folder.path(), "");

@@ -1,4 +1,4 @@
-//! The quit key, the signals that end the program, and a terminal that is closed under it.
+//! Exit paths: the quit key, terminating signals, and a closed terminal.
 
 use super::{SITUATIONS, running, unread, within};
 use crate::pty::{Exit, Pty, pulse};
@@ -9,11 +9,11 @@ const OBEYS_WITHIN: Duration = Duration::from_millis(500);
 const NOTICES_WITHIN: Duration = Duration::from_secs(1);
 const TIME_USED_MAX: Duration = Duration::from_millis(200);
 
-/// The signals that end it, and what a shell sees.
+/// The terminating signals, with the exit codes that a shell reports.
 const SIGNALS: [(&str, u32); 4] = [("TERM", 143), ("INT", 130), ("HUP", 129), ("QUIT", 131)];
 
 #[test]
-fn the_quit_key_leaves_the_terminal_as_it_was() {
+fn the_quit_key_restores_the_terminal() {
     for (situation, open) in SITUATIONS {
         within(QUITS_WITHIN, &format!("Ctrl-C, {situation}"), || {
             let mut pty = open();
@@ -36,7 +36,7 @@ fn the_quit_key_leaves_the_terminal_as_it_was() {
 }
 
 #[test]
-fn a_terminal_with_one_screen_alone_keeps_nothing_of_the_window() {
+fn a_terminal_without_an_alternate_screen_is_cleared_on_exit() {
     let mut pty = Pty::opened(&[]);
     pty.press("s");
     pty.wait_for("tick    1");
@@ -50,7 +50,7 @@ fn a_terminal_with_one_screen_alone_keeps_nothing_of_the_window() {
 }
 
 #[test]
-fn each_signal_ends_it_as_itself_and_leaves_the_terminal_as_it_was() {
+fn the_program_restores_the_terminal_and_dies_by_the_signal_it_received() {
     for (name, code) in SIGNALS {
         for (situation, open) in SITUATIONS {
             within(OBEYS_WITHIN, &format!("SIG{name}, {situation}"), || {
@@ -67,7 +67,7 @@ fn each_signal_ends_it_as_itself_and_leaves_the_terminal_as_it_was() {
 }
 
 #[test]
-fn each_signal_ends_it_and_restores_the_terminal_where_nobody_reads() {
+fn each_signal_ends_the_program_even_if_the_terminal_is_not_read() {
     for (name, code) in SIGNALS {
         within(OBEYS_WITHIN, &format!("SIG{name}, nobody reads"), || {
             let (mut pty, _) = unread("max");
@@ -83,7 +83,7 @@ fn each_signal_ends_it_and_restores_the_terminal_where_nobody_reads() {
 #[test]
 fn a_shell_sees_the_signals_number() {
     for (name, code) in SIGNALS {
-        // Some shells end by the signal too that ended their child, so it is not the last thing they do.
+        // Some shells die by the signal that killed their last command, so a further command follows.
         let mut pty = Pty::in_a_shell(r#""$0"; echo "code $?""#, &[]);
         pty.wait_for("PAUSED");
         crate::pty::signal(pulse::child(pty.pid), name);
@@ -97,7 +97,7 @@ fn assert_ended_by(exit: Exit, code: u32) {
 }
 
 #[test]
-fn a_closed_terminal_ends_it() {
+fn closing_the_terminal_ends_the_program() {
     for (situation, open) in SITUATIONS {
         within(NOTICES_WITHIN, &format!("closed, {situation}"), || {
             let (exit, at) = open().close(|| ());
@@ -108,7 +108,7 @@ fn a_closed_terminal_ends_it() {
 }
 
 #[test]
-fn a_closed_terminal_ends_it_where_its_parent_ignores_sighup() {
+fn closing_the_terminal_ends_the_program_if_its_parent_ignores_sighup() {
     for (situation, words, keys) in [
         ("paused", "", ""),
         ("running", "--speed x1", " "),
@@ -126,12 +126,12 @@ fn a_closed_terminal_ends_it_where_its_parent_ignores_sighup() {
     }
 }
 
-/// How long it took the program to end, and how much time it used for that.
+/// The wall time and the CPU time that the program took to exit.
 fn closed_where_sighup_is_ignored(words: &str, keys: &str) -> (Duration, Duration) {
     let place = tempfile::tempdir().expect("there is room for a file");
     let file = place.path().join("code");
-    // The shell, not the program, would be sent the signal, and ignores it. Without a key for the end of the file, the
-    // closing side sends nothing, so that the program has no other reason to wake up.
+    // SIGHUP goes to the shell, which ignores it. With no EOF character, closing the terminal sends no input, so nothing
+    // else wakes the program.
     let script = format!(
         r#"trap "" HUP; stty eof undef; "$0" {words}; echo "code $?" > "$FILE"; times >> "$FILE""#
     );
@@ -163,7 +163,7 @@ fn seconds(time: &str) -> f64 {
 }
 
 #[test]
-fn a_closed_terminal_ends_it_where_it_was_born_to_ignore_sighup() {
+fn closing_the_terminal_ends_the_program_if_it_inherits_an_ignored_sighup() {
     within(NOTICES_WITHIN, "closed, born to ignore SIGHUP", || {
         let mut pty = Pty::in_a_shell(r#"trap "" HUP; stty eof undef; exec "$0""#, &[]);
         pty.wait_for("PAUSED");
@@ -174,7 +174,7 @@ fn a_closed_terminal_ends_it_where_it_was_born_to_ignore_sighup() {
 }
 
 #[test]
-fn ctrl_c_and_signals_that_come_together_end_it_once() {
+fn simultaneous_ctrl_c_and_signals_end_the_program_cleanly() {
     let mut pty = running("max");
     pty.press("\x03");
     for (name, _) in SIGNALS {
@@ -186,13 +186,13 @@ fn ctrl_c_and_signals_that_come_together_end_it_once() {
 }
 
 #[test]
-fn ctrl_c_behind_a_signal_does_not_throw_away_what_restores_the_screen() {
+fn ctrl_c_after_a_signal_does_not_discard_the_output_that_restores_the_screen() {
     for delay in 0..40 {
         let mut pty = running("max");
         pty.signal("TERM");
         std::thread::sleep(Duration::from_micros(200 * delay));
         pty.press("\x03");
-        // Whichever is heard first; that the screen is restored is looked at in any case.
+        // Either may win. `end` checks that the screen was restored.
         let code = pty.end().code;
         assert!([143, 0].contains(&code), "{code}");
     }

@@ -1,37 +1,37 @@
-//! What the program endures: being stopped and continued, storms of sizes, a terminal that nobody reads.
+//! Interruptions that the program must survive: suspend and resume, resize storms, and a terminal that is not read.
 
 use super::{running, times, unread, wait, within};
 use crate::pty::{Pty, Pulse, TIMEOUT, pulse, signal};
 use std::time::{Duration, Instant};
 
-/// Ticks in 1000 seconds at `x1/4` and at `x256`. So slow, one tick that comes of standing still is seen.
+/// Ticks per 1000 seconds at `x1/4` and at `x256`. At the slow rate, even one extra tick after a stop is detected.
 const SLOW: u128 = 1_000;
 const FAST: u128 = 1_024_000;
 
-/// The most memory, in KiB, that may come in while nothing is gathered: what the machine itself does counts too.
+/// The allowed growth of memory in KiB, with a margin for the system's own noise.
 const MEMORY_MORE_MAX: u64 = 1024;
 
-/// A shell with job control that runs the program, shows how the line is while it is stopped, and brings it back.
+/// A shell with job control that runs the program, prints the terminal's modes while it is stopped, and resumes it.
 const JOB: &str =
     r#"set -m; "$0" --speed x1/4; echo stopped; stty -a; read line; fg; echo ended $?"#;
 
 /// The same, with a script that runs the program.
 const SCRIPT_AS_JOB: &str = r#"set -m; sh -c '"$0" --speed x1/4; exit $?' "$0"; echo stopped; stty -a; read line; fg; echo ended $?"#;
 
-/// The program under [`JOB`] or its like, with its first frame shown.
+/// Starts the program under a script such as [`JOB`], and waits for its first frame.
 fn opened_as_a_job(script: &str) -> Pty {
     let mut pty = Pty::in_a_shell(script, &[]);
     pty.wait_for("PAUSED");
     pty
 }
 
-/// The cluster did not run for longer than the program did.
+/// Asserts that no more ticks passed than fit into `ran`.
 fn assert_clock(ticks: u64, ran: Duration, ticks_in_1000_s: u128) {
     let most = ran.as_micros() * ticks_in_1000_s / 1_000_000_000;
     assert!(u128::from(ticks) <= most, "{ticks} ticks in {ran:?}, in which {most} fit");
 }
 
-/// What [`JOB`] must show while it is stopped, and when it has come back.
+/// Checks the terminal and the clock while the job is stopped, and after it resumes.
 fn assert_stops_and_comes_back(mut pty: Pty, stop: impl Fn(&mut Pty)) {
     pty.press(" ");
     let begin = Instant::now();
@@ -59,21 +59,21 @@ fn assert_stops_and_comes_back(mut pty: Pty, stop: impl Fn(&mut Pty)) {
 }
 
 #[test]
-fn ctrl_z_gives_the_terminal_back_and_the_clock_stands_still() {
+fn ctrl_z_restores_the_terminal_and_stops_the_clock() {
     for _ in 0..times() {
         assert_stops_and_comes_back(opened_as_a_job(JOB), |pty| pty.press("\x1a"));
     }
 }
 
 #[test]
-fn ctrl_z_stops_the_script_too_that_runs_it() {
+fn ctrl_z_also_stops_a_wrapper_script() {
     for _ in 0..times() {
         assert_stops_and_comes_back(opened_as_a_job(SCRIPT_AS_JOB), |pty| pty.press("\x1a"));
     }
 }
 
 #[test]
-fn sigtstp_is_like_ctrl_z() {
+fn sigtstp_acts_like_ctrl_z() {
     for _ in 0..times() {
         assert_stops_and_comes_back(opened_as_a_job(JOB), |pty| {
             signal(pulse::child(pty.pid), "TSTP");
@@ -82,7 +82,7 @@ fn sigtstp_is_like_ctrl_z() {
 }
 
 #[test]
-fn stopped_from_outside_the_clock_stands_still_and_all_is_drawn_anew() {
+fn sigstop_stops_the_clock_and_sigcont_redraws_the_screen() {
     for _ in 0..times() {
         let mut pty = Pty::opened(&["--speed", "x256"]);
         pty.press(" ");
@@ -107,12 +107,12 @@ fn stopped_from_outside_the_clock_stands_still_and_all_is_drawn_anew() {
     }
 }
 
-/// The lines of a frame; a terminal does not tell a blank from nothing.
+/// The lines of a frame without trailing spaces, which look the same as empty cells.
 fn trimmed(frame: &str) -> Vec<&str> {
     frame.lines().map(str::trim_end).collect()
 }
 
-/// Sizes in a storm, none at all among them.
+/// Resizes the terminal 200 times, including to 0x0.
 fn storm(pty: &mut Pty) {
     for round in 0..200_u16 {
         match round % 20 {
@@ -128,7 +128,7 @@ fn storm(pty: &mut Pty) {
 }
 
 #[test]
-fn a_storm_of_sizes_and_none_at_all_end_in_the_frame_of_before() {
+fn the_frame_is_unchanged_after_a_resize_storm() {
     for _ in 0..times() {
         for keys in ["", "?", ":tick"] {
             let mut pty = Pty::opened(&[]);
@@ -154,7 +154,7 @@ fn a_storm_of_sizes_and_none_at_all_end_in_the_frame_of_before() {
     }
 }
 
-/// The frame that is drawn time and again the same.
+/// Redraws until two frames in a row are equal, and returns that frame.
 fn settled_frame(pty: &mut Pty) -> String {
     let begin = Instant::now();
     let mut last = String::new();
@@ -171,7 +171,7 @@ fn settled_frame(pty: &mut Pty) -> String {
 }
 
 #[test]
-fn a_storm_of_sizes_at_full_speed_ends_in_a_whole_frame() {
+fn a_resize_storm_at_full_speed_ends_in_a_complete_frame() {
     for _ in 0..times() {
         let mut pty = running("max");
         storm(&mut pty);
@@ -193,7 +193,7 @@ fn a_storm_of_sizes_at_full_speed_ends_in_a_whole_frame() {
 }
 
 #[test]
-fn without_any_size_it_lives_and_hears() {
+fn the_program_responds_in_a_terminal_of_size_zero() {
     for _ in 0..times() {
         let mut pty = Pty::opened(&[]);
         pty.resize(0, 0);
@@ -205,8 +205,8 @@ fn without_any_size_it_lives_and_hears() {
 }
 
 #[test]
-fn where_nobody_reads_the_cluster_waits_and_memory_is_flat() {
-    // All of them wait together: each as long as is stated.
+fn an_unread_terminal_pauses_the_cluster_and_memory_stays_flat() {
+    // All instances share one wait.
     let unread: Vec<_> = (0..times()).map(|_| unread("x1/4")).collect();
     let before: Vec<_> = unread.iter().map(|(pty, _)| Pulse::of(pty.pid)).collect();
     pulse::pause(wait(Duration::from_secs(60), Duration::from_millis(400)));
@@ -217,7 +217,7 @@ fn where_nobody_reads_the_cluster_waits_and_memory_is_flat() {
         grown = grown.max(after.memory.saturating_sub(before.memory));
         assert!(grown <= MEMORY_MORE_MAX, "{before:?} {after:?}");
         let again = Instant::now();
-        // All that was written before is read first.
+        // Drain the earlier output first.
         pty.wait_for_silence(Duration::from_millis(50));
         pty.press(" ");
         pty.wait_for_frame("PAUSED");
@@ -232,7 +232,7 @@ fn where_nobody_reads_the_cluster_waits_and_memory_is_flat() {
 }
 
 #[test]
-fn where_nobody_reads_keys_wait_too_and_are_heard_afterwards() {
+fn keys_pressed_while_the_terminal_is_unread_are_handled_afterwards() {
     within(TIMEOUT, "keys where nobody reads", || {
         let (mut pty, _) = unread("max");
         let before = Pulse::of(pty.pid);

@@ -1,5 +1,5 @@
-//! The escape corpus in every text that comes from outside, through every pane, overlay and line, to a terminal's
-//! bytes: nothing is asked of the terminal, and every character stands in its own cell.
+//! Escape sequences in user text, drawn through every pane, overlay and prompt: the terminal must receive no command from
+//! the text, and every character must land in its own cell.
 
 use crate::bad_input::corpus;
 use crate::tui::picture::blank;
@@ -17,7 +17,7 @@ use granary::tui::view::View;
 
 const SIZES: [(u16, u16); 3] = [(120, 40), (80, 24), (60, 20)];
 
-/// A play in which this is the title, the note, a key, a value and the file's name.
+/// A play with `bytes` as its title, note, file name, a key and a value.
 fn play_of(bytes: &[u8]) -> OpenPlay {
     let text = String::from_utf8_lossy(bytes).into_owned();
     let set = |key: &[u8], value: &[u8]| {
@@ -47,7 +47,7 @@ fn play_of(bytes: &[u8]) -> OpenPlay {
     OpenPlay::new(text, play)
 }
 
-/// Draws the frame as the window does, and holds what a terminal then shows against what was drawn.
+/// Draws the frame as the window does, and checks that a terminal emulator shows exactly what was drawn.
 fn check(window: &mut TestWindow, what: &str) {
     let size = window.size;
     let layout = window.layout();
@@ -80,7 +80,7 @@ fn check(window: &mut TestWindow, what: &str) {
     }
 }
 
-/// The same frame as `--print` writes it.
+/// The same check for the frame that `--print` writes.
 fn check_printed(window: &mut TestWindow, what: &str) {
     let lines = frame_lines(&mut window.app, window.size, true);
     let seen = having_read(lines.join("\r\n").as_bytes(), window.size);
@@ -96,7 +96,7 @@ fn paste(window: &mut TestWindow, bytes: &[u8]) {
 }
 
 #[test]
-fn no_text_of_a_play_reaches_the_terminal_as_anything_but_text() {
+fn escapes_in_a_play_reach_the_terminal_only_as_text() {
     for case in corpus("escapes") {
         let mut window = TestWindow::at_play(play_of(&case.bytes));
         for size in SIZES {
@@ -123,7 +123,7 @@ fn no_text_of_a_play_reaches_the_terminal_as_anything_but_text() {
 }
 
 #[test]
-fn no_text_that_is_typed_or_pasted_does_either() {
+fn typed_or_pasted_escapes_reach_the_terminal_only_as_text() {
     for case in corpus("escapes") {
         for (opening, lead) in [
             (":", ""),

@@ -1,4 +1,4 @@
-//! What the screen makes of hostile input: text that would steer it, every size, every key in every mode, and floods.
+//! Hostile input to the window: escape sequences, extreme sizes, every key in every mode, and floods.
 
 mod escapes;
 pub mod floods;

@@ -1,4 +1,4 @@
-//! The mouse: a click selects what it hits, the wheel moves what it is over.
+//! Mouse input: a click selects or presses what it hits, and the wheel scrolls the pane under the pointer.
 
 use super::elected;
 use crate::tui::window::TestWindow;
@@ -30,14 +30,14 @@ fn a_click_selects_a_server_an_entry_and_a_pane() {
 }
 
 #[test]
-fn a_click_chooses_a_line_of_the_help() {
+fn a_click_selects_a_line_of_the_help() {
     let mut window = elected();
     window.keys("?").click_on("s  advance").keys("Enter").misses("Help");
     assert_eq!(window.view().now().0, 1);
 }
 
 #[test]
-fn the_wheel_scrolls_what_it_is_over() {
+fn the_wheel_scrolls_the_pane_under_the_pointer() {
     let mut window = elected();
     window.line("tick 40");
     let before = window.app.view().rows().len() - 1;
@@ -52,7 +52,7 @@ fn the_wheel_scrolls_what_it_is_over() {
 }
 
 #[test]
-fn a_click_on_a_key_of_the_last_line_presses_it() {
+fn a_click_on_a_key_in_the_footer_presses_it() {
     let mut window = elected();
     let before = window.view().now().0;
     window.click_on("s tick").click_on("tick  L lessons");
@@ -62,13 +62,13 @@ fn a_click_on_a_key_of_the_last_line_presses_it() {
         .sees("Lessons and plays")
         .click_on("Esc close")
         .misses("Lessons and plays");
-    // The answer hides the keys: a click there only takes it away.
+    // A status message covers the keys, so a click there only dismisses it.
     window.keys("4 4").sees("s4 is selected").click_on("s4 is selected").misses("s4 is selected");
     assert_eq!(window.view().now().0, before + 2);
 }
 
 #[test]
-fn a_click_on_the_keys_of_an_open_line_runs_or_closes_it() {
+fn a_click_on_the_keys_of_an_open_prompt_runs_or_closes_it() {
     let mut window = elected();
     let before = window.view().now().0;
     window.keys(":").click_on("Esc closes").misses("Esc closes");
@@ -89,7 +89,7 @@ fn a_click_on_an_answer_chooses_it() {
 }
 
 #[test]
-fn a_click_on_a_key_of_the_first_words_presses_it() {
+fn a_click_on_a_key_in_the_welcome_text_presses_it() {
     let mut window = TestWindow::of(5);
     window.click_on("pass one tick");
     assert_eq!(window.view().now().0, 1);

@@ -1,5 +1,4 @@
-//! Plays in the window: paused at their start, statement by statement, with notes to be read and expectations that are
-//! heard when they fail.
+//! Plays in the window: stepping by statement and by text, notes, marks, and failed expectations.
 
 use crate::tui::window::TestWindow;
 use granary::ids::Tick;
@@ -36,7 +35,7 @@ fn a_play_says_what_it_is_about_before_its_first_statement() {
 }
 
 #[test]
-fn it_goes_on_statement_by_statement_and_no_text_costs_a_key() {
+fn a_play_advances_by_statement_and_a_text_needs_no_extra_key() {
     let mut window = TestWindow::playing(STORY).sized(120, 40);
     window.keys(".").sees("first look").sees("1 of 2").keys(".").misses("first look");
     window.sees("CANDIDATE");
@@ -44,18 +43,17 @@ fn it_goes_on_statement_by_statement_and_no_text_costs_a_key() {
     window.keys(".").sees("second look").sees("2 of 2");
 }
 
-/// What is to be read, in one line.
 fn text(window: &TestWindow) -> Option<String> {
     window.app.simulation.note().map(str::to_owned)
 }
 
 #[test]
-fn a_clicker_tells_every_shipped_play_text_by_text_and_back() {
+fn page_keys_step_through_every_shipped_play_and_back() {
     for play in SHIPPED {
         let mut window = TestWindow::shipped(play.name);
         let all = window.app.simulation.texts().expect("it has texts").all;
         let mut told = Vec::new();
-        // What the play is about comes first, and is not counted.
+        // The introduction comes first, and is not counted.
         for number in 0..=all {
             let texts = window.app.simulation.texts().expect("it has texts");
             assert_eq!((texts.told, texts.all), (number, all), "{}", play.name);
@@ -67,7 +65,7 @@ fn a_clicker_tells_every_shipped_play_text_by_text_and_back() {
             window.keys("PgUp");
             assert_eq!((text(&window), window.view().trace_hash()), *before, "{}", play.name);
         }
-        // Only the play itself begins branches, where it goes back.
+        // The only branches are those of the play's own `back` statements.
         let begun = play.text.lines().filter(|line| line.starts_with("back ")).count();
         let branches = window.app.simulation.history().tree().branch_count();
         assert_eq!(branches, 1 + begun, "{}", play.name);
@@ -75,7 +73,7 @@ fn a_clicker_tells_every_shipped_play_text_by_text_and_back() {
 }
 
 #[test]
-fn whoever_acts_in_the_middle_of_a_story_is_led_back_and_keeps_what_they_did() {
+fn page_down_returns_to_the_play_after_a_detour() {
     let mut window = TestWindow::playing(STORY).sized(120, 40);
     window.keys("PgDn PgDn").sees("second look");
     let told = window.view().trace_hash();
@@ -95,7 +93,7 @@ fn whoever_acts_in_the_middle_of_a_story_is_led_back_and_keeps_what_they_did() {
 }
 
 #[test]
-fn a_text_selects_the_server_that_it_names_first_and_gives_the_focus_away_and_takes_it_back() {
+fn a_text_selects_the_first_server_that_it_names_and_returns_after_details_close() {
     let text =
         "cluster 3\nnote \"one\"\ntick 3\nnote \"Look: s3 waits, and s2.\"\ntick\nnote \"x\"\n";
     let mut window = TestWindow::playing(text);
@@ -106,14 +104,14 @@ fn a_text_selects_the_server_that_it_names_first_and_gives_the_focus_away_and_ta
 }
 
 #[test]
-fn enter_once_too_often_opens_nothing_over_a_story() {
+fn enter_on_the_last_text_does_not_open_details() {
     let mut window = TestWindow::playing(STORY.replace("expect s2 term=7\n", "").as_str());
     window.keys("PgDn").sees("first look").keys("Enter").sees("second look");
     window.keys("Enter").misses("second look").misses("Figure 2");
 }
 
 #[test]
-fn marks_of_the_play_are_known_before_they_come() {
+fn a_mark_can_be_jumped_to_before_the_play_reaches_it() {
     let text =
         "cluster 3\nnote \"one\"\ntick 3\nmark later\nnote \"two\"\ntick 4\nnote \"three\"\n";
     let mut window = TestWindow::playing(text);
@@ -124,7 +122,7 @@ fn marks_of_the_play_are_known_before_they_come() {
     assert_eq!((window.view().now(), text_of(&window)), (Tick(3), 3));
 }
 
-/// How many statements of the play are done.
+/// The number of the play's statements that have run.
 fn text_of(window: &TestWindow) -> usize {
     window.app.simulation.play().expect("a play is open").1
 }
@@ -138,10 +136,10 @@ fn plays_are_opened_from_within_the_window() {
 }
 
 #[test]
-fn lessons_and_plays_are_chosen_from_one_list_and_what_was_there_before_is_kept() {
+fn the_list_opens_lessons_and_plays_and_keeps_the_previous_run() {
     let mut window = TestWindow::of(3);
     window.sees("L       learn Raft").keys("s s s L").sees("Lessons and plays");
-    // No heading is chosen.
+    // The cursor skips headings.
     for keys in ["Up", "Up", "Down g", "Down PgUp"] {
         window.keys(keys).sees("▌ A cluster of your own");
     }
@@ -159,7 +157,7 @@ fn lessons_and_plays_are_chosen_from_one_list_and_what_was_there_before_is_kept(
 }
 
 #[test]
-fn an_expectation_that_fails_is_loud() {
+fn a_failed_expectation_stops_the_clock_and_is_shown_as_an_alarm() {
     let mut window = TestWindow::playing(STORY).sized(120, 40);
     window.keys(". . . . . space");
     assert!(window.app.ui.is_running);
@@ -177,21 +175,21 @@ fn an_expectation_that_fails_is_loud() {
 }
 
 #[test]
-fn at_its_end_it_says_so_and_starts_over() {
+fn a_play_announces_its_end_and_can_start_over() {
     let mut window = TestWindow::playing(STORY).sized(120, 40);
     let first = window.shown();
     window.keys(". . . . . . . .");
     assert_eq!(window.answer(), "this is the end of the play: R goes back, L lists more");
     window.keys("R").sees("started again from the beginning").keys("Esc");
     window.app.ui.status = None;
-    // Only the keys are others: u goes back to the run before.
+    // Only the footer differs: it offers u to return to the previous run.
     let without_keys =
         |shown: &str| shown.trim_end().rsplit_once('\n').map(|(lines, _)| lines.to_owned());
     assert_eq!(without_keys(&window.shown()), without_keys(&first));
 }
 
 #[test]
-fn what_stands_behind_a_note_waits_until_it_is_read() {
+fn statements_after_a_note_wait_until_it_is_closed() {
     let mut window = TestWindow::of(3);
     window.line("note \"one\"; tick 3; note \"two\"; tick 4");
     window.sees("one").misses("▌ two");

@@ -1,5 +1,5 @@
-//! A person who presses anything: seeded walks of keys, clicks, pastes and sizes over clusters and plays. Whatever
-//! comes, the window stands, and what it draws is a function of its state.
+//! Random input: seeded keys, clicks, pastes and resizes on clusters and plays. The window must not panic or draw a
+//! control character, and a frame must depend only on the state.
 
 use crate::tui::window::{SLICE, TestWindow};
 use granary::rng::{Purpose, SeededRng};
@@ -8,12 +8,12 @@ use granary::tui::input::{Input, Key, KeyCode};
 use granary::tui::keymap::BINDINGS;
 use granary::tui::update::LoopRequest;
 
-/// How many inputs a walk has.
+/// Inputs per walk.
 const STEPS: usize = 2000;
-/// The same in each of the shipped plays, of which there are many.
+/// Inputs per shipped play: fewer, because there are many plays.
 const STEPS_OF_PLAY: usize = 100;
 
-/// Lines that a person, or a paste, may bring.
+/// Lines to type or paste.
 const LINES: [&str; 16] = [
     "submit set x 5",
     "submit set \"\\e[31m\" \"\\xff\\x00\\n\"",
@@ -135,32 +135,32 @@ fn walk(window: TestWindow, seed: u64, steps: usize) {
 }
 
 #[test]
-fn any_keys_on_one_node() {
+fn random_input_is_survived_with_one_server() {
     walk(TestWindow::of(1), 1, STEPS);
 }
 
 #[test]
-fn any_keys_on_three_nodes() {
+fn random_input_is_survived_with_three_servers() {
     walk(TestWindow::of(3), 3, STEPS);
 }
 
 #[test]
-fn any_keys_on_five_nodes() {
+fn random_input_is_survived_with_five_servers() {
     walk(TestWindow::of(5), 5, STEPS);
 }
 
 #[test]
-fn any_keys_on_seven_nodes() {
+fn random_input_is_survived_with_seven_servers() {
     walk(TestWindow::of(7), 7, STEPS);
 }
 
 #[test]
-fn any_keys_on_nine_nodes() {
+fn random_input_is_survived_with_nine_servers() {
     walk(TestWindow::of(9), 9, STEPS);
 }
 
 #[test]
-fn any_keys_on_the_shipped_plays() {
+fn random_input_is_survived_in_every_shipped_play() {
     for (seed, play) in (100..).zip(SHIPPED) {
         walk(TestWindow::shipped(play.name), seed, STEPS_OF_PLAY);
     }

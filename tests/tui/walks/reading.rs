@@ -1,11 +1,11 @@
-//! What a person new to the window reads in it: reasons in full, keys that are always named, notes that hide nothing.
+//! Readability for newcomers: reasons are shown in full, keys are named, and texts cover no pane.
 
 use crate::tui::window::TestWindow;
 use granary::cluster::event::Fact;
 use granary::node::Event;
 
 #[test]
-fn the_reason_of_the_newest_event_is_read_in_full() {
+fn the_reason_for_the_newest_event_is_shown_in_full() {
     let mut window = TestWindow::of(5);
     window.keys("t s s");
     window.line("flush");
@@ -13,7 +13,7 @@ fn the_reason_of_the_newest_event_is_read_in_full() {
 }
 
 #[test]
-fn help_is_named_on_every_screen() {
+fn the_footer_names_the_help_key_at_every_size() {
     for size in [(60, 20), (80, 24), (120, 40), (200, 60)] {
         let mut window = TestWindow::of(5).sized(size.0, size.1);
         window.keys("t s");
@@ -24,7 +24,7 @@ fn help_is_named_on_every_screen() {
 }
 
 #[test]
-fn what_came_of_a_message_by_hand_is_said() {
+fn delivering_or_dropping_a_message_reports_the_result() {
     let mut window = TestWindow::of(5);
     window.keys("t e e e e Tab Enter Enter");
     assert_eq!(window.answer(), "delivered the vote reply from s2 to s1: s1 has 2 of 5 votes");
@@ -33,7 +33,7 @@ fn what_came_of_a_message_by_hand_is_said() {
 }
 
 #[test]
-fn a_digit_chooses_a_node_for_enter_whatever_list_had_the_focus() {
+fn a_digit_selects_a_server_for_enter_regardless_of_focus() {
     let mut window = TestWindow::of(5);
     window.keys("t e e e Tab Tab 2 Enter").sees("follower in term");
 }
@@ -47,7 +47,7 @@ fn a_text_leaves_logs_and_network_in_view() {
 }
 
 #[test]
-fn that_an_entry_is_held_back_is_said_again_only_when_one_more_disk_has_it() {
+fn a_held_commit_is_reported_again_only_when_the_number_of_copies_grows() {
     let mut window = TestWindow::of(7);
     window.line("set sync 3; set delay 1..4; elect s1; tick 30");
     let feed = window.app.simulation.feed();
@@ -60,14 +60,14 @@ fn that_an_entry_is_held_back_is_said_again_only_when_one_more_disk_has_it() {
 }
 
 #[test]
-fn the_help_ends_with_the_signs_of_the_screen() {
+fn the_help_explains_the_symbols_on_the_screen() {
     let mut window = TestWindow::of(5);
     window.keys("? m26").sees("the 26th message");
     window.keys("/ conflict").sees("an entry in conflict");
 }
 
 #[test]
-fn who_decides_on_new_members_is_read_until_that_is_done() {
+fn the_members_pane_shows_both_majorities_until_a_change_completes() {
     let mut window = TestWindow::of(3);
     window.line("elect s1").line("settle").misses("Members").line("add s1 s4");
     window.sees("─ Members ─").sees("before 1 of 3, needs 2  s1 s2 s3");

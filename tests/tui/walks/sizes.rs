@@ -1,9 +1,9 @@
-//! A frame does not depend on how much lies outside of its windows.
+//! Long logs: a frame does not depend on how many entries are out of view.
 
 use crate::tui::window::TestWindow;
 use granary::ids::Index;
 
-/// Three nodes with so many entries of term 1 and a leader's no-op of term 2, seen from the log's start.
+/// Three servers with `entries` entries from term 1 and a no-op from term 2, scrolled to the start of the log.
 fn long(entries: u64) -> TestWindow {
     let mut window = TestWindow::playing(&format!(
         "cluster 3\nset election off\npreset all term=1 log=[1x{entries}] commit={entries}\nelect s1\nsettle\n"
@@ -14,7 +14,7 @@ fn long(entries: u64) -> TestWindow {
     window
 }
 
-/// Digits are blanks, and so is what stands in their place.
+/// Removes digits, and the padding around them.
 fn without_numbers(shown: &str) -> String {
     let bare = shown.replace(|letter: char| letter.is_ascii_digit(), " ");
     let lines = bare.lines().map(|line| line.split_whitespace().collect::<Vec<_>>().join(" "));

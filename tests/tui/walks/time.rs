@@ -1,13 +1,13 @@
-//! Walks to and fro in time: a moment that is visited again looks the same, and a key never ends in a panic.
+//! Moving back and forth in time: a revisited moment looks the same, and no key causes a panic.
 
 use crate::tui::window::TestWindow;
 use granary::history::Moment;
 use granary::rng::{Purpose, SeededRng};
 use std::collections::BTreeMap;
 
-/// How many keys a walk has.
+/// Keys per walk.
 const KEYS: usize = 1000;
-/// What is pressed: mostly moves in time, and now and then something that is done to the cluster.
+/// Mostly moves in time, with some actions on the cluster.
 const PRESSED: [&str; 24] = [
     "s", "s", "s", "e", "e", "e", "b", "b", "b", "E", "E", "u", "u", "U", "t", "x", "r", "i", "H",
     "a", "P", "1", "3", "F",
@@ -15,7 +15,7 @@ const PRESSED: [&str; 24] = [
 /// Sizes that a walk passes through.
 const SIZES: [(u16, u16); 5] = [(80, 24), (60, 20), (120, 40), (40, 12), (200, 60)];
 
-/// The frame without what tells of the way there: whether it is the past, what the last action lost, what keys do now.
+/// The frame without the parts that depend on how the moment was reached: header, footer and network.
 fn looks(window: &mut TestWindow) -> String {
     let size = std::mem::replace(&mut window.size, (80, 24));
     let ui = window.app.ui.clone();
@@ -25,7 +25,7 @@ fn looks(window: &mut TestWindow) -> String {
     let shown = window.shown();
     window.app.ui = ui;
     window.size = size;
-    // The network shows what was lost, and stands at the left below the logs.
+    // The network, at the left below the logs, shows recently lost messages.
     let without =
         |(row, line): (usize, &str)| line.chars().skip(if row < 8 { 0 } else { 30 }).collect();
     let lines: Vec<String> = shown.lines().enumerate().map(without).collect();
@@ -33,7 +33,7 @@ fn looks(window: &mut TestWindow) -> String {
 }
 
 #[test]
-fn a_moment_that_is_visited_again_looks_the_same() {
+fn a_revisited_moment_looks_the_same() {
     for seed in 1..=3 {
         let mut rng = SeededRng::new(seed, Purpose::Network, 0, 0);
         let mut window = TestWindow::of(5);
@@ -59,7 +59,7 @@ fn a_moment_that_is_visited_again_looks_the_same() {
 }
 
 #[test]
-fn following_the_newest_undoes_no_undo() {
+fn following_the_newest_events_does_not_move_in_time() {
     let mut window = TestWindow::of(5);
     window.keys("t e e e s s b b 2");
     let here = window.app.simulation.history().here();
@@ -69,14 +69,14 @@ fn following_the_newest_undoes_no_undo() {
 }
 
 #[test]
-fn a_mistake_in_a_typed_line_says_what_is_wrong_and_no_place_of_a_file() {
+fn an_error_in_a_typed_line_has_no_file_position() {
     let mut window = TestWindow::of(5);
     window.keys(": submti Enter");
     window.sees("did you mean `submit`?").misses("1:1:");
 }
 
 #[test]
-fn starting_over_leaves_the_run_before_within_reach() {
+fn undo_returns_to_the_run_before_starting_over() {
     let mut window = crate::tui::walks::elected();
     window.keys("s s s b");
     let left = (window.view().trace_hash(), window.view().now());

@@ -1,4 +1,4 @@
-//! The line at the bottom: Tab, history, mistakes, and statements that take their time.
+//! The command prompt: completion, history, errors, and long-running statements.
 
 use super::elected;
 use crate::tui::window::{SLICE, TestWindow};
@@ -17,7 +17,7 @@ fn typed(window: &TestWindow) -> String {
 }
 
 #[test]
-fn tab_completes_and_goes_on() {
+fn tab_completes_and_cycles_through_matches() {
     let mut window = elected();
     window.keys(": cra").sees("crash").keys("Tab");
     assert_eq!(typed(&window), "crash");
@@ -32,7 +32,7 @@ fn tab_completes_and_goes_on() {
 }
 
 #[test]
-fn lines_typed_before_come_back() {
+fn arrow_keys_recall_earlier_lines() {
     let mut window = TestWindow::of(5);
     window.keys(": Up").sees("there is no earlier line").keys("Esc");
     window.keys(": crash s2 Enter : restart s2 Enter : ti Up");
@@ -45,7 +45,7 @@ fn lines_typed_before_come_back() {
 }
 
 #[test]
-fn every_misspelled_verb_names_the_nearest() {
+fn every_misspelled_verb_gets_a_suggestion() {
     let mut window = elected();
     for verb in verbs().filter(|verb| verb.is_statement() && verb.word.len() > 4) {
         let wrong = format!("{}x{}", &verb.word[..3], &verb.word[3..]);
@@ -58,7 +58,7 @@ fn every_misspelled_verb_names_the_nearest() {
 }
 
 #[test]
-fn a_mistake_does_nothing_and_stays_to_be_mended() {
+fn an_invalid_line_does_nothing_and_stays_open_for_editing() {
     let mut window = elected();
     window.keys(": crash s2 s9 Enter").sees("expected a server of the cluster, `s1` to `s5`");
     assert!(window.view().nodes().all(granary::cluster::NodeView::is_up));
@@ -70,12 +70,12 @@ fn a_mistake_does_nothing_and_stays_to_be_mended() {
 }
 
 #[test]
-fn a_pasted_line_means_what_was_typed() {
+fn a_pasted_line_may_have_a_shell_prompt_capitals_and_commas() {
     let mut window = elected();
     window.line("$ CRASH S2, s3").sees("s2  ✗ DOWN").sees("s3  ✗ DOWN");
 }
 
-/// A line that would take very long.
+/// A window that is running a very long statement.
 fn busy() -> TestWindow {
     let mut window = elected();
     window.keys(": tick 1000000");
@@ -85,7 +85,7 @@ fn busy() -> TestWindow {
 }
 
 #[test]
-fn esc_stops_a_statement_under_way() {
+fn esc_stops_a_running_statement() {
     let mut window = busy();
     let begun = window.view().now();
     window.app.work(SLICE);
@@ -100,7 +100,7 @@ fn esc_stops_a_statement_under_way() {
 }
 
 #[test]
-fn what_is_asked_meanwhile_is_refused_in_words_and_not_lost() {
+fn a_line_entered_during_a_running_statement_is_refused_and_kept() {
     let mut window = busy();
     window.give(&Input::Key(Key::char('x')));
     assert!(window.answer().contains("Esc stops it"));
@@ -147,7 +147,7 @@ fn a_key_takes_effect_while_ticks_pass() {
 }
 
 #[test]
-fn ticks_that_pass_by_themselves_say_nothing() {
+fn a_running_clock_leaves_the_status_line_alone() {
     let mut window = elected();
     window.line("crash all").keys("4 x");
     let answer = window.answer();
@@ -157,7 +157,7 @@ fn ticks_that_pass_by_themselves_say_nothing() {
 }
 
 #[test]
-fn words_are_searched_for_in_the_feed_and_the_store() {
+fn search_finds_words_in_the_feed_and_the_store() {
     let mut window = elected();
     window.line("submit set apple 1").line("submit set pear 2").line("settle");
     window.keys("/ becomes leader Enter").sees("3 of 5 votes, becomes leader");
@@ -185,7 +185,7 @@ fn ticks_that_passed_between_two_actions_are_undone_together() {
     assert_eq!(ticks, [5, 5, 0]);
 }
 
-/// Keys that lead to every state that the window can be in, each from a cluster that has a leader.
+/// Keys that reach every state of the window, each from a cluster with a leader.
 const STATES: [(&str, &str); 22] = [
     ("at rest", ""),
     ("another pane", "Tab"),
