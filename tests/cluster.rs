@@ -1,4 +1,4 @@
-//! The cluster as whoever drives it sees it: actions in, events and views out; copies are forks; same seed, same run.
+//! The `Cluster` API: actions in, events and views out. A clone is a fork, and the same seed gives the same run.
 
 use granary::cluster::action::{
     Action, Asked, Damage, Link, MessageAction, MessageChoice, NetworkAction, NodeAction, Nodes,
@@ -79,7 +79,7 @@ fn the_same_seed_and_actions_give_the_same_trace() {
     assert_ne!(one.trace_hash(), seeded.trace_hash(), "another seed is another run");
 }
 
-/// Saved sessions hold this number. Frequent events take a short way to it, which must come to the same.
+/// Saved sessions store this hash. The fast path for frequent events must give the same value.
 #[test]
 fn the_trace_hash_is_a_weighted_sum_of_the_words_of_each_event() {
     const FOLD: u64 = 0x517c_c1b7_2722_0a95;
@@ -109,7 +109,7 @@ fn the_trace_hash_is_a_weighted_sum_of_the_words_of_each_event() {
 }
 
 #[test]
-fn messages_that_go_through_their_bytes_change_nothing() {
+fn encoding_messages_to_bytes_and_back_does_not_change_the_run() {
     let plain = Setup::default();
     let mut encoded = plain.clone();
     encoded.network.encodes = true;
@@ -119,7 +119,7 @@ fn messages_that_go_through_their_bytes_change_nothing() {
 }
 
 #[test]
-fn a_copy_is_a_fork_that_goes_the_same_way() {
+fn a_cloned_cluster_continues_exactly_like_the_original() {
     let actions = busy_actions();
     for fork_at in 0..actions.len() {
         let mut cluster = Cluster::new(Setup::default());
@@ -133,7 +133,7 @@ fn a_copy_is_a_fork_that_goes_the_same_way() {
 }
 
 #[test]
-fn steps_pass_through_the_states_that_ticks_make() {
+fn single_steps_produce_the_same_events_as_whole_ticks() {
     let (mut by_ticks, mut by_steps) =
         (Cluster::new(Setup::default()), Cluster::new(Setup::default()));
     let whole = run(&mut by_ticks, &[Action::Tick(30)]);
@@ -167,7 +167,7 @@ fn a_crash_forgets_memory_and_keeps_what_was_synced() {
 }
 
 #[test]
-fn with_snapshots_a_disk_does_not_grow_for_ever() {
+fn snapshots_keep_the_disk_size_bounded() {
     let node = NodeSettings { snapshot_entries: Some(10), ..NodeSettings::default() };
     let mut cluster = Cluster::new(Setup { nodes: 3, node, ..Setup::default() });
     run(&mut cluster, &[Action::Node(only(1), NodeAction::Elect), Action::Load(Some(1))]);
@@ -210,7 +210,7 @@ fn an_action_with_a_number_out_of_bounds_is_refused_and_changes_nothing() {
 }
 
 #[test]
-fn a_set_up_with_a_number_out_of_bounds_says_so_and_makes_no_cluster() {
+fn a_setup_with_a_number_out_of_bounds_is_refused_with_the_reason() {
     let usual = (NodeSettings::default(), NetworkSettings::default());
     let node = |node| Setup { node, ..Setup::default() };
     let network = |network| Setup { network, ..Setup::default() };
@@ -240,7 +240,7 @@ fn a_set_up_with_a_number_out_of_bounds_says_so_and_makes_no_cluster() {
 }
 
 #[test]
-fn the_clock_of_one_node_can_be_moved_by_any_number_of_ticks() {
+fn one_servers_clock_can_be_advanced_by_any_number_of_ticks() {
     let mut cluster = Cluster::new(Setup::default());
     let action = Action::Node(only(1), NodeAction::Tick(u64::MAX));
     let mut plan = Plan::new(&action, &cluster).expect("s1 is there");
@@ -251,7 +251,7 @@ fn the_clock_of_one_node_can_be_moved_by_any_number_of_ticks() {
 }
 
 #[test]
-fn damage_to_a_running_servers_disk_is_a_part_of_the_state() {
+fn damage_to_a_running_servers_disk_changes_the_state_hash() {
     let mut cluster = Cluster::new(Setup::default());
     run(&mut cluster, &[Action::Node(only(1), NodeAction::Elect), Action::Settle]);
     run(&mut cluster, &[set("x", "5"), Action::Settle]);
@@ -266,7 +266,7 @@ fn damage_to_a_running_servers_disk_is_a_part_of_the_state() {
 }
 
 #[test]
-fn every_fact_names_a_row_of_the_table_of_events() {
+fn every_fact_has_its_row_in_the_event_table() {
     let mut cluster = Cluster::new(Setup::default());
     for event in run(&mut cluster, &busy_actions()) {
         assert_eq!(event.row().word, event.fact.word());
@@ -277,7 +277,7 @@ fn every_fact_names_a_row_of_the_table_of_events() {
 }
 
 #[test]
-fn how_long_a_message_that_is_held_has_been_due_is_a_part_of_the_state() {
+fn the_due_tick_of_a_held_message_changes_the_hash_only_while_clocks_run() {
     let s1_to_s2 = Link { from: Some(NodeId(1)), to: Some(NodeId(2)) };
     let traffic = Traffic { link: s1_to_s2, kind: None };
     let mut cluster = Cluster::new(Setup::default());
@@ -287,12 +287,12 @@ fn how_long_a_message_that_is_held_has_been_due_is_a_part_of_the_state() {
     let delay = MessageAction::Delay(3);
     run(&mut delayed, &[Action::Message(MessageChoice::On(traffic), Pick::First, delay)]);
     assert_ne!(cluster.state_hash(Clocks::Run), delayed.state_hash(Clocks::Run));
-    // It is due in both, but another such delay has it arrive later in one than in the other.
+    // It is overdue in both, but a further delay would make it arrive later in one of them.
     assert_eq!(cluster.state_hash(Clocks::Stand), delayed.state_hash(Clocks::Stand));
 }
 
 #[test]
-fn requests_that_arrive_together_are_one_save_and_one_message() {
+fn batched_requests_are_answered_singly_and_sent_in_one_append_per_follower() {
     let mut cluster = Cluster::new(Setup { nodes: 3, ..Setup::default() });
     run(&mut cluster, &[Action::Node(only(1), NodeAction::Elect), Action::Settle]);
     let sets = (1..=20).map(|number| Request::Set {

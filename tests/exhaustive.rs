@@ -1,9 +1,9 @@
-//! Every state that the real node code can reach within stated bounds, walked breadth-first: no invariant is broken in
-//! any, and with a rule broken one is. Time stands still, so that timers and messages come in any order.
+//! Bounded model checking of the real node code, breadth-first: no reachable state violates an invariant, unless a rule
+//! is off. Clocks are stopped, so timeouts and messages come in any order.
 //!
-//! States that differ only in which node is which count once. The first spaces are walked whole in every test run. The
-//! wide ones take minutes to hours and up to some gigabytes: `cargo test exhaustive:: -- --ignored --nocapture`
-//! walks each whole or as far as 3 million states go, or as many as the variable `GRANARY_STATES` says.
+//! States that differ only in server names count once. The small spaces are searched in every test run. The wide ones
+//! take minutes to hours and up to several gigabytes: `cargo test exhaustive:: -- --ignored --nocapture` searches each up
+//! to 3 million states, or as many as `GRANARY_STATES` says.
 
 use granary::check::{Checker, Invariant};
 use granary::cluster::{Cluster, ClusterView, Setup, Stamped};
@@ -11,7 +11,7 @@ use granary::ids::NodeSet;
 use granary::node::{NodeSettings, RuleName, Rules};
 use granary::search::{ANY, Bounds, Goal, MoveKind, Moves, Walk, WalkStatus};
 
-/// Any invariant broken, on any move, those to states that were seen before included.
+/// Any violation on any move, including moves to states that were already seen.
 struct AnyViolation;
 
 impl Goal for AnyViolation {
@@ -30,10 +30,10 @@ impl Goal for AnyViolation {
     }
 }
 
-/// No bound on the states but memory.
+/// No limit on the number of states.
 const WHOLE: usize = usize::MAX;
 
-/// Timers, messages in any order, heartbeats and clients, however often.
+/// Any number of timeouts, deliveries, heartbeats and writes, within the bounds.
 fn moves(terms: u64, entries: u64, in_flight: usize) -> Moves {
     Moves::none()
         .with(MoveKind::Elect, ANY)
@@ -61,55 +61,54 @@ fn walk(setup: Setup, moves: Moves, alike: NodeSet, states: usize) -> Walk<AnyVi
     walk
 }
 
-/// How a walk ended, states seen, and how many moves away the farthest.
+/// The status, the number of states, and the greatest depth.
 fn end(walk: &Walk<AnyViolation>) -> (WalkStatus, usize, usize) {
     (walk.status(), walk.states(), walk.deepest())
 }
 
 #[test]
-fn one_term_one_client_entry_six_in_flight() {
+fn invariants_hold_with_one_term_one_write_and_six_messages() {
     let moves = moves(1, 9, 6).with(MoveKind::Heartbeat, 0).with(MoveKind::Submit, 1);
     let up_to_names = walk(setup(3, Rules::ALL), moves.clone(), NodeSet::first(3), WHOLE);
     assert_eq!(end(&up_to_names), (WalkStatus::Exhausted, 17_248, 22));
-    // The same with every name told apart: nothing was hidden behind a name.
+    // The same without symmetry reduction, to show that it hides nothing.
     let each = walk(setup(3, Rules::ALL), moves, NodeSet::EMPTY, WHOLE);
     assert_eq!(end(&each), (WalkStatus::Exhausted, 103_297, 22));
 }
 
 #[test]
-fn one_term_two_entries_eight_in_flight() {
+fn invariants_hold_with_one_term_two_entries_and_eight_messages() {
     let moves = moves(1, 2, 8).with(MoveKind::Heartbeat, 0);
     let walk = walk(setup(3, Rules::ALL), moves, NodeSet::first(3), WHOLE);
     assert_eq!(end(&walk), (WalkStatus::Exhausted, 19_752, 22));
 }
 
 #[test]
-fn two_terms_two_entries_four_in_flight() {
+fn invariants_hold_with_two_terms_two_entries_and_four_messages() {
     let moves = moves(2, 2, 4).with(MoveKind::Heartbeat, 0);
     let walk = walk(setup(3, Rules::ALL), moves, NodeSet::first(3), WHOLE);
     assert_eq!(end(&walk), (WalkStatus::Exhausted, 40_628, 29));
 }
 
 #[test]
-fn two_terms_two_entries_three_in_flight_and_heartbeats() {
+fn invariants_hold_with_two_terms_two_entries_three_messages_and_heartbeats() {
     let walk = walk(setup(3, Rules::ALL), moves(2, 2, 3), NodeSet::first(3), WHOLE);
     assert_eq!(end(&walk), (WalkStatus::Exhausted, 7889, 43));
 }
 
 #[test]
 #[ignore = "takes a minute"]
-fn two_terms_two_entries_four_in_flight_and_heartbeats() {
+fn invariants_hold_with_two_terms_two_entries_four_messages_and_heartbeats() {
     let walk = walk(setup(3, Rules::ALL), moves(2, 2, 4), NodeSet::first(3), WHOLE);
     assert_eq!(end(&walk), (WalkStatus::Exhausted, 877_429, 56));
 }
 
-/// So many states are seen of the spaces of what a cluster has only if it is asked for.
+/// The state limit for the spaces of optional features.
 const SOME: usize = 200_000;
 
-/// Whoever asks first, and ignores requests while it hears a leader, breaks nothing either. A crash makes servers
-/// forget their leader, so that there can be another one while clocks stand.
+/// A crash makes a server forget its leader, so that a new one can be elected although clocks are stopped.
 #[test]
-fn servers_that_ask_first_break_nothing() {
+fn invariants_hold_with_pre_vote_and_check_quorum() {
     let mut setup = setup(3, Rules::ALL);
     (setup.node.prevote, setup.node.checkquorum) = (true, true);
     let moves = moves(2, 2, 4).with(MoveKind::Crash, 1).with(MoveKind::Restart, ANY);
@@ -118,18 +117,17 @@ fn servers_that_ask_first_break_nothing() {
     assert!(walk.deepest() >= 10, "{} moves", walk.deepest());
 }
 
-/// Reads without an entry are current, whoever leads and whatever is still under way.
 #[test]
-fn reads_by_rounds_of_heartbeats_are_current() {
+fn reads_confirmed_by_heartbeat_rounds_are_never_stale() {
     let moves = moves(2, 2, 4).with(MoveKind::Heartbeat, 0).with(MoveKind::ReadStore, 2);
     let walk = walk(setup(3, Rules::ALL), moves, NodeSet::first(3), SOME);
     assert_ne!(walk.status(), WalkStatus::Found, "{:?}", walk.way());
     assert!(walk.deepest() >= 10, "{} moves", walk.deepest());
 }
 
-/// Servers may delete what they have applied whenever they like, and send each other what is left of it.
+/// Servers compact their applied entries at any time, and send each other snapshots.
 #[test]
-fn snapshots_break_nothing() {
+fn invariants_hold_with_snapshots() {
     let moves = moves(2, 2, 4).with(MoveKind::Heartbeat, 2).with(MoveKind::Snapshot, 2);
     let moves = moves.with(MoveKind::Crash, 1).with(MoveKind::Restart, ANY);
     let walk = walk(setup(3, Rules::ALL), moves, NodeSet::first(3), SOME);
@@ -137,9 +135,9 @@ fn snapshots_break_nothing() {
     assert!(walk.deepest() >= 10, "{} moves", walk.deepest());
 }
 
-/// One server comes and one goes, before, after and in the middle of elections. From two servers on, each has a say.
+/// One server joins and one leaves, before, after or during elections. With two servers at the start, every vote matters.
 #[test]
-fn members_that_change_one_by_one_break_nothing() {
+fn invariants_hold_with_single_server_membership_changes() {
     let moves = moves(2, 4, 4).with(MoveKind::Heartbeat, 0).with(MoveKind::Submit, 1);
     let moves = moves.with(MoveKind::Add, 1).with(MoveKind::Remove, 1);
     let walk = walk(setup(2, Rules::ALL), moves, NodeSet::first(2), SOME);
@@ -156,7 +154,7 @@ fn two_changes_at_once_can_give_two_majorities() {
     assert_eq!((first_broken(&walk), walk.way().len()), (Invariant::QuorumsOverlap, 7));
 }
 
-/// A rule, what breaks first without it, and after how many moves at the earliest.
+/// A rule, the first invariant violated without it, and the length of the shortest path to that.
 const CANARIES: &[(RuleName, Invariant, usize)] = &[
     (RuleName::VoteSurvivesCrash, Invariant::DurableFirst, 1),
     (RuleName::Majority, Invariant::ElectedByQuorum, 1),
@@ -168,7 +166,7 @@ const CANARIES: &[(RuleName, Invariant, usize)] = &[
 ];
 
 #[test]
-fn a_broken_rule_is_found_at_its_depth() {
+fn each_broken_rule_is_found_at_its_known_depth() {
     for (rule, invariant, depth) in CANARIES {
         let setup = setup(3, Rules::ALL.with(*rule, false));
         let walk = walk(setup, moves(3, 3, 5), NodeSet::first(3), 400_000);
@@ -178,13 +176,13 @@ fn a_broken_rule_is_found_at_its_depth() {
     }
 }
 
-/// How many states of a wide space are seen.
+/// The state limit for the wide spaces.
 fn states() -> usize {
     let said = std::env::var("GRANARY_STATES").ok();
     said.and_then(|said| said.parse().ok()).unwrap_or(3_000_000)
 }
 
-/// Walks a space as far as is asked for, and prints how far that was.
+/// Searches a space up to the state limit, and prints how far it got.
 fn wide(name: &str, setup: Setup, moves: Moves) {
     let everyone = NodeSet::first(setup.nodes);
     let walk = walk(setup, moves, everyone, states());
@@ -198,7 +196,7 @@ fn wide(name: &str, setup: Setup, moves: Moves) {
     assert_ne!(walk.status(), WalkStatus::Found, "{:?}", walk.way());
 }
 
-/// The moves, and also one crash, messages lost and messages repeated.
+/// Adds one crash, and any number of dropped and duplicated messages.
 fn with_faults(moves: Moves) -> Moves {
     moves
         .with(MoveKind::Crash, 1)
@@ -209,27 +207,26 @@ fn with_faults(moves: Moves) -> Moves {
 
 #[test]
 #[ignore = "takes minutes"]
-fn wide_two_terms_three_entries_one_crash_lost_and_repeated() {
+fn wide_search_is_safe_with_two_terms_a_crash_and_lost_and_duplicated_messages() {
     let moves = with_faults(moves(2, 3, 4));
     wide("3 nodes, 2 terms, faults", setup(3, Rules::ALL), moves);
 }
 
 #[test]
 #[ignore = "takes minutes"]
-fn wide_three_terms_three_entries_one_crash() {
+fn wide_search_is_safe_with_three_terms_three_entries_and_a_crash() {
     let moves = moves(3, 3, 5).with(MoveKind::Crash, 1).with(MoveKind::Restart, ANY);
     wide("3 nodes, 3 terms, a crash", setup(3, Rules::ALL), moves);
 }
 
 #[test]
 #[ignore = "takes minutes"]
-fn wide_two_nodes_three_terms_lost_and_repeated() {
+fn wide_search_is_safe_with_two_servers_three_terms_and_lost_and_duplicated_messages() {
     let moves = with_faults(moves(3, 3, 3));
     wide("2 nodes, 3 terms, faults", setup(2, Rules::ALL), moves);
 }
 
-/// Figure 8 of the paper at (b): s1 and s2 have an entry of term 2, s5 one of term 3. Leaders append nothing of their
-/// own.
+/// Figure 8 of the paper at (b): s1 and s2 have an entry from term 2, and s5 has one from term 3. Leaders append no no-op.
 fn figure_8(rules: Rules) -> Setup {
     let text = "cluster 5\nset election off\nset noop off\n\
                 preset s1 s2 term=3 log=[1 2]\npreset s3 s4 term=3 log=[1]\npreset s5 term=3 vote=s5 log=[1 3]";
@@ -239,7 +236,7 @@ fn figure_8(rules: Rules) -> Setup {
 
 #[test]
 #[ignore = "takes minutes"]
-fn wide_figure_8_without_clients() {
+fn wide_search_is_safe_from_figure_8_without_clients() {
     let moves = moves(5, 3, 4)
         .with(MoveKind::Submit, 0)
         .with(MoveKind::Heartbeat, 2)
@@ -248,7 +245,7 @@ fn wide_figure_8_without_clients() {
 }
 
 #[test]
-fn figure_8_needs_entries_of_the_own_term() {
+fn figure_8_violates_commit_quorum_if_old_terms_commit_by_counting() {
     let broken = Rules::ALL.with(RuleName::CommitOwnTermOnly, false);
     let moves = moves(4, 3, 8).with(MoveKind::Submit, 0);
     let walk = walk(figure_8(broken), moves, NodeSet::first(5), 400_000);
@@ -256,7 +253,7 @@ fn figure_8_needs_entries_of_the_own_term() {
     assert_eq!((first_broken(&walk), walk.way().len()), (Invariant::CommitQuorum, 11));
 }
 
-/// What the way that was found breaks first.
+/// The first invariant that the found path violates.
 fn first_broken(walk: &Walk<AnyViolation>) -> Invariant {
     let mut cluster = walk.start().clone();
     let mut checker = Checker::new(cluster.view());

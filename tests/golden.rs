@@ -1,15 +1,14 @@
-//! Golden files: what they say must be what comes out now.
+//! Golden files: comparison of the current output with the stored one.
 //!
-//! Where a change is meant, the same tests with `GOLDEN=write` before them write the files anew, and `git diff` shows
-//! it.
+//! After an intended change, run the tests with `GOLDEN=write` to rewrite the files, and review `git diff`.
 
 use std::fs;
 use std::path::Path;
 
-/// How many lines of a difference are shown.
+/// The number of differing lines that are shown.
 const DIFFERENCE_MAX: usize = 12;
 
-/// What differs between a golden file and the present text, if anything; with `GOLDEN=write` the file is written.
+/// The difference between a golden file and `now`, if any. With `GOLDEN=write`, rewrites the file instead.
 pub fn difference(path: &Path, now: &str) -> Option<String> {
     let expected = fs::read_to_string(path).unwrap_or_default();
     if expected == now {

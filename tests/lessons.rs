@@ -1,5 +1,5 @@
-//! Every lesson keeps to the rules for lessons: enough texts, none too long, a reply to each wrong answer, and a check
-//! behind what a run can check.
+//! Authoring rules for lessons: enough texts, none too long, a reply to each wrong answer, and an `expect` after each
+//! claim about the run. Also covers the file of course progress.
 
 use crate::plays::{files, read, root, shown};
 use granary::play::condition::Condition;
@@ -15,9 +15,9 @@ use granary::tui::terminal::course::CourseFile;
 use std::collections::BTreeSet;
 use std::fs;
 
-/// Notes, questions, answers and tasks.
+/// The allowed number of notes, questions, answers and tasks.
 const TEXTS: std::ops::RangeInclusive<usize> = 10..=20;
-/// What fits at 80x24 below the logs of five servers, and of up to seven: characters of a line, and lines.
+/// The line width and text limits that fit at 80x24, below the logs of five servers, or of up to seven (`_OF_MANY`).
 const COLUMNS: usize = 46;
 const TEXT: Limit = Limit { characters: 150, lines: 4 };
 const QUESTION_OF_MANY: Limit = Limit { characters: 76, lines: 2 };
@@ -26,7 +26,7 @@ const CHOICE_OF_MANY: Limit = Limit { characters: 40, lines: 1 };
 const TASK: Limit = Limit { characters: 110, lines: 3 };
 const HINT: Limit = Limit { characters: 90, lines: 3 };
 
-/// How such notes begin that are about something else than this run: no `expect` stands behind them.
+/// The beginnings of notes that make no claim about the run, and so need no `expect`.
 const NOT_OF_THE_RUN: [&str; 4] = [
     "A client is a program that uses the data.",
     "Many systems avoid this.",
@@ -41,7 +41,7 @@ struct Limit {
 }
 
 #[test]
-fn every_lesson_keeps_to_the_rules() {
+fn every_lesson_follows_the_authoring_rules() {
     let plays = of_folder("lessons");
     assert!(!plays.is_empty() && plays.len() == LESSONS.len());
     let wrong: Vec<_> = plays
@@ -72,7 +72,7 @@ fn every_challenge_has_a_hint_and_its_goal_says_whether_it_can_be_reached() {
             assert!(!task.hints.is_empty(), "{name} has no hint");
             assert!(!task.allowed.is_empty(), "{name} allows everything");
         }
-        // What can be done only while a rule is off cannot be done while all are on.
+        // A goal that needs a rule off must be unreachable with all rules on.
         if tasks_need_a_break(&play) {
             assert_eq!(
                 run_play(&play.mended(), BUDGET, &mut NoObserver).1,
@@ -83,7 +83,7 @@ fn every_challenge_has_a_hint_and_its_goal_says_whether_it_can_be_reached() {
     }
 }
 
-/// Otherwise the student would read the program's own words for what is missing.
+/// Otherwise the student would get the program's generic wording for what is missing.
 #[test]
 fn the_needs_of_each_shipped_task_cover_its_goal() {
     let tests = |condition: &Condition| -> Vec<Condition> {
@@ -101,7 +101,7 @@ fn the_needs_of_each_shipped_task_cover_its_goal() {
             match &statement.what {
                 Instruction::Goal(condition, _) => open = tests(condition),
                 Instruction::Need(condition, _) => open.retain(|it| !tests(condition).contains(it)),
-                // For this event, the program knows more than an author can: why the entry is kept.
+                // For this event, the program can say more than an author: why the entry is kept.
                 Instruction::Solve(_) => assert!(
                     open.iter().all(|it| matches!(it, Condition::Event { kind: "truncated", .. })),
                     "{name}: {open:?}"
@@ -113,7 +113,7 @@ fn the_needs_of_each_shipped_task_cover_its_goal() {
 }
 
 #[test]
-fn the_files_are_numbered_from_one_on() {
+fn lesson_and_challenge_files_are_numbered_consecutively() {
     for folder in ["lessons", "challenges"] {
         for (number, (name, _)) in (1..).zip(of_folder(folder)) {
             let begin = format!("assets/{folder}/{number:02}-");
@@ -122,9 +122,9 @@ fn the_files_are_numbered_from_one_on() {
     }
 }
 
-/// The lesson on time tells how many terms 20 crashes take with other timeouts.
+/// The lesson says how many terms 20 crashes take with different timeouts.
 #[test]
-fn the_terms_that_the_lesson_on_time_tells_are_those_of_the_run() {
+fn the_term_counts_in_the_lesson_on_time_match_real_runs() {
     let lesson = LESSONS.iter().find(|lesson| lesson.name == "lessons/time").expect("it is there");
     for (election, terms) in [("20..39", 22), ("20..25", 26), ("20..21", 53)] {
         let header: Vec<_> = lesson.text.lines().take_while(|line| !line.is_empty()).collect();
@@ -140,7 +140,7 @@ fn the_terms_that_the_lesson_on_time_tells_are_those_of_the_run() {
     }
 }
 
-/// The guide has a line for each text of the lecture, and its votes are those of the play.
+/// The guide must cover each text of the lecture, and its polls must match the play's questions.
 #[test]
 fn the_guide_goes_through_the_lecture_text_by_text() {
     let lecture = SHIPPED.iter().find(|play| play.name == "lecture").expect("it is there");
@@ -175,7 +175,7 @@ fn the_guide_goes_through_the_lecture_text_by_text() {
 }
 
 #[test]
-fn each_rule_for_lessons_can_be_broken() {
+fn a_violation_of_each_authoring_rule_is_detected() {
     let note = "note \"Nobody leads.\"\nexpect no leader\n";
     let question = "ask \"Who leads?\" | \"s1\" \"It does not.\" | *\"Nobody\"\nanswer \"Nobody.\"\nexpect no leader\n";
     let (ask, answer) = question.split_once('\n').expect("it has lines");
@@ -212,7 +212,7 @@ fn each_rule_for_lessons_can_be_broken() {
 }
 
 #[test]
-fn what_was_read_is_a_line_for_each_lesson_and_other_lines_stay() {
+fn course_progress_has_one_line_per_lesson_and_keeps_unknown_lines() {
     let text = "first-election 8/16 guesses=2,3 task=4\nof a later version\nreading 1/15\n\ntime 3/17 guesses=-,1\n";
     let mut progress = CourseProgress::read(text);
     assert_eq!(progress.text(), text);
@@ -267,7 +267,7 @@ fn questions_that_were_answered_wrongly_are_asked_once_more() {
 }
 
 #[test]
-fn the_file_of_the_course_is_written_anew_and_a_file_that_is_no_text_stays() {
+fn the_course_file_is_updated_but_left_alone_if_it_is_not_text() {
     let folder = tempfile::tempdir().expect("there is room for a folder");
     let path = folder.path().join("granary/course");
     let file = CourseFile::at(path.clone());
@@ -294,7 +294,7 @@ fn the_file_of_the_course_is_written_anew_and_a_file_that_is_no_text_stays() {
     assert_eq!(file.read().0, CourseProgress::default());
 }
 
-/// The plays of a folder of `assets` by their files.
+/// The plays in a folder of `assets`, with their paths.
 fn of_folder(folder: &str) -> Vec<(String, Play)> {
     let folder = root().join("assets").join(folder);
     let paths = files("play").into_iter().filter(|path| path.starts_with(&folder));
@@ -306,12 +306,12 @@ fn tasks_need_a_break(play: &Play) -> bool {
         .any(|at| task(&play.statements, at).is_some_and(|task| task.needs_break))
 }
 
-/// What the student reads, with its line.
+/// Every text that the student reads, with its statement.
 fn texts(play: &Play) -> impl Iterator<Item = (&Statement, &str)> {
     play.statements.iter().filter_map(|statement| Some((statement, &**statement.what.words()?)))
 }
 
-/// What breaks the rules, each with its line.
+/// Violations of the authoring rules, each with its line number.
 fn faults(play: &Play) -> Vec<String> {
     let mut faults = too_long(play);
     let count = texts(play).count();
@@ -402,7 +402,7 @@ fn too_long(play: &Play) -> Vec<String> {
     faults
 }
 
-/// How many lines a text takes, broken between words.
+/// The number of lines that a text takes when wrapped.
 fn lines(text: &str) -> usize {
     let (mut lines, mut column) = (1, 0);
     for word in text.split(' ').map(|word| word.chars().count()) {

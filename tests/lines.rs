@@ -1,13 +1,13 @@
-//! Golden files of lines: below each line stands, indented, what comes of it.
+//! Line-based golden files: each input line has its result indented below it.
 
 use crate::golden;
 use std::fs;
 use std::path::{Path, PathBuf};
 
-/// What stands before what came of the line above.
+/// The prefix of a result line.
 pub const INDENT: &str = "    ";
 
-/// Holds a file under `tests` against what `told` makes of the lines given in it.
+/// Checks a file under `tests` against the output of `told` for its input lines.
 pub fn check(name: &str, told: impl Fn(&str) -> String) {
     let path = path(name);
     let text = fs::read_to_string(&path).expect("the file is there");
@@ -20,7 +20,7 @@ pub fn path(name: &str) -> PathBuf {
     Path::new(env!("CARGO_MANIFEST_DIR")).join("tests").join(name)
 }
 
-/// Every line with what it leads to. Headings begin with `#`.
+/// Every line with its result. Empty lines and `#` headings have none.
 pub fn each(text: &str, told: impl Fn(&str) -> String) -> String {
     let is_text = |line: &str| line.is_empty() || line.starts_with('#');
     let told = |line| with_result(line, &if is_text(line) { String::new() } else { told(line) });

@@ -1,8 +1,8 @@
-//! All tests, as one program: what they have in common is compiled once, and no processor waits between programs.
+//! The single test binary: shared helpers are compiled once, and no core sits idle between binaries.
 //!
-//! A test is named by its path, so words choose among them: `cargo test tui::lessons`, `cargo test -- spec:: score::`.
+//! Filter tests by module path: `cargo test tui::lessons`, `cargo test -- spec:: score::`.
 
-// What tests work with.
+// Helpers.
 #[path = "corpus/mod.rs"]
 mod bad_input;
 mod choices;

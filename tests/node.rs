@@ -1,4 +1,4 @@
-//! One server of Raft without a cluster around it, as a program of its own drives it.
+//! `RaftNode` on its own, driven as a user of the library would drive it.
 
 use granary::command::Command;
 use granary::ids::{Index, NodeId, NodeSet};
@@ -8,7 +8,7 @@ use granary::node::{Effects, Identity, NodeSettings, NotTaken, RaftNode, Rules};
 use granary::rng::{Purpose, SeededRng};
 use granary::storage::Recovered;
 
-/// The only server of its cluster, which leads.
+/// The leader of a single-server cluster.
 fn leader() -> RaftNode {
     let mut rng = SeededRng::new(1, Purpose::Timers, 1, 1);
     let identity = Identity {
@@ -29,7 +29,7 @@ fn leader() -> RaftNode {
 }
 
 #[test]
-fn a_command_that_no_log_could_read_back_is_refused() {
+fn propose_command_refuses_bytes_that_a_log_could_not_read_back() {
     let (mut node, mut effects) = (leader(), Effects::default());
     assert_eq!(node.propose_command(b"hello", &mut effects), Err(NotTaken::NotACommand));
     let command = encode_command(&Command::Set { key: b"x", value: b"1" });
@@ -37,7 +37,7 @@ fn a_command_that_no_log_could_read_back_is_refused() {
 }
 
 #[test]
-fn a_command_is_any_bytes_but_those_of_a_no_op() {
+fn propose_accepts_any_bytes_except_the_no_op_payload() {
     let (mut node, mut effects) = (leader(), Effects::default());
     let one_byte = (0..=u8::MAX).map(|byte| vec![byte]);
     for payload in one_byte.chain([vec![], vec![3, 3], b"hello".to_vec()]) {

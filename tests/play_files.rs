@@ -1,9 +1,9 @@
-//! The plays of this package, and the files beside them.
+//! Discovery of the package's play files and their golden files.
 
 use std::fs;
 use std::path::{Path, PathBuf};
 
-/// All files with this extension below folders of the package, in the order of their paths.
+/// All files with this extension below the package's `folders`, sorted by path.
 pub fn files_below(folders: &[&str], extension: &str) -> Vec<PathBuf> {
     let package = Path::new(env!("CARGO_MANIFEST_DIR"));
     let mut folders: Vec<_> = folders.iter().map(|folder| package.join(folder)).collect();

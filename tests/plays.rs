@@ -1,9 +1,8 @@
-//! Every play holds, and does what the golden file beside it says.
+//! Golden tests of all plays: each must pass, and produce the events in the file beside it.
 //!
-//! A golden file, `NAME.events`, has the notable events of `NAME.play` as `--trace` writes them, the number of all
-//! others, and how the play ended. That of a rule has two runs: with the rule switched off, then mended. When behaviour
-//! changes on purpose, `GOLDEN=write cargo test plays::` writes the files anew; `git diff` then shows what
-//! changed.
+//! A golden file, `NAME.events`, has the notable events of `NAME.play` in `--trace` format, counts of the other events,
+//! and the verdict. For a rule's play it has two runs: with the rule off, and mended. After an intended change,
+//! `GOLDEN=write cargo test plays::` rewrites the files, and `git diff` shows the effect.
 
 use crate::golden;
 use crate::play_files::files_below;
@@ -21,11 +20,11 @@ use std::path::{Path, PathBuf};
 /// Fewer would mean that a folder was lost.
 const PLAYS_MIN: usize = 250;
 
-/// Of a longer run a golden file has only the number of its events and their checksum.
+/// For a longer run, the golden file has only the number of events and their checksum.
 const EVENTS_MAX: usize = 200;
 
 #[test]
-fn every_play_holds_and_does_what_its_golden_file_says() {
+fn every_play_passes_and_matches_its_golden_file() {
     let plays = files("play");
     assert!(plays.len() >= PLAYS_MIN, "only {} plays were found", plays.len());
     let mut wrong = Vec::new();
@@ -44,7 +43,7 @@ fn every_play_holds_and_does_what_its_golden_file_says() {
 }
 
 #[test]
-fn a_play_says_what_it_is_about() {
+fn every_play_describes_itself_and_expects_something() {
     for path in files("play") {
         let text = fs::read_to_string(&path).expect("a play is UTF-8 text");
         let begins = |word: &str| text.lines().any(|line| line.starts_with(word));
@@ -60,7 +59,7 @@ fn a_play_says_what_it_is_about() {
 }
 
 #[test]
-fn a_play_that_does_not_hold_fails_where_it_does_not() {
+fn a_failed_expectation_is_reported_with_its_position_and_reason() {
     let text = "set election off\nelect s1\nflush\nexpect leader s2\n";
     let play = parse_play(text).expect("the play can be read");
     let Verdict::Failed { place, failure } = run_play(&play, BUDGET, &mut NoObserver).1 else {
@@ -71,7 +70,7 @@ fn a_play_that_does_not_hold_fails_where_it_does_not() {
 }
 
 #[test]
-fn a_printed_play_is_read_back_as_the_same() {
+fn every_play_parses_back_to_itself_after_printing() {
     let instructions = |play: &Play| -> Vec<Instruction> {
         play.statements.iter().map(|statement| statement.what.clone()).collect()
     };
@@ -88,7 +87,7 @@ pub fn read(path: &Path) -> Play {
     parse_play(&text).unwrap_or_else(|mistake| panic!("{}:{mistake}", shown(path)))
 }
 
-/// What the golden file of a play should say, and how its last run ended.
+/// The expected contents of a play's golden file, and the verdict of its last run.
 fn record(path: &Path) -> (String, Verdict) {
     let play = read(path);
     let is_of_a_rule = path.parent().is_some_and(|folder| folder.ends_with("rules"));
@@ -121,12 +120,12 @@ fn run(play: &Play) -> (String, Verdict) {
     (lines.join("\n") + "\n", verdict)
 }
 
-/// What a play tells, notes aside.
+/// The events of a play.
 #[derive(Default)]
 struct Events {
     /// As `--trace` writes them.
     notable: Vec<String>,
-    /// How many there were of each other kind: what the window folds as ordinary traffic.
+    /// Counts of the other kinds, which the window folds away as ordinary traffic.
     ordinary: BTreeMap<&'static str, usize>,
 }
 

@@ -1,5 +1,5 @@
-//! Every rule of the rulebook has a play in `assets/plays/rules`. With the rule switched off, what the rule prevents
-//! happens: an alarm rings, or progress is missing. With the rule in force the same play holds.
+//! The plays of the rulebook, in `assets/plays/rules`. With its rule off, each play raises an alarm or makes no progress.
+//! With the rule on, the same play passes.
 
 use granary::check::{INVARIANTS, Invariant, Violation};
 use granary::cluster::action::Action;
@@ -16,7 +16,7 @@ use granary::simulation::{
 use std::fs;
 use std::path::Path;
 
-/// What anyone can see: stores that differ, a client that was lied to, or a write that an old one has undone.
+/// Violations that users can observe: differing stores, a false answer to a client, or a write undone by an older one.
 const DISASTERS: [Invariant; 4] = [
     Invariant::StateMachineSafety,
     Invariant::AcknowledgedKept,
@@ -24,7 +24,7 @@ const DISASTERS: [Invariant; 4] = [
     Invariant::ExactlyOnce,
 ];
 
-/// Rules that ring an alarm and lead to no disaster, and why; their plays say so in `about`.
+/// Rules whose alarm leads to no disaster, with the reason. Their plays say so in `about`.
 const HARMLESS: &[(RuleName, &str)] = &[
     (
         RuleName::MatchStartsUnknown,
@@ -67,7 +67,7 @@ fn every_rule_has_one_play_which_breaks_it_and_no_other() {
 }
 
 #[test]
-fn what_a_rule_protects_is_an_invariant_or_a_goal() {
+fn every_rule_protects_an_invariant_or_a_liveness_goal() {
     for rule in RULES {
         let is_invariant = INVARIANTS.iter().any(|row| row.word == rule.protects);
         assert!(is_invariant || is_liveness(rule), "{} protects {}", rule.word, rule.protects);
@@ -93,21 +93,21 @@ fn without_its_rule_a_play_ends_in_a_disaster_or_makes_no_progress() {
 }
 
 #[test]
-fn both_halves_tell_what_they_show() {
+fn a_rules_play_has_notes_for_both_the_broken_and_the_mended_run() {
     let tells = |play: &Play, half| {
         let mut all = play.statements.iter().map(|statement| &statement.what);
         all.any(|instruction| matches!(instruction, Instruction::Only(of, what) if *of == half && matches!(**what, Instruction::Note(_))))
     };
     for (rule, play) in plays() {
         assert!(tells(&play, Half::Broken), "{}", rule.word);
-        // The end of a liveness rule's play is reached only with the rule in force.
+        // A liveness rule's play reaches its end only with the rule on.
         let tells_whole = tells(&play, Half::Whole) || is_liveness(rule);
         assert!(tells_whole, "{}", rule.word);
     }
 }
 
 #[test]
-fn an_alarm_is_named_where_it_rings() {
+fn a_rules_play_expects_each_alarm_before_its_next_action() {
     for (rule, play) in plays().filter(|(rule, _)| !is_liveness(rule)) {
         let (mut run, mut script) = (Run::new(play.setup.clone()), Script::default());
         for (place, statement) in play.statements.iter().enumerate() {
@@ -122,7 +122,7 @@ fn an_alarm_is_named_where_it_rings() {
 }
 
 #[test]
-fn a_window_plays_the_half_that_goes_with_the_rules_in_force() {
+fn a_rules_play_shows_only_the_notes_for_the_rules_in_force() {
     let shipped = shipped("rules/majority");
     let last = |half| {
         let notes = shipped.statements.iter().map(|statement| &statement.what);
@@ -177,7 +177,7 @@ fn is_liveness(rule: &Rule) -> bool {
     GOALS.iter().any(|goal| goal.word == rule.protects)
 }
 
-/// The rules that a play switches off, in its header and behind it.
+/// The rules that a play switches off, in its header or later.
 fn broken_by(play: &Play) -> Vec<RuleName> {
     let later = play.statements.iter().filter_map(|statement| match statement.what {
         Instruction::Act { action: Action::SetRule(rule, false), .. } => Some(rule),
@@ -190,12 +190,12 @@ fn rung(run: &Run) -> impl Iterator<Item = &Violation> {
     run.checker().violations().iter()
 }
 
-/// Whether a statement does something; not only looks, or tells.
+/// Whether a statement acts, as opposed to checking or narrating.
 fn is_done(statement: &Statement) -> bool {
     !matches!(statement.what, Instruction::Expect(_) | Instruction::Note(_) | Instruction::Only(..))
 }
 
-/// Does a statement to its end.
+/// Runs a statement to its end.
 fn done(script: &mut Script, run: &mut Run, statement: &Statement) {
     script.begin(statement, run);
     let mut happened = Happenings::default();

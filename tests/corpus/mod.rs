@@ -1,22 +1,19 @@
-//! The corpora of bad input: a folder a kind, a file a case, at most 4 KiB each, named by what is wrong with it.
+//! Corpora of invalid input: one folder per kind, and one file of at most 4 KiB per case, named after its defect.
 //!
-//! What each must lead to is in the snapshots of the tests that replay them. A case that a fuzz run finds is one more
-//! file. What is larger, or every one of very many, is made in the tests from these.
+//! The expected results are in the golden files of `tests/hostile`. Add each case that fuzzing finds as a new file.
+//! Larger cases, and large families of cases, are generated in the tests.
 
 use std::path::Path;
 
-/// The largest file of a corpus, in bytes.
 const CASE_BYTES_MAX: usize = 4096;
 
-/// A case by its name.
 pub struct Case {
-    /// The file's name without its ending.
+    /// The file name without its extension.
     pub name: String,
-    /// What stands in it.
     pub bytes: Vec<u8>,
 }
 
-/// All cases of a kind, in the order of their names.
+/// All cases of a kind, sorted by name.
 pub fn corpus(kind: &str) -> Vec<Case> {
     let folder = Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/corpus").join(kind);
     let entries = std::fs::read_dir(&folder).expect("the corpus is there");

@@ -1,9 +1,9 @@
-//! A terminal that notices whatever the bytes written to it ask for besides being read.
+//! Terminal emulator that records every control request in its input, for tests of escaping.
 
 use std::num::NonZero;
 use vt100::{Callbacks, Parser, Screen};
 
-/// What was asked for: a title, a clipboard, an answer, a mode, anything that is no text and no style.
+/// The requests received, such as a title, the clipboard or a mode: anything that is not text or style.
 #[derive(Default, Debug)]
 pub struct Asked(pub Vec<String>);
 
@@ -52,7 +52,7 @@ impl Callbacks for Asked {
         _: &[&[u16]],
         letter: char,
     ) {
-        // A style that this terminal does not know is a style.
+        // Unknown styles are harmless.
         if letter != 'm' {
             self.note("csi", letter.to_string().as_bytes());
         }
@@ -62,7 +62,7 @@ impl Callbacks for Asked {
     }
 }
 
-/// Whether a character steers a terminal, hides, or turns around what stands beside it.
+/// Whether a character controls a terminal, is invisible, or changes the text direction.
 pub fn steers(letter: char) -> bool {
     letter.is_control()
         || matches!(letter, '\u{200b}'..='\u{200f}' | '\u{2028}'..='\u{202e}')
@@ -70,10 +70,10 @@ pub fn steers(letter: char) -> bool {
         || matches!(letter, '\u{fe00}'..='\u{fe0f}' | '\u{e0000}'..='\u{e0fff}')
 }
 
-/// What stands for U+FFFD, which this terminal takes for a mistake of its own and does not show.
+/// The substitute for U+FFFD, which the emulator treats as a decoding error and does not show.
 pub const REPLACEMENT: char = '?';
 
-/// A terminal of this size that has read these bytes, which must be UTF-8.
+/// A terminal of this size that has processed `bytes`, which must be UTF-8.
 pub fn having_read(bytes: &[u8], (columns, rows): (u16, u16)) -> Parser<Asked> {
     let text = str::from_utf8(bytes).expect("a terminal is written UTF-8");
     let text = text.replace('\u{fffd}', &REPLACEMENT.to_string());

@@ -1,4 +1,4 @@
-//! Any action at all, drawn from choices, with numbers small enough that a run of many ends soon.
+//! Generator of random actions, with numbers small enough to keep long runs quick.
 
 use crate::choices::Choices;
 use granary::cluster::action::{
@@ -9,11 +9,10 @@ use granary::cluster::event::{ArmedCrash, Setting};
 use granary::ids::{Index, NodeId};
 use granary::transport::{MessageKind, MessageNumber};
 
-/// What the actions may name.
+/// The servers and messages that actions may refer to.
 pub struct World {
-    /// How many nodes there are.
     pub nodes: u64,
-    /// How many messages were sent so far.
+    /// The number of messages sent so far.
     pub sent: u64,
 }
 
@@ -60,7 +59,7 @@ impl World {
         (self.node(choices), self.node(choices))
     }
 
-    /// An action. It may be one that cannot be carried out.
+    /// A random action, which may be impossible to carry out.
     pub fn action(&self, choices: &mut Choices<'_>) -> Action {
         match choices.below(5) {
             0 | 1 => self.of_time(choices),

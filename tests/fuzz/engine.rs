@@ -1,8 +1,6 @@
-//! Any actions on a cluster of real servers, with every message turned into bytes and back on the way, and the checker
-//! of the invariants beside it.
+//! Fuzz target for the cluster: random actions under the invariant checker, with every message encoded and decoded.
 //!
-//! Rot and wiped disks are beyond what Raft promises to survive; they are drawn in a part of the runs alone, in which
-//! nothing is asked of safety.
+//! Raft does not promise to survive bit rot or wiped disks. Only some runs have them, and those are not checked for safety.
 
 use crate::choices::Choices;
 use crate::choices::random;
@@ -12,13 +10,13 @@ use granary::cluster::{ClusterView, Happenings, Progress, Setup};
 use granary::play::{Instruction, Run};
 
 const EXECUTIONS: usize = 300;
-/// The most work of one run: node ticks and deliveries.
+/// The work limit of one run, in server ticks and deliveries.
 const WORK_MAX: u64 = 30_000;
-/// The most messages in flight at which more are made.
+/// A run ends once this many messages are in flight.
 const FLIGHTS_MAX: usize = 2_000;
 
 #[test]
-fn actions() {
+fn random_actions_violate_no_invariant() {
     random!(1200, EXECUTIONS, |input| {
         let mut choices = Choices::of(input);
         let tolerates = choices.below(4) > 0;
@@ -36,7 +34,7 @@ fn actions() {
     });
 }
 
-/// Whether Raft need not survive it.
+/// Whether the action is outside Raft's fault model.
 fn is_beyond(action: &Action) -> bool {
     matches!(action, Action::Node(_, NodeAction::Rot(..) | NodeAction::Wipe))
 }
@@ -74,7 +72,7 @@ impl Trial {
         World { nodes: self.view().setup().nodes, sent: self.sent }
     }
 
-    /// Does it to its end, or to the end of the work that a run may be.
+    /// Runs an action until it ends or the work limit is reached.
     fn act(&mut self, action: Action) {
         if self.run.begin(&Instruction::act(action)).is_err() {
             return;
@@ -90,7 +88,7 @@ impl Trial {
         self.happened.events.clear();
     }
 
-    /// Nothing is broken, as long as no disk was lost or rotted.
+    /// Asserts that no invariant is violated.
     fn judge(&self) {
         let broken = self.run.checker().violations();
         assert!(broken.is_empty(), "{broken:?}");

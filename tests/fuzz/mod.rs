@@ -1,19 +1,19 @@
-//! Fuzz targets: every parser of bytes from outside, and the engine under any actions. They are ordinary tests on
-//! stable.
+//! Fuzz targets for every parser of external bytes, and for the cluster under random actions. They run as ordinary tests
+//! on stable Rust.
 //!
-//! Each makes as many executions as its `EXECUTIONS` say, some seconds in all, and the same in every run; what fails
-//! prints its input. With another flag, bolero makes new inputs in every run, as many as are wanted, and makes one that
-//! fails shorter:
+//! Each runs `EXECUTIONS` fixed inputs, a few seconds in all, and prints the input of a failure. With `--cfg new_inputs`,
+//! bolero generates new inputs in every run and shrinks a failing one:
 //!
 //! ```text
 //! export RUSTFLAGS='--cfg new_inputs' BOLERO_RANDOM_ITERATIONS=1000000000 BOLERO_RANDOM_TEST_TIME_MS=600000
 //! cargo test fuzz::wire
 //! ```
 //!
-//! runs a target for ten minutes; `--nocapture` shows how far it came. `cargo bolero test fuzz::wire::decoding` runs
-//! the same target under libFuzzer, where that is installed. The bytes that an engine makes are a script of
-//! [`choices`]: what to begin with, and what to change. So the inputs are nearly right, and checksums do not end every
-//! attempt at once. What a run finds becomes a file under `tests/corpus`, replayed by `tests/hostile`.
+//! This runs each matching target for ten minutes, and `--nocapture` shows its progress. `cargo bolero test
+//! fuzz::wire::any_bytes_are_refused_or_encode_back_to_themselves` runs a target under libFuzzer, if that is installed.
+//! The fuzzer's bytes are a script of [`choices`], which picks a starting input and its mutations. So the inputs are
+//! nearly valid, and checksums do not reject them all. Save each finding as a file under `tests/corpus`, which
+//! `tests/hostile` replays.
 
 mod actions;
 mod engine;

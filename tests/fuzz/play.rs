@@ -1,4 +1,4 @@
-//! Plays: any text gives a play, which prints as a text that means the same, or a mistake with a place in the text.
+//! Fuzz target for the play parser: any text is either a play that survives printing, or an error with a valid position.
 
 use crate::choices::Choices;
 use crate::choices::random;
@@ -8,11 +8,11 @@ use granary::play::print::play_text;
 use granary::play::{NamesInUse, complete, parse_bytes, parse_line, parse_play};
 
 const EXECUTIONS: usize = 15_000;
-/// Longer plays are not printed again: `repeat` makes many statements of few bytes.
+/// Longer plays skip the round trip, because `repeat` makes many statements from few bytes.
 const STATEMENTS_MAX: usize = 500;
 
 #[test]
-fn parse() {
+fn any_text_is_a_printable_play_or_an_error_with_a_valid_position() {
     let corpus: Vec<_> = corpus("plays")
         .into_iter()
         .chain(granary::simulation::SHIPPED.iter().map(|play| play.text.as_bytes().to_vec()))
@@ -34,7 +34,7 @@ fn parse() {
                 assert_eq!(play_text(&again), printed);
             }
             Ok(_) => {}
-            // Here lines may end as on an old Mac.
+            // Lines may end in a bare CR here, which the check below does not handle.
             Err(_) if text.contains(&b'\r') && !text.contains(&b'\n') => {}
             Err(mistake) => {
                 let line = usize::try_from(mistake.place.line).expect("a small number");

@@ -1,5 +1,5 @@
-//! The files of server processes: records, snapshots, the file `cluster` and the rest of a folder. Any bytes are read or
-//! refused with a sentence.
+//! Fuzz targets for a server process's files: records, snapshots, the `cluster` file and the rest of its folder. Any
+//! bytes are either read or refused with a message.
 
 use crate::choices::{Choices, mend_checksums, random};
 use crate::servers::cluster::Cluster;
@@ -17,7 +17,7 @@ use std::fs;
 const EXECUTIONS: usize = 10_000;
 
 #[test]
-fn any_file_cluster_is_refused_or_reads_as_it_is_printed() {
+fn any_cluster_file_is_refused_or_survives_printing() {
     let good = "word 5f0c9a3e12d4b687\ntick 100 # ms\r\ns1 127.0.0.1:7001\ns2 [::1]:7002\n\ncluster 2\nseed 1\n";
     assert!(ClusterFile::read(good).is_ok());
     random!(20, EXECUTIONS, |input| {
@@ -47,7 +47,7 @@ pub fn snapshot_file() -> Vec<u8> {
 }
 
 #[test]
-fn any_snapshot_is_refused_or_is_written_as_it_was_read() {
+fn any_snapshot_is_refused_or_encodes_back_to_the_same_bytes() {
     let good = snapshot_file();
     assert_eq!(Snapshot::read(&good).expect("it is one").bytes(), good);
     random!(20, EXECUTIONS, |input| {
@@ -61,9 +61,9 @@ fn any_snapshot_is_refused_or_is_written_as_it_was_read() {
     });
 }
 
-/// The server is a founder and never runs, so no changed byte can make it listen or call elsewhere.
+/// The server is a founder and never runs, so no mutation can make it listen on or connect to another address.
 #[test]
-fn any_folder_opens_or_is_refused() {
+fn a_mutated_server_folder_opens_or_is_refused_without_a_panic() {
     let mut cluster = Cluster::stopped(1).start_with("--max-log 2K");
     cluster.fill(6, 1);
     cluster.stop();
@@ -140,7 +140,7 @@ fn item(choices: &mut Choices<'_>) -> Item {
 }
 
 #[test]
-fn any_record_is_a_run_or_ends_in_a_sentence() {
+fn any_record_replays_or_is_refused_without_a_panic() {
     let mut cluster = ClusterFile::default();
     cluster.setup.nodes = 3;
     random!(300, EXECUTIONS / 4, |input| {

@@ -1,5 +1,5 @@
-//! The port of a server process: requests of clients, handshakes, and what a peer sends after one. No bytes end the
-//! server, and a stranger is never welcome.
+//! Fuzz targets for a server process's port: client requests, handshakes, and peer traffic. No input kills the server,
+//! and no handshake succeeds without the cluster's secret word.
 
 use crate::choices::{Choices, random};
 use crate::servers::cluster::Cluster;
@@ -41,7 +41,7 @@ fn any_request_is_answered_or_ends_its_connection() {
         let choices = &mut Choices::of(input);
         let mut bytes = Vec::new();
         for line in [(); 3].map(|()| choices.one_of(&lines)) {
-            // Either the words change, or the bytes around them.
+            // Mutate the words here, and perhaps the framing below.
             let mut line = line.as_bytes().to_vec();
             Choices::of(&choices.bytes(4)).change(&mut line);
             let line = String::from_utf8_lossy(&line);
@@ -58,7 +58,7 @@ fn any_request_is_answered_or_ends_its_connection() {
     cluster.set("x", "6");
 }
 
-/// s2, as far as a handshake with s1 goes. It names no address, so s1 calls nobody that its cluster does not have.
+/// A fake s2 that can shake hands with s1. It gives no address, so s1 connects to nothing outside its cluster.
 struct Peer {
     cluster: Cluster,
     file: ClusterFile,
@@ -81,7 +81,7 @@ impl Peer {
         json!({ "from": 2, "to": 1, "cluster": cluster, "credentials": credentials, "address": "", "run": 0 })
     }
 
-    /// Calls with a word, sends what `change` makes of the call, and then the rest; tells whether it was welcome.
+    /// Sends a handshake signed with `word` and mutated by `change`, then `rest`. Returns whether it was accepted.
     fn call(
         &self,
         word: u64,
@@ -118,7 +118,7 @@ impl Peer {
 }
 
 #[test]
-fn no_handshake_is_welcome_without_the_word() {
+fn no_handshake_is_accepted_without_the_secret_word() {
     let peer = Peer::new();
     let calls = [json!({ "link": peer.hello() }), json!({ "admin": "list" })];
     assert!(calls.iter().all(|call| peer.call(peer.file.word, call, |_| {}, &[])));
@@ -130,9 +130,9 @@ fn no_handshake_is_welcome_without_the_word() {
     peer.assert_that_the_server_runs();
 }
 
-/// Checksums stay as they were: what is inside a frame has its own targets.
+/// Checksums are not repaired, because the contents of frames have their own targets.
 #[test]
-fn any_bytes_on_a_link_or_for_a_snapshot_are_taken_or_end_the_connection() {
+fn the_server_survives_any_bytes_on_a_peer_link_or_in_a_snapshot_transfer() {
     let peer = Peer::new();
     let envelope =
         Envelope { from: NodeId(2), to: NodeId(1), term: Term(0), message: Message::TimeoutNow };

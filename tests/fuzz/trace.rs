@@ -1,4 +1,4 @@
-//! Traces: any bytes give a report and never a panic, and a verdict cites only lines that are there.
+//! Fuzz target for the trace judge: any bytes give a report without a panic, and a verdict cites only existing lines.
 
 use crate::choices::{Choices, random};
 use crate::judge::script::Script;
@@ -37,7 +37,7 @@ fn nearly_a_trace(choices: &mut Choices<'_>, mut lines: Vec<Value>) -> Vec<u8> {
 }
 
 #[test]
-fn judging() {
+fn any_trace_is_judged_and_a_verdict_cites_only_existing_lines() {
     let healthy = Script::healthy().lines;
     random!(200, EXECUTIONS, |input| {
         let mut choices = Choices::of(input);

@@ -1,5 +1,5 @@
-//! WAL images: any bytes give a verdict whose parts agree with each other; and what was opened, cut and written to
-//! opens again with exactly what was written.
+//! Fuzz targets for write-ahead log recovery: any bytes give a consistent verdict, and a recovered log can be appended to
+//! and recovered again.
 
 use crate::choices::random;
 use crate::choices::{Choices, mend_checksums};
@@ -12,7 +12,7 @@ use granary::log::{Entries, Entry, HardState, Payload};
 
 const EXECUTIONS: usize = 30_000;
 
-/// Bytes that are nearly a file: of the corpus or made record by record, changed, and mostly with fitting checksums.
+/// A nearly valid file: from the corpus or generated, often mutated, and often with repaired checksums.
 fn nearly_a_file(choices: &mut Choices<'_>, corpus: &[Vec<u8>]) -> Vec<u8> {
     let mut bytes = match choices.below(4) {
         0 => corpus[choices.below(corpus.len())].clone(),
@@ -29,7 +29,7 @@ fn nearly_a_file(choices: &mut Choices<'_>, corpus: &[Vec<u8>]) -> Vec<u8> {
     bytes
 }
 
-/// A file of records that mostly keep the rules.
+/// A file of mostly valid records.
 fn any_file(choices: &mut Choices<'_>) -> Vec<u8> {
     const SALT: u64 = 7;
     let mut bytes = new_file(SALT);
@@ -95,7 +95,7 @@ fn cut(bytes: &[u8], reading: &Reading) -> Vec<u8> {
 }
 
 #[test]
-fn open() {
+fn recovery_of_any_bytes_gives_a_consistent_verdict() {
     let corpus = corpus("wal");
     random!(400, EXECUTIONS, |input| {
         let bytes = nearly_a_file(&mut Choices::of(input), &corpus);
@@ -125,7 +125,7 @@ fn open() {
 }
 
 #[test]
-fn open_append_open() {
+fn a_save_appended_to_any_recovered_file_is_recovered_exactly() {
     let corpus = corpus("wal");
     random!(400, EXECUTIONS, |input| {
         let mut choices = Choices::of(input);

@@ -1,5 +1,5 @@
-//! Messages: any bytes give a message or an error with its place; what decodes is what was encoded; and whatever
-//! decodes is data that a server judges, in any role, without falling over it.
+//! Fuzz targets for messages: any bytes give a message or an error with its offset, encoding round-trips, and a server in
+//! any role survives any message.
 
 use crate::choices::random;
 use crate::choices::{Choices, mend_checksums};
@@ -21,7 +21,7 @@ use granary::transport::{
 
 const EXECUTIONS: usize = 40_000;
 
-/// Bytes that are nearly a message: one of the corpus or one made anew, changed, and mostly with a fitting checksum.
+/// A nearly valid message: from the corpus or generated, mutated, and usually with a repaired checksum.
 fn nearly_a_message(choices: &mut Choices<'_>, corpus: &[Vec<u8>]) -> Vec<u8> {
     let mut bytes = match choices.below(4) {
         0 => choices.rest().to_vec(),
@@ -99,7 +99,7 @@ pub fn any_payload(choices: &mut Choices<'_>) -> Vec<u8> {
 }
 
 #[test]
-fn decoding() {
+fn any_bytes_are_refused_or_encode_back_to_themselves() {
     let corpus = corpus("wire");
     random!(300, EXECUTIONS, |input| {
         let mut choices = Choices::of(input);
@@ -114,7 +114,7 @@ fn decoding() {
 }
 
 #[test]
-fn round_trip() {
+fn any_message_decodes_back_to_itself() {
     random!(300, EXECUTIONS, |input| {
         let envelope = any_envelope(&mut Choices::of(input));
         let decoded = decode(&encode(&envelope));
@@ -123,7 +123,7 @@ fn round_trip() {
     });
 }
 
-/// One of three servers, in a role that the choices bring it to.
+/// One of three servers, in a randomly chosen role.
 fn a_server(choices: &mut Choices<'_>, rng: &mut SeededRng) -> RaftNode {
     let identity = Identity {
         id: NodeId(1),
@@ -151,7 +151,7 @@ fn a_server(choices: &mut Choices<'_>, rng: &mut SeededRng) -> RaftNode {
     node
 }
 
-/// Its disk is quick: every save is durable at once.
+/// Makes every pending save durable at once.
 fn settle(node: &mut RaftNode, effects: &mut Effects) {
     while let Some((number, _)) = effects.save.take() {
         effects.clear();
@@ -161,14 +161,14 @@ fn settle(node: &mut RaftNode, effects: &mut Effects) {
 }
 
 #[test]
-fn receive() {
+fn no_message_lowers_a_servers_term_or_commit_index() {
     let corpus = corpus("wire");
     random!(300, EXECUTIONS / 2, |input| {
         let mut choices = Choices::of(input);
         let mut rng = SeededRng::new(1, Purpose::Network, 1, 0);
         let mut node = a_server(&mut choices, &mut rng);
         let mut effects = Effects::default();
-        // What forged answers have committed, a forged leader can take back.
+        // A forged leader can delete entries that forged replies have committed.
         let mut is_cut = false;
         for _ in 0..20 {
             let (from, term) = (node.hard_state().term, node.commit_index());
@@ -184,7 +184,7 @@ fn receive() {
                             .unwrap_or_else(|_| any_envelope(&mut choices)),
                         _ => any_envelope(&mut choices),
                     };
-                    // Mostly from somebody who may speak, and near the present term.
+                    // Usually from a member, and in or just above the current term.
                     if choices.below(4) > 0 {
                         envelope.from = NodeId(choices.within(2, 3));
                         envelope.term = Term(node.hard_state().term.0 + choices.within(0, 1));

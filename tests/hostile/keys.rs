@@ -1,10 +1,10 @@
-//! Bytes from a terminal: what each case means, and floods of them in pieces, as a terminal sends them.
+//! Hostile terminal input: the corpus of keys, and floods that arrive in chunks.
 
 use crate::hostile::{in_good_time, replay};
 use granary::tui::decode::Decoder;
 use granary::tui::input::{Input, Key, PASTE_MAX};
 
-/// As many bytes as are read at once.
+/// The size of one read.
 const PIECE: usize = 4096;
 
 fn decoded(bytes: &[u8]) -> Vec<Input> {
@@ -14,7 +14,7 @@ fn decoded(bytes: &[u8]) -> Vec<Input> {
     inputs
 }
 
-/// Nothing more comes: the Esc key, too, waits for a rest that may be late.
+/// Ends the input. Twice, because even after the Esc key the decoder waits for a late remainder.
 fn settle(decoder: &mut Decoder, inputs: &mut Vec<Input>) {
     for _ in 0..2 {
         decoder.settle(inputs);
@@ -43,11 +43,11 @@ fn word(input: &Input) -> String {
 }
 
 #[test]
-fn the_corpus_means_what_a_terminal_can_mean_and_nothing_else() {
+fn the_key_corpus_decodes_as_its_golden_file_says() {
     replay("keys", told);
 }
 
-/// Feeds bytes as they come; gives how many inputs they were, and the most that one piece made.
+/// Feeds bytes in chunks. Returns the number of inputs, and the most that came from one chunk.
 fn flooded(bytes: &[u8]) -> (usize, usize) {
     let (mut decoder, mut inputs) = (Decoder::default(), Vec::new());
     let (mut count, mut most) = (0, 0);
@@ -59,7 +59,7 @@ fn flooded(bytes: &[u8]) -> (usize, usize) {
     }
     decoder.settle(&mut inputs);
     count += inputs.len();
-    // What is begun is small, whatever came: a machine is its bytes.
+    // The decoder must have recovered.
     inputs.clear();
     decoder.feed(b"q", &mut inputs);
     assert_eq!(inputs, [Input::Key(Key::char('q'))], "the next key is heard");
@@ -67,7 +67,7 @@ fn flooded(bytes: &[u8]) -> (usize, usize) {
 }
 
 #[test]
-fn a_sequence_of_a_million_parameters_means_nothing_and_ends() {
+fn a_sequence_with_a_million_parameters_is_dropped_quickly() {
     for opener in
         ["\u{1b}[", "\u{1b}]", "\u{1b}P", "\u{1b}_", "\u{1b}^", "\u{1b}X", "\u{1b}[<", "\u{1b}[?"]
     {
@@ -80,7 +80,7 @@ fn a_sequence_of_a_million_parameters_means_nothing_and_ends() {
 }
 
 #[test]
-fn a_bracketed_paste_of_ten_mebibytes_is_one_paste_within_its_bound() {
+fn a_bracketed_paste_of_ten_mebibytes_is_one_paste_within_the_limit() {
     let text = "x".repeat(10 << 20);
     for bytes in [
         format!("\u{1b}[200~{text}\u{1b}[201~"),
@@ -97,7 +97,7 @@ fn a_bracketed_paste_of_ten_mebibytes_is_one_paste_within_its_bound() {
 }
 
 #[test]
-fn a_paste_without_brackets_is_keys_piece_by_piece() {
+fn an_unbracketed_paste_is_decoded_chunk_by_chunk() {
     for letter in ["q", "\r", "漢", "\u{1b}", "\u{9b}", "\u{3}"] {
         let bytes = letter.repeat((10 << 20) / letter.len());
         let (count, most) = flooded(bytes.as_bytes());
@@ -106,7 +106,7 @@ fn a_paste_without_brackets_is_keys_piece_by_piece() {
 }
 
 #[test]
-fn broken_text_of_a_mebibyte_is_read_in_good_time() {
+fn a_mebibyte_of_invalid_utf_8_is_decoded_quickly() {
     for byte in 0x80..=0xff {
         let bytes = vec![byte; 1 << 20];
         in_good_time("a row of one byte", || flooded(&bytes));

@@ -1,8 +1,8 @@
-//! Hostile input replayed: every case of `tests/corpus`, and the cases too large or too many for files, made here.
+//! Hostile input: every case of `tests/corpus`, plus generated cases that are too large or too many for files.
 //!
-//! The rule for all of them: no panic, no hang, bounded memory, an error that names a place and what was expected
-//! there, and nothing half-done. What each case leads to is a line of a golden file. What such input does on the screen
-//! is in `tests/tui`, at the command line in `tests/cli`; `tests/fuzz` looks for more of it.
+//! Every case must end without a panic, a hang, unbounded memory or a partial effect, and an error must give the position
+//! and what was expected. Each corpus case's result is a line in a golden file. `tests/tui` and `tests/cli` cover such
+//! input on the screen and the command line, and `tests/fuzz` searches for more.
 
 mod keys;
 mod plays;
@@ -18,7 +18,7 @@ use std::time::{Duration, Instant};
 /// No input of a mebibyte or less may take longer.
 const TIME_MAX: Duration = Duration::from_secs(1);
 
-/// What comes of every case of a corpus, a line each, is as in the golden file; none takes long.
+/// Checks that every case of a corpus finishes quickly, with the result that its line in the golden file gives.
 fn replay(kind: &str, told: impl Fn(&[u8]) -> String) {
     let lines = corpus(kind).into_iter().map(|case| {
         let line = in_good_time(&case.name, || told(&case.bytes));
@@ -30,7 +30,7 @@ fn replay(kind: &str, told: impl Fn(&[u8]) -> String) {
     assert!(difference.is_none(), "{}", difference.unwrap_or_default());
 }
 
-/// Does something, which must not take long.
+/// Runs `what`, and asserts that it takes less than [`TIME_MAX`].
 fn in_good_time<T>(name: &str, what: impl FnOnce() -> T) -> T {
     let begun = Stopwatch::start();
     let done = what();
@@ -39,7 +39,7 @@ fn in_good_time<T>(name: &str, what: impl FnOnce() -> T) -> T {
     done
 }
 
-/// Counts the time that this thread was given, where the kernel says it: a busy machine is no hang.
+/// Measures this thread's CPU time if the kernel reports it, so that a busy machine does not look like a hang.
 struct Stopwatch {
     clock: Instant,
     given: Option<Duration>,
@@ -58,7 +58,7 @@ impl Stopwatch {
     }
 }
 
-/// The processor time that this thread had so far.
+/// This thread's CPU time so far.
 fn given() -> Option<Duration> {
     let told = std::fs::read_to_string("/proc/thread-self/schedstat").ok()?;
     let nanoseconds = told.split(' ').next()?.parse().ok()?;
@@ -66,10 +66,10 @@ fn given() -> Option<Duration> {
 }
 
 #[test]
-fn what_takes_long_is_noticed() {
+fn exceeding_the_time_limit_is_detected() {
     let busy = || {
         let begun = Stopwatch::start();
-        // Until the stopwatch says so, which ends only if it runs.
+        // This loop ends only if the stopwatch runs.
         while begun.read() < TIME_MAX {
             std::hint::spin_loop();
         }

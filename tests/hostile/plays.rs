@@ -1,4 +1,4 @@
-//! Plays: what each case is refused for, with its place, or how it ends; and texts too large for a corpus.
+//! Hostile plays: the error or verdict of each corpus case, and texts that are too large for the corpus.
 
 use crate::hostile::{in_good_time, replay};
 use granary::play::statement::TEXT_BYTES_MAX;
@@ -6,7 +6,7 @@ use granary::play::{parse_bytes, parse_play};
 use granary::simulation::{NoObserver, Verdict, run_play};
 use granary::text::visible;
 
-/// Node ticks and deliveries that a case may be.
+/// The work limit per case, in server ticks and deliveries.
 const BUDGET: u64 = 20_000;
 
 fn told(bytes: &[u8]) -> String {
@@ -25,12 +25,12 @@ fn told(bytes: &[u8]) -> String {
 }
 
 #[test]
-fn the_corpus_is_refused_with_a_place_or_comes_to_an_end() {
+fn the_play_corpus_is_refused_with_a_position_or_runs_to_a_verdict() {
     replay("plays", told);
 }
 
 #[test]
-fn every_text_of_a_mebibyte_is_read_in_good_time() {
+fn pathological_texts_of_a_mebibyte_are_parsed_quickly() {
     let line = |word: &str| word.repeat(TEXT_BYTES_MAX / word.len());
     for (name, text) in [
         ("one line of #", line("#")),
@@ -70,8 +70,8 @@ fn every_text_of_a_mebibyte_is_read_in_good_time() {
 }
 
 #[test]
-fn a_byte_that_is_no_text_is_named_wherever_it_stands() {
-    // At the edges of what a reader takes at once, too.
+fn an_invalid_utf_8_byte_is_reported_at_its_exact_column() {
+    // Including the boundaries of typical read buffers.
     for at in [0, 1, 4095, 4096, 8191, 8192, 65_535, 65_536, TEXT_BYTES_MAX - 1] {
         let mut text = vec![b' '; TEXT_BYTES_MAX];
         text[at] = 0xff;
@@ -80,7 +80,7 @@ fn a_byte_that_is_no_text_is_named_wherever_it_stands() {
             mistake,
             format!("1:{}: this is not UTF-8: save the file as UTF-8 text", at + 1)
         );
-        // And a character that such an edge cuts in two is whole.
+        // A character that straddles such a boundary is valid.
         let mut text = vec![b'#'; TEXT_BYTES_MAX];
         if at + 2 < text.len() {
             text[at..at + 3].copy_from_slice("漢".as_bytes());
@@ -89,7 +89,7 @@ fn a_byte_that_is_no_text_is_named_wherever_it_stands() {
     }
 }
 
-/// Statements with the largest number that they take.
+/// Statements, each with the largest number that it accepts.
 const BOUNDS: [(&str, u64); 18] = [
     ("tick N", 1_000_000),
     ("tick s1 N", 1_000_000),
@@ -112,7 +112,7 @@ const BOUNDS: [(&str, u64); 18] = [
 ];
 
 #[test]
-fn every_count_is_taken_at_its_bound_and_refused_beyond() {
+fn every_number_is_accepted_at_its_limit_and_refused_beyond_it() {
     for (statement, bound) in BOUNDS {
         let at = |number: &str| parse_play(&statement.replace('N', number));
         at(&bound.to_string()).unwrap_or_else(|mistake| panic!("{statement} {bound}: {mistake}"));

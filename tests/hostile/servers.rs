@@ -1,4 +1,4 @@
-//! Servers in each role, and what they make of a message: data to judge, whatever it says.
+//! Test server for hostile messages: a single Raft node in a chosen role, checked after each message.
 
 use granary::ids::{Index, NodeId, NodeSet, Term};
 use granary::log::{Config, Entries, HardState, LogPosition, RaftLog};
@@ -15,7 +15,7 @@ pub struct Server {
 }
 
 impl Server {
-    /// A server whose disk holds this.
+    /// A server that has recovered this state from its disk.
     pub fn holding(hard_state: HardState, log: RaftLog) -> Self {
         let mut rng = SeededRng::new(1, Purpose::Network, 2, 0);
         let identity = Identity {
@@ -69,7 +69,7 @@ impl Server {
         self.settle();
     }
 
-    /// A message arrives; gives how many it sends then, and why it did not believe it, if so.
+    /// Delivers a message. Returns the number of messages sent in response, and the reason if it was implausible.
     pub fn hear(&mut self, envelope: &Envelope) -> (usize, Option<String>) {
         let (before, known) = (self.node.hard_state(), self.node.commit_index());
         self.node.receive(envelope, &mut self.rng, &mut self.effects);
@@ -87,7 +87,7 @@ impl Server {
         (sent, refused)
     }
 
-    /// Its disk is quick: every save is durable at once.
+    /// Makes every pending save durable at once.
     fn settle(&mut self) {
         while let Some((number, _)) = self.effects.save.take() {
             self.effects.clear();
@@ -103,7 +103,7 @@ pub fn noops(first: u64, last: u64, term: u64) -> Entries {
     Entries::gather(Index(first), items)
 }
 
-/// What a forger says in the name of s1.
+/// A forged append from s1.
 pub fn forged(term: u64) -> Envelope {
     Envelope {
         from: NodeId(1),

@@ -1,4 +1,4 @@
-//! WAL images: the verdict on each case, everything that can be done to a good one, and files too large for a corpus.
+//! Hostile write-ahead logs: the verdict on each corpus case, and files that are too large for the corpus.
 
 use crate::hostile::servers::{Server, forged};
 use crate::hostile::{in_good_time, replay};
@@ -26,7 +26,7 @@ fn told(bytes: &[u8]) -> String {
 fn told_opened(bytes: &[u8], reading: &Reading) -> String {
     let hard = reading.hard_state;
     let mut server = Server::holding(hard, reading.log.clone());
-    // Whatever a disk says, the server on it goes on as a server does.
+    // A server must keep working on any recovered state.
     for _ in 0..50 {
         server.tick();
     }
@@ -43,7 +43,7 @@ fn told_opened(bytes: &[u8], reading: &Reading) -> String {
 }
 
 #[test]
-fn the_corpus_is_opened_cut_or_refused_with_its_offset() {
+fn the_log_corpus_is_opened_truncated_or_refused_with_an_offset() {
     replay("wal", told);
 }
 
@@ -77,13 +77,13 @@ fn put_entry(bytes: &mut Vec<u8>, index: u64, payload: &[u8]) {
 }
 
 #[test]
-fn a_hundred_thousand_minimal_records_are_read_in_good_time_whole_torn_or_damaged() {
+fn a_hundred_thousand_records_are_read_quickly_whether_intact_torn_or_damaged() {
     let bytes = minimal_records(100_000);
     let whole = in_good_time("reading", || told(&bytes));
     assert!(whole.contains("log=[1nx100000]"), "{whole}");
     let torn = in_good_time("a torn one", || told(&bytes[..bytes.len() - 1]));
     assert!(torn.contains("log=[1nx99999]") && torn.ends_with("torn 24"), "{torn}");
-    // The first record is damaged, and a mark at the end proves it: the search for the mark passes over all.
+    // The first record is damaged and only the last mark proves it, so recovery scans the whole file.
     let mut damaged = bytes;
     let at = head(1).len();
     damaged[at..at + 8].fill(0);
@@ -96,8 +96,8 @@ fn a_hundred_thousand_minimal_records_are_read_in_good_time_whole_torn_or_damage
 }
 
 #[test]
-fn many_marks_that_prove_nothing_are_passed_over_in_good_time() {
-    // Each could be the proof that the damage at the beginning was synced; none is.
+fn many_marks_that_prove_nothing_are_skipped_quickly() {
+    // Any of them might prove that the damaged start was synced, but none does.
     let mut bytes = head(1);
     let at = bytes.len() as u64;
     bytes.extend([9; 20]);
@@ -111,13 +111,13 @@ fn many_marks_that_prove_nothing_are_passed_over_in_good_time() {
 }
 
 #[test]
-fn the_largest_records_and_one_byte_more() {
+fn the_largest_entry_is_recovered_and_oversized_records_are_not() {
     let value = vec![b'v'; VALUE_BYTES_MAX];
     let largest = encode_command(&Command::Set { key: b"k", value: &value });
     let mut bytes = head(1);
     put_entry(&mut bytes, 1, &largest);
     assert!(told(&bytes).contains("log=[1],"));
-    // A frame of 16 MiB has a good checksum, and no command is so long.
+    // A 16 MiB frame is valid, but no command is that long.
     let framed = |length: usize| {
         let mut bytes = head(1);
         let payload =
@@ -129,13 +129,13 @@ fn the_largest_records_and_one_byte_more() {
     let damage = recover(&framed(16 << 20), Strictness::Strict).expect_err("it is no command");
     assert_eq!(damage.at, at as u64);
     assert!(matches!(damage.flaw, Flaw::Undecodable(_)), "{damage}");
-    // One byte more is no frame at all.
+    // With one more byte, it is not a frame at all.
     let beyond = recover(&framed((16 << 20) + 1), Strictness::Strict);
     assert!(matches!(beyond, Ok(Recovery::Opened(reading)) if reading.length == at as u64));
 }
 
 #[test]
-fn a_server_that_has_seen_the_largest_term_goes_on_and_nobody_drives_it_to_the_last_one() {
+fn a_server_at_the_largest_term_still_campaigns_and_ignores_a_forged_maximum() {
     let largest = HardState { term: Term(TERM_MAX), vote: Some(NodeId(1)) };
     let mut server = Server::holding(largest, RaftLog::default());
     server.hear(&forged(u64::MAX));

@@ -1,4 +1,4 @@
-//! Messages: what each case decodes to, what servers in every role make of it, and floods.
+//! Hostile messages: how each corpus case decodes, how a server in each role handles it, and floods.
 
 use crate::hostile::servers::{Server, forged, noops};
 use crate::hostile::{corpus, replay};
@@ -10,7 +10,7 @@ use granary::transport::wire::{decode, encode};
 use granary::transport::{AppendEntries, Envelope, Message};
 
 const ROLES: [Role; 3] = [Role::Follower, Role::Candidate, Role::Leader];
-/// The edges of a number of 64 bits.
+/// Boundary values of a 64-bit number.
 const EDGES: [u64; 5] = [0, 1, 1 << 63, u64::MAX - 1, u64::MAX];
 
 fn told(bytes: &[u8]) -> String {
@@ -25,7 +25,7 @@ fn told(bytes: &[u8]) -> String {
         let mut server = Server::in_role(role);
         let (sent, refused) = server.hear(&envelope);
         let became = server.node.role();
-        // And it goes on as a server does.
+        // The server must keep working afterwards.
         server.elect();
         server.tick();
         refused.unwrap_or_else(|| format!("{became:?} sends {sent}"))
@@ -39,12 +39,12 @@ fn told(bytes: &[u8]) -> String {
 }
 
 #[test]
-fn the_corpus_is_refused_with_a_place_or_judged() {
+fn the_message_corpus_is_refused_with_an_offset_or_handled_in_every_role() {
     replay("wire", told);
 }
 
 #[test]
-fn a_flip_behind_a_fitting_checksum_is_judged_by_servers_in_every_role() {
+fn a_bit_flip_with_a_valid_checksum_is_survived_in_every_role() {
     for case in corpus("wire").iter().filter(|case| case.name.starts_with("good-")) {
         for bit in 64..case.bytes.len() * 8 {
             let mut payload = case.bytes[8..].to_vec();
@@ -57,7 +57,7 @@ fn a_flip_behind_a_fitting_checksum_is_judged_by_servers_in_every_role() {
 }
 
 #[test]
-fn numbers_at_their_edges_in_every_field_stop_no_server() {
+fn boundary_values_in_an_append_crash_no_server() {
     let position = |index, term| LogPosition { index: Index(index), term: Term(term) };
     for (prev, term, commit) in EDGES
         .iter()
@@ -81,7 +81,7 @@ fn numbers_at_their_edges_in_every_field_stop_no_server() {
 }
 
 #[test]
-fn the_same_message_a_million_times_changes_no_more_than_once() {
+fn a_message_repeated_a_million_times_takes_effect_only_once() {
     let flood = |name: &str, role| {
         let cases = corpus("wire");
         let case = cases.iter().find(|case| case.name == name);
@@ -107,7 +107,7 @@ fn the_same_message_a_million_times_changes_no_more_than_once() {
 }
 
 #[test]
-fn a_forged_term_near_the_last_one_ends_no_election() {
+fn a_forged_huge_term_is_ignored_in_every_role() {
     for role in ROLES {
         let mut server = Server::in_role(role);
         for term in [u64::MAX, u64::MAX - 1, 1 << 63, (1 << 32) + 4] {

@@ -1,11 +1,11 @@
-//! Everything has a bound, and running into it is quick.
+//! Size limits of the play language. Exceeding one must fail quickly.
 
 use crate::language::{mistake, play, wrong};
 use granary::ids::Index;
 use granary::play::statement::{STATEMENTS_MAX, TEXT_BYTES_MAX};
 
 #[test]
-fn a_text_has_at_most_a_mebibyte() {
+fn a_play_is_limited_to_one_mebibyte() {
     let mut text = "#".repeat(TEXT_BYTES_MAX);
     play(&text);
     text.push('#');
@@ -13,7 +13,7 @@ fn a_text_has_at_most_a_mebibyte() {
 }
 
 #[test]
-fn a_play_has_at_most_100_000_statements_as_repeat_makes_them() {
+fn a_play_is_limited_to_100_000_statements_including_repeats() {
     assert_eq!(play("repeat 100000: tick").statements.len(), STATEMENTS_MAX);
     let most = "a play has at most 100000 statements, repeated ones counted";
     assert_eq!(wrong("tick\nrepeat 100000: tick"), format!("2:16: {most}"));
@@ -48,7 +48,7 @@ fn repeat_bombs_end_quickly() {
 }
 
 #[test]
-fn long_logs_are_kept_short_until_they_are_accepted() {
+fn preset_logs_are_limited_singly_and_in_total() {
     let entries = "1:24: a log holds at most 1000000 entries";
     assert_eq!(wrong("preset all log=[1x999999 2x2]").replace("1:26", "1:24"), entries);
     let setup = play("cluster 101\npreset all log=[1x1000000] commit=1000000").setup;
@@ -64,7 +64,7 @@ fn long_logs_are_kept_short_until_they_are_accepted() {
 }
 
 #[test]
-fn wide_presets_are_judged_quickly() {
+fn many_large_presets_are_validated_quickly() {
     let runs = "1 1n ".repeat(150_000);
     let text = format!(
         "cluster 101\npreset all log=[{runs}] commit=300000\n{}",

@@ -1,6 +1,6 @@
-//! The play language: what a text means, what is wrong with it, what holds, and what the prompt offers.
+//! The play language: parsing, error messages, conditions and completion.
 //!
-//! What fits in lines is in golden files: a line, and indented below it what comes of it.
+//! Most cases are in golden files: an input line, with its result indented below it.
 
 mod limits;
 mod round_trip;
@@ -19,24 +19,24 @@ use granary::simulation::{BUDGET, NoObserver, Verdict, run_play};
 use std::fs;
 
 #[test]
-fn every_line_means_what_it_meant() {
+fn every_example_line_parses_as_its_golden_file_says() {
     lines::check("language/lines.txt", |text| lines::each(text, meaning));
 }
 
 #[test]
-fn conditions_hold_or_say_what_is_found_instead() {
+fn conditions_hold_or_report_the_actual_state() {
     lines::check("language/conditions.txt", |text| {
         text.split("\n\n").map(judged).collect::<Vec<_>>().join("\n")
     });
 }
 
 #[test]
-fn the_prompt_offers_what_fits() {
+fn completions_match_their_golden_file() {
     lines::check("language/completions.txt", |text| lines::each(text, offered));
 }
 
 #[test]
-fn every_word_of_the_tables_has_an_example() {
+fn every_verb_condition_and_field_has_an_example() {
     let examples = fs::read_to_string(lines::path("language/lines.txt"))
         .expect("the file is there")
         + &fs::read_to_string(lines::path("language/conditions.txt")).expect("the file is there");
@@ -57,7 +57,7 @@ fn the_example_of_every_verb_runs() {
 }
 
 #[test]
-fn byte_order_marks_and_line_ends_of_windows_mean_nothing() {
+fn byte_order_marks_windows_line_ends_and_tabs_are_accepted() {
     let plain = play("title \"A\"\ntick 5\n\ncrash s1\n");
     assert_eq!(play("\u{feff}title \"A\"\r\ntick 5\r\n\r\ncrash s1\r\n"), plain);
     assert_eq!(play("\ttick\t 5 ").statements[0].what, play("tick 5").statements[0].what);
@@ -65,13 +65,13 @@ fn byte_order_marks_and_line_ends_of_windows_mean_nothing() {
 }
 
 #[test]
-fn what_steers_a_terminal_is_not_repeated() {
+fn error_messages_escape_control_characters() {
     assert!(wrong("crash \"\u{1b}[2J\"").contains("found \"\\e[2J\""));
     assert!(wrong("tick \u{1b}[2J").ends_with(", found `\\e`"));
 }
 
 #[test]
-fn text_that_is_no_utf8_is_a_mistake_with_its_place() {
+fn invalid_utf_8_is_reported_with_its_position() {
     let why = |bytes: &[u8]| parse_bytes(bytes).expect_err("a mistake").to_string();
     let refused = |place| format!("{place}: this is not UTF-8: save the file as UTF-8 text");
     assert_eq!(why(b"tick\nno\xc3\xa4 \xff"), refused("2:5"));
@@ -79,7 +79,7 @@ fn text_that_is_no_utf8_is_a_mistake_with_its_place() {
 }
 
 #[test]
-fn files_of_other_systems_are_read() {
+fn utf_16_and_old_mac_files_are_read_and_rich_text_is_explained() {
     let text = "# A note on “ä”\ntick 5\n\ncrash s1\n";
     let plain = play(text);
     assert_eq!(parse_bytes(text.replace('\n', "\r").as_bytes()), Ok(plain.clone()), "an old Mac");
@@ -94,7 +94,7 @@ fn files_of_other_systems_are_read() {
 }
 
 #[test]
-fn names_live_on_at_the_prompt() {
+fn request_names_persist_between_lines_at_the_prompt() {
     let (setup, mut names) = (Setup::default(), NamesInUse::default());
     names.take_from(&parse_line("submit x=5 as a", &setup, &names).expect("a line"));
     assert!(parse_line("expect a = ok", &setup, &names).is_ok());
@@ -102,7 +102,7 @@ fn names_live_on_at_the_prompt() {
     assert!(parse_line("title \"x\"", &setup, &names).is_err(), "no header at the prompt");
 }
 
-/// A play in one line: what is wrong with it, or how it is printed if that is something else.
+/// The error in a one-line play, or its printed form if that differs from the input.
 fn meaning(line: &str) -> String {
     let play = match parse_play(&line.replace("\\n", "\n")) {
         Ok(play) => play,
@@ -115,7 +115,7 @@ fn meaning(line: &str) -> String {
     if said == line { String::new() } else { said }
 }
 
-/// A play whose statements are all done, and below each line what was not as expected.
+/// Runs every statement of a play, and lists each failure below its line.
 fn judged(text: &str) -> String {
     let play = play(text);
     let mut run = Run::new(play.setup);
@@ -146,12 +146,12 @@ fn offered(line: &str) -> String {
     words.into_iter().map(|word| word.text).collect::<Vec<_>>().join(" ")
 }
 
-/// A play that must be right.
+/// Parses a play that must be valid.
 fn play(text: &str) -> Play {
     parse_play(text).unwrap_or_else(|mistake| panic!("{text:?} is a play, but: {mistake}"))
 }
 
-/// What is wrong with a play that must be wrong.
+/// The error in a play that must be invalid.
 fn mistake(text: &str) -> Mistake {
     match parse_play(text) {
         Ok(play) => panic!("{text:?} is wrong, but means {:?}", play.statements),

@@ -1,4 +1,4 @@
-//! What is printed is read back as the same.
+//! Round trips of the play language: a printed statement, header or play parses back to the same value.
 
 use crate::choices::{Choices, random};
 use crate::language::play;
@@ -57,7 +57,7 @@ fn count(choices: &mut Choices<'_>) -> u64 {
     1 + up_to(choices, 999_999)
 }
 
-/// Up to a million, and up to 8 more.
+/// A range within 1 to a million, at most 8 wide.
 fn range(choices: &mut Choices<'_>) -> (u64, u64) {
     let (least, more) = (count(choices), choices.within(0, 8));
     (least, (least + more).min(1_000_000))
@@ -89,7 +89,7 @@ fn pick(choices: &mut Choices<'_>) -> Pick {
     choices.one_of(&[Pick::First, Pick::Last, Pick::All])
 }
 
-/// Any letter but the end of a line.
+/// Any character except a line feed.
 fn letter(choices: &mut Choices<'_>) -> char {
     let wide = match choices.below(3) {
         0 => u64::from(choices.byte()),
@@ -100,7 +100,7 @@ fn letter(choices: &mut Choices<'_>) -> char {
     letter.filter(|letter| *letter != '\n').unwrap_or('x')
 }
 
-/// Texts that are hard to spell, and easy ones.
+/// A text that is hard to quote, or a random one.
 fn words(choices: &mut Choices<'_>) -> Arc<str> {
     const HARD: [&str; 25] = [
         "s1",
@@ -140,7 +140,7 @@ fn text(choices: &mut Choices<'_>) -> Arc<[u8]> {
     words(choices).as_bytes().into()
 }
 
-/// A word of small letters.
+/// A lowercase word.
 fn word(choices: &mut Choices<'_>) -> String {
     choices.several(1..=4, |choices| char::from(b'a' + choices.byte() % 26)).into_iter().collect()
 }
@@ -289,7 +289,7 @@ fn action(choices: &mut Choices<'_>) -> Instruction {
     if choices.below(10) == 0 {
         let name = Name::new(&format!("{}_{}", word(choices), choices.below(1000)));
         let action = request(choices);
-        // One name cannot be that of several.
+        // A batch of requests cannot have a name.
         let are_several = matches!(action, Action::Submit(_, Request::Together(_)));
         return Instruction::Act { action, name: name.filter(|_| !are_several) };
     }
@@ -447,7 +447,7 @@ fn question(choices: &mut Choices<'_>) -> Question {
     Question { text, right: choices.below(answers.len()), choices: answers }
 }
 
-/// Statements that can only stand together.
+/// Statements that are valid only together.
 fn lesson(choices: &mut Choices<'_>) -> Vec<Instruction> {
     match choices.below(3) {
         0 => vec![Instruction::Ask(question(choices).into()), Instruction::Answer(told(choices))],
@@ -497,10 +497,10 @@ fn setup(choices: &mut Choices<'_>) -> Setup {
     setup
 }
 
-/// How many statements, lessons and headers are tried.
+/// Random cases per test.
 const EXECUTIONS: usize = 3000;
 
-/// What these instructions say, and what is read there.
+/// Prints the instructions, and returns the text with the result of parsing it.
 fn read_back(instructions: &[Instruction]) -> (String, Result<Vec<Instruction>, Mistake>) {
     let place = Place { line: 1, column: 1 };
     let text = |what: &Instruction| statement_text(&Statement { place, what: what.clone() });
@@ -513,7 +513,7 @@ fn read_back(instructions: &[Instruction]) -> (String, Result<Vec<Instruction>, 
 }
 
 #[test]
-fn a_printed_statement_is_read_back_as_the_same() {
+fn a_printed_statement_parses_back_to_itself() {
     random!(150, EXECUTIONS, |input| {
         let instruction = instruction(&mut Choices::of(input));
         let (text, read) = read_back(std::slice::from_ref(&instruction));
@@ -522,7 +522,7 @@ fn a_printed_statement_is_read_back_as_the_same() {
 }
 
 #[test]
-fn what_is_printed_of_a_lesson_is_read_back_as_the_same() {
+fn printed_lesson_statements_parse_back_to_themselves() {
     random!(250, EXECUTIONS, |input| {
         let lesson = lesson(&mut Choices::of(input));
         let needs_violation = matches!(&lesson[..], [Instruction::Goal(..), .., Instruction::Solve(what)]
@@ -535,7 +535,7 @@ fn what_is_printed_of_a_lesson_is_read_back_as_the_same() {
 }
 
 #[test]
-fn a_printed_header_is_read_back_as_the_same() {
+fn a_printed_header_parses_back_to_itself() {
     random!(150, EXECUTIONS, |input| {
         let mut choices = Choices::of(input);
         let (setup, title) = (setup(&mut choices), words(&mut choices));
@@ -547,7 +547,7 @@ fn a_printed_header_is_read_back_as_the_same() {
 }
 
 #[test]
-fn a_printed_play_is_read_back_with_its_presets() {
+fn a_printed_play_parses_back_with_its_presets() {
     let text = "title \"T\"\nabout \"A\"\ncluster 3\npreset s1 s2 term=4 vote=s1 log=[1 2n 4] commit=2\n\
                 preset s3 term=0\nrepeat 2: tick $i; submit x=5 as r$i\nuntil leader max 3";
     let first = play(text);
@@ -564,7 +564,7 @@ fn a_printed_play_is_read_back_with_its_presets() {
 }
 
 #[test]
-fn one_spelling_is_the_canonical_one() {
+fn alternative_spellings_are_printed_in_canonical_form() {
     for (text, canonical) in [
         ("tick 1", "tick"),
         ("tick s2 s1 01", "tick s1 s2"),

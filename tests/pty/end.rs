@@ -1,4 +1,4 @@
-//! How a program ends, how long that takes, and whether the terminal is as it was found.
+//! Exit of a program in a pseudo-terminal: its code, its timing, and whether it restored the terminal.
 
 use super::{EARLIER, Pty, TIMEOUT, cells, modes};
 use portable_pty::{ExitStatus, native_pty_system};
@@ -7,7 +7,7 @@ use std::sync::mpsc::RecvTimeoutError;
 use std::time::Instant;
 use vt100::{MouseProtocolEncoding, MouseProtocolMode};
 
-/// The signals that a program may end by: the beginning of what the machine calls them, and their numbers.
+/// The signals that may end a program: a prefix of the system's description, and the number.
 const SIGNALS: &[(&str, u32)] = &[
     ("Hangup", 1),
     ("Interrupt", 2),
@@ -20,29 +20,25 @@ const SIGNALS: &[(&str, u32)] = &[
 /// How and when a program ended.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct Exit {
-    /// Its exit code, as a shell counts it: 128 and the signal's number where a signal ended it.
+    /// The exit code as a shell reports it: 128 plus the signal's number if a signal ended it.
     pub code: u32,
-    /// It was a signal that ended it.
     pub is_by_signal: bool,
-    /// When.
     pub at: Instant,
 }
 
-/// How a program ended, and what it left.
+/// A program's exit, and its output.
 pub struct End {
-    /// Its exit code, as a shell counts it.
+    /// The exit code as a shell reports it.
     pub code: u32,
-    /// How and when it ended.
     pub exit: Exit,
-    /// What the terminal shows.
+    /// The final screen.
     pub shown: String,
     /// All bytes that it wrote.
     pub written: Vec<u8>,
 }
 
 impl Pty {
-    /// Waits until the program has ended, while somebody reads the terminal, and checks that the terminal is as it was
-    /// found.
+    /// Reads the terminal until the program exits, and asserts that the terminal was restored.
     pub fn end(mut self) -> End {
         let exit = self.ended();
         End {
@@ -53,14 +49,14 @@ impl Pty {
         }
     }
 
-    /// As [`Self::end`], and the terminal is still to be looked at.
+    /// Like [`Self::end`], but keeps the terminal for further checks.
     pub fn ended(&mut self) -> Exit {
         self.read_to_the_end();
         self.assert_restored();
         self.end_unread()
     }
 
-    /// As [`Self::ended`], but the terminal is not read until the program has ended.
+    /// Like [`Self::ended`], but does not read the terminal until the program has exited.
     pub fn ended_unread(&mut self) -> Exit {
         self.end_unread();
         self.ended()
@@ -78,7 +74,7 @@ impl Pty {
         }
     }
 
-    /// Waits until the program has ended while nobody reads the terminal.
+    /// Waits for the program to exit, without reading the terminal.
     pub fn end_unread(&mut self) -> Exit {
         if let Some(exit) = self.exit {
             return exit;
@@ -89,11 +85,11 @@ impl Pty {
         *self.exit.insert(exit(&status, at))
     }
 
-    /// Closes the terminal under the running program, as closing its window does; then waits for it to end. Gives the
-    /// moment of the closing too.
+    /// Closes the terminal, as closing its window would, and waits for the program to exit. Also returns the time of
+    /// closing.
     ///
-    /// Ctrl-L makes the program draw, so that this side's reader wakes up and lets go. `before`: what is to be done
-    /// when only the closing is left to do.
+    /// Ctrl-L makes the program draw, so that our reader thread wakes up and releases the terminal. `before` runs just
+    /// before the final close.
     pub fn close(mut self, before: impl FnOnce()) -> (Exit, Instant) {
         self.is_reader_to_end.store(true, Ordering::SeqCst);
         self.press("\x0c");
@@ -107,8 +103,8 @@ impl Pty {
         (self.end_unread(), at)
     }
 
-    /// The terminal is as it was found: first screen with what was on it, plain text, cursor, no mouse, no brackets,
-    /// the same modes of the line. Below what was there before, something may have been printed.
+    /// Asserts that the terminal is restored: the main screen with its old contents, no attributes, a visible cursor, no
+    /// mouse or bracketed paste, and the same termios modes. New output may follow the old contents.
     pub fn assert_restored(&self) {
         let screen = self.screen();
         assert!(!screen.alternate_screen(), "alternate screen left on");
@@ -121,13 +117,13 @@ impl Pty {
         let attributes = screen.attributes_formatted();
         assert_eq!(attributes, self.screen_before.attributes_formatted());
         assert_eq!(self.modes_before, modes(&*self.master), "modes of the line");
-        // Where the size was another one meanwhile, the terminal itself may have moved lines.
+        // After a resize, the terminal itself may have moved lines.
         if !self.is_resized {
             self.assert_untouched();
         }
     }
 
-    /// What was on the first screen is still there, letter by letter and in its colours.
+    /// Asserts that the main screen still has its old contents, with their colours.
     fn assert_untouched(&self) {
         let width = self.screen().size().1.get();
         let lines = EARLIER.lines().count();
@@ -137,7 +133,7 @@ impl Pty {
         assert_eq!(top(self.screen()), top(&self.screen_before));
     }
 
-    /// Nothing at all has changed on the first screen, and the cursor is where it was.
+    /// Asserts that the main screen and the cursor are exactly as before.
     pub fn assert_nothing_printed(&self) {
         assert_eq!(self.screen().state_formatted(), self.screen_before.state_formatted());
     }

@@ -1,7 +1,7 @@
-//! A person at a terminal, for tests: the real binary in a pseudo-terminal, its screen as a person sees it, its keys.
+//! Pseudo-terminal driver: runs the real binary, sends it keys, and emulates its screen.
 //!
-//! Nothing here sleeps: every wait ends with the thing waited for, or fails at [`TIMEOUT`] and shows the screen. How a
-//! program ends, and what it must leave, is in `end`; how it fares meanwhile, in `pulse`.
+//! Waits end as soon as their condition holds, or fail at [`TIMEOUT`] and show the screen. `end` has the checks at exit,
+//! and `pulse` inspects the running process.
 
 mod end;
 pub mod pulse;
@@ -20,25 +20,24 @@ use std::sync::mpsc::{Receiver, SyncSender, channel, sync_channel};
 use std::thread;
 use std::time::{Duration, Instant};
 
-/// The longest that anything may take before a test fails.
+/// The limit for any wait.
 pub const TIMEOUT: Duration = Duration::from_secs(20);
 
-/// The most chunks of output that wait for the test: beyond them nobody reads the terminal.
+/// The number of output chunks buffered for the test. Beyond that, the terminal is not read.
 const CHUNKS_MAX: usize = 8;
 
-/// What the terminal shows before the program starts, a part of it in colour.
+/// The screen's contents before the program starts, partly in colour.
 const EARLIER: &str = "\x1b[32mearlier\x1b[m $ make\r\nall is well\r\n$ granary-tui\r\n";
 
-/// What ends a frame.
+/// The sequence that ends a frame.
 const FRAME_END: &[u8] = b"\x1b[?2026l";
 
-/// What asks for the device attributes.
+/// The query for the device attributes.
 const ASKED: &[u8] = b"\x1b[c";
 
-/// What a terminal answers that has colours and tells no more of itself.
+/// The reply of a colour terminal that reports nothing else.
 pub const ATTRIBUTES: &[u8] = b"\x1b[?62;22c";
 
-/// The real program.
 pub const PROGRAM: &str = env!("CARGO_BIN_EXE_granary-tui");
 
 /// A program in a pseudo-terminal.
@@ -51,9 +50,8 @@ pub struct Pty {
     parser: vt100::Parser,
     /// All bytes that it has written.
     pub written: Vec<u8>,
-    /// Its process number.
     pub pid: u32,
-    /// What the terminal answers when it is asked for its device attributes, as every terminal is.
+    /// The reply to the query for the device attributes.
     pub answer: &'static [u8],
     modes_before: String,
     screen_before: vt100::Screen,
@@ -62,12 +60,12 @@ pub struct Pty {
 }
 
 impl Pty {
-    /// The program alone in a terminal of this size, a colourful one, in a UTF-8 locale.
+    /// Starts the program without arguments in a colour terminal of this size, in a UTF-8 locale.
     pub fn open(width: u16, height: u16) -> Self {
         Self::open_with(width, height, &[PROGRAM], &[])
     }
 
-    /// The program with some words behind it in a usual terminal, and its first frame on it.
+    /// Starts the program with these arguments at 80x24, and waits for its first frame.
     pub fn opened(words: &[&str]) -> Self {
         let command: Vec<&str> = [PROGRAM].iter().chain(words).copied().collect();
         let mut pty = Self::open_with(80, 24, &command, &[]);
@@ -75,12 +73,12 @@ impl Pty {
         pty
     }
 
-    /// A line of a shell that starts the program as `"$0"`, with variables in its environment.
+    /// Runs a shell script in which `"$0"` is the program.
     pub fn in_a_shell(script: &str, env: &[(&str, &str)]) -> Self {
         Self::open_with(80, 24, &["sh", "-c", script, PROGRAM], env)
     }
 
-    /// A command in a terminal, with variables in its environment.
+    /// Runs any command in a terminal of this size.
     pub fn open_with(width: u16, height: u16, command: &[&str], env: &[(&str, &str)]) -> Self {
         let pair = native_pty_system()
             .openpty(cells(width, height))
@@ -124,17 +122,15 @@ impl Pty {
         self.send(keys.as_bytes());
     }
 
-    /// Sends any bytes.
     pub fn send(&mut self, bytes: &[u8]) {
-        // Where the program is gone already, the test sees that elsewhere.
+        // If the program has already exited, the test notices that elsewhere.
         let _ = self.keys.write_all(bytes);
     }
 
-    /// Gives the terminal another size.
     pub fn resize(&mut self, width: u16, height: u16) {
         self.is_resized = true;
         self.master.resize(cells(width, height)).expect("a terminal can be resized");
-        // The picture of the screen on this side follows what a person could have before them.
+        // The emulator follows only realistic sizes.
         if (1..=1000).contains(&width) && (1..=1000).contains(&height) {
             self.parser.set_size(cell(height), cell(width));
         }
@@ -145,7 +141,6 @@ impl Pty {
         signal(self.pid, name);
     }
 
-    /// The screen as a person sees it.
     pub fn screen(&self) -> &vt100::Screen {
         self.parser.screen()
     }
@@ -164,7 +159,7 @@ impl Pty {
         number.unwrap_or_else(|| panic!("no tick is shown:\n{shown}"))
     }
 
-    /// Wipes this side's picture of the screen, so that only what is drawn from now on is seen.
+    /// Clears the emulated screen, so that only new output shows.
     pub fn wipe(&mut self) {
         self.parser.process(b"\x1b[2J");
     }
@@ -174,18 +169,18 @@ impl Pty {
         self.wait_until(text, |screen| screen.contents().contains(text));
     }
 
-    /// Waits until a frame is on the screen wholly, and shows this text; gives all of it.
+    /// Waits for a complete frame that shows `text`, and returns it.
     pub fn wait_for_frame(&mut self, text: &str) -> String {
         self.wait(text, |pty| pty.written.ends_with(FRAME_END) && pty.shown().contains(text));
         self.shown()
     }
 
-    /// Waits until the screen satisfies the condition, named for whoever reads the failure.
+    /// Waits until the screen satisfies the condition. `name` appears in the failure message.
     pub fn wait_until(&mut self, name: &str, condition: impl Fn(&vt100::Screen) -> bool) {
         self.wait(name, |pty| condition(pty.screen()));
     }
 
-    /// Lets the terminal be read until something is so.
+    /// Reads the terminal until the condition holds.
     fn wait(&mut self, name: &str, condition: impl Fn(&Self) -> bool) {
         let deadline = Instant::now() + TIMEOUT;
         while !condition(self) {
@@ -197,14 +192,14 @@ impl Pty {
         }
     }
 
-    /// Waits until nothing has been written for as long; a wait for silence can only be measured in time.
+    /// Waits until nothing has been written for `quiet`.
     pub fn wait_for_silence(&mut self, quiet: Duration) {
         while let Ok(bytes) = self.output.recv_timeout(quiet) {
             self.take(&bytes);
         }
     }
 
-    /// Lets the terminal be read for so long.
+    /// Reads the terminal for `time`.
     pub fn read_for(&mut self, time: Duration) {
         let end = Instant::now() + time;
         while let Ok(bytes) =
@@ -214,8 +209,8 @@ impl Pty {
         }
     }
 
-    /// Ends the program so that it can do nothing about it; gives the last frame that was drawn wholly, and what all
-    /// that it has written would show: more, if it was killed while it wrote a frame.
+    /// Sends SIGKILL. Returns the last complete frame, and the screen after all output. They differ if the program was
+    /// killed while it wrote a frame.
     pub fn kill(mut self) -> [String; 2] {
         signal(self.pid, "KILL");
         while let Ok(bytes) = self.output.recv_timeout(TIMEOUT) {
@@ -229,7 +224,7 @@ impl Pty {
         [parser.screen().contents(), self.shown()]
     }
 
-    /// Whether the modes of the line differ from those at the beginning.
+    /// Whether the termios modes differ from the initial ones.
     pub fn is_raw(&self) -> bool {
         self.modes_before != modes(&*self.master)
     }
@@ -254,7 +249,7 @@ impl Drop for Pty {
 
 /// Sends a signal, named without SIG.
 pub fn signal(pid: u32, name: &str) {
-    // A process that is gone needs none.
+    // The process may already be gone.
     let _ = Command::new("kill").args([format!("-{name}"), pid.to_string()]).output();
 }
 
@@ -264,7 +259,7 @@ fn builder(command: &[&str], env: &[(&str, &str)]) -> CommandBuilder {
     builder.env_remove("NO_COLOR");
     builder.env("TERM", "xterm-256color");
     builder.env("LC_ALL", "C.UTF-8");
-    // What is done in tests is not written down among a person's own runs and lessons.
+    // Keep the tests' sessions and progress out of the user's own folders.
     builder.env("XDG_STATE_HOME", concat!(env!("CARGO_TARGET_TMPDIR"), "/state"));
     builder.env("XDG_DATA_HOME", concat!(env!("CARGO_TARGET_TMPDIR"), "/data"));
     for (name, value) in env {

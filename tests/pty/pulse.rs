@@ -1,26 +1,25 @@
-//! How a process fares, as Linux tells it in `/proc`: whether it sleeps, how often it woke, its time and its memory.
+//! Process statistics from Linux's `/proc`: sleep state, wake-ups, CPU time and memory.
 
 use super::TIMEOUT;
 use std::fs;
 use std::sync::mpsc::channel;
 use std::time::{Duration, Instant};
 
-/// Between two looks at a process.
+/// The polling interval.
 const BETWEEN_LOOKS: Duration = Duration::from_millis(10);
 
-/// A look at a process.
+/// One sample of a process's statistics.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct Pulse {
     /// All its threads sleep.
     pub is_asleep: bool,
-    /// How often its threads have gone to sleep, or have been put to it, all together.
+    /// Context switches of all threads, voluntary or not.
     pub switches: u64,
-    /// Memory that is in use, in KiB.
+    /// Resident memory, in KiB.
     pub memory: u64,
 }
 
 impl Pulse {
-    /// How a process fares now.
     pub fn of(pid: u32) -> Self {
         let threads = fs::read_dir(format!("/proc/{pid}/task")).expect("the process lives");
         let statuses: Vec<String> = threads
@@ -40,7 +39,7 @@ impl Pulse {
         }
     }
 
-    /// Waits until a process has not stirred for as long, and gives the moment since when.
+    /// Waits until a process has slept for `quiet`, and returns when that sleep began.
     pub fn asleep(pid: u32, quiet: Duration) -> (Self, Instant) {
         let begin = Instant::now();
         let (mut last, mut since) = (Self::of(pid), begin);
@@ -69,7 +68,7 @@ impl Pulse {
     }
 }
 
-/// The time that a process has used, by itself and for itself.
+/// The CPU time of a process, user and system.
 pub fn used(pid: u32) -> Duration {
     let stat = fs::read_to_string(format!("/proc/{pid}/stat")).expect("the process lives");
     let (_, behind_the_name) = stat.rsplit_once(')').expect("the name is in brackets");
@@ -86,7 +85,7 @@ pub fn child(pid: u32) -> u32 {
     children.trim().parse().expect("one child")
 }
 
-/// Lets time pass where nothing but time can be waited for.
+/// Sleeps, for cases with no condition to wait for.
 pub fn pause(time: Duration) {
     let (_sender, never) = channel::<()>();
     let _ = never.recv_timeout(time);

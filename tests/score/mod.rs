@@ -1,12 +1,12 @@
-//! The score of the alarms: whatever is broken on purpose must ring, soon, and nothing else may.
+//! Mutation score of the checker: every deliberate defect must raise an alarm soon, and the correct engine none.
 //!
-//! The quick half runs with all tests. The whole counts how often each mutation is found in a thousand seeds:
+//! A quick form runs by default. The full form counts how often each mutation is found in a thousand seeds:
 //!
 //! ```text
 //! cargo test the_whole_score -- --ignored --nocapture
 //! ```
 //!
-//! `GRANARY_SEEDS` says how many seeds, where a thousand are not meant.
+//! `GRANARY_SEEDS` sets a different number of seeds.
 
 mod searching;
 mod table;
@@ -23,15 +23,15 @@ use std::ops::Range;
 use std::thread;
 use table::{MUTATIONS, Mutation, NOT_COUNTED};
 
-/// In the quick half random search has so many seeds for each mutation, or its limit if that is less.
+/// Seeds per mutation in the quick form, unless the mutation's own limit is lower.
 const QUICK_SEEDS: u64 = 120;
-/// And the unbroken engine must be silent on so many.
+/// Seeds on which the correct engine must raise no alarm.
 const SILENT_SEEDS: u64 = 2000;
 /// How many threads share the seeds.
 const THREADS: u64 = 2;
 
 #[test]
-fn every_rule_and_every_flaw_has_its_row() {
+fn every_rule_and_disk_flaw_has_a_mutation() {
     let words: Vec<_> = MUTATIONS.iter().map(|row| row.word).collect();
     for row in RULES {
         assert!(words.contains(&row.word), "{}", row.word);
@@ -56,7 +56,7 @@ fn every_mutation_is_caught_by_a_few_seeds_or_by_its_play() {
 }
 
 #[test]
-fn the_unbroken_engine_is_silent() {
+fn the_correct_engine_raises_no_alarm_and_reaches_every_coverage_mark() {
     let outcomes =
         shared_out(0..SILENT_SEEDS, |seed| search_seed(seed, &Options::default(), &Sought::Any));
     let mut summary = Summary::default();
@@ -78,7 +78,7 @@ fn a_case_that_is_run_again_ends_the_same() {
 }
 
 #[test]
-fn a_search_tells_what_the_run_of_a_seed_does() {
+fn search_seed_and_run_seed_agree() {
     let rules = Rules::ALL.with(RuleName::OneVotePerTerm, false);
     let options = Options { rules, nodes: Some(3), ..Options::default() };
     let mut found = 0;
@@ -113,7 +113,7 @@ fn the_whole_score() {
     assert!(missed.is_empty(), "not caught: {missed:?}");
 }
 
-/// Prints how often a mutation is found; tells whether that is within its limit, or its play finds it.
+/// Prints how often a mutation is found. Returns whether it is found within its limit, or by its play.
 fn scored(mutation: &Mutation, seeds: u64) -> bool {
     let options = mutation.options();
     let sought = Sought::OneOf(mutation.wanted());
@@ -136,7 +136,7 @@ fn scored(mutation: &Mutation, seeds: u64) -> bool {
     within || by_play
 }
 
-/// The first alarm of a seed in which one rings that is sought.
+/// The first alarm of a seed, if the seed raises a sought one.
 fn caught(seed: u64, options: &Options, sought: &Sought) -> Option<String> {
     let ending = run_seed(seed, options, sought).ending;
     let is_caught = ending.alarms.iter().any(|alarm| sought.wants(*alarm));
@@ -150,8 +150,8 @@ fn first_caught(mutation: &Mutation, mut seeds: Range<u64>) -> Option<u64> {
     seeds.find(|seed| caught(*seed, &options, &sought).is_some())
 }
 
-/// Whether the play of a rule shows it: where an invariant is wanted, by one that rings; where a goal is, by a progress
-/// that is only made with the rule in force.
+/// Whether a rule's play exposes the mutation: by violating a wanted invariant, or for a liveness goal, by making
+/// progress only with the rule on.
 fn is_caught_by_its_play(mutation: &Mutation) -> bool {
     if !mutation.is_rule() {
         return false;
@@ -174,7 +174,7 @@ fn is_caught_by_its_play(mutation: &Mutation) -> bool {
     whole == Verdict::Held && if rings { broken == Verdict::Held } else { is_goal && gets_nowhere }
 }
 
-/// What becomes of each seed, in their order.
+/// Runs the seeds on several threads, and returns the results in seed order.
 fn shared_out<T: Send>(seeds: Range<u64>, run: impl Fn(u64) -> T + Sync) -> Vec<T> {
     let run = &run;
     let mut parts: Vec<Vec<(u64, T)>> = thread::scope(|scope| {

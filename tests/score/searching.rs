@@ -1,4 +1,4 @@
-//! The search itself: its tables, its sums, and how what it finds is made short.
+//! The fuzzer itself: its tables and summaries, and the shrinking and saving of findings.
 
 use granary::cluster::Setup;
 use granary::cluster::action::{Action, Asked, NodeAction, Nodes, Request};
@@ -17,13 +17,13 @@ use granary::storage::DISK_FLAWS;
 use std::collections::BTreeSet;
 use std::sync::LazyLock;
 
-/// The runs of the first hundred seeds, which several tests judge.
+/// The runs of the first hundred seeds, shared by several tests.
 pub static FIRST_RUNS: LazyLock<Vec<Outcome>> = LazyLock::new(|| {
     (0..100).map(|seed| run_seed(seed, &Options::default(), &Sought::Any)).collect()
 });
 
 #[test]
-fn no_word_of_a_search_stands_for_two_things() {
+fn names_of_faults_marks_goals_profiles_and_flaws_are_unique() {
     let faults = FAULTS.iter().map(|row| row.word).chain(MARKS.iter().map(|row| row.word));
     let goals = GOALS.iter().map(|row| row.word).chain(PROFILES.iter().map(|row| row.word));
     let words: Vec<_> = faults.chain(goals).chain(DISK_FLAWS.iter().map(|row| row.word)).collect();
@@ -31,7 +31,7 @@ fn no_word_of_a_search_stands_for_two_things() {
 }
 
 #[test]
-fn sums_of_parts_are_the_sum_of_the_whole() {
+fn summaries_of_seed_ranges_add_up() {
     let sum = |seeds: std::ops::Range<u64>| {
         let mut summary = Summary::default();
         for seed in seeds {
@@ -46,7 +46,7 @@ fn sums_of_parts_are_the_sum_of_the_whole() {
 }
 
 #[test]
-fn whatever_a_run_does_can_be_written_in_a_play() {
+fn every_action_of_a_random_run_can_be_written_in_a_play() {
     for (seed, outcome) in FIRST_RUNS.iter().enumerate() {
         let nodes = outcome.ending.standing.len();
         for action in &outcome.ending.done {
@@ -55,14 +55,14 @@ fn whatever_a_run_does_can_be_written_in_a_play() {
             let text = format!("cluster {nodes}; {}", statement_text(&statement));
             let play = parse_play(&text).unwrap_or_else(|mistake| panic!("{text}: {mistake}"));
             let read: Vec<_> = play.statements.into_iter().map(|found| found.what).collect();
-            // What may stand in a header does, in a play that says nothing else.
+            // A header setting is parsed into the header, which leaves no statement.
             assert!(read.is_empty() || read == [what], "seed {seed}: {text}");
         }
     }
 }
 
 #[test]
-fn options_are_what_every_seed_goes_by() {
+fn options_apply_to_every_seed() {
     let options = Options { nodes: Some(4), ticks: Some(30), ..without(RuleName::LastTermFirst) };
     for seed in 0..20 {
         let swarm = Swarm::of(seed, &options);
@@ -76,14 +76,14 @@ fn options_are_what_every_seed_goes_by() {
 }
 
 #[test]
-fn a_kind_of_fault_more_shifts_no_other() {
-    // Swarms share their generators by kind: what one kind draws never depends on which others are there.
+fn switching_a_rule_off_does_not_change_a_seeds_faults() {
+    // Each kind of fault has its own generator, so its draws never depend on the other kinds.
     let (some, other) = (Swarm::of(3, &Options::default()), without(RuleName::Majority));
     assert_eq!(some.recurring, Swarm::of(3, &other).recurring);
 }
 
 #[test]
-fn what_is_found_becomes_a_short_play_that_proves_it() {
+fn a_finding_shrinks_to_a_short_play_that_reproduces_it() {
     for rule in [
         RuleName::Majority,
         RuleName::OneVotePerTerm,
@@ -106,7 +106,7 @@ fn what_is_found_becomes_a_short_play_that_proves_it() {
 }
 
 #[test]
-fn a_run_that_is_saved_ends_as_it_did() {
+fn a_saved_random_run_ends_in_the_same_state() {
     let rare = run_seed(501_378, &Options::default(), &Sought::Any);
     for (seed, outcome) in (0..).zip(&*FIRST_RUNS).chain([(501_378, &rare)]) {
         assert_saved_ends_as(&outcome.case, &outcome.ending, &format!("seed {seed}"));
@@ -114,7 +114,7 @@ fn a_run_that_is_saved_ends_as_it_did() {
 }
 
 #[test]
-fn a_run_with_a_broken_rule_that_is_saved_ends_as_it_did() {
+fn a_saved_random_run_with_a_rule_off_ends_in_the_same_state() {
     let mut found = 0;
     for rule in RULES {
         for seed in 0..3 {
@@ -129,7 +129,7 @@ fn a_run_with_a_broken_rule_that_is_saved_ends_as_it_did() {
     assert!(found > 20, "few rules ring so soon: {found}");
 }
 
-/// The play of a run comes to the same tick, and leaves every node as the run did.
+/// Asserts that a run's play ends at the same tick, with every server in the same state.
 fn assert_saved_ends_as(case: &Case, ending: &Ending, told: &str) {
     let play = script(case, ending, "saved").expect("its disks have no flaw");
     let (run, verdict) = run_play(&play, BUDGET, &mut NoObserver);
@@ -139,7 +139,7 @@ fn assert_saved_ends_as(case: &Case, ending: &Ending, told: &str) {
 }
 
 #[test]
-fn a_command_that_is_refused_by_a_leader_that_hands_over_is_submitted_again() {
+fn a_command_refused_during_a_leadership_transfer_is_submitted_again() {
     let to = |node, action| Action::Node(Nodes::These(vec![NodeId(node)]), action);
     let transfer = Action::Submit(Asked::Leader, Request::Transfer { to: NodeId(3) });
     let case = Case {
@@ -157,17 +157,17 @@ fn a_command_that_is_refused_by_a_leader_that_hands_over_is_submitted_again() {
 }
 
 #[test]
-fn a_case_without_the_alarm_is_not_made_short() {
+fn a_case_without_the_sought_alarm_is_not_shrunk() {
     let outcome = run_seed(0, &Options::default(), &Sought::Any);
     let alarm = Alarm::named("vote-once").expect("an invariant");
     assert_eq!(shrink(&outcome.case, &Sought::OneOf(vec![alarm]), 100), None);
 }
 
 #[test]
-fn a_core_is_a_majority_and_who_is_left_out_cannot_send_into_it() {
+fn the_core_that_must_converge_is_a_majority() {
     for (seed, outcome) in FIRST_RUNS.iter().enumerate().take(50) {
         let nodes = outcome.swarm.setup.nodes;
-        // Where the members change, nobody may be able to say of whom it has to be a majority.
+        // After a membership change, it may be unclear which majority applies.
         let changes = |action: &Action| matches!(action, Action::Submit(_, Request::Members(_)));
         if outcome.ending.done.iter().any(changes) {
             continue;
@@ -182,7 +182,7 @@ fn without(rule: RuleName) -> Options {
     Options { rules: Rules::ALL.with(rule, false), ..Options::default() }
 }
 
-/// The first case in which a broken rule rings, its alarm, and how many actions it has.
+/// The first case that raises an alarm with `rule` off, that alarm, and the number of actions.
 fn found(rule: RuleName) -> (Case, Alarm, usize) {
     let options = without(rule);
     let mut outcomes = (0..100).map(|seed| run_seed(seed, &options, &Sought::Any));

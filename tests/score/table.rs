@@ -1,21 +1,21 @@
-//! The table of the score: what is broken, what must ring, and within how many seeds.
+//! Mutation table: each deliberate defect, the alarms that must catch it, and the seed limit.
 //!
-//! The numbers count our own list of things to break, in the order in which they were thought of: `M` rules, `S` disks.
-//! This table is all of that list; what of it the engine cannot express, or need not catch, is in [`NOT_COUNTED`].
+//! The numbers are our own: `M` for rules, `S` for disks. Defects that the engine cannot express, or need not catch, are
+//! in [`NOT_COUNTED`].
 
 use granary::fuzz::{Alarm, Options};
 use granary::node::{RuleName, Rules};
 use granary::storage::DiskFlaw;
 
-/// One thing broken.
+/// One deliberate defect.
 pub struct Mutation {
     /// Its number: `M1` to `M61` for rules, `S1` to `S7` for disks.
     pub number: &'static str,
     /// The rule of the rulebook, or the flaw of the disk.
     pub word: &'static str,
-    /// One of these must ring: invariants, or goals.
+    /// Invariants or goals, at least one of which must raise an alarm.
     pub alarms: &'static [&'static str],
-    /// Within so many seeds; 0: random search need not find it, its play must.
+    /// The seed limit. 0 means that only the rule's play has to catch it.
     pub seeds: u64,
 }
 
@@ -98,7 +98,7 @@ pub const MUTATIONS: &[Mutation] = &[
     row("S7", "late-hard-state", &["durable-first"], 50),
 ];
 
-/// What counts for nothing, and why.
+/// Mutations that are excluded from the score, with the reason.
 pub const NOT_COUNTED: &[(&str, &str)] = &[
     ("S5", "a memory disk has no short writes; it comes with disks in files"),
     ("S6", "a memory disk has no directory; it comes with disks in files"),
@@ -111,7 +111,7 @@ pub const NOT_COUNTED: &[(&str, &str)] = &[
         "the speed of backing off",
         "equivalent: `set backtrack one` and `term` both find the place, one with more messages",
     ),
-    ("playback the commit eagerly", "equivalent: the next message to a follower tells it the same"),
+    ("announcing the commit eagerly", "equivalent: the next message to a follower tells it the same"),
     (
         "a leader takes an append of its own term",
         "equivalent: nobody sends one while one node leads a term",
@@ -119,7 +119,7 @@ pub const NOT_COUNTED: &[(&str, &str)] = &[
 ];
 
 impl Mutation {
-    /// A search for it.
+    /// The fuzzer's options with this mutation applied.
     pub fn options(&self) -> Options {
         let rule = RuleName::named(self.word);
         Options {
@@ -129,7 +129,6 @@ impl Mutation {
         }
     }
 
-    /// What must ring.
     pub fn wanted(&self) -> Vec<Alarm> {
         let named = |word: &&str| Alarm::named(word).expect("an invariant's name or a goal's");
         self.alarms.iter().map(named).collect()

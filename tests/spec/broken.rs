@@ -1,28 +1,28 @@
-//! The specification can fail: with each rule of the rulebook switched off, runs that come out otherwise are rejected.
+//! Sensitivity of the specification: with any one rule off, it must reject the runs that change.
 //!
-//! A run with a rule off is held against the same run with all rules: from the first event that differs, so many events
-//! may pass until the specification rejects.
+//! Each run with a rule off is compared with the same run under all rules, to see whether the rejection comes at the
+//! first step that differs.
 
 use super::schedule::{self, Run};
 use granary::node::{RuleName, Rules};
 
-/// So many rejected runs tell enough of a rule whose runs are all rejected at once.
+/// Enough rejected runs for a rule whose runs are all rejected at once.
 const REJECTED_MAX: u64 = 12;
 
-/// What became of the runs with one rule off.
+/// Results of the runs with one rule off.
 #[derive(Clone, Debug, Default)]
 pub struct Tally {
-    /// Runs that came out otherwise than with all rules, as far as the specification followed them.
+    /// Runs that differed from the run with all rules, as far as the specification followed them.
     pub differed: u64,
     /// Runs that were rejected.
     pub rejected: u64,
-    /// Those of them that were rejected in the very step in which they first differed, or before any event did.
+    /// Rejected runs that were rejected no later than the first step that differed.
     pub at_once: u64,
-    /// The first sentence with which one was rejected.
+    /// The first rejection message.
     pub first: Option<String>,
 }
 
-/// Runs with one rule off, each beside the same run with all rules.
+/// Runs each seed with `rule` off, and compares it with its run in `whole`.
 pub fn tally(rule: RuleName, whole: &[Run]) -> Tally {
     let mut tally = Tally::default();
     let enough = if may_be_later(rule) { u64::MAX } else { REJECTED_MAX };
@@ -43,8 +43,8 @@ pub fn tally(rule: RuleName, whole: &[Run]) -> Tally {
     tally
 }
 
-/// Rules without which a run may go on for a while as runs with all rules do, and why the specification cannot tell at
-/// once. All others are rejected in the very step in which something comes out otherwise.
+/// Rules whose absence the specification may detect late, with the reason. For all others, it rejects the first step that
+/// differs.
 pub const REJECTED_LATER: &[(RuleName, &str)] = &[
     (
         RuleName::VoteKeptInTerm,
@@ -65,7 +65,7 @@ pub const REJECTED_LATER: &[(RuleName, &str)] = &[
     ),
 ];
 
-/// Rules whose broken play is accepted, since what tells them is more than one short play has.
+/// Rules whose broken play is accepted, because one short play is too little evidence.
 pub const PLAY_ACCEPTED: &[(RuleName, &str)] =
     &[(RuleName::RandomTimeouts, "each of its few timeouts lies within the range")];
 
@@ -73,7 +73,7 @@ fn may_be_later(rule: RuleName) -> bool {
     REJECTED_LATER.iter().any(|(later, _)| *later == rule)
 }
 
-/// What is wrong with how the specification rejects runs without a rule; nothing, if it does as the table says.
+/// The mismatch between a rule's tally and [`REJECTED_LATER`], if any.
 pub fn objection(rule: RuleName, tally: &Tally) -> Option<String> {
     let all_at_once = tally.at_once == tally.rejected && tally.differed <= tally.rejected;
     if tally.rejected == 0 {

@@ -1,6 +1,6 @@
-//! What is committed, what is applied, and what clients are told (§5.3, §5.4.2, §8): one function a rule.
+//! Rules for committing, applying and answering clients (§5.3, §5.4.2, §8), one function per rule.
 //!
-//! The state machine is a map of bytes to bytes, and a request is answered by what the map gave.
+//! The state machine is a map from bytes to bytes, and its result is the client's answer.
 
 use super::elections::is_same_set;
 use super::reads;
@@ -17,8 +17,8 @@ use std::collections::BTreeMap;
 /// A no-op's payload.
 pub const NOOP: [u8; 1] = [3];
 
-/// A leader commits up to an entry of its own term that more than half of all disks hold; a follower as far as its
-/// leader says, but not beyond what the append has checked. `commitIndex` only grows by either (Figure 2).
+/// A leader commits up to an entry from its own term that is on a majority of disks. A follower commits as far as its
+/// leader says, but not beyond what the append has checked. Nothing else raises `commitIndex` (Figure 2).
 pub fn commit(s: &mut Server, from: u64, to: u64, by: CommitCause) -> Verdict {
     demand!(
         from == s.commit && to > from && to <= s.memory.last_index(),
@@ -68,8 +68,8 @@ pub fn commit(s: &mut Server, from: u64, to: u64, by: CommitCause) -> Verdict {
     Ok(())
 }
 
-/// A leader may not commit yet what a minority holds, or what is of an earlier term, however many hold it: that must
-/// wait for an entry of the leader's own term (§5.4.2).
+/// A leader may not commit an entry that only a minority has. An entry from an earlier term must wait for one from the
+/// leader's own term, however many copies it has (§5.4.2).
 pub fn hold_commit(
     s: &Server,
     index: u64,
@@ -92,8 +92,7 @@ pub fn hold_commit(
     Ok(())
 }
 
-/// What is committed goes into the state machine in the order of the log, each entry once (Figure 2); what came of it
-/// at the leader is the client's answer (§5.3).
+/// Committed entries are applied in log order, each once (Figure 2). The leader's result is the client's answer (§5.3).
 pub fn apply(s: &mut Server, first: u64, last: u64) -> Verdict {
     demand!(
         first == s.applied + 1 && last >= first && last <= s.commit,
@@ -125,7 +124,7 @@ pub fn apply(s: &mut Server, first: u64, last: u64) -> Verdict {
     Ok(())
 }
 
-/// The map and the sessions as all that is applied makes them, from the first entry on; nobody hears of it.
+/// Rebuilds the map and the sessions from all applied entries, without answering any client.
 pub fn execute_anew(s: &mut Server) {
     s.store.clear();
     s.done.clear();
@@ -136,8 +135,8 @@ pub fn execute_anew(s: &mut Server) {
     s.duties.retries = retries;
 }
 
-/// What an entry does to the map, and what its client hears. A client that numbers its commands has each done once;
-/// what it reads again, it reads anew (§8, diss. 6.3).
+/// Applies an entry, and returns the client's answer. A numbered command runs only once, but a repeated read is evaluated
+/// again (§8, diss. 6.3).
 pub fn execute(s: &mut Server, index: u64, payload: &[u8]) -> Outcome {
     let Some(serial) = wire::serial_of(payload) else {
         return execute_command(&mut s.store, payload);
@@ -175,7 +174,7 @@ fn execute_command(store: &mut BTreeMap<Vec<u8>, Vec<u8>>, payload: &[u8]) -> Ou
     }
 }
 
-/// Who waits for a leader that leads no more cannot be promised anything.
+/// When a leader steps down, the outcome of its waiting requests is unknown.
 pub fn stopped_leading(s: &mut Server) {
     reads::stopped(s, UnknownReason::StoppedLeading);
     for request in std::mem::take(&mut s.waiting).into_keys() {
@@ -184,8 +183,7 @@ pub fn stopped_leading(s: &mut Server) {
     }
 }
 
-/// What a client hears of a request for which nothing was done. Who does not lead refuses, and names the leader that it
-/// knows (§8).
+/// Checks the refusal of a request that had no effect. A server that does not lead names the leader it knows (§8).
 pub fn refuse(s: Option<&Server>, asked: &Asked, outcome: &Outcome, leaders: usize) -> Verdict {
     let is_true = match (outcome, s) {
         (Outcome::Refused(Refusal::NotLeader(leader)), Some(s)) => {

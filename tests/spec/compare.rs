@@ -1,6 +1,6 @@
-//! The specification's state and the cluster's are the same after every step; election timers do what they may.
+//! State comparison: after every step, the cluster must match the specification, and its election timers must be legal.
 //!
-//! Whatever the engine does without an event shows here.
+//! This catches anything that the engine does without an event.
 
 use super::state::{Ballot, Entry, Image, Role, Server, Spec, Timer, Verdict, place};
 use super::{disk, elections, prevote};
@@ -9,7 +9,7 @@ use granary::ids::NodeId;
 use granary::log::{Entry as LogEntry, HardState};
 use std::collections::BTreeSet;
 
-/// Looks at all servers; at the logs and stores of those that were touched.
+/// Compares all servers, but logs and stores only for those in `touched`.
 pub fn with_view(spec: &mut Spec, view: ClusterView<'_>, touched: &[u64]) -> Verdict {
     for seen in view.nodes() {
         let Some(s) = spec.servers.get_mut(&seen.id().0) else {
@@ -43,7 +43,7 @@ pub fn with_view(spec: &mut Spec, view: ClusterView<'_>, touched: &[u64]) -> Ver
     Ok(())
 }
 
-/// All of it, and every message in flight.
+/// Compares everything, including every message in flight.
 pub fn with_whole_view(spec: &mut Spec, view: ClusterView<'_>) -> Verdict {
     let everyone: Vec<_> = spec.servers.keys().copied().collect();
     with_view(spec, view, &everyone)?;
@@ -53,8 +53,8 @@ pub fn with_whole_view(spec: &mut Spec, view: ClusterView<'_>) -> Verdict {
     Ok(())
 }
 
-/// A server's persistent state as an observer sees it: in memory, or, while it is down, on its disk. What a snapshot
-/// covers nobody sees any more: it is taken from the log that is known.
+/// A server's persistent state as an observer sees it: in memory, or on disk while it is down. Entries covered by a
+/// snapshot are no longer visible, so they are taken from `known`.
 pub fn image_of(seen: NodeView<'_>, known: &[Entry]) -> Image {
     let entry = |entry: LogEntry<'_>| Entry {
         term: entry.term.0,
@@ -193,8 +193,8 @@ fn is_same_log(seen: NodeView<'_>, known: &Image) -> bool {
         })
 }
 
-/// A timer runs down tick by tick and is drawn anew only where that was earned: by an append of the current leader, a
-/// vote given, a campaign, the end of a leadership, or a new life (Figure 2). It never stands at 0: then it has fired.
+/// A timer counts down tick by tick. It is reset only by an append from the current leader, a granted vote, a campaign,
+/// stepping down, or a restart (Figure 2). It is never seen at 0, because by then it has fired.
 fn is_timer_earned(s: &mut Server, seen: NodeView<'_>, timeouts: &mut Vec<u64>) -> Verdict {
     let now: Option<Timer> = seen.election_timer().map(|timer| (timer.left, timer.drawn));
     let before = std::mem::replace(&mut s.timer, now);
@@ -235,7 +235,7 @@ fn is_timer_earned(s: &mut Server, seen: NodeView<'_>, timeouts: &mut Vec<u64>) 
     Ok(())
 }
 
-/// The fastest clock makes so many ticks in one of the world's.
+/// The most ticks that the fastest clock makes in one cluster tick.
 const TICKS_A_STEP_MAX: u64 = 10;
 
 pub fn role_of(role: granary::node::Role) -> Role {

@@ -1,14 +1,14 @@
-//! What outlives a crash (term, vote and log, which are on the disk before anyone hears of them: Figure 2), with saves
-//! that are written and not synced: after a crash the disk may hold any beginning of them.
+//! Rules for persistence: term, vote and log must be on disk before any message depends on them (Figure 2). After a
+//! crash, the disk may hold any prefix of the unsynced saves.
 //!
-//! A save is kept as the whole state that it leads to, so that every question is a comparison of states.
+//! A save is stored as the whole state that it leads to, so every check is a comparison of states.
 
 use super::state::{Ballot, Disk, Entry, Image, Needs, Owed, Packet, Server, Verdict, place};
 use super::{commit, reads};
 use granary::cluster::event::{ArmedCrash, CrashKind, Outcome, Refusal, UnknownReason};
 use std::collections::BTreeSet;
 
-/// What has changed is written, all at once, and waits for the disk.
+/// All changes are written as one save, which waits to be synced.
 pub fn write(s: &mut Server, save: u64) -> Verdict {
     demand!(
         !matches!(s.armed, Some(ArmedCrash::AtSync | ArmedCrash::WriteFails)),
@@ -21,7 +21,7 @@ pub fn write(s: &mut Server, save: u64) -> Verdict {
     Ok(())
 }
 
-/// What was written last says what the server's memory says.
+/// The reported term and vote must be those of the last save.
 pub fn has_written(s: &Server, told: Ballot) -> Verdict {
     let last = written(&s.disk);
     demand!(
@@ -33,7 +33,7 @@ pub fn has_written(s: &Server, told: Ballot) -> Verdict {
     Ok(())
 }
 
-/// The oldest save that waits, or what has just changed, is on the disk for good.
+/// The oldest unsynced save becomes durable. If there is none, the current changes are written first.
 pub fn sync(s: &mut Server, save: u64, told: Ballot, through: u64) -> Verdict {
     if s.disk.unsynced.is_empty() {
         write(s, save)?;
@@ -61,15 +61,15 @@ pub fn sync(s: &mut Server, save: u64, told: Ballot, through: u64) -> Verdict {
     Ok(())
 }
 
-/// A server decides to send a message that speaks from its state.
+/// Queues a message that may leave only once `needs` is on disk.
 pub fn owe(s: &mut Server, packet: Packet, needs: Needs) {
     let safe = images(&s.disk).all(|image| covers(image, &needs));
     let older = s.disk.unsynced.last().map_or(0, |(save, _)| *save);
     s.owed.push(Owed { packet, needs, older, safe });
 }
 
-/// A crash leaves a server its `currentTerm`, its `votedFor` and its log (as in the TLA+ specification), and of these
-/// only what a sync has made durable: of what was written and not synced nothing is left, or a beginning of it.
+/// A crash keeps only `currentTerm`, `votedFor` and the log (as in the TLA+ specification). Of the unsynced writes,
+/// nothing or a prefix survives.
 pub fn crash(s: &mut Server, how: CrashKind, open: &BTreeSet<u64>) -> Verdict {
     demand!(s.up || how == CrashKind::Wiped, "s{} crashes while it is down", s.id);
     let was_armed = match how {
@@ -100,7 +100,7 @@ pub fn crash(s: &mut Server, how: CrashKind, open: &BTreeSet<u64>) -> Verdict {
     Ok(())
 }
 
-/// All that is in memory is gone; what is not of the process stays.
+/// Clears the process's memory, and keeps everything outside the process.
 fn forget(s: &mut Server) {
     let before = std::mem::take(s);
     s.id = before.id;
@@ -112,7 +112,7 @@ fn forget(s: &mut Server) {
     s.disk.unsynced.clear();
 }
 
-/// A crash left on the disk what an observer sees there.
+/// The state seen on disk after a crash must be one of the possible survivors.
 pub fn left(s: &mut Server, is_seen: impl Fn(&Image) -> bool) -> Verdict {
     let survivors = std::mem::take(&mut s.disk.survivors);
     let found = survivors.iter().find(|image| is_seen(image));
@@ -124,7 +124,7 @@ pub fn left(s: &mut Server, is_seen: impl Fn(&Image) -> bool) -> Verdict {
     Ok(())
 }
 
-/// A new process begins with exactly what its disk has, as a follower that knows of nothing else.
+/// A restarted server is a follower that knows exactly what is on its disk.
 pub fn restart(
     s: &mut Server,
     life: u64,
@@ -158,20 +158,20 @@ pub fn restart(
     Ok(())
 }
 
-/// Everything that a crash may find on the disk, now or once what waits is synced.
+/// Every state that a crash may find on the disk, now or after pending syncs.
 pub fn images(disk: &Disk) -> impl Iterator<Item = &Image> {
     let unsynced = disk.unsynced.iter().map(|(_, image)| image);
     std::iter::once(&disk.synced).chain(unsynced)
 }
 
-/// What was written last.
+/// The state of the last save.
 pub fn written(disk: &Disk) -> &Image {
     images(disk).last().unwrap_or(&disk.synced)
 }
 
-/// How far the log is on the disk, whatever crash comes.
+/// The last index that is on disk after any possible crash.
 pub fn durable_through(s: &Server) -> u64 {
-    // Before a snapshot is on the disk, nothing of the log that it begins is.
+    // Until an installed snapshot is durable, no part of the new log is.
     if s.disk.synced_save < s.disk.replaced_in {
         return 0;
     }
@@ -179,7 +179,7 @@ pub fn durable_through(s: &Server) -> u64 {
     held.min().unwrap_or_default() as u64
 }
 
-/// Whether the server's vote for itself is on its disk, whatever crash comes.
+/// Whether the server's vote for itself is on disk after any possible crash.
 pub fn has_vote_everywhere(s: &Server) -> bool {
     images(&s.disk).all(|image| image.term == s.memory.term && image.vote == Some(s.id))
 }
@@ -206,14 +206,14 @@ fn survivors(disk: &Disk, how: CrashKind) -> Vec<Image> {
     }
 }
 
-/// What a disk can hold while one save is being written: term and vote first, then a snapshot, then entry by entry.
+/// The states that a disk passes through during one save: term and vote first, then a snapshot, then entry by entry.
 fn between(before: &Image, after: &Image) -> Vec<Image> {
     let with = |log: &[Entry], covered: u64| Image { log: log.to_vec(), covered, ..after.clone() };
     let mut found = vec![with(&before.log, before.covered)];
     let mut held = common(&before.log, &after.log);
     if after.covered > before.covered {
         let covered = place(after.covered);
-        // The log goes on behind the snapshot only where it has the last entry that this covers.
+        // The log continues after the snapshot only if it has the snapshot's last entry.
         let goes_on = held >= covered;
         let log = if goes_on { &before.log } else { &after.log[..covered] };
         found.push(with(log, after.covered));
@@ -225,7 +225,7 @@ fn between(before: &Image, after: &Image) -> Vec<Image> {
     found
 }
 
-/// How many entries two logs have in common from their beginning.
+/// The length of the common prefix of two logs.
 fn common(one: &[Entry], other: &[Entry]) -> usize {
     one.iter().zip(other).take_while(|(mine, theirs)| mine == theirs).count()
 }

@@ -1,11 +1,11 @@
-//! What had to happen: a step may not end before what the rules demand was done, as far as nothing forbade it.
+//! Obligations: a step may not end before everything that the rules require and allow has been done.
 //!
-//! This is the other direction of every rule: it is not enough that nothing wrong was done.
+//! This is the converse of each rule: doing nothing wrong is not enough.
 
 use super::disk;
 use super::state::{Follower, Role, Server, Spec, Verdict};
 
-/// The step has ended: nothing that was due is left undone.
+/// Checks at the end of a step that no obligation is left.
 pub fn are_done(spec: &mut Spec) -> Verdict {
     for s in spec.servers.values_mut() {
         is_heard(s)?;
@@ -32,8 +32,7 @@ pub fn are_done(spec: &mut Spec) -> Verdict {
     Ok(())
 }
 
-/// Every message that a live server hears comes to something: a request is answered, an answer counted, or either
-/// refused or ignored for a reason.
+/// A live server must handle every message: answer a request, count a reply, or refuse or ignore either for a reason.
 fn is_heard(s: &mut Server) -> Verdict {
     if let Some(received) = s.received.take() {
         demand!(received.settled, "s{} heard {:?}, and nothing came of it", s.id, received.packet);
@@ -41,8 +40,8 @@ fn is_heard(s: &mut Server) -> Verdict {
     Ok(())
 }
 
-/// What one rule begins, the next ends: a candidate votes for itself, a newer term ends other roles, a new leader
-/// begins its term and shows itself.
+/// Follow-up duties: a candidate votes for itself, a higher term forces a step-down, and a new leader appends its no-op
+/// and contacts every peer.
 fn is_carried_through(s: &Server) -> Verdict {
     let duties = &s.duties;
     demand!(!duties.vote_for_itself, "s{} campaigns and did not vote for itself", s.id);
@@ -59,7 +58,7 @@ fn is_carried_through(s: &Server) -> Verdict {
     Ok(())
 }
 
-/// What changed is on its way to the disk, and what the disk has let go has left.
+/// All changes must be written, and a message whose data is durable must be sent.
 fn is_written_and_sent(s: &Server) -> Verdict {
     demand!(*disk::written(&s.disk) == s.memory, "s{} did not save what has changed", s.id);
     let next = s.owed.first().filter(|owed| owed.safe);
@@ -94,8 +93,8 @@ fn is_led(s: &Server) -> Verdict {
     Ok(())
 }
 
-/// What a majority holds of a leader's own term is committed, what is committed is applied, and what a follower lacks
-/// is under way to it.
+/// An entry from the leader's own term that a majority has must be committed. Committed entries must be applied, and a
+/// follower's missing entries must be in flight.
 fn is_committed_and_applied(s: &Server) -> Verdict {
     demand!(s.applied == s.commit, "s{} has applied {} of {}", s.id, s.applied, s.commit);
     if s.role != Role::Leader {

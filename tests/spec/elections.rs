@@ -1,6 +1,6 @@
-//! Who may lead: the rules of §5.1, §5.2 and §5.4.1, one function each, in our own words and with the section.
+//! Rules for elections (§5.1, §5.2, §5.4.1), one function per rule, in our own words.
 //!
-//! Each takes one server and what an event claims, and either carries it out or says why no server may do that.
+//! Each takes a server and the contents of an event, and either applies the event or says why it is illegal.
 
 use super::disk;
 use super::members;
@@ -11,10 +11,10 @@ use granary::log::LogPosition;
 use granary::node::event::{CampaignCause, StepDown, VoteDenial, VoteUseless};
 use granary::transport::MessageKind;
 
-/// More ticks of one clock than fit between two looks at it.
+/// An upper bound on a clock's ticks between two observations.
 const TICKS_BETWEEN_LOOKS_MAX: u64 = 10;
 
-/// Whoever campaigns goes on to the next term and is a candidate in it, with no vote given yet (§5.2).
+/// A campaigning server becomes a candidate in the next term, with no vote cast yet (§5.2).
 pub fn campaign(s: &mut Server, term: u64, last: LogPosition) -> Verdict {
     demand!(s.role != Role::Leader, "s{} campaigns while it leads", s.id);
     demand!(s.may_campaign(), "s{} campaigns, and has no vote itself", s.id);
@@ -38,8 +38,8 @@ pub fn campaign(s: &mut Server, term: u64, last: LogPosition) -> Verdict {
     Ok(())
 }
 
-/// A server campaigns when its timer has run out, and hearing the leader or giving a vote starts the timer anew
-/// (Figure 2). It was seen to be near its end, and nothing has started it anew since.
+/// A server campaigns when its timer runs out; hearing the leader or granting a vote resets the timer (Figure 2). So the
+/// timer must have been near its end when last seen, and not been reset since.
 pub fn timed_out(s: &mut Server, why: CampaignCause, by_hand: bool) -> Verdict {
     s.is_asked_to_lead = matches!(why, CampaignCause::Transfer { .. });
     if let CampaignCause::Transfer { from } = why {
@@ -70,8 +70,8 @@ pub fn timed_out(s: &mut Server, why: CampaignCause, by_hand: bool) -> Verdict {
     Ok(())
 }
 
-/// A candidate takes its own vote and asks all others for theirs, without waiting for one before it asks the next
-/// (§5.2). What a server says rests on its disk (Figure 2), and that holds for asking too.
+/// A candidate votes for itself and asks all other voters in parallel (§5.2). Like every message, the requests wait until
+/// its state is on disk (Figure 2).
 pub fn vote_for_itself(s: &mut Server, term: u64, mine: LogPosition) -> Verdict {
     demand!(
         s.duties.vote_for_itself && term == s.term(),
@@ -92,8 +92,8 @@ pub fn vote_for_itself(s: &mut Server, term: u64, mine: LogPosition) -> Verdict 
     Ok(())
 }
 
-/// A vote goes to a candidate whose log is not behind the voter's, and only while the voter has chosen nobody else in
-/// this term (Figure 2).
+/// A server grants its vote only if the candidate's log is not behind its own, and it has not voted for a different
+/// server in this term (Figure 2).
 pub fn grant_vote(s: &mut Server, to: u64, term: u64, ends: [LogPosition; 2]) -> Verdict {
     let [mine, theirs] = ends;
     is_own_end(s, mine)?;
@@ -122,8 +122,8 @@ pub fn grant_vote(s: &mut Server, to: u64, term: u64, ends: [LogPosition; 2]) ->
     Ok(())
 }
 
-/// A vote is refused for three reasons and no other: the request is of an older term, the vote is somebody else's, or
-/// the candidate's log is behind (Figure 2).
+/// A vote is refused for only three reasons: the request has a lower term, the server has voted for a different
+/// candidate, or the candidate's log is behind (Figure 2).
 pub fn deny_vote(s: &mut Server, to: u64, term: u64, why: VoteDenial) -> Verdict {
     let claimed = asked_by(s, to)?;
     demand!(term == s.term(), "s{} denies in term {term}, but is in term {}", s.id, s.term());
@@ -145,8 +145,7 @@ pub fn deny_vote(s: &mut Server, to: u64, term: u64, why: VoteDenial) -> Verdict
     Ok(())
 }
 
-/// Votes are counted towards a majority (Figure 2): those of this term, and each voter's once; one's own like any
-/// other, when it is on one's disk.
+/// Only votes from this term count, each voter's once (Figure 2). The candidate's own counts once it is on disk.
 pub fn count_vote(s: &mut Server, from: u64, term: u64, votes: NodeSet, needed: usize) -> Verdict {
     demand!(
         matches!(s.role, Role::Candidate | Role::Leader) && term == s.term(),
@@ -179,7 +178,7 @@ pub fn count_vote(s: &mut Server, from: u64, term: u64, votes: NodeSet, needed: 
     is_same_set(s, votes, &s.votes)
 }
 
-/// A voter that says no withholds its vote; nothing changes.
+/// A refused vote changes nothing.
 pub fn vote_withheld(s: &mut Server, from: u64, term: u64) -> Verdict {
     let packet = s.heard(from)?;
     demand!(
@@ -196,8 +195,8 @@ pub fn vote_withheld(s: &mut Server, from: u64, term: u64) -> Verdict {
     Ok(())
 }
 
-/// A vote reply counts for nothing when it is of an older term (as in the TLA+ specification), when no campaign is
-/// under way, or when that voter was counted.
+/// A vote reply is ignored if it has a lower term (as in the TLA+ specification), if there is no campaign, or if its
+/// sender is not a voter or was already counted.
 pub fn vote_ignored(s: &mut Server, from: u64, term: u64, why: VoteUseless) -> Verdict {
     let packet = s.heard(from)?;
     let Body::Vote { granted } = packet.body else {
@@ -221,9 +220,8 @@ pub fn vote_ignored(s: &mut Server, from: u64, term: u64, why: VoteUseless) -> V
     Ok(())
 }
 
-/// With the votes of more than half of all members, all of its own term, a candidate leads (§5.2). It knows nothing of
-/// its followers yet: each `nextIndex` lies right behind the end of its own log (§5.3), and each `matchIndex` is 0
-/// (Figure 2).
+/// A candidate with votes from a majority in its term becomes leader (§5.2). Each `nextIndex` starts just after the end
+/// of its log (§5.3), and each `matchIndex` at 0 (Figure 2).
 pub fn become_leader(s: &mut Server, term: u64, votes: NodeSet, last: LogPosition) -> Verdict {
     demand!(
         s.role == Role::Candidate && term == s.term(),
@@ -251,7 +249,7 @@ pub fn become_leader(s: &mut Server, term: u64, votes: NodeSet, last: LogPositio
     Ok(())
 }
 
-/// A term above one's own, whatever message shows it, becomes one's own; who learns it so is a follower (Figure 2).
+/// A server that sees a higher term in a message adopts it, and must become a follower (Figure 2).
 pub fn adopt_term(s: &mut Server, [from, to]: [u64; 2], by: u64, kind: MessageKind) -> Verdict {
     let packet = s.heard(by)?;
     demand!(
@@ -271,8 +269,8 @@ pub fn adopt_term(s: &mut Server, [from, to]: [u64; 2], by: u64, kind: MessageKi
     Ok(())
 }
 
-/// The same; or a candidate hears an append of its own term: somebody else has won there, and it follows the winner
-/// (§5.2).
+/// A server steps down for a higher term, a lost quorum or its own removal. A candidate also does so on an append from
+/// its own term, which shows that a different server has won (§5.2).
 pub fn step_down(s: &mut Server, was: Role, term: u64, why: StepDown) -> Verdict {
     demand!(
         was == s.role && was != Role::Follower && term == s.term(),
@@ -310,7 +308,7 @@ pub fn step_down(s: &mut Server, was: Role, term: u64, why: StepDown) -> Verdict
     Ok(())
 }
 
-/// A follower knows as leader who sends it an append of its own term.
+/// A follower takes the sender of an append in its own term for the leader.
 pub fn follow(s: &mut Server, leader: u64, term: u64) -> Verdict {
     is_append_of_its_term(s, leader)?;
     demand!(
@@ -346,14 +344,14 @@ pub fn owe(s: &mut Server, to: u64, body: Body, needs: Needs) {
     disk::owe(s, packet, needs);
 }
 
-/// Of two logs that is ahead whose last entry has the higher term, and only between equal terms does length decide
-/// (§5.4.1). A candidate's may be ahead of the voter's, or end where it does.
+/// The log whose last entry has the higher term is ahead; with equal terms, the longer one is (§5.4.1). A candidate's log
+/// must be ahead of the voter's or equal to it.
 pub fn is_up_to_date((index, term): (u64, u64), voter: &Server) -> bool {
     let (my_index, my_term) = (voter.memory.last_index(), voter.memory.last_term());
     if term == my_term { index >= my_index } else { term > my_term }
 }
 
-/// The end of its log that a candidate, which is being heard, shows: index and term.
+/// The last index and term in the vote request being handled.
 fn asked_by(s: &Server, candidate: u64) -> Result<(u64, u64), String> {
     let body = s.heard(candidate)?.body;
     prevote::may_consider(s, &body)?;
@@ -374,12 +372,12 @@ fn is_of_its_term(s: &Server, term: u64) -> Verdict {
     Ok(())
 }
 
-/// Whether only a leader says so: an append, or a snapshot in its place.
+/// Whether only a leader sends this: an append or a snapshot.
 pub fn shows_leader(body: &Body) -> bool {
     matches!(body, Body::Append { .. } | Body::Snapshot { .. })
 }
 
-/// The message being heard is an append of the server's own term, or a snapshot.
+/// The message being handled must be an append or a snapshot from the server's own term.
 pub fn is_append_of_its_term(s: &Server, from: u64) -> Verdict {
     let packet = s.heard(from)?;
     demand!(
@@ -410,7 +408,7 @@ pub fn is_same_set(s: &Server, told: NodeSet, known: &[u64]) -> Verdict {
     Ok(())
 }
 
-/// Which kind of message a body is, as people tell them apart.
+/// The user-visible kind of a message.
 pub fn kind_of(body: &Body) -> MessageKind {
     match body {
         Body::Ask { .. } => MessageKind::Vote,

@@ -1,13 +1,13 @@
-//! A set of servers' numbers. Every step compares dozens of them, and a list is read faster than a tree.
+//! A set of server ids, stored as a sorted vector. Every step compares dozens of them, which is slower with trees.
 
 use std::ops::Deref;
 
-/// Numbers in rising order, none twice.
+/// Sorted ids without duplicates.
 #[derive(Clone, PartialEq, Eq, Debug, Default)]
 pub struct Ids(Vec<u64>);
 
 impl Ids {
-    /// Tells whether it is new.
+    /// Returns whether the id was new.
     pub fn insert(&mut self, id: u64) -> bool {
         self.0.binary_search(&id).map_err(|place| self.0.insert(place, id)).is_err()
     }

@@ -1,7 +1,7 @@
-//! Who takes part, and how that changes (diss. 4), in our own words.
+//! Rules for membership changes (diss. 4), in our own words.
 //!
-//! The members are the last ones that a server's log names, committed or not; a cluster begins with all its servers as
-//! voters, and whoever comes later knows of nobody.
+//! A server uses the latest configuration in its log, committed or not. A cluster starts with all its servers as voters,
+//! and a server that joins later starts with no configuration.
 
 use super::elections::is_same_set;
 use super::ids::Ids;
@@ -15,7 +15,7 @@ use granary::node::{ChangeKind, MemberChange};
 use std::collections::BTreeSet;
 
 impl Server {
-    /// The log has changed: reads off it who the members are, and notes if that is to be told.
+    /// Reads the configuration from the changed log. With `is_told`, a difference must be reported by an event.
     pub fn read_members(&mut self, is_told: bool) {
         let named = (1..).zip(&self.memory.log);
         let named = named.filter_map(|(index, it)| Some((index, members_of(&it.payload)?))).last();
@@ -28,7 +28,7 @@ impl Server {
         (self.changed_at, self.voters, self.learners) = (at, voters, learners);
     }
 
-    /// Whether it may start elections: a voter, or one that is removed and does not know that to be committed.
+    /// Whether it may start elections: it is a voter, or it was removed and does not know that this is committed.
     pub fn may_campaign(&self) -> bool {
         let is_removed = !self.learners.contains(&self.id) && !self.voters.is_empty();
         self.is_voter() || is_removed && self.changed_at > self.commit
@@ -40,7 +40,7 @@ impl Server {
     }
 }
 
-/// A server that has lost its disk starts like a new one, if any log names other members than the first.
+/// A server that has lost its disk starts like a new one, if any log has a configuration other than the initial one.
 pub fn forget_founders(spec: &mut Spec, id: u64) {
     let Some(founders) =
         spec.servers.get(&id).filter(|s| s.disk.times_lost > 0).map(|s| &s.everyone)
@@ -61,8 +61,8 @@ fn ids(nodes: NodeSet) -> Ids {
     nodes.iter().map(|node| node.0).collect()
 }
 
-/// A server says by whom it goes from now on. A leader keeps what it knows of those who stay, and knows nothing of
-/// those who are new: it sends them its last entry first.
+/// A server reports its new configuration. A leader keeps its progress for the remaining peers, and starts each new peer
+/// at its last entry.
 pub fn configured(s: &mut Server, why: MembersCause, told: [NodeSet; 2]) -> Verdict {
     demand!(
         std::mem::take(&mut s.duties.tell_members) && why != MembersCause::Committed,
@@ -82,8 +82,8 @@ pub fn configured(s: &mut Server, why: MembersCause, told: [NodeSet; 2]) -> Verd
     Ok(())
 }
 
-/// What a leader may put into its log to change the members: one server is more, less, or gets its vote; the change
-/// before is committed, and so is an entry of the leader's own term.
+/// The entry for a legal change: it adds, removes or promotes one server. The previous change must be committed, and so
+/// must an entry from the leader's own term.
 pub fn change(s: &Server, change: MemberChange) -> Result<Vec<u8>, String> {
     let (node, mut voters, mut learners) = (change.node.0, s.voters.clone(), s.learners.clone());
     let was = (voters.contains(&node), learners.contains(&node));
@@ -115,7 +115,7 @@ fn has_committed_own(s: &Server) -> bool {
     s.memory.term_at(s.commit) == Some(s.term())
 }
 
-/// Why a leader does not change the members.
+/// Whether `why` is a true reason to refuse the change.
 pub fn is_refused(s: &Server, change: MemberChange, why: ChangeDenial) -> bool {
     let id = change.node.0;
     let is_open = s.changed_at <= s.commit && has_committed_own(s);
@@ -150,7 +150,7 @@ pub fn is_refused(s: &Server, change: MemberChange, why: ChangeDenial) -> bool {
         }
 }
 
-/// A request to change the members that is refused by a leader; other refusals are those of any request.
+/// Checks a leader's refusal of a membership change. Returns `None` for the refusals that any request can get.
 pub fn refuse(s: Option<&Server>, change: MemberChange, outcome: &Outcome) -> Option<Verdict> {
     let Outcome::Refused(Refusal::Members(why)) = outcome else {
         return None;
@@ -159,7 +159,7 @@ pub fn refuse(s: Option<&Server>, change: MemberChange, outcome: &Outcome) -> Op
     Some(if is_true { Ok(()) } else { Err(format!("{change:?} is refused: {why:?}")) })
 }
 
-/// Whoever has no vote starts no election.
+/// A server without a vote starts no election.
 pub fn cannot_campaign(s: &Server, why: CampaignDenial) -> bool {
     !s.may_campaign()
         && match why {

@@ -1,12 +1,11 @@
-//! An independent word: Raft written a second time, as a small slow specification, and every event of random runs and
-//! of the plays of this repository put to it.
+//! Executable specification: a second, small and slow implementation of Raft that checks every event of random runs and
+//! of the repository's plays.
 //!
-//! The specification knows what servers say of themselves (events), what is in flight, and what an observer may see. It
-//! shares no rule with `granary::node`: [`state`] is plain sets and maps, and each rule is one function that says in
-//! our own words what it demands, and names its section of the paper. An event that no rule can lead to, a duty left
-//! undone, or a state that differs is rejected with a sentence.
+//! It sees the servers' events, the messages in flight, and the observable state. It shares no logic with
+//! `granary::node`: [`state`] is plain sets and maps, and each rule is one function that states its requirement in our
+//! own words and cites the paper. An illegal event, an unmet obligation or a differing state is rejected with a message.
 
-/// A rule's condition, and the sentence with which an event is rejected where it does not hold.
+/// Rejects the event with the given message unless the condition holds.
 macro_rules! demand {
     ($holds:expr, $($why:tt)+) => {
         if !$holds {
@@ -43,15 +42,14 @@ use plays::Stopped;
 use std::collections::BTreeSet;
 use std::fmt::Write as _;
 
-/// Random runs in the daily round. `GRANARY_SPEC_RUNS=100000 cargo test spec::every_event_of_random_runs` makes as many
-/// as it says.
+/// The default number of random runs. `GRANARY_SPEC_RUNS=100000 cargo test spec::every_event_of_random_runs` runs more.
 const RUNS: u64 = 300;
 /// Random runs for each broken rule.
 const RUNS_BROKEN: u64 = 50;
 /// Fewer plays would mean that a folder was lost.
 const PLAYS_MIN: usize = 150;
-/// Events that random runs do not have: they lie outside Raft's model, or are impossible while all rules hold. The
-/// plays have most of them.
+/// Events that never occur in random runs: they are outside Raft's model, or impossible with all rules on. The plays
+/// cover most of them.
 const NEVER: &[&str] =
     &["append-ignored", "implausible", "stranger-ignored", "damage", "rotted", "rule"];
 

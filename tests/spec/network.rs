@@ -1,8 +1,8 @@
-//! Messages: what may leave a server and when, and what may arrive. A message is a member of a set until it arrives or
-//! is lost; copies are members of their own.
+//! Rules for sending and receiving. A message is in a set until it arrives or is lost, and each duplicate is a separate
+//! member.
 //!
-//! What a message says is not taken from the event alone: it is made from the server's state as the rules demand, and
-//! compared with what is in flight.
+//! A message's contents are not taken from the event alone: they are derived from the server's state, and compared with
+//! the message in flight.
 
 use super::elections::shows_leader;
 use super::ids::Ids;
@@ -15,7 +15,7 @@ use granary::ids::NodeId;
 use granary::log::Entries;
 use granary::transport::{AppendOutcome, Envelope, Message, MessageNumber};
 
-/// A message leaves: one that the server has decided to send and whose ground is on its disk, or a leader's append.
+/// A server sends either a queued message whose data is on disk, or as leader, an append or a snapshot.
 pub fn send(s: &mut Server, to: u64, term: u64, brief: MessageSummary) -> Result<Packet, String> {
     demand!(s.up, "s{} sends while it is down", s.id);
     if let Some(ArmedCrash::AtSend(left)) = &mut s.armed {
@@ -33,7 +33,7 @@ pub fn send(s: &mut Server, to: u64, term: u64, brief: MessageSummary) -> Result
             return send_append(s, (to, term), prev, (count, commit.0));
         }
         MessageSummary::RoundHeartbeat { prev, commit, round } => {
-            // A voter alone has answered the read before the heartbeat leaves for its learners.
+            // A sole voter has already answered the read when the heartbeat leaves for its learners.
             let is_alone = s.is_voter() && s.is_majority(1);
             let waits = s.reads.waiting.iter().any(|(_, waits)| waits.is_some());
             demand!(
@@ -85,8 +85,8 @@ pub fn send(s: &mut Server, to: u64, term: u64, brief: MessageSummary) -> Result
     Ok(packet)
 }
 
-/// A follower that lacks entries is sent those from its `nextIndex` on (Figure 2); a heartbeat carries none, and both
-/// carry what stands before and how far the log is committed.
+/// A follower that lacks entries is sent those from its `nextIndex` on (Figure 2), and a heartbeat has none. Both carry
+/// the previous position and the commit index.
 fn send_append(
     s: &mut Server,
     (to, term): (u64, u64),
@@ -106,7 +106,7 @@ fn send_append(
         s.memory.term_at(prev_index) == Some(prev_term)
             && prev_index + count <= s.memory.last_index()
             && count <= s.settings.batch_entries_max
-            // A change is sent on first, and then commits what its majority holds.
+            // A configuration entry is sent first, and then commits what its new majority already has.
             && (commit == s.commit || commit < s.commit && s.changed_at == s.memory.last_index()),
         "s{} sends {count} entries behind {prev:?} and commit {commit}, which its log and commit are not",
         s.id
@@ -137,7 +137,7 @@ fn send_append(
     Ok(Packet { from: id, to, term, body, round: 0 })
 }
 
-/// A message that is under way arrives, on a link that is whole, at a process that moves.
+/// A message in flight arrives only over an intact link, at a server that is up and not paused.
 pub fn deliver(spec: &mut Spec, number: u64, from: u64, to: u64) -> Verdict {
     let Some(packet) = spec.messages.remove(&number) else {
         return Err(format!("m{number} arrives, but is not under way"));
@@ -169,7 +169,7 @@ pub fn deliver(spec: &mut Spec, number: u64, from: u64, to: u64) -> Verdict {
     Ok(())
 }
 
-/// A message is lost; where a reason can be seen, it is true.
+/// A message is lost. If the reason can be checked, it must be true.
 pub fn lose(spec: &mut Spec, number: u64, why: Loss) -> Verdict {
     let Some(packet) = spec.messages.remove(&number) else {
         return Err(format!("m{number} is lost, but was not under way"));
@@ -184,7 +184,7 @@ pub fn lose(spec: &mut Spec, number: u64, why: Loss) -> Verdict {
     Ok(())
 }
 
-/// What is in flight under a number is what was sent.
+/// The message in flight under this number must be the one that was sent.
 pub fn is_as_sent(packet: &Packet, number: u64, view: ClusterView<'_>) -> Verdict {
     let Some(flight) = view.flight(MessageNumber(number)) else {
         return Ok(());
@@ -199,7 +199,7 @@ pub fn is_as_sent(packet: &Packet, number: u64, view: ClusterView<'_>) -> Verdic
     Ok(())
 }
 
-/// Cuts, or mends, every link between two sets of servers, in one direction.
+/// Cuts or heals every link from one set of servers to another.
 pub fn set_cut(spec: &mut Spec, from: &[NodeId], to: &[NodeId], cut: bool) {
     for (one, other) in from.iter().flat_map(|one| to.iter().map(move |other| (one.0, other.0))) {
         if one == other || !cut {
@@ -234,7 +234,7 @@ fn packet_of(envelope: &Envelope) -> Packet {
             reply(answer.prev_index.0, answer.outcome)
         }
         Message::TimeoutNow => Body::TimeoutNow,
-        // Of what it holds nobody sees the entries: see `is_as_sent`.
+        // A snapshot's entries are not visible; `is_as_sent` checks its contents.
         Message::InstallSnapshot(_) => {
             Body::Snapshot { entries: Vec::new(), everyone: Ids::default() }
         }

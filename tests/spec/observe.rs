@@ -1,6 +1,6 @@
-//! From events to rules: each event of a step is put to the rule that alone can lead to it.
+//! Dispatch of events: each event of a step goes to the one rule that can produce it.
 //!
-//! Every kind of event is named, so that a new one does not compile before the specification knows it.
+//! The matches list every kind of event, so a new kind does not compile until the specification handles it.
 
 use super::ids::Ids;
 use super::state::{Asked, Role, Server, Spec, Verdict};
@@ -18,7 +18,7 @@ use granary::node::Event;
 use std::collections::BTreeSet;
 
 impl Spec {
-    /// A cluster as it begins.
+    /// The initial state of a cluster.
     pub fn new(setup: &Setup, view: ClusterView<'_>) -> Self {
         let everyone: Ids = (1..=setup.nodes).collect();
         let mut spec = Self::default();
@@ -48,7 +48,7 @@ impl Spec {
         spec
     }
 
-    /// Takes the events of one step and the state that it led to.
+    /// Checks the events of one step, and the resulting state.
     pub fn step(&mut self, happened: &[Stamped], view: ClusterView<'_>) -> Verdict {
         let mut touched = Ids::default();
         for stamped in happened {
@@ -113,7 +113,7 @@ impl Spec {
         }
     }
 
-    /// A blank server comes to the cluster, linked to all but those that are isolated.
+    /// A blank server joins, linked to every server that is not isolated.
     fn join(&mut self, id: u64) -> Verdict {
         let first = self.servers.values().next().map(|s| s.settings);
         let (Some(settings), false) = (first, self.servers.contains_key(&id)) else {
@@ -135,7 +135,7 @@ impl Spec {
         Ok(())
     }
 
-    /// What is about no server in particular.
+    /// Events that belong to no single server.
     fn of_cluster(&mut self, fact: &Fact) -> Verdict {
         match fact {
             Fact::Copied { original, number } => {
@@ -221,7 +221,7 @@ impl Spec {
     }
 
     fn ask(&mut self, request: u64, what: Request, node: Option<u64>) {
-        // Handing leadership over may take its time, and comes to no entry.
+        // Transfers and peeks append no entry, so they are not tracked as open.
         if !matches!(what, Request::Transfer { .. } | Request::Peek { .. }) {
             self.open.insert(request);
         }
@@ -465,7 +465,7 @@ fn of_leaders(s: &mut Server, event: &Event) -> Verdict {
     }
 }
 
-/// What happens to a server's process, its clock and its disk.
+/// Events of a server's process, clock and disk.
 fn of_process(s: &mut Server, fact: &Fact, life: u64, view: ClusterView<'_>) -> Verdict {
     match fact {
         Fact::Written { save, hard_state, .. } => {

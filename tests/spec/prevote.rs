@@ -1,5 +1,4 @@
-//! Asking before an election (diss. 9.6), leaders that hear no majority (diss. 6.2), and servers that hear a leader
-//! (diss. 4.2.3), in our own words.
+//! Rules for pre-vote (diss. 9.6), check-quorum (diss. 6.2) and leader stickiness (diss. 4.2.3), in our own words.
 
 use super::elections::{self, owe_with_term};
 use super::state::{Body, Role, Server, Verdict};
@@ -9,7 +8,7 @@ use granary::node::Event;
 use granary::node::event::{PrevoteDenial, PrevoteUseless};
 use granary::node::rules::prevote::Heard;
 
-/// More ticks of one clock than fit between two looks at it.
+/// An upper bound on a clock's ticks between two observations.
 const TICKS_BETWEEN_LOOKS_MAX: u64 = 10;
 
 pub fn event(s: &mut Server, event: &Event, by_hand: bool) -> Verdict {
@@ -92,7 +91,7 @@ pub fn event(s: &mut Server, event: &Event, by_hand: bool) -> Verdict {
     }
 }
 
-/// Who would lead asks all others about the next term, and keeps its own, its vote and all that it has promised.
+/// A pre-candidate asks all other voters about the next term, without changing its own term or vote.
 fn ask_first(s: &mut Server, term: u64, last: LogPosition) -> Verdict {
     demand!(
         s.settings.prevote && s.role != Role::Leader && s.may_campaign() && term == s.term() + 1,
@@ -127,7 +126,7 @@ fn count(s: &mut Server, from: u64, term: u64, votes: NodeSet, needed: usize) ->
     elections::is_same_set(s, votes, &s.votes)
 }
 
-/// The end of its log that a server, which is being heard, shows, where it asks about that term.
+/// The last index and term in the pre-vote request being handled, which must be about `term`.
 fn asked_about(s: &Server, asker: u64, term: u64) -> Result<(u64, u64), String> {
     let packet = s.heard(asker)?;
     match packet.body {
@@ -162,7 +161,7 @@ fn is_heard(s: &Server, heard: Heard) -> bool {
     s.leader == Some(heard.leader.0) && s.leader_heard == Some(heard.ago)
 }
 
-/// A request for a vote counts only where no leader is heard, unless that leader wants to be replaced.
+/// With check-quorum, a server that hears a leader ignores vote requests, except those of a leadership transfer.
 pub fn may_consider(s: &Server, body: &Body) -> Verdict {
     let is_request = matches!(body, Body::Ask { in_transfer: false, .. });
     demand!(
@@ -173,7 +172,7 @@ pub fn may_consider(s: &Server, body: &Body) -> Verdict {
     Ok(())
 }
 
-/// A leader gives up by itself only if fewer than a majority have spoken to it within the shortest election timeout.
+/// A leader steps down by itself only if it has not heard from a majority within the shortest election timeout.
 pub fn loses_quorum(s: &mut Server, heard: NodeSet, needed: usize) -> Verdict {
     let within = s.settings.election_ticks_min();
     let voters = s.followers.iter().filter(|(peer, _)| s.voters.contains(peer));
@@ -197,8 +196,8 @@ pub fn loses_quorum(s: &mut Server, heard: NodeSet, needed: usize) -> Verdict {
     Ok(())
 }
 
-/// How long ago leaders and followers heard each other grows with their clocks alone, and a leader that hears no
-/// majority for too long is no longer the leader.
+/// The time since a leader or follower was last heard grows only with the clock, and a leader that hears from no majority
+/// for too long must step down.
 pub fn is_true_of_silence(s: &mut Server, seen: granary::cluster::NodeView<'_>) -> Verdict {
     let Some(raft) = seen.raft() else { return Ok(()) };
     let within = s.settings.election_ticks_min();

@@ -1,5 +1,5 @@
-//! Reading without an entry of the log (§8, diss. 6.4): a leader answers from its own store once it knows what is
-//! committed, and a majority has answered a heartbeat that it sent after the client had asked.
+//! Rules for reads without a log entry (§8, diss. 6.4): a leader answers from its store once it knows what is committed,
+//! and a majority has replied to a heartbeat sent after the request.
 
 use super::state::{Asked, Reads, Role, Server, Verdict};
 use granary::cluster::action::Request;
@@ -53,7 +53,7 @@ pub fn event(s: &mut Server, event: &Event, new: Option<u64>) -> Verdict {
     Ok(())
 }
 
-/// Whether an entry of the leader's own term is committed, and so all that ever was before.
+/// Whether an entry from the leader's own term is committed, and with it everything committed earlier.
 fn knows_what_is_committed(s: &Server) -> bool {
     s.memory.term_at(s.commit) == Some(s.term())
 }
@@ -63,7 +63,7 @@ fn have_answered(s: &Server, round: u64) -> BTreeSet<u64> {
     answered.map(|(id, _)| *id).filter(|id| s.voters.contains(id)).collect()
 }
 
-/// What whoever reads hears; a peek is answered by any process, even by one that stands still.
+/// Checks the answer to a read. Any live server answers a peek, even a paused one.
 pub fn answer(
     s: Option<&mut Server>,
     request: u64,
@@ -102,7 +102,7 @@ pub fn answer(
     Some(if is_true { Ok(()) } else { Err(format!("s{} answers {outcome:?}", s.id)) })
 }
 
-/// Whoever leads no more has no answer for those who wait.
+/// When a server stops leading, the outcome of its waiting reads is unknown.
 pub fn stopped(s: &mut Server, why: UnknownReason) {
     let reads: Reads = std::mem::take(&mut s.reads);
     let proved = reads.proved.into_iter().map(|(request, _, _): (u64, u64, NodeSet)| request);
@@ -111,7 +111,7 @@ pub fn stopped(s: &mut Server, why: UnknownReason) {
     }
 }
 
-/// The request that this is due to, if it is a read that nothing was done for yet.
+/// The request that caused the event, if it is a read that has not been handled yet.
 pub fn new_read(cause: Cause, open: &mut BTreeSet<u64>) -> Option<u64> {
     let Cause::Request(request) = cause else {
         return None;

@@ -1,6 +1,6 @@
-//! What goes into which log (§5.3): the rules for leaders and followers, one function each.
+//! Rules for log replication (§5.3), for leaders and followers, one function per rule.
 //!
-//! Who counts as a holder is here too; what follows from it for the commit is in [`super::commit`].
+//! This includes `matchIndex`. The commit rules that build on it are in [`super::commit`].
 
 use super::disk;
 use super::elections::{is_append_of_its_term, owe, owe_with_term};
@@ -10,7 +10,7 @@ use granary::log::LogPosition;
 use granary::node::event::{AckUseless, AppendDenial, Implausible};
 use granary::node::settings::Backtrack;
 
-/// An append that is being heard.
+/// The append being handled.
 pub struct Append {
     pub prev_index: u64,
     pub prev_term: u64,
@@ -19,14 +19,13 @@ pub struct Append {
 }
 
 impl Append {
-    /// How far the message speaks of the log: the index of its last entry, or of the place before when it has none.
+    /// The index of the append's last entry, or `prev_index` if it has none.
     pub fn reaches(&self) -> u64 {
         self.prev_index + self.entries.len() as u64
     }
 }
 
-/// What a leader writes itself goes behind the last entry of its log, in its own term: a client's command (§5.3,
-/// Figure 2), or the no-op with which it begins (§8).
+/// A leader appends at the end of its log, in its own term: a client's command (§5.3, Figure 2), or its initial no-op (§8).
 pub fn leader_appends(s: &mut Server, ends: [u64; 2], term: u64, payload: &[u8]) -> Verdict {
     demand!(
         s.role == Role::Leader && term == s.term(),
@@ -46,14 +45,13 @@ pub fn leader_appends(s: &mut Server, ends: [u64; 2], term: u64, payload: &[u8])
     Ok(())
 }
 
-/// The leader's first entry is the no-op of its term, where it is to begin with one.
+/// A leader appends a no-op only once, at the start of its term, and only if it is set to.
 pub fn is_noop_due(s: &mut Server) -> Verdict {
     demand!(std::mem::take(&mut s.duties.noop), "s{} appends a no-op that is not due", s.id);
     Ok(())
 }
 
-/// A log is cut where it has another term than the append at the same index, and from there to its end; nowhere else
-/// (Figure 2).
+/// A log is truncated only at the first index where its term differs from the append's (Figure 2).
 pub fn delete_conflict(s: &mut Server, from: u64, last: u64, terms: [u64; 2]) -> Verdict {
     let append = matched_append(s)?;
     let conflict = (append.prev_index + 1..)
@@ -73,7 +71,7 @@ pub fn delete_conflict(s: &mut Server, from: u64, last: u64, terms: [u64; 2]) ->
     Ok(())
 }
 
-/// Of an append that fits, a follower takes what its log lacks (Figure 2).
+/// From a matching append, a follower takes the entries that its log lacks (Figure 2).
 pub fn take_entries(s: &mut Server, first: u64, last: u64) -> Verdict {
     let append = matched_append(s)?;
     let end = s.memory.last_index();
@@ -101,9 +99,8 @@ pub fn already_held(s: &Server, first: u64, last: u64) -> Verdict {
     agrees_through(s, &append, last)
 }
 
-/// An append is refused when it is of an older term, or when the log has nothing, or another term than `prevLogTerm`,
-/// at `prevLogIndex` (Figure 2). The hint is that of the end of §5.3: which term stands there instead, and where in
-/// this log that term begins.
+/// An append is rejected if it has a lower term, or if the log has no entry with `prevLogTerm` at `prevLogIndex` (Figure
+/// 2). The hint follows the end of §5.3: the conflicting term, and its first index in this log.
 pub fn refuse_append(s: &mut Server, from: u64, prev: LogPosition, why: AppendDenial) -> Verdict {
     let theirs = s.heard(from)?.term;
     let append = append_of(s, from)?;
@@ -138,8 +135,8 @@ pub fn refuse_append(s: &mut Server, from: u64, prev: LogPosition, why: AppendDe
     Ok(())
 }
 
-/// A follower says yes to an append that fits its log at `prevLogIndex` (Figure 2), and only for what the append has
-/// checked; the entries are on the disk before the leader hears of it.
+/// A follower accepts an append that matches at `prevLogIndex` (Figure 2), and acknowledges only what the append has
+/// checked. The entries must be on disk before the reply leaves.
 pub fn acknowledge(s: &mut Server, to: u64, match_index: u64) -> Verdict {
     is_append_of_its_term(s, to)?;
     if let Some(covered) = snapshots::heard(s) {
@@ -169,8 +166,8 @@ pub fn acknowledge(s: &mut Server, to: u64, match_index: u64) -> Verdict {
     Ok(())
 }
 
-/// A follower's yes moves its `matchIndex`, and `nextIndex` with it (Figure 2); the leader's own place is what its own
-/// disk has (dissertation 10.2.1).
+/// An acknowledgement advances the follower's `matchIndex` and `nextIndex` (Figure 2). The leader's own match index is
+/// what is on its disk (dissertation 10.2.1).
 pub fn match_advances(s: &mut Server, peer: u64, from: u64, to: u64) -> Verdict {
     demand!(
         s.role == Role::Leader && to > from,
@@ -198,7 +195,7 @@ pub fn match_advances(s: &mut Server, peer: u64, from: u64, to: u64) -> Verdict 
     goes_on(s, peer, claimed)
 }
 
-/// An answer changes nothing when it is of an older term, when the server does not lead, or when it says nothing new.
+/// A reply is ignored if it has a lower term, if the server does not lead, or if it says nothing new.
 pub fn ack_ignored(s: &mut Server, from: u64, term: u64, why: AckUseless) -> Verdict {
     let packet = s.heard(from)?;
     demand!(
@@ -236,8 +233,8 @@ pub fn ack_ignored(s: &mut Server, from: u64, term: u64, why: AckUseless) -> Ver
     Ok(())
 }
 
-/// After a refusal the leader tries one place further back (Figure 2), or past a whole conflicting term where it does
-/// as the end of §5.3 says.
+/// After a rejection the leader goes back by one index (Figure 2), or if so configured, past the whole conflicting term
+/// (end of §5.3).
 pub fn back_off(s: &mut Server, peer: u64, ends: [u64; 2], conflict_term: u64) -> Verdict {
     let [from, to] = ends;
     let packet = s.heard(peer)?;
@@ -257,7 +254,8 @@ pub fn back_off(s: &mut Server, peer: u64, ends: [u64; 2], conflict_term: u64) -
     };
     let next = match follower(s, peer)?.matched {
         matched if prev_index > matched => wanted.min(prev_index).max(matched + 1),
-        // It refuses what it had acknowledged: one place back is enough if that was said before.
+        // The follower rejects what it had acknowledged. The rejection may be the older message, so one index back is
+        // enough.
         matched if prev_index == matched => matched,
         _ => wanted.min(prev_index),
     };
@@ -274,7 +272,7 @@ pub fn back_off(s: &mut Server, peer: u64, ends: [u64; 2], conflict_term: u64) -
     Ok(())
 }
 
-/// A leader does not give up on a follower that does not answer (§5.3): what is sent again was sent before.
+/// A leader keeps retrying a follower that does not reply (§5.3). A retried entry must have been sent before.
 pub fn retry(s: &Server, peer: u64, from: u64) -> Verdict {
     let follower = follower(s, peer)?;
     demand!(
@@ -285,8 +283,8 @@ pub fn retry(s: &Server, peer: u64, from: u64) -> Verdict {
     Ok(())
 }
 
-/// A leader holds entries back only behind as many unanswered appends as it is set to allow. How many there are is seen
-/// at the end of the step.
+/// A leader holds entries back only when its window of unanswered appends is full. The actual count is checked at the end
+/// of the step.
 pub fn hold_back(s: &Server, peer: u64, unanswered: u64, from: u64) -> Verdict {
     follower(s, peer)?;
     demand!(
@@ -297,8 +295,7 @@ pub fn hold_back(s: &Server, peer: u64, unanswered: u64, from: u64) -> Verdict {
     Ok(())
 }
 
-/// A leader shows itself to everyone by appends without entries, once it is elected and whenever it has been quiet
-/// (Figure 2).
+/// A leader sends empty appends to every peer once it is elected, and whenever it has been idle (Figure 2).
 pub fn heartbeat(s: &mut Server, term: u64) -> Verdict {
     demand!(
         s.role == Role::Leader && term == s.term(),
@@ -310,7 +307,7 @@ pub fn heartbeat(s: &mut Server, term: u64) -> Verdict {
     Ok(())
 }
 
-/// A server throws away what no correct server sends.
+/// A server discards a message that no correct server would send.
 pub fn implausible(s: &mut Server, from: u64, why: Implausible) -> Verdict {
     let packet = s.heard(from)?;
     let is_true = match why {
@@ -329,7 +326,7 @@ pub fn implausible(s: &mut Server, from: u64, why: Implausible) -> Verdict {
     Ok(())
 }
 
-/// The append being heard, of the server's own term, heard as a follower, and matching at `prevLogIndex`.
+/// The append being handled. The server must be a follower in the same term, and match at `prevLogIndex`.
 pub fn matched_append(s: &Server) -> Result<Append, String> {
     demand!(
         s.role == Role::Follower,
@@ -360,7 +357,7 @@ fn append_of(s: &Server, from: u64) -> Result<Append, String> {
     }
 }
 
-/// The log and the append are the same, entry by entry, as far as the append speaks of it up to an index.
+/// The log must contain the append's entries up to index `through`.
 fn agrees_through(s: &Server, append: &Append, through: u64) -> Verdict {
     let count = place(through.saturating_sub(append.prev_index));
     for (index, entry) in (append.prev_index + 1..).zip(&append.entries).take(count) {
@@ -383,7 +380,7 @@ fn first_of_run(s: &Server, index: u64) -> u64 {
     first
 }
 
-/// The index behind the last entry of a term in the leader's log, if it has one.
+/// The index after the leader's last entry from `term`, if it has one.
 fn behind_term(s: &Server, term: u64) -> Option<u64> {
     let terms = (1..).zip(&s.memory.log);
     let is_known = |index: u64| index >= s.memory.covered;
@@ -395,7 +392,7 @@ fn is_to_this_leadership(s: &Server, term: u64) -> bool {
     s.role == Role::Leader && term == s.term()
 }
 
-/// What the acknowledgement being heard, of this leadership, claims.
+/// The match index in the acknowledgement being handled, which must be from the leader's current term.
 fn acknowledged(s: &Server, from: u64) -> Result<u64, String> {
     let packet = s.heard(from)?;
     match packet.body {
@@ -411,15 +408,15 @@ fn acknowledged(s: &Server, from: u64) -> Result<u64, String> {
     }
 }
 
-/// A refusal says something new if it is about the place that is being tried; or, where appends are sent without
-/// waiting for answers, about an earlier one that nothing was acknowledged for.
+/// A rejection is new if it is about the index being tried, or while pipelining, about an earlier one that is not yet
+/// acknowledged.
 fn is_news(follower: &Follower, prev: u64) -> bool {
     let tried = follower.next - 1;
     let open = if follower.probing { tried..tried } else { follower.matched + 1..tried };
     prev == tried || open.contains(&prev)
 }
 
-/// The follower holds everything up to an index: what is sent next lies behind it, and behind what is under way.
+/// The follower has everything up to `held`. The next append starts after that, and after the entries in flight.
 fn goes_on(s: &mut Server, peer: u64, held: u64) -> Verdict {
     let follower = follower_mut(s, peer)?;
     follower.matched = follower.matched.max(held);

@@ -1,8 +1,6 @@
-//! Random runs: a cluster of any size and settings, everything that can be done to one, and the specification beside
-//! it.
+//! Random runs for the specification: clusters of any size and settings, under every kind of action.
 //!
-//! The same seed makes the same run; with a rule switched off it makes the same actions, so that what differs is the
-//! rule's doing.
+//! The same seed gives the same run. With a rule off it gives the same actions, so any difference is due to that rule.
 
 use super::compare;
 use super::state::{Spec, Verdict};
@@ -22,13 +20,13 @@ use granary::simulation::shipped_play;
 use granary::transport::MessageKind;
 use std::sync::Arc;
 
-/// What is done to a cluster in one run.
+/// Random actions per run.
 const ACTIONS: u64 = 60;
-/// No more servers come to a cluster.
+/// A cluster grows to at most this size.
 const SERVERS_MAX: u64 = 8;
-/// Values are repeated so often where they are to be large: a log's chunk then holds a few entries.
+/// Large values are repeated this many times, so that a log chunk holds only a few entries.
 const LARGE: usize = 2000;
-/// So many draws of a timeout, all the same, are not chance.
+/// This many identical timeouts cannot be chance.
 const DRAWS_MIN: usize = 12;
 
 /// A cluster and the specification that follows it.
@@ -53,7 +51,7 @@ impl Watched {
         }
     }
 
-    /// Carries out an action, which may turn out to be impossible, and has every step of it judged.
+    /// Runs an action, which may be impossible, and checks every step of it.
     pub fn act(&mut self, action: &Action) -> Verdict {
         let Ok(mut plan) = Plan::new(action, &self.cluster) else {
             return Ok(());
@@ -74,17 +72,16 @@ impl Watched {
     }
 }
 
-/// How a run ended: accepted, or rejected with a sentence at its last step.
+/// The result of a run: accepted, or rejected with a message at its last step.
 pub struct Run {
     pub verdict: Verdict,
     pub events: u64,
     /// The hash of all events after each step.
     pub trail: Vec<TraceHash>,
-    /// The words for the events that it had.
+    /// The kinds of events that occurred.
     pub kinds: Vec<&'static str>,
 }
 
-/// A whole run.
 pub fn run(rules: Rules, seed: u64) -> Run {
     let mut rng = SeededRng::new(seed, Purpose::Network, 998, 0);
     let setup = some_setup(rules, seed, &mut rng);
@@ -193,7 +190,7 @@ fn something(value: &str, nodes: u64, rng: &mut SeededRng) -> Action {
     }
 }
 
-/// Leaders come and go while disks stand still: followers lose entries that were never synced, and get others.
+/// Leaders change while disks are stopped, so that followers have unsynced entries replaced.
 fn turmoil(value: &str, nodes: u64, rng: &mut SeededRng) -> Action {
     let one = NodeId(rng.range(1..=nodes));
     match rng.range(0..=9) {
@@ -238,7 +235,7 @@ fn submit(value: &str, one: NodeId, rng: &mut SeededRng) -> Action {
     Action::Submit(asked, request)
 }
 
-/// One server more, one less, or one that gets its vote; mostly the leader is asked.
+/// Adds, removes or promotes one server, usually by asking the leader.
 fn change_members(nodes: u64, rng: &mut SeededRng) -> Action {
     let next = (nodes + 1).min(SERVERS_MAX);
     let (node, one) = (rng.range(1..=next), NodeId(rng.range(1..=nodes)));

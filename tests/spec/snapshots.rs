@@ -1,5 +1,5 @@
-//! Snapshots (§7): a server may forget entries that it has applied and keep what they made. What it keeps stands for
-//! just these entries, so that the log of the specification stays whole.
+//! Rules for snapshots (§7): a server may replace applied entries with their resulting state. A snapshot is equivalent to
+//! those entries, so the specification keeps its logs whole.
 
 use super::commit;
 use super::elections::{is_append_of_its_term, owe, owe_with_term};
@@ -24,7 +24,7 @@ pub fn event(s: &mut Server, event: &Event, by_hand: bool) -> Verdict {
     }
 }
 
-/// Only what is applied may be forgotten, and it stays known which term the last of these entries is of.
+/// Only applied entries may be compacted, and the term of the last one must be kept.
 fn compact(s: &mut Server, first: u64, last: LogPosition, by_hand: bool) -> Verdict {
     let (index, covered) = (last.index.0, s.memory.covered);
     demand!(
@@ -48,7 +48,7 @@ fn compact(s: &mut Server, first: u64, last: LogPosition, by_hand: bool) -> Verd
     Ok(())
 }
 
-/// A leader sends a follower what it kept where it has forgotten the entry that comes next.
+/// A leader sends a snapshot if it has compacted the entry that the follower needs next.
 fn decide_to_send(s: &mut Server, peer: u64, next: u64, last: LogPosition, again: bool) -> Verdict {
     let (covered, known) = (s.memory.covered, follower(s, peer)?);
     let is_needed =
@@ -72,7 +72,7 @@ fn decide_to_send(s: &mut Server, peer: u64, next: u64, last: LogPosition, again
     Ok(())
 }
 
-/// It leaves at once, like an append, and like one it shows that there is a leader.
+/// Like an append, a snapshot leaves at once and shows that there is a leader.
 pub fn send(s: &mut Server, (to, term): (u64, u64), last: (u64, u64)) -> Result<Packet, String> {
     demand!(
         s.duties.snapshots_to.remove(&to) && term == s.term(),
@@ -91,7 +91,7 @@ pub fn send(s: &mut Server, (to, term): (u64, u64), last: (u64, u64)) -> Result<
     Ok(Packet { from: s.id, to, term, body, round: 0 })
 }
 
-/// What a snapshot holds is what its entries make.
+/// A snapshot must contain exactly the result of applying its entries.
 pub fn is_what_entries_make(snapshot: &Snapshot, entries: &[Entry]) -> Verdict {
     let mut s = Server::default();
     s.memory.log = entries.to_vec();
@@ -112,7 +112,7 @@ pub fn is_what_entries_make(snapshot: &Snapshot, entries: &[Entry]) -> Verdict {
     Ok(())
 }
 
-/// How many entries the snapshot covers that is being heard, if it is one.
+/// The number of entries that the message being handled covers, if it is a snapshot.
 pub fn heard(s: &Server) -> Option<u64> {
     match &s.received.as_ref()?.packet.body {
         Body::Snapshot { entries, .. } => Some(entries.len() as u64),
@@ -129,7 +129,7 @@ fn covered_by(s: &Server, from: u64, last: LogPosition) -> Result<(Vec<Entry>, I
     Ok((entries, everyone))
 }
 
-/// A snapshot takes the place of a log that lacks its last entry, or has another one there; nothing of it stays.
+/// A snapshot replaces the whole log if the log lacks its last entry, or has a different one at that index.
 fn install(s: &mut Server, from: u64, last: LogPosition, why: SnapshotCause) -> Verdict {
     is_append_of_its_term(s, from)?;
     let (entries, everyone) = covered_by(s, from, last)?;
@@ -153,7 +153,7 @@ fn install(s: &mut Server, from: u64, last: LogPosition, why: SnapshotCause) -> 
     Ok(())
 }
 
-/// A snapshot changes no log that has all that it covers, and none where it comes from a leader of the past.
+/// A snapshot is ignored if the log has everything that it covers, or if it comes from a stale leader.
 fn ignore(s: &mut Server, from: u64, last: LogPosition, why: SnapshotUseless) -> Verdict {
     covered_by(s, from, last)?;
     let (theirs, index) = (s.heard(from)?.term, last.index.0);
@@ -174,7 +174,7 @@ fn ignore(s: &mut Server, from: u64, last: LogPosition, why: SnapshotUseless) ->
     Ok(())
 }
 
-/// The answer names what the snapshot covers, and waits until the disk has that.
+/// The reply gives the snapshot's last index, and waits until the snapshot is on disk.
 pub fn acknowledge(s: &mut Server, to: u64, match_index: u64, covered: u64) -> Verdict {
     demand!(
         match_index == covered && s.commit >= covered,

@@ -1,7 +1,7 @@
-//! The specification's state: what Figure 2 lists for each server, what is on each disk, and the messages under way.
+//! The specification's state: Figure 2's variables for each server, the disks, and the messages in flight.
 //!
-//! Plain vectors, sets and maps of plain numbers. Nothing here or in the rules that change it is shared with
-//! `granary::node`: it is the rulebook, written a second time. Read [`super::observe`] for how it is fed.
+//! It uses plain vectors, sets and maps of numbers, and shares no logic with `granary::node`. [`super::observe`] feeds it
+//! events.
 
 use super::ids::Ids;
 use granary::cluster::action::Request;
@@ -11,13 +11,13 @@ use granary::node::settings::NodeSettings;
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
-/// Whether the specification accepts an event; if not, a sentence says why.
+/// Whether the specification accepts an event, and if not, why.
 pub type Verdict = Result<(), String>;
 
 /// A term and the vote given in it.
 pub type Ballot = (u64, Option<u64>);
 
-/// One entry of a log: what is to be done, and the term of the leader that took it in (Figure 2).
+/// A log entry: the command, and the term in which a leader appended it (Figure 2).
 #[derive(Clone, Eq, Debug)]
 pub struct Entry {
     pub term: u64,
@@ -25,15 +25,15 @@ pub struct Entry {
 }
 
 impl PartialEq for Entry {
-    /// Whole logs are compared in every step, and most of their bytes are the very same ones.
+    /// Whole logs are compared in every step, and most payloads share their allocation.
     fn eq(&self, other: &Self) -> bool {
         let (mine, its) = (&self.payload, &other.payload);
         self.term == other.term && (Arc::ptr_eq(mine, its) || mine == its)
     }
 }
 
-/// What a server must not forget in a crash (Figure 2): in memory, or as a disk holds it. A snapshot stands for the
-/// entries that it covers, so the log is kept whole here, and beside it how many entries a server has only so.
+/// A server's persistent state (Figure 2), in memory or on disk. The log is kept whole, and `covered` is the number of
+/// entries that the real server has only in a snapshot.
 #[derive(Clone, PartialEq, Eq, Debug, Default)]
 pub struct Image {
     pub term: u64,
@@ -47,7 +47,7 @@ impl Image {
         self.log.len() as u64
     }
 
-    /// The term at an index; 0 before the log, none beyond it.
+    /// The term at an index: 0 for index 0, and `None` beyond the log.
     pub fn term_at(&self, index: u64) -> Option<u64> {
         if index == 0 {
             return Some(0);
@@ -69,12 +69,12 @@ impl Image {
     }
 }
 
-/// An index as a place in a vector.
+/// Converts an index for use in a vector.
 pub fn place(index: u64) -> usize {
     usize::try_from(index).expect("a log in a test fits the memory")
 }
 
-/// What a server is; never two of these at once (§5.1).
+/// A server has exactly one role at a time (§5.1).
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
 pub enum Role {
     #[default]
@@ -84,7 +84,7 @@ pub enum Role {
     PreCandidate,
 }
 
-/// What a message says.
+/// The contents of a message.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub enum Body {
     Ask {
@@ -122,7 +122,7 @@ pub enum Body {
     /// The entries that a snapshot covers.
     Snapshot {
         entries: Vec<Entry>,
-        /// With whom the cluster began.
+        /// The cluster's initial voters.
         everyone: Ids,
     },
     Installed {
@@ -137,11 +137,11 @@ pub struct Packet {
     pub to: u64,
     pub term: u64,
     pub body: Body,
-    /// The round that a heartbeat, or its answer, belongs to; 0: none.
+    /// The read round of a heartbeat or its reply, or 0.
     pub round: u64,
 }
 
-/// What must be on a disk before a message may leave.
+/// The state that must be on disk before a message may leave.
 #[derive(Clone, Debug)]
 pub struct Needs {
     pub term: u64,
@@ -154,102 +154,101 @@ pub struct Needs {
 pub struct Owed {
     pub packet: Packet,
     pub needs: Needs,
-    /// The last save that waited for the disk when this was decided.
+    /// The last unsynced save when the message was queued.
     pub older: u64,
-    /// Whether the disk has had, since then, what the message speaks from.
+    /// Whether `needs` has been durable at some point since then.
     pub safe: bool,
 }
 
-/// The message that a server is hearing in this step.
+/// The message that a server is handling in this step.
 #[derive(Clone, Debug)]
 pub struct Received {
     pub packet: Packet,
-    /// What it came to has been told.
+    /// Whether an event has reported its outcome.
     pub settled: bool,
 }
 
-/// A disk: what survives any crash, and what was written and may survive one or not.
+/// A disk: the synced state, and the writes that may or may not survive a crash.
 #[derive(Clone, Debug, Default)]
 pub struct Disk {
     pub synced: Image,
     /// Saves in the order of writing, each as the whole state that it leads to.
     pub unsynced: Vec<(u64, Image)>,
     pub stopped: bool,
-    /// What a crash may have left; empty while the server runs.
+    /// The states that the last crash may have left. Empty while the server runs.
     pub survivors: Vec<Image>,
     /// A tail may have been torn.
     pub torn: bool,
-    /// It was damaged beyond what Raft's model holds.
+    /// It has damage outside Raft's fault model.
     pub rotten: bool,
     pub times_lost: u64,
-    /// The save that is on the disk, and the first one that holds the present log: a snapshot has replaced another.
+    /// The last synced save, and the first save after an installed snapshot replaced the log.
     pub synced_save: u64,
     pub replaced_in: u64,
 }
 
-/// What a leader knows of one follower, and forgets when it leads no more (Figure 2).
+/// A leader's volatile state for one follower (Figure 2).
 #[derive(Clone, Debug, Default)]
 pub struct Follower {
     pub next: u64,
     pub matched: u64,
-    /// It refused, and the leader looks for the place where the logs agree.
+    /// It rejected an append, and the leader is searching for the point where the logs agree.
     pub probing: bool,
-    /// A snapshot is on its way, and entries wait for it.
+    /// A snapshot is in flight, and entries wait for it.
     pub installing: bool,
-    /// The last index of each append with entries that is not answered.
+    /// The last index of each unanswered append with entries.
     pub unanswered: Vec<u64>,
     /// The entries that were ever sent to it.
     pub sent: BTreeSet<u64>,
-    /// Ticks of the leader's clock since it spoke, as last seen, and whether it has spoken in this step.
+    /// Ticks of the leader's clock since its last reply, as last observed, and whether it replied in this step.
     pub silent: u64,
     pub heard_now: bool,
 }
 
-/// The reads of a leader that make no entry.
+/// A leader's reads that bypass the log.
 #[derive(Clone, Debug, Default)]
 pub struct Reads {
-    /// The last round of heartbeats that was begun for them.
+    /// The latest heartbeat round.
     pub round: u64,
     /// The last round that each follower has answered.
     pub answered: BTreeMap<u64, u64>,
-    /// In the order of asking: the request, and the round that it waits for.
+    /// Each request and the round that it waits for, oldest first.
     pub waiting: Vec<(u64, Option<u64>)>,
-    /// Requests that are to be answered in this step, by which round, and who has answered that.
+    /// Requests to answer in this step, each with its round and the servers that confirmed it.
     pub proved: Vec<(u64, u64, NodeSet)>,
 }
 
-/// What must still happen before the step ends.
+/// Obligations that must be met before the step ends.
 #[derive(Clone, Debug, Default)]
 #[expect(clippy::struct_excessive_bools, reason = "each is a duty of its own")]
 pub struct Duties {
     pub vote_for_itself: bool,
     pub step_down: bool,
     pub noop: bool,
-    /// Followers that a leader must show itself to.
+    /// Followers that the leader must contact.
     pub show_itself_to: BTreeSet<u64>,
-    /// Followers that it must send a snapshot.
+    /// Followers that the leader must send a snapshot to.
     pub snapshots_to: BTreeSet<u64>,
-    /// It must say that it goes by other members.
+    /// It must report a new configuration.
     pub tell_members: bool,
-    /// What clients must hear.
+    /// Answers that clients must get.
     pub answers: BTreeMap<u64, Outcome>,
-    /// What must be said of commands that came again.
+    /// Repeated commands that must be reported.
     pub retries: Vec<Retry>,
 }
 
 /// An election timer as it was seen after a step: ticks left, ticks drawn.
 pub type Timer = (u64, u64);
 
-/// One server.
 #[expect(clippy::struct_excessive_bools, reason = "each tells of something else")]
 #[derive(Clone, Debug, Default)]
 pub struct Server {
     pub id: u64,
-    /// The voters with which the cluster began; for a server that came later nobody.
+    /// The cluster's initial voters. Empty for a server that joined later.
     pub everyone: Ids,
-    /// It came later, and knows them by a snapshot only.
+    /// It joined later, and can learn the initial voters only from a snapshot.
     pub came_later: bool,
-    /// The members by the last entry that names them, and where that stands; 0: nowhere.
+    /// The latest configuration in the log. `changed_at` is its index, or 0 if there is none.
     pub voters: Ids,
     pub learners: Ids,
     pub changed_at: u64,
@@ -261,15 +260,15 @@ pub struct Server {
     pub role: Role,
     pub leader: Option<u64>,
     pub votes: Ids,
-    /// Who could vote when it was elected.
+    /// The voters at the time of its election.
     pub electorate: Ids,
     pub followers: BTreeMap<u64, Follower>,
-    /// How much of its log its own disk is counted for while it leads.
+    /// The leader's own match index, by its disk.
     pub own_match: u64,
     pub commit: u64,
     pub applied: u64,
     pub store: BTreeMap<Vec<u8>, Vec<u8>>,
-    /// For each client that numbers its commands the last number that was done, and by which entry.
+    /// For each client session, the last command number applied, and the index of its entry.
     pub done: BTreeMap<u64, (u64, u64)>,
     pub reads: Reads,
     pub disk: Disk,
@@ -277,22 +276,21 @@ pub struct Server {
     pub owed: Vec<Owed>,
     pub received: Option<Received>,
     pub duties: Duties,
-    /// Requests that wait for an entry: its index and term.
+    /// Requests that wait for an entry, with its index and term.
     pub waiting: BTreeMap<u64, (u64, u64)>,
     pub armed: Option<ArmedCrash>,
     pub forced_timeout: Option<u64>,
-    /// Who is to lead in place of this leader.
+    /// The target of a leadership transfer.
     pub transfer: Option<u64>,
-    /// The election that it is in follows a request of the leader.
+    /// Its current election was started by a leadership transfer.
     pub is_asked_to_lead: bool,
-    /// Ticks of its clock since it heard its leader, as last seen; none once that is too long ago.
+    /// Ticks of its clock since it heard its leader, as last observed, or `None` once that is too long ago.
     pub leader_heard: Option<u64>,
     /// It has heard a leader in this step.
     pub hears_now: bool,
     pub timer: Option<Timer>,
     pub timer_earned: bool,
-    /// Who had a vote when it was last looked at, and until how many ticks later a leader of others may not have judged
-    /// yet whether enough of them are heard.
+    /// The voters as last observed, and the ticks of grace that check-quorum still has after they changed.
     pub judged: (Ids, u8),
 }
 
@@ -311,22 +309,22 @@ impl Server {
         self.memory.term
     }
 
-    /// Whether so many are a majority: more than half of all voters, whether they are up or not (§5.2).
+    /// Whether `count` is more than half of all voters, whether they are up or not (§5.2).
     pub fn is_majority(&self, count: usize) -> bool {
         2 * count > self.voters.len()
     }
 
-    /// Whether so many, and no fewer, make a majority.
+    /// Whether `count` is the smallest majority.
     pub fn is_least_majority(&self, count: usize) -> bool {
         self.is_majority(count) && !self.is_majority(count.saturating_sub(1))
     }
 
-    /// Whose votes count in its election: a late one counts as it would have in time.
+    /// The voters of its election. A late vote counts as it would have before the win.
     pub fn electors(&self) -> &Ids {
         if self.role == Role::Leader { &self.electorate } else { &self.voters }
     }
 
-    /// The message being heard, which must be from that server and not be settled yet.
+    /// The message being handled, which must be from `from` and not yet settled.
     pub fn heard(&self, from: u64) -> Result<Packet, String> {
         let received = self.received.as_ref().filter(|received| !received.settled);
         let packet = received.map(|received| received.packet.clone());
@@ -335,14 +333,14 @@ impl Server {
             .ok_or_else(|| format!("s{} answers what it did not hear from s{from}", self.id))
     }
 
-    /// What the message came to has been told.
+    /// Marks the message being handled as dealt with.
     pub fn settle(&mut self) {
         if let Some(received) = &mut self.received {
             received.settled = true;
         }
     }
 
-    /// Who holds the entry at an index, as far as the leader knows; itself by its own disk.
+    /// The voters that have the entry at `index`, as far as the leader knows. It counts itself by its own disk.
     pub fn holders(&self, index: u64) -> Ids {
         let matched = |id: &u64| self.followers.get(id).map(|follower| follower.matched);
         let held = |id: &u64| if *id == self.id { Some(self.own_match) } else { matched(id) };
@@ -350,27 +348,27 @@ impl Server {
     }
 }
 
-/// A client's request that is not answered, and the server it was put to.
+/// An unanswered request, and the server that it was sent to.
 #[derive(Clone, Debug)]
 pub struct Asked {
     pub what: Request,
     pub node: Option<u64>,
 }
 
-/// The whole.
+/// The state of the whole cluster.
 #[derive(Clone, Debug, Default)]
 pub struct Spec {
     pub servers: BTreeMap<u64, Server>,
     pub messages: BTreeMap<u64, Packet>,
     pub lost_last: Option<(u64, Packet)>,
     pub cut: BTreeSet<(u64, u64)>,
-    /// Servers that were cut from everyone, those that come later included.
+    /// Servers that are cut off from all others, including those that join later.
     pub isolated: BTreeSet<u64>,
     pub requests: BTreeMap<u64, Asked>,
-    /// Those of them for which nothing has been done yet.
+    /// The requests that have had no effect yet.
     pub open: BTreeSet<u64>,
     pub last_event: u64,
     pub last_tick: u64,
-    /// Election timeouts that chance drew.
+    /// The randomly drawn election timeouts.
     pub draws: Vec<u64>,
 }

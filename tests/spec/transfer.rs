@@ -1,5 +1,5 @@
-//! Leadership that is handed over (diss. 3.10): the leader takes no more commands, and lets the other start an election
-//! once it has the whole log.
+//! Rules for leadership transfer (diss. 3.10): the leader stops accepting commands, and tells the target to start an
+//! election once the target has the whole log.
 
 use super::elections;
 use super::members;
@@ -51,7 +51,7 @@ fn is_known_of(s: &Server, to: NodeId, matched: Index, last: Index) -> Verdict {
     Ok(())
 }
 
-/// Who starts no election already leads, or was asked by a leader of an older term.
+/// A server declines to campaign only if it already leads, has no vote, or was asked by a stale leader.
 pub fn campaign_refused(s: &mut Server, term: u64, why: CampaignDenial, by_hand: bool) -> Verdict {
     demand!(term == s.term(), "s{} is in term {}, not {term}", s.id, s.term());
     match why {
@@ -76,7 +76,7 @@ pub fn campaign_refused(s: &mut Server, term: u64, why: CampaignDenial, by_hand:
     Ok(())
 }
 
-/// A hand has asked, or a leader.
+/// The campaign must have been requested by hand or by a leader.
 fn is_asked(s: &mut Server, by_hand: bool) -> Verdict {
     let is_told = s.received.as_ref().is_some_and(|it| it.packet.body == Body::TimeoutNow);
     demand!(by_hand || is_told, "s{} was not asked to campaign", s.id);
@@ -86,12 +86,12 @@ fn is_asked(s: &mut Server, by_hand: bool) -> Verdict {
     Ok(())
 }
 
-/// What whoever asked for another leader hears; the server does not promise more than it knows.
+/// Checks the answer to a transfer request. The server must not claim more than it knows.
 pub fn answer(s: Option<&Server>, asked: &Asked, outcome: &Outcome) -> Option<Verdict> {
     let Request::Transfer { to } = asked.what else {
         return None;
     };
-    // Nobody was there to be asked.
+    // There was no server to ask.
     let Some(s) = s else {
         return Some(Ok(()));
     };

@@ -1,4 +1,5 @@
-//! Every question about every server, entry, request and message, and the window with each server selected.
+//! Collection of claims: asks every question about every server, entry, request and message, and draws the window with
+//! each server selected.
 
 use super::super::state::Verdict;
 use super::judge::Judge;
@@ -43,7 +44,7 @@ pub fn everything(simulation: &Simulation, run: &Run, truth: &Truth, kinds: &mut
     for question in questions(run.view()) {
         let lines =
             answer(question, simulation.facts().observed_by(&observer), simulation.feed()).lines();
-        // What an event says has been judged with the event.
+        // Event sentences were already checked with their events.
         let is_event = |line: &&str| line.contains("at tick ") || line.starts_with("if it arrived");
         let own: Vec<_> = lines.iter().map(String::as_str).filter(|line| !is_event(line)).collect();
         judge(&lines.join("\n"), &own.join("\n"))?;

@@ -1,4 +1,4 @@
-//! The questions of `be`: the numbers in them are the specification's, and a right answer is what the server does.
+//! Role-play questions (`be`): their numbers must match the specification, and a right answer must be what the server does.
 
 use super::super::state::{Role, Server, Verdict};
 use super::truth::Truth;
@@ -12,24 +12,24 @@ use granary::play::Run;
 use granary::simulation::be::{Being, ServerQuestion};
 use std::collections::BTreeSet;
 
-/// What a right answer promises beyond the step.
+/// Phrases of right answers that predict something after the step.
 pub const PREDICTIONS: &[&str] = &["say ok"];
 
-/// The kind of claim that a row of the table of questions is.
+/// The claim kind for a row of the question table.
 pub fn kind(row: usize) -> String {
     format!("question {row}")
 }
 
 #[derive(Default)]
 pub struct Played {
-    /// The question before this step, and its server then.
+    /// The question before this step, and the server's state at that time.
     asked: Option<(ServerQuestion, Server)>,
-    /// The requests of which the right answer was to say ok.
+    /// Requests for which the right answer was to say ok.
     promised: BTreeSet<u64>,
 }
 
 impl Played {
-    /// The server that a client asks is played; otherwise each in turn, for one action.
+    /// Plays the server that a client asks, or else each server in turn for one action.
     pub fn before(&mut self, run: &Run, truth: &Truth, action: &Action, turn: usize) {
         let asked = match action {
             Action::Submit(Asked::Node(node), _) => Some(*node),

@@ -1,4 +1,4 @@
-//! Claims about the present, each counted again from the state of the specification.
+//! Claims about the present, each recomputed from the specification's state.
 
 use super::super::ids::Ids;
 use super::super::state::{Role, Server, Verdict};
@@ -14,7 +14,7 @@ use granary::play::Run;
 use granary::transport::MessageKind;
 use std::collections::BTreeSet;
 
-/// The reasons within claims that random runs must reach too.
+/// Reasons inside claims that the random runs must also cover.
 pub const REASONS: &[&str] =
     &["Voter", "Learner", "Joining", "Removed", "Outside", "RunsOut", "Paused", "Down", "NoVote"];
 
@@ -36,7 +36,7 @@ impl Judge<'_> {
                 let s = server(tally);
                 let before = named(s.memory.first(entry.index.0 - 1));
                 let before = before.unwrap_or_else(|| (s.everyone.clone(), Ids::default()));
-                // A server that came later does not know the founders.
+                // A server that joined later does not know the founders.
                 let is_known = truth.follows && !before.0.is_empty();
                 if is_known {
                     self.among(*tally, &before, &self.holders(*entry, *tally))
@@ -125,7 +125,7 @@ impl Judge<'_> {
         }
     }
 
-    /// A tally counts those of these servers that are voters of the server which it names.
+    /// Checks that a tally counts exactly those of `servers` that are voters for the tally's server.
     fn tally(&self, tally: Tally, servers: &Ids) -> Verdict {
         self.among(tally, &self.truth.members(self.truth.server(tally.server())), servers)
     }
@@ -183,10 +183,10 @@ impl Judge<'_> {
         self.tally(tally, &self.holders(entry, tally))
     }
 
-    /// The disks that hold an entry. Once logs no longer match, index and term do not tell an entry from another.
+    /// The disks that hold an entry. Once logs no longer match, index and term do not identify an entry.
     fn holders(&self, entry: LogPosition, tally: Tally) -> Ids {
         let holds = |s: &Server| {
-            // What a server has deleted or covered in memory may still be on its disk, or not yet.
+            // A deletion or snapshot in memory may not have reached the disk yet.
             let in_both =
                 [&s.disk.synced, image(s)].map(|it| has(it.term_at(entry.index.0), entry));
             let is_unsure = !self.truth.is_safe
@@ -197,7 +197,7 @@ impl Judge<'_> {
         self.truth.those(holds)
     }
 
-    /// Whom a server reaches both ways.
+    /// The servers that `s` reaches both ways.
     fn reached(&self, s: &Server) -> Ids {
         let network = self.run.view().network();
         let passes = |from: u64, to: u64| {
@@ -216,7 +216,7 @@ impl Judge<'_> {
         self.truth.those(|it| runs(s) && runs(it) && passes(s.id, it.id) && passes(it.id, s.id))
     }
 
-    /// If that is too few, no server that could win an election or commit does better.
+    /// If the tally is short of a majority, no server that could win an election or commit may reach one.
     fn best_reach(&self, tally: Tally) -> Verdict {
         let truth = self.truth;
         if !tally.counted().is_empty() {

@@ -1,8 +1,8 @@
-//! What answers, panes, sheets and the questions of `be` claim, judged by the specification on the runs of `fuzz`.
+//! Truth of the claims in answers, panes, sheets and role-play questions, checked against the specification on `fuzz` runs.
 //!
-//! A few times in each run, every question is asked and the window is drawn. [`judge`] judges each [`Claim`] about the
-//! present, [`predictions`] each about the future by running on, and [`texts`] sees to it that no count is shown that
-//! was not claimed. `GRANARY_CLAIMS=0..20000 cargo test spec::claims::random` runs more seeds.
+//! A few times per run, every question is asked and the window is drawn. [`judge`] checks each [`Claim`] about the
+//! present, [`predictions`] checks each one about the future by running on, and [`texts`] checks that every count on
+//! screen has a claim. `GRANARY_CLAIMS=0..20000 cargo test spec::claims::random` runs more seeds.
 
 mod asking;
 mod be;
@@ -26,12 +26,12 @@ use truth::Truth;
 
 /// The seeds of an ordinary test run.
 const SEEDS: Range<u64> = 0..200;
-/// How long faults go on in a run.
+/// Ticks of faults per run.
 const TICKS: u64 = 300;
-/// How often in a run everything is asked.
+/// How often per run everything is checked.
 const MOMENTS: usize = 3;
 
-/// The kinds of claims that were judged: variants, with their reasons where they have any.
+/// The kinds of claims that were checked: variants, and their reasons if they have any.
 type Kinds = BTreeSet<String>;
 
 #[test]
@@ -71,7 +71,7 @@ fn random_runs_claim_nothing_false() {
     assert!(seeds.count() < SEEDS.count() || missing.is_empty(), "never claimed: {missing:?}");
 }
 
-/// The plays have what random runs seldom do, such as timers that are off, and each case that once was said wrong.
+/// The plays cover what random runs rarely do, such as timers that are off, and each claim that was once false.
 #[test]
 fn plays_claim_nothing_false() {
     let mut wrong = Vec::new();
@@ -91,14 +91,14 @@ fn plays_claim_nothing_false() {
     assert!(wrong.is_empty(), "{}", wrong.join("\n\n"));
 }
 
-/// Does the actions beside the specification, and judges everything after those that `is_asked` picks by their count.
+/// Runs the actions alongside the specification, and checks all claims whenever `is_asked` accepts the action count.
 fn follow(
     setup: Setup,
     actions: &[Action],
     is_asked: impl Fn(usize) -> bool,
     kinds: &mut Kinds,
 ) -> Result<(), String> {
-    // The window shows a simulation, which does not hand out its steps one by one.
+    // The window needs a `Simulation`, which does not expose single steps, so both run in parallel.
     let (mut run, mut simulation) = (Run::new(setup.clone()), Simulation::new(setup));
     let (mut truth, mut played) = (Truth::new(run.view()), be::Played::default());
     let mut happened = Happenings::default();

@@ -22,7 +22,7 @@ fn on(node: NodeId, action: NodeAction) -> Action {
     Action::Node(Nodes::These(vec![node]), action)
 }
 
-/// Does what is recommended, as a person would type it, and waits as long as it says.
+/// Runs the suggested statements as typed, and checks that the predicted event happens after `after` ticks.
 pub fn happens(run: &Run, statements: &str, after: u64, sentence: &str) -> Verdict {
     let (view, mut copy, mut happened) = (run.view(), run.view().fork(), Vec::new());
     let line = statements.replace("KEY", "x").replace("VALUE", "1");
@@ -62,7 +62,7 @@ pub fn arrives(run: &Run, message: MessageNumber, after: u64) -> Verdict {
     Ok(())
 }
 
-/// After how many ticks of its own clock, with nothing arriving, a server decides this; at most `most`.
+/// The ticks of its own clock, up to `most`, after which an isolated server produces a matching event or crashes.
 fn alone(run: &Run, node: NodeId, most: u64, is_it: fn(&Event) -> bool) -> Option<u64> {
     let mut copy = run.view().fork();
     done(&mut copy, &Action::Isolate(Nodes::These(vec![node])));
@@ -76,7 +76,7 @@ fn alone(run: &Run, node: NodeId, most: u64, is_it: fn(&Event) -> bool) -> Optio
 pub fn steps_down(run: &Run, leader: NodeId, after: u64) -> Verdict {
     let node = run.view().node(leader).expect("it leads");
     let found = alone(run, leader, after, |event| matches!(event, Event::SteppedDown { .. }));
-    // What waits for a paused leader, or a crash that is armed, can end its leadership sooner.
+    // Input queued for a paused leader, or an armed crash, can end its leadership sooner.
     let may_be_sooner = node.is_paused() || node.armed().is_some();
     demand!(found == Some(after) || may_be_sooner, "it steps down after {found:?}");
     Ok(())
@@ -93,7 +93,7 @@ pub fn runs_out(run: &Run, node: NodeId, after: u64, exact: bool) -> Verdict {
     Ok(())
 }
 
-/// Who votes for a server that asks now, where its requests arrive before anything else.
+/// The servers that would vote for a candidate if it asked now and its requests arrived first.
 pub fn votes_for(run: &Run, tally: Tally) -> Ids {
     let (view, id) = (run.view(), tally.server());
     let mut copy = view.fork();

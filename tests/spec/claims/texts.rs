@@ -1,4 +1,4 @@
-//! Texts are read as a person reads them: a count, or a phrase that asserts something, needs a claim behind it.
+//! Rendered text: every count, and every phrase that asserts something, must be backed by a claim.
 
 use super::super::state::Verdict;
 use granary::explain::claim::Claim;
@@ -24,7 +24,7 @@ const PHRASES: &[Backing] = &[
     ("nothing new happens", |it| matches!(it, Claim::Quiet(_))),
 ];
 
-/// What no sentence may say: an empty set as if it had acted, or a belief as a fact.
+/// Forbidden phrases, which present an empty set as an actor or a belief as a fact.
 const NEVER: &[&str] = &[
     "(nobody)",
     "nobody answered",
@@ -44,7 +44,7 @@ pub fn is_backed(text: &str, claims: &[Claim]) -> Verdict {
     for three in words.windows(3).filter(|three| three[1] == "of") {
         if [three[0], three[2]].iter().all(|word| word.parse::<u64>().is_ok()) {
             let count = three.join(" ");
-            // A request that waits shows how many it has of those that it needs.
+            // A waiting request shows its count out of the number needed.
             let so_far = |it: Tally| format!("{} of {}", it.counted().len(), it.needed());
             let is_it =
                 |it: Tally| [it.to_string(), so_far(it), so_far(it.of_others())].contains(&count);

@@ -1,7 +1,7 @@
-//! What is true, by the specification.
+//! Ground truth for claims, taken from the specification.
 //!
-//! With a rule off, the specification rejects the run at some point, and a disk that rots or is lost is outside its
-//! model. From there on its state is read off the servers. Everything is still counted here, in its own terms.
+//! With a rule off, the specification rejects the run at some point, and a rotten or lost disk is outside its model. From
+//! then on, its state is read from the servers. The counting is still done here, independently.
 
 use super::super::compare::image_of;
 use super::super::ids::Ids;
@@ -20,7 +20,7 @@ pub struct Truth {
     /// Whether the specification still follows the run.
     pub follows: bool,
     pub rules: Rules,
-    /// Whether no invariant has been violated: after that, "committed" has no one meaning.
+    /// Whether all invariants have held. After a violation, "committed" is ambiguous.
     pub is_safe: bool,
     /// The election that each server won last: its votes and its voters.
     pub won: BTreeMap<u64, (Ids, Ids)>,
@@ -28,10 +28,10 @@ pub struct Truth {
     pub removed: BTreeSet<u64>,
     /// The server at which each request waits.
     pub waiting: BTreeMap<u64, u64>,
-    /// The last entry that a leader has committed, by index and term, and the log up to there.
+    /// The index and term of the last entry that a leader has committed, and the log up to it.
     top: (u64, u64),
     committed: Vec<Entry>,
-    /// The members that each server went by last.
+    /// Each server's latest configuration.
     members: BTreeMap<u64, Ids>,
     had_rule_off: bool,
 }
@@ -128,7 +128,7 @@ impl Truth {
         }
     }
 
-    /// Gets ready to judge the present moment.
+    /// Prepares to check the current moment.
     pub fn look(&mut self, run: &Run) {
         self.is_safe = run.checker().is_safe() && self.committed.len() as u64 == self.top.0;
         if !self.follows {
@@ -202,7 +202,7 @@ impl Truth {
         named(&s.disk.synced.log).unwrap_or((first, Ids::default()))
     }
 
-    /// Who counts for a server with these members.
+    /// The servers whose votes and copies count for a server with these members.
     pub fn counting(&self, id: u64, (voters, learners): (Ids, Ids)) -> Ids {
         if self.rules.holds(RuleName::OnlyVotersCount) {
             return voters;
@@ -226,7 +226,7 @@ pub fn image(s: &Server) -> &Image {
     if s.up { &s.memory } else { &s.disk.synced }
 }
 
-/// The last members that a log names.
+/// The latest configuration in a log.
 pub fn named(log: &[Entry]) -> Option<(Ids, Ids)> {
     let members = log.iter().rev().find_map(|entry| members_of(&entry.payload))?;
     Some((ids(members.voters), ids(members.learners)))
