@@ -18,7 +18,7 @@ const SIZE: (u16, u16) = (120, 40);
 const DAY: Duration = Duration::from_secs(24 * 60 * 60);
 
 /// The calls that a page has received, and its resulting state.
-struct Told {
+struct PageLog {
     /// Microseconds.
     now: u64,
     /// Every call with its arguments, one per line.
@@ -32,7 +32,7 @@ struct Told {
     course: (String, Duration),
 }
 
-impl Default for Told {
+impl Default for PageLog {
     fn default() -> Self {
         let cells = |size| NonZeroU16::new(size).expect("a screen has cells");
         Self {
@@ -50,10 +50,10 @@ impl Default for Told {
 }
 
 #[derive(Clone, Default)]
-struct TestPage(Rc<RefCell<Told>>);
+struct TestPage(Rc<RefCell<PageLog>>);
 
 impl TestPage {
-    fn tell(&self, call: &[&str]) -> std::cell::RefMut<'_, Told> {
+    fn tell(&self, call: &[&str]) -> std::cell::RefMut<'_, PageLog> {
         let mut told = self.0.borrow_mut();
         told.calls.extend(call.join("\0").bytes().chain([b'\n']));
         told

@@ -78,7 +78,7 @@ fn every_rule_protects_an_invariant_or_a_liveness_goal() {
 fn without_its_rule_a_play_ends_in_a_disaster_or_makes_no_progress() {
     for (rule, play) in plays() {
         let (run, verdict) = run_play(&play, BUDGET, &mut NoObserver);
-        let rung: Vec<_> = rung(&run).map(|rung| rung.invariant).collect();
+        let rung: Vec<_> = violations(&run).map(|rung| rung.invariant).collect();
         if is_liveness(rule) {
             assert!(matches!(verdict, Verdict::Failed { .. }), "{} is not missed", rule.word);
             assert_eq!(rung, [], "{}", rule.word);
@@ -112,7 +112,7 @@ fn a_rules_play_expects_each_alarm_before_its_next_action() {
         let (mut run, mut script) = (Run::new(play.setup.clone()), Script::default());
         for (place, statement) in play.statements.iter().enumerate() {
             done(&mut script, &mut run, statement);
-            let ends = play.statements.get(place + 1).is_none_or(is_done);
+            let ends = play.statements.get(place + 1).is_none_or(is_action);
             let mut broken = run.checker().violations().iter();
             let unnamed = broken.find(|violation| ends && script.is_unexpected(violation));
             let after = statement.place;
@@ -186,12 +186,12 @@ fn broken_by(play: &Play) -> Vec<RuleName> {
     play.setup.rules.off().chain(later).collect()
 }
 
-fn rung(run: &Run) -> impl Iterator<Item = &Violation> {
+fn violations(run: &Run) -> impl Iterator<Item = &Violation> {
     run.checker().violations().iter()
 }
 
 /// Whether a statement acts, as opposed to checking or narrating.
-fn is_done(statement: &Statement) -> bool {
+fn is_action(statement: &Statement) -> bool {
     !matches!(statement.what, Instruction::Expect(_) | Instruction::Note(_) | Instruction::Only(..))
 }
 

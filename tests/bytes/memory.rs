@@ -127,7 +127,7 @@ fn pasted(word: &str) -> Vec<u8> {
 }
 
 /// This process's peak resident memory, in KiB.
-fn most() -> u64 {
+fn peak_kib() -> u64 {
     let status = fs::read_to_string("/proc/self/status").expect("Linux has it");
     let line = status.lines().find_map(|line| line.strip_prefix("VmHWM:"));
     let words = line.expect("the kernel counts memory");
@@ -142,12 +142,12 @@ fn reading_any_input_stays_within_the_memory_bound() {
         return read(case.expect("it is one of the cases"));
     }
     for (name, _, _) in CASES {
-        read_apart(name).unwrap_or_else(|said| panic!("{name}: {said}"));
+        read_in_child(name).unwrap_or_else(|said| panic!("{name}: {said}"));
     }
 }
 
 /// Runs a case in a child process. The error is the child's output.
-fn read_apart(name: &str) -> Result<(), String> {
+fn read_in_child(name: &str) -> Result<(), String> {
     let program = std::env::current_exe().expect("this program has a file");
     let ran = Command::new(program).arg(THIS_TEST).env(CASE, name).output();
     let ran = ran.expect("it can be started again");
@@ -156,10 +156,10 @@ fn read_apart(name: &str) -> Result<(), String> {
 }
 
 fn read((name, make, reader): &Case) {
-    let start = most();
+    let start = peak_kib();
     let input = make();
     reader(&input);
-    let took = most() - start;
+    let took = peak_kib() - start;
     let allowed = BASE_KIB + 10 * (input.len() as u64).div_ceil(1024);
     assert!(took <= allowed, "{name} took {took} KiB and may take {allowed}");
 }
@@ -167,6 +167,6 @@ fn read((name, make, reader): &Case) {
 /// Guards against a kernel that does not report memory, which would let every case pass.
 #[test]
 fn exceeding_the_memory_bound_is_detected() {
-    let said = read_apart(GREEDY.0).expect_err("it takes too much");
+    let said = read_in_child(GREEDY.0).expect_err("it takes too much");
     assert!(said.contains("KiB and may take"), "{said}");
 }

@@ -3,6 +3,7 @@
 //! Formats are checked against fixed examples, and collections against standard ones. Random and invalid input is in
 //! `tests/fuzz` and `tests/hostile`.
 
+mod escaping;
 mod log;
 #[cfg(target_os = "linux")]
 mod memory;
@@ -11,7 +12,6 @@ mod snapshot;
 mod storage;
 mod store;
 mod transport;
-mod visible;
 mod wal;
 mod wire;
 

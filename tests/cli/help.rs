@@ -1,4 +1,4 @@
-//! Help, version, list of plays, completions and manual: all there, all fitting, all made from the same tables.
+//! Help, version, list of plays, completions and man page: each is complete, fits the screen, and matches the tables.
 
 use crate::cli::{Folder, PROGRAM, run, text_of};
 use granary::cluster::event::EVENTS;
@@ -35,7 +35,7 @@ fn assert_fits(text: &str) {
 }
 
 #[test]
-fn the_short_help_is_one_screen() {
+fn the_short_help_fits_on_one_screen() {
     let ran = run(&["-h"]);
     assert_eq!((ran.code, ran.err.as_str()), (0, ""));
     assert!(ran.out.lines().count() <= SCREEN_LINES, "{}", ran.out);
@@ -63,7 +63,7 @@ fn the_long_help_has_examples_and_every_key() {
 }
 
 #[test]
-fn every_example_of_the_help_is_a_command_line_that_is_understood() {
+fn every_example_in_the_help_is_a_valid_command_line() {
     let help = run(&["--help"]).out;
     let examples: Vec<_> =
         help.lines().filter_map(|line| line.strip_prefix("  granary-tui")).collect();
@@ -86,14 +86,14 @@ fn every_example_of_the_help_is_a_command_line_that_is_understood() {
 }
 
 #[test]
-fn the_version_is_that_of_the_package() {
+fn the_version_matches_the_package() {
     let ran = run(&["--version"]);
     assert_eq!(ran.code, 0);
     assert_eq!(ran.out, concat!("granary-tui ", env!("CARGO_PKG_VERSION"), "\n"));
 }
 
 #[test]
-fn the_package_can_be_unpacked_everywhere_and_says_what_it_is() {
+fn the_package_has_portable_file_names_and_complete_metadata() {
     let cargo = std::env::var_os("CARGO").unwrap_or_else(|| "cargo".into());
     let listed = std::process::Command::new(cargo)
         .args(["package", "--list", "--allow-dirty", "--offline"])
@@ -109,7 +109,7 @@ fn the_package_can_be_unpacked_everywhere_and_says_what_it_is() {
 }
 
 #[test]
-fn the_table_of_shipped_plays_is_the_folder_of_plays() {
+fn the_table_of_shipped_plays_matches_the_folder() {
     let folder = concat!(env!("CARGO_MANIFEST_DIR"), "/assets/plays");
     let mut files: Vec<_> = std::fs::read_dir(folder)
         .expect("the folder can be read")
@@ -126,7 +126,7 @@ fn the_table_of_shipped_plays_is_the_folder_of_plays() {
 }
 
 #[test]
-fn plays_lists_every_shipped_play_with_its_title_and_what_it_is_about() {
+fn plays_lists_every_shipped_play_with_its_title_and_description() {
     let ran = run(&["plays"]);
     assert_eq!((ran.code, ran.err.as_str()), (0, ""));
     assert_fits(&ran.out);
@@ -143,7 +143,7 @@ fn plays_lists_every_shipped_play_with_its_title_and_what_it_is_about() {
 }
 
 #[test]
-fn completions_and_manual_know_every_option() {
+fn completions_and_the_man_page_list_the_options() {
     let mut pages = vec![run(&["man"])];
     for shell in ["bash", "zsh", "fish", "elvish", "powershell"] {
         pages.push(run(&["completions", shell]));
@@ -176,7 +176,7 @@ fn offered(words: &[&str]) -> Vec<String> {
 }
 
 #[test]
-fn bash_completes_options_of_commands_and_plays_of_the_program() {
+fn bash_completes_options_files_and_shipped_plays() {
     assert_eq!(offered(&["run", "--tr"]), ["--trace"]);
     assert_eq!(offered(&["find", "--bud"]), ["--budget"]);
     assert_eq!(offered(&["fuzz", "--unt"]), ["--until"]);
@@ -188,12 +188,12 @@ fn bash_completes_options_of_commands_and_plays_of_the_program() {
 }
 
 #[test]
-fn zsh_and_fish_know_the_plays_too() {
+fn zsh_and_fish_complete_shipped_plays_and_help_topics() {
     let zsh = run(&["completions", "zsh"]).out;
     let (before, _) = zsh.split_once("case $line[1] in").expect("commands are told apart");
     assert!(!before.contains("'::file -- "), "no file stands before a command");
     let fish = run(&["completions", "fish"]).out;
-    // Where the value of an option is missing, none would be offered.
+    // With it, fish would offer nothing while an option's value is missing.
     assert!(!fish.contains("or return\n"), "{fish}");
     for script in [zsh, fish] {
         assert!(script.contains("late-append") && script.contains("rules/majority"));
@@ -202,7 +202,7 @@ fn zsh_and_fish_know_the_plays_too() {
 }
 
 #[test]
-fn every_option_has_a_text_in_the_manual() {
+fn every_option_is_described_in_the_man_page() {
     let page = run(&["man"]).out;
     let lines: Vec<_> = page.lines().collect();
     let bare = lines.windows(3).filter(|lines| {
@@ -212,13 +212,13 @@ fn every_option_has_a_text_in_the_manual() {
 }
 
 #[test]
-fn the_manual_has_every_key_and_no_line_that_roff_mistakes() {
+fn the_man_page_has_every_key_and_no_accidental_roff_request() {
     let page = run(&["man"]).out;
     for row in BINDINGS.iter().filter(|row| row.is_listed()) {
         let sentence = row.sentence.replace('-', "\\-");
         assert!(page.contains(&sentence), "{sentence}");
     }
-    // What the options refer to as said below is there.
+    // The sections that the options refer to must be included.
     for said in ["New in version 2", "wal\\-verdict", "The profiles:"] {
         assert!(page.contains(said), "{said}");
     }
@@ -245,8 +245,8 @@ fn the_language_and_every_shipped_play_can_be_printed() {
     assert_eq!(play, include_str!("../../assets/plays/figure-8.play"));
 }
 
-/// No cluster of the program sends what is implausible; the others are seen in the plays on pre-vote, on reads, on
-/// snapshots and on a rule.
+/// No simulated server sends an implausible message. The other words appear in the plays on pre-vote, reads, snapshots
+/// and one rule.
 const WITHOUT_EXAMPLE: [&str; 16] = [
     "round",
     "index",
@@ -299,11 +299,11 @@ fn every_word_of_the_language_has_an_example_that_runs() {
     assert_eq!(without, WITHOUT_EXAMPLE);
 }
 
-/// Runs a command line, or a play.
+/// Asserts that an example, a command line or a play, ends as expected.
 fn holds(example: &str) {
     if let Some(words) = example.strip_prefix("granary-tui ") {
         let ran = run(&words.split(' ').collect::<Vec<_>>());
-        // Without a rule that progress rests on, the play of the rule waits in vain.
+        // A liveness rule's play fails, because it waits for progress that never comes.
         let rule = RULES.iter().find(|rule| words.ends_with(&format!("/{}", rule.word)));
         let waits = rule.is_some_and(|rule| Goal::named(rule.protects).is_some());
         assert_eq!(ran.code, i32::from(waits), "{example}: {}{}", ran.out, ran.err);

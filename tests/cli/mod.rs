@@ -4,17 +4,17 @@
 
 mod escapes;
 mod find;
+mod frames;
 mod fuzz;
 mod grade;
 mod help;
 mod lessons;
-mod moments;
 mod pictures;
-mod printing;
 pub mod readme;
 mod refusals;
+mod run_output;
+mod unusual_arguments;
 mod wal;
-mod words;
 
 use std::ffi::OsStr;
 use std::io::Write;

@@ -1,4 +1,4 @@
-//! README and manual say what is so: keys, command line and plays in them are held against the program.
+//! README and manual: their keys, command lines and plays are checked against the program.
 
 use crate::cli::{Folder, run, run_with, text_of};
 use crate::golden::difference;
@@ -28,7 +28,7 @@ fn code_in(file: &str, name: &str) -> String {
     code.expect("the block is one piece of code").to_owned()
 }
 
-/// A block of a manual's page is as expected, or becomes so with `GOLDEN=write`.
+/// Asserts that a block of a manual page is as expected. With `GOLDEN=write`, rewrites it instead.
 pub fn assert_block(page: &str, name: &str, expected: &str) {
     // Tests of one page may run at the same time, and each writes the whole file.
     static WRITING: Mutex<()> = Mutex::new(());
@@ -51,7 +51,7 @@ fn code(text: &str) -> String {
 }
 
 #[test]
-fn the_keys_are_those_of_the_table() {
+fn the_manuals_key_table_matches_the_bindings() {
     let mut expected = vec!["| key | what it does | as a statement |".to_owned()];
     expected.push("|---|---|---|".to_owned());
     for (group, title) in Group::ALL {
@@ -67,7 +67,7 @@ fn the_keys_are_those_of_the_table() {
 }
 
 #[test]
-fn the_lessons_are_those_of_the_program() {
+fn the_manuals_lesson_table_matches_the_lessons() {
     let mut expected =
         vec!["| | lesson | what to remember |".to_owned(), "|---|---|---|".to_owned()];
     for (number, lesson) in (1..).zip(LESSONS) {
@@ -104,14 +104,14 @@ fn the_command_line_is_that_of_the_help() {
 }
 
 #[test]
-fn what_is_found_is_what_the_manual_shows() {
+fn the_manuals_find_example_matches_the_real_output() {
     let found = run(&["find", "leaders >= 2"]).out;
     let line = "$ granary-tui find 'leaders >= 2'";
     assert_block("search", "find", &format!("```text\n{line}\n{found}```\n"));
 }
 
 #[test]
-fn the_line_that_quitting_prints_is_one_that_works() {
+fn the_manuals_replay_command_works() {
     let page = text_of(&manual("window"));
     let line = page.lines().find_map(|line| line.strip_prefix("granary-tui --do '"));
     let statements =
@@ -121,14 +121,14 @@ fn the_line_that_quitting_prints_is_one_that_works() {
 }
 
 #[test]
-fn the_state_lines_are_those_of_the_play_beside_them() {
+fn the_manuals_state_example_matches_the_real_output() {
     let words = ["run", "--quiet", "--state", "late-append"];
     let shown = format!("```text\n$ granary-tui {}\n{}```\n", words.join(" "), run(&words).out);
     assert_block("testing", "run", &shown);
 }
 
 #[test]
-fn the_plays_in_readme_and_manual_hold() {
+fn the_plays_in_the_readme_and_the_manual_pass() {
     for page in ["README.md", &manual("testing")] {
         let play = code_in(page, "play");
         assert!(play.lines().count() >= 5, "{play}");
@@ -160,7 +160,7 @@ fn every_page_is_printed_as_plain_text_and_named_in_the_readme() {
         for mark in ["**", "](", "<!--", "```", "|--", "<picture"] {
             assert!(!text.contains(mark), "{topic}: {mark}");
         }
-        // Nothing is lost on the way: the last words of the page are there too.
+        // The page's last word shows that nothing was cut off.
         let source = text_of(&manual(topic));
         let last = source.lines().rfind(|line| line.starts_with(|c: char| c.is_alphabetic()));
         let word = last.and_then(|line| line.split(' ').next_back()).expect("a page has words");
@@ -171,7 +171,7 @@ fn every_page_is_printed_as_plain_text_and_named_in_the_readme() {
 }
 
 #[test]
-fn every_play_that_the_manual_opens_is_there() {
+fn every_play_that_the_manual_opens_exists() {
     let page = text_of(&manual("window"));
     let opened = page.split("`granary-tui ").skip(1).filter_map(|line| line.split('`').next());
     let plays: Vec<_> = opened.filter(|word| word.contains('/') || word.ends_with("-7")).collect();
@@ -182,7 +182,7 @@ fn every_play_that_the_manual_opens_is_there() {
 }
 
 #[test]
-fn the_test_command_is_the_one_that_changes_must_pass() {
+fn ci_runs_the_test_command_that_the_readme_gives() {
     let (readme, script) = (text_of("README.md"), text_of(".ci/run"));
     assert!(readme.contains("\ncargo run --release "));
     assert!(readme.contains("\ncargo test  "));

@@ -3,13 +3,13 @@
 //! `assets/events.txt` lists each kind of event with its fields and one real sentence per reason. The help reads it. It
 //! is generated from the runs of all plays: `GOLDEN=write cargo test explain` rewrites it.
 
+mod catalogue;
 mod lines;
-mod shown;
 mod why;
 
+use catalogue::SHOWN;
 use granary::cluster::event::EVENTS;
 use granary::explain::fields::FIELD_NAMES;
-use shown::SHOWN;
 use std::collections::BTreeSet;
 use std::path::Path;
 

@@ -23,7 +23,7 @@ fn random_actions_violate_no_invariant() {
         let mut run = Trial::new(&mut choices);
         while !choices.is_empty() && run.goes_on() {
             let action = run.world().action(&mut choices);
-            if tolerates && is_beyond(&action) {
+            if tolerates && is_outside_fault_model(&action) {
                 continue;
             }
             run.act(action);
@@ -35,7 +35,7 @@ fn random_actions_violate_no_invariant() {
 }
 
 /// Whether the action is outside Raft's fault model.
-fn is_beyond(action: &Action) -> bool {
+fn is_outside_fault_model(action: &Action) -> bool {
     matches!(action, Action::Node(_, NodeAction::Rot(..) | NodeAction::Wipe))
 }
 

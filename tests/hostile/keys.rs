@@ -22,7 +22,7 @@ fn settle(decoder: &mut Decoder, inputs: &mut Vec<Input>) {
     assert_eq!(decoder.timeout(), None);
 }
 
-fn told(bytes: &[u8]) -> String {
+fn describe(bytes: &[u8]) -> String {
     let words: Vec<_> = decoded(bytes).iter().map(word).collect();
     if words.is_empty() { "nothing".to_owned() } else { words.join(", ") }
 }
@@ -44,7 +44,7 @@ fn word(input: &Input) -> String {
 
 #[test]
 fn the_key_corpus_decodes_as_its_golden_file_says() {
-    replay("keys", told);
+    replay("keys", describe);
 }
 
 /// Feeds bytes in chunks. Returns the number of inputs, and the most that came from one chunk.

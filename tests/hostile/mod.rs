@@ -47,11 +47,11 @@ struct Stopwatch {
 
 impl Stopwatch {
     fn start() -> Self {
-        Self { clock: Instant::now(), given: given() }
+        Self { clock: Instant::now(), given: cpu_time() }
     }
 
     fn read(&self) -> Duration {
-        match (self.given, given()) {
+        match (self.given, cpu_time()) {
             (Some(before), Some(now)) => now.saturating_sub(before),
             _ => self.clock.elapsed(),
         }
@@ -59,7 +59,7 @@ impl Stopwatch {
 }
 
 /// This thread's CPU time so far.
-fn given() -> Option<Duration> {
+fn cpu_time() -> Option<Duration> {
     let told = std::fs::read_to_string("/proc/thread-self/schedstat").ok()?;
     let nanoseconds = told.split(' ').next()?.parse().ok()?;
     Some(Duration::from_nanos(nanoseconds)).filter(|given| !given.is_zero())

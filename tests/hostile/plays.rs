@@ -9,7 +9,7 @@ use granary::text::visible;
 /// The work limit per case, in server ticks and deliveries.
 const BUDGET: u64 = 20_000;
 
-fn told(bytes: &[u8]) -> String {
+fn describe(bytes: &[u8]) -> String {
     let play = match parse_bytes(bytes) {
         Ok(play) => play,
         Err(mistake) => return visible(&mistake.to_string()).into_owned(),
@@ -26,7 +26,7 @@ fn told(bytes: &[u8]) -> String {
 
 #[test]
 fn the_play_corpus_is_refused_with_a_position_or_runs_to_a_verdict() {
-    replay("plays", told);
+    replay("plays", describe);
 }
 
 #[test]

@@ -12,18 +12,18 @@ use granary::play::LogLiteral;
 
 const SALT: u64 = 5;
 
-fn told(bytes: &[u8]) -> String {
+fn describe(bytes: &[u8]) -> String {
     let before = bytes.to_vec();
     let verdict = match recover(bytes, Strictness::Strict) {
         Ok(Recovery::NeverMade) => "never made".to_owned(),
-        Ok(Recovery::Opened(reading)) => told_opened(bytes, &reading),
+        Ok(Recovery::Opened(reading)) => describe_opened(bytes, &reading),
         Err(damage) => damage.to_string(),
     };
     assert_eq!(before, bytes);
     verdict
 }
 
-fn told_opened(bytes: &[u8], reading: &Reading) -> String {
+fn describe_opened(bytes: &[u8], reading: &Reading) -> String {
     let hard = reading.hard_state;
     let mut server = Server::holding(hard, reading.log.clone());
     // A server must keep working on any recovered state.
@@ -44,7 +44,7 @@ fn told_opened(bytes: &[u8], reading: &Reading) -> String {
 
 #[test]
 fn the_log_corpus_is_opened_truncated_or_refused_with_an_offset() {
-    replay("wal", told);
+    replay("wal", describe);
 }
 
 /// A file of this many no-ops, each in a record of its own, all in one save.
@@ -79,16 +79,16 @@ fn put_entry(bytes: &mut Vec<u8>, index: u64, payload: &[u8]) {
 #[test]
 fn a_hundred_thousand_records_are_read_quickly_whether_intact_torn_or_damaged() {
     let bytes = minimal_records(100_000);
-    let whole = in_good_time("reading", || told(&bytes));
+    let whole = in_good_time("reading", || describe(&bytes));
     assert!(whole.contains("log=[1nx100000]"), "{whole}");
-    let torn = in_good_time("a torn one", || told(&bytes[..bytes.len() - 1]));
+    let torn = in_good_time("a torn one", || describe(&bytes[..bytes.len() - 1]));
     assert!(torn.contains("log=[1nx99999]") && torn.ends_with("torn 24"), "{torn}");
     // The first record is damaged and only the last mark proves it, so recovery scans the whole file.
     let mut damaged = bytes;
     let at = head(1).len();
     damaged[at..at + 8].fill(0);
     put_mark(&mut damaged);
-    let damage = in_good_time("a damaged one", || told(&damaged));
+    let damage = in_good_time("a damaged one", || describe(&damaged));
     assert!(
         damage.starts_with(&format!("damaged at byte {at}: no record stands here")),
         "{damage}"
@@ -106,7 +106,7 @@ fn many_marks_that_prove_nothing_are_skipped_quickly() {
         let mark = SaveMark { own_offset, synced: at, salt: SALT };
         put_frame(&mut bytes, &Record::SaveMark(mark));
     }
-    let verdict = in_good_time("reading", || told(&bytes));
+    let verdict = in_good_time("reading", || describe(&bytes));
     assert!(verdict.contains(&format!("{at} of {} bytes", bytes.len())), "{verdict}");
 }
 
@@ -116,7 +116,7 @@ fn the_largest_entry_is_recovered_and_oversized_records_are_not() {
     let largest = encode_command(&Command::Set { key: b"k", value: &value });
     let mut bytes = head(1);
     put_entry(&mut bytes, 1, &largest);
-    assert!(told(&bytes).contains("log=[1],"));
+    assert!(describe(&bytes).contains("log=[1],"));
     // A 16 MiB frame is valid, but no command is that long.
     let framed = |length: usize| {
         let mut bytes = head(1);

@@ -13,7 +13,7 @@ const ROLES: [Role; 3] = [Role::Follower, Role::Candidate, Role::Leader];
 /// Boundary values of a 64-bit number.
 const EDGES: [u64; 5] = [0, 1, 1 << 63, u64::MAX - 1, u64::MAX];
 
-fn told(bytes: &[u8]) -> String {
+fn describe(bytes: &[u8]) -> String {
     let envelope = match decode(bytes) {
         Ok(envelope) => envelope,
         Err(error) => return error.to_string(),
@@ -40,7 +40,7 @@ fn told(bytes: &[u8]) -> String {
 
 #[test]
 fn the_message_corpus_is_refused_with_an_offset_or_handled_in_every_role() {
-    replay("wire", told);
+    replay("wire", describe);
 }
 
 #[test]
@@ -51,7 +51,7 @@ fn a_bit_flip_with_a_valid_checksum_is_survived_in_every_role() {
             payload[bit / 8 - 8] ^= 1 << (bit % 8);
             let mut bytes = Vec::new();
             Writer::new(&mut bytes).frame(|out| out.bytes(&payload));
-            told(&bytes);
+            describe(&bytes);
         }
     }
 }
@@ -75,7 +75,7 @@ fn boundary_values_in_an_append_crash_no_server() {
                     entries: noops(prev.min(u64::MAX - 3) + 1, prev.min(u64::MAX - 3) + 2, term),
                 }),
             };
-            told(&encode(&envelope));
+            describe(&encode(&envelope));
         }
     }
 }

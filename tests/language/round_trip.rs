@@ -420,13 +420,13 @@ fn instruction(choices: &mut Choices<'_>) -> Instruction {
             Instruction::Until { condition: condition(choices), max }
         }
         1 => Instruction::ResetCounters,
-        2 => Instruction::Note(told(choices)),
+        2 => Instruction::Note(note_text(choices)),
         3 => {
             let half = choices.one_of(&[Half::Broken, Half::Whole]);
             let of_half = if choices.is_so() {
                 Instruction::Expect(condition(choices))
             } else {
-                Instruction::Note(told(choices))
+                Instruction::Note(note_text(choices))
             };
             Instruction::Only(half, Box::new(of_half))
         }
@@ -436,7 +436,7 @@ fn instruction(choices: &mut Choices<'_>) -> Instruction {
     }
 }
 
-fn told(choices: &mut Choices<'_>) -> Text {
+fn note_text(choices: &mut Choices<'_>) -> Text {
     Text { words: words(choices), kv: choices.is_so() }
 }
 
@@ -450,7 +450,10 @@ fn question(choices: &mut Choices<'_>) -> Question {
 /// Statements that are valid only together.
 fn lesson(choices: &mut Choices<'_>) -> Vec<Instruction> {
     match choices.below(3) {
-        0 => vec![Instruction::Ask(question(choices).into()), Instruction::Answer(told(choices))],
+        0 => vec![
+            Instruction::Ask(question(choices).into()),
+            Instruction::Answer(note_text(choices)),
+        ],
         1 => {
             let name = mark(choices);
             vec![Instruction::Mark(name.clone()), Instruction::Back(name)]
@@ -461,7 +464,7 @@ fn lesson(choices: &mut Choices<'_>) -> Vec<Instruction> {
                 times: choices.maybe(count),
             };
             vec![
-                Instruction::Goal(condition(choices), told(choices)),
+                Instruction::Goal(condition(choices), note_text(choices)),
                 Instruction::Allow(choices.several(1..=3, allowed)),
                 Instruction::Need(condition(choices), words(choices)),
                 Instruction::Hint(choices.maybe(words)),

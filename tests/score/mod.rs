@@ -8,7 +8,7 @@
 //!
 //! `GRANARY_SEEDS` sets a different number of seeds.
 
-mod searching;
+mod fuzzer;
 mod table;
 
 use granary::fuzz::{
@@ -57,12 +57,13 @@ fn every_mutation_is_caught_by_a_few_seeds_or_by_its_play() {
 
 #[test]
 fn the_correct_engine_raises_no_alarm_and_reaches_every_coverage_mark() {
-    let outcomes =
-        shared_out(0..SILENT_SEEDS, |seed| search_seed(seed, &Options::default(), &Sought::Any));
+    let outcomes = run_in_parallel(0..SILENT_SEEDS, |seed| {
+        search_seed(seed, &Options::default(), &Sought::Any)
+    });
     let mut summary = Summary::default();
     for outcome in &outcomes {
         let alarm = outcome.ending.alarm(&Sought::Any);
-        assert_eq!(alarm, None, "{}", told(outcome));
+        assert_eq!(alarm, None, "{}", describe(outcome));
         summary.add(outcome);
     }
     let missing: Vec<Mark> = summary.marks.missing().collect();
@@ -71,7 +72,7 @@ fn the_correct_engine_raises_no_alarm_and_reaches_every_coverage_mark() {
 
 #[test]
 fn a_case_that_is_run_again_ends_the_same() {
-    for (seed, outcome) in searching::FIRST_RUNS.iter().enumerate().take(20) {
+    for (seed, outcome) in fuzzer::FIRST_RUNS.iter().enumerate().take(20) {
         let again = run_case(&outcome.case, &Sought::Any);
         assert_eq!(again, outcome.ending, "seed {seed}");
     }
@@ -117,7 +118,7 @@ fn the_whole_score() {
 fn scored(mutation: &Mutation, seeds: u64) -> bool {
     let options = mutation.options();
     let sought = Sought::OneOf(mutation.wanted());
-    let found = shared_out(0..seeds, |seed| caught(seed, &options, &sought));
+    let found = run_in_parallel(0..seeds, |seed| caught(seed, &options, &sought));
     let hits = found.iter().flatten().count();
     let first = found.iter().position(Option::is_some);
     let by_play = is_caught_by_its_play(mutation);
@@ -175,7 +176,7 @@ fn is_caught_by_its_play(mutation: &Mutation) -> bool {
 }
 
 /// Runs the seeds on several threads, and returns the results in seed order.
-fn shared_out<T: Send>(seeds: Range<u64>, run: impl Fn(u64) -> T + Sync) -> Vec<T> {
+fn run_in_parallel<T: Send>(seeds: Range<u64>, run: impl Fn(u64) -> T + Sync) -> Vec<T> {
     let run = &run;
     let mut parts: Vec<Vec<(u64, T)>> = thread::scope(|scope| {
         let workers: Vec<_> = (0..THREADS)
@@ -193,7 +194,7 @@ fn shared_out<T: Send>(seeds: Range<u64>, run: impl Fn(u64) -> T + Sync) -> Vec<
     all.into_iter().map(|(_, outcome)| outcome).collect()
 }
 
-fn told(outcome: &Outcome) -> String {
+fn describe(outcome: &Outcome) -> String {
     let violation = outcome.ending.violations.first();
     let violation = violation.map(ToString::to_string).unwrap_or_default();
     format!("{violation}\n{}", outcome.swarm)

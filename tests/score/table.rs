@@ -111,7 +111,10 @@ pub const NOT_COUNTED: &[(&str, &str)] = &[
         "the speed of backing off",
         "equivalent: `set backtrack one` and `term` both find the place, one with more messages",
     ),
-    ("announcing the commit eagerly", "equivalent: the next message to a follower tells it the same"),
+    (
+        "announcing the commit eagerly",
+        "equivalent: the next message to a follower tells it the same",
+    ),
     (
         "a leader takes an append of its own term",
         "equivalent: nobody sends one while one node leads a term",

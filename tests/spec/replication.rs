@@ -192,7 +192,7 @@ pub fn match_advances(s: &mut Server, peer: u64, from: u64, to: u64) -> Verdict 
         "s{} moves what s{peer} holds from {from} to {to}, but knew {known} and heard {claimed}",
         s.id
     );
-    goes_on(s, peer, claimed)
+    advance_follower(s, peer, claimed)
 }
 
 /// A reply is ignored if it has a lower term, if the server does not lead, or if it says nothing new.
@@ -227,7 +227,7 @@ pub fn ack_ignored(s: &mut Server, from: u64, term: u64, why: AckUseless) -> Ver
     );
     if why == AckUseless::Known {
         let claimed = acknowledged(s, from)?;
-        return goes_on(s, from, claimed);
+        return advance_follower(s, from, claimed);
     }
     s.settle();
     Ok(())
@@ -250,7 +250,7 @@ pub fn back_off(s: &mut Server, peer: u64, ends: [u64; 2], conflict_term: u64) -
     );
     let wanted = match s.settings.backtrack {
         Backtrack::One => prev_index,
-        Backtrack::Term => behind_term(s, told).unwrap_or(conflict_first),
+        Backtrack::Term => index_after_term(s, told).unwrap_or(conflict_first),
     };
     let next = match follower(s, peer)?.matched {
         matched if prev_index > matched => wanted.min(prev_index).max(matched + 1),
@@ -381,7 +381,7 @@ fn first_of_run(s: &Server, index: u64) -> u64 {
 }
 
 /// The index after the leader's last entry from `term`, if it has one.
-fn behind_term(s: &Server, term: u64) -> Option<u64> {
+fn index_after_term(s: &Server, term: u64) -> Option<u64> {
     let terms = (1..).zip(&s.memory.log);
     let is_known = |index: u64| index >= s.memory.covered;
     let last = terms.filter(|(index, entry)| is_known(*index) && entry.term == term).last();
@@ -417,7 +417,7 @@ fn is_news(follower: &Follower, prev: u64) -> bool {
 }
 
 /// The follower has everything up to `held`. The next append starts after that, and after the entries in flight.
-fn goes_on(s: &mut Server, peer: u64, held: u64) -> Verdict {
+fn advance_follower(s: &mut Server, peer: u64, held: u64) -> Verdict {
     let follower = follower_mut(s, peer)?;
     follower.matched = follower.matched.max(held);
     follower.unanswered.retain(|last| *last > held);

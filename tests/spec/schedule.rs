@@ -30,7 +30,7 @@ const LARGE: usize = 2000;
 const DRAWS_MIN: usize = 12;
 
 /// A cluster and the specification that follows it.
-pub struct Watched {
+pub struct CheckedCluster {
     pub cluster: Cluster,
     pub spec: Spec,
     happenings: Happenings,
@@ -38,7 +38,7 @@ pub struct Watched {
     kinds: Vec<&'static str>,
 }
 
-impl Watched {
+impl CheckedCluster {
     pub fn new(setup: &Setup) -> Self {
         let cluster = Cluster::new(setup.clone());
         let spec = Spec::new(setup, cluster.view());
@@ -85,7 +85,7 @@ pub struct Run {
 pub fn run(rules: Rules, seed: u64) -> Run {
     let mut rng = SeededRng::new(seed, Purpose::Network, 998, 0);
     let setup = some_setup(rules, seed, &mut rng);
-    let mut watched = Watched::new(&setup);
+    let mut watched = CheckedCluster::new(&setup);
     let verdict = act_at_random(&mut watched, &mut rng);
     Run {
         verdict: verdict.map_err(|why| format!("seed {seed}: {why}")),
@@ -95,7 +95,7 @@ pub fn run(rules: Rules, seed: u64) -> Run {
     }
 }
 
-fn act_at_random(watched: &mut Watched, rng: &mut SeededRng) -> Verdict {
+fn act_at_random(watched: &mut CheckedCluster, rng: &mut SeededRng) -> Verdict {
     watched.act(&Action::Tick(rng.range(0..=40)))?;
     if rng.percent(60) {
         watched.act(&Action::Load(Some(rng.range(2..=9))))?;
@@ -111,7 +111,7 @@ fn act_at_random(watched: &mut Watched, rng: &mut SeededRng) -> Verdict {
         let action = if is_turmoil && rng.percent(70) {
             turmoil(&value, nodes, rng)
         } else {
-            something(&value, nodes, rng)
+            any_action(&value, nodes, rng)
         };
         watched.act(&action)?;
         if rng.percent(70) {
@@ -165,7 +165,7 @@ fn some_setup(rules: Rules, seed: u64, rng: &mut SeededRng) -> Setup {
     setup
 }
 
-fn something(value: &str, nodes: u64, rng: &mut SeededRng) -> Action {
+fn any_action(value: &str, nodes: u64, rng: &mut SeededRng) -> Action {
     let one = NodeId(rng.range(1..=nodes));
     let other = NodeId(rng.range(1..=nodes));
     let some = [Nodes::These(vec![one]), Nodes::Leader, Nodes::These(vec![one, other])];

@@ -83,7 +83,7 @@ fn the_terminal_is_queried_only_when_its_background_matters() {
 }
 
 /// Whether every cell has an explicit background colour, so that the terminal's own cannot hide the text.
-fn is_on_paper(pty: &Pty) -> bool {
+fn has_own_background(pty: &Pty) -> bool {
     let screen = pty.screen();
     let (height, width) = screen.size();
     let cells = (0..height.get()).flat_map(|row| (0..width.get()).map(move |at| (row, at)));
@@ -94,14 +94,14 @@ fn is_on_paper(pty: &Pty) -> bool {
 #[test]
 fn a_theme_that_does_not_match_the_terminal_paints_its_own_background() {
     let mut pty = answering(DARK, &[], &[]);
-    assert!(!is_on_paper(&pty), "the terminal's own background is kept");
+    assert!(!has_own_background(&pty), "the terminal's own background is kept");
     pty.press("T");
     pty.wait_for_frame("colours: light");
-    assert!(is_on_paper(&pty));
+    assert!(has_own_background(&pty));
     for _ in 0..4 {
         pty.press("T");
     }
     pty.wait_for_frame("colours: dark");
-    assert!(!is_on_paper(&pty), "these are for its background");
-    assert!(is_on_paper(&answering(DARK, &["--theme", "light"], &[])));
+    assert!(!has_own_background(&pty), "these are for its background");
+    assert!(has_own_background(&answering(DARK, &["--theme", "light"], &[])));
 }

@@ -50,7 +50,7 @@ fn open(state: &Path, words: &[&str]) -> Pty {
 }
 
 /// The parts of a frame that depend only on the run: without the clock's state and the last two lines.
-fn of_the_run(frame: &str) -> Vec<String> {
+fn run_dependent_lines(frame: &str) -> Vec<String> {
     let mut lines: Vec<String> = frame.lines().map(|line| line.trim_end().to_owned()).collect();
     lines.truncate(usize::from(SIZE.1) - 2);
     if let Some(header) = lines.first_mut() {
@@ -73,7 +73,7 @@ fn a_killed_session_comes_back(seed: u64) {
         pty.read_for(Duration::from_millis(rng.range(0..=30)));
     }
     // If it was killed while finishing a frame, the journal already covers that frame.
-    let shown = pty.kill().map(|frame| of_the_run(&frame));
+    let shown = pty.kill().map(|frame| run_dependent_lines(&frame));
     let files = fs::read_dir(state.path().join("granary")).into_iter().flatten().flatten();
     if !files.into_iter().any(|file| file.path().extension().is_some_and(|end| end == "play")) {
         assert!(shown[0].join(" ").contains("See Raft think."), "seed {seed}: {shown:#?}");
@@ -81,7 +81,7 @@ fn a_killed_session_comes_back(seed: u64) {
     }
     let mut again = open(state.path(), &["--last"]);
     again.wait_until("it is there", |screen| !screen.contents().contains("on the way there"));
-    let found = of_the_run(&again.shown());
+    let found = run_dependent_lines(&again.shown());
     again.press("q");
     again.end();
     let text = |frame: &[String]| frame.join("\n");
@@ -159,10 +159,10 @@ fn the_journal_resumes_once_the_disk_has_space_again() {
     pty.read_for(Duration::from_millis(1500));
     pty.press(":tick 30\r");
     pty.wait_for_frame("tick   40");
-    let shown = pty.kill().map(|frame| of_the_run(&frame));
+    let shown = pty.kill().map(|frame| run_dependent_lines(&frame));
     let mut again = open(state.path(), &["--last"]);
     again.wait_for("tick   40");
-    assert!(shown.contains(&of_the_run(&again.shown())));
+    assert!(shown.contains(&run_dependent_lines(&again.shown())));
     again.press("q");
     again.end();
 }
@@ -185,7 +185,7 @@ fn a_run_too_long_for_a_command_line_is_restored_from_a_file() {
     let (_, line) = written.trim_end().rsplit_once("granary-tui ").expect("a line is printed");
     let mut again = open(state.path(), &[line]);
     again.wait_for("tick    2");
-    assert_eq!(of_the_run(&again.shown()), of_the_run(&shown));
+    assert_eq!(run_dependent_lines(&again.shown()), run_dependent_lines(&shown));
     again.press("q");
     again.end();
 }

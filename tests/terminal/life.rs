@@ -10,15 +10,15 @@
 //! |---|---|
 //! | `exiting` | the quit key; SIGTERM, SIGINT, SIGHUP and SIGQUIT; a closed terminal |
 //! | `interruptions` | SIGTSTP and SIGCONT; a storm of SIGWINCH, and size 0x0; a terminal that is not read |
-//! | `refusing` | no terminal, or one that cannot move a cursor; a closed pipe after a headless command |
+//! | `headless` | no terminal, or one that cannot move a cursor; a closed pipe after a headless command |
 //! | `crashes` | a panic in any thread; SIGKILL |
 //!
 //! These tests read `/proc`, so they run only on Linux.
 
-mod breaking;
-mod leaving;
-mod refusing;
-mod staying;
+mod crashes;
+mod exiting;
+mod headless;
+mod interruptions;
 
 use crate::pty::{Pty, Pulse, pulse};
 use std::path::Path;

@@ -1,11 +1,11 @@
 //! End-to-end tests of the binary in a pseudo-terminal. Exits, signals and crashes are in `life`.
 
 mod background;
+mod export;
 mod journal;
 #[cfg(target_os = "linux")]
 mod life;
-mod reading;
-mod taking;
+mod pager;
 
 use crate::pty;
 use crate::pty::Pty;

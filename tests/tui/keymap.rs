@@ -45,7 +45,7 @@ fn after(what: &str, keys: &str) -> App {
 const BROKEN: &str = "cluster 4\nset election off\nbreak majority\n";
 
 /// Windows that together cover every key mode.
-fn moments() -> Vec<App> {
+fn sample_apps() -> Vec<App> {
     let all = [
         ("", ""),
         ("", "t\t"),
@@ -125,7 +125,7 @@ fn no_key_has_two_meanings_in_one_mode() {
 
 #[test]
 fn every_binding_has_keys_a_label_and_a_description() {
-    let moments = moments();
+    let moments = sample_apps();
     for row in BINDINGS {
         assert!(!row.keys.is_empty());
         assert!(!row.shown().is_empty());
@@ -147,7 +147,7 @@ fn every_binding_has_keys_a_label_and_a_description() {
 
 #[test]
 fn an_inactive_key_gives_a_reason_and_alt_keys_are_unbound() {
-    for app in moments() {
+    for app in sample_apps() {
         let moment = app.view();
         for key in keys() {
             if let Some(Err(why)) = meaning(key, &moment) {
@@ -186,7 +186,7 @@ fn the_keys_that_people_try_first_work() {
 
 #[test]
 fn ctrl_c_and_ctrl_z_work_everywhere_and_esc_never_quits() {
-    for app in moments() {
+    for app in sample_apps() {
         let moment = app.view();
         assert_eq!(press(Key::ctrl('c'), &moment), Some("quit"));
         assert_eq!(press(Key::ctrl('z'), &moment), Some("suspend"));
@@ -236,7 +236,7 @@ fn page_keys_turn_the_texts_of_a_play() {
 
 #[test]
 fn the_prompt_can_be_opened_in_every_mode() {
-    for app in moments().into_iter().filter(|app| app.ui.prompt.is_none()) {
+    for app in sample_apps().into_iter().filter(|app| app.ui.prompt.is_none()) {
         let opened = press(Key::char(':'), &app.view());
         assert_eq!(opened, Some("command"), "{:?}", app.ui.top());
     }
@@ -258,7 +258,7 @@ fn a_refused_key_names_the_key_that_helps() {
 
 #[test]
 fn the_footer_shows_only_active_keys() {
-    for app in moments() {
+    for app in sample_apps() {
         let moment = app.view();
         let rows = footer(&moment);
         assert!(!rows.is_empty());

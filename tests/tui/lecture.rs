@@ -1,6 +1,6 @@
 //! Lecture mode: its clock and chapter plan, and what the audience sees.
 
-use crate::tui::picture::text;
+use crate::tui::frame_text::text;
 use crate::tui::window::TestWindow;
 use granary::simulation::journal::whole_text;
 use granary::simulation::{LessonProgress, Page, Simulation};
@@ -68,7 +68,7 @@ fn the_animation_between_texts_plays_however_long_the_previous_text_was_shown() 
     let play = "chapter 0 \"One\"\nnote \"first\"\nelect s1\nflush\nnote \"second\"\nelect s2\nflush\nnote \"third\"\n";
     let mut window = TestWindow::playing(play);
     window.app.present_lecture();
-    let mut hall = Window::new(window.app, Hall::default());
+    let mut hall = Window::new(window.app, FakeScreen::default());
     for (text, least) in [("first", 0), ("second", 2), ("third", 2)] {
         hall.device.now.set(hall.device.now.get() + MINUTE / 3);
         let begin = hall.device.now.get();
@@ -87,12 +87,12 @@ fn the_animation_between_texts_plays_however_long_the_previous_text_was_shown() 
 
 /// A fake terminal with its own clock.
 #[derive(Default)]
-struct Hall {
+struct FakeScreen {
     now: Cell<u64>,
     shown: String,
 }
 
-impl Device for Hall {
+impl Device for FakeScreen {
     type Ending = ();
 
     fn now(&self) -> u64 {

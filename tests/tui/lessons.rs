@@ -37,9 +37,9 @@ pub fn reads(window: &mut TestWindow, words: &str) {
 }
 
 /// A page of the play, and the trace hash at that page.
-type Told = (Page, u64);
+type PageState = (Page, u64);
 
-fn told(window: &TestWindow) -> Told {
+fn page_state(window: &TestWindow) -> PageState {
     let page = window.app.simulation.page().expect("there is something to read");
     (page, window.view().trace_hash().0)
 }
@@ -52,13 +52,13 @@ fn choice(question: &Question, wrong: Option<usize>) -> usize {
 }
 
 /// Goes through a whole play with these guesses, checking that every text is shown in full. Returns the pages in order.
-fn go_through(play: &ShippedPlay, wrong: Option<usize>) -> (TestWindow, Vec<Told>) {
+fn go_through(play: &ShippedPlay, wrong: Option<usize>) -> (TestWindow, Vec<PageState>) {
     let mut window = TestWindow::shipped(play.name);
     let statements = play.play().expect("it is a play").statements;
     let mut pages = Vec::new();
     for _ in 0..=statements.len() * 2 {
         let Some(page) = window.app.simulation.page() else { break };
-        let page_told = told(&window);
+        let page_told = page_state(&window);
         assert_ne!(pages.last(), Some(&page_told), "{}: PgDn does nothing", play.name);
         pages.push(page_told);
         let texts = window.app.simulation.texts().expect("it has texts");
@@ -134,7 +134,7 @@ fn every_lesson_and_challenge_can_be_read_to_its_end_and_back() {
         let last = pages.len() - usize::from(is_on_last);
         for before in pages[..last].iter().rev() {
             window.keys("PgUp");
-            assert_eq!(told(&window), *before, "{}", play.name);
+            assert_eq!(page_state(&window), *before, "{}", play.name);
         }
         window.keys("PgUp");
         assert_eq!(window.answer(), "this is the first text", "{}", play.name);

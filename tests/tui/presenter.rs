@@ -1,6 +1,6 @@
 //! Presenter view for a projector: readable from the back row, with a layout that does not shift.
 
-use crate::tui::stories::after;
+use crate::tui::scenarios::after;
 use crate::tui::window::TestWindow;
 use granary::simulation::{LESSONS, Page};
 use granary::tui::ui::Ui;

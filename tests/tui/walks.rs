@@ -1,13 +1,13 @@
 //! Walkthroughs driven by keys, checking the screen and the cluster on the way. This file has the basic Raft scenarios.
 
 mod alarms;
-mod answers;
+mod key_feedback;
+mod long_logs;
 mod mouse;
 mod plays;
 mod random;
-mod reading;
-mod sizes;
-mod time;
+mod readability;
+mod time_travel;
 mod typing;
 
 use crate::tui::window::TestWindow;

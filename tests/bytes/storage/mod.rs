@@ -1,9 +1,9 @@
 //! The simulated disk, `MemDisk`: it has the bytes of a real log file, and a crash keeps what was synced.
 
 mod faults;
-mod files;
+mod model;
+mod power_cuts;
 mod saves;
-mod twins;
 
 use crate::bytes::{hard, place, terms};
 use granary::command::Command;

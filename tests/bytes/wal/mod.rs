@@ -1,9 +1,9 @@
 //! Write-ahead log format and recovery: fixed examples, every recovery rule, and tears and bit flips at every offset.
 
 mod layout;
-mod no_record;
 mod records;
 mod tears;
+mod unreadable;
 
 use crate::bytes::{hard, position, terms};
 use granary::command::Command;

@@ -87,13 +87,13 @@ fn run(seed: u64, rules: Rules) {
         let mut happened = Happenings::default();
         while let Ok(progress) = run.advance(&mut happened) {
             for event in happened.events.drain(..) {
-                is_so(&event, run.view(), rules, &place);
+                check_sentence(&event, run.view(), rules, &place);
             }
             if progress == Progress::Done {
                 break;
             }
         }
-        marks_are_so(&run, &place);
+        check_marks(&run, &place);
     }
 }
 
@@ -112,7 +112,7 @@ fn has_durable(node: NodeView<'_>, index: Index, like: NodeView<'_>) -> bool {
 }
 
 /// Checks an event's sentence against the cluster right after it.
-fn is_so(event: &Stamped, view: ClusterView<'_>, rules: Rules, place: &str) {
+fn check_sentence(event: &Stamped, view: ClusterView<'_>, rules: Rules, place: &str) {
     let text = explain(event).to_string();
     let told = format!("{place}, event {}: {text}", event.id.0);
     assert_eq!(event.off.is_some(), text.contains(" is off ("), "{told}");
@@ -144,9 +144,9 @@ fn is_so(event: &Stamped, view: ClusterView<'_>, rules: Rules, place: &str) {
         }
         Event::Commit { to: index, by: CommitCause::Counted { term, current, .. }, .. } => {
             assert!(event.off.is_some() || term == current, "{told}");
-            holders_have(&text, index, node, view, rules, &told);
+            check_holders(&text, index, node, view, rules, &told);
         }
-        Event::CommitHeld { index, .. } => holders_have(&text, index, node, view, rules, &told),
+        Event::CommitHeld { index, .. } => check_holders(&text, index, node, view, rules, &told),
         Event::MatchAdvanced { peer, to, .. } if rules == Rules::ALL => {
             let peer = view.node(peer).expect("there is such a server");
             assert!(has_durable(peer, to, node), "{told}");
@@ -156,7 +156,7 @@ fn is_so(event: &Stamped, view: ClusterView<'_>, rules: Rules, place: &str) {
 }
 
 /// With all rules on, every server that a leader counts must have the entry on disk.
-fn holders_have(
+fn check_holders(
     text: &str,
     index: Index,
     leader: NodeView<'_>,
@@ -179,7 +179,7 @@ fn facts(run: &Run) -> Facts<'_> {
 /// Checks the facts behind the logs, the header and the timers. An entry that any server has committed is marked as
 /// committed, and as a conflict if another server has committed a different one. Every leader of the highest term is
 /// named. A stopped clock never runs out.
-fn marks_are_so(run: &Run, place: &str) {
+fn check_marks(run: &Run, place: &str) {
     const LOOKED_AT: u64 = 6;
     let (view, facts) = (run.view(), facts(run));
     let place = format!("{place}, tick {}", view.now());

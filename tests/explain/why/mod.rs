@@ -1,8 +1,8 @@
 //! Answers to why: causal chains, questions about the current state, and the truth of what is said.
 
+mod answer_regressions;
 mod causes;
 mod claims;
-mod faults;
 mod questions;
 
 use granary::cluster::Setup;

@@ -27,7 +27,7 @@ pub fn played(name: &str, statement: &str, nth: usize) -> Simulation {
     simulation
 }
 
-struct Asked {
+struct Case {
     play: &'static str,
     statement: &'static str,
     nth: usize,
@@ -42,8 +42,8 @@ const S3: NodeId = NodeId(3);
 const S4: NodeId = NodeId(4);
 const S5: NodeId = NodeId(5);
 
-const TABLE: &[Asked] = &[
-    Asked {
+const TABLE: &[Case] = &[
+    Case {
         play: "figure-8",
         statement: "expect event commit-held",
         nth: 1,
@@ -55,7 +55,7 @@ const TABLE: &[Asked] = &[
             "next: submit set KEY VALUE",
         ],
     },
-    Asked {
+    Case {
         play: "figure-8",
         statement: "expect s2 log=[1 2]",
         nth: 1,
@@ -66,7 +66,7 @@ const TABLE: &[Asked] = &[
             "s1 has sent s3 1 append without a reply",
         ],
     },
-    Asked {
+    Case {
         play: "figure-8",
         statement: "expect s5 term=3",
         nth: 1,
@@ -77,7 +77,7 @@ const TABLE: &[Asked] = &[
             "s5 now leads term 3",
         ],
     },
-    Asked {
+    Case {
         play: "figure-8",
         statement: "expect s1 role=candidate term=3",
         nth: 1,
@@ -89,7 +89,7 @@ const TABLE: &[Asked] = &[
             "s5 is down",
         ],
     },
-    Asked {
+    Case {
         play: "figure-8-saved",
         statement: "expect s5 role=candidate term=5",
         nth: 1,
@@ -100,28 +100,28 @@ const TABLE: &[Asked] = &[
             "s1 is down",
         ],
     },
-    Asked {
+    Case {
         play: "crash-and-recover",
         statement: "expect s3 role=down",
         nth: 1,
         question: Waits(S3),
         says: &["s3 is down", "next: restart s3"],
     },
-    Asked {
+    Case {
         play: "crash-and-recover",
         statement: "expect event append-refused",
         nth: 1,
         question: Refused(S3),
         says: &["s3 rejects", "ends at #3", "next: tick: s3 appends #4 from s1 in 2 ticks"],
     },
-    Asked {
+    Case {
         play: "first-election",
         statement: "expect s3 timer=1",
         nth: 1,
         question: NotLeader(S3),
         says: &["runs out in 1 tick, unless it hears from a leader", "next: elect s3"],
     },
-    Asked {
+    Case {
         play: "first-election",
         statement: "expect inflight",
         nth: 1,
@@ -132,28 +132,28 @@ const TABLE: &[Asked] = &[
             "(vote reply) from s1 to s3 arrives in 1 tick",
         ],
     },
-    Asked {
+    Case {
         play: "first-election",
         statement: "expect all term=1",
         nth: 1,
         question: NotLeader(S3),
         says: &["s3 leads term 1: it won with 3 of 5 votes (s1 s2 s3), and needed 3"],
     },
-    Asked {
+    Case {
         play: "first-election",
         statement: "expect all log=[1n]",
         nth: 1,
         question: Nothing,
         says: &["s3 leads term 1, and has committed its whole log, up to #1"],
     },
-    Asked {
+    Case {
         play: "figure-7",
         statement: "expect s7 vote=s1",
         nth: 1,
         question: Refused(S4),
         says: &["s4 refuses to vote for s1", "#10 < #11, both end in term 6"],
     },
-    Asked {
+    Case {
         play: "late-append",
         statement: "expect inflight s1->s2 append = 2",
         nth: 1,
@@ -200,7 +200,7 @@ fn every_question_has_an_answer_at_every_moment_of_every_play() {
         let mut simulation = played(shipped.name, "", 1);
         loop {
             for question in questions() {
-                complete(&simulation.why(question), shipped.name);
+                assert_complete(&simulation.why(question), shipped.name);
             }
             if !simulation.begin_next_of_play() {
                 break;
@@ -211,7 +211,7 @@ fn every_question_has_an_answer_at_every_moment_of_every_play() {
 }
 
 /// Asserts that an answer has a reason, and that every suggestion parses as a statement.
-fn complete(answer: &Answer, play: &str) {
+fn assert_complete(answer: &Answer, play: &str) {
     assert!(answer.question.ends_with('?'), "{play}: {answer:?}");
     assert!(!answer.reasons.is_empty(), "{play}: {answer:?}");
     for next in &answer.next {

@@ -1,9 +1,9 @@
 //! State-space search: shortest paths, budgets and bounds, partial-order reduction, and state hashing.
 
-mod order;
-mod slices;
+mod partial_order;
+mod responsiveness;
+mod shortest_paths;
 mod state_hash;
-mod walks;
 
 use granary::play::condition::Condition;
 use granary::play::parse_play;

@@ -2,7 +2,7 @@
 //! the text, and every character must land in its own cell.
 
 use crate::bad_input::corpus;
-use crate::tui::picture::blank;
+use crate::tui::frame_text::blank;
 use crate::tui::window::TestWindow;
 use crate::vt::{REPLACEMENT, having_read, steers};
 use granary::cluster::Setup;

@@ -6,7 +6,7 @@ use granary::ids::NodeId;
 use granary::tui::input::Input;
 use granary::tui::panes::Pane;
 
-fn turn(window: &mut TestWindow, words: &str, up: bool) {
+fn turn_wheel(window: &mut TestWindow, words: &str, up: bool) {
     let (column, row) = window.place_of(words);
     window.give(&Input::Wheel { up, column, row });
 }
@@ -41,13 +41,13 @@ fn the_wheel_scrolls_the_pane_under_the_pointer() {
     let mut window = elected();
     window.line("tick 40");
     let before = window.app.view().rows().len() - 1;
-    turn(&mut window, "Why", true);
+    turn_wheel(&mut window, "Why", true);
     assert_eq!(window.app.ui.focused(), Pane::Why);
     assert_eq!(window.app.ui.scroll_of(Pane::Why).cursor, before - 3);
-    turn(&mut window, "Why", false);
+    turn_wheel(&mut window, "Why", false);
     assert_eq!(window.app.ui.scroll_of(Pane::Why).cursor, before);
     window.keys("3");
-    turn(&mut window, "s3  ●", false);
+    turn_wheel(&mut window, "s3  ●", false);
     assert_eq!(window.app.ui.selected, NodeId(4), "one server a notch");
 }
 

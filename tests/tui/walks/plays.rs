@@ -116,14 +116,14 @@ fn a_mark_can_be_jumped_to_before_the_play_reaches_it() {
         "cluster 3\nnote \"one\"\ntick 3\nmark later\nnote \"two\"\ntick 4\nnote \"three\"\n";
     let mut window = TestWindow::playing(text);
     window.keys("' later Enter");
-    assert_eq!((window.view().now(), text_of(&window)), (Tick(3), 3));
+    assert_eq!((window.view().now(), statements_done(&window)), (Tick(3), 3));
     window.keys("PgDn").sees("two").keys("PgDn").sees("three");
     window.keys("' later Enter");
-    assert_eq!((window.view().now(), text_of(&window)), (Tick(3), 3));
+    assert_eq!((window.view().now(), statements_done(&window)), (Tick(3), 3));
 }
 
 /// The number of the play's statements that have run.
-fn text_of(window: &TestWindow) -> usize {
+fn statements_done(window: &TestWindow) -> usize {
     window.app.simulation.play().expect("a play is open").1
 }
 

@@ -366,7 +366,7 @@ const TABLE: &[Case] = &[
 fn explanations_give_the_true_phrase_and_omit_the_false_one_in_corner_cases() {
     let mut wrong = Vec::new();
     for case in TABLE {
-        let text = said(case);
+        let text = text_at_place(case);
         let missing = case.says.iter().filter(|words| !text.contains(**words));
         let missing = missing.map(|words| format!("does not say {words:?}"));
         let false_now = case.never.iter().filter(|words| text.contains(**words));
@@ -379,7 +379,7 @@ fn explanations_give_the_true_phrase_and_omit_the_false_one_in_corner_cases() {
 }
 
 /// Runs the play to its end, and returns the text at the case's place.
-fn said(case: &Case) -> String {
+fn text_at_place(case: &Case) -> String {
     let play = case.play.replace("LED", LED);
     let mut window = TestWindow::playing(&play.replace(';', "\n")).sized(120, 40);
     while window.app.simulation.begin_next_of_play() {

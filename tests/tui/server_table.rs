@@ -1,6 +1,6 @@
 //! The table of servers and logs, and the header: each mark is checked against the cluster's true state.
 
-use crate::tui::stories::{SAME_MOMENT, TWO_LEADERS, after};
+use crate::tui::scenarios::{SAME_MOMENT, TWO_LEADERS, after};
 use crate::tui::window::TestWindow;
 use granary::ids::{NodeId, Term};
 use granary::tui::theme::{Palette, Theme};

@@ -12,7 +12,7 @@ const HOSTILE: &str = "X\u{1b}]0;owned\u{7}\u{202e}";
 const SAVED: &str = "granary-bug";
 
 /// Starts the program in `folder`, set to panic in `place`, and runs a few actions.
-fn opened_to_break(folder: &Path, place: &str, is_running: bool) -> Pty {
+fn opened_to_panic(folder: &Path, place: &str, is_running: bool) -> Pty {
     let env = [
         ("GRANARY_PANIC_ON_KEY", HOSTILE),
         ("GRANARY_PANIC_IN", place),
@@ -36,19 +36,19 @@ fn a_panic_in_any_thread_restores_the_terminal_reports_the_bug_and_saves_the_run
         for place in ["loop", "frame", "reader", "signals"] {
             for is_running in [false, true] {
                 let folder = tempfile::tempdir().expect("there is room for a folder");
-                let mut pty = opened_to_break(folder.path(), place, is_running);
+                let mut pty = opened_to_panic(folder.path(), place, is_running);
                 pty.press("X");
                 if place == "signals" {
                     pty.wait_for("X does nothing here");
                     pty.signal("WINCH");
                 }
-                assert_breaks_well(pty, folder.path());
+                assert_panic_is_handled(pty, folder.path());
             }
         }
     }
 }
 
-fn assert_breaks_well(pty: Pty, folder: &Path) {
+fn assert_panic_is_handled(pty: Pty, folder: &Path) {
     let end = pty.end();
     assert_eq!((end.code, end.exit.is_by_signal), (101, false));
     let written = String::from_utf8(end.written).expect("it writes UTF-8");
@@ -87,7 +87,7 @@ fn nodes_of(frame: &str) -> Vec<&str> {
 fn a_second_panic_does_not_overwrite_the_first_saved_run() {
     let folder = tempfile::tempdir().expect("there is room for a folder");
     for count in 1..=3 {
-        let mut pty = opened_to_break(folder.path(), "loop", false);
+        let mut pty = opened_to_panic(folder.path(), "loop", false);
         pty.press("X");
         pty.end();
         let saved = std::fs::read_dir(folder.path()).expect("the folder is there");

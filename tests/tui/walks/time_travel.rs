@@ -16,7 +16,7 @@ const PRESSED: [&str; 24] = [
 const SIZES: [(u16, u16); 5] = [(80, 24), (60, 20), (120, 40), (40, 12), (200, 60)];
 
 /// The frame without the parts that depend on how the moment was reached: header, footer and network.
-fn looks(window: &mut TestWindow) -> String {
+fn path_independent_frame(window: &mut TestWindow) -> String {
     let size = std::mem::replace(&mut window.size, (80, 24));
     let ui = window.app.ui.clone();
     window.app.ui = granary::tui::ui::Ui::default();
@@ -46,7 +46,8 @@ fn a_revisited_moment_looks_the_same() {
                 window.size = SIZES[usize::try_from(rng.range(0..=4)).expect("small")];
             }
             window.keys(key);
-            let (moment, now) = (window.app.simulation.history().here(), looks(&mut window));
+            let (moment, now) =
+                (window.app.simulation.history().here(), path_independent_frame(&mut window));
             if let Some(was) = seen.get(&moment) {
                 assert_eq!(*was, now, "seed {seed}, key {number} ({key}), {moment:?}");
                 again += 1;

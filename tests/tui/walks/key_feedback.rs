@@ -10,7 +10,7 @@ use granary::tui::update::LoopRequest;
 use std::collections::BTreeSet;
 
 /// Windows in every key mode, and in some corner cases.
-fn moments() -> Vec<(&'static str, TestWindow)> {
+fn sample_windows() -> Vec<(&'static str, TestWindow)> {
     let begun = || {
         let mut window = TestWindow::of(5);
         window.keys("t e e");
@@ -84,15 +84,17 @@ fn keys() -> BTreeSet<Key> {
 
 #[test]
 fn the_sample_windows_cover_every_mode() {
-    let modes: BTreeSet<Mode> =
-        moments().into_iter().flat_map(|(_, window)| window.app.view().modes().to_vec()).collect();
+    let modes: BTreeSet<Mode> = sample_windows()
+        .into_iter()
+        .flat_map(|(_, window)| window.app.view().modes().to_vec())
+        .collect();
     assert_eq!(modes.len(), Mode::all().len(), "{modes:?}");
 }
 
 #[test]
 fn every_key_in_every_mode_does_something_or_says_why_not() {
     let mut mute = Vec::new();
-    for (moment, mut window) in moments() {
+    for (moment, mut window) in sample_windows() {
         for size in [(80, 24), (60, 20), (120, 40), (200, 60)] {
             window.size = size;
             window.app.ui.status = None;

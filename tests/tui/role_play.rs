@@ -187,14 +187,14 @@ impl Judge<'_> {
 }
 
 #[derive(Default)]
-struct Judged {
+struct Findings {
     /// The number of questions of each kind.
     kinds: BTreeMap<usize, usize>,
     /// Answers wrongly marked as right or wrong: the first of each kind.
     wrong: BTreeMap<(usize, String), String>,
 }
 
-impl Judged {
+impl Findings {
     /// Checks every answer of a question, unless the server crashed during the step.
     fn take(&mut self, server: NodeId, question: &ServerQuestion, before: &Run, after: &Run) {
         let message = question.message.and_then(|number| before.view().flight(number));
@@ -232,7 +232,7 @@ impl Judged {
         }
     }
 
-    fn is_all_true(&self) {
+    fn assert_all_true(&self) {
         let wrong: Vec<_> = self.wrong.values().map(String::as_str).collect();
         assert!(wrong.is_empty(), "{}", wrong.join("\n"));
     }
@@ -240,9 +240,9 @@ impl Judged {
 
 #[test]
 fn in_random_runs_the_right_answers_are_what_the_server_does() {
-    let mut judged = Judged::default();
+    let mut judged = Findings::default();
     judged.runs(0..100, 700, Rules::ALL);
-    judged.is_all_true();
+    judged.assert_all_true();
     for (place, row) in ROWS.iter().enumerate() {
         let count = judged.kinds.get(&place).copied().unwrap_or(0);
         assert!(count > 0, "no run asks about {} ({place}): {:?}", row.about, judged.kinds);
@@ -251,11 +251,11 @@ fn in_random_runs_the_right_answers_are_what_the_server_does() {
 
 #[test]
 fn with_any_rule_off_the_right_answers_are_still_what_the_server_does() {
-    let mut judged = Judged::default();
+    let mut judged = Findings::default();
     for rule in RULES {
         judged.runs(0..3, 300, Rules::ALL.with(rule.name, false));
     }
-    judged.is_all_true();
+    judged.assert_all_true();
 }
 
 /// A typical classroom run: clients, a crash of the leader, and a partition.

@@ -9,7 +9,7 @@ use granary::play::state_line;
 use granary::simulation::Simulation;
 
 /// The whole observable state, as text.
-fn seen(simulation: &Simulation) -> String {
+fn state_text(simulation: &Simulation) -> String {
     let view = simulation.view();
     let nodes: Vec<String> = view.nodes().map(state_line).collect();
     let flights: Vec<String> = view.flights().map(|flight| format!("{flight:?}")).collect();
@@ -54,20 +54,20 @@ const LINES: [&str; 12] = [
 fn stepping_back_and_forward_again_visits_the_same_states() {
     for stop in [Stop::TickEnd, Stop::Event] {
         let mut simulation = after(&LINES[..7]);
-        let mut passed = vec![(simulation.history().here(), seen(&simulation))];
+        let mut passed = vec![(simulation.history().here(), state_text(&simulation))];
         while match stop {
             Stop::TickEnd => simulation.tick_back(),
             Stop::Event => simulation.step_back(),
         }
         .expect("the same again")
         {
-            passed.push((simulation.history().here(), seen(&simulation)));
+            passed.push((simulation.history().here(), state_text(&simulation)));
         }
         assert!(passed.len() > 20, "{stop:?}: {}", passed.len());
         assert_eq!(simulation.history().here(), Moment::default());
         for (moment, was) in passed.iter().rev() {
             simulation.go_to(*moment).expect("it was there");
-            assert_eq!(seen(&simulation), *was, "{moment:?}");
+            assert_eq!(state_text(&simulation), *was, "{moment:?}");
         }
         simulation.go_to(Moment::default()).expect("the start");
         let mut stops = 0;
@@ -80,7 +80,7 @@ fn stepping_back_and_forward_again_visits_the_same_states() {
             simulation.work_off();
             stops += 1;
         }
-        assert_eq!(seen(&simulation), passed[0].1, "{stop:?}");
+        assert_eq!(state_text(&simulation), passed[0].1, "{stop:?}");
         assert!(stops + 2 >= passed.len(), "{stop:?}: {stops} forth, {} back", passed.len());
     }
 }
@@ -88,20 +88,20 @@ fn stepping_back_and_forward_again_visits_the_same_states() {
 #[test]
 fn undo_restores_each_earlier_state_and_redo_each_later_one() {
     let mut simulation = Simulation::new(Setup::default());
-    let mut states = vec![seen(&simulation)];
+    let mut states = vec![state_text(&simulation)];
     for line in LINES.iter().flat_map(|line| line.split("; ")) {
         simulation.read(line).expect("the line is right");
         simulation.work_off();
-        states.push(seen(&simulation));
+        states.push(state_text(&simulation));
     }
     for was in states.iter().rev().skip(1) {
         assert!(simulation.undo().expect("the same again"));
-        assert_eq!(seen(&simulation), *was);
+        assert_eq!(state_text(&simulation), *was);
     }
     assert!(!simulation.undo().expect("nothing to take back"));
     for was in states.iter().skip(1) {
         assert!(simulation.redo().expect("the same again"));
-        assert_eq!(seen(&simulation), *was);
+        assert_eq!(state_text(&simulation), *was);
     }
     assert!(!simulation.redo().expect("nothing to do again"));
 }
@@ -109,7 +109,7 @@ fn undo_restores_each_earlier_state_and_redo_each_later_one() {
 #[test]
 fn acting_in_the_past_forks_and_keeps_the_old_branch() {
     let mut simulation = after(&["elect s1", "flush", "submit set x 1", "flush"]);
-    let (first, was) = (simulation.history().here(), seen(&simulation));
+    let (first, was) = (simulation.history().here(), state_text(&simulation));
     simulation.undo().expect("back");
     simulation.undo().expect("back");
     simulation.read("submit set x 2").expect("right");
@@ -118,7 +118,7 @@ fn acting_in_the_past_forks_and_keeps_the_old_branch() {
     assert_ne!(first.branch, second.branch);
     assert_eq!(simulation.history().tree().branch_count(), 2);
     simulation.go_to(first).expect("the old future");
-    assert_eq!(seen(&simulation), was);
+    assert_eq!(state_text(&simulation), was);
     simulation.go_to(second).expect("the new one");
     simulation.undo().expect("back");
     // Repeating a branch's action follows that branch.
@@ -134,20 +134,20 @@ fn a_branch_can_start_in_the_middle_of_an_action() {
     for _ in 0..25 {
         simulation.step_back().expect("back");
     }
-    let before = seen(&simulation);
+    let before = state_text(&simulation);
     simulation.read("crash s1").expect("right");
     simulation.work_off();
     assert_eq!(simulation.history().tree().branch_count(), 2);
-    let forked = seen(&simulation);
+    let forked = state_text(&simulation);
     simulation.undo().expect("back");
-    assert_eq!(seen(&simulation).lines().count(), before.lines().count());
+    assert_eq!(state_text(&simulation).lines().count(), before.lines().count());
     assert_eq!(simulation.view().trace_hash(), {
         let line = before.lines().next().expect("a line").to_owned();
-        assert!(seen(&simulation).starts_with(&line), "{line}");
+        assert!(state_text(&simulation).starts_with(&line), "{line}");
         simulation.view().trace_hash()
     });
     simulation.redo().expect("forth");
-    assert_eq!(seen(&simulation), forked);
+    assert_eq!(state_text(&simulation), forked);
 }
 
 #[test]
@@ -158,7 +158,7 @@ fn a_long_history_can_seek_to_any_tick_from_its_keyframes() {
         "{}",
         simulation.history().keyframes().len()
     );
-    let end = seen(&simulation);
+    let end = state_text(&simulation);
     for tick in [15_000, 3, 9_999, 20_020, 1] {
         simulation.go_to_tick(granary::ids::Tick(tick)).expect("there");
         assert_eq!(simulation.view().now().0, tick);
@@ -166,7 +166,7 @@ fn a_long_history_can_seek_to_any_tick_from_its_keyframes() {
     }
     let end_of = simulation.history().end_of(simulation.history().here().branch);
     simulation.go_to(end_of).expect("the end");
-    assert_eq!(seen(&simulation), end);
+    assert_eq!(state_text(&simulation), end);
 }
 
 #[test]
@@ -187,7 +187,7 @@ fn going_back_now_and_then_does_not_reduce_the_number_of_keyframes() {
 #[test]
 fn a_tick_does_not_follow_a_branch_that_forks_in_its_middle() {
     let mut simulation = after(&["elect s1", "tick", "tick"]);
-    let there = seen(&simulation);
+    let there = state_text(&simulation);
     simulation.step_back().expect("back");
     assert!(simulation.view().is_mid_tick());
     simulation.read("crash s3").expect("right");
@@ -198,7 +198,7 @@ fn a_tick_does_not_follow_a_branch_that_forks_in_its_middle() {
     let here = simulation.history().here();
     simulation.tick_back().expect("back");
     simulation.go_to(here).expect("it was there");
-    assert_eq!(seen(&simulation), there);
+    assert_eq!(state_text(&simulation), there);
 }
 
 #[test]
@@ -218,7 +218,7 @@ fn a_run_that_fills_its_memory_drops_keyframes_and_then_stops() {
     assert!(simulation.view().now().0 > 5_000, "it got to tick {}", simulation.view().now());
     assert!(most > 0 && simulation.history().bytes() < 20 << 20, "{most}");
     // Every moment is still reachable, and the run can continue.
-    let end = seen(&simulation);
+    let end = state_text(&simulation);
     for tick in [1000, 17, 4000] {
         simulation.go_to_tick(granary::ids::Tick(tick)).expect("there");
         assert_eq!(simulation.view().now().0, tick);
@@ -226,7 +226,7 @@ fn a_run_that_fills_its_memory_drops_keyframes_and_then_stops() {
     simulation
         .go_to(simulation.history().end_of(simulation.history().here().branch))
         .expect("the end");
-    assert_eq!(seen(&simulation), end);
+    assert_eq!(state_text(&simulation), end);
     simulation.read("tick 10").expect("right");
     simulation.work_off();
     assert_eq!(simulation.stop_if_full(), None);
@@ -267,13 +267,13 @@ fn stopping_a_long_action_keeps_the_part_that_ran() {
     simulation.read("tick 1000000").expect("right");
     assert_eq!(simulation.work(5000), None);
     assert!(simulation.stop());
-    let was = seen(&simulation);
+    let was = state_text(&simulation);
     assert!(simulation.view().now().0 > 10);
     simulation.undo().expect("back");
     assert_eq!(simulation.view().now().0, 0);
     simulation.redo().expect("forth");
     assert_eq!(
-        seen(&simulation).lines().skip(1).collect::<Vec<_>>(),
+        state_text(&simulation).lines().skip(1).collect::<Vec<_>>(),
         was.lines().skip(1).collect::<Vec<_>>()
     );
 }
@@ -281,7 +281,7 @@ fn stopping_a_long_action_keeps_the_part_that_ran() {
 #[test]
 fn a_repeated_action_that_is_stopped_halfway_can_be_redone_from_there() {
     let mut simulation = after(&["elect s1", "tick 30"]);
-    let end = seen(&simulation);
+    let end = state_text(&simulation);
     simulation.undo().expect("back");
     simulation.read("tick 30").expect("right");
     simulation.work(20);
@@ -289,7 +289,7 @@ fn a_repeated_action_that_is_stopped_halfway_can_be_redone_from_there() {
     assert!((1..30).contains(&simulation.view().now().0), "{}", simulation.view().now());
     assert_eq!(simulation.history().tree().branch_count(), 1);
     simulation.redo().expect("forth");
-    assert_eq!(seen(&simulation), end);
+    assert_eq!(state_text(&simulation), end);
 }
 
 #[test]
@@ -374,21 +374,21 @@ fn consecutive_ticks_share_one_record_however_they_were_requested() {
 #[test]
 fn a_branch_can_start_in_the_middle_of_a_flush() {
     let mut simulation = after(&["elect s1", "flush", "submit set x 1", "flush"]);
-    let end = seen(&simulation);
+    let end = state_text(&simulation);
     for _ in 0..3 {
         simulation.step_back().expect("back");
     }
-    let (within, here) = (seen(&simulation), simulation.history().here());
+    let (within, here) = (state_text(&simulation), simulation.history().here());
     let records = simulation.history().tree().record_count();
     simulation.read("crash s3").expect("right");
     simulation.work_off();
     // Only the crash gets a new record.
     assert_eq!(simulation.history().tree().record_count(), records + 1);
     simulation.undo().expect("back");
-    assert_eq!((seen(&simulation), simulation.history().here().steps), (within, here.steps));
+    assert_eq!((state_text(&simulation), simulation.history().here().steps), (within, here.steps));
     simulation.undo().expect("to where the flush began");
     simulation.redo().expect("forth, as far as this branch went with it");
     assert_eq!(simulation.history().here().steps, here.steps);
     simulation.go_to_branch(here.branch).expect("the flush as it was");
-    assert_eq!(seen(&simulation), end);
+    assert_eq!(state_text(&simulation), end);
 }

@@ -168,7 +168,7 @@ fn a_saved_run_is_a_passing_play_and_overwriting_needs_confirmation() {
 
 /// Builds a preload library that makes `fchmod` fail, as it does on Windows drives under Linux.
 #[cfg(target_os = "linux")]
-fn without_rights(folder: &std::path::Path) -> String {
+fn failing_fchmod_library(folder: &std::path::Path) -> String {
     let code =
         "#include <errno.h>\nint fchmod(int file, unsigned mode) { errno = EPERM; return -1; }\n";
     let [source, library] = ["refuse.c", "refuse.so"].map(|name| folder.join(name));
@@ -186,7 +186,7 @@ fn a_play_can_be_overwritten_on_a_file_system_without_permissions() {
     let file = folder.path().join("mine.play");
     std::fs::write(&file, "an old one").expect("there is room for a file");
     let name = file.display().to_string();
-    let library = without_rights(folder.path());
+    let library = failing_fchmod_library(folder.path());
     let mut pty = Pty::open_with(160, 40, &[PROGRAM], &[("LD_PRELOAD", &library)]);
     pty.wait_for("PAUSED");
     pty.press("sW");

@@ -46,7 +46,7 @@ fn why_on_a_server_that_lost_an_entry_explains_the_loss_first() {
 }
 
 /// The open answers, as one line.
-fn answered(window: &TestWindow) -> String {
+fn open_answers(window: &TestWindow) -> String {
     let answers = &window.app.ui.opened.answers;
     answers.iter().flat_map(Answer::lines).collect::<Vec<_>>().join(" ")
 }
@@ -56,12 +56,12 @@ fn an_entry_in_a_message_can_still_be_committed() {
     const GONE: &str = "was never carried out";
     let mut window = TestWindow::of(3);
     window.line("elect s1; settle; set sync 9; submit s1 x=5; crash s1").line("why x=5");
-    assert!(!answered(&window).contains(GONE), "{}", answered(&window));
+    assert!(!open_answers(&window).contains(GONE), "{}", open_answers(&window));
     let mut lost = window.app.clone();
     std::mem::swap(&mut window.app, &mut lost);
     window.keys("Esc").line("drop s1->s2 append; drop s1->s3 append");
     window.line("why x=5");
-    assert!(answered(&window).contains(GONE), "{}", answered(&window));
+    assert!(open_answers(&window).contains(GONE), "{}", open_answers(&window));
     // Otherwise it is committed after all.
     std::mem::swap(&mut window.app, &mut lost);
     window.keys("Esc").line("set sync 0; deliver s1->s2 append; elect s2; settle");
@@ -76,7 +76,11 @@ fn a_question_in_whole_sentences_is_understood() {
     assert!(titled(&window).contains("s2"), "{}", titled(&window));
     window.keys("Esc").line("why did s1 lose z=6?").sees("no client has asked for z=6");
     window.keys("Esc").line("why did s1 lose x=5?");
-    assert!(answered(&window).contains("r1 was never carried out"), "{}", answered(&window));
+    assert!(
+        open_answers(&window).contains("r1 was never carried out"),
+        "{}",
+        open_answers(&window)
+    );
 }
 
 #[test]
@@ -401,7 +405,11 @@ fn why_during_an_alarm_explains_the_violation() {
     window.sees("vote-once was violated").sees("w why").keys("w");
     window.sees("why was vote-once violated?");
     window.sees("one-vote-per-term says: A server has one vote in a term");
-    assert!(answered(&window).contains("s3 votes for s2 in term 1"), "{}", answered(&window));
+    assert!(
+        open_answers(&window).contains("s3 votes for s2 in term 1"),
+        "{}",
+        open_answers(&window)
+    );
     window.keys("Esc w").sees("why is s1 not leader?").misses("why was vote-once violated?");
 }
 

@@ -1,6 +1,6 @@
 //! The window attached to real servers: their status in the header, and returning to the live view.
 
-use crate::tui::leaving::told_again;
+use crate::tui::detours::told_again;
 use crate::tui::window::TestWindow;
 use granary::cluster::Action;
 use granary::cluster::action::{NodeAction, Nodes};

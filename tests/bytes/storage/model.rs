@@ -48,7 +48,7 @@ fn any_write(choices: &mut Choices<'_>) -> Act {
 }
 
 /// A disk, an eagerly written file, and the state of the server that writes both.
-struct Twins {
+struct DiskAndModel {
     disk: MemDisk,
     bytes: Vec<u8>,
     /// The end offsets of the unsynced saves.
@@ -59,7 +59,7 @@ struct Twins {
     log: RaftLog,
 }
 
-impl Twins {
+impl DiskAndModel {
     fn new() -> Self {
         let disk = MemDisk::new(rng(5));
         let salt = salt_of(&disk);
@@ -166,7 +166,7 @@ impl Twins {
 #[test]
 fn random_operations_give_the_same_bytes_as_an_eagerly_written_file() {
     random!(900, 300, |input| {
-        let (mut choices, mut twins) = (Choices::of(input), Twins::new());
+        let (mut choices, mut twins) = (Choices::of(input), DiskAndModel::new());
         while !choices.is_empty() {
             twins.act(&any_act(&mut choices));
         }

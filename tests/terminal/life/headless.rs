@@ -1,11 +1,11 @@
-//! Where no window can open one sentence says so, and where nobody reads a headless command ends quietly.
+//! Missing terminals and closed pipes: the window refuses to open in one sentence, and headless commands exit quietly.
 
 use super::{shell_in, times};
 use crate::pty::{PROGRAM, Pty};
 use std::collections::BTreeSet;
 use std::process::{Command, Stdio};
 
-/// What a shell does with the program, here called `run`, where no window can open.
+/// Shell commands under which no window can open. `run` is the program.
 const NO_WINDOW: &[&str] = &[
     "run < /dev/null",
     "run < \"$INPUT\"",
@@ -27,7 +27,7 @@ const NO_WINDOW: &[&str] = &[
 ];
 
 #[test]
-fn where_no_window_can_open_there_is_one_sentence_and_no_escape() {
+fn without_a_usable_terminal_the_error_is_one_sentence_without_escapes() {
     for _ in 0..times() {
         for line in NO_WINDOW {
             let folder = tempfile::tempdir().expect("there is room for a folder");
@@ -65,14 +65,14 @@ fn assert_one_sentence(text: &str) {
 }
 
 #[test]
-fn the_sentence_reaches_the_terminal_as_plain_as_a_file() {
+fn the_error_is_plain_text_on_a_dumb_terminal_too() {
     let end = Pty::in_a_shell("TERM=dumb \"$0\"", &[]).end();
     assert_eq!(end.code, 2);
     let text = String::from_utf8(end.written).expect("a sentence is text");
     assert_one_sentence(&text.replace("\r\n", "\n"));
 }
 
-/// Command lines that print without a window, all subcommands among them, and what they end with where they are read.
+/// Headless command lines that cover every subcommand, each with its usual exit code.
 const HEADLESS: &[(&str, i32)] = &[
     ("judge -", 2),
     ("drive --help", 0),
@@ -113,7 +113,7 @@ const HEADLESS: &[(&str, i32)] = &[
 ];
 
 #[test]
-fn every_subcommand_ends_quietly_where_its_output_is_closed() {
+fn every_subcommand_exits_quietly_when_its_output_is_closed() {
     for _ in 0..times() {
         for (line, code) in HEADLESS {
             let words: Vec<String> = line
@@ -136,7 +136,7 @@ fn every_subcommand_ends_quietly_where_its_output_is_closed() {
                     .output()
                     .expect("the program is built");
                 assert_eq!(ran.status.code(), Some(*code), "{line}");
-                // A search says how far it is, all along.
+                // `fuzz` prints its progress to standard error.
                 let is_silent = *code == 0 && !line.starts_with("fuzz --seeds");
                 assert!(!is_silent || ran.stderr.is_empty(), "{line}: {ran:?}");
                 let said = String::from_utf8_lossy(&ran.stderr);
@@ -146,7 +146,7 @@ fn every_subcommand_ends_quietly_where_its_output_is_closed() {
     }
 }
 
-/// The writing end of a pipe that nobody can ever read.
+/// The writing end of a pipe whose reader is closed.
 fn closed_pipe() -> Stdio {
     let (reader, writer) = std::io::pipe().expect("the machine has pipes");
     drop(reader);
@@ -171,7 +171,7 @@ fn the_list_of_headless_lines_has_every_subcommand() {
 }
 
 #[test]
-fn a_reader_that_leaves_early_ends_it_quietly_too() {
+fn the_program_exits_quietly_when_its_reader_leaves_early() {
     let line = "{ granary-tui run --trace --state figure-7; echo $? >&2; } | head -n 1";
     let (_, said) = shell_in(&std::env::temp_dir(), line);
     let last = said.lines().last().expect("the shell tells the code");
@@ -180,7 +180,7 @@ fn a_reader_that_leaves_early_ends_it_quietly_too() {
 }
 
 #[test]
-fn a_closed_error_stream_does_not_matter() {
+fn a_closed_error_stream_does_not_change_the_exit_code() {
     let line = "exec 2>&-; granary-tui < /dev/null; echo code $?";
     let (_, said) = shell_in(&std::env::temp_dir(), line);
     assert_eq!(said, "code 2\n");

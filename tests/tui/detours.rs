@@ -50,7 +50,7 @@ fn is_led(view: ClusterView<'_>) -> bool {
 }
 
 /// The number of writes that were pending in `before` and are now committed without their clients knowing.
-fn unheard(window: &TestWindow, before: &[RequestRecord]) -> usize {
+fn unanswered_commits(window: &TestWindow, before: &[RequestRecord]) -> usize {
     let simulation = &window.app.simulation;
     let facts = simulation.facts();
     let is_it = |record: &&RequestRecord| {
@@ -82,7 +82,7 @@ fn crash_the_leader(window: &mut TestWindow) -> Option<String> {
     demand(says(&told) == (!can_lead && view.leader().is_none()), "whether a leader is possible");
     demand(says("still leads term") == (!can_lead && view.leader().is_some()), "a stale leader");
     let tells = says("client was never told") || says("had already left");
-    let is_unheard = can_lead && !says("was violated") && unheard(window, &requests) > 0;
+    let is_unheard = can_lead && !says("was violated") && unanswered_commits(window, &requests) > 0;
     demand(tells == is_unheard, "a write whose client knows nothing");
     let says_why =
         !can_lead || says("All timers take") || says("Messages take") || says("disk is stopped");

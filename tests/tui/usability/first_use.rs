@@ -1,6 +1,6 @@
 //! Usability regressions from first use: typing commands, the help, branches, and wording on the screen.
 
-use crate::tui::stories::after;
+use crate::tui::scenarios::after;
 use crate::tui::window::TestWindow;
 use granary::cluster::settings::Setup;
 use granary::ids::{NodeId, Term};
@@ -12,11 +12,11 @@ use granary::tui::theme::{Palette, Theme};
 use granary::tui::update::{App, LoopRequest};
 
 /// Drives an app of five servers by single keys.
-struct Walk {
+struct Driver {
     app: App,
 }
 
-impl Walk {
+impl Driver {
     fn begin() -> Self {
         let app = App::new(Simulation::new(Setup::default()));
         Self { app }
@@ -68,7 +68,7 @@ impl Walk {
 
 #[test]
 fn both_sides_of_a_split_can_be_written_to() {
-    let mut walk = Walk::begin();
+    let mut walk = Driver::begin();
     walk.line(':', "elect s1; settle");
     walk.line('p', "12|345");
     walk.line(':', "elect s3; flush");
@@ -92,7 +92,7 @@ fn both_sides_of_a_split_can_be_written_to() {
 
 #[test]
 fn a_split_into_one_group_is_refused() {
-    let mut walk = Walk::begin();
+    let mut walk = Driver::begin();
     walk.line('p', "12345");
     assert_eq!(
         walk.failure(),
@@ -103,7 +103,7 @@ fn a_split_into_one_group_is_refused() {
 
 #[test]
 fn common_command_words_from_other_programs_work() {
-    let mut walk = Walk::begin();
+    let mut walk = Driver::begin();
     assert_eq!(walk.line(':', "kill s2").typed(), None);
     assert!(!walk.is_up(2));
     walk.line(':', "partition 12|345").line(':', "heal").line('p', "s1 s2 | s3 s4 s5");
@@ -113,7 +113,7 @@ fn common_command_words_from_other_programs_work() {
     walk.line(':', "help");
     assert!(walk.app.ui.top().is_some());
     for word in ["q", "quit ", "exit"] {
-        let mut walk = Walk::begin();
+        let mut walk = Driver::begin();
         walk.keys(":").keys(word);
         walk.app.prepare_frame(80, 24);
         let enter = Input::Key(Key::plain(KeyCode::Enter));
@@ -123,7 +123,7 @@ fn common_command_words_from_other_programs_work() {
 
 #[test]
 fn a_key_without_effect_names_the_server_and_the_key_to_use() {
-    let mut walk = Walk::begin();
+    let mut walk = Driver::begin();
     walk.keys("4r");
     let answer = walk.app.ui.status.as_ref().map(|line| line.text.as_str());
     assert_eq!(answer, Some("s4 is up: x crashes it"));
@@ -296,7 +296,7 @@ fn the_last_good_moment_is_offered_only_after_a_violation() {
 
 #[test]
 fn letters_search_the_help() {
-    let mut walk = Walk::begin();
+    let mut walk = Driver::begin();
     walk.keys("?quit");
     assert_eq!(walk.app.ui.opened.typed, "quit");
     walk.keys("/crash").enter();

@@ -19,7 +19,7 @@ fn walk(play: &str, wanted: &str, moves: Moves, states: usize) -> Walk<Wanted> {
     Walk::new(wanted, cluster, memory, moves, states)
 }
 
-fn done(mut walk: Walk<Wanted>) -> Walk<Wanted> {
+fn finished(mut walk: Walk<Wanted>) -> Walk<Wanted> {
     while walk.work(1000) == WalkStatus::More {}
     walk
 }
@@ -62,7 +62,7 @@ fn typical_conditions_get_their_known_shortest_paths() {
     ];
     for (play, wanted, expected) in table {
         let play = play.replace("; ", "\n");
-        let walk = done(walk(&play, wanted, Moves::by_hand(), 200_000));
+        let walk = finished(walk(&play, wanted, Moves::by_hand(), 200_000));
         assert_eq!(walk.status(), WalkStatus::Found, "{wanted}");
         assert_eq!(way(&walk), expected, "{wanted}");
     }
@@ -71,7 +71,7 @@ fn typical_conditions_get_their_known_shortest_paths() {
 #[test]
 fn a_found_path_runs_as_a_passing_play() {
     for wanted in ["leaders >= 2", "event truncated", "s1 commit=3 and s3 commit<2"] {
-        let walk = done(walk("cluster 3", wanted, Moves::by_hand(), 200_000));
+        let walk = finished(walk("cluster 3", wanted, Moves::by_hand(), 200_000));
         let play = format!("cluster 3\n{}\nexpect {wanted}", way(&walk));
         let parsed = parse_play(&play).expect("the way is a play");
         let verdict = run_play(&parsed, BUDGET, &mut NoObserver).1;
@@ -107,9 +107,9 @@ fn a_condition_may_name_a_server_that_joins_on_the_path() {
 #[test]
 fn no_shorter_path_is_missed() {
     // With one state fewer, the search has covered every shorter path and found nothing.
-    let found = done(walk("cluster 3", "event truncated s3", Moves::by_hand(), 200_000));
+    let found = finished(walk("cluster 3", "event truncated s3", Moves::by_hand(), 200_000));
     let before = found.states() - 1;
-    let again = done(walk("cluster 3", "event truncated s3", Moves::by_hand(), before));
+    let again = finished(walk("cluster 3", "event truncated s3", Moves::by_hand(), before));
     assert_eq!(again.status(), WalkStatus::OverBudget);
     assert_eq!(again.depth() + 1, found.way().len());
     assert_eq!(again.deepest(), found.way().len());
@@ -118,11 +118,11 @@ fn no_shorter_path_is_missed() {
 #[test]
 fn slicing_caching_and_symmetry_do_not_change_the_result() {
     let wanted = "event truncated s3";
-    let whole = done(walk("cluster 3", wanted, Moves::by_hand(), 200_000));
+    let whole = finished(walk("cluster 3", wanted, Moves::by_hand(), 200_000));
     let mut sliced = walk("cluster 3", wanted, Moves::by_hand(), 200_000);
     while sliced.work(1) == WalkStatus::More {}
     for copies in [0, 1, 50] {
-        let few = done(walk("cluster 3", wanted, Moves::by_hand(), 200_000).keeping(copies));
+        let few = finished(walk("cluster 3", wanted, Moves::by_hand(), 200_000).keeping(copies));
         assert_eq!(
             (few.states(), few.made(), few.way()),
             (whole.states(), whole.made(), whole.way())
@@ -135,14 +135,14 @@ fn slicing_caching_and_symmetry_do_not_change_the_result() {
     let alike = Wanted::new(condition(wanted)).alike(3);
     assert_eq!(alike, NodeSet::first(2));
     let renamed =
-        done(walk("cluster 3", wanted, Moves::by_hand(), 200_000).with_symmetric_nodes(alike));
+        finished(walk("cluster 3", wanted, Moves::by_hand(), 200_000).with_symmetric_nodes(alike));
     assert_eq!(renamed.way().len(), whole.way().len());
     assert!(renamed.states() < whole.states());
 }
 
 #[test]
 fn a_search_stops_at_its_budget_and_reports_its_depth() {
-    let walk = done(walk("cluster 5", "s1 term=9", Moves::by_hand(), 500));
+    let walk = finished(walk("cluster 5", "s1 term=9", Moves::by_hand(), 500));
     assert_eq!(walk.status(), WalkStatus::OverBudget);
     assert_eq!((walk.states(), walk.way().len()), (500, 0));
     assert_eq!((walk.depth(), walk.deepest()), (2, 3));
@@ -153,7 +153,7 @@ fn a_bounded_search_exhausts_its_states() {
     let bounds = Bounds { terms: 1, entries: 1, in_flight: 2 };
     let moves =
         Moves::none().with(MoveKind::Elect, ANY).with(MoveKind::Deliver, ANY).within(bounds);
-    let walk = done(walk("cluster 2", "s1 term=2", moves, 200_000));
+    let walk = finished(walk("cluster 2", "s1 term=2", moves, 200_000));
     assert_eq!(walk.status(), WalkStatus::Exhausted);
     assert_eq!(walk.depth(), walk.deepest());
     assert!(walk.states() > 5);
@@ -162,10 +162,10 @@ fn a_bounded_search_exhausts_its_states() {
 #[test]
 fn each_kind_of_move_is_limited_to_its_quota() {
     let moves = Moves::none().with(MoveKind::Crash, 1).with(MoveKind::Restart, ANY);
-    let one = done(walk("cluster 3", "s1 role=down and s2 role=down", moves.clone(), 1000));
+    let one = finished(walk("cluster 3", "s1 role=down and s2 role=down", moves.clone(), 1000));
     assert_eq!(one.status(), WalkStatus::Exhausted);
     let two = moves.with(MoveKind::Crash, 2);
-    let two = done(walk("cluster 3", "s1 role=down and s2 role=down", two, 1000));
+    let two = finished(walk("cluster 3", "s1 role=down and s2 role=down", two, 1000));
     assert_eq!(way(&two), "crash s1; crash s2");
 }
 
@@ -173,6 +173,6 @@ fn each_kind_of_move_is_limited_to_its_quota() {
 fn message_counters_distinguish_otherwise_equal_states() {
     // Each lost heartbeat leaves the same state, but a different count.
     let play = "cluster 2\nelect s1\nflush\nlose s1->s2\nreset counters";
-    let walk = done(walk(play, "sent s1->s2 heartbeat = 3", Moves::by_hand(), 5000));
+    let walk = finished(walk(play, "sent s1->s2 heartbeat = 3", Moves::by_hand(), 5000));
     assert_eq!(way(&walk), "heartbeat s1; heartbeat s1; heartbeat s1");
 }

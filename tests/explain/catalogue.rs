@@ -15,7 +15,7 @@ use std::sync::LazyLock;
 
 /// Every kind of event that happened, by name.
 #[derive(Default)]
-pub struct Shown {
+pub struct Catalogue {
     pub kinds: BTreeMap<&'static str, Kind>,
 }
 
@@ -30,9 +30,9 @@ pub struct Kind {
 }
 
 /// Built once, and shared by the tests.
-pub static SHOWN: LazyLock<Shown> = LazyLock::new(Shown::by_all_plays);
+pub static SHOWN: LazyLock<Catalogue> = LazyLock::new(Catalogue::by_all_plays);
 
-impl Shown {
+impl Catalogue {
     fn by_all_plays() -> Self {
         let mut shown = Self::default();
         for path in files_below(&["assets/plays", "tests/plays"], "play") {
@@ -44,7 +44,7 @@ impl Shown {
     }
 }
 
-impl Observer for Shown {
+impl Observer for Catalogue {
     fn happened(&mut self, events: &[Stamped]) {
         for event in events {
             let kind = self.kinds.entry(event.fact.word()).or_default();
@@ -56,15 +56,15 @@ impl Observer for Shown {
                 continue;
             }
             for (name, value) in fields(event) {
-                is_what_is_said(&name, &value);
+                assert_documented_type(&name, &value);
                 match kind.fields.iter_mut().find(|(known, _)| *known == name) {
                     Some((_, count)) => *count += 1,
                     None => kind.fields.push((name, 1)),
                 }
             }
             let sentence = explain(event).to_string();
-            is_for_people(&sentence);
-            has_verb_for_several(event);
+            assert_readable(&sentence);
+            assert_has_plural(event);
             let known = kind.sentences.entry(detail).or_insert_with(|| sentence.clone());
             let is_simpler = (event.off.is_some(), sentence.len(), &sentence);
             if is_simpler < (known.contains("although"), known.len(), known) {
@@ -75,7 +75,7 @@ impl Observer for Shown {
 }
 
 /// Asserts that the verb has a plural, for shared sentences such as `s1 s2 append #3`.
-fn has_verb_for_several(event: &Stamped) {
+fn assert_has_plural(event: &Stamped) {
     let verb = |wording| {
         let what = explain_as(event, wording).what;
         what.split(' ').next().unwrap_or_default().to_owned()
@@ -85,7 +85,7 @@ fn has_verb_for_several(event: &Stamped) {
     assert!(!is_of_node || !one.ends_with('s') || several != one, "several servers `{one}`");
 }
 
-fn is_for_people(sentence: &str) {
+fn assert_readable(sentence: &str) {
     const LEFTOVERS: [&str; 9] =
         ["Some(", "None", "NodeId", "Term(", "Index(", "::", "{ ", "  ", ": ("];
     assert!(!sentence.contains(char::is_control), "{sentence:?}");
@@ -94,7 +94,7 @@ fn is_for_people(sentence: &str) {
     }
 }
 
-fn is_what_is_said(name: &str, value: &Value) {
+fn assert_documented_type(name: &str, value: &Value) {
     let row = FIELD_NAMES.iter().find(|row| row.name == name);
     let row = row.unwrap_or_else(|| panic!("{name} is not explained in FIELD_NAMES"));
     let is_node = |text: &str| text == "*" || text.starts_with('s');
@@ -111,7 +111,7 @@ fn is_what_is_said(name: &str, value: &Value) {
     assert!(is_so, "{name}: {value:?}");
 }
 
-impl fmt::Display for Shown {
+impl fmt::Display for Catalogue {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         for (word, kind) in &self.kinds {
             let field = |(name, count): &(String, usize)| {

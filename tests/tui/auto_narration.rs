@@ -1,6 +1,6 @@
 //! Automatic narration of a saved run: `PgDn` steps from one important event to the next.
 
-use crate::tui::stories::after;
+use crate::tui::scenarios::after;
 use crate::tui::window::TestWindow;
 use granary::play::parse_play;
 use granary::simulation::At;

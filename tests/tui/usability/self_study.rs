@@ -179,7 +179,7 @@ fn a_command_word_typed_after_c_is_not_taken_for_a_store_key() {
 
 #[test]
 fn the_last_step_of_the_manuals_tour_quits() {
-    let manual = include_str!("../../assets/manual/window.md");
+    let manual = include_str!("../../../assets/manual/window.md");
     let step = manual.lines().find(|line| line.starts_with("6. ")).expect("it has six steps");
     let keys: Vec<_> = step.split('`').skip(1).step_by(2).collect();
     let (last, before) = keys.split_last().expect("it names keys");

@@ -68,7 +68,7 @@ impl Machine {
                 (id, (Server::new(node, Store::default()), disk, rng))
             })
             .collect();
-        let mut wires = Wires { sends_left: self.rng.range(50..=500), ..Wires::default() };
+        let mut wires = Network { sends_left: self.rng.range(50..=500), ..Network::default() };
         let mut lost = Vec::new();
         while self.tick(&mut servers, &mut wires).is_ok() {
             for (server, ..) in servers.values().filter(|(server, ..)| leads_safely(&server.node)) {
@@ -87,7 +87,7 @@ impl Machine {
     fn tick(
         &mut self,
         servers: &mut BTreeMap<NodeId, (Server, FileDisk, SeededRng)>,
-        wires: &mut Wires,
+        wires: &mut Network,
     ) -> Result<(), PowerCut> {
         let mut effects = Effects::default();
         for (server, disk, rng) in servers.values_mut() {
@@ -127,7 +127,7 @@ fn leads_safely(node: &RaftNode) -> bool {
 
 /// The network between the servers, and their answers to clients.
 #[derive(Default)]
-struct Wires {
+struct Network {
     envelopes: VecDeque<Envelope>,
     sends_left: u64,
     promised: Vec<u64>,
@@ -138,7 +138,7 @@ struct PowerCut;
 
 struct FileHost<'a> {
     disk: &'a mut FileDisk,
-    wires: &'a mut Wires,
+    wires: &'a mut Network,
 }
 
 impl Host for FileHost<'_> {

@@ -1,0 +1,7 @@
+//! Usability of the window: regression tests for places where users got stuck or were misled.
+
+mod clarity;
+mod course;
+mod discoverability;
+mod first_use;
+mod self_study;
