@@ -1,6 +1,6 @@
-//! What clients ask of the replicated store, and what they are told.
+//! Commands of the replicated key-value store, and their replies.
 //!
-//! Knows nothing of terms, indexes or bytes on a disk. Read [`crate::log`] and [`crate::state`] next.
+//! Independent of terms, indexes and encodings. Read [`crate::log`] and [`crate::state`] next.
 
 use std::sync::Arc;
 
@@ -12,14 +12,14 @@ pub const VALUE_BYTES_MAX: usize = 1 << 20;
 /// One operation on the key-value store. Keys and values are bytes.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub enum Command<'a> {
-    /// Bind the key to the value.
+    /// Set the key to the value.
     Set {
         /// 1 to [`KEY_BYTES_MAX`] bytes.
         key: &'a [u8],
         /// At most [`VALUE_BYTES_MAX`] bytes.
         value: &'a [u8],
     },
-    /// Unbind the key; an absent key is no error.
+    /// Delete the key; an absent key is not an error.
     Delete {
         /// 1 to [`KEY_BYTES_MAX`] bytes.
         key: &'a [u8],
@@ -32,14 +32,13 @@ pub enum Command<'a> {
 }
 
 impl<'a> Command<'a> {
-    /// The key that the command speaks of.
     pub fn key(&self) -> &'a [u8] {
         match *self {
             Self::Set { key, .. } | Self::Delete { key } | Self::Get { key } => key,
         }
     }
 
-    /// Its word in plays and in JSON.
+    /// The command's name in plays and in JSON.
     pub fn word(&self) -> &'static str {
         match self {
             Self::Set { .. } => "set",
@@ -48,7 +47,7 @@ impl<'a> Command<'a> {
         }
     }
 
-    /// `x=7`, or `x`. `text` makes a key or a value safe to show, and as short as its place needs it.
+    /// `x=7`, or `x`. `text` escapes and shortens a key or a value for display.
     pub fn operands(&self, text: impl Fn(&[u8]) -> String) -> String {
         match self {
             Self::Set { key, value } => format!("{}={}", text(key), text(value)),
@@ -61,14 +60,14 @@ impl<'a> Command<'a> {
         format!("{} {}", self.word(), self.operands(text))
     }
 
-    /// The same where there is little room: a write is `x=7`.
+    /// Like [`Self::in_words`], but a write is just `x=7`.
     pub fn in_brief(&self, text: impl Fn(&[u8]) -> String) -> String {
         if matches!(self, Self::Set { .. }) { self.operands(text) } else { self.in_words(text) }
     }
 }
 
-/// The place of a command among those of its client, which numbers them and asks for one thing at a time (diss. 6.3). A
-/// client that hears nothing sends the same command again under the same number, and it is done once.
+/// A client's serial number for a command (diss. 6.3). A client has one command outstanding at a time. If it gets no
+/// answer it retries with the same number, and the command is applied only once.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
 pub struct Serial {
     /// The client. Written `c7`.
@@ -76,7 +75,7 @@ pub struct Serial {
     pub number: u64,
 }
 
-/// What an applied command gives back.
+/// The result of applying a command.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 pub enum Reply {
     /// A set or a delete was applied.

@@ -1,16 +1,16 @@
-//! Hashes that are the same on every machine of 64 bits, which the standard hashers do not promise.
+//! Hash functions that give the same result on every 64-bit machine, which the standard hashers do not promise.
 
 use std::hash::{Hash, Hasher};
 use std::sync::atomic::{AtomicU64, Ordering};
 
-/// How one word after the other becomes a number.
+/// Folds a sequence of 64-bit words into a hash.
 pub trait Mixer {
     fn word(&mut self, word: u64);
 
     fn number(&self) -> u64;
 }
 
-/// Hands everything that can be hashed to a mixer, in words.
+/// A [`Hasher`] that feeds its input to a [`Mixer`], word by word.
 #[derive(Clone, Copy, Debug, Default)]
 pub struct WordHasher<M>(pub M);
 
@@ -65,14 +65,14 @@ impl<M: Mixer> Hasher for WordHasher<M> {
     }
 }
 
-/// The lower half and the upper one.
+/// The low half and the high half.
 #[inline]
 #[expect(clippy::cast_possible_truncation, reason = "each half is taken")]
 fn halves(wide: u128) -> [u64; 2] {
     [wide as u64, (wide >> 64) as u64]
 }
 
-/// For values that are known by their hash alone: whatever differs changes every bit of it.
+/// For values that are identified by their hash alone: any difference affects every bit.
 pub type StateHasher = WordHasher<StateMixer>;
 
 /// Mixes each word with all before it.
@@ -91,7 +91,7 @@ impl Default for StateMixer {
 impl Mixer for StateMixer {
     #[inline]
     fn word(&mut self, word: u64) {
-        // The two halves of a wide product: every bit of the word reaches every bit of the number.
+        // Folded multiply: every bit of the word affects every bit of the result.
         let mixed = self.0.rotate_left(29) ^ word;
         let [low, high] = halves(u128::from(mixed.wrapping_add(SPREAD)) * u128::from(FOLD));
         self.0 = low ^ high ^ mixed.rotate_left(7);
@@ -103,25 +103,25 @@ impl Mixer for StateMixer {
     }
 }
 
-/// Mixes two more numbers into a hash: names of servers, say, or other hashes.
+/// Mixes two more numbers into a hash, such as server ids or other hashes.
 #[inline]
 pub fn hash_with(hash: u64, [one, other]: [u64; 2]) -> u64 {
-    // Odd factors tell the places apart, so that one round of mixing is enough.
+    // Different odd factors distinguish the two positions, so one round of mixing is enough.
     let word = hash.wrapping_add(one.wrapping_mul(SPREAD)).wrapping_add(other.wrapping_mul(FOLD));
     let mut mixer = StateMixer::default();
     mixer.word(word);
     mixer.number()
 }
 
-/// The hash of a value that does not change, once somebody has asked for it. Copies have it too.
+/// The lazily computed hash of an immutable value. Clones keep it.
 #[derive(Debug, Default)]
 pub struct KeptHash(
-    /// 0 while nobody has asked.
+    /// 0 until it is computed.
     AtomicU64,
 );
 
 impl KeptHash {
-    /// The hash, which is made where it is not known yet.
+    /// Returns the hash, calling `make` the first time.
     #[inline]
     pub fn get(&self, make: impl FnOnce() -> u64) -> u64 {
         let known = self.0.load(Ordering::Relaxed);
@@ -140,7 +140,7 @@ impl Clone for KeptHash {
     }
 }
 
-/// What a value is known by.
+/// Hashes a value with [`StateHasher`].
 #[inline]
 pub fn hash_of(value: impl Hash) -> u64 {
     let mut hasher = StateHasher::default();

@@ -1,12 +1,12 @@
-//! The numbers of Raft, each with a type of its own, so that a term is never taken for an index.
+//! Identifiers: newtypes for node ids, terms, log indexes and ticks, so that a term is never mistaken for an index.
 //!
-//! Knows nothing but arithmetic. Read [`crate::command`] next.
+//! Also sets and maps keyed by node. Read [`crate::command`] next.
 
 use serde::{Serialize, Serializer};
 use std::collections::BTreeMap;
 use std::{fmt, ops};
 
-/// A server of the cluster, by its number from 1: `s1`, `s2`, .. (§5.1).
+/// A server's number, counted from 1: `s1`, `s2`, ... (§5.1).
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
 pub struct NodeId(pub u64);
 
@@ -22,16 +22,16 @@ pub struct Index(pub u64);
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug, Default, Serialize)]
 pub struct Tick(pub u64);
 
-/// The most nodes that a cluster can hold, headless.
+/// The largest cluster size (without the window).
 pub const NODES_MAX: u64 = 101;
 
 impl NodeId {
-    /// The place of this node in a list kept in node order: 0 for `s1`.
+    /// This node's position in a list kept in node order: 0 for `s1`.
     pub fn slot(self) -> usize {
         usize::try_from(self.0.saturating_sub(1)).unwrap_or(usize::MAX)
     }
 
-    /// The node at a place of a list kept in node order: `s1` for 0.
+    /// The inverse of [`Self::slot`]: `s1` for 0.
     pub fn at_slot(slot: usize) -> Self {
         Self(slot as u64 + 1)
     }
@@ -50,13 +50,13 @@ impl Serialize for NodeId {
     }
 }
 
-/// How far above a node's own term another one may be: a forged term near 2^64 must not end elections for ever.
+/// How far a message's term may exceed the receiver's: a forged term near 2^64 must not make elections impossible.
 pub const TERM_LEAP_MAX: u64 = 1 << 32;
 
-/// The largest index that is taken from outside: no run has the 2^32 entries that are left behind it.
+/// The largest index accepted from a disk or a message. It leaves room for 2^32 more entries, which no run reaches.
 pub const INDEX_MAX: u64 = u64::MAX - (1 << 32);
 
-/// The largest term that a disk or a message may bring: from there 2^32 elections are left, which nobody lives to see.
+/// The largest term accepted from a disk or a message. It leaves room for 2^32 more elections, which no run reaches.
 pub const TERM_MAX: u64 = u64::MAX - TERM_LEAP_MAX;
 
 impl Term {
@@ -73,7 +73,7 @@ impl Term {
         )
     }
 
-    /// Whether a message of this term can be believed by a node in term `mine`.
+    /// Whether a node in term `mine` may accept a message from this term.
     pub fn is_plausible_from(self, mine: Self) -> bool {
         self.0 <= TERM_MAX && self.0.saturating_sub(mine.0) <= TERM_LEAP_MAX
     }
@@ -88,28 +88,28 @@ impl fmt::Display for Term {
 impl Index {
     /// Before the log.
     pub const ZERO: Self = Self(0);
-    /// The place of a log's first entry.
+    /// The index of a log's first entry.
     pub const FIRST: Self = Self(1);
 
-    /// The index after this one; the last one there is stays where it is.
+    /// The next index, saturating.
     #[must_use]
     pub fn next(self) -> Self {
         Self(self.0.saturating_add(1))
     }
 
-    /// The index before this one; 0 stays 0.
+    /// The previous index, saturating at 0.
     #[must_use]
     pub fn prev(self) -> Self {
         Self(self.0.saturating_sub(1))
     }
 
-    /// The index `count` places further, at most the last one there is.
+    /// Adds `count`, saturating.
     #[must_use]
     pub fn plus(self, count: u64) -> Self {
         Self(self.0.saturating_add(count))
     }
 
-    /// How many indexes lie above `low` up to and with this one; 0 where this is not above it.
+    /// The distance from `low` up to this index, saturating at 0.
     pub fn above(self, low: Self) -> u64 {
         self.0.saturating_sub(low.0)
     }
@@ -122,7 +122,7 @@ impl fmt::Display for Index {
 }
 
 impl Tick {
-    /// The moment `ticks` later, at most the last one there is.
+    /// Adds `ticks`, saturating.
     #[must_use]
     pub fn plus(self, ticks: u64) -> Self {
         Self(self.0.saturating_add(ticks))
@@ -135,11 +135,11 @@ impl fmt::Display for Tick {
     }
 }
 
-/// A set of nodes, small enough to copy: who voted, who holds an entry, who is cut off.
+/// A set of nodes, stored as a bit set.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug, Default)]
 pub struct NodeSet {
-    /// A bit for each node from `s1` on, in two words: one word of 128 bits would have every event that holds a set
-    /// begin at a multiple of 16 bytes.
+    /// One bit per node, from `s1`. Two words, because a `u128` would force 16-byte alignment on every event that
+    /// holds a set.
     low: u64,
     high: u64,
 }
@@ -152,9 +152,8 @@ impl NodeSet {
         (1..=count).map(NodeId).collect()
     }
 
-    /// Whether the node is in the set.
     pub fn contains(self, node: NodeId) -> bool {
-        // Asked for every message: a shift of 128 bits takes far longer.
+        // Called for every message, and a 128-bit shift is much slower.
         match node.0.wrapping_sub(1) {
             slot @ 0..64 => self.low >> slot & 1 == 1,
             slot @ 64..128 => self.high >> (slot - 64) & 1 == 1,
@@ -162,7 +161,7 @@ impl NodeSet {
         }
     }
 
-    /// Puts the node in; tells whether it is new. A number beyond 128 is never in a set.
+    /// Adds the node and returns whether it is new. Ids above 128 are ignored.
     pub fn insert(&mut self, node: NodeId) -> bool {
         let is_new = !self.contains(node);
         match node.0.wrapping_sub(1) {
@@ -173,7 +172,7 @@ impl NodeSet {
         is_new
     }
 
-    /// Takes the node out; tells whether it was there.
+    /// Removes the node and returns whether it was present.
     pub fn remove(&mut self, node: NodeId) -> bool {
         let was_in = self.contains(node);
         if was_in {
@@ -182,16 +181,14 @@ impl NodeSet {
         was_in
     }
 
-    /// How many nodes are in the set.
     pub fn len(self) -> usize {
-        // The bits of a byte are counted far sooner than those of two words.
+        // Counting the bits of one byte is much faster than counting those of two words.
         match u8::try_from(self.low) {
             Ok(few) if self.high == 0 => few.count_ones() as usize,
             _ => (self.low.count_ones() + self.high.count_ones()) as usize,
         }
     }
 
-    /// Whether no node is in the set.
     pub fn is_empty(self) -> bool {
         self == Self::EMPTY
     }
@@ -224,7 +221,7 @@ impl NodeSet {
         Nodes(self)
     }
 
-    /// `s1 s2 s3`; empty for nobody.
+    /// `s1 s2 s3`, or an empty string.
     pub fn listed(self) -> String {
         self.iter().map(|node| node.to_string()).collect::<Vec<_>>().join(" ")
     }
@@ -244,7 +241,7 @@ impl NodeSet {
     }
 }
 
-/// The nodes of a set that are still to come. It says how many, so that a list of them is made in one piece.
+/// Iterator over a [`NodeSet`]. Its size hint is exact, so collecting it allocates once.
 struct Nodes(NodeSet);
 
 impl Iterator for Nodes {
@@ -290,32 +287,31 @@ impl fmt::Display for NodeSet {
     }
 }
 
-/// A value for each node of a set. Nodes are found by their numbers: some may be missing between others.
+/// A map from node to value. The node ids may have gaps.
 #[derive(Clone, PartialEq, Eq, Debug, Default)]
 pub struct NodeMap<T> {
     nodes: NodeSet,
-    /// This many nodes from `s1` on are there without a gap, all of them in every cluster that no server has left: each
-    /// has the place of its number.
+    /// The length of the gapless run from `s1`. These nodes, usually all of them, are indexed directly by their slot.
     gapless: usize,
     /// In node order.
     values: Vec<T>,
 }
 
 impl<T> NodeMap<T> {
-    /// A value for each of these nodes, made in node order.
+    /// Calls `value` for each node, in node order.
     pub fn new(nodes: NodeSet, value: impl FnMut(NodeId) -> T) -> Self {
         let gapless = nodes.bits().trailing_ones() as usize;
         Self { nodes, gapless, values: nodes.iter().map(value).collect() }
     }
 
-    /// Keeps the values of these nodes, and makes one for each that had none.
+    /// Changes the keys to `nodes`. Keeps their existing values, and calls `value` for each new node.
     pub fn regroup(&mut self, nodes: NodeSet, mut value: impl FnMut(NodeId) -> T) {
         let before = std::mem::take(&mut self.values);
         let mut before: BTreeMap<NodeId, T> = self.nodes.iter().zip(before).collect();
         *self = Self::new(nodes, |node| before.remove(&node).unwrap_or_else(|| value(node)));
     }
 
-    /// Gives a node a value that has none.
+    /// Adds a value for a node that has none.
     pub fn insert(&mut self, node: NodeId, value: T) {
         let mut new = Some(value);
         self.regroup(self.nodes.or(NodeSet::from_iter([node])), |_| {
@@ -332,7 +328,6 @@ impl<T> NodeMap<T> {
         self.values.get(self.place(node)?)
     }
 
-    /// The value of a node, to be changed.
     pub fn get_mut(&mut self, node: NodeId) -> Option<&mut T> {
         let place = self.place(node)?;
         self.values.get_mut(place)
@@ -354,13 +349,13 @@ impl<T> NodeMap<T> {
         self.values.iter()
     }
 
-    /// The values, in node order, to be changed.
+    /// The values, in node order.
     pub fn values_mut(&mut self) -> std::slice::IterMut<'_, T> {
         self.values.iter_mut()
     }
 }
 
-/// For nodes that are known to be in the map.
+/// Panics if the node is not in the map.
 impl<T> ops::Index<NodeId> for NodeMap<T> {
     type Output = T;
 

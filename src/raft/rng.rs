@@ -1,8 +1,8 @@
-//! Chance, handed in. One generator per purpose, seeded from seed, purpose, node and life, so that a fault more or
-//! less in one place never shifts what another place draws.
+//! Seeded random number generators. There is one per purpose, node and life, so that adding or removing a fault in one
+//! place never shifts the numbers drawn in another.
 //!
-//! Integer ranges only, one draw each, by widening multiplication: the same numbers on every machine and in every
-//! version of the `rand` package. Read [`crate::ids`] for the numbers it is seeded with.
+//! Only integer ranges are offered, each sampled with one draw and a widening multiplication. So the numbers are the
+//! same on every machine and with every version of `rand`.
 
 use rand::Rng as _;
 use rand::SeedableRng as _;
@@ -13,13 +13,13 @@ use std::ops::RangeInclusive;
 /// What a generator is for.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Purpose {
-    /// Delays, losses and repetitions of messages.
+    /// Message delay, loss and duplication.
     Network = 1,
     /// Election timeouts.
     Timers = 2,
     /// The salt of a disk's file, and where damage falls.
     Disk = 3,
-    /// Which faults a random run has, and when. The kind of fault stands in the node's place.
+    /// The fault schedule of a random run. The kind of fault is passed as `node`.
     Faults = 4,
 }
 
@@ -31,7 +31,7 @@ impl SeededRng {
     /// The generator of a purpose; `node` and `life` are 0 where it belongs to no node.
     pub fn new(seed: u64, purpose: Purpose, node: u64, life: u64) -> Self {
         let words = [seed, purpose as u64, node, life];
-        // Every word must reach every bit of the state: the generator's first two numbers come from a part of it.
+        // Every word must affect the whole state, because the first two outputs depend on only part of it.
         let folded = words.into_iter().fold(0, |folded, word| mix(folded ^ word));
         let mut bytes = [0; 32];
         for (place, chunk) in (0..).zip(bytes.chunks_exact_mut(8)) {
@@ -45,12 +45,12 @@ impl SeededRng {
         self.0.next_u64()
     }
 
-    /// A number of the range, each equally likely (to within its size in 2^64). Always exactly one draw.
+    /// A uniform number in the range, with a bias of at most its size in 2^64. Always uses exactly one draw.
     pub fn range(&mut self, range: RangeInclusive<u64>) -> u64 {
         let (low, high) = range.into_inner();
         let bits = self.bits();
         if high <= low {
-            // Nothing is left to chance, as in most settings of a network.
+            // A single value, as in most network settings.
             return low;
         }
         let span = u128::from(high - low) + 1;
@@ -58,14 +58,14 @@ impl SeededRng {
         low + u64::try_from(offset).expect("an offset below a span of at most 2^64 fits")
     }
 
-    /// True in `percent` of 100 draws: never at 0, always at 100. Always exactly one draw.
+    /// True with a probability of `percent`. Always uses exactly one draw.
     pub fn percent(&mut self, percent: u64) -> bool {
         let most = if percent == 0 { 0 } else { 99 };
         self.range(0..=most) < percent
     }
 }
 
-/// A generator is known by what it would give next.
+/// Hashes the next two outputs, without consuming them.
 impl Hash for SeededRng {
     fn hash<H: Hasher>(&self, to: &mut H) {
         let mut next = self.clone();

@@ -1,14 +1,13 @@
-//! Makes spare room in a list before it is needed, and gives it back afterwards. Knows nothing of what lists hold.
+//! Capacity helpers for `Vec`s on hot paths.
 
 /// Less memory than this is not worth a call to the allocator.
 const BYTES_MIN: usize = 256;
 
-/// Makes room for one more item, and gives the list back. `push` alone builds an item, makes room and then copies the
-/// item there, and a processor waits where it reads in wide words what it has just written in narrow ones. After this,
-/// the item is built where it stays.
+/// Reserves capacity for one more item, so that the following `push` builds it in place. `push` alone builds the item on
+/// the stack and then copies it, and the processor stalls on wide loads of what it has just stored in narrow pieces.
 #[inline(always)]
 pub fn with_room<T>(list: &mut Vec<T>) -> &mut Vec<T> {
-    // A loop, so that the compiler knows what holds after it.
+    // A loop, so that the compiler can prove that there is capacity afterwards.
     while list.len() == list.capacity() {
         grow(list);
     }
@@ -21,7 +20,7 @@ fn grow<T>(list: &mut Vec<T>) {
     list.reserve(1);
 }
 
-/// Gives back the room that a finished list does not need, unless that is too little to be worth the time.
+/// Releases the spare capacity of a finished list, unless there is too little to be worth the time.
 pub fn trim<T>(list: &mut Vec<T>) {
     if (list.capacity() - list.len()) * size_of::<T>() >= BYTES_MIN {
         list.shrink_to_fit();

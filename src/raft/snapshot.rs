@@ -1,8 +1,8 @@
-//! What the entries up to an index have made, in their place: a log can begin behind it (§7, diss. 5).
+//! Snapshots: the state machine as of a log index, which replaces the entries up to it (§7, diss. 5).
 //!
-//! A snapshot is made once and shared: by the server that took it, its disk, and messages under way. Raft only asks how
-//! far it reaches. Its bytes are a file of its own beside the write-ahead log, and the body of a message. Knows nothing
-//! of who takes one, when, or why.
+//! A snapshot is built once and shared by the server that took it, its disk, and messages in flight. Raft itself looks
+//! only at its last entry and its members. The same encoding serves as a file beside the write-ahead log and as the body
+//! of a message:
 //!
 //! ```text
 //! GRSN 1 | configuration with addresses, last index and term | set set .. | session session ..
@@ -25,19 +25,19 @@ use std::convert::Infallible;
 use std::hash::{Hash, Hasher};
 use std::sync::OnceLock;
 
-/// What every file begins with: "GRSN", then the version.
+/// The file header: "GRSN", then the version.
 pub const HEADER: [u8; 8] = *b"GRSN\x01\0\0\0";
 /// How much of a file is written, read or sent at once.
 pub(crate) const CHUNK_BYTES: usize = 256 << 10;
 /// The tag of a client session.
 const SESSION: u8 = 0x13;
 
-/// A store as the entries up to one have made it.
+/// The store after applying all entries up to `last`.
 #[derive(Clone, Debug)]
 pub struct Snapshot {
-    /// The last of these entries. Its term is kept, since the next append is checked against it.
+    /// The last included entry. Its term is kept for the consistency check of the next append.
     pub last: LogPosition,
-    /// Who takes part there, whoever does by now.
+    /// The configuration as of `last`, which may have changed since.
     pub members: Members,
     pub store: Store,
     point: OnceLock<SnapshotPoint>,
@@ -45,12 +45,11 @@ pub struct Snapshot {
 }
 
 impl Snapshot {
-    /// What a store holds once the entries up to this one are applied.
     pub fn new(last: LogPosition, members: Members, store: Store) -> Self {
         Self { last, members, store, point: OnceLock::new(), hash: OnceLock::new() }
     }
 
-    /// The record with which a write-ahead log names it. The file is rendered for it, once.
+    /// The write-ahead log record that refers to this snapshot. The first call encodes the file, for its length and CRC.
     pub fn point(&self) -> SnapshotPoint {
         if let Some(point) = self.point.get() {
             return *point;
@@ -68,7 +67,7 @@ impl Snapshot {
         bytes
     }
 
-    /// Renders the file in chunks of about [`CHUNK_BYTES`], so that it is never in memory as a whole.
+    /// Encodes the file in chunks of about [`CHUNK_BYTES`], so that it is never in memory as a whole.
     pub(crate) fn write<E>(
         &self,
         mut out: impl FnMut(&[u8]) -> Result<(), E>,
@@ -112,14 +111,14 @@ impl Snapshot {
         }))
     }
 
-    /// The snapshot whose file these bytes are, from the first to the last.
+    /// Decodes a whole snapshot file.
     pub fn read(bytes: &[u8]) -> Result<Self, DecodeError> {
         let mut reader = SnapshotReader::default();
         bytes.chunks(CHUNK_BYTES).try_for_each(|chunk| reader.push(chunk))?;
         reader.finish()
     }
 
-    /// One number for all that it holds, computed once.
+    /// A hash of the contents, computed once.
     fn number(&self) -> u64 {
         *self.hash.get_or_init(|| {
             let sessions: Vec<_> = self.store.sessions().collect();
@@ -146,7 +145,7 @@ impl Hash for Snapshot {
 /// Builds a snapshot from its file, chunk by chunk.
 #[derive(Debug, Default)]
 pub(crate) struct SnapshotReader {
-    /// Bytes that are no whole frame yet, and their offset in the file.
+    /// The bytes of an incomplete frame, and their offset in the file.
     rest: Vec<u8>,
     at: usize,
     crc: crc32fast::Hasher,
@@ -180,7 +179,7 @@ impl SnapshotReader {
         Ok(())
     }
 
-    /// The file ends here.
+    /// Call this at the end of the file.
     pub(crate) fn finish(self) -> Result<Snapshot, DecodeError> {
         if self.at == 0 {
             return Err(error_at(DecodeKind::NotASnapshot, 0));
@@ -193,7 +192,7 @@ impl SnapshotReader {
         Ok(Snapshot { point: point.into(), ..Snapshot::new(last, members, self.store) })
     }
 
-    /// Takes the payload that begins at an offset.
+    /// Decodes one frame's payload, which begins at file offset `at`.
     fn take(&mut self, at: usize, payload: &[u8]) -> Result<(), DecodeError> {
         let Some((last, _)) = self.head else { return self.take_head(at, payload) };
         if payload[PAYLOAD_MIN - 1] == SESSION {
@@ -214,7 +213,7 @@ impl SnapshotReader {
         Ok(())
     }
 
-    /// How far the snapshot reaches, and who takes part there.
+    /// Decodes the first frame: the last included entry and the configuration.
     fn take_head(&mut self, at: usize, payload: &[u8]) -> Result<(), DecodeError> {
         let record = decode_record(payload).map_err(|error| within(error, at))?;
         if let Record::Entry(Entry { index, term, payload }) = record
@@ -229,13 +228,13 @@ impl SnapshotReader {
     }
 }
 
-/// What a client session had done last, and by which entry.
+/// Decodes a client session: its last applied command, and that command's index.
 fn session(payload: &[u8]) -> Result<(Serial, Index), DecodeError> {
     let mut reader = Reader::new(payload);
     let (by, _term, _tag) = (Index(reader.u64()?), reader.u64()?, reader.u8()?);
     let serial = Serial { client: reader.u64()?, number: reader.u64()? };
     let at = reader.at();
-    // No answer is kept: a write has none, and who reads again reads anew.
+    // No reply is stored: a write has none, and a retried read is simply executed again.
     match reader.u8()? {
         0 => {}
         byte => return Err(error_at(DecodeKind::NotYesOrNo(byte), at)),
@@ -244,7 +243,7 @@ fn session(payload: &[u8]) -> Result<(Serial, Index), DecodeError> {
     Ok((serial, by))
 }
 
-/// The key and the value that a record binds, and the index of the entry that did.
+/// The index of the entry that set a key, the key and its value.
 fn bound<'a>(record: &Record<'a>, at: usize) -> Result<(Index, &'a [u8], &'a [u8]), DecodeError> {
     if let Record::Entry(Entry { index, term: Term::ZERO, payload: Payload::Command(bytes) }) =
         record

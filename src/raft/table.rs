@@ -1,8 +1,7 @@
-//! Closed lists of named things, such as rules and invariants: each is declared in one place, its row.
+//! The `table!` macro, for fixed lists of named things such as rules and invariants. Each is declared once, in its row.
 
-/// Makes of a list of rows an enum of their names, a table that help, completion and tests walk, and the way from one
-/// to the other. A row is a sentence, a name, the name as written, and a value for each field that the list has of its
-/// own:
+/// Expands a list of rows into an enum, a table for the help, completion and tests, and conversions between the two. A
+/// row consists of a sentence, a variant, its written name, and a value for each extra field:
 ///
 /// ```text
 /// table! {
@@ -33,7 +32,6 @@ macro_rules! table {
         #[doc = concat!("One row of [`", stringify!($TABLE), "`].")]
         #[derive(Clone, Copy, PartialEq, Eq, Debug)]
         pub struct $Row {
-            /// Which one.
             pub name: $Name,
             /// Its name as written.
             pub word: &'static str,
@@ -52,7 +50,7 @@ macro_rules! table {
         pub const $TABLE: &[$Row] = &[$($Row::new($Name::$name, $word, $sentence $(, $value)*),)+];
 
         impl $Name {
-            /// The one of this name as written; `None` where there is none.
+            /// Looks up a variant by its written name.
             pub fn named(word: &str) -> Option<Self> {
                 $TABLE.iter().find(|row| row.word == word).map(|row| row.name)
             }

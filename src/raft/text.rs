@@ -1,12 +1,11 @@
-//! Text from outside made harmless: what would steer a terminal, or hide, is spelled out instead.
+//! Escaping of untrusted text: control characters and invisible characters are written as escapes.
 //!
-//! Keys, values, titles, notes, file names and error texts are data, never instructions to a terminal. They pass here
-//! once where they enter what is shown, and again where something is printed outside the window. Twice is as good as
-//! once: an escape is made of printable characters, which stay as they are. The price is that a backslash stays too, so
-//! the text `\n` and a real line feed look alike; who must tell them apart looks at the bytes.
+//! Keys, values, titles, notes, file names and error texts are data, never instructions to a terminal. They are escaped
+//! when they enter the display, and again when they are printed outside the window. Escaping is idempotent, because an
+//! escape consists of printable characters. The price is that a backslash is not escaped, so the text `\n` and a real
+//! line feed look alike.
 //!
-//! Knows nothing of where the text goes, nor how wide it is. Sentences use [`short`], fields of lines for machines
-//! [`exact`].
+//! Sentences use [`short`]. Machine-readable output uses [`exact`], which does tell the two apart.
 
 use std::borrow::Cow;
 use std::fmt::Write;
@@ -14,10 +13,10 @@ use std::fmt::Write;
 /// The most characters of a key or a value that a sentence shows.
 pub const TEXT_CHARS_MAX: usize = 40;
 
-/// The most diacritical marks that stay on one character: more would climb over the neighbouring lines.
+/// The most combining marks kept on one character: more would overlap the neighbouring lines.
 pub const MARKS_MAX: usize = 8;
 
-/// Characters that show nothing, or change the order or the width of others, though they are no control characters.
+/// Characters that are not control characters, but are invisible or change the order or width of others.
 const UNSEEN: [(char, char); 17] = [
     ('\u{ad}', '\u{ad}'),       // soft hyphen
     ('\u{34f}', '\u{34f}'),     // grapheme joiner
@@ -38,7 +37,7 @@ const UNSEEN: [(char, char); 17] = [
     ('\u{e0000}', '\u{e0fff}'), // tags, more variation selectors
 ];
 
-/// The blocks of marks that are drawn over the character before them.
+/// The blocks of combining marks.
 const MARKS: [(char, char); 5] = [
     ('\u{300}', '\u{36f}'),
     ('\u{1ab0}', '\u{1aff}'),
@@ -47,10 +46,9 @@ const MARKS: [(char, char); 5] = [
     ('\u{fe20}', '\u{fe2f}'),
 ];
 
-/// The text with everything that steers or hides spelled out: `\n`, `\e`, `\x07`, `\u{202e}`.
+/// Escapes control characters and invisible characters: `\n`, `\e`, `\x07`, `\u{202e}`.
 ///
-/// Wide characters and accents stay, up to [`MARKS_MAX`] on one character. Text without anything to spell out is
-/// lent back as it is.
+/// Wide characters stay, and so do up to [`MARKS_MAX`] accents per character. Text that needs no escape is borrowed.
 pub fn visible(text: &str) -> Cow<'_, str> {
     let Some(first) = first_to_spell(text) else {
         return Cow::Borrowed(text);
@@ -61,7 +59,7 @@ pub fn visible(text: &str) -> Cow<'_, str> {
     Cow::Owned(out)
 }
 
-/// As [`visible`], for bytes that should be UTF-8: each byte that is not part of it becomes `\xff`.
+/// Like [`visible`], for bytes that should be UTF-8. An invalid byte is written like `\xff`.
 pub fn visible_bytes(bytes: &[u8]) -> Cow<'_, str> {
     if let Ok(text) = str::from_utf8(bytes) {
         return visible(text);
@@ -76,8 +74,7 @@ pub fn visible_bytes(bytes: &[u8]) -> Cow<'_, str> {
     Cow::Owned(out)
 }
 
-/// As [`visible_bytes`], with each backslash doubled: different bytes never look the same. For lines that programs
-/// read.
+/// Like [`visible_bytes`], but doubles each backslash, so different bytes never look the same. For programs to read.
 pub fn exact(bytes: &[u8]) -> String {
     let double = |byte: &u8| std::iter::repeat_n(*byte, if *byte == b'\\' { 2 } else { 1 });
     let doubled: Vec<u8> = bytes.iter().flat_map(double).collect();
@@ -100,7 +97,7 @@ pub fn in_quotes(text: &str) -> String {
     format!("\"{}\"", text.replace('"', "\\\""))
 }
 
-/// A line of JSON with the same characters spelled as JSON spells them, `\u202e`: they stand within its strings alone.
+/// Escapes the same characters in a line of JSON, as `\u202e`. They can occur only inside its strings.
 pub fn visible_json(line: &str) -> Cow<'_, str> {
     let Some(first) = first_to_spell(line) else {
         return Cow::Borrowed(line);
@@ -120,7 +117,7 @@ pub fn visible_json(line: &str) -> Cow<'_, str> {
 }
 
 fn first_to_spell(text: &str) -> Option<usize> {
-    // Mostly all of it is plain, which is seen sooner by its bytes.
+    // Most text is plain ASCII, which is faster to check byte by byte.
     let plain = text.bytes().take_while(|byte| (b' '..=b'~').contains(byte)).count();
     let (mut marks, rest) = (0, &text[plain..]);
     rest.char_indices().find(|&(_, letter)| !stays(letter, &mut marks)).map(|(at, _)| plain + at)
@@ -140,7 +137,7 @@ fn append(out: &mut String, text: &str, mut marks: usize) {
     }
 }
 
-/// Whether the character is shown as it is, after this many marks; counts it among the marks if it is one.
+/// Whether the character needs no escape. Updates `marks`, the number of combining marks in a row.
 fn stays(letter: char, marks: &mut usize) -> bool {
     if is_in(&MARKS, letter) {
         *marks += 1;
@@ -150,7 +147,7 @@ fn stays(letter: char, marks: &mut usize) -> bool {
     letter == ' ' || letter.is_ascii_graphic() || !(letter.is_control() || is_unseen(letter))
 }
 
-/// Whether a character is there without being seen: none that steers, but a zero-width space, a direction mark.
+/// Whether a character is invisible without being a control character, such as a zero-width space or a direction mark.
 pub fn is_unseen(letter: char) -> bool {
     is_in(&UNSEEN, letter)
 }

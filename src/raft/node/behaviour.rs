@@ -1,8 +1,8 @@
 //! Behaviour numbers: which corrections a server has.
 //!
-//! A session or a record keeps only what was done, and is replayed. So once a release has run a server in one way,
-//! that way stays in the code, under its number. A correction that changes what a server sends, saves or answers takes
-//! the next number, and asks [`Behaviour::has`] where it decides.
+//! A session or a record stores only inputs, and is replayed. So once a behaviour has been released, it stays in the
+//! code under its number. A correction that changes what a server sends, saves or answers takes the next number, and
+//! checks [`Behaviour::has`] where it makes its decision.
 
 use std::fmt;
 
@@ -10,7 +10,7 @@ use std::fmt;
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
 pub struct Behaviour(u8);
 
-/// A change of what a server does.
+/// A change in server behaviour.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub(crate) enum Correction {
     /// Under check-quorum, only replies to appends and snapshots show that a follower hears its leader.
@@ -23,7 +23,7 @@ pub(crate) enum Correction {
     LostDiskForgetsMembers,
     /// Entries that a snapshot deletes from memory, with a rule off, are deleted from the disk too.
     DiskFollowsSnapshot,
-    /// A late vote is counted against the voters of its election, whoever votes by now.
+    /// A late vote is counted against the voters of its election, even if they have changed since.
     ElectionKeepsItsVoters,
     /// An append from a lower term is rejected, not discarded, where it conflicts with the end of a snapshot.
     StaleLeadersAreTold,

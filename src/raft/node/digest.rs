@@ -1,9 +1,8 @@
-//! What of a state decides the future, as numbers: a search knows states by them, and passes over those that it has
-//! seen.
+//! State hashing for a node. A search identifies states by their hash, and skips those that it has seen.
 //!
-//! Each part of a state is taken apart field by field and without `..`, so that a new field does not compile before
-//! somebody says whether it matters. Only what is still to matter goes in: the numbers of saves, messages and moments
-//! do not, but as distances. [`crate::cluster::state_hash`] puts a whole cluster together.
+//! Every struct is destructured without `..`, so a new field does not compile until someone decides whether it matters.
+//! Only what can affect the future is hashed: save numbers, message numbers and times are hashed as distances or not
+//! at all. [`crate::cluster::state_hash`] combines the nodes of a cluster.
 
 use super::leader::Leadership;
 use super::raft_node::RaftNode;
@@ -16,50 +15,49 @@ use crate::log::HardState;
 use crate::transport::Envelope;
 use std::hash::{Hash, Hasher};
 
-/// Whether time goes on after a state.
+/// Whether time can still pass after a state.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Clocks {
-    /// It may: timers, due ticks and the generators that draw them count.
+    /// It can, so timers, due ticks and their generators are part of the state.
     Run,
-    /// No clock ever ticks again, and no rule or setting changes: whatever happens is done by hand, message by message.
+    /// No clock ticks again and no rule or setting changes: every further step is explicit, message by message.
     Stand,
 }
 
-/// One server in numbers. The names of servers stand apart, so that its hash under other names takes no second look.
+/// The hash of one server. Server ids are kept apart, so it can be evaluated under any renaming without rehashing.
 #[derive(Clone, Debug)]
 pub struct Digest {
     clocks: Clocks,
     hasher: StateHasher,
-    /// Whom it names, each time with a number that tells where, and what is said there.
+    /// Each server id in the state, with a hash of where it occurs and of the value that goes with it.
     mentions: Vec<(NodeId, u64)>,
 }
 
-/// How often most servers name another: their leader, their votes, those on their disk.
+/// The usual number of server ids in a state: the leader, the votes, and the votes on disk.
 const MENTIONS: usize = 8;
 
 impl Digest {
-    /// Nothing yet.
     pub fn new(clocks: Clocks) -> Self {
         Self { clocks, hasher: StateHasher::default(), mentions: Vec::with_capacity(MENTIONS) }
     }
 
-    /// Whether timers count.
+    /// Whether timers are part of the state.
     pub fn clocks_run(&self) -> bool {
         self.clocks == Clocks::Run
     }
 
-    /// Takes what names no server.
+    /// Hashes a value that contains no server id.
     #[inline]
     pub fn take(&mut self, value: impl Hash) {
         value.hash(&mut self.hasher);
     }
 
-    /// Takes servers, whatever their order.
+    /// Hashes a set of servers; their order does not matter.
     pub fn nodes(&mut self, nodes: impl IntoIterator<Item = NodeId>) {
         self.each(nodes.into_iter().map(|node| (node, ())));
     }
 
-    /// Takes servers, each with what is said of it, whatever their order.
+    /// Hashes servers with a value each; their order does not matter.
     pub fn each<T: Hash>(&mut self, said: impl IntoIterator<Item = (NodeId, T)>) {
         let (before, place) = (self.mentions.len(), self.hasher);
         self.mentions.extend(said.into_iter().map(|(node, what)| {
@@ -70,13 +68,12 @@ impl Digest {
         self.take(self.mentions.len() - before);
     }
 
-    /// Takes a term and a vote.
     pub fn hard_state(&mut self, HardState { term, vote }: HardState) {
         self.take(term);
         self.nodes(vote);
     }
 
-    /// The hash of all that was taken, if servers had these names.
+    /// The resulting hash, with each server id mapped through `name`.
     pub fn number(&self, name: impl Fn(NodeId) -> u64) -> u64 {
         let named = self.mentions.iter().map(|(node, place)| hash_with(*place, [name(*node), 0]));
         named.fold(self.hasher.finish(), u64::wrapping_add)
@@ -84,15 +81,15 @@ impl Digest {
 }
 
 impl RaftNode {
-    /// Gives all of the node that decides what it will do.
+    /// Hashes everything that determines the node's future behaviour.
     pub fn digest(&self, digest: &mut Digest) {
         let Self {
-            // Neither who it is nor its settings ever change, and its rules are the cluster's.
+            // The id and the settings never change, and the rules belong to the cluster.
             id: _,
             membership,
             settings,
             rules,
-            // It only says whether a tick may take a short cut.
+            // Only selects a fast path for ticks.
             had_rule_off: _,
             hard,
             log,
@@ -154,7 +151,7 @@ impl RaftNode {
             }
         }
         if settings.prevote || settings.checkquorum {
-            // Where no clock ticks any more, all that counts is whether it hears a leader.
+            // With the clocks stopped, all that matters is whether it hears a leader.
             let ago =
                 self.hears_leader().map(|heard| if digest.clocks_run() { heard.ago } else { 0 });
             digest.take(ago);
@@ -163,8 +160,7 @@ impl RaftNode {
         if digest.clocks_run() {
             digest.take((timer, forced_timeout));
         }
-        // Whom it heard from makes no difference while the half is counted of all members, unless rules may change
-        // or a learner may be promoted.
+        // Recent peers matter only if `alive-or-not` is off, or may be switched off, or a learner may be promoted.
         let may_promote = self.is_leading() && !self.members().learners.is_empty();
         if digest.clocks_run() || !rules.holds(RuleName::AliveOrNot) || may_promote {
             let (now, before, ticks) = recent_peers.spans();
@@ -174,7 +170,7 @@ impl RaftNode {
         }
     }
 
-    /// Gives a message that waits for the disk; saves are counted back from the last one.
+    /// Hashes a message that is waiting for the disk. Its save number is taken relative to the latest save.
     pub fn digest_outgoing(&self, outgoing: &Outgoing, digest: &mut Digest) {
         let Outgoing { envelope: Envelope { from: _, to, term, message }, departure } = outgoing;
         let save = match departure {

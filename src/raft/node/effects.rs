@@ -1,8 +1,8 @@
-//! What follows from one input to a node: what must be saved, sent and applied, and the facts about it.
+//! Effects of one input to a node: what to save, send and apply, and the events that explain it.
 //!
-//! The buffer is the caller's and is used again, so that an idle tick allocates nothing. The order in which it is
-//! carried out is fixed: write the save; send what waits for nothing; sync; send what waited; apply; tell the node that
-//! the save is durable.
+//! The caller owns the buffer and reuses it, so an idle tick allocates nothing. Effects are carried out in a fixed
+//! order: write the save; send the messages that need not wait; sync; send the rest; apply; tell the node that the save
+//! is durable.
 
 use super::event::{Decision, Event};
 use super::rules::RuleName;
@@ -18,39 +18,38 @@ use std::sync::Arc;
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug, Default, Serialize)]
 pub struct SaveNumber(pub u64);
 
-/// A message and when it may leave.
+/// A message to send.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct Outgoing {
     pub envelope: Envelope,
-    /// When it may leave.
     pub departure: Departure,
 }
 
-/// When a message may leave its node.
+/// When a message may be sent.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Departure {
-    /// At once: what a leader sends, whose term is durable already.
+    /// Immediately. This is for a leader's messages, because its term is already durable.
     AtOnce,
-    /// First in, first out, and not before this save is durable; `None` if all that it depends on is durable already.
+    /// In order, and only once this save is durable; `None` if there is no save to wait for.
     InTurn(Option<SaveNumber>),
 }
 
-/// Everything that one input leads to.
+/// The output of one input to a node.
 #[derive(Clone, PartialEq, Eq, Debug, Default)]
 pub struct Effects {
-    /// What must be written, and its number. Its entries replace what the disk has from the first of them on.
+    /// The save to write, and its number. Its entries overwrite the log on disk from their first index on.
     pub save: Option<(SaveNumber, Save)>,
-    /// What must be sent, in this order.
+    /// The messages to send, in order.
     pub messages: Vec<Outgoing>,
-    /// What takes the place of all that was applied, before anything else is.
+    /// A snapshot that replaces the state machine, before any entry is applied.
     pub installed: Option<Arc<Snapshot>>,
-    /// Which entries must be applied, in order.
+    /// The indexes of the entries to apply.
     pub apply: Option<RangeInclusive<u64>>,
-    /// The node led before this input and does not any more: a client that waits for it hears "unknown".
+    /// The node lost its leadership in this input, so waiting clients are answered "unknown".
     pub stopped_leading: bool,
-    /// What happened, was refused or held back, in the order it was decided.
+    /// The events, in the order in which they were decided.
     pub events: Vec<Decision>,
-    /// The rule that is off and would have ended this input before anything more was decided.
+    /// A rule that is off and would otherwise have stopped this input early. Later events are attributed to it.
     pub(super) rule_off: Option<RuleName>,
 }
 
@@ -67,13 +66,13 @@ impl Effects {
         self.rule_off = None;
     }
 
-    /// Notes an event where it is decided.
+    /// Records an event.
     #[inline(always)]
     pub(super) fn decided(&mut self, event: Event) {
         self.decided_without(None, event);
     }
 
-    /// The same, with the rule that is off and would have decided otherwise: see [`super::Rules::judge`].
+    /// Records an event with the rule that is off and would have decided otherwise: see [`super::Rules::judge`].
     #[inline(always)]
     pub(super) fn decided_without(&mut self, off: Option<RuleName>, event: Event) {
         let off = off.or(self.rule_off);

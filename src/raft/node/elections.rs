@@ -1,6 +1,6 @@
-//! Elections, the candidate's side and the voter's: asking for votes, giving them, counting them (§5.2, §5.4.1).
+//! Leader election, for candidates and voters: requesting, granting and counting votes (§5.2, §5.4.1).
 //!
-//! The decisions stand in [`super::rules::elections`]; here they are carried out. Read [`super::leader`] next.
+//! [`super::rules::elections`] makes the decisions; this module carries them out. Read [`super::leader`] next.
 
 use super::behaviour::Correction;
 use super::effects::Effects;
@@ -15,8 +15,8 @@ use crate::rng::SeededRng;
 use crate::transport::{Message, RequestVote, RequestVoteReply};
 
 impl RaftNode {
-    /// Begins a new term, votes for itself and asks all others. Its own vote counts once it is on its disk, as any
-    /// other voter's: see [`Self::count_own_vote`].
+    /// Starts a new term, votes for itself and requests the other votes. Like any vote, its own counts only once it is
+    /// on disk: see [`Self::count_own_vote`].
     pub(super) fn campaign(
         &mut self,
         why: CampaignCause,
@@ -41,18 +41,18 @@ impl RaftNode {
         effects.decided_without(off, Event::Campaign { term, why, last });
         let own = Event::VoteGranted { to: self.id, term, mine: last, theirs: last };
         effects.decided_without(vote_off, own);
-        // A server that hears the leader passes over other requests.
+        // Under check-quorum, a server that hears the leader would ignore an ordinary vote request.
         let in_transfer =
             self.settings.checkquorum && matches!(why, CampaignCause::Transfer { .. });
         let request =
             if in_transfer { Message::RequestVoteInTransfer } else { Message::RequestVote };
-        // A request that is lost is not sent again: if too few answer, the next election asks anew.
+        // Lost requests are not retried: if too few voters reply, the next election asks again.
         for peer in self.other_voters() {
             self.send(peer, request(RequestVote { last }), WaitsFor::TermAndVote, effects);
         }
     }
 
-    /// A candidate of this node's own term asks for its vote.
+    /// Handles a vote request from the current term.
     #[inline(never)]
     pub(super) fn on_request_vote(
         &mut self,
@@ -78,7 +78,7 @@ impl RaftNode {
         self.answer_vote(from, verdict.is_ok(), effects);
     }
 
-    /// A request of an older term is denied, whatever it says; the answer carries the newer term.
+    /// Denies a request from a lower term. The reply carries the current term.
     pub(super) fn deny_stale_vote(&mut self, from: NodeId, theirs: Term, effects: &mut Effects) {
         let why = VoteDenial::StaleTerm { theirs };
         effects.decided(Event::VoteDenied { to: from, term: self.hard.term, why });
@@ -90,7 +90,7 @@ impl RaftNode {
         self.send(to, reply, WaitsFor::TermAndVote, effects);
     }
 
-    /// The rule that is off and would have this term and vote saved.
+    /// The rule, if any, that is off and would otherwise have this term and vote saved.
     pub(super) fn unsaved_rule_off(&self) -> Option<RuleName> {
         let written = self.saves.written;
         self.rules.judge(|rules| elections::hard_state_to_save(rules, self.hard, written)).1
@@ -103,7 +103,6 @@ impl RaftNode {
         (is_drawn && !self.rules.holds(rule)).then_some(rule)
     }
 
-    /// An answer to a request for a vote.
     #[inline(never)]
     pub(super) fn on_vote_reply(
         &mut self,
@@ -121,7 +120,6 @@ impl RaftNode {
         }
     }
 
-    /// A vote of an older term counts for nothing.
     pub(super) fn ignore_old_vote(from: NodeId, term: Term, effects: &mut Effects) {
         effects.decided(Event::VoteIgnored { from, term, why: VoteUseless::OldTerm });
     }
@@ -130,7 +128,7 @@ impl RaftNode {
         matches!(self.state, RoleState::Candidate) && !self.votes.contains(self.id)
     }
 
-    /// A candidate's own vote counts like any other: once nothing of its term and vote is still to be saved.
+    /// Counts a candidate's own vote, once its term and vote are durable.
     pub(super) fn count_own_vote(&mut self, effects: &mut Effects) {
         if !self.waits_for_own_vote() || !self.counts(self.id) {
             return;
@@ -141,7 +139,7 @@ impl RaftNode {
         }
     }
 
-    /// Counts a vote of the present campaign, or a late one of a campaign already won.
+    /// Counts a vote in the current election, or a late vote in an election that is already won.
     pub(super) fn count_vote(&mut self, from: NodeId, effects: &mut Effects) {
         let is_past = self.is_leading() && self.has(Correction::ElectionKeepsItsVoters);
         let election = if is_past { self.election() } else { self.tally(self.votes) };
@@ -162,7 +160,7 @@ impl RaftNode {
                 effects.decided_without(off, counted);
                 let (has_won, off) =
                     self.rules.judge(|rules| self.ballots >= self.needed_under(rules));
-                // The same vote twice is no majority, however often it was counted.
+                // If duplicate votes made up the majority, the win is due to that rule being off.
                 let is_repeated = self.votes.len() < needed;
                 let off = off.or(is_repeated.then_some(RuleName::VotesCountedOnce));
                 if has_won && matches!(self.state, RoleState::Candidate) {

@@ -1,6 +1,6 @@
-//! Following: taking a leader's entries where they belong, or refusing them with a reason (§5.3).
+//! Log replication on a follower: accepting a leader's entries, or rejecting them with a reason (§5.3).
 //!
-//! The log is changed in one place, `splice`. The decisions stand in [`super::rules::replication`].
+//! Only `splice` changes the log. [`super::rules::replication`] makes the decisions.
 
 use super::effects::Effects;
 use super::event::{AppendDenial, CommitCause, Event, MembersCause, StepDown};
@@ -14,7 +14,7 @@ use crate::rng::SeededRng;
 use crate::transport::{AppendEntries, AppendEntriesReply, AppendOutcome, Message};
 
 impl RaftNode {
-    /// An append, or a heartbeat, of the leader of this node's own term.
+    /// Handles an append or a heartbeat from the leader of the current term.
     pub(super) fn on_append_entries(
         &mut self,
         from: NodeId,
@@ -37,13 +37,13 @@ impl RaftNode {
             Err(why) => self.refuse_append(from, prev, why, effects),
             Ok(()) => self.take_append(from, append, effects),
         }
-        // A deleted change can leave nothing but the first members.
+        // Checked beforehand, because truncation may have removed the only configuration entry.
         if knew_changes || !append.entries.is_empty() && !self.membership.is_first() {
             self.settle_timer(rng);
         }
     }
 
-    /// Follows the leader of its own term. False if a rule that is off lets it go on as leader or candidate.
+    /// Follows the leader of the current term. Returns false if it stays leader or candidate: only with a rule off.
     #[inline(always)]
     pub(super) fn accept_leader(
         &mut self,
@@ -91,7 +91,7 @@ impl RaftNode {
         self.answer_append(from, append.prev.index, accepted, waits_for, effects);
     }
 
-    /// Its log is the leader's up to an entry; gives what the answer that says so waits for.
+    /// Records that the log matches the leader's up to `match_index`, and returns what the reply must wait for.
     #[inline(always)]
     pub(super) fn acknowledge(
         &self,
@@ -111,8 +111,7 @@ impl RaftNode {
         }
     }
 
-    /// The one place where a leader's entries change a log; tells which rule that is off would have changed it
-    /// otherwise.
+    /// Merges a leader's entries into the log. Returns the rule, if any, that is off and would have decided otherwise.
     #[inline(never)]
     fn splice(
         &mut self,
@@ -176,7 +175,7 @@ impl RaftNode {
         self.answer_append(from, prev.index, hint, WaitsFor::TermAndVote, effects);
     }
 
-    /// An append of an older term changes nothing; the answer carries the newer term.
+    /// Rejects an append from a lower term. The reply carries the current term.
     pub(super) fn refuse_stale(
         &mut self,
         from: NodeId,

@@ -1,6 +1,6 @@
-//! Leading: taking commands, replicating them, and knowing when they are committed (§5.3, §5.4.2).
+//! Log replication on the leader: appending commands, sending them and advancing the commit index (§5.3, §5.4.2).
 //!
-//! The decisions stand in [`super::rules`]; what the leader knows of each follower in [`super::progress`].
+//! [`super::rules`] makes the decisions, and [`super::progress`] tracks each follower.
 
 use super::effects::Effects;
 use super::event::{AckUseless, CommitCause, Event, Implausible, MembersCause, StepDown};
@@ -22,10 +22,10 @@ use crate::log::{Entries, LogPosition, config::held_by, entry::NOOP, wire::MEMBE
 use crate::rng::SeededRng;
 use crate::transport::{AppendEntries, AppendEntriesReply, AppendOutcome, Message};
 
-/// What a node knows only while it leads.
+/// A leader's volatile state.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct Leadership {
-    /// Of every member, and of the leader itself: its own match is what its own disk has.
+    /// One per member, including the leader, whose own `matchIndex` is what its disk has.
     pub(super) progress: NodeMap<Progress>,
     /// The votes with which it won.
     pub(super) election: Box<Tally>,
@@ -36,16 +36,16 @@ pub struct Leadership {
     pub(super) batch: Batch,
 }
 
-/// The entries taken from the log last: followers often need the same.
+/// A cache of the last slice of the log that was sent, because followers often need the same one.
 #[derive(Clone, Debug, Default)]
 pub(super) struct Batch {
     from: Index,
-    /// The end of the log when they were cut.
+    /// The log's last index when the slice was taken.
     last: Index,
     entries: Entries,
 }
 
-/// It only repeats what the log says: leaders that differ in it alone are equal.
+/// A cache does not take part in comparisons.
 impl PartialEq for Batch {
     fn eq(&self, _: &Self) -> bool {
         true
@@ -55,7 +55,7 @@ impl PartialEq for Batch {
 impl Eq for Batch {}
 
 impl RaftNode {
-    /// Wins the election of its term; `off`: a rule that is off and would have denied it.
+    /// `off` is the rule, if any, that is off and would have denied the win.
     pub(super) fn become_leader(&mut self, off: Option<RuleName>, effects: &mut Effects) {
         let (commit, end) = (self.commit_index, self.log.last_index());
         let (cut, cut_off) =
@@ -98,7 +98,7 @@ impl RaftNode {
         }
     }
 
-    /// Puts an entry of its own term in the log and sends it on.
+    /// Appends an entry and replicates it.
     pub(super) fn append_own(
         &mut self,
         payload: &[u8],
@@ -110,7 +110,7 @@ impl RaftNode {
         index
     }
 
-    /// Puts an entry of its own term in the log, which [`Self::replicate`] is to save and send on.
+    /// Appends an entry. The caller must then call [`Self::replicate`].
     pub(super) fn append(&mut self, payload: &[u8], noop: bool, effects: &mut Effects) -> Index {
         let term = self.hard.term;
         let index = self.log.append(term, payload);
@@ -125,11 +125,11 @@ impl RaftNode {
         index
     }
 
-    /// Saves the entries that were appended from an index on, and sends them to every follower.
+    /// Saves the entries from `first` on, and sends them to every follower.
     pub(super) fn replicate(&mut self, first: Index, effects: &mut Effects) {
         let last = self.log.last_index();
         let entries = self.log.slice(first, u64::MAX, usize::MAX);
-        // Most come alone, and need not be cut out of the log a second time.
+        // Usually there is a single entry; caching it saves slicing the log again.
         if first == last
             && let RoleState::Leader(leadership) = &mut self.state
         {
@@ -169,7 +169,7 @@ impl RaftNode {
         }
     }
 
-    /// One tick more without a word of each follower; tells whether enough were heard lately to lead on.
+    /// Counts a tick of silence for each follower, and returns whether enough have replied lately to keep leading.
     fn hears_quorum(&mut self, effects: &mut Effects) -> bool {
         let RoleState::Leader(leadership) = &mut self.state else {
             return true;
@@ -204,9 +204,9 @@ impl RaftNode {
         self.become_follower(StepDown::NoQuorum { heard, needed }, rng, effects);
     }
 
-    /// Shows every follower that it is there. A heartbeat never carries entries, but it names the entry before the next
-    /// one to send. This is how a lost append is found: the follower lacks that entry, refuses the heartbeat, and is
-    /// sent the entries again. No timer but this one repeats anything.
+    /// A heartbeat never carries entries, but its `prev` is the entry before `nextIndex`. This is how a lost append is
+    /// detected: the follower lacks that entry, rejects the heartbeat, and is sent the entries again. There is no other
+    /// retransmission timer.
     pub(super) fn send_heartbeats(&mut self, effects: &mut Effects) {
         let RoleState::Leader(leadership) = &mut self.state else {
             return;
@@ -221,7 +221,7 @@ impl RaftNode {
         for peer in self.peers() {
             if self.needs_snapshot(peer) {
                 self.send_snapshot(peer, effects);
-                // A snapshot shows that the leader is there, but it is in no round.
+                // A snapshot serves as a heartbeat, but it carries no read round.
                 if round.is_none() {
                     continue;
                 }
@@ -236,7 +236,6 @@ impl RaftNode {
         }
     }
 
-    /// A follower's answer.
     #[inline(always)]
     pub(super) fn on_append_reply(
         &mut self,
@@ -263,7 +262,6 @@ impl RaftNode {
         }
     }
 
-    /// An answer to an earlier leadership counts for nothing.
     pub(super) fn ignore_old_answer(from: NodeId, term: Term, effects: &mut Effects) {
         effects.decided(Event::AckIgnored { from, term, why: AckUseless::OldTerm });
     }
@@ -328,7 +326,7 @@ impl RaftNode {
         }
     }
 
-    /// Its own disk has what it has: the leader counts itself like any member (dissertation 10.2.1).
+    /// Advances the leader's own `matchIndex` to what its disk has, as for any member (diss. 10.2.1).
     pub(super) fn count_own_disk(&mut self, effects: &mut Effects) {
         let (durable, last) = (self.saves.durable_index, self.log.last_index());
         let (held, off) = self.rules.judge(|rules| replication::own_match(rules, durable, last));
@@ -344,7 +342,7 @@ impl RaftNode {
         }
     }
 
-    /// A member holds the log up to `news`: commits what a quorum holds, or says why not.
+    /// Called when a member's `matchIndex` has reached `news`. Commits what a quorum holds, or reports why not.
     fn advance_commit(&mut self, news: Index, effects: &mut Effects) {
         if news > self.commit_index {
             self.count_holders(news, effects);
@@ -357,8 +355,8 @@ impl RaftNode {
         let RoleState::Leader(Leadership { progress, .. }) = &self.state else {
             return;
         };
-        // Terms never fall along a log: if the last index that a quorum holds is of an older term, so is all before it.
-        // Where nothing new has a quorum, what is told is why `news` is not committed.
+        // Terms never decrease along a log, so if the highest index on a quorum is from an older term, all before it are.
+        // If no new entry has a quorum, the event explains why `news` is not committed.
         let (mut all, mut are_alike) = (NodeSet::EMPTY, true);
         for (node, held) in progress.iter() {
             if held.match_index > self.commit_index {
@@ -394,7 +392,7 @@ impl RaftNode {
         }
     }
 
-    /// Commits what a quorum holds, now that a quorum may be smaller; says nothing of what is not held.
+    /// Commits what a quorum holds after the quorum may have shrunk. Does not report entries that lack a quorum.
     pub(super) fn commit_what_is_held(&mut self, effects: &mut Effects) {
         let RoleState::Leader(Leadership { progress, .. }) = &self.state else {
             return;
@@ -447,7 +445,7 @@ impl RaftNode {
         }
     }
 
-    /// As many entries from an index on as go in one message.
+    /// The entries from `from` on that fit in one message.
     fn entries_for(&mut self, from: Index) -> Entries {
         let (last, most) = (self.log.last_index(), self.settings.batch_entries_max);
         let RoleState::Leader(Leadership { batch, .. }) = &mut self.state else {
@@ -460,14 +458,14 @@ impl RaftNode {
         batch.entries.clone()
     }
 
-    /// What was cut from the log before it lost entries is of no use.
+    /// Invalidates the cache after the log was truncated.
     pub(super) fn forget_batch(&mut self) {
         if let RoleState::Leader(leadership) = &mut self.state {
             leadership.batch = Batch::default();
         }
     }
 
-    /// A heartbeat names the entry before the next one; while a snapshot is on its way, the last one that it covers.
+    /// `prev` is the entry before `nextIndex` or, while a snapshot is in flight, the snapshot's last entry.
     fn heartbeat_for(&self, progress: &Progress) -> AppendEntries {
         let append = self.append_from(progress.next_index, Entries::NONE);
         AppendEntries { prev: progress.installing().unwrap_or(append.prev), ..append }

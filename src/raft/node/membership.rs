@@ -1,9 +1,9 @@
-//! Changing who takes part, one server at a time (diss. 4).
+//! Membership changes, one server at a time (diss. 4).
 //!
-//! A change is an entry of the log that names all voters and learners. The last such entry in a server's log counts,
-//! committed or not; where there is none, what the cluster began with does. Two majorities overlap as long as one voter
-//! at most is more or less: so a change waits until the one before is committed. The decisions stand in
-//! [`super::rules::membership`].
+//! A change is a log entry that lists all voters and learners. A server uses the latest such entry in its log, committed
+//! or not, or else the initial configuration. The majorities of two configurations overlap only if they differ by at
+//! most one voter, so a change waits until the previous one is committed. [`super::rules::membership`] makes the
+//! decisions.
 
 use super::behaviour::Correction;
 use super::effects::Effects;
@@ -21,31 +21,29 @@ use crate::log::{Entries, LogPosition, Members, RaftLog};
 use std::sync::Arc;
 use strum::IntoStaticStr;
 
-/// A change of the members: one server is more, less, or gets its vote.
+/// A membership change: one server is added, promoted or removed.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub struct MemberChange {
-    /// What becomes of it.
     pub what: ChangeKind,
-    /// The server.
     pub node: NodeId,
 }
 
-/// What becomes of a server.
+/// The kind of a membership change.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug, IntoStaticStr)]
 #[strum(serialize_all = "kebab-case")]
 pub enum ChangeKind {
-    /// It is no member so far, and copies the log from now on.
+    /// Adds a new server as a learner.
     Learner,
-    /// It is a learner, and votes from now on.
+    /// Makes a learner a voter.
     Promote,
-    /// It votes from now on, whatever it was.
+    /// Makes a new server or a learner a voter.
     Add,
-    /// It is no member any more.
+    /// Removes a voter or a learner.
     Remove,
 }
 
 impl MemberChange {
-    /// What led from the one to the other, if one change did.
+    /// The change that leads from `before` to `after`, if they differ.
     pub fn between(before: Members, after: Members) -> Option<Self> {
         let changed = [
             (before.learners.and(after.voters), ChangeKind::Promote),
@@ -57,7 +55,7 @@ impl MemberChange {
         changed.find_map(|(nodes, what)| Some(Self { what, node: nodes.iter().next()? }))
     }
 
-    /// The members after it, or why it would change nothing that may be changed.
+    /// The configuration after this change, or why the change is invalid.
     pub fn applied_to(self, members: Members) -> Result<Members, ChangeDenial> {
         let (node, Members { mut voters, mut learners }) = (self.node, members);
         let is_member = members.all().contains(node);
@@ -89,16 +87,16 @@ impl MemberChange {
 /// The configurations that a node knows.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub(super) struct Membership {
-    /// The one that it goes by.
+    /// The one in use.
     now: Members,
-    /// What holds before the first one in the log.
+    /// The one before the log's first configuration entry.
     before: Members,
-    /// Those in the log, in its order.
+    /// The configuration entries in the log, in order.
     in_log: Vec<(Index, Members)>,
 }
 
 impl Membership {
-    /// What a log says of which nothing is known to be committed; `before` holds where it says nothing.
+    /// Scans a log of which nothing is known to be committed. `before` is the configuration at its start.
     pub(super) fn of(rules: Rules, before: Members, log: &RaftLog) -> Self {
         let mut membership = Self { now: before, before, in_log: Vec::new() };
         log.visit(Index::ZERO, log.last_index(), |entry| {
@@ -108,7 +106,7 @@ impl Membership {
         membership
     }
 
-    /// Takes the configurations among entries at the end of the log; tells whether there are any.
+    /// Records the configurations among newly appended entries, and returns whether there were any.
     #[inline(always)]
     fn extend(&mut self, entries: &Entries) -> bool {
         let known = self.in_log.len();
@@ -123,7 +121,7 @@ impl Membership {
         }
     }
 
-    /// The log begins behind this index.
+    /// Forgets the entries up to `last`, which a snapshot has replaced.
     pub(super) fn cover(&mut self, last: Index, members: Members) {
         self.before = members;
         self.in_log.retain(|(index, _)| *index > last);
@@ -134,26 +132,26 @@ impl Membership {
         self.in_log.last().map_or(self.before, |(_, members)| *members)
     }
 
-    /// The one that holds at an index.
+    /// The configuration as of an index.
     fn at(&self, index: Index) -> Members {
         let until = self.in_log.partition_point(|(at, _)| *at <= index);
         let last = until.checked_sub(1).and_then(|last| self.in_log.get(last));
         last.map_or(self.before, |(_, members)| *members)
     }
 
-    /// The last change, where it lies behind what is committed.
+    /// The index of the last change, if it is not committed.
     fn pending(&self, commit: Index) -> Option<Index> {
         self.in_log.last().map(|(index, _)| *index).filter(|index| *index > commit)
     }
 
-    /// Whether no server of this cluster ever had to look who its members are.
+    /// Whether the configuration at the start of the log is the only one, and is in use.
     pub(super) fn is_first(&self) -> bool {
         self.in_log.is_empty() && self.now == self.before
     }
 }
 
 impl RaftNode {
-    /// Asks a leader to change the members: the place of the change in the log, or why it is refused.
+    /// Proposes a membership change, and returns its position in the log.
     pub fn change_members(
         &mut self,
         change: MemberChange,
@@ -162,7 +160,7 @@ impl RaftNode {
         self.change_members_at(change, None, effects)
     }
 
-    /// The same; if the change takes a server in, its entry also has the address.
+    /// Like [`Self::change_members`]. If the change adds a server, its entry also carries the address.
     pub(crate) fn change_members_at(
         &mut self,
         change: MemberChange,
@@ -190,7 +188,7 @@ impl RaftNode {
         let address = address.filter(|_| !self.members().all().contains(change.node));
         let addresses = address.map(|address| (change.node, address)).into_iter().collect();
         let index = self.append_own(&encode_members_at(members, &addresses), false, effects);
-        // Of fewer voters a majority may hold more.
+        // With fewer voters, more entries may be on a majority.
         self.commit_what_is_held(effects);
         self.finish(effects);
         Ok(LogPosition { index, term: self.hard.term })
@@ -233,34 +231,34 @@ impl RaftNode {
         })
     }
 
-    /// The members that it goes by.
+    /// The configuration in use.
     pub fn members(&self) -> Members {
         self.membership.now
     }
 
-    /// The members as of an entry of its log: what a snapshot up to there holds.
+    /// The configuration as of an index, which is what a snapshot up to there contains.
     pub fn members_at(&self, index: Index) -> Members {
         self.membership.at(index)
     }
 
-    /// The entries of its log that change the members.
+    /// The indexes of the configuration entries in the log.
     pub(crate) fn changes(&self) -> impl DoubleEndedIterator<Item = Index> {
         self.membership.in_log.iter().map(|(index, _)| *index)
     }
 
-    /// The members before the first entry of its log that names any.
+    /// The configuration before the log's first configuration entry.
     pub fn members_before_log(&self) -> Members {
         self.membership.before
     }
 
-    /// A snapshot took the place of the log, and says who takes part as of its last entry.
+    /// Adopts the configuration of a snapshot that has replaced the log.
     pub(super) fn install_members(&mut self, members: Members, effects: &mut Effects) {
         let now = self.membership.now;
         self.membership = Membership { now, ..Membership::of(self.rules, members, &self.log) };
         self.look_at_members(MembersCause::Installed, effects);
     }
 
-    /// The entry that changes the members last, while the node does not know it to be committed.
+    /// The index of the last membership change, unless the node knows that it is committed.
     pub fn pending_change(&self) -> Option<Index> {
         self.membership.pending(self.commit_index)
     }
@@ -275,7 +273,7 @@ impl RaftNode {
         membership::may_campaign(rules, self.id, self.membership.now, is_committed)
     }
 
-    /// Whether it may start the election that somebody asks for, and the rule that is off and would decide otherwise.
+    /// Whether it may start an election on request, and the rule that is off and would have decided otherwise.
     pub(super) fn may_begin_election(&self) -> (Result<(), CampaignDenial>, Option<RuleName>) {
         if self.is_leading() {
             return (Err(CampaignDenial::Leads), None);
@@ -283,7 +281,7 @@ impl RaftNode {
         self.rules.judge(|rules| self.may_campaign_under(rules))
     }
 
-    /// Entries have come to the end of the log: a configuration among them counts at once.
+    /// Scans newly appended entries: a configuration among them takes effect at once.
     #[inline(always)]
     pub(super) fn take_members(
         &mut self,
@@ -296,7 +294,7 @@ impl RaftNode {
         }
     }
 
-    /// Goes by the members that count now.
+    /// Works out which configuration applies now, and adopts it.
     #[inline(never)]
     pub(super) fn look_at_members(&mut self, why: MembersCause, effects: &mut Effects) {
         let (last, committed) = (self.membership.last(), self.membership.at(self.commit_index));
@@ -304,7 +302,7 @@ impl RaftNode {
         self.go_by((now, off), why, effects);
     }
 
-    /// The log ends before an index: what stood behind it counts no more.
+    /// Rolls back the configurations from `from` on, after the log was truncated.
     pub(super) fn forget_members(&mut self, from: Index, effects: &mut Effects) {
         if self.membership.in_log.last().is_none_or(|(index, _)| *index < from) {
             return;
@@ -342,7 +340,7 @@ impl RaftNode {
         }
     }
 
-    /// Whether it leads and knows that it is removed for good: nothing is left for it to do.
+    /// Whether it leads and has committed its own removal, so that it should [`Self::retire`].
     #[inline(always)]
     pub fn has_led_to_its_end(&self) -> bool {
         self.is_leading()
@@ -350,7 +348,7 @@ impl RaftNode {
             && self.pending_change().is_none()
     }
 
-    /// Leads no more, once it has told all what is committed, its own removal with it.
+    /// Steps down after its own removal. Call this once the followers have been sent the commit index.
     pub fn retire(&mut self, effects: &mut Effects) {
         (self.state, self.leader) = (RoleState::Follower { silent: 0 }, None);
         (self.votes, self.ballots) = (NodeSet::EMPTY, 0);

@@ -1,14 +1,14 @@
-//! Raft, for somebody who has not read the paper, and the state machine that runs it.
+//! Raft, explained for readers who do not know the paper, and the state machine that implements it.
 //!
 //! # The problem
 //!
-//! One server that keeps your data can break. So several keep it, and as long as they carry out the same commands in
-//! the same order, they hold the same. All that they have to agree on is a list of commands, the *log*.
+//! A single server that keeps your data can fail. So several keep it, and as long as they apply the same commands in
+//! the same order, they hold the same data. All they have to agree on is a list of commands, the *log*.
 //!
 //! That is hard for one reason: a server that does not answer may have crashed, or be slow, or the network may have
-//! lost its answer, and nobody can tell which. Messages come late, twice, in another order or never. A crashed server
-//! may come back with what is on its disk and nothing else. Raft keeps the logs agreed through all of this. It goes on
-//! while more than half of the servers are up and reach each other; with fewer it waits, and still says nothing wrong.
+//! lost its answer, and there is no way to tell which. Messages arrive late, twice, out of order or never. A crashed
+//! server may come back with what is on its disk and nothing else. Raft keeps the logs consistent through all of this.
+//! It makes progress while more than half of the servers are up and connected; with fewer it waits, but is never wrong.
 //!
 //! # The idea
 //!
@@ -19,15 +19,15 @@
 //! Two things make this work:
 //!
 //! - **Majorities overlap.** Every decision takes more than half of the servers. Any two majorities have a server in
-//!   common, so whatever one has decided, somebody in the next one knows.
-//! - **Terms** tell old from new. Time is divided into terms 1, 2, 3, .., each with one leader at most. Every message
-//!   carries its sender's term. Who hears of a higher one than its own adopts it and follows. A request of a lower
-//!   one is refused, and the refusal names the higher term. So a leader that was cut off, and does not know that it
-//!   has been replaced, finds out by the first answer.
+//!   common, so whatever one majority has decided, some server in the next one knows.
+//! - **Terms** tell old from new. Time is divided into terms 1, 2, 3, ..., each with at most one leader. Every message
+//!   carries its sender's term. A server that sees a higher term adopts it and becomes a follower. A request from a
+//!   lower term is rejected, and the reply carries the higher term. So a leader that was cut off, and does not know
+//!   that it has been replaced, finds out from the first reply.
 //!
 //! # Electing a leader (§5.2)
 //!
-//! A leader sends heartbeats. A follower that hears none for its *election timeout* takes the leader for dead. It
+//! A leader sends heartbeats. A follower that hears none for its *election timeout* assumes that the leader is down. It
 //! becomes a **candidate**: it begins the next term, votes for itself and asks the others for their votes. With a
 //! majority it leads. A server has one vote in a term, so two candidates cannot both have a majority.
 //!
@@ -36,31 +36,31 @@
 //!
 //! # Copying the log (§5.3)
 //!
-//! An entry is a command with its place in the log, the *index*, and the term of the leader that put it there. The
-//! leader sends entries in `AppendEntries`, and names the entry that stands before them. A follower takes them only
-//! if it has that one, with the same index and term. If not, it refuses, and the leader tries again from an earlier
-//! entry. Where the logs agree, the follower's own entries from there on are replaced by the leader's.
+//! An entry is a command with its position in the log, the *index*, and the term of the leader that appended it. The
+//! leader sends entries in `AppendEntries`, and names the entry just before them. A follower accepts them only if it
+//! has that entry, with the same index and term. If not, it rejects them, and the leader tries again from an earlier
+//! entry. Once they find where the logs agree, the leader's entries replace any conflicting ones after that point.
 //!
 //! The same check repairs what the network loses. A heartbeat names the entry before the next one to be sent. A
-//! follower that lacks it refuses the heartbeat, and is sent what it lacks.
+//! follower that lacks it rejects the heartbeat, and is sent what it is missing.
 //!
-//! This small check is enough to know much (the paper calls it *Log Matching*): if two logs have an entry of the same
-//! index and term, they are equal up to there. Each entry was taken only after the right one, and that one only after
-//! the one before it.
+//! This small check gives a strong guarantee, which the paper calls *Log Matching*: if two logs have an entry with the
+//! same index and term, they are identical up to there. Each entry was accepted only after the right predecessor, and
+//! so on back to the start.
 //!
 //! # When an entry is safe (§5.4)
 //!
 //! Once a majority has an entry of the leader's own term on disk, the entry is **committed**, and with it all before
-//! it. It will never be lost. The leader carries out the command and answers the client. The others hear of it in the
-//! next `AppendEntries`, which says how far the log is committed, and carry it out too.
+//! it. It will never be lost. The leader applies the command and answers the client. The others learn of it from the
+//! next `AppendEntries`, which says how far the log is committed, and apply it too.
 //!
 //! Why can no later leader lack it (*Leader Completeness*)? A server votes only for a candidate whose log is *at least
-//! as up-to-date* as its own: it ends in a higher term, or in the same term and is not shorter. Whoever wins later has
-//! the votes of a majority, so one of its voters has the committed entry. It had it when it voted: afterwards, in the
-//! newer term, it would have refused the old leader's append. And whoever has that entry has all before it. If both
-//! logs end in the same term, one leader wrote both ends, and the longer log has all that the shorter one has. If the
-//! winner's ends in a higher term, the leader of that term wrote its end, and that leader had the committed entry
-//! already, for the same reason.
+//! as up-to-date* as its own: it ends in a higher term, or in the same term and is not shorter. A later winner has the
+//! votes of a majority, so one of its voters has the committed entry. That voter had it when it voted: afterwards, in
+//! the higher term, it would have rejected the old leader's append. And a log with that entry has all before it. If both
+//! logs end in the same term, one leader wrote both ends, and the longer log has everything that the shorter one has. If
+//! the winner's ends in a higher term, the leader of that term wrote its end, and that leader already had the committed
+//! entry, for the same reason.
 //!
 //! The words "of the leader's own term" are easily overlooked. Here are the terms of the entries in five logs (Figure
 //! 8):
@@ -83,43 +83,43 @@
 //! # Disks
 //!
 //! A server that forgets its vote in a crash can vote twice, and a term may get two leaders. So term, vote and
-//! entries are on disk *before* others hear of them: each message names the save that it waits for. Only what a leader
-//! sends does not wait: its term is on its disk since it asked for votes, its followers write while it writes itself,
-//! and it counts itself as a holder of an entry once its own disk has it.
+//! entries are on disk *before* others hear of them: each message names the save that it waits for. Only a leader's
+//! messages do not wait. Its term has been on disk since it asked for votes, its followers write in parallel with it,
+//! and it counts its own copy of an entry only once that is on disk.
 //!
-//! # Leaders that are well, and leaders that are not
+//! # Disruptive servers and isolated leaders
 //!
-//! So far, a server that was cut off begins one term after another. When it comes back, its high term ends the
-//! leadership of a leader that was well. And a leader that hears no majority does not notice: it takes commands that it
-//! cannot commit. Two settings mend both ([`prevote`]). With *pre-vote* a server first asks who would vote for it, and
-//! no server will that hears from a leader. With *check-quorum* a leader steps down if no majority has replied for an
-//! election timeout, and a server that hears from a leader ignores vote requests.
+//! So far, a server that is cut off starts one term after another. When it comes back, its high term deposes a healthy
+//! leader. And a leader that is cut off from the majority does not notice: it accepts commands that it cannot commit.
+//! Two settings fix this ([`prevote`]). With *pre-vote* a server first asks who would vote for it, and a server that
+//! hears from a leader says no. With *check-quorum* a leader steps down if no majority has replied for an election
+//! timeout, and a server that hears from a leader ignores vote requests.
 //!
 //! # Clients that read, and clients that ask twice (§8)
 //!
 //! A read can be an entry like a write. It can also do without one, if the leader knows that its store is current
 //! ([`read`]): an entry of its own term is committed, and a majority has answered a heartbeat that it sent after the
-//! client asked. And a client that hears nothing asks again. So it may number its commands, and the store remembers the
-//! last one that was done for each client ([`crate::state`]).
+//! client asked. And a client that gets no answer retries. So it may number its commands, and the store remembers the
+//! last one that it applied for each client ([`crate::state`]).
 //!
 //! # Logs that do not grow for ever (§7)
 //!
-//! Of entries that are carried out only what they made still matters. So a server may keep that, in a *snapshot*, and
-//! delete them ([`snapshot`]): its log begins behind the last one, whose index and term it remembers for the check of
-//! what comes next. A follower that still needs a deleted entry gets the snapshot, and puts it in the place of its own
-//! log and store. If its log has that last entry already, nothing changes.
+//! Once entries are applied, only the resulting state matters. So a server may save that state in a *snapshot*, and
+//! delete the entries ([`snapshot`]). It remembers the index and term of the last one, to check the next append against.
+//! A follower that still needs a deleted entry gets the snapshot, which replaces its log and store. If its log already
+//! has that last entry, it keeps both.
 //!
 //! # Changing the servers (§6)
 //!
-//! Who takes part is an entry of the log too, and each server goes by the last one that it has, committed or not
+//! The set of members is a log entry too, and each server uses the latest one that it has, committed or not
 //! ([`membership`]). One server is added or removed at a time, and the next change waits until this one is committed.
 //! So any majority before a change and any majority after it have a server in common. A new server first copies the log
-//! as a **learner**, which nobody waits for, and then it gets its vote.
+//! as a **learner**, which does not count towards a majority, and then it gets its vote.
 //!
 //! # The code
 //!
 //! A *node* is Raft alone; a *server* is a node with its store and its disk. A *peer* is any other node of the cluster,
-//! and a *voter* one that counts in majorities. What Figure 2 of the paper names stands here:
+//! and a *voter* is one that counts towards a majority. The state in Figure 2 of the paper is here:
 //!
 //! | Figure 2 | here |
 //! |---|---|
@@ -163,7 +163,7 @@
 //! assert_eq!(node.hard_state().vote, Some(s2));
 //! ```
 //!
-//! A write takes this way:
+//! A write takes this path:
 //!
 //! ```text
 //!     leader      propose             appends entry 5 to its own log and has it saved
@@ -171,19 +171,19 @@
 //!     follower    on_append_entries   has the same entry 4: appends 5, and answers once its disk has it
 //!     leader      on_accepted         notes in `Progress` that the follower has everything up to 5
 //!                 advance_commit      a majority has entry 5, and it is of the leader's own term: it is committed
-//!                 finish              gives it out to be applied; the server does that and answers the client
+//!                 finish              hands it out to be applied; the server applies it and answers the client
 //!     follower    commit_to           learns of it with the next `AppendEntries`, and applies it too
 //! ```
 //!
-//! Read [`raft_node`] first: what comes in, the check of terms, changes of role. Then [`elections`], [`follower`] and
-//! [`leader`], with what a leader knows of each follower in [`progress`], [`transfer`], [`prevote`], [`read`],
-//! [`membership`] and [`snapshot`]. Whatever Raft allows or forbids is decided in [`rules`], one small function for
-//! each rule, and every rule can be switched off to see what then breaks. [`effects`] is what comes out, and
-//! [`crate::server`] carries it out.
+//! Read [`raft_node`] first: the inputs, the timer and the changes of role; `receiving` checks each message's term. Then
+//! [`elections`], [`follower`] and [`leader`] with [`progress`], and the extensions: [`transfer`], [`prevote`], [`read`],
+//! [`membership`] and [`snapshot`]. Whatever Raft allows or forbids is decided in [`rules`], one small function per
+//! rule, and every rule can be switched off to see what breaks. [`effects`] is the output, and [`crate::server`]
+//! carries it out.
 //!
-//! # What no Raft survives
+//! # What Raft cannot survive
 //!
-//! Raft trusts every server. One that lies, or whose disk forgets what it had synced, can break all promises.
+//! Raft trusts every server. One that lies, or whose disk loses synced data, can break every guarantee.
 
 mod behaviour;
 pub mod digest;

@@ -1,8 +1,8 @@
-//! Asking before an election whether it could be won (diss. 9.6), and hearing a leader.
+//! Pre-vote (diss. 9.6) and leader stickiness (diss. 4.2.3).
 //!
-//! A server that was cut off would begin one term after another, and its high term would end a good leadership when it
-//! comes back. So it first asks who would vote for it. To agree costs nothing: no term, no vote, no save. Whoever hears
-//! a leader does not agree, and then nothing happens at all. The decisions stand in [`super::rules::prevote`].
+//! A server that is cut off would start one term after another, and its high term would depose a healthy leader when it
+//! comes back. So it first asks who would vote for it. Granting a pre-vote changes no term or vote and needs no save. A
+//! server that hears from a leader refuses. [`super::rules::prevote`] makes the decisions.
 
 use super::effects::Effects;
 use super::event::{CampaignCause, Event, PrevoteUseless};
@@ -15,7 +15,7 @@ use crate::rng::{Purpose, SeededRng};
 use crate::transport::{Envelope, Message, PreVote, PreVoteReply, RequestVote};
 
 impl RaftNode {
-    /// Wants to lead: asks first where the node is set up so, and else begins an election.
+    /// Starts a pre-vote if that is enabled, and otherwise an election.
     pub(super) fn seek_votes(
         &mut self,
         why: CampaignCause,
@@ -32,7 +32,7 @@ impl RaftNode {
         }
     }
 
-    /// What this node would decide if another one sought its vote now, tried on a copy.
+    /// How this node would decide if `other` asked for its vote now. The request is tried on a copy.
     pub(crate) fn would_reply_to(&self, other: &Self) -> Option<Event> {
         let (last, theirs) = (other.log.last(), other.hard.term);
         let (term, message) = if prevote::asks_first(other.rules, other.settings.prevote) {
@@ -50,7 +50,7 @@ impl RaftNode {
         events.rfind(|event| event.mentions().0 == Some(other.id))
     }
 
-    /// Keeps term and vote, and asks all others about the next term.
+    /// Asks the other voters about the next term, without changing the term or the vote.
     fn precampaign(&mut self, why: CampaignCause, rng: &mut SeededRng, effects: &mut Effects) {
         self.state = RoleState::PreCandidate;
         self.leader = None;
@@ -72,7 +72,7 @@ impl RaftNode {
         self.hard.term.next()
     }
 
-    /// Somebody asks whether it would win, in the term after its own. It changes nothing here, whatever the answer is.
+    /// Handles a pre-vote request for the term after `theirs`. It changes no state, whatever the answer.
     #[inline(never)]
     pub(super) fn on_prevote(
         &mut self,
@@ -94,7 +94,7 @@ impl RaftNode {
         self.send(from, Message::PreVoteReply(reply), WaitsFor::TermAndVote, effects);
     }
 
-    /// An answer to such a question; the voter may be in an older term.
+    /// The voter may be in a lower term.
     #[inline(never)]
     pub(super) fn on_prevote_reply(
         &mut self,
@@ -117,7 +117,7 @@ impl RaftNode {
         effects.decided(Event::PrevoteIgnored { from, term, why });
     }
 
-    /// Counts one that would vote for it; with a majority the election begins.
+    /// Counts a pre-vote, and starts the election once there is a majority.
     fn count_prevote(&mut self, from: NodeId, rng: &mut SeededRng, effects: &mut Effects) {
         let (term, needed) = (self.asked_term(), self.needed());
         if !self.counts(from) {
@@ -140,8 +140,8 @@ impl RaftNode {
         }
     }
 
-    /// The leader that this node hears: itself, or the one of its term that has spoken to it within the shortest
-    /// election timeout. `None` once it is in a newer term, has started again, or wants to lead.
+    /// The leader that this node hears: itself, or the current term's leader if that has been in touch within the minimum
+    /// election timeout. `None` after a change of term or a restart, and while the node is seeking votes.
     pub fn hears_leader(&self) -> Option<Heard> {
         match self.state {
             RoleState::Leader(_) => Some(Heard { leader: self.id, ago: 0 }),
@@ -152,8 +152,8 @@ impl RaftNode {
         }
     }
 
-    /// Passes over a request for a vote, term and all, while the node hears a leader (`leader-stickiness`). Not where
-    /// that leader wants to be replaced: such a request is another message.
+    /// Whether a vote request, including its term, is ignored because the node hears a leader (`leader-stickiness`). A
+    /// leadership transfer uses a different message, which is never ignored.
     #[inline(never)]
     pub(super) fn ignores_request(&self, envelope: &Envelope, effects: &mut Effects) -> bool {
         let (Message::RequestVote(_), Some(heard)) = (&envelope.message, self.hears_leader())

@@ -1,7 +1,7 @@
-//! What a leader knows of one follower, and what it has sent it (Figure 2: `nextIndex[]`, `matchIndex[]`).
+//! Replication progress of one follower, as the leader tracks it (Figure 2: `nextIndex[]`, `matchIndex[]`).
 //!
-//! Book-keeping only: which entries go next, and whether one more append may be under way. Knows no messages. A lost
-//! append is found at the next heartbeat: see [`super::leader`].
+//! Bookkeeping only: which entries go next, and whether another append may be in flight. A lost append is detected at
+//! the next heartbeat: see [`super::leader`].
 
 use crate::ids::Index;
 use crate::log::LogPosition;
@@ -17,15 +17,14 @@ pub struct Progress {
     pub next_index: Index,
     /// The last index of each append with entries that has not been answered, in the order of sending.
     unanswered: VecDeque<Index>,
-    /// The entries that were sent in this leadership, as runs from a first to a last index, in order: so that a retry
-    /// can be told from a first sending. There is one run, unless the leader went back and found entries that it had
-    /// never sent.
+    /// The sorted, inclusive ranges of indexes sent during this leadership, to tell a retry from a first attempt. There
+    /// is only one, unless the leader backed off to entries that it had never sent.
     sent: Vec<(Index, Index)>,
     pace: Pace,
     holding_back: bool,
-    /// Ticks of the leader's clock since the follower spoke in its term; counted only under check-quorum.
+    /// Ticks of the leader's clock since the follower last replied; counted only under check-quorum.
     silent: u32,
-    /// Ticks of the leader's clock since a snapshot was sent that is not answered.
+    /// Ticks of the leader's clock since the unanswered snapshot was sent.
     installing_ticks: u32,
     /// Heartbeats since a learner last acknowledged something new, up to [`IDLE_HEARTBEATS_MAX`].
     pub(super) idle_heartbeats: u8,
@@ -34,10 +33,10 @@ pub struct Progress {
 /// A learner that has acknowledged nothing new for this many heartbeats is not keeping up.
 pub(super) const IDLE_HEARTBEATS_MAX: u8 = 2;
 
-/// Of two that are alike in what still matters, the hash is the same.
+/// Hashes only what can affect the future.
 impl Hash for Progress {
     fn hash<H: Hasher>(&self, to: &mut H) {
-        // For how long it has been silent counts only while clocks run: see [`super::digest`].
+        // The tick counts matter only while clocks run: see [`super::digest`].
         let Self {
             match_index,
             next_index,
@@ -57,17 +56,17 @@ impl Hash for Progress {
     }
 }
 
-/// How a leader sends.
+/// How the leader is replicating to a follower.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 enum Pace {
-    /// Ahead of the answers, up to a window of unanswered appends.
+    /// Pipelining, up to a window of unanswered appends.
     Streaming,
     /// One append at a time, from where the logs may match; `next_index` stays until it is answered.
     Probing {
-        /// It is under way.
+        /// The probe is in flight.
         asked: bool,
     },
-    /// Not at all: it needs what stands in no log any more, and gets a snapshot up to here.
+    /// Sending a snapshot up to this position, because the entries that the follower needs are compacted.
     Installing(LogPosition),
 }
 
@@ -75,16 +74,16 @@ enum Pace {
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum CanSend {
     Yes,
-    /// A probe is under way, or a snapshot: its answer comes first.
+    /// A probe or a snapshot is in flight, and must be answered first.
     AwaitAnswer,
-    /// The window is full, and this is the first time since it was not.
+    /// The window has just become full.
     WindowFull,
     StillFull,
 }
 
 impl Progress {
-    /// A follower of which a new leader presumes to hold `matched`, while its own log ends at `last`. It begins by
-    /// streaming: mostly the logs are equal, and if not, the first refusal starts the probing.
+    /// The initial progress under a new leader whose log ends at `last`. It starts by streaming: the logs are usually
+    /// equal, and if not, the first rejection switches to probing.
     pub fn new(matched: Index, last: Index) -> Self {
         Self {
             match_index: matched,
@@ -99,23 +98,21 @@ impl Progress {
         }
     }
 
-    /// One tick of the leader's clock without a word of the follower.
+    /// Counts a tick of silence.
     pub(super) fn tick(&mut self) {
         self.silent = self.silent.saturating_add(1);
     }
 
-    /// The follower has spoken.
     pub(super) fn heard(&mut self) {
         self.silent = 0;
     }
 
-    /// Ticks of the leader's clock since the follower spoke in its term, or since it was elected; counted only under
-    /// check-quorum.
+    /// Ticks of the leader's clock since the follower last replied, or since the election; only under check-quorum.
     pub fn silent_ticks(&self) -> u64 {
         u64::from(self.silent)
     }
 
-    /// A snapshot up to here is under way to the follower: entries behind it are next, once it has arrived.
+    /// Records that a snapshot up to `last` was sent. Replication continues after it, once it has arrived.
     pub(super) fn install(&mut self, last: LogPosition) {
         self.next_index = last.index.next();
         self.unanswered.clear();
@@ -123,12 +120,12 @@ impl Progress {
         (self.pace, self.installing_ticks) = (Pace::Installing(last), 0);
     }
 
-    /// One tick of the leader's clock without an answer to a snapshot, if one is under way.
+    /// Counts a tick of waiting for the reply to a snapshot.
     pub(super) fn tick_installing(&mut self) {
         self.installing_ticks = self.installing_ticks.saturating_add(1);
     }
 
-    /// Up to where a snapshot reaches that was sent and is not answered.
+    /// The last entry of the unanswered snapshot, if there is one.
     pub fn installing(&self) -> Option<LogPosition> {
         match self.pace {
             Pace::Installing(last) => Some(last),
@@ -136,7 +133,7 @@ impl Progress {
         }
     }
 
-    /// Ticks of the leader's clock since it was sent.
+    /// Ticks of the leader's clock since that snapshot was sent.
     pub fn installing_ticks(&self) -> u64 {
         u64::from(self.installing_ticks)
     }
@@ -146,8 +143,8 @@ impl Progress {
         self.unanswered.len() as u64
     }
 
-    /// Whether the follower holds all entries up to `last`, the end of the log. One that refuses what it had
-    /// acknowledged has lost its disk: `match_index` stays, but entries are on their way to it again.
+    /// Whether the follower holds all entries up to `last`, the end of the log. A follower that rejects what it once
+    /// acknowledged has lost its disk: its `match_index` stays, but it is being sent those entries again.
     pub fn holds_through(&self, last: Index) -> bool {
         self.match_index >= last && self.next_index > last && self.unanswered.is_empty()
     }
@@ -165,7 +162,7 @@ impl Progress {
         matches!(self.pace, Pace::Probing { .. })
     }
 
-    /// Whether one more append may go out under a window of `inflight_max`. Remembers that it was refused.
+    /// Whether another append fits in a window of `inflight_max`. Remembers a full window, to report it only once.
     pub fn try_send(&mut self, inflight_max: u64) -> CanSend {
         match self.pace {
             Pace::Probing { asked: false } => CanSend::Yes,
@@ -178,13 +175,13 @@ impl Progress {
         }
     }
 
-    /// Whether the follower was sent the entry at an index before in this leadership, or has acknowledged it.
+    /// Whether the entry at `index` was already sent during this leadership, or acknowledged.
     pub fn was_sent(&self, index: Index) -> bool {
         let mut runs = self.sent.iter().rev();
         index <= self.match_index || runs.any(|(first, last)| (*first..=*last).contains(&index))
     }
 
-    /// Notes an append with the entries from `next_index` up to `last`.
+    /// Records an append of the entries from `next_index` to `last`.
     pub fn sent(&mut self, last: Index) {
         self.holding_back = false;
         self.unanswered.push_back(last);
@@ -215,11 +212,11 @@ impl Progress {
         self.sent.insert(place, run);
     }
 
-    /// Notes that the follower holds everything up to `held`; the leader believes `matched` of it from now on.
+    /// Records an acknowledgement up to `held`, and sets `match_index` to `matched`.
     #[inline(always)]
     pub fn acknowledged(&mut self, held: Index, matched: Index) {
         self.match_index = matched;
-        // Mostly the oldest is answered, and no other is under way.
+        // Usually the oldest append is answered, and no other is in flight.
         if self.unanswered.front().is_some_and(|last| *last <= held) {
             self.unanswered.pop_front();
         }
@@ -230,15 +227,14 @@ impl Progress {
             return;
         }
         self.pace = Pace::Streaming;
-        // A probe whose place was found to match is a part of the stream: were its entries still next, and its message
-        // lost, they would wait for a window that nothing empties.
+        // A probe still in flight becomes part of the stream. If its entries stayed next and its message were lost, they
+        // would wait for a window that never drains.
         let under_way = self.unanswered.back().copied().unwrap_or_default();
         self.next_index = self.next_index.max(held.next()).max(under_way.next());
     }
 
-    /// Whether a refusal at `prev` says something new. It does where it speaks of the place that is tried now, even if
-    /// the follower had acknowledged that: it may have lost its disk. While appends follow each other without waiting,
-    /// it may also speak of an earlier one, as long as the follower has acknowledged nothing behind it.
+    /// Whether a rejection at `prev` is current. It is if `prev` is the index being tried now, even an acknowledged one:
+    /// the follower may have lost its disk. While streaming, it may also be an earlier index above `match_index`.
     pub fn is_news(&self, prev: Index) -> bool {
         let tried = self.next_index.prev();
         let is_unanswered = prev > self.match_index && prev < tried && !self.is_probing();
@@ -246,7 +242,7 @@ impl Progress {
         prev > Index::ZERO && (prev == tried || is_unanswered)
     }
 
-    /// Goes back to `next` and looks for the place where the logs match.
+    /// Sets `next_index` back to `next`, and starts probing.
     pub fn back_off(&mut self, next: Index) {
         self.next_index = next;
         self.unanswered.clear();

@@ -1,10 +1,10 @@
-//! The machine itself: one tick, one message, one command or one finished save goes in, `Effects` come out.
+//! The Raft state machine: a tick, a message, a command or a completed save goes in, and `Effects` come out.
 //!
-//! Here is what all roles share: the check of terms, the changes of role, the clock, and the saves that are not
-//! durable yet. What a role does stands in [`super::follower`], [`super::elections`] and [`super::leader`].
+//! This file has what all roles share: changes of role, the timer, sending, committing and saving. The check of terms is
+//! in `receiving`, and the roles are in [`super::follower`], [`super::elections`] and [`super::leader`].
 //!
-//! Every decision asks a rule, which may be switched off to show what it is for. `(verdict, off) = rules.judge(..)`
-//! gives what is decided, and the rule that is off and would have decided otherwise; the event carries it.
+//! Every decision consults a rule, which can be switched off to show what it is for. `(verdict, off) = rules.judge(..)`
+//! returns the decision, and the rule that is off and would have decided otherwise; the event carries that rule.
 
 use super::behaviour::Correction;
 use super::effects::{Departure, Effects, Outgoing, SaveNumber};
@@ -28,7 +28,7 @@ use crate::storage::Recovered;
 use crate::transport::{Envelope, Message};
 use std::sync::Arc;
 
-/// One Raft server: pure, and a plain value.
+/// One Raft node: a plain value that does no I/O.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct RaftNode {
     pub(super) id: NodeId,
@@ -45,7 +45,7 @@ pub struct RaftNode {
     pub(super) state: RoleState,
     pub(super) leader: Option<NodeId>,
     pub(super) votes: NodeSet,
-    /// How many grants were counted: as many as `votes` holds while every voter counts once.
+    /// The number of grants counted. It equals `votes.len()` unless `votes-counted-once` is off.
     pub(super) ballots: usize,
     pub(super) commit_index: Index,
     pub(super) applied_index: Index,
@@ -63,52 +63,52 @@ pub struct ElectionTimer {
     pub drawn: u64,
 }
 
-/// What a message speaks from, and so must be durable before it leaves.
+/// The state that must be durable before a message is sent.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub(super) enum WaitsFor {
-    /// Nothing: it comes from a leader, whose term is durable since its vote requests left.
+    /// Nothing: the sender is a leader, whose term has been durable since it requested votes.
     Nothing,
     TermAndVote,
     /// Term and vote, and every entry up to here.
     EntriesThrough(Index),
 }
 
-/// Why a node does not take a client's request.
+/// Why a node refuses a client's request.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub enum NotTaken {
-    /// It does not lead; the leader as far as it knows.
+    /// It is not the leader; this is the leader, if it knows one.
     NotLeader(Option<NodeId>),
-    /// It hands its leadership to this one, whose log could not catch up otherwise.
+    /// It is transferring leadership to this server, which could not catch up if the log kept growing.
     Transferring(NodeId),
-    /// The bytes that were to be its payload stand for a no-op or for a change of the members: see [`NOOP`].
+    /// The payload is reserved: it encodes a no-op or a membership change. See [`NOOP`].
     StandsForNoop,
-    /// Who is to lead instead has no vote, and so cannot.
+    /// The target of a transfer is not a voter.
     NoVote(NodeId),
-    /// The members cannot be changed like this now.
+    /// The membership change is invalid, or not possible yet.
     Members(ChangeDenial),
     /// The bytes are not a command of the store, so neither a write-ahead log nor a message could carry them.
     NotACommand,
 }
 
-/// Who a node is and what it goes by.
+/// The configuration with which a node starts.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct Identity {
     pub id: NodeId,
-    /// The servers with which the cluster began, itself included.
+    /// The initial members of the cluster.
     pub config: Config,
     pub settings: NodeSettings,
     pub rules: Rules,
-    /// An election timeout in ticks that takes the place of chance.
+    /// A fixed election timeout in ticks, instead of a random one.
     pub forced_timeout: Option<u64>,
 }
 
 impl RaftNode {
-    /// A node as it starts, from what its disk gave back; a blank disk makes one that has seen no term.
+    /// Starts a node from the state recovered from its disk. With a blank disk it starts in term 0.
     pub fn start(identity: Identity, recovered: Recovered, rng: &mut SeededRng) -> Self {
         let log = replication::log_after_crash(identity.rules, recovered.log);
         let hard = recovered.hard_state;
         let saves = Saves::recovered(hard, log.last_index());
-        // What a snapshot covers was committed and applied; of the rest nobody knows yet.
+        // Entries in the snapshot are committed and applied; nothing is known about the rest yet.
         let covered = log.base().index;
         let members = recovered.snapshot.as_ref().map(|snapshot| snapshot.members);
         let before = members.unwrap_or(identity.config.into());
@@ -136,14 +136,13 @@ impl RaftNode {
         node
     }
 
-    /// Takes entries up to an index, at most its last, as committed and applied: how a preset begins.
+    /// Marks the entries up to `through` as committed and applied, for a run that starts from preset logs.
     pub fn presume_committed(&mut self, through: Index) {
         self.commit_index = through.min(self.log.last_index());
         self.applied_index = self.commit_index;
     }
 
-    /// Lets one tick of the node's own clock pass if nothing else happens in it, as in most ticks. False:
-    /// nothing was done, and [`Self::tick`] is to do it.
+    /// The fast path for a tick in which nothing happens. If it returns false, it did nothing: call [`Self::tick`].
     #[inline(always)]
     pub fn pass_quiet_tick(&mut self) -> bool {
         let is_quiet = match &self.state {
@@ -156,7 +155,7 @@ impl RaftNode {
         is_quiet
     }
 
-    /// What a tick changes whatever else happens in it.
+    /// Advances the counters that every tick advances.
     #[inline(always)]
     fn count_tick(&mut self) {
         self.recent_peers.tick(self.settings.election_ticks_min());
@@ -181,8 +180,8 @@ impl RaftNode {
         self.finish(effects);
     }
 
-    /// Makes the election timer fire now; tells whether an election began. A leader begins none, nor does one without
-    /// a vote, and says so.
+    /// Makes the election timer run out now, and returns whether an election began. A leader or a server that may not
+    /// campaign reports a refusal instead.
     pub fn elect(&mut self, rng: &mut SeededRng, effects: &mut Effects) -> bool {
         let (may_begin, off) = self.may_begin_election();
         match may_begin {
@@ -196,7 +195,7 @@ impl RaftNode {
         may_begin.is_ok()
     }
 
-    /// Sends heartbeats now; tells whether the node leads.
+    /// Sends heartbeats now, if the node leads. Returns whether it does.
     pub fn heartbeat(&mut self, effects: &mut Effects) -> bool {
         let leads = self.is_leading();
         if leads {
@@ -206,7 +205,7 @@ impl RaftNode {
         leads
     }
 
-    /// Sets the running election timer, and every later one, to `ticks`; none: later ones are drawn at random again.
+    /// Sets the running election timer, and every later one, to `ticks`. With `None`, later timeouts are random again.
     pub fn force_timeout(&mut self, ticks: Option<u64>) {
         self.forced_timeout = ticks;
         if let (Some(ticks), false, Ok(())) = (ticks, self.is_leading(), self.may_campaign()) {
@@ -222,13 +221,12 @@ impl RaftNode {
         self.rules.behaviour().has(correction)
     }
 
-    /// Puts other rules in force.
     pub fn set_rules(&mut self, rules: Rules) {
         self.rules = rules;
         self.had_rule_off |= !rules.all_hold();
     }
 
-    /// Goes by other settings. A timer that runs is drawn anew where its range is another one.
+    /// Changes the settings. If the range of election timeouts changes, the timer restarts.
     pub fn set_settings(&mut self, settings: NodeSettings, rng: &mut SeededRng) {
         let before = std::mem::replace(&mut self.settings, settings);
         if before.election_ticks != settings.election_ticks && !self.is_leading() {
@@ -237,7 +235,7 @@ impl RaftNode {
     }
 
     /// Proposes a command of the store, as [`crate::log::wire::encode_command`] writes it, and refuses any other bytes.
-    /// Returns its place in the log.
+    /// Returns its position in the log.
     pub fn propose_command(
         &mut self,
         payload: &[u8],
@@ -248,7 +246,7 @@ impl RaftNode {
     }
 
     /// Proposes a command for a state machine of your own: any bytes but those that stand for a no-op or a membership
-    /// change. Returns its place in the log.
+    /// change. Returns its position in the log.
     ///
     /// You must then store and send entries yourself, too: [`crate::log::wal`] and [`crate::transport::wire`] read back
     /// only commands of the store. With those, use [`Self::propose_command`], which refuses what they would.
@@ -262,8 +260,8 @@ impl RaftNode {
         Ok(taken)
     }
 
-    /// Puts a command in the log and no more, so that one save and one message to each follower are enough for several:
-    /// [`Self::replicate_from`] asks for these. The bytes are those of [`Self::propose`].
+    /// Like [`Self::propose`], but only appends. Call [`Self::replicate_from`] afterwards, so that a batch of commands
+    /// shares one save and one message per follower.
     pub fn take(&mut self, payload: &[u8], effects: &mut Effects) -> Result<LogPosition, NotTaken> {
         if payload == [NOOP] || members_of(payload).is_some() {
             return Err(NotTaken::StandsForNoop);
@@ -281,23 +279,23 @@ impl RaftNode {
         Ok(LogPosition { index, term: self.hard.term })
     }
 
-    /// What was taken from an index on is to be saved and sent.
+    /// Saves and sends the entries that [`Self::take`] has appended, from `first` on.
     pub fn replicate_from(&mut self, first: Index, effects: &mut Effects) {
         self.replicate(first, effects);
         self.finish(effects);
     }
 
-    /// The last entry of the log that is durable once the save of this number is.
+    /// The last index that will be durable once this save is.
     pub fn durable_after(&self, number: SaveNumber) -> Index {
         self.saves.durable_after(number)
     }
 
-    /// Whether all that was to be saved is durable.
+    /// Whether every save is durable.
     pub fn is_saved(&self) -> bool {
         self.saves.is_done()
     }
 
-    /// The save of this number, and all before it, are durable.
+    /// Tells the node that this save, and all before it, are durable.
     #[inline(always)]
     pub fn persisted(&mut self, number: SaveNumber, effects: &mut Effects) {
         self.saves.persisted(number);
@@ -349,12 +347,13 @@ impl RaftNode {
             .settings
             .election_range()
             .map(|range| elections::election_timeout(self.rules, range, rng));
-        // Whoever may start no election waits for none.
+        // A server that may not start an election has no timer.
         let drawn = self.forced_timeout.or(drawn).filter(|_| self.may_campaign().is_ok());
         self.timer = drawn.map(|drawn| ElectionTimer { left: drawn, drawn });
     }
 
-    /// The members may have changed, or more of the log be committed: has a timer run only where an election may begin.
+    /// Starts or stops the timer after a change of members or of the commit index, so that it runs only if the node may
+    /// start an election.
     pub(super) fn settle_timer(&mut self, rng: &mut SeededRng) {
         if self.may_campaign().is_ok() != self.timer.is_some() {
             self.draw_timer(rng);
@@ -371,29 +370,28 @@ impl RaftNode {
         elections::quorum(rules, self.members(), || self.recent_peers.heard().len())
     }
 
-    /// All other members: whom a leader sends its log.
+    /// All other members, to which a leader replicates.
     pub(super) fn peers(&self) -> impl Iterator<Item = NodeId> + use<> {
         let me = self.id;
         self.members().all().iter().filter(move |peer| *peer != me)
     }
 
-    /// All other voters: who is asked for a vote.
     pub(super) fn other_voters(&self) -> impl Iterator<Item = NodeId> + use<> {
         let me = self.id;
         self.members().voters.iter().filter(move |peer| *peer != me)
     }
 
-    /// Those of these servers that count for votes and copies.
+    /// The servers in `of` that count towards a majority.
     pub(super) fn who_counts(&self, of: NodeSet) -> NodeSet {
         membership::who_counts(self.rules, self.members(), of)
     }
 
-    /// Whether a server counts for votes and copies.
+    /// Whether a server counts towards a majority.
     pub(super) fn counts(&self, node: NodeId) -> bool {
         !self.who_counts(NodeSet::from_iter([node])).is_empty()
     }
 
-    /// Puts a message out, to leave once what it speaks from is durable.
+    /// Queues a message, to be sent once the state that it depends on is durable.
     pub(super) fn send(
         &self,
         to: NodeId,
@@ -404,7 +402,7 @@ impl RaftNode {
         self.send_made(to, || message, waits_for, effects);
     }
 
-    /// The same for one that is built where it stays, as the frequent ones are.
+    /// Like [`Self::send`], but builds the message in place. This is for frequent messages.
     #[inline(always)]
     pub(super) fn send_made(
         &self,
@@ -434,12 +432,12 @@ impl RaftNode {
         }
     }
 
-    /// Hands entries to the save of this input.
+    /// Sets the entries that this input's save will write.
     pub(super) fn save_entries(&mut self, entries: Entries) {
         self.saves.entries = entries;
     }
 
-    /// Removes entries from the log; what counts as durable shrinks with it.
+    /// Deletes the entries from `from` on, and lowers the durable index to match.
     pub(super) fn truncate_log(&mut self, from: Index, effects: &mut Effects) {
         self.log.cut(from);
         self.saves.cut(from);
@@ -447,7 +445,7 @@ impl RaftNode {
         self.forget_members(from, effects);
     }
 
-    /// Raises the commit index, if the rules allow, and says how it is known, and which rule that is off allowed it.
+    /// Sets the commit index, if the rules allow. `off` is the rule, if any, that is off and would have prevented it.
     #[inline(always)]
     pub(super) fn commit_to(
         &mut self,
@@ -461,7 +459,7 @@ impl RaftNode {
             let commit = Event::Commit { from: self.commit_index, to, by };
             effects.decided_without(off.or(back_off), commit);
             self.commit_index = to;
-            // Also where the rule was off when the change was appended, and holds again.
+            // This also covers a rule that was off when the change was appended, and is on again now.
             let is_stale = self.rules.holds(RuleName::ConfigGoesWithItsEntry)
                 && self.membership.last() != self.members();
             if is_stale || !self.rules.holds(RuleName::ConfigWhenAppended) {
@@ -470,7 +468,7 @@ impl RaftNode {
         }
     }
 
-    /// What every input ends with: one save if something changed, and the entries that may be applied now.
+    /// Ends every input: emits one save if anything changed, and the entries that can now be applied.
     #[inline(always)]
     pub(super) fn finish(&mut self, effects: &mut Effects) {
         effects.rule_off = None;

@@ -1,10 +1,10 @@
-//! Reading without an entry of the log (§8, diss. 6.4).
+//! `ReadIndex`: linearizable reads without a log entry (§8, diss. 6.4).
 //!
-//! A leader that answers from its own store must know two things: which of its entries are committed, and that nobody
-//! else leads by now. The first it knows once an entry of its own term is committed. For the second it asks all voters,
-//! after the client has asked: a heartbeat with the number of a *round*. If a majority answers that round or a later
-//! one, no newer leader had been elected when the read began. A round comes once in a leadership, so a late or repeated
-//! answer proves nothing that was asked after it.
+//! A leader that answers from its own store must know two things: which entries are committed, and that it has not been
+//! replaced. It knows the first once an entry from its own term is committed. For the second, after the read arrives, it
+//! sends heartbeats that carry a *round* number. If a majority replies to that round or a later one, no newer leader had
+//! been elected when the read began. Round numbers never repeat within a leadership, so a late or duplicated reply
+//! cannot confirm a later read.
 
 use super::effects::Effects;
 use super::event::{Event, ReadHold};
@@ -18,13 +18,13 @@ use crate::transport::Message;
 use std::collections::VecDeque;
 use std::num::NonZeroU64;
 
-/// The reads of one leadership. Most leaderships have none, and no room for them.
+/// A leader's reads. Allocated by the first one, because most leaders never get any.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub(super) struct Reads {
     pub(super) round: u64,
     /// The latest round that each server has answered.
     pub(super) answered: NodeMap<u64>,
-    /// In the order of asking: the round that each waits for; `None` while no entry of the leader's term is committed.
+    /// The round that each read waits for, oldest first; `None` until an entry from the leader's term is committed.
     pub(super) waiting: VecDeque<Option<Started>>,
     /// Proved, and not answered yet.
     proved: VecDeque<ReadProof>,
@@ -38,7 +38,7 @@ pub(super) struct Started {
     pub(super) index: Index,
 }
 
-/// What shows that an answer from the leader's store is current.
+/// The evidence that a read from the leader's store is current.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub struct ReadProof {
     /// The round of heartbeats that was answered.
@@ -48,7 +48,7 @@ pub struct ReadProof {
 }
 
 impl RaftNode {
-    /// A client wants to read: the proof follows, in the order of asking, by [`Self::take_read_proof`].
+    /// Starts a read. [`Self::take_read_proof`] later returns the proofs, in the order of the reads.
     pub fn read(&mut self, effects: &mut Effects) -> Result<(), NotTaken> {
         let members = self.members().all();
         if let Some(Transfer { to, .. }) = self.transferring() {
@@ -71,8 +71,8 @@ impl RaftNode {
         Ok(())
     }
 
-    /// Begins a round for the reads that wait for one, if the leader knows what is committed
-    /// (`reads-after-own-commit`); tells whether it does.
+    /// Starts a round for the reads that have none. Returns false if they must wait for the leader's first commit
+    /// (`reads-after-own-commit`).
     pub(super) fn start_reads(&mut self, effects: &mut Effects) -> bool {
         let is_open = |reads: &Reads| reads.waiting.back() == Some(&None);
         if !self.reads().is_some_and(is_open) {
@@ -103,7 +103,7 @@ impl RaftNode {
         reads.waiting.front()?.map(|_| reads.round)
     }
 
-    /// A follower has answered a heartbeat of a round, whether its log matched or not.
+    /// Records a follower's reply to a round. It counts whether or not the follower's log matched.
     #[inline(never)]
     pub(super) fn on_round_reply(&mut self, from: NodeId, round: u64, effects: &mut Effects) {
         let Some(reads) = self.reads_mut() else {
@@ -118,7 +118,7 @@ impl RaftNode {
         }
     }
 
-    /// Reads whose round a majority has answered are proved, the first one first.
+    /// Confirms, oldest first, the reads whose round a majority has answered.
     pub(super) fn prove_reads(&mut self, effects: &mut Effects) {
         let (needed, members, rules) = (self.needed(), self.members(), self.rules);
         let own = usize::from(self.counts(self.id));
@@ -138,12 +138,12 @@ impl RaftNode {
         }
     }
 
-    /// The proof of the next read that has one, in the order of asking.
+    /// Takes the proof of the oldest confirmed read.
     pub fn take_read_proof(&mut self) -> Option<ReadProof> {
         self.reads_mut()?.proved.pop_front()
     }
 
-    /// What the read at this place waits for, in the order of asking; `None` where none waits there.
+    /// What the read at this position in the queue is waiting for; `None` if there is no such read.
     pub fn read_hold(&self, place: usize) -> Option<ReadHold> {
         let (term, commit) = (self.hard.term, self.commit_index);
         Some(match self.reads()?.waiting.get(place)? {
@@ -174,7 +174,7 @@ impl RaftNode {
     }
 }
 
-/// Names the round in the answer to a heartbeat of it.
+/// Tags the append replies among `effects.messages[from..]` with the round of the heartbeat that they answer.
 pub(super) fn answer_in_round(round: u64, from: usize, effects: &mut Effects) {
     for outgoing in effects.messages.iter_mut().skip(from) {
         if let Message::AppendEntriesReply(reply) = outgoing.envelope.message {

@@ -1,4 +1,4 @@
-//! A message arrives: whether it can be true, the one check of terms, and which role's file answers it.
+//! Message handling: the plausibility check, the check of terms, and dispatch to the roles.
 
 use super::behaviour::Correction;
 use super::effects::Effects;
@@ -13,7 +13,7 @@ use crate::rng::SeededRng;
 use crate::transport::{Envelope, Message};
 
 impl RaftNode {
-    /// A message has arrived. Whatever it says, it is data to judge. `effects` must be empty.
+    /// Handles a message, which may contain anything. `effects` must be empty.
     pub fn receive(&mut self, envelope: &Envelope, rng: &mut SeededRng, effects: &mut Effects) {
         if let Some(why) = self.implausible(envelope) {
             effects.decided(Event::Implausible { from: envelope.from, why });
@@ -47,7 +47,7 @@ impl RaftNode {
             || !self.has(Correction::OnlyRepliesAreContact)
     }
 
-    /// Adopts a newer term, or refuses an older one; tells whether the message is to be heard.
+    /// Adopts a higher term or rejects a lower one. Returns whether the message should be dispatched.
     #[inline(never)]
     fn check_other_term(
         &mut self,
@@ -125,7 +125,7 @@ impl RaftNode {
         }
     }
 
-    /// An answer of a newer term that a broken rule lets pass by.
+    /// Ignores a reply from a higher term: only with `newer-term-steps-down` off.
     fn ignore_newer(envelope: &Envelope, effects: &mut Effects) {
         let (from, term) = (envelope.from, envelope.term);
         effects.decided(match envelope.message {
@@ -150,26 +150,26 @@ impl RaftNode {
             if envelope.term == Term::ZERO && !asks {
                 return Some(Implausible::TermZero);
             }
-            // Adopting it would leave hardly any terms for elections to come.
+            // Adopting it would leave hardly any terms for future elections.
             if !envelope.term.is_plausible_from(self.hard.term) {
                 return Some(Implausible::TermLeap { theirs: envelope.term });
             }
         }
         match &envelope.message {
-            // With a rule broken a leader's log can look like this, and the lesson is to see where it leads.
+            // Not checked with a rule off: then a leader's log can look like this, and the point is to see what follows.
             Message::AppendEntries(append) | Message::RoundHeartbeat { append, .. }
                 if self.rules.all_hold() =>
             {
                 let mut low = append.prev.term;
                 let mut rises =
                     |term| std::mem::replace(&mut low, term) <= term && term > Term::ZERO;
-                // Heartbeats are most of all messages, and most others have entries of one term.
+                // Most messages are heartbeats, and most others have entries from a single term.
                 let rising = append.entries.is_empty()
                     || match append.entries.only_term() {
                         Some(term) => rises(term),
                         None => append.entries.term_runs().all(rises),
                     };
-                // What a snapshot covers is committed, so only a stale leader has another entry there.
+                // What a snapshot covers is committed, so only a stale leader has a different entry there.
                 let base = self.log.base();
                 let differs =
                     append.prev.index < base.index
@@ -194,7 +194,7 @@ impl RaftNode {
         }
     }
 
-    /// A newer term: a fresh start as a follower (§5.1).
+    /// Moves to a higher term as a follower (§5.1).
     fn adopt_term(&mut self, envelope: &Envelope, rng: &mut SeededRng, effects: &mut Effects) {
         let (mine, theirs, by) = (self.hard.term, envelope.term, envelope.from);
         let (vote, off) =

@@ -1,11 +1,9 @@
-//! Who was heard from lately. A learner must be among these to be promoted, and with the rule `alive-or-not` off a
-//! majority is counted of these.
-//!
-//! What it means for a majority is decided in [`super::rules::elections`].
+//! Recently heard peers. A learner must be one of them to be promoted, and with the rule `alive-or-not` off a majority
+//! is counted among them: see [`super::rules::elections`].
 
 use crate::ids::{NodeId, NodeSet};
 
-/// The nodes heard from in the present span of a node's own ticks and in the one before.
+/// The nodes heard from in the current span of ticks and in the previous one.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
 pub(super) struct RecentPeers {
     now: NodeSet,
@@ -18,7 +16,7 @@ impl RecentPeers {
         self.now.insert(from);
     }
 
-    /// One tick of the node's own clock; a span is this many of them.
+    /// Counts a tick of the node's own clock. A span lasts `span` ticks.
     pub(super) fn tick(&mut self, span: u64) {
         self.ticks += 1;
         if self.ticks >= span {
@@ -26,7 +24,7 @@ impl RecentPeers {
         }
     }
 
-    /// Who was heard in this span and in the one before, and how many ticks of it have passed.
+    /// The nodes of the current span, those of the previous one, and the age of the current span in ticks.
     pub(super) fn spans(&self) -> (NodeSet, NodeSet, u64) {
         (self.now, self.before, self.ticks)
     }

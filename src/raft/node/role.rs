@@ -1,9 +1,9 @@
-//! What a server is at the moment: by name, and with what it knows only while it is that.
+//! Roles of a server, and the state that belongs to each.
 
 use super::leader::Leadership;
 use serde::Serialize;
 
-/// What a server is at the moment (§5.1).
+/// A server's role (§5.1).
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug, Default, Serialize)]
 #[serde(rename_all = "lowercase")]
 pub enum Role {
@@ -20,11 +20,11 @@ pub enum Role {
     Learner,
 }
 
-/// The role, with what only that role knows.
+/// A role with its volatile state.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub(super) enum RoleState {
     Follower {
-        /// Ticks since the leader that it knows has spoken to it.
+        /// Ticks since it last heard from its leader.
         silent: u64,
     },
     Candidate,

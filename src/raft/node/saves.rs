@@ -1,6 +1,6 @@
-//! Saves that were asked for and are not durable yet: what they hold, and which of them a message waits for.
+//! Pending saves: writes that are not durable yet, and which of them a message must wait for.
 //!
-//! Book-keeping only; what must be saved is decided in [`super::rules`].
+//! Bookkeeping only; [`super::rules`] decides what must be saved.
 
 use super::digest::Digest;
 use super::effects::SaveNumber;
@@ -11,14 +11,14 @@ use crate::storage::Save;
 use std::collections::VecDeque;
 use std::sync::Arc;
 
-/// What has been written and is not durable yet.
+/// A node's view of its disk.
 #[derive(Clone, PartialEq, Eq, Debug, Default)]
 pub(super) struct Saves {
     last: SaveNumber,
     pending: VecDeque<Pending>,
-    /// Entries that the save of the present input holds.
+    /// The entries for the current input's save.
     pub(super) entries: Entries,
-    /// What that save puts in the place of entries before them.
+    /// The snapshot for that save, which replaces the entries before them.
     pub(super) snapshot: Option<Arc<Snapshot>>,
     /// An entry to write again before that snapshot, so that the log on disk ends with it.
     pub(super) cut: Entries,
@@ -38,12 +38,12 @@ struct Pending {
 }
 
 impl Saves {
-    /// What a node begins with: all that its disk gave back is durable.
+    /// The initial state: everything recovered from disk is durable.
     pub(super) fn recovered(hard: HardState, last: Index) -> Self {
         Self { written: hard, durable: hard, durable_index: last, ..Self::default() }
     }
 
-    /// The save that term and vote, as they are in memory, wait for; `unsaved`: the present input will save them.
+    /// The save that makes the current term and vote durable, if any. `unsaved` means that this input will save them.
     #[inline(always)]
     pub(super) fn of_hard_state(&self, unsaved: bool) -> Option<SaveNumber> {
         if unsaved {
@@ -55,7 +55,7 @@ impl Saves {
         self.pending.iter().rev().find(|save| save.hard.is_some()).map(|save| save.number)
     }
 
-    /// The save that the entry at an index, and so all before it, wait for.
+    /// The save that makes the log durable up to `index`, if any.
     #[inline(always)]
     pub(super) fn of_entry(&self, index: Index) -> Option<SaveNumber> {
         if index <= self.durable_index {
@@ -76,12 +76,12 @@ impl Saves {
         self.entries.last_index().max(covered)
     }
 
-    /// Whether the present input has something to be saved beside term and vote.
+    /// Whether the current input has entries or a snapshot to save.
     pub(super) fn has_news(&self) -> bool {
         !self.entries.is_empty() || self.snapshot.is_some()
     }
 
-    /// Numbers the save of the present input; `None` if it has nothing to say.
+    /// Numbers and returns the current input's save; `None` if there is nothing to write.
     pub(super) fn begin(&mut self, hard_state: Option<HardState>) -> Option<(SaveNumber, Save)> {
         if hard_state.is_none() && !self.has_news() {
             return None;
@@ -105,7 +105,7 @@ impl Saves {
         last
     }
 
-    /// Whether every save that was asked for is durable.
+    /// Whether every save is durable.
     pub(super) fn is_done(&self) -> bool {
         self.pending.is_empty()
     }
@@ -121,7 +121,7 @@ impl Saves {
         }
     }
 
-    /// Notes that the log was cut: what was written beyond is no longer what the log holds.
+    /// Records a truncation: what was written from `from` on no longer counts.
     pub(super) fn cut(&mut self, from: Index) {
         let keep = from.prev();
         self.durable_index = self.durable_index.min(keep);
@@ -130,14 +130,14 @@ impl Saves {
         }
     }
 
-    /// How many saves were asked for since this one.
+    /// The number of saves since this one.
     pub(super) fn age(&self, number: SaveNumber) -> u64 {
         self.last.0.saturating_sub(number.0)
     }
 
-    /// Gives all of them that still matters.
+    /// Hashes what can affect the future.
     pub(super) fn digest(&self, digest: &mut Digest) {
-        // Between two inputs there are no entries of a present one.
+        // The fields for the current input are empty between inputs.
         let Self {
             last: _,
             pending,

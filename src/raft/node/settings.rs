@@ -1,11 +1,11 @@
-//! The numbers a node goes by, with their bounds.
+//! Node settings: timeouts, batch sizes and optional features.
 
 use std::ops::RangeInclusive;
 
-/// What a node is told once, when it is made.
+/// A node's tunable parameters.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub struct NodeSettings {
-    /// The range an election timeout is drawn from; `None`: no election timer runs unless told.
+    /// The range of election timeouts. With `None`, no election timer runs unless a timeout is forced.
     pub election_ticks: Option<(u64, u64)>,
     /// Ticks of a leader's clock between its heartbeats; below the election minimum.
     pub heartbeat_ticks: u64,
@@ -16,15 +16,15 @@ pub struct NodeSettings {
     pub batch_entries_max: u64,
     /// The most unanswered `AppendEntries` with entries for each follower, 1 or more.
     pub inflight_max: u64,
-    /// How a leader goes back after a refusal.
+    /// How a leader goes back after a rejection.
     pub backtrack: Backtrack,
     /// Whether a node whose timer runs out first asks who would vote for it (diss. 9.6).
     pub prevote: bool,
-    /// Whether a leader that hears no majority steps down, and whoever hears a leader ignores requests for votes (diss.
-    /// 6.2, 4.2.3).
+    /// Whether a leader steps down when no majority replies, and a server that hears from a leader ignores vote requests
+    /// (diss. 6.2, 4.2.3).
     pub checkquorum: bool,
-    /// How many applied entries stay in the log when those before them become a snapshot, 1 or more: one is taken at a
-    /// tick of the node's clock where the log has twice as many. `None`: snapshots are taken by hand.
+    /// How many applied entries a compaction leaves in the log, 1 or more. A snapshot is taken at the first tick at which
+    /// the log has twice as many. With `None`, snapshots are taken only on request.
     pub snapshot_entries: Option<u64>,
 }
 
@@ -37,10 +37,10 @@ pub enum Backtrack {
     One,
 }
 
-/// Where the election minimum is asked for and no election timer runs.
+/// The minimum election timeout to assume when there is no election timer.
 const ELECTION_TICKS_WITHOUT_TIMER: u64 = 10;
 
-/// An append ends before this many bytes of entries, whatever the batch.
+/// The limit on the bytes of entries in one append, whatever the batch size.
 pub const APPEND_BYTES_MAX: usize = 8 << 20;
 
 impl NodeSettings {
@@ -49,7 +49,7 @@ impl NodeSettings {
         self.election_ticks.map(|(min, max)| min..=max)
     }
 
-    /// The least time without a leader that means something, in ticks.
+    /// The minimum election timeout, in ticks.
     pub fn election_ticks_min(&self) -> u64 {
         self.election_ticks.map_or(ELECTION_TICKS_WITHOUT_TIMER, |(min, _)| min)
     }

@@ -1,9 +1,9 @@
-//! A log that begins behind a snapshot (§7, diss. 5): taking one, sending it, and putting one in the place of a log.
+//! Log compaction (§7, diss. 5): taking, sending and installing snapshots.
 //!
-//! Entries that are applied are only needed for what they made. So a server may keep that, and delete them. A follower
-//! that is further behind needs them all the same: it gets the snapshot. The leader goes on with heartbeats meanwhile,
-//! and a follower rejects them until it has arrived; only a rejection after an election timeout means that it was lost.
-//! What becomes of a snapshot is decided in [`super::rules::snapshots`]; what it holds only [`crate::server`] looks at.
+//! A server may replace its applied entries with a snapshot of the state that they produced. A follower that still needs
+//! those entries is sent the snapshot. Meanwhile the leader keeps sending heartbeats, which the follower rejects until
+//! the snapshot arrives; only a rejection after an election timeout means that it was lost. [`super::rules::snapshots`]
+//! makes the decisions, and only [`crate::server`] looks at the store inside.
 
 use super::behaviour::Correction;
 use super::effects::Effects;
@@ -19,13 +19,13 @@ use crate::transport::Message;
 use std::sync::Arc;
 
 impl RaftNode {
-    /// The last snapshot that it took or was sent; its log begins behind it.
+    /// The latest snapshot that it took or installed. The log starts after it.
     pub fn snapshot(&self) -> Option<&Arc<Snapshot>> {
         self.snapshot.as_ref()
     }
 
-    /// The applied entry at an index, if a snapshot up to there would cover more than the last one. A new server does
-    /// not know who the members were before it was added, so no snapshot of its own ends there.
+    /// The position of the entry at `index`, if it is applied and lies after the last snapshot. A new server does not know
+    /// the configuration from before it was added, so its own snapshots cannot end there.
     pub fn may_cover(&self, index: Index) -> Option<LogPosition> {
         let is_new = index > self.log.base().index
             && index <= self.applied_index
@@ -34,7 +34,7 @@ impl RaftNode {
         Some(LogPosition { index, term })
     }
 
-    /// Up to which entry a snapshot is due, where the log has twice as many applied ones as are to stay.
+    /// The last entry of the snapshot that is due, if any: see [`super::NodeSettings::snapshot_entries`].
     pub fn snapshot_due(&self) -> Option<LogPosition> {
         let stay = self.settings.snapshot_entries?;
         let applied = self.applied_index.above(self.log.base().index);
@@ -44,8 +44,8 @@ impl RaftNode {
         self.may_cover(Index(self.applied_index.0.saturating_sub(stay)))
     }
 
-    /// Puts a snapshot of what its applied entries have made in their place: see [`Self::may_cover`]. `off`: a rule
-    /// that is off and would have put more into it.
+    /// Replaces applied entries with their snapshot: see [`Self::may_cover`]. `off` is the rule, if any, that is off and
+    /// would have put more into the snapshot.
     pub fn compact(&mut self, snapshot: Snapshot, off: Option<RuleName>, effects: &mut Effects) {
         let (first, last) = (self.log.first_index(), snapshot.last);
         effects.decided_without(off, Event::Compacted { first, last });
@@ -57,7 +57,7 @@ impl RaftNode {
         self.finish(effects);
     }
 
-    /// Whether a follower needs an entry next that the log has deleted, and no snapshot is on its way to it.
+    /// Whether a follower's next entry has been compacted, and no snapshot is in flight to it.
     pub(super) fn needs_snapshot(&self, peer: NodeId) -> bool {
         let begins_behind = self.log.base().index;
         begins_behind > Index::ZERO
@@ -66,7 +66,7 @@ impl RaftNode {
             })
     }
 
-    /// Sends a follower the last snapshot; entries behind it go out once it has arrived.
+    /// Sends a follower the latest snapshot. Later entries follow once it has arrived.
     #[inline(never)]
     pub(super) fn send_snapshot(&mut self, peer: NodeId, effects: &mut Effects) {
         let Some(snapshot) = self.snapshot.clone() else {
@@ -82,7 +82,7 @@ impl RaftNode {
         self.send(peer, Message::InstallSnapshot(snapshot), WaitsFor::Nothing, effects);
     }
 
-    /// A follower rejects what would follow a snapshot that is on its way to it, or was lost.
+    /// Handles a rejection from a follower whose snapshot is still in flight, or was lost.
     pub(super) fn on_refused_while_installing(
         &mut self,
         from: NodeId,
@@ -103,7 +103,7 @@ impl RaftNode {
         }
     }
 
-    /// The leader of this node's own term sends a snapshot.
+    /// Handles a snapshot from the leader of the current term.
     #[inline(never)]
     pub(super) fn on_install_snapshot(
         &mut self,
@@ -170,7 +170,7 @@ impl RaftNode {
         std::mem::take(&mut self.saves.cut)
     }
 
-    /// A snapshot of a leader of an older term changes nothing; the answer carries the newer term.
+    /// Rejects a snapshot from a lower term. The reply carries the current term.
     pub(super) fn refuse_stale_snapshot(
         &self,
         from: NodeId,

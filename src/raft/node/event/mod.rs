@@ -1,11 +1,11 @@
-//! What a node did, refused or could not do, each with the fact that decided it.
+//! Node events: everything a node does, refuses or cannot do yet, each with the fact that decided it.
 //!
-//! An event is declared once, here: its variant is the word in plays and in `--json` (`vote-denied`), its comment says
-//! in help when it happens, and its fields are those of the line. The compiler then asks for three arms: its words for
-//! people in [`sentences`], its row of the rulebook in [`Event::rule`], and what it speaks of in [`Event::mentions`].
+//! An event is declared once, here. Its variant gives its name in plays and in `--json` (`vote-denied`), its doc comment
+//! is its help text, and its fields are the JSON fields. The compiler then asks for three match arms: its sentence in
+//! [`sentences`], its rule in [`Event::rule`], and the server and entry that it refers to in [`Event::mentions`].
 //!
-//! It is emitted by the line that decides, so the reason is never guessed afterwards. One event covers a range of
-//! entries. [`reasons`] has the reasons that an event can have.
+//! The code that makes a decision also emits its event, so a reason is never guessed afterwards. One event can cover a
+//! range of entries. The reason types are in [`reasons`].
 
 pub mod reasons;
 mod sentences;
@@ -46,7 +46,7 @@ pub enum Event {
         term: Term,
         #[serde(rename = "after", serialize_with = "timeout")]
         why: CampaignCause,
-        /// The end of its log, which it shows to members.
+        /// Its last entry, as sent in the vote requests.
         last: LogPosition,
     },
     /// A server was asked to start an election, and did not.
@@ -58,7 +58,7 @@ pub enum Event {
     /// A leader started handing over its leadership.
     Transferring {
         to: NodeId,
-        /// How far the other's log is known to match.
+        /// The successor's `matchIndex`.
         #[serde(rename = "match_index")]
         matched: Index,
         /// The end of the leader's log.
@@ -68,7 +68,7 @@ pub enum Event {
     /// A leader told its successor to start an election.
     HandedOver {
         to: NodeId,
-        /// How far the other's log is known to match.
+        /// The successor's `matchIndex`.
         #[serde(rename = "match_index")]
         matched: Index,
         /// The end of the leader's log.
@@ -77,14 +77,14 @@ pub enum Event {
     },
     /// A transfer of leadership ended without success.
     TransferEnded {
-        /// It would have led.
+        /// The intended successor.
         to: NodeId,
         #[serde(flatten)]
         why: TransferEnd,
     },
     /// A server gave its vote.
     VoteGranted {
-        /// The candidate; itself in an election of its own.
+        /// The candidate, which may be the server itself.
         to: NodeId,
         term: Term,
         /// The end of its own log.
@@ -107,7 +107,7 @@ pub enum Event {
         votes: NodeSet,
         /// How many make a majority.
         needed: usize,
-        /// How many could vote; lines for machines do without it.
+        /// The number of voters.
         #[serde(skip)]
         members: usize,
     },
@@ -127,7 +127,7 @@ pub enum Event {
         /// How many make a majority.
         needed: usize,
         last: LogPosition,
-        /// How many could vote; lines for machines do without it.
+        /// The number of voters.
         #[serde(skip)]
         members: usize,
     },
@@ -184,7 +184,7 @@ pub enum Event {
     /// A follower rejected an append.
     AppendRefused {
         from: NodeId,
-        /// The place before the entries.
+        /// The append's `prevLogIndex` and `prevLogTerm`.
         prev: LogPosition,
         #[serde(flatten)]
         why: AppendDenial,
@@ -202,10 +202,10 @@ pub enum Event {
     MatchAdvanced {
         /// The member; itself once its own disk has the entries.
         peer: NodeId,
-        /// Up to here before.
+        /// The old `matchIndex`.
         #[serde(rename = "before")]
         from: Index,
-        /// Up to here now.
+        /// The new `matchIndex`.
         #[serde(rename = "match_index")]
         to: Index,
     },
@@ -219,13 +219,13 @@ pub enum Event {
     /// A leader tries further back, for a follower whose log did not match.
     BackedOff {
         peer: NodeId,
-        /// The next index tried before.
+        /// The old `nextIndex`.
         #[serde(rename = "before")]
         from: Index,
-        /// The next index to try.
+        /// The new `nextIndex`.
         #[serde(rename = "next_index")]
         to: Index,
-        /// What the follower had in the rejected place; term 0 where its log was too short.
+        /// The follower's term at the rejected index; 0 if its log was too short.
         conflict_term: Term,
     },
     /// A leader sends entries again.
@@ -245,10 +245,10 @@ pub enum Event {
     },
     /// A server learned that more of the log is committed.
     Commit {
-        /// Up to here before.
+        /// The old commit index.
         #[serde(rename = "before")]
         from: Index,
-        /// Up to here now.
+        /// The new commit index.
         #[serde(rename = "commit_index")]
         to: Index,
         #[serde(flatten)]
@@ -259,7 +259,7 @@ pub enum Event {
         index: Index,
         /// The term of the entry there.
         term: Term,
-        /// Who holds it durably, as far as the leader knows.
+        /// The servers that have it on disk, as far as the leader knows.
         holders: NodeSet,
         #[serde(flatten)]
         why: CommitHold,
@@ -280,7 +280,7 @@ pub enum Event {
         term: Term,
         #[serde(rename = "after", serialize_with = "timeout")]
         why: CampaignCause,
-        /// The end of its log, which it shows to members.
+        /// Its last entry, as sent in the pre-vote requests.
         last: LogPosition,
     },
     /// A server granted a pre-vote.
@@ -290,7 +290,7 @@ pub enum Event {
         term: Term,
         /// The end of its own log.
         mine: LogPosition,
-        /// The end of the other's.
+        /// The end of the pre-candidate's log.
         theirs: LogPosition,
     },
     /// A server refused a pre-vote.
@@ -298,21 +298,20 @@ pub enum Event {
         to: NodeId,
         /// The term that would begin.
         term: Term,
-        /// What speaks against it.
         #[serde(flatten)]
         why: PrevoteDenial,
     },
     /// A server learned that another would vote for it.
     PrevoteCounted {
-        /// Who would; itself first.
+        /// The voter; the first one is the server itself.
         from: NodeId,
         /// The term that would begin.
         term: Term,
-        /// All who would so far.
+        /// The pre-votes so far.
         votes: NodeSet,
         /// How many make a majority.
         needed: usize,
-        /// How many could vote; lines for machines do without it.
+        /// The number of voters.
         #[serde(skip)]
         members: usize,
     },
@@ -355,7 +354,7 @@ pub enum Event {
     },
     /// A server took a snapshot, and deleted the entries that it covers.
     Compacted {
-        /// The first of them that its log still had.
+        /// The first entry that it deleted.
         first: Index,
         /// The last one.
         last: LogPosition,
@@ -369,7 +368,7 @@ pub enum Event {
         next: Index,
         /// The last entry that the snapshot covers.
         last: LogPosition,
-        /// One that was sent before never arrived.
+        /// An earlier snapshot is presumed lost.
         #[serde(skip)]
         again: bool,
     },
@@ -379,7 +378,6 @@ pub enum Event {
         from: NodeId,
         /// The last entry that it covers.
         last: LogPosition,
-        /// What the log was like.
         #[serde(flatten)]
         why: SnapshotCause,
     },
@@ -396,9 +394,7 @@ pub enum Event {
     Configured {
         #[serde(skip)]
         why: MembersCause,
-        /// Who votes.
         voters: NodeSet,
-        /// Who copies the log without a vote.
         learners: NodeSet,
     },
     /// A server ignored a message from a server that it does not know as a voter: only with a rule off.
@@ -408,7 +404,7 @@ pub enum Event {
     },
 }
 
-/// A timeout in ticks, or null where none ran out by itself.
+/// Serializes the timeout in ticks, or null if the election had another cause.
 fn timeout<S: Serializer>(why: &CampaignCause, serializer: S) -> Result<S::Ok, S::Error> {
     match why {
         CampaignCause::Timeout { after } => serializer.serialize_some(after),
@@ -417,7 +413,7 @@ fn timeout<S: Serializer>(why: &CampaignCause, serializer: S) -> Result<S::Ok, S
 }
 
 impl EventKind {
-    /// Whether people are shown how often it happened instead of each one.
+    /// Whether the display shows only a count of these events, instead of each one.
     pub fn is_routine(self) -> bool {
         matches!(
             self,
@@ -433,7 +429,7 @@ impl EventKind {
 }
 
 impl Event {
-    /// The word that tells events of one kind apart: the reason's; `None` where there is only one.
+    /// The name of the event's reason, which tells events of one kind apart; `None` if the kind has only one.
     pub fn detail(&self) -> Option<&'static str> {
         Some(match self {
             Self::Campaign { why, .. } | Self::Precampaign { why, .. } => why.into(),
@@ -461,8 +457,8 @@ impl Event {
         })
     }
 
-    /// What it speaks of: the sender of the message that it deals with, and an entry (the last one of several). What
-    /// follows from a message that another event has told of has no sender.
+    /// The server and the entry that the event refers to: the sender of the message being handled, and the last entry of
+    /// a range. An event that only follows from a message, which another event reports, has no sender.
     pub fn mentions(&self) -> (Option<NodeId>, Option<Index>) {
         match *self {
             Self::VoteGranted { to: from, .. }
@@ -514,7 +510,7 @@ impl Event {
         }
     }
 
-    /// The row of the rulebook that decides this, where one does.
+    /// The rule that governs this event, if there is one.
     pub fn rule(&self, me: NodeId) -> Option<RuleName> {
         use RuleName as R;
         Some(match self {

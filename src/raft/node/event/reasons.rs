@@ -1,6 +1,6 @@
-//! Why a node did something, refused it or could not do it yet: a value for each reason, its word and its clause.
+//! Reasons for node events, each with its name and its explanatory clause.
 //!
-//! The variant is the `detail` of the event's line, its fields are fields of the line.
+//! In JSON, the variant is the event's `detail`, and its fields are fields of the event.
 
 mod elections;
 
@@ -14,46 +14,41 @@ pub use elections::{
 use serde::Serialize;
 use strum::IntoStaticStr;
 
-/// Why the members are not changed.
+/// Why a membership change is refused.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug, Serialize, IntoStaticStr)]
 #[serde(untagged)]
 #[strum(serialize_all = "kebab-case")]
 pub enum ChangeDenial {
-    /// The change before is not committed.
+    /// The previous change is not committed.
     #[strum(serialize = "change-pending")]
     Pending {
         /// Its entry.
         index: Index,
     },
-    /// The leader has committed no entry of its own term.
+    /// The leader has not committed an entry from its own term.
     OwnTerm {
         /// That term.
         term: Term,
     },
     /// A member cannot become a learner.
     IsMember {
-        /// The server.
         node: NodeId,
     },
-    /// It has a vote already.
+    /// It is already a voter.
     HasVote {
-        /// The server.
         node: NodeId,
     },
-    /// It is no member.
+    /// It is not a member.
     NoMember {
-        /// The server.
         node: NodeId,
     },
     /// No voter would be left.
     LastVoter {
-        /// The server.
         node: NodeId,
     },
     /// The learner has not caught up, as far as the leader knows.
     #[strum(serialize = "learner-behind")]
     Behind {
-        /// The learner.
         node: NodeId,
         /// The leader's commit index.
         commit: Index,
@@ -61,18 +56,16 @@ pub enum ChangeDenial {
     /// The leader has not heard from the learner for an election timeout.
     #[strum(serialize = "learner-silent")]
     Silent {
-        /// The learner.
         node: NodeId,
     },
     /// The server was removed, and has lost its disk.
     UsedName {
-        /// The server.
         node: NodeId,
     },
 }
 
 impl ChangeDenial {
-    /// Why, as a clause.
+    /// The reason, as a clause of a sentence.
     pub fn clause(self) -> String {
         match self {
             Self::Pending { index } => {
@@ -100,20 +93,20 @@ impl ChangeDenial {
     }
 }
 
-/// Why a server goes by other members.
+/// Why a server's configuration changed.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug, Serialize, IntoStaticStr)]
 #[serde(untagged)]
 #[strum(serialize_all = "kebab-case")]
 pub enum MembersCause {
-    /// A leader put them into its log.
+    /// It appended the change as leader.
     Appended,
-    /// They came from the leader.
+    /// It received the change from the leader.
     Received,
-    /// A snapshot has them.
+    /// It installed a snapshot.
     Installed,
-    /// The entry is gone that had the last ones.
+    /// The entry with the previous configuration was deleted.
     Deleted,
-    /// Their entry is committed: only with a rule off.
+    /// The change was committed: only with a rule off.
     Committed,
 }
 
@@ -135,16 +128,16 @@ impl MembersCause {
 #[serde(untagged)]
 #[strum(serialize_all = "kebab-case")]
 pub enum AppendDenial {
-    /// Its term is older.
+    /// It is from a lower term.
     StaleTerm {
         /// The node's own.
         mine: Term,
         /// The sender's term.
         theirs: Term,
     },
-    /// The log ends before the place.
+    /// The log ends before `prevLogIndex`.
     TooShort { last: Index },
-    /// Another term stands at the place.
+    /// The entry at `prevLogIndex` has a different term.
     Conflict { mine: Term },
 }
 
@@ -168,24 +161,24 @@ impl AppendDenial {
     }
 }
 
-/// Why an answer to an append changes nothing.
+/// Why an append reply is ignored.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug, Serialize, IntoStaticStr)]
 #[serde(untagged)]
 #[strum(serialize_all = "kebab-case")]
 pub enum AckUseless {
-    /// It speaks to an earlier leadership.
+    /// It is from a lower term.
     OldTerm,
-    /// It is from a newer term, and the rule that would have the node adopt it is off.
+    /// It is from a higher term, and the rule to adopt that term is off.
     NewerTerm,
     /// The node does not lead.
     NotLeading,
-    /// An acknowledgement of what is known already.
+    /// It acknowledges nothing new.
     Known,
-    /// A refusal of an earlier append: `nextIndex` has changed since.
+    /// It rejects an earlier append: `nextIndex` has changed since.
     Overtaken,
-    /// A refusal while a snapshot is on its way.
+    /// It is a rejection while a snapshot is in flight.
     Installing,
-    /// Its sender is no member any more.
+    /// Its sender is no longer a member.
     NoMember,
 }
 
@@ -212,13 +205,13 @@ impl AckUseless {
 #[serde(untagged)]
 #[strum(serialize_all = "kebab-case")]
 pub enum CommitCause {
-    /// The leader counted disks.
+    /// The leader counted copies.
     Counted {
-        /// The term of the last of them.
+        /// The term of the last committed entry.
         term: Term,
         /// The leader's term.
         current: Term,
-        /// Who holds the last of them.
+        /// The servers that have that entry.
         holders: NodeSet,
         /// How many make a majority.
         needed: usize,
@@ -251,12 +244,12 @@ impl CommitCause {
 #[serde(untagged)]
 #[strum(serialize_all = "kebab-case")]
 pub enum CommitHold {
-    /// It knows of too few disks that have it.
+    /// Too few servers are known to have it on disk.
     Minority {
         /// How many make a majority.
         needed: usize,
     },
-    /// A majority holds it, but it is of an earlier term (§5.4.2).
+    /// A majority holds it, but it is from an earlier term (§5.4.2).
     OldTerm {
         /// The leader's term.
         current: Term,
@@ -277,20 +270,19 @@ impl CommitHold {
     }
 }
 
-/// What a read waits for that makes no entry.
+/// What a `ReadIndex` read is waiting for.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug, Serialize, IntoStaticStr)]
 #[serde(untagged)]
 #[strum(serialize_all = "kebab-case")]
 pub enum ReadHold {
-    /// For an entry of the leader's own term to be committed: before, it does not know all that is.
+    /// The commit of an entry from the leader's own term. Until then its commit index may be behind.
     OwnTerm {
         /// The leader's term.
         term: Term,
-        /// How far it knows the log to be committed.
         #[serde(rename = "commit_index")]
         commit: Index,
     },
-    /// For a majority to answer a round of heartbeats.
+    /// A majority's replies to a round of heartbeats.
     Round {
         round: u64,
         /// The commit index when it began.
@@ -312,23 +304,23 @@ impl ReadHold {
     }
 }
 
-/// What was the matter with a log that a snapshot replaces.
+/// Why a snapshot replaces a log.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug, Serialize, IntoStaticStr)]
 #[serde(untagged)]
 #[strum(serialize_all = "kebab-case")]
 pub enum SnapshotCause {
-    /// It ended before the snapshot does.
+    /// The log ended before the snapshot's last entry.
     TooShort {
         /// Its last index.
         #[serde(rename = "mine_index")]
         end: Index,
     },
-    /// It had another term there.
+    /// The log had a different term at that index.
     Conflict {
         /// That term.
         mine: Term,
     },
-    /// Nothing: it held all that the snapshot covers. Only with a rule off.
+    /// The log already had every entry that the snapshot covers: only with a rule off.
     Held,
 }
 
@@ -356,16 +348,15 @@ impl SnapshotCause {
 #[serde(untagged)]
 #[strum(serialize_all = "kebab-case")]
 pub enum SnapshotUseless {
-    /// It comes from a leader of an older term.
+    /// It is from a lower term.
     StaleTerm {
         /// The node's own.
         mine: Term,
         /// The sender's term.
         theirs: Term,
     },
-    /// The node knows as much to be committed.
+    /// The node has already committed everything that it covers.
     Older {
-        /// How much.
         #[serde(rename = "commit_index")]
         commit: Index,
     },
@@ -391,7 +382,7 @@ impl SnapshotUseless {
     }
 }
 
-/// What no correct peer sends.
+/// Why a message cannot have come from a correct server.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug, Serialize, IntoStaticStr)]
 #[serde(untagged)]
 #[strum(serialize_all = "kebab-case")]
@@ -407,8 +398,7 @@ pub enum Implausible {
     },
     /// A term of 0.
     TermZero,
-    /// Entries that no leader of the message's term can have: terms that fall, begin below the one before them, or
-    /// lie above the message's own.
+    /// Entry terms that no leader's log can have: they decrease, start below `prevLogTerm`, or exceed the message's term.
     EntryTerms,
 }
 

@@ -1,4 +1,4 @@
-//! Each event of a node in words for people.
+//! English sentences for node events.
 
 use super::words::{
     Sentence, Wording, against, compared_as, count, entries, nodes, sentence, still_led, up_to,
@@ -13,7 +13,7 @@ impl Event {
         self.sentence_as(me, Wording::ONE)
     }
 
-    /// What the node did and because of which fact. What it knows of others is told as that.
+    /// Says what the node did, and why. Claims about other servers go no further than what this node knows.
     #[expect(clippy::too_many_lines, reason = "one arm an event")]
     pub fn sentence_as(&self, me: NodeId, wording: Wording) -> Sentence {
         let Wording { s, does, has, it, its, plural, .. } = wording;

@@ -1,14 +1,14 @@
-//! How sentences write entries, places in a log, terms, servers and messages.
+//! Wording helpers for sentences: entries, log positions, terms, servers and counts.
 
 use crate::ids::{Index, NodeId, NodeSet, Term};
 use crate::log::LogPosition;
 
-/// What happened, and because of which fact. The subject is the server that it happened on, unless `what` names one.
+/// What happened, and why. The subject is the server that it happened on, unless `what` names one.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct Sentence {
     /// What happened: `votes for s1 in term 3`.
     pub what: String,
-    /// The same where there is little room: `votes for s1`.
+    /// A short form, for narrow places: `votes for s1`.
     pub brief: String,
     /// The fact that decided it, with the values that were compared.
     pub because: String,
@@ -19,14 +19,14 @@ pub fn told(what: impl Into<String>, because: impl Into<String>) -> Sentence {
     sentence(what, because)
 }
 
-/// A sentence of which nothing can be left out.
+/// A sentence whose brief form is the same as its full form.
 pub fn sentence(what: impl Into<String>, because: impl Into<String>) -> Sentence {
     let what = what.into();
     Sentence { brief: what.clone(), what, because: because.into() }
 }
 
 impl Sentence {
-    /// What happened ends in these words, which can be left out.
+    /// Appends words to `what` that the brief form leaves out.
     #[must_use]
     pub fn and(mut self, beside: &str) -> Self {
         self.what.push(' ');
@@ -39,10 +39,10 @@ impl Sentence {
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Actor {
     Person,
-    /// A run that was opened from a file: not the person who looks at it.
+    /// A run that was opened from a file, as opposed to the person viewing it.
     SavedRun,
     RealServers,
-    /// The person at the window, where no play is open.
+    /// The person at the window, when no play is open.
     You,
 }
 
@@ -58,15 +58,14 @@ impl Actor {
     }
 }
 
-/// What differs between the sentences of one server and of several that did the same, how entries are written, and
-/// who acts on the cluster.
+/// The variable parts of a sentence: singular or plural forms, the notation for entries, and who acts on the cluster.
 ///
-/// `format!("append{s} #6")`, and as its reason `format!("{it} {has} ..")`.
+/// Used like `format!("append{s} #6")` and `format!("{it} {has} ...")`.
 #[derive(Clone, Copy, Debug)]
 pub struct Wording {
-    /// The end of a verb.
+    /// The verb ending.
     pub s: &'static str,
-    /// The end of a noun.
+    /// The noun ending.
     pub plural: &'static str,
     pub it: &'static str,
     pub its: &'static str,
@@ -74,7 +73,7 @@ pub struct Wording {
     pub has: &'static str,
     pub does: &'static str,
     pub actor: Actor,
-    /// What stands before the number of an entry, and before those of several.
+    /// The prefixes for one entry and for a range.
     entry: [&'static str; 2],
 }
 
@@ -102,7 +101,7 @@ impl Wording {
         does: "do",
         ..Self::ONE
     };
-    /// One server, for somebody who may not know short names yet: `appends entry 6`.
+    /// One server, for readers who do not know the short notation yet: `appends entry 6`.
     pub const IN_FULL: Self = Self { entry: ["entry ", "entries "], ..Self::ONE };
 
     #[must_use]
@@ -110,7 +109,7 @@ impl Wording {
         Self { actor, ..self }
     }
 
-    /// The words for one server, or for several.
+    /// Chooses the singular or the plural form.
     pub fn of(self, one: &'static str, several: &'static str) -> &'static str {
         if self.plural.is_empty() { one } else { several }
     }
@@ -162,7 +161,7 @@ pub fn actions(number: usize) -> String {
     count(number as u64, "action", "actions")
 }
 
-/// `#9 of term 4`, or `the log's start`.
+/// `#9 of term 4`, or `the start of the log`.
 pub fn place(at: LogPosition) -> String {
     if at.index == Index::ZERO {
         "the start of the log".to_owned()
@@ -180,7 +179,7 @@ pub fn log_end(last: LogPosition) -> String {
     }
 }
 
-/// `after #9 of term 4`, or `at the log's start`.
+/// `after #9 of term 4`, or `at the start of the log`.
 pub fn after(at: LogPosition) -> String {
     if at.index == Index::ZERO {
         "at the start of the log".to_owned()
@@ -213,7 +212,7 @@ pub fn compared(candidate: NodeId, theirs: LogPosition, mine: LogPosition) -> St
     compared_as(candidate, theirs, mine, Wording::ONE)
 }
 
-/// The same for one voter or for several.
+/// Like [`compared`], for one voter or several.
 pub fn compared_as(
     candidate: NodeId,
     theirs: LogPosition,

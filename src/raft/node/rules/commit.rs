@@ -1,6 +1,4 @@
-//! What is committed, what is applied, and when a client may be told (§5.3, §5.4.2, §8).
-//!
-//! Pure decisions: facts in, verdict and reason out.
+//! Rules for committing, applying and answering clients (§5.3, §5.4.2, §8), as pure functions.
 
 use super::{RuleName, Rules};
 use crate::ids::{Index, NodeSet, Term};
@@ -8,20 +6,20 @@ use crate::node::event::CommitHold;
 use crate::node::role::Role;
 use std::cmp::Ordering;
 
-/// What a leader knows of the highest index that a quorum holds.
+/// What a leader knows about the highest index that a quorum holds.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct CountFacts {
     /// The term of the entry there.
     pub entry_term: Term,
     /// The leader's term.
     pub current: Term,
-    /// Who holds it durably.
+    /// The servers that have it on disk.
     pub holders: NodeSet,
     /// How many make a quorum.
     pub needed: usize,
 }
 
-/// Whether a leader may commit an entry, and all before it, by counting who holds it (`commit-own-term-only`).
+/// Whether a leader may commit an entry, and all before it, by counting copies (`commit-own-term-only`).
 pub fn commit_by_counting(rules: Rules, facts: CountFacts) -> Result<(), CommitHold> {
     if facts.holders.len() < facts.needed {
         return Err(CommitHold::Minority { needed: facts.needed });
@@ -32,13 +30,13 @@ pub fn commit_by_counting(rules: Rules, facts: CountFacts) -> Result<(), CommitH
     Ok(())
 }
 
-/// How far a follower may commit when its leader says `told`, the append checked the log up to `checked`, and it ends
-/// at `last` (`commit-within-match`).
+/// How far a follower may commit (`commit-within-match`). `told` is the leader's commit index, `checked` is the last
+/// index that the append verified, and `last` is the end of the follower's log.
 pub fn commit_as_told(rules: Rules, told: Index, checked: Index, last: Index) -> Index {
     told.min(if rules.holds(RuleName::CommitWithinMatch) { checked } else { last })
 }
 
-/// The commit index after hearing of `told` (`commit-never-back`); `None` where it stays.
+/// The new commit index, or `None` if it does not change (`commit-never-back`).
 pub fn commit_after(rules: Rules, known: Index, told: Index) -> Option<Index> {
     (told > known || (told < known && !rules.holds(RuleName::CommitNeverBack))).then_some(told)
 }
@@ -53,17 +51,17 @@ pub fn apply_through(rules: Rules, commit: Index, last: Index) -> Index {
     if rules.holds(RuleName::ApplyOnlyCommitted) { commit.min(last) } else { last }
 }
 
-/// What a command of a client session is to the store that it reaches.
+/// Whether the store has already seen a command from a client session.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Novelty {
     New,
-    /// It was done before: the client has asked again.
+    /// A retry of the last applied command.
     Repeated,
-    /// The client has had a later one done, and so has heard of this one.
+    /// A later command has been applied, so the client already has the answer to this one.
     Outdated,
 }
 
-/// What the command of this number is where the last one done for its client had that one (`retry-applies-once`).
+/// Classifies a command by its serial number and the last one applied for its client (`retry-applies-once`).
 pub fn novelty(rules: Rules, last: Option<u64>, number: u64) -> Novelty {
     match last {
         Some(last) if rules.holds(RuleName::RetryAppliesOnce) => match number.cmp(&last) {
@@ -92,8 +90,8 @@ pub fn answer_time(rules: Rules) -> AnswerTime {
     }
 }
 
-/// Whether a leader knows all that was committed before its term, so that a read may begin: once an entry of its own
-/// term is (`reads-after-own-commit`).
+/// Whether a leader may start a read: only once it has committed an entry from its own term, and so knows everything
+/// that earlier leaders committed (`reads-after-own-commit`).
 pub fn knows_what_is_committed(rules: Rules, committed: Term, current: Term) -> bool {
     committed == current || !rules.holds(RuleName::ReadsAfterOwnCommit)
 }

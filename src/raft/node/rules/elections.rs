@@ -1,6 +1,4 @@
-//! Who may lead: terms, votes, majorities and timeouts (§5.1, §5.2, §5.4.1).
-//!
-//! Pure decisions: facts in, verdict and reason out. Nothing here knows of messages in flight or of disks.
+//! Rules for terms, votes, majorities and timeouts (§5.1, §5.2, §5.4.1), as pure functions.
 
 use super::{RuleName, Rules};
 use crate::ids::{NodeId, NodeSet, Term};
@@ -11,20 +9,20 @@ use crate::node::role::Role;
 use crate::rng::SeededRng;
 use std::ops::RangeInclusive;
 
-/// What a message's term says to a node in term `mine`.
+/// The result of comparing a message's term with the receiver's.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum TermVerdict {
-    /// Both are in the same term, or the message may be heard as if they were.
+    /// The terms are equal, or the message is handled as if they were.
     Current,
-    /// The message is of a newer term, to be adopted first.
+    /// The message's term is higher, and is adopted first.
     Adopt,
-    /// The message is of a newer term, and ignored.
+    /// The message's term is higher, and the message is ignored.
     Ignore,
-    /// The message is of an older term.
+    /// The message's term is lower.
     Stale,
 }
 
-/// What kinds of messages the check of terms tells apart.
+/// The kinds of message that the check of terms treats differently.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum TermCheckKind {
     /// A request for a vote, or to start an election: an old one is always denied.
@@ -33,9 +31,9 @@ pub enum TermCheckKind {
     /// A leader's append.
     Append,
     AppendReply,
-    /// A question of who would vote: to ask deposes nobody.
+    /// A pre-vote request, which never changes the receiver's term.
     PreVote,
-    /// The answer to one: one who agrees may be in an older term.
+    /// A pre-vote reply, which may come from a lower term.
     PreVoteReply,
 }
 
@@ -128,8 +126,8 @@ pub(super) fn is_up_to_date(rules: Rules, theirs: LogPosition, mine: LogPosition
     if rules.holds(RuleName::EqualLogsSuffice) { order.is_ge() } else { order.is_gt() }
 }
 
-/// How many make a quorum (`majority`) of all the members, whether they are up or not (`alive-or-not`); `heard` is how
-/// many others the node has heard from lately.
+/// The size of a quorum: a majority (`majority`) of all voters, up or down (`alive-or-not`). `heard` returns how many
+/// other servers the node has heard from lately.
 pub fn quorum(rules: Rules, members: Members, heard: impl FnOnce() -> usize) -> usize {
     let all = members.voters.len();
     let counted = if rules.holds(RuleName::AliveOrNot) { all } else { all.min(heard() + 1) };
@@ -137,7 +135,7 @@ pub fn quorum(rules: Rules, members: Members, heard: impl FnOnce() -> usize) -> 
     if rules.holds(RuleName::Majority) { majority } else { (counted / 2).max(1) }
 }
 
-/// The votes after one more was given (`votes-counted-once`).
+/// The votes after counting one from `from` (`votes-counted-once`).
 pub fn count_vote(rules: Rules, votes: NodeSet, from: NodeId) -> Result<NodeSet, VoteUseless> {
     let mut counted = votes;
     if counted.insert(from) || !rules.holds(RuleName::VotesCountedOnce) {
@@ -157,12 +155,12 @@ pub fn yields_to_leader(rules: Rules, role: Role) -> bool {
     }
 }
 
-/// What may start an election timer anew.
+/// An occasion on which the election timer may restart.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum TimerCause {
-    /// An append of the leader of the node's own term.
+    /// An append from the leader of the current term.
     CurrentLeader,
-    /// A vote given to another.
+    /// A vote granted to another server.
     VoteGranted,
     Campaign,
     /// The end of its own leadership.
@@ -170,7 +168,7 @@ pub enum TimerCause {
     OtherMessage,
 }
 
-/// Whether this starts the election timer anew (`timer-reset-earned`).
+/// Whether this restarts the election timer (`timer-reset-earned`).
 pub fn restarts_timer(rules: Rules, cause: TimerCause) -> bool {
     cause != TimerCause::OtherMessage || !rules.holds(RuleName::TimerResetEarned)
 }
@@ -182,18 +180,17 @@ pub fn election_timeout(rules: Rules, range: RangeInclusive<u64>, rng: &mut Seed
     if rules.holds(RuleName::RandomTimeouts) { drawn } else { fixed }
 }
 
-/// Whether a leader that has been silent for this many ticks speaks now (`heartbeats-keep-followers`).
+/// Whether a leader that has been silent for this many ticks sends heartbeats now (`heartbeats-keep-followers`).
 pub fn heartbeat_due(rules: Rules, silent: u64, every: u64) -> bool {
     silent >= every && rules.holds(RuleName::HeartbeatsKeepFollowers)
 }
 
-/// Whether a leader lets a member start an election that holds its whole log, or does not (`target-catches-up-first`).
+/// Whether a leader may hand over: only to a server that has its whole log (`target-catches-up-first`).
 pub fn may_hand_over(rules: Rules, holds_all: bool) -> bool {
     holds_all || !rules.holds(RuleName::TargetCatchesUpFirst)
 }
 
-/// What of term and vote goes to disk: nothing where it says what the disk has (`vote-survives-crash`,
-/// `term-survives-crash`).
+/// The term and vote to write, or `None` if the disk already has them (`vote-survives-crash`, `term-survives-crash`).
 pub fn hard_state_to_save(rules: Rules, now: HardState, on_disk: HardState) -> Option<HardState> {
     if now == on_disk {
         return None;

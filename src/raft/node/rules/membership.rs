@@ -1,6 +1,4 @@
-//! Who counts, who may lead, and when the members may change (diss. 4).
-//!
-//! Pure decisions: facts in, verdict and reason out.
+//! Rules for membership changes (diss. 4), as pure functions.
 
 use super::{RuleName, Rules};
 use crate::ids::{Index, NodeId, NodeSet, Term};
@@ -10,7 +8,7 @@ use crate::node::event::{CampaignDenial, ChangeDenial};
 /// What a leader knows when it is asked to change the members.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct ChangeFacts {
-    /// The change before, where it is not committed.
+    /// The index of the previous change, if it is not committed.
     pub pending: Option<Index>,
     /// The term of the last entry that the leader knows to be committed.
     pub committed: Term,
@@ -29,28 +27,28 @@ pub fn may_change(rules: Rules, facts: ChangeFacts) -> Result<(), ChangeDenial> 
     Ok(())
 }
 
-/// Which members a server goes by: the last ones in its log, committed or not (`config-when-appended`).
+/// The configuration that a server uses: the latest in its log, committed or not (`config-when-appended`).
 pub fn in_force(rules: Rules, last: Members, committed: Members) -> Members {
     if rules.holds(RuleName::ConfigWhenAppended) { last } else { committed }
 }
 
-/// Which ones it goes by once the entry is deleted that had them: those before (`config-goes-with-its-entry`).
+/// The configuration after its entry is deleted: the previous one (`config-goes-with-its-entry`).
 pub fn after_deletion(rules: Rules, now: Members, before: Members) -> Members {
     if rules.holds(RuleName::ConfigGoesWithItsEntry) { before } else { now }
 }
 
-/// Which of these servers count for votes and copies (`only-voters-count`).
+/// The servers in `of` that count towards a majority (`only-voters-count`).
 pub fn who_counts(rules: Rules, members: Members, of: NodeSet) -> NodeSet {
     if rules.holds(RuleName::OnlyVotersCount) { of.and(members.voters) } else { of }
 }
 
-/// Whether a server answers one that speaks to it: whoever that is (`anyone-may-ask`).
+/// Whether a server handles a message from `from`: always, even from a non-member (`anyone-may-ask`).
 pub fn may_ask(rules: Rules, members: Members, from: NodeId) -> bool {
     rules.holds(RuleName::AnyoneMayAsk) || members.voters.contains(from)
 }
 
-/// Whether a server may start an election. One that is removed may until it knows that to be committed
-/// (`removed-until-committed`): its log can be the only one with which an election is won.
+/// Whether a server may start an election. A removed server may until it knows that its removal is committed
+/// (`removed-until-committed`), because it can be the only one whose log can win.
 pub fn may_campaign(
     rules: Rules,
     me: NodeId,

@@ -1,10 +1,9 @@
 //! The rulebook: every rule of Raft that this code obeys, by name.
 //!
-//! [`RULES`] is the table that help, feed and tests walk: name, source, one sentence, and what falls without the rule.
-//! Each rule is decided in one function of [`elections`], [`prevote`], [`replication`], [`commit`] or [`snapshots`],
-//! which takes the facts and gives verdict and reason. [`Rules`] says which of them are in force; all are unless one is
-//! switched off, to show what it is for, and [`Rules::judge`] tells where that made a difference. No function here may
-//! panic, whatever the switches.
+//! [`RULES`] lists them for the help, the feed and the tests: name, source, one sentence, and what fails without the
+//! rule. Each rule is decided by one function in a submodule, which takes the facts and returns a verdict with its
+//! reason. [`Rules`] says which rules are on. All are, unless one is switched off to show what it is for, and
+//! [`Rules::judge`] reports when that made a difference. No function here may panic, whichever rules are off.
 
 pub mod commit;
 pub mod elections;
@@ -24,12 +23,11 @@ table! {
         brief: &'static str,
         /// The section or figure of the paper or the dissertation.
         source: &'static str,
-        /// What falls first without it: an invariant, or a liveness goal, L1 to L7 (a leader is elected; what it is
-        /// given is committed everywhere; all logs become equal; nobody starts an election against it without need;
-        /// traffic falls to heartbeats; what it held when elected becomes committed; every request is answered).
+        /// What fails first without it: an invariant, or one of the liveness goals L1 to L7 (a leader is elected; its
+        /// commands are committed everywhere; all logs become equal; no server starts a needless election; traffic drops
+        /// to heartbeats; the entries it had when elected are committed; every request is answered).
         protects: &'static str,
-        /// The fact that would have decided otherwise, for "although .., the rule is off"; empty where the event tells
-        /// it.
+        /// The fact that would have decided otherwise, for "although ..., the rule is off"; empty if the event states it.
         although: &'static str,
     }
 
@@ -188,7 +186,7 @@ impl Rules {
         Self { behaviour, ..self }
     }
 
-    /// Whether the rule is in force.
+    /// Whether the rule is on.
     pub fn holds(self, rule: RuleName) -> bool {
         self.broken & (1 << rule as u8) == 0
     }
@@ -204,10 +202,10 @@ impl Rules {
         })
     }
 
-    /// What a decision is under these rules, and the rule that is off and would have decided otherwise.
+    /// Runs `decide` under these rules. Also returns the rule, if any, that is off and would have decided otherwise.
     #[inline(always)]
     pub fn judge<V: PartialEq>(self, decide: impl Fn(Self) -> V) -> (V, Option<RuleName>) {
-        // Named here, so that a compiler leaves out the tests of single rules: mostly all are in force.
+        // The constant lets the compiler drop the tests of single rules in the usual case that all are on.
         if self.all_hold() {
             return (decide(Self { broken: 0, ..self }), None);
         }
@@ -216,7 +214,7 @@ impl Rules {
         (verdict, off)
     }
 
-    /// The same without, or again with, one rule.
+    /// These rules with one switched on or off.
     #[must_use]
     pub fn with(self, rule: RuleName, in_force: bool) -> Self {
         let bit = 1 << rule as u8;

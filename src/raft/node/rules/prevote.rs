@@ -1,6 +1,4 @@
-//! Who disturbs a leader, and when a leader gives up by itself (diss. 4.2.3, 6.2, 9.6).
-//!
-//! Pure decisions: facts in, verdict and reason out. They count only where a node is set up for them.
+//! Rules for pre-vote and check-quorum (diss. 4.2.3, 6.2, 9.6), as pure functions. They apply only with those settings.
 
 use super::elections::is_up_to_date;
 use super::{RuleName, Rules};
@@ -9,17 +7,17 @@ use crate::log::LogPosition;
 use crate::node::event::PrevoteDenial;
 use serde::Serialize;
 
-/// A leader that a node hears.
+/// A node's last contact with its leader.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug, Serialize)]
 pub struct Heard {
-    /// Who leads; the node itself where it does.
+    /// The leader, which may be the node itself.
     pub leader: NodeId,
-    /// How many ticks of the node's own clock ago it spoke.
+    /// Ticks of the node's own clock since then.
     #[serde(rename = "ticks")]
     pub ago: u64,
 }
 
-/// What a server knows that is asked whether it would vote.
+/// What a server knows when it receives a pre-vote request.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct PrevoteFacts {
     /// The term that would begin.
@@ -29,7 +27,7 @@ pub struct PrevoteFacts {
     /// The leader that it hears.
     pub heard: Option<Heard>,
     pub mine: LogPosition,
-    /// The end of the asker's log.
+    /// The end of the pre-candidate's log.
     pub theirs: LogPosition,
 }
 
@@ -38,7 +36,7 @@ pub fn asks_first(rules: Rules, setting: bool) -> bool {
     setting && rules.holds(RuleName::AskBeforeCampaigning)
 }
 
-/// Whether a server would vote for one that asks.
+/// Whether a server grants a pre-vote.
 pub fn agree(rules: Rules, facts: PrevoteFacts) -> Result<(), PrevoteDenial> {
     if facts.term <= facts.current {
         return Err(PrevoteDenial::OldTerm { mine: facts.current });
@@ -58,7 +56,7 @@ pub fn ignores_requests(rules: Rules) -> bool {
     rules.holds(RuleName::LeaderStickiness)
 }
 
-/// Whether a leader that has heard from this many lately, itself included, goes on leading (`quorum-keeps-leading`).
+/// Whether a leader keeps leading, having heard from `heard` voters lately, itself included (`quorum-keeps-leading`).
 pub fn leads_on(rules: Rules, heard: usize, needed: usize) -> bool {
     heard >= needed || !rules.holds(RuleName::QuorumKeepsLeading)
 }

@@ -1,6 +1,4 @@
-//! What goes into which log, and what a leader may believe of its followers (§5.3).
-//!
-//! Pure decisions: facts in, verdict and reason out. The log carries them out mechanically.
+//! Rules for log replication (§5.3), as pure functions. The log itself only carries out their verdicts.
 
 use super::{RuleName, Rules};
 use crate::ids::{Index, Term};
@@ -16,12 +14,12 @@ pub fn may_append(rules: Rules, role: Role) -> bool {
     role == Role::Leader || !rules.holds(RuleName::OnlyLeaderAppends)
 }
 
-/// From where a new leader removes entries of its own log: from nowhere (`leader-keeps-its-log`).
+/// The index from which a new leader truncates its own log: `None`, unless `leader-keeps-its-log` is off.
 pub fn cut_on_election(rules: Rules, commit: Index, last: Index) -> Option<Index> {
     (!rules.holds(RuleName::LeaderKeepsItsLog) && commit < last).then(|| commit.next())
 }
 
-/// Whether entries may go after `prev`, given the term that stands there and the last index (`entries-follow-match`).
+/// The consistency check of an append, given the follower's term at `prev` and its last index (`entries-follow-match`).
 pub fn append_matches(
     rules: Rules,
     prev: LogPosition,
@@ -37,14 +35,14 @@ pub fn append_matches(
     }
 }
 
-/// What a follower's log is to do with entries that may go where they belong.
+/// How a follower changes its log for an append that passed the consistency check.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct Splice {
     /// Remove from here on.
     pub cut_from: Option<Index>,
     /// Write the arriving entries from here on; `None`: nothing is written.
     pub write_from: Option<Index>,
-    /// Put back after what is written what stood there before.
+    /// Restore the old entries that followed the written ones: only with a rule off.
     pub keep_tail: bool,
 }
 
@@ -69,7 +67,7 @@ pub fn splice(rules: Rules, compared: Comparison, last: Index, arriving_last: In
     Splice { cut_from: Some(conflict.index), write_from: Some(conflict.index), keep_tail }
 }
 
-/// What a refusal tells the leader of the follower's log, to save it round trips (end of §5.3).
+/// The conflict hint in a rejection, which saves the leader round trips (end of §5.3).
 pub fn refusal_hint(log: &RaftLog, prev: Index) -> AppendOutcome {
     match log.term_at(prev) {
         None => AppendOutcome::Refused {
@@ -82,10 +80,10 @@ pub fn refusal_hint(log: &RaftLog, prev: Index) -> AppendOutcome {
     }
 }
 
-/// A refusal as the leader sees it.
+/// A rejected append, as the leader sees it.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct Refusal {
-    /// The place that did not match.
+    /// The index that did not match.
     pub prev: Index,
     /// The follower's term there; 0 where its log is too short.
     pub conflict_term: Term,
@@ -93,10 +91,10 @@ pub struct Refusal {
     pub conflict_first: Index,
 }
 
-/// The next index to try after a refusal (`next-backs-off`): below the one refused.
+/// The `nextIndex` to try after a rejection (`next-backs-off`); it is lower than the one that failed.
 ///
-/// It stays above what the follower has acknowledged, unless just that is refused. Then the refusal is late, or the
-/// follower has lost its disk, and one index further back tells which: a follower that has kept its log accepts there.
+/// It stays above `matched`, unless an acknowledged entry is what was rejected. Then either the rejection is late or the
+/// follower has lost its disk. Going back one more index tells which: a follower that has kept its log accepts there.
 pub fn back_off(
     rules: Rules,
     how: Backtrack,
@@ -110,7 +108,7 @@ pub fn back_off(
     let wanted = match how {
         Backtrack::One => refusal.prev,
         Backtrack::Term if refusal.conflict_term == Term::ZERO => refusal.conflict_first,
-        // Behind its own last entry of the conflicting term, if it has that term; else where the follower's begins.
+        // After the leader's last entry from the conflicting term, if it has any; else where the follower's run begins.
         Backtrack::Term => {
             log.last_of_term(refusal.conflict_term).map_or(refusal.conflict_first, Index::next)
         }
@@ -128,8 +126,8 @@ pub fn match_at_election(rules: Rules, last: Index) -> Index {
     if rules.holds(RuleName::MatchStartsUnknown) { Index::ZERO } else { last }
 }
 
-/// Whether a leader heeds a refusal of what it takes a follower to hold. One that presumed it without having asked is
-/// as certain of it as of an answer (`match-starts-unknown`).
+/// Whether a leader heeds a rejection at or below `matchIndex`. With `match-starts-unknown` off it does not: it trusts
+/// its assumption as much as an acknowledgement.
 pub fn may_doubt(rules: Rules) -> bool {
     rules.holds(RuleName::MatchStartsUnknown)
 }
@@ -154,12 +152,12 @@ pub fn ack_waits_for_disk(rules: Rules) -> bool {
     rules.holds(RuleName::AckAfterSync)
 }
 
-/// How far a leader counts itself as a holder (`own-disk-counts-like-any`).
+/// The leader's own `matchIndex` (`own-disk-counts-like-any`).
 pub fn own_match(rules: Rules, durable: Index, last: Index) -> Index {
     if rules.holds(RuleName::OwnDiskCountsLikeAny) { durable } else { last }
 }
 
-/// The log that a restarted node begins with (`log-survives-crash`); a snapshot is no part of it.
+/// The log that a restarted node begins with (`log-survives-crash`). A snapshot survives either way.
 pub fn log_after_crash(rules: Rules, recovered: RaftLog) -> RaftLog {
     let survives = rules.holds(RuleName::LogSurvivesCrash);
     if survives { recovered } else { RaftLog::behind(recovered.base()) }

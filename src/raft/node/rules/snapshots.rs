@@ -1,6 +1,4 @@
-//! What a snapshot contains, and what becomes of one that a leader sends (§7).
-//!
-//! Pure decisions: facts in, verdict out.
+//! Rules for taking and installing snapshots (§7), as pure functions.
 
 use super::{RuleName, Rules};
 use crate::ids::{Index, Term};
@@ -20,18 +18,18 @@ pub struct SnapshotFacts {
 /// What a follower does with a snapshot.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Reception {
-    /// Nothing: it has all that, and knows it to be committed.
+    /// Nothing: it has already committed everything that the snapshot covers.
     Older,
-    /// Its log stays, since it has all that too; what the snapshot covers is committed.
+    /// It keeps its log, which has the snapshot's last entry, and commits up to there.
     Held,
     /// Log and store are replaced.
     Install {
-        /// Entries behind the snapshot stay all the same.
+        /// Entries after the snapshot stay: only with a rule off.
         keeps_rest: bool,
     },
 }
 
-/// What becomes of a snapshot (`older-snapshot-ignored`, `snapshot-keeps-matching-suffix`,
+/// How a follower treats a snapshot (`older-snapshot-ignored`, `snapshot-keeps-matching-suffix`,
 /// `snapshot-replaces-conflict`).
 pub fn receive(rules: Rules, facts: SnapshotFacts) -> Reception {
     let SnapshotFacts { last, commit, term_there } = facts;

@@ -1,4 +1,4 @@
-//! Why elections begin and end, and why votes are given, refused or of no use.
+//! Reasons for election events: starting, voting, ignoring replies and stepping down.
 
 use crate::ids::{NodeId, NodeSet, Term};
 use crate::log::LogPosition;
@@ -17,13 +17,13 @@ pub enum CampaignCause {
         /// The timeout, in ticks of the node's own clock.
         after: u64,
     },
-    /// Somebody made it run out.
+    /// A user or a play made the timer run out.
     Asked,
     /// The leader hands over to it.
     Transfer { from: NodeId },
-    /// A majority said that it would vote for it.
+    /// A majority granted its pre-vote.
     Prevote {
-        /// Who would; itself included.
+        /// The pre-votes, including its own.
         votes: NodeSet,
         /// How many make a majority.
         needed: usize,
@@ -49,14 +49,14 @@ impl CampaignCause {
     }
 }
 
-/// Why a node that was asked to starts no election.
+/// Why a node refuses to start an election.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug, Serialize, IntoStaticStr)]
 #[serde(untagged)]
 #[strum(serialize_all = "kebab-case")]
 pub enum CampaignDenial {
     /// It leads already.
     Leads,
-    /// A leader of an older term asks it to take over.
+    /// The request to take over is from a lower term.
     StaleTerm { from: NodeId, theirs: Term },
     /// It is a learner.
     Learner,
@@ -91,14 +91,14 @@ impl CampaignDenial {
     }
 }
 
-/// Why leadership is handed over no more.
+/// Why a leadership transfer ended without success.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug, Serialize, IntoStaticStr)]
 #[serde(untagged)]
 #[strum(serialize_all = "kebab-case")]
 pub enum TransferEnd {
-    /// The other has not won in time.
+    /// The successor did not win in time.
     GivenUp,
-    /// Another is to lead instead.
+    /// A transfer to a different server replaced it.
     Replaced,
 }
 
@@ -115,12 +115,12 @@ impl TransferEnd {
 #[serde(untagged)]
 #[strum(serialize_all = "kebab-case")]
 pub enum VoteDenial {
-    /// The request is from an older term.
+    /// The request is from a lower term.
     StaleTerm {
         /// The candidate's term.
         theirs: Term,
     },
-    /// The vote of this term went to another.
+    /// It has already voted for a different server in this term.
     AlreadyVoted {
         #[serde(rename = "voted")]
         to: NodeId,
@@ -153,16 +153,16 @@ impl VoteDenial {
     }
 }
 
-/// Why a vote reply counts for nothing.
+/// Why a vote reply is ignored.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug, Serialize, IntoStaticStr)]
 #[serde(untagged)]
 #[strum(serialize_all = "kebab-case")]
 pub enum VoteUseless {
-    /// It is from an older term.
+    /// It is from a lower term.
     OldTerm,
-    /// It is from a newer term, and the rule that would have the node adopt it is off.
+    /// It is from a higher term, and the rule to adopt that term is off.
     NewerTerm,
-    /// The node is no candidate and does not lead.
+    /// The node is neither a candidate nor a leader.
     NotCampaigning,
     /// This voter has been counted.
     Repeated,
@@ -189,7 +189,7 @@ impl VoteUseless {
     }
 }
 
-/// Why a server would not vote for one that asks.
+/// Why a server refuses a pre-vote.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug, Serialize, IntoStaticStr)]
 #[serde(untagged)]
 #[strum(serialize_all = "kebab-case")]
@@ -198,11 +198,11 @@ pub enum PrevoteDenial {
     OldTerm { mine: Term },
     /// It hears a leader.
     HearsLeader(Heard),
-    /// The asker's log is behind.
+    /// The pre-candidate's log is behind.
     LogBehind {
         /// The end of its own log.
         mine: LogPosition,
-        /// The end of the asker's.
+        /// The end of the pre-candidate's.
         theirs: LogPosition,
     },
 }
@@ -245,21 +245,21 @@ impl Heard {
     }
 }
 
-/// Why the answer to a pre-vote request counts for nothing.
+/// Why a pre-vote reply is ignored.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug, Serialize, IntoStaticStr)]
 #[serde(untagged)]
 #[strum(serialize_all = "kebab-case")]
 pub enum PrevoteUseless {
-    /// The node is no pre-candidate any more.
+    /// The node is no longer a pre-candidate.
     NotAsking,
     /// This server has been counted.
     Repeated,
-    /// It is about another term than the one that the node asks about now.
+    /// It is about a different term from the one that the node is asking about now.
     OtherTerm {
         #[serde(rename = "current")]
         asks: Term,
     },
-    /// It is from a newer term, and the rule that would have the node adopt it is off.
+    /// It is from a higher term, and the rule to adopt that term is off.
     NewerTerm,
     /// Its sender has no vote.
     NoVote,
@@ -287,12 +287,12 @@ impl PrevoteUseless {
     }
 }
 
-/// What makes a candidate or leader follow.
+/// Why a candidate or leader becomes a follower.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug, Serialize, IntoStaticStr)]
 #[serde(untagged)]
 #[strum(serialize_all = "kebab-case")]
 pub enum StepDown {
-    /// A message of a newer term.
+    /// A message from a higher term.
     NewerTerm {
         /// The term the node was in.
         #[serde(rename = "before")]
@@ -300,19 +300,19 @@ pub enum StepDown {
         #[serde(rename = "by")]
         from: NodeId,
     },
-    /// Another won the node's own term.
+    /// Another server won the current term.
     #[strum(serialize = "own-term-leader")]
     LeaderOfOwnTerm {
         #[serde(rename = "by")]
         leader: NodeId,
     },
-    /// A leader has not heard a majority for an election timeout.
+    /// A leader has not heard from a majority for an election timeout.
     NoQuorum {
         heard: NodeSet,
         /// How many are needed, itself included.
         needed: usize,
     },
-    /// A leader knows its own removal to be committed.
+    /// A leader has committed its own removal.
     Removed,
 }
 
