@@ -1,4 +1,4 @@
-//! Addresses of servers, as a configuration carries them behind its members.
+//! Server addresses, which a configuration carries after its members.
 //!
 //! The entry that adds a server process has that server's address, and a snapshot has those of all servers that were
 //! ever added. Raft does not look at them. Simulated servers need none.

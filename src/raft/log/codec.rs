@@ -1,7 +1,6 @@
-//! Bytes, one number at a time: a bounded reader, a writer, and the frame that both the WAL and messages come in.
+//! Binary encoding primitives: a bounds-checked reader, a writer, and the frame used by both the WAL and messages.
 //!
-//! Every length is checked against what is there before it is believed. Knows numbers and nothing of what they mean;
-//! read [`super::wire`] next.
+//! Every length is checked against the available bytes before it is used. Read [`super::wire`] next.
 
 use thiserror::Error;
 
@@ -10,12 +9,12 @@ pub const FRAME_HEAD_BYTES: usize = 8;
 /// The longest payload of a frame, in bytes.
 pub const FRAME_PAYLOAD_MAX: usize = 16 << 20;
 
-/// Why bytes are not what they should be, and where.
+/// A decoding error and its offset.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug, Error)]
 #[error("{kind} at byte {at}")]
 pub struct DecodeError {
     pub kind: DecodeKind,
-    /// Where: bytes from the start of what was decoded.
+    /// In bytes from the start of the input.
     pub at: u64,
 }
 
@@ -53,19 +52,19 @@ pub enum DecodeKind {
     HeartbeatWithEntries,
     #[error("a heartbeat of round 0, and rounds begin at 1")]
     RoundZero,
-    /// A number out of turn or out of bounds, or no voter.
+    /// A server id is out of order or out of bounds, or there is no voter.
     #[error("no cluster has these members")]
     NotMembers,
     #[error("a number does not fit into 64 bits")]
     NumberTooLong,
     #[error("this is no snapshot that can be read")]
     NotASnapshot,
-    /// A part stands out of its order, or comes twice.
+    /// A key or a session is out of order, or occurs twice.
     #[error("a part of the snapshot is out of order")]
     OutOfOrder,
 }
 
-/// Reads little-endian numbers and runs of bytes, never beyond the end.
+/// Reads little-endian numbers and byte strings, never beyond the end.
 #[derive(Clone, Copy, Debug)]
 pub struct Reader<'a> {
     bytes: &'a [u8],
@@ -73,17 +72,16 @@ pub struct Reader<'a> {
 }
 
 impl<'a> Reader<'a> {
-    /// Reads these bytes from their start.
     pub fn new(bytes: &'a [u8]) -> Self {
         Self { bytes, at: 0 }
     }
 
-    /// Reads these bytes from a place on; errors count from their start.
+    /// Starts reading at offset `at`. Error offsets still count from the start of `bytes`.
     pub fn from(bytes: &'a [u8], at: usize) -> Self {
         Self { bytes, at }
     }
 
-    /// The place of the next byte.
+    /// The offset of the next byte.
     pub fn at(&self) -> usize {
         self.at
     }
@@ -108,12 +106,10 @@ impl<'a> Reader<'a> {
         Ok(self.array::<1>()?[0])
     }
 
-    /// The next number of 4 bytes.
     pub fn u32(&mut self) -> Result<u32, DecodeError> {
         self.array().map(u32::from_le_bytes)
     }
 
-    /// The next number of 8 bytes.
     pub fn u64(&mut self) -> Result<u64, DecodeError> {
         self.array().map(u64::from_le_bytes)
     }
@@ -128,7 +124,7 @@ impl<'a> Reader<'a> {
         }
     }
 
-    /// That nothing is left.
+    /// Checks that no bytes are left.
     pub fn finish(&self) -> Result<(), DecodeError> {
         if self.left() == 0 { Ok(()) } else { Err(self.error(DecodeKind::TrailingBytes)) }
     }
@@ -145,12 +141,11 @@ pub fn error_at(kind: DecodeKind, at: usize) -> DecodeError {
     DecodeError { kind, at: at as u64 }
 }
 
-/// Writes little-endian numbers and runs of bytes after what is there.
+/// Appends little-endian numbers and byte strings to a buffer.
 #[derive(Debug)]
 pub struct Writer<'a>(&'a mut Vec<u8>);
 
 impl<'a> Writer<'a> {
-    /// Writes after these bytes.
     pub fn new(out: &'a mut Vec<u8>) -> Self {
         Self(out)
     }
@@ -171,12 +166,12 @@ impl<'a> Writer<'a> {
         self.0.extend_from_slice(bytes);
     }
 
-    /// A count of 4 bytes.
+    /// Writes a count as a `u32`.
     pub fn count(&mut self, count: usize) {
         self.u32(u32::try_from(count).expect("nothing with 2^32 parts or more is ever written"));
     }
 
-    /// Their number in 4 bytes, then the bytes.
+    /// Writes the length as a `u32`, then the bytes.
     pub fn sized(&mut self, bytes: &[u8]) {
         self.count(bytes.len());
         self.bytes(bytes);
@@ -195,8 +190,7 @@ impl<'a> Writer<'a> {
     }
 }
 
-/// The payload of the frame at a place, if a frame with a good checksum stands there whose payload has `min` bytes at
-/// least and [`FRAME_PAYLOAD_MAX`] at most.
+/// The payload of the frame at `at`, if its checksum is right and its length is from `min` to [`FRAME_PAYLOAD_MAX`].
 #[inline]
 pub fn frame_at(bytes: &[u8], at: usize, min: usize) -> Option<&[u8]> {
     let (length, crc, rest) = frame_head_at(bytes, at)?;
@@ -212,7 +206,7 @@ fn frame_crc(payload: &[u8]) -> u32 {
     crc32fast::hash(payload)
 }
 
-/// Length and checksum that the frame at a place claims, and all bytes after them; `None` if fewer bytes are left.
+/// The unverified length and checksum of the frame at `at`, and all bytes after them; `None` if the head is incomplete.
 #[inline]
 pub fn frame_head_at(bytes: &[u8], at: usize) -> Option<(usize, u32, &[u8])> {
     let (head, rest) = bytes.get(at..)?.split_first_chunk::<FRAME_HEAD_BYTES>()?;
@@ -221,8 +215,8 @@ pub fn frame_head_at(bytes: &[u8], at: usize) -> Option<(usize, u32, &[u8])> {
     Some((length, u32::from_le_bytes([c0, c1, c2, c3]), rest))
 }
 
-/// Makes the checksum of the frame at a place right, whatever its payload is; gives the place after it. None, and
-/// nothing is changed, where no payload of `min` bytes at least stands.
+/// Recomputes the checksum of the frame at `at`, and returns the offset after it. Returns `None`, and changes nothing,
+/// if there is no complete payload of at least `min` bytes.
 pub fn make_checksum_right(bytes: &mut [u8], at: usize, min: usize) -> Option<usize> {
     let (length, _, rest) = frame_head_at(bytes, at)?;
     if !(min..=FRAME_PAYLOAD_MAX).contains(&length) {

@@ -1,24 +1,24 @@
-//! Who takes part in a cluster: the only place that knows what a majority is.
+//! Cluster configurations, and the only definition of a majority.
 
 use crate::ids::{Index, NODES_MAX, NodeSet};
 
-/// The servers whose votes and disks count where a cluster begins.
+/// A cluster's initial configuration.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug, Default)]
 pub struct Config {
-    /// Each of them votes in elections and counts as a holder of entries.
+    /// These vote in elections and count towards commits.
     pub voters: NodeSet,
 }
 
-/// Who takes part in a cluster at one time, as an entry of the log or a snapshot holds it.
+/// A configuration, as stored in a log entry or a snapshot.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug, Default)]
 pub struct Members {
-    /// Each of them votes in elections and counts as a holder of entries.
+    /// These vote in elections and count towards commits.
     pub voters: NodeSet,
-    /// Each of them copies the log, and neither votes nor counts. None is a voter.
+    /// These only receive the log. No server is both a voter and a learner.
     pub learners: NodeSet,
 }
 
-/// More than half of this many voters: any two majorities share a server, and on that all of Raft rests.
+/// More than half of this many voters. Any two majorities share a server, and all of Raft rests on that.
 pub fn majority_of(voters: usize) -> usize {
     voters / 2 + 1
 }
@@ -52,9 +52,9 @@ impl From<Config> for Members {
 #[expect(clippy::cast_possible_truncation, reason = "it is a small number")]
 const HELD_MAX: usize = NODES_MAX as usize;
 
-/// The highest index that this many voters hold, 1 or more; `held` says how far each of them does.
+/// The highest index that `count` voters hold, for a `count` of 1 or more. `held` has each voter's `matchIndex`.
 pub fn held_by(count: usize, held: impl Iterator<Item = Index>) -> Index {
-    // A leader asks with every answer: no memory is to be asked for.
+    // Called for every reply to a leader, so it must not allocate.
     let (mut all, mut known) = ([Index::ZERO; HELD_MAX], 0);
     for (place, index) in all.iter_mut().zip(held) {
         (*place, known) = (index, known + 1);

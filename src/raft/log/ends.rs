@@ -1,7 +1,7 @@
-//! Where entries end in an arena of bytes.
+//! End offsets of the entries in a chunk's byte arena.
 //!
-//! While all are of one length, as in many a log, that length says it all: a single entry needs no list, and a million
-//! of them take not a byte more. Knows nothing of what entries are. Read [`super::entry`] next.
+//! While all entries have the same length, as in many logs, only that length is stored: a million entries then take no
+//! more memory than one. Read [`super::entry`] next.
 
 use crate::room::trim;
 use std::ops::Range;
@@ -17,7 +17,7 @@ pub(super) struct Ends {
 }
 
 impl Ends {
-    /// None so far; room for as many as these, where they differ.
+    /// An empty list with the capacity that this one needed.
     pub(super) fn successor(&self) -> Self {
         Self { listed: Vec::with_capacity(self.listed.len()), ..Self::default() }
     }
@@ -26,7 +26,7 @@ impl Ends {
         self.count as usize
     }
 
-    /// The memory that a list of them takes, in bytes.
+    /// The heap memory used, in bytes.
     pub(super) fn own_bytes(&self) -> usize {
         size_of_val(&self.listed[..])
     }
@@ -48,7 +48,7 @@ impl Ends {
         }
     }
 
-    /// Adds those of others at places `from` to `to - 1`.
+    /// Adds the entries `from..to` of `others`.
     #[inline(always)]
     pub(super) fn push_all(&mut self, others: &Self, from: usize, to: usize) {
         let alone = || (to == from + 1).then(|| position(others.length(from)));
@@ -58,7 +58,7 @@ impl Ends {
         }
     }
 
-    /// Adds entries of one length if that needs no list; tells whether it did.
+    /// Adds entries of one length if that needs no list, and returns whether it did.
     #[inline(always)]
     fn push_alike(&mut self, count: u32, each: u32) -> bool {
         let fits = self.count == 0 || self.alike() == Some(each);
@@ -73,7 +73,7 @@ impl Ends {
     fn push_listed(&mut self, lengths: impl Iterator<Item = usize>) {
         let mut end = self.end(self.len());
         if let Some(each) = self.alike() {
-            // A list that begins grows, mostly: room for the first few.
+            // A new list usually keeps growing, so reserve some extra.
             self.listed.reserve(self.len() + 16);
             self.listed.extend((1..=self.count).map(|place| place * each));
         }
@@ -84,7 +84,7 @@ impl Ends {
         self.count = position(self.listed.len());
     }
 
-    /// Whether the entries at these places are as long as the others from `at` on.
+    /// Whether the entries at `places` have the same lengths as those of `others` from `at` on.
     pub(super) fn repeat(&self, places: Range<usize>, others: &Self, at: usize) -> bool {
         if let (Some(mine), Some(theirs)) = (self.alike(), others.alike()) {
             return mine == theirs;
@@ -110,7 +110,7 @@ impl Ends {
     }
 }
 
-/// A place within an arena or among its entries: both are far below 2^32.
+/// Narrows a byte offset or an entry number within a chunk; both are far below 2^32.
 pub(super) fn position(at: usize) -> u32 {
     u32::try_from(at).expect("a chunk holds less than 4 GiB")
 }

@@ -1,6 +1,6 @@
-//! What a log holds and what messages, saves and events carry: entries, seen by reference, shared in ranges.
+//! Log entries, and the shared ranges of them that messages and saves carry.
 //!
-//! An entry's payload is kept as the bytes that [`super::wire`] gives it; this file never looks inside a command.
+//! An entry's payload is kept in the encoding of [`super::wire`]; this file never looks inside a command.
 //! Read [`super::raft_log`] next.
 
 use super::LogPosition;
@@ -16,7 +16,7 @@ use std::sync::{Arc, OnceLock};
 /// The tag, and the whole payload, of a no-op.
 pub const NOOP: u8 = 3;
 
-/// One entry, seen where it lies.
+/// A borrowed view of one entry.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub struct Entry<'a> {
     pub index: Index,
@@ -31,22 +31,22 @@ impl Entry<'_> {
     }
 }
 
-/// What an entry asks for.
+/// The content of an entry.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub enum Payload<'a> {
-    /// Nothing: a new leader's entry of its own term (§8).
+    /// The no-op with which a new leader starts its term (§8).
     Noop,
     /// A client's command, as encoded by [`super::wire`].
     Command(&'a [u8]),
 }
 
 impl<'a> Payload<'a> {
-    /// The payload that these bytes (a tag and its body) stand for.
+    /// Wraps an encoded payload: a tag and its body.
     pub fn from_bytes(bytes: &'a [u8]) -> Self {
         if bytes == [NOOP] { Self::Noop } else { Self::Command(bytes) }
     }
 
-    /// The bytes (a tag and its body) that stand for the payload.
+    /// The encoded payload: a tag and its body.
     pub fn as_bytes(&self) -> &'a [u8] {
         match self {
             Self::Noop => &[NOOP],
@@ -55,7 +55,7 @@ impl<'a> Payload<'a> {
     }
 }
 
-/// What of a server's state besides the log outlives a crash (Figure 2: `currentTerm`, `votedFor`).
+/// The persistent state besides the log (Figure 2: `currentTerm`, `votedFor`).
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug, Default, Serialize)]
 pub struct HardState {
     /// The latest term the server has seen.
@@ -64,7 +64,7 @@ pub struct HardState {
     pub vote: Option<NodeId>,
 }
 
-/// A run of neighbouring entries in one piece of memory: one arena of bytes and where each ends in it, terms as runs.
+/// Consecutive entries, stored compactly: one arena of payload bytes, their end offsets, and run-length encoded terms.
 #[derive(Clone, Debug, Default)]
 pub(crate) struct Chunk {
     pub(crate) first: Index,
@@ -73,7 +73,7 @@ pub(crate) struct Chunk {
     later: Vec<(u32, Term)>,
     ends: Ends,
     bytes: Vec<u8>,
-    /// The hashes of all entries added up, once somebody has asked for them. Only what is never changed again is asked.
+    /// The cached sum of the entries' hashes. It is computed only for chunks that no longer change.
     hash: OnceLock<u64>,
 }
 
@@ -82,7 +82,7 @@ impl Chunk {
         Self { first, ..Self::default() }
     }
 
-    /// A chunk with room for as much as this one has.
+    /// An empty chunk with the capacity that this one needed.
     pub(crate) fn successor(&self, first: Index) -> Self {
         Self {
             ends: self.ends.successor(),
@@ -91,7 +91,7 @@ impl Chunk {
         }
     }
 
-    /// The entries at places `from` to `to - 1`, in memory of their own that they fill.
+    /// A copy of the entries `from..to`, without spare capacity.
     pub(super) fn cut_out(&self, from: usize, to: usize) -> Self {
         let bytes = Vec::with_capacity(self.end(to) - self.end(from));
         let mut chunk =
@@ -108,12 +108,12 @@ impl Chunk {
         self.bytes.len()
     }
 
-    /// The memory that it takes, in bytes.
+    /// The memory used, in bytes.
     pub(crate) fn own_bytes(&self) -> usize {
         size_of::<Self>() + self.bytes.len() + self.ends.own_bytes() + size_of_val(&self.later[..])
     }
 
-    /// What the entries hash to, each by itself, added up.
+    /// The sum of the entries' hashes.
     pub(super) fn hash(&self) -> u64 {
         let each = (0..self.len()).map(|at| hash_of(self.entry_at(at)));
         each.fold(0, u64::wrapping_add)
@@ -123,12 +123,12 @@ impl Chunk {
         self.hash.get().is_some()
     }
 
-    /// The same, computed once. The chunk must not be changed any more.
+    /// Like [`Self::hash`], but cached. The chunk must not change afterwards.
     pub(super) fn hash_once(&self) -> u64 {
         *self.hash.get_or_init(|| self.hash())
     }
 
-    /// The index of the last entry; the one before `first` where there is none.
+    /// The index of the last entry, or `first - 1` if the chunk is empty.
     pub(crate) fn last_index(&self) -> Index {
         Index(self.first.0 + self.len() as u64 - 1)
     }
@@ -144,10 +144,10 @@ impl Chunk {
         self.ends.push(payload.len());
     }
 
-    /// Adds the entries of another chunk at places `from` to `to - 1`: their bytes at once, their terms run by run.
+    /// Appends the entries `from..to` of another chunk.
     #[inline(always)]
     pub(crate) fn push_all(&mut self, other: &Self, from: usize, to: usize) {
-        // Mostly all are of the term that it began with.
+        // Usually both chunks have a single term, the same one.
         if self.later.is_empty() && other.later.is_empty() && self.term == other.term && from < to {
             self.ends.push_all(&other.ends, from, to);
         } else {
@@ -167,7 +167,7 @@ impl Chunk {
         }
     }
 
-    /// The next entries to come are of this term.
+    /// Starts a new run of terms, unless the last entry already has this term.
     fn expect_term(&mut self, term: Term) {
         match self.last_term() {
             None => self.term = term,
@@ -196,7 +196,7 @@ impl Chunk {
         run.map_or(self.term, |(_, term)| *term)
     }
 
-    /// Whether the entries at these places say the same as those of another chunk from `at` on.
+    /// Whether the entries at `places` equal those of another chunk from `at` on.
     fn repeats(&self, places: Range<usize>, other: &Self, at: usize) -> bool {
         let end = at + places.len();
         let bytes =
@@ -211,7 +211,7 @@ impl Chunk {
                     .all(|(mine, theirs)| self.term_at(mine) == other.term_at(theirs)))
     }
 
-    /// Where the run of one term that holds the place `at` ends.
+    /// The end of the run of one term that contains position `at`.
     fn run_end(&self, at: usize) -> usize {
         let mut begins = self.later.iter().map(|(from, _)| *from as usize);
         begins.find(|from| *from > at).unwrap_or(self.len())
@@ -237,7 +237,7 @@ impl Chunk {
     }
 }
 
-/// Part of a chunk: the entries at places `from` to `to - 1`, at least one.
+/// The entries `from..to` of a shared chunk; at least one.
 #[derive(Clone, Debug)]
 pub(super) struct Piece {
     chunk: Arc<Chunk>,
@@ -256,7 +256,7 @@ impl Piece {
         Self::new(Arc::new(chunk), 0, to)
     }
 
-    /// The chunk, where the piece is all of it.
+    /// The chunk, if the piece covers all of it.
     pub(super) fn whole_chunk(&self) -> Option<&Arc<Chunk>> {
         (self.len() == self.chunk.len()).then_some(&self.chunk)
     }
@@ -265,7 +265,7 @@ impl Piece {
         &self.chunk
     }
 
-    /// The places in the chunk of its first entry and after its last.
+    /// The piece's bounds within the chunk.
     pub(super) fn ends(&self) -> (usize, usize) {
         (self.from as usize, self.to as usize)
     }
@@ -278,14 +278,14 @@ impl Piece {
         (self.to - self.from) as usize
     }
 
-    /// The place in the chunk of an index, no further than the piece reaches on either side.
+    /// The position of an index in the chunk, clamped to the piece.
     fn place(&self, index: Index) -> u32 {
         let place = u32::try_from(index.above(self.chunk.first)).unwrap_or(u32::MAX);
         place.clamp(self.from, self.to)
     }
 }
 
-/// A range of neighbouring entries that is cheap to copy and to keep: it shares the memory it was cut from.
+/// A range of consecutive entries. It is cheap to clone and to keep, because it shares the memory that it was sliced from.
 #[derive(Clone, Debug, Default)]
 pub struct Entries(Pieces);
 
@@ -294,7 +294,7 @@ enum Pieces {
     #[default]
     None,
     One(Piece),
-    /// In one word, since every message has room for it.
+    /// A thin pointer, because the size of this enum adds to that of every message.
     Many(Arc<Vec<Piece>>),
 }
 
@@ -309,7 +309,7 @@ impl Entries {
         Self::whole(chunk)
     }
 
-    /// Neighbouring entries from `first` on, their payloads as bytes.
+    /// Consecutive entries from `first` on, with encoded payloads.
     pub fn gather<'a>(first: Index, items: impl IntoIterator<Item = (Term, &'a [u8])>) -> Self {
         let mut chunk = Chunk::starting_at(first);
         for (term, payload) in items {
@@ -325,7 +325,7 @@ impl Entries {
         Self(Pieces::One(Piece::whole(chunk)))
     }
 
-    /// Puts copies of the entries after those of a chunk.
+    /// Copies the entries to the end of a chunk.
     #[inline(always)]
     pub(crate) fn append_to(&self, chunk: &mut Chunk) {
         for piece in self.pieces() {
@@ -334,7 +334,7 @@ impl Entries {
         }
     }
 
-    /// Whether both begin in the same memory.
+    /// Whether both ranges start in the same chunk.
     pub(crate) fn lie_with(&self, other: &Self) -> bool {
         match (self.pieces().first(), other.pieces().first()) {
             (Some(mine), Some(theirs)) => Arc::ptr_eq(&mine.chunk, &theirs.chunk),
@@ -342,7 +342,7 @@ impl Entries {
         }
     }
 
-    /// Ranges that follow each other as one.
+    /// Joins consecutive ranges.
     pub(crate) fn concat<'a>(parts: impl IntoIterator<Item = &'a Self>) -> Self {
         let mut pieces: Vec<Piece> = Vec::new();
         for piece in parts.into_iter().flat_map(Self::pieces) {
@@ -377,7 +377,7 @@ impl Entries {
         self.sum(Piece::len)
     }
 
-    /// What all pieces come to. Most ranges are one piece, which needs no loop.
+    /// Sums a value over the pieces. Most ranges are one piece, which needs no loop.
     #[inline(always)]
     fn sum(&self, of: impl Fn(&Piece) -> usize) -> usize {
         match &self.0 {
@@ -387,12 +387,12 @@ impl Entries {
         }
     }
 
-    /// Whether there is none, as in a heartbeat.
+    /// Whether there are no entries, as in a heartbeat.
     pub fn is_empty(&self) -> bool {
         matches!(self.0, Pieces::None)
     }
 
-    /// How many bytes their payloads have in all; told without looking at each.
+    /// The total size of the payloads, computed without visiting each entry.
     #[inline]
     pub fn payload_bytes(&self) -> u64 {
         let bytes = |piece: &Piece| {
@@ -412,12 +412,10 @@ impl Entries {
         }
     }
 
-    /// The index of the first entry.
     pub fn first_index(&self) -> Option<Index> {
         self.outer().map(|(first, _)| first.first_index())
     }
 
-    /// The index of the last entry.
     pub fn last_index(&self) -> Option<Index> {
         self.outer().map(|(_, last)| last.chunk.first.plus(u64::from(last.to - 1)))
     }
@@ -437,7 +435,7 @@ impl Entries {
             .flat_map(|piece| (piece.from..piece.to).map(|at| piece.chunk.entry_at(at as usize)))
     }
 
-    /// Shows what the entries carry, in log order: cheaper than every entry.
+    /// Calls `visit` with each payload, in log order. Cheaper than [`Self::iter`].
     #[inline(always)]
     pub(crate) fn visit_payloads(&self, mut visit: impl FnMut(Index, &[u8])) {
         for Piece { chunk, from, to } in self.pieces() {
@@ -447,7 +445,7 @@ impl Entries {
         }
     }
 
-    /// The term of all entries, if that can be told at a glance.
+    /// The term of all entries, if they lie in one chunk that has a single term.
     pub(crate) fn only_term(&self) -> Option<Term> {
         match &self.0 {
             Pieces::One(Piece { chunk, .. }) if chunk.later.is_empty() => Some(chunk.term),
@@ -455,7 +453,7 @@ impl Entries {
         }
     }
 
-    /// The terms of the entries in log order, each run of one term told at least once: cheaper than every entry.
+    /// The entries' terms in log order, at least once per run of one term. Cheaper than [`Self::iter`].
     pub fn term_runs(&self) -> impl Iterator<Item = Term> {
         self.pieces().iter().flat_map(|piece| {
             let (from, to) = piece.ends();
@@ -465,7 +463,7 @@ impl Entries {
         })
     }
 
-    /// Those of the entries whose index is `from` or more.
+    /// The entries with an index of `from` or more.
     #[must_use]
     #[inline]
     pub fn starting_at(&self, from: Index) -> Self {
@@ -475,7 +473,7 @@ impl Entries {
         self.each(|piece| (piece.place(from), piece.to))
     }
 
-    /// Those of the entries whose index is less than `end`.
+    /// The entries with an index below `end`.
     #[must_use]
     pub fn below(&self, end: Index) -> Self {
         if self.last_index().is_none_or(|last| last < end) {
@@ -484,7 +482,7 @@ impl Entries {
         self.each(|piece| (piece.from, piece.place(end)))
     }
 
-    /// The same with each piece cut to the places that are told.
+    /// Narrows each piece to the bounds that `places` returns for it.
     #[inline(never)]
     fn each(&self, places: impl Fn(&Piece) -> (u32, u32)) -> Self {
         let cut = |piece: &Piece| {
@@ -508,7 +506,7 @@ impl PartialEq for Entries {
         let sound = self.first_index() == other.first_index() && self.len() == other.len();
         let (mut mine, mut theirs) = (self.pieces().iter(), other.pieces().iter());
         let (mut a, mut b) = (mine.next().cloned(), theirs.next().cloned());
-        // As far as both lie in one piece they are compared at once.
+        // Compares the longest stretch that lies within one piece on both sides.
         while let (true, Some(x), Some(y)) = (sound, &mut a, &mut b) {
             let count = x.len().min(y.len());
             let (from, at) = (x.from as usize, y.from as usize);

@@ -1,7 +1,7 @@
-//! Entries, the log that holds them, and their bytes.
+//! The Raft log: entries, the in-memory log, and their encodings.
 //!
-//! [`entry`] is what travels, [`raft_log`] what a server keeps, [`config`] who takes part; [`wire`] and [`wal`] turn
-//! both into bytes and back. Nothing here decides: the log carries out what [`crate::node`] has decided.
+//! [`entry`] has the entries that messages carry, [`raft_log`] a server's log, and [`config`] the configurations.
+//! [`wire`] and [`wal`] encode and decode them. The log makes no decisions: it carries out those of [`crate::node`].
 
 pub(crate) mod addresses;
 pub mod codec;

@@ -1,8 +1,8 @@
-//! The log of one server: chunks that copies share, and an open tail where single entries gather.
+//! A server's in-memory log: sealed chunks that clones share, and an open tail for new entries.
 //!
-//! A copy costs the same whatever the log's length, and a message or a save that speaks of entries holds on to the
-//! memory they lie in. The log carries out what it is told and asserts only that its indexes are contiguous: terms may
-//! fall in it where a rule of Raft is broken. What to keep, cut and write is decided in `crate::node::rules`.
+//! Cloning is cheap however long the log is, and messages and saves share the chunks of the entries that they carry.
+//! The log asserts only that its indexes are contiguous: with a rule off, terms may decrease. `crate::node::rules`
+//! decides what to keep, truncate and append.
 
 use super::entry::{Chunk, Entries, Entry, Piece};
 use super::shared_list::SharedList;
@@ -13,17 +13,17 @@ use std::hash::{Hash, Hasher};
 use std::ops::Range;
 use std::sync::Arc;
 
-/// A chunk is full at this many entries..
+/// A chunk is full at this many entries.
 const CHUNK_ENTRIES_MAX: usize = 256;
-/// ..or at this many bytes of payload, whichever comes first.
+/// A chunk is also full at this many bytes of payload.
 const CHUNK_BYTES_MAX: usize = 32 << 10;
-/// A chunk that arrives whole is shared, not copied, if it is full or has this many bytes. Smaller ones would make a
-/// log of many small pieces of memory, and these scatter the rest: the cost of that is far above that of the copies.
+/// A chunk that arrives whole is shared, not copied, if it is full or has this many bytes. Sharing smaller ones would
+/// fragment the heap, which costs far more than copying them.
 const ADOPTED_BYTES_MIN: usize = 8 << 10;
-/// What an entry takes in a message beside its payload, in bytes: its length, index and term.
+/// The overhead of an entry in a message, in bytes: its length, index and term.
 const ENTRY_EXTRA_BYTES: usize = 4 + PLACE_BYTES;
 
-/// The end of a log, or the place before an entry: index and term together (§5.3).
+/// The index and term of an entry, which together identify it (§5.3).
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug, Default, Serialize)]
 pub struct LogPosition {
     /// 0 before the log.
@@ -35,8 +35,7 @@ pub struct LogPosition {
 /// The entries of one server, after a base.
 #[derive(Clone, Debug)]
 pub struct RaftLog {
-    /// The last entry that is not kept any more, because a snapshot covers it; 0 where all are kept. Its term is known,
-    /// since the next append is checked against it.
+    /// The last entry covered by a snapshot, or zero. Its term is kept for the consistency check of the next append.
     base: LogPosition,
     sealed: SharedList<Arc<Chunk>>,
     tail: Chunk,
@@ -48,12 +47,12 @@ impl Default for RaftLog {
     }
 }
 
-/// How a log and arriving entries compare, from the first of them on.
+/// The result of comparing incoming entries with a log.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct Comparison {
-    /// The last of the arriving entries up to which the log holds them all; the index before them if none.
+    /// The end of the prefix of the entries that the log already has; the index before them if it has none.
     pub held_through: Index,
-    /// The first arriving entry in whose place the log holds one of another term, with the log's term.
+    /// The log's own entry at the first index where the terms differ.
     pub conflict: Option<LogPosition>,
 }
 
@@ -64,7 +63,7 @@ impl RaftLog {
         Self { base, sealed: SharedList::default(), tail }
     }
 
-    /// What the log's first entry follows: index and term 0 where it has every entry from the first.
+    /// The position before the first entry; zero unless the log was compacted.
     pub fn base(&self) -> LogPosition {
         self.base
     }
@@ -79,18 +78,17 @@ impl RaftLog {
         self.tail.last_index()
     }
 
-    /// The index up to which entries lie in chunks that a [`Self::slice`] shares; those after are copied by it.
+    /// The last index in sealed chunks, which [`Self::slice`] shares. It copies later entries.
     pub fn shared_through(&self) -> Index {
         self.tail.first.prev()
     }
 
-    /// The memory that a copy has for itself, in bytes; the rest is shared.
+    /// The memory that a clone does not share, in bytes.
     pub fn own_bytes(&self) -> usize {
         self.sealed.own_bytes() + self.tail.own_bytes()
     }
 
-    /// Computes what its hash will need of the chunks that copies share: of as many as are `left`, which it counts
-    /// down. Tells whether that was all.
+    /// Precomputes the hashes of up to `left` sealed chunks, and counts `left` down. Returns whether all are done.
     pub fn hash_ahead(&self, left: &mut usize) -> bool {
         let mut missing = self.sealed.iter_from(0).filter(|chunk| !chunk.is_hashed());
         while *left > 0 {
@@ -113,7 +111,7 @@ impl RaftLog {
         LogPosition { index, term: term.unwrap_or(self.base.term) }
     }
 
-    /// The term of the entry at an index, the base included: term 0 at index 0, none beyond the log or before its base.
+    /// The term at an index, including the base (term 0 at index 0); `None` before the base or beyond the end.
     #[inline(always)]
     pub fn term_at(&self, index: Index) -> Option<Term> {
         if index == self.base.index {
@@ -145,7 +143,7 @@ impl RaftLog {
         })
     }
 
-    /// Shows the entries from one index to another, in order, as far as the log has them: cheaper than to iterate.
+    /// Calls `visit` for each entry of the log from `next` to `last`, inclusive. Cheaper than iterating.
     #[inline(always)]
     pub(crate) fn visit(&self, mut next: Index, last: Index, mut visit: impl FnMut(Entry<'_>)) {
         next = next.max(self.first_index());
@@ -160,7 +158,7 @@ impl RaftLog {
         }
     }
 
-    /// Adds an entry, its payload as bytes, after the last; gives its index.
+    /// Appends an entry with an encoded payload, and returns its index.
     pub fn append(&mut self, term: Term, payload: &[u8]) -> Index {
         self.tail.push(term, payload);
         let index = self.tail.last_index();
@@ -181,7 +179,7 @@ impl RaftLog {
         self.sealed.push(Arc::new(full));
     }
 
-    /// Takes a whole chunk after the last entry, and shares it with the others that hold it.
+    /// Appends a whole chunk by sharing it.
     fn adopt(&mut self, chunk: &Arc<Chunk>) {
         if self.tail.len() > 0 {
             self.seal();
@@ -197,7 +195,7 @@ impl RaftLog {
             "a log's indexes are contiguous"
         );
         match entries.pieces() {
-            // Mostly they are few, and the tail has room for them.
+            // Usually there are few entries, and they fit in the tail.
             [piece] if self.has_room_for(piece) => {
                 let (from, to) = piece.ends();
                 self.tail.push_all(piece.chunk(), from, to);
@@ -206,7 +204,7 @@ impl RaftLog {
         }
     }
 
-    /// Whether a piece is from a small chunk, and leaves the tail open.
+    /// Whether a piece is from a small chunk, and cannot fill the tail.
     fn has_room_for(&self, piece: &Piece) -> bool {
         let (chunk, tail) = (piece.chunk(), &self.tail);
         chunk.len() + tail.len() < CHUNK_ENTRIES_MAX
@@ -250,8 +248,8 @@ impl RaftLog {
         self.seal_if_full();
     }
 
-    /// A snapshot covers what stands up to here: the log begins behind it. What stands further on stays if the log
-    /// holds just this entry, and otherwise all goes.
+    /// Compacts the log up to a snapshot's last entry. Later entries stay if the log has that entry, with the same term;
+    /// otherwise all are deleted.
     pub fn cover(&mut self, last: LogPosition) {
         if self.term_at(last.index) != Some(last.term) {
             *self = Self::behind(last);
@@ -272,8 +270,8 @@ impl RaftLog {
         (self.base, self.sealed) = (last, sealed);
     }
 
-    /// The first index at which two logs are known to differ. What a snapshot covers in either is not compared, but
-    /// for the term of its last entry.
+    /// The first index at which two logs are known to differ. Of the entries that either has compacted, only the last
+    /// one's term is compared.
     pub(crate) fn first_difference(&self, other: &Self) -> Option<Index> {
         let covered = self.base.index.max(other.base.index);
         let shorter = self.last_index().min(other.last_index());
@@ -288,7 +286,7 @@ impl RaftLog {
         differs.or((self.last_index() != other.last_index()).then(|| shorter.next()))
     }
 
-    /// Entries from an index on: at most `count` of them, and none begun after `bytes` bytes, counted as in a message.
+    /// Up to `count` entries from `from` on. Each starts within the first `bytes` bytes, measured as in a message.
     pub fn slice(&self, from: Index, count: u64, bytes: usize) -> Entries {
         let last = self.last_index().min(Index(from.prev().0.saturating_add(count)));
         if from < self.first_index() || from > last {
@@ -314,14 +312,14 @@ impl RaftLog {
         Entries::from_pieces(pieces)
     }
 
-    /// Compares arriving entries with what the log holds in their places.
+    /// Compares incoming entries with the log's entries at the same indexes.
     pub fn compare(&self, entries: &Entries) -> Comparison {
         let before = entries.first_index().unwrap_or(Index::FIRST).prev();
-        // Mostly they begin behind its end.
+        // Usually they start after the end of the log.
         if before >= self.last_index() {
             return Comparison { held_through: before, conflict: None };
         }
-        // What a snapshot covers is committed: a leader that sends it again sends the same.
+        // Compacted entries are committed, so a leader that resends them sends the same ones.
         let covered = self.base.index.min(entries.last_index().unwrap_or_default());
         let mut held_through = before.max(covered);
         for entry in entries.iter().skip_while(|entry| entry.index <= covered) {
@@ -337,7 +335,7 @@ impl RaftLog {
         Comparison { held_through, conflict: None }
     }
 
-    /// The first index of the run of entries of one term that reaches up to `index`; `index` where the log lacks it.
+    /// The first index with the same term as the entry at `index`; `index` itself if the log has no such entry.
     pub fn first_of_run(&self, index: Index) -> Index {
         let Some(term) = self.term_at(index) else {
             return index;
@@ -345,14 +343,13 @@ impl RaftLog {
         self.first_at_or_above(term).min(index)
     }
 
-    /// The last index that holds an entry of the term, in a log whose terms do not fall.
+    /// The index of the last entry from this term. Assumes that terms do not decrease.
     pub fn last_of_term(&self, term: Term) -> Option<Index> {
         let last = self.first_at_or_above(Term(term.0.saturating_add(1))).prev();
         (last > Index::ZERO && self.term_at(last) == Some(term)).then_some(last)
     }
 
-    /// The first index whose entry has the term or a higher one, in a log whose terms do not fall; after the last if
-    /// none.
+    /// The first index with this term or a higher one, or else the index after the end. Assumes that terms do not decrease.
     fn first_at_or_above(&self, term: Term) -> Index {
         let chunk =
             self.sealed.partition_point(|chunk| chunk.last_term().is_some_and(|last| last < term));
@@ -393,7 +390,7 @@ impl PartialEq for RaftLog {
 
 impl Eq for RaftLog {}
 
-/// Of what copies share it is computed once.
+/// The hashes of sealed chunks are cached.
 impl Hash for RaftLog {
     fn hash<H: Hasher>(&self, to: &mut H) {
         let sealed = self.sealed.iter_from(0).map(|chunk| chunk.hash_once());
@@ -402,13 +399,13 @@ impl Hash for RaftLog {
     }
 }
 
-/// The place of an index in a chunk that begins at `first`.
+/// The position of an index in a chunk that begins at `first`.
 fn place(index: Index, first: Index) -> usize {
     usize::try_from(index.above(first)).unwrap_or(usize::MAX)
 }
 
-/// Of the entries at these places those that begin within `room` bytes, each taking `extra` bytes beside its payload:
-/// where they end, and the room that is left.
+/// Takes the entries of `places` that start within `room` bytes, with an overhead of `extra` bytes each. Returns the
+/// position after them and the bytes left.
 fn begun_within(chunk: &Chunk, places: Range<usize>, room: usize, extra: usize) -> (usize, usize) {
     let (start, all) = (places.start, places.end);
     let taken = |end: usize| chunk.end(end) - chunk.end(start) + (end - start) * extra;

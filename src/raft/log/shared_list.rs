@@ -1,7 +1,7 @@
-//! A list that is cheap to copy however long it is: two levels of shared blocks and a short open tail.
+//! A persistent list that is cheap to clone however long it is: two levels of shared blocks and a short open tail.
 //!
-//! A copy costs one count per block of `BLOCK * RUN` items and a copy of at most `RUN` items; what is full is never
-//! copied again. Knows nothing of what it holds.
+//! A clone costs one reference count per block of `BLOCK * RUN` items, fewer than `BLOCK` more for the runs, and a copy
+//! of fewer than `RUN` items.
 
 use std::sync::Arc;
 
@@ -10,7 +10,7 @@ const RUN: usize = 64;
 /// Full runs in a full block.
 const BLOCK: usize = 64;
 
-/// A growing list with cheap copies. Items go in and out at the end only.
+/// A list with cheap clones. Items are added and removed only at the end.
 #[derive(Clone, Debug)]
 pub struct SharedList<T> {
     /// Full blocks: each `BLOCK` runs of `RUN` items.
@@ -36,14 +36,13 @@ impl<T: Clone> SharedList<T> {
         self.len() == 0
     }
 
-    /// The memory that a copy has for itself, in bytes; the rest is shared.
+    /// The memory that a clone does not share, in bytes.
     pub fn own_bytes(&self) -> usize {
         let shared =
             self.blocks.len() * size_of::<Arc<()>>() + self.runs.len() * size_of::<Arc<[T]>>();
         shared + self.tail.len() * size_of::<T>()
     }
 
-    /// The item at a place counted from 0.
     #[inline]
     pub fn get(&self, at: usize) -> Option<&T> {
         if self.is_short() {
@@ -61,7 +60,6 @@ impl<T: Clone> SharedList<T> {
         self.tail.last().or_else(|| self.get(self.len().checked_sub(1)?))
     }
 
-    /// Adds an item at the end.
     pub fn push(&mut self, item: T) {
         self.tail.push(item);
         if self.tail.len() == RUN {
@@ -78,7 +76,7 @@ impl<T: Clone> SharedList<T> {
         }
     }
 
-    /// Drops everything from place `keep` on.
+    /// Keeps only the first `keep` items.
     pub fn truncate(&mut self, keep: usize) {
         if keep >= self.len() {
             return;
@@ -97,13 +95,13 @@ impl<T: Clone> SharedList<T> {
         self.tail.truncate(keep % RUN);
     }
 
-    /// The items from place `from` on.
+    /// The items from position `from` on.
     pub fn iter_from(&self, from: usize) -> impl DoubleEndedIterator<Item = &T> {
         (from..self.len())
             .map(|at| self.get(at).expect("every place below the length holds an item"))
     }
 
-    /// How many items in front satisfy the predicate, which must hold for a prefix only.
+    /// The length of the prefix that satisfies the predicate, like [`slice::partition_point`].
     pub fn partition_point(&self, mut holds: impl FnMut(&T) -> bool) -> usize {
         if self.is_short() {
             return self.tail.partition_point(holds);

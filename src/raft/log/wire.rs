@@ -1,7 +1,7 @@
-//! Commands, entries and the WAL's control records as payloads: `index u64 | term u64 | tag u8 | body`.
+//! Encoding of commands, entries and WAL control records: `index u64 | term u64 | tag u8 | body`.
 //!
-//! Total in both directions: any bytes give a value or a [`DecodeError`], and what is decoded has used up all of them.
-//! What the values mean is decided elsewhere. Read [`super::wal`] next.
+//! Decoding never panics: any input gives a value or a [`DecodeError`], and a value uses up the whole input. Read
+//! [`super::wal`] next.
 
 use super::addresses::{self, Addresses};
 use super::codec::{DecodeError, DecodeKind, Reader, Writer, error_at};
@@ -14,9 +14,9 @@ use crate::ids::{INDEX_MAX, Index, NODES_MAX, NodeId, NodeSet, Term};
 pub const SET: u8 = 0;
 pub const DELETE: u8 = 1;
 pub const GET: u8 = 2;
-/// The tag in front of a command of a client session: client and number follow, then the command's own tag.
+/// The tag of a command from a client session. The client and the serial number follow, then the command's own tag.
 pub const OF_SESSION: u8 = 4;
-/// The bytes of that: tag, client, number.
+/// The size of that prefix: tag, client and number.
 pub const SERIAL_BYTES: usize = 17;
 /// The tag of a configuration.
 pub const MEMBERS: u8 = 5;
@@ -40,18 +40,18 @@ pub const SNAPSHOT_POINT_BYTES: usize = PAYLOAD_MIN + 12;
 /// The payload of a save mark, in bytes.
 pub const SAVE_MARK_BYTES: usize = PAYLOAD_MIN + 24;
 
-/// What stands in front of every save in a WAL, and proves how much of the file was synced when it was written.
+/// The record that starts every save in a WAL. It proves how much of the file was synced when it was written.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug, Default)]
 pub struct SaveMark {
     /// The offset at which the mark itself begins, in bytes.
     pub own_offset: u64,
     /// Below this offset the file was synced when the mark was written.
     pub synced: u64,
-    /// The file's own number, so that no client's value can imitate a mark.
+    /// A random number per file, so that no client's value can imitate a mark.
     pub salt: u64,
 }
 
-/// Where a WAL says that a snapshot takes the place of entries. The snapshot is a file of its own.
+/// The WAL record that replaces entries with a snapshot. The snapshot is in a separate file.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub struct SnapshotPoint {
     /// The last entry that the snapshot covers.
@@ -62,24 +62,23 @@ pub struct SnapshotPoint {
     pub crc: u32,
 }
 
-/// What a payload can be.
+/// A decoded payload.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Record<'a> {
     Entry(Entry<'a>),
     HardState(HardState),
     SaveMark(SaveMark),
-    /// A snapshot in place of entries.
     Snapshot(SnapshotPoint),
 }
 
-/// Tag and body of a command: the bytes that log entries keep. The command's key and value are within their bounds.
+/// Encodes a command as the payload of an entry. Its key and value must be within their limits.
 pub fn encode_command(command: &Command<'_>) -> Vec<u8> {
     let mut bytes = Vec::new();
     put_command(&mut bytes, command);
     bytes
 }
 
-/// Puts tag and body of a command after these bytes.
+/// Appends a command's tag and body.
 pub fn put_command(bytes: &mut Vec<u8>, command: &Command<'_>) {
     let value_bytes = if let Command::Set { value, .. } = command { 4 + value.len() } else { 0 };
     bytes.reserve(5 + command.key().len() + value_bytes);
@@ -101,7 +100,7 @@ pub fn put_command(bytes: &mut Vec<u8>, command: &Command<'_>) {
     }
 }
 
-/// Puts the beginning of a client session's command after these bytes; the command itself is to follow.
+/// Appends the session prefix of a command. The command itself must follow.
 pub fn put_serial(bytes: &mut Vec<u8>, serial: Serial) {
     let mut out = Writer::new(bytes);
     out.u8(OF_SESSION);
@@ -109,7 +108,7 @@ pub fn put_serial(bytes: &mut Vec<u8>, serial: Serial) {
     out.u64(serial.number);
 }
 
-/// Which command of which client these bytes of a command are; `None` where no session sent it.
+/// The serial number of an encoded command; `None` if it is not from a session.
 pub fn serial_of(bytes: &[u8]) -> Option<Serial> {
     let mut reader = Reader::new(bytes);
     if reader.u8().ok()? != OF_SESSION {
@@ -118,12 +117,12 @@ pub fn serial_of(bytes: &[u8]) -> Option<Serial> {
     Some(Serial { client: reader.u64().ok()?, number: reader.u64().ok()? })
 }
 
-/// Tag and body of a configuration: the payload of its entry.
+/// Encodes a configuration as the payload of an entry.
 pub fn encode_members(members: Members) -> Vec<u8> {
     encode_members_at(members, &Addresses::new())
 }
 
-/// The same with addresses, if there are any.
+/// Like [`encode_members`], with addresses.
 pub(crate) fn encode_members_at(members: Members, addresses: &Addresses) -> Vec<u8> {
     let mut bytes = vec![MEMBERS];
     let mut out = Writer::new(&mut bytes);
@@ -138,23 +137,23 @@ pub(crate) fn encode_members_at(members: Members, addresses: &Addresses) -> Vec<
     bytes
 }
 
-/// The addresses in a configuration; none in any other payload.
+/// The addresses in a configuration; empty for any other payload.
 pub(crate) fn addresses_of(bytes: &[u8]) -> Addresses {
     let found =
         (bytes.first() == Some(&MEMBERS)).then(|| configuration(&mut Reader::from(bytes, 1)));
     found.and_then(Result::ok).map(|(_, addresses)| addresses).unwrap_or_default()
 }
 
-/// The configuration that tag and body say; `None` where they are another payload.
+/// Decodes a configuration; `None` for any other payload.
 pub fn members_of(bytes: &[u8]) -> Option<Members> {
-    // Asked of every entry.
+    // Called for every entry.
     if bytes.first() != Some(&MEMBERS) {
         return None;
     }
     members_at(bytes, 0).ok()
 }
 
-/// The command that tag and body say, borrowed from them, whoever sent it. A no-op is none.
+/// Decodes a command, skipping any session prefix. A no-op is an error.
 #[inline(always)]
 pub fn decode_command(bytes: &[u8]) -> Result<Command<'_>, DecodeError> {
     command_at(bytes, 0)
@@ -201,7 +200,7 @@ pub fn put_record(out: &mut Writer<'_>, record: &Record<'_>) {
 #[inline]
 pub fn decode_record(bytes: &[u8]) -> Result<Record<'_>, DecodeError> {
     match bytes.split_first_chunk::<PLACE_BYTES>() {
-        // Nearly every record is a whole command: this is seen at once, and what is wrong with another one later.
+        // The fast path: nearly every record is a valid command.
         Some((place, payload)) if is_whole_command(payload) => {
             let (index, term) = place.split_at(PLACE_BYTES / 2);
             let number = |half: &[u8]| half.first_chunk().copied().map_or(0, u64::from_le_bytes);
@@ -246,7 +245,7 @@ fn decode_other_record(bytes: &[u8]) -> Result<Record<'_>, DecodeError> {
     }))
 }
 
-/// Whether these are tag and body of a command, to the last byte. What [`command_at`] refuses is none, and no other.
+/// Whether the bytes are exactly one command without a session prefix. Must agree with [`command_at`] on those.
 #[inline]
 fn is_whole_command(bytes: &[u8]) -> bool {
     let Some((&[tag, k0, k1, k2, k3], rest)) = bytes.split_first_chunk() else {
@@ -265,8 +264,8 @@ fn is_whole_command(bytes: &[u8]) -> bool {
     })
 }
 
-/// How long the payload in front of these bytes is by what its own body says, whatever its frame says. `None` where the
-/// bytes end before the body has said so, or its tag is unknown.
+/// The length of the payload at the start of `bytes` according to its own body, ignoring its frame. `None` if the bytes
+/// end too early to tell, or the tag is unknown.
 pub fn length_by_body(bytes: &[u8]) -> Option<usize> {
     let mut reader = Reader::from(bytes, PLACE_BYTES);
     let tag = match reader.u8().ok()? {
@@ -298,7 +297,7 @@ pub fn length_by_body(bytes: &[u8]) -> Option<usize> {
     }
 }
 
-/// The command whose tag stands at a place; it reaches to the end.
+/// Decodes the command that fills `bytes[at..]`.
 fn command_at(bytes: &[u8], at: usize) -> Result<Command<'_>, DecodeError> {
     let mut reader = Reader::from(bytes, at);
     if bytes.get(at) == Some(&OF_SESSION) {
@@ -321,7 +320,7 @@ pub(crate) fn read_command<'a>(reader: &mut Reader<'a>) -> Result<Command<'a>, D
     })
 }
 
-/// The configuration whose tag stands at a place; it reaches to the end.
+/// Decodes the configuration that fills `bytes[at..]`.
 fn members_at(bytes: &[u8], at: usize) -> Result<Members, DecodeError> {
     let mut reader = Reader::from(bytes, at);
     reader.u8()?;
@@ -343,7 +342,7 @@ fn configuration(reader: &mut Reader<'_>) -> Result<(Members, Addresses), Decode
     Ok((Members { voters, learners }, addresses))
 }
 
-/// Servers whose numbers rise.
+/// Reads `count` server ids, which must be in ascending order.
 fn nodes(count: u32, reader: &mut Reader<'_>) -> Result<NodeSet, DecodeError> {
     let (mut nodes, mut last) = (NodeSet::EMPTY, 0);
     for _ in 0..count {

@@ -84,7 +84,7 @@ impl RaftNode {
     /// Hashes everything that determines the node's future behaviour.
     pub fn digest(&self, digest: &mut Digest) {
         let Self {
-            // The id and the settings never change, and the rules belong to the cluster.
+            // The id never changes, and the settings and the rules belong to the cluster.
             id: _,
             membership,
             settings,

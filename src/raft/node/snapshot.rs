@@ -184,7 +184,6 @@ impl RaftNode {
         self.send(from, reply, WaitsFor::TermAndVote, effects);
     }
 
-    /// A follower has a snapshot, or had all that it covers.
     #[inline(never)]
     pub(super) fn on_install_reply(
         &mut self,
@@ -201,7 +200,7 @@ impl RaftNode {
     }
 }
 
-/// What was the matter with a log that ends at `end`.
+/// Why a snapshot replaces a log that ends at `end`.
 fn what_is_replaced(facts: SnapshotFacts, end: Index) -> SnapshotCause {
     match facts.term_there {
         Some(mine) if mine != facts.last.term => SnapshotCause::Conflict { mine },

@@ -1,4 +1,4 @@
-//! What an observer may read off a node. Changes nothing.
+//! Read-only accessors for a node's state.
 
 use super::progress::Progress;
 use super::raft_node::{ElectionTimer, RaftNode};
@@ -12,7 +12,6 @@ impl RaftNode {
         self.id
     }
 
-    /// What it is at the moment.
     pub fn role(&self) -> Role {
         match self.state.role() {
             Role::Follower if self.members().learners.contains(self.id) => Role::Learner,
@@ -45,7 +44,7 @@ impl RaftNode {
         self.applied_index
     }
 
-    /// Its term and vote as its disk has them: what a crash leaves.
+    /// Its term and vote on disk, which would survive a crash.
     pub fn durable_hard_state(&self) -> HardState {
         self.saves.durable
     }
@@ -55,7 +54,7 @@ impl RaftNode {
         self.saves.durable_index
     }
 
-    /// The votes counted in the campaign it is in or won; none once it follows.
+    /// The votes counted in the election that it is in or has won; empty on a follower.
     pub fn votes(&self) -> NodeSet {
         self.votes
     }
@@ -65,12 +64,12 @@ impl RaftNode {
         self.needed()
     }
 
-    /// Its election timer, where one runs.
+    /// Its election timer, if one is running.
     pub fn election_timer(&self) -> Option<ElectionTimer> {
         self.timer
     }
 
-    /// Ticks since a leader's last heartbeats; `None` where it does not lead.
+    /// Ticks since its last heartbeats; `None` if it is not the leader.
     pub fn silent_ticks(&self) -> Option<u64> {
         match &self.state {
             RoleState::Leader(leadership) => Some(leadership.silent),
@@ -78,12 +77,12 @@ impl RaftNode {
         }
     }
 
-    /// What it knows of a member while it leads; of itself, what its own disk has.
+    /// A member's replication progress, if this node leads. Its own entry tracks its disk.
     pub fn progress(&self, member: NodeId) -> Option<&Progress> {
         self.progress_of(member)
     }
 
-    /// The servers whose votes and disks count, as far as it knows.
+    /// The voters in its configuration.
     #[deprecated = "`members` knows the learners too"]
     pub fn config(&self) -> Config {
         Config { voters: self.members().voters }

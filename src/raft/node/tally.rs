@@ -1,7 +1,7 @@
 //! Tallies: votes, copies or replies, counted against the voters of one server.
 //!
-//! Servers can disagree about who votes, and one server changes its mind over time. So "2 of 3" means something only
-//! with whose three they are, and when. A [`Tally`] keeps that together, and is the only count that is ever shown.
+//! Servers can disagree about who the voters are, and one server's view changes over time. So "2 of 3" means something
+//! only if it says whose three they are, and when. A [`Tally`] keeps that together, and is the only count ever shown.
 
 use super::raft_node::RaftNode;
 use super::role::RoleState;
@@ -28,13 +28,13 @@ impl Tally {
         Self { server, counted: NodeSet::EMPTY, voters, needed }
     }
 
-    /// The tally of these servers instead: those of them that count.
+    /// The same tally, but counting the voters among `servers`.
     #[must_use]
     pub fn of(self, servers: NodeSet) -> Self {
         Self { counted: servers.and(self.voters), ..self }
     }
 
-    /// The same among the other servers: what is left to gather once the server has counted itself.
+    /// The tally without the server itself: what it still needs from the others.
     #[must_use]
     pub fn of_others(mut self) -> Self {
         self.needed = self.needed.saturating_sub(self.counted.contains(self.server).into());

@@ -1,8 +1,8 @@
-//! Handing leadership to another server without waiting for an election timeout (diss. 3.10).
+//! Leadership transfer: handing over to another server without waiting for an election timeout (diss. 3.10).
 //!
-//! The leader takes no more commands, so that the other's log can catch up with its own. Then it sends `TimeoutNow`:
-//! the other starts an election at once, and nobody has a longer log to refuse it for. If it does not win within an
-//! election timeout, the leader takes commands again.
+//! The leader stops accepting commands, so that the target's log can catch up. Then it sends `TimeoutNow`: the target
+//! starts an election at once, and no server has a longer log to refuse it for. If the target does not win within an
+//! election timeout, the leader accepts commands again.
 
 use super::behaviour::Correction;
 use super::effects::Effects;
@@ -14,7 +14,7 @@ use crate::ids::{Index, NodeId, Term};
 use crate::rng::SeededRng;
 use crate::transport::Message;
 
-/// A leadership that is being handed over.
+/// A leadership transfer in progress.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub struct Transfer {
     pub to: NodeId,
@@ -23,7 +23,7 @@ pub struct Transfer {
 }
 
 impl RaftNode {
-    /// Begins to hand leadership to another member. The same target again changes nothing, and another takes its place.
+    /// Starts a transfer to `to`. Repeating the target changes nothing; a different target replaces the earlier one.
     pub fn transfer(&mut self, to: NodeId, effects: &mut Effects) -> Result<(), NotTaken> {
         let (left, voters) = (self.settings.election_ticks_min(), self.members().voters);
         let checks_itself = self.has(Correction::TransfersEnd);
@@ -33,7 +33,7 @@ impl RaftNode {
         if (to != self.id || checks_itself) && !voters.contains(to) {
             return Err(NotTaken::NoVote(to));
         }
-        // A `TimeoutNow` cannot be called back, so it cannot promise to stay.
+        // A `TimeoutNow` cannot be recalled, so it cannot promise to stay leader.
         if let Some(transfer) = leadership.transfer.filter(|_| to == self.id && checks_itself) {
             return Err(NotTaken::Transferring(transfer.to));
         }
@@ -51,12 +51,12 @@ impl RaftNode {
         Ok(())
     }
 
-    /// Lets a member that leadership is to go to begin its election, once it has the whole log
-    /// (`target-catches-up-first`). It is asked again with each of its answers, in case the message was lost.
+    /// Sends `TimeoutNow` once the target has the whole log (`target-catches-up-first`). It is sent again after each
+    /// acknowledgement from the target, in case it was lost.
     ///
-    /// What it has acknowledged counts, and it is not asked first whether that is still there: a disk keeps what was
-    /// synced, or Raft promises nothing (§5.2). One that was lost shows at the next heartbeat, and is filled again
-    /// before the election. Until then a transfer costs an election that is lost, and no more.
+    /// The target's acknowledgements are trusted without a fresh check, because Raft assumes that a disk keeps what was
+    /// synced (§5.2). A lost disk shows at the next heartbeat, and is refilled before the election. Until then, a transfer
+    /// costs at most one lost election.
     #[inline(always)]
     pub(super) fn hand_over_if_ready(&mut self, to: NodeId, effects: &mut Effects) {
         if self.transferring().is_some_and(|transfer| transfer.to == to) {
@@ -76,7 +76,7 @@ impl RaftNode {
         }
     }
 
-    /// One tick of a leader that hands over.
+    /// Counts down the transfer, and gives it up when the time is over.
     pub(super) fn tick_transfer(&mut self, effects: &mut Effects) {
         let RoleState::Leader(leadership) = &mut self.state else {
             return;
@@ -92,7 +92,7 @@ impl RaftNode {
         }
     }
 
-    /// The leader of this node's own term asks it to start an election.
+    /// Handles `TimeoutNow` from the leader of the current term.
     #[inline(never)]
     pub(super) fn on_timeout_now(
         &mut self,
@@ -110,14 +110,14 @@ impl RaftNode {
         }
     }
 
-    /// A leader of an older term has nothing to hand over.
+    /// Ignores `TimeoutNow` from a lower term.
     pub(super) fn refuse_transfer(&self, from: NodeId, theirs: Term, effects: &mut Effects) {
         let why = CampaignDenial::StaleTerm { from, theirs };
         effects.decided(Event::CampaignRefused { term: self.hard.term, why });
     }
 
-    /// How many more ticks a server that has stepped down waits to hear of the next leader, for the client of a
-    /// transfer. It may never hear: it can be cut off, or removed. `None`: it waits for ever.
+    /// How many more ticks a former leader waits to learn of its successor, before it answers the client of a transfer.
+    /// It may never learn: it can be cut off, or removed. `None` means that it waits for ever.
     pub(crate) fn successor_ticks_left(&self) -> Option<u64> {
         let least = self.settings.election_ticks_min();
         let most = self.settings.election_ticks.map_or(2 * least, |(_, most)| most);
@@ -127,7 +127,7 @@ impl RaftNode {
         })
     }
 
-    /// To whom it hands its leadership, if it does.
+    /// The transfer in progress, if any.
     pub fn transferring(&self) -> Option<Transfer> {
         match &self.state {
             RoleState::Leader(leadership) => leadership.transfer,

@@ -1,4 +1,4 @@
-//! What a server tells its clients.
+//! Outcomes of client requests.
 
 use crate::command::{Reply, Serial};
 use crate::ids::{Index, NodeId};
@@ -25,28 +25,28 @@ pub enum Outcome {
     Value(Arc<[u8]>),
     /// A get found no such key.
     Absent,
-    /// Nothing entered a log.
+    /// The request had no effect.
     Refused(Refusal),
-    /// The entry may still commit, or not.
+    /// The entry may or may not still commit.
     Unknown(UnknownReason),
-    /// Leadership was handed over: this server leads now.
+    /// The transfer succeeded, and this server leads now.
     Transferred(NodeId),
-    /// It was not, as far as the server that was asked knows.
+    /// The transfer did not succeed, as far as the server that was asked knows.
     NotTransferred(TransferDoubt),
-    /// What the server's store has, without an entry of the log.
+    /// A value read from the server's store, without a log entry.
     Seen {
-        /// What the key is bound to; `None` where it is not.
+        /// `None` if the key is absent.
         value: Option<Arc<[u8]>>,
         /// How far the server has applied the log.
         applied: Index,
-        /// What shows that this is current; `None` where nobody was asked.
+        /// The evidence that the value is current; `None` for a local read, which may be stale.
         proof: Option<ReadProof>,
     },
-    /// The entry at this index had done it before.
+    /// The command was a retry, and the entry at this index had already applied it.
     Repeated(Index),
 }
 
-/// The word for it: what a client wants to know is what came of it, not how.
+/// The outcome's name. It says what the result is, not how it came about.
 impl From<&Outcome> for &'static str {
     fn from(outcome: &Outcome) -> Self {
         match outcome {
@@ -59,32 +59,31 @@ impl From<&Outcome> for &'static str {
     }
 }
 
-/// An entry that brought a command of a client session once more.
+/// A log entry that repeats a command from a client session.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub struct Retry {
-    /// Which command of which client.
     pub serial: Serial,
     pub index: Index,
-    /// The one that had done it, or a later command of that client, before.
+    /// The entry that last applied this command, or a later one from the same client.
     pub done_by: Index,
-    /// Whether it was applied all the same.
+    /// Whether it was applied again anyway.
     pub again: bool,
 }
 
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub enum Refusal {
-    /// The node does not lead; the leader as far as it knows.
+    /// The node is not the leader; this is the leader, if it knows one.
     NotLeader(Option<NodeId>),
     Down,
     /// No node was named, and none leads.
     NoLeader,
-    /// The node hands its leadership to this one.
+    /// The node is transferring leadership to this server.
     Transferring(NodeId),
-    /// The client has had a later command done, of this number. The entry stands in the log, and does nothing.
+    /// The client's later command, with this number, was already applied. The entry is in the log, but has no effect.
     Outdated(u64),
-    /// Leadership cannot go to this one: it has no vote.
+    /// The target of a transfer is not a voter.
     NoVote(NodeId),
-    /// The members cannot be changed like this now.
+    /// The membership change is invalid, or not possible yet.
     Members(ChangeDenial),
 }
 
@@ -95,10 +94,10 @@ pub enum UnknownReason {
     Crashed,
 }
 
-/// Why a server cannot say that leadership was handed over.
+/// Why a server cannot confirm a leadership transfer.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub enum TransferDoubt {
-    /// It gave up waiting, or was asked to hand over to another.
+    /// It gave up waiting, or was asked to hand over to a different server.
     Ended,
     OtherLeads(NodeId),
     Crashed,

@@ -1,15 +1,15 @@
-//! One server: the protocol's node, the key-value store, and the order in which effects are carried out.
+//! One server: the Raft node, the key-value store, and the order in which effects are carried out.
 //!
 //! ```text
 //!               ┌─────────────── Server ───────────────┐
-//!  one input ──▶│ RaftNode ──▶ Effects ──▶ carry_out   │──▶ Host: a disk, a network, whoever hears the answers
+//!  one input ──▶│ RaftNode ──▶ Effects ──▶ carry_out   │──▶ Host: a disk, a network, clients
 //!               │                          Store       │
 //!               └──────────────────────────────────────┘
 //! ```
 //!
-//! A [`Server`] says when something is written, synced and sent; a [`Host`] does it. The cluster in `crate::cluster`
-//! is a host with simulated disks and links, a test is one with real files, and both run the order in [`server`].
-//! Nothing here knows other servers, ticks of a cluster, or how a disk fails.
+//! A [`Server`] decides when to write, sync and send; a [`Host`] does it. `crate::cluster` is a host with simulated
+//! disks and links, `crate::serve` is one with real files and sockets, and both run the same code in [`server`].
+//! Nothing here knows about other servers, the cluster's clock, or how a disk fails.
 
 pub mod event;
 pub mod host;

@@ -1,4 +1,4 @@
-//! What clients ask of a server: what is answered at once, and what waits for an entry, a proof or another leader.
+//! Client requests: commands, reads, membership changes and transfers, and when each is answered.
 
 use super::event::{Outcome, RequestId, TransferDoubt, UnknownReason};
 use super::host::Host;
@@ -11,7 +11,7 @@ use crate::node::{Effects, MemberChange, NotTaken, ReadProof, RuleName};
 use std::sync::Arc;
 
 impl Server {
-    /// A client's request. It is answered now, or once its entry is applied.
+    /// Handles a client's command. It is answered now, or once its entry is applied.
     pub fn request<H: Host>(
         &mut self,
         request: RequestId,
@@ -22,8 +22,7 @@ impl Server {
         self.request_of(None, request, command, effects, host)
     }
 
-    /// The same, and where a client session numbers its commands, which one it is: it is done once, however often it is
-    /// asked for.
+    /// Like [`Self::request`]. With a serial number, the command is applied only once, however often it is retried.
     pub fn request_of<H: Host>(
         &mut self,
         serial: Option<Serial>,
@@ -35,7 +34,7 @@ impl Server {
         self.requests(std::iter::once((serial, request, *command)), effects, host)
     }
 
-    /// Requests that arrive together: one save and one message to each follower are for all their entries.
+    /// Handles a batch of commands, which share one save and one message per follower.
     pub fn requests<'a, H: Host>(
         &mut self,
         requests: impl Iterator<Item = (Option<Serial>, RequestId, Command<'a>)>,
@@ -60,7 +59,7 @@ impl Server {
             wire::put_command(&mut self.payload, &command);
             let taken = self.node.take(&self.payload, effects);
             self.payload.clear();
-            // Each is the cause of its own entry.
+            // Reported now, so that each entry is attributed to its own request.
             host.decided(&effects.events);
             effects.events.clear();
             if let Some(index) = self.answer_in_time(request, taken, &mut early, host) {
@@ -72,7 +71,7 @@ impl Server {
         self.carry_out_taken(early, effects, host)
     }
 
-    /// A client's request to change the members. It is answered now, or once the change is applied.
+    /// Handles a membership change. It is answered now, or once the change is applied.
     pub fn change_members<H: Host>(
         &mut self,
         request: RequestId,
@@ -83,7 +82,7 @@ impl Server {
         self.change_members_at(request, change, None, effects, host)
     }
 
-    /// The same, with the address of the server that the change is about.
+    /// Like [`Self::change_members`], with the address of the server concerned.
     pub(crate) fn change_members_at<H: Host>(
         &mut self,
         request: RequestId,
@@ -101,8 +100,8 @@ impl Server {
         }
     }
 
-    /// Answers a request that is refused; one whose entry is in the log waits for that, or is `early`. Gives the place
-    /// of the entry.
+    /// Answers a refused request. An accepted one waits for its entry or, with `answer-when-committed` off, goes into
+    /// `early`. Returns the entry's index.
     fn answer_in_time(
         &mut self,
         request: RequestId,
@@ -124,7 +123,7 @@ impl Server {
         Some(index)
     }
 
-    /// Carries out what followed from entries that were taken; answers who does not wait for these to be committed.
+    /// Carries out the effects of new entries, and then answers the `early` requests without waiting for the commit.
     fn carry_out_taken<H: Host>(
         &mut self,
         early: Vec<(Index, RequestId)>,
@@ -140,7 +139,7 @@ impl Server {
         done
     }
 
-    /// A client's request to read without an entry. It is answered once the node has proved that it still leads.
+    /// Handles a `ReadIndex` read. It is answered once the node has confirmed that it still leads.
     pub fn read<H: Host>(
         &mut self,
         request: RequestId,
@@ -163,13 +162,13 @@ impl Server {
         self.carry_out(effects, host)
     }
 
-    /// What the store has under a key, whoever leads.
+    /// Reads a key from the local store, whether or not this server leads.
     pub fn peek(&self, key: &[u8], proof: Option<ReadProof>) -> Outcome {
         let value = self.store.get(key).map(|bound| Arc::clone(&bound.value));
         Outcome::Seen { value, applied: self.node.applied_index(), proof }
     }
 
-    /// Answers the reads that are proved by now; all that was committed when they began is applied.
+    /// Answers the confirmed reads. Everything that was committed when they began has been applied by now.
     #[inline(never)]
     pub(super) fn answer_reads(&mut self, host: &mut impl Host) {
         while !self.reads.is_empty()
@@ -180,8 +179,8 @@ impl Server {
         }
     }
 
-    /// A client's request to hand leadership over. It is answered once this server knows the next leader, or has
-    /// waited an election timeout for one.
+    /// Handles a leadership transfer. It is answered once this server knows the next leader, or has waited an election
+    /// timeout for one.
     pub fn transfer<H: Host>(
         &mut self,
         request: RequestId,
@@ -197,7 +196,7 @@ impl Server {
         self.carry_out(effects, host)
     }
 
-    /// Answers who waits for another leader as soon as the node knows one, or hands over no more.
+    /// Answers the transfers whose outcome is known, or that have ended.
     #[inline(never)]
     pub(super) fn answer_transfers(&mut self, host: &mut impl Host) {
         let (leader, transfer) = (self.node.leader(), self.node.transferring());
@@ -225,7 +224,7 @@ impl Server {
             && self.node.successor_ticks_left() == Some(0)
     }
 
-    /// The node leads no more: who waits for an entry hears "unknown".
+    /// Answers all waiting commands and reads with "unknown", because the node has stopped leading.
     #[inline(never)]
     pub(super) fn answer_unknown(&mut self, host: &mut impl Host) {
         for request in self.stop_waiting() {
@@ -233,7 +232,7 @@ impl Server {
         }
     }
 
-    /// The process ends: forgets everybody who waits, and gives what they hear.
+    /// Drops all waiting requests because the process is ending, and returns their outcomes.
     pub fn end(&mut self) -> impl Iterator<Item = (RequestId, Outcome)> + use<> {
         let lost = Outcome::Unknown(UnknownReason::Crashed);
         let waiting = self.stop_waiting().map(move |request| (request, lost.clone()));
@@ -242,7 +241,7 @@ impl Server {
         waiting.chain(transfers.map(move |(request, _)| (request, lost.clone())))
     }
 
-    /// Forgets who waits for an entry, and gives their requests: nobody here can say any more what will come of them.
+    /// Removes and returns the waiting commands and reads.
     fn stop_waiting(&mut self) -> impl Iterator<Item = RequestId> + use<> {
         let reads = std::mem::take(&mut self.reads).into_iter().map(|(request, _)| request);
         let waiting = std::mem::take(&mut self.waiting).into_iter().map(|waiting| waiting.request);

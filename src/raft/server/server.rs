@@ -1,18 +1,18 @@
-//! The order of effects.
+//! The `Server`, which carries out a node's effects in this order:
 //!
-//! 1. Write the save. A snapshot that it names is on the disk before, as a file of its own.
+//! 1. Write the save. If it refers to a snapshot, that file is on disk first.
 //! 2. Send what need not wait for the disk: a leader's `AppendEntries` and `TimeoutNow`. Followers write while the
 //!    leader does (diss. 10.2.1).
 //! 3. Sync.
-//! 4. Send what waited for that save, first in, first out. It speaks of a term, a vote or entries, and whoever hears
-//!    of them relies on them: a vote that is forgotten in a crash can be given twice.
-//! 5. Put a leader's snapshot in the place of the store, if one was installed; apply what is committed, and answer the
-//!    clients who waited for it.
-//! 6. Tell the node that the save is durable. That is an input like any other, so it begins again.
+//! 4. Send, in order, the messages that waited for that save. They report a term, a vote or entries, and the receiver
+//!    relies on them: a vote that is forgotten in a crash can be given twice.
+//! 5. Replace the store if a snapshot was installed, apply the committed entries, and answer their clients.
+//! 6. Tell the node that the save is durable. That is an input like any other, so the cycle starts again.
 //!
-//! Which message waits for which save is said by the node, in [`crate::node::effects`]. On a slow disk steps 3, 4 and 6
-//! come later, and a crash in between takes with it what waits. Applying does not wait: other disks, a majority, have
-//! what is committed. If nothing waits for the disk, as after most inputs, [`Server::carry_out`] does only steps 2 and 5.
+//! The node says which message waits for which save, in [`crate::node::effects`]. On a slow disk steps 3, 4 and 6 come
+//! later, and a crash in between loses the waiting messages. Applying does not wait, because a majority of disks already
+//! has what is committed. If nothing waits for the disk, as after most inputs, [`Server::carry_out`] does only steps 2
+//! and 5.
 
 use super::event::{Outcome, Refusal, RequestId, Retry, UnknownReason};
 use super::host::Host;
@@ -28,38 +28,37 @@ use crate::storage::Save;
 use std::collections::VecDeque;
 use std::sync::Arc;
 
-/// A server's process: all of it is gone after a crash.
+/// A server's in-memory state, all of which is lost in a crash.
 #[derive(Clone, Debug)]
 pub struct Server {
-    /// Raft itself. After each input, [`Self::carry_out`] does what follows.
+    /// Raft itself. Call [`Self::carry_out`] after each input.
     pub node: RaftNode,
-    /// What the committed commands made.
+    /// The state machine.
     pub store: Store,
     /// In log order.
     pub(super) waiting: VecDeque<Waiting>,
-    /// Clients that wait for leadership to reach another server.
+    /// Pending leadership transfers, with their targets.
     pub(super) transfers: Vec<(RequestId, NodeId)>,
-    /// Clients that wait for the proof that a read is current, and the keys that they want, in the order of asking.
+    /// Reads that are waiting for confirmation, oldest first, with their keys.
     pub(super) reads: Vec<(RequestId, Arc<[u8]>)>,
     /// Messages that wait for the disk, first in, first out.
     outbox: VecDeque<Outgoing>,
     synced: SaveNumber,
-    /// Memory for a command's bytes, empty between two requests.
+    /// A reused buffer for encoding a command; empty between requests.
     pub(super) payload: Vec<u8>,
 }
 
-/// A client that waits until its entry is applied.
+/// A request that is waiting for its entry to be applied.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct Waiting {
-    /// Where its entry stands..
+    /// The entry's index.
     pub index: Index,
-    /// ..if the entry there is of this term.
+    /// The entry's term: a different term at that index means that the entry was overwritten.
     pub term: Term,
     pub request: RequestId,
 }
 
 impl Server {
-    /// A server that starts, with what its store holds.
     #[inline(always)]
     pub fn new(node: RaftNode, store: Store) -> Self {
         Self {
@@ -74,12 +73,12 @@ impl Server {
         }
     }
 
-    /// Who waits for an entry, in log order.
+    /// The requests that are waiting for their entries, in log order.
     pub fn waiting(&self) -> impl ExactSizeIterator<Item = &Waiting> {
         self.waiting.iter()
     }
 
-    /// Who waits for the proof that a read is current, in the order of asking, and for which key.
+    /// The reads that are waiting for confirmation, oldest first, with their keys.
     pub fn reads(&self) -> impl ExactSizeIterator<Item = &(RequestId, Arc<[u8]>)> {
         self.reads.iter()
     }
@@ -89,7 +88,7 @@ impl Server {
         self.outbox.iter()
     }
 
-    /// Gives all of it that decides what it will do; clients are known by what they wait for.
+    /// Hashes everything that determines the server's future behaviour. Request ids are left out.
     pub fn digest(&self, digest: &mut Digest) {
         let Self { node, store, waiting, transfers, reads, outbox, synced: _, payload: _ } = self;
         node.digest(digest);
@@ -112,7 +111,7 @@ impl Server {
         }
     }
 
-    /// Carries out what followed from an input to the node, until nothing is left to do and `effects` is empty.
+    /// Carries out the effects of an input to the node, until nothing is left to do and `effects` is empty.
     #[inline(always)]
     pub fn carry_out<H: Host>(
         &mut self,
@@ -141,8 +140,7 @@ impl Server {
         messages.drain(..).try_for_each(|next| host.send(next.envelope))
     }
 
-    /// Whether steps 2 and 5 are all that is needed: nothing waits for the disk, nobody for a proof or another leader,
-    /// and neither role nor store is replaced.
+    /// Whether steps 2 and 5 are enough: no save, read or transfer is pending, and neither role nor store is replaced.
     #[inline(always)]
     fn is_simple(&self, effects: &Effects) -> bool {
         self.node.is_saved()
@@ -153,7 +151,7 @@ impl Server {
             && !self.node.has_led_to_its_end()
     }
 
-    /// One round after the other, as long as a round leads to another input.
+    /// Repeats the steps for as long as they lead to another input.
     #[inline(never)]
     fn carry_out_rounds<H: Host>(
         &mut self,
@@ -167,7 +165,7 @@ impl Server {
             } else if !self.node.has_led_to_its_end() {
                 return Ok(());
             } else if std::mem::replace(&mut has_told, true) {
-                // All that it had taken on is applied and answered, and the others know: it goes.
+                // A removed leader has answered its clients and sent the final commit index, so it can step down.
                 self.node.retire(effects);
             } else {
                 self.node.heartbeat(effects);
@@ -180,15 +178,14 @@ impl Server {
         }
     }
 
-    /// Every step in order; gives the last save that is durable by now.
+    /// Steps 1 to 5. Returns the last save that has become durable.
     #[inline(always)]
     fn one_round<H: Host>(
         &mut self,
         effects: &mut Effects,
         host: &mut H,
     ) -> Result<Option<SaveNumber>, H::End> {
-        // Before anything is applied: who no longer leads answers "unknown", also where the same input told of a commit
-        // that covers the client's entry.
+        // This comes before applying: a former leader answers "unknown" even if the same input committed the client's entry.
         if std::mem::take(&mut effects.stopped_leading) {
             self.answer_unknown(host);
         }
@@ -224,7 +221,7 @@ impl Server {
         Ok(synced)
     }
 
-    /// A disk keeps the entries behind a snapshot that matches its log. If a rule is off and the node has deleted
+    /// A disk keeps the entries after a snapshot that matches its log. If a rule is off and the node has deleted
     /// them, the snapshot's last entry is written again first, which ends the log there.
     #[inline(never)]
     fn write_cut<H: Host>(
@@ -248,7 +245,7 @@ impl Server {
         messages: &mut Vec<Outgoing>,
         host: &mut H,
     ) -> Result<(), H::End> {
-        // Taken from the end, they cost less than drained.
+        // Reversing and popping is cheaper than draining.
         messages.reverse();
         while let Some(outgoing) = messages.pop() {
             let is_next = self.outbox.is_empty() && self.is_due(outgoing.departure);
@@ -261,7 +258,7 @@ impl Server {
         Ok(())
     }
 
-    /// A disk that took its time has made this save durable, and all before it.
+    /// Completes an asynchronous sync: this save, and all before it, are durable.
     pub fn synced<H: Host>(
         &mut self,
         number: SaveNumber,
@@ -275,7 +272,7 @@ impl Server {
         self.carry_out(effects, host)
     }
 
-    /// Takes a snapshot of what the entries up to an applied one have made; the log begins behind it from then on.
+    /// Takes a snapshot up to `last`, which must be applied, and compacts the log.
     pub fn snapshot<H: Host>(
         &mut self,
         last: LogPosition,
@@ -305,7 +302,7 @@ impl Server {
         (Snapshot::new(last, members, store), off)
     }
 
-    /// The store as it was when an entry had just been applied: made of the last snapshot and the entries since.
+    /// The store as of an applied index, rebuilt from the last snapshot and the entries since.
     fn store_at(&self, index: Index) -> Store {
         if index == self.node.applied_index() {
             return self.store.clone();
@@ -317,11 +314,11 @@ impl Server {
         store
     }
 
-    /// A snapshot takes the place of all that was applied.
+    /// Replaces the store with a snapshot's.
     #[inline(never)]
     fn install(&mut self, snapshot: &Snapshot, host: &mut impl Host) {
         self.store = snapshot.store.clone();
-        // Somebody waits here only where a rule is off and a server that does not lead has taken a command.
+        // A request can be waiting here only if a rule is off and a non-leader has accepted a command.
         while self.waiting.front().is_some_and(|it| it.index <= snapshot.last.index)
             && let Some(lost) = self.waiting.pop_front()
         {
@@ -329,12 +326,12 @@ impl Server {
         }
     }
 
-    /// How many clients wait for leadership to reach another server.
+    /// The number of pending leadership transfers.
     pub fn transfers_waiting(&self) -> usize {
         self.transfers.len()
     }
 
-    /// Sends what has waited for the disk long enough. What waits for no save still waits after what does.
+    /// Sends the messages whose saves are durable. Order is kept, so a message can be held up by an earlier one.
     #[inline(never)]
     fn release<H: Host>(&mut self, host: &mut H) -> Result<(), H::End> {
         while self.outbox.front().is_some_and(|next| self.is_due(next.departure))
@@ -345,7 +342,7 @@ impl Server {
         Ok(())
     }
 
-    /// Whether the disk has what a message waits for.
+    /// Whether the save that a message waits for is durable.
     fn is_due(&self, departure: Departure) -> bool {
         match departure {
             Departure::AtOnce => true,
@@ -353,7 +350,7 @@ impl Server {
         }
     }
 
-    /// Hands committed entries to the store, in order, and answers who waited for them.
+    /// Applies committed entries in order, and answers their clients.
     #[inline(never)] // Most inputs commit nothing: within `carry_out` they would pay for its variables.
     fn apply(&mut self, effects: &mut Effects, host: &mut impl Host) {
         let Some(range) = effects.apply.take() else { return };
@@ -372,7 +369,7 @@ impl Server {
                         }
                         self.store.apply(entry.index, &command).into()
                     } else {
-                        // Bytes that are no command are a change of the members.
+                        // A payload that is not a command is a configuration.
                         self.store.note_addresses(wire::addresses_of(bytes));
                         Outcome::Ok
                     }
@@ -383,7 +380,7 @@ impl Server {
             while self.waiting.front().is_some_and(|next| next.index <= entry.index)
                 && let Some(next) = self.waiting.pop_front()
             {
-                // Who waits for this index in another term waits for an entry that has lost its place.
+                // A request that waits for this index with a different term has had its entry overwritten.
                 let is_its_own = (next.index, next.term) == (entry.index, entry.term);
                 let doubt = Outcome::Unknown(UnknownReason::StoppedLeading);
                 if deletes_nothing && is_its_own {
@@ -395,7 +392,7 @@ impl Server {
     }
 }
 
-/// Applies an entry once more, to a store that has what was before it; nobody is told.
+/// Applies an entry to a store that is being rebuilt. No client is answered.
 pub fn replay(store: &mut Store, rules: Rules, entry: Entry<'_>) {
     let Payload::Command(bytes) = entry.payload else {
         return;
@@ -413,7 +410,7 @@ pub fn replay(store: &mut Store, rules: Rules, entry: Entry<'_>) {
     store.apply(entry.index, &command);
 }
 
-/// Applies a command of a client session, unless that client has had it done before.
+/// Applies a command from a client session, unless it was already applied.
 fn apply_once(
     store: &mut Store,
     (rules, index): (Rules, Index),
@@ -435,7 +432,7 @@ fn apply_once(
         (Novelty::Repeated, _, Some(done)) if !matches!(command, Command::Get { .. }) => {
             Outcome::Repeated(done.by)
         }
-        // A value is not kept: a client that reads again reads anew.
+        // Replies are not stored, so a retried read is executed again.
         (Novelty::Repeated, ..) => store.apply(index, &command).into(),
         _ => {
             store.note_done(serial, index);

@@ -1,6 +1,6 @@
-//! The store: committed commands in log order go in, bindings come out. Replaying the same commands rebuilds it.
+//! The key-value store, to which committed commands are applied in log order. Replaying them rebuilds it.
 //!
-//! Copies share what they have in common ([`super::tree`]): one that is kept costs what is written after it.
+//! Clones share structure ([`super::tree`]), so keeping one costs only as much as is written afterwards.
 
 pub use super::tree::Memory;
 use super::tree::Tree;
@@ -9,7 +9,7 @@ use crate::ids::{Index, NodeId};
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
-/// What a key is bound to.
+/// A stored value.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct Binding {
     pub value: Arc<[u8]>,
@@ -20,14 +20,14 @@ pub struct Binding {
 /// The last command of a client session that was applied.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub struct Done {
-    /// Its number among the client's.
+    /// Its serial number.
     pub number: u64,
-    /// The index of the entry that did it.
+    /// The index of its entry.
     pub by: Index,
 }
 
-/// Keys and their values, in the order of keys; and for each client session what it had done last. That is state like
-/// the keys: every server that has applied the same entries has the same.
+/// An ordered map from keys to values, and the last applied command of each client session. The sessions are replicated
+/// state too: servers that have applied the same entries have the same ones.
 #[derive(Clone, PartialEq, Eq, Debug, Default)]
 pub struct Store {
     tree: Tree,
@@ -38,7 +38,7 @@ pub struct Store {
 }
 
 impl Store {
-    /// Applies a command, the one just committed at `index`, and gives the client's reply.
+    /// Applies the command committed at `index`, and returns the client's reply.
     pub fn apply(&mut self, index: Index, command: &Command<'_>) -> Reply {
         match *command {
             Command::Set { key, value } => {
@@ -57,29 +57,29 @@ impl Store {
         }
     }
 
-    /// What was done last for a client session.
+    /// The last command applied for a client.
     pub fn done_for(&self, client: u64) -> Option<Done> {
         self.sessions.as_ref()?.get(&client).copied()
     }
 
-    /// What was done last for each client session, in the order of clients.
+    /// The last command applied for each client, in client order.
     pub fn sessions(&self) -> impl Iterator<Item = (u64, Done)> {
         let sessions = self.sessions.iter().flat_map(|sessions| sessions.iter());
         sessions.map(|(client, done)| (*client, *done))
     }
 
-    /// Notes that the entry at an index has done a command of a client session.
+    /// Records that the entry at `by` applied a session's command.
     pub fn note_done(&mut self, serial: Serial, by: Index) {
         let sessions = Arc::make_mut(self.sessions.get_or_insert_default());
         sessions.insert(serial.client, Done { number: serial.number, by });
     }
 
-    /// Forgets what was done for client sessions, and keeps all keys.
+    /// Drops all client sessions, and keeps the keys.
     pub fn forget_sessions(&mut self) {
         self.sessions = None;
     }
 
-    /// The addresses of the server processes that were added to the cluster, also of those that were removed since.
+    /// The addresses of all server processes that were ever added, including those removed since.
     pub(crate) fn addresses(&self) -> BTreeMap<NodeId, Arc<str>> {
         self.addresses.as_deref().cloned().unwrap_or_default()
     }
@@ -91,19 +91,18 @@ impl Store {
         }
     }
 
-    /// What a key is bound to.
     pub fn get(&self, key: &[u8]) -> Option<&Binding> {
         self.tree.get(key)
     }
 
-    /// The place of a key among all, if it is bound.
+    /// The rank of a key in key order, if it is present.
     pub fn place(&self, key: &[u8]) -> Option<usize> {
         self.tree.place(key)
     }
 
-    /// All bindings, in the order of keys. To skip some costs the same however many they are.
+    /// All keys and values, in key order. Skipping any number of them takes logarithmic time.
     pub fn iter(&self) -> impl ExactSizeIterator<Item = (&[u8], &Binding)> {
-        // No adapter around it: that would take each step that is skipped.
+        // No adapter here: it would step through each skipped item.
         self.tree.iter()
     }
 
@@ -111,25 +110,23 @@ impl Store {
         self.tree.memory()
     }
 
-    /// A hash of all keys and values, whatever entries set them. Only what changed since it was last asked for is
-    /// computed.
+    /// A hash of all keys and values, ignoring which entries set them. Only changed parts are hashed again.
     pub fn hash(&self) -> u64 {
         self.tree.hash()
     }
 
-    /// Computes what [`Self::hash`] will need, of this many leaves at most as are `left`, which it counts down. Tells
-    /// whether that was all.
+    /// Precomputes the hashes of up to `left` leaves, and counts `left` down. Returns whether all are done.
     pub fn hash_ahead(&self, left: &mut usize) -> bool {
         self.tree.hash_ahead(left)
     }
 
-    /// Whether two stores hold the same keys with the same values, whatever entries set them; told by their hashes.
+    /// Whether two stores have the same keys and values, judging by their hashes.
     pub fn agrees_with(&self, other: &Self) -> bool {
         self.tree.len() == other.tree.len() && self.hash() == other.hash()
     }
 
-    /// The first `most` keys, in order, that the two stores bind to different values or only one of them binds. Once
-    /// their hashes are known, the cost grows with the keys found and the logarithm of the stores' size.
+    /// The first `most` keys, in order, that have different values or are in only one store. Once the hashes are known,
+    /// the cost grows with the keys found and the logarithm of the stores' size.
     pub fn differing_keys<'a>(&'a self, other: &'a Self, most: usize) -> Vec<&'a [u8]> {
         let mut found = Vec::new();
         self.tree.differences(&other.tree, most, &mut found);

@@ -1,10 +1,9 @@
-//! An ordered map that copies share but for what changed since: a B+ tree whose nodes are counted references.
+//! A persistent ordered map: a copy-on-write B+ tree with reference-counted nodes.
 //!
-//! A copy is one count. The first write after a copy copies the nodes on its way, a few hundred bytes each, and no
-//! other. Each branch knows how many bindings lie below it, so that one is found by its place, too.
+//! Cloning increments one count. The first write after that copies only the nodes on its path, a few hundred bytes each.
+//! Each branch knows the size of its subtrees, so a key can also be found by its rank.
 //!
-//! A key is compared by its first eight bytes as a number, which orders like the bytes do; only where these are the
-//! same is the rest looked at.
+//! Keys are compared by their first eight bytes as a big-endian number; the rest is read only if those are equal.
 
 use super::store::Binding;
 use crate::hash::hash_of;
@@ -12,7 +11,7 @@ use crate::ids::Index;
 use std::cmp::Ordering;
 use std::sync::{Arc, OnceLock};
 
-/// The most bindings of a leaf, and the most nodes below a branch.
+/// The most keys in a leaf, and the most children of a branch.
 const NODE_MAX: usize = 32;
 
 mod difference;
@@ -25,19 +24,19 @@ pub(super) struct Tree {
     memory: Memory,
 }
 
-/// Memory in bytes, about; what the allocator adds is in it.
+/// Approximate memory use in bytes, including the allocator's overhead.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
 pub struct Memory {
-    /// What the present bindings take.
+    /// The size of the current keys and values.
     pub held: u64,
-    /// All that was ever taken, for copies of what others share too; it never falls.
+    /// The total ever allocated, including copies of shared nodes. It never decreases.
     pub taken: u64,
 }
 
-/// What a binding takes beside its bytes: its place in a leaf, with some air, and two allocations.
+/// The overhead per key: its slot in a leaf, some spare capacity, and two allocations.
 pub(crate) const BINDING_BYTES: usize = 128;
 
-/// A key and what it is bound to.
+/// A key with its value.
 #[derive(Clone, Debug)]
 struct Bound {
     key: Key,
@@ -50,7 +49,7 @@ struct Key {
     bytes: Arc<[u8]>,
 }
 
-/// A key that is looked for.
+/// A borrowed key to search for.
 #[derive(Clone, Copy)]
 struct Wanted<'a> {
     beginning: u64,
@@ -59,11 +58,10 @@ struct Wanted<'a> {
 
 #[derive(Clone, Debug)]
 struct Node {
-    /// The beginnings of all keys in `below`, close together, and then the greatest number there is: most of a search
-    /// is done in them.
+    /// The prefixes of the node's keys, padded with `u64::MAX`. Most of a search happens in this contiguous array.
     beginnings: [u64; NODE_MAX],
     below: Below,
-    /// The hash of all that lies below, once somebody has asked for it.
+    /// The cached hash of the subtree.
     hash: OnceLock<u64>,
 }
 
@@ -75,9 +73,9 @@ enum Below {
 
 #[derive(Clone, Debug)]
 struct Child {
-    /// No key below it is less; but for the first child, whose keys may be.
+    /// A lower bound on its keys, except in the first child.
     least: Key,
-    /// How many bindings lie below it.
+    /// The number of keys in the subtree.
     len: usize,
     node: Arc<Node>,
 }
@@ -89,7 +87,6 @@ impl Default for Node {
 }
 
 impl Bound {
-    /// The key's bytes, and what it is bound to.
     fn parts(&self) -> (&[u8], &Binding) {
         (&self.key.bytes, &self.binding)
     }
@@ -101,7 +98,7 @@ impl Memory {
         self.taken += bytes as u64;
     }
 
-    /// The node for a change: where others share it, it is copied.
+    /// Copy-on-write access to a node, which accounts for the copy.
     #[inline(always)]
     fn own<'a>(&mut self, node: &'a mut Arc<Node>) -> &'a mut Node {
         let before = Arc::as_ptr(node);
@@ -117,7 +114,7 @@ impl Key {
     #[inline(always)]
     fn cmp(&self, wanted: Wanted<'_>) -> Ordering {
         self.beginning.cmp(&wanted.beginning).then_with(|| {
-            // What is that short has nothing more to tell but how long it is.
+            // With equal prefixes, keys this short can differ only in length.
             if self.bytes.len().max(wanted.bytes.len()) <= size_of::<u64>() {
                 self.bytes.len().cmp(&wanted.bytes.len())
             } else {
@@ -129,7 +126,7 @@ impl Key {
 
 impl<'a> Wanted<'a> {
     fn new(bytes: &'a [u8]) -> Self {
-        // Two reads that may overlap take less than one for each byte.
+        // Two overlapping reads are faster than one per byte.
         let beginning = match (bytes.first_chunk(), bytes.first_chunk(), bytes.last_chunk()) {
             (Some(first), ..) => u64::from_be_bytes(*first),
             (None, Some(first), Some(last)) => {
@@ -149,7 +146,7 @@ impl<'a> Wanted<'a> {
 }
 
 impl Binding {
-    /// Takes another value, in the same memory where it fits and nobody else looks at it.
+    /// Replaces the value, in place if it has the same length and is not shared.
     fn set(&mut self, value: &[u8], index: Index) {
         self.set_by = index;
         match Arc::get_mut(&mut self.value) {
@@ -176,7 +173,7 @@ impl Tree {
         }
     }
 
-    /// How many keys are less than this one, if it is bound.
+    /// The number of smaller keys, if this one is present.
     pub(super) fn place(&self, key: &[u8]) -> Option<usize> {
         let (wanted, mut node, mut before) = (Wanted::new(key), &self.root, 0);
         loop {
@@ -204,7 +201,7 @@ impl Tree {
         self.insert(wanted, value, set_by);
     }
 
-    /// Binds a key that is not bound.
+    /// The key must be absent.
     #[inline(never)]
     fn insert(&mut self, wanted: Wanted<'_>, value: &[u8], set_by: Index) {
         let fresh =
@@ -219,7 +216,7 @@ impl Tree {
         }
     }
 
-    /// What a key is bound to, for a change.
+    /// Copies the shared nodes on the key's path, and clears their hashes.
     fn binding_mut(&mut self, wanted: Wanted<'_>) -> Option<&mut Binding> {
         let mut node = self.memory.own(&mut self.root);
         loop {
@@ -234,7 +231,7 @@ impl Tree {
         }
     }
 
-    /// Unbinds a key that is bound.
+    /// The key must be present.
     pub(super) fn remove(&mut self, key: &[u8]) {
         self.memory.own(&mut self.root).remove(Wanted::new(key), &mut self.memory);
         self.len -= 1;
@@ -253,17 +250,17 @@ impl Tree {
         Iter { tree: self, next: 0, leaf: [].iter() }
     }
 
-    /// A hash of all keys and values, the same however the tree has grown.
+    /// A hash of all keys and values, independent of the tree's shape.
     pub(super) fn hash(&self) -> u64 {
         self.root.hash()
     }
 
-    /// Computes hashes of as many leaves as are left; tells whether none is missing any more.
+    /// Hashes up to `left` leaves, and returns whether all are done.
     pub(super) fn hash_ahead(&self, left: &mut usize) -> bool {
         self.root.hash_ahead(left)
     }
 
-    /// The bindings of one leaf, from a place among all on.
+    /// The rest of the leaf that contains the key of this rank.
     fn leaf_from(&self, mut place: usize) -> std::slice::Iter<'_, Bound> {
         let mut node = &self.root;
         loop {
@@ -293,13 +290,13 @@ impl PartialEq for Tree {
 
 impl Eq for Tree {}
 
-/// The place of the child that has a key, or should.
+/// The position of the child that has, or would have, a key.
 fn child_of(found: Result<usize, usize>) -> usize {
     found.unwrap_or_else(|after| after.saturating_sub(1))
 }
 
-/// Puts one more in its place; where there are too many, the last ones go. Behind the last one it is alone there, so
-/// that nodes are full where keys come in order.
+/// Inserts an item. A full list is split, and the upper part returned. An item added at the very end gets a list to
+/// itself, so that sequential inserts leave full nodes.
 fn put<T>(list: &mut Vec<T>, at: usize, one: T) -> Option<Vec<T>> {
     let from = if at == NODE_MAX { NODE_MAX } else { NODE_MAX / 2 };
     let mut after = if list.len() == NODE_MAX { Some(list.split_off(from)) } else { None };
@@ -308,14 +305,14 @@ fn put<T>(list: &mut Vec<T>, at: usize, one: T) -> Option<Vec<T>> {
         _ => (list, at),
     };
     if list.len() == list.capacity() {
-        // What is full of air in every copy would be most of the memory.
+        // Grow slowly: spare capacity in every copy would be most of the memory.
         list.reserve_exact(4);
     }
     list.insert(at, one);
     after
 }
 
-/// The place of a key in a list, or where it belongs; it belongs at `from` or later.
+/// Binary search for a key that belongs at `from` or later.
 #[inline(never)]
 fn search<T>(
     list: &[T],
@@ -324,7 +321,7 @@ fn search<T>(
     key: impl Fn(&T) -> &Key,
 ) -> Result<usize, usize> {
     let order = |one: &T| key(one).cmp(wanted);
-    // Mostly no other key begins like it.
+    // Usually no other key has the same prefix.
     match list.get(from).map(order) {
         Some(Ordering::Equal) => return Ok(from),
         Some(Ordering::Less) => {}
@@ -341,7 +338,7 @@ impl Node {
         node
     }
 
-    /// Must follow whenever keys have come or gone.
+    /// Call this whenever keys were added or removed.
     fn note_beginnings(&mut self) {
         self.beginnings = [u64::MAX; NODE_MAX];
         let places = self.beginnings.iter_mut();
@@ -356,7 +353,7 @@ impl Node {
         }
     }
 
-    /// The place of a key in the list below, or where it belongs.
+    /// The position of a key in this node, or where it belongs.
     #[inline(always)]
     fn find(&self, wanted: Wanted<'_>) -> Result<usize, usize> {
         let mut first = 0;
@@ -371,7 +368,7 @@ impl Node {
                 Ok(first)
             }
             Below::Leaf(bound) => search(bound, first, wanted, |bound| &bound.key),
-            // The first child has all that no other has, whatever its least key is.
+            // The first child takes every key below the second's, whatever its own bound says.
             Below::Branch(children) => search(children, first.max(1), wanted, |child| &child.least),
         }
     }
@@ -384,7 +381,7 @@ impl Node {
             }
     }
 
-    /// Binds a key that is not bound; gives what must stand after this node if it was full.
+    /// Inserts an absent key. If the node splits, returns its new right sibling.
     fn insert(&mut self, wanted: Wanted<'_>, fresh: Bound, memory: &mut Memory) -> Option<Child> {
         self.hash.take();
         let found = self.find(wanted);
@@ -415,7 +412,7 @@ impl Node {
         beside
     }
 
-    /// Unbinds a key that is bound. A node below is gone with its last key; what is left of others is not put together.
+    /// Removes a key that is present. Empty children are dropped; underfull ones are not merged.
     fn remove(&mut self, wanted: Wanted<'_>, memory: &mut Memory) {
         self.hash.take();
         let found = self.find(wanted);
@@ -459,7 +456,7 @@ impl Node {
         is_ready
     }
 
-    /// The hashes of all bindings below, added up.
+    /// The sum of the hashes of the subtree's items.
     fn hash(&self) -> u64 {
         let sum = |sum: u64, more: u64| sum.wrapping_add(more);
         *self.hash.get_or_init(|| match &self.below {
@@ -470,16 +467,16 @@ impl Node {
 }
 
 impl Bound {
-    /// The hash of key and value, whatever entry set it.
+    /// The hash of the key and the value, ignoring which entry set it.
     fn hash(&self) -> u64 {
         hash_of((&self.key.bytes, &self.binding.value))
     }
 }
 
-/// A walk over bindings, leaf by leaf.
+/// Iterates in key order, leaf by leaf.
 pub(super) struct Iter<'a> {
     tree: &'a Tree,
-    /// The place of the next one among all.
+    /// The rank of the next key.
     next: usize,
     leaf: std::slice::Iter<'a, Bound>,
 }

@@ -1,7 +1,7 @@
-//! What can be done to a disk in memory: crashes that lose or tear what was not synced, and damage to what was.
+//! Fault injection for the simulated disk: crashes that lose or tear unsynced data, and corruption of synced data.
 //!
-//! Tears are what any disk may do in a crash and what reading must see through; rot is outside what Raft tolerates.
-//! Read [`crate::log::wal::reading`] for how each is told from the other.
+//! Any disk may tear a write in a crash, and recovery must cope with that; rot is outside what Raft tolerates.
+//! [`crate::log::wal::reading`] explains how the two are told apart.
 
 use super::memory::MemDisk;
 use super::pieces::{Piece, Search};
@@ -14,7 +14,7 @@ use std::ops::Range;
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub enum RotKind {
     Bit,
-    /// What of it lies in one sector turns to zeros.
+    /// The part of the record in one sector is zeroed.
     Zeros,
 }
 
@@ -24,8 +24,7 @@ impl MemDisk {
         self.tear(0);
     }
 
-    /// A crash that leaves only the first `keep` bytes of what was not synced; gives how many it left. They stay from
-    /// now on.
+    /// A crash that keeps only the first `keep` unsynced bytes, which become durable. Returns how many it kept.
     pub fn tear(&mut self, keep: u64) -> u64 {
         let kept = keep.min(self.written - self.synced);
         self.truncate(self.synced + kept);
@@ -33,9 +32,8 @@ impl MemDisk {
         kept
     }
 
-    /// A crash that leaves everything written, but for the last save that was not synced: where these sectors of the
-    /// file hold it, they read as zeros. They are counted from the one in which it begins, which is 0. Tells whether
-    /// there was such a save.
+    /// A crash that keeps everything written, but zeroes these sectors of the last unsynced save. Sector 0 is the one in
+    /// which that save begins. Returns whether there was such a save.
     pub fn tear_zero(&mut self, sectors: &[u64]) -> bool {
         let unsynced = self.synced..self.written;
         if !unsynced.is_empty() {
@@ -56,12 +54,11 @@ impl MemDisk {
         !unsynced.is_empty()
     }
 
-    /// Where the record of an entry stands on the disk, in bytes; `None` where the log on the disk, as far as it is
-    /// synced, has no such entry.
+    /// The byte range of an entry's record; `None` if the synced log has no such entry.
     pub fn record_of(&self, index: Index) -> Option<Range<u64>> {
         let mut durable = self.clone();
         durable.truncate(self.synced);
-        // Behind a snapshot an older record may still stand in the file, and no restart goes by it.
+        // A compacted entry's record may still be in the file, but recovery ignores it.
         if !self.snapshots.is_empty()
             && let Ok(found) = durable.peek()
         {
@@ -77,8 +74,7 @@ impl MemDisk {
         None
     }
 
-    /// Damages the record of an entry; gives the offset at which it begins. None, and nothing is changed, where
-    /// [`Self::record_of`] finds no such entry.
+    /// Corrupts an entry's record and returns its offset. Does nothing if [`Self::record_of`] finds no such entry.
     pub fn rot(&mut self, index: Index, kind: RotKind, rng: &mut SeededRng) -> Option<u64> {
         let record = self.record_of(index)?;
         self.is_damaged = true;
@@ -103,13 +99,13 @@ impl MemDisk {
         Some(record.start)
     }
 
-    /// What a crash left is what the disk holds, however often it crashes again.
+    /// Makes what survived a crash durable, and requires a recovery before the next write.
     fn come_to_rest(&mut self) {
         self.synced = self.written;
         self.is_unread = true;
     }
 
-    /// Changes the bytes of the save in which an offset lies; all saves are sealed. `change` is told where they begin.
+    /// Edits the bytes of the save that contains `offset`; all saves must be sealed. `change` also gets their offset.
     fn change(&mut self, offset: u64, change: impl FnOnce(u64, &mut [u8])) {
         self.known.take_if(|known| known.length > offset);
         let place = self.pieces.partition_point(|piece| piece.end() <= offset);
@@ -123,13 +119,13 @@ impl MemDisk {
     }
 }
 
-/// Zeroes what of a range of the file lies in these bytes, which begin at `at`.
+/// Zeroes the part of a file range that lies in `bytes`, which begin at offset `at`.
 fn zero(at: u64, bytes: &mut [u8], range: &Range<u64>) {
     let part = within(at, bytes, range);
     bytes[part].fill(0);
 }
 
-/// The part of a range of the file that lies in these bytes, which begin at `at`; empty where none does.
+/// The part of a file range that lies in `bytes`, which begin at offset `at`. It may be empty.
 fn within(at: u64, bytes: &[u8], range: &Range<u64>) -> Range<usize> {
     let inside = |offset: u64| place(offset.saturating_sub(at)).min(bytes.len());
     let start = inside(range.start);

@@ -1,5 +1,4 @@
-//! What can be wrong with a disk and its driver on purpose: mistakes that programs have made, one at a time, so that it
-//! can be shown that each of them is found.
+//! Deliberate storage bugs. Each is a mistake that real programs have made, injected to show that the checks find it.
 
 use super::Save;
 use crate::log::HardState;
@@ -40,7 +39,7 @@ pub(super) fn recover(
     (bytes, found)
 }
 
-/// To skip a check and to make it pass come to the same.
+/// Making every checksum right has the same effect as not checking them.
 fn make_checksums_right(bytes: &mut [u8]) {
     let mut at = Some(HEADER.len());
     while let Some(place) = at {
@@ -48,7 +47,7 @@ fn make_checksums_right(bytes: &mut [u8]) {
     }
 }
 
-/// What is written of a save: with the flaw, the term and vote of the one before.
+/// With [`DiskFlaw::LateHardState`], the save to write instead: it has the previous save's term and vote.
 pub(super) fn written(
     save: &Save,
     late: &mut Option<HardState>,

@@ -1,11 +1,10 @@
-//! A disk in memory: what was written to a server's write-ahead log, how much of it is synced, and what a crash leaves.
+//! Simulated disk: a server's write-ahead log in memory, how much of it is synced, and what survives a crash.
 //!
-//! A disk is a plain value whose copy costs the same for short and long logs. It keeps saves as values and renders the
-//! real bytes of [`crate::log::wal`] when they are read; recovery always runs over these bytes. Small saves gather in
-//! an open run that copies their entries, and is sealed at 256 entries, 32 KiB or 1024 saves: so a disk of many saves
-//! of one entry takes what a log takes, about a byte more a save, and next to nothing where [`MemDisk::share`] is
-//! called now and then. Saves of many entries share the memory of these. Read `faults` for what can be done to a disk,
-//! `pieces` for how it is kept.
+//! A disk is a plain value that is cheap to clone however long its log is. It keeps saves as values, and encodes the
+//! real bytes of [`crate::log::wal`] when they are read; recovery always runs over those bytes. Small saves are copied
+//! into an open run, which is sealed at 256 entries, 32 KiB or 1024 saves. So a disk with many one-entry saves takes as
+//! much memory as the log plus about a byte per save, and almost none if [`MemDisk::share`] is called now and then.
+//! Large saves share their entries' memory. `faults` injects faults, and `pieces` has the representation.
 
 use super::flaw::{self, DiskFlaw};
 use super::pieces::{OpenRun, Piece, PlacedSave};
@@ -16,10 +15,9 @@ use crate::rng::SeededRng;
 use crate::snapshot::Snapshot;
 use std::sync::Arc;
 
-/// A save of this many entries keeps them shared: where smaller ones did, the disk would be made of many small pieces
-/// of memory that scatter the rest..
+/// A save with this many entries shares their memory. Sharing smaller ones would fragment the heap.
 const SHARED_ENTRIES_MIN: usize = 256;
-/// ..and one of this many bytes of payload too.
+/// So does a save with this many bytes of payload.
 const SHARED_BYTES_MIN: u64 = 8 << 10;
 
 #[derive(Clone, Debug)]
@@ -30,20 +28,20 @@ pub struct MemDisk {
     pub(super) salt: u64,
     pub(super) pieces: SharedList<Piece>,
     open: OpenRun,
-    /// The files beside the log, each durable before a save names it. Those that no restart can ask for are deleted.
+    /// The snapshot files, each durable before a save refers to it. Those that no recovery can need are deleted.
     pub(super) snapshots: Vec<Arc<Snapshot>>,
-    /// Whether [`Self::renew`] has something to look at.
+    /// Whether a snapshot was saved since the last [`Self::renew`].
     has_new_snapshot: bool,
-    /// Whether it also renews a file that has a torn save, which only its bytes tell.
+    /// Whether that also rewrites a file with a torn save, which requires decoding its bytes.
     pub(crate) renews_torn: bool,
-    /// The place of the first piece that may share the memory of the server's log and does not yet.
+    /// The position of the first piece that [`Self::share`] has not handled yet.
     pub(super) unshared: usize,
     /// The length of the file.
     pub(super) written: u64,
     pub(super) synced: u64,
-    /// What the file would give back.
+    /// The term and vote that recovery would return.
     hard_state: HardState,
-    /// A crash, or damage that was found: nothing may be written until the file is read.
+    /// Set by a crash or a failed recovery. Nothing may be written until the file is recovered.
     pub(super) is_unread: bool,
     /// Bytes were damaged since the file was last read back.
     pub(super) is_damaged: bool,
@@ -51,12 +49,12 @@ pub struct MemDisk {
     flaw: Option<DiskFlaw>,
     /// Term and vote that a flaw holds back.
     late: Option<HardState>,
-    /// What a server that started was given. Until a byte of it is touched, only what stands after it is read again.
+    /// The cached result of the last recovery. While its bytes are untouched, only later ones are read again.
     pub(super) known: Option<Arc<Reading>>,
 }
 
 impl MemDisk {
-    /// A disk with a new file, made and synced, its salt drawn from the rng.
+    /// A disk with a new, synced file, whose salt is drawn from `rng`.
     pub fn new(mut rng: SeededRng) -> Self {
         let salt = rng.bits();
         let mut pieces = SharedList::default();
@@ -82,7 +80,7 @@ impl MemDisk {
         }
     }
 
-    /// A disk that holds this much already, in one synced save. No entry's term may be above that of the hard state.
+    /// A disk with this state in one synced save. No entry's term may be higher than that of the hard state.
     pub fn preset(rng: SeededRng, hard_state: HardState, log: &RaftLog) -> Self {
         let mut disk = Self::new(rng);
         disk.append(&Save {
@@ -94,7 +92,7 @@ impl MemDisk {
         disk
     }
 
-    /// The same for all that another disk gave back, its snapshot included.
+    /// Like [`Self::preset`], with everything recovered from another disk, including its snapshot.
     pub(crate) fn holding(rng: SeededRng, found: &Recovered) -> Self {
         let mut disk = Self::new(rng);
         let entries = found.log.slice(found.log.first_index(), u64::MAX, usize::MAX);
@@ -114,17 +112,17 @@ impl MemDisk {
         self.written
     }
 
-    /// The memory that a copy has for itself, in bytes; the rest is shared.
+    /// The memory that a clone does not share, in bytes.
     pub fn own_bytes(&self) -> usize {
         self.pieces.own_bytes() + self.open.own_bytes()
     }
 
-    /// Term and vote that the file gives back, synced or not.
+    /// The last term and vote written, synced or not.
     pub fn hard_state(&self) -> HardState {
         self.hard_state
     }
 
-    /// Says whether a rule of Raft was broken while the file was written: its breaches are then findings, not damage.
+    /// Sets whether a rule was off while the file was written. If so, violations in it are findings, not corruption.
     pub fn set_outside_model(&mut self, outside: bool) {
         let strictness = if outside { Strictness::RaftRuleBroken } else { Strictness::Strict };
         if std::mem::replace(&mut self.strictness, strictness) != strictness {
@@ -132,17 +130,17 @@ impl MemDisk {
         }
     }
 
-    /// Whether a rule of Raft was broken while the file was written.
+    /// Whether a rule was off while the file was written.
     pub fn is_outside_model(&self) -> bool {
         self.strictness == Strictness::RaftRuleBroken
     }
 
-    /// Whether bytes were damaged since the file was last read back: what it gives may be less than what was written.
+    /// Whether bytes were corrupted since the last recovery, so that the next one may return less than was written.
     pub fn is_damaged(&self) -> bool {
         self.is_damaged
     }
 
-    /// Whether the file is what it was when it was last read back, so that reading it again costs next to nothing.
+    /// Whether the file is unchanged since the last recovery, so that reading it again is almost free.
     pub(crate) fn is_as_read(&self) -> bool {
         self.known.as_ref().is_some_and(|known| known.length == self.written)
     }
@@ -169,13 +167,13 @@ impl MemDisk {
         bytes
     }
 
-    /// What [`Storage::recover`] would give, with nothing changed. Reads the whole file.
+    /// What [`Storage::recover`] would return, without changing anything. May read the whole file.
     pub fn peek(&self) -> Result<Recovered, StorageError> {
         self.read().map(|found| found.0)
     }
 
-    /// What [`Self::peek`] gives, told by the saves and not by their bytes, whose memory the log shares. `None` where
-    /// bytes were touched or the disk has a flaw: there only reading tells.
+    /// Like [`Self::peek`], but built from the saves without encoding them, and sharing their memory. `None` if a fault has
+    /// touched the bytes or the disk has a flaw: then the file must really be read.
     pub fn saved(&self) -> Option<Recovered> {
         let open = self.open.as_piece();
         let mut found = Recovered::default();
@@ -195,8 +193,7 @@ impl MemDisk {
         self.flaw.is_none().then_some(found)
     }
 
-    /// The file of the snapshot behind which the log begins; one that is missing, or another than
-    /// was written, is damage.
+    /// The snapshot file that the log refers to. A missing or mismatched file is corruption.
     fn snapshot_of(&self, reading: &Reading) -> Result<Option<Arc<Snapshot>>, StorageError> {
         let Some((at, point)) = reading.snapshot else {
             return Ok(None);
@@ -207,8 +204,8 @@ impl MemDisk {
         found.map(Some).ok_or_else(|| Damage { at, flaw }.into())
     }
 
-    /// The offset below which later bytes of the file prove that it was synced, bytes that no crash can take; 0 for a
-    /// file that cannot be opened. Damage beyond can look like a torn write. Reads the whole file.
+    /// The highest offset that a durable mark proves was synced; 0 if the file cannot be opened. Corruption beyond it can
+    /// look like a torn write. Reads the whole file.
     pub fn proven(&self) -> u64 {
         let mut bytes = self.bytes();
         bytes.truncate(usize::try_from(self.synced).unwrap_or(usize::MAX));
@@ -218,8 +215,8 @@ impl MemDisk {
         }
     }
 
-    /// Lets the disk share the memory of the server's log where both hold the same entries, which changes no byte of
-    /// the file. Cheap where there is nothing to share: it is meant to be called after every write, or every so many.
+    /// Deduplicates memory with the server's log, without changing any byte of the file. It is cheap when there is
+    /// nothing to share, so call it after every write, or every few.
     #[inline]
     pub fn share(&mut self, log: &RaftLog) {
         if self.unshared < self.pieces.len() {
@@ -244,9 +241,8 @@ impl MemDisk {
         }
     }
 
-    /// Writes the file anew if a new snapshot has made half of it superfluous. Only the record that names the snapshot
-    /// and the entries after it stay. Everything must be synced. The new file replaces the old one as a whole, so a
-    /// crash leaves one or the other.
+    /// Rewrites the file if a new snapshot has made half of it obsolete, keeping only the hard state, the snapshot record
+    /// and the later entries. Everything must be synced. The replacement is atomic: a crash leaves the old or the new file.
     #[inline]
     pub fn renew(&mut self) {
         if std::mem::take(&mut self.has_new_snapshot)
@@ -275,14 +271,14 @@ impl MemDisk {
         }
     }
 
-    /// A blank disk in place of this one: a new file with a new salt.
+    /// Replaces the disk with a blank one, which has a new salt.
     pub fn wipe(&mut self) {
         let (strictness, flaw) = (self.strictness, self.flaw);
         *self = Self::new(self.rng.clone());
         (self.strictness, self.flaw) = (strictness, flaw);
     }
 
-    /// What the file says, as a server hears it and as it stands there; `None` if it is to be made anew.
+    /// Recovers the file. The `Reading` is `None` if the file must be created again.
     #[inline(always)]
     fn read(&self) -> Result<(Recovered, Option<Arc<Reading>>), StorageError> {
         let (mut bytes, reading) = match &self.known {
@@ -301,7 +297,7 @@ impl MemDisk {
             }
         };
         let snapshot = self.snapshot_of(&reading)?;
-        // A tail that was torn when the file was last read is gone.
+        // A torn tail from the previous recovery has already been cut off.
         let torn = usize::try_from(reading.torn_bytes).unwrap_or_default().min(bytes.len());
         let cut = (torn > 0)
             .then(|| TornTail { at: reading.length, bytes: bytes.split_off(bytes.len() - torn) });
@@ -315,7 +311,6 @@ impl MemDisk {
         Ok((recovered, Some(reading)))
     }
 
-    /// Puts a save after what is there.
     fn append(&mut self, save: &Save) {
         let hard_state = save.hard_state.filter(|hard| *hard != self.hard_state);
         if hard_state.is_none() && save.entries.is_empty() && save.snapshot.is_none() {
@@ -342,7 +337,7 @@ impl MemDisk {
         }
     }
 
-    /// Puts a save after what is there as a piece of its own, which shares the memory of its entries.
+    /// Appends a save as a piece of its own, which shares the memory of its entries.
     #[inline(never)]
     fn append_shared(&mut self, save: &Save, hard_state: Option<HardState>) {
         self.seal();
@@ -357,8 +352,7 @@ impl MemDisk {
         self.open = OpenRun::starting_at(self.written);
     }
 
-    /// Puts a snapshot in a file of its own. Where all that was written is synced, only the last one before it can
-    /// still be asked for.
+    /// Stores a snapshot file. If everything is synced, recovery can need only the latest of the older ones.
     #[inline(never)]
     fn keep_snapshot(&mut self, snapshot: &Arc<Snapshot>) {
         if self.synced == self.written {
@@ -380,7 +374,7 @@ impl MemDisk {
         self.pieces.extend(open.seal());
     }
 
-    /// Cuts the file to this length, at most the one it has.
+    /// Shortens the file to `length`, which must not exceed its current length.
     pub(super) fn truncate(&mut self, length: u64) {
         self.known.take_if(|known| known.length > length);
         self.seal();

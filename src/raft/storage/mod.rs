@@ -1,7 +1,6 @@
-//! Disks: where a server's term, vote and log outlive a crash, written before anyone hears of them (Figure 2).
+//! Stable storage for a server's term, vote and log, which must be durable before it reports them (Figure 2).
 //!
-//! [`memory`] is a disk in memory that holds the bytes of a real write-ahead log. A disk does not know what a record
-//! means for Raft.
+//! [`memory`] is a simulated disk that holds the bytes of a real write-ahead log.
 
 mod faults;
 mod flaw;
@@ -18,29 +17,27 @@ pub use faults::RotKind;
 pub use flaw::{DISK_FLAWS, DiskFlaw, DiskFlawRow};
 pub use memory::MemDisk;
 
-/// What a server wants to outlive a crash: one write, durable as a whole only once synced.
+/// One write to stable storage. It is certain to survive a crash only once it is synced.
 #[derive(Clone, PartialEq, Eq, Debug, Default)]
 pub struct Save {
-    /// Term and vote, where they changed.
+    /// The term and vote, if they changed.
     pub hard_state: Option<HardState>,
-    /// Entries that go after, or replace, the entry before the first of them and all that follow.
+    /// Entries to append. They replace any stored entries from their first index on.
     pub entries: Entries,
-    /// What takes the place of entries, before those that this save brings. It is on the disk, as a file of its own,
-    /// before the save is written.
+    /// A snapshot that replaces the entries before these. Its file is on disk before the save is written.
     pub snapshot: Option<Arc<Snapshot>>,
 }
 
-/// What a disk gives back to a server that starts.
+/// The state that a server recovers from its disk when it starts.
 #[derive(Clone, PartialEq, Eq, Debug, Default)]
 pub struct Recovered {
     pub hard_state: HardState,
     pub log: RaftLog,
-    /// What the entries before the log's first have made, where it begins behind a snapshot.
+    /// The snapshot that the log starts after, if any.
     pub snapshot: Option<Arc<Snapshot>>,
-    /// A torn tail that was cut off: where, and how many bytes went.
+    /// The torn tail that was cut off, if any.
     pub cut: Option<TornTail>,
-    /// Breaches of Raft's own rules in the file, where one is known to have been broken while it was written; empty
-    /// otherwise, since each is damage then.
+    /// Violations of Raft's rules in a file written with a rule off. In any other file they count as corruption.
     pub findings: Vec<Finding>,
 }
 
@@ -49,14 +46,14 @@ pub struct Recovered {
 pub struct TornTail {
     /// The offset of the cut, in bytes.
     pub at: u64,
-    /// What stood there, kept aside.
+    /// The bytes that were cut off.
     pub bytes: Vec<u8>,
 }
 
-/// Why a disk could not do what it was asked: the server on it stops.
+/// A storage failure, which stops the server.
 #[derive(Clone, PartialEq, Eq, Debug, Error)]
 pub enum StorageError {
-    /// What had been synced is damaged, and the file is left as it is; `why`: which rule of reading was broken.
+    /// Synced data is corrupt. The file is left as it is, and `why` names the check that failed.
     #[error("damaged at byte {at}: {why}")]
     Damaged { at: u64, why: String },
     #[error("the disk failed while {what}")]
@@ -70,13 +67,13 @@ impl From<Damage> for StorageError {
 }
 
 pub trait Storage {
-    /// Writes a save after the last one; gives the length of the file then, in bytes. Nothing is durable yet. A save
-    /// that says nothing new writes nothing.
+    /// Appends a save, and returns the file's new length in bytes. Nothing is durable yet. A save that changes nothing
+    /// writes nothing.
     fn write(&mut self, save: &Save) -> Result<u64, StorageError>;
 
-    /// Makes what was written below the offset durable: it survives any crash from now on.
+    /// Makes everything below this offset durable.
     fn sync(&mut self, below: u64) -> Result<(), StorageError>;
 
-    /// Reads what the disk holds, as a server does when it starts, and cuts a torn tail off. Afterwards all is synced.
+    /// Reads the disk at start-up, and cuts off any torn tail. Afterwards everything is synced.
     fn recover(&mut self) -> Result<Recovered, StorageError>;
 }

@@ -1,8 +1,8 @@
-//! What a file in memory is made of: runs of saves kept as values, and raw bytes where a tear or a flip touched them.
+//! Representation of a simulated file: runs of saves kept as values, and raw bytes where a fault has touched them.
 //!
-//! A run shares the entries' memory and keeps of its saves only their outline, alike ones counted together, since most
-//! saves are alike: one entry, everything before it synced. Its bytes are rendered when someone reads the file.
-//! Knows the layout of [`crate::log::wal`] and nothing of what is durable: that is [`super::memory`].
+//! A run shares the entries' memory and keeps only the shape of each save, run-length encoded, because most saves look
+//! the same: one entry, with everything before it synced. Bytes are encoded only when the file is read. This module
+//! knows the layout of [`crate::log::wal`]; [`super::memory`] tracks what is durable.
 
 use crate::ids::Index;
 use crate::log::codec::{FRAME_HEAD_BYTES, frame_head_at};
@@ -27,10 +27,10 @@ pub(super) enum Piece {
     Raw { at: u64, bytes: Arc<[u8]> },
 }
 
-/// A run of fewer entries keeps them to itself.
+/// A run with fewer entries does not share them with the log.
 const SHARED_MIN: usize = 32;
 
-/// Neighbouring saves whose entries are neighbours too.
+/// Consecutive saves whose entries are consecutive too.
 #[derive(Clone, Debug)]
 pub(super) struct Run {
     at: u64,
@@ -41,7 +41,7 @@ pub(super) struct Run {
     snapshot: Option<Arc<Snapshot>>,
 }
 
-/// A run that still grows: what it takes is copied, which is cheaper for small saves than to share.
+/// A run that is still growing. It copies entries, which is cheaper than sharing for small saves.
 #[derive(Clone, Debug, Default)]
 pub(super) struct OpenRun {
     at: u64,
@@ -50,41 +50,41 @@ pub(super) struct OpenRun {
     outlines: Outlines,
 }
 
-/// One save and its place in the file.
+/// One save and its offset in the file.
 #[derive(Clone, Debug)]
 pub(super) struct PlacedSave {
     pub(super) at: u64,
-    /// Up to where the file was synced when it was written.
+    /// The synced offset when it was written.
     pub(super) synced: u64,
     pub(super) hard_state: Option<HardState>,
     pub(super) snapshot: Option<Arc<Snapshot>>,
     pub(super) entries: Entries,
 }
 
-/// The saves of a run without what their entries say.
+/// The shapes of a run's saves, without their entries.
 #[derive(Clone, Debug, Default)]
 struct Outlines {
     groups: Vec<Group>,
-    /// Term and vote, and the place in the run of the save that holds them.
+    /// Each hard state, with the position of its save in the run.
     hard_states: Vec<(u32, HardState)>,
     saves: u32,
 }
 
-/// Saves in a row that are alike.
+/// Consecutive saves of the same shape.
 #[derive(Clone, Copy, Debug)]
 struct Group {
     saves: u32,
     entries: u32,
-    /// By how many bytes the disk was behind when each was written.
+    /// The number of unsynced bytes when each was written.
     unsynced: u64,
 }
 
-/// Where a search for an entry's record, from the end of the file backwards, stands.
+/// The result of looking for an entry's record in one piece, when searching the file backwards.
 pub(super) enum Search {
     Found(Range<u64>),
-    /// Not in this piece; it may be further in front.
+    /// Not in this piece; it may be in an earlier one.
     Before,
-    /// An entry before it stands here: the file's log does not reach that far.
+    /// This piece ends with a lower index, so the log does not have the entry.
     Absent,
 }
 
@@ -112,7 +112,7 @@ impl PlacedSave {
         bytes
     }
 
-    /// Where the record of its entry at an index stands in the file.
+    /// The byte range of the record of the entry at `index`.
     fn record_of(&self, index: Index) -> Range<u64> {
         let at = self.at + self.len_with(&self.entries.below(index));
         let this = self.entries.starting_at(index).below(index.next());
@@ -136,7 +136,7 @@ impl Outlines {
         }
     }
 
-    /// Of each save: its term and vote, how many entries it has, and how far behind the disk was.
+    /// Each save's hard state, number of entries, and number of unsynced bytes.
     fn iter(&self) -> impl Iterator<Item = (Option<HardState>, usize, u64)> {
         let mut hard_states = self.hard_states.iter().peekable();
         let alike = |group: &Group| std::iter::repeat_n(*group, group.saves as usize);
@@ -155,7 +155,7 @@ impl Outlines {
 }
 
 impl Run {
-    /// The run of these saves, one at least, which follow each other in the file and in the log.
+    /// The run of these saves, which must be consecutive in the file and in the log; `None` if there are none.
     pub(super) fn of(saves: &[PlacedSave]) -> Option<Self> {
         let (first, last) = (saves.first()?, saves.last()?);
         let mut outlines = Outlines::default();
@@ -192,7 +192,7 @@ impl Run {
         self.outlines.iter().map(place).collect()
     }
 
-    /// Renders without taking the run apart: recovery reads long files.
+    /// Encodes the run without splitting it into saves, because recovery reads long files.
     fn render(&self, salt: u64, out: &mut Vec<u8>) {
         let mut at = self.at;
         let mut entries = self.entries.iter();
@@ -217,29 +217,29 @@ impl Run {
 }
 
 impl OpenRun {
-    /// It is full at this many entries..
+    /// A run is full at this many entries.
     const ENTRIES_MAX: usize = 256;
-    /// ..at this many bytes of payload..
+    /// It is also full at this many bytes of payload.
     const BYTES_MAX: usize = 32 << 10;
-    /// ..or at this many saves, whichever comes first.
+    /// It is also full at this many saves.
     const SAVES_MAX: u32 = 1024;
 
     pub(super) fn starting_at(at: u64) -> Self {
         Self { at, end: at, ..Self::default() }
     }
 
-    /// The run that follows it, with room for as much.
+    /// The next, empty run, with the capacity that this one needed.
     pub(super) fn successor(&self) -> Self {
         Self { chunk: self.chunk.successor(Index::ZERO), ..Self::starting_at(self.end) }
     }
 
-    /// Whether these entries are neighbours of those it has.
+    /// Whether these entries directly follow the run's own.
     pub(super) fn takes(&self, entries: &Entries) -> bool {
         self.chunk.len() == 0
             || entries.first_index().is_none_or(|first| first == self.chunk.last_index().next())
     }
 
-    /// Takes a save that stands at its end, written when the file was synced up to `synced`.
+    /// Appends a save that was written when the file was synced up to `synced`.
     #[inline(always)]
     pub(super) fn push(&mut self, hard_state: Option<HardState>, entries: &Entries, synced: u64) {
         if let Some(first) = entries.first_index()
@@ -259,7 +259,7 @@ impl OpenRun {
         self.end
     }
 
-    /// The memory that it takes, in bytes.
+    /// The memory used, in bytes.
     pub(super) fn own_bytes(&self) -> usize {
         let Outlines { groups, hard_states, .. } = &self.outlines;
         self.chunk.own_bytes() + size_of_val(&groups[..]) + size_of_val(&hard_states[..])
@@ -275,12 +275,12 @@ impl OpenRun {
         self.outlines.saves == 0
     }
 
-    /// The run that it would become now, if it has a save.
+    /// A sealed copy; `None` if it is empty.
     pub(super) fn as_piece(&self) -> Option<Piece> {
         if self.is_empty() { None } else { self.clone().seal() }
     }
 
-    /// The run that it has become, if it has a save.
+    /// Returns `None` if it is empty.
     pub(super) fn seal(mut self) -> Option<Piece> {
         if self.is_empty() {
             return None;
@@ -333,12 +333,12 @@ impl Piece {
         }
     }
 
-    /// The same piece with the memory of a log's entries, if they are its own.
+    /// The same piece, sharing the log's memory if the log has the same entries.
     pub(super) fn sharing(self, log: &RaftLog) -> Self {
         let Self::Saves(run) = &self else {
             return self;
         };
-        // What the log holds in small chunks of its own is not worth another run.
+        // Sharing so few entries is not worth building a new run.
         let Some(first) = run.entries.first_index().filter(|_| run.entries.len() >= SHARED_MIN)
         else {
             return self;
@@ -350,7 +350,7 @@ impl Piece {
         Self::Saves(Arc::new(Run { entries, ..run.as_ref().clone() }))
     }
 
-    /// The last term and vote that its saves hold, a snapshot, and then all entries; `None` where only the bytes tell.
+    /// Its last hard state, its snapshot and its entries; `None` for raw bytes.
     pub(super) fn said(&self) -> Option<Said<'_>> {
         match self {
             Self::Saves(run) => {

@@ -1,7 +1,7 @@
-//! A carrier in memory: every message in flight can be seen, named and steered.
+//! In-memory transport, in which every message in flight can be inspected, named and controlled.
 //!
-//! It holds messages in the order of sending and knows when each is due. Whether one is lost, delayed or held is
-//! decided above, in `crate::cluster`.
+//! It keeps messages in the order of sending, with their due ticks. `crate::cluster` decides whether a message is lost,
+//! delayed or held.
 
 use super::message::Envelope;
 use crate::hash::{KeptHash, hash_of};
@@ -11,7 +11,7 @@ use serde::Serialize;
 use std::collections::VecDeque;
 use std::fmt;
 
-/// The number of an attempt to send, from 1; lost ones and copies have one too. Written `m17`.
+/// A message's number, from 1. Lost messages and duplicates get one too. Written `m17`.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug, Default, Serialize)]
 pub struct MessageNumber(pub u64);
 
@@ -23,15 +23,14 @@ impl fmt::Display for MessageNumber {
 
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct InFlight {
-    /// Which attempt to send it is.
     pub number: MessageNumber,
     pub envelope: Envelope,
     pub sent: Tick,
     /// When it arrives, unless it is held up.
     pub due: Tick,
-    /// A person holds what is on its link.
+    /// The user has put a hold on its link.
     pub held: bool,
-    /// Its receiver stands still.
+    /// Its receiver is paused.
     pub waiting: bool,
 }
 
@@ -45,32 +44,32 @@ impl InFlight {
 /// Messages in flight, in the order of sending.
 #[derive(Debug, Default)]
 pub struct MemTransport {
-    /// By number.
+    /// Sorted by message number.
     slots: Vec<Slot>,
-    /// The place of the first slot that is not empty, or the end.
+    /// The position of the first occupied slot, or the end.
     first: usize,
-    /// What arrives by itself, by due tick and then order of sending. None: every message does, in the order of
+    /// The deliverable messages, by due tick and then by number. `None` if all are deliverable and due in the order of
     /// sending.
     due: Option<VecDeque<(Tick, MessageNumber)>>,
     count: usize,
-    /// While there is no such list, no message is due later than this.
+    /// While `due` is `None`, no message is due later than this.
     latest: Tick,
 }
 
-/// Where a message lies, or lay until it left.
+/// A message, or the gap that it left.
 #[derive(Clone, Debug)]
 struct Slot {
     number: MessageNumber,
     flight: Option<InFlight>,
-    /// Of what the message says.
+    /// The hash of the term and the message.
     hash: KeptHash,
 }
 
-/// Where a message in flight lies, until the next one is removed.
+/// The position of a message's slot. Valid until the next removal.
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct Place(usize);
 
-/// A copy is made to go on: it has room for so many answers.
+/// A clone is made in order to continue the run, so it gets spare slots for this many replies.
 const ROOM: usize = 4;
 
 impl Clone for MemTransport {
@@ -81,21 +80,19 @@ impl Clone for MemTransport {
     }
 }
 
-/// The list is tidied once most slots are empty, and more than this many.
+/// Slots are compacted once the empty ones outnumber both the occupied ones and this.
 const EMPTY_SLACK: usize = 48;
 
 impl MemTransport {
-    /// How many messages are in flight.
     pub fn len(&self) -> usize {
         self.count
     }
 
-    /// Whether nothing is in flight.
     pub fn is_empty(&self) -> bool {
         self.count == 0
     }
 
-    /// Takes a message; its number must be above all before.
+    /// Adds a message. Its number must be higher than all earlier ones.
     #[inline(always)]
     pub fn launch(&mut self, flight: InFlight) {
         let number = flight.number;
@@ -103,7 +100,7 @@ impl MemTransport {
         self.slots.push(Slot { number, flight: Some(flight), hash: KeptHash::default() });
     }
 
-    /// The same for one that nothing holds up.
+    /// Like [`Self::launch`], for a message that is not held up.
     #[inline(always)]
     pub(crate) fn launch_free(
         &mut self,
@@ -118,7 +115,7 @@ impl MemTransport {
         slots.push(Slot { number, flight: Some(flight), hash: KeptHash::default() });
     }
 
-    /// Counts a new message, and notes when it arrives, if it does by itself.
+    /// Counts a new message and, if it is deliverable, records when it is due.
     #[inline(always)]
     fn admit(&mut self, number: MessageNumber, arrives: Option<Tick>) {
         let is_later = self.slots.last().is_none_or(|last| last.number < number);
@@ -142,14 +139,14 @@ impl MemTransport {
         Some(taken)
     }
 
-    /// Where the message lies that arrives next by itself, if it does by now.
+    /// The slot of the next deliverable message, if it is due by `now`.
     #[inline(always)]
     pub(crate) fn place_of_next(&self, now: Tick) -> Option<Place> {
         let (_, number) = self.next_due().filter(|(due, _)| *due <= now)?;
         if self.due.is_none() { Some(Place(self.first)) } else { self.place(number) }
     }
 
-    /// Where a message lies. Numbers without a gap are the rule, and then it is where it counts to be.
+    /// A message's slot. Numbers usually have no gaps, so the position is computed first, and searched for only if wrong.
     #[inline(never)]
     pub(crate) fn place(&self, number: MessageNumber) -> Option<Place> {
         let used = self.used();
@@ -168,7 +165,7 @@ impl MemTransport {
         self.slots[place.0].flight.as_ref().expect("a place holds until a message is removed")
     }
 
-    /// Takes a message out of flight that is not needed any more.
+    /// Removes and drops a message.
     #[inline(always)]
     pub(crate) fn remove(&mut self, place: Place) {
         let slot = &mut self.slots[place.0];
@@ -177,7 +174,7 @@ impl MemTransport {
         }
         slot.flight = None;
         self.count -= 1;
-        // Mostly it was the first, and the next one is there.
+        // Usually it was the first message, and the next slot is occupied.
         let next = self.slots.get(place.0 + 1).is_some_and(|next| next.flight.is_some());
         if next && place.0 == self.first && self.first < EMPTY_SLACK {
             self.first += 1;
@@ -206,7 +203,7 @@ impl MemTransport {
         self.used().iter().filter_map(|slot| slot.flight.as_ref())
     }
 
-    /// The same, each with the hash of its term and of what it says.
+    /// Like [`Self::iter`], with the hash of each message and its term.
     pub fn iter_hashed(&self) -> impl Iterator<Item = (&InFlight, u64)> {
         self.used().iter().filter_map(|slot| {
             let flight = slot.flight.as_ref()?;
@@ -215,12 +212,12 @@ impl MemTransport {
         })
     }
 
-    /// How many messages arrive by themselves.
+    /// The number of deliverable messages.
     pub fn arrival_count(&self) -> usize {
         self.due.as_ref().map_or(self.count, VecDeque::len)
     }
 
-    /// The messages that arrive by themselves, in the order of arrival, from a place of that order on.
+    /// The deliverable messages in the order of arrival, skipping the first `place`.
     pub fn arrivals_from(&self, place: usize) -> impl Iterator<Item = &InFlight> {
         let as_sent = self.due.is_none().then(|| self.iter().skip(place));
         let listed = self.due.iter().flat_map(move |due| due.iter().skip(place));
@@ -228,20 +225,20 @@ impl MemTransport {
         as_sent.into_iter().flatten().chain(listed)
     }
 
-    /// The messages that something holds up, in the order of sending.
+    /// The messages that are held up, in the order of sending.
     pub fn held_up(&self) -> impl Iterator<Item = &InFlight> {
         let held_up = self.iter().filter(|flight| !flight.is_deliverable());
         held_up.take(self.count - self.arrival_count())
     }
 
-    /// The first message, in the order of sending and after a number, that nothing holds up.
+    /// The first deliverable message with a higher number.
     pub fn first_deliverable_after(&self, number: MessageNumber) -> Option<&InFlight> {
         let from = self.slots.partition_point(|slot| slot.number <= number);
         let later = self.slots.iter().skip(from).filter_map(|slot| slot.flight.as_ref());
         later.into_iter().find(|flight| flight.is_deliverable())
     }
 
-    /// The message that arrives next by itself, and when.
+    /// The due tick and number of the next deliverable message.
     #[inline(always)]
     pub fn next_due(&self) -> Option<(Tick, MessageNumber)> {
         match &self.due {
@@ -269,7 +266,7 @@ impl MemTransport {
         }
     }
 
-    /// Sets for every message whether it is held and whether its receiver stands still.
+    /// Sets, for every message, whether it is held and whether its receiver is paused.
     pub fn set_obstacles(
         &mut self,
         held: impl Fn(&InFlight) -> bool,
@@ -286,8 +283,7 @@ impl MemTransport {
         }
     }
 
-    /// Keeps the order of arrival as a list from now on, with that of a new message in it, if it arrives by itself. One
-    /// that is alone in flight needs no list.
+    /// Adds a new message to the `due` list, building that if necessary. A single message in flight needs no list.
     #[inline(never)]
     fn list(&mut self, number: MessageNumber, arrives: Option<Tick>) {
         if let (Some(due), true) = (arrives, self.is_empty()) {
@@ -309,14 +305,14 @@ impl MemTransport {
         self.due = (!is_as_sent).then(|| due.into());
     }
 
-    /// Due tick and number of what arrives by itself, in the order of sending.
+    /// The due ticks and numbers of the deliverable messages, in the order of sending.
     fn arrivals(&self) -> impl Iterator<Item = (Tick, MessageNumber)> {
         let arrives = self.iter().filter(|flight| flight.is_deliverable());
         arrives.map(|flight| (flight.due, flight.number))
     }
 }
 
-/// Puts a key in its place of a sorted list: mostly at the end.
+/// Inserts a key into a sorted list, usually at the end.
 fn put(list: &mut VecDeque<(Tick, MessageNumber)>, key: (Tick, MessageNumber)) {
     if list.back().is_none_or(|last| *last < key) {
         list.push_back(key);
@@ -325,7 +321,7 @@ fn put(list: &mut VecDeque<(Tick, MessageNumber)>, key: (Tick, MessageNumber)) {
     }
 }
 
-/// Takes a key out of a sorted list, if it is there: mostly at the front.
+/// Removes a key from a sorted list if it is there, usually at the front.
 #[inline(never)]
 fn withdraw(list: &mut VecDeque<(Tick, MessageNumber)>, key: (Tick, MessageNumber)) {
     if list.front() == Some(&key) {

@@ -1,6 +1,6 @@
-//! What servers say to each other: one struct a kind, request and reply paired by name (Figure 2 of the paper).
+//! Raft messages: one struct per kind, with requests and replies paired by name (Figure 2 of the paper).
 //!
-//! Messages are values; [`super::wire`] gives their bytes.
+//! [`super::wire`] encodes them.
 
 use crate::ids::{Index, NodeId, Term};
 use crate::log::{Entries, LogPosition};
@@ -8,50 +8,49 @@ use crate::snapshot::Snapshot;
 use serde::Serialize;
 use std::sync::Arc;
 
-/// A message with its address. The term is the sender's own when it was sent: every message carries one (§5.1).
+/// A message with its sender, its receiver and the term that every message carries (§5.1).
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct Envelope {
     pub from: NodeId,
     pub to: NodeId,
-    /// The sender's term.
+    /// The sender's term when it sent the message.
     pub term: Term,
     pub message: Message,
 }
 
-/// Everything that a server can say.
+/// The body of a message.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 pub enum Message {
     /// A candidate asks for a vote.
     RequestVote(RequestVote),
     RequestVoteReply(RequestVoteReply),
-    /// A leader sends entries, or only shows that it is there.
+    /// A leader sends entries, or a heartbeat.
     AppendEntries(AppendEntries),
     AppendEntriesReply(AppendEntriesReply),
     /// A leader has its follower start an election at once, to hand over (diss. 3.10).
     TimeoutNow,
-    /// That follower asks for a vote: also those who hear the leader may give it (diss. 4.2.3).
+    /// That follower's vote request, which even servers that hear the leader may grant (diss. 4.2.3).
     RequestVoteInTransfer(RequestVote),
     /// A server asks who would vote for it, in the term after the envelope's (diss. 9.6).
     PreVote(PreVote),
     PreVoteReply(PreVoteReply),
-    /// A heartbeat whose answers tell that the leader still led after a client wanted to read (diss. 6.4).
+    /// A heartbeat for `ReadIndex`: its replies confirm that the leader still led after a read arrived (diss. 6.4).
     RoundHeartbeat {
-        /// As any heartbeat: without entries.
+        /// Has no entries.
         append: AppendEntries,
         /// The round, counted up within the term; 1 or more.
         round: u64,
     },
     RoundReply {
-        /// As any answer to a heartbeat.
+        /// The ordinary reply to the heartbeat.
         reply: AppendEntriesReply,
         round: u64,
     },
-    /// A leader sends what its entries have made, to a follower that needs some which it has deleted (§7). It is sent
-    /// whole, not in pieces: heartbeats go on meanwhile.
+    /// A leader sends its snapshot to a follower that needs compacted entries (§7). It is one message, not chunks, and
+    /// heartbeats continue meanwhile.
     InstallSnapshot(Arc<Snapshot>),
-    /// And is answered.
     InstallSnapshotReply {
-        /// The last index that the snapshot covers; 0 to a leader of an older term.
+        /// The snapshot's last index; 0 in a reply to a leader from a lower term.
         match_index: Index,
     },
 }
@@ -63,65 +62,64 @@ pub struct RequestVote {
     pub last: LogPosition,
 }
 
-/// A server asks who would vote for it, and begins no term yet (diss. 9.6).
+/// A server asks who would vote for it, without starting a new term (diss. 9.6).
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub struct PreVote {
     pub last: LogPosition,
 }
 
-/// The answer to a [`PreVote`]. The envelope has the sender's own term, which may be older than the one it agrees to.
+/// The reply to a [`PreVote`]. The envelope has the sender's own term, which may be lower than `asked_term`.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub struct PreVoteReply {
-    /// The term that the asker would begin.
+    /// The term that the pre-candidate would start.
     pub asked_term: Term,
-    /// Whether the sender would vote for it there.
+    /// Whether the sender would vote for it in that term.
     pub granted: bool,
 }
 
-/// The answer to a [`RequestVote`].
+/// The reply to a [`RequestVote`].
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub struct RequestVoteReply {
     /// Whether the sender voted for the candidate in the envelope's term.
     pub granted: bool,
 }
 
-/// A leader's entries, after the place where they belong (§5.3). Without entries it is a heartbeat.
+/// A leader's entries, and the position that they follow (§5.3). Without entries it is a heartbeat.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 pub struct AppendEntries {
-    /// The place right before the entries.
+    /// `prevLogIndex` and `prevLogTerm`.
     pub prev: LogPosition,
-    /// How far the leader knows the log to be committed.
+    /// The leader's commit index.
     pub leader_commit: Index,
     /// The entries from `prev.index + 1` on.
     pub entries: Entries,
 }
 
-/// The answer to an [`AppendEntries`], heartbeats included.
+/// The reply to an [`AppendEntries`], including a heartbeat.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub struct AppendEntriesReply {
     /// `prev.index` of the append that is answered.
     pub prev_index: Index,
-    /// Whether the place before the entries matched.
     pub outcome: AppendOutcome,
 }
 
-/// Whether a follower's log matched at the place before the entries.
+/// The result of a follower's consistency check.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub enum AppendOutcome {
-    /// It did, and the log now agrees with the leader's up to here, durably.
+    /// The log now matches the leader's up to `match_index`, on disk.
     Accepted {
         /// The last index that the append covered.
         match_index: Index,
     },
     Refused {
-        /// The term of the follower's own entry at that place; 0 where its log is too short.
+        /// The follower's term at `prev_index`; 0 if its log is too short.
         conflict_term: Term,
-        /// The first index at which the follower has that term; its last index + 1 where its log is too short.
+        /// The follower's first index with that term; its last index + 1 if its log is too short.
         conflict_first: Index,
     },
 }
 
-/// The kinds of messages as people tell them apart: an append without entries is a heartbeat.
+/// The kinds of message that users see: an append without entries is a heartbeat.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug, Serialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum MessageKind {
@@ -179,14 +177,13 @@ impl MessageKind {
         }
     }
 
-    /// Whether such messages go to and fro all the time.
+    /// Whether such messages are sent all the time.
     pub fn is_routine(self) -> bool {
         matches!(self, Self::Heartbeat | Self::AppendReply)
     }
 }
 
 impl Message {
-    /// Which kind it is; always exactly one.
     pub fn kind(&self) -> MessageKind {
         match self {
             Self::RequestVote(_) | Self::RequestVoteInTransfer(_) => MessageKind::Vote,

@@ -1,7 +1,7 @@
-//! Messages and whoever carries them.
+//! Messages and their transport.
 //!
-//! [`message`] is what is said, [`wire`] its bytes, [`memory`] a carrier in which every message in flight can be seen
-//! and steered. A carrier does not know what a message means.
+//! [`message`] defines them and [`wire`] encodes them. [`memory`] is a transport in which every message in flight can be
+//! inspected and controlled. A transport does not interpret messages.
 
 pub mod memory;
 pub mod message;
@@ -13,8 +13,8 @@ pub use message::{
     PreVoteReply, RequestVote, RequestVoteReply,
 };
 
-/// Carries messages between servers. It may lose, delay, repeat and reorder them; it never invents or changes one.
+/// Carries messages between servers. It may lose, delay, duplicate and reorder them, but never invents or changes one.
 pub trait Transport {
-    /// Takes a message to be carried to `envelope.to`. That it was taken promises nothing.
+    /// Sends a message to `envelope.to`, with no guarantee of delivery.
     fn send(&mut self, envelope: Envelope);
 }

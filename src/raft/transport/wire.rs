@@ -1,7 +1,7 @@
-//! Messages as bytes: a frame like the WAL's, its payload `kind u8 | from u64 | to u64 | term u64 | body`.
+//! Wire format of messages: a frame like the WAL's, with the payload `kind u8 | from u64 | to u64 | term u64 | body`.
 //!
-//! Total in both directions: any bytes give an envelope or a [`DecodeError`], nothing is allocated on the word of a
-//! length, and what is decoded has used up every byte. Whether a message is believed is decided by its receiver.
+//! Decoding never panics: any input gives an envelope or a [`DecodeError`]. It allocates nothing based on an unchecked
+//! length, and must use up the whole input. The receiver decides whether a message is plausible.
 
 use super::message::{
     AppendEntries, AppendEntriesReply, AppendOutcome, Envelope, Message, PreVote, PreVoteReply,
@@ -32,14 +32,13 @@ const REQUEST_VOTE_IN_TRANSFER: u8 = 12;
 /// The shortest payload: kind, from, to and term.
 pub const MESSAGE_PAYLOAD_MIN: usize = 25;
 
-/// The bytes of a message.
 pub fn encode(envelope: &Envelope) -> Vec<u8> {
     let mut bytes = Vec::new();
     put(&mut bytes, envelope);
     bytes
 }
 
-/// Puts them after these bytes.
+/// Appends an encoded message.
 pub(crate) fn put(bytes: &mut Vec<u8>, envelope: &Envelope) {
     Writer::new(bytes).frame(|out| {
         out.u8(kind_byte(&envelope.message));
@@ -50,7 +49,7 @@ pub(crate) fn put(bytes: &mut Vec<u8>, envelope: &Envelope) {
     });
 }
 
-/// The message that these bytes are, from the first to the last. Errors count from the start of the frame.
+/// Decodes exactly one message. Error offsets count from the start of the frame.
 pub fn decode(bytes: &[u8]) -> Result<Envelope, DecodeError> {
     let mut reader = Reader::new(bytes);
     let (length, crc) = (reader.u32()?, reader.u32()?);
@@ -148,7 +147,7 @@ fn put_body(out: &mut Writer<'_>, message: &Message) {
             let bytes = snapshot.bytes();
             out.u64(snapshot.last.index.0);
             out.u64(snapshot.last.term.0);
-            // There is room for pieces, and so far one has it all.
+            // The format allows chunks (total length, offset), but so far there is always just one.
             out.u64(bytes.len() as u64);
             out.u64(0);
             out.sized(&bytes);
@@ -207,10 +206,10 @@ fn install_snapshot(reader: &mut Reader<'_>) -> Result<Message, DecodeError> {
     Ok(Message::InstallSnapshot(Arc::new(snapshot)))
 }
 
-/// How many bytes a snapshot's message has beside the snapshot, in its frame.
+/// The overhead of a snapshot message within its frame, in bytes.
 const SNAPSHOT_EXTRA_BYTES: usize = MESSAGE_PAYLOAD_MIN + 36;
 
-/// Whether a message has bytes at all: a snapshot that is too long for a frame travels only as a value.
+/// Whether a message can be encoded. A snapshot that is too large for a frame cannot.
 pub fn fits_a_frame(message: &Message) -> bool {
     let Message::InstallSnapshot(snapshot) = message else {
         return true;
@@ -218,7 +217,7 @@ pub fn fits_a_frame(message: &Message) -> bool {
     snapshot.point().length <= (FRAME_PAYLOAD_MAX - SNAPSHOT_EXTRA_BYTES) as u64
 }
 
-/// Where in a heartbeat's body its count stands: after three numbers.
+/// The offset of the entry count in an append's body, after three numbers.
 const HEARTBEAT_COUNT_AT: usize = 24;
 
 fn round(reader: &mut Reader<'_>) -> Result<u64, DecodeError> {
@@ -241,8 +240,7 @@ fn append_entries(reader: &mut Reader<'_>) -> Result<AppendEntries, DecodeError>
     Ok(AppendEntries { prev, leader_commit, entries })
 }
 
-/// The next entry, which must follow the index before it; none can follow the last two there are, so that the index
-/// after an entry can always be told.
+/// Reads the entry that must follow index `before`. The highest index is refused, so every entry has a next index.
 fn entry_behind<'a>(
     reader: &mut Reader<'a>,
     before: Index,

@@ -1,7 +1,7 @@
-//! The walk over a file's frames, from the first mark to the first place at which no frame with a good checksum stands.
+//! Iterator over a WAL file's frames, from the first mark up to the first offset without a valid frame.
 //!
-//! Both the verdict of [`super::reading`] and whoever shows a file to a person walk this way, so that what is shown is
-//! what is read. What a payload says is for [`crate::log::wire`], what stands at the end for [`super::reading`].
+//! Recovery and the tools that display a file both use it, so what is shown is what is read. [`crate::log::wire`] decodes
+//! the payloads, and [`super::reading`] judges whatever follows the last frame.
 
 use super::super::codec::{FRAME_HEAD_BYTES, frame_at};
 use super::super::wire::PAYLOAD_MIN;
@@ -12,12 +12,12 @@ use super::HEADER;
 pub struct Frame<'a> {
     /// Where it begins, in bytes from the file's start.
     pub at: u64,
-    /// What it frames, 17 bytes to 16 MiB.
+    /// From 17 bytes to 16 MiB.
     pub payload: &'a [u8],
 }
 
 impl Frame<'_> {
-    /// How many bytes of the file it takes.
+    /// Its size in the file, in bytes.
     pub fn length(&self) -> u64 {
         (FRAME_HEAD_BYTES + self.payload.len()) as u64
     }
@@ -30,18 +30,18 @@ pub struct Frames<'a> {
     at: usize,
 }
 
-/// Walks the frames of a file whose header was looked at already.
+/// Iterates over a file's frames. Skips the header without checking it.
 pub fn frames(bytes: &[u8]) -> Frames<'_> {
     frames_from(bytes, HEADER.len())
 }
 
-/// Walks the frames of a file from where one ends.
+/// Iterates from a frame boundary on.
 pub(super) fn frames_from(bytes: &[u8], at: usize) -> Frames<'_> {
     Frames { bytes, at }
 }
 
 impl Frames<'_> {
-    /// Where the walk stands: after the frames it gave.
+    /// The offset after the last frame returned.
     pub fn at(&self) -> usize {
         self.at
     }

@@ -1,5 +1,4 @@
-//! The write-ahead log's file, version 1: its layout, how a save is written, and the verdict on reading it. Pure, over
-//! bytes; no file is touched here.
+//! The write-ahead log's file format, version 1: layout, encoding of saves, and recovery. Works on bytes and does no I/O.
 //!
 //! ```text
 //! GRAN 1 | mark | mark hard-state entry entry | mark entry | ..
@@ -7,9 +6,9 @@
 //! ```
 //!
 //! A save is one write: a mark, term and vote if they changed, a snapshot point if there is a new snapshot, entries.
-//! The mark says how much of the file was synced when it was written; so a later mark proves that damage before it is
-//! damage, and not the unfinished end of a write that a crash cut short. Read [`mod@frames`] for the walk over a file,
-//! [`reading`] for the verdict, [`replay`] for the rules that every record must keep.
+//! The mark says how much of the file was synced when it was written. So a later mark proves that bad bytes before it
+//! are corruption, and not a write torn by a crash. [`mod@frames`] iterates over a file, [`reading`] recovers it, and
+//! [`replay`] checks each record.
 
 pub mod frames;
 pub mod reading;
@@ -26,7 +25,7 @@ pub use frames::{Frame, Frames, frames};
 pub use reading::{Reading, Recovery, Strictness, read_on, recover};
 pub use replay::{Breach, Damage, Finding, Flaw};
 
-/// What every file begins with: "GRAN", then the version.
+/// The file header: "GRAN", then the version.
 pub const HEADER: [u8; 8] = *b"GRAN\x01\0\0\0";
 /// A mark and its frame, in bytes: what each save costs.
 pub const MARK_FRAME_BYTES: u64 = (FRAME_HEAD_BYTES + SAVE_MARK_BYTES) as u64;
@@ -34,11 +33,11 @@ pub const MARK_FRAME_BYTES: u64 = (FRAME_HEAD_BYTES + SAVE_MARK_BYTES) as u64;
 pub const HARD_STATE_FRAME_BYTES: u64 = (FRAME_HEAD_BYTES + HARD_STATE_BYTES) as u64;
 /// A snapshot point and its frame, in bytes.
 pub const SNAPSHOT_POINT_FRAME_BYTES: u64 = (FRAME_HEAD_BYTES + SNAPSHOT_POINT_BYTES) as u64;
-/// What an entry takes beside its payload, in bytes.
+/// The overhead of an entry, in bytes.
 pub const ENTRY_EXTRA_BYTES: u64 = (FRAME_HEAD_BYTES + PLACE_BYTES) as u64;
 /// A new file, in bytes: the header and its first mark.
 pub const NEW_FILE_BYTES: u64 = HEADER.len() as u64 + MARK_FRAME_BYTES;
-/// What a disk writes as a whole or not at all, in bytes, at multiples of it.
+/// The size of the aligned unit that a disk writes atomically, in bytes.
 pub const SECTOR_BYTES: u64 = 512;
 
 /// The bytes of a new file.
@@ -59,7 +58,7 @@ pub fn put_save(
     put_save_behind(out, mark, hard_state, None, entries);
 }
 
-/// The same, and where a snapshot takes the place of entries, its point before those that the save brings.
+/// Like [`put_save`], with an optional snapshot point before the entries.
 pub fn put_save_behind(
     out: &mut Vec<u8>,
     mark: SaveMark,

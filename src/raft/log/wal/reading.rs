@@ -1,8 +1,8 @@
-//! The verdict on a file's bytes: what it holds, where its torn end is to be cut, or why it must not be opened.
+//! WAL recovery: a file's contents and where to cut its torn tail, or why it must not be opened.
 //!
-//! The whole file is read once. Where no frame with a good checksum stands, the question is whether bytes were lost
-//! that had been synced (damage: refuse), or only the end of a write that never became durable (torn: cut). A shorter
-//! log than was promised is never returned where a later mark can prove it. Read [`super::replay`] for the records.
+//! The file is read once. At the first invalid frame, the question is whether synced bytes were lost (corruption:
+//! refuse the file), or only the end of a write that never became durable (a torn tail: cut it). Recovery never returns
+//! a shortened log if a later mark proves that more was synced. [`super::replay`] applies the records.
 
 use super::super::codec::{FRAME_HEAD_BYTES, FRAME_PAYLOAD_MAX, frame_at, frame_head_at};
 use super::super::entry::HardState;
@@ -14,44 +14,44 @@ use super::frames::frames_from;
 use super::replay::{Damage, Finding, Flaw, Replay};
 use super::{HEADER, NEW_FILE_BYTES, SECTOR_BYTES};
 
-/// How breaches of Raft's own rules are taken.
+/// How records that violate Raft's own rules are treated.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug, Default)]
 pub enum Strictness {
     #[default]
     Strict,
-    /// As findings: a rule of Raft was broken while the file was written, and the record counts as written.
+    /// A rule was off while the file was written, so a violation is only a finding, and the record is applied.
     RaftRuleBroken,
 }
 
-/// What a file turned out to be.
+/// The result of recovering a file.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub enum Recovery {
-    /// It was never wholly made: it holds nothing and is made anew, salt included.
+    /// Its creation never completed. It holds nothing, and must be created again with a new salt.
     NeverMade,
     Opened(Box<Reading>),
 }
 
-/// What a file says.
+/// The recovered contents of a file.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct Reading {
     pub hard_state: HardState,
     pub log: RaftLog,
-    /// The file's salt, for the marks to come.
+    /// The file's salt, for future marks.
     pub salt: u64,
     /// The length to which the file is to be cut before anything is appended.
     pub length: u64,
-    /// How many bytes from `length` on are a torn tail, to be kept aside; 0 where nothing or only zeros went.
+    /// The length of the torn tail after `length`, which should be set aside; 0 if there is none, or only zeros.
     pub torn_bytes: u64,
     /// The highest offset that any mark says was synced. What lies beyond is unproven: zeros there, or a file cut
     /// short, can look like a torn write although it was synced.
     pub proven: u64,
-    /// Breaches of Raft's rules, where they are known to be broken.
+    /// Violations of Raft's rules, under [`Strictness::RaftRuleBroken`].
     pub findings: Vec<Finding>,
-    /// The snapshot behind which the log begins, and the offset of the record that names it: its file must be there.
+    /// The offset and content of the last snapshot record. That snapshot's file must exist.
     pub snapshot: Option<(u64, SnapshotPoint)>,
 }
 
-/// Reads a file. Linear in its length; of the file only the log is copied.
+/// Recovers a file in linear time. Only the entries are copied.
 pub fn recover(bytes: &[u8], strictness: Strictness) -> Result<Recovery, Damage> {
     if was_never_made(bytes) {
         return Ok(Recovery::NeverMade);
@@ -71,7 +71,7 @@ pub fn recover(bytes: &[u8], strictness: Strictness) -> Result<Recovery, Damage>
     read_on(header, rest, strictness).map(|reading| Recovery::Opened(Box::new(reading)))
 }
 
-/// Reads on where a file has grown after it was read and cut to its length: `rest` is what stands behind that.
+/// Continues a recovery after the file was cut to `before.length` and has grown by `rest`.
 pub fn read_on(before: Reading, rest: &[u8], strictness: Strictness) -> Result<Reading, Damage> {
     let known = before.length;
     let mut walk = frames_from(rest, 0);
@@ -93,7 +93,7 @@ pub fn read_on(before: Reading, rest: &[u8], strictness: Strictness) -> Result<R
     })
 }
 
-/// Making a file is one write; these are the ways in which it can have been cut short.
+/// Creating a file is one write; these are the ways in which it can be torn.
 fn was_never_made(bytes: &[u8]) -> bool {
     let (made, length) = (NEW_FILE_BYTES, bytes.len() as u64);
     HEADER.starts_with(bytes)
@@ -126,14 +126,14 @@ fn first_salt(bytes: &[u8]) -> Result<u64, Damage> {
     }
 }
 
-/// What stands behind the last good frame, and where in the file.
+/// The bytes after the last valid frame, and their offset.
 struct End<'a> {
     bytes: &'a [u8],
     at: u64,
 }
 
 impl End<'_> {
-    /// Whether it is a torn tail, or clean.
+    /// Returns whether these bytes are a torn write; false if they are empty or all zeros.
     fn judge(&self, salt: u64) -> Result<bool, Damage> {
         let damage = |flaw| Err(Damage { at: self.at, flaw });
         if is_zero(self.bytes) {
@@ -147,7 +147,7 @@ impl End<'_> {
         }
     }
 
-    /// The offset of the first valid mark in it that says that more than the bytes before it was synced.
+    /// The offset of the first valid mark in the tail that says that part of the tail was synced.
     fn proof_of_sync(&self, salt: u64) -> Option<u64> {
         const OWN_OFFSET_AT: usize = FRAME_HEAD_BYTES + PAYLOAD_MIN;
         let last = self.bytes.len().checked_sub(FRAME_HEAD_BYTES + SAVE_MARK_BYTES)?;
@@ -170,8 +170,8 @@ impl End<'_> {
         None
     }
 
-    /// Whether the record at its beginning is whole, with no sector of it zero, and yet wrong: no torn write can look
-    /// like this, since no proper prefix of a payload decodes.
+    /// Detects a first record that is complete, has no zeroed sector, and is still invalid. No torn write can look like
+    /// this, because no proper prefix of a payload decodes.
     fn whole_but_wrong(&self) -> Option<Flaw> {
         let (length, crc, rest) = frame_head_at(self.bytes, 0)?;
         let at = usize::try_from(self.at).unwrap_or(usize::MAX);
@@ -191,7 +191,7 @@ impl End<'_> {
     }
 }
 
-/// The pieces of a range of the file that lie in one sector each.
+/// Splits a range of the file at sector boundaries.
 pub fn sectors(range: std::ops::Range<usize>) -> impl Iterator<Item = std::ops::Range<usize>> {
     let sector = usize::try_from(SECTOR_BYTES).unwrap_or(usize::MAX);
     let mut next = range.start;

@@ -1,8 +1,8 @@
-//! Reading record by record: what each does to term, vote and log, and the rules that it must keep.
+//! WAL replay: applies each record to the term, the vote and the log, and checks that it is valid there.
 //!
-//! A record with a good checksum that breaks a rule is damage. A few rules are Raft's own: where the caller says that
-//! one of these was broken while the file was written, their breach is a finding, and the record counts. Knows nothing
-//! of frames or torn ends: those are judged in [`super::reading`].
+//! A record with a good checksum that fails a check is corruption. A few checks are Raft's own rules. If the caller says
+//! that a rule was off while the file was written, failing one of those is only a finding, and the record is applied.
+//! Frames and torn tails are handled in [`super::reading`].
 
 use super::super::codec::DecodeError;
 use super::super::entry::{Entry, HardState};
@@ -12,7 +12,7 @@ use super::reading::{Reading, Strictness};
 use crate::ids::{Index, NodeId, TERM_MAX, Term};
 use thiserror::Error;
 
-/// A file that must not be opened.
+/// Corruption in a file, which must not be opened.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug, Error)]
 #[error("damaged at byte {at}: {flaw}")]
 pub struct Damage {
@@ -21,7 +21,7 @@ pub struct Damage {
     pub flaw: Flaw,
 }
 
-/// Which rule of reading is broken.
+/// The kind of corruption.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug, Error)]
 pub enum Flaw {
     #[error("wrong magic, this is not a log of Granary")]
@@ -36,7 +36,7 @@ pub enum Flaw {
     BadChecksum,
     #[error("a whole record with a bad length")]
     BadLength,
-    /// The error counts from the payload's start.
+    /// The error's offset counts from the start of the payload.
     #[error("a payload that does not decode: {0} of it")]
     Undecodable(DecodeError),
     #[error("an entry at index 0")]
@@ -53,7 +53,7 @@ pub enum Flaw {
     SnapshotLost { last: Index },
     #[error("a hard state of term 0")]
     HardStateOfTermZero,
-    /// No election could lead on from such a term.
+    /// Such a term would leave no room for elections.
     #[error("a hard state of term {0}, above the largest, {TERM_MAX}")]
     TermOutOfBounds(Term),
     #[error("a save mark that belongs at byte {own_offset}")]
@@ -64,7 +64,7 @@ pub enum Flaw {
     MarkSyncedAhead { synced: u64 },
     #[error("a save mark that says {synced} bytes were synced, when {before} already were")]
     MarkSyncedFell { synced: u64, before: u64 },
-    /// A rule of Raft was broken, and the caller does not know of it.
+    /// A violation of Raft's rules, under [`Strictness::Strict`].
     #[error("{0}")]
     Raft(Breach),
 }
@@ -74,12 +74,12 @@ pub enum Flaw {
 pub enum Breach {
     #[error("the term fell from {from} to {to}")]
     TermFell { from: Term, to: Term },
-    /// Within one term the vote was given to another, or taken back.
+    /// The vote changed, or was withdrawn, within one term.
     #[error("the vote of term {term} {}", moved(*.from, *.to))]
     VoteChanged { term: Term, from: NodeId, to: Option<NodeId> },
     #[error("entry {} has term {}, above the current term {current}", .entry.index, .entry.term)]
     EntryAboveTerm { entry: LogPosition, current: Term },
-    /// Both are the last entries that a snapshot covers.
+    /// `from` and `to` are the last entries of the two snapshots.
     #[error(
         "a snapshot up to {} of term {} follows one up to {} of term {}",
         .to.index, .to.term, .from.index, .from.term
@@ -93,7 +93,7 @@ fn moved(from: NodeId, to: Option<NodeId>) -> String {
     to.map_or(format!("was taken back from {from}"), |to| format!("went from {from} to {to}"))
 }
 
-/// A breach of a rule of Raft in a file whose writer is known to have broken one.
+/// A violation of Raft's rules in a file that was written with a rule off.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub struct Finding {
     /// The offset of the record, in bytes from the file's start.
@@ -101,23 +101,23 @@ pub struct Finding {
     pub breach: Breach,
 }
 
-/// What the records read so far say.
+/// The state built from the records so far.
 #[derive(Debug)]
 pub(super) struct Replay {
     pub(super) hard_state: HardState,
     pub(super) log: RaftLog,
     last: LogPosition,
     pub(super) salt: u64,
-    /// What the last mark said was synced, which is the highest that any did.
+    /// The synced offset in the last mark, which is the highest so far.
     pub(super) synced: u64,
     strictness: Strictness,
     pub(super) findings: Vec<Finding>,
-    /// The last snapshot that was named, and the offset of the record that names it.
+    /// The offset and content of the last snapshot record.
     pub(super) snapshot: Option<(u64, SnapshotPoint)>,
 }
 
 impl Replay {
-    /// What goes on from what was read before.
+    /// Continues from an earlier recovery.
     pub(super) fn after(before: Reading, strictness: Strictness) -> Self {
         let Reading {
             hard_state,
@@ -133,7 +133,7 @@ impl Replay {
         Self { hard_state, log, last, salt, synced, strictness, findings, snapshot }
     }
 
-    /// Takes the record whose frame stands at an offset.
+    /// Applies the record whose frame is at offset `at`.
     pub(super) fn take(&mut self, at: u64, payload: &[u8]) -> Result<(), Damage> {
         let outcome = match decode_record(payload) {
             Ok(Record::Entry(entry)) => self.entry(at, entry),

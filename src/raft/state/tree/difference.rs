@@ -1,4 +1,4 @@
-//! The keys in which two trees differ, found by bisection.
+//! Diff of two trees by bisection.
 //!
 //! The trees of two servers share no memory and need not have the same shape. But a tree's hash is the sum of its
 //! bindings' hashes, so any range of keys has a hash too, and ranges that agree are skipped.
@@ -17,7 +17,7 @@ impl Tree {
         most: usize,
         found: &mut Vec<&'a [u8]>,
     ) {
-        // Places in this tree and in the other that cover the same range of keys; the lowest range is last.
+        // A stack of rank ranges, in this tree and in the other, that cover the same keys; the lowest is on top.
         let mut open = vec![(0..self.len, 0..other.len)];
         while let Some((mine, theirs)) = open.pop().filter(|_| found.len() < most) {
             if mine.len() == theirs.len() && self.hash_of(&mine) == other.hash_of(&theirs) {
