@@ -395,7 +395,7 @@ impl Piece {
         }
     }
 
-    /// The same bytes with the save in which `offset` lies as raw bytes of its own, changed.
+    /// Splits out the save that contains `offset` as raw bytes, and applies `change` to them.
     pub(super) fn change(
         &self,
         offset: u64,
@@ -443,8 +443,7 @@ impl Piece {
     }
 }
 
-/// Looks for the record of an entry in bytes, some of which may be damaged: records are walked by their lengths, as far
-/// as these lead.
+/// Looks for an entry's record in possibly corrupt bytes, following the frame lengths for as long as they are valid.
 fn search_bytes(base: u64, bytes: &[u8], index: Index) -> Search {
     let mut at = if base == 0 { PLACE_BYTES / 2 } else { 0 };
     let mut search = Search::Before;

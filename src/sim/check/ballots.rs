@@ -1,28 +1,28 @@
-//! Who voted for whom, and who led: for every term, over all lives of every node.
+//! Ledger of the votes and leaders of each term, across all restarts.
 //!
-//! A vote counts here once it has left its node, or the node counts it itself: what a node decided and lost in a crash
-//! before anybody heard of it was no vote.
+//! A vote counts here once it has been sent, or the node has counted it for itself. A vote that a crash erased before
+//! then does not count.
 
 use crate::ids::{NodeId, NodeSet, Term};
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
-/// Votes are remembered for this many terms, the latest in which something happened..
+/// Votes are remembered for this many terms, the most recently active ones.
 const ELECTIONS_MAX: usize = 1024;
-/// ..and leaders of so many, the newest.
+/// Leaders are remembered for this many terms, the highest ones.
 const LEADERS_MAX: usize = 1024;
 
-/// Votes and leaders, by term. A node that campaigns alone for ever makes terms without end, far above the one in which
-/// all others live: so it is not the lowest of them that is forgotten first.
+/// Votes and leaders, by term. An isolated node can campaign through endless terms, far above that of the others, so
+/// votes are evicted by least recent use, not by lowest term.
 #[derive(Clone, Debug, Default)]
 pub(super) struct Ballots {
     elections: Arc<BTreeMap<Term, Arc<Election>>>,
     leaders: Arc<BTreeMap<Term, NodeSet>>,
-    /// Counts what happens to elections.
+    /// The logical clock for that eviction.
     touches: u64,
     /// The highest term whose votes were forgotten.
     forgotten: Term,
-    /// Term, voter and candidate of the vote that was noted last.
+    /// The term, voter and candidate of the last vote recorded.
     last: Option<(Term, NodeId, NodeId)>,
 }
 
@@ -35,13 +35,13 @@ struct Election {
 }
 
 impl Ballots {
-    /// The memory that a copy has for itself once something more has happened, in bytes.
+    /// The memory that a clone stops sharing at its next change, in bytes.
     pub(super) fn own_bytes(&self) -> usize {
         let entry = size_of::<(Term, Arc<Election>)>() * 3 / 2;
         (self.elections.len() + self.leaders.len()) * entry
     }
 
-    /// Notes a vote; an earlier one of the same voter and term for another is an error.
+    /// Records a vote. Fails with the earlier candidate if the voter chose a different one in this term.
     pub(super) fn cast(
         &mut self,
         term: Term,
@@ -60,7 +60,7 @@ impl Ballots {
         earlier.map_or(Ok(()), |(_, candidate)| Err(candidate))
     }
 
-    /// Who of these did not vote for a candidate in a term; nobody where that may have been forgotten.
+    /// The servers in `of` that did not vote for the candidate; empty if that term may have been evicted.
     pub(super) fn without_vote(&self, term: Term, candidate: NodeId, of: NodeSet) -> NodeSet {
         if term <= self.forgotten {
             return NodeSet::EMPTY;
@@ -71,7 +71,7 @@ impl Ballots {
         of.without(mine.map(|(voter, _)| *voter).collect())
     }
 
-    /// Notes who leads a term; another who led it before is an error.
+    /// Records a term's leader. Fails with the earlier leader if there was a different one.
     pub(super) fn lead(&mut self, term: Term, node: NodeId) -> Result<(), NodeId> {
         let leaders = Arc::make_mut(&mut self.leaders);
         if leaders.len() >= LEADERS_MAX && !leaders.contains_key(&term) {

@@ -1,19 +1,19 @@
-//! One number for a log up to a place: the running hash of all entries up to there.
+//! Hash chains: a log up to an index is represented by the running hash of its entries.
 //!
-//! If logs match (§5.3), index and term tell the number, whichever log they stand in; so the first one seen at each
-//! place is kept for all of them, and a log that differs is found at the entry where it begins to.
+//! By Log Matching (§5.3), index and term determine that hash in every log. So the first hash seen at each position
+//! serves for all logs, and a log that differs is caught at the first entry where it does.
 
 use crate::ids::{Index, Term};
 use crate::log::{LogPosition, Payload, SharedList};
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
-/// The number of the empty log.
+/// The hash of the empty log.
 pub(super) const NOTHING: u64 = 0x243F_6A88_85A3_08D3;
-/// Odd, and without a pattern of its own.
+/// An odd multiplier with no pattern in its bits.
 const MIX: u64 = 0x9E37_79B9_7F4A_7C15;
 
-/// The number of a log with one more entry after it. A processor of 64 bits takes some nanoseconds.
+/// Extends a log's hash by one entry.
 #[inline]
 pub(super) fn link(before: u64, term: Term, payload: Payload<'_>) -> u64 {
     let bytes = match payload {
@@ -41,16 +41,16 @@ fn fold(product: u128) -> u64 {
     (product >> 64) as u64 ^ product as u64
 }
 
-/// The first number seen at each place, over all nodes and the whole run.
+/// The first hash seen at each log position, over all nodes and the whole run.
 #[derive(Clone, Debug, Default)]
 pub(super) struct Chains {
     /// The last index that `first` leaves out: 0, unless the run began with snapshots.
     skipped: Index,
-    /// The number of the entry first seen at each later index.
+    /// The hash of the first entry seen at each later index.
     first: SharedList<u64>,
-    /// From an index on, the term of these entries.
+    /// The terms of those entries, as runs: first index and term.
     terms: SharedList<(Index, Term)>,
-    /// Other entries at an index.
+    /// The hashes of entries from other terms at those indexes.
     others: Arc<BTreeMap<(Index, Term), u64>>,
 }
 
@@ -59,7 +59,7 @@ impl Chains {
         Self { skipped, ..Self::default() }
     }
 
-    /// The number of the logs that hold this entry; `None` if nobody ever has.
+    /// The hash of any log up to this entry; `None` if no log has ever had it.
     pub(super) fn at(&self, at: LogPosition) -> Option<u64> {
         if at.index == Index::ZERO {
             return Some(NOTHING);
@@ -71,7 +71,7 @@ impl Chains {
         self.others.get(&(at.index, at.term)).copied()
     }
 
-    /// The number of the entry first seen at an index.
+    /// The hash up to the first entry seen at an index.
     #[inline]
     pub(super) fn first_at(&self, index: Index) -> Option<u64> {
         let slot = usize::try_from(index.above(self.skipped)).ok()?.checked_sub(1)?;
@@ -90,7 +90,7 @@ impl Chains {
         }
     }
 
-    /// Learns of an entry; a log that holds the same index and term and differs up to there is an error.
+    /// Records an entry. Fails if another log had the same index and term with a different hash.
     #[inline]
     pub(super) fn learn(&mut self, at: LogPosition, hash: u64) -> Result<(), ()> {
         if at.index.above(self.skipped) == self.first.len() as u64 + 1 {

@@ -1,7 +1,7 @@
-//! The observer itself: which event is checked by what, and what was found so far.
+//! The `Checker`: it routes each event to its checks, and collects the violations.
 //!
-//! The checks stand in `elections`, `logs`, `commits`, `snapshots` and `clients`. Each takes one event, in the order of
-//! happening, and a look at the cluster right after the step that it belongs to.
+//! The checks are in `elections`, `logs`, `commits`, `snapshots` and `clients`. Each gets one event, in order, and a view
+//! of the cluster right after that event's step.
 
 use super::ballots::Ballots;
 use super::chains::Chains;
@@ -19,9 +19,9 @@ use crate::node::{Event, Rules, SaveNumber};
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
-/// Watches one run and keeps what was broken. A plain value: a copy goes on from where it is, and costs the same
-/// whatever the length of the logs, but for what of them differs where it must not. A crash and a restart each have the
-/// node's log read once, as its disk gives it.
+/// Checks one run and records its violations. It is a plain value: a clone continues from the same point, and is cheap
+/// however long the logs are, unless they violate Log Matching. A node's whole log is read once at each crash and each
+/// restart.
 #[derive(Clone, Debug)]
 pub struct Checker {
     pub(super) nodes: NodeMap<Watched>,
@@ -29,29 +29,28 @@ pub struct Checker {
     pub(super) committed_log: CommittedLog,
     pub(super) ballots: Ballots,
     pub(super) clients: Clients,
-    /// Of the last snapshots, by the index up to which each reaches, a number for what it holds.
+    /// The hashes of recent snapshots, by their last index.
     pub(super) snapshots: Arc<BTreeMap<Index, u64>>,
     /// Nodes that have applied more than was ever committed.
     pub(super) ahead: NodeSet,
-    /// What a leader has committed in the step in which it crashes, and its term.
+    /// The last entry that a leader committed in the step in which it crashed, and that leader's term.
     pub(super) unread_commit: Option<(LogPosition, Term)>,
     violations: Arc<Vec<Violation>>,
     rules: Rules,
     outside: Outside,
 }
 
-/// An event, and the cluster as the step left it.
+/// An event, and the cluster after its step.
 #[derive(Clone, Copy)]
 pub(super) struct Look<'a> {
     pub(super) event: &'a Stamped,
     pub(super) view: ClusterView<'a>,
-    /// The event's node; `s0`, which is nobody, where it is about the whole cluster.
+    /// The event's node; the placeholder `s0` for an event about the whole cluster.
     pub(super) node: NodeId,
 }
 
 impl Checker {
-    /// Begins to watch a cluster that has just been set up; what its presets say counts as having happened, and is
-    /// taken as it is.
+    /// Starts checking a cluster that has just been set up. Its preset state is accepted without checks.
     pub fn new(view: ClusterView<'_>) -> Self {
         let (mut chains, committed_log) = super::resume::behind_snapshots(view);
         let (all, began) = (view.nodes().map(NodeView::id).collect(), view.setup().nodes);
@@ -76,14 +75,13 @@ impl Checker {
         checker
     }
 
-    /// Takes what happened in a step, in order, each event once, and the cluster as the step left it.
+    /// Checks the events of one step, given the cluster after it. Pass every event once, in order.
     pub fn observe(&mut self, events: &[Stamped], view: ClusterView<'_>) {
         for event in events {
             self.observe_one(event, view);
         }
     }
 
-    /// The same for one of these events.
     #[inline(always)]
     pub(crate) fn observe_one(&mut self, event: &Stamped, view: ClusterView<'_>) {
         match event.node {
@@ -92,42 +90,41 @@ impl Checker {
         }
     }
 
-    /// About the memory that a copy has for itself, in bytes; the rest is shared.
+    /// The approximate memory that a clone does not share, in bytes.
     pub fn own_bytes(&self) -> usize {
         size_of::<Self>()
             + self.nodes.nodes().len() * size_of::<Watched>()
             + self.ballots.own_bytes()
     }
 
-    /// What was broken so far, each invariant once, in the order in which they first were.
+    /// The first violation of each invariant so far, in order of occurrence.
     pub fn violations(&self) -> &[Violation] {
         &self.violations
     }
 
-    /// Whether nothing was broken so far.
+    /// Whether no invariant has been violated so far.
     pub fn is_safe(&self) -> bool {
         self.violations.is_empty()
     }
 
-    /// How an invariant was first broken.
+    /// The first violation of an invariant.
     pub fn violation(&self, invariant: Invariant) -> Option<&Violation> {
         let mut found = self.violations.iter();
         found.find(|violation| violation.invariant == invariant)
     }
 
-    /// What is known of all logs.
     pub(super) fn known(&self) -> Known<'_> {
         (&self.chains, &self.committed_log)
     }
 
-    /// What was ever taken for committed, for ever and whoever knows of it: up to which index, and servers whose logs
-    /// have it, each with how far. One server is enough, unless no log has everything, some are only in snapshots, or
-    /// different entries were taken for committed at one index.
+    /// Everything that any server has ever treated as committed: the last such index, and servers whose logs have those
+    /// entries, each with how far. One server is enough, unless no log has everything, some entries are only in
+    /// snapshots, or different entries were committed at one index.
     pub fn committed(&self, view: ClusterView<'_>) -> (Index, Vec<(NodeId, Index)>) {
         let last = self.committed_log.last();
         let number = |node: &Watched, index| node.number_at(index, node.log(view), self.known());
         let committed = |index| self.committed_log.at(index, &self.chains);
-        // A disk that was damaged since its server crashed gives back nothing.
+        // A disk that was corrupted after its server crashed has no readable log.
         let readable = |node: &Watched| node.log(view).map_or(Index::ZERO, RaftLog::last_index);
         let mut all = self.nodes.values();
         let whole =
@@ -139,7 +136,7 @@ impl Checker {
             })
         };
         let most = || agreed().max_by_key(|(_, through)| *through);
-        // What one log has deleted another one may still have.
+        // What one log has compacted, another may still have.
         let has_base = view.nodes().any(|node| node.log().base().index > Index::ZERO);
         let others = has_base.then(agreed).into_iter().flatten();
         let first = whole.map(|node| (node, last)).or_else(most);
@@ -147,7 +144,7 @@ impl Checker {
             let has_it = self.nodes.values().find(|node| number(node, to) == Some(hash));
             has_it.map(|node| (node, to))
         });
-        // After an alarm a server can take more for committed: what replaced a committed entry in its log.
+        // After a violation, a server can also treat as committed whatever overwrote a committed entry in its log.
         let now = self.nodes.values().filter(|_| !self.is_safe());
         let now = now.map(|node| (node, node.commit.min(node.last.index)));
         let all = first.into_iter().chain(others).chain(rivals).chain(now);
@@ -156,7 +153,7 @@ impl Checker {
         (through, logs)
     }
 
-    /// Notes what a server takes for committed, where that is something else than what was committed before.
+    /// Records a server's committed prefix, if it differs from the committed log.
     fn note_rival(&mut self, look: Look<'_>, to: Index) {
         let node = &self.nodes[look.node];
         let (log, to) = (node.log(look.view), to.min(node.last.index));
@@ -172,13 +169,13 @@ impl Checker {
         }
     }
 
-    /// What was done to disks so far that Raft does not promise to survive.
+    /// The disk faults so far that lie outside Raft's fault model.
     pub fn outside(&self) -> Outside {
         self.outside
     }
 
-    /// Notes that an invariant is broken, if it was not before; `what`: a sentence about the event's node, without node
-    /// and full stop.
+    /// Records a violation, unless that invariant already has one. `what` is a sentence about the event's node, without
+    /// the subject and the full stop.
     pub(super) fn report(&mut self, look: Look<'_>, invariant: Invariant, what: String) {
         if self.violation(invariant).is_some() {
             return;
@@ -195,7 +192,7 @@ impl Checker {
         Arc::make_mut(&mut self.violations).push(violation);
     }
 
-    /// What the presets take for committed; in the term of the last entry of it.
+    /// Takes the presets' committed entries as committed, in the term of the last one.
     fn presume_committed(&mut self, view: ClusterView<'_>) {
         let Some(most) = self.nodes.values().max_by_key(|node| node.commit) else {
             return;
@@ -232,7 +229,7 @@ impl Checker {
         }
     }
 
-    /// The rarer things that happen to a process or its disk.
+    /// Handles the rarer events: crashes, restarts and disk activity.
     #[inline(never)]
     fn observe_life(&mut self, look: Look<'_>) {
         match &look.event.fact {
@@ -278,7 +275,7 @@ impl Checker {
             Event::BackedOff { peer, .. } => self.next_in_bounds(look, peer),
             Event::Commit { to, ref by, .. } => {
                 self.commits(look, to, by);
-                // Two logs are never taken for committed without an alarm.
+                // Two different logs cannot both be committed without a violation.
                 if !self.violations.is_empty() {
                     self.note_rival(look, to);
                 }
@@ -306,7 +303,7 @@ impl Checker {
         let is_torn = matches!(how, CrashKind::Torn { .. } | CrashKind::TornZero);
         node.disk.crash(is_torn);
         if how == CrashKind::Wiped {
-            // A server without memory of its past: what it forgot is seen by what comes of it.
+            // The server has lost its past. That is not reported as such; only its consequences are.
             node.disk = Disk::default();
             (node.term, node.spoken) = (Term::ZERO, Term::ZERO);
             self.outside.wiped.insert(look.node);

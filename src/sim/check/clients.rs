@@ -1,8 +1,8 @@
-//! Checks of what clients are told: every answer is held against the committed log, with no search.
+//! Linearizability checks: every answer to a client is compared with the committed log, with no search.
 //!
-//! All requests go through the log, so the log is a certificate of their order. An answer for the entry at an index is
-//! right if that entry is committed, if the index lies after all that any client had seen when the request was asked,
-//! and if what a read gives is what its key is bound to there.
+//! The log is a witness for the order of the requests that go through it. An answer for the entry at an index is right
+//! if that entry is committed, if the index is higher than any that a client had seen when the request was made, and if
+//! a read returns its key's value at that index.
 
 use super::checker::{Checker, Look};
 use super::invariants::Invariant;
@@ -15,36 +15,36 @@ use crate::log::{LogPosition, Payload, RaftLog};
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
 use std::sync::Arc;
 
-/// This many answered entries are remembered, to tell when one answers twice.
+/// This many answered entries are remembered, to detect an entry that answers two requests.
 const RECENT: usize = 64;
 
-/// What clients asked and saw.
+/// The clients' pending requests, and what they have seen.
 #[derive(Clone, Debug)]
 pub(super) struct Clients {
-    /// Under way, in the order of asking: nearly always the first one is answered next.
+    /// The pending requests, oldest first.
     waiting: VecDeque<(RequestId, Asked)>,
     /// The last index that any completed request has shown to a client.
     seen: Index,
     /// The last index of an entry that a client was told is done.
     acknowledged: Index,
     recent: [Index; RECENT],
-    /// What client sessions have had done; `None` before the first of them asks.
+    /// `None` until the first request from a client session.
     pub(super) sessions: Option<Arc<Sessions>>,
 }
 
-/// What was committed of the commands that client sessions number, read off the log and not off any store.
+/// The committed commands of client sessions, read from the log and not from any store.
 #[derive(Clone, Debug, Default)]
 pub(super) struct Sessions {
-    /// For each client its last number, and the entry that brought that number first.
+    /// Each client's last serial number, and the first entry that carried it.
     last: BTreeMap<u64, (u64, Index)>,
-    /// The entries that brought what was done before.
+    /// The entries that repeat an earlier command.
     repetitions: BTreeSet<Index>,
     /// How far the committed log was read.
     through: Index,
 }
 
 impl Sessions {
-    /// Takes committed entries, each once and in order.
+    /// Scans the newly committed entries.
     fn read(&mut self, log: &RaftLog, through: Index) {
         let entries = log.iter_from(self.through.next()).take_while(|entry| entry.index <= through);
         for entry in entries {
@@ -62,14 +62,13 @@ impl Sessions {
     }
 }
 
-/// A request under way.
 #[derive(Clone, Debug)]
 struct Asked {
-    /// What clients had seen when it was asked.
+    /// The highest index that any client had seen when it was made.
     seen: Index,
     /// The key, if it reads one.
     reads: Option<Arc<[u8]>>,
-    /// Its entry, and the number of the log up to there.
+    /// Its entry, and the log's hash up to there.
     entry: Option<(LogPosition, u64)>,
 }
 
@@ -97,15 +96,15 @@ impl Clients {
                 _ => None,
             },
             Request::Set { .. } | Request::Delete { .. } | Request::Members(_) => None,
-            // The first makes no entry, and the second promises nothing: neither leaves anything to be checked. Of
-            // several that arrive together each is asked for by itself.
+            // A transfer makes no entry and a peek promises nothing, so there is nothing to check. Each request of a
+            // batch has its own event.
             Request::Transfer { .. } | Request::Peek { .. } | Request::Together(_) => return,
         };
         let asked = Asked { seen: self.seen, reads, entry: None };
         self.waiting.push_back((request, asked));
     }
 
-    /// An entry was made, because of this.
+    /// Links a new entry to the request that caused it, if any.
     pub(super) fn logged(&mut self, cause: Cause, at: LogPosition, hash: u64) {
         let Cause::Request(request) = cause else {
             return;
@@ -115,7 +114,7 @@ impl Clients {
         }
     }
 
-    /// The last one is asked about first, and the first one answered.
+    /// Tries the newest request first, because that is the usual one.
     fn place(&self, request: RequestId) -> Option<usize> {
         let last = self.waiting.len().checked_sub(1)?;
         if self.waiting[last].0 == request {
@@ -137,7 +136,7 @@ impl Clients {
         self.acknowledged
     }
 
-    /// Notes that an index was shown; tells whether it answered before.
+    /// Records that an entry has answered a request, and returns whether it had already answered one.
     fn shown(&mut self, index: Index) -> bool {
         self.seen = self.seen.max(index);
         self.acknowledged = self.acknowledged.max(index);
@@ -153,7 +152,7 @@ impl Checker {
             return;
         };
         match outcome {
-            // The entry of an outdated one stands in the log, and does nothing.
+            // An outdated command is refused although its entry is in the log.
             Outcome::Unknown(_)
             | Outcome::Transferred(_)
             | Outcome::NotTransferred(_)
@@ -174,7 +173,7 @@ impl Checker {
                         }
                     }
                     (None, Some(_)) => self.read_locally(look, request, asked.seen),
-                    // What its log held before the process ended in the same step, nobody has read.
+                    // It crashed in the same step, so its new entries were never observed.
                     (None, None) if self.nodes[look.node].ended_unread => {}
                     (None, None) => {
                         let what = format!(
@@ -187,7 +186,7 @@ impl Checker {
         }
     }
 
-    /// An answer for an entry of the log.
+    /// Checks an answer that comes from a log entry.
     fn done(&mut self, look: Look<'_>, request: RequestId, entry: (Index, u64), seen: Index) {
         let (index, hash) = entry;
         // The log of a server that crashes in the step in which it commits cannot be read any more. What it committed
@@ -215,7 +214,7 @@ impl Checker {
         }
     }
 
-    /// A node has applied entries: none of them has done what an earlier one of the same client did.
+    /// Checks that none of the entries just applied has executed a session's command a second time.
     pub(super) fn is_done_once(&mut self, look: Look<'_>, first: Index, last: Index) {
         let Some(sessions) = &mut self.clients.sessions else {
             return;
@@ -242,7 +241,7 @@ impl Checker {
         }
     }
 
-    /// An answer from the store as it is, past the log: as of what was applied.
+    /// Checks an answer that bypassed the log: it is as of the server's applied index.
     fn read_locally(&mut self, look: Look<'_>, request: RequestId, seen: Index) {
         let shown = match self.nodes.get(look.node) {
             Some(node) => node.applied,
@@ -258,7 +257,7 @@ impl Checker {
         self.clients.seen = self.clients.seen.max(shown);
     }
 
-    /// What a read through the log gives is what the key is bound to at its index, as far as the store still tells.
+    /// Checks that a read through the log returns its key's value at that index, as far as the store still shows it.
     fn read_is_right(
         &mut self,
         look: Look<'_>,
@@ -276,7 +275,7 @@ impl Checker {
             (Some(bound), Outcome::Value(value)) => bound.value == *value,
             (Some(_), _) => false,
             (None, Outcome::Absent) => true,
-            // Unbound since, in the same step.
+            // A later entry in the same step may have deleted the key.
             (None, _) => node.applied_index() > index,
         };
         if !is_right {

@@ -1,4 +1,4 @@
-//! Checks of what is committed, applied, and believed of followers.
+//! Checks of commit indexes, applied entries and the leader's replication progress.
 
 use super::chains::place;
 use super::checker::{Checker, Look};
@@ -13,11 +13,11 @@ use crate::log::{Entry, Payload};
 use crate::node::event::CommitCause;
 use crate::state::Store;
 
-/// Of entries applied at once, about this many are looked up in the store: every one where there are no more.
+/// About this many of the entries applied in one go are checked against the store.
 const APPLIED_LOOKED_AT: u64 = 2;
 
 impl Checker {
-    /// A node knows more to be committed.
+    /// Checks a change of a node's commit index.
     pub(super) fn commits(&mut self, look: Look<'_>, to: Index, by: &CommitCause) {
         let node = &mut self.nodes[look.node];
         let (from, last) = (node.commit, node.last.index);
@@ -32,7 +32,7 @@ impl Checker {
             self.unread_commit = Some((LogPosition { index: to, term }, current));
         }
         if self.nodes[look.node].ended_unread {
-            // It ends in this very step, and nobody can read any more what its log held.
+            // It crashes in this very step, so its log can no longer be read.
             return;
         }
         if to > last {
@@ -75,7 +75,7 @@ impl Checker {
         }
     }
 
-    /// The committed log goes on through an index, as this node has it, if that agrees with it so far.
+    /// Extends the committed log up to `to` from this node's log, if the two agree so far.
     fn extend_committed(&mut self, look: Look<'_>, to: Index, commit_term: Term) {
         let before = self.committed_log.last();
         if !self.agrees_with_committed(look, before) {
@@ -99,7 +99,7 @@ impl Checker {
         }
     }
 
-    /// Whether a node's log is what was committed, up to an index that is.
+    /// Checks a node's log against the committed log, up to a committed index.
     fn agrees_with_committed(&mut self, look: Look<'_>, to: Index) -> bool {
         let node = &self.nodes[look.node];
         let log = node.log(look.view);
@@ -131,7 +131,7 @@ impl Checker {
         self.report(look, Invariant::StateMachineSafety, what);
     }
 
-    /// A majority's disks have the entry that is committed first by this node.
+    /// Checks that a newly committed entry is on a majority of disks.
     fn commit_rests_on_quorum(&mut self, look: Look<'_>, to: Index) {
         let me = &self.nodes[look.node];
         let log = me.log(look.view);
@@ -141,7 +141,7 @@ impl Checker {
         let at = place(to, log.and_then(|log| log.term_at(to)).unwrap_or_default());
         let members = me.members();
         let holds = |node: &&Watched| {
-            // A damaged disk may have had the entry when its node said so.
+            // A corrupted disk may have had the entry when its node acknowledged it.
             node.may_have_lost(at)
                 || node.durable >= to
                     && node.number_at(to, node.log(look.view), self.known()) == Some(mine)
@@ -182,8 +182,8 @@ impl Checker {
         self.is_done_once(look, first, last);
     }
 
-    /// Every entry just applied shows in the store, or one after it that took its place: so the store is, step by
-    /// step, what the log makes of it. Of many that are applied at once, some are looked at.
+    /// Checks that the entries just applied show in the store, unless later ones replaced them. By induction, the store
+    /// is then the result of the log. Of a large batch, only a sample is checked.
     fn store_is_what_entries_make(&mut self, look: Look<'_>, first: Index, last: Index) {
         let node = &self.nodes[look.node];
         let Some(seen) = look.view.node(node.id).filter(|seen| seen.is_up()) else {
@@ -195,7 +195,7 @@ impl Checker {
         let wrong = looked_at
             .filter_map(|index| log.entry(index))
             .filter(|entry| !shows(*entry, store))
-            // Within one step a later entry may have unbound the key again.
+            // A later entry in the same step may have deleted the key.
             .find(|entry| {
                 let mut later = log.iter_from(entry.index.next());
                 let applied = seen.applied_index();
@@ -207,7 +207,7 @@ impl Checker {
         }
     }
 
-    /// A leader counts a member as a holder up to an index.
+    /// Checks a change of a leader's `matchIndex` for a member.
     pub(super) fn matched(&mut self, look: Look<'_>, peer: NodeId, from: Index, to: Index) {
         if to < from {
             let what = format!(
@@ -231,8 +231,8 @@ impl Checker {
         }
     }
 
-    /// What a leader sends next is an entry of its log, or the next one that will be. It may lie before what the
-    /// follower has acknowledged: a refusal can be late, or come from a server that has lost its disk.
+    /// Checks that `nextIndex` is within the leader's log, or just after it. It may be at or below `matchIndex`: a
+    /// rejection can be late, or come from a server that has lost its disk.
     pub(super) fn next_in_bounds(&mut self, look: Look<'_>, peer: NodeId) {
         let leader = look.view.node(look.node);
         let Some((leader, progress)) =
@@ -255,9 +255,9 @@ fn command_of(entry: Entry<'_>) -> Option<Command<'_>> {
     }
 }
 
-/// Whether a store has what an entry asks for, or something newer.
+/// Whether a store has an entry's effect, or a newer one.
 fn shows(entry: Entry<'_>, store: &Store) -> bool {
-    // What a client session has had done by another entry does nothing, and `exactly-once` sees to that.
+    // A repeated session command has no effect; `exactly-once` checks that.
     if let Some(serial) = serial_of(entry.payload.as_bytes())
         && store.done_for(serial.client).is_none_or(|done| done.by != entry.index)
     {
@@ -275,7 +275,7 @@ fn shows(entry: Entry<'_>, store: &Store) -> bool {
     }
 }
 
-/// Whether a later entry unbinds the key that an entry binds.
+/// Whether `later` deletes the key that `entry` sets.
 fn unbinds(later: Entry<'_>, entry: Entry<'_>) -> bool {
     match (command_of(later), command_of(entry)) {
         (Some(Command::Delete { key: gone }), Some(Command::Set { key, .. })) => gone == key,

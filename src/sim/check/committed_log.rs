@@ -1,4 +1,4 @@
-//! The committed log: what was ever committed, once and for all, and in which term first.
+//! The committed log: every entry that was ever committed, and the term in which that first happened.
 
 use super::chains::{Chains, NOTHING};
 use crate::ids::{Index, Term};
@@ -6,20 +6,20 @@ use crate::log::SharedList;
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
-/// What was committed, as one number for every index from 1. Nearly always it is the entry first seen there.
+/// The running hash at each committed index. It is nearly always that of the first entry seen there.
 #[derive(Clone, Debug, Default)]
 pub(super) struct CommittedLog {
     last: Index,
-    /// The numbers of those that are not.
+    /// The hashes at the indexes where it is not.
     others: Arc<BTreeMap<Index, u64>>,
-    /// From an index on, the term of the leader that committed it first.
+    /// The terms in which entries were first committed, as runs: first index and term.
     runs: SharedList<(Index, Term)>,
-    /// Other logs that servers took for committed: up to which index, and their number there. None while all is safe.
+    /// Different logs that servers treated as committed: last index and hash. Empty while there is no violation.
     rivals: Arc<Vec<(Index, u64)>>,
 }
 
 impl CommittedLog {
-    /// A log of which nothing is known up to an index.
+    /// A committed log whose entries up to `last` are unknown.
     pub(super) fn behind(last: Index) -> Self {
         Self { last, ..Self::default() }
     }
@@ -28,7 +28,7 @@ impl CommittedLog {
         self.last
     }
 
-    /// The number of the committed log up to an index; `None` beyond its end.
+    /// The hash of the committed log up to an index; `None` beyond its end.
     pub(super) fn at(&self, index: Index, chains: &Chains) -> Option<u64> {
         if index == Index::ZERO {
             return Some(NOTHING);
@@ -43,7 +43,7 @@ impl CommittedLog {
         other.or_else(|| chains.first_at(index))
     }
 
-    /// The next entry is committed, first in this term.
+    /// Appends an entry that was first committed in `commit_term`.
     pub(super) fn push(&mut self, hash: u64, commit_term: Term, chains: &Chains) {
         self.last = self.last.next();
         if chains.first_at(self.last) != Some(hash) {
@@ -54,20 +54,19 @@ impl CommittedLog {
         }
     }
 
-    /// Other logs that were taken for committed: up to which index, and their number there.
     pub(super) fn rivals(&self) -> impl Iterator<Item = (Index, u64)> {
         self.rivals.iter().copied()
     }
 
-    /// Another log is taken for committed. `has` says whether it has a number at an index: it takes the place of those
-    /// that it goes on from.
+    /// Records a different log that was treated as committed, replacing the rivals that it extends. `has` says whether it
+    /// has a given hash at an index.
     pub(super) fn add_rival(&mut self, to: Index, hash: u64, has: impl Fn(Index, u64) -> bool) {
         let rivals = Arc::make_mut(&mut self.rivals);
         rivals.retain(|(index, known)| *index > to || !has(*index, *known));
         rivals.push((to, hash));
     }
 
-    /// In which term an index was first committed.
+    /// The term in which an index was first committed.
     pub(super) fn commit_term(&self, index: Index) -> Term {
         let run = self.runs.partition_point(|(first, _)| *first <= index);
         run.checked_sub(1).and_then(|run| self.runs.get(run)).map_or(Term::ZERO, |(_, term)| *term)

@@ -1,7 +1,7 @@
-//! What a node's disk must give back: what was synced, and what of the rest a torn write may have left.
+//! Model of a node's disk, built from disk events alone: what a recovery must, or may, return.
 //!
-//! Told by the events of the disk alone. A crash leaves what was synced; a torn one leaves that and the first records
-//! of what was not: term and vote before the entries of their save, entries one by one.
+//! A crash leaves what was synced. A torn write also leaves a prefix of the unsynced records: in each save, first the
+//! term and vote, then the entries one by one.
 
 use super::chains::NOTHING;
 use crate::ids::Index;
@@ -9,24 +9,24 @@ use crate::log::HardState;
 use crate::node::SaveNumber;
 use std::collections::VecDeque;
 
-/// What is on one disk, as far as it is known from outside.
+/// The contents of one disk, as far as an observer knows them.
 #[derive(Clone, Debug, Default)]
 pub(super) struct Disk {
     pub(super) synced: Image,
     /// Written and not synced, in order.
     pending: VecDeque<Unsynced>,
-    /// The numbers of entries that no save has yet, from an index on.
+    /// `fresh` has the hashes of the entries that are in no save yet, from this index on.
     fresh_from: Index,
     fresh: Vec<u64>,
     /// The process ended in a torn write.
     pub(super) torn: bool,
     /// An older snapshot has deleted entries from memory. No record may be able to delete them from the disk.
     pub(super) may_keep_more: bool,
-    /// Damage was done to what was synced; whether the reader can know it for damage.
+    /// Set if synced data was corrupted; true if recovery can detect that.
     pub(super) rotted: Option<bool>,
 }
 
-/// Term, vote and log as a file gives them back: of the log its last index and its number.
+/// The term, vote and log in a file. The log is represented by its last index and its hash.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub(super) struct Image {
     pub(super) hard_state: HardState,
@@ -48,7 +48,7 @@ struct Unsynced {
     /// Its first entry; 0 where it has none.
     first: Index,
     hashes: Vec<u64>,
-    /// The last entry of the log when it was written, that is still there.
+    /// The log's last index when it was written, lowered by later truncations.
     through: Index,
 }
 
@@ -58,7 +58,7 @@ impl Disk {
         Self { synced: image, ..Self::default() }
     }
 
-    /// An entry is in the log, in memory, and will be in the next save.
+    /// Records an entry that was appended in memory, and will be in the next save.
     #[inline]
     pub(super) fn entry(&mut self, index: Index, hash: u64) {
         if self.fresh.is_empty() {
@@ -72,7 +72,7 @@ impl Disk {
         self.fresh.push(hash);
     }
 
-    /// The log was cut in memory: what was written beyond is no longer what the log holds.
+    /// Records a truncation in memory: what was written from `from` on no longer counts.
     pub(super) fn cut(&mut self, from: Index) {
         let keep = usize::try_from(from.above(self.fresh_from)).unwrap_or(usize::MAX);
         self.fresh.truncate(keep);
@@ -81,7 +81,7 @@ impl Disk {
         }
     }
 
-    /// A snapshot took the place of the log, in memory, and will be in the next save.
+    /// Records that a snapshot replaced the log in memory, and will be in the next save.
     pub(super) fn install(&mut self, last: Index, hash: u64) {
         (self.fresh_from, self.fresh) = (last, vec![hash]);
         for save in &mut self.pending {
@@ -89,7 +89,7 @@ impl Disk {
         }
     }
 
-    /// A save was written and waits.
+    /// Records a save that is written but not synced.
     pub(super) fn written(&mut self, save: SaveNumber, hard_state: HardState, last: Index) {
         let hashes = std::mem::take(&mut self.fresh);
         self.pending.push_back(Unsynced {
@@ -101,7 +101,7 @@ impl Disk {
         });
     }
 
-    /// A save was synced, and with it the log up to here in memory: how much of it is durable by that.
+    /// Records a sync, given the end of the log in memory. Returns the last index that it made durable, or 0.
     pub(super) fn sync(
         &mut self,
         save: SaveNumber,
@@ -112,7 +112,7 @@ impl Disk {
         self.synced.hard_state = hard_state;
         if self.pending.is_empty() {
             if self.fresh.is_empty() {
-                // Term and vote alone: what the file has of the log stays what it was.
+                // Only the term and vote were saved, so the log on disk is unchanged.
                 return Index::ZERO;
             }
             self.fresh.clear();
@@ -139,7 +139,7 @@ impl Disk {
         }
     }
 
-    /// Whether a restart may give this: what was synced, or, after a torn write, the first records of the rest too.
+    /// Whether a recovery may return this: what was synced, plus a prefix of the rest after a torn write.
     pub(super) fn may_give(&self, found: Image) -> bool {
         if found == self.synced || self.may_keep_more && found.last >= self.synced.last {
             return true;

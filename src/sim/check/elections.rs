@@ -1,4 +1,4 @@
-//! Checks of terms, votes and elections, and of what leaves a node before its disk has it.
+//! Checks of terms, votes and elections, and that no message is sent before its state is durable.
 
 use super::checker::{Checker, Look};
 use super::invariants::Invariant;
@@ -10,7 +10,7 @@ use crate::ids::{Index, NodeId, NodeSet, Term};
 use crate::transport::AppendOutcome;
 
 impl Checker {
-    /// A node is in a term.
+    /// Checks a node's move to a term.
     pub(super) fn entered(&mut self, look: Look<'_>, term: Term) {
         let node = &mut self.nodes[look.node];
         let from = node.term;
@@ -28,7 +28,7 @@ impl Checker {
         self.report(look, Invariant::TermMonotonic, what);
     }
 
-    /// A message leaves its node: the most frequent of all events, so it is checked on its own.
+    /// Checks a message as it is sent. This is the most frequent event.
     #[inline(never)]
     pub(super) fn sent(&mut self, look: Look<'_>, to: NodeId, term: Term, brief: &MessageSummary) {
         let node = &mut self.nodes[look.node];
@@ -65,7 +65,7 @@ impl Checker {
         }
     }
 
-    /// A candidate asks for votes: if it has voted for itself, that is on its disk.
+    /// Checks that a candidate's vote for itself, if it has cast one, is on its disk.
     fn own_vote_leaves(&mut self, look: Look<'_>, term: Term) {
         let me = look.node;
         let memory = look.view.node(me).map(NodeView::hard_state);
@@ -88,7 +88,7 @@ impl Checker {
     fn acknowledged(&mut self, look: Look<'_>, term: Term, match_index: Index) {
         let node = &self.nodes[look.node];
         let now = node.on_disk();
-        // In a newer term the log may have been cut since, and what was on the disk then is what the message speaks of.
+        // In a higher term the log may have been truncated since; the message is about what was on disk before that.
         let on_disk = if term == node.term { now } else { node.disk.synced.last.max(now) };
         if match_index > on_disk && !node.ended_unread {
             let on_disk = up_to(on_disk);
@@ -104,7 +104,7 @@ impl Checker {
         }
     }
 
-    /// A candidate counts a vote; its own it casts by that.
+    /// A candidate casts its own vote by counting it.
     pub(super) fn counted_vote(&mut self, look: Look<'_>, from: NodeId, term: Term) {
         if from == look.node {
             self.own_vote_leaves(look, term);
@@ -130,7 +130,7 @@ impl Checker {
         }
     }
 
-    /// A node takes another for the leader of its term.
+    /// Checks that the leader that a node follows was elected in that term.
     pub(super) fn follows(&mut self, look: Look<'_>, leader: NodeId, term: Term) {
         if !self.ballots.may_have_led(term, leader) {
             let what = format!("follows {leader} in term {term}, but {leader} never led it");
@@ -153,8 +153,8 @@ impl Checker {
         }
     }
 
-    /// What was committed in an earlier term is in its log. In the same or a later one it need not be: a candidate of
-    /// an old term may collect its last delayed vote behind a newer leader.
+    /// Checks Leader Completeness: a new leader has every entry committed in an earlier term. It may lack those of later
+    /// terms, because a candidate can receive its last, delayed vote after a newer leader was elected.
     fn has_what_was_committed(&mut self, look: Look<'_>, term: Term) {
         let index = self.committed_log.last_before(term);
         let node = &self.nodes[look.node];
@@ -171,7 +171,7 @@ impl Checker {
         }
     }
 
-    /// The first index, up to this one, at which a node's log is not what was committed.
+    /// The first index, at most `through`, at which a node's log differs from the committed log.
     pub(super) fn first_difference(&self, look: Look<'_>, through: Index) -> Index {
         let node = &self.nodes[look.node];
         let log = node.log(look.view);

@@ -1,4 +1,4 @@
-//! The invariants: what must hold at every moment of every run, whatever the network and the disks do.
+//! Safety invariants, which must hold at every moment of every run, whatever the network and the disks do.
 
 use crate::table::table;
 

@@ -1,4 +1,4 @@
-//! Checks of what enters a log and what is removed from one.
+//! Checks of appends to a log and deletions from it.
 
 use super::chains::{link, place};
 use super::checker::{Checker, Look};
@@ -8,7 +8,7 @@ use super::watched::{Watched, last_agreed};
 use crate::ids::{Index, NodeId, Term};
 
 impl Checker {
-    /// A node put entries of its own in its log.
+    /// Checks the entries that a leader has appended.
     pub(super) fn appended(&mut self, look: Look<'_>, first: Index, last: Index) {
         self.grown(look, first, last);
         self.quorums_overlap(look, last);
@@ -18,8 +18,8 @@ impl Checker {
         }
     }
 
-    /// A leader that changes the members knows the change before to be committed, and an entry of its own term; and one
-    /// voter at most is more or less: then any majority before and any after have a server in common.
+    /// Checks a membership change: the previous change and an entry from the leader's own term are committed, and at most
+    /// one voter differs. Then any majority before it overlaps any majority after it.
     fn quorums_overlap(&mut self, look: Look<'_>, index: Index) {
         let node = &self.nodes[look.node];
         let Some((now, last, before)) = node.change_at(index) else {
@@ -44,7 +44,7 @@ impl Checker {
         self.report(look, Invariant::QuorumsOverlap, what);
     }
 
-    /// A log has new entries from an index on, at most through another.
+    /// Checks a log's new entries, from `first` to at most `through`.
     pub(super) fn grown(&mut self, look: Look<'_>, first: Index, through: Index) {
         let node = &mut self.nodes[look.node];
         let Some(log) = node.log(look.view) else {
@@ -95,7 +95,7 @@ impl Checker {
         }
     }
 
-    /// Entries were written over from an index on, and nobody said that any was removed: none may have been.
+    /// Checks entries that were overwritten without a truncation event: they must be unchanged.
     fn written_over(&mut self, look: Look<'_>, first: Index, last: Index, hash: u64) {
         let node = &self.nodes[look.node];
         if node.number_at(last, node.log(look.view), self.known()) != Some(hash) {
@@ -103,7 +103,7 @@ impl Checker {
         }
     }
 
-    /// Entries are gone from an index on.
+    /// Checks the deletion of the entries from `from` on.
     fn removed(&mut self, look: Look<'_>, from: Index, is_committed: bool) {
         let node = &self.nodes[look.node];
         let (leading, applied) = (node.leading, node.applied);
@@ -141,7 +141,7 @@ impl Checker {
         self.report(look, Invariant::LogMatching, what);
     }
 
-    /// A node removed entries from an index on; `mine`: the term of the first of them.
+    /// Handles a truncation. `mine` is the term of the first deleted entry.
     pub(super) fn truncated(&mut self, look: Look<'_>, from: Index, mine: Term) {
         self.removed(look, from, self.is_committed(look.node, from, mine));
         let node = &mut self.nodes[look.node];
@@ -155,15 +155,14 @@ impl Checker {
         }
     }
 
-    /// Whether a node may not remove its entries from an index on: what it knows to be committed, nor what is committed
-    /// and it holds, once it is in the term in which that was committed or a later one. Before that it may: its leader
-    /// is of an older term, and late.
+    /// Whether deleting from `from` on would delete a committed entry: one that the node knows to be committed, or one
+    /// that was committed in its term or an earlier one. A node in a lower term may delete it, for a stale leader.
     fn is_committed(&self, node: NodeId, from: Index, mine: Term) -> bool {
         let node = &self.nodes[node];
         let held = if from == node.last.index {
             Some(node.hash)
         } else {
-            // The log is cut already: it tells no term there.
+            // The log is already truncated, so the term comes from the event.
             self.chains.at(place(from, mine))
         };
         from <= node.commit
@@ -172,7 +171,7 @@ impl Checker {
                 && held == self.committed_log.at(from, &self.chains)
     }
 
-    /// What a leader believes of a follower's log is true of that one's disk.
+    /// Checks a leader's `matchIndex` against that follower's disk.
     pub(super) fn match_is_true(&mut self, look: Look<'_>, peer: NodeId, believed: Index) {
         let leader = &self.nodes[look.node];
         let Some(follower) = self.nodes.get(peer) else {
@@ -183,7 +182,7 @@ impl Checker {
             return;
         }
         let is_true = if follower.term > leader.term {
-            // In a newer term its log may differ by right.
+            // In a higher term its log may rightly differ.
             true
         } else {
             let held = follower.number_at(believed, log(follower), self.known());

@@ -1,15 +1,14 @@
-//! The alarms: one observer beside the cluster that knows what must never happen, and says at once when it does.
+//! Safety checker: an observer beside the cluster that reports a violated invariant at the step where it happens.
 //!
-//! The [`Checker`] reads what happens, step by step, and looks only where something changed: its price is that of the
-//! change, not of the cluster's size or the log's length. It keeps what nodes forget, so a crash hides nothing from it,
-//! and it shares no code with the protocol that it checks. It stops nothing and decides nothing: it keeps
-//! [`Violation`]s, and whoever runs the cluster looks at them. What each invariant says is in [`INVARIANTS`].
+//! The [`Checker`] reads the events of each step and looks only at what changed, so its cost does not depend on the
+//! cluster's size or the log's length. It remembers what nodes forget, so a crash hides nothing from it, and it shares
+//! no code with the protocol that it checks. It never stops a run: it records [`Violation`]s for the caller to look at.
+//! [`INVARIANTS`] lists the invariants.
 //!
-//! How it is cheap: of every place in a log, index and term, it keeps one number, the running hash of all entries up to
-//! there (`chains`). So "two logs are equal up to here" is one comparison, for logs of any length. The committed log
-//! is a list of these numbers (`committed_log`).
+//! It is cheap because it keeps one running hash for each log position (`chains`). So "two logs are equal up to here"
+//! is one comparison, for logs of any length. The committed log is a list of these hashes (`committed_log`).
 //!
-//! May not know how the cluster is stored, what is on the screen, or that there is a history.
+//! It must not depend on the cluster's internals, the screen or the history.
 
 mod ballots;
 mod chains;

@@ -1,7 +1,7 @@
-//! What the checker presumes of a cluster whose logs begin behind snapshots: that these are committed.
+//! Initial checker state for a cluster that starts from snapshots, which are assumed to be committed.
 //!
-//! The entries that a snapshot covers are unknown, so the running hashes begin at a snapshot. It is the oldest one from
-//! which the logs lead on to the newest without a gap; a server from before a gap can only catch up by a snapshot.
+//! The entries that a snapshot covers are unknown, so the running hashes begin at a snapshot: the oldest one from which
+//! the logs reach the newest without a gap. A server from before a gap can catch up only by installing a snapshot.
 
 use super::chains::{Chains, NOTHING, link, place};
 use super::committed_log::CommittedLog;

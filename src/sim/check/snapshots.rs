@@ -1,4 +1,4 @@
-//! Checks of snapshots: one is what the log up to its index makes, and installing one lowers nothing.
+//! Checks of snapshots: all snapshots up to one index are equal, and installing one undoes no commit.
 
 use super::chains::NOTHING;
 use super::checker::{Checker, Look};
@@ -14,7 +14,7 @@ use std::sync::Arc;
 const SNAPSHOTS_MAX: usize = 64;
 
 impl Checker {
-    /// A node has put a snapshot in the place of entries.
+    /// Checks a snapshot that a node has taken.
     pub(super) fn compacted(&mut self, look: Look<'_>, last: LogPosition) {
         let applied = self.nodes[look.node].applied;
         if last.index > applied {
@@ -36,7 +36,7 @@ impl Checker {
         }
     }
 
-    /// A node has put its leader's snapshot in the place of its log and its store.
+    /// Checks a snapshot that a node has installed.
     pub(super) fn installed(&mut self, look: Look<'_>, from: NodeId, last: LogPosition) {
         let node = &self.nodes[look.node];
         let (commit, before, hash) = (node.commit, node.last.index, node.hash);
@@ -61,7 +61,7 @@ impl Checker {
         } else {
             self.ahead.remove(look.node);
         }
-        // With a rule off, entries may still stand behind it.
+        // With a rule off, entries may remain after the snapshot.
         let log = self.nodes[look.node].log(look.view);
         if log.is_some_and(|log| log.last_index() > last.index) {
             self.grown(look, last.index.next(), Index(u64::MAX));

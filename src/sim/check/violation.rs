@@ -1,4 +1,4 @@
-//! What was broken, where and since when, as a person is told of it.
+//! Violations of invariants, and the sentences that describe them.
 
 use super::invariants::Invariant;
 use crate::cluster::event::EventId;
@@ -6,41 +6,41 @@ use crate::ids::{Index, NodeId, NodeSet, Tick};
 use crate::node::Rules;
 use std::fmt;
 
-/// This many rules are named in a sentence; of more, the number.
+/// A sentence names at most this many rules, and counts the rest.
 const RULES_NAMED_MAX: usize = 3;
 
-/// The first time that an invariant was broken in a run.
+/// The first violation of an invariant in a run.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct Violation {
     pub invariant: Invariant,
     pub event: EventId,
     pub tick: Tick,
-    /// Where; `None` for the whole cluster.
+    /// `None` for the whole cluster.
     pub node: Option<NodeId>,
     /// What is wrong: a sentence about the node without its name and its full stop.
     pub what: String,
-    /// Which rules are in force of those that were never off in this run so far.
+    /// The rules, with every one off that was ever off in the run so far.
     pub rules: Rules,
-    /// What else was done that Raft does not promise to survive.
+    /// The disk faults so far that lie outside Raft's fault model.
     pub outside: Outside,
 }
 
-/// What was done to disks that Raft does not promise to survive.
+/// Disk faults that lie outside Raft's fault model.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
 pub struct Outside {
     /// Disks that were lost.
     pub wiped: NodeSet,
-    /// Disks on which what was synced was damaged.
+    /// Disks on which synced data was corrupted.
     pub rotted: NodeSet,
 }
 
 impl Violation {
-    /// The rules that were off at some time in the run before it, by name.
+    /// The rules that were off at any time before the violation.
     pub fn broken_rules(&self) -> impl Iterator<Item = crate::node::RuleName> {
         self.rules.off()
     }
 
-    /// `election-safety was broken at tick 12: s3 leads term 2, which s1 led before, while majority is off`.
+    /// `election-safety was violated at tick 12: s3 leads term 2, but s1 has led it before, while majority is off`.
     pub fn sentence(&self) -> String {
         format!(
             "{} was violated at tick {}: {self}, {}",
@@ -50,8 +50,7 @@ impl Violation {
         )
     }
 
-    /// What was done that Raft does not promise to survive: `while majority is off, after s2 lost its disk`; else that
-    /// nothing was.
+    /// What voided Raft's guarantees: `while majority is off, after s2 lost its disk`; or else `with all rules on`.
     pub fn circumstances(&self) -> String {
         let off: Vec<_> = self.broken_rules().collect();
         let named: Vec<_> = off.iter().take(RULES_NAMED_MAX).collect();
@@ -81,18 +80,18 @@ fn theirs(nodes: NodeSet) -> &'static str {
     if nodes.len() == 1 { "its disk" } else { "their disks" }
 }
 
-/// How far something reaches, where it should reach further.
+/// Describes a prefix of a log that is too short.
 pub(super) fn up_to(index: Index) -> String {
     if index == Index::ZERO { "nothing".to_owned() } else { format!("the log only up to #{index}") }
 }
 
-/// A log by its last entry.
+/// Describes a log by its last index.
 pub(super) fn entries(last: Index) -> String {
     if last == Index::ZERO { "an empty log".to_owned() } else { format!("a log up to #{last}") }
 }
 
 impl fmt::Display for Violation {
-    /// `s3 leads term 2, which s1 led before`.
+    /// `s3 leads term 2, but s1 has led it before`.
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         if let Some(node) = self.node {
             write!(f, "{node} ")?;

@@ -1,4 +1,4 @@
-//! What is known of one node from its events: its memory, its log as a number, and its disk.
+//! The checker's model of one node, built from its events: its volatile state, its log's hash, and its disk.
 
 use super::chains::{Chains, NOTHING, link, place};
 use super::committed_log::CommittedLog;
@@ -8,44 +8,43 @@ use crate::ids::{Index, NodeId, NodeSet, Term};
 use crate::log::wire::members_of;
 use crate::log::{Config, Entry, LogPosition, Members, RaftLog};
 
-/// What is known of all logs.
+/// The hashes of all logs, and those of the committed log.
 pub(super) type Known<'a> = (&'a Chains, &'a CommittedLog);
 
-/// One node, as its observer knows it.
+/// One node, as the checker knows it.
 #[derive(Clone, Debug)]
 pub(super) struct Watched {
     pub(super) id: NodeId,
-    /// The members that its log names, each with the entry; before the first one those with which the cluster began.
+    /// The configurations in its log, with their indexes. `began_with` applies before the first.
     changes: Vec<(Index, Members)>,
     began_with: Members,
     pub(super) is_up: bool,
     pub(super) term: Term,
-    /// The highest term that it ever spoke in.
+    /// The highest term in which it has sent a message.
     pub(super) spoken: Term,
     pub(super) leading: Option<Term>,
-    /// The end of its log, and the number up to there.
+    /// The end of its log; `hash` is the running hash up to there.
     pub(super) last: LogPosition,
     pub(super) hash: u64,
-    /// Where its log begins to differ from those that hold the same index and term: that index, and its own numbers
-    /// from there on.
+    /// Set if its log violates Log Matching: the first index where it does, and its own hashes from there on.
     own: Option<(Index, Vec<u64>)>,
     pub(super) commit: Index,
     pub(super) applied: Index,
     /// The last entry of its log that its disk has.
     pub(super) durable: Index,
-    /// Up to where a snapshot took the place of its log last.
+    /// The last index of the snapshot that it installed last.
     installed: Index,
     pub(super) disk: Disk,
-    /// It took entries in the step in which it ended, which nobody can read any more: what its disk has of them is
-    /// taken from the disk. If that is damaged, nobody ever knows.
+    /// It appended entries in the step in which it crashed, so they were never observed. They are read from its disk
+    /// instead; if that is corrupt, they stay unknown.
     pub(super) ended_unread: bool,
 }
 
 impl Watched {
-    /// A node as it begins, in a cluster that began with so many: all that it has is on its disk.
+    /// A node at its start, in a cluster with `nodes` initial members. All of its state is on disk.
     pub(super) fn new(node: NodeView<'_>, nodes: u64, chains: &mut Chains) -> Self {
         let first = NodeSet::first(nodes);
-        // A server that came later knows of nobody.
+        // A server that is added later knows no members.
         let voters = if first.contains(node.id()) { first } else { NodeSet::EMPTY };
         let mut watched = Self {
             id: node.id(),
@@ -70,58 +69,58 @@ impl Watched {
         watched
     }
 
-    /// Its log as it stands now, every entry of it: for after a crash, when the disk says what it is.
+    /// Reads its whole log again, as is needed after a crash, when the disk determines it.
     pub(super) fn read_again(&mut self, node: NodeView<'_>, chains: &mut Chains) {
         let before = node.log().base();
         (self.last, self.hash, self.own) = (before, chains.at(before).unwrap_or(NOTHING), None);
-        // What a snapshot covers had been read when it was in the log.
+        // Configurations that a snapshot covers were recorded while they were in the log.
         self.changes.retain(|(index, _)| *index <= before.index);
         node.log().visit(Index::ZERO, node.log().last_index(), |entry| {
             self.note_change(&entry);
             let hash = link(self.hash, entry.term, entry.payload);
-            // Whether it agrees with the others was checked when it came.
+            // Log Matching was already checked when the entry was appended.
             let _ = self.put(place(entry.index, entry.term), hash, chains);
         });
         (self.durable, self.installed) = (self.last.index, Index::ZERO);
     }
 
-    /// Notes the members that an entry names, where it does.
+    /// Records the entry's configuration, if it is one.
     pub(super) fn note_change(&mut self, entry: &Entry<'_>) {
         if let Some(members) = members_of(entry.payload.as_bytes()) {
             self.changes.push((entry.index, members));
         }
     }
 
-    /// The members that count at it: the last ones in its log.
+    /// The latest configuration in its log.
     pub(super) fn members(&self) -> Members {
         self.changes.last().map_or(self.began_with, |(_, members)| *members)
     }
 
-    /// The change of the members at an index, if there is one, with the entry and the members of the one before.
+    /// If the latest configuration is at `index`: that one, the index of the previous one, and the previous one.
     pub(super) fn change_at(&self, index: Index) -> Option<(Members, Index, Members)> {
         let ((at, now), earlier) = self.changes.split_last()?;
         let (last, before) = earlier.last().copied().unwrap_or((Index::ZERO, self.began_with));
         (*at == index).then_some((*now, last, before))
     }
 
-    /// Whether its disk was damaged and it does not run: what was on that disk can be asked of nobody any more.
+    /// Whether it is down with a corrupt disk, so that the disk's contents cannot be read.
     pub(super) fn is_lost(&self) -> bool {
         !self.is_up && self.disk.rotted.is_some()
     }
 
-    /// Whether such a disk may have had an entry before: not one after its end, nor one of a term that it never saw.
+    /// Whether such a disk may have had this entry: not if it lies beyond the disk's last index or term.
     pub(super) fn may_have_lost(&self, at: LogPosition) -> bool {
         let had = self.disk.synced;
         let is_within = at.index <= had.last && at.term <= had.hard_state.term;
         self.is_lost() && (is_within || self.ended_unread)
     }
 
-    /// What its disk gives back at this moment, of a node that was just read again.
+    /// Its state on disk. Valid right after [`Self::read_again`].
     pub(super) fn image(&self, node: NodeView<'_>) -> Image {
         Image { hard_state: node.hard_state(), last: self.last.index, hash: self.hash }
     }
 
-    /// One more entry at the end of its log; an error where another log holds that index and term and differs.
+    /// Appends an entry. Fails if another log has the same index and term with a different hash.
     #[inline]
     pub(super) fn put(
         &mut self,
@@ -139,13 +138,12 @@ impl Watched {
         learned
     }
 
-    /// The changes of the members that its log names up to an index.
+    /// The configurations in its log up to an index.
     pub(super) fn changes_through(&self, last: Index) -> Vec<(Index, Members)> {
         self.changes.iter().copied().take_while(|(index, _)| *index <= last).collect()
     }
 
-    /// A snapshot took the place of its log and its store; `hash`: the number of the log that it stands for; `changes`:
-    /// those of the members in there.
+    /// Records an installed snapshot, with the hash and the configurations of the log that it covers.
     pub(super) fn install(&mut self, last: LogPosition, hash: u64, changes: Vec<(Index, Members)>) {
         self.changes = changes;
         (self.last, self.hash, self.own) = (last, hash, None);
@@ -154,8 +152,8 @@ impl Watched {
         self.disk.install(last.index, hash);
     }
 
-    /// How far its disk has its log. While a snapshot that took the place of the log is not synced, what the disk had
-    /// before is still there, and that is what answers from before speak of.
+    /// How much of its log is on disk. Until an installed snapshot is synced, the disk still has the old log, which is
+    /// what earlier replies refer to.
     pub(super) fn on_disk(&self) -> Index {
         if self.durable >= self.installed {
             self.durable
@@ -164,7 +162,7 @@ impl Watched {
         }
     }
 
-    /// Its log is cut in memory, from an index on; `before`: the entry before that, with its number.
+    /// Records a truncation in memory. `before` is the new last entry and its hash.
     pub(super) fn cut(&mut self, from: Index, before: (LogPosition, u64)) {
         (self.last, self.hash) = before;
         self.changes.retain(|(index, _)| *index < from);
@@ -178,8 +176,8 @@ impl Watched {
         self.disk.cut(from);
     }
 
-    /// The number of its log up to an index; none beyond its end. What a snapshot covers is the committed log: that was
-    /// checked when the snapshot was taken, and when it was installed.
+    /// The hash of its log up to an index; `None` beyond its end. The part in a snapshot counts as the committed log,
+    /// which was checked when the snapshot was taken or installed.
     #[inline]
     pub(super) fn number_at(
         &self,
@@ -207,14 +205,14 @@ impl Watched {
         }
     }
 
-    /// Its log, where it can be read: not in the step in which the node ends, before its end is told.
+    /// Its log; `None` in the step in which it crashes, until the checker has seen the crash event.
     pub(super) fn log<'a>(&self, view: ClusterView<'a>) -> Option<&'a RaftLog> {
         let node = view.node(self.id)?;
         (node.is_up() || !self.is_up).then(|| node.log())
     }
 }
 
-/// The last index, up to one, at which two logs agree: they do up to a place, and never after it.
+/// Binary search for the last index, at most `through`, at which two logs agree. They must agree on a prefix only.
 pub(super) fn last_agreed(through: Index, agree: impl Fn(Index) -> bool) -> Index {
     let (mut low, mut high) = (0, through.0);
     while low < high {

@@ -1,22 +1,21 @@
-//! The second phase of a random run: a core of the cluster must go on.
+//! Liveness phase of a random run: once the faults stop, a core of the cluster must make progress.
 //!
-//! A random majority is the core. All is well in it from now on, and everyone else stays for ever as they are: down,
-//! cut off, mute, standing still, or with a disk that does not sync. Only under pre-vote or check-quorum is there also
-//! a node that can send into the core but does not hear it: without them its campaigns may end every leadership in the
-//! core for ever, and no Raft promises otherwise.
+//! The core is a random majority. It is healthy from now on, and every other server stays faulty for ever: down, cut
+//! off, mute, paused, or with a disk that does not sync. Only under pre-vote or check-quorum can there also be a server
+//! that sends to the core but does not hear it. Without them its elections could depose every leader of the core for
+//! ever, and Raft does not promise otherwise.
 //!
-//! Where the members change, the core is one of those that are committed. While a change is under way nobody can say
-//! whose votes will count, so nothing is demanded then; and a server without a vote crashes, or is cut off if clients wait at it.
+//! If the members change, the core is drawn from the committed configuration. While a change is pending, it is unknown
+//! whose votes will count, so nothing is required. A non-voter crashes, or is cut off if clients are waiting at it.
 //!
-//! First somebody must lead (L1) and commit what it was elected with (L6, where a new leader has its no-op); then a
-//! command must commit (L2) and all become equal (L3). Once they are, and nothing is under way from before, nobody may
-//! campaign (L4) and no entries may be sent (L5) for as long as the longest election timeout. A core that gets no
-//! further misses what holds it up: no leader, logs that differ, or a commit that does not come, in this order. Last,
-//! no client may be left waiting (L7), in the core or outside it.
+//! First a leader must be elected (L1) and commit the entries that it was elected with (L6, if leaders append a no-op).
+//! Then a command must commit (L2) and all logs must become equal (L3). After that, once no older message is in flight,
+//! there must be no election (L4) and no entries sent (L5) for the longest election timeout. A core that gets stuck is
+//! charged with the first of these that applies: no leader, different logs, or a missing commit. Last, no client may be
+//! left waiting (L7), inside or outside the core.
 //!
-//! Time is given by progress: the count of ticks begins anew whenever a leader is elected, an index commits, a follower
-//! is known to hold more, or a leader goes back for one; and there is a last bound, for those who elect leaders for
-//! ever.
+//! The time limit restarts with each sign of progress: a leader is elected, an index commits, or a follower's
+//! `matchIndex` rises or its `nextIndex` falls. There is also an overall limit, for a core that elects leaders for ever.
 
 use super::goals::Goal;
 use super::trial::Trial;
@@ -29,26 +28,26 @@ use crate::log::{Config, LogPosition, Payload};
 use crate::node::{Event, Role};
 use crate::rng::SeededRng;
 
-/// A core fails after this many election timeouts without progress..
+/// A core fails after this many election timeouts without progress.
 const IDLE_TIMEOUTS_MAX: u64 = 50;
-/// ..and after this many in all.
+/// It also fails after this many in total.
 const TIMEOUTS_MAX: u64 = 400;
-/// In all, it has this many ticks more for each entry of the longest log: going back entry by entry takes its time.
+/// Extra ticks on that total per entry of the longest log, because backing off entry by entry is slow.
 const ENTRY_TICKS: u64 = 20;
-/// What was under way when all had become equal may be answered, and answered again, for so long.
+/// How long messages that were in flight when the logs became equal may still cause replies.
 const GRACE_TICKS: u64 = 6;
 
-/// How a run ends.
+/// The liveness phase of a run.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct Convergence {
-    /// Who must go on.
+    /// The servers that must make progress.
     pub core: NodeSet,
-    /// What keeps the others out of it for ever.
+    /// The actions that keep the other servers out for ever.
     pub left_out: Vec<Action>,
 }
 
 impl Convergence {
-    /// A random core among those whose disks are whole; none where nobody can say whose votes will count.
+    /// A random core among the voters with intact disks; `None` if it is unknown whose votes will count.
     pub(super) fn drawn(
         view: ClusterView<'_>,
         rotted: NodeSet,
@@ -72,7 +71,7 @@ impl Convergence {
         for node in everyone.without(core).iter() {
             let how = rng.range(0..=if is_guarded { 7 } else { 4 });
             actions.extend(left_out(node, core, how));
-            // A leader that nobody answers only check-quorum ends.
+            // Only check-quorum deposes a leader that gets no replies, so without it the node is restarted.
             if how > 4 && !settings.checkquorum {
                 let these = || Nodes::These(vec![node]);
                 actions.push(Action::Node(these(), NodeAction::Crash));
@@ -83,7 +82,7 @@ impl Convergence {
     }
 }
 
-/// The voters that everyone will go by, unless a change of them is under way.
+/// The final voters; `None` if a membership change may be pending.
 fn settled(view: ClusterView<'_>) -> Option<Config> {
     if !view.has_changed_members() {
         return Some(view.config());
@@ -96,8 +95,8 @@ fn settled(view: ClusterView<'_>) -> Option<Config> {
         after.any(|index| node.log().entry(index).is_some_and(|entry| is_change(entry.payload)))
     };
     let voters = ahead.members_at(commit).voters;
-    // A process that stands still may have been asked for other members, and hears of it when it goes on. A snapshot
-    // can cover a change of which only a server that is down knows.
+    // A paused server may have a membership request queued, which it handles when it resumes. A snapshot can cover a
+    // change that only a server that is down knows to be committed.
     let is_open = |node: NodeView<'_>| {
         node.is_paused() || node.log().base().index > commit || is_changed_after(node)
     };
@@ -108,7 +107,7 @@ fn has_clients(node: NodeView<'_>) -> bool {
     node.transfers_waiting() > 0 || node.waiting().next().is_some() || node.reads().next().is_some()
 }
 
-/// What makes all well in the core, wherever the faults have come to.
+/// The actions that make the core healthy, whatever the faults have done.
 fn healed(view: ClusterView<'_>, core: NodeSet) -> Vec<Action> {
     let armed = core.iter().filter(|node| {
         let node = view.node(*node);
@@ -124,7 +123,7 @@ fn healed(view: ClusterView<'_>, core: NodeSet) -> Vec<Action> {
         Action::Network(NetworkAction::Heal(Heal::Everything)),
         Action::Node(Nodes::All, NodeAction::Clock(1000)),
     ];
-    // A crash that waits for its moment is a fault too.
+    // An armed crash is a fault too, so trigger it now.
     actions.extend(armed.map(|node| Action::Node(Nodes::These(vec![node]), NodeAction::Crash)));
     actions.extend([
         Action::Node(Nodes::All, NodeAction::Restart),
@@ -134,7 +133,7 @@ fn healed(view: ClusterView<'_>, core: NodeSet) -> Vec<Action> {
     actions
 }
 
-/// What keeps a node out of the core for ever.
+/// The actions that keep a node out of the core for ever.
 fn left_out(node: NodeId, core: NodeSet, how: u64) -> Vec<Action> {
     let these = || Nodes::These(vec![node]);
     match how {
@@ -145,7 +144,7 @@ fn left_out(node: NodeId, core: NodeSet, how: u64) -> Vec<Action> {
             .map(|hears_not| Action::Network(NetworkAction::Cut(Cut::OneWay(node, hears_not))))
             .collect(),
         3 => vec![Action::Node(these(), NodeAction::Pause)],
-        // Behind a restart it leads nothing, and without a disk it never will.
+        // After a restart it is not a leader, and with a stalled disk it never will be.
         4 => vec![
             Action::Node(these(), NodeAction::Crash),
             Action::Node(these(), NodeAction::Sync(false)),
@@ -159,8 +158,8 @@ fn left_out(node: NodeId, core: NodeSet, how: u64) -> Vec<Action> {
     }
 }
 
-/// Brings faults to rest, and lets the core go on until it has done all that is demanded, or a goal is missed. Nothing
-/// is demanded of a core that is not all up, or no majority.
+/// Ends the faults, and runs until the core has met every goal or missed one. Nothing is required of a core that is not
+/// all up, or not a majority.
 pub(super) fn converge(trial: &mut Trial<'_>, convergence: &Convergence) {
     let is_majority = settled(trial.view()).is_some_and(|config| {
         let outside = convergence.core.without(config.voters);
@@ -194,17 +193,17 @@ struct Watch<'t, 'a> {
     core: NodeSet,
     election_max: u64,
     frozen_at: Tick,
-    /// The leader looked at, and the end of the log that it was elected with.
+    /// The latest leader, and the end of the log that it was elected with.
     held: Option<(NodeId, Index)>,
     /// The command that must commit, once it is submitted.
     command: Option<LogPosition>,
     idle_ticks: u64,
     ticks: u64,
     most_ticks: u64,
-    /// Ticks in which nobody campaigned or sent entries.
+    /// Consecutive ticks in which the core has agreed.
     quiet_ticks: u64,
     disturbed_by: Option<Goal>,
-    /// In which of its ticks somebody campaigned last.
+    /// The value of `ticks` at the latest election.
     last_campaign: u64,
 }
 
@@ -285,8 +284,8 @@ impl<'t, 'a> Watch<'t, 'a> {
         self.core.iter().filter_map(move |node| view.node(node))
     }
 
-    /// Whether what the leader held when it was elected, or when faults came to rest, is committed. Only an entry of
-    /// its own term commits it, so without no-op it must wait for a client.
+    /// Whether the leader has committed the entries that it had when it was elected, or when the faults ended. That takes
+    /// an entry from its own term, so it is not required without the no-op.
     fn has_inherited(&self, leader: NodeId) -> bool {
         let view = self.trial.cluster.view();
         let Some(node) = view.node(leader).filter(|_| view.setup().node.noop) else {
@@ -298,14 +297,14 @@ impl<'t, 'a> Watch<'t, 'a> {
         }
     }
 
-    /// Whether there is no command of which it can be demanded that it commits. Without no-op an entry of an older term
-    /// commits only after one of the leader's own.
+    /// Whether a new command is needed, because there is none that must commit. Without the no-op, an entry from an older
+    /// term commits only after one from the leader's own.
     fn command_is_lost(&self, leader: NodeId) -> bool {
         let (Some(node), Some(at)) = (self.node(leader), self.command) else {
             return true;
         };
         if at.index < node.log().base().index {
-            // Only what is committed is deleted.
+            // Only committed entries are compacted.
             return false;
         }
         let needs_own = !self.trial.cluster.view().setup().node.noop;
@@ -335,14 +334,14 @@ impl<'t, 'a> Watch<'t, 'a> {
         })
     }
 
-    /// Whether nothing is under way into the core any more that was sent before faults came to rest.
+    /// Whether no message from the fault phase is still in flight to the core.
     fn is_drained(&self) -> bool {
         let mut flights = self.trial.cluster.view().flights();
         !flights
             .any(|flight| flight.sent <= self.frozen_at && self.core.contains(flight.envelope.to))
     }
 
-    /// Which goal it is that a core that gets no further does not reach.
+    /// The goal to report for a core that is stuck.
     fn first_missed(&self) -> Goal {
         let leader = self.trial.leader_in(self.core);
         let Some(leader) = leader.and_then(|leader| self.node(leader)) else {
@@ -362,7 +361,7 @@ impl<'t, 'a> Watch<'t, 'a> {
         }
     }
 
-    /// Submits a command. A leader that hands over refuses it: the next tick brings another.
+    /// Submits a command. A leader that is handing over refuses it, and then the next tick tries again.
     fn submit(&mut self, leader: NodeId) {
         let last = |watch: &Self| watch.node(leader).map(|node| node.log().last());
         let before = last(self);
@@ -394,7 +393,7 @@ impl<'t, 'a> Watch<'t, 'a> {
     }
 }
 
-/// What an action has led to in the core.
+/// The effects of one action on the core.
 #[derive(Default)]
 struct Heard {
     progress: bool,

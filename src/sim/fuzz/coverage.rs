@@ -1,6 +1,6 @@
-//! What a run has seen, counted from its events: a checker that never had anything to check has checked nothing.
+//! Coverage of a run, counted from its events. A check that never met its situation has tested nothing.
 //!
-//! Read [`super::marks`] for what each mark means.
+//! [`super::marks`] lists the situations.
 
 use super::marks::{Mark, Marks};
 use crate::cluster::ClusterView;
@@ -12,18 +12,18 @@ use crate::node::{Event, Role};
 use crate::transport::MessageKind;
 use std::collections::BTreeMap;
 
-/// This many requests of unknown outcome are followed.
+/// The most requests with an unknown outcome that are tracked.
 const UNKNOWN_MAX: usize = 256;
-/// A follower that makes its leader go back more often than this in a row.
+/// More consecutive backtracks than this for one follower count as many.
 const BACKTRACKS_MANY: u64 = 5;
 
-/// What was seen in a run, and what must be remembered to see it.
+/// The marks hit in a run, and the state needed to detect them.
 #[derive(Debug)]
 pub(super) struct Coverage {
     pub(super) marks: Marks,
     nodes: Vec<Seen>,
     elections: BTreeMap<Term, Election>,
-    /// The entries that requests made, while they wait.
+    /// The entries of the pending requests.
     entries: BTreeMap<RequestId, LogPosition>,
     unknown: Vec<LogPosition>,
     leaders_won: u64,
@@ -34,9 +34,9 @@ struct Seen {
     leading: Option<Term>,
     granted: Option<(Term, NodeId)>,
     restarted: Option<Tick>,
-    /// How many leaders had been elected when its process was made to stand still.
+    /// The number of leaders elected before it was paused.
     paused_at: Option<u64>,
-    /// How often it went back for each follower in a row.
+    /// Its consecutive backtracks for each follower.
     backtracks: Vec<u64>,
 }
 
@@ -61,11 +61,11 @@ impl Coverage {
         }
     }
 
-    /// Takes an event, each once and in order.
+    /// Pass every event once, in order.
     #[inline(always)]
     pub(super) fn observe(&mut self, event: &Stamped) {
         match &event.fact {
-            // By far the most.
+            // By far the most frequent events.
             Fact::Sent { .. } | Fact::Delivered { .. } | Fact::Durable { .. } => return,
             Fact::Lost { why: Loss::QueueFull, .. } => self.marks.hit(Mark::QueueOverflow),
             Fact::Answered { request, outcome } => self.answered(*request, outcome),
@@ -164,7 +164,7 @@ impl Coverage {
                 self.marks.hit(Mark::EvenTie);
             }
         }
-        // Of older terms nothing more is asked.
+        // Older terms are no longer needed.
         let oldest = Term(term.0.saturating_sub(8));
         while let Some(old) = self.elections.first_entry().filter(|old| *old.key() < oldest) {
             old.remove();
@@ -232,7 +232,7 @@ impl Coverage {
         }
     }
 
-    /// At the end of a run, when a core agrees: what became of requests whose outcome was unknown.
+    /// Classifies the requests with an unknown outcome, at the end of a run when the core agrees.
     pub(super) fn settle(&mut self, view: ClusterView<'_>, agreed: NodeId) {
         let Some(node) = view.node(agreed) else {
             return;

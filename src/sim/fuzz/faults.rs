@@ -1,14 +1,13 @@
-//! The kinds of faults that a random run can meet with.
+//! Kinds of fault in a random run.
 //!
-//! A kind is drawn from a generator of its own, so that a kind more or less never shifts what another does. Read
-//! `super::schedule` for what each does.
+//! Each kind has its own generator, so enabling or disabling one never shifts the numbers of another. `super::schedule`
+//! injects them.
 
 use crate::table::table;
 
 table! {
     /// The name of a kind of fault.
     enum Fault, FAULTS: [FaultRow] {
-        /// How much of it there is.
         frequency: Frequency,
     }
 
@@ -74,10 +73,10 @@ table! {
     Members("members", Frequency::Seldom),
 }
 
-/// How much there is of a kind of fault.
+/// How a kind of fault is applied.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Frequency {
-    /// A strength for the whole run, up to a bound, which goes into the set-up.
+    /// As a setting for the whole run, with a strength up to this bound.
     Strength(u64),
     /// It happens now and then.
     Recurring,

@@ -1,6 +1,6 @@
-//! The liveness goals: what a core of a cluster must get done once faults have come to rest.
+//! Liveness goals, which the core of a cluster must meet once the faults have stopped.
 //!
-//! The names are those of the rulebook, whose rows say which goal falls without them.
+//! The rulebook uses the same names to say which goal fails without a rule.
 
 use crate::table::table;
 

@@ -1,4 +1,4 @@
-//! The marks: what must have happened in some run of a search, or the search has not tested it.
+//! Coverage marks: situations that must occur in some run of a search, or the search has not tested them.
 
 use crate::table::table;
 use std::ops::AddAssign;

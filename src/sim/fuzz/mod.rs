@@ -1,13 +1,13 @@
-//! Random runs: a seed becomes a cluster, faults and clients, and every step of it is checked.
+//! Simulation testing: a seed becomes a cluster with faults and clients, and every step is checked.
 //!
 //! ```text
-//!   seed ──▶ Swarm ──▶ faults: everything may fail   ──▶ convergence: a core must go on ──▶ Outcome
-//!            set-up    safety is watched step by step    liveness is demanded               alarms, marks
+//!   seed ──▶ Swarm ──▶ faults: anything may fail     ──▶ convergence: a core must work  ──▶ Outcome
+//!            set-up    safety is checked at each step    liveness is required               alarms, marks
 //! ```
 //!
-//! A run is a list of actions, so it is a play: what is found can be made shorter, saved, and looked at. A seed's
-//! outcome depends on the seed and the [`Options`] alone, so that seeds can be shared out among any number of workers.
-//! Knows no thread, file or clock; read [`swarm`], then `schedule` and [`convergence`].
+//! A run is a list of actions, so it is a play: a failing one can be shrunk, saved and viewed. A seed's outcome depends
+//! only on the seed and the [`Options`], so seeds can be divided among any number of workers. This module uses no
+//! threads, files or clocks. Read [`swarm`], then `schedule` and [`convergence`].
 
 pub mod convergence;
 mod coverage;

@@ -1,4 +1,4 @@
-//! What is asked of all seeds of a search. With it, a seed alone says everything about its run.
+//! Options for random runs. Given these, a seed determines its whole run.
 
 use crate::node::Rules;
 use crate::storage::DiskFlaw;
@@ -9,24 +9,24 @@ pub const FUZZED_NODES_MAX: u64 = 7;
 /// The most ticks of a random run.
 pub const FUZZED_TICKS_MAX: u64 = 1_000_000;
 
-/// What is asked of every seed.
+/// The options that all seeds of a search share.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct Options {
-    /// How long runs are, and what is demanded of all of them together.
+    /// How long runs are, and whether they must hit every mark between them.
     pub profile: Profile,
     /// How many nodes, 1 to [`FUZZED_NODES_MAX`]; `None`: each seed draws it.
     pub nodes: Option<u64>,
-    /// How many ticks faults go on, 1 to [`FUZZED_TICKS_MAX`]; `None`: as the profile says.
+    /// How many ticks the faults last, 1 to [`FUZZED_TICKS_MAX`]; `None` for the profile's default.
     pub ticks: Option<u64>,
     pub rules: Rules,
-    /// What is wrong with every disk.
+    /// A storage bug to inject into every disk.
     pub flaw: Option<DiskFlaw>,
-    /// How much memory a run may take, in bytes; where that is full, it ends.
+    /// The memory limit of a run, in bytes. A run that reaches it ends.
     pub memory: u64,
 }
 
 impl Options {
-    /// How many ticks faults go on.
+    /// How many ticks the faults last.
     pub fn ticks(&self) -> u64 {
         self.ticks.unwrap_or(self.profile.row().ticks)
     }
@@ -47,9 +47,9 @@ impl Default for Options {
 
 table! {
     enum Profile, PROFILES: [ProfileRow] {
-        /// How many ticks faults go on.
+        /// How many ticks the faults last.
         ticks: u64,
-        /// Whether every mark must be hit: a search that never saw a thing has not tested it.
+        /// Whether every mark must be hit.
         needs_marks: bool,
     }
 

@@ -1,4 +1,4 @@
-//! One seed from end to end, and the case that it makes: a list of actions that can be run again, and made shorter.
+//! Running one seed, and the test case that it produces: a list of actions that can be replayed and shrunk.
 
 use super::convergence::{self, Convergence};
 use super::marks::Marks;
@@ -12,56 +12,55 @@ use crate::ids::{Index, NodeId, Term, Tick};
 use crate::node::Role;
 use crate::play::Condition;
 
-/// A run as it can be done again.
+/// A reproducible run.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct Case {
     pub setup: Setup,
-    /// What is done while everything may fail.
+    /// The actions of the fault phase.
     pub fault_actions: Vec<Action>,
-    /// What is demanded then; `None` where nothing is.
+    /// The liveness phase, if there is one.
     pub convergence: Option<Convergence>,
 }
 
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct Ending {
-    /// What was broken or missed, in the order in which it first was.
+    /// The violated invariants, in order of occurrence, then any missed goal or reached condition.
     pub alarms: Vec<Alarm>,
-    /// The condition that was looked for, where it came to hold.
+    /// The condition that was searched for, if it came to hold.
     pub reached: Option<Condition>,
-    /// What was broken, in words.
+    /// The details of the violations.
     pub violations: Vec<Violation>,
-    /// All that was done, in both phases.
+    /// The actions of both phases.
     pub done: Vec<Action>,
-    /// How many of these were done while everything might fail.
+    /// How many of these belong to the fault phase.
     pub fault_count: usize,
-    /// How the nodes stand at the end.
+    /// The nodes' final states.
     pub standing: Vec<Standing>,
     /// The clock at the end.
     pub tick: Tick,
     pub events: u64,
     pub marks: Marks,
-    /// Whether it ended because its memory was full.
+    /// Whether it ended at the memory limit.
     pub is_full: bool,
 }
 
-/// How a node stands at the end of a run.
+/// A node's state at the end of a run.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct Standing {
     pub node: NodeId,
-    /// What it is; `None` while it is down.
+    /// `None` if it is down.
     pub role: Option<Role>,
     pub term: Term,
     /// The last index of its log.
     pub last: Index,
-    /// What it knows to be committed.
     pub commit: Index,
 }
 
-/// What became of a seed.
+/// The result of running a seed.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct Outcome {
     pub swarm: Swarm,
-    /// Its run, to be done again.
+    /// The run, for replaying.
     pub case: Case,
     pub ending: Ending,
 }
@@ -72,7 +71,7 @@ impl Ending {
         self.alarms.iter().copied().find(|alarm| sought.wants(*alarm))
     }
 
-    /// What was done while everything might fail, without what turned out to be impossible.
+    /// The actions of the fault phase, without those that were impossible.
     pub(super) fn fault_actions(&self) -> Vec<Action> {
         self.done[..self.fault_count].to_vec()
     }
@@ -105,21 +104,21 @@ impl Standing {
     }
 }
 
-/// Runs a seed until it ends, an alarm rings that is sought, or its memory is full.
+/// Runs a seed until it ends, raises an alarm that is sought, or reaches the memory limit.
 pub fn run_seed(seed: u64, options: &Options, sought: &Sought) -> Outcome {
     let mut outcome = judge_seed(seed, options, sought, true);
     outcome.case.fault_actions = outcome.ending.fault_actions();
     outcome
 }
 
-/// The same for a search of many seeds: what was done is kept only where it has led to what is sought.
+/// Like [`run_seed`], but faster for many seeds: the actions are kept only if they led to an alarm that is sought.
 pub fn search_seed(seed: u64, options: &Options, sought: &Sought) -> Outcome {
     let outcome = judge_seed(seed, options, sought, false);
-    // Few seeds find anything, and these do it again.
+    // Few seeds find anything, so those are simply run again.
     if outcome.ending.alarm(sought).is_some() { run_seed(seed, options, sought) } else { outcome }
 }
 
-/// Runs a seed; its case lacks the actions, which its ending has if they are kept.
+/// Runs a seed. The case has no actions yet; the ending has them if `keeps_done` is set.
 fn judge_seed(seed: u64, options: &Options, sought: &Sought, keeps_done: bool) -> Outcome {
     let swarm = Swarm::of(seed, options);
     let mut trial = Trial::new(&swarm.setup, sought, keeps_done);

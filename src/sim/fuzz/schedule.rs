@@ -1,8 +1,8 @@
-//! The first phase of a random run: everything may fail, and everything that failed comes back some time.
+//! Fault phase of a random run: anything may fail, and whatever fails recovers some time later.
 //!
-//! Each kind of fault has a generator and a due tick of its own. What it does is made of the actions that a person has,
-//! so that a run is a play. Faults stay within what Raft promises to survive: a disk is damaged only where a later mark
-//! proves that the damaged part was synced, so that the damage is seen, and only on a minority of disks.
+//! Each kind of fault has its own generator and due tick. Faults consist of the actions that a user has, so a run is a
+//! play. They stay within what Raft promises to survive: only a minority of disks is corrupted, and only where a later
+//! mark proves that the bytes were synced, so that recovery detects it.
 
 use super::faults::Fault;
 use super::options::FUZZED_NODES_MAX;
@@ -22,29 +22,29 @@ use crate::transport::{InFlight, MessageKind};
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
-/// How many ticks later than others a late message comes, at most.
+/// The most ticks by which a late message is delayed.
 const LATE_TICKS_MAX: u64 = 80;
-/// How long what goes wrong for a while does so, at most.
+/// The most ticks that a temporary fault lasts.
 const WHILE_TICKS_MAX: u64 = 120;
 const KEYS: u64 = 4;
 /// How many clients number their commands.
 const CLIENTS: u64 = 3;
 
-/// What is still to come in a run.
+/// The faults and recoveries still to come in a run.
 #[derive(Debug)]
 pub(super) struct Schedule {
     setup: Setup,
     kinds: Vec<Kind>,
     /// When the next of these faults begins; `None` if there are none.
     next_fault: Option<u64>,
-    /// What ends something that began, with its tick; the next one last.
+    /// The actions that end temporary faults, with their ticks; the next one is last.
     ends: Vec<(u64, Action)>,
     /// Nodes whose disk was damaged.
     rotted: NodeSet,
     values: u64,
     /// The last command of each client that numbers them.
     numbered: BTreeMap<u64, Request>,
-    /// What clients read and write, in the order of their numbers.
+    /// The keys that clients use.
     keys: Vec<Arc<[u8]>>,
 }
 
@@ -82,13 +82,13 @@ impl Schedule {
         self.rotted
     }
 
-    /// The next tick at which something is done; `None` if nothing is left to do.
+    /// The next tick with something to do, if any.
     pub(super) fn next_due(&self) -> Option<u64> {
         let end = self.ends.last().map(|(tick, _)| *tick);
         self.next_fault.into_iter().chain(end).min()
     }
 
-    /// Adds what is done at this tick, in order.
+    /// Appends the actions that are due at this tick.
     pub(super) fn inject(&mut self, now: u64, cluster: &Cluster, actions: &mut Vec<Action>) {
         while let Some((_, action)) = self.ends.pop_if(|(tick, _)| *tick <= now) {
             actions.push(action);
@@ -110,7 +110,7 @@ impl Schedule {
     }
 }
 
-/// One fault of one kind, as it is injected.
+/// The context for injecting one fault.
 struct Moment<'a> {
     schedule: &'a mut Schedule,
     cluster: &'a Cluster,
@@ -159,13 +159,13 @@ impl Moment<'_> {
         NodeId(self.rng.range(1..=self.cluster.view().nodes().len() as u64))
     }
 
-    /// A node; more often than the others the one that leads.
+    /// A random node, biased towards the leader.
     fn target(&mut self) -> NodeId {
         let (node, at_leader) = (self.node(), self.rng.range(0..=2) == 0);
         at_leader.then(|| self.cluster.leader()).flatten().unwrap_or(node)
     }
 
-    /// This ends what begins now, after a while.
+    /// Schedules the action that ends a fault, at a random later tick.
     fn end(&mut self, action: Action) {
         let tick = self.after_a_while();
         self.end_at(tick, action);
@@ -176,7 +176,7 @@ impl Moment<'_> {
     }
 
     fn end_at(&mut self, tick: u64, action: Action) {
-        // Of several in one tick, the one that began first is first.
+        // Within one tick, actions run in the order in which they were scheduled.
         let later = self.schedule.ends.partition_point(|(other, _)| *other > tick);
         self.schedule.ends.insert(later, (tick, action));
     }
@@ -202,7 +202,7 @@ impl Moment<'_> {
         self.act(now);
     }
 
-    /// A message in flight, or a copy of it, comes later.
+    /// Delays a message in flight, or a duplicate of it.
     fn late_message(&mut self, copy: bool) {
         let (drawn, ticks) = (self.rng.bits(), self.rng.range(1..=LATE_TICKS_MAX));
         let view = self.cluster.view();
@@ -219,8 +219,8 @@ impl Moment<'_> {
             let other = &other.envelope;
             traffic.matches(other.from, other.to, other.message.kind())
         };
-        // Those of its like are late once only: the first is always the same one, and where a full link loses the copy,
-        // so is the last.
+        // Do not pile up delays on one link and kind: the first such message is always the same one, and so is the last
+        // if a full link drops the duplicate.
         let latest = view.flights().filter(is_meant).map(|flight| flight.due).max();
         if latest > Some(view.now().plus(LATE_TICKS_MAX)) {
             return;
@@ -234,7 +234,7 @@ impl Moment<'_> {
         self.act(Action::Message(choice, pick, MessageAction::Delay(ticks)));
     }
 
-    /// Some messages; `None` where they would go from a node to itself, which no play can write.
+    /// A random message filter; `None` if it would be from a node to itself, which a play cannot express.
     fn traffic(&mut self) -> Option<Traffic> {
         let kinds = [
             MessageKind::Vote,
@@ -290,7 +290,7 @@ impl Moment<'_> {
     fn crash(&mut self, fault: Fault) {
         let node = self.target();
         let (number, drawn) = (self.rng.range(1..=6), self.rng.bits());
-        // What is armed goes off some time, so everyone comes back then.
+        // An armed crash goes off at an unknown time, so all servers are restarted.
         self.end(Action::Node(Nodes::All, NodeAction::Restart));
         let how = match fault {
             Fault::CrashAtSync => NodeAction::CrashAt(ArmedCrash::AtSync),
@@ -303,7 +303,7 @@ impl Moment<'_> {
         self.act(Action::Node(Nodes::These(vec![node]), how));
     }
 
-    /// Some processes end at once, come back, and some of those end again while they do.
+    /// Crashes several servers at once, restarts them, and crashes some again as they restart.
     fn crash_loop(&mut self, drawn: u64) {
         let nodes = self.cluster.view().nodes().len() as u64;
         let some = |bits: u64| -> Vec<NodeId> {
@@ -322,14 +322,14 @@ impl Moment<'_> {
             };
             self.end_at(self.now + soon, then);
         }
-        // No play can write an action on no node.
+        // A play cannot express an action on no nodes.
         if !first.is_empty() {
             self.act(Action::Node(Nodes::These(first), NodeAction::Crash));
         }
     }
 
-    /// A record is damaged that is proven synced, on one of a minority of nodes. Once the members change, a minority
-    /// may be a majority later.
+    /// Corrupts a record that is proven synced, on at most a minority of nodes. Not after a membership change, because a
+    /// minority could then become a majority.
     fn rot(&mut self) {
         let (node, drawn, zeros) = (self.node(), self.rng.bits(), self.rng.range(0..=1) == 0);
         let config = self.cluster.view().config();
@@ -376,7 +376,7 @@ impl Moment<'_> {
         let request = match (fault, kind) {
             (Fault::Requests, 0 | 1) => Request::Get { key },
             (Fault::Requests, 2) => Request::Delete { key },
-            // Several that arrive together.
+            // A batch.
             (Fault::Requests, 3) => {
                 let value = |nth: u64| word(b'v', &[value, nth]);
                 let set = |nth| Request::Set { key: Arc::clone(&key), value: value(nth) };
@@ -391,7 +391,7 @@ impl Moment<'_> {
 }
 
 impl Moment<'_> {
-    /// A key by its number.
+    /// The key with this number, from 1.
     fn key(&self, number: u64) -> Arc<[u8]> {
         let place = usize::try_from(number - 1).unwrap_or_default();
         Arc::clone(&self.schedule.keys[place])
@@ -408,7 +408,7 @@ impl Moment<'_> {
         self.act(Action::Submit(asked, Request::Read { key }));
     }
 
-    /// Up to the last applied entry, or to one before.
+    /// Takes a snapshot up to the last applied entry, or an earlier one.
     fn snapshot(&mut self) {
         let (node, back) = (self.target(), self.rng.range(0..=7));
         let applied = self.cluster.view().node(node).map_or(0, |node| node.applied_index().0);
@@ -417,7 +417,7 @@ impl Moment<'_> {
         self.act(Action::Node(Nodes::These(vec![node]), snapshot));
     }
 
-    /// A client's next command, or the last one again: it cannot know which of them was done.
+    /// Submits a session's next command, or retries its last one.
     fn retries(&mut self) {
         let (asked, client) = (self.asked(), self.rng.range(1..=CLIENTS));
         let (is_new, key) = (self.rng.range(0..=1) == 0, self.rng.range(1..=KEYS));
@@ -436,7 +436,7 @@ impl Moment<'_> {
 }
 
 impl Moment<'_> {
-    /// Somebody asks for other members, mostly for such as the cluster could have next.
+    /// Requests a membership change, usually a valid one.
     fn members(&mut self) {
         let all = [ChangeKind::Learner, ChangeKind::Promote, ChangeKind::Add, ChangeKind::Remove];
         let view = self.cluster.view();
@@ -448,7 +448,7 @@ impl Moment<'_> {
         }
         let members = view.members();
         let what = match any {
-            // Whatever it is, and refused for the most part.
+            // An arbitrary change, which is usually refused.
             0 if view.node(node).is_some() => all[usize::try_from(drawn).unwrap_or_default()],
             _ if members.voters.contains(node) => ChangeKind::Remove,
             _ if members.learners.contains(node) => ChangeKind::Promote,

@@ -1,7 +1,7 @@
-//! A run as a play: what was done, and what is broken or missed at its end.
+//! Conversion of a random run to a play: its actions, followed by expectations for what it found.
 //!
-//! A play cannot say that a goal was missed, so it says how the core stands instead. Nor can it say that a disk has a
-//! flaw: such a run is no play.
+//! A play cannot express a missed goal, so it states the servers' final state instead. It cannot express a disk flaw at
+//! all.
 
 use super::run::{Case, Ending, Standing};
 use super::trial::Alarm;
@@ -14,7 +14,7 @@ use crate::play::print::FOUND_BY_FUZZ;
 use crate::play::statement::{Instruction, Play, Statement};
 use std::fmt::Write as _;
 
-/// A run as a play with this title; `None` where its disks have a flaw, which no play can say.
+/// The run as a play with this title; `None` if its disks have a flaw.
 pub fn script(case: &Case, ending: &Ending, title: &str) -> Option<Play> {
     if case.setup.disk_flaw.is_some() {
         return None;
@@ -24,7 +24,7 @@ pub fn script(case: &Case, ending: &Ending, title: &str) -> Option<Play> {
     if let Some(first) = instructions.first()
         && is_of_header(first)
     {
-        // What could stand in the header and comes first would be read as part of it.
+        // A first statement that is also valid in the header would be parsed as part of the header.
         instructions.insert(0, Instruction::ResetCounters);
     }
     let mut about = String::from(FOUND_BY_FUZZ);
@@ -54,7 +54,7 @@ pub fn script(case: &Case, ending: &Ending, title: &str) -> Option<Play> {
     })
 }
 
-/// What was done, without what changed nothing: where a core came to rest, much had never been wrong.
+/// The actions that changed something. Much of the healing before the liveness phase has no effect.
 fn effective(case: &Case, done: &[Action]) -> Vec<Action> {
     if case.convergence.is_none() {
         return done.to_vec();
@@ -64,7 +64,7 @@ fn effective(case: &Case, done: &[Action]) -> Vec<Action> {
     let mut changes = |action: &&Action| {
         let is_always_told = matches!(action, Action::Tick(_) | Action::Submit(..));
         let before = (!is_always_told).then(|| cluster.state_hash(Clocks::Run));
-        // What was impossible is not among what was done.
+        // Impossible actions are not in `done`, so this does not fail.
         let _ = cluster.act(action, &mut happenings);
         happenings.clear();
         before.is_none_or(|before| cluster.state_hash(Clocks::Run) != before)
@@ -90,7 +90,7 @@ fn stands(standing: &Standing) -> Instruction {
     Instruction::Expect(Condition::At(Nodes::These(vec![standing.node]), tests))
 }
 
-/// Ticks that follow each other become one action.
+/// Merges consecutive ticks into one action.
 pub(super) fn joined(actions: &[Action]) -> Vec<Action> {
     let mut joined: Vec<Action> = Vec::with_capacity(actions.len());
     for action in actions {

@@ -1,4 +1,4 @@
-//! The shapes in which a cluster falls apart.
+//! Shapes of network partitions.
 
 use crate::cluster::action::{Action, Cut, NetworkAction, Nodes};
 use crate::ids::NodeId;
@@ -6,7 +6,7 @@ use crate::rng::SeededRng;
 
 const SHAPES: u64 = 5;
 
-/// The actions that make a shape drawn at random of a cluster of this many nodes.
+/// The actions that partition a cluster of this size in a random shape.
 pub(super) fn apart(nodes: u64, rng: &mut SeededRng) -> Vec<Action> {
     let shape = rng.range(0..=SHAPES - 1);
     let one = NodeId(rng.range(1..=nodes));
@@ -20,7 +20,7 @@ pub(super) fn apart(nodes: u64, rng: &mut SeededRng) -> Vec<Action> {
     }
 }
 
-/// The nodes on one of two sides: never none, never all but in a cluster of one.
+/// The nodes on one side of a split: never none, and never all unless there is only one.
 fn side(nodes: u64, sides: u64) -> Vec<NodeId> {
     let mut side: Vec<_> = (1..=nodes).filter(|node| sides >> node & 1 == 1).map(NodeId).collect();
     if side.is_empty() {
@@ -31,13 +31,13 @@ fn side(nodes: u64, sides: u64) -> Vec<NodeId> {
     side
 }
 
-/// Two sides that hear nothing of each other, and one node that both hear.
+/// Two sides that are cut off from each other, and one node that is connected to both.
 fn bridge(nodes: u64, sides: u64, between: NodeId) -> Vec<Action> {
     let side = side(nodes, sides);
     cuts(nodes, |a, b| a != between && b != between && side.contains(&a) != side.contains(&b))
 }
 
-/// Everyone hears only this many neighbours on either side.
+/// A ring in which each node reaches only `width` neighbours on either side.
 fn ring(nodes: u64, width: u64) -> Vec<Action> {
     cuts(nodes, |a, b| {
         let apart = a.0.abs_diff(b.0);

@@ -1,7 +1,7 @@
-//! Making a found run short: whatever can be left out while the same alarm still rings is left out.
+//! Shrinking of a failing run: removes whatever can go while the same alarm is still raised.
 //!
-//! Stretches of actions go first, in halves and halves of halves; then ticks, nodes and settings. Each candidate is run
-//! anew, and the work is bounded: what comes out is short, not the shortest.
+//! Ranges of actions go first, halving in size; then ticks, nodes and settings. Each candidate is run from the start, and
+//! the number of runs is bounded, so the result is short but not minimal.
 
 use super::convergence::Convergence;
 use super::run::{Case, Ending, run_case};
@@ -14,7 +14,7 @@ use crate::log::Config;
 use crate::play::parse_play;
 use crate::play::print::header_text;
 
-/// A case that was made short.
+/// A case after shrinking.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct Shrunk {
     pub case: Case,
@@ -23,7 +23,7 @@ pub struct Shrunk {
     pub runs: u64,
 }
 
-/// Makes a case short in which an alarm rings that is sought, in at most this many runs. `None`: none rings in it.
+/// Shrinks a case in at most `runs_max` runs. Returns `None` if it raises no alarm that is sought.
 pub fn shrink(case: &Case, sought: &Sought, runs_max: u64) -> Option<Shrunk> {
     let mut shrinking = Shrinking::of(case, sought, runs_max)?;
     loop {
@@ -62,7 +62,7 @@ impl<'a> Shrinking<'a> {
         self.best.runs >= self.runs_max
     }
 
-    /// Takes a candidate if the alarm still rings in it; tells whether it does.
+    /// Runs a candidate, and keeps it if it still raises the alarm. Returns whether it does.
     fn tries(&mut self, case: Case) -> bool {
         if self.is_spent() {
             return false;
@@ -76,7 +76,7 @@ impl<'a> Shrinking<'a> {
         rings
     }
 
-    /// A run that rings is the best so far; what it did not get to, or could not do, is left out.
+    /// Makes a failing case the best so far, without the actions that it did not reach or could not do.
     fn take(&mut self, mut case: Case, ending: Ending) {
         case.fault_actions = ending.fault_actions();
         self.best.case = case;
@@ -92,8 +92,8 @@ impl<'a> Shrinking<'a> {
         self.tries(case)
     }
 
-    /// Only a goal is missed by a core that nobody disturbs. For all else what was done there are actions like any
-    /// others, and can be left out one by one.
+    /// Only a missed goal needs the liveness phase. For other alarms its actions become ordinary ones, which can then be
+    /// removed one by one.
     fn without_convergence(&mut self) {
         let is_missed = matches!(self.best.ending.alarm(self.sought), Some(Alarm::Missed(_)));
         if self.best.case.convergence.is_some() && !is_missed {
@@ -142,7 +142,7 @@ impl<'a> Shrinking<'a> {
         self.tries_faults(faults)
     }
 
-    /// What is done to several nodes, or to all, may matter for some only.
+    /// Narrows actions on several nodes to the nodes that matter.
     fn on_fewer_nodes(&mut self) {
         for place in 0..self.faults().len() {
             let Some(Action::Node(nodes, action)) = self.faults().get(place).cloned() else {
@@ -156,7 +156,7 @@ impl<'a> Shrinking<'a> {
             for node in nodes.clone() {
                 let fewer: Vec<_> = nodes.iter().copied().filter(|other| *other != node).collect();
                 let mut faults = self.faults().to_vec();
-                // A shorter run may have moved it.
+                // A successful candidate may have shifted the actions.
                 let Some(Action::Node(these, same)) = faults.get_mut(place) else {
                     break;
                 };
@@ -189,7 +189,7 @@ impl<'a> Shrinking<'a> {
         }
     }
 
-    /// What is set before anything else belongs to the set-up.
+    /// Moves leading `set` actions into the set-up.
     fn with_settings_first(&mut self) {
         while let Some(Action::Set(setting)) = self.faults().first() {
             let (setting, mut case) = (*setting, self.best.case.clone());
@@ -202,8 +202,8 @@ impl<'a> Shrinking<'a> {
         }
     }
 
-    /// What the header can do without, all settings at once and then line by line: what is not set is as usual, and a
-    /// rule that is not switched off holds.
+    /// Removes header lines, first all settings at once and then line by line. That restores default settings, and
+    /// switches rules back on.
     fn with_shorter_header(&mut self) {
         self.without_lines(&|line| line.starts_with("set "));
         for line in self.header().lines().filter(|line| !line.starts_with("cluster ")) {
@@ -219,12 +219,12 @@ impl<'a> Shrinking<'a> {
         let header = self.header();
         let rest: Vec<_> = header.lines().filter(|line| !is_out(line)).collect();
         let is_shorter = rest.len() < header.lines().count();
-        // Settings that bound each other may not go together any more: then there is no such play.
+        // Settings constrain each other, so the shorter header may be invalid.
         if let Ok(play) = parse_play(&rest.join("\n"))
             && is_shorter
         {
             let mut case = self.best.case.clone();
-            // No play can say it.
+            // A play cannot express the flaw, so carry it over.
             let disk_flaw = case.setup.disk_flaw;
             case.setup = Setup { disk_flaw, ..play.setup };
             self.tries(case);
@@ -232,7 +232,7 @@ impl<'a> Shrinking<'a> {
     }
 }
 
-/// Whether an action names no link to a node beyond so many; others that name such a node cannot be done and fall out.
+/// Whether an action's link filter names only the first `nodes` nodes. Other actions on a missing node fail by themselves.
 fn knows(action: &Action, nodes: u64) -> bool {
     let known = |traffic: &Traffic| {
         let link = traffic.link;
@@ -249,7 +249,7 @@ fn knows(action: &Action, nodes: u64) -> bool {
     }
 }
 
-/// Takes the last node out of a core; tells whether a majority is left in it.
+/// Removes a node from the core, and returns whether the core is still a majority.
 fn leaves(convergence: &mut Convergence, gone: NodeId, nodes: u64) -> bool {
     convergence.core.remove(gone);
     convergence.core.len() >= Config { voters: NodeSet::first(nodes) }.majority()

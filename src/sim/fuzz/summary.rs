@@ -1,4 +1,4 @@
-//! What many seeds come to: a sum, the same however they are shared out.
+//! Totals over many seeds, which do not depend on how the seeds were divided among workers.
 
 use super::marks::Marks;
 use super::run::Outcome;
@@ -13,9 +13,9 @@ pub struct Summary {
     pub events: u64,
     /// How often each mark was hit.
     pub marks: Marks,
-    /// In how many runs each alarm rang.
+    /// The number of runs that raised each alarm.
     pub alarms: BTreeMap<Alarm, u64>,
-    /// How many runs ended early, because their memory was full.
+    /// The number of runs that ended at the memory limit.
     pub full: u64,
 }
 

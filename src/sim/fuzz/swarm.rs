@@ -1,7 +1,7 @@
-//! A seed expanded: the set-up it draws, which kinds of faults it has at all, and how often they recur.
+//! Swarm testing: a seed's set-up, the kinds of fault that it enables, and how often they recur.
 //!
-//! Swarm, not soup: each kind is off with probability 1/2, since a run with everything in it seldom gets far enough for
-//! anything. Displayed, an expansion is the whole option set of its run.
+//! Most kinds are off with probability 1/2, because a run with every fault seldom gets far enough to find anything.
+//! Displaying a [`Swarm`] lists all the options of its run.
 
 use super::faults::{FAULTS, Fault, Frequency};
 use super::options::{FUZZED_NODES_MAX, Options};
@@ -11,27 +11,27 @@ use crate::play::print::header_text;
 use crate::rng::{Purpose, SeededRng};
 use std::fmt;
 
-/// Mean ticks between two faults of a kind, from which one is drawn.
+/// The choices for the mean ticks between two faults of a kind.
 const FAULT_TICKS: [u64; 6] = [8, 15, 30, 60, 120, 250];
-/// And between two requests.
+/// The choices for the mean ticks between two requests.
 const REQUEST_TICKS: [u64; 4] = [2, 4, 8, 20];
 
-/// What the generator of the set-up itself is for.
+/// The stream number of the set-up's generator.
 const OF_SETUP: u64 = 0;
 
-/// Everything about one random run.
+/// The parameters of one random run.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct Swarm {
-    /// What the cluster begins with; its seed is that of the run.
+    /// The cluster's set-up, which includes the run's seed.
     pub setup: Setup,
-    /// How many ticks faults go on.
+    /// How many ticks the faults last.
     pub ticks: u64,
     /// The kinds that recur, and the mean ticks between two faults of each.
     pub recurring: Vec<(Fault, u64)>,
 }
 
 impl Swarm {
-    /// What a seed is, with these options.
+    /// Expands a seed.
     pub fn of(seed: u64, options: &Options) -> Self {
         let mut rng = SeededRng::new(seed, Purpose::Faults, OF_SETUP, 0);
         let mut setup = Setup {
@@ -55,7 +55,7 @@ impl Swarm {
         SeededRng::new(seed, Purpose::Faults, fault as u64 + 1, use_of_it)
     }
 
-    /// The generator that decides who is in the core, and what becomes of the others.
+    /// The generator that picks the core, and the faults of the other servers.
     pub(super) fn convergence_rng(seed: u64) -> SeededRng {
         SeededRng::new(seed, Purpose::Faults, OF_SETUP, 1)
     }
@@ -83,7 +83,7 @@ impl Swarm {
             Fault::Loss => network.loss_percent = strength,
             Fault::Repetition => network.duplicate_percent = strength,
             Fault::Delay => network.delay_max = 1 + strength,
-            // With less, heartbeats alone can fill a link for ever.
+            // With a shorter queue, heartbeats alone can keep a link full for ever.
             Fault::Queue => network.link_queue_max = 3 + strength,
             Fault::SlowDisk => self.setup.sync_ticks = strength,
             _ => {}
@@ -91,7 +91,7 @@ impl Swarm {
     }
 }
 
-/// Sizes that differ in what they teach: mostly three and five, and even ones too.
+/// A cluster size: mostly three or five, but even sizes too.
 fn nodes(rng: &mut SeededRng) -> u64 {
     match rng.range(0..=15) {
         0 => 1,
@@ -120,7 +120,7 @@ fn node_settings(rng: &mut SeededRng) -> NodeSettings {
         batch_entries_max: if small_batch { batch } else { usual.batch_entries_max },
         inflight_max: if small_window { window } else { usual.inflight_max },
         backtrack: if backtrack { Backtrack::Term } else { Backtrack::One },
-        // Drawn last, so that all else is what it was before they were there.
+        // Drawn last, so that adding them did not change the other settings of any seed.
         prevote: rng.range(0..=2) == 0,
         checkquorum: rng.range(0..=2) == 0,
         snapshot_entries: Some(rng.range(1..=24)).filter(|entries| *entries <= 8),

@@ -12,18 +12,18 @@ use crate::node::Role;
 use crate::play::{Condition, Observations, holds};
 use std::fmt;
 
-/// What a run can be found to break.
+/// A finding of a run.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
 pub enum Alarm {
     Broken(Invariant),
     /// A liveness goal was not reached.
     Missed(Goal),
-    /// The condition that is looked for holds.
+    /// The condition that was searched for holds.
     Reached,
 }
 
 impl Alarm {
-    /// The alarm of this name as written: that of an invariant or of a goal.
+    /// Looks up an alarm by the name of its invariant or goal.
     pub fn named(word: &str) -> Option<Self> {
         let invariant = Invariant::named(word).map(Self::Broken);
         invariant.or_else(|| Goal::named(word).map(Self::Missed))
@@ -40,19 +40,18 @@ impl fmt::Display for Alarm {
     }
 }
 
-/// At which alarm a run ends.
+/// The alarms that end a run.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub enum Sought {
     Any,
     /// One of these; others are noted and the run goes on.
     OneOf(Vec<Alarm>),
-    /// The one that this condition holds, after an action or a tick. A cluster that lacks a node that it names goes on
-    /// to the end.
+    /// This condition holds after an action or a tick. If it names a node that the cluster lacks, the run goes to its end.
     Holds(Condition),
 }
 
 impl Sought {
-    /// That a condition comes to hold. A broken invariant ends the run with the tick or the action in which it breaks.
+    /// Searches for a condition. A violation ends the run with the tick or the action in which it happens.
     pub fn that(condition: Condition) -> Self {
         match condition {
             Condition::Violation { invariant, is: true } => {
@@ -72,17 +71,17 @@ impl Sought {
     }
 }
 
-/// What was done, without what turned out to be impossible.
+/// The actions performed, without those that were impossible.
 #[derive(Debug)]
 pub(super) struct Done {
-    /// All of it; `None` where nobody will ask for it.
+    /// `None` if they are only counted.
     actions: Option<Vec<Action>>,
     pub(super) count: usize,
     ends_with_ticks: bool,
 }
 
 impl Done {
-    /// All of it; none where it was not kept.
+    /// Empty if they were only counted.
     pub(super) fn all(self) -> Vec<Action> {
         self.actions.unwrap_or_default()
     }
@@ -94,7 +93,7 @@ impl Done {
         (self.count, self.ends_with_ticks) = (self.count + 1, false);
     }
 
-    /// `joins`: ticks that follow others are one action with them.
+    /// With `joins`, consecutive ticks are merged into one action.
     fn note_ticks(&mut self, ticks: u64, joins: bool) {
         if !(joins && self.ends_with_ticks) {
             self.note(|| Some(Action::Tick(ticks)));
@@ -113,22 +112,22 @@ pub(super) struct Trial<'a> {
     pub(super) coverage: Coverage,
     pub(super) done: Done,
     pub(super) missed: Option<Goal>,
-    /// The condition that was looked for, once it holds.
+    /// The condition that was searched for, once it holds.
     pub(super) reached: Option<Condition>,
     pub(super) events: u64,
-    /// How much memory it may take, in bytes, and whether it ended because that was full.
+    /// The memory limit, in bytes. `is_full` says whether the run ended there.
     pub(super) bytes_max: u64,
     pub(super) is_full: bool,
     acted: u64,
     happenings: Happenings,
     sought: &'a Sought,
-    /// The condition that is looked for, and what it asks of the past.
+    /// The condition that is searched for, and the history that it needs.
     awaited: Option<(&'a Condition, Observations)>,
     is_over: bool,
 }
 
 impl<'a> Trial<'a> {
-    /// `keeps_done`: somebody will ask for all that was done.
+    /// `keeps_done` says whether to keep the list of actions.
     pub(super) fn new(setup: &Setup, sought: &'a Sought, keeps_done: bool) -> Self {
         let cluster = Cluster::new(setup.clone()).without_trace_hash();
         let awaited = match sought {
@@ -157,7 +156,7 @@ impl<'a> Trial<'a> {
         }
     }
 
-    /// Whether what was sought is found, or the memory is full.
+    /// Whether an alarm that is sought was raised, or the memory limit was reached.
     pub(super) fn is_over(&self) -> bool {
         self.is_over
     }
@@ -166,7 +165,7 @@ impl<'a> Trial<'a> {
         self.cluster.view()
     }
 
-    /// What was found so far, in the order in which it first was.
+    /// The alarms so far.
     pub(super) fn alarms(&self) -> Vec<Alarm> {
         let broken = self.checker.violations().iter();
         let broken = broken.map(|violation| Alarm::Broken(violation.invariant));
@@ -179,8 +178,8 @@ impl<'a> Trial<'a> {
         self.is_over |= self.sought.wants(Alarm::Missed(goal));
     }
 
-    /// Carries out an action, or nothing of it where it is impossible or the run is over, and hears every event. While
-    /// a condition is looked for, several ticks are as many actions.
+    /// Performs an action, unless it is impossible or the run is over, and passes each event to `hear`. While searching
+    /// for a condition, ticks pass one at a time.
     pub(super) fn act_and_hear(&mut self, action: Action, hear: &mut impl FnMut(&Stamped)) {
         match action {
             _ if self.is_over => {}
@@ -204,8 +203,8 @@ impl<'a> Trial<'a> {
         }
     }
 
-    /// Lets ticks pass, and stops early if the run is over. No other action is left half done, or no play could end as
-    /// the run does.
+    /// Lets ticks pass, and stops early if the run is over. No other action is interrupted, because a play could not
+    /// reproduce that.
     fn pass(&mut self, ticks: u64, hear: &mut impl FnMut(&Stamped)) {
         if self.is_over {
             return;
@@ -219,7 +218,7 @@ impl<'a> Trial<'a> {
         self.end_if_reached_or_full();
     }
 
-    /// Tells whether the step was possible.
+    /// Returns whether the step was possible.
     #[inline(always)]
     fn perform(&mut self, step: &Step, hear: &mut impl FnMut(&Stamped)) -> bool {
         let was_possible = self.cluster.perform(step, &mut self.happenings).is_ok();
@@ -242,7 +241,7 @@ impl<'a> Trial<'a> {
         self.end_action(was_possible, || Some(action));
     }
 
-    /// `action` is asked for only where it is kept.
+    /// `action` is called only if actions are kept.
     #[inline(always)]
     fn end_action(&mut self, was_possible: bool, action: impl FnOnce() -> Option<Action>) {
         if was_possible {
@@ -262,7 +261,7 @@ impl<'a> Trial<'a> {
         }
     }
 
-    /// Ends the run where the condition that is looked for holds.
+    /// Ends the run if the condition holds.
     fn end_if_reached(&mut self) {
         let Some((condition, observations)) = self.awaited.as_ref().filter(|_| !self.is_over)
         else {
@@ -274,8 +273,8 @@ impl<'a> Trial<'a> {
         }
     }
 
-    /// The memory that the run takes, in bytes, about. Lists may be half empty. What was done counts also where it is not
-    /// kept, so that a seed is full at the same step in a search and by itself.
+    /// The run's approximate memory use, in bytes; vectors may be half empty. Actions count even if they are not kept, so
+    /// that a seed reaches the limit at the same step in a search as on its own.
     #[inline(never)]
     fn bytes(&self) -> u64 {
         let view = self.view();
@@ -285,7 +284,7 @@ impl<'a> Trial<'a> {
         lists as u64 * 2 + written.sum::<u64>()
     }
 
-    /// Carries out an action, or nothing of it where it is impossible.
+    /// Performs an action, unless it is impossible.
     pub(super) fn act(&mut self, action: Action) {
         self.act_and_hear(action, &mut |_| {});
     }
@@ -318,7 +317,7 @@ impl<'a> Trial<'a> {
         self.happenings.clear();
     }
 
-    /// The live leader of the highest term in a set of nodes, if no node of the set is in a newer one.
+    /// The live leader among `core` in the highest term of any of its nodes, if there is one.
     pub(super) fn leader_in(&self, core: NodeSet) -> Option<NodeId> {
         let nodes = || {
             let view = self.cluster.view();

@@ -1,4 +1,4 @@
-//! Two moments side by side: in what the nodes differ. Looks only; makes what it must look at on copies.
+//! Comparison of two moments, node by node. It replays on a copy, and leaves the history unchanged.
 
 use super::history::History;
 use super::travel::TravelError;
@@ -9,23 +9,23 @@ use crate::log::RaftLog;
 use crate::node::Role;
 use crate::play::run::Run;
 
-/// In what a node differs between two moments; the first value is that of the first moment.
+/// A difference in one node between two moments. The first value is from the present moment.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub enum Difference {
     /// Its role; `None` while it is down.
     Role(NodeId, Option<Role>, Option<Role>),
     Term(NodeId, Term, Term),
-    /// How far it knows the log to be committed.
+    /// Its commit index.
     Commit(NodeId, Index, Index),
     /// Its log, from the first index at which the two have different terms, or only one has an entry.
     Log(NodeId, Index),
-    /// Entries of the same terms that hold other commands: only on different branches.
+    /// Entries with the same term but different commands, which can happen only on different branches.
     Command(NodeId, Index),
     Store(NodeId),
 }
 
 impl History {
-    /// In what another moment differs from the present one, node by node.
+    /// The differences between the present moment and another one.
     pub fn compare(&self, other: Moment) -> Result<Vec<Difference>, TravelError> {
         let there = self.run_at(other)?;
         let mut differences = Vec::new();
@@ -51,7 +51,7 @@ fn compare_nodes(here: NodeView<'_>, there: NodeView<'_>, differences: &mut Vec<
     if term != other {
         differences.push(Difference::Term(node, term, other));
     }
-    // A process that is down has no memory: its role says so, and an index of 0 would not.
+    // A server that is down has no commit index or store. Its role shows that; an index of 0 would mislead.
     let are_up = here.is_up() && there.is_up();
     if are_up && here.commit_index() != there.commit_index() {
         differences.push(Difference::Commit(node, here.commit_index(), there.commit_index()));

@@ -1,7 +1,7 @@
-//! The events of the present path, routine ones too: made again where somebody asks for them, and kept nowhere.
+//! Event lookup on the current path. Events, including routine ones, are not stored but replayed on demand.
 //!
-//! Events are numbered along a path, and a kept copy knows the number that it stands at. So what lies around an event
-//! is found by its number, and costs no more than what lies between two copies. Read [`super::travel`] for the replay.
+//! Events are numbered along a path, and each keyframe knows its last event. So finding the events around a number costs
+//! no more than replaying from one keyframe to the next. [`super::travel`] has the replay.
 
 use super::history::History;
 use super::travel::{Replay, TravelError};
@@ -10,8 +10,8 @@ use crate::cluster::event::EventId;
 use crate::play::run::Run;
 
 impl History {
-    /// The events of the present path up to one, in order, from the last kept copy before it on: at least that event.
-    /// Fails where the path has no such event up to here.
+    /// The events of the current path from the last keyframe before `last` up to and including `last`. Fails if the
+    /// path has no such event up to the present.
     pub fn events_through(&self, last: EventId) -> Result<Vec<Stamped>, TravelError> {
         let mut found = self.events_of(self.replay_before(last)?, |newest| newest.id >= last)?;
         let end = found.partition_point(|event| event.id <= last);
@@ -19,7 +19,7 @@ impl History {
         Ok(found)
     }
 
-    /// The events of the present path from one on, in order: `most` of them, or as many as there are up to here.
+    /// Up to `most` events of the current path, from `first` on and no further than the present.
     pub fn events_from(&self, first: EventId, most: usize) -> Result<Vec<Stamped>, TravelError> {
         let last = EventId(first.0.saturating_add(most as u64).saturating_sub(1));
         let last = last.min(self.view().last_event());
@@ -31,7 +31,7 @@ impl History {
         Ok(found)
     }
 
-    /// Goes on until one of the events is the last that is wanted.
+    /// Replays until a step's last event satisfies `is_last`.
     fn events_of(
         &self,
         mut replay: Replay,
@@ -45,7 +45,7 @@ impl History {
         Ok(found)
     }
 
-    /// A replay from the last kept copy of the present path at which an event had not happened.
+    /// A replay from the last keyframe of the current path before an event.
     pub(super) fn replay_before(&self, event: EventId) -> Result<Replay, TravelError> {
         if event > self.view().last_event() || event == EventId(0) {
             return Err(TravelError::NoSuchMoment);

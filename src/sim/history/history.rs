@@ -1,10 +1,9 @@
-//! One run with all that was tried in it: its present, and the way to any other moment.
+//! The `History` of a run: its present state and all its branches.
 //!
-//! Doing something at the end of a path adds to it. Doing something in the past follows the path that is there, where
-//! it is the same instruction, and forks off a new branch where it is another. Moving about is in [`super::travel`].
+//! An instruction at the end of a path extends it. An instruction in the past follows an existing path if that has the
+//! same instruction next, and otherwise forks a new branch. Navigation is in [`super::travel`].
 //!
-//! Every step is written down as it is done. So an instruction can be stopped at any of them, and nothing is to be put
-//! right then.
+//! Every step is recorded as it is done, so an instruction can be stopped at any step with nothing to clean up.
 
 use super::keyframes::{KEYFRAME_WORK, KEYFRAMES_MIN, Keyframes};
 use super::travel::TravelError;
@@ -17,29 +16,29 @@ use crate::play::statement::Instruction;
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
-/// Among this many remarks, the newest, one that is made again is known.
+/// How many of the latest remarks are searched for a duplicate.
 const REMARKS_LOOKED_BACK: usize = 1000;
 
-/// A run, and all that was tried in it.
+/// A run with all its branches.
 #[derive(Clone, Debug)]
 pub struct History {
     pub(super) tree: Tree,
     pub(super) keyframes: Keyframes,
     pub(super) present: Run,
     pub(super) here: Moment,
-    /// The instruction that somebody wants done.
+    /// The instruction in progress.
     pub(super) under_way: Option<UnderWay>,
-    /// What was said of moments, in the order in which it was said.
+    /// Annotations of moments, oldest first.
     pub(super) remarks: Vec<(Moment, Remark)>,
-    /// Where the run was each time that it was started over, the last one last.
+    /// The moments from which the run was started over, oldest first.
     pub(super) started_over_at: Vec<Moment>,
     /// The work done when the last keyframe was kept.
     pub(super) kept_at: u64,
-    /// What was done before its start is not kept.
+    /// The run's earlier steps were dropped.
     begins_late: bool,
 }
 
-/// What was said of a moment. It is no step: nothing is undone by going back before it.
+/// An annotation of a moment. It is not a step, so going back does not undo it.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub enum Remark {
     Name(Arc<str>),
@@ -48,12 +47,12 @@ pub enum Remark {
     Played(usize),
 }
 
-/// An instruction that is being done.
+/// An instruction in progress.
 #[derive(Clone, Copy, Debug)]
 pub(super) struct UnderWay {
-    /// After how many steps it began.
+    /// The step count at which it began.
     pub(super) start: u64,
-    /// It is written down while it is done; otherwise it is on the path already.
+    /// It is being recorded; otherwise it is already on the path.
     is_new: bool,
 }
 
@@ -63,7 +62,7 @@ impl History {
         Self::beginning(Run::new(setup), false)
     }
 
-    /// `begins_late`: the run cannot be made from its set-up.
+    /// `begins_late` means that `present` cannot be rebuilt from its set-up alone.
     pub(crate) fn beginning(present: Run, begins_late: bool) -> Self {
         let mut keyframes = Keyframes::default();
         keyframes.keep(Moment::default(), &present);
@@ -80,7 +79,7 @@ impl History {
         }
     }
 
-    /// A run that begins halfway through the present path, where the other one stood then, and what was done since.
+    /// A new history that starts halfway along the current path, and the instructions that followed from there.
     pub fn without_its_first_half(&self) -> Result<(Self, Vec<Instruction>), TravelError> {
         let Moment { branch, steps: end } = self.here;
         let middle = self.tree.after(branch, end / 2).map_or(end, |done| done.end.min(end));
@@ -92,7 +91,7 @@ impl History {
         Ok((later, since.collect()))
     }
 
-    /// Whether its start is not that of the cluster: nobody can make it from its set-up.
+    /// Whether it starts after the cluster did, so that it cannot be replayed from the set-up.
     pub fn begins_late(&self) -> bool {
         self.begins_late
     }
@@ -113,22 +112,22 @@ impl History {
         &self.keyframes
     }
 
-    /// The memory that all of it takes, in bytes, about: see [`super::memory`].
+    /// Its approximate memory use, in bytes: see [`super::memory`].
     pub fn bytes(&self) -> u64 {
         self.keyframes.bytes() + (self.tree.record_count() * size_of::<Record>()) as u64
     }
 
-    /// How much memory it may take, in bytes.
+    /// Its memory limit, in bytes.
     pub fn bytes_max(&self) -> u64 {
         self.keyframes.bytes_max
     }
 
-    /// Says how much memory it may take, in bytes. Near that, copies are kept further apart.
+    /// Sets the memory limit, in bytes. At the limit, keyframes are thinned out.
     pub fn set_bytes_max(&mut self, bytes: u64) {
         self.keyframes.bytes_max = bytes;
     }
 
-    /// Whether it takes all the memory that it may, with as few copies as are kept at least.
+    /// Whether it exceeds the memory limit even with the minimum number of keyframes.
     pub fn is_full(&self) -> bool {
         self.bytes() > self.keyframes.bytes_max && self.keyframes.len() <= KEYFRAMES_MIN
     }
@@ -138,12 +137,12 @@ impl History {
         self.here
     }
 
-    /// Whether an instruction is under way.
+    /// Whether an instruction is in progress.
     pub fn is_busy(&self) -> bool {
         self.under_way.is_some()
     }
 
-    /// Whether that lets time pass, and nothing else.
+    /// Whether the instruction in progress only lets time pass.
     pub fn is_passing_time(&self) -> bool {
         let next = self.tree.after(self.here.branch, self.here.steps);
         let under_way = next.or_else(|| self.tree.newest(self.here.branch));
@@ -163,7 +162,7 @@ impl History {
     /// The last moment of a branch's path at which the clock was not beyond a tick.
     pub fn last_through(&self, branch: BranchId, tick: Tick) -> Result<Moment, TravelError> {
         let mut low = self.tree.last_through(branch, tick);
-        // Ticks that passed by themselves are one record.
+        // One record can span many ticks, so search within it.
         let mut high = self.tree.after(branch, low).map_or(low, |next| next.end);
         while low < high {
             let middle = high - (high - low) / 2;
@@ -186,15 +185,15 @@ impl History {
         self.here.steps < self.tree.len(self.here.branch)
     }
 
-    /// What is done next from here is a way of its own, whatever was done from here before. Gives its branch.
+    /// Starts a new branch here, even if the next instruction was already tried from here.
     pub fn fork(&mut self) -> BranchId {
         self.stop();
         self.here.branch = self.tree.fork_off(self.here, self.stand());
         self.here.branch
     }
 
-    /// Begins an instruction at this moment; `joined`: it is one with the instruction before. In the past it follows a
-    /// path that is there, or forks. An instruction that cannot begin leaves everything as it was.
+    /// Begins an instruction at this moment. `joined` makes it one undo step with the previous instruction. In the past,
+    /// it follows an existing path or forks. If it cannot begin, nothing changes.
     pub fn begin(&mut self, instruction: Instruction, joined: bool) -> Result<(), Failure> {
         assert!(!self.is_busy(), "one instruction at a time");
         self.present.begin(&instruction)?;
@@ -211,20 +210,20 @@ impl History {
         Ok(())
     }
 
-    /// Nobody has asked for the instruction that has just begun: with it, the servers act on their own.
+    /// Marks the instruction that has just begun as automatic: from here on, the servers act on their own.
     pub fn take_over(&mut self) {
         if self.under_way.as_ref().is_some_and(|under_way| under_way.is_new) {
             self.tree.take_over(self.here.branch);
         }
     }
 
-    /// Does the next step of the instruction under way. What happens is put after what `happened` holds already.
+    /// Does the next step of the instruction in progress, and appends its events to `happened`.
     pub fn work(&mut self, happened: &mut Happenings) -> Result<Progress, Failure> {
         let Some(UnderWay { start, is_new }) = self.under_way else {
             return Ok(Progress::Done);
         };
         let progress = self.present.advance(happened).inspect_err(|_| _ = self.stop())?;
-        // What takes no step counts as one all the same: so it has a place.
+        // An instruction without steps still counts as one, so that it has a position on the path.
         if progress == Progress::More || self.here.steps == start {
             self.here.steps += 1;
             if is_new {
@@ -246,7 +245,7 @@ impl History {
         Ok(progress)
     }
 
-    /// The instruction under way goes no further; tells whether there was one.
+    /// Stops the instruction in progress, and returns whether there was one.
     pub fn stop(&mut self) -> bool {
         let under_way = self.under_way.take();
         if under_way.is_some_and(|under_way| under_way.is_new) {
@@ -255,7 +254,7 @@ impl History {
         under_way.is_some()
     }
 
-    /// Says something of this moment. A note that is read again after going back is no second one.
+    /// Annotates this moment. A note that is read again after going back is not added twice.
     pub fn remark(&mut self, what: Remark) {
         let said = (self.here, what);
         let mut lately = self.remarks.iter().rev().take(REMARKS_LOOKED_BACK);
@@ -265,12 +264,12 @@ impl History {
         }
     }
 
-    /// What was said of moments, in the order in which it was said.
+    /// All annotations, oldest first.
     pub fn remarks(&self) -> &[(Moment, Remark)] {
         &self.remarks
     }
 
-    /// The named moments, in the order of their names. A name is that of the moment that got it last.
+    /// The named moments, sorted by name. A reused name refers to the moment that got it last.
     pub fn marks(&self) -> impl Iterator<Item = (&str, Moment)> {
         let names = self.remarks.iter().filter_map(|(moment, what)| match what {
             Remark::Name(name) => Some((&**name, *moment)),
@@ -284,8 +283,8 @@ impl History {
         self.has_future() && self.branch_with(instruction).is_none()
     }
 
-    /// A branch that does this instruction next: this one, or another that goes on from here. One that has just parted
-    /// follows no other.
+    /// A branch that has this instruction next, preferring the current one. At the end of a branch, even a freshly forked
+    /// one, there is none.
     fn branch_with(&self, instruction: &Instruction) -> Option<BranchId> {
         if !self.has_future() {
             return None;
@@ -294,7 +293,7 @@ impl History {
         let does_it = |branch: &BranchId| {
             let next = self.tree.after(*branch, self.here.steps);
             next.filter(|_| self.tree.passes(*branch, self.here)).is_some_and(|next| {
-                // A path may leave such a tick in its middle.
+                // A path may fork off in the middle of such a tick.
                 let whole_through = next.to.tick.0 - u64::from(next.to.is_mid_tick);
                 let is_next_tick = next.is_by_tick
                     && !self.view().is_mid_tick()
@@ -314,7 +313,7 @@ impl History {
         Stand { hash, tick, actions: 0, is_mid_tick }
     }
 
-    /// Keeps a copy where enough work was done since the last one.
+    /// Takes a keyframe if enough work was done since the last one.
     fn keep_keyframe(&mut self) {
         let work = self.present.view().work();
         if work.saturating_sub(self.kept_at) >= KEYFRAME_WORK {

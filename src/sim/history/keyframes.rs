@@ -1,7 +1,7 @@
-//! Copies of the whole run at some moments: the nearest one before a moment is where it is made from.
+//! Keyframes: clones of the whole run, from which any later moment is reached by replay.
 //!
-//! Kept by work, so that making a moment from one costs about the same everywhere. Where there are too many, or they
-//! take too much memory, every second one goes: any moment is still reached, only from further away.
+//! They are spaced by work, so a replay costs about the same everywhere. If there are too many, or they take too much
+//! memory, every second one is dropped. Every moment stays reachable, with a longer replay.
 
 use super::memory::{MEMORY, added_by};
 use super::tree::{Moment, Tree};
@@ -10,17 +10,17 @@ use std::collections::BTreeMap;
 
 /// How much work may lie between two keyframes of a path, in node ticks and deliveries: a few milliseconds.
 pub const KEYFRAME_WORK: u64 = 8_000;
-/// The most keyframes; beyond, they are thinned.
+/// Above this many keyframes, they are thinned out.
 pub const KEYFRAMES_MAX: usize = 1_536;
 
-/// This many are kept whatever memory they take.
+/// Up to this many are kept, whatever memory they take.
 pub const KEYFRAMES_MIN: usize = 64;
 
-/// The keyframes of all branches, each with the branch that has its instruction.
+/// The keyframes of all branches, each filed under the branch that owns its step.
 #[derive(Clone, Debug)]
 pub struct Keyframes {
     kept: BTreeMap<Moment, Box<Run>>,
-    /// The memory that they take, in bytes, and how much they may.
+    /// Their memory use, in bytes.
     bytes: u64,
     pub(super) bytes_max: u64,
 }
@@ -40,7 +40,7 @@ impl Keyframes {
         self.kept.is_empty()
     }
 
-    /// Keeps one, unless there is one already.
+    /// Adds a keyframe, unless that moment already has one.
     pub(super) fn keep(&mut self, moment: Moment, run: &Run) {
         if self.kept.contains_key(&moment) {
             return;
@@ -54,12 +54,12 @@ impl Keyframes {
         }
     }
 
-    /// The memory that they take, in bytes, about.
+    /// Their approximate memory use, in bytes.
     pub fn bytes(&self) -> u64 {
         self.bytes
     }
 
-    /// Counts anew, where some are gone.
+    /// Recomputes the memory use after keyframes were dropped.
     fn count_bytes(&mut self) {
         let copies = self.kept.values().map(|copy| &**copy);
         let before = std::iter::once(None).chain(copies.clone().map(Some));
@@ -70,7 +70,7 @@ impl Keyframes {
     pub fn nearest(&self, moment: Moment, tree: &Tree) -> Option<(Moment, &Run)> {
         let mut at = tree.owner(moment);
         loop {
-            // A copy where a branch forks off is filed with its parent.
+            // A keyframe at a fork is filed under the parent branch.
             let first = Moment { branch: at.branch, steps: 0 };
             if let Some((found, run)) = self.kept.range(first..=at).next_back() {
                 return Some((Moment { branch: moment.branch, ..*found }, run));
@@ -79,7 +79,7 @@ impl Keyframes {
         }
     }
 
-    /// The last one at or before a moment on its path of which something is so.
+    /// The last keyframe at or before a moment on its path that satisfies the predicate.
     pub(super) fn last(
         &self,
         moment: Moment,
@@ -96,7 +96,7 @@ impl Keyframes {
         }
     }
 
-    /// Every second one of each branch goes, never the first of all.
+    /// Drops every second keyframe, but never the one at the start.
     fn thin(&mut self) {
         let mut count = 0;
         self.kept.retain(|at, _| {

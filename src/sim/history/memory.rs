@@ -1,29 +1,29 @@
-//! How much memory a history takes: counted from what it holds, never asked of the system, so that the same run does
-//! the same everywhere.
+//! Memory accounting for a history. It is computed from the contents, never queried from the system, so that a run
+//! behaves the same everywhere.
 //!
-//! Copies share most of what they hold. So each counts for what it has for itself, and for what was written since the
-//! copy before it. `tests/bench/memory.rs` holds this against what the system says: it is right to about a third.
+//! Keyframes share most of their data. So each is charged for its unshared memory, and for what was written since the
+//! previous one. `tests/bench/memory.rs` compares this with the system's figure: it is accurate to about a third.
 
 use crate::cluster::NodeView;
 use crate::play::run::Run;
 
-/// The memory that a run may take where nobody says otherwise, in bytes.
+/// The default memory limit of a run, in bytes.
 pub const MEMORY: u64 = 1 << 30;
 
-/// Lists grow by doubling, so that half of one may be room.
+/// Vectors grow by doubling, so half of their capacity may be unused.
 const ROOM: u64 = 2;
 
-/// The memory that a copy adds to that of the one before it on its path, in bytes.
+/// The memory that a keyframe adds to the previous one on its path, in bytes.
 pub(super) fn added_by(copy: &Run, before: Option<&Run>) -> u64 {
     let (view, before) = (copy.view(), before.map(Run::view));
     let own = (view.own_bytes() + copy.checker().own_bytes()) as u64;
     let written = view.nodes().map(|node| {
-        // The logs that a run begins with late share their entries, so the longest stands for all.
+        // The initial logs of a history that begins late share their entries, so only the longest is counted, below.
         let on_disk =
             before.map_or(u64::MAX, |it| it.node(node.id()).map_or(0, NodeView::disk_len));
         let before = before.and_then(|before| before.node(node.id()));
         let (now, then) = (node.store().memory(), before.map(|before| before.store().memory()));
-        // Behind a restart the store is made anew; what was written over between two copies is in neither.
+        // A restart rebuilds the store, and a value overwritten between two keyframes is in neither.
         let taken = now.taken.checked_sub(then.unwrap_or_default().taken).unwrap_or(now.held);
         node.disk_len().saturating_sub(on_disk) + taken.min(now.held)
     });

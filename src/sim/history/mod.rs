@@ -1,16 +1,16 @@
-//! Time that can be taken back: what was done, as a tree of records, and any moment of it made again.
+//! Time travel: a run's instructions as a tree of records, from which any moment can be replayed.
 //!
 //! ```text
 //!      start ─────tick 12─────│──────flush──────│─crash s3─│   a branch: the path that was taken
 //!          0                 87     ╰─heal─│   104        105   another, from within the flush: its steps go on from 91
 //! ```
 //!
-//! Every state is a function of the set-up and the steps on its path, so a history keeps what was asked for and how
-//! many steps it took, not states. Now and then it keeps a copy of the whole [`Run`](crate::play::run::Run), a
-//! *keyframe*, and makes any other moment from the nearest one by doing the steps again; the hash of the trace proves
-//! that nothing went differently. Knows no screen and no keys.
+//! Every state is a function of the set-up and the steps on its path. So a history stores instructions and their step
+//! counts, not states. Now and then it keeps a clone of the whole [`Run`](crate::play::run::Run), a *keyframe*, and it
+//! reaches any other moment by replaying from the nearest one. The trace hash proves that the replay went the same way.
+//! It knows nothing about the screen or keys.
 //!
-//! Where to start: [`tree`] is what was done, [`keyframes`] the copies, [`history`] moves about in both.
+//! Start with [`tree`] for the records, [`keyframes`] for the clones, and [`history`] for how they work together.
 
 pub mod compare;
 pub mod events;

@@ -1,8 +1,8 @@
-//! What was done as instructions that are wholly done, for whoever takes them along as text: whatever a path leaves in
-//! its middle is spelled as what was done of it.
+//! Export of a path as complete instructions, for saving it as text. An interrupted instruction is replaced by the part
+//! of it that was done.
 //!
-//! A span of time becomes whole ticks and then events; a flush becomes its deliveries; what was done to several nodes
-//! becomes one instruction a node.
+//! A span of time becomes whole ticks and then single events; a flush becomes its deliveries; an action on several nodes
+//! becomes one instruction per node.
 
 use super::history::{History, Remark};
 use super::travel::{Stop, TravelError};
@@ -13,7 +13,7 @@ use crate::play::statement::Instruction;
 use std::collections::BTreeSet;
 use std::sync::Arc;
 
-/// An instruction that is wholly done and can be done again, and the clock after it.
+/// A complete instruction that can be replayed.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct Spelled {
     pub instruction: Instruction,
@@ -21,15 +21,13 @@ pub struct Spelled {
     pub tick: Tick,
 }
 
-/// What somebody was told after this many steps of the path, or the name that they gave.
+/// A note or a mark, with the step count of its moment.
 type Told = (u64, Instruction);
 
 impl History {
-    /// All that was done on the way to this moment after its first `from` steps, in order, with the names that moments
-    /// have there. Doing all from step 0 again in the same set-up leads here; a moment between two events of a tick is
-    /// the one after the last event.
-    ///
-    /// `with_notes`: what somebody was told on the way stands in its places.
+    /// The instructions from step `from` to the present, in order, with the marks on the way and, if `with_notes` is
+    /// set, the notes. Replaying them from step 0 in the same set-up leads here; a moment between two events of a tick
+    /// becomes the one right after the earlier event.
     pub fn spell_path(&self, from: u64, with_notes: bool) -> Result<Vec<Spelled>, TravelError> {
         let (told, mut path) = (self.told_on_path(with_notes), Vec::new());
         let mut told = told.into_iter().filter(|(steps, _)| *steps >= from).peekable();
@@ -57,7 +55,7 @@ impl History {
         Ok(path)
     }
 
-    /// A record of a branch as instructions that are wholly done.
+    /// One record of a branch, as complete instructions.
     pub fn spell(
         &self,
         branch: BranchId,
@@ -71,8 +69,8 @@ impl History {
         Ok(path.into_iter().map(|spelled| spelled.instruction).collect())
     }
 
-    /// What was begun from the start of the run up to this moment, the instruction under way wholly. Reads the records
-    /// only and does nothing again: for use where doing it again is not to be trusted.
+    /// All instructions begun up to the present, including the whole of the one in progress. It only reads the records,
+    /// so it works even when a replay cannot be trusted.
     pub fn begun_path(&self) -> Vec<Spelled> {
         let (told, mut path) = (self.told_on_path(false), Vec::new());
         let mut told = told.into_iter().peekable();
@@ -100,7 +98,7 @@ impl History {
         path
     }
 
-    /// The names that moments on the way here have, and what was told there, in their order.
+    /// The marks on the current path, and optionally the notes, in step order.
     fn told_on_path(&self, with_notes: bool) -> Vec<Told> {
         let marks: BTreeSet<_> = self.marks().collect();
         let told = self.remarks.iter().filter(|(moment, _)| self.has_passed(*moment));
@@ -119,14 +117,14 @@ impl History {
     }
 }
 
-/// A record that is spelled in parts.
+/// A record that is being exported piece by piece.
 struct Part<'a> {
     history: &'a History,
     branch: BranchId,
     done: Done<'a>,
-    /// Up to where it is spelled.
+    /// The step up to which it has been exported.
     steps: u64,
-    /// What the clock shows after what is spelled so far.
+    /// The clock at that step.
     tick: Tick,
 }
 
@@ -135,7 +133,7 @@ impl<'a> Part<'a> {
         Self { history, branch, done, steps: done.start, tick: done.from.tick }
     }
 
-    /// Spells what it did up to a step.
+    /// Exports the record up to step `end`.
     fn spell_to(&mut self, end: u64, path: &mut Vec<Spelled>) -> Result<(), TravelError> {
         let moment = |steps| Moment { branch: self.branch, steps };
         if self.done.asked.passes_time() {
@@ -162,7 +160,7 @@ impl<'a> Part<'a> {
             }
             is_first = false;
         }
-        // Parts of a tick in which nothing happened are not spelled: without an event it has not begun.
+        // A partial tick without events is left out: it counts as not begun.
         if self.done.asked.passes_time() && events > 0 {
             self.tick = replay.run.view().now();
             let instruction = Instruction::act(Action::Step(events));

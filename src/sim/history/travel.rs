@@ -1,7 +1,7 @@
-//! Moving about in time: any moment is made from the nearest copy before it, by doing the instructions again.
+//! Navigation in a history: any moment is reached by replaying from the nearest keyframe before it.
 //!
-//! What is passed on the way is known by two things: where a tick ends, and where something happens. Going back looks
-//! for the last such place before the present moment, segment by segment of the path.
+//! There are two kinds of stop: the end of a tick, and an event. Going back searches for the last stop before the
+//! present, one keyframe interval at a time.
 
 use super::history::History;
 use super::tree::{BranchId, Moment, Stand, Tree};
@@ -14,7 +14,7 @@ use crate::play::statement::Instruction;
 use std::sync::Arc;
 use thiserror::Error;
 
-/// Why a moment cannot be made.
+/// Why a moment cannot be reached.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Error)]
 pub enum TravelError {
     #[error("there is no such moment")]
@@ -23,16 +23,16 @@ pub enum TravelError {
     Diverged { steps: u64 },
 }
 
-/// Places on a path that one can stop at.
+/// The kinds of place on a path where navigation can stop.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Stop {
-    /// Where a tick has just ended.
+    /// Right after the end of a tick.
     TickEnd,
-    /// Where something has just happened.
+    /// Right after an event.
     Event,
 }
 
-/// A run that is made again.
+/// A run that is being replayed.
 pub(super) struct Replay {
     pub(super) run: Run,
     pub(super) at: Moment,
@@ -40,7 +40,7 @@ pub(super) struct Replay {
     again: Option<Again>,
 }
 
-/// The record that is done again.
+/// The record that is being replayed.
 struct Again {
     what: Arc<Instruction>,
     start: u64,
@@ -48,9 +48,9 @@ struct Again {
     hash: TraceHash,
 }
 
-/// What one step of a replay was.
+/// The result of one step of a replay.
 pub(super) struct Seen<'a> {
-    /// The step and what came of it; `None` where an instruction took none.
+    /// The step and its outcome; `None` for an instruction without steps.
     pub(super) step: Option<&'a (Step, Performed)>,
     pub(super) tick_ended: bool,
 }
@@ -94,7 +94,7 @@ impl Replay {
         Ok(Some(Seen { step, tick_ended: is_part && !self.run.view().is_mid_tick() }))
     }
 
-    /// Goes on up to this many steps of its path.
+    /// Replays up to this step count.
     pub(super) fn go_on_to(&mut self, steps: u64, tree: &Tree) -> Result<(), TravelError> {
         while self.at.steps < steps {
             self.advance(tree)?.ok_or(TravelError::NoSuchMoment)?;
@@ -102,13 +102,13 @@ impl Replay {
         Ok(())
     }
 
-    /// What happened in the last step.
+    /// The events of the last step.
     pub(super) fn happened(&self) -> &[Stamped] {
         &self.happened.events
     }
 }
 
-/// The next step of a record; none where it cannot be done again.
+/// Replays the next step of a record; `None` if that fails.
 fn do_step(
     what: &Instruction,
     is_first: bool,
@@ -123,7 +123,7 @@ fn do_step(
     if progress == Progress::More {
         return Some(progress);
     }
-    // More time has passed than was asked for first.
+    // The record was extended by further ticks, so its instruction starts again.
     run.begin(what).ok()?;
     run.advance(happened).ok().filter(|progress| *progress == Progress::More)
 }
@@ -141,7 +141,7 @@ impl History {
         Ok(())
     }
 
-    /// Goes to the last place of this kind before here, or to the start; tells whether anything lies before.
+    /// Goes back to the previous stop of this kind, or to the start. Returns false if it was already at the start.
     pub fn back(&mut self, stop: Stop) -> Result<bool, TravelError> {
         self.stop();
         let Some(before) = self.here.steps.checked_sub(1) else {
@@ -153,8 +153,8 @@ impl History {
         Ok(true)
     }
 
-    /// Goes on to the next place of this kind on the path that is there; tells whether there is one. Where there is
-    /// none, it is at the path's end.
+    /// Goes forward to the next stop of this kind on the recorded path. If there is none, it goes to the end of the path
+    /// and returns false.
     pub fn forth(&mut self, stop: Stop) -> Result<bool, TravelError> {
         self.stop();
         let mut replay = self.replay_here();
@@ -169,8 +169,7 @@ impl History {
         Ok(is_there)
     }
 
-    /// Takes back the last action, whatever its size; tells whether there was one. At the start that is having started
-    /// over.
+    /// Undoes the last action, whatever its size, and returns whether there was one. At the start, it undoes starting over.
     pub fn undo(&mut self) -> Result<bool, TravelError> {
         self.stop();
         let Some(mut last) = self.tree.before(self.here) else {
@@ -192,7 +191,7 @@ impl History {
         Ok(true)
     }
 
-    /// Does the next action of the path again; tells whether there was one.
+    /// Redoes the next action on the path, and returns whether there was one.
     pub fn redo(&mut self) -> Result<bool, TravelError> {
         self.stop();
         let next = |steps| self.tree.after(self.here.branch, steps);
@@ -209,18 +208,18 @@ impl History {
         Ok(true)
     }
 
-    /// Where the run was each time that it was started over, the last one last.
+    /// The moments from which the run was started over, oldest first.
     pub fn started_over_at(&self) -> &[Moment] {
         &self.started_over_at
     }
 
-    /// It was started over at these moments.
+    /// Restores [`Self::started_over_at`].
     pub fn put_started_over_at(&mut self, moments: Vec<Moment>) {
         self.started_over_at = moments;
     }
 
-    /// Goes to the start on a branch of its own; gives that branch. What was done stays on the others, and
-    /// [`Self::undo`] at the start goes back to this moment.
+    /// Goes to the start on an empty branch, and returns that branch. The other branches stay, and [`Self::undo`] at the
+    /// start comes back to this moment.
     pub fn start_over(&mut self) -> BranchId {
         self.stop();
         if self.tree.len(self.here.branch) > 0 {
@@ -230,7 +229,7 @@ impl History {
         let blank = (0..self.tree.branch_count()).map(BranchId).find(is_blank);
         let start = Moment { branch: self.here.branch, steps: 0 };
         let branch = blank.unwrap_or_else(|| self.tree.fork_off(start, Stand::default()));
-        // The start has a copy of its own: nothing needs to be made again.
+        // The start always has a keyframe, so nothing needs to be replayed.
         if let Ok(replay) = self.replay_from_keyframe(Moment { branch, ..start }) {
             self.adopt(replay);
         }
@@ -251,7 +250,7 @@ impl History {
         let Some(next) = self.tree.after(branch, before.steps).filter(|_| !is_there) else {
             return self.go_to(before);
         };
-        // It passes the tick: from the last copy that has not.
+        // The next record spans the tick, so replay from the last keyframe before that tick.
         let end = Moment { branch, steps: next.end };
         let is_before = |run: &Run| run.view().now() < tick;
         let copy = self.keyframes.last(end, &self.tree, is_before);
@@ -286,7 +285,7 @@ impl History {
         Ok(())
     }
 
-    /// The present is what was made again.
+    /// Makes a replay's state the present.
     fn adopt(&mut self, replay: Replay) {
         let nearest = self.keyframes.nearest(replay.at, &self.tree);
         self.kept_at = nearest.map_or(0, |(_, copy)| copy.view().work());
@@ -294,7 +293,7 @@ impl History {
         self.present = replay.run;
     }
 
-    /// The last place of a kind on the way to a moment, itself included, with the clock there.
+    /// The step count and the clock of the last stop of a kind, at or before a moment.
     pub(super) fn last_stop(
         &self,
         moment: Moment,
@@ -322,7 +321,7 @@ impl History {
         Replay::from((self.here, &self.present))
     }
 
-    /// From here if the moment lies ahead and no copy is nearer, otherwise from the nearest copy.
+    /// A replay from the present if the target lies ahead and no keyframe is nearer; otherwise from the nearest keyframe.
     fn replay_towards(&self, target: Moment) -> Result<Replay, TravelError> {
         let nearest = self.keyframes.nearest(target, &self.tree);
         let nearest = nearest.ok_or(TravelError::NoSuchMoment)?;

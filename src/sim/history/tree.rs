@@ -1,16 +1,16 @@
-//! What was done: records on branches that fork off each other. Holds no state of any cluster.
+//! The tree of branches, which records the instructions on each. It holds no cluster state.
 //!
-//! Whatever is done takes steps, and a path counts them from the start of the run. So a moment is a number of steps,
-//! and a record says up to which step an instruction went. Nothing is ever half done: an instruction that was stopped,
-//! or that another branch leaves in its middle, is one that went less far. How records are cut up is nobody else's
-//! matter, so that time which goes on and on stays one record.
+//! Every instruction takes steps, and a path counts them from the start of the run. So a moment is a step count, and a
+//! record says up to which step its instruction went. An instruction that was stopped, or from whose middle another
+//! branch forks, is simply a shorter one. Record boundaries are private to this module, so a long stretch of time can
+//! stay a single record.
 
 use crate::cluster::{Action, TraceHash};
 use crate::ids::Tick;
 use crate::play::statement::Instruction;
 use std::sync::Arc;
 
-/// A branch, by the order in which branches were made; the first is 0.
+/// A branch's number, in order of creation from 0.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug, Default)]
 pub struct BranchId(pub usize);
 
@@ -22,37 +22,37 @@ pub struct Moment {
     pub steps: u64,
 }
 
-/// How a run stands at a moment.
+/// A summary of a run's state at a moment.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
 pub struct Stand {
     pub hash: TraceHash,
     pub tick: Tick,
-    /// How many actions led there; what is undone as one counts as one.
+    /// The number of actions that led there; actions that are undone together count as one.
     pub actions: u32,
     /// Whether a tick has begun and not ended.
     pub is_mid_tick: bool,
 }
 
-/// An instruction, how far it went, and how the run stood then.
+/// An instruction, how far it went, and the run's state there.
 #[derive(Clone, Debug)]
 #[expect(clippy::struct_excessive_bools, reason = "there is one for each tick that is pressed")]
 pub struct Record {
-    /// What was asked for: an action, or what only observers take note of.
+    /// An action, or an instruction for observers only.
     instruction: Arc<Instruction>,
-    /// The steps of the path up to its last one.
+    /// The path's step count after its last step.
     end: u64,
-    /// How the run stood then: see [`Stand`].
+    /// This and the next three fields are a flattened [`Stand`].
     hash: TraceHash,
     tick: Tick,
     actions: u32,
     is_mid_tick: bool,
-    /// It is one with the record before: both are undone together.
+    /// It is undone together with the previous record.
     joined: bool,
-    /// Nobody asked for it.
+    /// It was automatic, not requested by the user.
     takes_over: bool,
-    /// It went as far as it does by itself.
+    /// It ran to completion.
     is_whole: bool,
-    /// Ticks that were asked for one at a time, and are undone so.
+    /// Ticks that were requested one at a time, and are undone one at a time.
     is_by_tick: bool,
 }
 
@@ -69,23 +69,23 @@ impl Record {
     }
 }
 
-/// A record as a path has it, which may leave in its middle.
+/// A record as seen along one path, which may fork off in its middle.
 #[derive(Clone, Copy, Debug)]
 #[expect(clippy::struct_excessive_bools, reason = "it has those of its record")]
 pub struct Done<'a> {
-    /// What was asked for. Of time, [`Self::what`] says how much of it passed.
+    /// The instruction as it was requested. [`Self::what`] says how much time actually passed.
     pub asked: &'a Arc<Instruction>,
-    /// The steps of the path before its first one.
+    /// The path's step count before its first step.
     pub start: u64,
-    /// Those up to its last one: at least one more.
+    /// The path's step count after its last step; at least `start + 1`.
     pub end: u64,
-    /// How the run stood before.
+    /// The run's state before it.
     pub from: Stand,
-    /// How it stood then.
+    /// The run's state after it.
     pub to: Stand,
-    /// It is one with what was done before: both are undone together.
+    /// It is undone together with the previous record.
     pub joined: bool,
-    /// Nobody asked for it: the servers act on their own from here on.
+    /// It was automatic: the servers act on their own from here on.
     pub takes_over: bool,
     /// Ticks that are undone one at a time.
     pub is_by_tick: bool,
@@ -93,7 +93,7 @@ pub struct Done<'a> {
 }
 
 impl Done<'_> {
-    /// What does just this when it is done again; `None` where it ended in the middle of something.
+    /// The instruction that reproduces exactly this record; `None` if it was interrupted.
     pub fn what(&self) -> Option<Instruction> {
         let is_span = is_ticks(self.asked) || (!self.is_whole && self.asked.passes_time());
         if is_span && !self.to.is_mid_tick {
@@ -103,12 +103,11 @@ impl Done<'_> {
     }
 }
 
-/// A path that was taken.
 #[derive(Clone, Debug, Default)]
 struct Branch {
     /// Where it forks off; `None` for the first.
     fork: Option<Moment>,
-    /// How the run stood there.
+    /// The run's state at the fork.
     from: Stand,
     own: Vec<Record>,
 }
@@ -119,7 +118,7 @@ pub struct Tree {
 }
 
 impl Default for Tree {
-    /// One branch with nothing on it.
+    /// A single, empty branch.
     fn default() -> Self {
         Self { branches: vec![Branch::default()] }
     }
@@ -136,7 +135,7 @@ impl Tree {
         self.branches.iter().map(|branch| branch.own.len()).sum()
     }
 
-    /// Which branch a branch forks off, and after how many steps; `None` for the first.
+    /// The moment at which a branch forks off; `None` for the first branch.
     pub fn fork(&self, branch: BranchId) -> Option<Moment> {
         self.branches[branch.0].fork
     }
@@ -148,7 +147,7 @@ impl Tree {
         branch.own.last().map_or_else(fork, |last| last.end)
     }
 
-    /// What a path does after this many steps; `None` at its end.
+    /// The record of the step that follows `steps` on a path; `None` at its end.
     pub fn after(&self, branch: BranchId, steps: u64) -> Option<Done<'_>> {
         if steps >= self.len(branch) {
             return None;
@@ -167,19 +166,19 @@ impl Tree {
         })
     }
 
-    /// The last record of a branch's own, which may have done nothing yet.
+    /// A branch's own last record, which may have no steps yet.
     pub(super) fn newest(&self, branch: BranchId) -> Option<Done<'_>> {
         let branch = &self.branches[branch.0];
         let record = branch.own.last()?;
         Some(record.after(branch.start(branch.own.len() - 1)))
     }
 
-    /// What led to a moment last; `None` at the start.
+    /// The record of the step that led to a moment; `None` at the start.
     pub fn before(&self, moment: Moment) -> Option<Done<'_>> {
         self.after(moment.branch, moment.steps.checked_sub(1)?)
     }
 
-    /// What a path does from one step to another, in order; the first and the last may lie partly outside.
+    /// A path's records between two step counts, in order. The first and the last may reach beyond them.
     pub fn path(&self, branch: BranchId, from: u64, to: u64) -> impl Iterator<Item = Done<'_>> {
         let first = self.after(branch, from);
         let all = std::iter::successors(first, move |done| self.after(branch, done.end));
@@ -189,7 +188,7 @@ impl Tree {
     /// How many steps two branches share from the start.
     pub fn shared(&self, one: BranchId, other: BranchId) -> u64 {
         let (mut one, mut other, mut shared) = (one, other, u64::MAX);
-        // The younger branch can only meet the older one further down.
+        // The younger branch cannot be an ancestor of the older one, so move it up to its parent.
         while one != other {
             let younger = if one > other { &mut one } else { &mut other };
             let Some(fork) = self.fork(*younger) else {
@@ -225,8 +224,7 @@ impl Tree {
         }
     }
 
-    /// All branches as a person reads a tree: each after the one it forks off, the earlier forks first; with how many
-    /// forks deep it lies.
+    /// All branches in depth-first order, earlier forks first, each with its depth.
     pub fn in_order(&self) -> Vec<(BranchId, usize)> {
         let mut order = Vec::new();
         self.visit(BranchId::default(), 0, &mut order);
@@ -244,7 +242,7 @@ impl Tree {
         }
     }
 
-    /// The moment with the branch whose own steps lead to it.
+    /// The same moment, on the branch that owns its last step.
     pub fn owner(&self, moment: Moment) -> Moment {
         let mut branch = moment.branch;
         while let Some(fork) = self.fork(branch).filter(|fork| moment.steps <= fork.steps) {
@@ -253,7 +251,7 @@ impl Tree {
         Moment { branch, ..moment }
     }
 
-    /// A new branch from a moment on, at which the run stands so.
+    /// Creates a branch at a moment, where the run's state is `from`.
     pub(super) fn fork_off(&mut self, moment: Moment, from: Stand) -> BranchId {
         let actions = self.before(moment).map_or(0, |last| last.to.actions);
         let (fork, from) = (Some(self.owner(moment)), Stand { actions, ..from });
@@ -261,8 +259,8 @@ impl Tree {
         BranchId(self.branches.len() - 1)
     }
 
-    /// Begins an instruction at the end of a branch. Time that goes on with what was done is one record with it, and
-    /// so are ticks that were asked for one at a time: no moment changes by that.
+    /// Begins an instruction at the end of a branch. Joined ticks extend the previous record, and single ticks are merged
+    /// into one record; neither changes any moment.
     pub(super) fn begin(&mut self, branch: BranchId, what: Instruction, joined: bool) {
         let branch = &mut self.branches[branch.0];
         let (end, stand) = branch.start(branch.own.len());
@@ -275,7 +273,7 @@ impl Tree {
             (last.is_whole, last.is_by_tick) = (false, false);
             return;
         }
-        // The newest stays by itself: what comes next may be one with it.
+        // The newest record is merged only now, because the next instruction could have been joined to it.
         if !joined
             && let [.., ticks, newest] = &mut own[..]
             && ticks.is_by_tick
@@ -286,7 +284,7 @@ impl Tree {
             own.pop();
         }
         let is_by_tick = !joined && !stand.is_mid_tick && what == Instruction::act(Action::Tick(1));
-        // An instruction that is done over and over is kept once.
+        // A repeated instruction shares its allocation.
         let same = own.last().filter(|last| *last.instruction == what);
         let instruction = same.map_or_else(|| Arc::new(what), |last| Arc::clone(&last.instruction));
         let Stand { hash, tick, is_mid_tick, .. } = stand;
@@ -305,14 +303,14 @@ impl Tree {
         });
     }
 
-    /// Nobody has asked for the last instruction of a branch.
+    /// Marks a branch's last instruction as automatic.
     pub(super) fn take_over(&mut self, branch: BranchId) {
         if let Some(last) = self.branches[branch.0].own.last_mut() {
             last.takes_over = true;
         }
     }
 
-    /// The last instruction of a branch has done a step more, after which the run stands so.
+    /// Records one more step of a branch's last instruction, and the state after it.
     pub(super) fn go_on(&mut self, branch: BranchId, stand: Stand) {
         if let Some(last) = self.branches[branch.0].own.last_mut() {
             last.end += 1;
@@ -320,15 +318,15 @@ impl Tree {
         }
     }
 
-    /// The last instruction of a branch has gone as far as it does by itself.
+    /// Marks a branch's last instruction as complete.
     pub(super) fn end(&mut self, branch: BranchId) {
         if let Some(last) = self.branches[branch.0].own.last_mut() {
             last.is_whole = true;
         }
     }
 
-    /// Something was said of a moment. A tick that led there stays a record of its own, so that whoever writes it all
-    /// down comes past.
+    /// Keeps a record boundary at an annotated moment: the tick that led there is not merged, so that a saved run passes
+    /// through that moment.
     pub(super) fn keep_end(&mut self, moment: Moment) {
         let branch = &mut self.branches[moment.branch.0];
         let before = branch.start(branch.own.len().saturating_sub(1)).1.tick;
@@ -338,7 +336,7 @@ impl Tree {
         }
     }
 
-    /// The last instruction of a branch goes no further; of what did nothing nothing is kept.
+    /// Stops a branch's last instruction, and drops its record if it has no steps.
     pub(super) fn stop(&mut self, branch: BranchId) {
         let branch = &mut self.branches[branch.0];
         let before = branch.start(branch.own.len().saturating_sub(1)).0;
@@ -347,7 +345,7 @@ impl Tree {
 }
 
 impl Branch {
-    /// Where one of its own records begins, and how the run stood there.
+    /// The step count and the state at which one of its own records begins.
     fn start(&self, place: usize) -> (u64, Stand) {
         match place.checked_sub(1) {
             Some(before) => (self.own[before].end, self.own[before].stand()),

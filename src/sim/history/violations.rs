@@ -1,15 +1,14 @@
-//! The last good moment: the one right before the step that broke an invariant.
+//! Navigation to the last moment before a violation.
 //!
-//! An event's number tells where on the path it lies, so that only what lies after the last copy before it is done
-//! again. Read [`super::events`] for that, [`super::travel`] for moving about.
+//! The violation's event number locates it on the path, so the replay starts at the last keyframe before it: see
+//! [`super::events`].
 
 use super::history::History;
 use super::travel::TravelError;
 use crate::check::Invariant;
 
 impl History {
-    /// Goes to the moment right before an invariant was first broken on the present path; tells whether it was broken
-    /// up to here.
+    /// Goes to the moment right before the first violation of an invariant. Returns false if there is none up to here.
     pub fn go_before_violation(&mut self, invariant: Invariant) -> Result<bool, TravelError> {
         let Some(violation) = self.present.checker().violation(invariant) else {
             return Ok(false);

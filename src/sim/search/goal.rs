@@ -1,39 +1,39 @@
-//! What a walk looks for, and what it must remember of the way to know it when it is there.
+//! The `Goal` trait: what a search looks for, and what it must remember about a path to recognize it.
 
 use crate::cluster::{ClusterView, Stamped};
 use crate::ids::NodeSet;
 
 pub trait Goal {
-    /// What is remembered of the way to a state.
+    /// The state kept for each path.
     type Memory: Clone;
 
-    /// Takes what a step led to, in order, and the cluster as the step left it. A move may be many steps.
+    /// Observes a step's events, and the cluster after it. A move may take many steps.
     fn see(&self, memory: &mut Self::Memory, view: ClusterView<'_>, events: &[Stamped]);
 
     /// Whether the goal is reached, after a move.
     fn is_reached(&self, memory: &Self::Memory, view: ClusterView<'_>) -> bool;
 
-    /// Whether it may take a client that reads.
+    /// Whether reaching it may need a client read.
     fn is_about_reads(&self) -> bool {
         false
     }
 
-    /// Whether it may take a snapshot.
+    /// Whether reaching it may need a snapshot.
     fn is_about_snapshots(&self) -> bool {
         false
     }
 
-    /// Whether it may take other members than these servers.
+    /// Whether reaching it may need a membership change, starting from these servers.
     fn is_about_members(&self, _servers: NodeSet) -> bool {
         false
     }
 
-    /// Whether it may depend on which of two things happened first at different servers. If not, the walk tries one
-    /// order, which takes fewer moves to see the same states.
+    /// Whether it may depend on the order of independent moves at different servers. If not, the search tries only one
+    /// order, and sees the same states with fewer moves.
     fn minds_order(&self) -> bool {
         true
     }
 
-    /// What of the memory decides whether the goal is reached later: states that are alike but for the rest are one.
+    /// A hash of the part of the memory that can still affect the goal. States that differ only in the rest are merged.
     fn difference(&self, memory: &Self::Memory) -> u64;
 }

@@ -1,11 +1,10 @@
-//! The shortest way to a state: copies of a cluster, walked breadth-first over what can be done to it, with the real
-//! code.
+//! Bounded model checking: a breadth-first search over clones of a cluster, running the real code, for the shortest path
+//! to a goal.
 //!
-//! [`moves`] says what can be done and within which bounds; [`walk`] goes from state to state and knows each by its
-//! hash, and `order` spares it moves that lead nowhere new; [`goal`] says what is looked for, and [`wanted`] is a
-//! condition of the play language as such a goal. A walk that finds nothing has looked at so many states: that is no
-//! proof, unless it says that there were no more within its bounds, and then only for these. Knows no history, no
-//! screen, no files.
+//! [`moves`] defines the moves and the bounds. [`walk`] is the search, which identifies states by their hash, and `order`
+//! prunes redundant orders of moves. [`goal`] defines what to look for, and [`wanted`] turns a condition of the play
+//! language into a goal. Finding nothing is no proof, unless the search has exhausted its bounds, and then only within
+//! them. This module knows nothing about the history, the screen or files.
 
 pub mod goal;
 pub mod moves;

@@ -1,7 +1,7 @@
-//! What can be done to a cluster on a walk: single actions of the play language, and how often and how far.
+//! Moves of a search: single actions of the play language, with limits on how often and how far.
 //!
-//! Time stands still: an election timer that fires is a move, a message arrives when it is delivered. So whatever is
-//! found is a play. Which moves there are is a value, so that tests, the window and the command line can differ in it.
+//! No time passes: an election timeout is a move, and a message arrives when it is delivered. So every path found is a
+//! play. The set of moves is a value, so that tests, the window and the command line can each have their own.
 
 use crate::cluster::action::{
     Action, Asked, Heal, MessageAction, MessageChoice, NetworkAction, NodeAction, Nodes, Pick,
@@ -15,12 +15,11 @@ use crate::node::{ChangeKind, MemberChange, Role};
 use crate::table::table;
 use crate::transport::{InFlight, MessageNumber};
 
-/// However often.
+/// No limit on how often a move is made.
 pub const ANY: u64 = u64::MAX;
 
 table! {
-    /// What kind of move, with its verb in the play language; in the order in which they are tried. The number of a
-    /// kind is its place here and in a [`Moves`].
+    /// The kinds of move with their verbs in the play language, in the order in which they are tried.
     enum MoveKind, MOVE_KINDS: [MoveKindRow] {}
 
     /// An election timer fires.
@@ -67,7 +66,7 @@ table! {
 
 const KINDS: usize = MOVE_KINDS.len();
 
-/// How far a walk goes: a state beyond is not looked at.
+/// Limits on the state space: states beyond them are not explored.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct Bounds {
     /// The highest term of any node.
@@ -81,7 +80,7 @@ pub struct Bounds {
 impl Bounds {
     pub const NONE: Self = Self { terms: u64::MAX, entries: u64::MAX, in_flight: usize::MAX };
 
-    /// Whether a state lies within.
+    /// Whether a state is within the bounds.
     pub fn hold(&self, view: ClusterView<'_>) -> bool {
         let is_within = |node: NodeView<'_>| {
             node.hard_state().term.0 <= self.terms && node.log().last_index().0 <= self.entries
@@ -90,14 +89,14 @@ impl Bounds {
     }
 }
 
-/// The moves of a walk: how often each kind may be made on one way, and within which bounds.
+/// The moves of a search: how often each kind may be made on one path, and within which bounds.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct Moves {
     allowed: [u64; KINDS],
     pub bounds: Bounds,
 }
 
-/// How often each kind was made on a way; those that may be made however often are not counted.
+/// How often each kind was made on a path. Unlimited kinds are not counted.
 pub(super) type Spent = [u8; KINDS];
 
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
@@ -107,18 +106,18 @@ pub struct Move {
     pub what: u64,
 }
 
-/// The key that clients set on a walk, and read where no log has another; its value is the number of the request.
+/// The key that clients write, and read unless a log has another. The value written is the request's number.
 const KEY: &[u8] = b"x";
 
 impl Moves {
-    /// None at all, without bounds.
+    /// No moves and no bounds.
     pub const fn none() -> Self {
         Self { allowed: [0; KINDS], bounds: Bounds::NONE }
     }
 
-    /// What a hand can do in a moment that is worth a search: everything but losing a message, which is as good as left
-    /// in flight, and reading, which matters to few goals. A message is repeated, and a node
-    /// crashes, at most once each.
+    /// The user's actions that are worth searching. That leaves out dropping a message, which is as good as leaving it in
+    /// flight, and the moves that few goals need: reads, snapshots and membership changes. A path has at most one
+    /// duplication and one crash.
     pub fn by_hand() -> Self {
         let often = [
             MoveKind::Elect,
@@ -136,33 +135,33 @@ impl Moves {
         often.with(MoveKind::Crash, 1).with(MoveKind::Duplicate, 1)
     }
 
-    /// The same, with a kind at most so often on one way: up to 255, or [`ANY`].
+    /// Allows a kind at most `times` per path: up to 255, or [`ANY`].
     #[must_use]
     pub const fn with(mut self, kind: MoveKind, times: u64) -> Self {
         self.allowed[kind as usize] = times;
         self
     }
 
-    /// The same, with clients that read as often as they write.
+    /// Allows as many reads as writes.
     #[must_use]
     pub(super) const fn with_reads(self) -> Self {
         let times = self.allowed[MoveKind::Submit as usize];
         self.with(MoveKind::Read, times)
     }
 
-    /// The same, with servers that delete what they have applied.
+    /// Allows any number of snapshots.
     pub(super) const fn with_snapshots(self) -> Self {
         self.with(MoveKind::Snapshot, ANY)
     }
 
-    /// The same, with members that change at most so often in each way.
+    /// Allows each kind of membership change at most `times` per path.
     #[must_use]
     pub const fn with_changes(self, times: u64) -> Self {
         let grown = self.with(MoveKind::Learner, times).with(MoveKind::Promote, times);
         grown.with(MoveKind::Add, times).with(MoveKind::Remove, times)
     }
 
-    /// The same, with each kind at most as often as its verb is allowed.
+    /// Caps each kind at the limit that `times` returns for its verb.
     #[must_use]
     pub fn allowed(mut self, times: impl Fn(&str) -> u64) -> Self {
         for (kind, own) in MOVE_KINDS.iter().zip(&mut self.allowed) {
@@ -177,13 +176,13 @@ impl Moves {
         self
     }
 
-    /// The kinds that may be made, with how often.
+    /// The allowed kinds, with their limits.
     pub fn kinds(&self) -> impl Iterator<Item = (MoveKind, u64)> {
         let kinds = MOVE_KINDS.iter().zip(self.allowed);
         kinds.map(|(kind, times)| (kind.name, times)).filter(|(_, times)| *times > 0)
     }
 
-    /// Every move that can be made in a state, on a way on which so many were made.
+    /// Every move that is possible in a state, given the moves already spent on its path.
     pub(super) fn in_state(&self, view: ClusterView<'_>, spent: &Spent) -> Vec<Move> {
         let mut moves = Vec::new();
         for (kind, times) in self.kinds() {
@@ -245,7 +244,7 @@ impl Moves {
     }
 }
 
-/// Whom the leader can be asked to take in, promote or remove: of those that never were there, the next one.
+/// The servers that the leader can be asked to add, promote or remove. Only one brand-new server is offered.
 fn changed(kind: MoveKind, view: ClusterView<'_>, entries: u64) -> NodeSet {
     let leader = view.leader().and_then(|leader| view.node(leader));
     if !leader.is_some_and(|node| leads(node) && node.log().last_index().0 < entries) {
@@ -267,7 +266,7 @@ fn leads(node: NodeView<'_>) -> bool {
     is_awake(node) && node.role() == Some(Role::Leader)
 }
 
-/// The messages in flight, but only the first of those that say the same.
+/// The messages in flight, without duplicates.
 fn different(view: ClusterView<'_>) -> impl Iterator<Item = &InFlight> {
     let is_first = move |flight: &&InFlight| {
         let mut before = view.flights().take_while(|other| other.number < flight.number);
@@ -277,8 +276,7 @@ fn different(view: ClusterView<'_>) -> impl Iterator<Item = &InFlight> {
 }
 
 impl Move {
-    /// The move as an action, in the words a person would choose: a message by its link and kind, where that tells
-    /// which.
+    /// The move as a person would write it: a message is named by its link and kind, if that identifies it.
     pub fn action(self, view: ClusterView<'_>) -> Action {
         let node = || Nodes::These(vec![NodeId(self.what)]);
         match self.kind {
@@ -317,7 +315,7 @@ impl Move {
         Action::Message(choice, pick, action)
     }
 
-    /// Makes the move; tells whether anything could be done. `see` is shown what each step of it led to.
+    /// Makes the move, and returns whether it was possible. Calls `see` after each of its steps.
     pub(super) fn make(
         self,
         cluster: &mut Cluster,
@@ -352,7 +350,7 @@ impl Move {
         }
     }
 
-    /// The move as one step, where a plan of it would be this one step.
+    /// The move as a single step, for the kinds whose plan would be just that step.
     fn step(self) -> Option<Step> {
         let on_node = |action| Step::Node(NodeId(self.what), action);
         let on_message = |action| Step::Message(MessageNumber(self.what), action);
@@ -370,13 +368,13 @@ impl Move {
     }
 }
 
-/// What the next client writes: each sets the key to a value of its own.
+/// The next write. Each one sets the key to a different value.
 fn write(view: ClusterView<'_>) -> Request {
     let number = view.last_request().0 + 1;
     Request::Set { key: KEY.into(), value: number.to_string().as_bytes().into() }
 }
 
-/// What the next client reads: the key that was written last, for there a read can be wrong.
+/// The next read. It reads the key that was written last, because that is where a read can be stale.
 fn read(view: ClusterView<'_>) -> Request {
     let last = view.nodes().filter_map(last_asked).max_by_key(|(term, index, _)| (*term, *index));
     Request::Get { key: last.map_or(KEY, |(.., key)| key).into() }
@@ -394,7 +392,7 @@ fn last_asked(node: NodeView<'_>) -> Option<(Term, Index, &[u8])> {
     })
 }
 
-/// A message by link and kind where it is the first or the last of these, by its number otherwise.
+/// Names a message by link and kind if it is the first or the last such message, and otherwise by its number.
 fn chosen(number: MessageNumber, view: ClusterView<'_>) -> (MessageChoice, Pick) {
     let Some(flight) = view.flight(number) else {
         return (MessageChoice::Number(number), Pick::First);

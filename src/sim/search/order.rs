@@ -1,10 +1,9 @@
-//! Spares a walk one of the two orders in which two moves lead to the same state. Knows no goal; read [`super::walk`]
-//! next.
+//! Partial-order reduction: skips one of the two orders in which two moves lead to the same state.
 //!
 //! If `a` comes before `b` among the moves of a state and the two commute, then `b; a` ends where `a; b` did, and a
-//! walk that goes breadth-first has been there. So after `b` it leaves `a` out, and misses no state. Moves commute if
-//! they happen at different servers and neither takes away what the other needs. Their messages are then in flight in a
-//! different order, which the state hash ignores.
+//! breadth-first search has already been there. So after `b` it skips `a`, and misses no state. Moves commute if they
+//! happen at different servers and neither takes away what the other needs. Their messages are then in flight in a
+//! different order, which the state hash ignores. Read [`super::walk`] next.
 
 use super::moves::{Bounds, Move, MoveKind, Moves};
 use crate::cluster::ClusterView;
@@ -25,7 +24,7 @@ pub(super) struct LastMove {
 enum Reach {
     /// One server, which may send to any other.
     Server(NodeId),
-    /// The same, because a message from another one arrives.
+    /// The receiver of a message, which may send to any other server.
     Arrival {
         from: NodeId,
         to: NodeId,
@@ -43,13 +42,13 @@ enum Reach {
 }
 
 impl LastMove {
-    /// A move that is about to be made.
+    /// Call this before the move is made.
     pub(super) fn new(by: Move, before: ClusterView<'_>) -> Self {
         let newest = before.flights().next_back().map(|flight| flight.number);
         Self { by, reach: Reach::of(by, before), newest }
     }
 
-    /// Whether the walk has made these two moves in the other order.
+    /// Whether the search has already made these two moves in the other order.
     pub(super) fn was_tried_after(&self, next: Move, view: ClusterView<'_>) -> bool {
         if next >= self.by {
             return false;
@@ -102,7 +101,7 @@ impl Reach {
     }
 }
 
-/// Whether a walk from this state may leave orders out, for as long as its network stays predictable. It may not if a
+/// Whether a search from this state may skip orders, for as long as its network stays predictable. It may not if a
 /// crash is armed, since any move can then lose messages; nor if the bounds could allow one order and not the other.
 pub(super) fn can_choose(moves: &Moves, view: ClusterView<'_>) -> bool {
     moves.bounds.in_flight == Bounds::NONE.in_flight

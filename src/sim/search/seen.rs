@@ -1,12 +1,12 @@
-//! The hashes of the states that were seen: a table of numbers, 11 to 21 bytes for each that is in it, and
-//! half as many again while it grows.
+//! Visited set: an open-addressing table of state hashes. It takes 11 to 21 bytes per state, and half as much again
+//! while it grows.
 //!
-//! Ordered by nothing and never walked, so that its order cannot matter. Of a million states two share a hash once in
-//! 40 million walks; then one of them is not looked at.
+//! It is never iterated, so its order cannot matter. With a million states, one search in 40 million has a hash
+//! collision, and then skips a state.
 
 #[derive(Clone, Debug)]
 pub(super) struct Seen {
-    /// 0 is an empty place; how many there are is a power of two.
+    /// 0 marks an empty slot. The length is a power of two.
     places: Vec<u64>,
     count: usize,
 }
@@ -18,7 +18,7 @@ impl Default for Seen {
 }
 
 impl Seen {
-    /// Puts a number in; tells whether it is new.
+    /// Adds a hash, and returns whether it is new.
     pub(super) fn insert(&mut self, number: u64) -> bool {
         if self.count * 4 > self.places.len() * 3 {
             self.grow();

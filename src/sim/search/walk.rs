@@ -1,8 +1,8 @@
-//! A walk, breadth-first: every state one move away before any that is two away, so that what is found is shortest.
+//! Breadth-first search over cluster states, so that the first path found is a shortest one.
 //!
-//! It can be sliced: [`Walk::work`] makes some moves and returns. A state is kept as the move that led to it and the
-//! state before; copies of clusters are kept only for this many of those that wait, and made again for the others from
-//! the copies along the way there, which neighbours in the queue mostly share.
+//! It runs in slices: [`Walk::work`] makes some moves and returns. A state is stored as its parent and the move from
+//! there. Only a limited number of queued states keep a clone of their cluster. The others are rebuilt from clones along
+//! their path, which neighbours in the queue usually share.
 
 use super::goal::Goal;
 use super::moves::{Move, Moves, Spent};
@@ -14,26 +14,26 @@ use crate::ids::NodeSet;
 use crate::node::Clocks;
 use std::collections::VecDeque;
 
-/// How many copies of clusters a walk keeps where nobody says otherwise; each takes some kilobytes.
+/// The default number of cluster clones that a search keeps; each takes a few kilobytes.
 pub const COPIES: usize = 20_000;
-/// Where a goal may take other members, servers are taken in, promoted and removed at most so often each.
+/// How often each kind of membership change is allowed per path, if the goal may need one.
 pub const CHANGES: u64 = 2;
 
-/// To hash this many parts of a long log takes about as long as a move.
+/// Hashing this many chunks of a long log takes about as long as a move.
 const PARTS_A_MOVE: usize = 8;
 
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum WalkStatus {
-    /// There is more to look at.
+    /// States remain to be explored.
     More,
     Found,
-    /// There are no more states within the bounds: all were looked at.
+    /// Every state within the bounds was explored.
     Exhausted,
-    /// As many states as allowed were seen.
+    /// The limit on states was reached.
     OverBudget,
 }
 
-/// A cluster somewhere on the walk, and what is remembered of the way to it.
+/// A cluster, and what is remembered about the path to it.
 #[derive(Clone, Debug)]
 struct World<M> {
     cluster: Cluster,
@@ -49,7 +49,7 @@ struct Reached {
     by: Move,
 }
 
-/// The state whose moves are being made.
+/// The state that is being expanded.
 #[derive(Clone, Debug)]
 struct Open<M> {
     place: u32,
@@ -62,7 +62,7 @@ struct Open<M> {
 pub struct Walk<G: Goal> {
     goal: G,
     moves: Moves,
-    /// Nodes of which it does not matter which is which.
+    /// Interchangeable nodes, for symmetry reduction.
     alike: NodeSet,
     /// Whether moves that commute are made in one order only: see [`super::order`].
     takes_one_order: bool,
@@ -70,16 +70,16 @@ pub struct Walk<G: Goal> {
     copies_max: usize,
     start: World<G::Memory>,
     seen: Seen,
-    /// Every state but the start, in the order in which they were reached; the start is place 0, the first of these 1.
+    /// Every state but the start, in order of discovery. The start is state 0, so state `n` is at position `n - 1`.
     reached: Vec<Reached>,
-    /// Where the states of each depth begin.
+    /// The number of the first state at each depth.
     levels: Vec<usize>,
-    /// The next state to be opened, and the copies of it and of those after it. These are boxed, since a state of
-    /// which no copy is kept would take the room of one all the same.
+    /// The next state to expand. `copies` has the clones of it and of those after it. They are boxed, because otherwise a
+    /// state without a clone would take just as much space.
     next: usize,
     copies: VecDeque<Option<Box<World<G::Memory>>>>,
     copy_count: usize,
-    /// The way to the state that was made again last.
+    /// Clones along the path to the state that was rebuilt last.
     trail: Vec<(u32, World<G::Memory>)>,
     open: Option<Open<G::Memory>>,
     made: u64,
@@ -88,7 +88,7 @@ pub struct Walk<G: Goal> {
 }
 
 impl<G: Goal> Walk<G> {
-    /// A walk from a cluster as it is. At most this many states are seen, the start included, and at most 2^32.
+    /// A search from this cluster. It sees at most `budget` states, including the start, and at most 2^32.
     pub fn new(goal: G, cluster: Cluster, memory: G::Memory, moves: Moves, budget: usize) -> Self {
         let moves = if goal.is_about_reads() { moves.with_reads() } else { moves };
         let moves = if goal.is_about_snapshots() { moves.with_snapshots() } else { moves };
@@ -121,15 +121,15 @@ impl<G: Goal> Walk<G> {
         walk
     }
 
-    /// The same, from the start, where of these nodes it does not matter which is which: neither to the goal nor to
-    /// whoever sees the way there. Of states that differ in nothing else, one is looked at.
+    /// Treats these nodes as interchangeable: of the states that differ only by renaming them, one is explored. Neither
+    /// the goal nor the reader of the path may depend on which is which. Call this before the search starts.
     #[must_use]
     pub fn with_symmetric_nodes(mut self, alike: NodeSet) -> Self {
         self.alike = alike;
         self
     }
 
-    /// The same, with at most this many copies kept. It comes to the same, in more or less memory and time.
+    /// Keeps at most this many clones. That trades memory for time, and does not change the result.
     #[must_use]
     pub fn keeping(mut self, copies: usize) -> Self {
         self.copies_max = copies;
@@ -149,7 +149,7 @@ impl<G: Goal> Walk<G> {
         &self.goal
     }
 
-    /// The cluster that it goes from.
+    /// The cluster that the search starts from.
     pub fn start(&self) -> &Cluster {
         &self.start.cluster
     }
@@ -168,12 +168,12 @@ impl<G: Goal> Walk<G> {
         self.reached.len() + 1
     }
 
-    /// How many moves were made, those to states that were seen before included.
+    /// How many moves were made, including those that led to known states.
     pub fn made(&self) -> u64 {
         self.made
     }
 
-    /// Every way of this many moves was looked at to its end; the longest seen has one more.
+    /// The length up to which every path has been explored. The longest path seen has one more move.
     pub fn depth(&self) -> usize {
         let opened = self.next.saturating_sub(usize::from(self.open.is_some()));
         let done = self.levels.partition_point(|first| *first <= opened);
@@ -181,7 +181,7 @@ impl<G: Goal> Walk<G> {
         done.saturating_sub(1).min(last)
     }
 
-    /// How many moves away the states are that were reached last.
+    /// The depth of the most recently discovered states.
     pub fn deepest(&self) -> usize {
         let is_begun = self.levels.last() <= Some(&self.reached.len());
         self.levels.len() - 2 + usize::from(is_begun)
@@ -190,7 +190,7 @@ impl<G: Goal> Walk<G> {
     /// Makes at most this many moves.
     pub fn work(&mut self, moves: usize) -> WalkStatus {
         if self.made == 0 && self.next == 0 && self.status == WalkStatus::More {
-            // Long logs take their time: the start of a search does not wait for it.
+            // Hashing long logs takes time, so that is done in slices too.
             if !self.start.cluster.hash_ahead(&mut moves.saturating_mul(PARTS_A_MOVE)) {
                 return WalkStatus::More;
             }
@@ -213,7 +213,7 @@ impl<G: Goal> Walk<G> {
         self.status
     }
 
-    /// The moves that lead to the goal, once it is found, one after the other.
+    /// The moves that lead to the goal; empty unless it was found.
     pub fn way(&self) -> Vec<Move> {
         if self.status == WalkStatus::Found {
             self.way_to(place(self.reached.len()))
@@ -222,7 +222,7 @@ impl<G: Goal> Walk<G> {
         }
     }
 
-    /// The next state that has moves to be made.
+    /// Takes the next state from the queue, and lists its moves.
     fn open_next(&mut self) -> Option<Open<G::Memory>> {
         if self.next > self.reached.len() {
             return None;
@@ -255,7 +255,7 @@ impl<G: Goal> Walk<G> {
         open.next += 1;
         self.made += 1;
         let from = open.place;
-        // The last move may have the state itself.
+        // The last move can consume the state instead of cloning it.
         let world = if open.next < open.moves.len() {
             let world = open.world.clone();
             self.open = Some(open);
@@ -289,7 +289,7 @@ impl<G: Goal> Walk<G> {
         }
     }
 
-    /// Makes a move in a world; `None` where nothing could be done, otherwise whether the goal is reached.
+    /// Makes a move. Returns whether the goal is reached, or `None` if the move was impossible.
     fn make(&mut self, world: &mut World<G::Memory>, by: Move) -> Option<bool> {
         world.last = self.takes_one_order.then(|| LastMove::new(by, world.cluster.view()));
         let (goal, memory) = (&self.goal, &mut world.memory);
@@ -302,7 +302,7 @@ impl<G: Goal> Walk<G> {
         Some(goal.is_reached(&world.memory, world.cluster.view()))
     }
 
-    /// What a state is known by.
+    /// The hash that identifies a state.
     fn mark(&self, world: &World<G::Memory>) -> u64 {
         let state = if self.alike.is_empty() {
             world.cluster.state_hash(Clocks::Stand)
@@ -327,12 +327,12 @@ impl<G: Goal> Walk<G> {
         self.reached.get((at as usize).checked_sub(1)?)
     }
 
-    /// A state of which no copy was kept, from the nearest one on the way that the last such state had, too.
+    /// Rebuilds a state that has no clone, from its nearest ancestor on the trail.
     fn made_again(&mut self, at: u32) -> World<G::Memory> {
         let mut missing = Vec::new();
         let mut on_way = at;
         while on_way != 0 {
-            // The trail goes from the start on, and states are numbered in the order of reaching.
+            // The trail is sorted, because a state's number is higher than its parent's.
             while self.trail.last().is_some_and(|(last, _)| *last > on_way) {
                 self.trail.pop();
             }

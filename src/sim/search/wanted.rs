@@ -1,9 +1,9 @@
-//! A condition of the play language as the goal of a walk.
+//! A condition of the play language as a search goal.
 //!
-//! What a condition asks of the past is remembered for each way, in observations and by a checker of its own. Events
-//! count from where the walk begins: what happened before is there to be seen already. Of two ways to one state only
-//! the first is gone further, whatever the checker remembers of the other; an invariant that only that memory would
-//! show to be broken, later, may be missed.
+//! Each path keeps the history that the condition needs, in its own observations and its own checker. Events count from
+//! the start of the search, because earlier ones can already be seen. Of two paths to one state only the first is
+//! continued, whatever the other's checker remembers. So a later violation that only that memory would reveal may be
+//! missed.
 
 use super::goal::Goal;
 use crate::check::{Checker, Invariant};
@@ -19,14 +19,14 @@ use crate::play::observations::Observations;
 use crate::transport::MessageKind;
 use std::sync::Arc;
 
-/// A condition that is looked for.
+/// A condition to search for.
 #[derive(Clone, Debug)]
 pub struct Wanted {
     condition: Condition,
     past: Past,
 }
 
-/// What a condition asks of the past; what nobody asks for is not kept up to date.
+/// The kinds of history that a condition needs. The others are not kept up to date.
 #[derive(Clone, Copy, Debug, Default)]
 struct Past {
     observations: bool,
@@ -42,20 +42,20 @@ impl Wanted {
         &self.condition
     }
 
-    /// What is remembered where the walk begins.
+    /// The memory at the start of the search.
     pub fn memory(&self, observations: &Observations, checker: &Checker) -> Remembered {
         let (mut observations, checker) = (observations.clone(), checker.clone());
         observations.forget_events();
         Remembered { observations, checker: Arc::new(checker) }
     }
 
-    /// The nodes that the condition does not name, of a cluster of so many.
+    /// The nodes, among the first `nodes`, that the condition does not name.
     pub fn alike(&self, nodes: u64) -> NodeSet {
         NodeSet::first(nodes).without(self.condition.named())
     }
 }
 
-/// What is remembered of a way.
+/// The history kept for one path.
 #[derive(Clone, Debug)]
 pub struct Remembered {
     observations: Observations,
@@ -170,14 +170,14 @@ fn past_of(condition: &Condition) -> Past {
     }
 }
 
-/// What a condition will make of what was counted so far.
+/// A hash of the observations that can still affect a condition.
 fn difference(condition: &Condition, memory: &Observations) -> u64 {
     match condition {
         Condition::Sent(traffic, bound) => memory.sent(*traffic).min(bound.number + 1),
         Condition::Rejected(link, bound) => memory.rejected(*link).min(bound.number + 1),
         Condition::Request { name, .. } => hash_of(outcome_text(memory.outcome(name))),
         Condition::Each(conditions) => {
-            // Several must hold at once: whether an event has come matters to the others.
+            // All must hold at once, so it matters whether an event has already happened.
             let each = |condition| (difference(condition, memory), has_happened(condition, memory));
             hash_of(conditions.iter().map(each).collect::<Vec<_>>())
         }
