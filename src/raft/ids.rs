@@ -207,18 +207,18 @@ impl NodeSet {
 
     #[must_use]
     pub fn and(self, other: Self) -> Self {
-        Self::of_bits(self.bits() & other.bits())
+        Self::from_bits(self.bits() & other.bits())
     }
 
     /// The nodes of this set that are not in the other.
     #[must_use]
     pub fn without(self, other: Self) -> Self {
-        Self::of_bits(self.bits() & !other.bits())
+        Self::from_bits(self.bits() & !other.bits())
     }
 
     /// The nodes, in node order.
     pub fn iter(self) -> impl Iterator<Item = NodeId> {
-        Nodes(self)
+        NodeSetIter(self)
     }
 
     /// `s1 s2 s3`, or an empty string.
@@ -231,7 +231,7 @@ impl NodeSet {
     }
 
     #[expect(clippy::cast_possible_truncation, reason = "each word takes its half")]
-    fn of_bits(bits: u128) -> Self {
+    fn from_bits(bits: u128) -> Self {
         Self { low: bits as u64, high: (bits >> 64) as u64 }
     }
 
@@ -242,9 +242,9 @@ impl NodeSet {
 }
 
 /// Iterator over a [`NodeSet`]. Its size hint is exact, so collecting it allocates once.
-struct Nodes(NodeSet);
+struct NodeSetIter(NodeSet);
 
-impl Iterator for Nodes {
+impl Iterator for NodeSetIter {
     type Item = NodeId;
 
     #[inline]

@@ -194,7 +194,7 @@ impl SnapshotReader {
 
     /// Decodes one frame's payload, which begins at file offset `at`.
     fn take(&mut self, at: usize, payload: &[u8]) -> Result<(), DecodeError> {
-        let Some((last, _)) = self.head else { return self.take_head(at, payload) };
+        let Some((last, _)) = self.head else { return self.decode_head(at, payload) };
         if payload[PAYLOAD_MIN - 1] == SESSION {
             let (serial, by) = session(payload).map_err(|error| within(error, at))?;
             if self.last_client.replace(serial.client) >= Some(serial.client) || by > last.index {
@@ -214,7 +214,7 @@ impl SnapshotReader {
     }
 
     /// Decodes the first frame: the last included entry and the configuration.
-    fn take_head(&mut self, at: usize, payload: &[u8]) -> Result<(), DecodeError> {
+    fn decode_head(&mut self, at: usize, payload: &[u8]) -> Result<(), DecodeError> {
         let record = decode_record(payload).map_err(|error| within(error, at))?;
         if let Record::Entry(Entry { index, term, payload }) = record
             && let Some(members) = members_of(payload.as_bytes())

@@ -17,7 +17,7 @@ pub const TEXT_CHARS_MAX: usize = 40;
 pub const MARKS_MAX: usize = 8;
 
 /// Characters that are not control characters, but are invisible or change the order or width of others.
-const UNSEEN: [(char, char); 17] = [
+const INVISIBLE: [(char, char); 17] = [
     ('\u{ad}', '\u{ad}'),       // soft hyphen
     ('\u{34f}', '\u{34f}'),     // grapheme joiner
     ('\u{61c}', '\u{61c}'),     // Arabic letter mark
@@ -50,7 +50,7 @@ const MARKS: [(char, char); 5] = [
 ///
 /// Wide characters stay, and so do up to [`MARKS_MAX`] accents per character. Text that needs no escape is borrowed.
 pub fn visible(text: &str) -> Cow<'_, str> {
-    let Some(first) = first_to_spell(text) else {
+    let Some(first) = first_to_escape(text) else {
         return Cow::Borrowed(text);
     };
     let mut out = String::with_capacity(text.len() + 16);
@@ -68,7 +68,7 @@ pub fn visible_bytes(bytes: &[u8]) -> Cow<'_, str> {
     for chunk in bytes.utf8_chunks() {
         append(&mut out, chunk.valid(), 0);
         for byte in chunk.invalid() {
-            spell_byte(&mut out, *byte);
+            escape_byte(&mut out, *byte);
         }
     }
     Cow::Owned(out)
@@ -99,13 +99,13 @@ pub fn in_quotes(text: &str) -> String {
 
 /// Escapes the same characters in a line of JSON, as `\u202e`. They can occur only inside its strings.
 pub fn visible_json(line: &str) -> Cow<'_, str> {
-    let Some(first) = first_to_spell(line) else {
+    let Some(first) = first_to_escape(line) else {
         return Cow::Borrowed(line);
     };
     let (mut out, mut units) = (line[..first].to_owned(), [0; 2]);
     let mut marks = marks_at_end(&line[..first]);
     for letter in line[first..].chars() {
-        if stays(letter, &mut marks) {
+        if needs_no_escape(letter, &mut marks) {
             out.push(letter);
             continue;
         }
@@ -116,11 +116,13 @@ pub fn visible_json(line: &str) -> Cow<'_, str> {
     Cow::Owned(out)
 }
 
-fn first_to_spell(text: &str) -> Option<usize> {
+fn first_to_escape(text: &str) -> Option<usize> {
     // Most text is plain ASCII, which is faster to check byte by byte.
     let plain = text.bytes().take_while(|byte| (b' '..=b'~').contains(byte)).count();
     let (mut marks, rest) = (0, &text[plain..]);
-    rest.char_indices().find(|&(_, letter)| !stays(letter, &mut marks)).map(|(at, _)| plain + at)
+    rest.char_indices()
+        .find(|&(_, letter)| !needs_no_escape(letter, &mut marks))
+        .map(|(at, _)| plain + at)
 }
 
 fn marks_at_end(text: &str) -> usize {
@@ -129,16 +131,16 @@ fn marks_at_end(text: &str) -> usize {
 
 fn append(out: &mut String, text: &str, mut marks: usize) {
     for letter in text.chars() {
-        if stays(letter, &mut marks) {
+        if needs_no_escape(letter, &mut marks) {
             out.push(letter);
         } else {
-            spell(out, letter);
+            escape(out, letter);
         }
     }
 }
 
 /// Whether the character needs no escape. Updates `marks`, the number of combining marks in a row.
-fn stays(letter: char, marks: &mut usize) -> bool {
+fn needs_no_escape(letter: char, marks: &mut usize) -> bool {
     if is_in(&MARKS, letter) {
         *marks += 1;
         return *marks <= MARKS_MAX;
@@ -149,25 +151,25 @@ fn stays(letter: char, marks: &mut usize) -> bool {
 
 /// Whether a character is invisible without being a control character, such as a zero-width space or a direction mark.
 pub fn is_unseen(letter: char) -> bool {
-    is_in(&UNSEEN, letter)
+    is_in(&INVISIBLE, letter)
 }
 
 fn is_in(ranges: &[(char, char)], letter: char) -> bool {
     ranges.iter().any(|&(first, last)| (first..=last).contains(&letter))
 }
 
-fn spell(out: &mut String, letter: char) {
+fn escape(out: &mut String, letter: char) {
     match letter {
         '\n' => out.push_str("\\n"),
         '\r' => out.push_str("\\r"),
         '\t' => out.push_str("\\t"),
         '\u{1b}' => out.push_str("\\e"),
-        '\0'..='\u{7f}' => spell_byte(out, letter as u8),
+        '\0'..='\u{7f}' => escape_byte(out, letter as u8),
         _ => write!(out, "\\u{{{:x}}}", u32::from(letter))
             .expect("a String takes all that is written"),
     }
 }
 
-fn spell_byte(out: &mut String, byte: u8) {
+fn escape_byte(out: &mut String, byte: u8) {
     write!(out, "\\x{byte:02x}").expect("a String takes all that is written");
 }

@@ -34,7 +34,7 @@ impl Ends {
     /// Where the first `count` entries end.
     #[inline(always)]
     pub(super) fn end(&self, count: usize) -> usize {
-        match self.alike() {
+        match self.uniform_length() {
             Some(each) => count * each as usize,
             None => count.checked_sub(1).map_or(0, |last| self.listed[last] as usize),
         }
@@ -43,7 +43,7 @@ impl Ends {
     /// Adds an entry of this length.
     #[inline]
     pub(super) fn push(&mut self, length: usize) {
-        if !self.push_alike(1, position(length)) {
+        if !self.push_uniform(1, position(length)) {
             self.push_listed(std::iter::once(length));
         }
     }
@@ -52,16 +52,16 @@ impl Ends {
     #[inline(always)]
     pub(super) fn push_all(&mut self, others: &Self, from: usize, to: usize) {
         let alone = || (to == from + 1).then(|| position(others.length(from)));
-        let each = others.alike().or_else(alone);
-        if !each.is_some_and(|each| self.push_alike(position(to - from), each)) {
+        let each = others.uniform_length().or_else(alone);
+        if !each.is_some_and(|each| self.push_uniform(position(to - from), each)) {
             self.push_listed((from..to).map(|at| others.length(at)));
         }
     }
 
     /// Adds entries of one length if that needs no list, and returns whether it did.
     #[inline(always)]
-    fn push_alike(&mut self, count: u32, each: u32) -> bool {
-        let fits = self.count == 0 || self.alike() == Some(each);
+    fn push_uniform(&mut self, count: u32, each: u32) -> bool {
+        let fits = self.count == 0 || self.uniform_length() == Some(each);
         if fits {
             (self.count, self.each) = (self.count + count, each);
         }
@@ -72,7 +72,7 @@ impl Ends {
     #[inline(never)]
     fn push_listed(&mut self, lengths: impl Iterator<Item = usize>) {
         let mut end = self.end(self.len());
-        if let Some(each) = self.alike() {
+        if let Some(each) = self.uniform_length() {
             // A new list usually keeps growing, so reserve some extra.
             self.listed.reserve(self.len() + 16);
             self.listed.extend((1..=self.count).map(|place| place * each));
@@ -86,7 +86,7 @@ impl Ends {
 
     /// Whether the entries at `places` have the same lengths as those of `others` from `at` on.
     pub(super) fn repeat(&self, places: Range<usize>, others: &Self, at: usize) -> bool {
-        if let (Some(mine), Some(theirs)) = (self.alike(), others.alike()) {
+        if let (Some(mine), Some(theirs)) = (self.uniform_length(), others.uniform_length()) {
             return mine == theirs;
         }
         places.zip(at..).all(|(mine, theirs)| self.length(mine) == others.length(theirs))
@@ -101,7 +101,7 @@ impl Ends {
         trim(&mut self.listed);
     }
 
-    fn alike(&self) -> Option<u32> {
+    fn uniform_length(&self) -> Option<u32> {
         self.listed.is_empty().then_some(self.each)
     }
 

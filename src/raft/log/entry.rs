@@ -239,13 +239,13 @@ impl Chunk {
 
 /// The entries `from..to` of a shared chunk; at least one.
 #[derive(Clone, Debug)]
-pub(super) struct Piece {
+pub(super) struct ChunkSlice {
     chunk: Arc<Chunk>,
     from: u32,
     to: u32,
 }
 
-impl Piece {
+impl ChunkSlice {
     pub(super) fn new(chunk: Arc<Chunk>, from: usize, to: usize) -> Self {
         let (from, to) = (position(from), position(to));
         Self { chunk, from, to }
@@ -287,19 +287,19 @@ impl Piece {
 
 /// A range of consecutive entries. It is cheap to clone and to keep, because it shares the memory that it was sliced from.
 #[derive(Clone, Debug, Default)]
-pub struct Entries(Pieces);
+pub struct Entries(Slices);
 
 #[derive(Clone, Debug, Default)]
-enum Pieces {
+enum Slices {
     #[default]
     None,
-    One(Piece),
+    One(ChunkSlice),
     /// A thin pointer, because the size of this enum adds to that of every message.
-    Many(Arc<Vec<Piece>>),
+    Many(Arc<Vec<ChunkSlice>>),
 }
 
 impl Entries {
-    pub const NONE: Self = Self(Pieces::None);
+    pub const NONE: Self = Self(Slices::None);
 
     /// One entry, its payload as the bytes that [`Payload::as_bytes`] gives.
     pub fn single(index: Index, term: Term, payload: &[u8]) -> Self {
@@ -322,7 +322,7 @@ impl Entries {
         if chunk.len() == 0 {
             return Self::NONE;
         }
-        Self(Pieces::One(Piece::whole(chunk)))
+        Self(Slices::One(ChunkSlice::whole(chunk)))
     }
 
     /// Copies the entries to the end of a chunk.
@@ -344,7 +344,7 @@ impl Entries {
 
     /// Joins consecutive ranges.
     pub(crate) fn concat<'a>(parts: impl IntoIterator<Item = &'a Self>) -> Self {
-        let mut pieces: Vec<Piece> = Vec::new();
+        let mut pieces: Vec<ChunkSlice> = Vec::new();
         for piece in parts.into_iter().flat_map(Self::pieces) {
             match pieces.last_mut() {
                 Some(last) if Arc::ptr_eq(&last.chunk, &piece.chunk) && last.to == piece.from => {
@@ -356,46 +356,46 @@ impl Entries {
         Self::from_pieces(pieces)
     }
 
-    pub(super) fn from_pieces(mut pieces: Vec<Piece>) -> Self {
+    pub(super) fn from_pieces(mut pieces: Vec<ChunkSlice>) -> Self {
         pieces.retain(|piece| piece.len() > 0);
         match pieces.len() {
             0 => Self::NONE,
-            1 => Self(pieces.pop().map_or(Pieces::None, Pieces::One)),
-            _ => Self(Pieces::Many(Arc::new(pieces))),
+            1 => Self(pieces.pop().map_or(Slices::None, Slices::One)),
+            _ => Self(Slices::Many(Arc::new(pieces))),
         }
     }
 
-    pub(super) fn pieces(&self) -> &[Piece] {
+    pub(super) fn pieces(&self) -> &[ChunkSlice] {
         match &self.0 {
-            Pieces::None => &[],
-            Pieces::One(piece) => std::slice::from_ref(piece),
-            Pieces::Many(pieces) => pieces,
+            Slices::None => &[],
+            Slices::One(piece) => std::slice::from_ref(piece),
+            Slices::Many(pieces) => pieces,
         }
     }
 
     pub fn len(&self) -> usize {
-        self.sum(Piece::len)
+        self.sum(ChunkSlice::len)
     }
 
     /// Sums a value over the pieces. Most ranges are one piece, which needs no loop.
     #[inline(always)]
-    fn sum(&self, of: impl Fn(&Piece) -> usize) -> usize {
+    fn sum(&self, of: impl Fn(&ChunkSlice) -> usize) -> usize {
         match &self.0 {
-            Pieces::None => 0,
-            Pieces::One(piece) => of(piece),
-            Pieces::Many(pieces) => pieces.iter().map(of).sum(),
+            Slices::None => 0,
+            Slices::One(piece) => of(piece),
+            Slices::Many(pieces) => pieces.iter().map(of).sum(),
         }
     }
 
     /// Whether there are no entries, as in a heartbeat.
     pub fn is_empty(&self) -> bool {
-        matches!(self.0, Pieces::None)
+        matches!(self.0, Slices::None)
     }
 
     /// The total size of the payloads, computed without visiting each entry.
     #[inline]
     pub fn payload_bytes(&self) -> u64 {
-        let bytes = |piece: &Piece| {
+        let bytes = |piece: &ChunkSlice| {
             let (from, to) = piece.ends();
             piece.chunk.end(to) - piece.chunk.end(from)
         };
@@ -404,11 +404,11 @@ impl Entries {
 
     /// The first piece and the last one.
     #[inline(always)]
-    fn outer(&self) -> Option<(&Piece, &Piece)> {
+    fn outer(&self) -> Option<(&ChunkSlice, &ChunkSlice)> {
         match &self.0 {
-            Pieces::None => None,
-            Pieces::One(piece) => Some((piece, piece)),
-            Pieces::Many(pieces) => pieces.first().zip(pieces.last()),
+            Slices::None => None,
+            Slices::One(piece) => Some((piece, piece)),
+            Slices::Many(pieces) => pieces.first().zip(pieces.last()),
         }
     }
 
@@ -438,7 +438,7 @@ impl Entries {
     /// Calls `visit` with each payload, in log order. Cheaper than [`Self::iter`].
     #[inline(always)]
     pub(crate) fn visit_payloads(&self, mut visit: impl FnMut(Index, &[u8])) {
-        for Piece { chunk, from, to } in self.pieces() {
+        for ChunkSlice { chunk, from, to } in self.pieces() {
             for at in *from..*to {
                 visit(chunk.first.plus(u64::from(at)), chunk.payload_at(at as usize));
             }
@@ -448,7 +448,7 @@ impl Entries {
     /// The term of all entries, if they lie in one chunk that has a single term.
     pub(crate) fn only_term(&self) -> Option<Term> {
         match &self.0 {
-            Pieces::One(Piece { chunk, .. }) if chunk.later.is_empty() => Some(chunk.term),
+            Slices::One(ChunkSlice { chunk, .. }) if chunk.later.is_empty() => Some(chunk.term),
             _ => None,
         }
     }
@@ -484,17 +484,17 @@ impl Entries {
 
     /// Narrows each piece to the bounds that `places` returns for it.
     #[inline(never)]
-    fn each(&self, places: impl Fn(&Piece) -> (u32, u32)) -> Self {
-        let cut = |piece: &Piece| {
+    fn each(&self, places: impl Fn(&ChunkSlice) -> (u32, u32)) -> Self {
+        let cut = |piece: &ChunkSlice| {
             let (from, to) = places(piece);
             let chunk = Arc::clone(&piece.chunk);
-            Piece { chunk, from, to }
+            ChunkSlice { chunk, from, to }
         };
         match &self.0 {
             // Most ranges are one piece, which needs no list.
-            Pieces::One(piece) => {
+            Slices::One(piece) => {
                 let piece = cut(piece);
-                if piece.len() == 0 { Self::NONE } else { Self(Pieces::One(piece)) }
+                if piece.len() == 0 { Self::NONE } else { Self(Slices::One(piece)) }
             }
             _ => Self::from_pieces(self.pieces().iter().map(cut).collect()),
         }

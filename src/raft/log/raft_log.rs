@@ -4,7 +4,7 @@
 //! The log asserts only that its indexes are contiguous: with a rule off, terms may decrease. `crate::node::rules`
 //! decides what to keep, truncate and append.
 
-use super::entry::{Chunk, Entries, Entry, Piece};
+use super::entry::{Chunk, ChunkSlice, Entries, Entry};
 use super::shared_list::SharedList;
 use super::wire::PLACE_BYTES;
 use crate::ids::{Index, Term};
@@ -205,7 +205,7 @@ impl RaftLog {
     }
 
     /// Whether a piece is from a small chunk, and cannot fill the tail.
-    fn has_room_for(&self, piece: &Piece) -> bool {
+    fn has_room_for(&self, piece: &ChunkSlice) -> bool {
         let (chunk, tail) = (piece.chunk(), &self.tail);
         chunk.len() + tail.len() < CHUNK_ENTRIES_MAX
             && chunk.byte_len() < ADOPTED_BYTES_MIN
@@ -213,7 +213,7 @@ impl RaftLog {
     }
 
     #[inline(never)]
-    fn take_piece(&mut self, piece: &Piece) {
+    fn take_piece(&mut self, piece: &ChunkSlice) {
         let is_large = |chunk: &&Arc<Chunk>| {
             chunk.len() >= CHUNK_ENTRIES_MAX || chunk.byte_len() >= ADOPTED_BYTES_MIN
         };
@@ -224,7 +224,7 @@ impl RaftLog {
         while at < end {
             let places = CHUNK_ENTRIES_MAX - self.tail.len();
             let room = CHUNK_BYTES_MAX - self.tail.byte_len();
-            let next = begun_within(chunk, at..end.min(at + places), room, 0).0;
+            let next = fit_within(chunk, at..end.min(at + places), room, 0).0;
             self.tail.push_all(chunk, at, next);
             self.seal_if_full();
             at = next;
@@ -301,13 +301,13 @@ impl RaftLog {
             let start = place(next, chunk.first);
             let wanted = start..place(last.next(), chunk.first).min(chunk.len());
             let end;
-            (end, room) = begun_within(chunk, wanted, room, ENTRY_EXTRA_BYTES);
+            (end, room) = fit_within(chunk, wanted, room, ENTRY_EXTRA_BYTES);
             next = chunk.first.plus(end as u64);
-            pieces.push(Piece::new(Arc::clone(chunk), start, end));
+            pieces.push(ChunkSlice::new(Arc::clone(chunk), start, end));
             at += 1;
         }
         if next <= last && room > 0 {
-            pieces.push(Piece::whole(self.gather_tail(next, last, room)));
+            pieces.push(ChunkSlice::whole(self.gather_tail(next, last, room)));
         }
         Entries::from_pieces(pieces)
     }
@@ -377,7 +377,7 @@ impl RaftLog {
     fn gather_tail(&self, from: Index, last: Index, bytes: usize) -> Chunk {
         let wanted = place(from, self.tail.first)..place(last.next(), self.tail.first);
         let start = wanted.start;
-        let (end, _) = begun_within(&self.tail, wanted, bytes, ENTRY_EXTRA_BYTES);
+        let (end, _) = fit_within(&self.tail, wanted, bytes, ENTRY_EXTRA_BYTES);
         self.tail.cut_out(start, end)
     }
 }
@@ -406,7 +406,7 @@ fn place(index: Index, first: Index) -> usize {
 
 /// Takes the entries of `places` that start within `room` bytes, with an overhead of `extra` bytes each. Returns the
 /// position after them and the bytes left.
-fn begun_within(chunk: &Chunk, places: Range<usize>, room: usize, extra: usize) -> (usize, usize) {
+fn fit_within(chunk: &Chunk, places: Range<usize>, room: usize, extra: usize) -> (usize, usize) {
     let (start, all) = (places.start, places.end);
     let taken = |end: usize| chunk.end(end) - chunk.end(start) + (end - start) * extra;
     // Nearly always there is room for all.

@@ -120,7 +120,7 @@ impl RaftNode {
         }
     }
 
-    pub(super) fn ignore_old_vote(from: NodeId, term: Term, effects: &mut Effects) {
+    pub(super) fn ignore_stale_vote(from: NodeId, term: Term, effects: &mut Effects) {
         effects.decided(Event::VoteIgnored { from, term, why: VoteUseless::OldTerm });
     }
 

@@ -149,9 +149,9 @@ impl RaftNode {
             }
             let taken = Event::Taken { first: write, last: arriving_last, from };
             effects.decided_without(off, taken);
-            self.take_members(&fresh, MembersCause::Received, effects);
+            self.scan_members(&fresh, MembersCause::Received, effects);
             if !tail.is_empty() {
-                self.take_members(&tail, MembersCause::Received, effects);
+                self.scan_members(&tail, MembersCause::Received, effects);
             }
             self.save_entries(if tail.is_empty() {
                 fresh
@@ -200,6 +200,6 @@ impl RaftNode {
         effects: &mut Effects,
     ) {
         let reply = || Message::AppendEntriesReply(AppendEntriesReply { prev_index, outcome });
-        self.send_made(to, reply, waits_for, effects);
+        self.send_with(to, reply, waits_for, effects);
     }
 }

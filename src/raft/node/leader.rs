@@ -33,12 +33,12 @@ pub struct Leadership {
     pub(super) silent: u64,
     pub(super) transfer: Option<Transfer>,
     pub(super) reads: Option<Box<Reads>>,
-    pub(super) batch: Batch,
+    pub(super) batch: BatchCache,
 }
 
 /// A cache of the last slice of the log that was sent, because followers often need the same one.
 #[derive(Clone, Debug, Default)]
-pub(super) struct Batch {
+pub(super) struct BatchCache {
     from: Index,
     /// The log's last index when the slice was taken.
     last: Index,
@@ -46,13 +46,13 @@ pub(super) struct Batch {
 }
 
 /// A cache does not take part in comparisons.
-impl PartialEq for Batch {
+impl PartialEq for BatchCache {
     fn eq(&self, _: &Self) -> bool {
         true
     }
 }
 
-impl Eq for Batch {}
+impl Eq for BatchCache {}
 
 impl RaftNode {
     /// `off` is the rule, if any, that is off and would have denied the win.
@@ -80,7 +80,7 @@ impl RaftNode {
             silent: 0,
             transfer: None,
             reads: None,
-            batch: Batch::default(),
+            batch: BatchCache::default(),
         });
         self.leader = Some(self.id);
         self.timer = None;
@@ -116,7 +116,7 @@ impl RaftNode {
         let index = self.log.append(term, payload);
         effects.decided(Event::Appended { first: index, last: index, term, noop });
         if payload.first() == Some(&MEMBERS) {
-            self.take_members(
+            self.scan_members(
                 &Entries::single(index, term, payload),
                 MembersCause::Appended,
                 effects,
@@ -133,7 +133,7 @@ impl RaftNode {
         if first == last
             && let RoleState::Leader(leadership) = &mut self.state
         {
-            leadership.batch = Batch { from: first, last, entries: entries.clone() };
+            leadership.batch = BatchCache { from: first, last, entries: entries.clone() };
         }
         self.save_entries(entries);
         for peer in self.peers() {
@@ -143,7 +143,7 @@ impl RaftNode {
     }
 
     /// Whether [`Self::tick_leader`] would have nothing to do in the next tick.
-    pub(super) fn leads_quietly(&self, leadership: &Leadership) -> bool {
+    pub(super) fn is_quiet_leader_tick(&self, leadership: &Leadership) -> bool {
         !elections::heartbeat_due(self.rules, leadership.silent + 1, self.settings.heartbeat_ticks)
             && !self.settings.checkquorum
             && leadership.transfer.is_none()
@@ -153,7 +153,7 @@ impl RaftNode {
     /// One tick of a leader's clock.
     pub(super) fn tick_leader(&mut self, rng: &mut SeededRng, effects: &mut Effects) {
         if self.settings.checkquorum && !self.hears_quorum(effects) {
-            return self.give_up_leading(rng, effects);
+            return self.step_down_without_quorum(rng, effects);
         }
         let RoleState::Leader(leadership) = &self.state else {
             return;
@@ -198,7 +198,7 @@ impl RaftNode {
         }
     }
 
-    fn give_up_leading(&mut self, rng: &mut SeededRng, effects: &mut Effects) {
+    fn step_down_without_quorum(&mut self, rng: &mut SeededRng, effects: &mut Effects) {
         let (heard, needed) = (self.heard_lately(), self.needed());
         self.leader = None;
         self.become_follower(StepDown::NoQuorum { heard, needed }, rng, effects);
@@ -231,7 +231,7 @@ impl RaftNode {
                     None => Message::AppendEntries(append),
                     Some(round) => Message::RoundHeartbeat { append, round },
                 };
-                self.send_made(peer, heartbeat, WaitsFor::Nothing, effects);
+                self.send_with(peer, heartbeat, WaitsFor::Nothing, effects);
             }
         }
     }
@@ -262,7 +262,7 @@ impl RaftNode {
         }
     }
 
-    pub(super) fn ignore_old_answer(from: NodeId, term: Term, effects: &mut Effects) {
+    pub(super) fn ignore_stale_append_reply(from: NodeId, term: Term, effects: &mut Effects) {
         effects.decided(Event::AckIgnored { from, term, why: AckUseless::OldTerm });
     }
 
@@ -393,7 +393,7 @@ impl RaftNode {
     }
 
     /// Commits what a quorum holds after the quorum may have shrunk. Does not report entries that lack a quorum.
-    pub(super) fn commit_what_is_held(&mut self, effects: &mut Effects) {
+    pub(super) fn commit_after_change(&mut self, effects: &mut Effects) {
         let RoleState::Leader(Leadership { progress, .. }) = &self.state else {
             return;
         };
@@ -441,7 +441,7 @@ impl RaftNode {
                 progress.sent(sent);
             }
             let append = self.append_from(next, entries);
-            self.send_made(peer, || Message::AppendEntries(append), WaitsFor::Nothing, effects);
+            self.send_with(peer, || Message::AppendEntries(append), WaitsFor::Nothing, effects);
         }
     }
 
@@ -453,7 +453,7 @@ impl RaftNode {
         };
         if (batch.from, batch.last) != (from, last) {
             let entries = self.log.slice(from, most, APPEND_BYTES_MAX);
-            *batch = Batch { from, last, entries };
+            *batch = BatchCache { from, last, entries };
         }
         batch.entries.clone()
     }
@@ -461,7 +461,7 @@ impl RaftNode {
     /// Invalidates the cache after the log was truncated.
     pub(super) fn forget_batch(&mut self) {
         if let RoleState::Leader(leadership) = &mut self.state {
-            leadership.batch = Batch::default();
+            leadership.batch = BatchCache::default();
         }
     }
 

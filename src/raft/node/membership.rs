@@ -189,7 +189,7 @@ impl RaftNode {
         let addresses = address.map(|address| (change.node, address)).into_iter().collect();
         let index = self.append_own(&encode_members_at(members, &addresses), false, effects);
         // With fewer voters, more entries may be on a majority.
-        self.commit_what_is_held(effects);
+        self.commit_after_change(effects);
         self.finish(effects);
         Ok(LogPosition { index, term: self.hard.term })
     }
@@ -255,7 +255,7 @@ impl RaftNode {
     pub(super) fn install_members(&mut self, members: Members, effects: &mut Effects) {
         let now = self.membership.now;
         self.membership = Membership { now, ..Membership::of(self.rules, members, &self.log) };
-        self.look_at_members(MembersCause::Installed, effects);
+        self.update_members(MembersCause::Installed, effects);
     }
 
     /// The index of the last membership change, unless the node knows that it is committed.
@@ -274,7 +274,7 @@ impl RaftNode {
     }
 
     /// Whether it may start an election on request, and the rule that is off and would have decided otherwise.
-    pub(super) fn may_begin_election(&self) -> (Result<(), CampaignDenial>, Option<RuleName>) {
+    pub(super) fn may_start_election(&self) -> (Result<(), CampaignDenial>, Option<RuleName>) {
         if self.is_leading() {
             return (Err(CampaignDenial::Leads), None);
         }
@@ -283,23 +283,23 @@ impl RaftNode {
 
     /// Scans newly appended entries: a configuration among them takes effect at once.
     #[inline(always)]
-    pub(super) fn take_members(
+    pub(super) fn scan_members(
         &mut self,
         entries: &Entries,
         why: MembersCause,
         effects: &mut Effects,
     ) {
         if self.membership.extend(entries) {
-            self.look_at_members(why, effects);
+            self.update_members(why, effects);
         }
     }
 
     /// Works out which configuration applies now, and adopts it.
     #[inline(never)]
-    pub(super) fn look_at_members(&mut self, why: MembersCause, effects: &mut Effects) {
+    pub(super) fn update_members(&mut self, why: MembersCause, effects: &mut Effects) {
         let (last, committed) = (self.membership.last(), self.membership.at(self.commit_index));
         let (now, off) = self.rules.judge(|rules| membership::in_force(rules, last, committed));
-        self.go_by((now, off), why, effects);
+        self.adopt_members((now, off), why, effects);
     }
 
     /// Rolls back the configurations from `from` on, after the log was truncated.
@@ -313,10 +313,10 @@ impl RaftNode {
         let decided = self.rules.judge(|rules| {
             membership::after_deletion(rules, now, membership::in_force(rules, last, committed))
         });
-        self.go_by(decided, MembersCause::Deleted, effects);
+        self.adopt_members(decided, MembersCause::Deleted, effects);
     }
 
-    fn go_by(
+    fn adopt_members(
         &mut self,
         (members, off): (Members, Option<RuleName>),
         why: MembersCause,

@@ -20,7 +20,7 @@ pub struct Progress {
     /// The sorted, inclusive ranges of indexes sent during this leadership, to tell a retry from a first attempt. There
     /// is only one, unless the leader backed off to entries that it had never sent.
     sent: Vec<(Index, Index)>,
-    pace: Pace,
+    mode: ReplicationMode,
     holding_back: bool,
     /// Ticks of the leader's clock since the follower last replied; counted only under check-quorum.
     silent: u32,
@@ -42,13 +42,13 @@ impl Hash for Progress {
             next_index,
             unanswered,
             sent,
-            pace,
+            mode,
             holding_back,
             silent: _,
             installing_ticks: _,
             idle_heartbeats,
         } = self;
-        (match_index, next_index, unanswered, pace, holding_back, idle_heartbeats).hash(to);
+        (match_index, next_index, unanswered, mode, holding_back, idle_heartbeats).hash(to);
         let next = match_index.next();
         for (first, last) in sent.iter().filter(|(_, last)| *last >= next) {
             (next.max(*first), last).hash(to);
@@ -58,7 +58,7 @@ impl Hash for Progress {
 
 /// How the leader is replicating to a follower.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
-enum Pace {
+enum ReplicationMode {
     /// Pipelining, up to a window of unanswered appends.
     Streaming,
     /// One append at a time, from where the logs may match; `next_index` stays until it is answered.
@@ -90,7 +90,7 @@ impl Progress {
             next_index: last.next(),
             unanswered: VecDeque::new(),
             sent: Vec::new(),
-            pace: Pace::Streaming,
+            mode: ReplicationMode::Streaming,
             holding_back: false,
             silent: 0,
             installing_ticks: 0,
@@ -117,7 +117,7 @@ impl Progress {
         self.next_index = last.index.next();
         self.unanswered.clear();
         self.holding_back = false;
-        (self.pace, self.installing_ticks) = (Pace::Installing(last), 0);
+        (self.mode, self.installing_ticks) = (ReplicationMode::Installing(last), 0);
     }
 
     /// Counts a tick of waiting for the reply to a snapshot.
@@ -127,8 +127,8 @@ impl Progress {
 
     /// The last entry of the unanswered snapshot, if there is one.
     pub fn installing(&self) -> Option<LogPosition> {
-        match self.pace {
-            Pace::Installing(last) => Some(last),
+        match self.mode {
+            ReplicationMode::Installing(last) => Some(last),
             _ => None,
         }
     }
@@ -159,19 +159,21 @@ impl Progress {
 
     /// Whether the leader is looking for the place where the logs match.
     pub fn is_probing(&self) -> bool {
-        matches!(self.pace, Pace::Probing { .. })
+        matches!(self.mode, ReplicationMode::Probing { .. })
     }
 
     /// Whether another append fits in a window of `inflight_max`. Remembers a full window, to report it only once.
     pub fn try_send(&mut self, inflight_max: u64) -> CanSend {
-        match self.pace {
-            Pace::Probing { asked: false } => CanSend::Yes,
-            Pace::Probing { asked: true } | Pace::Installing(_) => CanSend::AwaitAnswer,
-            Pace::Streaming if self.unanswered() < inflight_max => CanSend::Yes,
-            Pace::Streaming if std::mem::replace(&mut self.holding_back, true) => {
+        match self.mode {
+            ReplicationMode::Probing { asked: false } => CanSend::Yes,
+            ReplicationMode::Probing { asked: true } | ReplicationMode::Installing(_) => {
+                CanSend::AwaitAnswer
+            }
+            ReplicationMode::Streaming if self.unanswered() < inflight_max => CanSend::Yes,
+            ReplicationMode::Streaming if std::mem::replace(&mut self.holding_back, true) => {
                 CanSend::StillFull
             }
-            Pace::Streaming => CanSend::WindowFull,
+            ReplicationMode::Streaming => CanSend::WindowFull,
         }
     }
 
@@ -186,10 +188,10 @@ impl Progress {
         self.holding_back = false;
         self.unanswered.push_back(last);
         self.note_sent(self.next_index, last);
-        match &mut self.pace {
-            Pace::Streaming => self.next_index = last.next(),
-            Pace::Probing { asked } => *asked = true,
-            Pace::Installing(_) => {}
+        match &mut self.mode {
+            ReplicationMode::Streaming => self.next_index = last.next(),
+            ReplicationMode::Probing { asked } => *asked = true,
+            ReplicationMode::Installing(_) => {}
         }
     }
 
@@ -223,10 +225,10 @@ impl Progress {
         if !self.unanswered.is_empty() {
             self.unanswered.retain(|last| *last > held);
         }
-        if self.pace != Pace::Streaming && held < self.next_index.prev() {
+        if self.mode != ReplicationMode::Streaming && held < self.next_index.prev() {
             return;
         }
-        self.pace = Pace::Streaming;
+        self.mode = ReplicationMode::Streaming;
         // A probe still in flight becomes part of the stream. If its entries stayed next and its message were lost, they
         // would wait for a window that never drains.
         let under_way = self.unanswered.back().copied().unwrap_or_default();
@@ -246,7 +248,7 @@ impl Progress {
     pub fn back_off(&mut self, next: Index) {
         self.next_index = next;
         self.unanswered.clear();
-        self.pace = Pace::Probing { asked: false };
+        self.mode = ReplicationMode::Probing { asked: false };
         self.holding_back = false;
     }
 }

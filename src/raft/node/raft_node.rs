@@ -146,7 +146,7 @@ impl RaftNode {
     #[inline(always)]
     pub fn pass_quiet_tick(&mut self) -> bool {
         let is_quiet = match &self.state {
-            RoleState::Leader(leadership) => self.leads_quietly(leadership),
+            RoleState::Leader(leadership) => self.is_quiet_leader_tick(leadership),
             _ => self.timer.is_none_or(|timer| timer.left > 1),
         } && !self.had_rule_off;
         if is_quiet {
@@ -183,7 +183,7 @@ impl RaftNode {
     /// Makes the election timer run out now, and returns whether an election began. A leader or a server that may not
     /// campaign reports a refusal instead.
     pub fn elect(&mut self, rng: &mut SeededRng, effects: &mut Effects) -> bool {
-        let (may_begin, off) = self.may_begin_election();
+        let (may_begin, off) = self.may_start_election();
         match may_begin {
             Ok(()) => self.seek_votes(CampaignCause::Asked, rng, effects),
             Err(why) => {
@@ -399,12 +399,12 @@ impl RaftNode {
         waits_for: WaitsFor,
         effects: &mut Effects,
     ) {
-        self.send_made(to, || message, waits_for, effects);
+        self.send_with(to, || message, waits_for, effects);
     }
 
     /// Like [`Self::send`], but builds the message in place. This is for frequent messages.
     #[inline(always)]
-    pub(super) fn send_made(
+    pub(super) fn send_with(
         &self,
         to: NodeId,
         message: impl FnOnce() -> Message,
@@ -463,7 +463,7 @@ impl RaftNode {
             let is_stale = self.rules.holds(RuleName::ConfigGoesWithItsEntry)
                 && self.membership.last() != self.members();
             if is_stale || !self.rules.holds(RuleName::ConfigWhenAppended) {
-                self.look_at_members(MembersCause::Committed, effects);
+                self.update_members(MembersCause::Committed, effects);
             }
         }
     }
@@ -484,7 +484,7 @@ impl RaftNode {
         self.rules.all_hold()
             && self.commit_index == self.applied_index
             && self.hard == self.saves.written
-            && !self.saves.has_news()
+            && !self.saves.has_log_changes()
             && !self.waits_for_own_vote()
     }
 
@@ -492,7 +492,7 @@ impl RaftNode {
     fn save_and_apply(&mut self, effects: &mut Effects) {
         self.count_own_vote(effects);
         let hard_state = elections::hard_state_to_save(self.rules, self.hard, self.saves.written);
-        if hard_state.is_some() || self.saves.has_news() {
+        if hard_state.is_some() || self.saves.has_log_changes() {
             effects.save = self.saves.begin(hard_state);
         }
         // With a rule off, more than what is committed may be applied.

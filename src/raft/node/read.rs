@@ -25,14 +25,14 @@ pub(super) struct Reads {
     /// The latest round that each server has answered.
     pub(super) answered: NodeMap<u64>,
     /// The round that each read waits for, oldest first; `None` until an entry from the leader's term is committed.
-    pub(super) waiting: VecDeque<Option<Started>>,
+    pub(super) waiting: VecDeque<Option<StartedRead>>,
     /// Proved, and not answered yet.
     proved: VecDeque<ReadProof>,
 }
 
 /// A read whose round has begun.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub(super) struct Started {
+pub(super) struct StartedRead {
     pub(super) round: u64,
     /// The commit index when it began.
     pub(super) index: Index,
@@ -88,7 +88,7 @@ impl RaftNode {
         reads.round += 1;
         let round = reads.round;
         for read in reads.waiting.iter_mut().filter(|read| read.is_none()) {
-            *read = Some(Started { round, index });
+            *read = Some(StartedRead { round, index });
         }
         let why = ReadHold::Round { round, commit: index };
         effects.decided_without(off, Event::ReadWaits { why });
@@ -123,7 +123,7 @@ impl RaftNode {
         let (needed, members, rules) = (self.needed(), self.members(), self.rules);
         let own = usize::from(self.counts(self.id));
         while let Some(reads) = self.reads_mut()
-            && let Some(Some(Started { round, index })) = reads.waiting.front().copied()
+            && let Some(Some(StartedRead { round, index })) = reads.waiting.front().copied()
         {
             let has_answered = |(_, last): &(NodeId, &u64)| **last >= round;
             let answered = reads.answered.iter().filter(has_answered).map(|(node, _)| node);
@@ -148,7 +148,7 @@ impl RaftNode {
         let (term, commit) = (self.hard.term, self.commit_index);
         Some(match self.reads()?.waiting.get(place)? {
             None => ReadHold::OwnTerm { term, commit },
-            Some(Started { round, index }) => ReadHold::Round { round: *round, commit: *index },
+            Some(StartedRead { round, index }) => ReadHold::Round { round: *round, commit: *index },
         })
     }
 

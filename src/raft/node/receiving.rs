@@ -109,7 +109,7 @@ impl RaftNode {
                 self.refuse_stale(envelope.from, envelope.term, append.prev, effects);
             }
             Message::RequestVoteReply(_) => {
-                Self::ignore_old_vote(envelope.from, envelope.term, effects);
+                Self::ignore_stale_vote(envelope.from, envelope.term, effects);
             }
             Message::InstallSnapshot(snapshot) => {
                 self.refuse_stale_snapshot(envelope.from, envelope.term, snapshot.last, effects);
@@ -117,7 +117,7 @@ impl RaftNode {
             Message::AppendEntriesReply(_)
             | Message::RoundReply { .. }
             | Message::InstallSnapshotReply { .. } => {
-                Self::ignore_old_answer(envelope.from, envelope.term, effects);
+                Self::ignore_stale_append_reply(envelope.from, envelope.term, effects);
             }
             Message::TimeoutNow => self.refuse_transfer(envelope.from, envelope.term, effects),
             // No term is too old for these two: see `elections::check_term`.

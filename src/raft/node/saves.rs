@@ -15,7 +15,7 @@ use std::sync::Arc;
 #[derive(Clone, PartialEq, Eq, Debug, Default)]
 pub(super) struct Saves {
     last: SaveNumber,
-    pending: VecDeque<Pending>,
+    pending: VecDeque<PendingSave>,
     /// The entries for the current input's save.
     pub(super) entries: Entries,
     /// The snapshot for that save, which replaces the entries before them.
@@ -30,7 +30,7 @@ pub(super) struct Saves {
 }
 
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-struct Pending {
+struct PendingSave {
     number: SaveNumber,
     hard: Option<HardState>,
     /// The last entry it holds that is still in the log.
@@ -61,7 +61,7 @@ impl Saves {
         if index <= self.durable_index {
             return None;
         }
-        let holds = |save: &&Pending| save.last >= Some(index);
+        let holds = |save: &&PendingSave| save.last >= Some(index);
         if !self.is_done()
             && let Some(save) = self.pending.iter().find(holds)
         {
@@ -77,13 +77,13 @@ impl Saves {
     }
 
     /// Whether the current input has entries or a snapshot to save.
-    pub(super) fn has_news(&self) -> bool {
+    pub(super) fn has_log_changes(&self) -> bool {
         !self.entries.is_empty() || self.snapshot.is_some()
     }
 
     /// Numbers and returns the current input's save; `None` if there is nothing to write.
     pub(super) fn begin(&mut self, hard_state: Option<HardState>) -> Option<(SaveNumber, Save)> {
-        if hard_state.is_none() && !self.has_news() {
+        if hard_state.is_none() && !self.has_log_changes() {
             return None;
         }
         let last = self.last_index();
@@ -92,7 +92,7 @@ impl Saves {
             self.written = hard_state;
         }
         self.last = self.next();
-        self.pending.push_back(Pending { number: self.last, hard: hard_state, last });
+        self.pending.push_back(PendingSave { number: self.last, hard: hard_state, last });
         Some((self.last, Save { hard_state, entries, snapshot }))
     }
 
@@ -151,7 +151,7 @@ impl Saves {
         digest.take((durable_index, pending.len()));
         digest.hard_state(*written);
         digest.hard_state(*durable);
-        for Pending { number, hard, last } in pending {
+        for PendingSave { number, hard, last } in pending {
             digest.take((self.age(*number), hard.is_some(), last));
             digest.hard_state(hard.unwrap_or_default());
         }

@@ -130,7 +130,7 @@ impl RaftNode {
                 self.commit_to((last.index, None), CommitCause::Told { leader: from }, effects);
             }
             Reception::Install { keeps_rest } => {
-                let why = what_is_replaced(facts, self.log.last_index());
+                let why = snapshot_cause(facts, self.log.last_index());
                 effects.decided_without(off, Event::Installed { from, last, why });
                 self.install(snapshot, keeps_rest, effects);
                 self.settle_timer(rng);
@@ -201,7 +201,7 @@ impl RaftNode {
 }
 
 /// Why a snapshot replaces a log that ends at `end`.
-fn what_is_replaced(facts: SnapshotFacts, end: Index) -> SnapshotCause {
+fn snapshot_cause(facts: SnapshotFacts, end: Index) -> SnapshotCause {
     match facts.term_there {
         Some(mine) if mine != facts.last.term => SnapshotCause::Conflict { mine },
         None if end < facts.last.index => SnapshotCause::TooShort { end },

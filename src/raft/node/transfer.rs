@@ -100,7 +100,7 @@ impl RaftNode {
         rng: &mut SeededRng,
         effects: &mut Effects,
     ) {
-        let (may_begin, off) = self.may_begin_election();
+        let (may_begin, off) = self.may_start_election();
         match may_begin {
             Ok(()) => self.campaign(CampaignCause::Transfer { from }, rng, effects),
             Err(why) => {

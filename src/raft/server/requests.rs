@@ -62,13 +62,13 @@ impl Server {
             // Reported now, so that each entry is attributed to its own request.
             host.decided(&effects.events);
             effects.events.clear();
-            if let Some(index) = self.answer_in_time(request, taken, &mut early, host) {
+            if let Some(index) = self.answer_or_wait(request, taken, &mut early, host) {
                 first.get_or_insert(index);
             }
         }
         let Some(first) = first else { return Ok(()) };
         self.node.replicate_from(first, effects);
-        self.carry_out_taken(early, effects, host)
+        self.carry_out_proposals(early, effects, host)
     }
 
     /// Handles a membership change. It is answered now, or once the change is applied.
@@ -94,15 +94,15 @@ impl Server {
         effects.clear();
         let proposed = self.node.change_members_at(change, address, effects);
         let mut early = Vec::new();
-        match self.answer_in_time(request, proposed, &mut early, host) {
-            Some(_) => self.carry_out_taken(early, effects, host),
+        match self.answer_or_wait(request, proposed, &mut early, host) {
+            Some(_) => self.carry_out_proposals(early, effects, host),
             None => Ok(()),
         }
     }
 
     /// Answers a refused request. An accepted one waits for its entry or, with `answer-when-committed` off, goes into
     /// `early`. Returns the entry's index.
-    fn answer_in_time(
+    fn answer_or_wait(
         &mut self,
         request: RequestId,
         taken: Result<LogPosition, NotTaken>,
@@ -124,7 +124,7 @@ impl Server {
     }
 
     /// Carries out the effects of new entries, and then answers the `early` requests without waiting for the commit.
-    fn carry_out_taken<H: Host>(
+    fn carry_out_proposals<H: Host>(
         &mut self,
         early: Vec<(Index, RequestId)>,
         effects: &mut Effects,

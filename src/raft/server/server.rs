@@ -158,13 +158,13 @@ impl Server {
         effects: &mut Effects,
         host: &mut H,
     ) -> Result<(), H::End> {
-        let mut has_told = false;
+        let mut has_sent_commit = false;
         loop {
             if let Some(number) = self.one_round(effects, host)? {
                 self.node.persisted(number, effects);
             } else if !self.node.has_led_to_its_end() {
                 return Ok(());
-            } else if std::mem::replace(&mut has_told, true) {
+            } else if std::mem::replace(&mut has_sent_commit, true) {
                 // A removed leader has answered its clients and sent the final commit index, so it can step down.
                 self.node.retire(effects);
             } else {

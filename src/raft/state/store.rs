@@ -2,8 +2,8 @@
 //!
 //! Clones share structure ([`super::tree`]), so keeping one costs only as much as is written afterwards.
 
+use super::tree::BPlusTree;
 pub use super::tree::Memory;
-use super::tree::Tree;
 use crate::command::{Command, Reply, Serial};
 use crate::ids::{Index, NodeId};
 use std::collections::BTreeMap;
@@ -30,7 +30,7 @@ pub struct Done {
 /// state too: servers that have applied the same entries have the same ones.
 #[derive(Clone, PartialEq, Eq, Debug, Default)]
 pub struct Store {
-    tree: Tree,
+    tree: BPlusTree,
     /// `None` before the first command of a session; shared between copies until one of them changes.
     sessions: Option<Arc<BTreeMap<u64, Done>>>,
     /// The addresses that applied configurations had, kept here so that snapshots have them.

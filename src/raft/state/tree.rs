@@ -18,8 +18,8 @@ mod difference;
 
 /// Bindings in the order of their keys.
 #[derive(Clone, Debug, Default)]
-pub(super) struct Tree {
-    root: Arc<Node>,
+pub(super) struct BPlusTree {
+    root: Arc<TreeNode>,
     len: usize,
     memory: Memory,
 }
@@ -38,55 +38,55 @@ pub(crate) const BINDING_BYTES: usize = 128;
 
 /// A key with its value.
 #[derive(Clone, Debug)]
-struct Bound {
-    key: Key,
+struct LeafItem {
+    key: TreeKey,
     binding: Binding,
 }
 
 #[derive(Clone, Debug)]
-struct Key {
-    beginning: u64,
+struct TreeKey {
+    prefix: u64,
     bytes: Arc<[u8]>,
 }
 
 /// A borrowed key to search for.
 #[derive(Clone, Copy)]
-struct Wanted<'a> {
-    beginning: u64,
+struct SearchKey<'a> {
+    prefix: u64,
     bytes: &'a [u8],
 }
 
 #[derive(Clone, Debug)]
-struct Node {
+struct TreeNode {
     /// The prefixes of the node's keys, padded with `u64::MAX`. Most of a search happens in this contiguous array.
-    beginnings: [u64; NODE_MAX],
-    below: Below,
+    prefixes: [u64; NODE_MAX],
+    below: NodeItems,
     /// The cached hash of the subtree.
     hash: OnceLock<u64>,
 }
 
 #[derive(Clone, Debug)]
-enum Below {
-    Leaf(Vec<Bound>),
-    Branch(Vec<Child>),
+enum NodeItems {
+    Leaf(Vec<LeafItem>),
+    Branch(Vec<Subtree>),
 }
 
 #[derive(Clone, Debug)]
-struct Child {
+struct Subtree {
     /// A lower bound on its keys, except in the first child.
-    least: Key,
+    least: TreeKey,
     /// The number of keys in the subtree.
     len: usize,
-    node: Arc<Node>,
+    node: Arc<TreeNode>,
 }
 
-impl Default for Node {
+impl Default for TreeNode {
     fn default() -> Self {
-        Self::of(Below::Leaf(Vec::new()))
+        Self::of(NodeItems::Leaf(Vec::new()))
     }
 }
 
-impl Bound {
+impl LeafItem {
     fn parts(&self) -> (&[u8], &Binding) {
         (&self.key.bytes, &self.binding)
     }
@@ -100,7 +100,7 @@ impl Memory {
 
     /// Copy-on-write access to a node, which accounts for the copy.
     #[inline(always)]
-    fn own<'a>(&mut self, node: &'a mut Arc<Node>) -> &'a mut Node {
+    fn own<'a>(&mut self, node: &'a mut Arc<TreeNode>) -> &'a mut TreeNode {
         let before = Arc::as_ptr(node);
         let node = Arc::make_mut(node);
         if !std::ptr::eq(before, node) {
@@ -110,10 +110,10 @@ impl Memory {
     }
 }
 
-impl Key {
+impl TreeKey {
     #[inline(always)]
-    fn cmp(&self, wanted: Wanted<'_>) -> Ordering {
-        self.beginning.cmp(&wanted.beginning).then_with(|| {
+    fn cmp(&self, wanted: SearchKey<'_>) -> Ordering {
+        self.prefix.cmp(&wanted.prefix).then_with(|| {
             // With equal prefixes, keys this short can differ only in length.
             if self.bytes.len().max(wanted.bytes.len()) <= size_of::<u64>() {
                 self.bytes.len().cmp(&wanted.bytes.len())
@@ -124,10 +124,10 @@ impl Key {
     }
 }
 
-impl<'a> Wanted<'a> {
+impl<'a> SearchKey<'a> {
     fn new(bytes: &'a [u8]) -> Self {
         // Two overlapping reads are faster than one per byte.
-        let beginning = match (bytes.first_chunk(), bytes.first_chunk(), bytes.last_chunk()) {
+        let prefix = match (bytes.first_chunk(), bytes.first_chunk(), bytes.last_chunk()) {
             (Some(first), ..) => u64::from_be_bytes(*first),
             (None, Some(first), Some(last)) => {
                 let (first, last) = (u32::from_be_bytes(*first), u32::from_be_bytes(*last));
@@ -137,11 +137,11 @@ impl<'a> Wanted<'a> {
                 bytes.iter().zip([56, 48, 40]).map(|(byte, shift)| u64::from(*byte) << shift).sum()
             }
         };
-        Self { beginning, bytes }
+        Self { prefix, bytes }
     }
 
-    fn to_key(self) -> Key {
-        Key { beginning: self.beginning, bytes: self.bytes.into() }
+    fn to_key(self) -> TreeKey {
+        TreeKey { prefix: self.prefix, bytes: self.bytes.into() }
     }
 }
 
@@ -156,31 +156,31 @@ impl Binding {
     }
 }
 
-impl Tree {
+impl BPlusTree {
     pub(super) fn len(&self) -> usize {
         self.len
     }
 
     pub(super) fn get(&self, key: &[u8]) -> Option<&Binding> {
-        let wanted = Wanted::new(key);
+        let wanted = SearchKey::new(key);
         let mut node = &self.root;
         loop {
             let found = node.find(wanted);
             match &node.below {
-                Below::Leaf(bound) => return found.ok().map(|at| &bound[at].binding),
-                Below::Branch(children) => node = &children[child_of(found)].node,
+                NodeItems::Leaf(bound) => return found.ok().map(|at| &bound[at].binding),
+                NodeItems::Branch(children) => node = &children[child_of(found)].node,
             }
         }
     }
 
     /// The number of smaller keys, if this one is present.
     pub(super) fn place(&self, key: &[u8]) -> Option<usize> {
-        let (wanted, mut node, mut before) = (Wanted::new(key), &self.root, 0);
+        let (wanted, mut node, mut before) = (SearchKey::new(key), &self.root, 0);
         loop {
             let found = node.find(wanted);
             match &node.below {
-                Below::Leaf(_) => return found.ok().map(|at| before + at),
-                Below::Branch(children) => {
+                NodeItems::Leaf(_) => return found.ok().map(|at| before + at),
+                NodeItems::Branch(children) => {
                     let (less, own) = children.split_at(child_of(found));
                     before += less.iter().map(|child| child.len).sum::<usize>();
                     node = &own[0].node;
@@ -190,7 +190,7 @@ impl Tree {
     }
 
     pub(super) fn set(&mut self, key: &[u8], value: &[u8], set_by: Index) {
-        let wanted = Wanted::new(key);
+        let wanted = SearchKey::new(key);
         if let Some(binding) = self.binding_mut(wanted) {
             let before = binding.value.len() as u64;
             binding.set(value, set_by);
@@ -203,28 +203,28 @@ impl Tree {
 
     /// The key must be absent.
     #[inline(never)]
-    fn insert(&mut self, wanted: Wanted<'_>, value: &[u8], set_by: Index) {
+    fn insert(&mut self, wanted: SearchKey<'_>, value: &[u8], set_by: Index) {
         let fresh =
-            Bound { key: wanted.to_key(), binding: Binding { value: value.into(), set_by } };
+            LeafItem { key: wanted.to_key(), binding: Binding { value: value.into(), set_by } };
         self.memory.take(BINDING_BYTES + wanted.bytes.len() + value.len());
         self.len += 1;
         let root = self.memory.own(&mut self.root);
-        if let Some(beside) = root.insert(wanted, fresh, &mut self.memory) {
-            let len = self.len - beside.len;
-            let first = Child { least: beside.least.clone(), len, node: Arc::clone(&self.root) };
-            self.root = Arc::new(Node::of(Below::Branch(vec![first, beside])));
+        if let Some(sibling) = root.insert(wanted, fresh, &mut self.memory) {
+            let len = self.len - sibling.len;
+            let first = Subtree { least: sibling.least.clone(), len, node: Arc::clone(&self.root) };
+            self.root = Arc::new(TreeNode::of(NodeItems::Branch(vec![first, sibling])));
         }
     }
 
     /// Copies the shared nodes on the key's path, and clears their hashes.
-    fn binding_mut(&mut self, wanted: Wanted<'_>) -> Option<&mut Binding> {
+    fn binding_mut(&mut self, wanted: SearchKey<'_>) -> Option<&mut Binding> {
         let mut node = self.memory.own(&mut self.root);
         loop {
             node.hash.take();
             let found = node.find(wanted);
             match &mut node.below {
-                Below::Leaf(bound) => return found.ok().map(|at| &mut bound[at].binding),
-                Below::Branch(children) => {
+                NodeItems::Leaf(bound) => return found.ok().map(|at| &mut bound[at].binding),
+                NodeItems::Branch(children) => {
                     node = self.memory.own(&mut children[child_of(found)].node);
                 }
             }
@@ -233,9 +233,9 @@ impl Tree {
 
     /// The key must be present.
     pub(super) fn remove(&mut self, key: &[u8]) {
-        self.memory.own(&mut self.root).remove(Wanted::new(key), &mut self.memory);
+        self.memory.own(&mut self.root).remove(SearchKey::new(key), &mut self.memory);
         self.len -= 1;
-        while let Below::Branch(children) = &self.root.below
+        while let NodeItems::Branch(children) = &self.root.below
             && let [only] = &children[..]
         {
             self.root = Arc::clone(&only.node);
@@ -261,12 +261,12 @@ impl Tree {
     }
 
     /// The rest of the leaf that contains the key of this rank.
-    fn leaf_from(&self, mut place: usize) -> std::slice::Iter<'_, Bound> {
+    fn leaf_from(&self, mut place: usize) -> std::slice::Iter<'_, LeafItem> {
         let mut node = &self.root;
         loop {
             match &node.below {
-                Below::Leaf(bound) => return bound[place..].iter(),
-                Below::Branch(children) => {
+                NodeItems::Leaf(bound) => return bound[place..].iter(),
+                NodeItems::Branch(children) => {
                     let mut children = children.iter();
                     node = loop {
                         match children.next() {
@@ -281,14 +281,14 @@ impl Tree {
     }
 }
 
-impl PartialEq for Tree {
+impl PartialEq for BPlusTree {
     fn eq(&self, other: &Self) -> bool {
         Arc::ptr_eq(&self.root, &other.root)
             || self.len == other.len && self.iter().eq(other.iter())
     }
 }
 
-impl Eq for Tree {}
+impl Eq for BPlusTree {}
 
 /// The position of the child that has, or would have, a key.
 fn child_of(found: Result<usize, usize>) -> usize {
@@ -317,8 +317,8 @@ fn put<T>(list: &mut Vec<T>, at: usize, one: T) -> Option<Vec<T>> {
 fn search<T>(
     list: &[T],
     from: usize,
-    wanted: Wanted<'_>,
-    key: impl Fn(&T) -> &Key,
+    wanted: SearchKey<'_>,
+    key: impl Fn(&T) -> &TreeKey,
 ) -> Result<usize, usize> {
     let order = |one: &T| key(one).cmp(wanted);
     // Usually no other key has the same prefix.
@@ -331,100 +331,109 @@ fn search<T>(
     found.map(|at| from + at).map_err(|at| from + at)
 }
 
-impl Node {
-    fn of(below: Below) -> Self {
-        let mut node = Self { beginnings: [0; NODE_MAX], below, hash: OnceLock::new() };
-        node.note_beginnings();
+impl TreeNode {
+    fn of(below: NodeItems) -> Self {
+        let mut node = Self { prefixes: [0; NODE_MAX], below, hash: OnceLock::new() };
+        node.update_prefixes();
         node
     }
 
     /// Call this whenever keys were added or removed.
-    fn note_beginnings(&mut self) {
-        self.beginnings = [u64::MAX; NODE_MAX];
-        let places = self.beginnings.iter_mut();
+    fn update_prefixes(&mut self) {
+        self.prefixes = [u64::MAX; NODE_MAX];
+        let places = self.prefixes.iter_mut();
         match &self.below {
-            Below::Leaf(bound) => {
-                places.zip(bound).for_each(|(place, bound)| *place = bound.key.beginning);
+            NodeItems::Leaf(bound) => {
+                places.zip(bound).for_each(|(place, bound)| *place = bound.key.prefix);
             }
-            Below::Branch(children) => {
-                places.zip(children).for_each(|(place, child)| *place = child.least.beginning);
-                self.beginnings[0] = 0;
+            NodeItems::Branch(children) => {
+                places.zip(children).for_each(|(place, child)| *place = child.least.prefix);
+                self.prefixes[0] = 0;
             }
         }
     }
 
     /// The position of a key in this node, or where it belongs.
     #[inline(always)]
-    fn find(&self, wanted: Wanted<'_>) -> Result<usize, usize> {
+    fn find(&self, wanted: SearchKey<'_>) -> Result<usize, usize> {
         let mut first = 0;
         for step in [16, 8, 4, 2, 1, 1] {
-            first += if self.beginnings[first + step - 1] < wanted.beginning { step } else { 0 };
+            first += if self.prefixes[first + step - 1] < wanted.prefix { step } else { 0 };
         }
-        if self.beginnings.get(first) != Some(&wanted.beginning) {
+        if self.prefixes.get(first) != Some(&wanted.prefix) {
             return Err(first);
         }
         match &self.below {
-            Below::Leaf(bound) if bound.get(first).is_some_and(|it| it.key.cmp(wanted).is_eq()) => {
+            NodeItems::Leaf(bound)
+                if bound.get(first).is_some_and(|it| it.key.cmp(wanted).is_eq()) =>
+            {
                 Ok(first)
             }
-            Below::Leaf(bound) => search(bound, first, wanted, |bound| &bound.key),
+            NodeItems::Leaf(bound) => search(bound, first, wanted, |bound| &bound.key),
             // The first child takes every key below the second's, whatever its own bound says.
-            Below::Branch(children) => search(children, first.max(1), wanted, |child| &child.least),
+            NodeItems::Branch(children) => {
+                search(children, first.max(1), wanted, |child| &child.least)
+            }
         }
     }
 
     fn own_bytes(&self) -> usize {
         size_of::<Self>()
             + match &self.below {
-                Below::Leaf(bound) => size_of_val(&bound[..]),
-                Below::Branch(children) => size_of_val(&children[..]),
+                NodeItems::Leaf(bound) => size_of_val(&bound[..]),
+                NodeItems::Branch(children) => size_of_val(&children[..]),
             }
     }
 
     /// Inserts an absent key. If the node splits, returns its new right sibling.
-    fn insert(&mut self, wanted: Wanted<'_>, fresh: Bound, memory: &mut Memory) -> Option<Child> {
+    fn insert(
+        &mut self,
+        wanted: SearchKey<'_>,
+        fresh: LeafItem,
+        memory: &mut Memory,
+    ) -> Option<Subtree> {
         self.hash.take();
         let found = self.find(wanted);
-        let beside = match &mut self.below {
-            Below::Leaf(bound) => {
+        let sibling = match &mut self.below {
+            NodeItems::Leaf(bound) => {
                 let at = found.unwrap_or_else(|after| after);
-                put(bound, at, fresh).map(|after| Child {
+                put(bound, at, fresh).map(|after| Subtree {
                     least: after[0].key.clone(),
                     len: after.len(),
-                    node: Arc::new(Self::of(Below::Leaf(after))),
+                    node: Arc::new(Self::of(NodeItems::Leaf(after))),
                 })
             }
-            Below::Branch(children) => {
+            NodeItems::Branch(children) => {
                 let at = child_of(found);
                 let child = &mut children[at];
-                let beside = memory.own(&mut child.node).insert(wanted, fresh, memory);
+                let sibling = memory.own(&mut child.node).insert(wanted, fresh, memory);
                 child.len += 1;
-                let beside = beside?;
-                child.len -= beside.len;
-                put(children, at + 1, beside).map(|after| Child {
+                let sibling = sibling?;
+                child.len -= sibling.len;
+                put(children, at + 1, sibling).map(|after| Subtree {
                     least: after[0].least.clone(),
                     len: after.iter().map(|child| child.len).sum(),
-                    node: Arc::new(Self::of(Below::Branch(after))),
+                    node: Arc::new(Self::of(NodeItems::Branch(after))),
                 })
             }
         };
-        self.note_beginnings();
-        beside
+        self.update_prefixes();
+        sibling
     }
 
     /// Removes a key that is present. Empty children are dropped; underfull ones are not merged.
-    fn remove(&mut self, wanted: Wanted<'_>, memory: &mut Memory) {
+    fn remove(&mut self, wanted: SearchKey<'_>, memory: &mut Memory) {
         self.hash.take();
         let found = self.find(wanted);
         match &mut self.below {
-            Below::Leaf(bound) => {
+            NodeItems::Leaf(bound) => {
                 if let Ok(at) = found {
                     let gone = bound.remove(at);
                     let bytes = gone.key.bytes.len() + gone.binding.value.len();
                     memory.held -= (BINDING_BYTES + bytes) as u64;
                 }
             }
-            Below::Branch(children) => {
+            NodeItems::Branch(children) => {
                 let at = child_of(found);
                 let child = &mut children[at];
                 memory.own(&mut child.node).remove(wanted, memory);
@@ -435,7 +444,7 @@ impl Node {
                 children.remove(at);
             }
         }
-        self.note_beginnings();
+        self.update_prefixes();
     }
 
     fn hash_ahead(&self, left: &mut usize) -> bool {
@@ -443,12 +452,12 @@ impl Node {
             return true;
         }
         let is_ready = match &self.below {
-            Below::Leaf(_) if *left == 0 => false,
-            Below::Leaf(_) => {
+            NodeItems::Leaf(_) if *left == 0 => false,
+            NodeItems::Leaf(_) => {
                 *left -= 1;
                 true
             }
-            Below::Branch(children) => children.iter().all(|child| child.node.hash_ahead(left)),
+            NodeItems::Branch(children) => children.iter().all(|child| child.node.hash_ahead(left)),
         };
         if is_ready {
             self.hash();
@@ -460,13 +469,15 @@ impl Node {
     fn hash(&self) -> u64 {
         let sum = |sum: u64, more: u64| sum.wrapping_add(more);
         *self.hash.get_or_init(|| match &self.below {
-            Below::Leaf(bound) => bound.iter().map(Bound::hash).fold(0, sum),
-            Below::Branch(children) => children.iter().map(|child| child.node.hash()).fold(0, sum),
+            NodeItems::Leaf(bound) => bound.iter().map(LeafItem::hash).fold(0, sum),
+            NodeItems::Branch(children) => {
+                children.iter().map(|child| child.node.hash()).fold(0, sum)
+            }
         })
     }
 }
 
-impl Bound {
+impl LeafItem {
     /// The hash of the key and the value, ignoring which entry set it.
     fn hash(&self) -> u64 {
         hash_of((&self.key.bytes, &self.binding.value))
@@ -475,10 +486,10 @@ impl Bound {
 
 /// Iterates in key order, leaf by leaf.
 pub(super) struct Iter<'a> {
-    tree: &'a Tree,
+    tree: &'a BPlusTree,
     /// The rank of the next key.
     next: usize,
-    leaf: std::slice::Iter<'a, Bound>,
+    leaf: std::slice::Iter<'a, LeafItem>,
 }
 
 impl<'a> Iterator for Iter<'a> {
@@ -500,7 +511,7 @@ impl<'a> Iterator for Iter<'a> {
             return self.next();
         }
         self.next += skipped + 1;
-        self.leaf.nth(skipped).map(Bound::parts)
+        self.leaf.nth(skipped).map(LeafItem::parts)
     }
 
     fn size_hint(&self) -> (usize, Option<usize>) {

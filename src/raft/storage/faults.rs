@@ -4,7 +4,7 @@
 //! [`crate::log::wal::reading`] explains how the two are told apart.
 
 use super::memory::MemDisk;
-use super::pieces::{Piece, Search};
+use super::pieces::{Piece, RecordSearch};
 use crate::ids::Index;
 use crate::log::wal::SECTOR_BYTES;
 use crate::log::wal::reading::sectors;
@@ -28,7 +28,7 @@ impl MemDisk {
     pub fn tear(&mut self, keep: u64) -> u64 {
         let kept = keep.min(self.written - self.synced);
         self.truncate(self.synced + kept);
-        self.come_to_rest();
+        self.finish_crash();
         kept
     }
 
@@ -50,7 +50,7 @@ impl MemDisk {
                 }
             });
         }
-        self.come_to_rest();
+        self.finish_crash();
         !unsynced.is_empty()
     }
 
@@ -66,9 +66,9 @@ impl MemDisk {
         }
         for piece in durable.pieces.iter_from(0).rev() {
             match piece.search(index) {
-                Search::Found(record) => return Some(record),
-                Search::Before => {}
-                Search::Absent => return None,
+                RecordSearch::Found(record) => return Some(record),
+                RecordSearch::Before => {}
+                RecordSearch::Absent => return None,
             }
         }
         None
@@ -100,7 +100,7 @@ impl MemDisk {
     }
 
     /// Makes what survived a crash durable, and requires a recovery before the next write.
-    fn come_to_rest(&mut self) {
+    fn finish_crash(&mut self) {
         self.synced = self.written;
         self.is_unread = true;
     }

@@ -179,7 +179,7 @@ impl MemDisk {
         let mut found = Recovered::default();
         // The first piece is the head of the file.
         for piece in self.pieces.iter_from(1).chain(&open) {
-            let (hard, snapshot, entries) = piece.said()?;
+            let (hard, snapshot, entries) = piece.contents()?;
             found.hard_state = hard.unwrap_or(found.hard_state);
             if let Some(snapshot) = snapshot {
                 found.log.cover(snapshot.last);
@@ -249,12 +249,12 @@ impl MemDisk {
             && !self.is_damaged
             && !self.is_outside_model()
         {
-            self.write_anew();
+            self.rewrite();
         }
     }
 
     #[inline(never)]
-    fn write_anew(&mut self) {
+    fn rewrite(&mut self) {
         let read = || (self.renews_torn && self.flaw.is_none()).then(|| self.peek().ok())?;
         let Some(Recovered { hard_state, log, snapshot, .. }) = self.saved().or_else(read) else {
             return;

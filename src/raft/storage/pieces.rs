@@ -18,12 +18,12 @@ use std::ops::Range;
 use std::sync::Arc;
 
 /// Term and vote, a snapshot, and the entries that follow it.
-type Said<'a> = (Option<HardState>, Option<&'a Arc<Snapshot>>, &'a Entries);
+type PieceContents<'a> = (Option<HardState>, Option<&'a Arc<Snapshot>>, &'a Entries);
 
 /// A part of the file. Parts follow each other without a gap.
 #[derive(Clone, Debug)]
 pub(super) enum Piece {
-    Saves(Arc<Run>),
+    Saves(Arc<SaveRun>),
     Raw { at: u64, bytes: Arc<[u8]> },
 }
 
@@ -32,11 +32,11 @@ const SHARED_MIN: usize = 32;
 
 /// Consecutive saves whose entries are consecutive too.
 #[derive(Clone, Debug)]
-pub(super) struct Run {
+pub(super) struct SaveRun {
     at: u64,
     end: u64,
     entries: Entries,
-    outlines: Outlines,
+    shapes: SaveShapes,
     /// A save with a snapshot is a run of its own.
     snapshot: Option<Arc<Snapshot>>,
 }
@@ -47,7 +47,7 @@ pub(super) struct OpenRun {
     at: u64,
     end: u64,
     chunk: Chunk,
-    outlines: Outlines,
+    shapes: SaveShapes,
 }
 
 /// One save and its offset in the file.
@@ -63,8 +63,8 @@ pub(super) struct PlacedSave {
 
 /// The shapes of a run's saves, without their entries.
 #[derive(Clone, Debug, Default)]
-struct Outlines {
-    groups: Vec<Group>,
+struct SaveShapes {
+    groups: Vec<ShapeGroup>,
     /// Each hard state, with the position of its save in the run.
     hard_states: Vec<(u32, HardState)>,
     saves: u32,
@@ -72,7 +72,7 @@ struct Outlines {
 
 /// Consecutive saves of the same shape.
 #[derive(Clone, Copy, Debug)]
-struct Group {
+struct ShapeGroup {
     saves: u32,
     entries: u32,
     /// The number of unsynced bytes when each was written.
@@ -80,7 +80,7 @@ struct Group {
 }
 
 /// The result of looking for an entry's record in one piece, when searching the file backwards.
-pub(super) enum Search {
+pub(super) enum RecordSearch {
     Found(Range<u64>),
     /// Not in this piece; it may be in an earlier one.
     Before,
@@ -120,7 +120,7 @@ impl PlacedSave {
     }
 }
 
-impl Outlines {
+impl SaveShapes {
     #[inline]
     fn push(&mut self, hard_state: Option<HardState>, entries: usize, unsynced: u64) {
         if let Some(hard) = hard_state {
@@ -132,16 +132,16 @@ impl Outlines {
             Some(group) if group.entries == entries && group.unsynced == unsynced => {
                 group.saves += 1;
             }
-            _ => self.groups.push(Group { saves: 1, entries, unsynced }),
+            _ => self.groups.push(ShapeGroup { saves: 1, entries, unsynced }),
         }
     }
 
     /// Each save's hard state, number of entries, and number of unsynced bytes.
     fn iter(&self) -> impl Iterator<Item = (Option<HardState>, usize, u64)> {
         let mut hard_states = self.hard_states.iter().peekable();
-        let alike = |group: &Group| std::iter::repeat_n(*group, group.saves as usize);
+        let alike = |group: &ShapeGroup| std::iter::repeat_n(*group, group.saves as usize);
         let saves = (0..).zip(self.groups.iter().flat_map(alike));
-        saves.map(move |(place, group): (u32, Group)| {
+        saves.map(move |(place, group): (u32, ShapeGroup)| {
             let hard_state = hard_states.next_if(|(at, _)| *at == place);
             let hard_state = hard_state.map(|(_, hard)| *hard);
             (hard_state, group.entries as usize, group.unsynced)
@@ -154,21 +154,21 @@ impl Outlines {
     }
 }
 
-impl Run {
+impl SaveRun {
     /// The run of these saves, which must be consecutive in the file and in the log; `None` if there are none.
     pub(super) fn of(saves: &[PlacedSave]) -> Option<Self> {
         let (first, last) = (saves.first()?, saves.last()?);
-        let mut outlines = Outlines::default();
+        let mut shapes = SaveShapes::default();
         for save in saves {
             let unsynced = save.at - save.synced;
-            outlines.push(save.hard_state, save.entries.len(), unsynced);
+            shapes.push(save.hard_state, save.entries.len(), unsynced);
         }
-        outlines.shrink();
+        shapes.shrink();
         Some(Self {
             at: first.at,
             end: last.end(),
             entries: Entries::concat(saves.iter().map(|save| &save.entries)),
-            outlines,
+            shapes,
             snapshot: first.snapshot.clone(),
         })
     }
@@ -189,14 +189,14 @@ impl Run {
             next = end;
             save
         };
-        self.outlines.iter().map(place).collect()
+        self.shapes.iter().map(place).collect()
     }
 
     /// Encodes the run without splitting it into saves, because recovery reads long files.
     fn render(&self, salt: u64, out: &mut Vec<u8>) {
         let mut at = self.at;
         let mut entries = self.entries.iter();
-        for (hard_state, count, unsynced) in self.outlines.iter() {
+        for (hard_state, count, unsynced) in self.shapes.iter() {
             let mark = SaveMark { own_offset: at, synced: at - unsynced, salt };
             put_frame(out, &Record::SaveMark(mark));
             at += MARK_FRAME_BYTES;
@@ -250,7 +250,7 @@ impl OpenRun {
         let (count, bytes_before) = (entries.len(), self.chunk.byte_len());
         entries.append_to(&mut self.chunk);
         let bytes = (self.chunk.byte_len() - bytes_before) as u64;
-        self.outlines.push(hard_state, count, self.end - synced);
+        self.shapes.push(hard_state, count, self.end - synced);
         self.end += save_bytes(hard_state.is_some(), count as u64, bytes);
     }
 
@@ -261,18 +261,18 @@ impl OpenRun {
 
     /// The memory used, in bytes.
     pub(super) fn own_bytes(&self) -> usize {
-        let Outlines { groups, hard_states, .. } = &self.outlines;
+        let SaveShapes { groups, hard_states, .. } = &self.shapes;
         self.chunk.own_bytes() + size_of_val(&groups[..]) + size_of_val(&hard_states[..])
     }
 
     pub(super) fn is_full(&self) -> bool {
         self.chunk.len() >= Self::ENTRIES_MAX
             || self.chunk.byte_len() >= Self::BYTES_MAX
-            || self.outlines.saves >= Self::SAVES_MAX
+            || self.shapes.saves >= Self::SAVES_MAX
     }
 
     pub(super) fn is_empty(&self) -> bool {
-        self.outlines.saves == 0
+        self.shapes.saves == 0
     }
 
     /// A sealed copy; `None` if it is empty.
@@ -286,12 +286,12 @@ impl OpenRun {
             return None;
         }
         self.chunk.shrink();
-        self.outlines.shrink();
-        Some(Piece::Saves(Arc::new(Run {
+        self.shapes.shrink();
+        Some(Piece::Saves(Arc::new(SaveRun {
             at: self.at,
             end: self.end,
             entries: Entries::whole(self.chunk),
-            outlines: self.outlines,
+            shapes: self.shapes,
             snapshot: None,
         })))
     }
@@ -304,7 +304,7 @@ impl Piece {
     }
 
     fn saves(saves: &[PlacedSave]) -> Option<Self> {
-        Some(Self::Saves(Arc::new(Run::of(saves)?)))
+        Some(Self::Saves(Arc::new(SaveRun::of(saves)?)))
     }
 
     /// The piece of one save, whose entries' memory it shares.
@@ -347,14 +347,14 @@ impl Piece {
         if entries.lie_with(&run.entries) || entries != run.entries {
             return self;
         }
-        Self::Saves(Arc::new(Run { entries, ..run.as_ref().clone() }))
+        Self::Saves(Arc::new(SaveRun { entries, ..run.as_ref().clone() }))
     }
 
     /// Its last hard state, its snapshot and its entries; `None` for raw bytes.
-    pub(super) fn said(&self) -> Option<Said<'_>> {
+    pub(super) fn contents(&self) -> Option<PieceContents<'_>> {
         match self {
             Self::Saves(run) => {
-                let hard_state = run.outlines.hard_states.last().map(|(_, hard)| *hard);
+                let hard_state = run.shapes.hard_states.last().map(|(_, hard)| *hard);
                 Some((hard_state, run.snapshot.as_ref(), &run.entries))
             }
             Self::Raw { .. } => None,
@@ -423,20 +423,20 @@ impl Piece {
     }
 
     /// Looks for the record of an entry.
-    pub(super) fn search(&self, index: Index) -> Search {
+    pub(super) fn search(&self, index: Index) -> RecordSearch {
         match self {
             Self::Saves(run) => {
                 let entries = &run.entries;
                 if entries.last_index().is_some_and(|last| last < index) {
-                    return Search::Absent;
+                    return RecordSearch::Absent;
                 }
                 if entries.first_index().is_none_or(|first| first > index) {
-                    return Search::Before;
+                    return RecordSearch::Before;
                 }
                 let saves = run.saves();
                 let holds = |save: &&PlacedSave| save.entries.last_index() >= Some(index);
                 let save = saves.iter().find(holds);
-                save.map_or(Search::Before, |save| Search::Found(save.record_of(index)))
+                save.map_or(RecordSearch::Before, |save| RecordSearch::Found(save.record_of(index)))
             }
             Self::Raw { at, bytes } => search_bytes(*at, bytes, index),
         }
@@ -444,9 +444,9 @@ impl Piece {
 }
 
 /// Looks for an entry's record in possibly corrupt bytes, following the frame lengths for as long as they are valid.
-fn search_bytes(base: u64, bytes: &[u8], index: Index) -> Search {
+fn search_bytes(base: u64, bytes: &[u8], index: Index) -> RecordSearch {
     let mut at = if base == 0 { PLACE_BYTES / 2 } else { 0 };
-    let mut search = Search::Before;
+    let mut search = RecordSearch::Before;
     while let Some((length, _, rest)) = frame_head_at(bytes, at) {
         let Some(payload) = rest.get(..length).filter(|_| length >= PAYLOAD_MIN) else {
             break;
@@ -455,9 +455,9 @@ fn search_bytes(base: u64, bytes: &[u8], index: Index) -> Search {
         let found = payload.first_chunk().copied().map(u64::from_le_bytes);
         if payload[PLACE_BYTES] < CONTROL && found.is_some_and(|found| found <= index.0) {
             search = if found == Some(index.0) {
-                Search::Found(base + at as u64..base + end as u64)
+                RecordSearch::Found(base + at as u64..base + end as u64)
             } else {
-                Search::Absent
+                RecordSearch::Absent
             };
         }
         at = end;

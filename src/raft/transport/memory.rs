@@ -70,11 +70,11 @@ struct Slot {
 pub(crate) struct Place(usize);
 
 /// A clone is made in order to continue the run, so it gets spare slots for this many replies.
-const ROOM: usize = 4;
+const SPARE_SLOTS: usize = 4;
 
 impl Clone for MemTransport {
     fn clone(&self) -> Self {
-        let mut slots = Vec::with_capacity(self.used().len() + ROOM);
+        let mut slots = Vec::with_capacity(self.used().len() + SPARE_SLOTS);
         slots.extend_from_slice(self.used());
         Self { slots, first: 0, due: self.due.clone(), count: self.count, latest: self.latest }
     }
@@ -179,13 +179,13 @@ impl MemTransport {
         if next && place.0 == self.first && self.first < EMPTY_SLACK {
             self.first += 1;
         } else {
-            self.tidy();
+            self.compact_slots();
         }
     }
 
     /// Finds the first message, and drops the empty slots if they are many.
     #[inline(never)]
-    fn tidy(&mut self) {
+    fn compact_slots(&mut self) {
         if self.slots.len() - self.count > self.count.max(EMPTY_SLACK) {
             self.slots.retain(|slot| slot.flight.is_some());
             self.first = 0;
@@ -257,7 +257,7 @@ impl MemTransport {
         };
         let before = std::mem::replace(&mut flight.due, due);
         match &mut self.due {
-            None => self.list_anew(),
+            None => self.rebuild_due_list(),
             Some(list) if flight.is_deliverable() => {
                 withdraw(list, (before, number));
                 put(list, (due, number));
@@ -279,7 +279,7 @@ impl MemTransport {
             has_changed |= flight.is_deliverable() != was_deliverable;
         }
         if has_changed {
-            self.list_anew();
+            self.rebuild_due_list();
         }
     }
 
@@ -297,7 +297,7 @@ impl MemTransport {
         self.due = Some(due);
     }
 
-    fn list_anew(&mut self) {
+    fn rebuild_due_list(&mut self) {
         let mut due: Vec<_> = self.arrivals().collect();
         let is_as_sent = due.len() == self.count && due.is_sorted();
         due.sort_unstable();

@@ -232,7 +232,7 @@ fn append_entries(reader: &mut Reader<'_>) -> Result<AppendEntries, DecodeError>
     let mut index = prev.index;
     let mut items = Vec::new();
     for _ in 0..count {
-        let (term, payload) = entry_behind(reader, index)?;
+        let (term, payload) = entry_after(reader, index)?;
         items.push((term, payload));
         index = index.next();
     }
@@ -241,7 +241,7 @@ fn append_entries(reader: &mut Reader<'_>) -> Result<AppendEntries, DecodeError>
 }
 
 /// Reads the entry that must follow index `before`. The highest index is refused, so every entry has a next index.
-fn entry_behind<'a>(
+fn entry_after<'a>(
     reader: &mut Reader<'a>,
     before: Index,
 ) -> Result<(Term, &'a [u8]), DecodeError> {

@@ -16,7 +16,7 @@ const LEADERS_MAX: usize = 1024;
 /// votes are evicted by least recent use, not by lowest term.
 #[derive(Clone, Debug, Default)]
 pub(super) struct Ballots {
-    elections: Arc<BTreeMap<Term, Arc<Election>>>,
+    elections: Arc<BTreeMap<Term, Arc<TermVotes>>>,
     leaders: Arc<BTreeMap<Term, NodeSet>>,
     /// The logical clock for that eviction.
     touches: u64,
@@ -28,7 +28,7 @@ pub(super) struct Ballots {
 
 /// The votes of one term.
 #[derive(Clone, Debug, Default)]
-struct Election {
+struct TermVotes {
     /// Voter and candidate, each pair once.
     votes: Vec<(NodeId, NodeId)>,
     touched: u64,
@@ -37,7 +37,7 @@ struct Election {
 impl Ballots {
     /// The memory that a clone stops sharing at its next change, in bytes.
     pub(super) fn own_bytes(&self) -> usize {
-        let entry = size_of::<(Term, Arc<Election>)>() * 3 / 2;
+        let entry = size_of::<(Term, Arc<TermVotes>)>() * 3 / 2;
         (self.elections.len() + self.leaders.len()) * entry
     }
 
@@ -50,7 +50,7 @@ impl Ballots {
     ) -> Result<(), NodeId> {
         // Every request of a candidate repeats its own vote, so the last one is compared before any is looked up.
         let vote = (term, voter, candidate);
-        let has_it = |election: &Arc<Election>| election.votes.contains(&(voter, candidate));
+        let has_it = |election: &Arc<TermVotes>| election.votes.contains(&(voter, candidate));
         if self.last.replace(vote) == Some(vote) || self.elections.get(&term).is_some_and(has_it) {
             return Ok(());
         }
@@ -92,7 +92,7 @@ impl Ballots {
         self.leaders.get(&term).map_or_else(is_forgotten, |led| led.contains(node))
     }
 
-    fn election(&mut self, term: Term) -> &mut Election {
+    fn election(&mut self, term: Term) -> &mut TermVotes {
         self.touches += 1;
         let elections = Arc::make_mut(&mut self.elections);
         if elections.len() >= ELECTIONS_MAX && !elections.contains_key(&term) {

@@ -9,7 +9,7 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 
 /// The hash of the empty log.
-pub(super) const NOTHING: u64 = 0x243F_6A88_85A3_08D3;
+pub(super) const EMPTY_HASH: u64 = 0x243F_6A88_85A3_08D3;
 /// An odd multiplier with no pattern in its bits.
 const MIX: u64 = 0x9E37_79B9_7F4A_7C15;
 
@@ -62,7 +62,7 @@ impl Chains {
     /// The hash of any log up to this entry; `None` if no log has ever had it.
     pub(super) fn at(&self, at: LogPosition) -> Option<u64> {
         if at.index == Index::ZERO {
-            return Some(NOTHING);
+            return Some(EMPTY_HASH);
         }
         let first = self.first_at(at.index);
         if first.is_some() && self.first_term(at.index) == at.term {

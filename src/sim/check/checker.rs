@@ -5,12 +5,12 @@
 
 use super::ballots::Ballots;
 use super::chains::Chains;
-use super::clients::Clients;
+use super::clients::ClientLedger;
 use super::committed_log::CommittedLog;
-use super::disks::Disk;
+use super::disks::DiskModel;
 use super::invariants::Invariant;
 use super::violation::{Outside, Violation, entries};
-use super::watched::{Known, Watched, last_agreed};
+use super::watched::{KnownHashes, NodeModel, last_agreed};
 use crate::cluster::event::{CrashKind, Fact, Stamped};
 use crate::cluster::{ClusterView, NodeView};
 use crate::ids::{Index, NodeId, NodeMap, NodeSet, Term};
@@ -24,11 +24,11 @@ use std::sync::Arc;
 /// restart.
 #[derive(Clone, Debug)]
 pub struct Checker {
-    pub(super) nodes: NodeMap<Watched>,
+    pub(super) nodes: NodeMap<NodeModel>,
     pub(super) chains: Chains,
     pub(super) committed_log: CommittedLog,
     pub(super) ballots: Ballots,
-    pub(super) clients: Clients,
+    pub(super) clients: ClientLedger,
     /// The hashes of recent snapshots, by their last index.
     pub(super) snapshots: Arc<BTreeMap<Index, u64>>,
     /// Nodes that have applied more than was ever committed.
@@ -42,7 +42,7 @@ pub struct Checker {
 
 /// An event, and the cluster after its step.
 #[derive(Clone, Copy)]
-pub(super) struct Look<'a> {
+pub(super) struct EventContext<'a> {
     pub(super) event: &'a Stamped,
     pub(super) view: ClusterView<'a>,
     /// The event's node; the placeholder `s0` for an event about the whole cluster.
@@ -56,14 +56,14 @@ impl Checker {
         let (all, began) = (view.nodes().map(NodeView::id).collect(), view.setup().nodes);
         let nodes = NodeMap::new(all, |id| {
             let node = view.node(id).expect("it is one of the nodes");
-            Watched::new(node, began, &mut chains)
+            NodeModel::new(node, began, &mut chains)
         });
         let mut checker = Self {
             nodes,
             chains,
             committed_log,
             ballots: Ballots::default(),
-            clients: Clients::default(),
+            clients: ClientLedger::default(),
             snapshots: Arc::default(),
             ahead: NodeSet::EMPTY,
             unread_commit: None,
@@ -85,15 +85,15 @@ impl Checker {
     #[inline(always)]
     pub(crate) fn observe_one(&mut self, event: &Stamped, view: ClusterView<'_>) {
         match event.node {
-            Some(node) => self.observe_node(Look { event, view, node }),
-            None => self.observe_cluster(Look { event, view, node: NodeId(0) }),
+            Some(node) => self.observe_node(EventContext { event, view, node }),
+            None => self.observe_cluster(EventContext { event, view, node: NodeId(0) }),
         }
     }
 
     /// The approximate memory that a clone does not share, in bytes.
     pub fn own_bytes(&self) -> usize {
         size_of::<Self>()
-            + self.nodes.nodes().len() * size_of::<Watched>()
+            + self.nodes.nodes().len() * size_of::<NodeModel>()
             + self.ballots.own_bytes()
     }
 
@@ -113,7 +113,7 @@ impl Checker {
         found.find(|violation| violation.invariant == invariant)
     }
 
-    pub(super) fn known(&self) -> Known<'_> {
+    pub(super) fn known(&self) -> KnownHashes<'_> {
         (&self.chains, &self.committed_log)
     }
 
@@ -122,10 +122,10 @@ impl Checker {
     /// snapshots, or different entries were committed at one index.
     pub fn committed(&self, view: ClusterView<'_>) -> (Index, Vec<(NodeId, Index)>) {
         let last = self.committed_log.last();
-        let number = |node: &Watched, index| node.number_at(index, node.log(view), self.known());
+        let number = |node: &NodeModel, index| node.hash_at(index, node.log(view), self.known());
         let committed = |index| self.committed_log.at(index, &self.chains);
         // A disk that was corrupted after its server crashed has no readable log.
-        let readable = |node: &Watched| node.log(view).map_or(Index::ZERO, RaftLog::last_index);
+        let readable = |node: &NodeModel| node.log(view).map_or(Index::ZERO, RaftLog::last_index);
         let mut all = self.nodes.values();
         let whole =
             all.find(|node| readable(node) >= last && number(node, last) == committed(last));
@@ -154,17 +154,16 @@ impl Checker {
     }
 
     /// Records a server's committed prefix, if it differs from the committed log.
-    fn note_rival(&mut self, look: Look<'_>, to: Index) {
+    fn note_rival(&mut self, look: EventContext<'_>, to: Index) {
         let node = &self.nodes[look.node];
         let (log, to) = (node.log(look.view), to.min(node.last.index));
-        let Some(hash) = node.number_at(to, log, self.known()) else {
+        let Some(hash) = node.hash_at(to, log, self.known()) else {
             return;
         };
         if self.committed_log.at(to, &self.chains) != Some(hash) {
             let committed = self.committed_log.clone();
-            let has = |index, known| {
-                node.number_at(index, log, (&self.chains, &committed)) == Some(known)
-            };
+            let has =
+                |index, known| node.hash_at(index, log, (&self.chains, &committed)) == Some(known);
             self.committed_log.add_rival(to, hash, has);
         }
     }
@@ -176,7 +175,7 @@ impl Checker {
 
     /// Records a violation, unless that invariant already has one. `what` is a sentence about the event's node, without
     /// the subject and the full stop.
-    pub(super) fn report(&mut self, look: Look<'_>, invariant: Invariant, what: String) {
+    pub(super) fn report(&mut self, look: EventContext<'_>, invariant: Invariant, what: String) {
         if self.violation(invariant).is_some() {
             return;
         }
@@ -200,14 +199,14 @@ impl Checker {
         let (log, through) = (most.log(view), most.commit);
         let term = log.and_then(|log| log.term_at(through)).unwrap_or_default();
         for index in self.committed_log.last().next().0..=through.0 {
-            if let Some(hash) = most.number_at(Index(index), log, self.known()) {
+            if let Some(hash) = most.hash_at(Index(index), log, self.known()) {
                 self.committed_log.push(hash, term, &self.chains);
             }
         }
     }
 
     #[inline(always)]
-    fn observe_cluster(&mut self, look: Look<'_>) {
+    fn observe_cluster(&mut self, look: EventContext<'_>) {
         match &look.event.fact {
             Fact::RuleSet { rule, .. } => self.rules = self.rules.with(*rule, false),
             Fact::Asked { request, what } => self.clients.asked(*request, what),
@@ -217,7 +216,7 @@ impl Checker {
     }
 
     #[inline(always)]
-    fn observe_node(&mut self, look: Look<'_>) {
+    fn observe_node(&mut self, look: EventContext<'_>) {
         match &look.event.fact {
             Fact::Node(event) => self.observe_protocol(look, event),
             Fact::Sent { to, term, brief, .. } => self.sent(look, *to, *term, brief),
@@ -225,13 +224,13 @@ impl Checker {
             Fact::Asked { request, what } => self.clients.asked(*request, what),
             Fact::Answered { request, outcome } => self.answered(look, *request, outcome),
             Fact::Delivered { .. } => {}
-            _ => self.observe_life(look),
+            _ => self.observe_lifecycle(look),
         }
     }
 
     /// Handles the rarer events: crashes, restarts and disk activity.
     #[inline(never)]
-    fn observe_life(&mut self, look: Look<'_>) {
+    fn observe_lifecycle(&mut self, look: EventContext<'_>) {
         match &look.event.fact {
             Fact::Written { save, hard_state, .. } => {
                 let node = &mut self.nodes[look.node];
@@ -242,7 +241,7 @@ impl Checker {
             Fact::ServerStarted => {
                 if let Some(node) = look.view.node(look.node) {
                     let nodes = look.view.setup().nodes;
-                    self.nodes.insert(look.node, Watched::new(node, nodes, &mut self.chains));
+                    self.nodes.insert(look.node, NodeModel::new(node, nodes, &mut self.chains));
                 }
             }
             Fact::DamageFound { .. } if self.nodes[look.node].disk.rotted.is_none() => {
@@ -259,7 +258,7 @@ impl Checker {
     }
 
     #[inline(never)]
-    fn observe_protocol(&mut self, look: Look<'_>, event: &Event) {
+    fn observe_protocol(&mut self, look: EventContext<'_>, event: &Event) {
         match *event {
             Event::Campaign { term, .. } | Event::TermAdopted { to: term, .. } => {
                 self.entered(look, term);
@@ -293,7 +292,7 @@ impl Checker {
         node.durable = node.durable.max(through);
     }
 
-    fn crashed(&mut self, look: Look<'_>, how: CrashKind) {
+    fn crashed(&mut self, look: EventContext<'_>, how: CrashKind) {
         let Some(seen) = look.view.node(look.node) else {
             return;
         };
@@ -304,8 +303,8 @@ impl Checker {
         node.disk.crash(is_torn);
         if how == CrashKind::Wiped {
             // The server has lost its past. That is not reported as such; only its consequences are.
-            node.disk = Disk::default();
-            (node.term, node.spoken) = (Term::ZERO, Term::ZERO);
+            node.disk = DiskModel::default();
+            (node.term, node.sent_term) = (Term::ZERO, Term::ZERO);
             self.outside.wiped.insert(look.node);
         }
         (node.commit, node.applied) = (Index::ZERO, Index::ZERO);
@@ -320,7 +319,7 @@ impl Checker {
         }
     }
 
-    fn restarted(&mut self, look: Look<'_>, hard_state: HardState) {
+    fn restarted(&mut self, look: EventContext<'_>, hard_state: HardState) {
         let Some(seen) = look.view.node(look.node) else {
             return;
         };
@@ -333,12 +332,12 @@ impl Checker {
         let can_be_short = node.disk.rotted == Some(false)
             && found.last <= synced.last
             && self.chains.at(last) == Some(found.hash);
-        let is_exact = node.disk.may_give(found) || can_be_short;
-        let spoken = node.spoken;
+        let is_exact = node.disk.may_recover(found) || can_be_short;
+        let sent_term = node.sent_term;
         let covered = seen.log().base().index;
         (node.commit, node.applied) = (covered, covered);
         node.term = hard_state.term;
-        node.disk = Disk::holding(found);
+        node.disk = DiskModel::holding(found);
         if !is_exact {
             let what = format!(
                 "restarts in term {} with {}, but its disk had synced term {} and {}",
@@ -349,8 +348,8 @@ impl Checker {
             );
             self.report(look, Invariant::RecoveryExact, what);
         }
-        if hard_state.term < spoken {
-            self.term_fell(look, spoken, hard_state.term);
+        if hard_state.term < sent_term {
+            self.term_fell(look, sent_term, hard_state.term);
         }
     }
 }

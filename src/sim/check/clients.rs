@@ -4,7 +4,7 @@
 //! if that entry is committed, if the index is higher than any that a client had seen when the request was made, and if
 //! a read returns its key's value at that index.
 
-use super::checker::{Checker, Look};
+use super::checker::{Checker, EventContext};
 use super::invariants::Invariant;
 use super::violation::entries;
 use crate::cluster::action::Request;
@@ -20,9 +20,9 @@ const RECENT: usize = 64;
 
 /// The clients' pending requests, and what they have seen.
 #[derive(Clone, Debug)]
-pub(super) struct Clients {
+pub(super) struct ClientLedger {
     /// The pending requests, oldest first.
-    waiting: VecDeque<(RequestId, Asked)>,
+    waiting: VecDeque<(RequestId, OpenRequest)>,
     /// The last index that any completed request has shown to a client.
     seen: Index,
     /// The last index of an entry that a client was told is done.
@@ -63,7 +63,7 @@ impl Sessions {
 }
 
 #[derive(Clone, Debug)]
-struct Asked {
+struct OpenRequest {
     /// The highest index that any client had seen when it was made.
     seen: Index,
     /// The key, if it reads one.
@@ -72,7 +72,7 @@ struct Asked {
     entry: Option<(LogPosition, u64)>,
 }
 
-impl Default for Clients {
+impl Default for ClientLedger {
     fn default() -> Self {
         Self {
             waiting: VecDeque::new(),
@@ -84,7 +84,7 @@ impl Default for Clients {
     }
 }
 
-impl Clients {
+impl ClientLedger {
     pub(super) fn asked(&mut self, request: RequestId, what: &Request) {
         if what.serial().is_some() {
             self.sessions.get_or_insert_default();
@@ -100,7 +100,7 @@ impl Clients {
             // batch has its own event.
             Request::Transfer { .. } | Request::Peek { .. } | Request::Together(_) => return,
         };
-        let asked = Asked { seen: self.seen, reads, entry: None };
+        let asked = OpenRequest { seen: self.seen, reads, entry: None };
         self.waiting.push_back((request, asked));
     }
 
@@ -123,7 +123,7 @@ impl Clients {
         self.waiting.binary_search_by_key(&request, |(known, _)| *known).ok()
     }
 
-    fn take(&mut self, request: RequestId) -> Option<Asked> {
+    fn take(&mut self, request: RequestId) -> Option<OpenRequest> {
         if self.waiting.front()?.0 == request {
             return self.waiting.pop_front().map(|(_, asked)| asked);
         }
@@ -147,7 +147,12 @@ impl Clients {
 
 impl Checker {
     /// A client hears the outcome of a request.
-    pub(super) fn answered(&mut self, look: Look<'_>, request: RequestId, outcome: &Outcome) {
+    pub(super) fn answered(
+        &mut self,
+        look: EventContext<'_>,
+        request: RequestId,
+        outcome: &Outcome,
+    ) {
         let Some(asked) = self.clients.take(request) else {
             return;
         };
@@ -187,7 +192,13 @@ impl Checker {
     }
 
     /// Checks an answer that comes from a log entry.
-    fn done(&mut self, look: Look<'_>, request: RequestId, entry: (Index, u64), seen: Index) {
+    fn done(
+        &mut self,
+        look: EventContext<'_>,
+        request: RequestId,
+        entry: (Index, u64),
+        seen: Index,
+    ) {
         let (index, hash) = entry;
         // The log of a server that crashes in the step in which it commits cannot be read any more. What it committed
         // is known once another server commits it.
@@ -215,7 +226,7 @@ impl Checker {
     }
 
     /// Checks that none of the entries just applied has executed a session's command a second time.
-    pub(super) fn is_done_once(&mut self, look: Look<'_>, first: Index, last: Index) {
+    pub(super) fn is_done_once(&mut self, look: EventContext<'_>, first: Index, last: Index) {
         let Some(sessions) = &mut self.clients.sessions else {
             return;
         };
@@ -242,7 +253,7 @@ impl Checker {
     }
 
     /// Checks an answer that bypassed the log: it is as of the server's applied index.
-    fn read_locally(&mut self, look: Look<'_>, request: RequestId, seen: Index) {
+    fn read_locally(&mut self, look: EventContext<'_>, request: RequestId, seen: Index) {
         let shown = match self.nodes.get(look.node) {
             Some(node) => node.applied,
             None => return,
@@ -260,7 +271,7 @@ impl Checker {
     /// Checks that a read through the log returns its key's value at that index, as far as the store still shows it.
     fn read_is_right(
         &mut self,
-        look: Look<'_>,
+        look: EventContext<'_>,
         request: RequestId,
         index: Index,
         key: &[u8],

@@ -1,10 +1,10 @@
 //! Checks of commit indexes, applied entries and the leader's replication progress.
 
 use super::chains::place;
-use super::checker::{Checker, Look};
+use super::checker::{Checker, EventContext};
 use super::invariants::Invariant;
 use super::violation::up_to;
-use super::watched::Watched;
+use super::watched::NodeModel;
 use crate::command::Command;
 use crate::ids::{Index, NodeId, NodeSet, Term};
 use crate::log::LogPosition;
@@ -14,11 +14,11 @@ use crate::node::event::CommitCause;
 use crate::state::Store;
 
 /// About this many of the entries applied in one go are checked against the store.
-const APPLIED_LOOKED_AT: u64 = 2;
+const APPLIED_SAMPLE: u64 = 2;
 
 impl Checker {
     /// Checks a change of a node's commit index.
-    pub(super) fn commits(&mut self, look: Look<'_>, to: Index, by: &CommitCause) {
+    pub(super) fn commits(&mut self, look: EventContext<'_>, to: Index, by: &CommitCause) {
         let node = &mut self.nodes[look.node];
         let (from, last) = (node.commit, node.last.index);
         node.commit = to;
@@ -62,21 +62,26 @@ impl Checker {
     }
 
     /// A leader has committed an entry and crashed. The entry stays committed, and the disks that it counted have it.
-    pub(super) fn commit_as_held(&mut self, look: Look<'_>, last: LogPosition, commit_term: Term) {
+    pub(super) fn commit_as_held(
+        &mut self,
+        look: EventContext<'_>,
+        last: LogPosition,
+        commit_term: Term,
+    ) {
         let before = self.committed_log.last();
         let holder = self.nodes.values().find(|node| {
             let log = node.log(look.view);
             log.is_some_and(|log| log.term_at(last.index) == Some(last.term))
-                && node.number_at(before, log, self.known())
+                && node.hash_at(before, log, self.known())
                     == self.committed_log.at(before, &self.chains)
         });
         if let Some(node) = holder.map(|node| node.id).filter(|_| last.index > before) {
-            self.extend_committed(Look { node, ..look }, last.index, commit_term);
+            self.extend_committed(EventContext { node, ..look }, last.index, commit_term);
         }
     }
 
     /// Extends the committed log up to `to` from this node's log, if the two agree so far.
-    fn extend_committed(&mut self, look: Look<'_>, to: Index, commit_term: Term) {
+    fn extend_committed(&mut self, look: EventContext<'_>, to: Index, commit_term: Term) {
         let before = self.committed_log.last();
         if !self.agrees_with_committed(look, before) {
             return;
@@ -84,7 +89,7 @@ impl Checker {
         let node = &self.nodes[look.node];
         let log = node.log(look.view);
         for index in before.0 + 1..=to.0 {
-            let Some(hash) = node.number_at(Index(index), log, self.known()) else {
+            let Some(hash) = node.hash_at(Index(index), log, self.known()) else {
                 break;
             };
             self.committed_log.push(hash, commit_term, &self.chains);
@@ -92,18 +97,18 @@ impl Checker {
         for ahead in self.ahead.iter() {
             let theirs = &self.nodes[ahead];
             let through = theirs.applied.min(self.committed_log.last());
-            let number = theirs.number_at(through, theirs.log(look.view), self.known());
+            let number = theirs.hash_at(through, theirs.log(look.view), self.known());
             if through > before && number != self.committed_log.at(through, &self.chains) {
-                self.commits_else(look, through, Some(ahead));
+                self.report_different_commit(look, through, Some(ahead));
             }
         }
     }
 
     /// Checks a node's log against the committed log, up to a committed index.
-    fn agrees_with_committed(&mut self, look: Look<'_>, to: Index) -> bool {
+    fn agrees_with_committed(&mut self, look: EventContext<'_>, to: Index) -> bool {
         let node = &self.nodes[look.node];
         let log = node.log(look.view);
-        let held = node.number_at(to, log, self.known());
+        let held = node.hash_at(to, log, self.known());
         if held.is_none() || held == self.committed_log.at(to, &self.chains) {
             return true;
         }
@@ -111,10 +116,10 @@ impl Checker {
         let committed = self.committed_log.at(index, &self.chains);
         let mut others = self.nodes.values().filter(|other| {
             other.commit >= index
-                && other.number_at(index, other.log(look.view), self.known()) == committed
+                && other.hash_at(index, other.log(look.view), self.known()) == committed
         });
         let other = others.next().map(|other| other.id);
-        self.commits_else(look, index, other);
+        self.report_different_commit(look, index, other);
         if self.clients.acknowledged() >= index {
             let what = format!(
                 "treats a different #{index} as committed, but a client was told that the first one is done"
@@ -124,7 +129,12 @@ impl Checker {
         false
     }
 
-    fn commits_else(&mut self, look: Look<'_>, index: Index, other: Option<NodeId>) {
+    fn report_different_commit(
+        &mut self,
+        look: EventContext<'_>,
+        index: Index,
+        other: Option<NodeId>,
+    ) {
         let whose =
             other.map_or("was committed before".to_owned(), |other| format!("{other} committed"));
         let what = format!("commits a different #{index} from the one that {whose}");
@@ -132,19 +142,19 @@ impl Checker {
     }
 
     /// Checks that a newly committed entry is on a majority of disks.
-    fn commit_rests_on_quorum(&mut self, look: Look<'_>, to: Index) {
+    fn commit_rests_on_quorum(&mut self, look: EventContext<'_>, to: Index) {
         let me = &self.nodes[look.node];
         let log = me.log(look.view);
-        let Some(mine) = me.number_at(to, log, self.known()) else {
+        let Some(mine) = me.hash_at(to, log, self.known()) else {
             return;
         };
         let at = place(to, log.and_then(|log| log.term_at(to)).unwrap_or_default());
         let members = me.members();
-        let holds = |node: &&Watched| {
+        let holds = |node: &&NodeModel| {
             // A corrupted disk may have had the entry when its node acknowledged it.
             node.may_have_lost(at)
                 || node.durable >= to
-                    && node.number_at(to, node.log(look.view), self.known()) == Some(mine)
+                    && node.hash_at(to, node.log(look.view), self.known()) == Some(mine)
         };
         let voters = self.nodes.values().filter(|node| members.voters.contains(node.id));
         let holders: NodeSet = voters.filter(holds).map(|node| node.id).collect();
@@ -160,7 +170,7 @@ impl Checker {
         }
     }
 
-    pub(super) fn applied(&mut self, look: Look<'_>, first: Index, last: Index) {
+    pub(super) fn applied(&mut self, look: EventContext<'_>, first: Index, last: Index) {
         let node = &mut self.nodes[look.node];
         let (expected, commit, me) = (node.applied.next(), node.commit, node.id);
         node.applied = last;
@@ -178,19 +188,19 @@ impl Checker {
             let what = format!("applies #{last}, but has committed {known}");
             self.report(look, Invariant::CommitMonotonic, what);
         }
-        self.store_is_what_entries_make(look, first, last);
+        self.check_store(look, first, last);
         self.is_done_once(look, first, last);
     }
 
     /// Checks that the entries just applied show in the store, unless later ones replaced them. By induction, the store
     /// is then the result of the log. Of a large batch, only a sample is checked.
-    fn store_is_what_entries_make(&mut self, look: Look<'_>, first: Index, last: Index) {
+    fn check_store(&mut self, look: EventContext<'_>, first: Index, last: Index) {
         let node = &self.nodes[look.node];
         let Some(seen) = look.view.node(node.id).filter(|seen| seen.is_up()) else {
             return;
         };
         let (log, store) = (seen.log(), seen.store());
-        let stride = last.above(first) / APPLIED_LOOKED_AT + 1;
+        let stride = last.above(first) / APPLIED_SAMPLE + 1;
         let looked_at = (0..=last.above(first) / stride).map(|place| first.plus(place * stride));
         let wrong = looked_at
             .filter_map(|index| log.entry(index))
@@ -199,7 +209,7 @@ impl Checker {
             .find(|entry| {
                 let mut later = log.iter_from(entry.index.next());
                 let applied = seen.applied_index();
-                !later.any(|later| later.index <= applied && unbinds(later, *entry))
+                !later.any(|later| later.index <= applied && deletes_key_of(later, *entry))
             });
         if let Some(index) = wrong.map(|entry| entry.index) {
             let what = format!("has a store that does not follow from its entries up to #{index}");
@@ -208,7 +218,7 @@ impl Checker {
     }
 
     /// Checks a change of a leader's `matchIndex` for a member.
-    pub(super) fn matched(&mut self, look: Look<'_>, peer: NodeId, from: Index, to: Index) {
+    pub(super) fn matched(&mut self, look: EventContext<'_>, peer: NodeId, from: Index, to: Index) {
         if to < from {
             let what = format!(
                 "lowers its matchIndex for {peer} from {from} to {to}, which costs work but not safety"
@@ -226,14 +236,14 @@ impl Checker {
                 self.report(look, Invariant::DurableFirst, what);
             }
         } else {
-            self.match_is_true(look, peer, to);
+            self.check_match_index(look, peer, to);
             self.next_in_bounds(look, peer);
         }
     }
 
     /// Checks that `nextIndex` is within the leader's log, or just after it. It may be at or below `matchIndex`: a
     /// rejection can be late, or come from a server that has lost its disk.
-    pub(super) fn next_in_bounds(&mut self, look: Look<'_>, peer: NodeId) {
+    pub(super) fn next_in_bounds(&mut self, look: EventContext<'_>, peer: NodeId) {
         let leader = look.view.node(look.node);
         let Some((leader, progress)) =
             leader.and_then(|leader| Some((leader, leader.progress(peer)?)))
@@ -276,7 +286,7 @@ fn shows(entry: Entry<'_>, store: &Store) -> bool {
 }
 
 /// Whether `later` deletes the key that `entry` sets.
-fn unbinds(later: Entry<'_>, entry: Entry<'_>) -> bool {
+fn deletes_key_of(later: Entry<'_>, entry: Entry<'_>) -> bool {
     match (command_of(later), command_of(entry)) {
         (Some(Command::Delete { key: gone }), Some(Command::Set { key, .. })) => gone == key,
         _ => false,

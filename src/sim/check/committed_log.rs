@@ -1,6 +1,6 @@
 //! The committed log: every entry that was ever committed, and the term in which that first happened.
 
-use super::chains::{Chains, NOTHING};
+use super::chains::{Chains, EMPTY_HASH};
 use crate::ids::{Index, Term};
 use crate::log::SharedList;
 use std::collections::BTreeMap;
@@ -31,7 +31,7 @@ impl CommittedLog {
     /// The hash of the committed log up to an index; `None` beyond its end.
     pub(super) fn at(&self, index: Index, chains: &Chains) -> Option<u64> {
         if index == Index::ZERO {
-            return Some(NOTHING);
+            return Some(EMPTY_HASH);
         }
         if index > self.last {
             return None;

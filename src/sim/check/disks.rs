@@ -3,7 +3,7 @@
 //! A crash leaves what was synced. A torn write also leaves a prefix of the unsynced records: in each save, first the
 //! term and vote, then the entries one by one.
 
-use super::chains::NOTHING;
+use super::chains::EMPTY_HASH;
 use crate::ids::Index;
 use crate::log::HardState;
 use crate::node::SaveNumber;
@@ -11,8 +11,8 @@ use std::collections::VecDeque;
 
 /// The contents of one disk, as far as an observer knows them.
 #[derive(Clone, Debug, Default)]
-pub(super) struct Disk {
-    pub(super) synced: Image,
+pub(super) struct DiskModel {
+    pub(super) synced: DiskImage,
     /// Written and not synced, in order.
     pending: VecDeque<Unsynced>,
     /// `fresh` has the hashes of the entries that are in no save yet, from this index on.
@@ -28,15 +28,15 @@ pub(super) struct Disk {
 
 /// The term, vote and log in a file. The log is represented by its last index and its hash.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub(super) struct Image {
+pub(super) struct DiskImage {
     pub(super) hard_state: HardState,
     pub(super) last: Index,
     pub(super) hash: u64,
 }
 
-impl Default for Image {
+impl Default for DiskImage {
     fn default() -> Self {
-        Self { hard_state: HardState::default(), last: Index::ZERO, hash: NOTHING }
+        Self { hard_state: HardState::default(), last: Index::ZERO, hash: EMPTY_HASH }
     }
 }
 
@@ -52,9 +52,9 @@ struct Unsynced {
     through: Index,
 }
 
-impl Disk {
+impl DiskModel {
     /// A disk that holds this much, all of it synced.
-    pub(super) fn holding(image: Image) -> Self {
+    pub(super) fn holding(image: DiskImage) -> Self {
         Self { synced: image, ..Self::default() }
     }
 
@@ -140,7 +140,7 @@ impl Disk {
     }
 
     /// Whether a recovery may return this: what was synced, plus a prefix of the rest after a torn write.
-    pub(super) fn may_give(&self, found: Image) -> bool {
+    pub(super) fn may_recover(&self, found: DiskImage) -> bool {
         if found == self.synced || self.may_keep_more && found.last >= self.synced.last {
             return true;
         }

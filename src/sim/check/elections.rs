@@ -1,6 +1,6 @@
 //! Checks of terms, votes and elections, and that no message is sent before its state is durable.
 
-use super::checker::{Checker, Look};
+use super::checker::{Checker, EventContext};
 use super::invariants::Invariant;
 use super::violation::up_to;
 use super::watched::last_agreed;
@@ -11,7 +11,7 @@ use crate::transport::AppendOutcome;
 
 impl Checker {
     /// Checks a node's move to a term.
-    pub(super) fn entered(&mut self, look: Look<'_>, term: Term) {
+    pub(super) fn entered(&mut self, look: EventContext<'_>, term: Term) {
         let node = &mut self.nodes[look.node];
         let from = node.term;
         node.term = term;
@@ -23,17 +23,23 @@ impl Checker {
         }
     }
 
-    pub(super) fn term_fell(&mut self, look: Look<'_>, from: Term, to: Term) {
+    pub(super) fn term_fell(&mut self, look: EventContext<'_>, from: Term, to: Term) {
         let what = format!("is in term {to}, but was in term {from} before");
         self.report(look, Invariant::TermMonotonic, what);
     }
 
     /// Checks a message as it is sent. This is the most frequent event.
     #[inline(never)]
-    pub(super) fn sent(&mut self, look: Look<'_>, to: NodeId, term: Term, brief: &MessageSummary) {
+    pub(super) fn sent(
+        &mut self,
+        look: EventContext<'_>,
+        to: NodeId,
+        term: Term,
+        brief: &MessageSummary,
+    ) {
         let node = &mut self.nodes[look.node];
-        let (me, before, on_disk) = (node.id, node.spoken, node.disk.synced.hard_state.term);
-        node.spoken = before.max(term);
+        let (me, before, on_disk) = (node.id, node.sent_term, node.disk.synced.hard_state.term);
+        node.sent_term = before.max(term);
         if term < before {
             let what = format!("sends in term {term}, but has sent in term {before} before");
             self.report(look, Invariant::TermMonotonic, what);
@@ -66,7 +72,7 @@ impl Checker {
     }
 
     /// Checks that a candidate's vote for itself, if it has cast one, is on its disk.
-    fn own_vote_leaves(&mut self, look: Look<'_>, term: Term) {
+    fn own_vote_leaves(&mut self, look: EventContext<'_>, term: Term) {
         let me = look.node;
         let memory = look.view.node(me).map(NodeView::hard_state);
         if memory.is_some_and(|hard| (hard.term, hard.vote) == (term, Some(me))) {
@@ -74,7 +80,7 @@ impl Checker {
         }
     }
 
-    fn vote_leaves(&mut self, look: Look<'_>, term: Term, candidate: NodeId) {
+    fn vote_leaves(&mut self, look: EventContext<'_>, term: Term, candidate: NodeId) {
         let on_disk = self.nodes[look.node].disk.synced.hard_state;
         let is_there =
             on_disk.term > term || (on_disk.term, on_disk.vote) == (term, Some(candidate));
@@ -85,7 +91,7 @@ impl Checker {
         }
     }
 
-    fn acknowledged(&mut self, look: Look<'_>, term: Term, match_index: Index) {
+    fn acknowledged(&mut self, look: EventContext<'_>, term: Term, match_index: Index) {
         let node = &self.nodes[look.node];
         let now = node.on_disk();
         // In a higher term the log may have been truncated since; the message is about what was on disk before that.
@@ -97,7 +103,7 @@ impl Checker {
         }
     }
 
-    fn cast(&mut self, look: Look<'_>, term: Term, voter: NodeId, candidate: NodeId) {
+    fn cast(&mut self, look: EventContext<'_>, term: Term, voter: NodeId, candidate: NodeId) {
         if let Err(first) = self.ballots.cast(term, voter, candidate) {
             let what = format!("voted for both {first} and {candidate} in term {term}");
             self.report(look, Invariant::VoteOnce, what);
@@ -105,14 +111,14 @@ impl Checker {
     }
 
     /// A candidate casts its own vote by counting it.
-    pub(super) fn counted_vote(&mut self, look: Look<'_>, from: NodeId, term: Term) {
+    pub(super) fn counted_vote(&mut self, look: EventContext<'_>, from: NodeId, term: Term) {
         if from == look.node {
             self.own_vote_leaves(look, term);
             self.cast(look, term, from, from);
         }
     }
 
-    pub(super) fn elected(&mut self, look: Look<'_>, term: Term, votes: NodeSet) {
+    pub(super) fn elected(&mut self, look: EventContext<'_>, term: Term, votes: NodeSet) {
         let me = look.node;
         self.nodes[look.node].leading = Some(term);
         self.elected_by_quorum(look, term, votes);
@@ -120,25 +126,25 @@ impl Checker {
             let what = format!("leads term {term}, but {first} has led it before");
             self.report(look, Invariant::ElectionSafety, what);
         }
-        self.has_what_was_committed(look, term);
+        self.check_leader_completeness(look, term);
         for peer in self.nodes.nodes().iter() {
             let leader = look.view.node(me);
             let believed = leader.map_or(Index::ZERO, |leader| leader.match_index(peer));
             if peer != me && believed > Index::ZERO {
-                self.match_is_true(look, peer, believed);
+                self.check_match_index(look, peer, believed);
             }
         }
     }
 
     /// Checks that the leader that a node follows was elected in that term.
-    pub(super) fn follows(&mut self, look: Look<'_>, leader: NodeId, term: Term) {
+    pub(super) fn follows(&mut self, look: EventContext<'_>, leader: NodeId, term: Term) {
         if !self.ballots.may_have_led(term, leader) {
             let what = format!("follows {leader} in term {term}, but {leader} never led it");
             self.report(look, Invariant::FollowsElected, what);
         }
     }
 
-    fn elected_by_quorum(&mut self, look: Look<'_>, term: Term, votes: NodeSet) {
+    fn elected_by_quorum(&mut self, look: EventContext<'_>, term: Term, votes: NodeSet) {
         let (me, members) = (look.node, self.nodes[look.node].members());
         let needed = members.majority();
         if votes.and(members.voters).len() < needed {
@@ -155,11 +161,11 @@ impl Checker {
 
     /// Checks Leader Completeness: a new leader has every entry committed in an earlier term. It may lack those of later
     /// terms, because a candidate can receive its last, delayed vote after a newer leader was elected.
-    fn has_what_was_committed(&mut self, look: Look<'_>, term: Term) {
+    fn check_leader_completeness(&mut self, look: EventContext<'_>, term: Term) {
         let index = self.committed_log.last_before(term);
         let node = &self.nodes[look.node];
         let log = node.log(look.view);
-        let held = node.number_at(index, log, self.known());
+        let held = node.hash_at(index, log, self.known());
         let is_readable = log.is_some() || held.is_some();
         if is_readable && held != self.committed_log.at(index, &self.chains) {
             let lacking = self.first_difference(look, index);
@@ -172,11 +178,11 @@ impl Checker {
     }
 
     /// The first index, at most `through`, at which a node's log differs from the committed log.
-    pub(super) fn first_difference(&self, look: Look<'_>, through: Index) -> Index {
+    pub(super) fn first_difference(&self, look: EventContext<'_>, through: Index) -> Index {
         let node = &self.nodes[look.node];
         let log = node.log(look.view);
         let last = last_agreed(through, |index| {
-            node.number_at(index, log, self.known()) == self.committed_log.at(index, &self.chains)
+            node.hash_at(index, log, self.known()) == self.committed_log.at(index, &self.chains)
         });
         last.next().min(through)
     }

@@ -1,15 +1,15 @@
 //! Checks of appends to a log and deletions from it.
 
 use super::chains::{link, place};
-use super::checker::{Checker, Look};
+use super::checker::{Checker, EventContext};
 use super::invariants::Invariant;
 use super::violation::up_to;
-use super::watched::{Watched, last_agreed};
+use super::watched::{NodeModel, last_agreed};
 use crate::ids::{Index, NodeId, Term};
 
 impl Checker {
     /// Checks the entries that a leader has appended.
-    pub(super) fn appended(&mut self, look: Look<'_>, first: Index, last: Index) {
+    pub(super) fn appended(&mut self, look: EventContext<'_>, first: Index, last: Index) {
         self.grown(look, first, last);
         self.quorums_overlap(look, last);
         let node = &self.nodes[look.node];
@@ -20,7 +20,7 @@ impl Checker {
 
     /// Checks a membership change: the previous change and an entry from the leader's own term are committed, and at most
     /// one voter differs. Then any majority before it overlaps any majority after it.
-    fn quorums_overlap(&mut self, look: Look<'_>, index: Index) {
+    fn quorums_overlap(&mut self, look: EventContext<'_>, index: Index) {
         let node = &self.nodes[look.node];
         let Some((now, last, before)) = node.change_at(index) else {
             return;
@@ -45,7 +45,7 @@ impl Checker {
     }
 
     /// Checks a log's new entries, from `first` to at most `through`.
-    pub(super) fn grown(&mut self, look: Look<'_>, first: Index, through: Index) {
+    pub(super) fn grown(&mut self, look: EventContext<'_>, first: Index, through: Index) {
         let node = &mut self.nodes[look.node];
         let Some(log) = node.log(look.view) else {
             node.ended_unread = true;
@@ -55,7 +55,7 @@ impl Checker {
         if before.is_some() {
             let term = log.term_at(first.prev()).unwrap_or_default();
             let Some(hash) =
-                node.number_at(first.prev(), Some(log), (&self.chains, &self.committed_log))
+                node.hash_at(first.prev(), Some(log), (&self.chains, &self.committed_log))
             else {
                 return;
             };
@@ -96,15 +96,15 @@ impl Checker {
     }
 
     /// Checks entries that were overwritten without a truncation event: they must be unchanged.
-    fn written_over(&mut self, look: Look<'_>, first: Index, last: Index, hash: u64) {
+    fn written_over(&mut self, look: EventContext<'_>, first: Index, last: Index, hash: u64) {
         let node = &self.nodes[look.node];
-        if node.number_at(last, node.log(look.view), self.known()) != Some(hash) {
+        if node.hash_at(last, node.log(look.view), self.known()) != Some(hash) {
             self.removed(look, first, first <= node.commit);
         }
     }
 
     /// Checks the deletion of the entries from `from` on.
-    fn removed(&mut self, look: Look<'_>, from: Index, is_committed: bool) {
+    fn removed(&mut self, look: EventContext<'_>, from: Index, is_committed: bool) {
         let node = &self.nodes[look.node];
         let (leading, applied) = (node.leading, node.applied);
         if let Some(term) = leading {
@@ -121,16 +121,16 @@ impl Checker {
         }
     }
 
-    fn logs_differ(&mut self, look: Look<'_>, index: Index, term: Term) {
+    fn logs_differ(&mut self, look: EventContext<'_>, index: Index, term: Term) {
         let known = self.chains.at(place(index, term));
         let mut others = self.nodes.values().filter(|node| {
             let log = node.log(look.view);
             let same_place = log.is_some_and(|log| log.term_at(index) == Some(term));
-            same_place && node.number_at(index, log, self.known()) == known
+            same_place && node.hash_at(index, log, self.known()) == known
         });
         let other = others.next();
         let whose = other.map_or("another log had".to_owned(), |node| format!("{} has", node.id));
-        let entry = |node: &Watched| node.log(look.view).and_then(|log| log.entry(index));
+        let entry = |node: &NodeModel| node.log(look.view).and_then(|log| log.entry(index));
         let how = match (other.and_then(entry), entry(&self.nodes[look.node])) {
             (Some(theirs), Some(mine)) if theirs != mine => "the two hold different commands",
             (Some(_), Some(_)) => "the two logs differ before it",
@@ -142,7 +142,7 @@ impl Checker {
     }
 
     /// Handles a truncation. `mine` is the term of the first deleted entry.
-    pub(super) fn truncated(&mut self, look: Look<'_>, from: Index, mine: Term) {
+    pub(super) fn truncated(&mut self, look: EventContext<'_>, from: Index, mine: Term) {
         self.removed(look, from, self.is_committed(look.node, from, mine));
         let node = &mut self.nodes[look.node];
         let before = from.prev();
@@ -150,7 +150,7 @@ impl Checker {
             return;
         };
         let term = log.term_at(before).unwrap_or_default();
-        if let Some(hash) = node.number_at(before, Some(log), (&self.chains, &self.committed_log)) {
+        if let Some(hash) = node.hash_at(before, Some(log), (&self.chains, &self.committed_log)) {
             node.cut(from, (place(before, term), hash));
         }
     }
@@ -172,12 +172,17 @@ impl Checker {
     }
 
     /// Checks a leader's `matchIndex` against that follower's disk.
-    pub(super) fn match_is_true(&mut self, look: Look<'_>, peer: NodeId, believed: Index) {
+    pub(super) fn check_match_index(
+        &mut self,
+        look: EventContext<'_>,
+        peer: NodeId,
+        believed: Index,
+    ) {
         let leader = &self.nodes[look.node];
         let Some(follower) = self.nodes.get(peer) else {
             return;
         };
-        let log = |node: &Watched| node.log(look.view);
+        let log = |node: &NodeModel| node.log(look.view);
         if log(leader).is_none() || log(follower).is_none() || follower.is_lost() {
             return;
         }
@@ -185,14 +190,14 @@ impl Checker {
             // In a higher term its log may rightly differ.
             true
         } else {
-            let held = follower.number_at(believed, log(follower), self.known());
+            let held = follower.hash_at(believed, log(follower), self.known());
             follower.term == leader.term
                 && believed <= follower.on_disk()
                 && held.is_some()
-                && held == leader.number_at(believed, log(leader), self.known())
+                && held == leader.hash_at(believed, log(leader), self.known())
         };
         if !is_true {
-            let number = |node: &Watched, index| node.number_at(index, log(node), self.known());
+            let number = |node: &NodeModel, index| node.hash_at(index, log(node), self.known());
             let agreed = last_agreed(believed, |index| {
                 let held = number(follower, index);
                 held.is_some() && held == number(leader, index)

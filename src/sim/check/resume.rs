@@ -3,7 +3,7 @@
 //! The entries that a snapshot covers are unknown, so the running hashes begin at a snapshot: the oldest one from which
 //! the logs reach the newest without a gap. A server from before a gap can catch up only by installing a snapshot.
 
-use super::chains::{Chains, NOTHING, link, place};
+use super::chains::{Chains, EMPTY_HASH, link, place};
 use super::committed_log::CommittedLog;
 use crate::cluster::{ClusterView, NodeView};
 use crate::log::{LogPosition, RaftLog};
@@ -27,7 +27,7 @@ pub(super) fn behind_snapshots(view: ClusterView<'_>) -> (Chains, CommittedLog) 
         while committed.last() < base.index {
             let index = committed.last().next();
             let term = log.term_at(index).unwrap_or_default();
-            committed.push(chains.at(place(index, term)).unwrap_or(NOTHING), term, &chains);
+            committed.push(chains.at(place(index, term)).unwrap_or(EMPTY_HASH), term, &chains);
         }
     }
     (chains, committed)
@@ -35,7 +35,7 @@ pub(super) fn behind_snapshots(view: ClusterView<'_>) -> (Chains, CommittedLog) 
 
 /// Logs that contradict each other from the start are taken as they are, like presets.
 fn learn(log: &RaftLog, chains: &mut Chains) {
-    let mut hash = chains.at(log.base()).unwrap_or(NOTHING);
+    let mut hash = chains.at(log.base()).unwrap_or(EMPTY_HASH);
     let _ = chains.learn(log.base(), hash);
     for entry in log.iter() {
         hash = link(hash, entry.term, entry.payload);

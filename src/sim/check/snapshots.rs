@@ -1,7 +1,7 @@
 //! Checks of snapshots: all snapshots up to one index are equal, and installing one undoes no commit.
 
-use super::chains::NOTHING;
-use super::checker::{Checker, Look};
+use super::chains::EMPTY_HASH;
+use super::checker::{Checker, EventContext};
 use super::invariants::Invariant;
 use super::violation::up_to;
 use crate::cluster::NodeView;
@@ -15,7 +15,7 @@ const SNAPSHOTS_MAX: usize = 64;
 
 impl Checker {
     /// Checks a snapshot that a node has taken.
-    pub(super) fn compacted(&mut self, look: Look<'_>, last: LogPosition) {
+    pub(super) fn compacted(&mut self, look: EventContext<'_>, last: LogPosition) {
         let applied = self.nodes[look.node].applied;
         if last.index > applied {
             let (index, applied) = (last.index, up_to(applied));
@@ -37,7 +37,7 @@ impl Checker {
     }
 
     /// Checks a snapshot that a node has installed.
-    pub(super) fn installed(&mut self, look: Look<'_>, from: NodeId, last: LogPosition) {
+    pub(super) fn installed(&mut self, look: EventContext<'_>, from: NodeId, last: LogPosition) {
         let node = &self.nodes[look.node];
         let (commit, before, hash) = (node.commit, node.last.index, node.hash);
         if last.index < commit {
@@ -52,7 +52,7 @@ impl Checker {
             let what = format!("deletes #{before}, which is committed");
             self.report(look, Invariant::CommitQuorum, what);
         }
-        let hash = self.chains.at(last).unwrap_or(NOTHING);
+        let hash = self.chains.at(last).unwrap_or(EMPTY_HASH);
         let changes = self.nodes[from].changes_through(last.index);
         self.nodes[look.node].install(last, hash, changes);
         self.nodes[look.node].disk.may_keep_more |= last.index <= commit && before > last.index;

@@ -1,19 +1,19 @@
 //! The checker's model of one node, built from its events: its volatile state, its log's hash, and its disk.
 
-use super::chains::{Chains, NOTHING, link, place};
+use super::chains::{Chains, EMPTY_HASH, link, place};
 use super::committed_log::CommittedLog;
-use super::disks::{Disk, Image};
+use super::disks::{DiskImage, DiskModel};
 use crate::cluster::{ClusterView, NodeView};
 use crate::ids::{Index, NodeId, NodeSet, Term};
 use crate::log::wire::members_of;
 use crate::log::{Config, Entry, LogPosition, Members, RaftLog};
 
 /// The hashes of all logs, and those of the committed log.
-pub(super) type Known<'a> = (&'a Chains, &'a CommittedLog);
+pub(super) type KnownHashes<'a> = (&'a Chains, &'a CommittedLog);
 
 /// One node, as the checker knows it.
 #[derive(Clone, Debug)]
-pub(super) struct Watched {
+pub(super) struct NodeModel {
     pub(super) id: NodeId,
     /// The configurations in its log, with their indexes. `began_with` applies before the first.
     changes: Vec<(Index, Members)>,
@@ -21,7 +21,7 @@ pub(super) struct Watched {
     pub(super) is_up: bool,
     pub(super) term: Term,
     /// The highest term in which it has sent a message.
-    pub(super) spoken: Term,
+    pub(super) sent_term: Term,
     pub(super) leading: Option<Term>,
     /// The end of its log; `hash` is the running hash up to there.
     pub(super) last: LogPosition,
@@ -34,13 +34,13 @@ pub(super) struct Watched {
     pub(super) durable: Index,
     /// The last index of the snapshot that it installed last.
     installed: Index,
-    pub(super) disk: Disk,
+    pub(super) disk: DiskModel,
     /// It appended entries in the step in which it crashed, so they were never observed. They are read from its disk
     /// instead; if that is corrupt, they stay unknown.
     pub(super) ended_unread: bool,
 }
 
-impl Watched {
+impl NodeModel {
     /// A node at its start, in a cluster with `nodes` initial members. All of its state is on disk.
     pub(super) fn new(node: NodeView<'_>, nodes: u64, chains: &mut Chains) -> Self {
         let first = NodeSet::first(nodes);
@@ -52,27 +52,27 @@ impl Watched {
             began_with: Config { voters }.into(),
             is_up: node.is_up(),
             term: node.hard_state().term,
-            spoken: Term::ZERO,
+            sent_term: Term::ZERO,
             leading: None,
             last: LogPosition::default(),
-            hash: NOTHING,
+            hash: EMPTY_HASH,
             own: None,
             commit: node.commit_index(),
             applied: node.applied_index(),
             durable: Index::ZERO,
             installed: Index::ZERO,
-            disk: Disk::default(),
+            disk: DiskModel::default(),
             ended_unread: false,
         };
         watched.read_again(node, chains);
-        watched.disk = Disk::holding(watched.image(node));
+        watched.disk = DiskModel::holding(watched.image(node));
         watched
     }
 
     /// Reads its whole log again, as is needed after a crash, when the disk determines it.
     pub(super) fn read_again(&mut self, node: NodeView<'_>, chains: &mut Chains) {
         let before = node.log().base();
-        (self.last, self.hash, self.own) = (before, chains.at(before).unwrap_or(NOTHING), None);
+        (self.last, self.hash, self.own) = (before, chains.at(before).unwrap_or(EMPTY_HASH), None);
         // Configurations that a snapshot covers were recorded while they were in the log.
         self.changes.retain(|(index, _)| *index <= before.index);
         node.log().visit(Index::ZERO, node.log().last_index(), |entry| {
@@ -116,8 +116,8 @@ impl Watched {
     }
 
     /// Its state on disk. Valid right after [`Self::read_again`].
-    pub(super) fn image(&self, node: NodeView<'_>) -> Image {
-        Image { hard_state: node.hard_state(), last: self.last.index, hash: self.hash }
+    pub(super) fn image(&self, node: NodeView<'_>) -> DiskImage {
+        DiskImage { hard_state: node.hard_state(), last: self.last.index, hash: self.hash }
     }
 
     /// Appends an entry. Fails if another log has the same index and term with a different hash.
@@ -179,17 +179,17 @@ impl Watched {
     /// The hash of its log up to an index; `None` beyond its end. The part in a snapshot counts as the committed log,
     /// which was checked when the snapshot was taken or installed.
     #[inline]
-    pub(super) fn number_at(
+    pub(super) fn hash_at(
         &self,
         index: Index,
         log: Option<&RaftLog>,
-        (chains, committed): Known<'_>,
+        (chains, committed): KnownHashes<'_>,
     ) -> Option<u64> {
         if index == self.last.index {
             return Some(self.hash);
         }
         if index == Index::ZERO {
-            return Some(NOTHING);
+            return Some(EMPTY_HASH);
         }
         if index > self.last.index {
             return None;

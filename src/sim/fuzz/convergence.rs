@@ -177,18 +177,18 @@ pub(super) fn converge(trial: &mut Trial<'_>, convergence: &Convergence) {
 }
 
 fn watch(trial: &mut Trial<'_>, core: NodeSet) {
-    let mut watch = Watch::new(trial, core);
+    let mut watch = LivenessWatch::new(trial, core);
     while !watch.trial.is_over() {
         match watch.judge() {
-            Verdict::Missed(goal) => return watch.trial.miss(goal),
-            Verdict::Reached => return,
-            Verdict::Submit(leader) => watch.submit(leader),
-            Verdict::Wait => watch.tick(),
+            LivenessVerdict::Missed(goal) => return watch.trial.miss(goal),
+            LivenessVerdict::Reached => return,
+            LivenessVerdict::Submit(leader) => watch.submit(leader),
+            LivenessVerdict::Wait => watch.tick(),
         }
     }
 }
 
-struct Watch<'t, 'a> {
+struct LivenessWatch<'t, 'a> {
     trial: &'t mut Trial<'a>,
     core: NodeSet,
     election_max: u64,
@@ -207,14 +207,14 @@ struct Watch<'t, 'a> {
     last_campaign: u64,
 }
 
-enum Verdict {
+enum LivenessVerdict {
     Wait,
     Submit(NodeId),
     Missed(Goal),
     Reached,
 }
 
-impl<'t, 'a> Watch<'t, 'a> {
+impl<'t, 'a> LivenessWatch<'t, 'a> {
     fn new(trial: &'t mut Trial<'a>, core: NodeSet) -> Self {
         let setup = trial.view().setup();
         let election_max = setup.node.election_ticks.map_or(20, |(_, max)| max);
@@ -236,43 +236,47 @@ impl<'t, 'a> Watch<'t, 'a> {
         }
     }
 
-    fn judge(&mut self) -> Verdict {
+    fn judge(&mut self) -> LivenessVerdict {
         if self.idle_ticks > IDLE_TIMEOUTS_MAX * self.election_max {
-            return Verdict::Missed(self.first_missed());
+            return LivenessVerdict::Missed(self.first_missed());
         }
         if self.ticks > self.most_ticks {
             let still_elects =
                 self.last_campaign > self.ticks - IDLE_TIMEOUTS_MAX * self.election_max;
-            return Verdict::Missed(if still_elects { Goal::Stays } else { self.first_missed() });
+            return LivenessVerdict::Missed(if still_elects {
+                Goal::Stays
+            } else {
+                self.first_missed()
+            });
         }
         let Some(leader) = self.trial.leader_in(self.core) else {
             self.quiet_ticks = 0;
-            return Verdict::Wait;
+            return LivenessVerdict::Wait;
         };
         if self.command_is_lost(leader) {
             self.quiet_ticks = 0;
             return if self.has_inherited(leader) {
-                Verdict::Submit(leader)
+                LivenessVerdict::Submit(leader)
             } else {
-                Verdict::Wait
+                LivenessVerdict::Wait
             };
         }
         if !self.agrees(leader) || !self.is_drained() {
             self.quiet_ticks = 0;
-            return Verdict::Wait;
+            return LivenessVerdict::Wait;
         }
         if let Some(goal) = self.disturbed_by.take() {
             if self.quiet_ticks > GRACE_TICKS {
-                return Verdict::Missed(goal);
+                return LivenessVerdict::Missed(goal);
             }
             self.quiet_ticks = 0;
         }
         if self.quiet_ticks > GRACE_TICKS + self.election_max && !self.leaves_clients_waiting() {
             let view = self.trial.cluster.view();
             self.trial.coverage.settle(view, leader);
-            return Verdict::Reached;
+            return LivenessVerdict::Reached;
         }
-        Verdict::Wait
+        LivenessVerdict::Wait
     }
 
     fn node(&self, node: NodeId) -> Option<NodeView<'_>> {
@@ -380,7 +384,7 @@ impl<'t, 'a> Watch<'t, 'a> {
     }
 
     fn act(&mut self, action: Action) {
-        let (core, mut heard) = (self.core, Heard::default());
+        let (core, mut heard) = (self.core, CoreActivity::default());
         self.trial.act_and_hear(action, &mut |event| heard.hear(event, core));
         if heard.progress {
             self.idle_ticks = 0;
@@ -395,13 +399,13 @@ impl<'t, 'a> Watch<'t, 'a> {
 
 /// The effects of one action on the core.
 #[derive(Default)]
-struct Heard {
+struct CoreActivity {
     progress: bool,
     leader: Option<(NodeId, Index)>,
     disturbance: Option<Goal>,
 }
 
-impl Heard {
+impl CoreActivity {
     fn hear(&mut self, event: &Stamped, core: NodeSet) {
         let Some(node) = event.node.filter(|node| core.contains(*node)) else {
             return;

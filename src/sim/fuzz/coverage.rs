@@ -21,8 +21,8 @@ const BACKTRACKS_MANY: u64 = 5;
 #[derive(Debug)]
 pub(super) struct Coverage {
     pub(super) marks: Marks,
-    nodes: Vec<Seen>,
-    elections: BTreeMap<Term, Election>,
+    nodes: Vec<NodeCoverage>,
+    elections: BTreeMap<Term, TermElection>,
     /// The entries of the pending requests.
     entries: BTreeMap<RequestId, LogPosition>,
     unknown: Vec<LogPosition>,
@@ -30,7 +30,7 @@ pub(super) struct Coverage {
 }
 
 #[derive(Clone, Debug, Default)]
-struct Seen {
+struct NodeCoverage {
     leading: Option<Term>,
     granted: Option<(Term, NodeId)>,
     restarted: Option<Tick>,
@@ -41,7 +41,7 @@ struct Seen {
 }
 
 #[derive(Clone, Debug, Default)]
-struct Election {
+struct TermElection {
     candidates: NodeSet,
     votes: Vec<(NodeId, NodeSet)>,
     is_won: bool,
@@ -50,7 +50,7 @@ struct Election {
 impl Coverage {
     pub(super) fn new(nodes: u64) -> Self {
         let count = usize::try_from(nodes).unwrap_or_default();
-        let seen = Seen { backtracks: vec![0; count], ..Seen::default() };
+        let seen = NodeCoverage { backtracks: vec![0; count], ..NodeCoverage::default() };
         Self {
             marks: Marks::default(),
             nodes: vec![seen; count],

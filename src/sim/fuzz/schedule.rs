@@ -25,7 +25,7 @@ use std::sync::Arc;
 /// The most ticks by which a late message is delayed.
 const LATE_TICKS_MAX: u64 = 80;
 /// The most ticks that a temporary fault lasts.
-const WHILE_TICKS_MAX: u64 = 120;
+const FAULT_TICKS_MAX: u64 = 120;
 const KEYS: u64 = 4;
 /// How many clients number their commands.
 const CLIENTS: u64 = 3;
@@ -34,7 +34,7 @@ const CLIENTS: u64 = 3;
 #[derive(Debug)]
 pub(super) struct Schedule {
     setup: Setup,
-    kinds: Vec<Kind>,
+    kinds: Vec<FaultStream>,
     /// When the next of these faults begins; `None` if there are none.
     next_fault: Option<u64>,
     /// The actions that end temporary faults, with their ticks; the next one is last.
@@ -49,7 +49,7 @@ pub(super) struct Schedule {
 }
 
 #[derive(Debug)]
-struct Kind {
+struct FaultStream {
     fault: Fault,
     /// Mean ticks between two faults.
     every: u64,
@@ -62,7 +62,7 @@ impl Schedule {
         let kinds = swarm.recurring.iter().map(|(fault, every)| {
             let mut rng = Swarm::rng(swarm.setup.seed, *fault, 1);
             let due = rng.range(1..=2 * every);
-            Kind { fault: *fault, every: *every, due, rng }
+            FaultStream { fault: *fault, every: *every, due, rng }
         });
         let kinds: Vec<_> = kinds.collect();
         Self {
@@ -100,7 +100,7 @@ impl Schedule {
         let mut next = u64::MAX;
         for kind in &mut kinds {
             if kind.due <= now {
-                Moment { schedule: self, cluster, now, rng: &mut kind.rng, actions }
+                Injector { schedule: self, cluster, now, rng: &mut kind.rng, actions }
                     .inject(kind.fault);
                 kind.due = now + kind.rng.range(1..=2 * kind.every);
             }
@@ -111,7 +111,7 @@ impl Schedule {
 }
 
 /// The context for injecting one fault.
-struct Moment<'a> {
+struct Injector<'a> {
     schedule: &'a mut Schedule,
     cluster: &'a Cluster,
     now: u64,
@@ -119,7 +119,7 @@ struct Moment<'a> {
     actions: &'a mut Vec<Action>,
 }
 
-impl Moment<'_> {
+impl Injector<'_> {
     #[inline(never)]
     fn inject(&mut self, fault: Fault) {
         match fault {
@@ -172,7 +172,7 @@ impl Moment<'_> {
     }
 
     fn after_a_while(&mut self) -> u64 {
-        self.now + self.rng.range(1..=WHILE_TICKS_MAX)
+        self.now + self.rng.range(1..=FAULT_TICKS_MAX)
     }
 
     fn end_at(&mut self, tick: u64, action: Action) {
@@ -390,7 +390,7 @@ impl Moment<'_> {
     }
 }
 
-impl Moment<'_> {
+impl Injector<'_> {
     /// The key with this number, from 1.
     fn key(&self, number: u64) -> Arc<[u8]> {
         let place = usize::try_from(number - 1).unwrap_or_default();
@@ -435,7 +435,7 @@ impl Moment<'_> {
     }
 }
 
-impl Moment<'_> {
+impl Injector<'_> {
     /// Requests a membership change, usually a valid one.
     fn members(&mut self) {
         let all = [ChangeKind::Learner, ChangeKind::Promote, ChangeKind::Add, ChangeKind::Remove];

@@ -25,36 +25,36 @@ pub struct Shrunk {
 
 /// Shrinks a case in at most `runs_max` runs. Returns `None` if it raises no alarm that is sought.
 pub fn shrink(case: &Case, sought: &Sought, runs_max: u64) -> Option<Shrunk> {
-    let mut shrinking = Shrinking::of(case, sought, runs_max)?;
+    let mut shrinker = Shrinker::of(case, sought, runs_max)?;
     loop {
-        let before = shrinking.best.case.clone();
-        shrinking.without_convergence();
-        shrinking.without_stretches();
-        shrinking.with_fewer_ticks();
-        shrinking.on_fewer_nodes();
-        shrinking.with_fewer_nodes();
-        shrinking.with_settings_first();
-        shrinking.with_shorter_header();
-        if shrinking.best.case == before || shrinking.is_spent() {
-            return Some(shrinking.best);
+        let before = shrinker.best.case.clone();
+        shrinker.without_convergence();
+        shrinker.without_stretches();
+        shrinker.with_fewer_ticks();
+        shrinker.on_fewer_nodes();
+        shrinker.with_fewer_nodes();
+        shrinker.with_settings_first();
+        shrinker.with_shorter_header();
+        if shrinker.best.case == before || shrinker.is_spent() {
+            return Some(shrinker.best);
         }
     }
 }
 
-struct Shrinking<'a> {
+struct Shrinker<'a> {
     sought: &'a Sought,
     runs_max: u64,
     best: Shrunk,
 }
 
-impl<'a> Shrinking<'a> {
+impl<'a> Shrinker<'a> {
     fn of(case: &Case, sought: &'a Sought, runs_max: u64) -> Option<Self> {
         let ending = run_case(case, sought);
         let best = Shrunk { case: case.clone(), ending: ending.clone(), runs: 1 };
-        let mut shrinking = Self { sought, runs_max, best };
+        let mut shrinker = Self { sought, runs_max, best };
         ending.alarm(sought).map(|_| {
-            shrinking.take(case.clone(), ending);
-            shrinking
+            shrinker.take(case.clone(), ending);
+            shrinker
         })
     }
 
@@ -69,11 +69,11 @@ impl<'a> Shrinking<'a> {
         }
         self.best.runs += 1;
         let ending = run_case(&case, self.sought);
-        let rings = ending.alarm(self.sought).is_some();
-        if rings {
+        let still_fails = ending.alarm(self.sought).is_some();
+        if still_fails {
             self.take(case, ending);
         }
-        rings
+        still_fails
     }
 
     /// Makes a failing case the best so far, without the actions that it did not reach or could not do.

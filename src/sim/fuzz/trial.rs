@@ -73,14 +73,14 @@ impl Sought {
 
 /// The actions performed, without those that were impossible.
 #[derive(Debug)]
-pub(super) struct Done {
+pub(super) struct ActionLog {
     /// `None` if they are only counted.
     actions: Option<Vec<Action>>,
     pub(super) count: usize,
     ends_with_ticks: bool,
 }
 
-impl Done {
+impl ActionLog {
     /// Empty if they were only counted.
     pub(super) fn all(self) -> Vec<Action> {
         self.actions.unwrap_or_default()
@@ -110,7 +110,7 @@ pub(super) struct Trial<'a> {
     pub(super) cluster: Cluster,
     pub(super) checker: Checker,
     pub(super) coverage: Coverage,
-    pub(super) done: Done,
+    pub(super) done: ActionLog,
     pub(super) missed: Option<Goal>,
     /// The condition that was searched for, once it holds.
     pub(super) reached: Option<Condition>,
@@ -142,7 +142,11 @@ impl<'a> Trial<'a> {
             checker: Checker::new(cluster.view()),
             coverage: Coverage::new(setup.nodes),
             cluster,
-            done: Done { actions: keeps_done.then(Vec::new), count: 0, ends_with_ticks: false },
+            done: ActionLog {
+                actions: keeps_done.then(Vec::new),
+                count: 0,
+                ends_with_ticks: false,
+            },
             missed: None,
             reached: None,
             events: 0,

@@ -37,7 +37,7 @@ impl History {
 
     pub fn run_at(&self, moment: Moment) -> Result<Run, TravelError> {
         let mut replay = self.replay_from_keyframe(moment)?;
-        replay.go_on_to(moment.steps, &self.tree)?;
+        replay.advance_to(moment.steps, &self.tree)?;
         Ok(replay.run)
     }
 }

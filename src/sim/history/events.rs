@@ -4,7 +4,7 @@
 //! no more than replaying from one keyframe to the next. [`super::travel`] has the replay.
 
 use super::history::History;
-use super::travel::{Replay, TravelError};
+use super::travel::{PathReplay, TravelError};
 use crate::cluster::Stamped;
 use crate::cluster::event::EventId;
 use crate::play::run::Run;
@@ -34,7 +34,7 @@ impl History {
     /// Replays until a step's last event satisfies `is_last`.
     fn events_of(
         &self,
-        mut replay: Replay,
+        mut replay: PathReplay,
         is_last: impl Fn(&Stamped) -> bool,
     ) -> Result<Vec<Stamped>, TravelError> {
         let mut found: Vec<Stamped> = Vec::new();
@@ -46,12 +46,12 @@ impl History {
     }
 
     /// A replay from the last keyframe of the current path before an event.
-    pub(super) fn replay_before(&self, event: EventId) -> Result<Replay, TravelError> {
+    pub(super) fn replay_before(&self, event: EventId) -> Result<PathReplay, TravelError> {
         if event > self.view().last_event() || event == EventId(0) {
             return Err(TravelError::NoSuchMoment);
         }
         let is_before = |run: &Run| run.view().last_event() < event;
         let copy = self.keyframes.last(self.here, &self.tree, is_before);
-        copy.map(Replay::from).ok_or(TravelError::NoSuchMoment)
+        copy.map(PathReplay::from).ok_or(TravelError::NoSuchMoment)
     }
 }

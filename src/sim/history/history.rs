@@ -27,7 +27,7 @@ pub struct History {
     pub(super) present: Run,
     pub(super) here: Moment,
     /// The instruction in progress.
-    pub(super) under_way: Option<UnderWay>,
+    pub(super) under_way: Option<ActiveInstruction>,
     /// Annotations of moments, oldest first.
     pub(super) remarks: Vec<(Moment, Remark)>,
     /// The moments from which the run was started over, oldest first.
@@ -49,7 +49,7 @@ pub enum Remark {
 
 /// An instruction in progress.
 #[derive(Clone, Copy, Debug)]
-pub(super) struct UnderWay {
+pub(super) struct ActiveInstruction {
     /// The step count at which it began.
     pub(super) start: u64,
     /// It is being recorded; otherwise it is already on the path.
@@ -84,7 +84,7 @@ impl History {
         let Moment { branch, steps: end } = self.here;
         let middle = self.tree.after(branch, end / 2).map_or(end, |done| done.end.min(end));
         let mut replay = self.replay_from_keyframe(Moment { branch, steps: middle })?;
-        replay.go_on_to(middle, &self.tree)?;
+        replay.advance_to(middle, &self.tree)?;
         let mut later = Self::beginning(replay.run, true);
         later.set_bytes_max(self.bytes_max());
         let since = self.tree.path(branch, middle, end).filter_map(|done| done.what());
@@ -206,7 +206,8 @@ impl History {
             }
             self.tree.begin(self.here.branch, instruction, joined);
         }
-        self.under_way = Some(UnderWay { start: self.here.steps, is_new: known.is_none() });
+        self.under_way =
+            Some(ActiveInstruction { start: self.here.steps, is_new: known.is_none() });
         Ok(())
     }
 
@@ -219,7 +220,7 @@ impl History {
 
     /// Does the next step of the instruction in progress, and appends its events to `happened`.
     pub fn work(&mut self, happened: &mut Happenings) -> Result<Progress, Failure> {
-        let Some(UnderWay { start, is_new }) = self.under_way else {
+        let Some(ActiveInstruction { start, is_new }) = self.under_way else {
             return Ok(Progress::Done);
         };
         let progress = self.present.advance(happened).inspect_err(|_| _ = self.stop())?;

@@ -84,12 +84,12 @@ impl Keyframes {
         &self,
         moment: Moment,
         tree: &Tree,
-        is_so: impl Fn(&Run) -> bool,
+        matches: impl Fn(&Run) -> bool,
     ) -> Option<(Moment, &Run)> {
         let mut at = moment;
         loop {
             let (found, run) = self.nearest(at, tree)?;
-            if is_so(run) {
+            if matches(run) {
                 return Some((found, run));
             }
             at.steps = found.steps.checked_sub(1)?;

@@ -11,7 +11,7 @@ use crate::play::run::Run;
 pub const MEMORY: u64 = 1 << 30;
 
 /// Vectors grow by doubling, so half of their capacity may be unused.
-const ROOM: u64 = 2;
+const CAPACITY_FACTOR: u64 = 2;
 
 /// The memory that a keyframe adds to the previous one on its path, in bytes.
 pub(super) fn added_by(copy: &Run, before: Option<&Run>) -> u64 {
@@ -28,5 +28,5 @@ pub(super) fn added_by(copy: &Run, before: Option<&Run>) -> u64 {
         node.disk_len().saturating_sub(on_disk) + taken.min(now.held)
     });
     let first_logs = view.nodes().map(NodeView::disk_len).max().filter(|_| before.is_none());
-    own * ROOM + written.sum::<u64>() + first_logs.unwrap_or(0)
+    own * CAPACITY_FACTOR + written.sum::<u64>() + first_logs.unwrap_or(0)
 }

@@ -22,14 +22,14 @@ pub struct Spelled {
 }
 
 /// A note or a mark, with the step count of its moment.
-type Told = (u64, Instruction);
+type Annotation = (u64, Instruction);
 
 impl History {
     /// The instructions from step `from` to the present, in order, with the marks on the way and, if `with_notes` is
     /// set, the notes. Replaying them from step 0 in the same set-up leads here; a moment between two events of a tick
     /// becomes the one right after the earlier event.
     pub fn spell_path(&self, from: u64, with_notes: bool) -> Result<Vec<Spelled>, TravelError> {
-        let (told, mut path) = (self.told_on_path(with_notes), Vec::new());
+        let (told, mut path) = (self.annotations_on_path(with_notes), Vec::new());
         let mut told = told.into_iter().filter(|(steps, _)| *steps >= from).peekable();
         for done in self.tree.path(self.here.branch, from, self.here.steps) {
             while let Some((_, instruction)) = told.next_if(|(steps, _)| *steps <= done.start) {
@@ -43,7 +43,7 @@ impl History {
                 continue;
             }
             let end = done.end.min(self.here.steps);
-            let mut part = Part::new(self, self.here.branch, done);
+            let mut part = PartialRecord::new(self, self.here.branch, done);
             while let Some((steps, instruction)) = told.next_if(|told| told.0 < end) {
                 part.spell_to(steps, &mut path)?;
                 path.push(Spelled { instruction, tick: part.tick });
@@ -65,14 +65,14 @@ impl History {
             return Ok(vec![what]);
         }
         let mut path = Vec::new();
-        Part::new(self, branch, *done).spell_to(done.end, &mut path)?;
+        PartialRecord::new(self, branch, *done).spell_to(done.end, &mut path)?;
         Ok(path.into_iter().map(|spelled| spelled.instruction).collect())
     }
 
     /// All instructions begun up to the present, including the whole of the one in progress. It only reads the records,
     /// so it works even when a replay cannot be trusted.
     pub fn begun_path(&self) -> Vec<Spelled> {
-        let (told, mut path) = (self.told_on_path(false), Vec::new());
+        let (told, mut path) = (self.annotations_on_path(false), Vec::new());
         let mut told = told.into_iter().peekable();
         let end = self.under_way.map_or(self.here.steps, |under_way| under_way.start);
         let newest = self.tree.after(self.here.branch, end);
@@ -99,7 +99,7 @@ impl History {
     }
 
     /// The marks on the current path, and optionally the notes, in step order.
-    fn told_on_path(&self, with_notes: bool) -> Vec<Told> {
+    fn annotations_on_path(&self, with_notes: bool) -> Vec<Annotation> {
         let marks: BTreeSet<_> = self.marks().collect();
         let told = self.remarks.iter().filter(|(moment, _)| self.has_passed(*moment));
         let told = told.filter_map(|(moment, what)| match what {
@@ -118,7 +118,7 @@ impl History {
 }
 
 /// A record that is being exported piece by piece.
-struct Part<'a> {
+struct PartialRecord<'a> {
     history: &'a History,
     branch: BranchId,
     done: Done<'a>,
@@ -128,7 +128,7 @@ struct Part<'a> {
     tick: Tick,
 }
 
-impl<'a> Part<'a> {
+impl<'a> PartialRecord<'a> {
     fn new(history: &'a History, branch: BranchId, done: Done<'a>) -> Self {
         Self { history, branch, done, steps: done.start, tick: done.from.tick }
     }
@@ -145,7 +145,7 @@ impl<'a> Part<'a> {
             }
         }
         let mut replay = self.history.replay_from_keyframe(moment(self.steps))?;
-        replay.go_on_to(self.steps, &self.history.tree)?;
+        replay.advance_to(self.steps, &self.history.tree)?;
         let (mut events, mut is_first) = (0, self.steps == self.done.start);
         while replay.at.steps < end {
             let seen = replay.advance(&self.history.tree)?.ok_or(TravelError::NoSuchMoment)?;

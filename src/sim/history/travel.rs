@@ -33,15 +33,15 @@ pub enum Stop {
 }
 
 /// A run that is being replayed.
-pub(super) struct Replay {
+pub(super) struct PathReplay {
     pub(super) run: Run,
     pub(super) at: Moment,
     happened: Happenings,
-    again: Option<Again>,
+    again: Option<CurrentRecord>,
 }
 
 /// The record that is being replayed.
-struct Again {
+struct CurrentRecord {
     what: Arc<Instruction>,
     start: u64,
     end: u64,
@@ -49,13 +49,13 @@ struct Again {
 }
 
 /// The result of one step of a replay.
-pub(super) struct Seen<'a> {
+pub(super) struct ReplayStep<'a> {
     /// The step and its outcome; `None` for an instruction without steps.
     pub(super) step: Option<&'a (Step, Performed)>,
     pub(super) tick_ended: bool,
 }
 
-impl Seen<'_> {
+impl ReplayStep<'_> {
     pub(super) fn is(&self, stop: Stop) -> bool {
         match stop {
             Stop::TickEnd => self.tick_ended,
@@ -66,12 +66,12 @@ impl Seen<'_> {
     }
 }
 
-impl Replay {
+impl PathReplay {
     /// Does the next step on the path of its branch; `None` at its end.
-    pub(super) fn advance(&mut self, tree: &Tree) -> Result<Option<Seen<'_>>, TravelError> {
+    pub(super) fn advance(&mut self, tree: &Tree) -> Result<Option<ReplayStep<'_>>, TravelError> {
         let at = self.at.steps;
         if self.again.as_ref().is_none_or(|again| again.end <= at) {
-            self.again = tree.after(self.at.branch, at).map(|done| Again {
+            self.again = tree.after(self.at.branch, at).map(|done| CurrentRecord {
                 what: Arc::clone(done.asked),
                 start: done.start,
                 end: done.end,
@@ -91,11 +91,11 @@ impl Replay {
         }
         let step = self.run.last_step();
         let is_part = step.is_some_and(|(step, _)| *step == Step::Part);
-        Ok(Some(Seen { step, tick_ended: is_part && !self.run.view().is_mid_tick() }))
+        Ok(Some(ReplayStep { step, tick_ended: is_part && !self.run.view().is_mid_tick() }))
     }
 
     /// Replays up to this step count.
-    pub(super) fn go_on_to(&mut self, steps: u64, tree: &Tree) -> Result<(), TravelError> {
+    pub(super) fn advance_to(&mut self, steps: u64, tree: &Tree) -> Result<(), TravelError> {
         while self.at.steps < steps {
             self.advance(tree)?.ok_or(TravelError::NoSuchMoment)?;
         }
@@ -136,7 +136,7 @@ impl History {
             return Err(TravelError::NoSuchMoment);
         }
         let mut replay = self.replay_towards(target)?;
-        replay.go_on_to(target.steps, &self.tree)?;
+        replay.advance_to(target.steps, &self.tree)?;
         self.adopt(replay);
         Ok(())
     }
@@ -254,7 +254,7 @@ impl History {
         let end = Moment { branch, steps: next.end };
         let is_before = |run: &Run| run.view().now() < tick;
         let copy = self.keyframes.last(end, &self.tree, is_before);
-        let mut replay = Replay::from(copy.ok_or(TravelError::NoSuchMoment)?);
+        let mut replay = PathReplay::from(copy.ok_or(TravelError::NoSuchMoment)?);
         loop {
             let seen = replay.advance(&self.tree)?.ok_or(TravelError::NoSuchMoment)?;
             if seen.tick_ended && replay.run.view().now() >= tick {
@@ -277,7 +277,7 @@ impl History {
         {
             nearest = (Moment { branch, ..self.here }, &self.present);
         }
-        let mut replay = Replay::from(nearest);
+        let mut replay = PathReplay::from(nearest);
         while is_before(&replay.run) {
             replay.advance(&self.tree)?.ok_or(TravelError::NoSuchMoment)?;
         }
@@ -286,7 +286,7 @@ impl History {
     }
 
     /// Makes a replay's state the present.
-    fn adopt(&mut self, replay: Replay) {
+    fn adopt(&mut self, replay: PathReplay) {
         let nearest = self.keyframes.nearest(replay.at, &self.tree);
         self.kept_at = nearest.map_or(0, |(_, copy)| copy.view().work());
         self.here = replay.at;
@@ -317,27 +317,27 @@ impl History {
         Ok(None)
     }
 
-    fn replay_here(&self) -> Replay {
-        Replay::from((self.here, &self.present))
+    fn replay_here(&self) -> PathReplay {
+        PathReplay::from((self.here, &self.present))
     }
 
     /// A replay from the present if the target lies ahead and no keyframe is nearer; otherwise from the nearest keyframe.
-    fn replay_towards(&self, target: Moment) -> Result<Replay, TravelError> {
+    fn replay_towards(&self, target: Moment) -> Result<PathReplay, TravelError> {
         let nearest = self.keyframes.nearest(target, &self.tree);
         let nearest = nearest.ok_or(TravelError::NoSuchMoment)?;
         let is_between = (nearest.0.steps..=target.steps).contains(&self.here.steps);
         let here = Moment { branch: target.branch, ..self.here };
         let is_on_way = is_between && self.tree.passes(target.branch, self.here);
-        Ok(Replay::from(if is_on_way { (here, &self.present) } else { nearest }))
+        Ok(PathReplay::from(if is_on_way { (here, &self.present) } else { nearest }))
     }
 
-    pub(super) fn replay_from_keyframe(&self, target: Moment) -> Result<Replay, TravelError> {
+    pub(super) fn replay_from_keyframe(&self, target: Moment) -> Result<PathReplay, TravelError> {
         let nearest = self.keyframes.nearest(target, &self.tree);
-        nearest.map(Replay::from).ok_or(TravelError::NoSuchMoment)
+        nearest.map(PathReplay::from).ok_or(TravelError::NoSuchMoment)
     }
 }
 
-impl From<(Moment, &Run)> for Replay {
+impl From<(Moment, &Run)> for PathReplay {
     fn from((at, run): (Moment, &Run)) -> Self {
         Self { run: run.clone(), at, happened: Happenings::default(), again: None }
     }

@@ -104,7 +104,7 @@ impl Done<'_> {
 }
 
 #[derive(Clone, Debug, Default)]
-struct Branch {
+struct BranchRecords {
     /// Where it forks off; `None` for the first.
     fork: Option<Moment>,
     /// The run's state at the fork.
@@ -114,13 +114,13 @@ struct Branch {
 
 #[derive(Clone, Debug)]
 pub struct Tree {
-    branches: Vec<Branch>,
+    branches: Vec<BranchRecords>,
 }
 
 impl Default for Tree {
     /// A single, empty branch.
     fn default() -> Self {
-        Self { branches: vec![Branch::default()] }
+        Self { branches: vec![BranchRecords::default()] }
     }
 }
 
@@ -255,7 +255,7 @@ impl Tree {
     pub(super) fn fork_off(&mut self, moment: Moment, from: Stand) -> BranchId {
         let actions = self.before(moment).map_or(0, |last| last.to.actions);
         let (fork, from) = (Some(self.owner(moment)), Stand { actions, ..from });
-        self.branches.push(Branch { fork, from, own: Vec::new() });
+        self.branches.push(BranchRecords { fork, from, own: Vec::new() });
         BranchId(self.branches.len() - 1)
     }
 
@@ -344,7 +344,7 @@ impl Tree {
     }
 }
 
-impl Branch {
+impl BranchRecords {
     /// The step count and the state at which one of its own records begins.
     fn start(&self, place: usize) -> (u64, Stand) {
         match place.checked_sub(1) {

@@ -14,14 +14,14 @@ use crate::transport::MessageNumber;
 #[derive(Clone, Copy, Debug)]
 pub(super) struct LastMove {
     by: Move,
-    reach: Reach,
+    reach: Footprint,
     /// The newest message in flight before the move. Any newer one exists only because of the move.
     newest: Option<MessageNumber>,
 }
 
 /// What a move touches.
 #[derive(Clone, Copy, Debug)]
-enum Reach {
+enum Footprint {
     /// One server, which may send to any other.
     Server(NodeId),
     /// The receiver of a message, which may send to any other server.
@@ -45,7 +45,7 @@ impl LastMove {
     /// Call this before the move is made.
     pub(super) fn new(by: Move, before: ClusterView<'_>) -> Self {
         let newest = before.flights().next_back().map(|flight| flight.number);
-        Self { by, reach: Reach::of(by, before), newest }
+        Self { by, reach: Footprint::of(by, before), newest }
     }
 
     /// Whether the search has already made these two moves in the other order.
@@ -53,14 +53,14 @@ impl LastMove {
         if next >= self.by {
             return false;
         }
-        let reach = Reach::of(next, view);
-        let is_new = matches!(reach, Reach::Arrival { .. } | Reach::Message { .. })
+        let reach = Footprint::of(next, view);
+        let is_new = matches!(reach, Footprint::Arrival { .. } | Footprint::Message { .. })
             && Some(MessageNumber(next.what)) > self.newest;
         !is_new && (reach.commutes_with(self.reach) || self.reach.commutes_with(reach))
     }
 }
 
-impl Reach {
+impl Footprint {
     fn of(by: Move, view: ClusterView<'_>) -> Self {
         let node = NodeId(by.what);
         let ends =
@@ -84,7 +84,7 @@ impl Reach {
 
     /// Whether two moves commute. The table lists each pair once, so the caller asks both ways.
     fn commutes_with(self, other: Self) -> bool {
-        use Reach::{Arrival, Crash, Links, Message, Server};
+        use Footprint::{Arrival, Crash, Links, Message, Server};
         match (self, other) {
             (
                 Server(one) | Arrival { to: one, .. } | Message { to: one, .. },

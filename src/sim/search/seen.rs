@@ -5,19 +5,19 @@
 //! collision, and then skips a state.
 
 #[derive(Clone, Debug)]
-pub(super) struct Seen {
+pub(super) struct VisitedSet {
     /// 0 marks an empty slot. The length is a power of two.
     places: Vec<u64>,
     count: usize,
 }
 
-impl Default for Seen {
+impl Default for VisitedSet {
     fn default() -> Self {
         Self { places: vec![0; 1024], count: 0 }
     }
 }
 
-impl Seen {
+impl VisitedSet {
     /// Adds a hash, and returns whether it is new.
     pub(super) fn insert(&mut self, number: u64) -> bool {
         if self.count * 4 > self.places.len() * 3 {

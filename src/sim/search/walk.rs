@@ -7,7 +7,7 @@
 use super::goal::Goal;
 use super::moves::{Move, Moves, Spent};
 use super::order::{self, LastMove};
-use super::seen::Seen;
+use super::seen::VisitedSet;
 use crate::cluster::{Cluster, ClusterView, Happenings, NodeView, Stamped};
 use crate::hash::hash_of;
 use crate::ids::NodeSet;
@@ -20,7 +20,7 @@ pub const COPIES: usize = 20_000;
 pub const CHANGES: u64 = 2;
 
 /// Hashing this many chunks of a long log takes about as long as a move.
-const PARTS_A_MOVE: usize = 8;
+const CHUNKS_PER_MOVE: usize = 8;
 
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum WalkStatus {
@@ -35,7 +35,7 @@ pub enum WalkStatus {
 
 /// A cluster, and what is remembered about the path to it.
 #[derive(Clone, Debug)]
-struct World<M> {
+struct SearchState<M> {
     cluster: Cluster,
     memory: M,
     spent: Spent,
@@ -44,16 +44,16 @@ struct World<M> {
 
 /// How a state was first reached.
 #[derive(Clone, Copy, Debug)]
-struct Reached {
+struct ParentLink {
     from: u32,
     by: Move,
 }
 
 /// The state that is being expanded.
 #[derive(Clone, Debug)]
-struct Open<M> {
+struct Expansion<M> {
     place: u32,
-    world: World<M>,
+    world: SearchState<M>,
     moves: Vec<Move>,
     next: usize,
 }
@@ -68,20 +68,20 @@ pub struct Walk<G: Goal> {
     takes_one_order: bool,
     budget: usize,
     copies_max: usize,
-    start: World<G::Memory>,
-    seen: Seen,
+    start: SearchState<G::Memory>,
+    seen: VisitedSet,
     /// Every state but the start, in order of discovery. The start is state 0, so state `n` is at position `n - 1`.
-    reached: Vec<Reached>,
+    reached: Vec<ParentLink>,
     /// The number of the first state at each depth.
     levels: Vec<usize>,
     /// The next state to expand. `copies` has the clones of it and of those after it. They are boxed, because otherwise a
     /// state without a clone would take just as much space.
     next: usize,
-    copies: VecDeque<Option<Box<World<G::Memory>>>>,
+    copies: VecDeque<Option<Box<SearchState<G::Memory>>>>,
     copy_count: usize,
     /// Clones along the path to the state that was rebuilt last.
-    trail: Vec<(u32, World<G::Memory>)>,
-    open: Option<Open<G::Memory>>,
+    trail: Vec<(u32, SearchState<G::Memory>)>,
+    open: Option<Expansion<G::Memory>>,
     made: u64,
     happened: Happenings,
     status: WalkStatus,
@@ -96,7 +96,7 @@ impl<G: Goal> Walk<G> {
         let is_about_members = goal.is_about_members(servers);
         let moves = if is_about_members { moves.with_changes(CHANGES) } else { moves };
         let takes_one_order = !goal.minds_order() && order::can_choose(&moves, cluster.view());
-        let start = World { cluster, memory, spent: Spent::default(), last: None };
+        let start = SearchState { cluster, memory, spent: Spent::default(), last: None };
         let mut walk = Self {
             goal,
             moves,
@@ -107,7 +107,7 @@ impl<G: Goal> Walk<G> {
             copies: VecDeque::new(),
             copy_count: 0,
             start,
-            seen: Seen::default(),
+            seen: VisitedSet::default(),
             reached: Vec::new(),
             levels: vec![0, 1],
             next: 0,
@@ -191,7 +191,7 @@ impl<G: Goal> Walk<G> {
     pub fn work(&mut self, moves: usize) -> WalkStatus {
         if self.made == 0 && self.next == 0 && self.status == WalkStatus::More {
             // Hashing long logs takes time, so that is done in slices too.
-            if !self.start.cluster.hash_ahead(&mut moves.saturating_mul(PARTS_A_MOVE)) {
+            if !self.start.cluster.hash_ahead(&mut moves.saturating_mul(CHUNKS_PER_MOVE)) {
                 return WalkStatus::More;
             }
             let mark = self.mark(&self.start);
@@ -206,7 +206,7 @@ impl<G: Goal> Walk<G> {
                 None => self.open_next(),
             };
             match open {
-                Some(open) => self.go_on(open),
+                Some(open) => self.expand(open),
                 None => self.status = WalkStatus::Exhausted,
             }
         }
@@ -216,14 +216,14 @@ impl<G: Goal> Walk<G> {
     /// The moves that lead to the goal; empty unless it was found.
     pub fn way(&self) -> Vec<Move> {
         if self.status == WalkStatus::Found {
-            self.way_to(place(self.reached.len()))
+            self.path_to(place(self.reached.len()))
         } else {
             Vec::new()
         }
     }
 
     /// Takes the next state from the queue, and lists its moves.
-    fn open_next(&mut self) -> Option<Open<G::Memory>> {
+    fn open_next(&mut self) -> Option<Expansion<G::Memory>> {
         if self.next > self.reached.len() {
             return None;
         }
@@ -236,7 +236,7 @@ impl<G: Goal> Walk<G> {
                 self.copy_count -= 1;
                 *copy
             }
-            None => self.made_again(at),
+            None => self.rebuild(at),
         };
         self.next += 1;
         let view = world.cluster.view();
@@ -244,11 +244,11 @@ impl<G: Goal> Walk<G> {
         if let Some(last) = world.last.filter(|_| self.takes_one_order) {
             moves.retain(|next| !last.was_tried_after(*next, view));
         }
-        Some(Open { place: at, world, moves, next: 0 })
+        Some(Expansion { place: at, world, moves, next: 0 })
     }
 
     /// Makes the next move of the open state.
-    fn go_on(&mut self, mut open: Open<G::Memory>) {
+    fn expand(&mut self, mut open: Expansion<G::Memory>) {
         let Some(by) = open.moves.get(open.next).copied() else {
             return;
         };
@@ -263,10 +263,10 @@ impl<G: Goal> Walk<G> {
         } else {
             open.world
         };
-        self.try_move(world, Reached { from, by });
+        self.try_move(world, ParentLink { from, by });
     }
 
-    fn try_move(&mut self, mut world: World<G::Memory>, reached: Reached) {
+    fn try_move(&mut self, mut world: SearchState<G::Memory>, reached: ParentLink) {
         let Some(is_there) = self.make(&mut world, reached.by) else {
             return;
         };
@@ -290,7 +290,7 @@ impl<G: Goal> Walk<G> {
     }
 
     /// Makes a move. Returns whether the goal is reached, or `None` if the move was impossible.
-    fn make(&mut self, world: &mut World<G::Memory>, by: Move) -> Option<bool> {
+    fn make(&mut self, world: &mut SearchState<G::Memory>, by: Move) -> Option<bool> {
         world.last = self.takes_one_order.then(|| LastMove::new(by, world.cluster.view()));
         let (goal, memory) = (&self.goal, &mut world.memory);
         let mut see = |view: ClusterView<'_>, events: &[Stamped]| goal.see(memory, view, events);
@@ -303,7 +303,7 @@ impl<G: Goal> Walk<G> {
     }
 
     /// The hash that identifies a state.
-    fn mark(&self, world: &World<G::Memory>) -> u64 {
+    fn mark(&self, world: &SearchState<G::Memory>) -> u64 {
         let state = if self.alike.is_empty() {
             world.cluster.state_hash(Clocks::Stand)
         } else {
@@ -313,7 +313,7 @@ impl<G: Goal> Walk<G> {
     }
 
     /// The moves that lead to a state.
-    fn way_to(&self, mut at: u32) -> Vec<Move> {
+    fn path_to(&self, mut at: u32) -> Vec<Move> {
         let mut way = Vec::new();
         while let Some(reached) = self.how(at) {
             way.push(reached.by);
@@ -323,12 +323,12 @@ impl<G: Goal> Walk<G> {
         way
     }
 
-    fn how(&self, at: u32) -> Option<&Reached> {
+    fn how(&self, at: u32) -> Option<&ParentLink> {
         self.reached.get((at as usize).checked_sub(1)?)
     }
 
     /// Rebuilds a state that has no clone, from its nearest ancestor on the trail.
-    fn made_again(&mut self, at: u32) -> World<G::Memory> {
+    fn rebuild(&mut self, at: u32) -> SearchState<G::Memory> {
         let mut missing = Vec::new();
         let mut on_way = at;
         while on_way != 0 {

@@ -23,19 +23,19 @@ use std::sync::Arc;
 #[derive(Clone, Debug)]
 pub struct Wanted {
     condition: Condition,
-    past: Past,
+    past: HistoryNeeds,
 }
 
 /// The kinds of history that a condition needs. The others are not kept up to date.
 #[derive(Clone, Copy, Debug, Default)]
-struct Past {
+struct HistoryNeeds {
     observations: bool,
     violations: bool,
 }
 
 impl Wanted {
     pub fn new(condition: Condition) -> Self {
-        Self { past: past_of(&condition), condition }
+        Self { past: history_needs(&condition), condition }
     }
 
     pub fn condition(&self) -> &Condition {
@@ -143,18 +143,18 @@ impl Goal for Wanted {
     }
 }
 
-fn past_of(condition: &Condition) -> Past {
+fn history_needs(condition: &Condition) -> HistoryNeeds {
     match condition {
         Condition::Request { .. }
         | Condition::Sent(..)
         | Condition::Rejected(..)
-        | Condition::Event { .. } => Past { observations: true, ..Past::default() },
+        | Condition::Event { .. } => HistoryNeeds { observations: true, ..HistoryNeeds::default() },
         Condition::Safe | Condition::Violation { .. } => {
-            Past { violations: true, ..Past::default() }
+            HistoryNeeds { violations: true, ..HistoryNeeds::default() }
         }
         Condition::Each(conditions) => {
-            let each = conditions.iter().map(past_of);
-            each.fold(Past::default(), |all, one| Past {
+            let each = conditions.iter().map(history_needs);
+            each.fold(HistoryNeeds::default(), |all, one| HistoryNeeds {
                 observations: all.observations || one.observations,
                 violations: all.violations || one.violations,
             })
@@ -166,7 +166,7 @@ fn past_of(condition: &Condition) -> Past {
         | Condition::Same(..)
         | Condition::Inflight(..)
         | Condition::Quiet
-        | Condition::Message(..) => Past::default(),
+        | Condition::Message(..) => HistoryNeeds::default(),
     }
 }
 

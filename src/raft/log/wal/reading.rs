@@ -11,7 +11,7 @@ use super::super::wire::{
     PAYLOAD_MIN, Record, SAVE_MARK_BYTES, SnapshotPoint, decode_record, length_by_body,
 };
 use super::frames::frames_from;
-use super::replay::{Damage, Finding, Flaw, Replay};
+use super::replay::{Damage, Finding, Flaw, WalReplay};
 use super::{HEADER, NEW_FILE_BYTES, SECTOR_BYTES};
 
 /// How records that violate Raft's own rules are treated.
@@ -75,11 +75,11 @@ pub fn recover(bytes: &[u8], strictness: Strictness) -> Result<Recovery, Damage>
 pub fn read_on(before: Reading, rest: &[u8], strictness: Strictness) -> Result<Reading, Damage> {
     let known = before.length;
     let mut walk = frames_from(rest, 0);
-    let mut replay = Replay::after(before, strictness);
+    let mut replay = WalReplay::after(before, strictness);
     for frame in walk.by_ref() {
         replay.take(known + frame.at, frame.payload)?;
     }
-    let end = End { bytes: &rest[walk.at()..], at: known + walk.at() as u64 };
+    let end = Tail { bytes: &rest[walk.at()..], at: known + walk.at() as u64 };
     let torn = end.judge(replay.salt)?;
     Ok(Reading {
         hard_state: replay.hard_state,
@@ -127,12 +127,12 @@ fn first_salt(bytes: &[u8]) -> Result<u64, Damage> {
 }
 
 /// The bytes after the last valid frame, and their offset.
-struct End<'a> {
+struct Tail<'a> {
     bytes: &'a [u8],
     at: u64,
 }
 
-impl End<'_> {
+impl Tail<'_> {
     /// Returns whether these bytes are a torn write; false if they are empty or all zeros.
     fn judge(&self, salt: u64) -> Result<bool, Damage> {
         let damage = |flaw| Err(Damage { at: self.at, flaw });
@@ -140,7 +140,7 @@ impl End<'_> {
             Ok(false)
         } else if let Some(mark) = self.proof_of_sync(salt) {
             damage(Flaw::SyncedBytesLost { mark })
-        } else if let Some(flaw) = self.whole_but_wrong() {
+        } else if let Some(flaw) = self.complete_but_invalid() {
             damage(flaw)
         } else {
             Ok(true)
@@ -172,7 +172,7 @@ impl End<'_> {
 
     /// Detects a first record that is complete, has no zeroed sector, and is still invalid. No torn write can look like
     /// this, because no proper prefix of a payload decodes.
-    fn whole_but_wrong(&self) -> Option<Flaw> {
+    fn complete_but_invalid(&self) -> Option<Flaw> {
         let (length, crc, rest) = frame_head_at(self.bytes, 0)?;
         let at = usize::try_from(self.at).unwrap_or(usize::MAX);
         let is_intact = |length: usize| {

@@ -103,7 +103,7 @@ pub struct Finding {
 
 /// The state built from the records so far.
 #[derive(Debug)]
-pub(super) struct Replay {
+pub(super) struct WalReplay {
     pub(super) hard_state: HardState,
     pub(super) log: RaftLog,
     last: LogPosition,
@@ -116,7 +116,7 @@ pub(super) struct Replay {
     pub(super) snapshot: Option<(u64, SnapshotPoint)>,
 }
 
-impl Replay {
+impl WalReplay {
     /// Continues from an earlier recovery.
     pub(super) fn after(before: Reading, strictness: Strictness) -> Self {
         let Reading {

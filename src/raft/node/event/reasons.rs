@@ -31,21 +31,13 @@ pub enum ChangeDenial {
         term: Term,
     },
     /// A member cannot become a learner.
-    IsMember {
-        node: NodeId,
-    },
+    IsMember { node: NodeId },
     /// It is already a voter.
-    HasVote {
-        node: NodeId,
-    },
+    HasVote { node: NodeId },
     /// It is not a member.
-    NoMember {
-        node: NodeId,
-    },
+    NoMember { node: NodeId },
     /// No voter would be left.
-    LastVoter {
-        node: NodeId,
-    },
+    LastVoter { node: NodeId },
     /// The learner has not caught up, as far as the leader knows.
     #[strum(serialize = "learner-behind")]
     Behind {
@@ -55,13 +47,9 @@ pub enum ChangeDenial {
     },
     /// The leader has not heard from the learner for an election timeout.
     #[strum(serialize = "learner-silent")]
-    Silent {
-        node: NodeId,
-    },
+    Silent { node: NodeId },
     /// The server was removed, and has lost its disk.
-    UsedName {
-        node: NodeId,
-    },
+    UsedName { node: NodeId },
 }
 
 impl ChangeDenial {

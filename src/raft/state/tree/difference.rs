@@ -3,13 +3,13 @@
 //! The trees of two servers share no memory and need not have the same shape. But a tree's hash is the sum of its
 //! bindings' hashes, so any range of keys has a hash too, and ranges that agree are skipped.
 
-use super::{Below, Bound, Tree, Wanted, child_of};
+use super::{BPlusTree, LeafItem, NodeItems, SearchKey, child_of};
 use std::ops::Range;
 
 /// Ranges of up to this many bindings are compared key by key.
 const WALKED_MAX: usize = 8;
 
-impl Tree {
+impl BPlusTree {
     /// Adds the keys in which the trees differ to `found`, in order, and stops once it holds `most`.
     pub(in crate::raft::state) fn differences<'a>(
         &'a self,
@@ -48,10 +48,10 @@ impl Tree {
 
     /// How many keys are less than this one.
     fn count_below(&self, key: &[u8]) -> usize {
-        let (wanted, mut node, mut count) = (Wanted::new(key), &self.root, 0);
+        let (wanted, mut node, mut count) = (SearchKey::new(key), &self.root, 0);
         loop {
             let found = node.find(wanted);
-            let Below::Branch(children) = &node.below else {
+            let NodeItems::Branch(children) = &node.below else {
                 return count + found.unwrap_or_else(|place| place);
             };
             let (before, rest) = children.split_at(child_of(found));
@@ -68,11 +68,13 @@ impl Tree {
         let (mut node, mut sum) = (&self.root, 0_u64);
         'down: loop {
             match &node.below {
-                Below::Leaf(bound) if count == bound.len() => return sum.wrapping_add(node.hash()),
-                Below::Leaf(bound) => {
-                    return bound[..count].iter().map(Bound::hash).fold(sum, u64::wrapping_add);
+                NodeItems::Leaf(bound) if count == bound.len() => {
+                    return sum.wrapping_add(node.hash());
                 }
-                Below::Branch(children) => {
+                NodeItems::Leaf(bound) => {
+                    return bound[..count].iter().map(LeafItem::hash).fold(sum, u64::wrapping_add);
+                }
+                NodeItems::Branch(children) => {
                     for child in children {
                         if count < child.len {
                             node = &child.node;
