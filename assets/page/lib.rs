@@ -1,6 +1,6 @@
-//! The module that `page.js` loads: the functions that it calls, and those that it provides.
+//! WebAssembly module that `page.js` loads: its exports, and the functions that it imports from the page.
 //!
-//! Texts go through the module's memory. What a window does on a page is in [`granary::tui::browser`].
+//! Strings are passed through the module's memory. The window's behaviour in a page is in [`granary::tui::browser`].
 
 use granary::tui::browser::{Browser, Opening, Page, open};
 use granary::tui::svg::{Paper, indexed_colors};
@@ -8,12 +8,12 @@ use granary::tui::window::Window;
 use std::cell::RefCell;
 use std::time::Duration;
 
-// What the page provides. A text is given as its place in memory and its length. [`Page`] says what each is for.
+// Imports from the page. A string is passed as a pointer and a length. [`Page`] documents what each is for.
 #[link(wasm_import_module = "page")]
 unsafe extern "C" {
     /// Milliseconds since the page was opened.
     safe fn now() -> f64;
-    /// The 256 colours by their numbers, each as `#rrggbb`.
+    /// Passes the 256 indexed colours in order, each as `#rrggbb`.
     safe fn colors(list: *const u8, len: usize);
     safe fn draw(paper: *const u8, paper_len: usize, changes: *const u8, len: usize);
     safe fn say(words: *const u8, len: usize);
@@ -21,20 +21,20 @@ unsafe extern "C" {
     safe fn save(name: *const u8, name_len: usize, text: *const u8, len: usize);
     safe fn copy_link(statements: *const u8, len: usize) -> bool;
     safe fn keep_run(from: usize, text: *const u8, len: usize);
-    /// Puts the text into [`room`], and returns its age in milliseconds.
+    /// Writes the course progress into the buffer from [`room`], and returns its age in milliseconds.
     safe fn course() -> f64;
     safe fn keep_course(text: *const u8, len: usize);
-    /// A bug has ended the program.
+    /// Reports a panic.
     safe fn fail(why: *const u8, len: usize);
 }
 
 thread_local! {
     static WINDOW: RefCell<Option<Window<Browser<Script>>>> = const { RefCell::new(None) };
-    /// What the page hands over.
+    /// Buffer for bytes that the page passes in.
     static INBOX: RefCell<Vec<u8>> = const { RefCell::new(Vec::new()) };
 }
 
-/// The script of the page.
+/// The [`Page`] implemented by `page.js`.
 struct Script;
 
 #[expect(clippy::cast_possible_truncation, clippy::cast_sign_loss, reason = "times are positive")]
@@ -78,7 +78,7 @@ impl Page for Script {
     }
 }
 
-/// Makes room for this many bytes that the page hands over, and returns their place in memory.
+/// Allocates a buffer of this many bytes for the page to fill, and returns its address.
 #[unsafe(no_mangle)]
 pub extern "C" fn room(bytes: usize) -> *mut u8 {
     INBOX.with_borrow_mut(|inbox| {
@@ -88,7 +88,7 @@ pub extern "C" fn room(bytes: usize) -> *mut u8 {
     })
 }
 
-/// Opens a window. Handed over are the address and the run that was kept, with a zero byte between them.
+/// Opens a window. The buffer holds the request from the URL and the stored run, separated by a zero byte.
 #[unsafe(no_mangle)]
 pub extern "C" fn begin(columns: u16, rows: u16) {
     std::panic::set_hook(Box::new(|panic| {
@@ -104,15 +104,15 @@ pub extern "C" fn begin(columns: u16, rows: u16) {
     WINDOW.set(Some(open(&opening, Script)));
 }
 
-/// Carries out the keys that were handed over, or lets time pass. Returns after how many milliseconds the page must call
-/// again; below 0 that is not needed until something happens.
+/// Handles the keys in the buffer, or advances time. Returns the milliseconds until the page must call again, or a negative
+/// number if it can wait for the next input.
 #[unsafe(no_mangle)]
 pub extern "C" fn turn() -> f64 {
     let keys = INBOX.take();
     in_window(|window| window.take_turn(&keys))
 }
 
-/// Takes another size, in cells. Returns the same as [`turn`].
+/// Resizes the window, in cells. Returns the same as [`turn`].
 #[unsafe(no_mangle)]
 pub extern "C" fn resize(columns: u16, rows: u16) -> f64 {
     in_window(|window| window.resize((columns, rows)))

@@ -1,75 +1,74 @@
-//! Bytes from a terminal to [`Input`] values: a small machine that no byte can stop, and that keeps little.
+//! Input decoder: a state machine that turns terminal bytes into [`Input`] values. It accepts any bytes, in bounded memory.
 //!
-//! An Esc key and the beginning of an arrow key are the same byte, so the machine says how long to wait for more
-//! ([`Decoder::timeout`]), and whoever reads the bytes tells it when nothing came ([`Decoder::settle`]). Unknown and
-//! broken sequences, answers to questions nobody asked, and bytes that are not UTF-8 vanish. What only a terminal sends
-//! waits longer for its rest, and so does all that may be the answer to a question ([`Decoder::awaits_answer`]): torn
-//! apart by a slow line, it would look like typed keys.
+//! The Esc key and an arrow key start with the same byte, so the decoder says how long to wait for more
+//! ([`Decoder::timeout`]), and the caller reports when nothing came ([`Decoder::settle`]). Unknown or malformed sequences,
+//! unsolicited replies and invalid UTF-8 are dropped. Sequences that only a terminal sends get a longer timeout, and so
+//! does anything that may be the reply to a query ([`Decoder::awaits_answer`]): split by a slow connection, they would look
+//! like typed keys.
 //!
-//! Knows no clock and no terminal. What a finished sequence means is in [`super::sequence`].
+//! The decoder uses no clock and does no I/O. [`super::sequence`] interprets complete sequences.
 
 use super::input::{Input, Key, KeyCode, PASTE_MAX};
 use super::sequence;
 
-/// How long an ESC waits for what makes it more than the Esc key, in microseconds.
+/// Timeout after which a lone ESC is the Esc key, in microseconds.
 pub const KEY_TIMEOUT: u64 = 25_000;
 
-/// How long any other unfinished key waits for its rest, in microseconds: a lost packet is sent again within that.
+/// Timeout for any other incomplete key, in microseconds. Long enough for a lost packet to be retransmitted.
 pub const REST_TIMEOUT: u64 = 500_000;
 
-/// How long an unfinished paste or control string waits for its end mark, in microseconds.
+/// Timeout for the terminator of a paste or control string, in microseconds.
 pub const PASTE_TIMEOUT: u64 = 1_000_000;
 
-/// How long an ESC waits while it may be the beginning of an answer, in microseconds.
+/// Timeout for an ESC that may start the reply to a query, in microseconds.
 pub const ANSWER_TIMEOUT: u64 = 200_000;
 
-/// The most bytes of a control string that are kept: a colour is shorter.
+/// The most bytes kept of a control string. A colour report is shorter.
 const CONTROL_STRING_MAX: usize = 32;
 
-/// The most parameter bytes of one sequence that are kept; a longer one has no meaning.
+/// The most parameter bytes kept of one sequence. A longer sequence is ignored.
 const PARAMETERS_MAX: usize = 48;
 
 const PASTE_END: &[u8] = b"\x1b[201~";
 
 const CTRL_C: u8 = 0x03;
 
-/// Where in a sequence the machine is.
 #[derive(Clone, PartialEq, Eq, Debug, Default)]
 enum State {
     /// Between keys.
     #[default]
     Ground,
-    /// Inside a character of two to four bytes, `count` of which have come.
+    /// Inside a UTF-8 character of two to four bytes, `count` of which have arrived.
     Character { alt: bool, bytes: [u8; 4], count: usize },
     /// After ESC.
     Escape,
-    /// After an ESC that was taken for the Esc key because nothing came behind it.
+    /// After an ESC that timed out and was reported as the Esc key.
     EscKey,
     /// After ESC O.
     Ss3,
     /// After ESC [; the parameters so far, and whether there were too many.
     Csi { parameters: Vec<u8>, too_long: bool },
-    /// After ESC [ [, the Linux console's way to say F1 to F5.
+    /// After ESC [ [, which the Linux console sends for F1 to F5.
     ConsoleFunction,
-    /// Inside the three bytes of an old mouse report.
+    /// Inside the three bytes of a legacy (X10) mouse report.
     OldMouse { left: u8 },
-    /// Inside a string that ends with BEL or ESC \; what began it, what has come of it, whether ESC came.
+    /// Inside a string that ends with BEL or ESC \. `escape` is set if the last byte was ESC.
     ControlString { opener: u8, text: Vec<u8>, escape: bool },
-    /// Inside a bracketed paste; how much of its end mark has come.
+    /// Inside a bracketed paste. `matched` bytes of its terminator have arrived.
     Paste { text: Vec<u8>, matched: usize },
 }
 
 #[derive(Clone, PartialEq, Eq, Debug, Default)]
 pub struct Decoder {
     state: State,
-    /// The terminal was asked something, and last of all for its device attributes: their answer ends the answers.
+    /// Queries to the terminal are outstanding. The last one asks for the device attributes, so its reply clears this.
     pub awaits_answer: bool,
 }
 
 impl Decoder {
-    /// Takes what was read, in pieces of any size, and puts what it means at the end of `out`.
+    /// Decodes a chunk of any size, and appends the inputs to `out`.
     ///
-    /// Ctrl-C that comes alone is a key even within a paste: the paste's end mark was lost.
+    /// A lone Ctrl-C is a key even inside a paste: the paste's terminator must have been lost.
     pub fn feed(&mut self, bytes: &[u8], out: &mut Vec<Input>) {
         let is_typed = match self.state {
             State::EscKey => !is_rest(bytes),
@@ -79,7 +78,7 @@ impl Decoder {
             self.settle(out);
         }
         for &byte in bytes {
-            // Floods are made of these two, for which the state need not be taken apart.
+            // Fast paths for bulk input, which avoid moving the state.
             match &mut self.state {
                 State::Ground if !matches!(byte, 0x1b | 0xc2..=0xf4) => {
                     _ = ground(byte, false, out);
@@ -90,7 +89,7 @@ impl Decoder {
         }
     }
 
-    /// Whether a paste or a control string has begun, and its end mark has not come.
+    /// Whether a paste or a control string is waiting for its terminator.
     pub fn awaits_end_mark(&self) -> bool {
         match &self.state {
             State::Paste { .. } => true,
@@ -99,7 +98,7 @@ impl Decoder {
         }
     }
 
-    /// How long to wait for more bytes before [`Self::settle`], in microseconds; `None` where nothing is begun.
+    /// How long to wait for more bytes before calling [`Self::settle`], in microseconds. `None` if nothing is pending.
     pub fn timeout(&self) -> Option<u64> {
         match self.state {
             State::Ground => None,
@@ -110,7 +109,7 @@ impl Decoder {
         }
     }
 
-    /// Nothing more came: what was begun is what it is, the Esc key or Alt with a bracket, or nothing.
+    /// Resolves an incomplete sequence after a timeout: it becomes the Esc key, a key with Alt, a paste, or nothing.
     pub fn settle(&mut self, out: &mut Vec<Input>) {
         let key = match std::mem::take(&mut self.state) {
             State::Escape => {
@@ -125,7 +124,7 @@ impl Decoder {
                 Some(Key::char(char::from(opener)).with_alt())
             }
             State::Paste { mut text, .. } => {
-                // Its end mark was lost, so that its last byte may be a key that was pressed to get out of it.
+                // The terminator was lost, so the last byte may be a Ctrl-C that the user pressed to get out.
                 let quits = text.pop_if(|last| *last == CTRL_C).is_some();
                 out.push(paste(&text));
                 quits.then_some(Key::ctrl('c'))
@@ -163,7 +162,7 @@ impl Decoder {
     }
 }
 
-/// Whether this can only be the rest of what an ESC has begun long before: characters at once that nobody types so.
+/// Whether these bytes must be the late tail of an escape sequence: nobody types these characters in one burst.
 fn is_rest(bytes: &[u8]) -> bool {
     match bytes {
         // The Linux console sends these for F1 to F5.
@@ -175,7 +174,7 @@ fn is_rest(bytes: &[u8]) -> bool {
     }
 }
 
-/// After the last byte of a sequence; a stray ESC there begins the next one.
+/// The state after the last byte of a sequence. A stray ESC there starts the next one.
 fn restart(byte: u8) -> State {
     if byte == 0x1b { State::Escape } else { State::Ground }
 }
@@ -228,7 +227,7 @@ fn escape(byte: u8, out: &mut Vec<Input>) -> State {
             out.push(Input::Key(Key::plain(KeyCode::Esc)));
             State::Escape
         }
-        // No key with Alt is meant by it but Backspace: another key was pressed right after Esc.
+        // Of the control keys, only Backspace is used with Alt. Any other was pressed right after Esc.
         0x00..=0x1a if byte != 0x08 => {
             out.push(Input::Key(Key::plain(KeyCode::Esc)));
             ground(byte, false, out)
@@ -255,7 +254,7 @@ fn csi(mut parameters: Vec<u8>, too_long: bool, byte: u8, out: &mut Vec<Input>) 
             }
             State::Ground
         }
-        // Cancel and substitute only end the sequence; any other control character is a key of its own.
+        // CAN and SUB only abort the sequence. Any other control character is a key of its own.
         0x18 | 0x1a => State::Ground,
         _ => ground(byte, false, out),
     }
@@ -269,7 +268,7 @@ fn string(opener: u8, mut text: Vec<u8>, escape: bool, byte: u8, out: &mut Vec<I
             State::Ground
         }
         _ => {
-            // An ESC is not of the text, but shows that it has begun.
+            // ESC is not part of the text, but a leading one is kept to show that the string has started.
             if text.len() < CONTROL_STRING_MAX && (byte != 0x1b || text.is_empty()) {
                 text.push(byte);
             }
@@ -286,7 +285,7 @@ fn pasted(mut text: Vec<u8>, matched: usize, byte: u8, out: &mut Vec<Input>) -> 
         }
         return State::Paste { text, matched: matched + 1 };
     }
-    // What looked like the end mark was text. Only its first byte is an ESC, so nothing shorter can have begun in it.
+    // The partial terminator was text after all. Only its first byte is ESC, so no other match can start inside it.
     let room = PASTE_MAX.saturating_sub(text.len());
     text.extend(PASTE_END[..matched].iter().take(room));
     if byte == PASTE_END[0] {
@@ -296,7 +295,7 @@ fn pasted(mut text: Vec<u8>, matched: usize, byte: u8, out: &mut Vec<Input>) -> 
     State::Paste { text, matched: 0 }
 }
 
-/// Puts a byte behind a paste, if there is room.
+/// Appends a byte to a paste, unless the paste is full.
 fn keep(text: &mut Vec<u8>, byte: u8) {
     if text.len() < PASTE_MAX {
         text.push(byte);

@@ -1,8 +1,8 @@
-//! Lines of dots, eight to a cell: what is drawn between servers, and from lane to lane.
+//! Braille canvas, eight dots per cell, for the lines between servers and between lanes.
 //!
-//! Each line has a meaning, which gives its style; in ASCII each has a sign.
+//! Each line has an ink, which determines its style and its ASCII fallback character.
 
-// A screen has some thousand dots at most: they fit every number here.
+// A screen is a few thousand dots across at most, so no cast here can overflow.
 #![allow(clippy::cast_possible_truncation, clippy::cast_sign_loss)]
 
 use super::theme::Theme;
@@ -10,13 +10,13 @@ use ratatui::buffer::Buffer;
 use ratatui::layout::Rect;
 use ratatui::style::Style;
 
-/// A point in dots: two to a column, four to a line; y grows downwards.
+/// A point in dots: two per column, four per row. y grows downwards.
 pub type Point = (f64, f64);
 
-/// Dots in an area. In a cell that several lines pass the last one's ink wins.
+/// A canvas that covers an area. Where several lines cross a cell, the last ink wins.
 pub struct Dots<I> {
     area: Rect,
-    /// The dots of each cell as a bit each, row by row.
+    /// The dot bitmask and ink of each cell, row by row.
     cells: Vec<(u8, Option<I>)>,
 }
 
@@ -25,12 +25,12 @@ impl<I: Copy> Dots<I> {
         Self { area, cells: vec![(0, None); area.area() as usize] }
     }
 
-    /// One dot; nothing where that is outside.
+    /// Sets one dot, unless it is outside the area.
     pub fn dot(&mut self, (x, y): Point, ink: I) {
-        /// The bits of braille, from the upper left down, then the right column.
+        /// Braille bits: the left column from top to bottom, then the right one.
         const BITS: [[u8; 4]; 2] = [[0x01, 0x02, 0x04, 0x40], [0x08, 0x10, 0x20, 0x80]];
         let (width, height) = self.size();
-        // To the nearest one; a cast cuts off.
+        // Round to the nearest dot, because a cast truncates.
         let (x, y) = (x + 0.5, y + 0.5);
         if (0.0..width).contains(&x) && (0.0..height).contains(&y) {
             let (x, y) = (x as usize, y as usize);
@@ -39,7 +39,7 @@ impl<I: Copy> Dots<I> {
         }
     }
 
-    /// A straight line: a dot for each step along its longer way, as far as that is inside.
+    /// Draws a straight line, one dot per step along its longer axis, clipped to the area.
     pub fn line(&mut self, from: Point, to: Point, ink: I) {
         let (across, down) = (to.0 - from.0, to.1 - from.1);
         let (width, height) = self.size();
@@ -58,7 +58,7 @@ impl<I: Copy> Dots<I> {
         }
     }
 
-    /// Draws them: each ink in its style, and without Unicode as a sign.
+    /// Renders the canvas. `look` gives each ink's style and its ASCII fallback.
     pub fn draw(&self, look: impl Fn(I) -> (Style, char), theme: &Theme, buffer: &mut Buffer) {
         let width = usize::from(self.area.width).max(1);
         for (y, row) in (self.area.y..).zip(self.cells.chunks(width)) {

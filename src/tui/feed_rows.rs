@@ -1,5 +1,7 @@
-//! The rows of Why: a row is a step, all that one server did because of one message, timeout or request. Equal steps of
-//! one tick are one row, and so are repetitions. Pure: a feed and a filter in, places out.
+//! Rows of the Why pane, grouped from the event feed.
+//!
+//! A row is a step: everything one server did because of one message, timeout or request. Identical steps within a tick
+//! share a row, and so do repetitions.
 
 use crate::check::Invariant;
 use crate::cluster::Stamped;
@@ -12,7 +14,7 @@ use crate::simulation::{Feed, Simulation};
 use crate::transport::MessageKind;
 use std::fmt;
 
-/// How many lines may lie between alike events that are folded into one.
+/// The most rows that may separate similar events that are folded into one row.
 pub const FOLD_LINES_MAX: usize = 6;
 
 #[derive(Clone, PartialEq, Eq, Debug, Default)]
@@ -20,14 +22,14 @@ pub enum FeedFilter {
     #[default]
     Off,
     Node(NodeId),
-    /// Those of a kind: a word of [`EVENTS`].
+    /// Events of one kind, named by a word of [`EVENTS`].
     Kind(&'static str),
-    /// Those with these words in their sentence.
+    /// Events whose sentence contains this text.
     Text(String),
 }
 
 impl FeedFilter {
-    /// The filter that a text asks for: `off`, a node, a kind of event, or words to look for.
+    /// Parses a filter: `off`, a server, an event kind, or text to search for.
     pub fn read(text: &str) -> Self {
         let text = text.trim();
         let kind = EVENTS.iter().find(|row| row.word == text);
@@ -51,7 +53,7 @@ impl FeedFilter {
 }
 
 impl fmt::Display for FeedFilter {
-    /// Nothing where all is shown.
+    /// Writes nothing if the filter is off.
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
             Self::Off => Ok(()),
@@ -64,21 +66,21 @@ impl fmt::Display for FeedFilter {
 
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct FeedRow {
-    /// The place of its oldest event in the feed; `None`: the walk stands there.
+    /// Feed position of the row's oldest event. `None` for the event of a cause walk that is not in the feed.
     pub place: Option<usize>,
-    /// How many events from there on belong to its step.
+    /// The number of events in the step, starting at `place`.
     pub events: usize,
-    /// The first events of equal steps by other servers.
+    /// Feed positions of the first events of identical steps by other servers.
     pub others: Vec<usize>,
-    /// The place of its newest event.
+    /// Feed position of the row's newest event.
     pub newest: usize,
-    /// How many alike events it stands for.
+    /// The number of similar events folded into the row.
     pub count: usize,
-    /// It tells that the event broke this invariant, below the event's own line.
+    /// Set on the extra row, below the event's own, that reports that the event violated this invariant.
     pub alarm: Option<Invariant>,
 }
 
-/// What makes two routine events alike.
+/// Routine events with the same key are folded into one row.
 #[derive(Clone, Copy, PartialEq, Eq)]
 enum Fold {
     Retried(Option<NodeId>, NodeId),
@@ -87,7 +89,7 @@ enum Fold {
     Lost(NodeId, NodeId, MessageKind, Loss),
 }
 
-/// The lines of a simulation's feed, the oldest first; `walked` is shown too, wherever it would be left out.
+/// The rows of a simulation's feed, oldest first. `walked` is included even if it would otherwise be left out.
 pub fn feed_rows(
     simulation: &Simulation,
     filter: &FeedFilter,
@@ -95,7 +97,7 @@ pub fn feed_rows(
 ) -> Vec<FeedRow> {
     let feed = simulation.feed();
     let mut rows: Vec<FeedRow> = Vec::new();
-    // Lines that the next alike event would be folded into.
+    // Rows that the next similar event can still be folded into.
     let mut open: Vec<(Fold, usize)> = Vec::new();
     for place in 0..feed.len() {
         let Some(event) = feed.get(place).filter(|event| filter.shows(event, simulation)) else {
@@ -105,7 +107,7 @@ pub fn feed_rows(
             rows.pop();
         }
         if matches!(event.fact, Fact::Node(Event::Campaign { .. })) {
-            // What is lost from now on belongs to this election.
+            // Messages lost from here on belong to this election.
             open.clear();
         }
         let row = FeedRow::at(place);
@@ -141,7 +143,7 @@ pub fn feed_rows(
     rows
 }
 
-/// The line of an event, or else the last one before it.
+/// The row of an event, or else the last row before it.
 pub fn line_of(id: EventId, rows: &[FeedRow], feed: &Feed, walked: Option<&Stamped>) -> usize {
     let is_it = |row: &FeedRow| row.event(feed, walked).is_some_and(|event| event.id <= id);
     rows.iter().rposition(is_it).unwrap_or(0)
@@ -157,7 +159,7 @@ fn insert(rows: &mut Vec<FeedRow>, feed: &Feed, walked: &Stamped) {
 }
 
 impl FeedRow {
-    /// The row of a step that the feed does not have.
+    /// A row for a step that is not in the feed.
     pub fn of_step(events: usize) -> Self {
         Self { place: None, events, ..Self::at(0) }
     }
@@ -167,17 +169,17 @@ impl FeedRow {
         Self { place: Some(place), events: 1, others, newest: place, count: 1, alarm: None }
     }
 
-    /// Whether its words are those of one server or of several.
+    /// Singular or plural, depending on how many servers the row covers.
     pub fn wording(&self) -> Wording {
         if self.others.is_empty() { Wording::ONE } else { Wording::SEVERAL }
     }
 
-    /// The oldest event that it stands for.
+    /// The row's oldest event.
     pub fn event<'a>(&self, feed: &'a Feed, walked: Option<&'a Stamped>) -> Option<&'a Stamped> {
         self.place.map_or(walked, |place| feed.get(place))
     }
 
-    /// Whether it only says that an entry is held back, and this event commits it in the same tick, or says so again.
+    /// Whether the row only says that a commit is held back, and `by` commits the entry in the same tick or repeats that.
     fn is_overtaken(&self, by: &Stamped, feed: &Feed) -> bool {
         let Fact::Node(Event::Commit { to, .. } | Event::CommitHeld { index: to, .. }) = by.fact
         else {
@@ -190,7 +192,7 @@ impl FeedRow {
         })
     }
 
-    /// Takes a message that was lost, if the row has another one of its sender, of the same kind and tick.
+    /// Absorbs a lost message if the row has another with the same sender, kind, reason and tick.
     fn take_lost(&mut self, place: usize, feed: &Feed) -> bool {
         let sent = |place: usize| {
             let event = feed.get(place)?;
@@ -207,7 +209,7 @@ impl FeedRow {
         belongs
     }
 
-    /// Takes the next event of the feed, if it belongs to the same step.
+    /// Absorbs the next event of the feed if it belongs to the same step.
     fn take(&mut self, place: usize, feed: &Feed) -> bool {
         let step = |event: &Stamped| (event.tick, event.node, event.cause);
         let last = feed.get(self.newest).filter(|last| last.node.is_some() && is_step(last));
@@ -227,7 +229,7 @@ impl FeedRow {
     }
 }
 
-/// Whether an event may have others in its step: what somebody did to a server stands by itself.
+/// Whether an event can share a step with others. Something that was done to a server gets its own row.
 fn is_step(event: &Stamped) -> bool {
     match event.fact {
         Fact::Node(_) => true,
@@ -236,13 +238,13 @@ fn is_step(event: &Stamped) -> bool {
     }
 }
 
-/// Whether a client hears nothing any more. That has a row of its own: beside what the server does, there is no room
-/// for it.
+/// Whether the event leaves a client without an answer. It gets its own row, because it would not fit next to what the
+/// server does.
 pub fn leaves_client(event: &Stamped) -> bool {
     matches!(event.fact, Fact::Answered { outcome: Outcome::Unknown(_), .. })
 }
 
-/// Puts the last row to an earlier one of the same tick in which another server did the same.
+/// Merges the last row into an earlier one of the same tick in which another server did the same.
 fn merge_last(rows: &mut Vec<FeedRow>, feed: &Feed) {
     let Some((last, before)) = rows.split_last_mut() else { return };
     let events = |row: &FeedRow| {
@@ -267,7 +269,7 @@ fn merge_last(rows: &mut Vec<FeedRow>, feed: &Feed) {
     }
 }
 
-/// Whether two servers did the same.
+/// Whether two different servers did the same thing.
 fn says_the_same(one: &Stamped, other: &Stamped) -> bool {
     let (Fact::Node(a), Fact::Node(b)) = (&one.fact, &other.fact) else {
         return false;

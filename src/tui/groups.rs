@@ -1,15 +1,15 @@
-//! The short way to type a partition: `12|345`. Text in, groups of nodes out; knows nothing of links.
+//! Parser for the partition shorthand `12|345`.
 
 use crate::ids::{NodeId, NodeSet};
 
-/// The groups that a text names, one digit a node, `|` between groups; `nodes` is how many nodes there are.
+/// Parses groups of servers: one digit per server, with `|` between groups. `nodes` is the cluster size.
 ///
-/// Where it names none, a sentence says why. Empty groups are left out, and so are nodes that nobody names: they are
-/// one more group where the links are cut.
+/// The error is a sentence for the user. Empty groups are omitted, and so are servers that are not named: the partition
+/// puts those in a group of their own.
 pub fn groups(text: &str, nodes: u64) -> Result<Vec<Vec<NodeId>>, String> {
     let mut named = NodeSet::EMPTY;
     let mut groups = Vec::new();
-    // Without a bar, blanks are meant to part the groups.
+    // Without a bar, spaces separate the groups.
     let has_bar = text.contains(['|', '│']);
     for part in text.split(|sign: char| matches!(sign, '|' | '│') || !has_bar && sign == ' ') {
         let mut group = Vec::new();

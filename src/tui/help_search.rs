@@ -1,5 +1,5 @@
-//! The lines of the help. It opens with the keys that one needs first; a search also finds actions, statements, lessons
-//! and settings.
+//! Help contents and search. The help starts with the essential keys; a search also finds actions, statements, lessons and
+//! settings.
 
 use super::input::{Key, KeyCode};
 use super::keymap::{self, HelpLine, HelpRow, Meaning, ON_HEADING};
@@ -11,7 +11,7 @@ use crate::play::settings::SETTINGS;
 use crate::play::verbs::{Verb, verbs};
 use crate::simulation::ShippedPlay;
 
-/// The keys to begin with, in plain words.
+/// The essential keys, described for beginners.
 const FIRST: [(Key, &str); 14] = [
     (Key::char(' '), "run or pause the clock"),
     (Key::char('s'), "advance the clock by one tick"),
@@ -38,7 +38,7 @@ const NEXT: [(Key, &str); 6] = [
     (Key::char('u'), "undo the last action"),
 ];
 
-/// The words that the window uses without explaining them.
+/// Glossary of the terms that the window uses without explaining them.
 const WORDS: [(&str, &str); 11] = [
     ("tick", "the unit of time; a message usually takes one"),
     ("term", "each election begins one; they are numbered, and have one leader at most"),
@@ -60,15 +60,15 @@ pub(super) struct HelpItem {
 
 /// What Enter does on a line.
 pub(super) enum Choice {
-    /// What a key means, or why nothing can be done.
+    /// The key's meaning, or the reason why it is unavailable.
     Key(Result<Meaning, &'static str>),
     Action(Does),
-    /// It is run if it needs no more than a server, or else begun.
+    /// Runs the verb if it needs no argument other than a server. Otherwise opens the prompt with it.
     Verb(&'static Verb),
     Open(&'static ShippedPlay),
 }
 
-/// Every line for a search, or all keys where there is none. `beneath` is the window without the help.
+/// The lines that match a search, or all keys if the search is empty. `beneath` is the view without the help.
 pub(super) fn lines(search: &str, beneath: &View<'_>) -> Vec<HelpItem> {
     let mut lines = Vec::new();
     let keys = keymap::help(search, beneath).into_iter().map(HelpItem::from);
@@ -124,13 +124,13 @@ fn in_plain_words(keys: &[(Key, &str)], beneath: &View<'_>) -> impl Iterator<Ite
         .map(HelpItem::from)
 }
 
-/// What the menu offers besides keys.
+/// The subject of the action menu, and those of its items that are statements.
 fn menu(beneath: &View<'_>) -> (String, Vec<HelpItem>) {
     let (subject, items) = actions::menu(beneath);
     let items =
         items.into_iter().filter(|item| !item.verb().is_empty() && beneath.playing_as.is_none());
     let line = |item: actions::MenuItem| {
-        // Somebody who types `add` or `snapshot` means this line rather than the bare statement.
+        // A user who types `add` or `snapshot` wants this line rather than the bare statement.
         let word = if item.name.starts_with("add ") { "add" } else { item.verb() };
         let about = format!("{}. {}", item.name, item.about);
         HelpItem::new("A", word, about, Choice::Action(item.does.clone()))

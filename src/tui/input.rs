@@ -1,35 +1,33 @@
-//! What a person does at the terminal, as plain values: keys, pastes, clicks, a new size.
+//! Input events: keys, pastes, clicks and resizes, independent of escape sequences and of the drawing library.
 //!
-//! Knows nothing of bytes, escape sequences or the library that draws; [`super::decode`] makes these values, and the
-//! table of keys gives them a meaning.
+//! [`super::decode`] produces them, and the keymap gives them a meaning.
 
-/// One thing that came from the terminal.
+/// An event from the terminal.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 pub enum Input {
-    /// One key, with what was held down.
     Key(Key),
-    /// Text pasted in one piece, at most [`PASTE_MAX`] bytes of it; what steers a terminal is still in it.
+    /// Pasted text, at most [`PASTE_MAX`] bytes. Control characters are not removed.
     Paste(String),
-    /// The first button went down on the cell at this column and row, from 0.
+    /// The primary button was pressed on this cell (zero-based).
     Click { column: u16, row: u16 },
-    /// The wheel turned over the cell at this column and row, from 0.
+    /// The wheel was turned over this cell (zero-based).
     Wheel { up: bool, column: u16, row: u16 },
-    /// The screen has a new size; everything must be drawn anew.
+    /// The screen was resized and needs a full redraw.
     Resize,
-    /// The program was suspended and goes on: everything must be drawn anew, and no time is made up for.
+    /// The program resumed after a suspend. The screen needs a full redraw, and the lost time is not caught up.
     Resumed,
-    /// The terminal was asked for its background, and this is it.
+    /// The terminal's reply to the query for its background colour.
     Background { is_light: bool },
 }
 
-/// The most bytes of one paste that are kept: the rest is dropped.
+/// The most bytes kept of one paste. The rest is dropped.
 pub const PASTE_MAX: usize = 64 * 1024;
 
-/// A key with what was held down with it. Shift is in the character itself.
+/// A key and its modifiers. Shift is part of the character.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
 pub struct Key {
     pub code: KeyCode,
-    /// Ctrl was held. A letter with Ctrl is always the small one.
+    /// Ctrl was held. The letter is then always lower case.
     pub ctrl: bool,
     /// Alt was held, or Esc came right before it.
     pub alt: bool,
@@ -46,9 +44,7 @@ pub enum KeyCode {
     Esc,
     Tab,
     BackTab,
-    /// The key that deletes to the left.
     Backspace,
-    /// The key that deletes to the right.
     Delete,
     Insert,
     Up,
@@ -74,7 +70,7 @@ impl Key {
         Self { code: KeyCode::Char(letter), ctrl: true, alt: false }
     }
 
-    /// Whether it is a character, and nothing but that.
+    /// Whether this is a character without Ctrl or Alt.
     pub const fn types(self) -> bool {
         matches!(self, Self { code: KeyCode::Char(_), ctrl: false, alt: false })
     }

@@ -1,32 +1,32 @@
-//! Where everything stands: from the size, the number of servers and what is to be read to rectangles. Pure arithmetic.
+//! Screen layout: computes the rectangles of the panes from the size, the number of servers and what there is to read.
 //!
-//! The servers take the full width at the top, with a line for clients below them. Network stands below that at the left,
-//! the reading column at the right: from the top Text, Time and Why. Drawing, clicks and scrolling all ask here.
+//! The servers span the full width at the top, with a line for clients below them. Under that, Network is on the left and
+//! the reading column on the right: Text, Time and Why, from the top. Drawing, clicks and scrolling all use this layout.
 
 use super::panes::Pane;
 use super::pen::cells;
 use ratatui::layout::{Position, Rect};
 
-/// The smallest size that holds a window; below it stands one line that says so.
+/// The smallest usable size. Below it, the window shows only one line that says so.
 pub const SIZE_MIN: (u16, u16) = (40, 12);
-/// The largest size that is drawn: a terminal that claims 65535x65535 gets no more.
+/// The largest size that is drawn, even if the terminal claims 65535x65535.
 pub const SIZE_MAX: (u16, u16) = (500, 200);
 
-/// The least lines of Why, its heading included; with a text above it two more.
+/// Minimum height of Why, including its heading. Two more if there is a text above it.
 const WHY_MIN: u16 = 5;
-/// With more lines than this below the servers, clients keep their line while nothing is asked, so that nothing moves.
+/// With more rows than this below the servers, the client line stays even without requests, so the layout does not jump.
 const BELOW_CLIENTS: u16 = 14;
-/// What Why keeps whatever else wants its lines, but for a long text on a small screen.
+/// Rows reserved for Why. Only a long text on a small screen may take them.
 const WHY_KEPT: u16 = 4;
-/// In fewer lines it says nothing.
+/// With fewer rows, Why is useless.
 const WHY_USEFUL: u16 = 3;
-/// The most lines of Time where its lanes are apart.
+/// Maximum height of Time with spaced lanes.
 const TIME_MAX: u16 = 16;
-/// The first column of the third column of panes, and its widths.
+/// The first screen column that the third column of panes may use, and that column's maximum width.
 const THIRD_FROM: u16 = 141;
 const THIRD_MAX: u16 = 59;
 
-/// How much a screen holds; by width and height both.
+/// Size class of a screen, by both width and height.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug, Default)]
 pub enum Class {
     /// Below [`SIZE_MIN`]: one line.
@@ -40,7 +40,7 @@ pub enum Class {
     Normal,
     /// From 120x36: servers have two lines, and Time is shown from the start.
     Wide,
-    /// From 180x50: Time takes the full width; the selected server, clients and store have places of their own.
+    /// From 180x50: Time takes the full width, and the selected server, clients and store get their own panes.
     Full,
 }
 
@@ -59,45 +59,45 @@ impl Class {
     }
 }
 
-/// What is to be read besides the panes.
+/// The space needed for reading matter, besides the panes.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
 pub enum ReadingSpace {
     #[default]
     Nothing,
-    /// The first words of the window: they have the column, but for Time where there is room.
+    /// The welcome text. It takes the whole column, except for Time if that fits.
     Welcome,
-    /// A text of this many lines, its heading included: above Time and Why.
+    /// A text of this many rows, including its heading, above Time and Why.
     Text(u16),
-    /// Something that takes the whole reading column.
+    /// The whole reading column.
     Column,
-    /// Something that takes all but the header and the keys.
+    /// The whole screen, except for the header and the footer.
     Screen,
 }
 
-/// What the arrangement depends on besides the size.
+/// Inputs to the layout other than the size.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct LayoutNeeds {
     pub servers: usize,
     pub reading: ReadingSpace,
-    /// The pane that has the whole window.
+    /// The pane that fills the window.
     pub zoom: Option<Pane>,
-    /// Clients and store stand in the place of Time and Why.
+    /// Clients and store replace Time and Why.
     pub stores: bool,
 }
 
-/// The parts that come and go.
+/// Optional parts of the layout.
 #[derive(Clone, Copy, Debug)]
 pub(super) struct Extras {
     /// Time, and on the largest screens the third column.
     pub(super) time: bool,
-    /// A request waits, or has just been answered.
+    /// A request is pending, or has just been answered.
     pub(super) request: bool,
 }
 
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct PanePlace {
     pub pane: Pane,
-    /// All of it, the line above it included.
+    /// The whole pane, including its heading.
     pub area: Rect,
 }
 
@@ -107,25 +107,25 @@ impl PanePlace {
     }
 }
 
-/// Where everything stands in one frame.
+/// The rectangles of one frame.
 #[derive(Clone, PartialEq, Eq, Debug, Default)]
 pub struct Layout {
-    /// All that is drawn, at most [`SIZE_MAX`].
+    /// The drawn area, at most [`SIZE_MAX`].
     pub area: Rect,
     pub class: Class,
     pub header: Rect,
-    /// The panes that are on the screen, in the order of Tab; none where the class is [`Class::TooSmall`].
+    /// The visible panes, in Tab order. Empty if the class is [`Class::TooSmall`].
     pub places: Vec<PanePlace>,
-    /// Where that stands which is to be read, its heading included.
+    /// The area for reading matter, including its heading.
     pub reading: Option<Rect>,
-    /// Where completions stand, their heading included: in the place of Why.
+    /// The area for completions, including their heading. They replace Why.
     pub offers: Rect,
-    /// The last line: keys, or the prompt.
+    /// The footer: key hints, or the prompt.
     pub keys: Rect,
 }
 
 impl Layout {
-    /// The layout of a screen of `width` columns and `height` lines, both of any value.
+    /// Lays out a screen of any size.
     pub fn of(width: u16, height: u16, needs: &LayoutNeeds) -> Self {
         let time = Class::of(width, height) >= Class::Wide;
         Self::with((width, height), needs, Extras { time, request: false })
@@ -154,17 +154,17 @@ impl Layout {
         self.places.iter().find(|place| place.pane == pane)
     }
 
-    /// The area of a pane below its heading; empty where it is not on the screen.
+    /// The area of a pane below its heading. Empty if the pane is not visible.
     pub fn inner(&self, pane: Pane) -> Rect {
         self.place(pane).map_or(Rect::ZERO, PanePlace::inner)
     }
 
-    /// The pane at a cell of the screen; `None` on the first line, the last one, and what is read.
+    /// The pane that contains a cell. `None` on the header, the footer and the reading area.
     pub fn pane_at(&self, at: Position) -> Option<&PanePlace> {
         self.places.iter().find(|place| place.area.contains(at))
     }
 
-    /// The line for clients: right below the servers, if no pane begins there.
+    /// The client line: right below the servers, unless a pane starts there.
     pub(super) fn clients(&self) -> Option<Rect> {
         let logs = self.place(Pane::Logs)?.area;
         let line = Rect { y: logs.bottom(), height: 1, ..logs };
@@ -190,7 +190,7 @@ impl Layout {
         };
         let lines = lines_per_server(self.class, servers, body.height - own_time);
         let logs = 2 + servers.saturating_mul(lines);
-        // However many servers there are, the newest event stays.
+        // Keep room for the newest event, however many servers there are.
         let (logs, below) = split_top(left, logs.min(left.height - 3));
         self.put(Pane::Logs, logs);
         let needed = match needs.reading {
@@ -218,7 +218,7 @@ impl Layout {
         };
         let (_, column) = split_left(column, gap);
         if let Some(third) = third {
-            // Time and the stores have places of their own.
+            // Time and the stores have their own panes.
             self.read(column, servers, &LayoutNeeds { stores: false, ..*needs }, false);
             let (server, store) = split_top(third, logs.height + clients.height);
             self.put(Pane::Server, server);
@@ -229,7 +229,7 @@ impl Layout {
         }
     }
 
-    /// Shares the reading column: Text, Time, Why.
+    /// Divides the reading column among Text, Time and Why.
     fn read(&mut self, column: Rect, servers: u16, needs: &LayoutNeeds, has_time: bool) {
         let mut rest = column;
         let mut least = WHY_MIN;
@@ -254,7 +254,7 @@ impl Layout {
                     _ => 7,
                 };
                 let beside = column.height.saturating_sub(WHY_KEPT).max(column.height.min(3));
-                // On a small screen a text comes first.
+                // On a small screen, the text has priority.
                 let is_long = self.class <= Class::Normal && needed > beside;
                 let most = match is_long {
                     true if needed + WHY_USEFUL <= column.height => needed,
@@ -278,7 +278,7 @@ impl Layout {
             Class::Wide => time_height(servers),
             _ => servers + 2,
         };
-        // On a small screen Time is there only for somebody who has asked for it, and then Why gives way.
+        // On a small screen, Time appears only on request, and then it has priority over Why.
         let is_asked_for = time > 0 && self.class < Class::Wide;
         let time = match rest.height {
             lines if lines >= time + if is_asked_for { WHY_USEFUL } else { least } => time,
@@ -291,18 +291,18 @@ impl Layout {
     }
 }
 
-/// What is below the line above a pane.
+/// A pane's area without its heading.
 pub fn below_heading(area: Rect) -> Rect {
     split_top(area, 1).1
 }
 
-/// Lines of Time where clients and messages are drawn: lanes are three apart if they fit, else one.
+/// Height of Time, including clients and messages. Lanes are three rows apart if that fits, otherwise adjacent.
 fn time_height(servers: u16) -> u16 {
     let apart = servers.saturating_mul(3).saturating_add(1);
     if apart <= TIME_MAX { apart } else { servers.saturating_add(3) }
 }
 
-/// Lines of each server in the logs: as many as leave room for what stands below.
+/// Rows per server in the logs: as many as leave enough room below.
 fn lines_per_server(class: Class, servers: u16, height: u16) -> u16 {
     const BELOW_MIN: u16 = 14;
     let most = match class {
@@ -315,7 +315,7 @@ fn lines_per_server(class: Class, servers: u16, height: u16) -> u16 {
     (2..=most).rev().find(fits).unwrap_or(1)
 }
 
-/// The first lines of an area, and the rest.
+/// Splits an area into its first rows and the rest.
 pub fn split_top(area: Rect, lines: u16) -> (Rect, Rect) {
     let lines = lines.min(area.height);
     let below = Rect { y: area.y + lines, height: area.height - lines, ..area };
@@ -326,7 +326,7 @@ fn split_bottom(area: Rect, lines: u16) -> (Rect, Rect) {
     split_top(area, area.height - lines.min(area.height))
 }
 
-/// The first columns of an area, and the rest.
+/// Splits an area into its first columns and the rest.
 pub fn split_left(area: Rect, columns: u16) -> (Rect, Rect) {
     let columns = columns.min(area.width);
     let right = Rect { x: area.x + columns, width: area.width - columns, ..area };

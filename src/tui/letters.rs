@@ -1,4 +1,4 @@
-//! The name of the program in letters three lines high: dots, four of them a cell, each twice as wide.
+//! Logo: the program's name in block letters, three rows high, with two pixels per cell.
 
 use super::pen::Pen;
 use super::theme::Theme;
@@ -6,10 +6,10 @@ use ratatui::buffer::Buffer;
 use ratatui::layout::Rect;
 use ratatui::style::Style;
 
-/// Lines of the terminal that it takes.
+/// Height of the logo in rows.
 pub const HEIGHT: u16 = 3;
 
-/// `granary` in six rows of dots; `|` stands between two letters.
+/// `granary` in six rows of pixels. `|` separates the letters.
 const DOTS: [&str; 6] = [
     "   |  |   |   |   |  |   ",
     " ##|##| ##|## | ##|##|# #",
@@ -19,7 +19,7 @@ const DOTS: [&str; 6] = [
     "## |  |   |   |   |  |## ",
 ];
 
-/// Draws it on the first lines of an area.
+/// Draws the logo at the top of an area.
 pub fn draw_name(style: Style, theme: &Theme, area: Rect, buffer: &mut Buffer) {
     for (row, dots) in (0..HEIGHT).zip(DOTS.chunks(2)) {
         let mut pen = Pen::on(buffer, area, row, theme);

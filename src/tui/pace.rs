@@ -1,20 +1,18 @@
-//! How many ticks are due: elapsed time at a speed, never counted by frames.
+//! Pacing of ticks, frames and work. Ticks are derived from elapsed time and speed, never from the frame count.
 //!
-//! Pure: microseconds in, ticks out; the clock is in [`super::terminal`]. After a suspend, or where the machine slept,
-//! nothing is made up for.
+//! Callers pass the time in microseconds; the clock is in [`super::terminal`]. Time lost to a suspend or to system sleep is
+//! not caught up.
 
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct Speed {
-    /// As the status line writes it: `x4`.
+    /// As shown in the status line: `x4`.
     pub label: &'static str,
-    /// Ticks in 1000 seconds.
     pub ticks_per_1000_s: u64,
 }
 
-/// The speeds that `+` and `-` walk, slowest first. At `x1` a person can read along: four ticks a second.
+/// The speeds that `+` and `-` step through, slowest first. `x1` is four ticks per second, slow enough to read along.
 ///
-/// At `max` more ticks are due than any machine performs: whoever performs them stops at the end of its slice of time,
-/// and what is left is not owed.
+/// At `max`, more ticks are due than any machine can run. The caller stops at the end of its time slice and drops the rest.
 pub const SPEEDS: [Speed; 10] = [
     Speed { label: "x1/4", ticks_per_1000_s: 1_000 },
     Speed { label: "x1/2", ticks_per_1000_s: 2_000 },
@@ -28,16 +26,16 @@ pub const SPEEDS: [Speed; 10] = [
     Speed { label: "max", ticks_per_1000_s: 1_000_000_000 },
 ];
 
-/// The place of `x1` in [`SPEEDS`].
+/// The index of `x1` in [`SPEEDS`].
 pub const SPEED_DEFAULT: usize = 2;
 
-/// The most time that is made up for at once, in microseconds: what came later than that was no running, but a sleep.
+/// The most time that is caught up at once, in microseconds. A longer gap means that the program was not running.
 pub const CATCH_UP_MAX: u64 = 250_000;
 
 /// One tick, in the unit of [`Pace::credit`]: microseconds times ticks per 1000 seconds.
 const ONE_TICK: u64 = 1_000_000_000;
 
-/// Turns elapsed time into ticks that are due, keeping what is left of a tick.
+/// Converts elapsed time into due ticks, and carries the fractional tick over.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct Pace {
     since: u64,
@@ -45,18 +43,18 @@ pub struct Pace {
 }
 
 impl Pace {
-    /// Begins at this moment, in microseconds of any monotonic clock: the first tick is due one period later.
+    /// Starts at `now`, in microseconds of any monotonic clock. The first tick is due one period later.
     pub const fn start(now: u64) -> Self {
         Self { since: now, credit: 0 }
     }
 
-    /// Goes on from this moment with what was left of a tick: after a pause or a suspend, nothing is made up for.
+    /// Continues from `now` after a pause or a suspend. Keeps the fractional tick, but does not catch up.
     pub fn restart(&mut self, now: u64) {
         self.since = now;
     }
 
-    /// The ticks that fell due since the last call, all at this speed; at least one whole period is always made up
-    /// for, and otherwise no more than [`CATCH_UP_MAX`].
+    /// The ticks that became due since the last call, at this speed. Catches up at most [`CATCH_UP_MAX`] or one tick,
+    /// whichever is more.
     pub fn due(&mut self, now: u64, speed: Speed) -> u64 {
         let earned = self.earned(now, speed);
         self.since = self.since.max(now);
@@ -65,7 +63,7 @@ impl Pace {
         (earned / ONE_TICK).min(most.max(1))
     }
 
-    /// Microseconds from this moment until the next tick is due; 0 where one is due already, none where the speed is 0.
+    /// Microseconds until the next tick is due: 0 if one is due already, `None` if the speed is 0.
     pub fn until_next(&self, now: u64, speed: Speed) -> Option<u64> {
         let missing = ONE_TICK.saturating_sub(self.earned(now, speed));
         (speed.ticks_per_1000_s > 0).then(|| missing.div_ceil(speed.ticks_per_1000_s))
@@ -78,21 +76,19 @@ impl Pace {
     }
 }
 
-/// How many ticks, or steps, are done in one go: as many as [`BATCH_TIME`] is enough for, found by trying.
+/// Adaptive batch size: as many ticks or steps as fit into [`BATCH_TIME`], judged by earlier batches.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct Batch {
     most: u64,
 }
 
-/// The time that a batch should take, in microseconds: a key waits no longer for it.
+/// Target duration of a batch, in microseconds. It bounds the input latency.
 pub const BATCH_TIME: u64 = 1_000;
 
-/// How long what a key asked for is worked on before it is drawn, in microseconds, so that most keys are answered by
-/// one frame that shows all they did.
+/// Time spent on a key's work before drawing, in microseconds, so that most keys produce one frame with their full effect.
 pub const ANSWER_TIME: u64 = 1_000;
 
-/// How long what somebody asked for may take before the next key is heard while it goes on, in microseconds: short
-/// enough for Esc to stop it at once.
+/// How long requested work may delay the next key, in microseconds. Short enough for Esc to feel immediate.
 pub const DONE_FIRST_TIME: u64 = 50_000;
 
 impl Default for Batch {
@@ -102,13 +98,12 @@ impl Default for Batch {
 }
 
 impl Batch {
-    /// How many of those that are due are done now; what is left is not owed.
+    /// How many of the due ticks to run now. The rest are dropped.
     pub fn of(self, due: u64) -> u64 {
         due.min(self.most)
     }
 
-    /// This many took so long, in microseconds: the next batch is larger where there was time left, and smaller
-    /// where it took too long.
+    /// Records how long a batch took. The next one is larger if there was time to spare, and smaller if it overran.
     pub fn took(&mut self, ticks: u64, micros: u64) {
         if micros >= BATCH_TIME {
             self.most = (ticks / 2).max(1);
@@ -118,17 +113,17 @@ impl Batch {
     }
 }
 
-/// The least time between two frames that only the run itself causes, in microseconds: thirty a second.
+/// Minimum interval between frames that no input caused, in microseconds: 30 per second.
 pub const FRAME_MIN: u64 = 33_333;
 
-/// Keeps frames of a run apart by [`FRAME_MIN`].
+/// Frame rate limiter: keeps frames [`FRAME_MIN`] apart.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
 pub struct Frames {
     next: u64,
 }
 
 impl Frames {
-    /// Microseconds from this moment until the next frame may be drawn; 0 where it may be now.
+    /// Microseconds until the next frame may be drawn, or 0 if it may be drawn now.
     pub fn wait(&self, now: u64) -> u64 {
         self.next.saturating_sub(now)
     }
@@ -138,23 +133,23 @@ impl Frames {
     }
 }
 
-/// So long a question or a task must have been on the screen before a key can be meant for it, in microseconds. A key
-/// that is held down comes again after about as long at first, and then within [`HELD_MAX`].
+/// How long a question or task must be visible before a key applies to it, in microseconds. This is about the initial delay
+/// of key repeat; later repeats come within [`HELD_MAX`].
 pub const SEEN_MIN: u64 = 700_000;
 
-/// The same key within this many microseconds is one that is held down.
+/// The same key within this many microseconds counts as held down.
 pub const HELD_MAX: u64 = 200_000;
 
-/// The longest that the way to a play's next text is shown, in microseconds.
+/// Maximum duration of the animation to a play's next text, in microseconds.
 pub const SHOW_MAX: u64 = 2_000_000;
 
-/// This many times as long in a lecture: a whole hall reads along.
+/// Slow-down factor in a lecture, where a whole audience has to follow.
 const SHOW_IN_LECTURE: u64 = 4;
 
-/// How long one step on that way is seen where there are few, in microseconds.
+/// Duration of one step of a short animation, in microseconds.
 const SHOW_STEP: u64 = 60_000;
 
-/// Shows the way to a play's next text: this many steps, each as long as the others.
+/// Paces the animation to a play's next text, with equal time for each step.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct WayPace {
     begin: u64,
@@ -170,7 +165,7 @@ impl WayPace {
         Self { begin: now, time, steps: steps.max(1), done: 0 }
     }
 
-    /// How many steps are due; after the end of its time without bound.
+    /// The number of steps that are due. Unlimited once the time is up.
     pub fn due(&self, now: u64) -> u64 {
         let passed = now.saturating_sub(self.begin);
         if passed >= self.time {
@@ -180,12 +175,12 @@ impl WayPace {
         all.saturating_sub(self.done)
     }
 
-    /// This many of them are done.
+    /// Records completed steps.
     pub fn did(&mut self, steps: u64) {
         self.done = self.done.saturating_add(steps);
     }
 
-    /// Microseconds from this moment until the next step is due.
+    /// Microseconds until the next step is due.
     pub fn until_next(&self, now: u64) -> u64 {
         let next = self.time.saturating_mul(self.done.saturating_add(1)).div_ceil(self.steps);
         (self.begin + next.min(self.time)).saturating_sub(now)

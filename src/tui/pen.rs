@@ -1,7 +1,7 @@
-//! The one way for text to reach the buffer: a pen that writes on one line, from left to right, within bounds.
+//! Line writer through which all text reaches the buffer: one row, left to right, within bounds.
 //!
-//! It cuts to the room there is, says so with a mark, and makes every character visible that could do harm. It writes
-//! cells in place and allocates nothing. Panes know this pen and [`super::theme`], never a cell.
+//! It truncates text that does not fit, marks the cut, and escapes unsafe characters. It writes cells in place, and plain
+//! text needs no allocation. Panes use the pen and [`super::theme`] instead of touching cells.
 
 use super::theme::Theme;
 use crate::text::visible;
@@ -11,12 +11,12 @@ use ratatui::style::Style;
 use ratatui::text::Line;
 use unicode_width::UnicodeWidthChar;
 
-/// What is drawn for a character that must not be drawn and was not spelled out.
+/// Replacement for a control character that was not escaped.
 const BLOT: char = '?';
-/// The most bytes in one cell: a character and the marks over it.
+/// The most bytes in one cell: a character and its combining marks.
 const CELL_BYTES_MAX: usize = 24;
 
-/// A place on a line, and the room after it. The cells are the line's own, so that writing one is a step in a slice.
+/// A cursor on one row. It borrows the row's cells as a slice, so writing a cell needs no coordinate arithmetic.
 pub struct Pen<'b> {
     cells: &'b mut [Cell],
     at: usize,
@@ -25,7 +25,7 @@ pub struct Pen<'b> {
 }
 
 impl<'b> Pen<'b> {
-    /// A pen at the start of a row of an area, rows counted from 0; one without room where there is no such row.
+    /// A pen at the start of a zero-based row of an area. If there is no such row, the pen writes nothing.
     pub fn on(buffer: &'b mut Buffer, area: Rect, row: u16, theme: &Theme) -> Self {
         let y = area.y.saturating_add(row);
         let seen = area.intersection(buffer.area);
@@ -44,20 +44,20 @@ impl<'b> Pen<'b> {
         cells(self.end - self.at)
     }
 
-    /// The column that is written next, counted from the line's start.
+    /// The column that is written next, from the start of the row.
     pub fn column(&self) -> u16 {
         cells(self.at)
     }
 
-    /// Writes as much of the text as there is room for.
+    /// Writes as much of the text as fits.
     pub fn text(&mut self, text: &str, style: Style) -> &mut Self {
         self.cut(text, self.room(), style)
     }
 
-    /// Writes the text into at most `width` columns; where it is longer, it ends in the mark of a cut.
+    /// Writes the text into at most `width` columns. Truncated text ends in an ellipsis.
     pub fn cut(&mut self, text: &str, width: u16, style: Style) -> &mut Self {
         let width = width.min(self.room());
-        // Nearly all text is plain, and fits.
+        // Fast path: nearly all text is plain ASCII and fits.
         if text.len() <= usize::from(width) && is_plain(text) {
             for byte in text.bytes() {
                 self.put(char::from(byte), style);
@@ -85,7 +85,7 @@ impl<'b> Pen<'b> {
         self
     }
 
-    /// Writes the text into exactly `width` columns, at their left.
+    /// Writes the text left-aligned into exactly `width` columns.
     pub fn left(&mut self, text: &str, width: u16, style: Style) -> &mut Self {
         let to = self.column().saturating_add(width);
         self.cut(text, width, style);
@@ -93,22 +93,21 @@ impl<'b> Pen<'b> {
         self.repeat(' ', rest, style)
     }
 
-    /// Writes the text into exactly `width` columns, at their right.
+    /// Writes the text right-aligned into exactly `width` columns.
     pub fn right(&mut self, text: &str, width: u16, style: Style) -> &mut Self {
         let used = columns(text).min(width);
         self.repeat(' ', width - used, style);
         self.cut(text, used, style)
     }
 
-    /// Writes a number into exactly `width` columns, at their right; one that is too long is told in thousands,
-    /// millions and so on.
+    /// Writes a number right-aligned into exactly `width` columns, with a suffix (k, M, ...) if it is too long.
     pub fn number(&mut self, number: u64, width: u16, style: Style) -> &mut Self {
         let mut bytes = [0; 24];
         let text = shortened(number, width, &mut bytes);
         self.right(text, width, style)
     }
 
-    /// Writes words in their own styles.
+    /// Writes styled spans.
     pub fn line(&mut self, line: &Line<'_>) -> &mut Self {
         for span in &line.spans {
             self.text(&span.content, line.style.patch(span.style));
@@ -116,7 +115,7 @@ impl<'b> Pen<'b> {
         self
     }
 
-    /// Gives the next columns a style, whatever stands there.
+    /// Restyles the next columns without changing their text.
     pub fn paint(&mut self, columns: u16, style: Style) -> &mut Self {
         let end = (self.at + usize::from(columns)).min(self.end);
         for cell in &mut self.cells[self.at..end] {
@@ -126,7 +125,7 @@ impl<'b> Pen<'b> {
         self
     }
 
-    /// Writes one character, or puts a mark over the one before it; nothing where there is no room.
+    /// Writes one character if it fits. A combining mark is added to the previous cell.
     pub fn symbol(&mut self, character: char, style: Style) -> &mut Self {
         match columns_of(character) {
             0 => self.over_the_last(character),
@@ -141,7 +140,7 @@ impl<'b> Pen<'b> {
         self
     }
 
-    /// Writes a symbol of one column this many times.
+    /// Repeats a symbol that is one column wide.
     pub fn repeat(&mut self, symbol: char, times: u16, style: Style) -> &mut Self {
         for _ in 0..times.min(self.room()) {
             self.put(symbol, style);
@@ -149,19 +148,19 @@ impl<'b> Pen<'b> {
         self
     }
 
-    /// Leaves columns as they are.
+    /// Advances without writing.
     pub fn skip(&mut self, columns: u16) -> &mut Self {
         self.at = (self.at + usize::from(columns)).min(self.end);
         self
     }
 
-    /// Goes on at a column of the line, counted from its start; never back.
+    /// Advances to a column, counted from the start of the row. Never moves back.
     pub fn go_to(&mut self, column: u16) -> &mut Self {
         self.at = usize::from(column).min(self.end).max(self.at);
         self
     }
 
-    /// Goes on so far right that `columns` are left; stays where it is if there are fewer.
+    /// Advances until `columns` are left. Does not move if fewer are left already.
     pub fn go_to_last(&mut self, columns: u16) -> &mut Self {
         let there = self.end.saturating_sub(usize::from(columns));
         self.at = self.at.max(there);
@@ -170,7 +169,7 @@ impl<'b> Pen<'b> {
 
     fn put(&mut self, character: char, style: Style) {
         let cell = &mut self.cells[self.at];
-        // Most of a frame is blank, and a new frame begins so.
+        // Most of a frame is blank, and a new frame starts out blank.
         if character != ' ' || cell.symbol() != " " {
             cell.set_char(character);
         }
@@ -178,7 +177,7 @@ impl<'b> Pen<'b> {
         self.at += 1;
     }
 
-    /// A combining mark belongs to the cell before; it is dropped where none is, or the cell is full.
+    /// Adds a combining mark to the previous cell. Drops it if there is no such cell, or the cell is full.
     fn over_the_last(&mut self, mark: char) {
         let is_wide =
             |at: &usize| self.cells[*at].symbol().chars().next().map(columns_of) == Some(2);
@@ -193,12 +192,12 @@ impl<'b> Pen<'b> {
     }
 }
 
-/// A number of cells; what no screen has room for is as many as there can be.
+/// Converts a count to `u16`, saturating.
 pub fn cells(count: impl TryInto<u16>) -> u16 {
     count.try_into().unwrap_or(u16::MAX)
 }
 
-/// How many columns a text takes once everything in it is visible.
+/// The display width of a text after escaping.
 pub fn columns(text: &str) -> u16 {
     if is_plain(text) {
         return cells(text.len());
@@ -207,12 +206,12 @@ pub fn columns(text: &str) -> u16 {
     cells(all)
 }
 
-/// Whether a text is printable ASCII: harmless, and one column for each byte.
+/// Whether a text is printable ASCII, and so safe and one column per byte.
 fn is_plain(text: &str) -> bool {
     text.bytes().all(|byte| matches!(byte, b' '..=b'~'))
 }
 
-/// How many columns one character takes as [`Pen::symbol`] writes it.
+/// The display width of one character, as [`Pen::symbol`] writes it.
 pub(super) fn columns_of(character: char) -> usize {
     match character {
         ' '..='~' => 1,
@@ -220,10 +219,10 @@ pub(super) fn columns_of(character: char) -> usize {
     }
 }
 
-/// Whether a text takes at most this many columns; looks no further than it must.
+/// Whether a text fits into `width` columns. Stops at the first character that does not fit.
 fn fits(text: &str, width: u16) -> bool {
     let mut room = usize::from(width);
-    // No character takes more columns than it has bytes.
+    // No character is wider than its length in bytes.
     let mut characters = text.chars();
     text.len() <= room
         || characters.all(|character| {
@@ -239,7 +238,7 @@ pub fn digits(number: u64) -> u16 {
     cells(more + 1)
 }
 
-/// The number in at most `width` columns where that can be: `12345`, `12k`, `1M`.
+/// Formats a number in at most `width` columns, if possible: `12345`, `12k`, `1M`.
 fn shortened(number: u64, width: u16, bytes: &mut [u8; 24]) -> &str {
     const UNITS: [&str; 7] = ["", "k", "M", "G", "T", "P", "E"];
     let mut rest = number;
@@ -271,14 +270,14 @@ fn spelled_with<'a>(number: u64, unit: &str, bytes: &'a mut [u8; 24]) -> &'a str
     std::str::from_utf8(&bytes[start..]).unwrap_or("")
 }
 
-/// Makes an area blank, as a terminal begins.
+/// Resets an area to blank cells.
 pub fn wipe(area: Rect, buffer: &mut Buffer) {
     let area = area.intersection(buffer.area);
     for y in area.top()..area.bottom() {
         for x in area.left()..area.right() {
             buffer[(x, y)].reset();
         }
-        // A wide character that the area cuts in two must not swallow the area's first column.
+        // A wide character that straddles the left edge must not cover the area's first column.
         if let Some(left) = area.x.checked_sub(1)
             && let Some(cell) = buffer.cell_mut((left, y))
             && columns(cell.symbol()) > 1

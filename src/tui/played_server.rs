@@ -1,5 +1,6 @@
-//! The server that a person plays in this window, and how far the question to it is. What is asked is
-//! [`crate::simulation::be`]'s matter.
+//! Role-play state of the window: the server that the user plays, and the stage of its current question.
+//!
+//! The questions come from [`crate::simulation::be`].
 
 use crate::ids::NodeId;
 use crate::simulation::be::Being;
@@ -8,23 +9,23 @@ use crate::simulation::be::Being;
 pub struct PlayedServer {
     pub being: Being,
     pub stage: Stage,
-    /// Since when the question is on the screen, on the window's clock.
+    /// When the question appeared, on the window's clock.
     pub since: u64,
-    /// Ticks were passing by themselves before it.
+    /// The clock was running before the question.
     pub was_running: bool,
 }
 
-/// How far it is with a question.
+/// The stage of a role-play question.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Stage {
-    /// There is none: the run goes on.
+    /// No question is open, and the run continues.
     Free,
     Asked,
-    /// What the server did is read, and until when: `None` where somebody has to go on.
+    /// The server's decision is shown until this time or, if `None`, until the user continues.
     Told {
         until: Option<u64>,
     },
-    /// Nobody is the server any more. What is left is to read how it went.
+    /// The role play has ended, and its summary is shown.
     Over,
 }
 
@@ -33,17 +34,17 @@ impl PlayedServer {
         Self { being: Being::new(server), stage: Stage::Free, since: 0, was_running: false }
     }
 
-    /// Whether the run stands still for what is asked or read.
+    /// Whether the run is paused for a question, its answer or the summary.
     pub fn holds(&self) -> bool {
         self.stage != Stage::Free
     }
 
-    /// Whether what the server did is being read.
+    /// Whether the server's decision is being shown.
     pub fn is_told(&self) -> bool {
         matches!(self.stage, Stage::Told { .. })
     }
 
-    /// Whether the person is still that server: then only what it knows may be seen.
+    /// Whether the user is still playing the server. If so, only what that server knows may be shown.
     pub fn is_played(&self) -> bool {
         self.stage != Stage::Over
     }

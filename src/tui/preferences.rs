@@ -1,38 +1,38 @@
-//! What a person prefers and has done before, whatever run is open: it goes along from one run to the next.
+//! User preferences and history, which carry over from one run to the next.
 
 use super::pace::{SPEED_DEFAULT, SPEEDS, Speed};
 use super::prompt::{PromptKind, TypedLines};
 use super::theme::{Palette, Theme};
 use crate::simulation::progress::{CourseProgress, OldQuestion};
 
-/// What somebody has read of the course.
+/// The user's progress through the course.
 #[derive(Clone, PartialEq, Eq, Debug, Default)]
 pub struct Course {
-    /// How far they are with each lesson.
+    /// Progress per lesson.
     pub progress: CourseProgress,
-    /// The last of it was read a day ago or more: time to ask once more.
+    /// The last lesson was read at least a day ago, so a review is due.
     pub is_old: bool,
-    /// The questions that the list begins with, in words.
+    /// The review questions at the top of the lesson list, with their text.
     pub once_more: Vec<(OldQuestion, String)>,
 }
 
 #[derive(Clone, PartialEq, Eq, Debug)]
 #[expect(clippy::struct_excessive_bools, reason = "each is a fact of its own, and asked by name")]
 pub struct Preferences {
-    /// The place of the speed in [`SPEEDS`].
+    /// Index into [`SPEEDS`].
     speed: usize,
     pub theme: Theme,
-    /// The colours follow the terminal's background, once it tells that: nobody has chosen any.
+    /// The user has not chosen a palette, so it follows the terminal's background once that is reported.
     pub follows_background: bool,
-    /// The window is in a web page: some keys and sentences of a terminal mean nothing there.
+    /// The window runs in a web page, where some keys and messages do not apply.
     pub in_browser: bool,
     /// The mouse is left to the terminal, for selecting text.
     pub gives_mouse: bool,
-    /// A person who presents was told to enlarge the text.
+    /// The presenter has already been told to enlarge the text.
     pub has_presented: bool,
     pub typed: TypedLines,
     pub searched: TypedLines,
-    /// Who hands in, as typed last.
+    /// The name that was last typed for a hand-in.
     pub student: String,
     pub course: Course,
 }
@@ -59,12 +59,12 @@ impl Preferences {
         SPEEDS[self.speed]
     }
 
-    /// Whether there is a faster speed, or else a slower one.
+    /// Whether there is a faster speed or, if `faster` is false, a slower one.
     pub fn has_speed(&self, faster: bool) -> bool {
         if faster { self.speed + 1 < SPEEDS.len() } else { self.speed > 0 }
     }
 
-    /// Takes the next faster speed, or else the next slower one; tells whether there is one.
+    /// Switches to the next faster or slower speed. Returns whether there was one.
     pub fn change_speed(&mut self, faster: bool) -> bool {
         let next = if faster { self.speed + 1 } else { self.speed.wrapping_sub(1) };
         let is_there = next < SPEEDS.len();
@@ -72,14 +72,14 @@ impl Preferences {
         is_there
     }
 
-    /// Takes the speed of this label, such as `x4`; tells whether there is one.
+    /// Switches to the speed with this label, such as `x4`. Returns whether it exists.
     pub fn set_speed(&mut self, label: &str) -> bool {
         let place = SPEEDS.iter().position(|speed| speed.label == label);
         self.speed = place.unwrap_or(self.speed);
         place.is_some()
     }
 
-    /// Takes the next set of colours, and tells its name.
+    /// Switches to the next palette, and returns its name.
     pub fn next_theme(&mut self) -> &'static str {
         self.follows_background = false;
         let all = Palette::ALL.map(|(palette, _)| palette);
@@ -88,7 +88,7 @@ impl Preferences {
         self.theme.palette.name()
     }
 
-    /// Takes the colours for the terminal's background, unless somebody has chosen others.
+    /// Records the terminal's background, and picks the matching palette unless the user has chosen one.
     pub fn heed_background(&mut self, is_light: bool) {
         self.theme.is_on_light = Some(is_light);
         if self.follows_background {
@@ -96,7 +96,7 @@ impl Preferences {
         }
     }
 
-    /// The lines of a kind that were typed before; groups and names are no statements, and are not remembered.
+    /// The history of a kind of prompt. Only statements and searches have one.
     pub fn typed_lines(&mut self, kind: PromptKind) -> Option<&mut TypedLines> {
         match kind {
             PromptKind::Search => Some(&mut self.searched),

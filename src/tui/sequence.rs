@@ -1,21 +1,21 @@
-//! What a finished escape sequence from a terminal means: tables for xterm, its many kin and the Linux console.
+//! Escape sequence tables for xterm, compatible terminals and the Linux console.
 //!
-//! Pure. The machine that finds the sequences is in [`super::decode`].
+//! [`super::decode`] finds the sequences; this module interprets them.
 
 use super::input::{Input, Key, KeyCode};
 
-/// The meaning of `ESC O X`, where it has one.
+/// Interprets `ESC O X`.
 pub fn ss3(last: u8) -> Option<Input> {
     by_letter(last).map(|code| Input::Key(Key::plain(code)))
 }
 
-/// The meaning of `ESC [ [ X`, where it has one: F1 to F5.
+/// Interprets `ESC [ [ X`: F1 to F5.
 pub fn console_function(last: u8) -> Option<Input> {
     let number = last.checked_sub(b'A')?.checked_add(1)?;
     (number <= 5).then_some(Input::Key(Key::plain(KeyCode::Function(number))))
 }
 
-/// The meaning of `ESC [ PARAMETERS X`, where it has one. Answers of the terminal have none.
+/// Interprets `ESC [ PARAMETERS X`. Replies to queries give `None`.
 pub fn csi(parameters: &[u8], last: u8) -> Option<Input> {
     if let Some(report) = parameters.strip_prefix(b"<") {
         return mouse(&numbers(report)?, last);
@@ -27,13 +27,13 @@ pub fn csi(parameters: &[u8], last: u8) -> Option<Input> {
         b'u' => by_code_point(first, held),
         b'~' if first == 27 => by_code_point(numbers.get(2).copied()?, held),
         b'~' => Some(held_with(by_number(first)?, held)),
-        // `ESC [ row ; column R` is where the cursor stands, unless it is F3 with Ctrl: ask for the 1 that keys have.
+        // `ESC [ row ; column R` is a cursor position report. F3 with modifiers looks the same, but always starts with 1.
         b'R' if first > 1 => None,
         _ => Some(held_with(by_letter(last)?, held)),
     }
 }
 
-/// The meaning of a control string, where it has one: `ESC ] 11 ; rgb:1e1e/1e1e/1e1e` is its background.
+/// Interprets a control string. `ESC ] 11 ; rgb:1e1e/1e1e/1e1e` reports the background colour.
 pub fn control_string(opener: u8, text: &[u8]) -> Option<Input> {
     let text = str::from_utf8(text).ok().filter(|_| opener == b']')?;
     let (kind, colour) = text.strip_prefix("11;")?.split_once(':')?;
@@ -42,15 +42,15 @@ pub fn control_string(opener: u8, text: &[u8]) -> Option<Input> {
     else {
         return None;
     };
-    // How much each colour adds to what an eye takes for bright (ITU-R BT.601).
+    // Luma weights of ITU-R BT.601.
     let is_light = 299 * red + 587 * green + 114 * blue > 500 * BRIGHTEST;
     Some(Input::Background { is_light })
 }
 
-/// The most that [`brightness`] gives.
+/// The largest result of [`brightness`].
 const BRIGHTEST: u32 = 0xffff;
 
-/// One to four hexadecimal digits, the more the finer.
+/// Scales a channel of one to four hex digits to 16 bits.
 fn brightness(digits: &str) -> Option<u32> {
     let most = [0xf, 0xff, 0xfff, 0xffff].get(digits.len().checked_sub(1)?)?;
     u32::from_str_radix(digits, 16).ok().map(|part| part * BRIGHTEST / most)
@@ -62,7 +62,7 @@ fn mouse(numbers: &[u64], last: u8) -> Option<Input> {
     };
     let column = cell(column)?;
     let row = cell(row)?;
-    // The bits 4, 8 and 16 are the keys held down; 32 is a movement, 64 the wheel.
+    // Bits 4, 8 and 16 are modifiers, 32 is motion, and 64 is the wheel.
     match (button & !(4 | 8 | 16), last) {
         (0, b'M') => Some(Input::Click { column, row }),
         (64, b'M') => Some(Input::Wheel { up: true, column, row }),
@@ -71,12 +71,12 @@ fn mouse(numbers: &[u64], last: u8) -> Option<Input> {
     }
 }
 
-/// A coordinate counted from 1 to one counted from 0.
+/// Converts a one-based coordinate to a zero-based one.
 fn cell(place: u64) -> Option<u16> {
     place.checked_sub(1)?.try_into().ok()
 }
 
-/// The numbers between semicolons; what follows a colon is a detail that nobody needs. An empty one is 0.
+/// Parses the parameters between semicolons. Ignores sub-parameters after a colon. An empty parameter is 0.
 fn numbers(parameters: &[u8]) -> Option<Vec<u64>> {
     let text = str::from_utf8(parameters).ok()?;
     text.split(';')
@@ -85,7 +85,7 @@ fn numbers(parameters: &[u8]) -> Option<Vec<u64>> {
         .collect()
 }
 
-/// Keys by the last byte of `ESC [ .. X` and of `ESC O X`.
+/// Keys by the final byte of `ESC [ ... X` or `ESC O X`.
 fn by_letter(last: u8) -> Option<KeyCode> {
     Some(match last {
         b'A' => KeyCode::Up,
@@ -125,7 +125,7 @@ fn by_code_point(point: u64, held: u64) -> Option<Input> {
         '\r' => KeyCode::Enter,
         '\t' => KeyCode::Tab,
         '\u{7f}' | '\u{8}' => KeyCode::Backspace,
-        // The key's own letter is sent with Shift beside it.
+        // The terminal sends the unshifted letter plus the Shift modifier.
         letter if is_held(held, SHIFT) => KeyCode::Char(letter.to_ascii_uppercase()),
         letter => KeyCode::Char(letter),
     };

@@ -1,6 +1,7 @@
-//! A row of Why in words: what one server did in a step, as one sentence, and the reason of the part that matters most.
+//! Wording of a row in the Why pane: one sentence for a server's step, and the reason for its most important part.
 //!
-//! Only what goes without saying is left out. Where a line is too short, its parts are said briefly, and the pane wraps it.
+//! Only the obvious is left out. If the line is too short, the clauses use their brief forms, and the pane wraps the
+//! result.
 
 use super::feed_rows::FeedRow;
 use super::pen::columns;
@@ -19,11 +20,11 @@ pub struct StepWords<'a> {
     view: &'a View<'a>,
     row: &'a FeedRow,
     first: &'a Stamped,
-    /// What [`Self::what`] says of a server's step.
+    /// The clauses of [`Self::what`], if the row is a server's step.
     clauses: Vec<Clause<'a>>,
 }
 
-/// What a server did, one part of a step.
+/// One part of a step.
 struct Clause<'a> {
     event: &'a Stamped,
     place: usize,
@@ -33,7 +34,7 @@ struct Clause<'a> {
 }
 
 impl<'a> StepWords<'a> {
-    /// The words of a row whose step has these events, at least one, for lines of so many columns.
+    /// Words a row whose step has these events (at least one), for lines of `room` columns.
     pub fn of(view: &'a View<'a>, row: &'a FeedRow, step: &[&'a Stamped], room: u16) -> Self {
         let first = step[0];
         let words = |what, clauses| Self { what, view, row, first, clauses };
@@ -66,7 +67,7 @@ impl<'a> StepWords<'a> {
         words(format!("{names}{said}{times}"), clauses)
     }
 
-    /// `because ..`, with the section that says so.
+    /// `because ...`, with the section of the paper.
     pub fn reason(&self) -> String {
         let (view, first) = (self.view, self.first);
         if let Some(invariant) = self.row.alarm {
@@ -93,7 +94,7 @@ impl<'a> StepWords<'a> {
         }
         let reason = reason(&view.simulation.explain_as(chosen.event, self.row.wording()));
         if self.clauses.last().is_some_and(|last| last.place != chosen.place) {
-            // A reader takes a reason for that of what stands last.
+            // Name the clause, or the reader would attach the reason to the last one.
             format!("{} {reason}", chosen.brief)
         } else {
             reason
@@ -112,15 +113,15 @@ fn clauses<'a>(view: &View<'_>, step: &[&'a Stamped], wording: Wording) -> Vec<C
         let Explained { what, brief, .. } = by_name(view.simulation, event, wording);
         let votes = matches!(event.fact, Fact::Node(Event::VoteGranted { .. }));
         let what = if tells_term && votes { brief.clone() } else { what };
-        // Without what took its place, it would seem that what was deleted is committed.
+        // Without its replacement, the deleted entry would seem to be the one that is committed.
         let replaces = cuts && matches!(event.fact, Fact::Node(Event::Taken { .. }));
         let weight = if replaces { 3 } else { weight(event) };
         Clause { event, place, what, brief, weight }
     };
     let mut clauses: Vec<_> = step.iter().enumerate().map(clause).collect();
-    // Every candidate votes for itself, and has one vote then.
+    // Obvious: every candidate votes for itself, and then has one vote.
     clauses.retain(|clause| !is_campaign || clause.weight > 0);
-    // A new entry has too few copies, and a read that is answered may be answered.
+    // Obvious: a new entry has too few copies, and a read that is answered was confirmed.
     let answers = step.iter().any(|event| matches!(event.fact, Fact::Answered { .. }));
     let appends = has(|event| matches!(event, Event::Appended { .. }));
     clauses.retain(|clause| match clause.event.fact {
@@ -133,7 +134,7 @@ fn clauses<'a>(view: &View<'_>, step: &[&'a Stamped], wording: Wording) -> Vec<C
     clauses
 }
 
-/// Several clauses that do not fit into a line are said briefly.
+/// Switches to the brief forms if there are several clauses and they do not fit on a line.
 fn fitting(mut clauses: Vec<Clause<'_>>, room: u16) -> Vec<Clause<'_>> {
     let length = clauses.iter().map(|clause| usize::from(columns(&clause.what)) + 2).sum::<usize>();
     if clauses.len() > 1 && length + 1 > usize::from(room) {
@@ -149,8 +150,7 @@ fn reason(explained: &Explained) -> String {
     format!("{}{section}", explained.reason())
 }
 
-/// How much an event matters beside the others of its step: most where a rule is off, least what
-/// only leads to the rest.
+/// The importance of an event within its step: highest if a rule is off, lowest if it only leads up to the rest.
 fn weight(event: &Stamped) -> u8 {
     match event.fact {
         _ if event.off.is_some() => 5,
@@ -167,7 +167,7 @@ fn weight(event: &Stamped) -> u8 {
     }
 }
 
-/// What one looks for: who leads or wants to, what is committed, who crashed.
+/// Whether an event is a landmark: an election, a new leader, a commit, a truncation, a crash or a partition.
 pub fn is_turning_point(event: &Stamped) -> bool {
     event.fact.is_crash()
         || matches!(
@@ -181,7 +181,7 @@ pub fn is_turning_point(event: &Stamped) -> bool {
         )
 }
 
-/// Who never got the messages of a row.
+/// The intended recipients of a row's lost messages.
 pub fn receivers(view: &View<'_>, row: &FeedRow, first: &Stamped) -> Vec<NodeId> {
     let others = row.others.iter().filter_map(|place| view.simulation.feed().get(*place));
     let lost = std::iter::once(first).chain(others);

@@ -1,7 +1,7 @@
-//! Frames as an SVG picture, still or moving: for slides, pages and the README. No script is in it.
+//! SVG export of frames, still or animated, for slides, web pages and the README. The output has no scripts.
 //!
-//! A row that stays the same over several frames is written once, and shown for as long; so a whole play is small. What
-//! does not play it, such as a slide, shows its last frame.
+//! A row that stays the same over several frames is written only once, which keeps a whole play small. A viewer that does
+//! not animate, such as a slide, shows the last frame.
 
 use super::print::{cells, plain_number};
 use super::theme::Palette;
@@ -10,20 +10,20 @@ use ratatui::style::{Color, Modifier};
 use std::collections::BTreeSet;
 use std::fmt::Write;
 
-/// A cell's width and height, in tenths of a pixel so that sums stay whole.
+/// A cell's width and height, in tenths of a pixel so that the arithmetic stays in integers.
 const CELL: (u32, u32) = (84, 170);
 const MARGIN: u32 = 80;
 
-/// A frame, and for how many tenths of a second it stands.
+/// A frame and its duration in tenths of a second.
 pub struct Picture {
     pub frame: Buffer,
     pub tenths: u32,
 }
 
-/// The colours of the terminal itself: text and background.
+/// The terminal's default text and background colours.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct Paper {
-    /// Text without a colour of its own.
+    /// The colour of unstyled text.
     pub ink: &'static str,
     pub ground: &'static str,
 }
@@ -31,7 +31,7 @@ pub struct Paper {
 pub const DARK: Paper = Paper { ink: "#d6d6d6", ground: "#121216" };
 pub const LIGHT: Paper = Paper { ink: "#1c1c1c", ground: "#ffffff" };
 
-/// The sixteen colours that every terminal has, as they are in pictures.
+/// RGB values of the sixteen ANSI colours in exports.
 pub(super) const PLAIN: [u32; 16] = [
     0x00_00_00, 0xcd_31_31, 0x0d_bc_79, 0xe5_e5_10, 0x24_72_c8, 0xbc_3f_bc, 0x11_a8_cd, 0xe5_e5_e5,
     0x66_66_66, 0xf1_4c_4c, 0x23_d1_8b, 0xf5_f5_43, 0x3b_8e_ea, 0xd6_70_d6, 0x29_b8_db, 0xff_ff_ff,
@@ -43,7 +43,7 @@ impl Paper {
     }
 }
 
-/// One picture: a moving one where there are several frames, which begins anew at its end.
+/// Renders one SVG. Several frames make a looping animation.
 pub fn svg(pictures: &[Picture], paper: Paper) -> String {
     let Some(first) = pictures.first() else {
         return String::new();
@@ -83,7 +83,7 @@ pub fn svg(pictures: &[Picture], paper: Paper) -> String {
     )
 }
 
-/// Colours of texts as classes, which are shorter, and what these mean.
+/// Replaces inline text colours with CSS classes, which are shorter. Returns the rows and the class definitions.
 fn with_classes(rows: &str) -> (String, String) {
     const FILL: &str = " style=\"fill:#";
     let mut inks: Vec<&str> = Vec::new();
@@ -104,7 +104,7 @@ fn with_classes(rows: &str) -> (String, String) {
     (text, styles)
 }
 
-/// When each stretch of frames is seen.
+/// The CSS animations that show each range of frames.
 fn timing(pictures: &[Picture], shown: &BTreeSet<(usize, usize)>) -> String {
     let until = |frame: usize| pictures[..frame].iter().map(|one| one.tenths).sum::<u32>();
     let all = until(pictures.len()).max(1);
@@ -132,7 +132,7 @@ fn timing(pictures: &[Picture], shown: &BTreeSet<(usize, usize)>) -> String {
     style
 }
 
-/// A row: backgrounds, then dots, then text.
+/// Renders a row: backgrounds, then dots, then text.
 fn line(frame: &Buffer, row: u16, paper: Paper) -> String {
     let (mut grounds, mut marks, mut texts) = (String::new(), String::new(), String::new());
     let mut run: Option<(u32, u32, String)> = None;
@@ -151,7 +151,7 @@ fn line(frame: &Buffer, row: u16, paper: Paper) -> String {
         let symbol = cell.symbol().chars().next().unwrap_or(' ');
         let style = format!("{ink}{}", weight(cell));
         match &mut text {
-            // Letters of one style share an element; any other sign stands by itself, so that nothing shifts.
+            // ASCII characters of one style share an element. Any other character gets its own, so that nothing shifts.
             Some((_, known, words)) if *known == style && (' '..='~').contains(&symbol) => {
                 words.push(symbol);
             }
@@ -196,7 +196,7 @@ fn finish_text(text: Option<(u32, String, String)>, paper: Paper, out: &mut Stri
     let count = u32::try_from(words.chars().count()).unwrap_or(0);
     let x = tenths((column + u32::try_from(blanks).unwrap_or(0)) * CELL.0);
     let words = words.replace('&', "&amp;").replace('<', "&lt;").replace('>', "&gt;");
-    // One sign needs no stretching; where there are more, fonts may not shift them.
+    // Fix the length of a run of characters, so that the font cannot shift them. A single one needs no length.
     let length = match count {
         1 => String::new(),
         _ => format!(" textLength=\"{}\"", tenths(count * CELL.0)),
@@ -208,7 +208,7 @@ fn weight(cell: &Cell) -> &'static str {
     if cell.modifier.contains(Modifier::BOLD) { " font-weight=\"700\"" } else { "" }
 }
 
-/// Dots and blocks are drawn, since fonts disagree about them.
+/// Braille and block characters are drawn as paths, because fonts render them inconsistently.
 fn is_drawn(symbol: char) -> bool {
     matches!(symbol, '\u{2800}'..='\u{28ff}' | '▀' | '█'..='▏')
 }
@@ -228,7 +228,7 @@ fn draw(symbol: char, column: u32, ink: &str, out: &mut String) {
     } else {
         let (width, height) = match symbol {
             '▀' => (CELL.0, CELL.1 / 2),
-            // From eight eighths, which stands first of its block, to one.
+            // The code points run from the full block down to one eighth.
             part => (0x2590_u32.saturating_sub(u32::from(part)) * CELL.0 / 8, CELL.1),
         };
         let (x, width, height) = (tenths(left), tenths(width), tenths(height));
@@ -246,7 +246,7 @@ fn colors(cell: &Cell, paper: Paper) -> (String, String) {
     if cell.modifier.contains(Modifier::REVERSED) { (back, front) } else { (front, back) }
 }
 
-/// The 256 colours by their numbers, each as `#rrggbb`.
+/// The 256 indexed colours in order, each as `#rrggbb`.
 pub fn indexed_colors() -> String {
     (0..=u8::MAX).map(|number| color(Color::Indexed(number), "")).collect()
 }
@@ -270,7 +270,7 @@ fn color(color: Color, own: &str) -> String {
     }
 }
 
-/// Tenths as a number with at most one digit after the point.
+/// Formats tenths as a decimal number.
 fn tenths(number: u32) -> String {
     if number.is_multiple_of(10) {
         (number / 10).to_string()

@@ -1,16 +1,16 @@
-//! What the environment says about the terminal: how many colours it has, and whether it shows more than ASCII.
+//! Terminal capabilities from environment variables: colour depth, and whether more than ASCII can be shown.
 //!
-//! Pure: the variables are handed in, [`super::terminal`] reads them. What only the terminal itself knows is its
-//! background, and [`TerminalInfo::asks_for_background`] says whether to ask for it.
+//! [`super::terminal`] reads the variables and passes them in. The background colour has to be queried from the terminal
+//! itself; [`TerminalInfo::asks_for_background`] says whether to do so.
 
 use super::theme::Palette;
 
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
 pub enum ColorChoice {
-    /// By `NO_COLOR`, `COLORTERM` and `TERM`.
+    /// Decided by `NO_COLOR`, `COLORTERM` and `TERM`.
     #[default]
     Auto,
-    /// Colours even under `NO_COLOR`, and at least sixteen of them.
+    /// At least sixteen colours, even with `NO_COLOR`.
     Always,
     Never,
 }
@@ -19,13 +19,13 @@ pub enum ColorChoice {
 pub enum ColorDepth {
     #[default]
     Never,
-    /// The sixteen that the terminal's owner chose.
+    /// The sixteen ANSI colours, as the user configured them.
     Sixteen,
-    /// The 256 of the xterm palette.
+    /// The 256 colours of the xterm palette.
     Many,
 }
 
-/// The variables that speak of the terminal; one that is not set is none.
+/// The environment variables that describe the terminal. `None` means unset.
 #[derive(Clone, PartialEq, Eq, Debug, Default)]
 pub struct TerminalInfo {
     /// `NO_COLOR` (<https://no-color.org>): set and not empty means no colours.
@@ -36,33 +36,33 @@ pub struct TerminalInfo {
     pub colorfgbg: Option<String>,
     /// `TERM`: the kind of terminal.
     pub term: Option<String>,
-    /// `LC_ALL`: the locale, above all others.
+    /// `LC_ALL`: overrides the other locale variables.
     pub lc_all: Option<String>,
-    /// `LC_CTYPE`: the locale of characters.
+    /// `LC_CTYPE`: the locale for character encoding.
     pub lc_ctype: Option<String>,
-    /// `LANG`: the locale where nothing else is said.
+    /// `LANG`: the default locale.
     pub lang: Option<String>,
-    /// What `locale charmap` says, asked only where [`Self::hides_charset`].
+    /// The output of `locale charmap`, which is run only if [`Self::hides_charset`].
     pub charmap: Option<String>,
-    /// `STY`: the session of GNU screen.
+    /// `STY`: the GNU screen session.
     pub sty: Option<String>,
 }
 
-/// Kinds of terminal with 256 colours whose name does not say so.
+/// Terminals that have 256 colours although their `TERM` does not say so.
 const MANY_BY_NAME: [&str; 7] =
     ["alacritty", "contour", "foot", "ghostty", "kitty", "rio", "wezterm"];
 
-/// Kinds of terminal without colours: `vt100` and its kin, by the beginning of the name.
+/// `TERM` prefixes of monochrome terminals, such as `vt100`.
 const COLOURLESS: [&str; 6] = ["vt1", "vt220", "vt320", "vt420", "vt52", "wy"];
 
 impl TerminalInfo {
-    /// Whether the terminal can move a cursor at all: `TERM` is there and not `dumb`.
+    /// Whether the terminal can move the cursor: `TERM` is set and is not `dumb`.
     pub fn can_move_a_cursor(&self) -> bool {
         let term = self.term.as_deref().unwrap_or("");
         !term.is_empty() && term != "dumb"
     }
 
-    /// How many colours to use: by `--color` first, then `NO_COLOR`, then `COLORTERM` and `TERM`.
+    /// The colour depth, decided by `--color` first, then `NO_COLOR`, then `COLORTERM` and `TERM`.
     pub fn color_depth(&self, choice: ColorChoice) -> ColorDepth {
         match choice {
             ColorChoice::Never => ColorDepth::Never,
@@ -74,7 +74,7 @@ impl TerminalInfo {
         }
     }
 
-    /// Which colours to use: those of `--theme` where the terminal has colours, else by its background.
+    /// The palette: none without colours, otherwise that of `--theme`, otherwise one that suits the terminal.
     pub fn palette(&self, choice: ColorChoice, theme: Option<Palette>) -> Palette {
         match (self.color_depth(choice), theme, self.is_light()) {
             (ColorDepth::Never, ..) => Palette::Never,
@@ -86,15 +86,15 @@ impl TerminalInfo {
         }
     }
 
-    /// Whether the background is light, as far as the environment says.
+    /// Whether the background is light, according to `COLORFGBG`.
     pub fn is_light(&self) -> Option<bool> {
         let number: u8 = self.colorfgbg.as_deref()?.rsplit(';').next()?.parse().ok()?;
         Some(matches!(number, 7 | 9..=15))
     }
 
-    /// Whether to ask the terminal for its background: its colours are many, those that are chosen depend on it, and
-    /// its answer comes in time. GNU screen answers what is asked last at once, and the terminal around it tells its
-    /// background later: a shell could take that for typed keys.
+    /// Whether to query the background colour: the terminal has 256 colours, the palette depends on the background, and the
+    /// reply will come in time. GNU screen answers the final query at once, while the outer terminal reports its background
+    /// later, and a shell could mistake that for typed keys.
     pub fn asks_for_background(&self, choice: ColorChoice, theme: Option<Palette>) -> bool {
         let is_in_gnu_screen = !self.sty.as_deref().unwrap_or("").is_empty()
             || self.term.as_deref().is_some_and(|term| term.starts_with("screen."));
@@ -103,8 +103,8 @@ impl TerminalInfo {
             && !is_in_gnu_screen
     }
 
-    /// Whether nothing but ASCII should be drawn: the locale of characters is not UTF-8, or the terminal is the Linux
-    /// console, whose fonts have few other signs.
+    /// Whether to draw only ASCII: the locale is not UTF-8, or this is the Linux console, whose fonts have few other
+    /// glyphs.
     pub fn is_ascii_only(&self) -> bool {
         let is_utf_8 = |charset: &str| {
             let charset = charset.to_ascii_lowercase();
@@ -115,7 +115,7 @@ impl TerminalInfo {
         is_console || ![self.locale(), self.charmap.as_deref()].into_iter().flatten().any(is_utf_8)
     }
 
-    /// Whether the name of the locale does not say which characters it has: `vi_VN` means UTF-8, and `de_DE` Latin-1.
+    /// Whether the locale's name omits its encoding: `vi_VN` means UTF-8, but `de_DE` means Latin-1.
     pub fn hides_charset(&self) -> bool {
         self.locale().is_some_and(|name| !name.contains('.') && !["C", "POSIX"].contains(&name))
     }

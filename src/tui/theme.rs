@@ -1,7 +1,7 @@
-//! How things look: the colours and the signs of everything that is drawn. Knows nothing of where it stands.
+//! Theme: the colours, styles and symbols of everything that is drawn.
 //!
-//! A colour means a term and nothing else; red alone means lost, cut, down or broken. Whatever a colour says, a sign, a
-//! word or a number says too. Each named style stands here once for every set of colours.
+//! A colour always stands for a term, except that red means lost, cut, down or violated. Anything that a colour conveys is
+//! also shown by a symbol, a word or a number. Each named style is defined here once, for all palettes.
 
 use crate::ids::Term;
 use ratatui::style::Color::{self, Blue, Cyan, DarkGray, Gray, Green, Magenta, Yellow};
@@ -9,12 +9,12 @@ use ratatui::style::{Modifier, Style};
 
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug, Default)]
 pub enum Palette {
-    /// None: bold, dim and reverse only.
+    /// No colours: only bold, dim and reverse.
     #[default]
     Never,
-    /// The sixteen that the terminal's owner chose.
+    /// The sixteen ANSI colours, as the user configured them.
     Sixteen,
-    /// 256 colours on a background that is not known.
+    /// 256 colours on an unknown background.
     Any,
     /// 256 colours on a dark background.
     Dark,
@@ -23,7 +23,7 @@ pub enum Palette {
 }
 
 impl Palette {
-    /// Every set with its name, in the order in which they are offered.
+    /// Every palette with its name, in the order in which they are offered.
     pub const ALL: [(Self, &'static str); 5] = [
         (Self::Dark, "dark"),
         (Self::Light, "light"),
@@ -32,23 +32,23 @@ impl Palette {
         (Self::Never, "none"),
     ];
 
-    /// Its name, as `--theme` takes it.
+    /// The name that `--theme` takes.
     pub fn name(self) -> &'static str {
         Self::ALL.iter().find(|(palette, _)| *palette == self).map_or("", |(_, name)| name)
     }
 }
 
-/// Makes of a list of signs the names of all, and those for Unicode and for ASCII.
+/// Defines `Signs` and its Unicode and ASCII values from one list.
 macro_rules! signs {
     ($($name:ident: $Type:ty = $unicode:expr, $ascii:expr;)*) => {
-        /// Every sign that is drawn, each one column wide.
+        /// Every symbol that is drawn. Each is one column wide.
         #[derive(Clone, Copy, PartialEq, Eq, Debug)]
         pub struct Signs {
             $(pub $name: $Type,)*
         }
-        /// The signs for terminals that show Unicode.
+        /// The symbols for terminals that show Unicode.
         pub const UNICODE: Signs = Signs { $($name: $unicode,)* };
-        /// The signs for all others: every one is printable ASCII.
+        /// The fallback symbols, all printable ASCII.
         pub const ASCII: Signs = Signs { $($name: $ascii,)* };
     };
 }
@@ -68,7 +68,7 @@ signs! {
     no: char = '✗', 'x';
     heartbeat: char = '•', '.';
     votes: [char; 3] = ['▮', '▯', '·'], ['#', '-', '.']; // has it, still needed, the rest
-    // A timer's cell, from one eighth to eight.
+    // A cell of a timer bar, from one eighth full to full.
     eighths: [char; 8] = ['▏', '▎', '▍', '▌', '▋', '▊', '▉', '█'], [' ', ' ', ' ', '#', '#', '#', '#', '#'];
     commit: char = '▪', '*';
     restart: char = '▴', '^';
@@ -87,12 +87,12 @@ signs! {
 }
 
 impl Signs {
-    /// The sign of a vote in this place of all: one that is there, one that is still needed, or one of the rest.
+    /// The symbol at position `place` of a vote meter: a vote received, a vote still needed, or one of the rest.
     pub fn vote(&self, place: usize, has: usize, needed: usize) -> char {
         self.votes[usize::from(place >= has) + usize::from(place >= has.max(needed))]
     }
 
-    /// Those that the help explains.
+    /// The symbols that the help explains.
     fn explained(&self) -> [char; 18] {
         let Self { leader, stale, candidate, timeout, follower, outside, down, .. } = *self;
         let Self { next, yes, no, heartbeat, votes: [has, needs, rest], .. } = *self;
@@ -108,7 +108,7 @@ impl Signs {
 pub struct Theme {
     pub palette: Palette,
     pub signs: &'static Signs,
-    /// Whether what is drawn on is light; `None` where nobody knows.
+    /// Whether the background is light, if known.
     pub is_on_light: Option<bool>,
 }
 
@@ -118,27 +118,27 @@ impl Default for Theme {
     }
 }
 
-/// The terminal's own colours.
+/// The terminal's default colours.
 pub const PLAIN: Style = Style::new();
 const BOLD: Style = PLAIN.add_modifier(Modifier::BOLD);
 const DIM: Style = PLAIN.add_modifier(Modifier::DIM);
 const REVERSED: Style = PLAIN.add_modifier(Modifier::REVERSED);
 
-/// Solid colours of the terms 1 to 7, then of term 0. A term is lighter or darker than the one before it, not only of
-/// another hue: projectors wash hues out, and some eyes do not tell them apart.
+/// Solid colours of terms 1 to 7, then of term 0. Consecutive terms differ in lightness as well as in hue, because
+/// projectors wash hues out, and some people cannot tell them apart.
 const SOLID: [u8; 8] = [74, 215, 141, 151, 169, 229, 65, 250];
-/// Tints and the text on them.
+/// Pairs of a tint and its text colour.
 const TINT_DARK: [(u8, u8); 8] =
     [(24, 195), (130, 230), (54, 189), (29, 231), (89, 225), (58, 230), (236, 151), (238, 252)];
 const TINT_LIGHT: [(u8, u8); 8] =
     [(117, 17), (223, 94), (147, 54), (194, 22), (218, 89), (229, 58), (108, 16), (254, 238)];
 const SOLID_LIGHT_ZERO: u8 = 245;
 const LINE_LIGHT: [u8; 8] = [25, 94, 93, 29, 133, 100, 59, 245];
-/// Lines that can be seen on any background.
+/// Line colours that are visible on any background.
 const LINE_ANY: [u8; 8] = [32, 172, 99, 71, 169, 143, 102, 245];
 const SOLID_SIXTEEN: [Color; 8] = [Cyan, Yellow, Magenta, Green, Gray, Blue, DarkGray, Gray];
 
-/// Styles that differ only in their shade: on a dark background, on a light one, and what stands for it elsewhere.
+/// Defines styles that differ only in shade: for a dark background, for a light one, and a fallback for other palettes.
 macro_rules! shades {
     ($($name:ident = $kind:ident($($shade:expr),*);)*) => {
         $(pub fn $name(&self) -> Style { self.$kind($($shade),*) })*
@@ -146,14 +146,14 @@ macro_rules! shades {
 }
 
 impl Theme {
-    /// Colours on a background that they are for.
+    /// A theme that assumes that the background matches the palette.
     pub fn new(palette: Palette, ascii: bool) -> Self {
         let signs = if ascii { &ASCII } else { &UNICODE };
         Self { palette, signs, is_on_light: Some(palette == Palette::Light) }
     }
 
-    /// Text and ground where nothing else is said. Colours for a dark or a light background bring their own unless it
-    /// is there: on another one nobody could read them.
+    /// Default text and background colours to paint, if any. The dark and light palettes paint their own unless the
+    /// terminal is known to match, because they are unreadable on the wrong background.
     pub fn paper(&self) -> Option<(Color, Color)> {
         let (is_light, ink, ground) = match self.palette {
             Palette::Dark => (false, 188, 233),
@@ -168,19 +168,19 @@ impl Theme {
         self.signs.leader == ASCII.leader
     }
 
-    /// The mark of a store that differs.
+    /// The symbol for a store that differs.
     pub(super) fn differs(&self) -> char {
         if self.is_ascii() { '!' } else { '≠' }
     }
 
-    /// A text with signs of [`UNICODE`] as it is drawn here.
+    /// Replaces the [`UNICODE`] symbols in a text with this theme's.
     pub fn drawn(&self, text: &str) -> String {
         let (known, own) = (UNICODE.explained(), self.signs.explained());
         let twin = |sign| known.iter().position(|one| *one == sign).map_or(sign, |at| own[at]);
         text.chars().map(|sign| if sign == '≠' { self.differs() } else { twin(sign) }).collect()
     }
 
-    /// Whether backgrounds tell what a sign alone does not.
+    /// Whether background colours are available to add meaning to a symbol.
     pub fn has_fills(&self) -> bool {
         self.palette != Palette::Never
     }
@@ -196,7 +196,7 @@ impl Theme {
         row = ground(235, 255);       // the row of the cursor
     }
 
-    /// What wants something: PAUSED, a candidate, the tick of now, the next key.
+    /// For things that need attention: PAUSED, a candidate, the current tick, the next key.
     pub fn ask(&self) -> Style {
         match self.palette {
             Palette::Dark => on(231, 16).add_modifier(Modifier::BOLD),
@@ -205,7 +205,7 @@ impl Theme {
         }
     }
 
-    /// Lost, cut, down, broken: always beside a sign or a word.
+    /// For lost, cut, down or violated. Always paired with a symbol or a word.
     pub fn lost(&self) -> Style {
         match self.palette {
             Palette::Never => PLAIN,
@@ -215,7 +215,7 @@ impl Theme {
         }
     }
 
-    /// `!` before a conflicting term; a broken invariant.
+    /// For the `!` before a conflicting term, and a violated invariant.
     pub fn alarm(&self) -> Style {
         match self.palette {
             Palette::Never => BOLD.add_modifier(Modifier::REVERSED),
@@ -224,7 +224,7 @@ impl Theme {
         }
     }
 
-    /// What is known to be committed, and a leader that leads.
+    /// For entries known to be committed, and a current leader.
     pub fn solid(&self, term: Term) -> Style {
         let place = place(term);
         match self.palette {
@@ -239,7 +239,7 @@ impl Theme {
         }
     }
 
-    /// What is not committed yet, or no longer leads.
+    /// For uncommitted entries, and a stale leader.
     pub fn tint(&self, term: Term) -> Style {
         let place = place(term);
         match self.palette {
@@ -249,7 +249,7 @@ impl Theme {
         }
     }
 
-    /// A line or a sign in the colour of a term, on the terminal's background.
+    /// For a line or symbol in a term's colour, on the default background.
     pub fn line(&self, term: Term) -> Style {
         let place = place(term);
         let color = match self.palette {
@@ -261,12 +261,12 @@ impl Theme {
         Style::new().fg(Color::Indexed(color))
     }
 
-    /// What a server that is down still has on its disk.
+    /// For the data on the disk of a server that is down.
     pub fn on_disk(&self) -> Style {
         self.label().patch(self.ground(235, 254))
     }
 
-    /// The line above a pane: its sign and its style.
+    /// The symbol and style of the rule above a pane.
     pub fn pane_rule(&self, focused: bool) -> (char, Style) {
         let style = if focused { self.loud() } else { self.rule() };
         (self.signs.rules[usize::from(focused)], style)
@@ -289,7 +289,7 @@ impl Theme {
     }
 }
 
-/// Where a term's colour stands in the tables.
+/// The index of a term's colour in the tables.
 fn place(term: Term) -> usize {
     match term.0 {
         0 => 7,

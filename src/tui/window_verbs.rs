@@ -1,7 +1,7 @@
-//! The window's own verbs at the prompt: those that are no statements of a play.
+//! Window commands: the verbs at the prompt that are not statements of the play language.
 //!
-//! A second table in the namespace of [`crate::play::verbs::GROUPS`]; a test holds that no word is in both. What a verb
-//! leads to is `update`'s matter.
+//! They share a namespace with [`crate::play::verbs::GROUPS`], and a test checks that no word is in both. They are executed
+//! in `update`.
 
 use super::feed_rows::FeedFilter;
 use super::prompt::Candidate;
@@ -14,7 +14,7 @@ use crate::play::verbs::{verb_named, verbs};
 use crate::simulation::{ShippedPlay, all_shipped};
 use crate::transport::MessageNumber;
 
-/// Every verb of the window in the order of the alphabet, what usually follows it, and what it does.
+/// Every window verb in alphabetical order, with its usual argument and its description.
 pub const WINDOW_VERBS: [(&str, &str, &str); 10] = [
     (
         "filter",
@@ -52,7 +52,7 @@ pub const WINDOW_VERBS: [(&str, &str, &str); 10] = [
     ("why", "NODE", "Explains why something is so, what is missing, and what could be done."),
 ];
 
-/// The words that may follow `why`, with what they ask.
+/// The words that may follow `why`, with their descriptions.
 const ASKED: [(&str, &str); 6] = [
     ("leader", "why a server does not lead"),
     ("refused", "why a server refused"),
@@ -62,35 +62,35 @@ const ASKED: [(&str, &str); 6] = [
     ("what if", "one possible future after a statement"),
 ];
 
-/// What a line with a verb of the window asks for.
+/// A parsed window command.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub enum WindowCommand {
     AskSelected,
-    /// All there is to ask of a node.
+    /// All questions about a server.
     AskNode(NodeId),
     Ask(Question),
-    /// What became of the last write of this, such as `x=5`.
+    /// The fate of the last such write, for example `x=5`.
     AskWrite(String),
-    /// A look at one possible future after this statement.
+    /// Previews one possible future after this statement.
     WhatIf(String),
     Filter(FeedFilter),
     Rules,
     Safety,
-    /// The shortest way to where this condition holds.
+    /// Finds the shortest path to a state where this condition holds.
     Find(String),
     Help,
     Lessons,
     Open(String),
-    /// A new cluster.
+    /// Starts a new cluster.
     New,
-    /// Writes a file of this name; asks for one where it is empty.
+    /// Saves to this file, or asks for a name if it is empty.
     Save(String),
-    /// What key `a` does: a client writes, or stops.
+    /// Starts or stops the client load, like key `a`.
     Load,
 }
 
 impl WindowCommand {
-    /// Whether it is a question, whose answer could tell too much.
+    /// Whether this is a question, whose answer could give too much away.
     pub fn asks(&self) -> bool {
         matches!(
             self,
@@ -103,7 +103,7 @@ impl WindowCommand {
     }
 }
 
-/// Reads a line that begins with a verb of the window; `None` where it begins with another word.
+/// Parses a line that starts with a window verb. `None` if it starts with another word.
 pub fn read(line: &str) -> Option<Result<WindowCommand, String>> {
     let line = line.trim();
     let (word, rest) = line.split_once(char::is_whitespace).unwrap_or((line, ""));
@@ -129,8 +129,8 @@ pub fn not_a_verb(line: &str) -> Option<String> {
     why_no_verb(line, 5)
 }
 
-/// Why a line is not understood that begins with no verb at all: neither one of the window nor a word of which the
-/// language has more to say. The cluster has this many servers.
+/// The error for a line whose first word the play language does not know. Call it after [`read`] has declined the line.
+/// `nodes` is the cluster size.
 pub fn why_no_verb(line: &str, nodes: usize) -> Option<String> {
     let is_of_word = |letter: char| letter.is_alphanumeric() || letter == '-' || letter == '_';
     let word = line.trim_start().split(|letter| !is_of_word(letter)).next().unwrap_or("");
@@ -158,7 +158,7 @@ pub fn why_no_verb(line: &str, nodes: usize) -> Option<String> {
     Some(format!("unknown command `{word}`; {hint}"))
 }
 
-/// A verb that takes nothing.
+/// Accepts a verb that takes no argument.
 fn alone(word: &str, rest: &str, command: WindowCommand) -> Result<WindowCommand, String> {
     if rest.trim().is_empty() {
         Ok(command)
@@ -203,7 +203,7 @@ fn read_why(rest: &str) -> Result<WindowCommand, String> {
     }
 }
 
-/// A node, a request or a message by its name.
+/// Parses the name of a server, a request or a message.
 fn read_thing(word: &str) -> Result<WindowCommand, String> {
     if let Some(request) = word.strip_prefix('r').and_then(number) {
         return Ok(WindowCommand::Ask(Question::NotAnswered(RequestId(request))));
@@ -229,7 +229,7 @@ fn number(text: &str) -> Option<u64> {
 const USAGE: &str = "`why` is written: why, why NODE, why leader NODE, why refused NODE, why wait NODE, why commit INDEX, \
     why REQUEST (such as r2, or x=5), why MESSAGE (such as m7), why nothing, why what if STATEMENT";
 
-/// What a line with a verb of the window could go on with, or begin with.
+/// Completions for window verbs and their arguments.
 pub fn complete(line: &str, cursor: usize, nodes: usize) -> Vec<Candidate> {
     let before = line.get(..cursor).unwrap_or(line);
     let head = before.trim_end_matches(|letter: char| !letter.is_whitespace());

@@ -1,5 +1,4 @@
-//! Words that several regions share: commands, entries, requests, ranges, sets, and text from outside made visible and
-//! cut short.
+//! Text formatting shared by the panes: commands, entries, requests, and escaping and clipping of untrusted text.
 
 use super::pen::{cells, columns};
 use super::view::View;
@@ -23,7 +22,7 @@ use crate::snapshot::Snapshot;
 use crate::text::{TEXT_CHARS_MAX, visible, visible_bytes};
 use ratatui::text::Span;
 
-/// Bytes from outside as visible text of at most this many characters; what is cut off is told by two dots.
+/// Escapes untrusted bytes and clips them to `chars_max` characters. Two dots mark a cut.
 pub fn clipped(bytes: &[u8], chars_max: usize) -> String {
     let head = &bytes[..bytes.len().min(chars_max.saturating_mul(4))];
     let shown = visible_bytes(head);
@@ -35,19 +34,19 @@ pub fn clipped(bytes: &[u8], chars_max: usize) -> String {
     text
 }
 
-/// A value of the store; an empty one must be seen too.
+/// A store value. An empty one is shown as `""`.
 pub(super) fn value(bytes: &[u8], chars_max: usize) -> String {
     if bytes.is_empty() { "\"\"".to_owned() } else { clipped(bytes, chars_max) }
 }
 
-/// How many columns [`value`] takes.
+/// The display width of [`value`].
 pub(super) fn width(bytes: &[u8], chars_max: usize) -> u16 {
     let is_plain =
         (1..=chars_max).contains(&bytes.len()) && bytes.iter().all(u8::is_ascii_alphanumeric);
     if is_plain { cells(bytes.len()) } else { columns(&value(bytes, chars_max)) }
 }
 
-/// The end of a text that fits into this many columns.
+/// The longest suffix of a text that fits into `room` columns.
 pub(super) fn tail(text: &str, room: u16) -> &str {
     if columns(text) <= room {
         return text;
@@ -61,17 +60,17 @@ pub(super) fn tail(text: &str, room: u16) -> &str {
     &text[start.map_or(text.len(), |(at, _)| at)..]
 }
 
-/// A name or a sentence from outside as visible text.
+/// Escapes untrusted text.
 pub fn shown(text: &str) -> String {
     visible(text).into_owned()
 }
 
-/// The same as a sentence of its own, with a full stop.
+/// Like [`capitalized`], with a full stop.
 pub fn sentence(text: &str) -> String {
     capitalized(text) + "."
 }
 
-/// The same with a capital where it does not begin with a server's name.
+/// Escapes and capitalizes a text, unless it starts with a server's name.
 pub fn capitalized(text: &str) -> String {
     let text = shown(text);
     let first = text.split(|letter: char| !letter.is_alphanumeric()).next().unwrap_or_default();
@@ -82,12 +81,12 @@ pub fn capitalized(text: &str) -> String {
     }
 }
 
-/// What happened, for somebody who does not know requests by their numbers: `s1 answers x=5 with ok`.
+/// An event as a sentence that names requests by content instead of by number: `s1 answers x=5 with ok`.
 pub fn happened(simulation: &Simulation, event: &Stamped, wording: Wording) -> String {
     by_name(simulation, event, wording).sentence()
 }
 
-/// An event in words in which a request goes by what it asks for.
+/// Explains an event, naming requests by their content.
 pub fn by_name(simulation: &Simulation, event: &Stamped, wording: Wording) -> Explained {
     let explained = explain_as(event, wording);
     match &event.fact {
@@ -101,7 +100,7 @@ pub fn by_name(simulation: &Simulation, event: &Stamped, wording: Wording) -> Ex
     }
 }
 
-/// A request by what it asks for: `x=5`, `the read of x`. One that is forgotten goes by its number, `r1`.
+/// Names a request by its content: `x=5`, `the read of x`. Falls back to its number, `r1`, if it is no longer on record.
 fn name_of(simulation: &Simulation, request: RequestId) -> String {
     let asked = simulation.requests().iter().rfind(|record| record.id == request);
     asked.map_or_else(|| request.to_string(), |record| request_as_noun(&record.what))
@@ -125,7 +124,7 @@ fn request_as_noun(what: &Request) -> String {
     }
 }
 
-/// A client's request where there is little room: `x=7`, `x=7 c1:2`, `read x`.
+/// A client's request in short form: `x=7`, `x=7 c1:2`, `read x`.
 pub(super) fn request_in_brief(what: &Request) -> String {
     if let Request::Numbered { serial, what } = what {
         return format!("{} c{}:{}", request_in_brief(what), serial.client, serial.number);
@@ -134,12 +133,12 @@ pub(super) fn request_in_brief(what: &Request) -> String {
     text.strip_prefix("set ").map_or(text.clone(), str::to_owned)
 }
 
-/// A key or a value within a line.
+/// A key or a value, clipped for use within a line.
 fn in_line(bytes: &[u8]) -> String {
     clipped(bytes, TEXT_CHARS_MAX)
 }
 
-/// What an entry asks for, in words: `set x=7`, `del x`, `get x`, `no-op`.
+/// An entry's payload in words: `set x=7`, `del x`, `get x`, `no-op`.
 pub fn payload(payload: Payload<'_>) -> String {
     asked(payload, |command| command.in_words(in_line))
         .unwrap_or_else(|error| format!("unreadable command ({error})"))
@@ -154,7 +153,7 @@ fn asked(payload: Payload<'_>, words: fn(Command<'_>) -> String) -> Result<Strin
     decode_command(bytes).map(words)
 }
 
-/// The same for a cell of the grid: `x=7`, `del x`, `no-op`.
+/// An entry's payload for a cell of the log grid: `x=7`, `del x`, `no-op`.
 pub fn payload_in_short(payload: Payload<'_>) -> String {
     const CELL_CHARS_MAX: usize = 8;
     asked(payload, |command| command.in_brief(|bytes| clipped(bytes, CELL_CHARS_MAX)))
@@ -166,7 +165,7 @@ pub fn request(request: &Request) -> String {
     event::request(request, in_line)
 }
 
-/// `3 s`, `5 min`, `9 h`: seconds, in the largest unit of which there are at least two.
+/// Formats seconds in the largest unit of which there are at least two: `3 s`, `5 min`, `9 h`.
 pub fn long_time(seconds: u64) -> String {
     match seconds {
         0..120 => format!("{seconds} s"),
@@ -175,7 +174,7 @@ pub fn long_time(seconds: u64) -> String {
     }
 }
 
-/// The first of the texts, longest first, that fits into this many columns; else the last one.
+/// The first of the texts that fits into `width` columns, or else the last one. Pass the longest first.
 pub fn fitting(texts: impl IntoIterator<Item = String>, width: u16) -> String {
     let mut last = String::new();
     for text in texts {
@@ -187,14 +186,14 @@ pub fn fitting(texts: impl IntoIterator<Item = String>, width: u16) -> String {
     last
 }
 
-/// `Five`; from ten on in digits.
+/// A count as a capitalized word, such as `Five`, or in digits from ten on.
 pub fn number(count: usize) -> String {
     const WORDS: [&str; 10] =
         ["No", "One", "Two", "Three", "Four", "Five", "Six", "Seven", "Eight", "Nine"];
     WORDS.get(count).map_or_else(|| count.to_string(), |word| (*word).to_owned())
 }
 
-/// The entry under the cursor of the logs in this many columns: what it asks, and what it waits for.
+/// Describes the entry under the log cursor in `width` columns: its command, and what it waits for.
 pub fn chosen_entry(view: &View<'_>, width: u16) -> String {
     let (node, index) = (view.selected(), view.chosen_index().unwrap_or(Index::FIRST));
     let Some(entry) = node.log().entry(index) else {
@@ -216,10 +215,10 @@ pub fn chosen_entry(view: &View<'_>, width: u16) -> String {
     )
 }
 
-/// Of this many keys the one is looked for that an entry set last.
+/// The most keys that are searched for the one that an entry set.
 const KEYS_LOOKED_AT: usize = 10_000;
 
-/// What is left of an entry that stands only in a snapshot: `#3 is in s1's snapshot up to #8, which still has its x=5`.
+/// Describes a compacted entry: `#3 is in s1's snapshot up to #8, which has its x=5`.
 fn covered_entry(node: NodeView<'_>, snapshot: &Snapshot, index: Index) -> String {
     let mut bound = snapshot.store.iter().take(KEYS_LOOKED_AT);
     let left = bound
@@ -240,7 +239,7 @@ pub fn entry_sentence(entry: Entry<'_>, fate: &str) -> String {
     format!("#{} {}, term {}: {fate}", entry.index, payload(entry.payload), entry.term)
 }
 
-/// How a request stands: red where it cannot go on, was refused, or nobody will ever say whether it took effect.
+/// A request's status. Red if it is stuck or was refused, or if its outcome will never be known.
 pub fn standing(view: &View<'_>, record: &RequestRecord) -> Span<'static> {
     let Some((outcome, tick)) = &record.outcome else { return waiting(view, record) };
     match (answered(record.node, outcome), tick.0.saturating_sub(record.asked.0)) {
@@ -321,7 +320,7 @@ fn waiting(view: &View<'_>, record: &RequestRecord) -> Span<'static> {
     Span::styled(told, view.theme.loud().bold())
 }
 
-/// `waits: has 1 reply, needs 2`: voters that still have to say that the leader leads.
+/// `waits: has 1 reply, needs 2`: counts the other voters that have confirmed the leadership.
 fn read_waits(view: &View<'_>, node: NodeView<'_>, record: &RequestRecord) -> String {
     let place = node.reads().position(|read| read == record.id).unwrap_or_default();
     let replies = match node.raft().and_then(|raft| raft.read_hold(place)) {
@@ -334,7 +333,7 @@ fn read_waits(view: &View<'_>, node: NodeView<'_>, record: &RequestRecord) -> St
     })
 }
 
-/// `waits: has 1 copy, needs 3`: disks that hold the entry.
+/// `waits: has 1 copy, needs 3`: counts the disks that hold the entry.
 fn copies(view: &View<'_>, owner: NodeView<'_>, entry: LogPosition) -> String {
     let is_it = |held: &Entry<'_>| held.term == entry.term;
     let mut logs = std::iter::once(owner).chain(view.cluster.nodes());

@@ -1,10 +1,10 @@
-//! The signs of the screen and what they mean: the end of the help. Signs stand as in Unicode; drawing puts in those of
-//! a terminal that has none. Read [`mod@super::help`] for the list they end.
+//! Legend of the symbols on the screen, shown at the end of [`mod@super::help`].
+//!
+//! The symbols are written in Unicode; the drawing code substitutes ASCII where needed.
 
-/// The heading above the signs.
 pub const LEGEND_TITLE: &str = "Signs on the screen";
 
-/// Every sign with its meaning, in the order of the help.
+/// Every symbol with its meaning, in help order.
 pub const LEGEND: [(&str, &str); 26] = [
     ("★ ☆", "a leader; a leader that is stale, or reaches no majority"),
     ("◆ ●", "a candidate, which asks for votes; a follower"),

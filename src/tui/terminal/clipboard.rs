@@ -1,7 +1,7 @@
-//! The terminal's clipboard (OSC 52). Whether the terminal obeys, it does not say.
+//! Clipboard access through OSC 52. The terminal does not confirm whether it worked.
 //!
-//! tmux keeps such sequences to itself unless it is set up otherwise, so its own command is asked, which hands the text
-//! on to the terminal outside. GNU screen does not know them, but hands on what is wrapped for that.
+//! tmux swallows the sequence unless it is configured otherwise, so there we run its own command, which forwards the text
+//! to the outer terminal. GNU screen does not support the sequence, but passes it through if it is wrapped.
 
 use crossterm::Command as _;
 use crossterm::clipboard::CopyToClipboard;
@@ -11,10 +11,10 @@ use std::process::{Command, Stdio};
 use std::thread;
 use std::time::{Duration, Instant};
 
-/// How long tmux may take; a key waits no longer.
+/// How long a key waits for tmux.
 const TIMEOUT: Duration = Duration::from_millis(500);
 
-/// The most bytes that GNU screen hands on at once.
+/// The most bytes that GNU screen passes through at once.
 const WRAPPED_MAX: usize = 500;
 
 /// Sends a text to the clipboard.
@@ -25,10 +25,10 @@ pub fn copy(text: &str, terminal: impl Write) -> io::Result<()> {
 
 fn send(text: &str, is_wrapped: bool, mut terminal: impl Write) -> io::Result<()> {
     let mut sequence = String::new();
-    // Only a writer that fails could make this fail.
+    // Writing to a `String` cannot fail.
     let _ = CopyToClipboard::to_clipboard_from(text).write_ansi(&mut sequence);
     if is_wrapped {
-        // The other end mark would end the wrapping.
+        // Terminate with BEL, because ST would end the wrapper.
         let sequence = sequence.replace("\x1b\\", "\x07");
         for piece in sequence.as_bytes().chunks(WRAPPED_MAX) {
             terminal.write_all(&[b"\x1bP", piece, b"\x1b\\"].concat())?;
@@ -47,7 +47,7 @@ fn copy_by_tmux(text: &str) -> io::Result<()> {
         .spawn()
         .map_err(|error| io::Error::new(error.kind(), format!("tmux cannot be run: {error}")))?;
     let begin = Instant::now();
-    // A line is shorter than what a pipe holds; it is closed at once.
+    // A line fits into the pipe's buffer, so this does not block. Dropping the handle closes the pipe.
     if let Some(mut input) = tmux.stdin.take() {
         input.write_all(text.as_bytes())?;
     }

@@ -1,8 +1,8 @@
-//! Real time, in the unit that [`crate::tui::pace`] counts in. Knows nothing of ticks.
+//! Monotonic clock in microseconds, the unit of [`crate::tui::pace`].
 
 use std::time::Instant;
 
-/// A clock that only goes forward, from the moment it was made.
+/// A monotonic clock that starts at zero.
 #[derive(Clone, Copy, Debug)]
 pub struct Clock {
     origin: Instant,
@@ -13,7 +13,7 @@ impl Clock {
         Self { origin: Instant::now() }
     }
 
-    /// Microseconds since the clock was made.
+    /// Microseconds since the clock was started.
     pub fn now(&self) -> u64 {
         u64::try_from(self.origin.elapsed().as_micros()).unwrap_or(u64::MAX)
     }

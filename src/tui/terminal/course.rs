@@ -1,7 +1,7 @@
-//! The file that says how far somebody is with the course: `granary/course` in the user's data folder.
+//! Course progress file: `granary/course` in the user's data folder.
 //!
-//! It only helps to find a lesson again, so nobody is told where it cannot be read or written. What it says is
-//! `crate::simulation::progress`'s.
+//! It only helps the user find their place again, so read and write errors are not reported. The format is in
+//! `crate::simulation::progress`.
 
 use super::files;
 use crate::simulation::progress::{ASK_AGAIN_AFTER, CourseProgress, LessonProgress};
@@ -10,12 +10,12 @@ use std::io::{self, ErrorKind};
 use std::os::unix::fs::DirBuilderExt;
 use std::path::{Path, PathBuf};
 
-/// No course has more lessons than fit into this many bytes.
+/// Size limit of the file, far more than any course needs.
 const BYTES_MAX: u64 = 1 << 20;
 
 #[derive(Clone, Debug)]
 pub struct CourseFile {
-    /// `None` where the user has no such folder.
+    /// `None` if the user has no data folder.
     path: Option<PathBuf>,
 }
 
@@ -29,7 +29,7 @@ impl CourseFile {
         Self { path: Some(path) }
     }
 
-    /// What was read so far, and whether the last of it was read a day ago or more: then it is time to ask once more.
+    /// The progress so far, and whether it last changed at least a day ago, in which case a review is due.
     pub fn read(&self) -> (CourseProgress, bool) {
         let Some(path) = &self.path else { return (CourseProgress::default(), false) };
         let changed = fs::metadata(path).and_then(|found| found.modified()).ok();
@@ -38,10 +38,10 @@ impl CourseFile {
         (read(path).unwrap_or_default(), is_old)
     }
 
-    /// Notes how far somebody is with a lesson. What another window has written meanwhile stays, and so does a file
-    /// that cannot be read.
+    /// Records progress in a lesson. Keeps what another window has written in the meantime, and leaves an unreadable file
+    /// untouched.
     pub fn note(&self, name: &str, now: LessonProgress) {
-        // A lesson is told as well without it.
+        // A lesson works without saved progress.
         let _ = self.path.as_deref().map(|path| note(path, name, now));
     }
 }

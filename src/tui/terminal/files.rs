@@ -1,8 +1,7 @@
-//! Saved runs and pictures become files: wholly or not at all, whatever happens meanwhile. One that is there is written
-//! over only on demand.
+//! Atomic file writes for saved runs and pictures. An existing file is overwritten only on request.
 //!
-//! A text is written to a draft of this process's own in the same folder, and takes its place once the disk has it: so
-//! a program that is killed leaves at most a draft, and no other file is touched. Knows nothing of what is in them.
+//! The text goes to a temporary file in the same folder, private to this process, which is synced and then moved into
+//! place. A killed process leaves at most that temporary file, and touches no other.
 
 use crate::text::visible;
 use crate::tui::update::NotWritten;
@@ -16,13 +15,13 @@ use std::sync::atomic::{AtomicU64, Ordering};
 /// The most names that [`write_beside_others`] tries.
 const NAMES_MAX: usize = 1000;
 
-/// The most links, one to the other, that are followed.
+/// The longest chain of symbolic links that is followed.
 const LINKS_MAX: usize = 40;
 
-/// How many drafts this process has begun.
+/// Counter for the names of this process's temporary files.
 static DRAFTS: AtomicU64 = AtomicU64::new(0);
 
-/// Writes a file of this name; `over`: also where there is one already.
+/// Writes a file. `over` allows overwriting an existing one.
 pub fn write(name: impl AsRef<Path>, text: &str, over: bool) -> Result<(), NotWritten> {
     write_at(name.as_ref(), text, over).map_err(|error| match error.kind() {
         ErrorKind::AlreadyExists if !over => NotWritten::Exists,
@@ -30,8 +29,8 @@ pub fn write(name: impl AsRef<Path>, text: &str, over: bool) -> Result<(), NotWr
     })
 }
 
-/// Writes a file over whatever is there. What cannot be replaced, such as a pipe or a file in a folder of somebody
-/// else's, is written to as it is.
+/// Writes a file, overwriting whatever is there. A target that cannot be replaced, such as a pipe or a file in another
+/// user's folder, is written in place.
 pub fn replace(path: &Path, text: &str) -> io::Result<()> {
     match write_at(path, text, true) {
         Err(error) if !is_full(&error) => fs::write(path, text),
@@ -39,7 +38,7 @@ pub fn replace(path: &Path, text: &str) -> io::Result<()> {
     }
 }
 
-/// Whether there is no room left, by which a file that is written to would be spoilt.
+/// Whether the error means that space ran out, in which case writing in place would destroy the file.
 fn is_full(error: &io::Error) -> bool {
     matches!(
         error.kind(),
@@ -47,16 +46,16 @@ fn is_full(error: &io::Error) -> bool {
     )
 }
 
-/// Writes a play of this name, or of the first of `NAME-2.play`, `NAME-3.play` .. that is free: in the folder that the
-/// program runs in, or else where the machine keeps what is temporary. Gives its name.
+/// Writes `NAME.play`, or the first free name of `NAME-2.play`, `NAME-3.play` and so on, in the current folder or else in
+/// the system's temporary folder. Returns the path.
 pub fn write_beside_others(name: &str, text: &str) -> io::Result<String> {
     let here = write_first_free(Path::new(""), name, text);
     let path = here.or_else(|_| write_first_free(&env::temp_dir(), name, text))?;
     Ok(path.display().to_string())
 }
 
-/// The program's folder among the user's own, by the rules of the desktop: below the one that a variable names, or else
-/// below another one at home; `None` where neither is known.
+/// The program's folder by the XDG rules: below the folder in `variable`, or else below `at_home` in the home folder.
+/// `None` if neither is set.
 pub(super) fn user_folder(variable: &str, at_home: &str) -> Option<PathBuf> {
     let set = |name| env::var_os(name).map(PathBuf::from).filter(|path| path.is_absolute());
     let folder = set(variable).or_else(|| set("HOME").map(|home| home.join(at_home)));
@@ -77,41 +76,42 @@ fn write_first_free(folder: &Path, name: &str, text: &str) -> io::Result<PathBuf
     Err(ErrorKind::AlreadyExists.into())
 }
 
-/// Writes a draft and puts it in its place; whatever happens, no draft is left.
+/// Writes a temporary file and moves it into place. The temporary file is removed on failure too.
 fn write_at(path: &Path, text: &str, over: bool) -> io::Result<()> {
     let path = if over { follow_links(path)? } else { path.to_owned() };
     let rights = if over { rights_of(&path)? } else { None };
     let (draft, mut file) = new_draft(&path, rights.is_some())?;
-    // Disks without rights, such as those of Windows, refuse: there is nothing to keep then.
+    // File systems without permissions, such as those of Windows, refuse this. There is nothing to preserve then.
     let _ = rights.map(|rights| file.set_permissions(rights));
     let written = file
         .write_all(text.as_bytes())
         .and_then(|()| file.sync_all())
         .and_then(|()| if over { fs::rename(&draft, &path) } else { take_place(&draft, &path) });
-    // Where it was renamed there is none any more.
+    // After a rename it is already gone.
     let _ = fs::remove_file(&draft);
     written
 }
 
-/// A new file beside a path; `private`: for nobody else until it gets the rights of the file that it replaces.
+/// Creates a temporary file next to `path`. If `private`, only the owner can read it until it gets the permissions of the
+/// file that it replaces.
 fn new_draft(path: &Path, private: bool) -> io::Result<(PathBuf, File)> {
     let mode = if private { 0o600 } else { 0o666 };
     loop {
         let number = DRAFTS.fetch_add(1, Ordering::Relaxed);
         let draft = path.with_file_name(format!(".granary-{}-{number}.part", std::process::id()));
         match OpenOptions::new().write(true).create_new(true).mode(mode).open(&draft) {
-            // That of a killed program that had the same number.
+            // Left over from a killed process with the same PID.
             Err(error) if error.kind() == ErrorKind::AlreadyExists => {}
             opened => return opened.map(|file| (draft, file)),
         }
     }
 }
 
-/// Puts a draft in its place where nothing is there.
+/// Moves a temporary file into place, unless the target exists.
 fn take_place(draft: &Path, path: &Path) -> io::Result<()> {
     match fs::hard_link(draft, path) {
         Err(error) if error.kind() == ErrorKind::AlreadyExists => Err(error),
-        // Not every disk has links: then the place is taken first.
+        // Not every file system has hard links. Claim the name first instead.
         Err(_) => {
             OpenOptions::new().write(true).create_new(true).open(path)?;
             fs::rename(draft, path).inspect_err(|_| drop(fs::remove_file(path)))
@@ -120,12 +120,12 @@ fn take_place(draft: &Path, path: &Path) -> io::Result<()> {
     }
 }
 
-/// The file that a path means in the end; a link stays what it is.
+/// Resolves symbolic links, so that the target is replaced and the link stays.
 fn follow_links(path: &Path) -> io::Result<PathBuf> {
     let mut path = path.to_owned();
     for _ in 0..LINKS_MAX {
         match fs::read_link(&path) {
-            // A relative link begins in its own folder.
+            // A relative link is resolved from its own folder.
             Ok(target) => path = path.parent().unwrap_or(Path::new("")).join(target),
             Err(_) => return Ok(path),
         }
@@ -133,8 +133,7 @@ fn follow_links(path: &Path) -> io::Result<PathBuf> {
     Err(io::Error::other("these links form a circle"))
 }
 
-/// The rights of the file that is to be written over; `None` where there is no file. One that may not be written to is
-/// not replaced either.
+/// The permissions of the file to be overwritten, or `None` if there is none. Fails if the file is not writable.
 fn rights_of(path: &Path) -> io::Result<Option<Permissions>> {
     match fs::metadata(path) {
         Ok(found) if !found.is_file() => Err(io::Error::other("this is not a regular file")),

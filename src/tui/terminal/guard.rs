@@ -1,8 +1,8 @@
-//! The terminal is left as it was found: by dropping [`Guard`], by a panic, by a signal, and by whoever comes first.
+//! Terminal setup and restoration. Dropping the [`Guard`], a panic or a signal restores the terminal, whichever comes
+//! first.
 //!
-//! Everything is written to a handle of its own, so that restoring never waits for the lock of standard output, and
-//! every error is ignored: there is nothing left to tell it to. Knows nothing of what is drawn. What a panic says
-//! after it is in [`super::panics`].
+//! All output goes through a separate handle, so restoring never waits for the lock on standard output. Errors while
+//! restoring are ignored, because there is nowhere left to report them. The panic message is in [`super::panics`].
 
 use std::fs::File;
 use std::io::{self, ErrorKind, Write};
@@ -15,66 +15,67 @@ use std::time::Duration;
 
 use super::line;
 
-/// The alternate screen, no cursor, pastes in brackets.
+/// Switches to the alternate screen, hides the cursor, and enables bracketed paste.
 const ENTER: &[u8] = b"\x1b[?1049h\x1b[?25l\x1b[?2004h";
 
-/// Presses and the wheel, not movements: those would wake the program for nothing; in the wide form of reports.
+/// Enables SGR mouse reports for presses and the wheel. Motion reports would wake the program for nothing.
 const MOUSE_ON: &[u8] = b"\x1b[?1000h\x1b[?1006h";
 
-/// Every kind of report that may be on.
+/// Disables every mouse mode that may be on.
 const MOUSE_OFF: &[u8] = b"\x1b[?1006l\x1b[?1003l\x1b[?1002l\x1b[?1000l";
 
-/// The end of a synchronized update that may be open, plain text, a blank screen, no brackets around pastes, the
-/// cursor, the first screen. GNU screen, mosh and the Linux console have only one: there the shell goes on at its top.
+/// Ends any synchronized update, resets attributes, clears the screen, disables bracketed paste, shows the cursor, and
+/// leaves the alternate screen. GNU screen, mosh and the Linux console have only one screen, so there the shell continues
+/// at the top.
 const LEAVE: &[u8] = b"\x1b[?2026l\x1b[0m\x1b[2J\x1b[H\x1b[?2004l\x1b[?25h\x1b[?1049l";
 
-/// How long restoring waits for a terminal that nobody reads before what it holds is thrown away.
+/// How long restoring waits for a blocked terminal before it discards the pending output.
 const TIMEOUT: Duration = Duration::from_millis(40);
 
-/// How long it waits then before it does so again: what is thrown away makes room for the rest of a frame first.
+/// The wait between further discards. The rest of a frame may fill the space that a discard frees.
 const TIMEOUT_AGAIN: Duration = Duration::from_millis(5);
 
-/// How often that is done: enough for the largest frame.
+/// The most discards, enough for the largest frame.
 const TIMES_MAX: u32 = 40;
 
-/// How long the line stays raw after what restores the screen. In a sane line Ctrl-C throws away what the terminal has
-/// not read yet; in a raw one it is a key like any other.
+/// How long raw mode stays on after the restore sequence is written. In cooked mode, Ctrl-C would discard output that the
+/// terminal has not read yet; in raw mode it is an ordinary key.
 const UNTIL_READ: Duration = Duration::from_millis(15);
 
-/// How far the terminal is touched.
+/// Whether the terminal's modes have been changed.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 enum Touch {
     Untouched,
     Touched,
-    /// Somebody restores it at this moment.
+    /// A thread is restoring it.
     BeingRestored,
-    /// The same, and a part of what restores it may have been thrown away.
+    /// A thread is restoring it, and part of the restore sequence may have been discarded.
     CutShort,
 }
 
-/// The one who turns it from touched to being restored is the one who restores.
+/// The thread that changes this from `Modified` to `BeingRestored` does the restoring.
 static TOUCH: Mutex<Touch> = Mutex::new(Touch::Untouched);
 
-/// [`TOUCH`] has changed.
+/// Signalled when [`STATE`] changes.
 static CHANGED: Condvar = Condvar::new();
 
-/// Held while a frame is written, so that what restores the terminal comes after it and not in its midst.
+/// Held while a frame is written, so that the restore sequence does not land in the middle of it.
 static WRITING: Mutex<()> = Mutex::new(());
 
-/// Whether the mouse is to be captured while the terminal is touched.
+/// Whether to capture the mouse while the terminal is set up.
 static WANTS_MOUSE: AtomicBool = AtomicBool::new(false);
 
-/// The touched terminal: raw mode, alternate screen, no cursor. Dropping it restores.
+/// Keeps the terminal in raw mode, on the alternate screen and without a cursor, until it is dropped.
 #[derive(Debug)]
 pub struct Guard {
-    /// A program that was killed before had left the line raw; it is sane again once this is dropped.
+    /// A killed program had left the tty in raw mode. It is sane again once the guard is dropped.
     pub was_left_raw: bool,
 }
 
 impl Guard {
-    /// Touches the terminal, with the mouse captured or not. After an error it is as it was.
+    /// Sets up the terminal, optionally capturing the mouse. On an error, the terminal is left as it was.
     ///
-    /// A line that a killed program has left raw is made sane first, so that it is sane again afterwards.
+    /// If a killed program left the tty in raw mode, it is reset first, so that it is sane afterwards.
     pub fn open(mouse: bool) -> io::Result<Self> {
         let guard = Self { was_left_raw: line::make_sane_if_raw() };
         WANTS_MOUSE.store(mouse, Ordering::SeqCst);
@@ -82,14 +83,14 @@ impl Guard {
         Ok(guard)
     }
 
-    /// Touches it again, after [`restore`] or after another program has had it.
+    /// Sets up the terminal again, after [`restore`] or after another program has used it.
     pub fn enter(&self) -> io::Result<()> {
         *touch() = Touch::Touched;
         CHANGED.notify_all();
-        // Where another program had the terminal, the library still believes it raw, and would do nothing.
+        // After another program has used the terminal, crossterm still believes that it is raw, and would do nothing.
         let _ = crossterm::terminal::disable_raw_mode();
         crossterm::terminal::enable_raw_mode()?;
-        // A program that was killed may have left the text bold: that would be kept with the cursor, and come back.
+        // A killed program may have left bold on. That would be saved with the cursor, and restored on exit.
         let plain: &[u8] = if self.was_left_raw { b"\x1b[m" } else { b"" };
         let mut bytes = [plain, ENTER].concat();
         if WANTS_MOUSE.load(Ordering::SeqCst) {
@@ -111,8 +112,7 @@ impl Drop for Guard {
     }
 }
 
-/// Leaves the terminal as it was found, if it is touched, ignoring every error. Where somebody else does so already,
-/// waits for it a little.
+/// Restores the terminal if it is set up, ignoring errors. If another thread is already doing so, waits briefly for it.
 pub fn restore() {
     if !begins_to_restore() {
         wait_until_restored(TIMEOUT + TIMEOUT_AGAIN * TIMES_MAX);
@@ -131,8 +131,8 @@ pub fn restore() {
     }
 }
 
-/// As [`restore`], but waits for nobody: what the terminal still holds because nobody reads it is thrown away, so that
-/// whoever reads it later finds it restored.
+/// Like [`restore`], but in bounded time. If nothing is reading the terminal, its pending output is discarded, so that a
+/// later reader finds it restored.
 pub fn restore_in_time() {
     if thread::Builder::new().spawn(restore).is_err() {
         return;
@@ -148,7 +148,7 @@ pub fn restore_in_time() {
     let _ = crossterm::terminal::disable_raw_mode();
 }
 
-/// Writes a frame, as far as it goes before it must be left off.
+/// Writes a frame, and gives up as soon as `must_end` returns true.
 pub(super) fn write_frame(
     mut output: &File,
     mut bytes: &[u8],
@@ -169,7 +169,7 @@ pub(super) fn write_frame(
     Ok(())
 }
 
-/// Throws away what the terminal still holds, unless it is restored by now.
+/// Discards the terminal's pending output, unless it has been restored by now.
 fn make_room() {
     let mut touch = touch();
     if *touch == Touch::Untouched {
@@ -183,7 +183,7 @@ fn make_room() {
     line::wake_writers();
 }
 
-/// Whether it is the caller who restores.
+/// Claims the job of restoring. Returns whether the caller got it.
 fn begins_to_restore() -> bool {
     let mut touch = touch();
     let is_touched = *touch == Touch::Touched;
@@ -193,7 +193,7 @@ fn begins_to_restore() -> bool {
     is_touched
 }
 
-/// Whether all that restores is written and will stay; otherwise it is to be written once more.
+/// Returns whether the restore sequence was written in full. If not, it must be written again.
 fn ends_to_restore() -> bool {
     let mut touch = touch();
     let is_whole = *touch != Touch::CutShort;
@@ -202,7 +202,7 @@ fn ends_to_restore() -> bool {
     is_whole
 }
 
-/// Waits until the terminal is not touched any more; tells whether it is so.
+/// Waits until the terminal is restored. Returns false on a timeout.
 fn wait_until_restored(most: Duration) -> bool {
     let waited = CHANGED.wait_timeout_while(touch(), most, |touch| *touch != Touch::Untouched);
     let (touch, _) = waited.unwrap_or_else(PoisonError::into_inner);
@@ -217,7 +217,7 @@ fn lock<T>(it: &Mutex<T>) -> MutexGuard<'_, T> {
     it.lock().unwrap_or_else(PoisonError::into_inner)
 }
 
-/// The terminal as a file of its own.
+/// A separate handle for standard output.
 pub(super) fn output() -> io::Result<File> {
     Ok(File::from(io::stdout().as_fd().try_clone_to_owned()?))
 }

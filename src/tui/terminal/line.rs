@@ -1,4 +1,4 @@
-//! The line between the program and the terminal: whether it is raw, and what it still holds. Knows nothing of screens.
+//! TTY line discipline: recovery from raw mode, and discarding pending output.
 
 use rustix::process::{Signal, getpid, kill_process};
 use rustix::termios::{
@@ -8,7 +8,7 @@ use rustix::termios::{
 use std::io;
 use std::os::fd::AsFd;
 
-/// Whoever types sees what they type, a line at a time, and can interrupt.
+/// Local modes of a sane tty: echo, line editing and signals.
 const SANE_LOCAL: LocalModes = LocalModes::ICANON
     .union(LocalModes::ECHO)
     .union(LocalModes::ISIG)
@@ -16,9 +16,9 @@ const SANE_LOCAL: LocalModes = LocalModes::ICANON
     .union(LocalModes::ECHOE)
     .union(LocalModes::ECHOK);
 
-/// `stty sane`, where a program that was killed has left the line raw; tells whether it was so.
+/// Does `stty sane` if a killed program left the tty in raw mode. Returns whether it did.
 ///
-/// Raw is a line that neither gathers lines nor echoes nor interrupts. Whatever else is set, somebody wants it so.
+/// Raw means no line editing, no echo, no signals and no output processing. Any other setting is assumed to be deliberate.
 pub(super) fn make_sane_if_raw() -> bool {
     let stdin = io::stdin();
     let Ok(mut modes) = tcgetattr(stdin.as_fd()) else {
@@ -38,14 +38,13 @@ pub(super) fn make_sane_if_raw() -> bool {
     tcsetattr(stdin.as_fd(), OptionalActions::Now, &modes).is_ok()
 }
 
-/// Throws away what was written and nobody has read: where nobody reads, nothing else makes room.
+/// Discards unread output. If nothing reads the terminal, this is the only way to free its buffer.
 pub(super) fn throw_away_output() {
-    // A line that cannot be flushed is gone.
+    // A tty that cannot be flushed is gone.
     let _ = tcflush(io::stdout().as_fd(), QueueSelector::OFlush);
 }
 
-/// Makes whoever waits for room look again. The kernel does not tell them that there is some, so a signal that means
-/// nothing has to.
+/// Wakes threads that are blocked in a write. The kernel does not wake them after a flush, so a harmless signal has to.
 pub(super) fn wake_writers() {
     let _ = kill_process(getpid(), Signal::WINCH);
 }

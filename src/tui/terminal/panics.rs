@@ -1,8 +1,8 @@
-//! What a panic says: after the terminal is restored, harmlessly, once. Knows nothing of what was shown.
+//! Panic hook: prints the message once, escaped, after the terminal is restored.
 //!
-//! On the main thread it restores and speaks at once, and then unwinds to whoever saves what was done. On a thread of
-//! the terminal it only leaves its words here, and `super::signals::spawn` makes the main loop end: so that nothing is
-//! drawn over them.
+//! On the main thread it restores and prints at once, and then unwinds to the code that saves the run. On the reader or
+//! signal thread it only stores the message, and `super::signals::spawn` stops the main loop, so that nothing is drawn over
+//! it.
 
 use super::guard;
 use crate::text::visible;
@@ -11,13 +11,13 @@ use std::panic::PanicHookInfo;
 use std::sync::{Mutex, PoisonError};
 use std::thread;
 
-/// What the program ends with after a panic.
+/// The exit code after a panic.
 pub const EXIT_CODE: u8 = 101;
 
-/// What a panic of another thread has to say, until it is said.
+/// The panic message, until it is printed.
 static WORDS: Mutex<Option<String>> = Mutex::new(None);
 
-/// Makes a panic restore the terminal before it speaks. To be called before [`guard::Guard::open`].
+/// Makes a panic restore the terminal before printing. Call this before [`guard::Guard::open`].
 pub fn install_panic_hook() {
     std::panic::set_hook(Box::new(|panic| {
         let words = format!("granary-tui: this is a bug: {}\n", describe(panic));
@@ -29,11 +29,11 @@ pub fn install_panic_hook() {
     }));
 }
 
-/// Says what a panic left to say, if that is not said yet. The terminal must be restored.
+/// Prints the stored panic message, if it has not been printed yet. The terminal must be restored first.
 pub fn speak() {
     let words = WORDS.lock().unwrap_or_else(PoisonError::into_inner).take();
     if let Some(words) = words {
-        // Where standard error is the terminal that is gone, there is nobody to tell.
+        // If standard error is the terminal that has gone, there is nowhere to report to.
         let _ = io::stderr().write_all(words.as_bytes());
     }
 }

@@ -1,7 +1,7 @@
-//! The thread that reads the terminal: it sleeps in one read, passes on what comes, and notices the hang-up.
+//! Input thread: blocks reading the terminal, forwards the bytes, and detects a hang-up.
 //!
-//! Bytes go into a bounded channel, so that a paste of any size waits in the terminal and not in memory. Knows nothing
-//! of what the bytes mean; [`crate::tui::decode`] does.
+//! The channel is bounded, so a huge paste waits in the terminal instead of in memory. [`crate::tui::decode`] interprets
+//! the bytes.
 
 use super::sabotage;
 use super::signals::{Ending, Notices, SIGHUP, spawn};
@@ -11,19 +11,19 @@ use std::os::fd::AsFd;
 use std::sync::Arc;
 use std::sync::mpsc::SyncSender;
 
-/// The most bytes of one read.
+/// The most bytes per read.
 const CHUNK_MAX: usize = 4096;
 
-/// What arrives in the main loop's channel.
+/// A message on the main loop's channel.
 #[derive(Debug)]
 pub enum Arrival {
-    /// What the terminal sent, a chunk at a time.
+    /// A chunk of terminal input.
     Bytes(Vec<u8>),
-    /// There is something in [`Notices`].
+    /// A wake-up call: check [`Notices`].
     Bell,
 }
 
-/// Begins to read standard input, for as long as the program lives.
+/// Starts the thread that reads standard input for the rest of the program's life.
 pub fn start(arrivals: SyncSender<Arrival>, notices: Arc<Notices>) -> io::Result<()> {
     let input = File::from(io::stdin().as_fd().try_clone_to_owned()?);
     spawn("reader", arrivals, notices, move |arrivals, notices| {
@@ -33,7 +33,7 @@ pub fn start(arrivals: SyncSender<Arrival>, notices: Arc<Notices>) -> io::Result
     })
 }
 
-/// Passes on what comes until the terminal is gone: that is an error, or the end of the file.
+/// Forwards input until the terminal is gone, which shows as an error or as end of file.
 fn read_on(mut input: File, arrivals: &SyncSender<Arrival>) -> io::Result<()> {
     let mut chunk = [0; CHUNK_MAX];
     let mut is_reopened = false;
@@ -47,7 +47,7 @@ fn read_on(mut input: File, arrivals: &SyncSender<Arrival>) -> io::Result<()> {
                 }
             }
             Err(error) if error.kind() == ErrorKind::Interrupted => {}
-            // Another program has left the terminal in non-blocking mode: a handle of our own is not in it.
+            // Another program left the handle in non-blocking mode. A newly opened one is blocking.
             Err(error) if error.kind() == ErrorKind::WouldBlock && !is_reopened => {
                 input = File::open("/dev/tty")?;
                 is_reopened = true;

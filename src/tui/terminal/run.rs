@@ -1,4 +1,4 @@
-//! A window on the terminal: it sleeps until something comes, and whatever ends it, its runs are written down.
+//! Event loop of the terminal window: sleeps until there is something to do, and saves the run when the window ends.
 
 use super::course::CourseFile;
 use super::{Clock, Ending, RunFiles, Screen, files};
@@ -24,21 +24,21 @@ struct Terminal<'a> {
 
 /// The files that a window works with.
 pub struct WindowFiles<'a> {
-    /// Where runs are written down.
+    /// The session files, in which runs are saved.
     pub run_files: &'a mut RunFiles,
     pub course: &'a CourseFile,
-    /// Opens the play or the run in a file of this name, or says why not.
+    /// Opens a play or a saved run from a file.
     pub open: &'a dyn Fn(&str) -> Result<Simulation, String>,
 }
 
-/// What real servers have done since this was last asked, or why nobody can tell any more.
+/// Fetches the new activity of server processes, or says why they can no longer be followed.
 pub type FetchNews<'a> = &'a mut dyn FnMut() -> Result<News, String>;
 
-/// How often real servers are asked, in microseconds.
+/// Polling interval for server processes, in microseconds.
 const ASKED_EVERY: u64 = 100_000;
 
-/// Shows an app on a screen until the person quits, or the terminal or a panic ends it. Then the terminal is restored,
-/// and the app is as it was left. What is done is written down meanwhile.
+/// Runs an app until the user quits, or a signal, a hang-up or a panic ends it. Saves the run as it goes. Restores the
+/// terminal, and returns the app in its final state.
 pub fn run(
     app: App,
     screen: Screen,
@@ -47,7 +47,7 @@ pub fn run(
 ) -> (App, ExitReason) {
     let terminal = Terminal { screen, files, clock: Clock::start() };
     let mut window = Window::new(app, terminal);
-    // After a panic nothing but the list of what was done is looked at.
+    // After a panic, only the list of actions is used.
     let reason = match catch_unwind(AssertUnwindSafe(|| until_left(&mut window, servers))) {
         Ok(Ok(())) => ExitReason::Quit,
         Ok(Err(ending)) => ExitReason::Ended(ending),
@@ -65,7 +65,7 @@ fn until_left(
 ) -> Result<(), Ending> {
     loop {
         window.draw_if_due()?;
-        // Said once, so not while keys wait that would take it off the screen.
+        // This is reported only once, so wait until no pending key would clear it.
         if !window.device.has_input()
             && let Some(why) = window.device.files.run_files.first_failure()
         {
@@ -112,8 +112,8 @@ impl Device for Terminal<'_> {
         self.screen.paint(paint);
     }
 
-    /// The run is saved right before the last bytes of its frame leave: what somebody has seen is never lost, and what
-    /// nobody has seen does not come back.
+    /// Saves the run right before the frame's last bytes are written. So a state that the user has seen is never lost, and
+    /// one that they have not seen is never restored.
     fn show(&mut self, app: &mut App) -> Result<(), Ending> {
         self.screen.show(|| self.files.run_files.write(&mut app.simulation))
     }
@@ -127,7 +127,7 @@ impl Device for Terminal<'_> {
     }
 
     fn set_mouse(&mut self, on: bool) {
-        // A terminal that cannot be written to is gone, and the next frame tells.
+        // A terminal that cannot be written to is gone, and the next frame detects that.
         let _ = self.screen.guard.set_mouse(on);
     }
 

@@ -1,10 +1,10 @@
-//! Runs are written down while they are done, each to a file of its own, so that whoever leaves finds them again: after
-//! the quit key, a closed terminal, a signal, even one that kills.
+//! Session files: each run is saved continuously to its own file, so that it survives quitting, a closed terminal, or any
+//! signal, even SIGKILL.
 //!
-//! They lie in the user's state folder, for nobody else to read, and the newest are kept. A write is a few bytes that
-//! the machine takes at once and brings to the disk later, so no key waits for it. Where nothing can be written, the
-//! window works all the same, [`RunFiles::failure`] says why, and it is tried again later: a disk may be full only for
-//! a while. What is written is [`crate::simulation::journal`]'s.
+//! The files are in the user's state folder, readable only by the user, and only the newest are kept. A write is a few
+//! bytes without a sync, so no key waits for the disk. If writing fails, the window keeps working, [`RunFiles::failure`]
+//! says why, and the write is retried later, because a disk may be full only temporarily. The format is in
+//! [`crate::simulation::journal`].
 
 use super::files;
 use crate::simulation::Simulation;
@@ -15,19 +15,19 @@ use std::os::unix::fs::{DirBuilderExt, FileExt, MetadataExt, OpenOptionsExt};
 use std::path::{Path, PathBuf};
 use std::time::{Duration, Instant, SystemTime};
 
-/// How many runs are kept, the newest.
+/// The number of runs that are kept.
 const KEPT: usize = 20;
 
-/// How long it takes after a failure until it is tried again: all of the run is to be written then.
+/// The delay before a retry after a failure. A retry has to write the whole run.
 const RETRY_AFTER: Duration = Duration::from_secs(1);
 
 #[derive(Debug, Default)]
 pub struct RunFiles {
     files: Vec<Written>,
-    /// Why what was done last is not written down.
+    /// Why the last write failed.
     pub failure: Option<String>,
     failed_at: Option<Instant>,
-    /// The person knows that it fails.
+    /// The user has been told about the failure.
     is_told: bool,
 }
 
@@ -39,14 +39,14 @@ struct Written {
 }
 
 impl RunFiles {
-    /// Writes what was done since the last call, if anything was, and it has not failed just now.
+    /// Writes any changes since the last call, unless a write has just failed.
     pub fn write(&mut self, simulation: &mut Simulation) {
         if self.failed_at.is_none_or(|at| at.elapsed() >= RETRY_AFTER) {
             self.write_now(simulation);
         }
     }
 
-    /// The same, also right after a failure.
+    /// Like [`Self::write`], but without waiting after a failure.
     pub fn write_now(&mut self, simulation: &mut Simulation) {
         let Some(change) = simulation.write_down() else { return };
         self.failure = self.put(simulation, change).err().map(|error| error.to_string());
@@ -59,13 +59,13 @@ impl RunFiles {
         }
     }
 
-    /// Why nothing is written down, once for each time that it begins to fail.
+    /// Returns the failure once each time that writes start to fail.
     pub fn first_failure(&mut self) -> Option<String> {
         let is_told = std::mem::replace(&mut self.is_told, self.failure.is_some());
         self.failure.clone().filter(|_| !is_told)
     }
 
-    /// The file that holds a run; one that is not written down yet is written now.
+    /// The file that holds a run. Writes the run first if needed.
     pub fn file_of(&mut self, simulation: &mut Simulation) -> Option<&Path> {
         self.write_now(simulation);
         if simulation.journal.file.is_none() {
@@ -86,7 +86,7 @@ impl RunFiles {
                 {
                     return Ok(());
                 }
-                // Somebody has removed the file meanwhile.
+                // The file has been deleted in the meantime.
                 simulation.journal.forget();
                 match simulation.write_down() {
                     Some(Change::Whole(text)) => text,
@@ -109,7 +109,7 @@ impl RunFiles {
 }
 
 impl Written {
-    /// Writes a whole text in place of what was there; a program that is killed meanwhile leaves the one or the other.
+    /// Replaces the file atomically, so that a killed process leaves either the old text or the new one.
     fn whole(path: PathBuf, text: &str) -> io::Result<Self> {
         let draft = path.with_extension("part");
         let mut file =
@@ -119,7 +119,7 @@ impl Written {
         Ok(Self { path, file, length: text.len() })
     }
 
-    /// Writes what stands after a byte now; tells whether the file is still there.
+    /// Replaces the contents from byte `from` on. Returns whether the file still exists.
     fn go_on(&mut self, from: usize, text: &str) -> io::Result<bool> {
         if self.file.metadata()?.nlink() == 0 {
             return Ok(false);
@@ -134,7 +134,7 @@ impl Written {
     }
 }
 
-/// The run that was left last, or with a larger number one before it: its file and what that says.
+/// The path and contents of the most recent run or, for a `number` above 1, of an earlier one.
 pub fn read_last(number: usize) -> io::Result<(PathBuf, String)> {
     let folder = folder()?;
     let is_play = |path: &PathBuf| path.extension().is_some_and(|end| end == "play");
@@ -147,7 +147,7 @@ pub fn read_last(number: usize) -> io::Result<(PathBuf, String)> {
     Ok((path, text))
 }
 
-/// What a file says, if it is one in which a run was written down.
+/// The contents of a file, if it is a session file.
 pub fn read(path: &Path) -> Option<String> {
     fs::metadata(path).ok().filter(fs::Metadata::is_file)?;
     let mut file = File::open(path).ok()?;
@@ -158,13 +158,13 @@ pub fn read(path: &Path) -> Option<String> {
     Some(text)
 }
 
-/// Where runs are written down.
+/// The folder of the session files.
 fn folder() -> io::Result<PathBuf> {
     files::user_folder("XDG_STATE_HOME", ".local/state")
         .ok_or_else(|| io::Error::other("neither XDG_STATE_HOME nor HOME is set"))
 }
 
-/// A name in that folder that no run has; the folder is there then.
+/// An unused path for a session file. Creates the folder if needed.
 fn free_path() -> io::Result<PathBuf> {
     let folder = folder()?;
     let told =
@@ -178,7 +178,7 @@ fn free_path() -> io::Result<PathBuf> {
 
 fn forget_the_oldest(folder: &Path) {
     for path in newest_first(folder).into_iter().skip(KEPT) {
-        // Another window may have done so.
+        // Another window may have removed it already.
         let _ = fs::remove_file(path);
     }
 }

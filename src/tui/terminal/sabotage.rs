@@ -1,10 +1,8 @@
-//! A panic on demand, so that it can be tested what one leaves behind. Nothing here happens unless the environment
-//! asks.
+//! Panic injection, for testing what a panic leaves behind. It is inactive unless these variables are set.
 //!
-//! `GRANARY_PANIC_ON_KEY` is a text whose first character is the key that panics; the text is what the panic says.
-//! `GRANARY_PANIC_IN` names the place: `loop`, where the main loop takes a key; `frame`, while the first one after that
-//! key is drawn; `reader`, the thread that reads; `signals`, the one that hears them, at the first new size after the
-//! key. Without it, it is the main loop.
+//! `GRANARY_PANIC_ON_KEY` is the panic message, and its first character is the key that triggers it. `GRANARY_PANIC_IN`
+//! says where: `loop` (the default), when the main loop takes the key; `frame`, while the next frame is drawn; `reader`, on
+//! the input thread; `signals`, on the signal thread at the first resize after the key.
 
 use std::env;
 use std::sync::OnceLock;
@@ -19,7 +17,7 @@ static REQUEST: OnceLock<Option<Request>> = OnceLock::new();
 
 static IS_PRESSED: AtomicBool = AtomicBool::new(false);
 
-/// Panics where that is asked for here, and its key was pressed.
+/// Panics if a panic was requested for this place, and its key has been pressed.
 pub(super) fn panic_if_asked(place: &str) {
     let Some(request) = REQUEST.get_or_init(read) else {
         return;
@@ -28,7 +26,7 @@ pub(super) fn panic_if_asked(place: &str) {
     assert!(!is_here, "GRANARY_PANIC_ON_KEY asked for it: {}", request.text);
 }
 
-/// As [`panic_if_asked`], where keys come by.
+/// Like [`panic_if_asked`], but first checks `bytes` for the key.
 pub(super) fn panic_if_typed(place: &str, bytes: &[u8]) {
     let Some(request) = REQUEST.get_or_init(read) else {
         return;

@@ -1,6 +1,6 @@
-//! The window's two ends: what a person does comes in as [`Input`] values, a frame goes out whole.
+//! Terminal I/O: input arrives as [`Input`] values, and frames are written whole.
 //!
-//! Knows nothing of what is drawn. [`super`] has the picture.
+//! See [`super`] for a diagram of the threads.
 
 use super::clipboard;
 use super::guard::{self, Guard};
@@ -20,26 +20,26 @@ use std::sync::atomic::Ordering;
 use std::sync::mpsc::{Receiver, RecvTimeoutError, sync_channel};
 use std::time::{Duration, Instant};
 
-/// What is drawn where the terminal does not say how large it is.
+/// The fallback size if the terminal does not report one.
 const SIZE_UNKNOWN: Size = Size::new(80, 24);
 
-/// Before and after a frame, so that a terminal never shows half of it.
+/// Synchronized-update marks around a frame, so that the terminal never shows half of one.
 const BEGIN_FRAME: &str = "\x1b[?2026h";
 const END_FRAME: &str = "\x1b[?2026l";
-/// Blank, plain, and without a cursor, whatever another program has left.
+/// Resets attributes, hides the cursor and clears the screen, whatever another program left behind.
 const CLEAR: &str = "\x1b[0m\x1b[?25l\x1b[2J";
 
-/// The most chunks of input that wait for the main loop, and that it takes at once.
+/// Capacity of the input channel in chunks, and the most that the main loop takes at once.
 const ARRIVALS_MAX: usize = 16;
 
-/// Asks for the background (OSC 11), then for the device attributes, which every terminal tells: once they have come,
-/// nothing is to come any more. BEL ends the question, for urxvt ends its answer badly where the other mark does.
+/// Queries the background (OSC 11), then the device attributes. Every terminal answers the latter, so that reply is known
+/// to be the last. The first query ends in BEL, because urxvt terminates its reply incorrectly after ST.
 const ASK_BACKGROUND: &[u8] = b"\x1b]11;?\x07\x1b[c";
 
-/// How long the first frame waits for the background, so that its colours need not change.
+/// How long the first frame waits for the background, so that its colours do not have to change.
 const BEFORE_THE_FIRST_FRAME: Duration = Duration::from_millis(100);
 
-/// How long after the question the terminal is not left to a shell, which would take a late answer for typed keys.
+/// How long after a query we wait for the reply before returning to a shell, which would read a late one as typed keys.
 const ANSWERED_WITHIN: Duration = Duration::from_secs(1);
 /// A terminal that has not answered by then never will.
 const ANSWERED_AT_ALL: Duration = Duration::from_secs(10);
@@ -47,31 +47,31 @@ const ANSWERED_AT_ALL: Duration = Duration::from_secs(10);
 /// Why Ctrl-Z does nothing here.
 pub const NO_SHELL_WAITS: &str = "no shell waits for this program, so nothing could continue it";
 
-/// The terminal, touched; dropping it restores everything.
+/// The terminal, set up for the window. Dropping it restores everything.
 pub struct Screen {
-    /// What the terminal shows, and what comes next.
+    /// The frame on the screen, and the next one.
     shown: Buffer,
     next: Buffer,
-    /// A frame's bytes, gathered until they are written in one piece.
+    /// A frame's bytes, buffered so that they are written in one piece.
     page: String,
     output: File,
     is_blank: bool,
     inbox: Inbox,
-    // Last, so that nothing is written after it has restored the terminal.
+    // Dropped last, so that nothing is written after it has restored the terminal.
     pub guard: Guard,
 }
 
-/// What came from outside and is not yet taken.
+/// Input and signals that the main loop has not taken yet.
 struct Inbox {
     arrivals: Receiver<Arrival>,
     notices: Arc<Notices>,
     decoder: Decoder,
     last_bytes: Instant,
-    /// Since when what is unfinished has waited for its rest.
+    /// When the incomplete sequence started waiting for more bytes.
     waits_since: Instant,
-    /// When the terminal was asked something last.
+    /// When the terminal was last queried.
     asked_at: Instant,
-    /// What has come and is not yet given to the main loop.
+    /// Decoded input for the main loop.
     inputs: Vec<Input>,
 }
 
@@ -79,9 +79,9 @@ struct Inbox {
 const KEY_BYTES_MAX: usize = 8;
 
 impl Screen {
-    /// Touches the terminal and begins to listen to it, with the mouse captured or not.
+    /// Sets up the terminal and starts reading from it, optionally capturing the mouse.
     ///
-    /// Ask [`super::check_terminal`] and install the panic hook before.
+    /// Call [`super::check_terminal`] and install the panic hook first.
     pub fn open(mouse: bool) -> io::Result<Self> {
         let (sender, arrivals) = sync_channel(ARRIVALS_MAX);
         let notices = Arc::new(Notices::default());
@@ -100,7 +100,7 @@ impl Screen {
         })
     }
 
-    /// Asks the terminal for its background, and waits a little: [`Input::Background`] tells it, then or later.
+    /// Queries the terminal's background, and waits briefly. The reply arrives as [`Input::Background`], possibly later.
     pub fn ask_background(&mut self) -> io::Result<()> {
         (&self.output).write_all(ASK_BACKGROUND)?;
         self.inbox.asked_at = Instant::now();
@@ -109,18 +109,17 @@ impl Screen {
         Ok(())
     }
 
-    /// Whether the program stood still for a while, which the next [`Input::Resumed`] will tell: no time has passed.
+    /// Whether the process was stopped, and [`Input::Resumed`] has not been delivered yet. That time must not count.
     pub fn stood_still(&self) -> bool {
         self.inbox.notices.is_continued.load(Ordering::SeqCst)
     }
 
-    /// What is drawn, in cells: the terminal's size up to [`SIZE_MAX`].
+    /// The drawable area in cells: the terminal's size, up to [`SIZE_MAX`].
     pub fn area(&self) -> Rect {
         self.next.area
     }
 
-    /// Puts one frame together, whole, between the marks that keep a terminal from showing half of it; [`Self::show`]
-    /// writes it.
+    /// Composes one frame as a synchronized update. [`Self::show`] writes it.
     pub fn paint(&mut self, paint: impl FnOnce(&mut Buffer)) {
         self.page.clear();
         self.page.push_str(BEGIN_FRAME);
@@ -134,8 +133,8 @@ impl Screen {
         std::mem::swap(&mut self.shown, &mut self.next);
     }
 
-    /// Writes the frame that was painted last. The terminal may take its time for it and shows it once its last bytes
-    /// have come; `before` is done right before these. A terminal that cannot be written to is gone.
+    /// Writes the frame that was painted last. The terminal may be slow to take it, and shows it once its final bytes
+    /// arrive; `before` runs right before those are written. A write error means that the terminal is gone.
     pub fn show(&mut self, before: impl FnOnce()) -> Result<(), Ending> {
         self.write(&self.page)?;
         before();
@@ -153,10 +152,9 @@ impl Screen {
         self.inbox.notices.ending().unwrap_or(Ending::Signal(SIGHUP))
     }
 
-    /// Sleeps until a person does something, or for this many microseconds; then gives all that has come, in order.
+    /// Sleeps until input arrives or `timeout` microseconds have passed, then returns all pending input in order.
     ///
-    /// Nothing came in time: an empty list. The program must end, by a signal or because the terminal is gone: an
-    /// [`Ending`].
+    /// Returns an empty list on a timeout, and an [`Ending`] if a signal or a hang-up ends the program.
     pub fn next_inputs(&mut self, timeout: Option<u64>) -> Result<Vec<Input>, Ending> {
         let timeout = timeout.map(Duration::from_micros);
         let deadline = timeout.and_then(|timeout| Instant::now().checked_add(timeout));
@@ -171,14 +169,14 @@ impl Screen {
         }
     }
 
-    /// Whether something has come that [`Self::next_inputs`] would give at once. Does not wait.
+    /// Whether [`Self::next_inputs`] would return at once. Does not block.
     pub fn has_input(&mut self) -> bool {
         self.inbox.drain();
         !self.inbox.inputs.is_empty() || self.inbox.notices.ending().is_some()
     }
 
-    /// Restores the terminal, stops the program with its job, and comes back when somebody continues it; then
-    /// everything must be drawn anew. Where nobody could continue it, a sentence that says so.
+    /// Restores the terminal and stops the whole job. Returns when the job is continued, after which the screen needs a
+    /// full redraw. Fails with a message if no shell could continue it.
     pub fn suspend(&mut self) -> Result<(), &'static str> {
         if !signals::has_a_shell_that_waits() {
             return Err(NO_SHELL_WAITS);
@@ -196,7 +194,7 @@ impl Screen {
         clipboard::copy(text, &self.output)
     }
 
-    /// Forgets what is on the screen, so that the next frame is drawn whole.
+    /// Invalidates the screen, so that the next frame is drawn in full.
     pub fn forget(&mut self) {
         self.shown = Buffer::empty(area());
         self.next = self.shown.clone();
@@ -214,7 +212,7 @@ impl Screen {
             self.resume();
             self.inbox.inputs.push(Input::Resumed);
         }
-        // Also where the size is the same again: the terminal may have moved lines about meanwhile.
+        // Redraw even if the size is the same as before, because the terminal may have reflowed its lines.
         if take(&self.inbox.notices.is_resized) {
             self.forget();
             self.inbox.inputs.push(Input::Resize);
@@ -223,7 +221,7 @@ impl Screen {
     }
 
     fn resume(&mut self) {
-        // A terminal that cannot be touched again is gone, and the reader says so.
+        // If this fails the terminal is gone, and the input thread reports that.
         let _ = self.guard.enter();
         self.forget();
     }
@@ -242,7 +240,7 @@ impl Inbox {
         Self { arrivals, notices, decoder, last_bytes, waits_since, asked_at, inputs }
     }
 
-    /// Waits until the terminal has answered all that it was asked, up to so long after the question.
+    /// Waits for the replies to all queries, until `most` after the last query.
     fn wait_for_answers(&mut self, most: Duration) {
         let end = self.asked_at + most;
         self.drain();
@@ -255,7 +253,7 @@ impl Inbox {
         }
     }
 
-    /// Takes what has come, up to a bound, so that nobody who types without end can keep the screen from being drawn.
+    /// Takes a bounded amount of pending input, so that endless input cannot starve drawing.
     fn drain(&mut self) {
         for _ in 0..ARRIVALS_MAX {
             let Ok(arrival) = self.arrivals.try_recv() else {
@@ -280,13 +278,13 @@ impl Inbox {
         match arrival {
             Ok(arrival) => self.take(&arrival),
             Err(RecvTimeoutError::Timeout) => {}
-            // Both threads are gone, so nothing can ever come.
+            // Both threads have ended, so no input can ever arrive.
             Err(RecvTimeoutError::Disconnected) => return Err(Ending::Signal(SIGHUP)),
         }
         Ok(())
     }
 
-    /// How much longer what is unfinished waits for its rest.
+    /// The time left until the incomplete sequence times out.
     fn timeout(&self) -> Option<Duration> {
         let timeout = Duration::from_micros(self.decoder.timeout()?);
         Some(timeout.saturating_sub(self.waits_since.elapsed()))
@@ -296,7 +294,7 @@ impl Inbox {
         let Arrival::Bytes(bytes) = arrival else {
             return;
         };
-        // Keys that are typed into a paste whose end mark was lost do not make it longer.
+        // Keys typed into a paste whose terminator was lost do not extend its timeout.
         let is_typed = self.decoder.awaits_end_mark()
             && bytes.len() <= KEY_BYTES_MAX
             && self.last_bytes.elapsed() > Duration::from_micros(KEY_TIMEOUT);
@@ -309,7 +307,7 @@ impl Inbox {
     }
 }
 
-/// What is drawn of the terminal.
+/// The drawable area of the terminal.
 fn area() -> Rect {
     let size = size();
     Rect::new(0, 0, size.width.min(SIZE_MAX.0), size.height.min(SIZE_MAX.1))
@@ -319,7 +317,7 @@ pub fn columns() -> usize {
     size().width.into()
 }
 
-/// The terminal's size as the kernel knows it; asked without starting a program, unlike the library's own way.
+/// The terminal's size according to the kernel. Unlike `crossterm::terminal::size`, this never spawns a process.
 fn size() -> Size {
     crossterm::terminal::window_size()
         .ok()

@@ -1,7 +1,6 @@
-//! The thread that hears signals: it tells the main loop, and ends the program itself where the main loop does not.
+//! Signal thread: notifies the main loop, and ends the process itself if the main loop does not.
 //!
-//! Signals that end the program are also what a vanished terminal looks like ([`super::reader`] reports one as
-//! SIGHUP). Knows nothing of the screen but how to restore it.
+//! A hang-up is handled like a terminating signal: [`super::reader`] reports it as SIGHUP.
 
 use super::guard;
 use super::panics;
@@ -22,52 +21,52 @@ use std::time::Duration;
 
 pub use signal_hook::consts::SIGHUP;
 
-/// How long the main loop has to end by itself after a signal.
+/// How long the main loop gets to exit after a signal.
 pub const GRACE: Duration = Duration::from_millis(200);
 
-/// How long it has after a panic, in which it also saves what was done.
+/// How long it gets after a panic, when it also has to save the run.
 pub const GRACE_TO_SAVE: Duration = Duration::from_secs(3);
 
-/// What stands for [`Ending::Panic`] where signals stand as their numbers.
+/// The code for [`Ending::Panic`] among the signal numbers.
 const PANIC: i32 = -1;
 
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Ending {
-    /// By this signal; SIGHUP where the terminal is gone.
+    /// Ended by this signal. SIGHUP if the terminal is gone.
     Signal(i32),
     Panic,
 }
 
 impl Ending {
-    /// Ends the program by the signal itself, so that whoever waits for it sees that; where that cannot be done, and
-    /// after a panic, gives the exit code as a shell counts it. The terminal must be restored.
+    /// Re-raises the signal, so that the parent process sees it. If that does not end the process, or after a panic,
+    /// returns the exit code by shell convention. The terminal must be restored first.
     pub fn end_program(self) -> u8 {
         let Self::Signal(signal) = self else { return panics::EXIT_CODE };
-        // A signal that has no default of ending leaves the exit code to say it.
+        // If the default action does not terminate, the exit code reports the signal instead.
         let _ = signal_hook::low_level::emulate_default_handler(signal);
         u8::try_from(128 + signal).unwrap_or(u8::MAX)
     }
 }
 
-/// What the signals said, until the main loop has taken it.
+/// Flags set by signals, until the main loop takes them.
 #[derive(Debug, Default)]
 pub struct Notices {
     ending: AtomicI32,
-    /// Somebody else asked the program to suspend itself.
+    /// Another process asked this one to suspend.
     pub(super) is_stopped: AtomicBool,
-    /// The program went on after it was stopped.
+    /// The process was continued after a stop.
     pub(super) is_continued: Arc<AtomicBool>,
     /// The terminal may have a new size.
     pub(super) is_resized: AtomicBool,
 }
 
-/// Whether a notice was there; it is taken.
+/// Clears a flag, and returns whether it was set.
 pub(super) fn take(notice: &AtomicBool) -> bool {
     notice.swap(false, Ordering::SeqCst)
 }
 
 impl Notices {
-    /// Whether the program must end; stays so.
+    /// Why the program must end, if it must. This is never cleared.
     pub fn ending(&self) -> Option<Ending> {
         match self.ending.load(Ordering::SeqCst) {
             0 => None,
@@ -76,7 +75,8 @@ impl Notices {
         }
     }
 
-    /// Tells the main loop to end; if the program still lives after a while, restores the terminal and ends it.
+    /// Tells the main loop to exit. If the process is still alive after the grace period, restores the terminal and ends
+    /// it.
     pub fn end(&self, ending: Ending, arrivals: &SyncSender<Arrival>) {
         let (number, grace) = match ending {
             Ending::Signal(signal) => (signal, GRACE),
@@ -89,14 +89,14 @@ impl Notices {
         if ending == Ending::Panic {
             panics::speak();
         }
-        // Not the orderly exit: it would wait for what the main loop holds.
+        // Skip the orderly exit, which would wait for locks that the main loop holds.
         signal_hook::low_level::exit(ending.end_program().into());
     }
 
     fn note(&self, signal: i32, arrivals: &SyncSender<Arrival>) {
         match signal {
             SIGTSTP => self.is_stopped.store(true, Ordering::SeqCst),
-            // The flag is up already: see `start`.
+            // The flag is already set: see `start`.
             SIGCONT => {}
             SIGWINCH => {
                 sabotage::panic_if_asked("signals");
@@ -108,15 +108,15 @@ impl Notices {
     }
 }
 
-/// Wakes the main loop. A full channel needs no bell: the main loop is awake, and looks at the notices each time.
+/// Wakes the main loop. If the channel is full, the loop is already awake, and it checks the flags on every turn.
 fn wake_main_loop(arrivals: &SyncSender<Arrival>) {
     let _ = arrivals.try_send(Arrival::Bell);
 }
 
-/// Begins to listen, for as long as the program lives. To be called before the terminal is touched.
+/// Starts the signal thread for the rest of the program's life. Call this before setting up the terminal.
 pub fn start(arrivals: SyncSender<Arrival>, notices: Arc<Notices>) -> io::Result<()> {
-    // From within the signal, so that the main loop, which goes on at the same moment, cannot come first and count the
-    // time for which it stood still.
+    // Set the flag in the signal handler itself. The main loop resumes at the same instant, and could otherwise run first
+    // and count the stopped time.
     signal_hook::flag::register(SIGCONT, Arc::clone(&notices.is_continued))?;
     let mut signals = Signals::new([SIGTERM, SIGINT, SIGHUP, SIGQUIT, SIGTSTP, SIGCONT, SIGWINCH])?;
     spawn("signals", arrivals, notices, move |arrivals, notices| {
@@ -126,7 +126,7 @@ pub fn start(arrivals: SyncSender<Arrival>, notices: Arc<Notices>) -> io::Result
     })
 }
 
-/// Begins a thread that lives as long as the program. Where it panics, the main loop is told to end.
+/// Spawns a thread for the rest of the program's life. If it panics, the main loop is told to exit.
 pub(super) fn spawn(
     name: &str,
     arrivals: SyncSender<Arrival>,
@@ -142,17 +142,17 @@ pub(super) fn spawn(
     Ok(())
 }
 
-/// Stops the program until somebody continues it, and with it all that runs in the same job: where a script has started
-/// the program, its shell goes on only once the script is stopped too. What cannot be stopped goes on at once.
+/// Stops the whole process group until it is continued. If a script started the program, the shell regains control only
+/// once the script has stopped too. Returns at once if the group cannot be stopped.
 pub fn stop_the_job() {
-    // The kind that nobody can heed, as this program heeds the other.
+    // SIGSTOP, because this program catches SIGTSTP.
     let _ = kill_current_process_group(Signal::STOP);
 }
 
-/// Whether a shell with job control waits for this program, so that somebody can continue it once it has stopped.
+/// Whether a shell with job control is waiting for this program, and so could continue it after a stop.
 ///
-/// That is what the kernel asks before it stops anyone: does the process group have a parent in the same session, but
-/// in another group? Where it cannot be known, the answer is yes.
+/// This is the kernel's test for an orphaned process group: is there a parent in the same session, but in another group? If
+/// that cannot be determined, the answer is yes.
 pub fn has_a_shell_that_waits() -> bool {
     let Some((parent, group, session)) = kin_of(&"self") else { return true };
     let mut parents = std::iter::successors(kin_of(&parent), |(parent, ..)| kin_of(parent))
@@ -160,8 +160,8 @@ pub fn has_a_shell_that_waits() -> bool {
     parents.any(|(_, its_group, _)| its_group != group)
 }
 
-/// A process's parent, group and session, by Linux's `/proc/PID/stat`: they follow the state, which follows the name in
-/// brackets.
+/// A process's parent, group and session, from Linux's `/proc/PID/stat`. They come after the name in parentheses and the
+/// state.
 fn kin_of(process: &dyn Display) -> Option<(u32, u32, u32)> {
     let stat = fs::read_to_string(format!("/proc/{process}/stat")).ok()?;
     let mut fields = stat.rsplit_once(')')?.1.split_whitespace().skip(1);

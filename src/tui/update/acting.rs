@@ -1,4 +1,4 @@
-//! The keys that do something to the cluster: each one action, spelled as the play language spells it.
+//! Handlers for the keys that act on the cluster. Each key performs one action of the play language.
 
 use super::App;
 use crate::cluster::Action;
@@ -10,10 +10,10 @@ use crate::play::statement::Instruction;
 use crate::transport::MessageNumber;
 use crate::tui::ui::Opened;
 
-/// Every how many ticks the client of the key submits.
+/// Ticks between the writes of the client that the load key starts.
 const LOAD_TICKS: u64 = 5;
 
-/// Why nothing happens after `set election off`.
+/// The hint for an idle cluster after `set election off`.
 const NO_TIMERS: &str = "election timers are off: only t starts an election";
 
 pub(super) const NEW_BRANCH: &str = "a new branch begins here: B shows the other one";
@@ -21,9 +21,9 @@ pub(super) const NEW_BRANCH: &str = "a new branch begins here: B shows the other
 pub(super) const UNDER_WAY: &str = "the last command is still running: Esc stops it";
 
 impl App {
-    /// Does something to the cluster; tells what came of it where it is done to the selected message.
+    /// Performs an action on the cluster. For an action on the selected message, also reports the outcome.
     pub fn act(&mut self, action: Action) {
-        // A person who acts has read the alarm.
+        // A user who acts has read the alarm.
         (self.ui.alarm, self.by_hand) = (None, None);
         if let Some(number) = self.selected_message() {
             self.note_by_hand(number, &action);
@@ -32,7 +32,7 @@ impl App {
     }
 
     pub fn on_node(&mut self, action: NodeAction) {
-        // What is done to a server next is meant for the same one, whoever leads by then.
+        // The user's next key is meant for the same server, even if the leader changes.
         self.ui.follows_leader = false;
         self.act(Action::Node(Nodes::These(vec![self.ui.selected]), action));
     }
@@ -59,13 +59,13 @@ impl App {
         }
     }
 
-    /// Delivers the message whose details are open, and closes them: what comes of it is seen below.
+    /// Delivers the message whose details are open, and closes them so that the effect is visible.
     pub fn deliver_opened(&mut self) {
         self.on_message(MessageAction::Deliver);
         self.ui.opened = Opened::default();
     }
 
-    /// Holds messages like the selected one, or lets go what holds it.
+    /// Holds messages like the selected one, or releases the hold on it.
     pub fn hold_or_release(&mut self) {
         let view = self.view();
         let Some(flight) = view.selected_message() else { return };
@@ -82,7 +82,7 @@ impl App {
         self.act(Action::Network(action));
     }
 
-    /// Starts or pauses the clock. Says so if nothing can happen: no leader, no timer, no message.
+    /// Starts or pauses the clock. Shows a hint if nothing can happen: no leader, no timers and no messages.
     pub fn run_or_pause(&mut self) {
         self.ui.alarm = None;
         self.ui.is_running = !self.ui.is_running;
@@ -96,7 +96,7 @@ impl App {
         }
     }
 
-    /// Whether a command is still running, which a person is told then.
+    /// Whether a command is still running. If so, tells the user.
     pub fn is_under_way(&mut self) -> bool {
         let is_under_way = self.simulation.has_requested_work();
         if is_under_way {
@@ -106,7 +106,7 @@ impl App {
     }
 
     pub fn begin(&mut self, action: Action) {
-        // An alarm can stop in the middle of a tick, which nobody would call a command.
+        // An alarm can stop the run in the middle of a tick, which the user would not think of as a running command.
         let is_free = self.simulation.ends_tick() || !self.is_under_way();
         if is_free && self.may(&action) {
             if self.would_fork(action.clone()) {
@@ -117,13 +117,13 @@ impl App {
         }
     }
 
-    /// Whether a new branch would begin with this action, and not only because it leaves a story.
+    /// Whether this action would start a new branch, other than by leaving a story.
     pub(super) fn would_fork(&self, action: Action) -> bool {
         let history = self.simulation.history();
         history.would_fork(&Instruction::act(action)) && !self.simulation.would_leave_story()
     }
 
-    /// A load may show nowhere on a small screen, so that it is told.
+    /// Toggles the load, and says so, because it may not be visible on a small screen.
     pub fn begin_or_end_load(&mut self) {
         self.ui.alarm = None;
         let every = self.simulation.view().load().is_none().then_some(LOAD_TICKS);
@@ -137,7 +137,7 @@ impl App {
         }
     }
 
-    /// Says that a write was refused just now because there is no leader, and what helps.
+    /// If a write has just been refused for lack of a leader, says so and suggests a key.
     pub(super) fn say_no_leader(&mut self) {
         let (feed, view) = (self.simulation.feed(), self.simulation.view());
         let newest =
@@ -148,7 +148,7 @@ impl App {
                 Fact::Answered { outcome: Outcome::Refused(Refusal::NoLeader), .. }
             )
         });
-        // The client of a load writes again by itself.
+        // A load's client writes again by itself.
         if is_refused && self.ui.status.is_none() && view.load().is_none() {
             let helps = match view.setup().node.election_ticks {
                 None => "; t makes a server ask for votes",

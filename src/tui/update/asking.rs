@@ -1,4 +1,4 @@
-//! Why: questions about what is selected, walks along causes, and what the feed shows.
+//! Handlers for explanations: why-questions about the selection, cause walks, and the feed filter.
 
 use super::App;
 use crate::cluster::Stamped;
@@ -14,7 +14,7 @@ use crate::tui::ui::Walk;
 use crate::tui::words;
 
 impl App {
-    /// Answers about the alarm while it stands, or else about what is selected in the focused pane.
+    /// Explains the open alarm, or else the selection in the focused pane.
     pub fn ask_selected(&mut self) {
         let view = self.view();
         let broken = self.ui.alarm.as_ref().and_then(|alarm| alarm.broken.first());
@@ -31,7 +31,7 @@ impl App {
         self.refresh_answers();
     }
 
-    /// Answers what was asked, if the cluster has moved since it was answered last.
+    /// Recomputes the answers if the run has moved since they were computed.
     pub(super) fn refresh_answers(&mut self) {
         let (here, opened) = (self.simulation.history().here(), &mut self.ui.opened);
         if let Some(asked) = opened.asked.as_ref().filter(|_| opened.answered_at != Some(here)) {
@@ -40,7 +40,7 @@ impl App {
         }
     }
 
-    /// Walks to what led to the event at hand, or on to what it led to.
+    /// Steps to the current event's cause if `back`, or else to its effect.
     pub fn walk(&mut self, back: bool) {
         let Some(from) = self.view().event_at_hand() else {
             self.ui.say("nothing has happened yet");
@@ -73,7 +73,7 @@ impl App {
         self.stand_on(Walk { event, trail });
     }
 
-    /// What an event led to: the first that a person wants to see, or else the first.
+    /// An event's first notable effect, or else its first effect.
     fn first_effect(&self, event: &Stamped) -> Option<Stamped> {
         let effects = self.simulation.effects_of(event.id);
         let notable = effects.iter().find(|effect| is_notable(effect));
@@ -91,7 +91,7 @@ impl App {
         self.select_what_event_mentions();
     }
 
-    /// Puts the cursor of Why on an event, without a walk.
+    /// Moves Why's cursor to an event, without starting a walk.
     pub fn put_why_on(&mut self, event: EventId) {
         let rows = feed_rows(&self.simulation, &self.ui.filter, None);
         let line = line_of(event, &rows, self.simulation.feed(), None);
@@ -99,21 +99,21 @@ impl App {
         self.ui.scroll_of_mut(Pane::Why).put(line, Extent { count: rows.len(), page: 1 });
     }
 
-    /// Ends a walk; the cursor stays on the line that it is on.
+    /// Ends a cause walk, and keeps the cursor on its row.
     pub fn end_walk(&mut self) {
         let Some(walk) = self.ui.walk.take() else {
             return;
         };
         let rows = feed_rows(&self.simulation, &self.ui.filter, Some(&walk.event));
         let view = self.ui.scroll_of_mut(Pane::Why);
-        // There the walk stood, and the feed does not have its event.
+        // The walk's event is not in the feed, so its extra row is about to disappear.
         if rows.iter().position(|row| row.place.is_none()).is_some_and(|line| line <= view.cursor) {
             let cursor = view.cursor.saturating_sub(1);
             view.put(cursor, Extent { count: rows.len(), page: 1 });
         }
     }
 
-    /// Puts the other panes on what the event under the feed's cursor speaks of.
+    /// Selects, in the other panes, the server, entry and message of the event under Why's cursor.
     pub fn select_what_event_mentions(&mut self) {
         let Some(event) = self.view().spoken_event() else {
             return;

@@ -1,6 +1,6 @@
-//! Being a server: time stands at each question, the real node decides, and then the run goes on.
+//! Role play as a server: the clock stops at each question, the real node decides, and then the run continues.
 //!
-//! What is asked is [`crate::simulation::be`]'s matter.
+//! The questions come from [`crate::simulation::be`].
 
 use super::App;
 use super::window_commands::ANSWER_FIRST;
@@ -11,10 +11,10 @@ use crate::simulation::{Simulation, StatementOutcome};
 use crate::tui::played_server::{PlayedServer, Stage};
 use crate::tui::ui::Opened;
 
-/// How long it can be read why an answer was right, in microseconds: in all, and for each letter.
+/// How long the reason for a right answer is shown, in microseconds: a base time, and a time per character.
 const READ_TIME: (u64, u64) = (1_000_000, 30_000);
 
-/// Where to begin searching the open play for `be`; `None` if it has none.
+/// Where to start scanning the open play for `be`. `None` if it has none.
 pub(super) fn read_up_to(simulation: &Simulation) -> Option<usize> {
     let (open, _) = simulation.play()?;
     let says = |what: &Instruction| matches!(what, Instruction::Be(_));
@@ -22,11 +22,11 @@ pub(super) fn read_up_to(simulation: &Simulation) -> Option<usize> {
 }
 
 impl App {
-    /// Somebody wants to be this server from now on, or nobody: tells what comes of that.
+    /// Starts playing this server, or stops if `None`, and reports the result.
     pub fn be(&mut self, server: Option<NodeId>) {
         let was_somebody = self.ui.played.is_some();
         match server {
-            // Nothing happens there by itself.
+            // Nothing happens by itself in a replay.
             Some(_) if is_replay(self.simulation.view()) => {
                 self.ui.warn(
                     "real servers do not wait for answers: `be` works only in simulated runs",
@@ -50,7 +50,7 @@ impl App {
         }
     }
 
-    /// The person plays this server from now on, or none.
+    /// Switches to playing this server, or none.
     fn sit_down(&mut self, server: Option<NodeId>) {
         let played = self.ui.played.as_ref().filter(|played| played.stage != Stage::Over);
         if played.map(|played| played.being.server) == server {
@@ -65,7 +65,8 @@ impl App {
         }
     }
 
-    /// Ends being a server, and shows how it went; where that is read, goes on. Tells whether there was anything.
+    /// Ends the role play and shows its summary, or dismisses the summary if it is showing. Returns whether there was
+    /// either.
     pub(super) fn stop_being(&mut self) -> bool {
         let Some(played) = &mut self.ui.played else { return false };
         played.was_running |= std::mem::take(&mut self.ui.is_running);
@@ -78,7 +79,7 @@ impl App {
         true
     }
 
-    /// Works at most this many steps, up to the next one in which whoever sits here has a choice as a server.
+    /// Runs at most `steps` steps, and stops before one in which the played server has a choice.
     pub(super) fn work_to_question(&mut self, steps: usize) -> Option<StatementOutcome> {
         if self.ui.played.is_none() && self.ui.be_read_up_to.is_none() {
             return self.simulation.work(steps);
@@ -96,7 +97,7 @@ impl App {
         None
     }
 
-    /// Looks whether the server has a choice in the next step. Then time stands, and only what it knows is seen.
+    /// Checks whether the played server has a choice in the next step. If so, stops the clock and opens the question.
     fn is_asked_before_step(&mut self) -> bool {
         let (history, Some(played)) = (self.simulation.history(), &mut self.ui.played) else {
             return false;
@@ -112,7 +113,7 @@ impl App {
         true
     }
 
-    /// Answers as the server. The real one does what it does all the same.
+    /// Answers as the server. The answer does not affect what the real node does.
     pub(super) fn choose_as_server(&mut self, choice: usize) {
         let Some(played) = &mut self.ui.played else { return };
         if let Some(is_right) = played.being.choose(choice) {
@@ -123,14 +124,14 @@ impl App {
         }
     }
 
-    /// Does the step that was asked about. Why the server does that is there to be read, for a moment or until somebody
-    /// goes on.
+    /// Runs the step that the question was about, and shows the server's reason, either briefly or until the user
+    /// continues.
     fn see_what_it_does(&mut self, goes_on: bool) {
         if let Some(played) = &mut self.ui.played {
             let letters =
                 played.being.question().map_or(0, |question| question.reason.len() as u64);
             let until = self.now + READ_TIME.0 + READ_TIME.1 * letters;
-            // Nothing moves on by itself where nothing ran before.
+            // Continue automatically only if the clock was running before.
             let until = (goes_on && played.was_running).then_some(until);
             played.stage = Stage::Told { until };
         }
@@ -139,7 +140,7 @@ impl App {
         }
     }
 
-    /// Goes on after a question that was answered, or past one that was not.
+    /// Continues after an answered question, or skips an unanswered one.
     pub(super) fn go_on_as_server(&mut self) {
         let Some(played) = &mut self.ui.played else { return };
         match played.stage {
@@ -153,7 +154,7 @@ impl App {
         }
     }
 
-    /// Somebody goes elsewhere: whatever is asked or read there is over.
+    /// Drops the open question, answer or summary when the user moves to another moment.
     pub(super) fn leave_question(&mut self) {
         let at_question = |played: &&mut PlayedServer| played.is_played() && played.holds();
         if let Some(played) = self.ui.played.as_mut().filter(at_question) {
@@ -163,7 +164,7 @@ impl App {
         }
     }
 
-    /// Until when an answer is read before the run goes on by itself, on the window's clock.
+    /// When the run will continue by itself after an answer, on the window's clock.
     pub fn reads_until(&self) -> Option<u64> {
         match self.ui.played.as_ref()?.stage {
             Stage::Told { until } => until,
@@ -171,7 +172,7 @@ impl App {
         }
     }
 
-    /// Goes on where an answer has been read for long enough; tells whether it does.
+    /// Continues if the answer has been shown for long enough. Returns whether it did.
     pub fn go_on_in_time(&mut self, now: u64) -> bool {
         let is_time = self.reads_until().is_some_and(|until| now >= until);
         if is_time {
@@ -180,7 +181,7 @@ impl App {
         is_time
     }
 
-    /// At a question a line can only say who somebody is.
+    /// Runs a line typed during a question, where only `be` is allowed.
     pub(super) fn run_at_question(&mut self, line: &str) -> Result<(), String> {
         let parsed = self.simulation.parse(line).unwrap_or_default();
         let said = parsed.first().filter(|_| parsed.len() == 1).map(|statement| &statement.what);
@@ -191,7 +192,7 @@ impl App {
         Ok(())
     }
 
-    /// Whoever goes through a play is who it says, forth and back; back among real servers, nobody is one.
+    /// Applies the play's `be` statements as the user moves forward or back through it. A replay ends the role play.
     pub(in crate::tui) fn heed_play(&mut self) {
         self.ui.played.take_if(|_| is_replay(self.simulation.view()));
         let (Some(before), Some((open, position))) =

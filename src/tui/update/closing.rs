@@ -1,4 +1,4 @@
-//! What Esc does: it closes what lies on top, or drops what is still to be done. One thing a key, from the top down.
+//! Esc key handling: each press closes the topmost overlay, or cancels pending work.
 
 use super::App;
 use crate::simulation::Page;
@@ -9,7 +9,7 @@ impl App {
     pub fn close(&mut self) {
         let has_prompt = self.ui.prompt.is_some();
         if !has_prompt && self.ui.opened.pane.is_none() && self.simulation.finding().is_some() {
-            // What comes of the search is told where the text is.
+            // The search's result is reported in the text area.
             self.stop();
             return;
         }
@@ -28,14 +28,14 @@ impl App {
         }
     }
 
-    /// From the panes first back to the text, and only then away from it.
+    /// Returns the focus from the panes to the text first, and closes the text only on the next press.
     fn leave_text(&mut self) {
         if matches!(self.simulation.page(), Some(Page::Way(_))) {
             self.stop();
             return;
         }
         if !self.ui.is_text_focused {
-            // An event that the text speaks of stays chosen.
+            // An event that the text refers to stays selected.
             if self.ui.text.reason.is_none() && self.ui.follow_newest() {
                 return;
             }

@@ -1,4 +1,4 @@
-//! A lecture: how it is shown to a hall, and its clock.
+//! Lectures: switching to the presenter view, and the lecture clock.
 
 use super::App;
 use crate::tui::presenter::{self, Room};
@@ -19,7 +19,7 @@ impl App {
         }
     }
 
-    /// A lecture is opened as it is held.
+    /// Turns the presenter view on if the open play is a lecture.
     pub fn present_lecture(&mut self) {
         if self.simulation.chapter().is_some() {
             self.ui.presents = true;
@@ -28,32 +28,32 @@ impl App {
         }
     }
 
-    /// What a lecturer does first: the line is as long as a window is wide that can be read from the last row.
+    /// Shows the lecturer's first step. When this line fills the window, the font is large enough for the back row.
     fn say_how_to_enlarge(&mut self) {
         let what = if self.ui.preferences.in_browser { "text" } else { "terminal's font" };
         self.ui.say(format!("Enlarge the {what} until this line fills the window. V: all keys."));
     }
 
-    /// In a lecture, time runs by itself once something was tried: a hall waits for what follows.
+    /// In a lecture, starts the clock after an action, because the audience is waiting to see the effect.
     pub fn let_hall_watch(&mut self) {
         self.ui.is_running |= self.ui.room.is_lecture;
     }
 
-    /// The lecturer goes on: the clock runs from the first time on.
+    /// Starts the lecture clock the first time that the lecturer advances.
     pub(super) fn start_clock(&mut self) {
         if let Some(chapter) = self.simulation.chapter().filter(|_| self.ui.lecture.is_none()) {
             self.ui.lecture = Some((self.now, chapter.minute));
         }
     }
 
-    /// The minute of the lecture at a time of the window's clock, and when the next one begins.
+    /// The lecture's minute at a time on the window's clock, and when the next minute starts.
     pub fn minute_at(&self, now: u64) -> Option<(u64, u64)> {
         let (since, planned) = self.ui.lecture?;
         let passed = now.saturating_sub(since) / MINUTE;
         Some((planned + passed, since + (passed + 1) * MINUTE))
     }
 
-    /// Keeps room for the logs that are still to come, where a play is presented.
+    /// Reserves space for the logs of the play being presented.
     pub(super) fn make_room(&mut self) {
         let play = self.simulation.play().filter(|_| self.ui.presents).map(|(open, _)| open);
         if play.map(|open| &open.name) != self.ui.room_of.as_ref() {

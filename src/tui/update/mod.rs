@@ -1,12 +1,11 @@
-//! What follows from an input: the eye moves, or the simulation is asked to do something. May change both, draws
-//! neither.
+//! Input handling: [`App`] turns an input into changes of the UI state and the simulation. It does not draw.
 //!
-//! The road of a key: its row in [`super::keymap`] says what it does, or why that is nothing now; the functions are in
-//! the modules below, and those of one list, of the help or of the alarm in [`super::sheets`].
-//! Two things can swallow a key on that road, both by the [`Kind`] of its row: `holds_back` in `lesson`, if it would
-//! pass or answer a question that was only just shown, and `skip_to_text` in `plays`, while a play runs to its next text.
+//! A key's row in [`super::keymap`] gives its handler, or the reason why it is unavailable. The handlers are in the
+//! submodules, except that those of a list, the help or the alarm are in [`super::sheets`]. Two checks can swallow a key
+//! first, depending on the [`Kind`] of its row: `holds_back` in `lesson`, if it would skip or answer a question that has
+//! only just appeared, and `skip_to_text` in `plays`, while a play runs to its next text.
 //!
-//! What the window's loop alone can do, such as ending, is given back as a [`LoopRequest`].
+//! Anything that only the event loop can do, such as quitting, is returned as a [`LoopRequest`].
 
 mod acting;
 mod asking;
@@ -42,58 +41,57 @@ use ratatui::layout::Position;
 
 pub use taking::NotWritten;
 
-/// What only the window's loop can do.
+/// A request to the window's event loop.
 #[derive(Clone, PartialEq, Eq, Debug, Default)]
 pub enum LoopRequest {
     #[default]
     Nothing,
     Redraw,
-    /// Give the terminal back to the shell for a while.
+    /// Suspend to the shell.
     Suspend,
     /// Capture the mouse, or leave it to the terminal.
     Mouse(bool),
-    /// Put a command line on the clipboard, or in a web page a link that does these statements; then [`App::copied`].
+    /// Copy a command line or, in a web page, a link that runs these statements. Then call [`App::copied`].
     Copy(String),
-    /// Write a file; then [`App::saved`].
+    /// Write a file. Then call [`App::saved`].
     Save {
-        /// Its name as a person gave it.
+        /// The name as the user typed it.
         name: String,
         text: String,
-        /// Also where there is one of that name.
+        /// Overwrite an existing file.
         over: bool,
     },
-    /// Open the file of this name; then [`App::opened`].
+    /// Open this file. Then call [`App::opened`].
     Open(String),
     Quit,
 }
 
-/// A window's whole state, but for the screen it is on.
+/// The whole state of a window, except for its device.
 #[derive(Clone, Debug)]
 pub struct App {
     pub simulation: Simulation,
     pub ui: Ui,
-    /// What is being done to one message, to be told once it is done.
+    /// The action on a message, to be reported once it is done.
     by_hand: Option<ByHand>,
     /// What a search found, to be reported once the run has followed that path.
     pub found: Option<String>,
-    /// The runs that were left for plays, and where the eye was.
+    /// Runs that were set aside to open another, each with its UI state.
     earlier_runs: Vec<(Simulation, Ui)>,
-    /// The line has changed since its completions were made. They are made anew before a frame, not at every key.
+    /// The line has changed since its completions were computed. They are recomputed once per frame, not per key.
     offers_are_old: bool,
-    /// How far somebody is with a lesson, and its name, until it is written down.
+    /// A lesson's name and progress, until they are saved.
     pub unsaved_progress: Option<(&'static str, LessonProgress)>,
-    /// The time on the window's clock, in microseconds; its loop puts it forward.
+    /// The window's clock, in microseconds. The event loop advances it.
     pub now: u64,
     /// The last key, and when it was pressed.
     last_key: Option<(Key, u64)>,
-    /// That of the frame on the screen.
+    /// The layout of the frame on the screen.
     pub(super) layout: Layout,
-    /// What the last input asks of the window's loop.
+    /// The last input's request to the event loop.
     request: LoopRequest,
 }
 
 impl App {
-    /// An app with nothing touched yet.
     pub fn new(simulation: Simulation) -> Self {
         let mut ui = Ui::default();
         ui.be_read_up_to = be::read_up_to(&simulation);
@@ -117,8 +115,8 @@ impl App {
         app
     }
 
-    /// The runs that were left for plays, one for the other, and the present one last; each with the file in which it
-    /// was saved at the moment where it is.
+    /// The runs that were set aside, then the current one. Each comes with the name of the file that holds its current
+    /// moment, if any.
     pub fn into_runs(self) -> impl Iterator<Item = (Simulation, Option<String>)> {
         let runs = self.earlier_runs.into_iter().chain([(self.simulation, self.ui)]);
         runs.map(|(simulation, ui)| {
@@ -127,7 +125,7 @@ impl App {
         })
     }
 
-    /// A play without a text would look like a cluster of one's own.
+    /// Explains how to advance a play without texts, which would otherwise look like a new cluster.
     fn say_how_play_goes_on(simulation: &Simulation, ui: &mut Ui) {
         let begins = simulation.play().filter(|(_, done)| *done == 0 && simulation.is_in_play());
         let has_next = simulation.next_of_play().is_some();
@@ -138,12 +136,11 @@ impl App {
         }
     }
 
-    /// One look at all of it.
     pub fn view(&self) -> View<'_> {
         View::of(&self.simulation, &self.ui)
     }
 
-    /// Lays out a screen of this size, in cells, and brings every cursor into what there is.
+    /// Lays out a screen of this size in cells, and clamps the cursors.
     pub fn prepare_frame(&mut self, width: u16, height: u16) -> Layout {
         self.ui.is_roomy = Class::of(width, height) >= Class::Wide;
         self.heed_play();
@@ -155,13 +152,13 @@ impl App {
         self.ui.minute = self.minute_at(self.now).map(|(minute, _)| minute);
         let layout = self.view().layout((width, height));
         self.layout.clone_from(&layout);
-        // Where nothing is shown, every cursor stays where it was.
+        // If nothing is shown, leave the cursors alone.
         if layout.class == Class::TooSmall {
             return layout;
         }
         let (view, top) = (self.view(), self.ui.top());
         let is_seen = |pane: &Pane| match pane {
-            // To count their rows is much work, and their cursors are put right when they are drawn or moved.
+            // Counting their rows is expensive, and their cursors are clamped when they are drawn or moved.
             Pane::Why if self.ui.follows_newest => false,
             Pane::Store if self.ui.focused() != Pane::Store => false,
             _ => layout.place(*pane).is_some() || Some(*pane) == top,
@@ -174,7 +171,7 @@ impl App {
         layout
     }
 
-    /// Carries out an input made on the screen that was arranged last.
+    /// Handles an input, relative to the most recent layout.
     pub fn update(&mut self, input: &Input) -> LoopRequest {
         match input {
             Input::Key(key) => self.press(*key),
@@ -190,14 +187,14 @@ impl App {
         std::mem::take(&mut self.request)
     }
 
-    /// Whether there is something to work off now. What stands after an alarm or a `note` waits until that is read.
+    /// Whether there is work to do now. Work that follows an alarm or a `note` waits until that is read.
     pub fn has_work(&self) -> bool {
         let has_question = self.ui.played.as_ref().is_some_and(PlayedServer::holds);
         self.simulation.is_opening()
             || self.simulation.is_busy() && !self.reads_note() && !has_question
     }
 
-    /// Does at most `steps` steps of what is to be done, and tells the person what is worth saying about them.
+    /// Runs at most `steps` steps of the pending work, and reports anything notable.
     pub fn work(&mut self, steps: usize) {
         if self.simulation.is_opening() {
             match self.simulation.open_on(steps) {
@@ -223,22 +220,22 @@ impl App {
         self.tell_found();
     }
 
-    /// Takes what real servers did meanwhile; tells whether that is news.
+    /// Queues new activity of server processes. Returns whether there was anything new.
     pub fn hear_servers(&mut self, news: News) -> bool {
-        // The run that follows them may have been left for a play.
+        // The run that follows them may have been set aside for a play.
         let earlier = self.earlier_runs.iter_mut().map(|(run, _)| run);
         let run = earlier.chain([&mut self.simulation]).find(|run| run.to_come().is_some());
         run.is_some_and(|run| run.hear_servers(news))
     }
 
-    /// Whether the run that follows real servers has as many of their actions waiting as it has memory for.
+    /// Whether the backlog from server processes has reached its memory limit.
     #[cfg(not(target_family = "wasm"))]
     pub(super) fn has_enough_news(&self) -> bool {
         let earlier = self.earlier_runs.iter().map(|(run, _)| run);
         earlier.chain([&self.simulation]).any(Simulation::has_enough_news)
     }
 
-    /// Does some of what real servers did; tells whether anything changed.
+    /// Replays some of the backlog from server processes. Returns whether anything changed.
     pub fn follow_servers(&mut self) -> bool {
         let (before, dropped) = (self.simulation.history().here(), self.simulation.dropped_steps());
         for alarm in self.simulation.follow_servers(FOLLOWED_AT_ONCE) {
@@ -256,7 +253,7 @@ impl App {
         self.simulation.history().here() != before
     }
 
-    /// Says that a run has stopped because it fills its memory, and what helps.
+    /// Reports that the run has stopped at its memory limit, and what to do about it.
     fn say_full(&mut self, full: Full) {
         let helps = if self.ui.preferences.in_browser {
             "R starts over"
@@ -276,7 +273,7 @@ impl App {
         }
     }
 
-    /// Tells the person what came of a statement.
+    /// Reports the outcome of a statement.
     pub fn report(&mut self, said: StatementOutcome) {
         match said {
             StatementOutcome::Done => {
@@ -288,11 +285,11 @@ impl App {
                 self.ui.say(format!("no effect: {}", reasons.join(", ")));
             }
             StatementOutcome::Broken(broken) => self.show_alarm(broken),
-            // What was shown last stays.
+            // Keep the previous message.
             StatementOutcome::PlayEnded if self.ui.status.is_some() => {}
             StatementOutcome::PlayEnded => self.tell_end(),
             StatementOutcome::Reached => {
-                // The task says that it is done, even if it was put aside.
+                // Reopen the task, even if it was closed, to show that it is done.
                 (self.ui.is_running, self.ui.text.is_closed) = (false, false);
                 self.note_progress();
             }
@@ -340,7 +337,7 @@ impl App {
                 }
                 self.ui.status = None;
                 self.ui.has_answered = false;
-                // Only the very next key may be the second one that a warning spoke of.
+                // A "press again" warning applies only to the very next key.
                 self.ui
                     .text
                     .warned_of
@@ -365,7 +362,7 @@ impl App {
         self.last_key.map(|(key, _)| key)
     }
 
-    /// Where the run is, and whether it is about to go on.
+    /// The run's position, and whether it is about to advance.
     fn moment(&self) -> (Moment, bool, bool) {
         (self.simulation.history().here(), self.simulation.has_requested_work(), self.ui.is_running)
     }
@@ -378,19 +375,19 @@ impl App {
             let moment = self.moment();
             does(self);
             if self.moment() != moment {
-                // A person who acts, or goes through time, wants to see what happens there.
+                // A user who acts or moves in time wants to see what happens there.
                 self.ui.follow_newest();
             }
         }
     }
 
-    /// Asks the window's loop for something.
+    /// Sends a request to the event loop.
     pub fn ask_loop(&mut self, request: LoopRequest) {
         self.request = request;
     }
 
-    /// Says what a key did where the screen does not show it: a server was selected before anything has happened, or
-    /// the focus went on while something else is read.
+    /// Reports an effect that the screen does not show: a server was selected on the start screen, or the focus moved while
+    /// a text or an overlay is open.
     fn say_unseen(&mut self, (selected, focused): (NodeId, Pane)) {
         if self.ui.status.is_some() {
             return;
@@ -405,14 +402,14 @@ impl App {
         }
     }
 
-    /// Says why a key does nothing now, about the selected node by its name.
+    /// Shows why a key is unavailable, with `NODE` replaced by the selected server.
     pub fn say_why_not(&mut self, why: &str) {
         let node = self.ui.selected.to_string();
         self.ui.say(why.replace("NODE", &node));
     }
 
-    /// Says that a key means nothing, where the person looks: below the line while one is typed. Elsewhere no key is
-    /// held with Alt: Esc was pressed, and the other key so soon after it that a terminal handed both over as one.
+    /// Reports an unbound key, in the prompt if one is open. Outside the prompt no Alt key is bound, so it must be Esc and
+    /// another key, pressed so quickly that the terminal sent them together.
     fn refuse(&mut self, key: Key) {
         if self.ui.prompt.is_none()
             && key.alt
@@ -430,7 +427,7 @@ impl App {
         }
     }
 
-    /// Drops what somebody asked for and is still to be done; tells whether there was anything.
+    /// Cancels the work that the user requested. Returns whether there was any.
     pub fn stop(&mut self) -> bool {
         let sought = self.simulation.finding().map(|finding| finding.sought().to_string());
         let was_asked = self.simulation.has_requested_work() && self.simulation.stop();
@@ -446,7 +443,7 @@ impl App {
         self.ui.alarm.is_some() || self.ui.text.holds_up
     }
 
-    /// Clients and store, over whatever is looked at but a text; again: back.
+    /// Toggles the clients and the store. Showing them closes any overlay other than a text.
     pub fn show_stores(&mut self) {
         let is_over = std::mem::take(&mut self.ui.opened).pane.is_some();
         self.ui.is_text_focused = false;
@@ -511,7 +508,7 @@ impl App {
     }
 }
 
-/// How many actions of real servers are done between two looks at the time.
+/// The number of actions of server processes that are replayed between two clock checks.
 const FOLLOWED_AT_ONCE: usize = 200;
 
 const ESC: Key = Key::plain(KeyCode::Esc);

@@ -1,4 +1,4 @@
-//! What the window's own verbs do at the prompt: `why`, `find`, `save`, `open`.
+//! Execution of the window commands, such as `why`, `find`, `save` and `open`.
 
 use super::{App, LoopRequest};
 use crate::explain::why::Question;
@@ -8,11 +8,11 @@ use crate::tui::keymap::ONLY_OWN;
 use crate::tui::sheets::answers::Subject;
 use crate::tui::window_verbs::WindowCommand;
 
-/// What there is to say to somebody who types at a question.
+/// The refusal of a command that is typed during a question.
 pub(super) const ANSWER_FIRST: &str = "answer the question first: Esc closes this line";
 
 impl App {
-    /// Does what a verb of the window asks for.
+    /// Executes a window command.
     pub fn run_window_verb(&mut self, command: WindowCommand) -> Result<(), String> {
         match self.simulation.page() {
             Some(Page::Question(_)) if command.asks() => return Err(ANSWER_FIRST.to_owned()),
@@ -29,7 +29,7 @@ impl App {
             WindowCommand::AskNode(node) => self.ask_for(Subject::About(node)),
             WindowCommand::Ask(question) => self.ask_for(Subject::Question(question)),
             WindowCommand::AskWrite(write) => {
-                // It may stand in a sentence: `why did s1 lose x=5?`
+                // The write may be part of a sentence: `why did s1 lose x=5?`
                 let words = write.split_whitespace().map(|word| word.trim_end_matches('?'));
                 let mut asked = std::iter::once(&*write).chain(words);
                 let request = asked.find_map(|write| self.simulation.last_write(write));
@@ -68,7 +68,7 @@ impl App {
         Ok(())
     }
 
-    /// Begins to look for a condition. The clock stands, so that what is found stays to be looked at.
+    /// Starts a search for a condition. Pauses the clock, so that the state it finds stays on the screen.
     fn find(&mut self, condition: &str) -> Result<(), String> {
         self.refuse_while_under_way()?;
         self.simulation.find(condition, STATES)?;
