@@ -1,4 +1,4 @@
-//! The line below the servers: requests that wait, and the one that has just been answered.
+//! Client line below the servers: pending requests, and the one that was just answered.
 
 use crate::cluster::action::Request;
 use crate::simulation::RequestRecord;
@@ -9,16 +9,16 @@ use ratatui::buffer::Buffer;
 use ratatui::layout::Rect;
 use ratatui::text::Span;
 
-/// An answer stays for this many ticks: three seconds at the usual speed.
+/// How many ticks an answer stays visible: three seconds at the default speed.
 const ANSWER_TICKS: u64 = 12;
-/// A request keeps this many columns, however long its answer is.
+/// Columns reserved for a request, however long its answer is.
 const REQUEST_MIN: u16 = 12;
 const GAP: u16 = 3;
 
-/// The requests that the line is about: first the one with the latest news, then the one that has waited longest.
+/// The requests to show: first the one that changed last, then the one that has waited longest.
 pub(in crate::tui) fn shown<'a>(view: &View<'a>) -> Vec<&'a RequestRecord> {
     let requests = view.simulation.requests();
-    // A server that somebody plays does not know what others were asked.
+    // In role play, the server does not know about requests to other servers.
     let is_seen = |record: &&RequestRecord| {
         view.playing_as.is_none() || record.node.is_some_and(|at| view.sees(at))
     };
@@ -55,7 +55,7 @@ pub(super) fn draw(view: &View<'_>, area: Rect, buffer: &mut Buffer) {
             .filter(|_| !matches!(record.what, Request::Members(_) | Request::Transfer { .. }));
         let at = at.map_or(String::new(), |node| format!(" at {node}"));
         let state = match record.outcome {
-            // What it waits for may be what is being asked.
+            // What it waits for could give the answer away.
             None if view.hides_answers => Span::styled("waits", theme.loud().bold()),
             _ => words::standing(view, record),
         };

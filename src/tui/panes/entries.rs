@@ -1,6 +1,7 @@
-//! Entries of all logs side by side: a column an index, so that agreement and conflict are seen.
+//! Log grid: the entries of all logs with one column per index, so that agreement and conflicts are visible.
 //!
-//! Brackets tell the cluster's truth, the fill tells what the server knows. [`Columns`] says where everything stands.
+//! Brackets show whether an entry is really committed, and the fill shows whether the server knows. [`Columns`] computes
+//! the positions.
 
 use crate::cluster::NodeView;
 use crate::command::{Command, Serial};
@@ -16,24 +17,24 @@ use ratatui::buffer::Buffer;
 use ratatui::layout::Rect;
 use ratatui::style::Style;
 
-/// Free places shown after the longest log.
+/// Empty slots shown after the longest log.
 pub const FREE: u16 = 2;
-/// The most bytes of a key or a value that are looked at.
+/// The most bytes of a key or a value that are formatted.
 const BYTES_MAX: usize = 32;
-/// Commands up to this many columns are written out in full, if no log is longer than this.
+/// Commands up to the first limit in width are shown in full, if no log is longer than the second.
 const COMMAND_MAX: u16 = 10;
 const LOOKED_THROUGH_MAX: u64 = 9;
-/// This many entries at the end of the log decide how much room commands need.
+/// The number of newest entries that determine the width for commands.
 const NEWEST: u64 = 5;
 
-/// Where the entries stand, in columns of a table.
+/// The horizontal layout of the entries.
 pub struct Columns {
     pub lines: u16,
-    /// The first entry that is shown.
+    /// The first visible entry.
     pub start: Index,
-    /// How many fit side by side.
+    /// How many entries fit.
     pub count: u16,
-    /// The column of the first entry, the columns of each, and those between two.
+    /// The first entry's column, then the width of a cell, of the gap between cells, and of a term.
     from: u16,
     cell: u16,
     gap: u16,
@@ -41,7 +42,7 @@ pub struct Columns {
 }
 
 impl Columns {
-    /// As many as fit between two columns, each with so much room for its command.
+    /// Fits as many entries as possible between two columns, each with `command` columns for its command.
     pub fn new(view: &View<'_>, (from, to): (u16, u16), lines: u16, command: u16) -> Self {
         let term = columns(&view.last_term().0.to_string()).min(4);
         let (cell, gap) = (2 + term + command, u16::from(command > 0));
@@ -49,7 +50,7 @@ impl Columns {
         Self { lines, start: Index::FIRST, count, from, cell, gap, term }
     }
 
-    /// The column after the last one, if all entries up to this index were shown.
+    /// The column after the last entry, if all entries up to this index were shown.
     pub(in crate::tui) fn end(&self, last: Index) -> u16 {
         let entries = cells(last.0).saturating_mul(self.cell + self.gap);
         self.from.saturating_add(entries.saturating_sub(self.gap))
@@ -70,7 +71,7 @@ impl Columns {
     }
 }
 
-/// The columns that the longest command needs to be written out in full; `None` if `room` is enough for all.
+/// The width needed to show the longest command in full. `None` if `room` is enough, or the logs are too long.
 pub fn whole_commands(view: &View<'_>, room: u16) -> Option<u16> {
     if view.last_index().0 > LOOKED_THROUGH_MAX {
         return None;
@@ -97,13 +98,13 @@ fn newest_commands<'a>(view: &View<'a>) -> impl Iterator<Item = &'a [u8]> {
     })
 }
 
-/// Whether clients have numbered any of the newest commands.
+/// Whether any of the newest commands has a client serial number.
 pub(super) fn has_numbered_commands(view: &View<'_>) -> bool {
     newest_commands(view).any(|bytes| serial_of(bytes).is_some())
 }
 
-/// The columns that commands keep even if the log has to scroll for it: a term alone says nothing of a client's number,
-/// or of who joins and leaves.
+/// The width that commands keep even if the log then has to scroll. A term alone does not show a serial number or a
+/// membership change.
 pub(super) fn telling_commands(view: &View<'_>) -> u16 {
     let needs = |bytes: &[u8]| match serial_of(bytes) {
         Some(_) => {
@@ -115,7 +116,7 @@ pub(super) fn telling_commands(view: &View<'_>) -> u16 {
     newest_commands(view).map(needs).max().unwrap_or(0)
 }
 
-/// The indexes: loud as far as the cluster has committed.
+/// Draws the indexes, highlighted up to the cluster's highest committed one.
 pub fn draw_indexes(view: &View<'_>, grid: &Columns, pen: &mut Pen<'_>) {
     let theme = view.theme;
     let cursor = view.chosen_index();
@@ -130,7 +131,7 @@ pub fn draw_indexes(view: &View<'_>, grid: &Columns, pen: &mut Pen<'_>) {
         };
         let number = index.0.to_string();
         let width = columns(&number);
-        // Long numbers would run together: then every fifth stands there.
+        // If long numbers would run together, show only every fifth.
         if width < grid.cell || index.0.is_multiple_of(5) || Some(index) == cursor {
             let indent = u16::from(width < grid.cell && width <= grid.term);
             pen.go_to(grid.column(place) + indent).text(&number, style);
@@ -138,7 +139,7 @@ pub fn draw_indexes(view: &View<'_>, grid: &Columns, pen: &mut Pen<'_>) {
     }
 }
 
-/// What stands before a server that gets a vote, is removed, or copies the log from now on.
+/// The prefix for a server that gets a vote, is removed, or becomes a learner.
 fn sign_of(what: ChangeKind, theme: &Theme) -> char {
     match what {
         ChangeKind::Add | ChangeKind::Promote => '+',
@@ -152,12 +153,12 @@ fn last_place(view: &View<'_>) -> Index {
     view.last_index().plus(u64::from(FREE))
 }
 
-/// What an entry is here and in the cluster.
+/// How an entry is drawn, given its state on this server and in the cluster.
 #[derive(Clone, Copy)]
 struct Mark {
     /// It is committed, whether any server knows that or not.
     committed: bool,
-    /// It is not what is final at its index.
+    /// A different entry is committed at its index.
     conflict: bool,
     style: Style,
 }
@@ -176,7 +177,7 @@ fn mark(view: &View<'_>, node: NodeView<'_>, entry: &Entry<'_>) -> Mark {
     Mark { committed, conflict, style }
 }
 
-/// All entries of a server that are in sight, from a line of the table on.
+/// Draws a server's visible entries, starting at row `top` of the table.
 pub fn draw_entries(
     view: &View<'_>,
     node: NodeView<'_>,
@@ -204,7 +205,7 @@ pub fn draw_entries(
     }
 }
 
-/// One line of them; `next` is what the leader sends next while it looks for the place where the logs match.
+/// Draws one row of them. `next` is the leader's nextIndex while it probes this log.
 fn draw_line(
     view: &View<'_>,
     node: NodeView<'_>,
@@ -247,7 +248,7 @@ fn draw_line(
     }
 }
 
-/// An entry that stands only in a snapshot has the colour of its term, as far as somebody still knows that.
+/// Draws a compacted entry, in its term's colour if that is still known.
 fn draw_covered(
     view: &View<'_>,
     node: NodeView<'_>,
@@ -272,7 +273,7 @@ fn draw_entry(
 ) {
     let style = mark.style;
     if line > 0 && line + 1 == grid.lines {
-        // The upper half of the cell, so that half a line lies between rows.
+        // Fill only the upper half of the cell, which leaves half a row between servers.
         let half = style.bg.map_or(style, |back| Style::new().fg(back));
         pen.repeat(
             theme.signs.half,
@@ -303,7 +304,7 @@ fn draw_entry(
     }
 }
 
-/// The same for an entry that may change the members: `+s4`, `-s3`, `○s5` for a learner.
+/// Like [`in_short`], but shows a membership change as `+s4`, `-s3`, or `○s5` for a learner.
 fn asked(payload: Payload<'_>, change: Option<MemberChange>, room: u16, theme: &Theme) -> String {
     match change {
         Some(MemberChange { what, node }) => format!("{}{node}", sign_of(what, theme)),
@@ -311,8 +312,8 @@ fn asked(payload: Payload<'_>, change: Option<MemberChange>, room: u16, theme: &
     }
 }
 
-/// The command of an entry in this many columns: `x=5`, or `…=5` without its key, or its end, or all of it, to be cut
-/// by the caller. A no-op is `no-op` or `nop`.
+/// An entry's command for `room` columns: `x=5`, or `…=5` without the key, or the end of the value. If none of these fits,
+/// the whole command, which the caller truncates. A no-op is `no-op` or `nop`.
 fn in_short(payload: Payload<'_>, room: u16, theme: &Theme) -> String {
     let Payload::Command(bytes) = payload else {
         return if room < 5 { "nop" } else { "no-op" }.to_owned();
@@ -324,7 +325,7 @@ fn in_short(payload: Payload<'_>, room: u16, theme: &Theme) -> String {
     let long = command.in_brief(text);
     if let Some(Serial { client, number }) = serial_of(bytes) {
         let number = format!(" c{client}:{number}");
-        // The number is what such an entry is looked at for.
+        // The serial number is the point of such an entry, so it has priority.
         if let Some(left) = room.checked_sub(columns(&number)).filter(|left| *left >= 3) {
             return without_number(&command, long, left, theme) + &number;
         }
@@ -337,7 +338,7 @@ fn without_number(command: &Command<'_>, long: String, room: u16, theme: &Theme)
         _ if columns(&long) <= room => long,
         Command::Set { value, .. } => {
             let value = text(value);
-            // What is written by number ends in what tells it from the others.
+            // Numbered values differ in their trailing digits.
             let digits = value.trim_start_matches(|letter: char| !letter.is_ascii_digit());
             let ends = [format!("={value}"), value.clone(), digits.to_owned()];
             let end = ends.iter().find(|end| !end.is_empty() && columns(end) < room);
@@ -348,7 +349,7 @@ fn without_number(command: &Command<'_>, long: String, room: u16, theme: &Theme)
     }
 }
 
-/// More than a cell's bytes are never seen.
+/// Escapes the first bytes of a key or a value. A cell never shows more.
 fn text(bytes: &[u8]) -> String {
     visible_bytes(&bytes[..bytes.len().min(BYTES_MAX)]).into_owned()
 }

@@ -1,5 +1,4 @@
-//! The first line: whether time passes, who leads, who is connected, and whether all is safe. Every fact has its
-//! column.
+//! Header line: the clock, the leader, connectivity and safety, each in a fixed column.
 
 use crate::cluster::NodeView;
 use crate::ids::{NodeSet, Term};
@@ -13,11 +12,11 @@ use ratatui::buffer::Buffer;
 use ratatui::layout::Rect;
 use ratatui::text::{Line, Span};
 
-/// From this width on the program's name stands first, and a stale leader has a field of its own.
+/// From this width on, the header starts with the program's name, and a stale leader gets its own field.
 const WIDE: u16 = 100;
-/// Columns of the name with the gap after it.
+/// Width of the name, including the gap after it.
 const NAME: u16 = 8;
-/// Columns of the field that says who leads.
+/// Width of the leader field.
 const LEADER: u16 = 24;
 
 pub fn draw(view: &View<'_>, area: Rect, buffer: &mut Buffer) {
@@ -35,7 +34,7 @@ pub fn draw(view: &View<'_>, area: Rect, buffer: &mut Buffer) {
     } else if view.simulation.is_live() {
         Span::styled(" LIVE ", theme.loud().bold())
     } else if view.simulation.is_in_past() && !view.simulation.is_in_saved() {
-        // After this moment the run goes on.
+        // The run's history continues past this moment.
         Span::styled(" IN PAST", theme.ask())
     } else {
         Span::styled(" PAUSED ", theme.ask())
@@ -61,7 +60,7 @@ pub fn draw(view: &View<'_>, area: Rect, buffer: &mut Buffer) {
     Pen::on(buffer, rest, 0, theme).line(&warnings);
 }
 
-/// Who leads, and who is connected, from a column on.
+/// Draws the leader and the connectivity, offset by `from` columns.
 fn draw_cluster(view: &View<'_>, from: u16, room: u16, pen: &mut Pen<'_>) {
     let theme = view.theme;
     pen.go_to(from + 21).line(&leads(view, room.saturating_sub(from + 21)));
@@ -82,7 +81,7 @@ fn draw_cluster(view: &View<'_>, from: u16, room: u16, pen: &mut Pen<'_>) {
     }
 }
 
-/// Says how large the window has to be; in as many words as there is room for.
+/// Shows the minimum window size, in the longest wording that fits.
 pub fn draw_too_small(view: &View<'_>, area: Rect, buffer: &mut Buffer) {
     let (columns, lines) = SIZE_MIN;
     let texts = [
@@ -97,7 +96,7 @@ pub fn draw_too_small(view: &View<'_>, area: Rect, buffer: &mut Buffer) {
     }
 }
 
-/// Who leads, or how far the election is.
+/// The leader, or the state of the election.
 fn leads(view: &View<'_>, room: u16) -> Line<'static> {
     let theme = view.theme;
     let leader = view.facts.leader.filter(|leader| view.standing(*leader) == Standing::Leader);
@@ -127,7 +126,7 @@ fn leads(view: &View<'_>, room: u16) -> Line<'static> {
     Line::styled(format!(" no leader{why} "), theme.loud().bold().patch(theme.track()))
 }
 
-/// A leader whose place another one has taken.
+/// The badge of a leader that another one has replaced.
 fn stale(view: &View<'_>) -> Option<Line<'static>> {
     let newest = view.facts.leader.map(NodeView::id);
     let mut nodes = view.cluster.nodes().filter(|node| Some(node.id()) != newest);
@@ -136,13 +135,13 @@ fn stale(view: &View<'_>) -> Option<Line<'static>> {
     Some(stale_badge(view.theme, node.hard_state().term, does))
 }
 
-/// What is said of a leader that cannot commit: its sign on the solid colour of its term, the rest on the tint.
+/// The badge of a leader that cannot commit: its symbol on its term's solid colour, and the rest on the tint.
 pub fn stale_badge(theme: &Theme, term: Term, does: String) -> Line<'static> {
     let sign = Span::styled(format!(" {} ", theme.signs.stale), theme.solid(term));
     Line::from(vec![sign, Span::styled(does, theme.tint(term).bold())])
 }
 
-/// What there is to know of the real servers that are followed: first what is not theirs, or who says nothing.
+/// Status fields for server processes: whether the view has left their present, or else which are missing or silent.
 fn real_servers(view: &View<'_>) -> Vec<String> {
     let run = view.simulation;
     let Some(news) = run.news_of_servers() else { return Vec::new() };
@@ -164,7 +163,7 @@ fn real_servers(view: &View<'_>) -> Vec<String> {
     missing.into_iter().chain(silent).collect()
 }
 
-/// How many are connected, or into which groups the network is split.
+/// How many servers are connected, or how the network is split.
 fn connected(view: &View<'_>) -> Line<'static> {
     let theme = view.theme;
     let best = view.facts.best_reach();
@@ -175,7 +174,7 @@ fn connected(view: &View<'_>) -> Line<'static> {
         let names = Span::styled(split_in_short(&groups, theme), theme.lost().bold());
         return Line::from(vec![split, names, Span::styled(no_quorum, theme.lost().bold())]);
     }
-    // One may reach so many that do not all reach each other.
+    // A server may reach others that cannot reach each other.
     let reached = best.counted().len();
     let partly = reached > 0 && view.facts.reach.connected() != Some(reached);
     let before = if partly { format!("{} reaches ", best.server()) } else { String::new() };
@@ -193,7 +192,7 @@ fn connected(view: &View<'_>) -> Line<'static> {
     ])
 }
 
-/// `12│345`; with more than nine servers, how many each group has: `3+7`.
+/// `12│345` or, with more than nine servers, the group sizes: `3+7`.
 pub fn split_in_short(groups: &[NodeSet], theme: &Theme) -> String {
     let is_short = groups.iter().flat_map(|group| group.iter()).all(|node| node.0 <= 9);
     let group = |group: &NodeSet| {
@@ -203,11 +202,11 @@ pub fn split_in_short(groups: &[NodeSet], theme: &Theme) -> String {
         group.len().to_string()
     };
     let groups: Vec<String> = groups.iter().map(group).collect();
-    // Counts must not look like the names of servers.
+    // Sizes must not look like server numbers.
     groups.join(&if is_short { theme.signs.split } else { '+' }.to_string())
 }
 
-/// Whether all is safe: at every width what is not.
+/// The safety status. Violations and rules that are off are shown at any width.
 fn safety(view: &View<'_>, width: u16) -> Line<'static> {
     let theme = view.theme;
     let off = view.cluster.rules().off().count();

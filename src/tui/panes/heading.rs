@@ -1,4 +1,4 @@
-//! The line above a pane: its name, what it shows or what its cursor stands on, and what it counts.
+//! Pane heading: the line above a pane, with its name, a caption and a counter.
 
 use crate::tui::pen::{Pen, cells};
 use crate::tui::theme::Theme;
@@ -6,21 +6,21 @@ use ratatui::buffer::Buffer;
 use ratatui::layout::Rect;
 use ratatui::text::Line;
 
-/// What stands in the line above a pane besides its name.
+/// The contents of a pane's heading, besides its name.
 #[derive(Clone, PartialEq, Eq, Debug, Default)]
 pub struct Heading {
-    /// In the place of the pane's name, where that says more.
+    /// Replaces the pane's name.
     pub name: Option<String>,
-    /// After the name; with its own blanks at both ends.
+    /// The caption after the name. It includes its own padding.
     pub says: Line<'static>,
-    /// At the right end.
+    /// The counter at the right end.
     pub counts: Line<'static>,
-    /// How far a story is, and how long it is: the line is a gauge.
+    /// The position in a story and its length, which turn the line into a progress bar.
     pub progress: Option<(usize, usize)>,
 }
 
 impl Heading {
-    /// A line that only counts: `3 in flight`.
+    /// A heading with only a counter: `3 in flight`.
     pub fn counting(theme: &Theme, counts: impl Into<String>) -> Self {
         let counts = Line::styled(counts.into(), theme.label());
         Self { counts, ..Self::default() }
@@ -36,7 +36,7 @@ impl Heading {
         if self.says.width() > 0 {
             pen.symbol(sign, rule).line(&self.says);
         }
-        // What is counted gives way to what is said.
+        // The caption has priority over the counter.
         let counts = cells(self.counts.width());
         let takes = if counts == 0 || counts + 4 > pen.room() { 0 } else { counts + 3 };
         let between = pen.room() - takes;

@@ -1,5 +1,5 @@
-//! The lanes of Why, one for each server. The sender of a message has the sign of its role, an arrow marks each server
-//! that acted on it, and a cross each one that never got it.
+//! Lanes of the Why pane, one per server. A message's sender has its role symbol, each server that acted on it an arrow,
+//! and each server that never got it a cross.
 
 use crate::cluster::Stamped;
 use crate::cluster::event::Fact;
@@ -14,7 +14,7 @@ use crate::tui::view::View;
 /// The column of the first lane.
 pub(super) const FROM: u16 = 6;
 
-/// How many columns a server's lane takes in a pane of this width; `None` where no lanes are shown.
+/// The width of one lane in a pane of this width. `None` if no lanes are shown.
 pub(super) fn width(view: &View<'_>, pane: u16) -> Option<u16> {
     let count = cells(view.cluster.node_count());
     match pane {
@@ -26,7 +26,7 @@ pub(super) fn width(view: &View<'_>, pane: u16) -> Option<u16> {
     }
 }
 
-/// Draws the lanes of the lines that a wrapped row goes on in.
+/// Draws the lanes on the continuation lines of a wrapped row.
 pub(super) fn draw_plain(view: &View<'_>, event: &Stamped, lane: u16, pen: &mut Pen<'_>) {
     for node in view.cluster.nodes() {
         let (state, term) = state_at(view, node.id(), event);
@@ -91,7 +91,7 @@ pub(super) fn draw(
     }
 }
 
-/// What a server was right after an event, and its term.
+/// A server's state and term right after an event.
 fn state_at(view: &View<'_>, server: NodeId, event: &Stamped) -> (Lane, Term) {
     let turns = view.simulation.feed().timeline().turns();
     let mut own = turns.filter(|turn| turn.server == server).peekable();

@@ -1,4 +1,4 @@
-//! The line above the servers: a legend of the log in which each word is drawn like the entries that it explains.
+//! Log legend in the heading of the server table. Each word is styled like the entries that it explains.
 
 use super::{Heading, entries};
 use crate::cluster::NodeView;
@@ -9,7 +9,7 @@ use crate::tui::view::View;
 use crate::tui::words;
 use ratatui::text::{Line, Span};
 
-/// The legend explains the no-op while the log is shorter than this: later its cell no longer says `nop`.
+/// The legend explains the no-op only while the log is shorter than this. After that, its cell no longer says `nop`.
 const NOOP_UNTIL: u64 = 7;
 const NAME: &str = "Servers";
 const STORE: &str = "store (K)";
@@ -23,9 +23,9 @@ pub(super) fn title(view: &View<'_>, width: u16) -> Heading {
         };
         return Heading { name: Some(name), ..Heading::default() };
     }
-    // The name and the store each have two rules and two blanks around them.
+    // The name and the store label each have two rule characters and two spaces around them.
     let room = width.saturating_sub(columns(NAME) + columns(STORE) + 8);
-    // A server that somebody plays cannot know where else the entry is.
+    // In role play, the server cannot know who else has the entry.
     let says = if view.ui.on_entry && view.playing_as.is_none() {
         let entry = words::chosen_entry(view, width.saturating_sub(columns(NAME) + 6));
         Line::styled(format!(" {entry} "), theme.loud())
@@ -62,7 +62,7 @@ fn legend(view: &View<'_>, room: u16) -> Line<'static> {
         && view.last_index().0 < NOOP_UNTIL
         && view.seen_nodes().any(begins_with_noop)
     {
-        // In the first term nothing is in conflict, and its no-op is the first entry that a person sees.
+        // There are no conflicts in the first term, and its no-op is the first entry that the user sees.
         sign(if room < 90 { "nop" } else { "no-op" }.to_owned(), tint, ": no command")
     } else if is_blind {
         Vec::new()

@@ -1,4 +1,4 @@
-//! The list of messages in flight, the next to arrive first. It stands below the ring while Network has the focus.
+//! Message list: the messages in flight, in order of arrival. It appears below the ring while Network has the focus.
 
 use crate::cluster::event::MessageSummary;
 use crate::ids::NodeId;
@@ -12,13 +12,14 @@ use crate::tui::words;
 use ratatui::buffer::Buffer;
 use ratatui::layout::{Position, Rect};
 
-/// In fewer lines the ring cannot be read, and the list has them all.
+/// With fewer rows the ring is unreadable, so the list takes them all.
 const RING_MIN: u16 = 7;
 const RING_LARGE: u16 = 11;
-/// From this width on, a message has its number and the time until it arrives.
+/// From this width on, a message shows its number and its time to arrival.
 const WIDE: u16 = 44;
 
-/// The areas of the ring and of the list; either may be empty. Nobody can choose from a list while the clock runs.
+/// The areas of the ring and the list. Either may be empty. There is no list while the clock runs, because it would change
+/// too fast to select from.
 pub(super) fn split(view: &View<'_>, area: Rect) -> (Rect, Rect) {
     let has_keys = view.ui.focused() == Pane::Network && !view.ui.is_on_text();
     let is_listed =
@@ -26,20 +27,20 @@ pub(super) fn split(view: &View<'_>, area: Rect) -> (Rect, Rect) {
     let ring = match area.height.div_ceil(2) {
         _ if !is_listed => area.height,
         half if half < RING_MIN => 0,
-        // On a small screen, seeing every message matters more.
+        // On a small screen, showing every message matters more than the ring.
         half if half < RING_LARGE && view.message_count() > usize::from(area.height - half) => 0,
         half => half,
     };
     split_top(area, ring)
 }
 
-/// What the cursor moves over. The last line of a list that is too long counts the rest.
+/// The list's extent. If it is too long, its last row shows how many more there are.
 pub(super) fn extent(view: &View<'_>, list: Rect) -> Extent {
     let (count, lines) = (view.message_count(), usize::from(list.height));
     Extent { count, page: (lines - usize::from(count > lines && lines > 0)).max(1) }
 }
 
-/// The place of the message at a cell of the list.
+/// The index of the message at a cell of the list.
 pub(super) fn hit(view: &View<'_>, list: Rect, at: Position) -> Option<usize> {
     let extent = extent(view, list);
     let line = usize::from(at.y - list.y);

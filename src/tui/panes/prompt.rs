@@ -1,4 +1,4 @@
-//! The line being typed. What Tab offers, what it means and why a line is not understood stand in the place of Why.
+//! Prompt rendering: the line being typed, and the completions and errors, which replace Why.
 
 use super::Heading;
 use crate::play::verbs::verb_named;
@@ -14,10 +14,10 @@ use crate::tui::words::tail;
 use ratatui::buffer::Buffer;
 use ratatui::layout::{Position, Rect};
 
-/// The most columns of an offer before what it does.
+/// Maximum width of a completion, before its description.
 const OFFER_WIDTH_MAX: u16 = 24;
 
-/// Draws the line, and what it offers.
+/// Draws the line and its completions.
 pub fn draw(view: &View<'_>, open: &Prompt, layout: &Layout, buffer: &mut Buffer) {
     let theme = view.theme;
     let mut pen = Pen::on(buffer, layout.keys, 0, theme);
@@ -30,8 +30,7 @@ pub fn draw(view: &View<'_>, open: &Prompt, layout: &Layout, buffer: &mut Buffer
     }
 }
 
-/// Keys at the end of the line with what they do, if the text leaves room for them. The number is their place, in
-/// columns before the end.
+/// Key hints for the end of the line, if the text leaves room. The number is a hint's offset from the right edge.
 fn keys(open: &Prompt, after_text: &Pen<'_>) -> Vec<(u16, KeyCode, &'static str)> {
     let is_whole = open.candidates().is_empty() || open.kind() == PromptKind::Save;
     let enter = if open.kind() == PromptKind::Student { "Enter saves it" } else { "Enter runs it" };
@@ -68,7 +67,7 @@ fn draw_text(open: &Prompt, theme: &Theme, pen: &mut Pen<'_>) {
     }
 }
 
-/// The offers around the chosen one, what it does in full, and what is wrong with the line.
+/// Draws the completions around the selected one, its full description, and the error if there is one.
 fn draw_offers(open: &Prompt, theme: &Theme, area: Rect, buffer: &mut Buffer) {
     wipe(area, buffer);
     let (offers, count) = (open.candidates(), open.candidates().len());
@@ -107,7 +106,7 @@ fn draw_offers(open: &Prompt, theme: &Theme, area: Rect, buffer: &mut Buffer) {
     }
 }
 
-/// How a statement goes on that has only its verb so far: `NODES`.
+/// Ghost text for a line that has only its verb so far: `NODES`.
 fn ghost(open: &Prompt) -> String {
     let text = open.text();
     let word = text.trim_end();

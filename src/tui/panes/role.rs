@@ -1,5 +1,4 @@
-//! What a server is, as every pane draws it: its sign, its word and its colours, and what matters now: its votes, or
-//! how long it still waits for a leader.
+//! Role badges shared by all panes: a server's symbol, label and colours, and its vote meter or election timer.
 
 use crate::cluster::NodeView;
 use crate::tui::pen::Pen;
@@ -9,7 +8,7 @@ use ratatui::style::Style;
 
 const TIMER_CELLS: u16 = 5;
 
-/// What a server is: its sign, and its word.
+/// The symbol and label of a server's status.
 pub fn sign_and_word(view: &View<'_>, node: NodeView<'_>) -> (char, String) {
     let signs = view.theme.signs;
     let (sign, word) = match view.standing(node) {
@@ -34,7 +33,7 @@ pub fn sign_and_word(view: &View<'_>, node: NodeView<'_>) -> (char, String) {
     (sign, word.to_owned())
 }
 
-/// The colours of its badge: solid while it leads.
+/// The style of a server's badge: solid while it leads.
 pub fn style(view: &View<'_>, node: NodeView<'_>) -> Style {
     let (theme, term) = (view.theme, node.hard_state().term);
     match view.standing(node) {
@@ -49,7 +48,7 @@ pub fn style(view: &View<'_>, node: NodeView<'_>) -> Style {
     }
 }
 
-/// The colours of its sign: a leader that cannot commit is solid only so far.
+/// The style of the badge's symbol. For a leader that cannot commit, only this part is solid.
 pub fn sign_style(view: &View<'_>, node: NodeView<'_>) -> Style {
     match view.standing(node) {
         Standing::Stale | Standing::Alone(_) => view.theme.solid(node.hard_state().term).bold(),
@@ -57,10 +56,10 @@ pub fn sign_style(view: &View<'_>, node: NodeView<'_>) -> Style {
     }
 }
 
-/// What matters now: votes, the search for the place where logs match, or the election timer.
+/// Draws the timer column: the votes, the nextIndex that the leader probes, or the election timer.
 pub fn draw_now(view: &View<'_>, node: NodeView<'_>, pen: &mut Pen<'_>) {
     let (theme, id) = (view.theme, node.id());
-    // A removed server often never hears of it, and goes on as if it were a member.
+    // A removed server often never learns of its removal, and carries on as if it were a member.
     let is_out = view.facts.is_removed(id);
     if is_out && view.playing_as.is_none() && view.standing(node) != Standing::Removed {
         pen.text(&format!("{} out", theme.signs.outside), theme.loud());
@@ -72,7 +71,7 @@ pub fn draw_now(view: &View<'_>, node: NodeView<'_>, pen: &mut Pen<'_>) {
     }
     let progress = view.bookkeeper().filter(|leader| leader.id() != node.id());
     let progress = progress.and_then(|leader| leader.progress(node.id()));
-    // A lecture says nothing of what a leader notes about each log.
+    // A lecture does not cover the leader's nextIndex.
     let progress = progress.filter(|progress| progress.is_probing() && !view.ui.room.is_lecture);
     if let Some(progress) = progress {
         let next = format!("{}#{}", theme.signs.next, progress.next_index);
@@ -95,7 +94,7 @@ pub fn draw_now(view: &View<'_>, node: NodeView<'_>, pen: &mut Pen<'_>) {
     }
 }
 
-/// `▮▮▯··`: has, still needed, the rest; `2/7` with more than five voters.
+/// Draws `▮▮▯··` (received, still needed, the rest), or `2/7` with more than five voters.
 pub fn draw_votes(view: &View<'_>, node: NodeView<'_>, style: Style, pen: &mut Pen<'_>) {
     let Some(votes) = view.facts.votes(node) else { return };
     let has = votes.counted().len();

@@ -1,6 +1,6 @@
-//! Each server's store beside its log: a column for each key that there is room for, and a mark where the store differs.
+//! Store columns next to each server's log: one column per key that fits, and a mark if the store differs.
 //!
-//! Values are compared with those of the server that has applied most. [`super::store`] has the whole table.
+//! Values are compared with those of the server that has applied most. [`super::store`] has the full table.
 
 use crate::cluster::NodeView;
 use crate::cluster::event::Fact;
@@ -14,25 +14,25 @@ use crate::tui::view::View;
 use crate::tui::words;
 use ratatui::style::Style;
 
-/// The mark, and a blank on each side of it.
+/// Width of the mark, with a space on each side.
 const MARK: u16 = 3;
-/// A value is cut to no less than this, unless it is the only one.
+/// The narrowest that a value is truncated to, unless it is the only one.
 const VALUE_MIN: u16 = 6;
-/// No key or value is read further.
+/// The most characters of a key or a value that are formatted.
 const CHARS_MAX: usize = 32;
-/// The newest keys are looked for in this many applied entries.
+/// The number of applied entries that are searched for the newest keys.
 const ENTRIES_MAX: u64 = 24;
-/// A value stays lit for this many ticks after it was applied, if no more than this many events have followed.
+/// A value stays highlighted for this many ticks after it is applied, unless more than this many events have followed.
 const LIT_TICKS: u64 = 3;
 const LIT_EVENTS: usize = 32;
 
-/// The columns that the store would like beside logs of this width.
+/// The store's preferred width in a table of this width.
 pub(in crate::tui) fn wanted_width(view: &View<'_>, width: u16) -> u16 {
     let keys = view.seen_nodes().map(|node| node.store().iter().len()).max().unwrap_or(0);
     usual_width(width).min(cells(keys.max(1)).saturating_mul(VALUE_MIN + 1).saturating_add(MARK))
 }
 
-/// The columns that it has while the logs are short, so that nothing moves when a key is added.
+/// The store's width while the logs are short. It is fixed, so that nothing moves when a key is added.
 pub(in crate::tui) fn usual_width(width: u16) -> u16 {
     match width {
         ..80 => 10,
@@ -42,14 +42,14 @@ pub(in crate::tui) fn usual_width(width: u16) -> u16 {
     }
 }
 
-/// Which keys are shown, and where.
+/// The visible keys and their positions.
 pub(in crate::tui) struct StoreColumns<'a> {
-    /// The first column, and how many there are.
+    /// The first screen column, and the total width.
     from: u16,
     width: u16,
-    /// The keys in their order, each with its width.
+    /// The visible keys in order, each with its width.
     keys: Vec<(&'a [u8], u16)>,
-    /// How many keys there is no room for.
+    /// How many keys do not fit.
     hidden: usize,
     /// The server that has applied most; `None` while all are down.
     reference: Option<NodeView<'a>>,
@@ -57,7 +57,7 @@ pub(in crate::tui) struct StoreColumns<'a> {
 }
 
 impl<'a> StoreColumns<'a> {
-    /// As many keys as fit between two columns: first those in which servers differ, then the newest.
+    /// Fits as many keys as possible between two columns: first those on which servers differ, then the newest.
     pub(in crate::tui) fn new(view: &View<'a>, from: u16, to: u16) -> Self {
         let width = to.saturating_sub(from);
         let (reference, differing, keys) = if view.playing_as.is_some() {
@@ -78,7 +78,7 @@ impl<'a> StoreColumns<'a> {
         let deleted = differing.iter().filter(|key| reference.store().get(key).is_none());
         let all = reference.store().iter().len() + deleted.count();
         let others = reference.store().iter().map(|(key, _)| key);
-        // A snapshot may have taken the newest entries out of one log, but not out of another.
+        // A snapshot may have compacted the newest entries in one log but not in another.
         let peers =
             view.seen_nodes().filter(|node| node.applied_index() == reference.applied_index());
         let fullest = peers.min_by_key(|node| node.log().base().index).unwrap_or(reference);
@@ -91,13 +91,13 @@ impl<'a> StoreColumns<'a> {
             let rest = all.saturating_sub(self.keys.len() + 1);
             let count = if rest == 0 { 0 } else { columns(&more(rest)) + 1 };
             let fits = room.saturating_sub(count);
-            // Values that differ must be seen to differ.
+            // Give differing values enough room to show the difference.
             let most = if differing.contains(&key) {
                 most.max(room / cells(differing.len()))
             } else {
                 most
             };
-            // With room to spare, single digits stand further apart.
+            // If there is room to spare, space single digits out.
             let wanted = column_width(view, key)
                 .max(2 * u16::from(all * 3 <= usize::from(self.width - MARK)))
                 .min(most);
@@ -109,11 +109,11 @@ impl<'a> StoreColumns<'a> {
             room = room.saturating_sub(width + 1);
         }
         self.hidden = all.saturating_sub(self.keys.len());
-        // In the order of the alphabet, a column stays where it is while other keys are written.
+        // Sort the keys, so that a column stays in place while other keys are written.
         self.keys.sort_unstable();
     }
 
-    /// The names of the keys, and how many are left out.
+    /// Draws the key names, and the number of hidden keys.
     pub(in crate::tui) fn draw_heads(&self, view: &View<'_>, pen: &mut Pen<'_>) {
         let theme = view.theme;
         pen.go_to(self.from + MARK);
@@ -125,12 +125,12 @@ impl<'a> StoreColumns<'a> {
         }
     }
 
-    /// What one server has under those keys.
+    /// Draws one server's values.
     pub(in crate::tui) fn draw_row(&self, view: &View<'a>, node: NodeView<'a>, pen: &mut Pen<'_>) {
         let theme = view.theme;
         pen.go_to(self.from + u16::from(self.width > 1));
         let Some(reference) = self.reference.filter(|_| node.is_up()) else {
-            // A store lives in memory.
+            // The store is in memory, so a server that is down has none.
             pen.symbol(theme.signs.down, theme.lost());
             return;
         };
@@ -169,7 +169,7 @@ impl<'a> StoreColumns<'a> {
         }
     }
 
-    /// The second line of a server: how far it has applied its log.
+    /// Draws a server's second line: its last applied index.
     pub(in crate::tui) fn draw_applied(&self, node: NodeView<'_>, style: Style, pen: &mut Pen<'_>) {
         let applied = node.applied_index();
         let said = format!("applied #{applied}");
@@ -188,7 +188,7 @@ fn more(count: usize) -> String {
     }
 }
 
-/// The keys that a server has set most recently and still has, the newest first.
+/// The keys that a server has set most recently and still has, newest first.
 pub(in crate::tui) fn newest_keys(node: NodeView<'_>) -> impl Iterator<Item = &[u8]> {
     let applied = node.applied_index().0;
     (applied.saturating_sub(ENTRIES_MAX)..applied).rev().filter_map(move |before| {
@@ -202,14 +202,14 @@ pub(in crate::tui) fn newest_keys(node: NodeView<'_>) -> impl Iterator<Item = &[
     })
 }
 
-/// The width of a key and of its longest value.
+/// The width needed for a key and its longest value.
 fn column_width(view: &View<'_>, key: &[u8]) -> u16 {
     let values = view.seen_nodes().filter_map(|node| node.store().get(key));
     let values = values.map(|bound| words::width(&bound.value, CHARS_MAX));
     values.fold(words::width(key, CHARS_MAX), u16::max)
 }
 
-/// Keys tend to share their beginning, so a long one keeps its end: `…:name`.
+/// Keys tend to share a prefix, so a long one keeps its end: `…:name`.
 fn key_name(view: &View<'_>, key: &[u8], width: u16) -> String {
     let name = words::clipped(&key[key.len().saturating_sub(CHARS_MAX)..], usize::MAX);
     if columns(&name) <= width && key.len() <= CHARS_MAX {
@@ -218,7 +218,7 @@ fn key_name(view: &View<'_>, key: &[u8], width: u16) -> String {
     format!("{}{}", view.theme.signs.more, words::tail(&name, width - 1))
 }
 
-/// The index after which a server has applied entries a moment ago, if it has.
+/// If a server has just applied entries, the index before the first of them.
 fn just_applied_after(view: &View<'_>, node: NodeView<'_>) -> Option<Index> {
     let now = view.cluster.now().0;
     let recent = view.simulation.feed().newest_first().take(LIT_EVENTS);

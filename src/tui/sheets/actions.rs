@@ -1,4 +1,4 @@
-//! The menu of actions: all that can be done to the selected server, message or entry, each with its key if it has one.
+//! Action menu: everything that can be done to the selected server, message or entry, each with its key if it has one.
 
 use super::{Row, Sheet};
 use crate::cluster::NodeView;
@@ -26,28 +26,27 @@ pub(in crate::tui) const PANE: PaneRow = PaneRow {
     ..PLAIN
 };
 
-/// A statement of the menu is done within this many steps.
+/// The most steps that a menu statement runs before its result is reported.
 const STEPS_MAX: usize = 100;
 
-/// A line of the menu.
 pub(in crate::tui) struct MenuItem {
     pub(in crate::tui) name: String,
-    /// What it does, in a sentence or two.
+    /// A description in a sentence or two.
     pub(in crate::tui) about: String,
     pub(in crate::tui) does: Does,
 }
 
-/// What Enter does on a line of the menu, or of the help.
+/// The action of a line in the menu or the help.
 #[derive(Clone)]
 pub(in crate::tui) enum Does {
     Press(Key),
     Run(String),
-    /// Opens the prompt with the beginning of a statement, and an example of how it goes on.
+    /// Opens the prompt with the start of a statement, and an example of the rest.
     Begin(String, String),
 }
 
 impl MenuItem {
-    /// The verb that it comes down to, or `""`.
+    /// The verb of the item's statement, or `""` for a key.
     pub(in crate::tui) fn verb(&self) -> &str {
         match &self.does {
             Does::Run(line) | Does::Begin(line, _) => line.split(' ').next().unwrap_or_default(),
@@ -56,13 +55,13 @@ impl MenuItem {
     }
 }
 
-/// Whether the menu offers this verb, for which there is no key.
+/// Whether this verb has no key, but is offered by the menu.
 pub(in crate::tui) fn offers(verb: &str) -> bool {
     ["read", "peek", "snapshot", "transfer", "learner", "promote", "remove", "wipe", "rot"]
         .contains(&verb)
 }
 
-/// What is selected, and what can be done to it now. A task leaves out what it does not allow.
+/// The name of the selection, and the actions available for it. During a task, only the allowed ones.
 pub(in crate::tui) fn menu(view: &View<'_>) -> (String, Vec<MenuItem>) {
     let mut menu = Menu { view: &view.beneath(), items: Vec::new() };
     let node = view.selected();
@@ -118,7 +117,7 @@ impl Menu<'_> {
         id.to_string()
     }
 
-    /// A transfer of the leadership, and changes of the members.
+    /// Adds leadership transfer and membership changes.
     fn members(&mut self, id: NodeId) {
         let (cluster, leader) = (self.view.cluster, self.view.facts.leader);
         let members = leader.map_or_else(|| cluster.members(), NodeView::members);
@@ -196,7 +195,7 @@ impl Menu<'_> {
         format!("{} from {} to {}", envelope.message.kind().name(), envelope.from, envelope.to)
     }
 
-    /// Asks for a key, with the newest one as the example. Only a leader can serve a `read`.
+    /// Adds an item that prompts for a key, and suggests the newest one. Only a leader can serve a `read`.
     fn reads(&mut self, node: NodeView<'_>, verb: &str, name: &str, about: &str) {
         let is_asked = verb == "peek" || node.role() == Some(Role::Leader);
         let begun = if is_asked { format!("{verb} {} ", node.id()) } else { format!("{verb} ") };
@@ -220,7 +219,7 @@ impl Menu<'_> {
 
     fn key(&mut self, key: Key, name: &str) {
         let Some(Ok((row, _))) = keymap::meaning(key, self.view) else { return };
-        // At a text, Enter goes on instead.
+        // On a text, Enter advances instead of showing details.
         let is_meant = key.code != KeyCode::Enter || row.group == keymap::Group::Moving;
         if is_meant && row.is_allowed(self.view) {
             self.push(name, &words::sentence(row.sentence), Does::Press(key));
@@ -252,7 +251,7 @@ fn sheet(view: &View<'_>) -> Sheet {
 
 impl App {
     pub(in crate::tui) fn open_actions(&mut self) {
-        // While time passes, lines would come and go under the cursor.
+        // Pause, or items would appear and disappear under the cursor.
         let was_running = std::mem::take(&mut self.ui.is_running);
         self.ui.resumes = was_running && self.view().message_at_hand().is_none();
         self.ui.open(Pane::Actions);
@@ -265,7 +264,7 @@ impl App {
         }
     }
 
-    /// In the menu, a line's own key does it too. Tells whether the key is one of those.
+    /// Runs the menu item that has this key. Returns whether there is one.
     pub(in crate::tui) fn run_action_by_key(&mut self, key: Key) -> bool {
         let has_key = |item: &MenuItem| matches!(item.does, Does::Press(own) if own == key);
         let is_open = self.ui.opened.pane == Some(Pane::Actions);
@@ -276,7 +275,7 @@ impl App {
         is_listed
     }
 
-    /// Closes the menu or the help, and does what a line of it says.
+    /// Closes the menu or the help, and runs the action of one of its lines.
     pub(in crate::tui) fn run_item(&mut self, does: Does) {
         self.ui.opened = Opened::default();
         match does {
@@ -291,7 +290,7 @@ impl App {
         }
     }
 
-    /// Runs a statement that nobody has typed, and shows it, so that it can be learned. A new server is selected.
+    /// Runs a statement for the user and echoes it, so that they can learn it. Selects the new server if it adds one.
     fn run_for_user(&mut self, statement: &str) {
         let servers = self.simulation.view().node_count();
         if let Err(why) = self.run_statements(statement) {

@@ -1,4 +1,4 @@
-//! The alarm: something was just broken. Everything waits until that is read.
+//! Alarm overlay: an invariant has just been violated, and the run waits until the user has read about it.
 
 use super::{Row, Sheet};
 use crate::check::Violation;
@@ -20,14 +20,14 @@ pub const PANE: PaneRow = PaneRow {
     ..PLAIN
 };
 
-/// The keys that people press again and again without looking.
+/// Keys that users press repeatedly without looking.
 const STEPPING: [Key; 2] = [Key::char('s'), Key::char('e')];
 
 impl App {
-    /// Something was broken: everything waits until the person has read it.
+    /// Opens the alarm, and pauses until the user has read it.
     pub fn show_alarm(&mut self, broken: Vec<Violation>) {
         let was_running = std::mem::take(&mut self.ui.is_running);
-        // The alarm says it all; the last line is for its keys.
+        // The alarm has the details, so leave the footer to its keys.
         self.ui.status = None;
         self.ui.opened = Opened::default();
         *self.ui.scroll_of_mut(Pane::Alarm) = Scroll::default();
@@ -36,8 +36,8 @@ impl App {
             self.last_key().filter(|key| STEPPING.contains(key)).map(|key| (key, false));
     }
 
-    /// Keeps the key that raised an alarm from closing it unread: the first time, and as long as it comes in quick
-    /// succession. `since` is when the key before was pressed. Tells whether it did.
+    /// Stops the key that raised an alarm from closing it unread: on the first repeat, and while repeats come quickly.
+    /// `since` is the time of the previous key. Returns whether the key was swallowed.
     pub(in crate::tui) fn keeps_alarm(&mut self, key: Key, since: u64) -> bool {
         let raised = self.ui.alarm_key.take().filter(|_| self.ui.top() == Some(Pane::Alarm));
         let is_hasty = self.now < since.saturating_add(SEEN_MIN);
@@ -52,8 +52,7 @@ impl App {
         keeps
     }
 
-    /// Closes the alarm or the text and goes on, running again if it was. After an alarm the text of the moment is
-    /// there again.
+    /// Closes the alarm or the text, and restarts the clock if it was running. After an alarm, the current text reappears.
     pub fn go_on_after_alarm(&mut self) {
         self.ui.opened = Opened::default();
         (self.ui.text.is_closed, self.ui.text.holds_up) = (self.ui.alarm.is_none(), false);
@@ -63,7 +62,7 @@ impl App {
         self.tell_found();
     }
 
-    /// An app that is opened where something is broken already says so.
+    /// Warns if a run that is being opened already has a violation.
     pub fn say_what_is_broken(simulation: &Simulation, ui: &mut Ui) {
         if let Some(last) = simulation.violations().last() {
             ui.warn(last.sentence());
@@ -71,7 +70,7 @@ impl App {
     }
 }
 
-/// What was broken: who did it, and which rule is off.
+/// The violations: which server caused them, and which rules are off.
 pub(super) fn sheet(view: &View<'_>) -> Sheet {
     let broken: &[Violation] = view.ui.alarm.as_ref().map_or(&[], |alarm| &alarm.broken);
     let name = match broken {
@@ -84,7 +83,7 @@ pub(super) fn sheet(view: &View<'_>) -> Sheet {
         let row = violation.invariant.row();
         Row::Text(format!("{} ({}): {}", row.word, row.source, row.sentence))
     });
-    // One mishap often violates several, one after the other. That the first led to this one is not known.
+    // One fault often causes several violations in a row, but we do not know that the first one caused this one.
     let first = view.simulation.violations().first().filter(|first| !broken.contains(first));
     let first = first
         .map(|first| Row::Text(format!("The first violation of this run: {}", first.sentence())));

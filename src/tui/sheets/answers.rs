@@ -1,6 +1,6 @@
-//! What somebody asked, and the answers: why, what is missing, and which keys could change it.
+//! Answers to why-questions: the reasons, what is missing, and which keys could change it.
 //!
-//! The question is what is kept: it is answered again whenever the cluster has moved, so no answer ages.
+//! The question is stored and answered again whenever the run moves, so an answer is never out of date.
 
 use super::{Row, Sheet};
 use crate::cluster::NodeView;
@@ -14,29 +14,29 @@ use crate::tui::view::View;
 
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub enum Subject {
-    /// Why a server is as it is.
+    /// Everything about a server's state.
     About(NodeId),
     Question(Question),
-    /// What would come of a line.
+    /// The outcome of a line of statements.
     WhatIf(String),
-    /// What led to an event: that stays as it is.
+    /// The causes of a past event, which do not change.
     Past(Answer),
 }
 
 impl Subject {
-    /// What is so at this moment.
+    /// The answers for the current moment.
     pub fn answers(&self, simulation: &Simulation) -> Vec<Answer> {
         match self {
             Self::About(node) => about(simulation, *node),
             Self::Question(question) => vec![simulation.why(*question)],
-            // It could be read when it was asked.
+            // The line parsed when it was entered.
             Self::WhatIf(line) => simulation.what_if_read(line).unwrap_or_default(),
             Self::Past(answer) => vec![answer.clone()],
         }
     }
 }
 
-/// Why a server does not lead, what it waits for, why it refused, if that was by a rule, and why it deleted entries.
+/// Why a server does not lead, what it waits for, why a rule made it refuse, and why it deleted entries.
 fn about(simulation: &Simulation, node: NodeId) -> Vec<Answer> {
     let why = |question| simulation.why(question);
     let role = simulation.view().node(node).and_then(NodeView::role);
@@ -48,14 +48,14 @@ fn about(simulation: &Simulation, node: NodeId) -> Vec<Answer> {
     answers.extend(
         Some(refusal).filter(|refusal| refusal.reasons.iter().any(|reason| reason.rule.is_some())),
     );
-    // A person who asks about a server that has just lost entries wants to know why.
+    // If the server has just lost entries, that is probably what the user wants to know about.
     if let Some(Deletion { answer, is_recent }) = simulation.why_deleted(node) {
         answers.insert(if is_recent { 0 } else { answers.len() }, answer);
     }
     answers
 }
 
-/// `None`: nothing was asked.
+/// `None` if nothing was asked.
 pub(super) fn sheet(view: &View<'_>) -> Option<Sheet> {
     let answers = &view.ui.opened.answers;
     let mut sheet = Sheet::titled(answers.first()?.question.clone());
@@ -90,7 +90,7 @@ pub(super) fn sheet(view: &View<'_>) -> Option<Sheet> {
     Some(sheet)
 }
 
-/// The keys that do what a statement does, if there are any: `t`, or `3, then t` where another server is selected.
+/// The keys that perform a statement, if any: `t`, or `3, then t` if another server is selected.
 fn keys_for(statement: &str, view: &View<'_>) -> Option<String> {
     let words: Vec<_> = statement.split(' ').collect();
     let fits = |verb: &str| {
@@ -101,7 +101,7 @@ fn keys_for(statement: &str, view: &View<'_>) -> Option<String> {
     let does = |row: &&Binding| row.modes.contains(&Mode::Panes) && row.verb.split(", ").any(fits);
     let key = BINDINGS.iter().find(does)?.shown();
     let selected = view.selected();
-    // A client asks the selected server only where that is a stale leader.
+    // A write goes to the selected server only if that is a stale leader.
     let is_stale = selected.role() == Some(Role::Leader);
     let asked = view.facts.leader.map(NodeView::id).filter(|_| is_stale && words.len() > 2);
     match server(&words).or(asked).filter(|node| *node != selected.id()) {
@@ -111,7 +111,7 @@ fn keys_for(statement: &str, view: &View<'_>) -> Option<String> {
     }
 }
 
-/// The server that a statement of two words names.
+/// The server that a two-word statement names.
 fn server(words: &[&str]) -> Option<NodeId> {
     let [_, name] = words else { return None };
     name.strip_prefix('s')?.parse().ok().map(NodeId)

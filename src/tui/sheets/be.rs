@@ -1,4 +1,4 @@
-//! What a server is asked, what it did, what is read between two questions, and in the end how often that was known.
+//! Role-play sheets: the question to the server, its decision, the text between questions, and the final score.
 
 use super::{Row, Sheet};
 use crate::cluster::NodeView;
@@ -13,7 +13,6 @@ use crate::tui::sheets::lessons;
 use crate::tui::view::View;
 use crate::tui::words;
 
-/// The row of the questions to a server.
 pub const PANE: PaneRow = PaneRow {
     pane: Pane::Be,
     name: "You are a server",
@@ -29,7 +28,7 @@ pub const PANE: PaneRow = PaneRow {
     ..PLAIN
 };
 
-/// What there is to read between two questions, where no play has a text: what the server did last, and how to go on.
+/// The text between questions, if no play has one: what the server did last, and how to continue.
 pub(super) fn between(view: &View<'_>) -> Option<Sheet> {
     let server = view.playing_as?.server;
     let sees = format!("You see what {server} sees: its own log, and the messages that reach it.");

@@ -1,4 +1,4 @@
-//! Members: whose copies will commit a change of them. It stands where a text would, until that is done.
+//! Membership change sheet: whose copies count towards committing the change. It fills the text area while one is pending.
 
 use super::{Row, Sheet, meter};
 use crate::explain::facts::Open;
@@ -7,7 +7,7 @@ use crate::node::Tally;
 use crate::tui::view::View;
 use ratatui::text::{Line, Span};
 
-/// Who has to copy the change that the leader waits for; `None` where it waits for none.
+/// The sheet for the leader's pending change, or `None` if there is none.
 pub fn sheet(view: &View<'_>) -> Option<Sheet> {
     let (facts, leader) = (&view.facts, view.facts.leader?);
     let (id, index) = (leader.id(), leader.pending_change()?);
@@ -39,8 +39,8 @@ pub fn sheet(view: &View<'_>) -> Option<Sheet> {
     })
 }
 
-/// `before 1 of 3, needs 2  s1 s2 s3  ▮▯·`: a disk that holds the entry is solid. The numbers come first, so that a
-/// narrow sheet cuts only what repeats them.
+/// `before 1 of 3, needs 2  s1 s2 s3  ▮▯·`, with a solid badge for each disk that holds the entry. The numbers come first,
+/// so that a narrow sheet cuts only what repeats them.
 fn line(view: &View<'_>, name: &str, copies: Tally, all: NodeSet) -> Line<'static> {
     let theme = view.theme;
     let badge = |node: NodeId| {

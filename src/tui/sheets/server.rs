@@ -1,5 +1,5 @@
-//! A node as Figure 2 of the paper has it: persistent, volatile and leader state, by the paper's own names; then its
-//! timers, its disk, and the clients that wait at it.
+//! Server details in the terms of the paper's Figure 2: persistent, volatile and leader state, followed by timers, disk and
+//! waiting clients.
 
 use super::{Row, Sheet};
 use crate::cluster::NodeView;
@@ -13,9 +13,9 @@ use crate::tui::view::{Standing, View};
 use crate::tui::words;
 use ratatui::text::{Line, Span};
 
-/// How many runs of one term are told of a log, from its end.
+/// The most same-term runs that are listed from the end of a log.
 const RUNS_MAX: usize = 6;
-/// How many waiting requests are listed.
+/// The most waiting requests that are listed.
 const WAITING_MAX: usize = 8;
 
 pub fn sheet(view: &View<'_>) -> Sheet {
@@ -36,7 +36,7 @@ pub fn sheet(view: &View<'_>) -> Sheet {
     sheet
 }
 
-/// What it is, in a few words.
+/// The server's status in a few words.
 pub fn word(view: &View<'_>, node: NodeView<'_>) -> String {
     let term = node.hard_state().term;
     match view.standing(node) {
@@ -103,7 +103,7 @@ fn persistent(view: &View<'_>, node: NodeView<'_>, sheet: &mut Sheet) {
     }
 }
 
-/// The runs of one term at the end of a log: `.. 2x4 4x6`.
+/// The same-term runs at the end of a log: `.. 2x4 4x6`.
 fn runs(node: NodeView<'_>) -> String {
     let log = node.log();
     let mut texts = Vec::new();
@@ -148,7 +148,7 @@ fn volatile(node: NodeView<'_>, sheet: &mut Sheet) {
     };
 }
 
-/// The majority that it gathers: votes for itself, or disks for the next entry to be committed.
+/// Adds the majority that the server is collecting: votes, or copies of the next entry to commit.
 fn majority(view: &View<'_>, node: NodeView<'_>, sheet: &mut Sheet) {
     let next = node.commit_index().next();
     match node.role() {
