@@ -71,7 +71,7 @@ impl Decoder {
     /// A lone Ctrl-C is a key even inside a paste: the paste's terminator must have been lost.
     pub fn feed(&mut self, bytes: &[u8], out: &mut Vec<Input>) {
         let is_typed = match self.state {
-            State::EscKey => !is_rest(bytes),
+            State::EscKey => !is_sequence_tail(bytes),
             _ => self.awaits_end_mark() && bytes == [CTRL_C],
         };
         if is_typed {
@@ -83,7 +83,9 @@ impl Decoder {
                 State::Ground if !matches!(byte, 0x1b | 0xc2..=0xf4) => {
                     _ = ground(byte, false, out);
                 }
-                State::Paste { text, matched: 0 } if byte != PASTE_END[0] => keep(text, byte),
+                State::Paste { text, matched: 0 } if byte != PASTE_END[0] => {
+                    push_pasted(text, byte)
+                }
                 _ => self.take(byte, out),
             }
         }
@@ -163,7 +165,7 @@ impl Decoder {
 }
 
 /// Whether these bytes must be the late tail of an escape sequence: nobody types these characters in one burst.
-fn is_rest(bytes: &[u8]) -> bool {
+fn is_sequence_tail(bytes: &[u8]) -> bool {
     match bytes {
         // The Linux console sends these for F1 to F5.
         [b'[', b'[', last] => matches!(last, b'A'..=b'E'),
@@ -291,12 +293,12 @@ fn pasted(mut text: Vec<u8>, matched: usize, byte: u8, out: &mut Vec<Input>) -> 
     if byte == PASTE_END[0] {
         return State::Paste { text, matched: 1 };
     }
-    keep(&mut text, byte);
+    push_pasted(&mut text, byte);
     State::Paste { text, matched: 0 }
 }
 
 /// Appends a byte to a paste, unless the paste is full.
-fn keep(text: &mut Vec<u8>, byte: u8) {
+fn push_pasted(text: &mut Vec<u8>, byte: u8) {
     if text.len() < PASTE_MAX {
         text.push(byte);
     }

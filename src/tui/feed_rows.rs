@@ -117,7 +117,7 @@ pub fn feed_rows(
         let first = alarms.next();
         let Some(fold) = fold(event).filter(|_| first.is_none()) else {
             let joins = first.is_none() && *filter == FeedFilter::Off;
-            if joins && rows.last_mut().is_some_and(|last| last.take(place, feed)) {
+            if joins && rows.last_mut().is_some_and(|last| last.absorb(place, feed)) {
                 continue;
             }
             if joins {
@@ -131,7 +131,7 @@ pub fn feed_rows(
         if let Some((_, line)) = open.iter().find(|(known, _)| *known == fold) {
             rows[*line].newest = place;
             rows[*line].count += 1;
-        } else if !rows.last_mut().is_some_and(|last| last.take_lost(place, feed)) {
+        } else if !rows.last_mut().is_some_and(|last| last.absorb_lost(place, feed)) {
             open.push((fold, rows.len()));
             rows.push(row);
         }
@@ -193,7 +193,7 @@ impl FeedRow {
     }
 
     /// Absorbs a lost message if the row has another with the same sender, kind, reason and tick.
-    fn take_lost(&mut self, place: usize, feed: &Feed) -> bool {
+    fn absorb_lost(&mut self, place: usize, feed: &Feed) -> bool {
         let sent = |place: usize| {
             let event = feed.get(place)?;
             match event.fact {
@@ -210,7 +210,7 @@ impl FeedRow {
     }
 
     /// Absorbs the next event of the feed if it belongs to the same step.
-    fn take(&mut self, place: usize, feed: &Feed) -> bool {
+    fn absorb(&mut self, place: usize, feed: &Feed) -> bool {
         let step = |event: &Stamped| (event.tick, event.node, event.cause);
         let last = feed.get(self.newest).filter(|last| last.node.is_some() && is_step(last));
         let begins = |event: &Stamped| matches!(event.fact, Fact::Node(Event::Campaign { .. }));
@@ -261,7 +261,7 @@ fn merge_last(rows: &mut Vec<FeedRow>, feed: &Feed) {
     let same = of_tick.find(|row| {
         may_merge(row)
             && row.events == last.events
-            && events(row).zip(events(last)).all(|(one, other)| says_the_same(one, other))
+            && events(row).zip(events(last)).all(|(one, other)| is_same_step(one, other))
     });
     if let (Some(row), Some(place)) = (same, last.place) {
         row.others.push(place);
@@ -270,7 +270,7 @@ fn merge_last(rows: &mut Vec<FeedRow>, feed: &Feed) {
 }
 
 /// Whether two different servers did the same thing.
-fn says_the_same(one: &Stamped, other: &Stamped) -> bool {
+fn is_same_step(one: &Stamped, other: &Stamped) -> bool {
     let (Fact::Node(a), Fact::Node(b)) = (&one.fact, &other.fact) else {
         return false;
     };

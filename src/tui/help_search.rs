@@ -3,7 +3,7 @@
 
 use super::input::{Key, KeyCode};
 use super::keymap::{self, HelpLine, HelpRow, Meaning, ON_HEADING};
-use super::sheets::actions::{self, Does};
+use super::sheets::actions::{self, MenuAction};
 use super::sheets::lessons;
 use super::view::View;
 use super::window_verbs::WINDOW_VERBS;
@@ -12,7 +12,7 @@ use crate::play::verbs::{Verb, verbs};
 use crate::simulation::ShippedPlay;
 
 /// The essential keys, described for beginners.
-const FIRST: [(Key, &str); 14] = [
+const ESSENTIAL_KEYS: [(Key, &str); 14] = [
     (Key::char(' '), "run or pause the clock"),
     (Key::char('s'), "advance the clock by one tick"),
     (Key::char('b'), "go back by one tick"),
@@ -29,7 +29,7 @@ const FIRST: [(Key, &str); 14] = [
     (Key::plain(KeyCode::PageDown), "go on to the next text of a lesson"),
 ];
 
-const NEXT: [(Key, &str); 6] = [
+const MORE_KEYS: [(Key, &str); 6] = [
     (Key::char('A'), "list what can be done to the selected thing"),
     (Key::char('W'), "save the run"),
     (Key::char('q'), "quit (first Esc, to close this help)"),
@@ -39,7 +39,7 @@ const NEXT: [(Key, &str); 6] = [
 ];
 
 /// Glossary of the terms that the window uses without explaining them.
-const WORDS: [(&str, &str); 11] = [
+const GLOSSARY: [(&str, &str); 11] = [
     ("tick", "the unit of time; a message usually takes one"),
     ("term", "each election begins one; they are numbered, and have one leader at most"),
     ("log", "a server's list of commands; each entry has an index and a term"),
@@ -55,14 +55,14 @@ const WORDS: [(&str, &str); 11] = [
 
 pub(super) struct HelpItem {
     pub(super) line: HelpLine,
-    pub(super) choice: Choice,
+    pub(super) action: HelpAction,
 }
 
 /// What Enter does on a line.
-pub(super) enum Choice {
+pub(super) enum HelpAction {
     /// The key's meaning, or the reason why it is unavailable.
     Key(Result<Meaning, &'static str>),
-    Action(Does),
+    Action(MenuAction),
     /// Runs the verb if it needs no argument other than a server. Otherwise opens the prompt with it.
     Verb(&'static Verb),
     Open(&'static ShippedPlay),
@@ -73,9 +73,9 @@ pub(super) fn lines(search: &str, beneath: &View<'_>) -> Vec<HelpItem> {
     let mut lines = Vec::new();
     let keys = keymap::help(search, beneath).into_iter().map(HelpItem::from);
     if search.trim().is_empty() {
-        lines.extend(in_plain_words(&FIRST, beneath));
+        lines.extend(key_lines(&ESSENTIAL_KEYS, beneath));
         lines.push(heading("More keys"));
-        lines.extend(in_plain_words(&NEXT, beneath).chain(keys));
+        lines.extend(key_lines(&MORE_KEYS, beneath).chain(keys));
         return lines;
     }
     let search = search.to_lowercase();
@@ -85,9 +85,9 @@ pub(super) fn lines(search: &str, beneath: &View<'_>) -> Vec<HelpItem> {
     };
     let (subject, menu) = menu(beneath);
     lines.extend(found(&format!("Actions: {subject}"), menu).chain(keys));
-    let explains = || Choice::Key(Err("this line explains a word: L lists the lessons"));
-    let words =
-        WORDS.map(|(word, means)| HelpItem::new("", word, format!("{word}: {means}"), explains()));
+    let explains = || HelpAction::Key(Err("this line explains a word: L lists the lessons"));
+    let words = GLOSSARY
+        .map(|(word, means)| HelpItem::new("", word, format!("{word}: {means}"), explains()));
     let words = found("Words", words.into());
     lines.extend(found("Statements", statements()));
     lines.extend(found("Settings", settings()));
@@ -96,10 +96,10 @@ pub(super) fn lines(search: &str, beneath: &View<'_>) -> Vec<HelpItem> {
 }
 
 impl HelpItem {
-    fn new(keys: &str, label: &str, about: String, choice: Choice) -> Self {
+    fn new(keys: &str, label: &str, about: String, action: HelpAction) -> Self {
         let line =
             HelpLine::Key { keys: keys.to_owned(), label: label.to_owned(), about, active: true };
-        Self { line, choice }
+        Self { line, action }
     }
 
     fn matches(&self, search: &str) -> bool {
@@ -110,15 +110,15 @@ impl HelpItem {
 
 impl From<HelpRow> for HelpItem {
     fn from(row: HelpRow) -> Self {
-        Self { line: row.line, choice: Choice::Key(row.run) }
+        Self { line: row.line, action: HelpAction::Key(row.run) }
     }
 }
 
 fn heading(title: &str) -> HelpItem {
-    HelpItem { line: HelpLine::Group(title.to_owned()), choice: Choice::Key(Err(ON_HEADING)) }
+    HelpItem { line: HelpLine::Group(title.to_owned()), action: HelpAction::Key(Err(ON_HEADING)) }
 }
 
-fn in_plain_words(keys: &[(Key, &str)], beneath: &View<'_>) -> impl Iterator<Item = HelpItem> {
+fn key_lines(keys: &[(Key, &str)], beneath: &View<'_>) -> impl Iterator<Item = HelpItem> {
     keys.iter()
         .filter_map(|(key, about)| keymap::help::row_of(*key, about, beneath))
         .map(HelpItem::from)
@@ -133,7 +133,7 @@ fn menu(beneath: &View<'_>) -> (String, Vec<HelpItem>) {
         // A user who types `add` or `snapshot` wants this line rather than the bare statement.
         let word = if item.name.starts_with("add ") { "add" } else { item.verb() };
         let about = format!("{}. {}", item.name, item.about);
-        HelpItem::new("A", word, about, Choice::Action(item.does.clone()))
+        HelpItem::new("A", word, about, HelpAction::Action(item.does.clone()))
     };
     (subject, items.map(line).collect())
 }
@@ -141,7 +141,7 @@ fn menu(beneath: &View<'_>) -> (String, Vec<HelpItem>) {
 fn statements() -> Vec<HelpItem> {
     let of_language = verbs().map(|verb| {
         let usage = verb.usage.first().copied().unwrap_or_default();
-        HelpItem::new(":", verb.word, format!("{usage}: {}", verb.sentence), Choice::Verb(verb))
+        HelpItem::new(":", verb.word, format!("{usage}: {}", verb.sentence), HelpAction::Verb(verb))
     });
     let of_window = WINDOW_VERBS.iter().map(|(word, takes, does)| {
         let usage = format!("{word} {takes}");
@@ -149,7 +149,7 @@ fn statements() -> Vec<HelpItem> {
             ":",
             word,
             format!("{}: {does}", usage.trim_end()),
-            Choice::Action(Does::Begin(format!("{word} "), String::new())),
+            HelpAction::Action(MenuAction::Begin(format!("{word} "), String::new())),
         )
     });
     of_language.chain(of_window).collect()
@@ -159,12 +159,12 @@ fn settings() -> Vec<HelpItem> {
     let line = |row: &crate::play::settings::SettingRow| {
         let (new, needs) =
             if row.is_action() { ("", "") } else { ("new ", " Begins a new cluster.") };
-        let does = Does::Begin(format!("{new}set {} ", row.word), row.example.to_owned());
+        let does = MenuAction::Begin(format!("{new}set {} ", row.word), row.example.to_owned());
         HelpItem::new(
             ":",
             row.word,
             format!("set {}: {}{needs}", row.word, row.sentence),
-            Choice::Action(does),
+            HelpAction::Action(does),
         )
     };
     SETTINGS.iter().map(line).collect()
@@ -173,7 +173,7 @@ fn settings() -> Vec<HelpItem> {
 fn plays() -> Vec<HelpItem> {
     let line = |(play, title, about): (&'static ShippedPlay, &str, &str)| {
         let kind = play.name.split_once("s/").map_or("play", |(kind, _)| kind);
-        HelpItem::new("L", "", format!("{kind} {title}: {about}"), Choice::Open(play))
+        HelpItem::new("L", "", format!("{kind} {title}: {about}"), HelpAction::Open(play))
     };
     lessons::listed().map(line).collect()
 }

@@ -9,15 +9,24 @@ pub enum Input {
     /// Pasted text, at most [`PASTE_MAX`] bytes. Control characters are not removed.
     Paste(String),
     /// The primary button was pressed on this cell (zero-based).
-    Click { column: u16, row: u16 },
+    Click {
+        column: u16,
+        row: u16,
+    },
     /// The wheel was turned over this cell (zero-based).
-    Wheel { up: bool, column: u16, row: u16 },
+    Wheel {
+        up: bool,
+        column: u16,
+        row: u16,
+    },
     /// The screen was resized and needs a full redraw.
     Resize,
     /// The program resumed after a suspend. The screen needs a full redraw, and the lost time is not caught up.
     Resumed,
     /// The terminal's reply to the query for its background colour.
-    Background { is_light: bool },
+    Background {
+        is_light: bool,
+    },
 }
 
 /// The most bytes kept of one paste. The rest is dropped.

@@ -219,18 +219,18 @@ impl Layout {
         let (_, column) = split_left(column, gap);
         if let Some(third) = third {
             // Time and the stores have their own panes.
-            self.read(column, servers, &LayoutNeeds { stores: false, ..*needs }, false);
+            self.arrange_column(column, servers, &LayoutNeeds { stores: false, ..*needs }, false);
             let (server, store) = split_top(third, logs.height + clients.height);
             self.put(Pane::Server, server);
             self.put(Pane::Store, Rect { height: below.height, ..store });
             self.put(Pane::Time, Rect { width: body.width, ..bottom });
         } else {
-            self.read(column, servers, needs, extras.time);
+            self.arrange_column(column, servers, needs, extras.time);
         }
     }
 
     /// Divides the reading column among Text, Time and Why.
-    fn read(&mut self, column: Rect, servers: u16, needs: &LayoutNeeds, has_time: bool) {
+    fn arrange_column(&mut self, column: Rect, servers: u16, needs: &LayoutNeeds, has_time: bool) {
         let mut rest = column;
         let mut least = WHY_MIN;
         match needs.reading {

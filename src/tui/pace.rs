@@ -144,7 +144,7 @@ pub const HELD_MAX: u64 = 200_000;
 pub const SHOW_MAX: u64 = 2_000_000;
 
 /// Slow-down factor in a lecture, where a whole audience has to follow.
-const SHOW_IN_LECTURE: u64 = 4;
+const LECTURE_SLOWDOWN: u64 = 4;
 
 /// Duration of one step of a short animation, in microseconds.
 const SHOW_STEP: u64 = 60_000;
@@ -161,7 +161,7 @@ pub struct WayPace {
 impl WayPace {
     pub fn start(now: u64, steps: u64, in_lecture: bool) -> Self {
         let time = steps.saturating_mul(SHOW_STEP).min(SHOW_MAX);
-        let time = if in_lecture { time * SHOW_IN_LECTURE } else { time };
+        let time = if in_lecture { time * LECTURE_SLOWDOWN } else { time };
         Self { begin: now, time, steps: steps.max(1), done: 0 }
     }
 

@@ -12,7 +12,7 @@ use ratatui::text::Line;
 use unicode_width::UnicodeWidthChar;
 
 /// Replacement for a control character that was not escaped.
-const BLOT: char = '?';
+const REPLACEMENT: char = '?';
 /// The most bytes in one cell: a character and its combining marks.
 const CELL_BYTES_MAX: usize = 24;
 
@@ -103,7 +103,7 @@ impl<'b> Pen<'b> {
     /// Writes a number right-aligned into exactly `width` columns, with a suffix (k, M, ...) if it is too long.
     pub fn number(&mut self, number: u64, width: u16, style: Style) -> &mut Self {
         let mut bytes = [0; 24];
-        let text = shortened(number, width, &mut bytes);
+        let text = abbreviated(number, width, &mut bytes);
         self.right(text, width, style)
     }
 
@@ -128,9 +128,9 @@ impl<'b> Pen<'b> {
     /// Writes one character if it fits. A combining mark is added to the previous cell.
     pub fn symbol(&mut self, character: char, style: Style) -> &mut Self {
         match columns_of(character) {
-            0 => self.over_the_last(character),
+            0 => self.combine_with_last(character),
             width if self.at + width > self.end => {}
-            _ if character.is_control() => self.put(BLOT, style),
+            _ if character.is_control() => self.put(REPLACEMENT, style),
             1 => self.put(character, style),
             _ => {
                 self.put(character, style);
@@ -178,7 +178,7 @@ impl<'b> Pen<'b> {
     }
 
     /// Adds a combining mark to the previous cell. Drops it if there is no such cell, or the cell is full.
-    fn over_the_last(&mut self, mark: char) {
+    fn combine_with_last(&mut self, mark: char) {
         let is_wide =
             |at: &usize| self.cells[*at].symbol().chars().next().map(columns_of) == Some(2);
         let before = self.at.checked_sub(2).filter(is_wide).or(self.at.checked_sub(1));
@@ -239,7 +239,7 @@ pub fn digits(number: u64) -> u16 {
 }
 
 /// Formats a number in at most `width` columns, if possible: `12345`, `12k`, `1M`.
-fn shortened(number: u64, width: u16, bytes: &mut [u8; 24]) -> &str {
+fn abbreviated(number: u64, width: u16, bytes: &mut [u8; 24]) -> &str {
     const UNITS: [&str; 7] = ["", "k", "M", "G", "T", "P", "E"];
     let mut rest = number;
     let mut unit = 0;
@@ -249,10 +249,10 @@ fn shortened(number: u64, width: u16, bytes: &mut [u8; 24]) -> &str {
         rest /= 1000;
         unit += 1;
     }
-    spelled_with(rest, UNITS[unit], bytes)
+    with_suffix(rest, UNITS[unit], bytes)
 }
 
-fn spelled_with<'a>(number: u64, unit: &str, bytes: &'a mut [u8; 24]) -> &'a str {
+fn with_suffix<'a>(number: u64, unit: &str, bytes: &'a mut [u8; 24]) -> &'a str {
     let mut start = bytes.len();
     for &byte in unit.as_bytes().iter().rev() {
         start -= 1;

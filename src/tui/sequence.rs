@@ -22,14 +22,14 @@ pub fn csi(parameters: &[u8], last: u8) -> Option<Input> {
     }
     let numbers = numbers(parameters)?;
     let first = numbers.first().copied().unwrap_or(0);
-    let held = numbers.get(1).copied().unwrap_or(1);
+    let modifiers = numbers.get(1).copied().unwrap_or(1);
     match last {
-        b'u' => by_code_point(first, held),
-        b'~' if first == 27 => by_code_point(numbers.get(2).copied()?, held),
-        b'~' => Some(held_with(by_number(first)?, held)),
+        b'u' => by_code_point(first, modifiers),
+        b'~' if first == 27 => by_code_point(numbers.get(2).copied()?, modifiers),
+        b'~' => Some(with_modifiers(by_number(first)?, modifiers)),
         // `ESC [ row ; column R` is a cursor position report. F3 with modifiers looks the same, but always starts with 1.
         b'R' if first > 1 => None,
-        _ => Some(held_with(by_letter(last)?, held)),
+        _ => Some(with_modifiers(by_letter(last)?, modifiers)),
     }
 }
 
@@ -118,7 +118,7 @@ fn by_number(number: u64) -> Option<KeyCode> {
     }
 }
 
-fn by_code_point(point: u64, held: u64) -> Option<Input> {
+fn by_code_point(point: u64, modifiers: u64) -> Option<Input> {
     let letter = char::from_u32(u32::try_from(point).ok()?)?;
     let code = match letter {
         '\u{1b}' => KeyCode::Esc,
@@ -126,26 +126,28 @@ fn by_code_point(point: u64, held: u64) -> Option<Input> {
         '\t' => KeyCode::Tab,
         '\u{7f}' | '\u{8}' => KeyCode::Backspace,
         // The terminal sends the unshifted letter plus the Shift modifier.
-        letter if is_held(held, SHIFT) => KeyCode::Char(letter.to_ascii_uppercase()),
+        letter if has_modifier(modifiers, SHIFT) => KeyCode::Char(letter.to_ascii_uppercase()),
         letter => KeyCode::Char(letter),
     };
     let is_control = matches!(code, KeyCode::Char(letter) if letter.is_control());
-    (!is_control).then(|| held_with(code, held))
+    (!is_control).then(|| with_modifiers(code, modifiers))
 }
 
 const SHIFT: u64 = 1;
 const ALT: u64 = 2;
 const CTRL: u64 = 4;
 
-fn is_held(held: u64, bit: u64) -> bool {
-    held.saturating_sub(1) & bit != 0
+fn has_modifier(modifiers: u64, bit: u64) -> bool {
+    modifiers.saturating_sub(1) & bit != 0
 }
 
-fn held_with(code: KeyCode, held: u64) -> Input {
+fn with_modifiers(code: KeyCode, modifiers: u64) -> Input {
     let code = match code {
-        KeyCode::Tab if is_held(held, SHIFT) => KeyCode::BackTab,
-        KeyCode::Char(letter) if is_held(held, CTRL) => KeyCode::Char(letter.to_ascii_lowercase()),
+        KeyCode::Tab if has_modifier(modifiers, SHIFT) => KeyCode::BackTab,
+        KeyCode::Char(letter) if has_modifier(modifiers, CTRL) => {
+            KeyCode::Char(letter.to_ascii_lowercase())
+        }
         code => code,
     };
-    Input::Key(Key { code, ctrl: is_held(held, CTRL), alt: is_held(held, ALT) })
+    Input::Key(Key { code, ctrl: has_modifier(modifiers, CTRL), alt: has_modifier(modifiers, ALT) })
 }

@@ -144,7 +144,7 @@ fn line(frame: &Buffer, row: u16, paper: Paper) -> String {
         match &mut run {
             Some((_, end, color)) if *color == ground => *end = column + width,
             _ => {
-                finish_ground(run.take(), paper, &mut grounds);
+                finish_background(run.take(), paper, &mut grounds);
                 run = Some((column, column + width, ground));
             }
         }
@@ -168,12 +168,12 @@ fn line(frame: &Buffer, row: u16, paper: Paper) -> String {
         }
         column += width;
     }
-    finish_ground(run, paper, &mut grounds);
+    finish_background(run, paper, &mut grounds);
     finish_text(text, paper, &mut texts);
     grounds + &marks + &texts
 }
 
-fn finish_ground(run: Option<(u32, u32, String)>, paper: Paper, out: &mut String) {
+fn finish_background(run: Option<(u32, u32, String)>, paper: Paper, out: &mut String) {
     if let Some((from, to, color)) = run.filter(|(.., color)| color != paper.ground) {
         let (x, width) = (tenths(from * CELL.0), tenths((to - from) * CELL.0));
         let _ = write!(

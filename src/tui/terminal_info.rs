@@ -66,11 +66,11 @@ impl TerminalInfo {
     pub fn color_depth(&self, choice: ColorChoice) -> ColorDepth {
         match choice {
             ColorChoice::Never => ColorDepth::Never,
-            ColorChoice::Always => self.terminals_depth().max(ColorDepth::Sixteen),
+            ColorChoice::Always => self.detected_depth().max(ColorDepth::Sixteen),
             ColorChoice::Auto if !self.no_color.as_deref().unwrap_or("").is_empty() => {
                 ColorDepth::Never
             }
-            ColorChoice::Auto => self.terminals_depth(),
+            ColorChoice::Auto => self.detected_depth(),
         }
     }
 
@@ -125,7 +125,7 @@ impl TerminalInfo {
         all.map(String::as_str).find(|name| !name.is_empty())
     }
 
-    fn terminals_depth(&self) -> ColorDepth {
+    fn detected_depth(&self) -> ColorDepth {
         let term = self.term.as_deref().unwrap_or("");
         let colorterm = self.colorterm.as_deref().unwrap_or("");
         let many = matches!(colorterm, "truecolor" | "24bit")

@@ -53,7 +53,7 @@ pub const WINDOW_VERBS: [(&str, &str, &str); 10] = [
 ];
 
 /// The words that may follow `why`, with their descriptions.
-const ASKED: [(&str, &str); 6] = [
+const WHY_TOPICS: [(&str, &str); 6] = [
     ("leader", "why a server does not lead"),
     ("refused", "why a server refused"),
     ("wait", "what a server waits for"),
@@ -110,14 +110,14 @@ pub fn read(line: &str) -> Option<Result<WindowCommand, String>> {
     let word = &*word.to_ascii_lowercase();
     match word {
         "filter" => Some(Ok(WindowCommand::Filter(FeedFilter::read(rest)))),
-        "help" | "h" => Some(alone(word, rest, WindowCommand::Help)),
-        "lessons" => Some(alone(word, rest, WindowCommand::Lessons)),
+        "help" | "h" => Some(without_argument(word, rest, WindowCommand::Help)),
+        "lessons" => Some(without_argument(word, rest, WindowCommand::Lessons)),
         "load" if rest.trim().is_empty() => Some(Ok(WindowCommand::Load)),
-        "new" => Some(alone(word, rest, WindowCommand::New)),
+        "new" => Some(without_argument(word, rest, WindowCommand::New)),
         "save" => Some(Ok(WindowCommand::Save(rest.trim().to_owned()))),
         "open" => Some(Ok(WindowCommand::Open(rest.trim().to_owned()))),
-        "rules" => Some(alone(word, rest, WindowCommand::Rules)),
-        "safety" => Some(alone(word, rest, WindowCommand::Safety)),
+        "rules" => Some(without_argument(word, rest, WindowCommand::Rules)),
+        "safety" => Some(without_argument(word, rest, WindowCommand::Safety)),
         "find" => Some(Ok(WindowCommand::Find(rest.trim().to_owned()))),
         "why" => Some(read_why(rest.trim())),
         _ => None,
@@ -159,7 +159,11 @@ pub fn why_no_verb(line: &str, nodes: usize) -> Option<String> {
 }
 
 /// Accepts a verb that takes no argument.
-fn alone(word: &str, rest: &str, command: WindowCommand) -> Result<WindowCommand, String> {
+fn without_argument(
+    word: &str,
+    rest: &str,
+    command: WindowCommand,
+) -> Result<WindowCommand, String> {
     if rest.trim().is_empty() {
         Ok(command)
     } else {
@@ -194,7 +198,7 @@ fn read_why(rest: &str) -> Result<WindowCommand, String> {
         }
         ["leader" | "refused" | "wait"] => Err("which server? Such as s3".to_owned()),
         ["commit"] => Err("which entry? Such as `why commit 4`".to_owned()),
-        [word] => read_thing(word),
+        [word] => read_subject(word),
         // A whole question, such as the title of an answer: `why is s4 not leader?`
         _ => {
             let named = words.iter().find_map(|word| read_node(word.trim_end_matches('?')).ok());
@@ -204,7 +208,7 @@ fn read_why(rest: &str) -> Result<WindowCommand, String> {
 }
 
 /// Parses the name of a server, a request or a message.
-fn read_thing(word: &str) -> Result<WindowCommand, String> {
+fn read_subject(word: &str) -> Result<WindowCommand, String> {
     if let Some(request) = word.strip_prefix('r').and_then(number) {
         return Ok(WindowCommand::Ask(Question::NotAnswered(RequestId(request))));
     }
@@ -243,7 +247,7 @@ pub fn complete(line: &str, cursor: usize, nodes: usize) -> Vec<Candidate> {
             let about = |play: &ShippedPlay| lessons::title_of(play.name).unwrap_or_default();
             all_shipped().map(|play| (play.name.to_owned(), about(play))).collect()
         }
-        ["why"] => ASKED.iter().map(owned).chain(node_names()).collect(),
+        ["why"] => WHY_TOPICS.iter().map(owned).chain(node_names()).collect(),
         ["why", "leader" | "refused" | "wait"] => node_names().collect(),
         ["filter"] => {
             let kinds = EVENTS.iter().map(|row| (row.word, row.sentence));

@@ -198,7 +198,7 @@ pub fn chosen_entry(view: &View<'_>, width: u16) -> String {
     let (node, index) = (view.selected(), view.chosen_index().unwrap_or(Index::FIRST));
     let Some(entry) = node.log().entry(index) else {
         return match node.snapshot().filter(|snapshot| index <= snapshot.last.index) {
-            Some(snapshot) => covered_entry(node, snapshot, index),
+            Some(snapshot) => compacted_entry(node, snapshot, index),
             None => format!("{} has no entry #{index}", node.id()),
         };
     };
@@ -216,17 +216,17 @@ pub fn chosen_entry(view: &View<'_>, width: u16) -> String {
 }
 
 /// The most keys that are searched for the one that an entry set.
-const KEYS_LOOKED_AT: usize = 10_000;
+const KEYS_SEARCHED_MAX: usize = 10_000;
 
 /// Describes a compacted entry: `#3 is in s1's snapshot up to #8, which has its x=5`.
-fn covered_entry(node: NodeView<'_>, snapshot: &Snapshot, index: Index) -> String {
-    let mut bound = snapshot.store.iter().take(KEYS_LOOKED_AT);
+fn compacted_entry(node: NodeView<'_>, snapshot: &Snapshot, index: Index) -> String {
+    let mut bound = snapshot.store.iter().take(KEYS_SEARCHED_MAX);
     let left = bound
         .find(|(_, bound)| bound.set_by == index)
         .map(|(key, bound)| Command::Set { key, value: &bound.value }.in_brief(in_line));
     let left = match left {
         Some(left) => format!("which has its {left}"),
-        None if snapshot.store.iter().len() <= KEYS_LOOKED_AT => {
+        None if snapshot.store.iter().len() <= KEYS_SEARCHED_MAX => {
             "and has been overwritten, or set nothing".to_owned()
         }
         None => "with many others".to_owned(),

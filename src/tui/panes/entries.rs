@@ -23,7 +23,7 @@ pub const FREE: u16 = 2;
 const BYTES_MAX: usize = 32;
 /// Commands up to the first limit in width are shown in full, if no log is longer than the second.
 const COMMAND_MAX: u16 = 10;
-const LOOKED_THROUGH_MAX: u64 = 9;
+const SHORT_LOG_MAX: u64 = 9;
 /// The number of newest entries that determine the width for commands.
 const NEWEST: u64 = 5;
 
@@ -73,7 +73,7 @@ impl Columns {
 
 /// The width needed to show the longest command in full. `None` if `room` is enough, or the logs are too long.
 pub fn whole_commands(view: &View<'_>, room: u16) -> Option<u16> {
-    if view.last_index().0 > LOOKED_THROUGH_MAX {
+    if view.last_index().0 > SHORT_LOG_MAX {
         return None;
     }
     let entries = view.seen_nodes().flat_map(|node| node.log().iter());
@@ -105,7 +105,7 @@ pub(super) fn has_numbered_commands(view: &View<'_>) -> bool {
 
 /// The width that commands keep even if the log then has to scroll. A term alone does not show a serial number or a
 /// membership change.
-pub(super) fn telling_commands(view: &View<'_>) -> u16 {
+pub(super) fn min_command_width(view: &View<'_>) -> u16 {
     let needs = |bytes: &[u8]| match serial_of(bytes) {
         Some(_) => {
             columns(&in_short(Payload::Command(bytes), COMMAND_MAX, view.theme)).min(COMMAND_MAX)
@@ -155,7 +155,7 @@ fn last_place(view: &View<'_>) -> Index {
 
 /// How an entry is drawn, given its state on this server and in the cluster.
 #[derive(Clone, Copy)]
-struct Mark {
+struct EntryLook {
     /// It is committed, whether any server knows that or not.
     committed: bool,
     /// A different entry is committed at its index.
@@ -163,7 +163,7 @@ struct Mark {
     style: Style,
 }
 
-fn mark(view: &View<'_>, node: NodeView<'_>, entry: &Entry<'_>) -> Mark {
+fn look(view: &View<'_>, node: NodeView<'_>, entry: &Entry<'_>) -> EntryLook {
     let theme = view.theme;
     let is_blind = view.playing_as.is_some();
     let conflict = !is_blind && view.facts.conflicts(*entry);
@@ -174,7 +174,7 @@ fn mark(view: &View<'_>, node: NodeView<'_>, entry: &Entry<'_>) -> Mark {
         () if committed && entry.index <= node.commit_index() => theme.solid(entry.term),
         () => theme.tint(entry.term),
     };
-    Mark { committed, conflict, style }
+    EntryLook { committed, conflict, style }
 }
 
 /// Draws a server's visible entries, starting at row `top` of the table.
@@ -228,7 +228,7 @@ fn draw_line(
                 return;
             }
             if line == 0 && index <= node.log().base().index {
-                draw_covered(view, node, index, grid, pen);
+                draw_compacted(view, node, index, grid, pen);
             } else if line == 0 {
                 let style = if is_next && grid.gap == 0 {
                     theme.faint().underlined()
@@ -239,17 +239,17 @@ fn draw_line(
             }
             continue;
         };
-        let mut mark = mark(view, node, &entry);
+        let mut look = look(view, node, &entry);
         if is_next && grid.gap == 0 {
-            mark.style = mark.style.underlined();
+            look.style = look.style.underlined();
         }
         let change = view.cluster.change_by(entry);
-        draw_entry((&entry, change), mark, grid, line, theme, pen);
+        draw_entry((&entry, change), look, grid, line, theme, pen);
     }
 }
 
 /// Draws a compacted entry, in its term's colour if that is still known.
-fn draw_covered(
+fn draw_compacted(
     view: &View<'_>,
     node: NodeView<'_>,
     index: Index,
@@ -265,13 +265,13 @@ fn draw_covered(
 
 fn draw_entry(
     (entry, change): (&Entry<'_>, Option<MemberChange>),
-    mark: Mark,
+    look: EntryLook,
     grid: &Columns,
     line: u16,
     theme: &Theme,
     pen: &mut Pen<'_>,
 ) {
-    let style = mark.style;
+    let style = look.style;
     if line > 0 && line + 1 == grid.lines {
         // Fill only the upper half of the cell, which leaves half a row between servers.
         let half = style.bg.map_or(style, |back| Style::new().fg(back));
@@ -286,26 +286,31 @@ fn draw_entry(
     if line > 0 {
         let room = grid.cell - 2;
         pen.repeat(' ', 1, style)
-            .left(&asked(entry.payload, change, room, theme), room, style)
+            .left(&cell_text(entry.payload, change, room, theme), room, style)
             .repeat(' ', 1, style);
         return;
     }
-    let (open, close) = match mark {
-        Mark { conflict: true, .. } => ('!', ' '),
-        Mark { committed: true, .. } => (' ', ' '),
+    let (open, close) = match look {
+        EntryLook { conflict: true, .. } => ('!', ' '),
+        EntryLook { committed: true, .. } => (' ', ' '),
         _ => ('(', ')'),
     };
-    let of_open = if mark.conflict { theme.alarm() } else { style };
+    let of_open = if look.conflict { theme.alarm() } else { style };
     pen.symbol(open, of_open).number(entry.term.0, grid.term, style).symbol(close, style);
     if grid.lines > 2 {
         pen.repeat(' ', room, style);
     } else if room > 0 {
-        pen.left(&asked(entry.payload, change, room, theme), room, style);
+        pen.left(&cell_text(entry.payload, change, room, theme), room, style);
     }
 }
 
 /// Like [`in_short`], but shows a membership change as `+s4`, `-s3`, or `○s5` for a learner.
-fn asked(payload: Payload<'_>, change: Option<MemberChange>, room: u16, theme: &Theme) -> String {
+fn cell_text(
+    payload: Payload<'_>,
+    change: Option<MemberChange>,
+    room: u16,
+    theme: &Theme,
+) -> String {
     match change {
         Some(MemberChange { what, node }) => format!("{}{node}", sign_of(what, theme)),
         None => in_short(payload, room, theme),

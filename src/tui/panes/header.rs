@@ -70,7 +70,7 @@ fn draw_cluster(view: &View<'_>, from: u16, room: u16, pen: &mut Pen<'_>) {
     {
         pen.line(&stale).skip(1);
     }
-    let of_servers = real_servers(view).into_iter().map(|told| Line::styled(told, theme.ask()));
+    let of_servers = process_status(view).into_iter().map(|told| Line::styled(told, theme.ask()));
     let mut gap = 1;
     for field in of_servers.chain([connected(view)]) {
         let width = cells(field.width());
@@ -142,7 +142,7 @@ pub fn stale_badge(theme: &Theme, term: Term, does: String) -> Line<'static> {
 }
 
 /// Status fields for server processes: whether the view has left their present, or else which are missing or silent.
-fn real_servers(view: &View<'_>) -> Vec<String> {
+fn process_status(view: &View<'_>) -> Vec<String> {
     let run = view.simulation;
     let Some(news) = run.news_of_servers() else { return Vec::new() };
     let simulated = run.simulated_from().map(|tick| format!("SIMULATED from tick {tick}"));

@@ -53,7 +53,7 @@ pub(super) fn draw(view: &View<'_>, list: Rect, buffer: &mut Buffer) {
     let scroll = view.ui.seen(Pane::Network, extent);
     let flying = view.cluster.flights_by_arrival(scroll.top).map(|flight| {
         let envelope = &flight.envelope;
-        (flight.number, link(view, envelope.from, envelope.to), says(flight), Some(flight))
+        (flight.number, link(view, envelope.from, envelope.to), describe(flight), Some(flight))
     });
     let lost = view.simulation.feed().lost();
     let lost = lost.skip(scroll.top.saturating_sub(view.cluster.flight_count()));
@@ -99,7 +99,7 @@ fn link(view: &View<'_>, from: NodeId, to: NodeId) -> String {
 }
 
 /// `vote request`, `append #4-5`, `vote reply: no`.
-fn says(flight: &InFlight) -> String {
+fn describe(flight: &InFlight) -> String {
     let (envelope, kind) = (&flight.envelope, flight.envelope.message.kind());
     match (&envelope.message, MessageSummary::of(envelope).is_yes()) {
         (Message::AppendEntries(append), _) if kind == MessageKind::Append => {

@@ -23,8 +23,8 @@ const CHARS_MAX: usize = 32;
 /// The number of applied entries that are searched for the newest keys.
 const ENTRIES_MAX: u64 = 24;
 /// A value stays highlighted for this many ticks after it is applied, unless more than this many events have followed.
-const LIT_TICKS: u64 = 3;
-const LIT_EVENTS: usize = 32;
+const HIGHLIGHT_TICKS: u64 = 3;
+const HIGHLIGHT_EVENTS: usize = 32;
 
 /// The store's preferred width in a table of this width.
 pub(in crate::tui) fn wanted_width(view: &View<'_>, width: u16) -> u16 {
@@ -221,8 +221,8 @@ fn key_name(view: &View<'_>, key: &[u8], width: u16) -> String {
 /// If a server has just applied entries, the index before the first of them.
 fn just_applied_after(view: &View<'_>, node: NodeView<'_>) -> Option<Index> {
     let now = view.cluster.now().0;
-    let recent = view.simulation.feed().newest_first().take(LIT_EVENTS);
-    let recent = recent.take_while(|event| event.tick.0 + LIT_TICKS > now);
+    let recent = view.simulation.feed().newest_first().take(HIGHLIGHT_EVENTS);
+    let recent = recent.take_while(|event| event.tick.0 + HIGHLIGHT_TICKS > now);
     let mut own = recent.filter(|event| event.node == Some(node.id()));
     own.find_map(|event| match event.fact {
         Fact::Node(Event::Commit { from, .. }) if event.id > view.simulation.set_up_until() => {

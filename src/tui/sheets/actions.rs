@@ -1,6 +1,6 @@
 //! Action menu: everything that can be done to the selected server, message or entry, each with its key if it has one.
 
-use super::{Row, Sheet};
+use super::{Sheet, SheetRow};
 use crate::cluster::NodeView;
 use crate::ids::{Index, NodeId};
 use crate::node::Role;
@@ -33,12 +33,12 @@ pub(in crate::tui) struct MenuItem {
     pub(in crate::tui) name: String,
     /// A description in a sentence or two.
     pub(in crate::tui) about: String,
-    pub(in crate::tui) does: Does,
+    pub(in crate::tui) does: MenuAction,
 }
 
 /// The action of a line in the menu or the help.
 #[derive(Clone)]
-pub(in crate::tui) enum Does {
+pub(in crate::tui) enum MenuAction {
     Press(Key),
     Run(String),
     /// Opens the prompt with the start of a statement, and an example of the rest.
@@ -49,8 +49,10 @@ impl MenuItem {
     /// The verb of the item's statement, or `""` for a key.
     pub(in crate::tui) fn verb(&self) -> &str {
         match &self.does {
-            Does::Run(line) | Does::Begin(line, _) => line.split(' ').next().unwrap_or_default(),
-            Does::Press(_) => "",
+            MenuAction::Run(line) | MenuAction::Begin(line, _) => {
+                line.split(' ').next().unwrap_or_default()
+            }
+            MenuAction::Press(_) => "",
         }
     }
 }
@@ -202,14 +204,14 @@ impl Menu<'_> {
         let owner = if is_asked { node } else { self.view.facts.leader.unwrap_or(node) };
         let mut keys = newest_keys(owner).chain(owner.store().iter().map(|(key, _)| key));
         let example = keys.next().map_or("x".to_owned(), value_text);
-        self.push(name, about, Does::Begin(begun, example));
+        self.push(name, about, MenuAction::Begin(begun, example));
     }
 
     fn run(&mut self, statement: String, name: &str, about: &str) {
-        self.push(name, about, Does::Run(statement));
+        self.push(name, about, MenuAction::Run(statement));
     }
 
-    fn push(&mut self, name: &str, about: &str, does: Does) {
+    fn push(&mut self, name: &str, about: &str, does: MenuAction) {
         let item = MenuItem { name: name.to_owned(), about: about.to_owned(), does };
         let acts = verb_named(item.verb()).is_some_and(Verb::acts);
         if !acts || self.view.simulation.times_left(item.verb()) > 0 {
@@ -222,7 +224,7 @@ impl Menu<'_> {
         // On a text, Enter advances instead of showing details.
         let is_meant = key.code != KeyCode::Enter || row.group == keymap::Group::Moving;
         if is_meant && row.is_allowed(self.view) {
-            self.push(name, &words::sentence(row.sentence), Does::Press(key));
+            self.push(name, &words::sentence(row.sentence), MenuAction::Press(key));
         }
     }
 }
@@ -233,11 +235,11 @@ fn sheet(view: &View<'_>) -> Sheet {
     let full = chosen.map_or(String::new(), |item| item.about.clone());
     let row = |item: MenuItem| {
         let (sign, said) = match item.does {
-            Does::Press(Key { code: KeyCode::Char(letter), .. }) => (letter, String::new()),
-            Does::Press(_) => (' ', String::new()),
-            Does::Run(line) | Does::Begin(line, _) => (' ', format!(":{line}")),
+            MenuAction::Press(Key { code: KeyCode::Char(letter), .. }) => (letter, String::new()),
+            MenuAction::Press(_) => (' ', String::new()),
+            MenuAction::Run(line) | MenuAction::Begin(line, _) => (' ', format!(":{line}")),
         };
-        Row::Item { sign: format!("{sign} "), name: item.name, said, is_wrong: false }
+        SheetRow::Item { sign: format!("{sign} "), name: item.name, said, is_wrong: false }
     };
     let rows = items.into_iter().map(row).collect();
     Sheet {
@@ -266,22 +268,22 @@ impl App {
 
     /// Runs the menu item that has this key. Returns whether there is one.
     pub(in crate::tui) fn run_action_by_key(&mut self, key: Key) -> bool {
-        let has_key = |item: &MenuItem| matches!(item.does, Does::Press(own) if own == key);
+        let has_key = |item: &MenuItem| matches!(item.does, MenuAction::Press(own) if own == key);
         let is_open = self.ui.opened.pane == Some(Pane::Actions);
         let is_listed = is_open && menu(&self.view()).1.iter().any(has_key);
         if is_listed {
-            self.run_item(Does::Press(key));
+            self.run_item(MenuAction::Press(key));
         }
         is_listed
     }
 
     /// Closes the menu or the help, and runs the action of one of its lines.
-    pub(in crate::tui) fn run_item(&mut self, does: Does) {
+    pub(in crate::tui) fn run_item(&mut self, does: MenuAction) {
         self.ui.opened = Opened::default();
         match does {
-            Does::Press(key) => self.press(key),
-            Does::Run(statement) => self.run_for_user(&statement),
-            Does::Begin(begun, example) => {
+            MenuAction::Press(key) => self.press(key),
+            MenuAction::Run(statement) => self.run_for_user(&statement),
+            MenuAction::Begin(begun, example) => {
                 self.open_line(PromptKind::Verb, &begun);
                 if let Some(prompt) = &mut self.ui.prompt {
                     prompt.suggest(&example);

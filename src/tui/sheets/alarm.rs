@@ -1,6 +1,6 @@
 //! Alarm overlay: an invariant has just been violated, and the run waits until the user has read about it.
 
-use super::{Row, Sheet};
+use super::{Sheet, SheetRow};
 use crate::check::Violation;
 use crate::simulation::Simulation;
 use crate::tui::input::Key;
@@ -78,15 +78,16 @@ pub(super) fn sheet(view: &View<'_>) -> Sheet {
         [only] => format!("VIOLATED {}", only.invariant),
         [first, more @ ..] => format!("VIOLATED {} and {} more", first.invariant, more.len()),
     };
-    let told = broken.iter().map(|violation| Row::Loud(violation.sentence()));
+    let told = broken.iter().map(|violation| SheetRow::Loud(violation.sentence()));
     let meant = broken.iter().map(|violation| {
         let row = violation.invariant.row();
-        Row::Text(format!("{} ({}): {}", row.word, row.source, row.sentence))
+        SheetRow::Text(format!("{} ({}): {}", row.word, row.source, row.sentence))
     });
     // One fault often causes several violations in a row, but we do not know that the first one caused this one.
     let first = view.simulation.violations().first().filter(|first| !broken.contains(first));
-    let first = first
-        .map(|first| Row::Text(format!("The first violation of this run: {}", first.sentence())));
+    let first = first.map(|first| {
+        SheetRow::Text(format!("The first violation of this run: {}", first.sentence()))
+    });
     Sheet {
         name,
         is_alarm: true,

@@ -2,7 +2,7 @@
 //!
 //! The question is stored and answered again whenever the run moves, so an answer is never out of date.
 
-use super::{Row, Sheet};
+use super::{Sheet, SheetRow};
 use crate::cluster::NodeView;
 use crate::explain::why::{Answer, Question};
 use crate::ids::NodeId;
@@ -84,7 +84,7 @@ pub(super) fn sheet(view: &View<'_>) -> Option<Sheet> {
                 Some(keys) => format!("key {keys} ({}): {}", next.statement, next.so),
                 None => format!(":{}: {}", next.statement, next.so),
             };
-            sheet.rows.push(Row::Loud(said));
+            sheet.rows.push(SheetRow::Loud(said));
         }
     }
     Some(sheet)

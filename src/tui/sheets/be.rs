@@ -1,6 +1,6 @@
 //! Role-play sheets: the question to the server, its decision, the text between questions, and the final score.
 
-use super::{Row, Sheet};
+use super::{Sheet, SheetRow};
 use crate::cluster::NodeView;
 use crate::explain::explain;
 use crate::ids::NodeId;
@@ -33,20 +33,20 @@ pub(super) fn between(view: &View<'_>) -> Option<Sheet> {
     let server = view.playing_as?.server;
     let sees = format!("You see what {server} sees: its own log, and the messages that reach it.");
     let own = view.simulation.feed().newest_first().find(|event| view.may_show(event));
-    let own = own.map(|event| Row::Strong(words::sentence(&explain(event).sentence())));
-    let blank = || Row::Text(String::new());
+    let own = own.map(|event| SheetRow::Strong(words::sentence(&explain(event).sentence())));
+    let blank = || SheetRow::Text(String::new());
     let runs = if view.ui.is_running { "pause the clock" } else { "run to the next choice" };
     let keys = [(Key::char(' '), runs), (Key::plain(KeyCode::Esc), "see all servers again")];
     let keys = keys.into_iter().enumerate();
-    let keys = keys.map(|(place, (key, does))| Row::Press { key, does, is_next: place == 0 });
-    let rows = [Row::Loud(sees), blank()].into_iter();
+    let keys = keys.map(|(place, (key, does))| SheetRow::Press { key, does, is_next: place == 0 });
+    let rows = [SheetRow::Loud(sees), blank()].into_iter();
     let rows = rows.chain(own.into_iter().flat_map(|own| [own, blank()])).chain(keys);
     let other = view.cluster.nodes().map(NodeView::id).find(|id| *id != server);
     let helps = other.map(|other| {
         let digit = other.0;
         format!("If nothing happens for a while, press a to start a client, or {digit} and then x to crash {other}.")
     });
-    let helps = helps.into_iter().flat_map(|helps| [blank(), Row::Text(helps)]);
+    let helps = helps.into_iter().flat_map(|helps| [blank(), SheetRow::Text(helps)]);
     let rows = rows.chain(helps).collect();
     Some(Sheet { name: name_of(server), rows, has_bar: true, ..Sheet::default() })
 }
@@ -61,24 +61,29 @@ fn sheet(view: &View<'_>) -> Sheet {
     let Some(question) = being.question().filter(|_| *stage != Stage::Over) else {
         let (right, all) = being.score();
         let all = words::count(all as u64, "answer", "answers");
-        let mut rows = vec![Row::Strong(format!("{right} of {all} right."))];
+        let mut rows = vec![SheetRow::Strong(format!("{right} of {all} right."))];
         let missed = being.missed();
         if !missed.is_empty() {
-            rows.extend([Row::Text(String::new()), Row::Loud("Worth reading again:".to_owned())]);
+            rows.extend([
+                SheetRow::Text(String::new()),
+                SheetRow::Loud("Worth reading again:".to_owned()),
+            ]);
         }
         rows.extend(missed.iter().map(|row| {
             let lesson = lessons::title_of(row.lesson).unwrap_or_default();
-            Row::Text(format!("{}: lesson {lesson}", row.about))
+            SheetRow::Text(format!("{}: lesson {lesson}", row.about))
         }));
         return Sheet { name, rows, has_bar: true, ..Sheet::default() };
     };
     let what = if *stage == Stage::Asked { "question" } else { "answer" };
     let counts = format!("{what} {}", being.count());
-    let blank = || Row::Text(String::new());
-    let mut rows = vec![Row::Loud(words::shown(&question.text)), blank()];
+    let blank = || SheetRow::Text(String::new());
+    let mut rows = vec![SheetRow::Loud(words::shown(&question.text)), blank()];
     if *stage == Stage::Asked {
         let choices = ANSWER_LETTERS.into_iter().zip(&question.choices);
-        rows.extend(choices.map(|(letter, (text, _))| Row::Choice { letter, text: text.clone() }));
+        rows.extend(
+            choices.map(|(letter, (text, _))| SheetRow::Choice { letter, text: text.clone() }),
+        );
     } else {
         let signs = view.theme.signs;
         let said = match being.answer().map(|choice| &question.choices[choice]) {
@@ -86,8 +91,8 @@ fn sheet(view: &View<'_>) -> Sheet {
             Some((text, false)) => Some(format!("{} You said \"{text}\".", signs.no)),
             None => None,
         };
-        rows.extend(said.map(Row::Strong));
-        rows.push(Row::Loud(words::shown(&question.reason)));
+        rows.extend(said.map(SheetRow::Strong));
+        rows.push(SheetRow::Loud(words::shown(&question.reason)));
     }
     Sheet { name, counts, rows, has_bar: true, ..Sheet::default() }
 }

@@ -1,6 +1,6 @@
 //! Membership change sheet: whose copies count towards committing the change. It fills the text area while one is pending.
 
-use super::{Row, Sheet, meter};
+use super::{Sheet, SheetRow, meter};
 use crate::explain::facts::Open;
 use crate::ids::{NodeId, NodeSet};
 use crate::node::Tally;
@@ -31,10 +31,10 @@ pub fn sheet(view: &View<'_>) -> Option<Sheet> {
         Some(_) => format!("#{index} counts for {id}, but {id} is a stale leader."),
     };
     let all = before.voters().or(now.voters());
-    let rows =
-        [("before", before), ("now", now)].map(|(name, it)| Row::Line(line(view, name, it, all)));
+    let rows = [("before", before), ("now", now)]
+        .map(|(name, it)| SheetRow::Line(line(view, name, it, all)));
     Some(Sheet {
-        rows: rows.into_iter().chain([Row::Text(said)]).collect(),
+        rows: rows.into_iter().chain([SheetRow::Text(said)]).collect(),
         ..Sheet::titled("Members")
     })
 }

@@ -1,7 +1,7 @@
 //! Server details in the terms of the paper's Figure 2: persistent, volatile and leader state, followed by timers, disk and
 //! waiting clients.
 
-use super::{Row, Sheet};
+use super::{Sheet, SheetRow};
 use crate::cluster::NodeView;
 use crate::cluster::event::ArmedCrash;
 use crate::explain::standing::{Membership, Timer};
@@ -67,17 +67,17 @@ fn persistent(view: &View<'_>, node: NodeView<'_>, sheet: &mut Sheet) {
         Some(leading) => format!("behind: term {leading} has a leader"),
         None => "the highest term it has seen".to_owned(),
     };
-    sheet.told("currentTerm", hard.term.to_string(), remark);
+    sheet.fact_with("currentTerm", hard.term.to_string(), remark);
     match hard.vote {
         Some(vote) if on_disk != hard => {
-            sheet.told("votedFor", vote.to_string(), "not on disk yet")
+            sheet.fact_with("votedFor", vote.to_string(), "not on disk yet")
         }
-        Some(vote) => sheet.told("votedFor", vote.to_string(), "its vote in this term"),
-        None => sheet.told("votedFor", "none", "it has not voted in this term"),
+        Some(vote) => sheet.fact_with("votedFor", vote.to_string(), "its vote in this term"),
+        None => sheet.fact_with("votedFor", "none", "it has not voted in this term"),
     };
     let (last, durable) = (node.log().last_index(), node.durable_index());
     if last == Index::ZERO {
-        sheet.told("log[]", "empty", "");
+        sheet.fact_with("log[]", "empty", "");
     } else {
         let on_disk = match durable {
             _ if durable >= last => String::new(),
@@ -87,15 +87,15 @@ fn persistent(view: &View<'_>, node: NodeView<'_>, sheet: &mut Sheet) {
         let first = node.log().first_index();
         if first <= last {
             let entries = words::entries(first, last);
-            sheet.told("log[]", entries, format!("terms {}{on_disk}", runs(node)));
+            sheet.fact_with("log[]", entries, format!("terms {}{on_disk}", runs(node)));
         } else {
-            sheet.told("log[]", "empty", format!("the snapshot has all of it{on_disk}"));
+            sheet.fact_with("log[]", "empty", format!("the snapshot has all of it{on_disk}"));
         }
     }
     if let Some(snapshot) = node.snapshot() {
         let keys = words::count(snapshot.store.iter().len() as u64, "key", "keys");
         let end = snapshot.last;
-        sheet.told(
+        sheet.fact_with(
             "snapshot",
             format!("up to #{}", end.index),
             format!("term {}, {keys}", end.term),
@@ -139,12 +139,12 @@ fn volatile(node: NodeView<'_>, sheet: &mut Sheet) {
         _ if is_new => "0 after a restart, until a leader tells it",
         _ => "known to be committed",
     };
-    sheet.told("commitIndex", commit.to_string(), remark);
-    sheet.told("lastApplied", applied.to_string(), "applied to its store");
+    sheet.fact_with("commitIndex", commit.to_string(), remark);
+    sheet.fact_with("lastApplied", applied.to_string(), "applied to its store");
     match node.leader() {
-        Some(leader) if leader == node.id() => sheet.told("leader", "itself", ""),
-        Some(leader) => sheet.told("leader", leader.to_string(), "as far as it knows"),
-        None => sheet.told("leader", "unknown", ""),
+        Some(leader) if leader == node.id() => sheet.fact_with("leader", "itself", ""),
+        Some(leader) => sheet.fact_with("leader", leader.to_string(), "as far as it knows"),
+        None => sheet.fact_with("leader", "unknown", ""),
     };
 }
 
@@ -171,10 +171,10 @@ fn leader(view: &View<'_>, node: NodeView<'_>, sheet: &mut Sheet) {
     let reached = view.facts.reach.around(node.id());
     sheet.group("As a leader, reset after each election");
     if let Some((to, needs, left)) = view.facts.transfer(node) {
-        sheet.told("hands over to", to.to_string(), needs);
-        sheet.told("gives up", "", format!("in {left}"));
+        sheet.fact_with("hands over to", to.to_string(), needs);
+        sheet.fact_with("gives up", "", format!("in {left}"));
     }
-    sheet.told("", "matchIndex", "nextIndex");
+    sheet.fact_with("", "matchIndex", "nextIndex");
     let theme = view.theme;
     let others = view.cluster.nodes().map(NodeView::id).filter(|id| *id != node.id());
     for (id, progress) in others.filter_map(|id| Some((id, node.progress(id)?))) {
@@ -188,17 +188,21 @@ fn leader(view: &View<'_>, node: NodeView<'_>, sheet: &mut Sheet) {
         };
         let mut line = peer(theme, node, id, progress);
         line.push_span(remark);
-        sheet.rows.push(Row::Line(line));
+        sheet.rows.push(SheetRow::Line(line));
     }
     if let Some((left, _)) = view.facts.steps_down(node) {
         let left = format!("in {}", words::count(left, "tick", "ticks"));
-        sheet.told("steps down", left, "if no more replies arrive");
+        sheet.fact_with("steps down", left, "if no more replies arrive");
     }
     let reached = view.facts.reached(node);
     let counts = reached.voters().contains(node.id());
     let remark = if counts { "and counts like any other" } else { "but it is not a voter" };
-    sheet.told("its own disk", format!("holds up to #{}", node.match_index(node.id())), remark);
-    sheet.told("reaches", reached.to_string(), format!("and needs {}", reached.needed()));
+    sheet.fact_with(
+        "its own disk",
+        format!("holds up to #{}", node.match_index(node.id())),
+        remark,
+    );
+    sheet.fact_with("reaches", reached.to_string(), format!("and needs {}", reached.needed()));
 }
 
 /// `  s4    ━━━━━━━━─  5      7`
@@ -222,7 +226,7 @@ fn election(view: &View<'_>, node: NodeView<'_>, sheet: &mut Sheet) {
     if let Some(silent) = node.silent_ticks() {
         let drawn = view.cluster.setup().node.heartbeat_ticks;
         let value = format!("{}/{drawn}", silent.min(drawn));
-        sheet.told("heartbeat", value, "ticks since the last one");
+        sheet.fact_with("heartbeat", value, "ticks since the last one");
     } else {
         let elapsed =
             |it: ElectionTimer| format!("{}/{}", it.drawn.saturating_sub(it.left), it.drawn);
@@ -231,32 +235,32 @@ fn election(view: &View<'_>, node: NodeView<'_>, sheet: &mut Sheet) {
             Timer::RunsOut { after, exact } => {
                 let (about, left) =
                     (if exact { "" } else { "about " }, words::count(after, "tick", "ticks"));
-                sheet.told("timer", value, format!("runs out in {about}{left}"))
+                sheet.fact_with("timer", value, format!("runs out in {about}{left}"))
             }
-            timer => sheet.told("timer", value, "").text(timer.to_string()),
+            timer => sheet.fact_with("timer", value, "").text(timer.to_string()),
         };
     }
     if let Some(votes) = view.facts.votes(node).filter(|votes| !votes.counted().is_empty()) {
-        sheet.told(
+        sheet.fact_with(
             "votes",
             votes.counted().listed(),
             format!("{votes}, {} needed", votes.needed()),
         );
     }
     if let Some(forced) = node.forced_timeout() {
-        sheet.told("timeout", words::count(forced, "tick", "ticks"), "set by you");
+        sheet.fact_with("timeout", words::count(forced, "tick", "ticks"), "set by you");
     }
     if node.clock_rate() != 1000 {
         let rate = node.clock_rate();
         let text = format!("{}.{:03}", rate / 1000, rate % 1000);
-        sheet.told("clock", text, "times the usual rate");
+        sheet.fact_with("clock", text, "times the usual rate");
     }
 }
 
 fn disk(node: NodeView<'_>, sheet: &mut Sheet) {
     sheet.group("its disk");
     if let Some(damage) = node.damage() {
-        sheet.told("damage", "it cannot start", "");
+        sheet.fact_with("damage", "it cannot start", "");
         sheet.text(words::shown(&damage.to_string()));
         return;
     }
@@ -266,27 +270,29 @@ fn disk(node: NodeView<'_>, sheet: &mut Sheet) {
     } else {
         "the whole log".to_owned()
     };
-    sheet.told("on disk", format!("up to #{durable}"), remark);
+    sheet.fact_with("on disk", format!("up to #{durable}"), remark);
     if !node.syncs() {
-        sheet.told("sync", "off", "nothing more is synced");
+        sheet.fact_with("sync", "off", "nothing more is synced");
     }
     if node.saves_pending() > 0 {
-        sheet.told("saves", node.saves_pending().to_string(), "written and not synced yet");
+        sheet.fact_with("saves", node.saves_pending().to_string(), "written and not synced yet");
     }
     if node.messages_waiting() > 0 {
         let count = node.messages_waiting().to_string();
-        sheet.told("messages", count, "waiting for a save to reach the disk");
+        sheet.fact_with("messages", count, "waiting for a save to reach the disk");
     }
     match node.armed() {
-        Some(ArmedCrash::AtSync) => drop(sheet.told("armed", "crash", "at its next save")),
+        Some(ArmedCrash::AtSync) => drop(sheet.fact_with("armed", "crash", "at its next save")),
         Some(ArmedCrash::AtSend(count)) => {
             let when = format!("before it has sent {count} more");
-            sheet.told("armed", "crash", when);
+            sheet.fact_with("armed", "crash", when);
         }
-        Some(ArmedCrash::WriteFails) => drop(sheet.told("armed", "failure", "at its next save")),
+        Some(ArmedCrash::WriteFails) => {
+            drop(sheet.fact_with("armed", "failure", "at its next save"))
+        }
         None => {}
     }
-    sheet.told("life", node.life().to_string(), "times it was started");
+    sheet.fact_with("life", node.life().to_string(), "times it was started");
 }
 
 fn clients(view: &View<'_>, node: NodeView<'_>, sheet: &mut Sheet) {
@@ -298,7 +304,7 @@ fn clients(view: &View<'_>, node: NodeView<'_>, sheet: &mut Sheet) {
     }
     sheet.group("waiting clients");
     for request in reads {
-        sheet.told(
+        sheet.fact_with(
             request.to_string(),
             "a read",
             "answered once a majority confirms that it leads",
@@ -311,7 +317,7 @@ fn clients(view: &View<'_>, node: NodeView<'_>, sheet: &mut Sheet) {
             Some(index) => (format!("{what} as #{index}"), "answered once that entry is applied"),
             None => (what, "the process does not run"),
         };
-        sheet.told(request.to_string(), value, remark);
+        sheet.fact_with(request.to_string(), value, remark);
     }
     let more = waiting.count();
     if more > 0 {
@@ -328,9 +334,9 @@ fn faults(view: &View<'_>, node: NodeView<'_>, sheet: &mut Sheet) {
     sheet.group("faults");
     if is_cut {
         let reached = view.facts.reach.around(node.id());
-        sheet.told("cut off", format!("reaches {}", reached.listed()), "no majority");
+        sheet.fact_with("cut off", format!("reaches {}", reached.listed()), "no majority");
     }
     for rule in off {
-        sheet.told("rule off", rule.row().word, rule.row().sentence);
+        sheet.fact_with("rule off", rule.row().word, rule.row().sentence);
     }
 }

@@ -19,11 +19,11 @@ const NAMES_MAX: usize = 1000;
 const LINKS_MAX: usize = 40;
 
 /// Counter for the names of this process's temporary files.
-static DRAFTS: AtomicU64 = AtomicU64::new(0);
+static TEMP_FILES: AtomicU64 = AtomicU64::new(0);
 
 /// Writes a file. `over` allows overwriting an existing one.
 pub fn write(name: impl AsRef<Path>, text: &str, over: bool) -> Result<(), NotWritten> {
-    write_at(name.as_ref(), text, over).map_err(|error| match error.kind() {
+    write_atomically(name.as_ref(), text, over).map_err(|error| match error.kind() {
         ErrorKind::AlreadyExists if !over => NotWritten::Exists,
         _ => NotWritten::Failed(visible(&error.to_string()).into_owned()),
     })
@@ -32,7 +32,7 @@ pub fn write(name: impl AsRef<Path>, text: &str, over: bool) -> Result<(), NotWr
 /// Writes a file, overwriting whatever is there. A target that cannot be replaced, such as a pipe or a file in another
 /// user's folder, is written in place.
 pub fn replace(path: &Path, text: &str) -> io::Result<()> {
-    match write_at(path, text, true) {
+    match write_atomically(path, text, true) {
         Err(error) if !is_full(&error) => fs::write(path, text),
         written => written,
     }
@@ -68,7 +68,7 @@ fn write_first_free(folder: &Path, name: &str, text: &str) -> io::Result<PathBuf
             1 => format!("{name}.play"),
             _ => format!("{name}-{count}.play"),
         });
-        match write_at(&path, text, false) {
+        match write_atomically(&path, text, false) {
             Err(error) if error.kind() == ErrorKind::AlreadyExists => {}
             written => return written.map(|()| path),
         }
@@ -77,44 +77,44 @@ fn write_first_free(folder: &Path, name: &str, text: &str) -> io::Result<PathBuf
 }
 
 /// Writes a temporary file and moves it into place. The temporary file is removed on failure too.
-fn write_at(path: &Path, text: &str, over: bool) -> io::Result<()> {
+fn write_atomically(path: &Path, text: &str, over: bool) -> io::Result<()> {
     let path = if over { follow_links(path)? } else { path.to_owned() };
-    let rights = if over { rights_of(&path)? } else { None };
-    let (draft, mut file) = new_draft(&path, rights.is_some())?;
+    let permissions = if over { permissions_of(&path)? } else { None };
+    let (temp, mut file) = create_temp(&path, permissions.is_some())?;
     // File systems without permissions, such as those of Windows, refuse this. There is nothing to preserve then.
-    let _ = rights.map(|rights| file.set_permissions(rights));
+    let _ = permissions.map(|permissions| file.set_permissions(permissions));
     let written = file
         .write_all(text.as_bytes())
         .and_then(|()| file.sync_all())
-        .and_then(|()| if over { fs::rename(&draft, &path) } else { take_place(&draft, &path) });
+        .and_then(|()| if over { fs::rename(&temp, &path) } else { rename_if_free(&temp, &path) });
     // After a rename it is already gone.
-    let _ = fs::remove_file(&draft);
+    let _ = fs::remove_file(&temp);
     written
 }
 
 /// Creates a temporary file next to `path`. If `private`, only the owner can read it until it gets the permissions of the
 /// file that it replaces.
-fn new_draft(path: &Path, private: bool) -> io::Result<(PathBuf, File)> {
+fn create_temp(path: &Path, private: bool) -> io::Result<(PathBuf, File)> {
     let mode = if private { 0o600 } else { 0o666 };
     loop {
-        let number = DRAFTS.fetch_add(1, Ordering::Relaxed);
-        let draft = path.with_file_name(format!(".granary-{}-{number}.part", std::process::id()));
-        match OpenOptions::new().write(true).create_new(true).mode(mode).open(&draft) {
+        let number = TEMP_FILES.fetch_add(1, Ordering::Relaxed);
+        let temp = path.with_file_name(format!(".granary-{}-{number}.part", std::process::id()));
+        match OpenOptions::new().write(true).create_new(true).mode(mode).open(&temp) {
             // Left over from a killed process with the same PID.
             Err(error) if error.kind() == ErrorKind::AlreadyExists => {}
-            opened => return opened.map(|file| (draft, file)),
+            opened => return opened.map(|file| (temp, file)),
         }
     }
 }
 
 /// Moves a temporary file into place, unless the target exists.
-fn take_place(draft: &Path, path: &Path) -> io::Result<()> {
-    match fs::hard_link(draft, path) {
+fn rename_if_free(temp: &Path, path: &Path) -> io::Result<()> {
+    match fs::hard_link(temp, path) {
         Err(error) if error.kind() == ErrorKind::AlreadyExists => Err(error),
         // Not every file system has hard links. Claim the name first instead.
         Err(_) => {
             OpenOptions::new().write(true).create_new(true).open(path)?;
-            fs::rename(draft, path).inspect_err(|_| drop(fs::remove_file(path)))
+            fs::rename(temp, path).inspect_err(|_| drop(fs::remove_file(path)))
         }
         linked => linked,
     }
@@ -134,7 +134,7 @@ fn follow_links(path: &Path) -> io::Result<PathBuf> {
 }
 
 /// The permissions of the file to be overwritten, or `None` if there is none. Fails if the file is not writable.
-fn rights_of(path: &Path) -> io::Result<Option<Permissions>> {
+fn permissions_of(path: &Path) -> io::Result<Option<Permissions>> {
     match fs::metadata(path) {
         Ok(found) if !found.is_file() => Err(io::Error::other("this is not a regular file")),
         Ok(found) => {

@@ -36,7 +36,7 @@ const TIMEOUT: Duration = Duration::from_millis(40);
 const TIMEOUT_AGAIN: Duration = Duration::from_millis(5);
 
 /// The most discards, enough for the largest frame.
-const TIMES_MAX: u32 = 40;
+const DISCARDS_MAX: u32 = 40;
 
 /// How long raw mode stays on after the restore sequence is written. In cooked mode, Ctrl-C would discard output that the
 /// terminal has not read yet; in raw mode it is an ordinary key.
@@ -44,9 +44,9 @@ const UNTIL_READ: Duration = Duration::from_millis(15);
 
 /// Whether the terminal's modes have been changed.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-enum Touch {
-    Untouched,
-    Touched,
+enum TerminalState {
+    Original,
+    Modified,
     /// A thread is restoring it.
     BeingRestored,
     /// A thread is restoring it, and part of the restore sequence may have been discarded.
@@ -54,7 +54,7 @@ enum Touch {
 }
 
 /// The thread that changes this from `Modified` to `BeingRestored` does the restoring.
-static TOUCH: Mutex<Touch> = Mutex::new(Touch::Untouched);
+static STATE: Mutex<TerminalState> = Mutex::new(TerminalState::Original);
 
 /// Signalled when [`STATE`] changes.
 static CHANGED: Condvar = Condvar::new();
@@ -85,7 +85,7 @@ impl Guard {
 
     /// Sets up the terminal again, after [`restore`] or after another program has used it.
     pub fn enter(&self) -> io::Result<()> {
-        *touch() = Touch::Touched;
+        *state() = TerminalState::Modified;
         CHANGED.notify_all();
         // After another program has used the terminal, crossterm still believes that it is raw, and would do nothing.
         let _ = crossterm::terminal::disable_raw_mode();
@@ -114,8 +114,8 @@ impl Drop for Guard {
 
 /// Restores the terminal if it is set up, ignoring errors. If another thread is already doing so, waits briefly for it.
 pub fn restore() {
-    if !begins_to_restore() {
-        wait_until_restored(TIMEOUT + TIMEOUT_AGAIN * TIMES_MAX);
+    if !begin_restore() {
+        wait_until_restored(TIMEOUT + TIMEOUT_AGAIN * DISCARDS_MAX);
         return;
     }
     let _frame_is_written = lock(&WRITING);
@@ -125,7 +125,7 @@ pub fn restore() {
         }
         thread::sleep(wait);
         let _ = crossterm::terminal::disable_raw_mode();
-        if ends_to_restore() {
+        if finish_restore() {
             return;
         }
     }
@@ -138,11 +138,11 @@ pub fn restore_in_time() {
         return;
     }
     let mut timeout = TIMEOUT;
-    for _ in 0..TIMES_MAX {
+    for _ in 0..DISCARDS_MAX {
         if wait_until_restored(timeout) {
             return;
         }
-        make_room();
+        discard_output();
         timeout = TIMEOUT_AGAIN;
     }
     let _ = crossterm::terminal::disable_raw_mode();
@@ -170,47 +170,48 @@ pub(super) fn write_frame(
 }
 
 /// Discards the terminal's pending output, unless it has been restored by now.
-fn make_room() {
-    let mut touch = touch();
-    if *touch == Touch::Untouched {
+fn discard_output() {
+    let mut state = state();
+    if *state == TerminalState::Original {
         return;
     }
-    if *touch == Touch::BeingRestored {
-        *touch = Touch::CutShort;
+    if *state == TerminalState::BeingRestored {
+        *state = TerminalState::CutShort;
     }
-    line::throw_away_output();
-    drop(touch);
+    line::discard_output();
+    drop(state);
     line::wake_writers();
 }
 
 /// Claims the job of restoring. Returns whether the caller got it.
-fn begins_to_restore() -> bool {
-    let mut touch = touch();
-    let is_touched = *touch == Touch::Touched;
-    if is_touched {
-        *touch = Touch::BeingRestored;
+fn begin_restore() -> bool {
+    let mut state = state();
+    let is_modified = *state == TerminalState::Modified;
+    if is_modified {
+        *state = TerminalState::BeingRestored;
     }
-    is_touched
+    is_modified
 }
 
 /// Returns whether the restore sequence was written in full. If not, it must be written again.
-fn ends_to_restore() -> bool {
-    let mut touch = touch();
-    let is_whole = *touch != Touch::CutShort;
-    *touch = if is_whole { Touch::Untouched } else { Touch::BeingRestored };
+fn finish_restore() -> bool {
+    let mut state = state();
+    let is_whole = *state != TerminalState::CutShort;
+    *state = if is_whole { TerminalState::Original } else { TerminalState::BeingRestored };
     CHANGED.notify_all();
     is_whole
 }
 
 /// Waits until the terminal is restored. Returns false on a timeout.
 fn wait_until_restored(most: Duration) -> bool {
-    let waited = CHANGED.wait_timeout_while(touch(), most, |touch| *touch != Touch::Untouched);
-    let (touch, _) = waited.unwrap_or_else(PoisonError::into_inner);
-    *touch == Touch::Untouched
+    let waited =
+        CHANGED.wait_timeout_while(state(), most, |state| *state != TerminalState::Original);
+    let (state, _) = waited.unwrap_or_else(PoisonError::into_inner);
+    *state == TerminalState::Original
 }
 
-fn touch() -> MutexGuard<'static, Touch> {
-    lock(&TOUCH)
+fn state() -> MutexGuard<'static, TerminalState> {
+    lock(&STATE)
 }
 
 fn lock<T>(it: &Mutex<T>) -> MutexGuard<'_, T> {

@@ -39,7 +39,7 @@ pub(super) fn make_sane_if_raw() -> bool {
 }
 
 /// Discards unread output. If nothing reads the terminal, this is the only way to free its buffer.
-pub(super) fn throw_away_output() {
+pub(super) fn discard_output() {
     // A tty that cannot be flushed is gone.
     let _ = tcflush(io::stdout().as_fd(), QueueSelector::OFlush);
 }

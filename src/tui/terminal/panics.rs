@@ -15,13 +15,13 @@ use std::thread;
 pub const EXIT_CODE: u8 = 101;
 
 /// The panic message, until it is printed.
-static WORDS: Mutex<Option<String>> = Mutex::new(None);
+static MESSAGE: Mutex<Option<String>> = Mutex::new(None);
 
 /// Makes a panic restore the terminal before printing. Call this before [`guard::Guard::open`].
 pub fn install_panic_hook() {
     std::panic::set_hook(Box::new(|panic| {
         let words = format!("granary-tui: this is a bug: {}\n", describe(panic));
-        *WORDS.lock().unwrap_or_else(PoisonError::into_inner) = Some(words);
+        *MESSAGE.lock().unwrap_or_else(PoisonError::into_inner) = Some(words);
         if thread::current().name() == Some("main") {
             guard::restore_in_time();
             speak();
@@ -31,7 +31,7 @@ pub fn install_panic_hook() {
 
 /// Prints the stored panic message, if it has not been printed yet. The terminal must be restored first.
 pub fn speak() {
-    let words = WORDS.lock().unwrap_or_else(PoisonError::into_inner).take();
+    let words = MESSAGE.lock().unwrap_or_else(PoisonError::into_inner).take();
     if let Some(words) = words {
         // If standard error is the terminal that has gone, there is nowhere to report to.
         let _ = io::stderr().write_all(words.as_bytes());

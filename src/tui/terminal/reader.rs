@@ -27,14 +27,14 @@ pub enum Arrival {
 pub fn start(arrivals: SyncSender<Arrival>, notices: Arc<Notices>) -> io::Result<()> {
     let input = File::from(io::stdin().as_fd().try_clone_to_owned()?);
     spawn("reader", arrivals, notices, move |arrivals, notices| {
-        if read_on(input, arrivals).is_err() {
+        if forward_input(input, arrivals).is_err() {
             notices.end(Ending::Signal(SIGHUP), arrivals);
         }
     })
 }
 
 /// Forwards input until the terminal is gone, which shows as an error or as end of file.
-fn read_on(mut input: File, arrivals: &SyncSender<Arrival>) -> io::Result<()> {
+fn forward_input(mut input: File, arrivals: &SyncSender<Arrival>) -> io::Result<()> {
     let mut chunk = [0; CHUNK_MAX];
     let mut is_reopened = false;
     loop {

@@ -35,7 +35,7 @@ pub struct WindowFiles<'a> {
 pub type FetchNews<'a> = &'a mut dyn FnMut() -> Result<News, String>;
 
 /// Polling interval for server processes, in microseconds.
-const ASKED_EVERY: u64 = 100_000;
+const POLL_INTERVAL: u64 = 100_000;
 
 /// Runs an app until the user quits, or a signal, a hang-up or a panic ends it. Saves the run as it goes. Restores the
 /// terminal, and returns the app in its final state.
@@ -48,7 +48,7 @@ pub fn run(
     let terminal = Terminal { screen, files, clock: Clock::start() };
     let mut window = Window::new(app, terminal);
     // After a panic, only the list of actions is used.
-    let reason = match catch_unwind(AssertUnwindSafe(|| until_left(&mut window, servers))) {
+    let reason = match catch_unwind(AssertUnwindSafe(|| event_loop(&mut window, servers))) {
         Ok(Ok(())) => ExitReason::Quit,
         Ok(Err(ending)) => ExitReason::Ended(ending),
         Err(_) => ExitReason::Ended(Ending::Panic),
@@ -59,7 +59,7 @@ pub fn run(
     (window.app, reason)
 }
 
-fn until_left(
+fn event_loop(
     window: &mut Window<Terminal<'_>>,
     mut servers: Option<FetchNews<'_>>,
 ) -> Result<(), Ending> {
@@ -72,7 +72,7 @@ fn until_left(
             window.warn(format!("this run is not saved for --last: {why}"));
         }
         let timeout = window.wait();
-        let asks_within = servers.is_some().then_some(ASKED_EVERY);
+        let asks_within = servers.is_some().then_some(POLL_INTERVAL);
         let timeout = [timeout, asks_within].into_iter().flatten().min();
         let inputs = window.device.screen.next_inputs(timeout)?;
         match servers.as_mut().filter(|_| !window.app.has_enough_news()).map(|servers| servers()) {

@@ -23,16 +23,16 @@ const RETRY_AFTER: Duration = Duration::from_secs(1);
 
 #[derive(Debug, Default)]
 pub struct RunFiles {
-    files: Vec<Written>,
+    files: Vec<SessionFile>,
     /// Why the last write failed.
     pub failure: Option<String>,
     failed_at: Option<Instant>,
     /// The user has been told about the failure.
-    is_told: bool,
+    is_reported: bool,
 }
 
 #[derive(Debug)]
-struct Written {
+struct SessionFile {
     path: PathBuf,
     file: File,
     length: usize,
@@ -55,14 +55,14 @@ impl RunFiles {
             simulation.journal.forget();
             self.failed_at = Some(Instant::now());
         } else {
-            self.is_told = false;
+            self.is_reported = false;
         }
     }
 
     /// Returns the failure once each time that writes start to fail.
     pub fn first_failure(&mut self) -> Option<String> {
-        let is_told = std::mem::replace(&mut self.is_told, self.failure.is_some());
-        self.failure.clone().filter(|_| !is_told)
+        let is_reported = std::mem::replace(&mut self.is_reported, self.failure.is_some());
+        self.failure.clone().filter(|_| !is_reported)
     }
 
     /// The file that holds a run. Writes the run first if needed.
@@ -82,7 +82,7 @@ impl RunFiles {
             Change::Tail { from, text } => {
                 let written = simulation.journal.file.and_then(|number| self.files.get_mut(number));
                 if let Some(written) = written
-                    && written.go_on(from, &text)?
+                    && written.write_from(from, &text)?
                 {
                     return Ok(());
                 }
@@ -96,31 +96,31 @@ impl RunFiles {
         };
         let number = simulation.journal.file.filter(|number| *number < self.files.len());
         let path = number.map_or_else(free_path, |number| Ok(self.files[number].path.clone()))?;
-        let written = Written::whole(path, &text)?;
+        let written = SessionFile::whole(path, &text)?;
         if let Some(number) = number {
             self.files[number] = written;
         } else {
             simulation.journal.file = Some(self.files.len());
             self.files.push(written);
-            forget_the_oldest(&folder()?);
+            remove_oldest(&folder()?);
         }
         Ok(())
     }
 }
 
-impl Written {
+impl SessionFile {
     /// Replaces the file atomically, so that a killed process leaves either the old text or the new one.
     fn whole(path: PathBuf, text: &str) -> io::Result<Self> {
-        let draft = path.with_extension("part");
+        let temp = path.with_extension("part");
         let mut file =
-            OpenOptions::new().write(true).create(true).truncate(true).mode(0o600).open(&draft)?;
-        let written = file.write_all(text.as_bytes()).and_then(|()| fs::rename(&draft, &path));
-        written.inspect_err(|_| drop(fs::remove_file(&draft)))?;
+            OpenOptions::new().write(true).create(true).truncate(true).mode(0o600).open(&temp)?;
+        let written = file.write_all(text.as_bytes()).and_then(|()| fs::rename(&temp, &path));
+        written.inspect_err(|_| drop(fs::remove_file(&temp)))?;
         Ok(Self { path, file, length: text.len() })
     }
 
     /// Replaces the contents from byte `from` on. Returns whether the file still exists.
-    fn go_on(&mut self, from: usize, text: &str) -> io::Result<bool> {
+    fn write_from(&mut self, from: usize, text: &str) -> io::Result<bool> {
         if self.file.metadata()?.nlink() == 0 {
             return Ok(false);
         }
@@ -176,7 +176,7 @@ fn free_path() -> io::Result<PathBuf> {
     free.next().ok_or_else(|| ErrorKind::AlreadyExists.into())
 }
 
-fn forget_the_oldest(folder: &Path) {
+fn remove_oldest(folder: &Path) {
     for path in newest_first(folder).into_iter().skip(KEPT) {
         // Another window may have removed it already.
         let _ = fs::remove_file(path);

@@ -8,12 +8,12 @@ use std::env;
 use std::sync::OnceLock;
 use std::sync::atomic::{AtomicBool, Ordering};
 
-struct Request {
+struct PanicRequest {
     place: String,
     text: String,
 }
 
-static REQUEST: OnceLock<Option<Request>> = OnceLock::new();
+static REQUEST: OnceLock<Option<PanicRequest>> = OnceLock::new();
 
 static IS_PRESSED: AtomicBool = AtomicBool::new(false);
 
@@ -37,7 +37,7 @@ pub(super) fn panic_if_typed(place: &str, bytes: &[u8]) {
     panic_if_asked(place);
 }
 
-fn read() -> Option<Request> {
+fn read() -> Option<PanicRequest> {
     let text = env::var("GRANARY_PANIC_ON_KEY").ok()?;
-    Some(Request { place: env::var("GRANARY_PANIC_IN").unwrap_or("loop".to_owned()), text })
+    Some(PanicRequest { place: env::var("GRANARY_PANIC_IN").unwrap_or("loop".to_owned()), text })
 }

@@ -53,7 +53,7 @@ pub struct Screen {
     shown: Buffer,
     next: Buffer,
     /// A frame's bytes, buffered so that they are written in one piece.
-    page: String,
+    frame_bytes: String,
     output: File,
     is_blank: bool,
     inbox: Inbox,
@@ -92,7 +92,7 @@ impl Screen {
         Ok(Self {
             shown: blank.clone(),
             next: blank,
-            page: String::new(),
+            frame_bytes: String::new(),
             output: guard::output()?,
             is_blank: true,
             inbox: Inbox::new(arrivals, notices),
@@ -121,22 +121,22 @@ impl Screen {
 
     /// Composes one frame as a synchronized update. [`Self::show`] writes it.
     pub fn paint(&mut self, paint: impl FnOnce(&mut Buffer)) {
-        self.page.clear();
-        self.page.push_str(BEGIN_FRAME);
+        self.frame_bytes.clear();
+        self.frame_bytes.push_str(BEGIN_FRAME);
         if std::mem::take(&mut self.is_blank) {
-            self.page.push_str(CLEAR);
+            self.frame_bytes.push_str(CLEAR);
         }
         sabotage::panic_if_asked("frame");
         self.next.reset();
         paint(&mut self.next);
-        write_changes(&self.shown, &self.next, &mut self.page);
+        write_changes(&self.shown, &self.next, &mut self.frame_bytes);
         std::mem::swap(&mut self.shown, &mut self.next);
     }
 
     /// Writes the frame that was painted last. The terminal may be slow to take it, and shows it once its final bytes
     /// arrive; `before` runs right before those are written. A write error means that the terminal is gone.
     pub fn show(&mut self, before: impl FnOnce()) -> Result<(), Ending> {
-        self.write(&self.page)?;
+        self.write(&self.frame_bytes)?;
         before();
         self.write(END_FRAME)
     }
@@ -159,7 +159,7 @@ impl Screen {
         let timeout = timeout.map(Duration::from_micros);
         let deadline = timeout.and_then(|timeout| Instant::now().checked_add(timeout));
         loop {
-            self.heed_notices()?;
+            self.handle_notices()?;
             self.inbox.drain();
             let is_late = deadline.is_some_and(|deadline| deadline <= Instant::now());
             if !self.inbox.inputs.is_empty() || is_late {
@@ -201,7 +201,7 @@ impl Screen {
         self.is_blank = true;
     }
 
-    fn heed_notices(&mut self) -> Result<(), Ending> {
+    fn handle_notices(&mut self) -> Result<(), Ending> {
         if let Some(ending) = self.inbox.notices.ending() {
             return Err(ending);
         }

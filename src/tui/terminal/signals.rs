@@ -154,15 +154,16 @@ pub fn stop_the_job() {
 /// This is the kernel's test for an orphaned process group: is there a parent in the same session, but in another group? If
 /// that cannot be determined, the answer is yes.
 pub fn has_a_shell_that_waits() -> bool {
-    let Some((parent, group, session)) = kin_of(&"self") else { return true };
-    let mut parents = std::iter::successors(kin_of(&parent), |(parent, ..)| kin_of(parent))
-        .take_while(|(.., its_session)| *its_session == session);
+    let Some((parent, group, session)) = process_ids(&"self") else { return true };
+    let mut parents =
+        std::iter::successors(process_ids(&parent), |(parent, ..)| process_ids(parent))
+            .take_while(|(.., its_session)| *its_session == session);
     parents.any(|(_, its_group, _)| its_group != group)
 }
 
 /// A process's parent, group and session, from Linux's `/proc/PID/stat`. They come after the name in parentheses and the
 /// state.
-fn kin_of(process: &dyn Display) -> Option<(u32, u32, u32)> {
+fn process_ids(process: &dyn Display) -> Option<(u32, u32, u32)> {
     let stat = fs::read_to_string(format!("/proc/{process}/stat")).ok()?;
     let mut fields = stat.rsplit_once(')')?.1.split_whitespace().skip(1);
     let mut next = || fields.next()?.parse().ok();

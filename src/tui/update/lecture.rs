@@ -54,7 +54,7 @@ impl App {
     }
 
     /// Reserves space for the logs of the play being presented.
-    pub(super) fn make_room(&mut self) {
+    pub(super) fn reserve_log_space(&mut self) {
         let play = self.simulation.play().filter(|_| self.ui.presents).map(|(open, _)| open);
         if play.map(|open| &open.name) != self.ui.room_of.as_ref() {
             self.ui.room = play.map(|open| Room::of(&open.play)).unwrap_or_default();

@@ -7,18 +7,18 @@
 //!
 //! Anything that only the event loop can do, such as quitting, is returned as a [`LoopRequest`].
 
-mod acting;
-mod asking;
-mod be;
-mod by_hand;
-mod closing;
+mod actions;
+mod escape;
+mod explanations;
+mod export;
 mod lecture;
 mod lesson;
-mod moving;
+mod message_report;
+mod navigation;
 mod plays;
-mod taking;
+mod prompt_line;
+mod role_play;
 mod time;
-mod typing;
 mod window_commands;
 
 use super::input::{Input, Key, KeyCode};
@@ -36,10 +36,10 @@ use crate::play::print::statement_text;
 use crate::search::WalkStatus;
 use crate::simulation::moments::Full;
 use crate::simulation::{LessonProgress, Simulation, StatementOutcome, Unreached};
-use by_hand::ByHand;
+use message_report::MessageReport;
 use ratatui::layout::Position;
 
-pub use taking::NotWritten;
+pub use export::NotWritten;
 
 /// A request to the window's event loop.
 #[derive(Clone, PartialEq, Eq, Debug, Default)]
@@ -72,13 +72,13 @@ pub struct App {
     pub simulation: Simulation,
     pub ui: Ui,
     /// The action on a message, to be reported once it is done.
-    by_hand: Option<ByHand>,
+    message_report: Option<MessageReport>,
     /// What a search found, to be reported once the run has followed that path.
     pub found: Option<String>,
     /// Runs that were set aside to open another, each with its UI state.
     earlier_runs: Vec<(Simulation, Ui)>,
     /// The line has changed since its completions were computed. They are recomputed once per frame, not per key.
-    offers_are_old: bool,
+    completions_are_stale: bool,
     /// A lesson's name and progress, until they are saved.
     pub unsaved_progress: Option<(&'static str, LessonProgress)>,
     /// The window's clock, in microseconds. The event loop advances it.
@@ -94,17 +94,17 @@ pub struct App {
 impl App {
     pub fn new(simulation: Simulation) -> Self {
         let mut ui = Ui::default();
-        ui.be_read_up_to = be::read_up_to(&simulation);
+        ui.be_read_up_to = role_play::scan_start(&simulation);
         ui.restore_focus(&simulation.saved_focus, 0);
         Self::say_how_play_goes_on(&simulation, &mut ui);
         Self::say_what_is_broken(&simulation, &mut ui);
         let mut app = Self {
             simulation,
             ui,
-            by_hand: None,
+            message_report: None,
             found: None,
             earlier_runs: Vec::new(),
-            offers_are_old: false,
+            completions_are_stale: false,
             unsaved_progress: None,
             now: 0,
             last_key: None,
@@ -143,12 +143,12 @@ impl App {
     /// Lays out a screen of this size in cells, and clamps the cursors.
     pub fn prepare_frame(&mut self, width: u16, height: u16) -> Layout {
         self.ui.is_roomy = Class::of(width, height) >= Class::Wide;
-        self.heed_play();
+        self.apply_be_statements();
         self.follow_leader();
         self.offer_completions();
         self.show_text();
         self.refresh_answers();
-        self.make_room();
+        self.reserve_log_space();
         self.ui.minute = self.minute_at(self.now).map(|(minute, _)| minute);
         let layout = self.view().layout((width, height));
         self.layout.clone_from(&layout);
@@ -238,7 +238,7 @@ impl App {
     /// Replays some of the backlog from server processes. Returns whether anything changed.
     pub fn follow_servers(&mut self) -> bool {
         let (before, dropped) = (self.simulation.history().here(), self.simulation.dropped_steps());
-        for alarm in self.simulation.follow_servers(FOLLOWED_AT_ONCE) {
+        for alarm in self.simulation.follow_servers(REPLAY_BATCH) {
             self.report(alarm);
         }
         if let Some(now) =
@@ -318,7 +318,7 @@ impl App {
 
     pub(super) fn press(&mut self, key: Key) {
         if key.types() && self.ui.edit(key) {
-            self.offers_are_old = true;
+            self.completions_are_stale = true;
             return;
         }
         let before = self.last_key.replace((key, self.now));
@@ -344,7 +344,7 @@ impl App {
                     .take_if(|far| *far == FarKey::PastTask && meaning.0.kind != Kind::GoesOn);
                 let before = (self.ui.selected, self.ui.focused());
                 self.carry_out(meaning);
-                self.say_unseen(before);
+                self.report_hidden_effect(before);
             }
             Some(Err(_)) if needs_message(key, &self.view()) && self.choose_message(key) => {}
             Some(Err(why)) => {
@@ -352,7 +352,7 @@ impl App {
                     self.say_why_not(why);
                 }
             }
-            None if self.ui.edit(key) => self.offers_are_old = true,
+            None if self.ui.edit(key) => self.completions_are_stale = true,
             None if self.search_help(key) || self.run_action_by_key(key) => {}
             None => self.refuse(key),
         }
@@ -388,7 +388,7 @@ impl App {
 
     /// Reports an effect that the screen does not show: a server was selected on the start screen, or the focus moved while
     /// a text or an overlay is open.
-    fn say_unseen(&mut self, (selected, focused): (NodeId, Pane)) {
+    fn report_hidden_effect(&mut self, (selected, focused): (NodeId, Pane)) {
         if self.ui.status.is_some() {
             return;
         }
@@ -509,6 +509,6 @@ impl App {
 }
 
 /// The number of actions of server processes that are replayed between two clock checks.
-const FOLLOWED_AT_ONCE: usize = 200;
+const REPLAY_BATCH: usize = 200;
 
 const ESC: Key = Key::plain(KeyCode::Esc);

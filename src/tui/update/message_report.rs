@@ -11,7 +11,7 @@ use crate::transport::MessageNumber;
 
 /// A pending report about one action on one message.
 #[derive(Clone, PartialEq, Eq, Debug)]
-pub(super) struct ByHand {
+pub(super) struct MessageReport {
     /// What was done: `delivered the vote reply from s2 to s1`.
     told: String,
     /// The message that was delivered. `None` for actions that have no immediate effect.
@@ -51,7 +51,7 @@ impl App {
         };
         let delivered =
             matches!(action, Action::Message(MessageChoice::Number(_), _, MessageAction::Deliver));
-        self.by_hand = Some(ByHand {
+        self.message_report = Some(MessageReport {
             told,
             delivered: delivered.then_some(number),
             after: self.simulation.feed().newest().map(|event| event.id),
@@ -60,7 +60,7 @@ impl App {
 
     /// Reports the finished action and its effect.
     pub fn tell_by_hand(&mut self) {
-        let Some(ByHand { told, delivered, after }) = self.by_hand.take() else {
+        let Some(MessageReport { told, delivered, after }) = self.message_report.take() else {
             return;
         };
         let told = match delivered {

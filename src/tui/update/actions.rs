@@ -18,13 +18,13 @@ const NO_TIMERS: &str = "election timers are off: only t starts an election";
 
 pub(super) const NEW_BRANCH: &str = "a new branch begins here: B shows the other one";
 
-pub(super) const UNDER_WAY: &str = "the last command is still running: Esc stops it";
+pub(super) const STILL_RUNNING: &str = "the last command is still running: Esc stops it";
 
 impl App {
     /// Performs an action on the cluster. For an action on the selected message, also reports the outcome.
     pub fn act(&mut self, action: Action) {
         // A user who acts has read the alarm.
-        (self.ui.alarm, self.by_hand) = (None, None);
+        (self.ui.alarm, self.message_report) = (None, None);
         if let Some(number) = self.selected_message() {
             self.note_by_hand(number, &action);
         }
@@ -100,7 +100,7 @@ impl App {
     pub fn is_under_way(&mut self) -> bool {
         let is_under_way = self.simulation.has_requested_work();
         if is_under_way {
-            self.ui.say(UNDER_WAY);
+            self.ui.say(STILL_RUNNING);
         }
         is_under_way
     }

@@ -15,14 +15,14 @@ impl App {
         }
         match self.ui.top().filter(|_| !has_prompt) {
             Some(Pane::Be) if self.ui.played.as_ref().is_some_and(PlayedServer::is_told) => {
-                self.go_on_as_server();
+                self.continue_role_play();
             }
-            Some(Pane::Be) => _ = self.stop_being(),
+            Some(Pane::Be) => _ = self.end_role_play(),
             Some(Pane::Text) => self.leave_text(),
             _ => {
                 let is_done = self.ui.close() || self.stop() || self.ui.follow_newest();
                 if !is_done {
-                    self.stop_being();
+                    self.end_role_play();
                 }
             }
         }

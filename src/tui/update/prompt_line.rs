@@ -24,7 +24,7 @@ use crate::tui::window_verbs;
 use std::borrow::Cow;
 
 /// The behaviour of one kind of prompt.
-struct Purpose {
+struct PromptHandler {
     /// Runs the line on Enter.
     run: fn(&mut App, &str) -> Result<(), String>,
     /// Lists the candidates for Tab.
@@ -33,25 +33,29 @@ struct Purpose {
     acts: bool,
 }
 
-fn of(kind: PromptKind) -> Purpose {
-    let purpose = |run, acts| Purpose { run, offers: |_, _| Vec::new(), acts };
+fn handler_for(kind: PromptKind) -> PromptHandler {
+    let handler = |run, acts| PromptHandler { run, offers: |_, _| Vec::new(), acts };
     match kind {
         PromptKind::Verb => {
-            Purpose { offers: App::statement_offers, ..purpose(App::run_statements, true) }
+            PromptHandler { offers: App::statement_offers, ..handler(App::run_statements, true) }
         }
-        PromptKind::Groups => purpose(App::run_groups, true),
-        PromptKind::Search => purpose(App::search_first, false),
-        PromptKind::Mark => purpose(App::mark, true),
-        PromptKind::GoTo => Purpose { offers: App::mark_offers, ..purpose(App::go_to_named, true) },
-        PromptKind::Save => Purpose { offers: App::file_offers, ..purpose(App::save_as, false) },
-        PromptKind::Student => purpose(App::save_hand_in, false),
+        PromptKind::Groups => handler(App::run_groups, true),
+        PromptKind::Search => handler(App::search_first, false),
+        PromptKind::Mark => handler(App::mark, true),
+        PromptKind::GoTo => {
+            PromptHandler { offers: App::mark_offers, ..handler(App::go_to_named, true) }
+        }
+        PromptKind::Save => {
+            PromptHandler { offers: App::file_offers, ..handler(App::save_as, false) }
+        }
+        PromptKind::Student => handler(App::save_hand_in, false),
     }
 }
 
 impl App {
     pub fn open_line(&mut self, kind: PromptKind, text: &str) {
         self.ui.open_prompt(kind, text);
-        self.offers_are_old = true;
+        self.completions_are_stale = true;
     }
 
     pub fn begin_submit(&mut self) {
@@ -86,7 +90,7 @@ impl App {
     pub fn paste(&mut self, text: &str) {
         if let Some(prompt) = &mut self.ui.prompt {
             prompt.paste(text);
-            self.offers_are_old = true;
+            self.completions_are_stale = true;
         } else {
             self.ui.say("to paste, open the line first: press :");
         }
@@ -94,10 +98,11 @@ impl App {
 
     /// Recomputes the completions if the line has changed.
     pub fn offer_completions(&mut self) {
-        if !std::mem::take(&mut self.offers_are_old) {
+        if !std::mem::take(&mut self.completions_are_stale) {
             return;
         }
-        let offers = self.ui.prompt.as_ref().map(|prompt| (of(prompt.kind()).offers)(self, prompt));
+        let offers =
+            self.ui.prompt.as_ref().map(|prompt| (handler_for(prompt.kind()).offers)(self, prompt));
         if let (Some(prompt), Some(offers)) = (&mut self.ui.prompt, offers) {
             prompt.offer(offers);
         }
@@ -138,7 +143,7 @@ impl App {
 
     pub fn browse_history(&mut self, newer: bool) {
         if self.ui.browse_history(newer) {
-            self.offers_are_old = true;
+            self.completions_are_stale = true;
         } else if let Some(prompt) = &mut self.ui.prompt {
             prompt.fail(if newer { "this is the newest line" } else { "there is no earlier line" });
         }
@@ -149,14 +154,14 @@ impl App {
         let Some(prompt) = &self.ui.prompt else { return };
         let (kind, line) = (prompt.kind(), prompt.text().to_owned());
         let below = self.ui.top();
-        match (of(kind).run)(self, &line) {
+        match (handler_for(kind).run)(self, &line) {
             Ok(()) => {
                 if let Some(history) = self.ui.preferences.typed_lines(kind) {
                     history.remember(&line);
                 }
                 // Running the line may have opened another prompt.
                 self.ui.prompt.take_if(|open| (open.kind(), open.text()) == (kind, &*line));
-                if of(kind).acts {
+                if handler_for(kind).acts {
                     self.leave(below);
                 }
             }
@@ -202,7 +207,7 @@ impl App {
         if let Some((word, _)) = request.as_ref().filter(|(word, _)| *word != "set") {
             self.ui.say(format!("{word} is a command here; {word}=5 writes a key of that name"));
         }
-        let line = self.in_words_of_the_language(request.as_ref().map_or(line, |(_, meant)| meant));
+        let line = self.expand_shorthand(request.as_ref().map_or(line, |(_, meant)| meant));
         let line = &*line;
         if let Some(why) = window_verbs::why_no_verb(line, self.simulation.view().node_count()) {
             return Err(why);
@@ -233,7 +238,7 @@ impl App {
 
     /// Translates shorthand into the play language if the intent is clear. `kill s2` and `x s2` (with the key for it)
     /// become `crash s2`; `x=5`, `set x 5` and `put x 5` become writes; a bare verb applies to the selected server.
-    fn in_words_of_the_language<'a>(&self, line: &'a str) -> Cow<'a, str> {
+    fn expand_shorthand<'a>(&self, line: &'a str) -> Cow<'a, str> {
         let line = line.trim_start();
         if self.simulation.parse(line).is_ok() || is_header(line) {
             return Cow::Borrowed(line);

@@ -66,11 +66,11 @@ impl App {
                 "nothing has followed from this yet".to_owned()
             };
             self.ui.say(why);
-            self.stand_on(Walk { event: from, trail });
+            self.show_walk(Walk { event: from, trail });
             return;
         };
         self.ui.say(format!("{} {}", event.tick, self.simulation.explain(&event)));
-        self.stand_on(Walk { event, trail });
+        self.show_walk(Walk { event, trail });
     }
 
     /// An event's first notable effect, or else its first effect.
@@ -80,7 +80,7 @@ impl App {
         notable.or(effects.first()).cloned()
     }
 
-    fn stand_on(&mut self, walk: Walk) {
+    fn show_walk(&mut self, walk: Walk) {
         self.ui.follows_newest = false;
         let rows = feed_rows(&self.simulation, &self.ui.filter, Some(&walk.event));
         let line = line_of(walk.event.id, &rows, self.simulation.feed(), Some(&walk.event));

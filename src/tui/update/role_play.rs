@@ -15,7 +15,7 @@ use crate::tui::ui::Opened;
 const READ_TIME: (u64, u64) = (1_000_000, 30_000);
 
 /// Where to start scanning the open play for `be`. `None` if it has none.
-pub(super) fn read_up_to(simulation: &Simulation) -> Option<usize> {
+pub(super) fn scan_start(simulation: &Simulation) -> Option<usize> {
     let (open, _) = simulation.play()?;
     let says = |what: &Instruction| matches!(what, Instruction::Be(_));
     open.play.statements.iter().any(|statement| says(&statement.what)).then_some(0)
@@ -36,13 +36,13 @@ impl App {
                 self.ui.warn(format!("there is no {server}"));
             }
             Some(server) => {
-                self.sit_down(Some(server));
+                self.switch_role(Some(server));
                 self.ui.say(format!(
                     "you are {server}: whenever it has a choice, you say what it does"
                 ));
             }
             None => {
-                self.sit_down(None);
+                self.switch_role(None);
                 if !was_somebody {
                     self.ui.say("you are not playing a server: `be s3` starts that");
                 }
@@ -51,7 +51,7 @@ impl App {
     }
 
     /// Switches to playing this server, or none.
-    fn sit_down(&mut self, server: Option<NodeId>) {
+    fn switch_role(&mut self, server: Option<NodeId>) {
         let played = self.ui.played.as_ref().filter(|played| played.stage != Stage::Over);
         if played.map(|played| played.being.server) == server {
             return;
@@ -61,13 +61,13 @@ impl App {
             self.ui.played = Some(PlayedServer::new(server));
             self.ui.selected = server;
         } else {
-            self.stop_being();
+            self.end_role_play();
         }
     }
 
     /// Ends the role play and shows its summary, or dismisses the summary if it is showing. Returns whether there was
     /// either.
-    pub(super) fn stop_being(&mut self) -> bool {
+    pub(super) fn end_role_play(&mut self) -> bool {
         let Some(played) = &mut self.ui.played else { return false };
         played.was_running |= std::mem::take(&mut self.ui.is_running);
         if played.stage != Stage::Over && played.being.score().1 > 0 {
@@ -85,7 +85,7 @@ impl App {
             return self.simulation.work(steps);
         }
         for _ in 0..steps {
-            self.heed_play();
+            self.apply_be_statements();
             if !self.has_work() || self.is_asked_before_step() {
                 return None;
             }
@@ -117,7 +117,7 @@ impl App {
     pub(super) fn choose_as_server(&mut self, choice: usize) {
         let Some(played) = &mut self.ui.played else { return };
         if let Some(is_right) = played.being.choose(choice) {
-            self.see_what_it_does(is_right);
+            self.reveal_decision(is_right);
         } else {
             let all = played.being.question().map_or(0, |question| question.choices.len());
             self.say_no_answer(choice, all);
@@ -126,7 +126,7 @@ impl App {
 
     /// Runs the step that the question was about, and shows the server's reason, either briefly or until the user
     /// continues.
-    fn see_what_it_does(&mut self, goes_on: bool) {
+    fn reveal_decision(&mut self, goes_on: bool) {
         if let Some(played) = &mut self.ui.played {
             let letters =
                 played.being.question().map_or(0, |question| question.reason.len() as u64);
@@ -141,15 +141,15 @@ impl App {
     }
 
     /// Continues after an answered question, or skips an unanswered one.
-    pub(super) fn go_on_as_server(&mut self) {
+    pub(super) fn continue_role_play(&mut self) {
         let Some(played) = &mut self.ui.played else { return };
         match played.stage {
-            Stage::Asked => self.see_what_it_does(true),
+            Stage::Asked => self.reveal_decision(true),
             Stage::Told { .. } => {
                 played.stage = Stage::Free;
                 self.ui.is_running |= std::mem::take(&mut played.was_running);
             }
-            Stage::Over => _ = self.stop_being(),
+            Stage::Over => _ = self.end_role_play(),
             Stage::Free => {}
         }
     }
@@ -176,7 +176,7 @@ impl App {
     pub fn go_on_in_time(&mut self, now: u64) -> bool {
         let is_time = self.reads_until().is_some_and(|until| now >= until);
         if is_time {
-            self.go_on_as_server();
+            self.continue_role_play();
         }
         is_time
     }
@@ -193,7 +193,7 @@ impl App {
     }
 
     /// Applies the play's `be` statements as the user moves forward or back through it. A replay ends the role play.
-    pub(in crate::tui) fn heed_play(&mut self) {
+    pub(in crate::tui) fn apply_be_statements(&mut self) {
         self.ui.played.take_if(|_| is_replay(self.simulation.view()));
         let (Some(before), Some((open, position))) =
             (self.ui.be_read_up_to, self.simulation.play())
@@ -210,12 +210,12 @@ impl App {
         };
         if position > before {
             if let Some(server) = said(before, position) {
-                self.sit_down(server);
+                self.switch_role(server);
             }
         } else if position < before && said(position, before).is_some() {
             let server = said(0, position).flatten();
             self.ui.played = None;
-            self.sit_down(server);
+            self.switch_role(server);
         }
     }
 }
