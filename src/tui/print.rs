@@ -1,8 +1,8 @@
-//! A frame as lines of text, for a file, a pipe or a page: no terminal is needed, none is touched.
+//! Frame output as text and ANSI escape sequences, for a file, a pipe, a terminal or a web page. This module does no I/O.
 //!
-//! The same frame that a window of this size would show. Blanks at the ends of lines are cut; where colours are asked
-//! for, a line carries its styles as escape sequences and ends plain. [`write_changes`] is for a screen that shows a
-//! frame already.
+//! [`frame_lines`] gives the frame that a window of this size would show, without trailing spaces. If colours are
+//! requested, a line has its styles as escape sequences, and resets them at its end. [`write_changes`] updates a screen
+//! that already shows a frame.
 
 use super::draw::draw;
 use super::pen::columns_of;
@@ -10,7 +10,7 @@ use super::update::App;
 use ratatui::buffer::{Buffer, Cell};
 use ratatui::style::{Color, Modifier};
 
-/// Modifiers and their numbers in an escape sequence.
+/// Modifiers and their SGR codes.
 const MODIFIERS: [(Modifier, u8); 6] = [
     (Modifier::BOLD, 1),
     (Modifier::DIM, 2),
@@ -24,7 +24,7 @@ const MODIFIERS: [(Modifier, u8); 6] = [
 type Look = (Color, Color, Modifier);
 const PLAIN: Look = (Color::Reset, Color::Reset, Modifier::empty());
 
-/// The frame that an app shows on a screen of this size, in cells.
+/// Renders an app's frame for a screen of this size, in cells.
 pub fn frame(app: &mut App, (width, height): (u16, u16)) -> Buffer {
     let layout = app.prepare_frame(width, height);
     let mut buffer = Buffer::empty(layout.area);
@@ -32,13 +32,13 @@ pub fn frame(app: &mut App, (width, height): (u16, u16)) -> Buffer {
     buffer
 }
 
-/// The same as lines; `styled`: with its colours.
+/// Renders the frame as lines of text, with colours if `styled`.
 pub fn frame_lines(app: &mut App, size: (u16, u16), styled: bool) -> Vec<String> {
     let buffer = frame(app, size);
     (0..size.1).map(|row| line(&buffer, row, styled)).collect()
 }
 
-/// One row; `styled`: with its colours.
+/// One row as text, with colours if `styled`.
 pub(super) fn line(buffer: &Buffer, row: u16, styled: bool) -> String {
     let cells = cells(buffer, row);
     let look = |cell: &Cell| if styled { look(cell) } else { PLAIN };
@@ -58,21 +58,21 @@ pub(super) fn line(buffer: &Buffer, row: u16, styled: bool) -> String {
     line
 }
 
-/// Writes what turns a screen that shows one frame into another of the same size: the cells that changed.
+/// Appends the output that turns `shown` into `next`, which has the same size. Only changed cells are written.
 pub fn write_changes(shown: &Buffer, next: &Buffer, to: &mut String) {
     let width = usize::from(next.area.width).max(1);
     let mut before = None;
     for (row, (shown, next)) in
         (1..).zip(shown.content.chunks(width).zip(next.content.chunks(width)))
     {
-        // Where the terminal writes next, once it is in this row.
+        // The terminal's cursor column, once it is known to be in this row.
         let (mut cursor, mut at) = (None, 0);
-        // A wide character that came or went may have spoiled its neighbours: then the rest of the row is written.
+        // A wide character that appears or disappears may damage its neighbours, so rewrite the rest of the row.
         let mut is_spoiled = false;
         while let Some(cell) = next.get(at) {
-            let takes = taken_by(cell);
+            let takes = cell_width(cell);
             if is_spoiled || *cell != shown[at] {
-                is_spoiled |= takes > 1 || taken_by(&shown[at]) > 1;
+                is_spoiled |= takes > 1 || cell_width(&shown[at]) > 1;
                 if cursor != Some(at) {
                     to.push_str("\x1b[");
                     push_number(row, to);
@@ -85,7 +85,7 @@ pub fn write_changes(shown: &Buffer, next: &Buffer, to: &mut String) {
                     write_look(look(cell), to);
                 }
                 to.push_str(cell.symbol());
-                // Terminals do not agree on how wide all wide characters are: after one the place is said anew.
+                // Terminals disagree on the width of some wide characters, so reposition the cursor after one.
                 cursor = (takes == 1).then_some(at + 1);
             }
             at += takes;
@@ -96,7 +96,7 @@ pub fn write_changes(shown: &Buffer, next: &Buffer, to: &mut String) {
     }
 }
 
-/// The cells of a row, without those that a wide character before them covers.
+/// The cells of a row, except those that are covered by a wide character.
 pub(super) fn cells(buffer: &Buffer, row: u16) -> Vec<&Cell> {
     let mut covered = 0;
     let mut cells = Vec::new();
@@ -106,14 +106,14 @@ pub(super) fn cells(buffer: &Buffer, row: u16) -> Vec<&Cell> {
             continue;
         }
         let cell = &buffer[(column, row)];
-        covered = taken_by(cell) - 1;
+        covered = cell_width(cell) - 1;
         cells.push(cell);
     }
     cells
 }
 
-/// How many columns a cell's character takes; marks over it take none.
-fn taken_by(cell: &Cell) -> usize {
+/// The width of a cell's character. Combining marks add nothing.
+fn cell_width(cell: &Cell) -> usize {
     cell.symbol().chars().next().map_or(1, columns_of).max(1)
 }
 
@@ -121,7 +121,7 @@ fn look(cell: &Cell) -> Look {
     (cell.fg, cell.bg, cell.modifier)
 }
 
-/// The escape sequence after which text looks so, whatever it did before.
+/// Appends the SGR sequence that sets this look, whatever the previous one was.
 fn write_look((front, back, modifiers): Look, to: &mut String) {
     to.push_str("\x1b[0");
     let mut add = |numbers: &[u8]| {
@@ -150,7 +150,7 @@ fn write_look((front, back, modifiers): Look, to: &mut String) {
     to.push('m');
 }
 
-/// A number below a thousand. Frames have thousands of them, and formatting takes its time.
+/// Appends a number below 1000. A frame has thousands of them, and `write!` is slower.
 fn push_number(number: usize, to: &mut String) {
     for unit in [100, 10, 1] {
         if number >= unit || unit == 1 {
@@ -159,7 +159,7 @@ fn push_number(number: usize, to: &mut String) {
     }
 }
 
-/// The place of a colour among the sixteen that every terminal has.
+/// A colour's index among the sixteen ANSI colours.
 pub(super) fn plain_number(color: Color) -> Option<u8> {
     use Color::{Black, Blue, Cyan, DarkGray, Gray, Green, Magenta, Red, White, Yellow};
     use Color::{LightBlue, LightCyan, LightGreen, LightMagenta, LightRed, LightYellow};

@@ -1,8 +1,8 @@
-//! Where everything of the network stands: servers on a ring, messages on their way, and the border of a partition.
+//! Ring geometry of the network pane: positions of the servers, the messages in flight, and a partition's border.
 //!
-//! Knows dots and cells, no colours. [`super::network`] draws it, and asks it what a click meant.
+//! It works in dots and cells, without colours. [`super::network`] uses it for drawing and for clicks.
 
-// A screen has some thousand dots at most: they fit every number here.
+// A screen is a few thousand dots across at most, so no cast here can overflow.
 #![allow(clippy::cast_precision_loss, clippy::cast_possible_truncation, clippy::cast_sign_loss)]
 
 use crate::ids::{NodeId, NodeSet, Tick};
@@ -10,43 +10,43 @@ use crate::transport::{InFlight, MessageKind, MessageNumber};
 use crate::tui::dots::Point;
 use ratatui::layout::{Position, Rect};
 
-/// How far from the line between two groups a dot may lie to be part of the border.
+/// Half the width of the border between two groups, in dots.
 const BORDER_HALF: f64 = 0.55;
-/// A message is at most so far on its way, so that its head does not touch the receiver.
-const WAY_MAX: f64 = 0.93;
-/// So far a message came that was lost at once.
-const WAY_LOST: f64 = 0.35;
+/// The furthest that a message is drawn along its link, so that it does not touch the receiver.
+const PROGRESS_MAX: f64 = 0.93;
+/// How far along its link a lost message is drawn.
+const PROGRESS_LOST: f64 = 0.35;
 
-/// Where everything stands.
+/// The positions of the servers and the messages.
 pub(in crate::tui) struct Ring {
     area: Rect,
-    /// Each server with its badge, in the order of servers.
+    /// Each server with its badge, in server order.
     pub(in crate::tui) badges: Vec<(NodeId, Rect)>,
-    /// Messages, the most telling first.
+    /// The messages, most important first.
     pub(in crate::tui) heads: Vec<Head>,
 }
 
-/// A message: the coloured part of its link, and the cell of its sign.
+/// A placed message: the coloured part of its link, and the cell of its symbol.
 pub(in crate::tui) struct Head {
     pub(in crate::tui) number: MessageNumber,
     pub(in crate::tui) from: Point,
     pub(in crate::tui) to: Point,
-    /// `None` where there is no room for it.
+    /// `None` if there is no room for it.
     pub(in crate::tui) sign: Option<Position>,
     /// It was lost in the last action.
     pub(in crate::tui) lost: bool,
 }
 
-/// A message that may be drawn, in flight or lost.
+/// A message to be placed, in flight or lost.
 pub(in crate::tui) struct Course {
     pub(in crate::tui) number: MessageNumber,
     pub(in crate::tui) from: NodeId,
     pub(in crate::tui) to: NodeId,
-    /// 0 is drawn over all others, and gets its sign first.
+    /// Rank 0 is drawn on top, and its symbol is placed first.
     pub(in crate::tui) rank: u8,
-    /// How far it is, from 0 to 1.
+    /// Progress along the link, from 0 to 1.
     pub(in crate::tui) way: f64,
-    /// How many columns its sign takes.
+    /// Width of its symbol.
     pub(in crate::tui) width: u16,
     pub(in crate::tui) lost: bool,
 }
@@ -62,7 +62,7 @@ impl Course {
             from: flight.envelope.from,
             to: flight.envelope.to,
             rank: rank(kind),
-            way: way.min(WAY_MAX),
+            way: way.min(PROGRESS_MAX),
             width,
             lost: false,
         }
@@ -75,11 +75,11 @@ impl Course {
         to: NodeId,
         kind: MessageKind,
     ) -> Self {
-        Self { number, from, to, rank: rank(kind), way: WAY_LOST, width: 1, lost: true }
+        Self { number, from, to, rank: rank(kind), way: PROGRESS_LOST, width: 1, lost: true }
     }
 }
 
-/// Votes and entries first, then answers, then heartbeats.
+/// Votes and entries first, then append replies, then heartbeats.
 fn rank(kind: MessageKind) -> u8 {
     match kind {
         MessageKind::Heartbeat => 2,
@@ -89,8 +89,7 @@ fn rank(kind: MessageKind) -> u8 {
 }
 
 impl Ring {
-    /// Servers stand on the ring in their order, s1 on top; the ring is stretched until the badges touch all four
-    /// sides.
+    /// Places the servers on a ring in order, with s1 at the top, and stretches it until the badges touch all four sides.
     pub(in crate::tui) fn new(count: usize, badge: (u16, u16), area: Rect) -> Self {
         let angle = |slot: usize| (360.0 * slot as f64 / count as f64 - 90.0).to_radians();
         let xs: Vec<_> = (0..count).map(|slot| angle(slot).cos()).collect();
@@ -104,14 +103,14 @@ impl Ring {
         Self { area, badges: badges.collect(), heads: Vec::new() }
     }
 
-    /// Whether no badge covers another one.
+    /// Whether no two badges overlap.
     pub(in crate::tui) fn is_apart(&self) -> bool {
         let before = |place: usize| self.badges[..place].iter();
         let mut badges = self.badges.iter().enumerate();
         badges.all(|(place, (_, badge))| !before(place).any(|(_, other)| other.intersects(*badge)))
     }
 
-    /// Places messages: the most telling first, so that it is the others that give way.
+    /// Places the messages, most important first, so that the others give way.
     pub(in crate::tui) fn place(&mut self, mut courses: Vec<Course>) {
         courses.sort_by_key(|course| (course.rank, course.number));
         for course in courses {
@@ -135,7 +134,7 @@ impl Ring {
         self.badges.get(node.slot()).map_or(Rect::ZERO, |(_, badge)| *badge)
     }
 
-    /// The middle of a server's badge.
+    /// The centre of a server's badge.
     pub(in crate::tui) fn middle(&self, node: NodeId) -> Point {
         let badge = self.badge(node);
         let x = f64::from(badge.x.saturating_sub(self.area.x)) * 2.0 + f64::from(badge.width) - 0.5;
@@ -155,8 +154,8 @@ impl Ring {
         (along(a, b, leaves), along(a, b, meets.max(leaves)))
     }
 
-    /// The dots of the border between groups, and the points where it crosses the ring: every point belongs to its
-    /// nearest server.
+    /// The dots of the border between groups, and the points where it crosses the ring. Every point belongs to its nearest
+    /// server, as in a Voronoi diagram.
     pub(in crate::tui) fn border(&self, groups: &[NodeSet]) -> (Vec<Point>, Vec<Point>) {
         if groups.len() < 2 {
             return (Vec::new(), Vec::new());
@@ -169,12 +168,12 @@ impl Ring {
             let mut y = 0;
             while y < u32::from(self.area.height) * 4 {
                 let dot = (f64::from(x), f64::from(y));
-                let Some((own, other)) = rivals(dot, &servers) else { break };
+                let Some((own, other)) = nearest_pair(dot, &servers) else { break };
                 if is_border(dot, own, other) {
                     border.push(dot);
                 }
-                // One dot further, the two distances are at most two more alike: most dots need no look.
-                let lead = square(dot, other).sqrt() - square(dot, own).sqrt();
+                // Moving one dot changes the difference of the distances by at most two, so most dots can be skipped.
+                let lead = squared_distance(dot, other).sqrt() - squared_distance(dot, own).sqrt();
                 y += ((lead / 2.0 - BORDER_HALF) as u32).max(1);
             }
         }
@@ -199,25 +198,25 @@ impl Ring {
     }
 }
 
-/// A value of a list, stretched so that the smallest becomes 0 and the largest `room`.
+/// One of `values`, scaled so that the smallest becomes 0 and the largest `room`.
 fn stretch(values: &[f64], slot: usize, room: u16) -> u16 {
     let low = values.iter().copied().fold(f64::MAX, f64::min);
     let high = values.iter().copied().fold(f64::MIN, f64::max);
     ((values[slot] - low) / (high - low).max(0.001) * f64::from(room)).round() as u16
 }
 
-/// A point on the way from one to another.
+/// Interpolates between two points.
 pub(in crate::tui) fn along(from: Point, to: Point, way: f64) -> Point {
     (from.0 + (to.0 - from.0) * way, from.1 + (to.1 - from.1) * way)
 }
 
-/// The server that is nearest to a dot, and the nearest one of another group.
-fn rivals(dot: Point, servers: &[(Point, Option<usize>)]) -> Option<(Point, Point)> {
+/// The server nearest to a dot, and the nearest server of another group.
+fn nearest_pair(dot: Point, servers: &[(Point, Option<usize>)]) -> Option<(Point, Point)> {
     let nearest = |but_for: Option<Option<usize>>| {
         let (mut found, mut least) = (None, f64::INFINITY);
         for &(server, group) in servers {
-            if Some(group) != but_for && square(dot, server) < least {
-                (found, least) = (Some((server, group)), square(dot, server));
+            if Some(group) != but_for && squared_distance(dot, server) < least {
+                (found, least) = (Some((server, group)), squared_distance(dot, server));
             }
         }
         found
@@ -228,12 +227,12 @@ fn rivals(dot: Point, servers: &[(Point, Option<usize>)]) -> Option<(Point, Poin
 
 /// Whether a dot lies midway between two servers.
 fn is_border(dot: Point, own: Point, other: Point) -> bool {
-    let apart = square(own, other).sqrt().max(0.001);
-    (square(dot, other) - square(dot, own)) / (2.0 * apart) <= BORDER_HALF
+    let apart = squared_distance(own, other).sqrt().max(0.001);
+    (squared_distance(dot, other) - squared_distance(dot, own)) / (2.0 * apart) <= BORDER_HALF
 }
 
-/// The square of a distance.
-fn square(one: Point, other: Point) -> f64 {
+/// The squared distance between two points.
+fn squared_distance(one: Point, other: Point) -> f64 {
     let (x, y) = (other.0 - one.0, other.1 - one.1);
     x * x + y * y
 }

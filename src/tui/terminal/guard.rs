@@ -13,7 +13,7 @@ use std::sync::{Condvar, Mutex, MutexGuard, PoisonError};
 use std::thread;
 use std::time::Duration;
 
-use super::line;
+use super::tty;
 
 /// Switches to the alternate screen, hides the cursor, and enables bracketed paste.
 const ENTER: &[u8] = b"\x1b[?1049h\x1b[?25l\x1b[?2004h";
@@ -77,7 +77,7 @@ impl Guard {
     ///
     /// If a killed program left the tty in raw mode, it is reset first, so that it is sane afterwards.
     pub fn open(mouse: bool) -> io::Result<Self> {
-        let guard = Self { was_left_raw: line::make_sane_if_raw() };
+        let guard = Self { was_left_raw: tty::make_sane_if_raw() };
         WANTS_MOUSE.store(mouse, Ordering::SeqCst);
         guard.enter()?;
         Ok(guard)
@@ -178,9 +178,9 @@ fn discard_output() {
     if *state == TerminalState::BeingRestored {
         *state = TerminalState::CutShort;
     }
-    line::discard_output();
+    tty::discard_output();
     drop(state);
-    line::wake_writers();
+    tty::wake_writers();
 }
 
 /// Claims the job of restoring. Returns whether the caller got it.

@@ -3,7 +3,7 @@
 //! The channel is bounded, so a huge paste waits in the terminal instead of in memory. [`crate::tui::decode`] interprets
 //! the bytes.
 
-use super::sabotage;
+use super::panic_injection;
 use super::signals::{Ending, Notices, SIGHUP, spawn};
 use std::fs::File;
 use std::io::{self, ErrorKind, Read};
@@ -41,7 +41,7 @@ fn forward_input(mut input: File, arrivals: &SyncSender<Arrival>) -> io::Result<
         match input.read(&mut chunk) {
             Ok(0) => return Err(ErrorKind::UnexpectedEof.into()),
             Ok(count) => {
-                sabotage::panic_if_typed("reader", &chunk[..count]);
+                panic_injection::panic_if_typed("reader", &chunk[..count]);
                 if arrivals.send(Arrival::Bytes(chunk[..count].to_vec())).is_err() {
                     return Ok(());
                 }

@@ -4,8 +4,8 @@
 
 use super::clipboard;
 use super::guard::{self, Guard};
+use super::panic_injection;
 use super::reader::{self, Arrival};
-use super::sabotage;
 use super::signals::{self, Ending, Notices, SIGHUP, take};
 use crate::tui::decode::{Decoder, KEY_TIMEOUT};
 use crate::tui::input::Input;
@@ -126,7 +126,7 @@ impl Screen {
         if std::mem::take(&mut self.is_blank) {
             self.frame_bytes.push_str(CLEAR);
         }
-        sabotage::panic_if_asked("frame");
+        panic_injection::panic_if_asked("frame");
         self.next.reset();
         paint(&mut self.next);
         write_changes(&self.shown, &self.next, &mut self.frame_bytes);
@@ -303,7 +303,7 @@ impl Inbox {
         if !is_typed || !self.decoder.awaits_end_mark() {
             self.waits_since = self.last_bytes;
         }
-        sabotage::panic_if_typed("loop", bytes);
+        panic_injection::panic_if_typed("loop", bytes);
     }
 }
 

@@ -3,9 +3,9 @@
 //! A hang-up is handled like a terminating signal: [`super::reader`] reports it as SIGHUP.
 
 use super::guard;
+use super::panic_injection;
 use super::panics;
 use super::reader::Arrival;
-use super::sabotage;
 use rustix::process::{Signal, kill_current_process_group};
 use signal_hook::consts::{SIGCONT, SIGINT, SIGQUIT, SIGTERM, SIGTSTP, SIGWINCH};
 use signal_hook::iterator::Signals;
@@ -99,7 +99,7 @@ impl Notices {
             // The flag is already set: see `start`.
             SIGCONT => {}
             SIGWINCH => {
-                sabotage::panic_if_asked("signals");
+                panic_injection::panic_if_asked("signals");
                 self.is_resized.store(true, Ordering::SeqCst);
             }
             _ => return self.end(Ending::Signal(signal), arrivals),
