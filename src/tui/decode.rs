@@ -52,7 +52,7 @@ enum State {
     ConsoleFunction,
     /// Inside the three bytes of a legacy (X10) mouse report.
     OldMouse { left: u8 },
-    /// Inside a string that ends with BEL or ESC \. `escape` is set if the last byte was ESC.
+    /// Inside a string that ends with BEL or ST (`ESC \`). `escape` is set if the last byte was ESC.
     ControlString { opener: u8, text: Vec<u8>, escape: bool },
     /// Inside a bracketed paste. `matched` bytes of its terminator have arrived.
     Paste { text: Vec<u8>, matched: usize },

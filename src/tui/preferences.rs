@@ -17,7 +17,7 @@ pub struct Course {
 }
 
 #[derive(Clone, PartialEq, Eq, Debug)]
-#[expect(clippy::struct_excessive_bools, reason = "each is a fact of its own, and asked by name")]
+#[expect(clippy::struct_excessive_bools, reason = "the flags are independent, and read by name")]
 pub struct Preferences {
     /// Index into [`SPEEDS`].
     speed: usize,

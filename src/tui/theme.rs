@@ -57,30 +57,30 @@ signs! {
     leader: char = '★', 'L';
     stale: char = '☆', 'l';     // a leader that is stale or reaches no majority
     candidate: char = '◆', 'C'; // also: an election
-    timeout: char = '◇', 'c';   // an election timeout that lies ahead
+    timeout: char = '◇', 'c';   // an upcoming election timeout
     follower: char = '●', 'o';
     outside: char = '○', 'n';   // a server without a vote
     down: char = '✗', 'x';      // also: a lost message
     selected: char = '▌', '>';  // before the selected row; beside a text
-    next: char = '▸', '>';      // the leader sends this next; a server that acts on a message, to the right
-    acts_left: char = '◂', '<'; // the same to the left
+    next: char = '▸', '>';      // nextIndex; in the lanes, a receiver to the right of the sender
+    acts_left: char = '◂', '<'; // a receiver to the left of the sender
     yes: char = '✓', '+';       // a vote or an append is accepted; all is safe
     no: char = '✗', 'x';
     heartbeat: char = '•', '.';
-    votes: [char; 3] = ['▮', '▯', '·'], ['#', '-', '.']; // has it, still needed, the rest
+    votes: [char; 3] = ['▮', '▯', '·'], ['#', '-', '.']; // received, still needed, the rest
     // A cell of a timer bar, from one eighth full to full.
     eighths: [char; 8] = ['▏', '▎', '▍', '▌', '▋', '▊', '▉', '█'], [' ', ' ', ' ', '#', '#', '#', '#', '#'];
     commit: char = '▪', '*';
     restart: char = '▴', '^';
     cut: char = '╳', 'x';
     held: char = '‖', '=';
-    lanes: [char; 3] = ['━', '╍', '─'], ['=', '~', '-']; // in time: leads, is a candidate, follows
-    ahead: char = '┈', '.';     // what lies ahead in time
+    lanes: [char; 3] = ['━', '╍', '─'], ['=', '~', '-']; // in Time: leader, candidate, follower
+    ahead: char = '┈', '.';     // the future, in Time
     upright: char = '│', '|';
     rules: [char; 2] = ['─', '━'], ['-', '=']; // above panes: without and with the focus
     free: char = '·', '.';      // no entry at this index
-    snapshot: char = '~', '~';  // the entry stands only in a snapshot; before the index up to which one reaches
-    more: char = '…', '~';      // the text goes on
+    snapshot: char = '~', '~';  // a compacted entry; also before the last index of a snapshot
+    more: char = '…', '~';      // truncated text
     split: char = '│', '|';     // between groups that do not reach each other
     half: char = '▀', ' ';      // the upper half of a cell
     beyond: [char; 2] = ['▴', '▾'], ['^', 'v']; // more lines above, and below
@@ -187,12 +187,12 @@ impl Theme {
 
     shades! {
         text = grey(252, 238, PLAIN); // sentences and names
-        loud = grey(231, 16, BOLD);   // values, notes, reasons, whatever is notable
-        label = grey(246, 242, DIM);  // heads, units, ticks
-        faint = grey(241, 248, DIM);  // what is not there yet: free indexes, future ticks
+        loud = grey(231, 16, BOLD);   // values, notes, reasons, anything notable
+        label = grey(246, 242, DIM);  // headings, units, ticks
+        faint = grey(241, 248, DIM);  // empty log slots, future ticks
         rule = grey(239, 250, DIM);   // lines above panes
         link = grey(238, 251, DIM);   // links of the network
-        track = ground(236, 253);     // the rest of a bar, caps of keys
+        track = ground(236, 253);     // the unfilled part of a bar, key caps
         row = ground(235, 255);       // the row of the cursor
     }
 
