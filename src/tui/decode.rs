@@ -84,7 +84,7 @@ impl Decoder {
                     _ = ground(byte, false, out);
                 }
                 State::Paste { text, matched: 0 } if byte != PASTE_END[0] => {
-                    push_pasted(text, byte)
+                    push_pasted(text, byte);
                 }
                 _ => self.take(byte, out),
             }

@@ -282,13 +282,15 @@ fn disk(node: NodeView<'_>, sheet: &mut Sheet) {
         sheet.fact_with("messages", count, "waiting for a save to reach the disk");
     }
     match node.armed() {
-        Some(ArmedCrash::AtSync) => drop(sheet.fact_with("armed", "crash", "at its next save")),
+        Some(ArmedCrash::AtSync) => {
+            sheet.fact_with("armed", "crash", "at its next save");
+        }
         Some(ArmedCrash::AtSend(count)) => {
             let when = format!("before it has sent {count} more");
             sheet.fact_with("armed", "crash", when);
         }
         Some(ArmedCrash::WriteFails) => {
-            drop(sheet.fact_with("armed", "failure", "at its next save"))
+            sheet.fact_with("armed", "failure", "at its next save");
         }
         None => {}
     }
