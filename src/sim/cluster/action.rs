@@ -1,7 +1,6 @@
-//! Every way to touch a cluster, as typed data: what keys, prompt, plays, history and saved runs record and spell.
+//! Actions: every way to change a cluster, as typed data. Keys, the prompt, plays, history and saved runs all use them.
 //!
-//! No text here: the words are in `crate::play`. [`super::plan`] makes steps of an action: the same, done to one node
-//! or one message.
+//! Their syntax is in `crate::play`. [`super::plan`] breaks an action into steps, each on one node or one message.
 
 use super::event::{ArmedCrash, RequestId, Setting};
 use crate::command::{Command, Serial};
@@ -10,144 +9,137 @@ use crate::node::{Behaviour, MemberChange, RuleName};
 use crate::transport::{MessageKind, MessageNumber};
 use std::sync::Arc;
 
-/// One thing done to a cluster.
+/// An operation on a cluster.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 pub enum Action {
     Tick(u64),
-    /// This many next events of the run.
+    /// Run until this many events have happened.
     Step(u64),
-    /// Deliver in order of sending, answers too, until nothing deliverable is left.
+    /// Deliver messages in send order, replies included, until none is deliverable.
     Flush,
-    /// Flush; then twice: a heartbeat from every leader, flush.
+    /// Flush, then do two rounds of a heartbeat from every leader and another flush.
     Settle,
-    /// Something is done to each of these nodes, in node order.
+    /// Act on each of these nodes, in node order.
     Node(Nodes, NodeAction),
-    /// Something is done to messages in flight.
+    /// Act on messages in flight.
     Message(MessageChoice, Pick, MessageAction),
-    /// Something is done to links.
     Network(NetworkAction),
-    /// Each of these nodes is cut from everyone.
+    /// Cut each of these nodes off from all others.
     Isolate(Nodes),
     /// A client's request.
     Submit(Asked, Request),
-    /// Every so many ticks a client submits; none: no more.
+    /// Have a client submit every N ticks; `None` stops it.
     Load(Option<u64>),
-    /// A setting has this value from now on.
     Set(Setting),
-    /// One of Raft's rules is in force from now on, or not, on every node.
+    /// Switch one of Raft's rules on or off, on every node.
     SetRule(RuleName, bool),
 }
 
 impl Action {
-    /// Whether it does nothing but let time pass.
+    /// Whether the action only advances time.
     pub fn passes_time(&self) -> bool {
         matches!(self, Self::Tick(_) | Self::Step(_))
     }
 }
 
-/// What can be done to a node.
+/// An operation on one node.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 pub enum NodeAction {
-    /// Only its own clock moves, this many ticks.
+    /// Advance only this node's clock, by this many ticks.
     Tick(u64),
-    /// The election timer fires now.
+    /// Fire the election timer now.
     Elect,
-    /// The current election timer and later ones run out after this many ticks; none: drawn at random again.
+    /// Fix the current and all later election timeouts at this many ticks; `None` makes them random again.
     Timeout(Option<u64>),
-    /// It sends heartbeats now, if it leads.
+    /// Send heartbeats now, if the node is a leader.
     Heartbeat,
-    /// Memory is gone, the disk stays as last synced.
+    /// Lose all memory; the disk keeps what was synced.
     Crash,
-    /// The same later, at a moment between write, sync and send.
+    /// Crash later, at a chosen point between write, sync and send.
     CrashAt(ArmedCrash),
-    /// Crash with part of what was not synced on the disk.
+    /// Crash with a torn write: part of the unsynced data reaches the disk.
     Tear(Tear),
-    /// Damage the record of an entry on the disk.
+    /// Corrupt an entry's record on disk.
     Rot(Index, Damage),
-    /// A new process from the disk.
+    /// Start a new process from the disk.
     Restart,
     /// Crash and lose the disk too.
     Wipe,
-    /// The process stands still.
     Pause,
     Resume,
-    /// Its clock runs at this rate, in thousandths: 0 or 100 to 10 000.
+    /// Set the clock rate, in thousandths: 0, or 100 to 10 000.
     Clock(u64),
-    /// Its disk stops syncing, or all that waits is synced at once.
+    /// `false` stops the disk from syncing; `true` resumes, and syncs all pending saves at once.
     Sync(bool),
-    /// All that waits for its disk is synced now, however long that would take.
+    /// Sync all pending saves now, regardless of the sync delay.
     SyncNow,
-    /// It takes a snapshot up to an entry, and deletes that and all before it; none: up to the last applied one.
+    /// Snapshot up to this entry (`None`: the last applied one) and compact the log through it.
     Snapshot(Option<Index>),
-    /// Its process, and every later one, behaves as in another release. There is no event for it.
+    /// Make this and every later process behave like another release. Emits no event.
     Behave(Behaviour),
-    /// Its process, and every later one, has its own limits: entries in one append, and unanswered appends. There is no
-    /// event for it.
+    /// Give this and every later process its own limits: entries per append, and unanswered appends. Emits no event.
     Flow(u64, u64),
 }
 
-/// What can be done to a message in flight.
+/// An operation on a message in flight.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub enum MessageAction {
-    /// Deliver it now, whatever the due tick.
+    /// Deliver it now, regardless of its due tick.
     Deliver,
     Drop,
-    /// A second copy, last in the order of sending. Never for all.
+    /// Add a second copy, last in send order. Not used with [`Pick::All`].
     Duplicate,
     /// Move the due tick this many ticks later.
     Delay(u64),
 }
 
-/// What can be done to links, and to what is sent there.
+/// An operation on links or their traffic.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 pub enum NetworkAction {
-    /// What is or will be in flight there stays.
+    /// Keep current and future matching messages in flight.
     Hold(Traffic),
-    /// Ends that hold; none: every hold.
+    /// End this hold; `None` ends all holds.
     Release(Option<Traffic>),
-    /// What is sent there from now on is lost.
+    /// Drop matching messages that are sent from now on.
     Lose(Traffic),
-    /// Ends that loss; none: every loss.
+    /// Undo this `Lose`; `None` undoes all of them.
     Keep(Option<Traffic>),
     Cut(Cut),
-    /// Every link anew: cut between groups, whole within; unnamed nodes are one more group.
+    /// Reset all links: cut between groups, connected within each. Unlisted nodes form one more group.
     Partition(Vec<Vec<NodeId>>),
-    /// Mend links.
     Heal(Heal),
-    /// The entry that adds this server will have this address. There is no event for it.
+    /// Set the address for the entry that will add this server. Emits no event.
     Address(NodeId, Arc<str>),
 }
 
-/// Which nodes are meant, found when the action is carried out; always in node order.
+/// A node selector, resolved when the action runs; always in node order.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 pub enum Nodes {
     These(Vec<NodeId>),
     All,
     /// Every node that is up.
     Live,
-    /// The live leader of the highest term.
+    /// The live leader with the highest term.
     Leader,
 }
 
-/// Which node a request is put to.
+/// The node that a request is sent to.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub enum Asked {
     Node(NodeId),
-    /// The live leader of the highest term.
+    /// The live leader with the highest term.
     Leader,
 }
 
-/// A client's request, with its own bytes.
+/// A client's request. It owns its bytes.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 pub enum Request {
-    /// Bind a key to a value.
     Set {
         /// 1 to 4096 bytes.
         key: Arc<[u8]>,
         /// At most 1 MiB.
         value: Arc<[u8]>,
     },
-    /// Unbind a key.
     Delete {
         /// 1 to 4096 bytes.
         key: Arc<[u8]>,
@@ -157,32 +149,32 @@ pub enum Request {
         /// 1 to 4096 bytes.
         key: Arc<[u8]>,
     },
-    /// Hand leadership over. No entry is made.
+    /// Transfer leadership. Appends no entry.
     Transfer { to: NodeId },
-    /// Read a key from the leader's store, once that is proved current. No entry is made.
+    /// Read a key from the leader's store, once the leader has confirmed that it is current. Appends no entry.
     Read {
         /// 1 to 4096 bytes.
         key: Arc<[u8]>,
     },
-    /// Tell what a node's store has under a key, current or not. No entry is made.
+    /// Read a key from any node's store, even if it is stale. Appends no entry.
     Peek {
         /// 1 to 4096 bytes.
         key: Arc<[u8]>,
     },
-    /// A set, a delete or a get that is done once, however often its client asks.
+    /// A set, delete or get that is applied once, however often its client retries.
     Numbered {
-        /// Which of the client's commands.
+        /// The client, and the command's number in its session.
         serial: Serial,
         what: Arc<Request>,
     },
-    /// Change the members of the cluster.
+    /// A membership change.
     Members(MemberChange),
-    /// Sets, deletes and gets that arrive together, each of them a request of its own.
+    /// A batch of sets, deletes and gets that arrive together; each counts as a separate request.
     Together(Arc<[Request]>),
 }
 
 impl Request {
-    /// The request as the command that goes into a log; none where none does.
+    /// The command that this request appends to the log, if any.
     pub fn as_command(&self) -> Option<Command<'_>> {
         Some(match self {
             Self::Set { key, value } => Command::Set { key, value },
@@ -197,7 +189,6 @@ impl Request {
         })
     }
 
-    /// The key that it speaks of, if it speaks of one.
     pub fn key(&self) -> Option<&[u8]> {
         match self {
             Self::Set { key, .. }
@@ -210,12 +201,12 @@ impl Request {
         }
     }
 
-    /// How many requests it is.
+    /// The number of requests: 1, unless this is a batch.
     pub fn count(&self) -> u64 {
         self.each().len() as u64
     }
 
-    /// Each request by itself, numbered from the first one's number.
+    /// The individual requests, numbered consecutively from `first`.
     pub fn numbered_from(&self, first: RequestId) -> impl Iterator<Item = (RequestId, &Self)> {
         (first.0..).map(RequestId).zip(self.each())
     }
@@ -227,7 +218,7 @@ impl Request {
         }
     }
 
-    /// Which command of a client session it is, if it is one.
+    /// The serial number, if the command belongs to a client session.
     pub fn serial(&self) -> Option<Serial> {
         match self {
             Self::Numbered { serial, .. } => Some(*serial),
@@ -236,21 +227,21 @@ impl Request {
     }
 }
 
-/// A directed link; none stands for any node (`*`).
+/// A directed link; `None` means any node (`*`).
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
 pub struct Link {
     pub from: Option<NodeId>,
     pub to: Option<NodeId>,
 }
 
-/// Messages of a kind (none: of any kind) on a link.
+/// Messages of one kind (`None`: any kind) on a link.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
 pub struct Traffic {
     pub link: Link,
     pub kind: Option<MessageKind>,
 }
 
-/// How a message in flight is named.
+/// A selector for messages in flight.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub enum MessageChoice {
     /// By link and kind.
@@ -258,14 +249,14 @@ pub enum MessageChoice {
     Number(MessageNumber),
 }
 
-/// Which of the matching messages.
+/// The choice among several matching messages.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug, Default)]
 pub enum Pick {
-    /// The first in the order of sending.
+    /// The first in send order.
     #[default]
     First,
     Last,
-    /// Those matching now.
+    /// All that currently match.
     All,
 }
 
@@ -289,20 +280,20 @@ pub enum Heal {
     Node(NodeId),
 }
 
-/// What a crash leaves of the bytes that were not synced.
+/// The part of the unsynced bytes that survives a torn write.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 pub enum Tear {
     Half,
     Bytes(u64),
-    /// The last unsynced save, with these of the file's 512-byte sectors zero where they hold it; 0 is the sector in
-    /// which the save begins.
+    /// The last unsynced save survives, but its bytes in these 512-byte sectors are zeroed. Sector 0 is the one in which
+    /// the save begins.
     Zero(Vec<u64>),
 }
 
-/// How an entry's record is damaged.
+/// The kind of corruption in an entry's record.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub enum Damage {
     Bit,
-    /// A sector of it turns to zeros.
+    /// One sector of the record is zeroed.
     Zeros,
 }

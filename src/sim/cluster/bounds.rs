@@ -1,7 +1,7 @@
-//! Which numbers a cluster takes, in its set-up and in steps.
+//! Range checks for the numbers in a cluster's setup and steps.
 //!
-//! The play language asks for the same, and names the place of a number that is out of bounds. Here is what a program
-//! meets that puts its own numbers in.
+//! The play parser enforces the same limits and reports the source position. These checks are for programs that use the
+//! library directly.
 
 use super::action::{NetworkAction, NodeAction, Request};
 use super::event::{ArmedCrash, Setting};
@@ -19,7 +19,7 @@ use thiserror::Error;
 pub struct OutOfBounds {
     pub what: &'static str,
     pub number: u64,
-    /// The lowest that it may be.
+    /// The lowest allowed value.
     pub least: u64,
     pub most: u64,
 }
@@ -28,10 +28,10 @@ fn bounds(least: u64, most: u64) -> String {
     if most == u64::MAX { format!("{least} or more") } else { format!("{least} to {most}") }
 }
 
-/// In a replay of server processes, a sync takes this many ticks: it ends only when a record says so.
+/// The sync delay when replaying server processes: a sync completes only when a record says so.
 pub(crate) const NEVER: u64 = 1_000_000;
 
-/// The slowest and the fastest clock that runs, in thousandths of the world's.
+/// The allowed rates of a running clock, in thousandths of the global clock's rate.
 const CLOCK_RATES: RangeInclusive<u64> = 100..=10_000;
 
 fn check(what: &'static str, number: u64, bounds: RangeInclusive<u64>) -> Result<(), OutOfBounds> {
@@ -41,7 +41,7 @@ fn check(what: &'static str, number: u64, bounds: RangeInclusive<u64>) -> Result
 }
 
 impl Setup {
-    /// Whether a cluster can begin like this: its first number that is out of bounds.
+    /// Validates the setup, and reports the first number that is out of bounds.
     pub fn check(&self) -> Result<(), OutOfBounds> {
         check("the number of nodes", self.nodes, 1..=NODES_MAX)?;
         check_node(&self.node)?;
@@ -60,7 +60,7 @@ fn check_node(settings: &NodeSettings) -> Result<(), OutOfBounds> {
     check("inflight_max", settings.inflight_max, 1..=u64::MAX)
 }
 
-/// Whether heartbeats come before election timers run out.
+/// Checks that the heartbeat interval is shorter than every election timeout.
 pub(super) fn check_timers(settings: &NodeSettings) -> Result<(), OutOfBounds> {
     let Some((min, _)) = settings.election_ticks else { return Ok(()) };
     check("the shortest election timeout", min, settings.heartbeat_ticks + 1..=u64::MAX)
@@ -76,7 +76,6 @@ fn check_network(settings: &NetworkSettings) -> Result<(), OutOfBounds> {
 }
 
 impl Step {
-    /// Whether its numbers are within their bounds.
     pub(super) fn check(&self) -> Result<(), OutOfBounds> {
         match self {
             Self::Load(Some(every)) => check("ticks between requests", *every, 1..=u64::MAX),

@@ -1,16 +1,16 @@
-//! The cluster itself: members, network and one clock, as one plain value.
+//! The [`Cluster`] type: members, network and one clock, as a plain value.
 //!
-//! A copy is a fork, and costs the same whatever the length of the logs. Nothing changes but by [`Cluster::perform`],
-//! one [`super::Step`] at a time, in `super::perform`; [`super::plan`] makes steps of actions. Everything that happens
-//! goes to the caller's [`Happenings`].
+//! Cloning forks the cluster, at a cost that does not depend on the length of the logs. It changes only through
+//! [`Cluster::perform`] (in `super::perform`), one [`super::Step`] at a time; [`super::plan`] breaks actions into steps.
+//! All events go to the caller's [`Happenings`].
 
 use super::action::{Asked, Request};
 use super::event::{Cause, Fact, Loss, MessageSummary, Outcome, Refusal, RequestId, Stamped};
-use super::member::{Member, Process, SharedMember, World};
+use super::member::{MemberEnv, Process, SharedMember, SimMember};
 use super::network::Network;
 use super::settings::{Preset, Setup};
-use super::tick::{Load, Phase};
-use super::trace::{Recorder, Trace, TraceHash};
+use super::tick::{Load, TickPhase};
+use super::trace::{EventRecorder, Trace, TraceHash};
 use crate::ids::{Index, NodeId, NodeMap, NodeSet, Tick};
 use crate::log::{Config, HardState, Members};
 use crate::node::{Behaviour, Effects, Event, MemberChange, RaftNode, Role, RuleName, Rules};
@@ -28,7 +28,7 @@ pub struct Cluster {
     pub(super) members: NodeMap<SharedMember>,
     pub(super) network: Network,
     pub(super) now: Tick,
-    pub(super) phase: Phase,
+    pub(super) phase: TickPhase,
     pub(super) load: Option<Load>,
     pub(super) sync_ticks: u64,
     pub(super) rules: Rules,
@@ -36,13 +36,13 @@ pub struct Cluster {
     pub(super) last_request: RequestId,
     /// Node ticks and deliveries so far.
     pub(super) work: u64,
-    /// Whether a change of the members was ever asked for.
+    /// Whether a membership change was ever requested.
     pub(super) changes_members: bool,
     /// The servers whose removal a leader has appended: see [`super::used_names`].
     pub(super) removed: NodeSet,
 }
 
-/// What happened, in the order it was decided, and memory that is used again. The caller empties it with
+/// An event buffer: events in the order they occurred, plus reusable scratch space. The caller empties it with
 /// [`Self::clear`].
 #[derive(Clone, Debug, Default)]
 pub struct Happenings {
@@ -52,12 +52,12 @@ pub struct Happenings {
 }
 
 impl Happenings {
-    /// Empties `events` faster than `Vec::clear`, which calls a function for each event to free what it owns.
+    /// Empties `events` faster than `Vec::clear`, which calls the drop glue for each event.
     #[inline]
     pub fn clear(&mut self) {
         const { assert!(!needs_drop::<(Event, MessageSummary, HardState)>(), "these would leak") };
         for Stamped { fact, .. } in &mut self.events {
-            // The frequent ones own nothing. Any other is freed by putting one in its place that owns nothing either.
+            // The frequent events own no memory. Any other is freed by overwriting it with one that owns none.
             if !matches!(
                 fact,
                 Fact::Node(_) | Fact::Sent { .. } | Fact::Delivered { .. } | Fact::Durable { .. }
@@ -65,25 +65,25 @@ impl Happenings {
                 *fact = Fact::Paused;
             }
         }
-        // Now no event owns anything, so nothing leaks. A forgotten drain empties the list, but does not promise to.
+        // No event owns memory now, so nothing leaks. Forgetting a drain empties the vector, but that is not guaranteed.
         std::mem::forget(self.events.drain(..));
         self.events.clear();
     }
 }
 
-/// A step's surroundings: the rest of the cluster, while some of its members are at work.
+/// The parts of the cluster that a step borrows.
 pub(super) struct StepContext<'a> {
     members: &'a mut NodeMap<SharedMember>,
     effects: &'a mut Effects,
-    pub(super) world: World<'a>,
+    pub(super) env: MemberEnv<'a>,
 }
 
 impl Cluster {
-    /// A cluster as it begins.
+    /// Creates a cluster in its initial state.
     ///
     /// # Panics
     ///
-    /// Where a number of the set-up is out of bounds: [`Setup::check`] tells before.
+    /// If a number in the setup is out of bounds. Call [`Setup::check`] first to avoid that.
     pub fn new(setup: Setup) -> Self {
         if let Err(number) = setup.check() {
             panic!("a cluster cannot begin like this: {number}");
@@ -91,12 +91,12 @@ impl Cluster {
         let rng = SeededRng::new(setup.seed, Purpose::Network, 0, 0);
         let everyone = NodeSet::first(setup.nodes);
         let config = Config { voters: everyone };
-        let member = |id: NodeId| SharedMember::new(first_life(id, &setup, setup.rules, config));
+        let member = |id: NodeId| SharedMember::new(new_member(id, &setup, setup.rules, config));
         Self {
             members: NodeMap::new(everyone, member),
             network: Network::new(everyone, setup.network, rng),
             now: Tick(0),
-            phase: Phase::Rest,
+            phase: TickPhase::BetweenTicks,
             load: None,
             sync_ticks: setup.sync_ticks,
             // Each member has its own behaviour.
@@ -110,19 +110,19 @@ impl Cluster {
         }
     }
 
-    /// The hash of everything that happened so far.
+    /// The hash of all events so far.
     pub fn trace_hash(&self) -> TraceHash {
         assert!(!self.trace.is_unhashed, "this cluster does not hash its events");
         self.trace.hash
     }
 
-    /// The same cluster for a run that nobody compares with another. It has the same events, but does not hash them.
+    /// Turns off trace hashing, for a run that is never compared with another. The events stay the same.
     pub(crate) fn without_trace_hash(mut self) -> Self {
         self.trace.is_unhashed = true;
         self
     }
 
-    /// The members that the cluster goes by: those of its leader, or else of the server with the best log that is up.
+    /// The current membership: the leader's, or else that of the live server with the most up-to-date log.
     pub fn members(&self) -> Members {
         let up = || self.members.values().filter_map(|member| Some(&member.running()?.server.node));
         let leader = self.leader().and_then(|leader| up().find(|node| node.id() == leader));
@@ -132,17 +132,17 @@ impl Cluster {
         leader.or_else(best).map_or_else(first, RaftNode::members)
     }
 
-    /// A new server, blank and up, is linked to all but those that are isolated.
+    /// Starts a new, empty server, connected to all servers that are not isolated.
     fn start_server(&mut self, node: NodeId, happenings: &mut Happenings) {
-        let member = first_life(node, &self.setup, self.rules, Config::default());
+        let member = new_member(node, &self.setup, self.rules, Config::default());
         self.members.insert(node, SharedMember::new(member));
         self.network.join(node);
         self.with_context(Cause::Hand, happenings, |context| {
-            context.member(node, |_, world, _| world.recorder.note(Fact::ServerStarted));
+            context.member(node, |_, env, _| env.recorder.note(Fact::ServerStarted));
         });
     }
 
-    /// The live leader of the highest term.
+    /// The live leader with the highest term.
     pub fn leader(&self) -> Option<NodeId> {
         let leading = self.members.values().filter_map(|member| {
             let node = &member.running()?.server.node;
@@ -171,28 +171,28 @@ impl Cluster {
         self.with_context(Cause::Request(first), happenings, |context| {
             let Some(node) = node else {
                 for (request, what) in request.numbered_from(first) {
-                    let recorder = &mut context.world.recorder;
-                    recorder.because(Cause::Request(request));
-                    recorder.note_all(Fact::Asked { request, what: what.clone() });
+                    let recorder = &mut context.env.recorder;
+                    recorder.set_cause(Cause::Request(request));
+                    recorder.note_global(Fact::Asked { request, what: what.clone() });
                     let outcome = Outcome::Refused(Refusal::NoLeader);
-                    recorder.note_all(Fact::Answered { request, outcome });
+                    recorder.note_global(Fact::Answered { request, outcome });
                 }
                 return;
             };
-            context.member(node, |member, world, effects| {
-                member.ask(first, request, world, effects);
+            context.member(node, |member, env, effects| {
+                member.ask(first, request, env, effects);
             });
         });
     }
 
-    /// The number of the request that was made last.
+    /// The id of the latest request.
     pub fn last_request(&self) -> RequestId {
         self.last_request
     }
 
-    /// Hands a message in flight to its receiver, or loses it where that is down. Every message takes this road:
-    /// the node hears it, the server carries out what follows, and the network takes the answer. The road branches in
-    /// `Server::carry_out` if something must be saved, and in `Wire::send` if something may happen to the answer.
+    /// Delivers a message in flight, or loses it if its receiver is down. This is the path of every message: the node
+    /// receives it, the server carries out the effects, and the network takes the reply. The path branches in
+    /// `Server::carry_out` if something must be saved, and in `SimTransport::send` if a fault may affect the reply.
     #[inline(never)]
     pub(super) fn deliver(&mut self, place: Place, happenings: &mut Happenings) {
         self.work += 1;
@@ -202,7 +202,7 @@ impl Cluster {
             return self.network.flights.remove(place);
         };
         let (about, cause) = (Some((envelope.to, member.life)), Cause::Message(*number));
-        let mut recorder = Recorder::new(events, &mut self.trace, self.now, about, cause);
+        let mut recorder = EventRecorder::new(events, &mut self.trace, self.now, about, cause);
         let Process::Up(running) = &mut member.process else {
             recorder.lost(*number, envelope, Loss::Down);
             return self.network.flights.remove(place);
@@ -210,11 +210,12 @@ impl Cluster {
         recorder.delivered(*number, envelope);
         running.server.node.receive(envelope, &mut member.rng, effects);
         self.network.flights.remove(place);
-        let mut world = World { recorder, network: &mut self.network, sync_ticks: self.sync_ticks };
-        member.carry_out(&mut world, effects);
+        let mut env =
+            MemberEnv { recorder, network: &mut self.network, sync_ticks: self.sync_ticks };
+        member.carry_out(&mut env, effects);
     }
 
-    /// Runs a piece of a step with everything it needs.
+    /// Runs part of a step, recording its events under `cause`.
     #[inline(always)]
     pub(super) fn with_context<T>(
         &mut self,
@@ -223,16 +224,12 @@ impl Cluster {
         act: impl FnOnce(&mut StepContext<'_>) -> T,
     ) -> T {
         let (out, trace) = (&mut happenings.events, &mut self.trace);
-        let world = World {
+        let env = MemberEnv {
             network: &mut self.network,
-            recorder: Recorder::new(out, trace, self.now, None, cause),
+            recorder: EventRecorder::new(out, trace, self.now, None, cause),
             sync_ticks: self.sync_ticks,
         };
-        act(&mut StepContext {
-            members: &mut self.members,
-            effects: &mut happenings.effects,
-            world,
-        })
+        act(&mut StepContext { members: &mut self.members, effects: &mut happenings.effects, env })
     }
 }
 
@@ -241,28 +238,28 @@ impl<'a> StepContext<'a> {
     pub(super) fn member(
         &mut self,
         node: NodeId,
-        act: impl FnOnce(&mut Member, &mut World<'a>, &mut Effects),
+        act: impl FnOnce(&mut SimMember, &mut MemberEnv<'a>, &mut Effects),
     ) {
         if let Some(member) = self.members.get_mut(node) {
-            self.world.recorder.about(node, member.life);
-            act(member.change(), &mut self.world, self.effects);
+            self.env.recorder.set_node(node, member.life);
+            act(member.change(), &mut self.env, self.effects);
         }
     }
 }
 
-/// A member as the set-up makes it, running.
-fn first_life(id: NodeId, setup: &Setup, rules: Rules, config: Config) -> Member {
+/// Creates and starts a member as the setup describes it.
+fn new_member(id: NodeId, setup: &Setup, rules: Rules, config: Config) -> SimMember {
     let rng = SeededRng::new(setup.seed, Purpose::Disk, id.0, 0);
     let preset = setup.presets.iter().find(|preset| preset.node == id);
     let disk = match preset {
         None => MemDisk::new(rng),
         Some(preset) => MemDisk::preset(rng, preset.hard_state(), &preset.log),
     };
-    let mut member = Member::new(id, setup.seed, disk, config);
+    let mut member = SimMember::new(id, setup.seed, disk, config);
     (member.life, member.behaviour) = (1, setup.rules.behaviour());
     let recovered = member.disk.recover().expect("a disk just made reads back");
     member.disk.set_flaw(setup.disk_flaw);
-    // A preset is no crash: its log is there, whatever becomes of logs later.
+    // A preset is not a crash, so its log is loaded even if `LogSurvivesCrash` is off.
     let of_log = rules.with(RuleName::LogSurvivesCrash, true);
     member.start(setup.node, of_log, recovered, setup.seed);
     if let (Some(preset), Some(running)) = (preset, member.running_mut()) {
@@ -275,7 +272,7 @@ fn first_life(id: NodeId, setup: &Setup, rules: Rules, config: Config) -> Member
     member
 }
 
-/// The store that a preset's committed entries make.
+/// The store that results from applying a preset's committed entries.
 fn store_of(preset: &Preset, applied: Index) -> Store {
     let mut store = Store::default();
     let entries = preset.log.iter().take_while(|entry| entry.index <= applied);

@@ -1,10 +1,10 @@
-//! What a server runs on in a simulation: a disk in memory that can fail, links that can be cut, and a record of all
-//! that happens. A crash that waits for its moment finds it here.
+//! Simulated [`Host`] of a server: an in-memory disk that can fail, links that can be cut, and an event recorder. Armed
+//! crashes are triggered here.
 
 use super::action::Request;
 use super::event::{ArmedCrash, Cause, CrashKind, Fact, Outcome, RequestId};
-use super::member::{Member, PendingSync, Process, World};
-use super::network::Wire;
+use super::member::{MemberEnv, PendingSync, Process, SimMember};
+use super::network::SimTransport;
 use crate::ids::Index;
 use crate::log::HardState;
 use crate::node::{Decision, Effects, RaftNode, RuleName, SaveNumber};
@@ -13,24 +13,24 @@ use crate::storage::{MemDisk, Save, Storage};
 use crate::transport::{Envelope, Transport};
 use std::collections::VecDeque;
 
-/// A member's surroundings while its server is at work.
-struct Simulated<'a, 'w> {
+/// The host of one member, borrowed for the duration of one input.
+struct SimHost<'a, 'w> {
     syncs: bool,
     disk: &'a mut MemDisk,
     pending: &'a mut VecDeque<PendingSync>,
-    /// The save that was just written to a disk that takes no time.
+    /// The save that was just written, if the disk syncs instantly.
     written: Option<SaveNumber>,
     armed: &'a mut Option<ArmedCrash>,
-    world: &'a mut World<'w>,
+    env: &'a mut MemberEnv<'w>,
 }
 
-impl Host for Simulated<'_, '_> {
+impl Host for SimHost<'_, '_> {
     type End = CrashKind;
 
     #[inline(always)]
     fn decided(&mut self, decisions: &[Decision]) {
         for decision in decisions {
-            self.world.recorder.decided(decision);
+            self.env.recorder.decided(decision);
         }
     }
 
@@ -43,8 +43,8 @@ impl Host for Simulated<'_, '_> {
             return Err(CrashKind::AtSync);
         }
         self.disk.share(node.log());
-        // A disk that was slow until now may still have saves to sync before this one.
-        if self.takes_no_time() && self.pending.is_empty() {
+        // If the disk was slow until now, earlier saves may still be waiting to sync.
+        if self.syncs_instantly() && self.pending.is_empty() {
             self.written = Some(number);
         } else {
             self.queue(number, end);
@@ -57,7 +57,7 @@ impl Host for Simulated<'_, '_> {
         if let Some(save) = self.written.take() {
             return self.make_durable(save, self.disk.written(), self.disk.hard_state(), node);
         }
-        if self.takes_no_time() && self.pending.len() == 1 {
+        if self.syncs_instantly() && self.pending.len() == 1 {
             self.sync_oldest(node)
         } else {
             Ok(None)
@@ -72,42 +72,42 @@ impl Host for Simulated<'_, '_> {
                 return Err(CrashKind::AtSend);
             }
         }
-        let World { network, recorder, .. } = &mut *self.world;
-        Wire { network, recorder }.send(envelope);
+        let MemberEnv { network, recorder, .. } = &mut *self.env;
+        SimTransport { network, recorder }.send(envelope);
         Ok(())
     }
 
-    /// What follows for several requests together is put down to the last one.
+    /// Effects shared by a batch are attributed to its last request.
     fn takes_up(&mut self, request: RequestId) {
-        self.world.recorder.because(Cause::Request(request));
+        self.env.recorder.set_cause(Cause::Request(request));
     }
 
     fn answer(&mut self, request: RequestId, outcome: Outcome, off: Option<RuleName>) {
         let answered = Fact::Answered { request, outcome };
-        self.world.recorder.note_without(off, answered);
+        self.env.recorder.note_despite(off, answered);
     }
 
     fn repeated(&mut self, retry: Retry, off: Option<RuleName>) {
-        self.world.recorder.note_without(off, Fact::Repeated(retry));
+        self.env.recorder.note_despite(off, Fact::Repeated(retry));
     }
 }
 
-impl Simulated<'_, '_> {
-    fn takes_no_time(&self) -> bool {
-        self.syncs && self.world.sync_ticks == 0
+impl SimHost<'_, '_> {
+    fn syncs_instantly(&self) -> bool {
+        self.syncs && self.env.sync_ticks == 0
     }
 
-    /// A save that ends at this offset waits for the disk.
+    /// Queues the sync of a save that ends at offset `end`.
     #[inline(never)]
     fn queue(&mut self, save: SaveNumber, end: u64) {
         let hard_state = self.disk.hard_state();
-        let due = self.world.recorder.now().plus(self.world.sync_ticks);
+        let due = self.env.recorder.now().plus(self.env.sync_ticks);
         let due = self.pending.back().map_or(due, |before| before.due.max(due));
         self.pending.push_back(PendingSync { save, end, hard_state, due });
-        self.world.recorder.note(Fact::Written { save, due, hard_state });
+        self.env.recorder.note(Fact::Written { save, due, hard_state });
     }
 
-    /// The oldest save that waits for the disk becomes durable.
+    /// Syncs the oldest pending save.
     #[inline(never)]
     fn sync_oldest(&mut self, node: &RaftNode) -> Result<Option<SaveNumber>, CrashKind> {
         let Some(PendingSync { save, end, hard_state, .. }) = self.pending.pop_front() else {
@@ -128,56 +128,56 @@ impl Simulated<'_, '_> {
         if self.pending.is_empty() {
             self.disk.renew();
         }
-        self.world.recorder.durable(save, hard_state, node.durable_after(save));
+        self.env.recorder.durable(save, hard_state, node.durable_after(save));
         Ok(Some(save))
     }
 }
 
-impl Member {
-    /// Lets the server work, if it is up. What ends its process ends it here.
+impl SimMember {
+    /// Runs `work` on the server, if it is up, and crashes the process if `work` fails.
     #[inline(always)]
     fn work(
         &mut self,
-        world: &mut World<'_>,
+        env: &mut MemberEnv<'_>,
         effects: &mut Effects,
-        work: impl FnOnce(&mut Server, &mut Effects, &mut Simulated<'_, '_>) -> Result<(), CrashKind>,
+        work: impl FnOnce(&mut Server, &mut Effects, &mut SimHost<'_, '_>) -> Result<(), CrashKind>,
     ) {
         let Process::Up(running) = &mut self.process else {
             return;
         };
-        let mut host = Simulated {
+        let mut host = SimHost {
             syncs: self.syncs,
             disk: &mut self.disk,
             pending: &mut running.pending,
             written: None,
             armed: &mut self.armed,
-            world: &mut *world,
+            env: &mut *env,
         };
         if let Err(how) = work(&mut running.server, effects, &mut host) {
             effects.clear();
-            self.die(how, world);
+            self.die(how, env);
         }
     }
 
-    /// Carries out what followed from an input to the node.
+    /// Carries out the effects of an input to the node.
     #[inline(always)]
-    pub(super) fn carry_out(&mut self, world: &mut World<'_>, effects: &mut Effects) {
+    pub(super) fn carry_out(&mut self, env: &mut MemberEnv<'_>, effects: &mut Effects) {
         self.work(
-            world,
+            env,
             effects,
             #[inline(always)]
             |server, effects, host| server.carry_out(effects, host),
         );
     }
 
-    /// Takes a snapshot up to an entry, the last applied one if none is named.
+    /// Takes a snapshot up to `through`, by default the last applied entry.
     pub(super) fn take_snapshot(
         &mut self,
         through: Option<Index>,
-        world: &mut World<'_>,
+        env: &mut MemberEnv<'_>,
         effects: &mut Effects,
     ) {
-        self.work(world, effects, |server, effects, host| {
+        self.work(env, effects, |server, effects, host| {
             let index = through.unwrap_or(server.node.applied_index());
             match server.node.may_cover(index) {
                 Some(last) => server.snapshot(last, effects, host),
@@ -186,11 +186,11 @@ impl Member {
         });
     }
 
-    /// The oldest save that waits for the disk becomes durable now.
-    pub(super) fn sync_oldest(&mut self, world: &mut World<'_>, effects: &mut Effects) {
-        self.work(world, effects, |server, effects, host| {
+    /// Syncs the oldest pending save now.
+    pub(super) fn sync_oldest(&mut self, env: &mut MemberEnv<'_>, effects: &mut Effects) {
+        self.work(env, effects, |server, effects, host| {
             if let Some(oldest) = host.pending.front() {
-                host.world.recorder.because(Cause::Sync(oldest.save));
+                host.env.recorder.set_cause(Cause::Sync(oldest.save));
             }
             match host.sync_oldest(&server.node)? {
                 Some(save) => server.synced(save, effects, host),
@@ -199,19 +199,19 @@ impl Member {
         });
     }
 
-    /// Puts a client's request to the server, which is awake, or several that arrive together.
+    /// Passes a client's request or batch to the server, which must be awake.
     pub(super) fn take_request(
         &mut self,
         id: RequestId,
         request: &Request,
-        world: &mut World<'_>,
+        env: &mut MemberEnv<'_>,
         effects: &mut Effects,
     ) {
-        self.work(world, effects, |server, effects, host| match *request {
+        self.work(env, effects, |server, effects, host| match *request {
             Request::Transfer { to } => server.transfer(id, to, effects, host),
             Request::Read { ref key } => server.read(id, key, effects, host),
             Request::Members(change) => {
-                let addresses = host.world.network.addresses.as_ref();
+                let addresses = host.env.network.addresses.as_ref();
                 let address = addresses.and_then(|all| all.get(&change.node)).cloned();
                 server.change_members_at(id, change, address, effects, host)
             }

@@ -1,11 +1,11 @@
-//! How a member's process ends, stands still and begins again.
+//! Process lifecycle of a member: crash, restart, pause and resume.
 //!
-//! A crash takes all that is in memory; the disk keeps what was synced, and [`crate::storage`] says what of the rest.
-//! What outlives a crash on purpose: the clock's rate, a disk that does not sync, a timeout that was set.
+//! A crash loses all memory. The disk keeps what was synced; see [`crate::storage`] for the rest. The clock rate, a disk
+//! that does not sync and a forced election timeout deliberately survive a crash.
 
 use super::action::{Damage, Tear};
 use super::event::{ArmedCrash, Cause, CrashKind, Fact, Outcome, Refusal};
-use super::member::{Member, Process, Running, World};
+use super::member::{MemberEnv, Process, Running, SimMember};
 use crate::ids::Index;
 use crate::node::{Correction, Effects, Identity, NodeSettings, RaftNode, RuleName, Rules};
 use crate::rng::{Purpose, SeededRng};
@@ -13,16 +13,16 @@ use crate::server::Server;
 use crate::storage::{Recovered, RotKind, Storage, StorageError};
 use std::sync::Arc;
 
-impl Member {
-    /// The process ends: memory is gone, and with it all that was not synced.
-    pub(super) fn die(&mut self, how: CrashKind, world: &mut World<'_>) {
-        self.end(how, world);
+impl SimMember {
+    /// Crashes the process, losing its memory and all unsynced data.
+    pub(super) fn die(&mut self, how: CrashKind, env: &mut MemberEnv<'_>) {
+        self.end(how, env);
         self.disk.crash();
         self.cache_disk_contents();
     }
 
-    /// It ends, and part of what was not synced stays on the disk.
-    pub(super) fn tear(&mut self, tear: &Tear, world: &mut World<'_>) {
+    /// Crashes the process, leaving part of the unsynced data on disk.
+    pub(super) fn tear(&mut self, tear: &Tear, env: &mut MemberEnv<'_>) {
         let unsynced = self.disk.written().saturating_sub(self.disk.synced());
         let kept = match tear {
             Tear::Half => unsynced / 2,
@@ -31,31 +31,31 @@ impl Member {
         };
         match tear {
             Tear::Half | Tear::Bytes(_) => {
-                self.end(CrashKind::Torn { kept }, world);
+                self.end(CrashKind::Torn { kept }, env);
                 self.disk.tear(kept);
             }
             Tear::Zero(sectors) => {
-                self.end(CrashKind::TornZero, world);
+                self.end(CrashKind::TornZero, env);
                 self.disk.tear_zero(sectors);
             }
         }
         self.cache_disk_contents();
     }
 
-    /// It ends, if it runs, and the disk is gone too.
-    pub(super) fn wipe(&mut self, world: &mut World<'_>) {
+    /// Crashes the process, if it is up, and erases the disk.
+    pub(super) fn wipe(&mut self, env: &mut MemberEnv<'_>) {
         if self.is_up() {
-            self.end(CrashKind::Wiped, world);
+            self.end(CrashKind::Wiped, env);
         } else {
-            world.recorder.note(Fact::crashed(CrashKind::Wiped));
+            env.recorder.note(Fact::crashed(CrashKind::Wiped));
         }
         self.disk.wipe();
         self.has_lost_disk = true;
         self.cache_disk_contents();
     }
 
-    /// Damages the record of an entry on the disk; tells whether the disk has one.
-    pub(super) fn rot(&mut self, index: Index, damage: Damage, world: &mut World<'_>) -> bool {
+    /// Corrupts an entry's record on disk. Returns false if the disk has no such record.
+    pub(super) fn rot(&mut self, index: Index, damage: Damage, env: &mut MemberEnv<'_>) -> bool {
         let kind = match damage {
             Damage::Bit => RotKind::Bit,
             Damage::Zeros => RotKind::Zeros,
@@ -65,7 +65,7 @@ impl Member {
             return false;
         };
         let rotted = Fact::Rotted { index, damage, proven: at < proven_below };
-        world.recorder.note(rotted);
+        env.recorder.note(rotted);
         if !self.is_up() {
             self.cache_disk_contents();
         }
@@ -74,38 +74,38 @@ impl Member {
 
     /// Records the crash and answers the waiting clients. The caller then calls `cache_disk_contents`, which ends the
     /// process.
-    fn end(&mut self, how: CrashKind, world: &mut World<'_>) {
-        world.recorder.note(Fact::crashed(how));
+    fn end(&mut self, how: CrashKind, env: &mut MemberEnv<'_>) {
+        env.recorder.note(Fact::crashed(how));
         if let Some(running) = self.running_mut() {
             for (request, outcome) in running.server.end() {
-                world.answer(request, outcome);
+                env.answer(request, outcome);
             }
             for (request, _) in &running.stalled {
-                world.answer(*request, Outcome::Refused(Refusal::Down));
+                env.answer(*request, Outcome::Refused(Refusal::Down));
             }
         }
         self.armed = None;
-        world.network.set_paused(self.id, false);
-        world.network.lose_all_to(self.id, &mut world.recorder);
+        env.network.set_paused(self.id, false);
+        env.network.lose_all_to(self.id, &mut env.recorder);
     }
 
-    /// What a restart will read. Only bytes that were touched are read for it now.
+    /// Marks the process as down, and caches what a restart would recover. Parses bytes only if they were tampered with.
     fn cache_disk_contents(&mut self) {
         let saved = if self.disk.is_as_read() { None } else { self.disk.saved() };
         let found = saved.map_or_else(|| self.disk.peek(), Ok);
         self.process = Process::Down(found.map(Box::new));
     }
 
-    /// A new process from the disk. It stays down if what the disk had synced is damaged.
+    /// Starts a new process from the disk. The member stays down if synced data is corrupt.
     pub(super) fn restart(
         &mut self,
         settings: NodeSettings,
         rules: Rules,
         seed: u64,
-        world: &mut World<'_>,
+        env: &mut MemberEnv<'_>,
     ) {
         let found = match &self.process {
-            // It was read when the process ended, or when it was damaged since.
+            // The disk was already read, at the crash or when it was corrupted afterwards.
             Process::Down(Err(damage)) if !self.disk.is_outside_model() => Err(damage.clone()),
             _ => self.disk.recover(),
         };
@@ -113,8 +113,8 @@ impl Member {
             Ok(recovered) => {
                 self.life += 1;
                 self.disk.renews_torn = self.behaviour.has(Correction::TornLogsAreRewritten);
-                world.recorder.about(self.id, self.life);
-                Self::note_recovery(&recovered, rules, world);
+                env.recorder.set_node(self.id, self.life);
+                Self::note_recovery(&recovered, rules, env);
                 self.start(settings, rules, recovered, seed);
             }
             Err(error) => {
@@ -122,24 +122,24 @@ impl Member {
                     StorageError::Damaged { at, why } => (*at, why.as_str().into()),
                     StorageError::Failed { what } => (0, (*what).into()),
                 };
-                world.recorder.note(Fact::DamageFound { at, why });
+                env.recorder.note(Fact::DamageFound { at, why });
                 self.process = Process::Down(Err(error));
             }
         }
     }
 
-    fn note_recovery(recovered: &Recovered, rules: Rules, world: &mut World<'_>) {
+    fn note_recovery(recovered: &Recovered, rules: Rules, env: &mut MemberEnv<'_>) {
         if let Some(cut) = &recovered.cut {
-            world.recorder.note(Fact::TailCut { at: cut.at, bytes: cut.bytes.len() as u64 });
+            env.recorder.note(Fact::TailCut { at: cut.at, bytes: cut.bytes.len() as u64 });
         }
         let (hard_state, last) = (recovered.hard_state, recovered.log.last());
         let is_forgotten = last.index > Index::ZERO && !rules.holds(RuleName::LogSurvivesCrash);
         let off = is_forgotten.then_some(RuleName::LogSurvivesCrash);
         let restarted = Fact::Restarted { hard_state, last };
-        world.recorder.note_without(off, restarted);
+        env.recorder.note_despite(off, restarted);
     }
 
-    /// Begins to run, from what the disk gave back.
+    /// Starts the process from recovered state.
     #[inline(always)]
     pub(super) fn start(
         &mut self,
@@ -149,7 +149,7 @@ impl Member {
         seed: u64,
     ) {
         self.rng = SeededRng::new(seed, Purpose::Timers, self.id.0, self.life);
-        let (id, config, forced_timeout) = (self.id, self.began_with, self.forced_timeout);
+        let (id, config, forced_timeout) = (self.id, self.initial_config, self.forced_timeout);
         let rules = rules.with_behaviour(self.behaviour);
         let settings = self.with_own_flow(settings);
         let identity = Identity { id, config, settings, rules, forced_timeout };
@@ -159,73 +159,71 @@ impl Member {
         self.process = Process::Up(Running::new(server));
     }
 
-    /// The process stands still.
-    pub(super) fn pause(&mut self, world: &mut World<'_>) {
+    pub(super) fn pause(&mut self, env: &mut MemberEnv<'_>) {
         if let Some(running) = self.running_mut() {
             running.paused = true;
-            world.network.set_paused(self.id, true);
-            world.recorder.note(Fact::Paused);
+            env.network.set_paused(self.id, true);
+            env.recorder.note(Fact::Paused);
         }
     }
 
-    /// It goes on, first with what clients asked meanwhile.
-    pub(super) fn resume(&mut self, world: &mut World<'_>, effects: &mut Effects) {
+    /// Resumes the process, and handles the requests that arrived during the pause.
+    pub(super) fn resume(&mut self, env: &mut MemberEnv<'_>, effects: &mut Effects) {
         let Some(running) = self.running_mut() else {
             return;
         };
         running.paused = false;
         let stalled = std::mem::take(&mut running.stalled);
-        world.network.set_paused(self.id, false);
-        world.recorder.note(Fact::Resumed);
+        env.network.set_paused(self.id, false);
+        env.recorder.note(Fact::Resumed);
         for (id, request) in stalled {
             if self.is_up() {
-                world.recorder.because(Cause::Request(id));
-                self.take_request(id, &request, world, effects);
+                env.recorder.set_cause(Cause::Request(id));
+                self.take_request(id, &request, env, effects);
             } else {
-                world.answer(id, Outcome::Refused(Refusal::Down));
+                env.answer(id, Outcome::Refused(Refusal::Down));
             }
         }
     }
 
-    /// Its clock runs at another rate, in thousandths.
-    pub(super) fn set_clock(&mut self, rate: u64, world: &mut World<'_>) {
+    /// Sets the clock rate, in thousandths.
+    pub(super) fn set_clock(&mut self, rate: u64, env: &mut MemberEnv<'_>) {
         self.clock.rate = rate;
-        world.recorder.note(Fact::ClockSet { thousandths: rate });
+        env.recorder.note(Fact::ClockSet { thousandths: rate });
     }
 
-    /// Its election timeout is set, now and for later; none: chance again.
-    pub(super) fn set_timeout(&mut self, ticks: Option<u64>, world: &mut World<'_>) {
+    /// Fixes the current and all later election timeouts; `None` makes them random again.
+    pub(super) fn set_timeout(&mut self, ticks: Option<u64>, env: &mut MemberEnv<'_>) {
         self.forced_timeout = ticks;
         if let Some(running) = self.running_mut() {
             running.server.node.force_timeout(ticks);
         }
-        world.recorder.note(Fact::TimeoutSet { ticks });
+        env.recorder.note(Fact::TimeoutSet { ticks });
     }
 
-    /// Its disk stops syncing, or syncs at once all that waits.
+    /// Stops or resumes syncing. Resuming syncs all pending saves at once.
     pub(super) fn set_syncing(
         &mut self,
         syncs: bool,
-        world: &mut World<'_>,
+        env: &mut MemberEnv<'_>,
         effects: &mut Effects,
     ) {
         self.syncs = syncs;
-        world.recorder.note(Fact::SyncSwitched { on: syncs });
+        env.recorder.note(Fact::SyncSwitched { on: syncs });
         if syncs {
-            self.sync_all(world, effects);
+            self.sync_all(env, effects);
         }
     }
 
-    /// All that waits for its disk becomes durable now, and what is written because of that too.
-    pub(super) fn sync_all(&mut self, world: &mut World<'_>, effects: &mut Effects) {
+    /// Syncs all pending saves now, including any that are written as a result.
+    pub(super) fn sync_all(&mut self, env: &mut MemberEnv<'_>, effects: &mut Effects) {
         while self.is_awake() && self.has_pending_sync() {
-            self.sync_oldest(world, effects);
+            self.sync_oldest(env, effects);
         }
     }
 
-    /// A crash waits for its moment.
-    pub(super) fn arm(&mut self, armed: ArmedCrash, world: &mut World<'_>) {
+    pub(super) fn arm(&mut self, armed: ArmedCrash, env: &mut MemberEnv<'_>) {
         self.armed = Some(armed);
-        world.recorder.note(Fact::CrashArmed(armed));
+        env.recorder.note(Fact::CrashArmed(armed));
     }
 }

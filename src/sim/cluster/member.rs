@@ -1,11 +1,11 @@
-//! One server of the cluster: its process while it is up, its disk, its clock.
+//! Cluster member: one simulated server with its process, disk and clock.
 //!
-//! A member puts inputs to its [`RaftNode`] and carries out what follows, in the order of [`crate::server`]; how
-//! it dies and comes back is in [`super::life`]. It knows no other member: what it says goes to the network.
+//! A member feeds inputs to its [`RaftNode`] and carries out the effects in the order that [`crate::server`] defines.
+//! Crashes and restarts are in [`super::life`]. Members communicate only through the network.
 
 use super::event::{ArmedCrash, Cause, Fact, Outcome, Refusal, RequestId};
 use super::network::Network;
-use super::trace::Recorder;
+use super::trace::EventRecorder;
 use crate::ids::{Index, NodeId, Tick};
 use crate::log::{Config, HardState};
 use crate::node::{Behaviour, Digest, Effects, NodeSettings, RaftNode, Rules, SaveNumber};
@@ -18,51 +18,51 @@ use std::sync::{Arc, OnceLock};
 
 use super::action::Request;
 
-/// The rate of a clock that runs like the world's, in thousandths.
+/// The normal clock rate, in thousandths.
 pub(super) const CLOCK_RATE: u64 = 1000;
 
 #[derive(Clone, Debug)]
-pub(super) struct Member {
+pub(super) struct SimMember {
     pub(super) id: NodeId,
-    /// The members that it knows without a log: none where it came later.
-    pub(super) began_with: Config,
+    /// Its initial configuration; empty for a server that joined later.
+    pub(super) initial_config: Config,
     pub(super) behaviour: Behaviour,
-    /// Its own `batch` and `inflight`, where it does not go by the cluster's.
+    /// Its overrides of the cluster's `batch` and `inflight`.
     pub(super) flow: Option<(u64, u64)>,
     pub(super) has_lost_disk: bool,
-    /// How many processes have run from this disk; the present one included.
+    /// The number of processes that have run from this disk, including the current one.
     pub(super) life: u64,
     pub(super) process: Process,
     pub(super) disk: MemDisk,
-    /// Where damage falls on the disk.
+    /// Chooses where corruption hits the disk.
     pub(super) damage_rng: SeededRng,
-    /// What election timeouts are drawn from; new in every life.
+    /// Draws election timeouts; reseeded in every life.
     pub(super) rng: SeededRng,
     pub(super) forced_timeout: Option<u64>,
-    pub(super) clock: OwnClock,
+    pub(super) clock: LocalClock,
     pub(super) syncs: bool,
     pub(super) armed: Option<ArmedCrash>,
-    /// Of a member that copies share it is computed once.
-    pub(super) digest: Kept<Digest>,
+    /// Cached, so that clusters that share this member hash it only once.
+    pub(super) digest: Cached<Digest>,
 }
 
-/// What follows from a value, and is kept beside it until it changes. A copy begins without: it is made to be changed.
+/// A lazily computed value. A clone starts empty, because its owner is cloned only to be modified.
 #[derive(Debug)]
-pub(super) struct Kept<T>(OnceLock<Box<T>>);
+pub(super) struct Cached<T>(OnceLock<Box<T>>);
 
-impl<T> Default for Kept<T> {
+impl<T> Default for Cached<T> {
     fn default() -> Self {
         Self(OnceLock::new())
     }
 }
 
-impl<T> Clone for Kept<T> {
+impl<T> Clone for Cached<T> {
     fn clone(&self) -> Self {
         Self::default()
     }
 }
 
-impl<T> Kept<T> {
+impl<T> Cached<T> {
     pub(super) fn get(&self, make: impl FnOnce() -> T) -> &T {
         self.0.get_or_init(|| Box::new(make()))
     }
@@ -76,60 +76,59 @@ impl<T> Kept<T> {
 )]
 pub(super) enum Process {
     Up(Running),
-    /// What a look at the disk gives.
+    /// The state that a restart would recover.
     Down(Result<Box<Recovered>, StorageError>),
 }
 
-/// What is gone after a crash.
+/// Volatile state, lost in a crash.
 #[derive(Clone, Debug)]
 pub(super) struct Running {
     pub(super) server: Server,
-    /// What was written and is not synced yet.
     pub(super) pending: VecDeque<PendingSync>,
     pub(super) paused: bool,
-    /// What clients asked while the process stood still.
+    /// Requests that arrived while the process was paused.
     pub(super) stalled: Vec<(RequestId, Request)>,
 }
 
-/// A save that is written and not synced yet.
+/// A save that is written but not yet synced.
 #[derive(Clone, Copy, Debug)]
 pub(super) struct PendingSync {
     pub(super) save: SaveNumber,
     /// The length of the file after it, in bytes.
     pub(super) end: u64,
-    /// Term and vote that the file gives back up to there.
+    /// The term and vote on disk as of `end`.
     pub(super) hard_state: HardState,
     pub(super) due: Tick,
 }
 
-/// A clock that may run faster or slower than the world's.
+/// A clock that may run faster or slower than the global one.
 #[derive(Clone, Copy, Hash, Debug)]
-pub(super) struct OwnClock {
-    /// Its ticks in a thousand of the world's.
+pub(super) struct LocalClock {
+    /// Local ticks per thousand global ticks.
     pub(super) rate: u64,
     credit: u64,
 }
 
-/// What surrounds a member while it carries out one step.
-pub(super) struct World<'a> {
+/// The environment of a member during one step.
+pub(super) struct MemberEnv<'a> {
     pub(super) network: &'a mut Network,
-    pub(super) recorder: Recorder<'a>,
+    pub(super) recorder: EventRecorder<'a>,
     pub(super) sync_ticks: u64,
 }
 
-impl World<'_> {
-    /// The member at work answers a client.
+impl MemberEnv<'_> {
+    /// Records the current member's answer to a client.
     pub(super) fn answer(&mut self, request: RequestId, outcome: Outcome) {
         self.recorder.note(Fact::Answered { request, outcome });
     }
 }
 
-impl OwnClock {
+impl LocalClock {
     pub(super) fn new() -> Self {
         Self { rate: CLOCK_RATE, credit: 0 }
     }
 
-    /// How many ticks of its own fall in one of the world's.
+    /// Advances by one global tick, and returns the number of local ticks in it.
     pub(super) fn ticks_due(&mut self) -> u64 {
         if self.rate == CLOCK_RATE {
             return 1;
@@ -147,12 +146,12 @@ impl Running {
     }
 }
 
-impl Member {
-    /// A member before its first process.
-    pub(super) fn new(id: NodeId, seed: u64, disk: MemDisk, began_with: Config) -> Self {
+impl SimMember {
+    /// Creates a member that has not started yet.
+    pub(super) fn new(id: NodeId, seed: u64, disk: MemDisk, initial_config: Config) -> Self {
         Self {
             id,
-            began_with,
+            initial_config,
             behaviour: Behaviour::LATEST,
             flow: None,
             has_lost_disk: false,
@@ -162,15 +161,15 @@ impl Member {
             damage_rng: SeededRng::new(seed, Purpose::Disk, id.0, 1),
             rng: SeededRng::new(seed, Purpose::Timers, id.0, 0),
             forced_timeout: None,
-            clock: OwnClock::new(),
+            clock: LocalClock::new(),
             syncs: true,
             armed: None,
-            digest: Kept::default(),
+            digest: Cached::default(),
         }
     }
 
-    /// Puts rules in force. What is written while one is off may break Raft's promises for ever: then a disk that is
-    /// read again finds them, and does not take them for damage.
+    /// Sets the enabled rules. Data written while a rule is off may violate Raft's invariants for good, so the disk is told
+    /// to recover such data rather than report it as corrupt.
     pub(super) fn set_rules(&mut self, rules: Rules) {
         if !rules.all_hold() {
             self.disk.set_outside_model(true);
@@ -181,7 +180,7 @@ impl Member {
         }
     }
 
-    /// Gives its process, and every later one, another behaviour.
+    /// Sets the behaviour of this and every later process.
     pub(super) fn set_behaviour(&mut self, behaviour: Behaviour) {
         self.behaviour = behaviour;
         if let Some(rules) = self.running().map(|running| running.server.node.rules()) {
@@ -189,7 +188,7 @@ impl Member {
         }
     }
 
-    /// Its process goes by other settings.
+    /// Applies new settings to the running process.
     pub(super) fn set(&mut self, settings: NodeSettings) {
         let settings = self.with_own_flow(settings);
         if let Process::Up(running) = &mut self.process {
@@ -213,7 +212,7 @@ impl Member {
         self.running().is_some()
     }
 
-    /// The process, while it is up; paused or not.
+    /// The process, if it is up, even when paused.
     pub(super) fn running(&self) -> Option<&Running> {
         match &self.process {
             Process::Up(running) => Some(running),
@@ -228,12 +227,11 @@ impl Member {
         }
     }
 
-    /// Whether the process is up and moves.
+    /// Whether the process is up and not paused.
     pub(super) fn is_awake(&self) -> bool {
         self.running().is_some_and(|running| !running.paused)
     }
 
-    /// Whether a save is to be synced at this moment.
     pub(super) fn sync_is_due(&self, now: Tick) -> bool {
         let due = |running: &Running| {
             running.pending.front().is_some_and(|save| save.due <= now) && !running.paused
@@ -241,12 +239,11 @@ impl Member {
         self.running().is_some_and(due) && self.syncs
     }
 
-    /// Whether anything waits for the disk.
     pub(super) fn has_pending_sync(&self) -> bool {
         self.running().is_some_and(|running| !running.pending.is_empty())
     }
 
-    /// Lets one tick of its own clock pass if its node only counts it, as it mostly does. False: nothing was done.
+    /// Fast path for a local tick that only advances counters, as most do. If it returns false, nothing has changed.
     #[inline(always)]
     pub(super) fn pass_quiet_tick(&mut self) -> bool {
         self.running_mut().is_some_and(|Running { server, .. }| {
@@ -256,32 +253,32 @@ impl Member {
         })
     }
 
-    /// One tick of its own clock; tells whether it acted.
-    pub(super) fn tick(&mut self, world: &mut World<'_>, effects: &mut Effects) -> bool {
+    /// Runs one local tick. Returns whether the node acted.
+    pub(super) fn tick(&mut self, env: &mut MemberEnv<'_>, effects: &mut Effects) -> bool {
         let Some(running) = self.running().filter(|running| !running.paused) else {
             return false;
         };
         let due = running.server.node.snapshot_due();
-        // Before anything else, so that whoever watches has seen every entry that is deleted.
+        // Snapshot first, so that observers have already seen every entry that it deletes.
         if let Some(last) = due {
-            self.take_snapshot(Some(last.index), world, effects);
+            self.take_snapshot(Some(last.index), env, effects);
         }
         let acted = self.input(effects, |node, rng, effects| {
             node.tick(rng, effects);
-            // A save comes without an event after a rule about saving is switched on again.
+            // After a persistence rule is switched back on, a save can come without an event.
             !effects.events.is_empty() || !effects.messages.is_empty() || effects.save.is_some()
         });
         let acted = acted == Some(true)
             || self.running().is_some_and(|running| running.server.has_overdue_transfer());
         if acted {
-            self.carry_out(world, effects);
+            self.carry_out(env, effects);
         } else {
             effects.clear();
         }
         acted || due.is_some()
     }
 
-    /// Puts an input to the node, if it is awake; its effects are yet to be carried out.
+    /// Feeds an input to the node, if it is awake. The caller must carry out the effects.
     pub(super) fn input<T>(
         &mut self,
         effects: &mut Effects,
@@ -295,35 +292,35 @@ impl Member {
         }
     }
 
-    /// Hears a client's request, or several that arrive together: `first` is the number of the first.
+    /// Receives a client's request or batch. `first` is the id of its first request.
     pub(super) fn ask(
         &mut self,
         first: RequestId,
         request: &Request,
-        world: &mut World<'_>,
+        env: &mut MemberEnv<'_>,
         effects: &mut Effects,
     ) {
         for (request, what) in request.numbered_from(first) {
-            world.recorder.because(Cause::Request(request));
-            world.recorder.note(Fact::Asked { request, what: what.clone() });
+            env.recorder.set_cause(Cause::Request(request));
+            env.recorder.note(Fact::Asked { request, what: what.clone() });
         }
-        // Whoever only wants to look needs nobody to answer: what stands still can be looked at, too.
+        // A peek needs no work from the server, so it succeeds even during a pause.
         if let (Request::Peek { key }, Process::Up(running)) = (request, &self.process) {
-            return world.answer(first, running.server.peek(key, None));
+            return env.answer(first, running.server.peek(key, None));
         }
         if self.is_awake() {
-            return self.take_request(first, request, world, effects);
+            return self.take_request(first, request, env, effects);
         }
         for (id, what) in request.numbered_from(first) {
-            world.recorder.because(Cause::Request(id));
+            env.recorder.set_cause(Cause::Request(id));
             match &mut self.process {
                 Process::Up(running) => running.stalled.push((id, what.clone())),
-                Process::Down(_) => world.answer(id, Outcome::Refused(Refusal::Down)),
+                Process::Down(_) => env.answer(id, Outcome::Refused(Refusal::Down)),
             }
         }
     }
 
-    /// Whether clients wait for it to go on, or for entries to be applied; for observers.
+    /// The waiting requests, each with the index of its entry, or `None` if it waits for the process to resume.
     pub(super) fn waiting(&self) -> impl Iterator<Item = (RequestId, Option<Index>)> {
         self.running().into_iter().flat_map(|running| {
             let stalled = running.stalled.iter().map(|(request, _)| (*request, None));
@@ -333,41 +330,41 @@ impl Member {
     }
 }
 
-/// Members are shared between copies of a cluster until one of them changes.
+/// A copy-on-write member, shared between clones of a cluster.
 #[derive(Debug)]
 pub(super) enum SharedMember {
-    /// With the number of changes since it was made, or cloned from another.
-    Shared(Arc<Member>, u8),
-    /// One that changes all the time: to ask before each change whether it is shared would take longer than to copy it
-    /// for the next keyframe.
-    Own(Box<Member>),
+    /// With the number of changes since it was created or cloned.
+    Shared(Arc<SimMember>, u8),
+    /// A member that changes constantly. Checking for sharing before each change would cost more than copying it for the
+    /// next keyframe.
+    Own(Box<SimMember>),
 }
 
-/// A member is taken for one that changes all the time after this many changes.
+/// The number of changes after which a member becomes [`SharedMember::Own`].
 const CHANGES_UNTIL_OWN: u8 = 64;
 
 impl SharedMember {
-    pub(super) fn new(member: Member) -> Self {
+    pub(super) fn new(member: SimMember) -> Self {
         Self::Shared(Arc::new(member), 0)
     }
 
-    /// The only way to change it, so that what is kept beside it is always true.
+    /// The only mutable access, so that the cached digest is always invalidated.
     #[inline(always)]
-    pub(super) fn change(&mut self) -> &mut Member {
+    pub(super) fn change(&mut self) -> &mut SimMember {
         let member = match self {
             Self::Own(member) => member,
             Self::Shared(..) => self.unshare(),
         };
         if member.digest.0.get().is_some() {
-            member.digest = Kept::default();
+            member.digest = Cached::default();
         }
         member
     }
 
     #[inline(never)]
-    fn unshare(&mut self) -> &mut Member {
+    fn unshare(&mut self) -> &mut SimMember {
         if let Self::Shared(member, CHANGES_UNTIL_OWN) = self {
-            *self = Self::Own(Box::new(Member::clone(member)));
+            *self = Self::Own(Box::new(SimMember::clone(member)));
         }
         match self {
             Self::Own(member) => member,
@@ -383,15 +380,15 @@ impl Clone for SharedMember {
     fn clone(&self) -> Self {
         match self {
             Self::Shared(member, _) => Self::Shared(Arc::clone(member), 0),
-            Self::Own(member) => Self::new(Member::clone(member)),
+            Self::Own(member) => Self::new(SimMember::clone(member)),
         }
     }
 }
 
 impl Deref for SharedMember {
-    type Target = Member;
+    type Target = SimMember;
 
-    fn deref(&self) -> &Member {
+    fn deref(&self) -> &SimMember {
         match self {
             Self::Shared(member, _) => member,
             Self::Own(member) => member,

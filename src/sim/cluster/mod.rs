@@ -1,8 +1,8 @@
-//! The cluster: members, links, faults and one clock, as one plain value.
+//! Simulated cluster: members, links, faults and one clock, as a plain value.
 //!
-//! [`action`] is every way to touch it, [`plan`] makes steps of actions, [`cluster`] performs them one by one;
-//! [`event`] is what happens, [`view`] what an observer may see. `host` is what a server runs on here: a disk that can
-//! fail, and links that can be cut. Nothing here knows text, conditions, a screen or real time.
+//! [`action`] lists the operations, [`plan`] breaks them into steps, and [`cluster`] performs one step at a time.
+//! [`event`] describes what happens, and [`view`] gives read-only access. `host` provides each server with a disk that can
+//! fail and links that can be cut. Nothing here depends on the play language, conditions, a screen or real time.
 
 pub mod action;
 pub mod bounds;

@@ -1,11 +1,11 @@
-//! Links between nodes: cuts, holds, losses, delays, repetition.
+//! Simulated network: cuts, holds, losses, delays and duplicates.
 //!
-//! What a node sends passes through here into the transport.
+//! Every message that a node sends passes through here into the transport.
 
 use super::action::{Cut, Heal, Link, Traffic};
 use super::event::{Fact, Loss};
 use super::settings::NetworkSettings;
-use super::trace::Recorder;
+use super::trace::EventRecorder;
 use crate::ids::{NodeId, NodeMap, NodeSet, Tick};
 use crate::log::addresses::Addresses;
 use crate::rng::SeededRng;
@@ -18,27 +18,27 @@ use std::sync::Arc;
 pub struct Network {
     pub(super) settings: NetworkSettings,
     pub(super) flights: MemTransport,
-    /// For each node, whom it cannot send to.
+    /// For each node, the nodes that it cannot send to.
     pub(super) cut: Arc<NodeMap<NodeSet>>,
-    /// Nodes isolated by name, which covers nodes that come later.
+    /// Nodes named in an `isolate`; they are also cut off from nodes that join later.
     pub(super) isolated: NodeSet,
-    /// Nodes whose process stands still: what arrives waits.
+    /// Paused nodes; messages to them wait.
     pub(super) paused: NodeSet,
-    /// Sorted, each once; and so are the losses.
+    /// Sorted and without duplicates, like `losses`.
     pub(super) holds: Vec<Traffic>,
     pub(super) losses: Vec<Traffic>,
-    /// Where new servers are said to listen; only the replay of server processes has any.
+    /// The addresses of new servers; set only when replaying server processes.
     pub(super) addresses: Option<Arc<Addresses>>,
     pub(super) rng: SeededRng,
-    /// For how many messages the rng was not asked yet.
+    /// The number of messages whose random draws were skipped: see [`Self::draw`].
     pub(super) undrawn: u64,
     pub(super) last: MessageNumber,
-    /// Whether every message arrives, each as late as all others: see [`Self::note_whether_plain`].
-    pub(super) is_plain: bool,
+    /// Whether every message arrives, with the same delay. Maintained by [`Self::update_is_fault_free`].
+    pub(super) is_fault_free: bool,
 }
 
-/// What chance says of a message.
-struct Luck {
+/// The random draws for one message.
+struct Draws {
     is_lost: bool,
     due: Tick,
     comes_twice: bool,
@@ -59,27 +59,26 @@ impl Network {
             rng,
             undrawn: 0,
             last: MessageNumber(0),
-            is_plain: false,
+            is_fault_free: false,
         };
-        network.note_whether_plain();
+        network.update_is_fault_free();
         network
     }
 
-    /// Works out `is_plain` again: to be called whenever settings or links have changed.
-    pub(super) fn note_whether_plain(&mut self) {
-        let is_certain = !self.settings.leaves_to_chance() && !self.settings.encodes;
+    /// Recomputes `is_fault_free`. Call it after every change to settings or links.
+    pub(super) fn update_is_fault_free(&mut self) {
+        let is_certain = !self.settings.is_random() && !self.settings.encodes;
         let is_free = self.holds.is_empty() && self.losses.is_empty() && self.paused.is_empty();
-        self.is_plain = is_certain && is_free && !self.has_cuts();
+        self.is_fault_free = is_certain && is_free && !self.has_cuts();
     }
 
-    /// A new node is there: only those that are isolated by name do not reach it.
+    /// Connects a new node to all nodes that are not isolated.
     pub(super) fn join(&mut self, node: NodeId) {
         let isolated = self.isolated;
         Arc::make_mut(&mut self.cut).insert(node, isolated);
         isolated.iter().for_each(|other| self.set_cut(other, node, true));
     }
 
-    /// Whether what the one sends to the other is lost.
     pub fn is_cut(&self, from: NodeId, to: NodeId) -> bool {
         self.cut.get(from).is_some_and(|cut| cut.contains(to))
     }
@@ -89,13 +88,14 @@ impl Network {
         !self.isolated.is_empty() || self.cut.values().any(|cut| !cut.is_empty())
     }
 
-    /// Whether the fate of a message is independent of those sent before it: chance neither loses nor repeats any,
-    /// and no link can be full.
+    /// Whether a message's fate is independent of earlier messages: none is lost or duplicated at random, and no link can
+    /// be full.
     pub(crate) fn is_predictable(&self) -> bool {
-        !self.settings.tosses_coins() && (self.flights.len() as u64) < self.settings.link_queue_max
+        !self.settings.has_random_faults()
+            && (self.flights.len() as u64) < self.settings.link_queue_max
     }
 
-    /// The nodes that were isolated by name and not healed since.
+    /// The nodes that were explicitly isolated and not healed since.
     pub fn isolated(&self) -> NodeSet {
         self.isolated
     }
@@ -104,37 +104,37 @@ impl Network {
         self.holds.iter()
     }
 
-    /// The fewest ticks that a message travels now.
+    /// The current minimum message delay, in ticks.
     pub fn delay_min(&self) -> u64 {
         self.settings.delay_min
     }
 
-    /// What is lost on purpose.
+    /// The traffic that is being dropped on purpose.
     pub fn losses(&self) -> impl Iterator<Item = &Traffic> {
         self.losses.iter()
     }
 
-    pub(super) fn cut(&mut self, cut: Cut, recorder: &mut Recorder<'_>) {
+    pub(super) fn cut(&mut self, cut: Cut, recorder: &mut EventRecorder<'_>) {
         let (a, b) = cut.ends();
         self.set_cut(a, b, true);
         if matches!(cut, Cut::Between(..)) {
             self.set_cut(b, a, true);
         }
-        recorder.note_all(Fact::WasCut(cut));
-        self.lose_what_is_cut(recorder);
+        recorder.note_global(Fact::WasCut(cut));
+        self.lose_on_cut_links(recorder);
     }
 
-    pub(super) fn isolate(&mut self, nodes: NodeSet, recorder: &mut Recorder<'_>) {
+    pub(super) fn isolate(&mut self, nodes: NodeSet, recorder: &mut EventRecorder<'_>) {
         for node in nodes.iter() {
             self.isolated.insert(node);
             self.set_all(node, true);
         }
-        recorder.note_all(Fact::Isolated { nodes });
-        self.lose_what_is_cut(recorder);
+        recorder.note_global(Fact::Isolated { nodes });
+        self.lose_on_cut_links(recorder);
     }
 
-    /// Every link anew: cut between the groups, whole within. No node is in two of them; those in none are one more.
-    pub(super) fn partition(&mut self, groups: &[Vec<NodeId>], recorder: &mut Recorder<'_>) {
+    /// Resets all links: cut between groups, connected within each. Groups are disjoint; unlisted nodes form one more.
+    pub(super) fn partition(&mut self, groups: &[Vec<NodeId>], recorder: &mut EventRecorder<'_>) {
         let everyone = self.cut.nodes();
         let mut groups: Vec<NodeSet> =
             groups.iter().map(|group| group.iter().copied().collect()).collect();
@@ -147,11 +147,11 @@ impl Network {
             let own = groups.iter().find(|group| group.contains(node));
             own.map_or(NodeSet::EMPTY, |own| everyone.without(*own))
         }));
-        recorder.note_all(Fact::Partitioned { groups: groups.into() });
-        self.lose_what_is_cut(recorder);
+        recorder.note_global(Fact::Partitioned { groups: groups.into() });
+        self.lose_on_cut_links(recorder);
     }
 
-    pub(super) fn heal(&mut self, heal: Heal, recorder: &mut Recorder<'_>) {
+    pub(super) fn heal(&mut self, heal: Heal, recorder: &mut EventRecorder<'_>) {
         match heal {
             Heal::Everything => {
                 self.isolated = NodeSet::EMPTY;
@@ -167,77 +167,82 @@ impl Network {
                 self.set_all(node, false);
             }
         }
-        recorder.note_all(Fact::Healed(heal));
+        recorder.note_global(Fact::Healed(heal));
     }
 
-    pub(super) fn hold(&mut self, traffic: Traffic, recorder: &mut Recorder<'_>) {
-        begin(&mut self.holds, traffic);
-        recorder.note_all(Fact::Held(traffic));
+    pub(super) fn hold(&mut self, traffic: Traffic, recorder: &mut EventRecorder<'_>) {
+        insert_sorted(&mut self.holds, traffic);
+        recorder.note_global(Fact::Held(traffic));
         self.refresh();
     }
 
-    /// Ends a hold, or every one; tells whether it was there.
+    /// Ends one hold, or all. Returns whether there was any to end.
     pub(super) fn release(
         &mut self,
         traffic: Option<Traffic>,
-        recorder: &mut Recorder<'_>,
+        recorder: &mut EventRecorder<'_>,
     ) -> bool {
-        let was_there = end(&mut self.holds, traffic);
+        let was_there = remove_matching(&mut self.holds, traffic);
         if was_there {
-            recorder.note_all(Fact::Released(traffic));
+            recorder.note_global(Fact::Released(traffic));
             self.refresh();
         }
         was_there
     }
 
-    pub(super) fn lose(&mut self, traffic: Traffic, recorder: &mut Recorder<'_>) {
-        begin(&mut self.losses, traffic);
-        recorder.note_all(Fact::Losing(traffic));
+    pub(super) fn lose(&mut self, traffic: Traffic, recorder: &mut EventRecorder<'_>) {
+        insert_sorted(&mut self.losses, traffic);
+        recorder.note_global(Fact::Losing(traffic));
     }
 
-    /// Ends a loss, or every one; tells whether it was there.
-    pub(super) fn keep(&mut self, traffic: Option<Traffic>, recorder: &mut Recorder<'_>) -> bool {
-        let was_there = end(&mut self.losses, traffic);
+    /// Stops dropping this traffic, or all traffic. Returns whether any was being dropped.
+    pub(super) fn keep(
+        &mut self,
+        traffic: Option<Traffic>,
+        recorder: &mut EventRecorder<'_>,
+    ) -> bool {
+        let was_there = remove_matching(&mut self.losses, traffic);
         if was_there {
-            recorder.note_all(Fact::Keeping(traffic));
+            recorder.note_global(Fact::Keeping(traffic));
         }
         was_there
     }
 
-    /// Notes that a process stands still, or goes on.
     pub(super) fn set_paused(&mut self, node: NodeId, paused: bool) {
         let changed = if paused { self.paused.insert(node) } else { self.paused.remove(node) };
         if changed {
-            self.note_whether_plain();
+            self.update_is_fault_free();
             self.refresh();
         }
     }
 
     /// Loses everything in flight to a node that is down.
-    pub(super) fn lose_all_to(&mut self, node: NodeId, recorder: &mut Recorder<'_>) {
+    pub(super) fn lose_all_to(&mut self, node: NodeId, recorder: &mut EventRecorder<'_>) {
         self.lose_where(Loss::Down, recorder, |flight| flight.envelope.to == node);
     }
 
-    /// Loses a message by hand.
-    pub(super) fn drop_one(&mut self, number: MessageNumber, recorder: &mut Recorder<'_>) {
+    pub(super) fn drop_one(&mut self, number: MessageNumber, recorder: &mut EventRecorder<'_>) {
         self.lose_one(number, Loss::Dropped, recorder);
     }
 
-    /// Moves a message's due tick later.
-    pub(super) fn delay(&mut self, number: MessageNumber, ticks: u64, recorder: &mut Recorder<'_>) {
+    pub(super) fn delay(
+        &mut self,
+        number: MessageNumber,
+        ticks: u64,
+        recorder: &mut EventRecorder<'_>,
+    ) {
         let Some(due) = self.flights.get(number).map(|flight| flight.due.plus(ticks)) else {
             return;
         };
         self.flights.set_due(number, due);
-        recorder.note_all(Fact::Delayed { number, due });
+        recorder.note_global(Fact::Delayed { number, due });
     }
 
-    /// Takes a message out of flight for good.
     pub(super) fn lose_one(
         &mut self,
         number: MessageNumber,
         why: Loss,
-        recorder: &mut Recorder<'_>,
+        recorder: &mut EventRecorder<'_>,
     ) {
         if let Some(place) = self.flights.place(number) {
             recorder.lost(number, &self.flights.at(place).envelope, why);
@@ -245,8 +250,8 @@ impl Network {
         }
     }
 
-    /// Puts a second copy in flight, due when the first is.
-    pub(super) fn duplicate(&mut self, original: MessageNumber, recorder: &mut Recorder<'_>) {
+    /// Puts a second copy in flight, due at the same tick.
+    pub(super) fn duplicate(&mut self, original: MessageNumber, recorder: &mut EventRecorder<'_>) {
         let Some(flight) = self.flights.get(original).cloned() else {
             return;
         };
@@ -258,15 +263,15 @@ impl Network {
         &mut self,
         original: MessageNumber,
         mut flight: InFlight,
-        recorder: &mut Recorder<'_>,
+        recorder: &mut EventRecorder<'_>,
     ) {
         flight.number = self.next_number();
-        recorder.note_all(Fact::Copied { original, number: flight.number });
+        recorder.note_global(Fact::Copied { original, number: flight.number });
         self.launch(flight, recorder);
     }
 
     #[inline(always)]
-    fn launch(&mut self, flight: InFlight, recorder: &mut Recorder<'_>) {
+    fn launch(&mut self, flight: InFlight, recorder: &mut EventRecorder<'_>) {
         if self.is_full(&flight.envelope) {
             recorder.lost(flight.number, &flight.envelope, Loss::QueueFull);
         } else {
@@ -274,7 +279,7 @@ impl Network {
         }
     }
 
-    /// A link can only be full when as many messages are in flight at all, so counting them is rare.
+    /// A link can be full only if the total in flight reaches its limit, so the per-link count is rarely needed.
     #[inline(always)]
     fn is_full(&self, envelope: &Envelope) -> bool {
         let most = usize::try_from(self.settings.link_queue_max).unwrap_or(usize::MAX);
@@ -305,7 +310,7 @@ impl Network {
         }
     }
 
-    fn lose_what_is_cut(&mut self, recorder: &mut Recorder<'_>) {
+    fn lose_on_cut_links(&mut self, recorder: &mut EventRecorder<'_>) {
         let cut = self.cut.clone();
         self.lose_where(Loss::Cut, recorder, |flight| {
             cut.get(flight.envelope.from).is_some_and(|cut| cut.contains(flight.envelope.to))
@@ -315,7 +320,7 @@ impl Network {
     fn lose_where(
         &mut self,
         why: Loss,
-        recorder: &mut Recorder<'_>,
+        recorder: &mut EventRecorder<'_>,
         lost: impl Fn(&InFlight) -> bool,
     ) {
         let numbers: Vec<_> =
@@ -333,20 +338,20 @@ impl Network {
         );
     }
 
-    /// Every attempt to send draws the same numbers whatever the settings, so that one fault more never shifts the
-    /// next. While nothing is left to chance they are only counted, and drawn once something is.
-    fn draw(&mut self, now: Tick) -> Luck {
+    /// Every send consumes the same random numbers whatever the settings, so adding one fault never shifts later ones.
+    /// While nothing is random, draws are only counted, and caught up once they matter.
+    fn draw(&mut self, now: Tick) -> Draws {
         let NetworkSettings { delay_min, delay_max, loss_percent, duplicate_percent, .. } =
             self.settings;
-        if !self.settings.leaves_to_chance() {
+        if !self.settings.is_random() {
             self.undrawn += 1;
             let due = now.plus(delay_min);
-            return Luck { is_lost: false, due, comes_twice: false, copy_due: due };
+            return Draws { is_lost: false, due, comes_twice: false, copy_due: due };
         }
         for _ in 0..std::mem::take(&mut self.undrawn) {
             let _ = [(); 4].map(|()| self.rng.bits());
         }
-        Luck {
+        Draws {
             is_lost: self.rng.percent(loss_percent),
             due: now.plus(self.rng.range(delay_min..=delay_max)),
             comes_twice: self.rng.percent(duplicate_percent),
@@ -365,21 +370,22 @@ impl Network {
     }
 }
 
-/// The network as a node's transport, for the length of one input.
-pub(super) struct Wire<'n, 'a> {
+/// The network as a node's [`Transport`], for the duration of one input.
+pub(super) struct SimTransport<'n, 'a> {
     pub(super) network: &'n mut Network,
-    pub(super) recorder: &'n mut Recorder<'a>,
+    pub(super) recorder: &'n mut EventRecorder<'a>,
 }
 
-impl Transport for Wire<'_, '_> {
+impl Transport for SimTransport<'_, '_> {
     #[inline(always)]
     fn send(&mut self, envelope: Envelope) {
         let (network, sent) = (&mut *self.network, self.recorder.now());
         let number = network.next_number();
         self.recorder.sent(number, &envelope);
-        // Mostly nothing can happen to it on its way, and no link can be full.
-        if !network.is_plain || network.flights.len() as u64 >= network.settings.link_queue_max {
-            return network.send_among_faults(number, envelope, self.recorder);
+        // Usually no fault can affect the message, and no link can be full.
+        if !network.is_fault_free || network.flights.len() as u64 >= network.settings.link_queue_max
+        {
+            return network.send_with_faults(number, envelope, self.recorder);
         }
         network.undrawn += 1;
         let due = sent.plus(network.settings.delay_min);
@@ -388,22 +394,22 @@ impl Transport for Wire<'_, '_> {
 }
 
 impl Network {
-    /// Whatever may happen to a message on its way.
+    /// The slow path of sending, which applies all faults.
     #[inline(never)]
-    fn send_among_faults(
+    fn send_with_faults(
         &mut self,
         number: MessageNumber,
         envelope: Envelope,
-        recorder: &mut Recorder<'_>,
+        recorder: &mut EventRecorder<'_>,
     ) {
-        let Luck { is_lost, due, comes_twice, copy_due } = self.draw(recorder.now());
+        let Draws { is_lost, due, comes_twice, copy_due } = self.draw(recorder.now());
         if let Some(why) = self.loss_of(&envelope, is_lost) {
             return recorder.lost(number, &envelope, why);
         }
         let held = any_matches(&self.holds, &envelope);
         let waiting = self.paused.contains(envelope.to);
         let has_bytes = self.settings.encodes && wire::fits_a_frame(&envelope.message);
-        let envelope = if has_bytes { through_bytes(&envelope) } else { envelope };
+        let envelope = if has_bytes { round_trip(&envelope) } else { envelope };
         let flight = InFlight { number, envelope, sent: recorder.now(), due, held, waiting };
         let copy = comes_twice.then(|| InFlight { due: copy_due, ..flight.clone() });
         self.launch(flight, recorder);
@@ -422,7 +428,7 @@ impl Cut {
 }
 
 impl Traffic {
-    /// Messages of a message's kind, on its link.
+    /// The traffic with this message's link and kind.
     pub fn of(envelope: &Envelope) -> Self {
         Self {
             link: Link { from: Some(envelope.from), to: Some(envelope.to) },
@@ -430,7 +436,6 @@ impl Traffic {
         }
     }
 
-    /// Whether messages of this kind from the one to the other are meant.
     pub fn matches(&self, from: NodeId, to: NodeId, kind: MessageKind) -> bool {
         self.link.from.is_none_or(|wanted| wanted == from)
             && self.link.to.is_none_or(|wanted| wanted == to)
@@ -444,20 +449,20 @@ fn any_matches(traffic: &[Traffic], envelope: &Envelope) -> bool {
     traffic.iter().any(|traffic| traffic.matches(from, to, envelope.message.kind()))
 }
 
-fn begin(sorted: &mut Vec<Traffic>, traffic: Traffic) {
+fn insert_sorted(sorted: &mut Vec<Traffic>, traffic: Traffic) {
     if let Err(place) = sorted.binary_search(&traffic) {
         sorted.insert(place, traffic);
     }
 }
 
-fn end(sorted: &mut Vec<Traffic>, traffic: Option<Traffic>) -> bool {
+fn remove_matching(sorted: &mut Vec<Traffic>, traffic: Option<Traffic>) -> bool {
     let before = sorted.len();
     sorted.retain(|other| traffic.is_some_and(|traffic| traffic != *other));
     sorted.len() < before
 }
 
-/// A message as it comes out of its bytes.
-fn through_bytes(envelope: &Envelope) -> Envelope {
+/// Round-trips a message through the wire format.
+fn round_trip(envelope: &Envelope) -> Envelope {
     let bytes = wire::encode(envelope);
     wire::decode(&bytes).expect("what a node says can be written down and read again")
 }

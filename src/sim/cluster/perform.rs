@@ -1,13 +1,12 @@
-//! What each step does to the cluster: to a node, to a message, to links, to settings.
+//! Step execution: applies a step to a node, a message, the links or the settings.
 //!
-//! What it means for a process is in [`super::life`], for a link in [`super::network`], and how a tick passes in
-//! `super::tick`.
+//! The details are in [`super::life`] for processes, [`super::network`] for links and `super::tick` for ticks.
 
 use super::action::{Cut, Heal, MessageAction, NetworkAction, NodeAction, Request};
 use super::bounds::check_timers;
 use super::cluster::{Cluster, Happenings};
 use super::event::{Cause, CrashKind, Fact, Setting};
-use super::member::{Member, World};
+use super::member::{MemberEnv, SimMember};
 use super::step::{Idle, Performed, Step, StepError};
 use super::tick::Load;
 use crate::ids::{Index, NODES_MAX, NodeId};
@@ -16,7 +15,7 @@ use crate::transport::MessageNumber;
 use std::sync::Arc;
 
 impl Cluster {
-    /// The only way to touch a cluster: one step. An error changes nothing.
+    /// Performs one step; this is the only way to change a cluster. On error, nothing changes.
     #[inline(always)]
     pub fn perform(
         &mut self,
@@ -28,12 +27,12 @@ impl Cluster {
         }
         let done = self.perform_other(step, happenings);
         if matches!(step, Step::Network(_) | Step::Isolate(_) | Step::Set(_)) {
-            self.network.note_whether_plain();
+            self.network.update_is_fault_free();
         }
         done
     }
 
-    /// Any step but a part of a tick. Those are by far the most, and would pay for the variables of all others.
+    /// Handles every step but [`Step::Part`], which is by far the most common and should not pay for this stack frame.
     #[inline(never)]
     fn perform_other(
         &mut self,
@@ -47,7 +46,7 @@ impl Cluster {
             Step::Message(number, action) => return self.on_message(*number, *action, happenings),
             Step::Network(action) => self.on_network(action, happenings)?,
             Step::Isolate(nodes) => self.with_context(Cause::Hand, happenings, |context| {
-                context.world.network.isolate(*nodes, &mut context.world.recorder);
+                context.env.network.isolate(*nodes, &mut context.env.recorder);
             }),
             Step::Submit(asked, request) => {
                 self.check_change(request)?;
@@ -63,7 +62,7 @@ impl Cluster {
         Ok(Performed::Done)
     }
 
-    /// A change of the members is about a server that there is, or about the next new one.
+    /// A membership change must name an existing server, or the next new one.
     fn check_change(&self, request: &Request) -> Result<(), StepError> {
         let Request::Members(MemberChange { node, what }) = request else {
             return Ok(());
@@ -75,7 +74,9 @@ impl Cluster {
     }
 
     fn note(&mut self, fact: Fact, happenings: &mut Happenings) {
-        self.with_context(Cause::Hand, happenings, |context| context.world.recorder.note_all(fact));
+        self.with_context(Cause::Hand, happenings, |context| {
+            context.env.recorder.note_global(fact)
+        });
     }
 
     fn set(&mut self, setting: Setting, happenings: &mut Happenings) -> Result<(), StepError> {
@@ -90,7 +91,7 @@ impl Cluster {
         Ok(())
     }
 
-    /// Puts a rule in force, or out of it, on every node and for those that start later.
+    /// Switches a rule on or off on every node, including those that start later.
     fn set_rule(&mut self, rule: RuleName, in_force: bool, happenings: &mut Happenings) {
         self.rules = self.rules.with(rule, in_force);
         for member in self.members.values_mut() {
@@ -121,14 +122,14 @@ impl Cluster {
         let (settings, rules, seed) = (self.setup.node, self.rules, self.setup.seed);
         let mut done = Ok(Performed::Done);
         self.with_context(Cause::Hand, happenings, |context| {
-            context.member(node, |member, world, effects| {
+            context.member(node, |member, env, effects| {
                 if *action == NodeAction::Restart {
-                    member.restart(settings, rules, seed, world);
+                    member.restart(settings, rules, seed, env);
                     if !member.is_up() {
                         done = Ok(Performed::Nothing(Idle::Damaged(node)));
                     }
                 } else {
-                    done = member.perform(action, world, effects);
+                    done = member.perform(action, env, effects);
                 }
             });
         });
@@ -156,7 +157,7 @@ impl Cluster {
             return Ok(Performed::Done);
         }
         self.with_context(Cause::Hand, happenings, |context| {
-            let (network, recorder) = (&mut *context.world.network, &mut context.world.recorder);
+            let (network, recorder) = (&mut *context.env.network, &mut context.env.recorder);
             match action {
                 MessageAction::Deliver => {}
                 MessageAction::Drop => network.drop_one(number, recorder),
@@ -184,7 +185,7 @@ impl Cluster {
             _ => {}
         }
         self.with_context(Cause::Hand, happenings, |context| {
-            let (network, recorder) = (&mut *context.world.network, &mut context.world.recorder);
+            let (network, recorder) = (&mut *context.env.network, &mut context.env.recorder);
             match action {
                 NetworkAction::Hold(traffic) => network.hold(*traffic, recorder),
                 NetworkAction::Release(traffic) => {
@@ -211,8 +212,8 @@ impl Cluster {
     }
 }
 
-/// Why an action would do nothing to a member as it is.
-fn obstacle(member: &Member, action: &NodeAction) -> Option<Idle> {
+/// The reason that an action would have no effect on this member, if any.
+fn obstacle(member: &SimMember, action: &NodeAction) -> Option<Idle> {
     let id = member.id;
     let (up, awake) = (member.is_up(), member.is_awake());
     let leads = member.running().is_some_and(|running| running.server.node.role() == Role::Leader);
@@ -237,7 +238,7 @@ fn obstacle(member: &Member, action: &NodeAction) -> Option<Idle> {
     }
 }
 
-/// Why a snapshot would cover nothing, or too much.
+/// The reason that a snapshot cannot be taken, if any.
 fn no_snapshot(node: &RaftNode, through: Option<Index>) -> Option<Idle> {
     let (applied, covered) = (node.applied_index(), node.log().base().index);
     let index = through.unwrap_or(applied);
@@ -250,21 +251,21 @@ fn no_snapshot(node: &RaftNode, through: Option<Index>) -> Option<Idle> {
     node.may_cover(index).is_none().then_some(Idle::Covered(node.id(), covered))
 }
 
-impl Member {
-    /// What needs only the member itself.
+impl SimMember {
+    /// Performs the actions that involve only this member.
     fn perform(
         &mut self,
         action: &NodeAction,
-        world: &mut World<'_>,
+        env: &mut MemberEnv<'_>,
         effects: &mut Effects,
     ) -> Result<Performed, StepError> {
         match action {
             NodeAction::Tick(ticks) => {
-                (0..*ticks).for_each(|_| _ = self.tick(world, effects));
+                (0..*ticks).for_each(|_| _ = self.tick(env, effects));
             }
             NodeAction::Elect => {
                 let began = self.input(effects, RaftNode::elect);
-                self.carry_out(world, effects);
+                self.carry_out(env, effects);
                 if began == Some(false) {
                     let role = self.running().map(|running| running.server.node.role());
                     let leads = role == Some(Role::Leader);
@@ -274,27 +275,27 @@ impl Member {
             }
             NodeAction::Heartbeat => {
                 self.input(effects, |node, _, effects| node.heartbeat(effects));
-                self.carry_out(world, effects);
+                self.carry_out(env, effects);
             }
-            NodeAction::Timeout(ticks) => self.set_timeout(*ticks, world),
-            NodeAction::Crash => self.die(CrashKind::Plain, world),
-            NodeAction::CrashAt(moment) => self.arm(*moment, world),
-            NodeAction::Tear(tear) => self.tear(tear, world),
+            NodeAction::Timeout(ticks) => self.set_timeout(*ticks, env),
+            NodeAction::Crash => self.die(CrashKind::Plain, env),
+            NodeAction::CrashAt(moment) => self.arm(*moment, env),
+            NodeAction::Tear(tear) => self.tear(tear, env),
             NodeAction::Rot(index, damage) => {
-                if !self.rot(*index, *damage, world) {
+                if !self.rot(*index, *damage, env) {
                     return Err(StepError::NoSuchEntry { node: self.id, index: *index });
                 }
             }
-            NodeAction::Wipe => self.wipe(world),
-            NodeAction::Pause => self.pause(world),
-            NodeAction::Resume => self.resume(world, effects),
-            NodeAction::Clock(rate) => self.set_clock(*rate, world),
-            NodeAction::Sync(syncs) => self.set_syncing(*syncs, world, effects),
-            NodeAction::SyncNow => self.sync_all(world, effects),
-            NodeAction::Snapshot(through) => self.take_snapshot(*through, world, effects),
+            NodeAction::Wipe => self.wipe(env),
+            NodeAction::Pause => self.pause(env),
+            NodeAction::Resume => self.resume(env, effects),
+            NodeAction::Clock(rate) => self.set_clock(*rate, env),
+            NodeAction::Sync(syncs) => self.set_syncing(*syncs, env, effects),
+            NodeAction::SyncNow => self.sync_all(env, effects),
+            NodeAction::Snapshot(through) => self.take_snapshot(*through, env, effects),
             NodeAction::Behave(behaviour) => self.set_behaviour(*behaviour),
             NodeAction::Flow(batch, inflight) => self.set_flow(*batch, *inflight),
-            // It needs what the cluster knows of the others.
+            // Handled in `on_node`, because it depends on the other members.
             NodeAction::Restart => {}
         }
         Ok(Performed::Done)

@@ -1,8 +1,7 @@
-//! From what people say to what a cluster does: an action as steps, one at a time.
+//! Plans: an action broken into steps.
 //!
-//! A plan asks the cluster only what it is like; it is carried out step by step, so that a long one can be sliced, and
-//! every state between two steps is one that can be looked at. Nodes and messages are found when the plan is made, in
-//! `super::targets`.
+//! A plan runs one step at a time, so a long action can be time-sliced and every state between two steps can be inspected.
+//! Node and message selectors are resolved when the plan is created, in `super::targets`.
 
 use super::action::{Action, MessageAction, MessageChoice, NodeAction, Pick, Traffic};
 use super::cluster::{Cluster, Happenings};
@@ -13,65 +12,64 @@ use crate::transport::{MessageKind, MessageNumber};
 use std::collections::VecDeque;
 use thiserror::Error;
 
-/// After so many ticks without an event, `step` stops and says so.
+/// `step` stops with a remark after this many ticks without an event.
 pub const QUIET_TICKS_MAX: u64 = 1000;
-/// After so many deliveries, `flush` gives up.
+/// `flush` gives up after this many deliveries.
 pub const FLUSH_DELIVERIES_MAX: u64 = 100_000;
 
-/// An action on its way: what is still to be done.
+/// An action in progress.
 #[derive(Clone, Debug, Default)]
 pub struct Plan {
-    rest: Rest,
+    remaining: Remaining,
     remarks: Vec<Idle>,
     last: Option<(Step, Performed)>,
 }
 
 #[derive(Clone, Debug, Default)]
-enum Rest {
+enum Remaining {
     /// `None` once it is done.
     One(Option<Step>),
-    /// The same on each of these nodes, so many times; on the first of them so many `more` times.
+    /// The action, `times` times on each of these nodes; `more` repetitions remain on the first.
     Nodes { left: NodeSet, action: NodeAction, times: u64, more: u64 },
-    /// The same on each of these messages, one after the other.
+    /// The action on each of these messages in turn.
     Messages { left: VecDeque<MessageNumber>, action: MessageAction },
-    /// Whole ticks, after the one under way.
+    /// Ticks still to finish, including one in progress.
     Ticks { left: u64 },
-    /// The next events, with the quiet ticks since the last one.
+    /// Events still to come, and the number of quiet ticks since the last one.
     Events { left: u64, quiet: u64 },
-    /// Everything that can be delivered, after a message, and then the rest of a settling.
+    /// All deliverable messages numbered after `behind`, then the remaining `rounds` of a settle.
     Flush { behind: MessageNumber, delivered: u64, rounds: u64 },
-    /// Heartbeats of these leaders, then a flush and further rounds.
+    /// Heartbeats from these leaders, then a flush and the remaining rounds.
     Heartbeats { leaders: VecDeque<NodeId>, rounds: u64 },
     #[default]
     Nothing,
 }
 
-/// How far a plan has come.
+/// Whether a plan has finished.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Progress {
-    /// There is more to do.
     More,
     Done,
 }
 
-/// Why an action cannot be carried out, or not to its end.
+/// The reason that an action cannot start or finish.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Error)]
 pub enum ActionError {
-    /// One step of it cannot be done.
+    /// One of its steps failed.
     #[error(transparent)]
     Step(#[from] StepError),
-    /// No message in flight is the one that was named.
+    /// No message in flight matches.
     #[error("{}", none_in_flight(*.0))]
     NoSuchMessage(MessageChoice),
-    /// The same, and why there is none.
+    /// No message in flight matches, for a known reason.
     #[error("{none}: {1}", none = none_in_flight(MessageChoice::On(*.0)))]
     Absent(Traffic, Absence),
-    /// Deliveries led to deliveries without end.
+    /// Deliveries kept causing more deliveries.
     #[error("more than {FLUSH_DELIVERIES_MAX} deliveries, and still more to deliver")]
     FlushEndless,
 }
 
-/// Why no such message is in flight.
+/// The reason that no matching message is in flight.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Error)]
 pub enum Absence {
     #[error("it is waiting for {0}'s disk to sync")]
@@ -84,34 +82,34 @@ pub enum Absence {
 }
 
 impl Plan {
-    /// The plan of an action on this cluster. An error means that nothing was done.
+    /// Plans an action for this cluster, without changing it.
     pub fn new(action: &Action, cluster: &Cluster) -> Result<Self, ActionError> {
         let mut remarks = Vec::new();
-        let one = |step| Rest::One(Some(step));
-        let rest = match action {
-            // A tick that has begun is finished first and does not count.
+        let one = |step| Remaining::One(Some(step));
+        let remaining = match action {
+            // A tick in progress is finished first and does not count.
             Action::Tick(ticks) => {
-                Rest::Ticks { left: ticks.saturating_add(u64::from(cluster.is_mid_tick())) }
+                Remaining::Ticks { left: ticks.saturating_add(u64::from(cluster.is_mid_tick())) }
             }
-            Action::Step(events) => Rest::Events { left: *events, quiet: 0 },
-            Action::Flush => Rest::flush(0),
-            Action::Settle => Rest::flush(2),
+            Action::Step(events) => Remaining::Events { left: *events, quiet: 0 },
+            Action::Flush => Remaining::flush(0),
+            Action::Settle => Remaining::flush(2),
             Action::Node(nodes, action) => {
-                // A clock moves one tick a step.
+                // A local clock advances one tick per step.
                 let (action, times) = match action {
                     NodeAction::Tick(ticks) => (NodeAction::Tick(1), *ticks),
                     action => (action.clone(), 1),
                 };
                 let left = cluster.nodes(nodes, &mut remarks)?;
-                Rest::Nodes { left, action, times, more: times }
+                Remaining::Nodes { left, action, times, more: times }
             }
-            Action::Message(choice, pick, action) => Rest::Messages {
+            Action::Message(choice, pick, action) => Remaining::Messages {
                 left: messages(cluster, *choice, *pick, *action)?,
                 action: *action,
             },
             Action::Isolate(nodes) => {
                 let nodes = cluster.nodes(nodes, &mut remarks)?;
-                if nodes.is_empty() { Rest::Nothing } else { one(Step::Isolate(nodes)) }
+                if nodes.is_empty() { Remaining::Nothing } else { one(Step::Isolate(nodes)) }
             }
             Action::Network(action) => one(Step::Network(action.clone())),
             Action::Submit(asked, request) => one(Step::Submit(*asked, request.clone())),
@@ -119,31 +117,31 @@ impl Plan {
             Action::Set(setting) => one(Step::Set(*setting)),
             Action::SetRule(rule, in_force) => one(Step::SetRule(*rule, *in_force)),
         };
-        Ok(Self { rest, remarks, last: None })
+        Ok(Self { remaining, remarks, last: None })
     }
 
-    /// What had nothing to do so far, in words a person can be told.
+    /// The reasons why parts of the action have had no effect so far.
     pub fn remarks(&self) -> &[Idle] {
         &self.remarks
     }
 
-    /// The step that was done last, and what came of it.
+    /// The latest step and its result.
     pub fn last(&self) -> Option<&(Step, Performed)> {
         self.last.as_ref()
     }
 
-    /// Whether nothing is left to do, as far as that can be told without trying.
+    /// Whether the plan is known to be finished. Some plans find out only on the next [`Self::advance`].
     pub fn is_done(&self, cluster: &Cluster) -> bool {
-        match &self.rest {
-            Rest::Nothing | Rest::One(None) => true,
-            Rest::Nodes { left, .. } => left.is_empty(),
-            Rest::Messages { left, .. } => left.is_empty(),
-            Rest::Ticks { left: 0 } => !cluster.is_mid_tick(),
+        match &self.remaining {
+            Remaining::Nothing | Remaining::One(None) => true,
+            Remaining::Nodes { left, .. } => left.is_empty(),
+            Remaining::Messages { left, .. } => left.is_empty(),
+            Remaining::Ticks { left: 0 } => !cluster.is_mid_tick(),
             _ => false,
         }
     }
 
-    /// Does the next step. An error ends the plan; what was done before stays done.
+    /// Performs the next step. An error ends the plan; earlier steps are not rolled back.
     #[inline]
     pub fn advance(
         &mut self,
@@ -151,7 +149,7 @@ impl Plan {
         happenings: &mut Happenings,
     ) -> Result<Progress, ActionError> {
         // Most steps are parts of a tick.
-        let Rest::Ticks { left } = &mut self.rest else {
+        let Remaining::Ticks { left } = &mut self.remaining else {
             return self.advance_otherwise(cluster, happenings);
         };
         if *left == 0 && !cluster.is_mid_tick() {
@@ -177,21 +175,21 @@ impl Plan {
         let Some(step) = self.next(cluster)? else {
             return Ok(Progress::Done);
         };
-        let performed =
-            cluster.perform(&step, happenings).inspect_err(|_| self.rest = Rest::Nothing)?;
+        let performed = cluster
+            .perform(&step, happenings)
+            .inspect_err(|_| self.remaining = Remaining::Nothing)?;
         self.note(performed, cluster);
         self.last = Some((step, performed));
         Ok(Progress::More)
     }
 
-    /// The step that is to be done next, none at the end.
     #[inline(always)]
     fn next(&mut self, cluster: &Cluster) -> Result<Option<Step>, ActionError> {
         loop {
-            let step = match &mut self.rest {
-                Rest::Nothing => return Ok(None),
-                Rest::One(step) => step.take(),
-                Rest::Nodes { left, action, times, more } => {
+            let step = match &mut self.remaining {
+                Remaining::Nothing => return Ok(None),
+                Remaining::One(step) => step.take(),
+                Remaining::Nodes { left, action, times, more } => {
                     let Some(node) = left.iter().next().filter(|_| *times > 0) else {
                         return Ok(None);
                     };
@@ -202,16 +200,16 @@ impl Plan {
                     }
                     Some(Step::Node(node, action.clone()))
                 }
-                Rest::Messages { left, action } => {
+                Remaining::Messages { left, action } => {
                     left.pop_front().map(|number| Step::Message(number, *action))
                 }
-                Rest::Ticks { .. } => unreachable!("ticks pass in `advance` itself"),
-                Rest::Events { left: 0, .. } => None,
-                Rest::Events { .. } => Some(Step::Part),
-                Rest::Flush { behind, delivered, rounds } => {
+                Remaining::Ticks { .. } => unreachable!("ticks pass in `advance` itself"),
+                Remaining::Events { left: 0, .. } => None,
+                Remaining::Events { .. } => Some(Step::Part),
+                Remaining::Flush { behind, delivered, rounds } => {
                     match cluster.network.flights.first_deliverable_after(*behind) {
                         Some(_) if *delivered >= FLUSH_DELIVERIES_MAX => {
-                            self.rest = Rest::Nothing;
+                            self.remaining = Remaining::Nothing;
                             return Err(ActionError::FlushEndless);
                         }
                         Some(flight) => {
@@ -225,9 +223,9 @@ impl Plan {
                         }
                     }
                 }
-                Rest::Heartbeats { leaders, rounds } => {
+                Remaining::Heartbeats { leaders, rounds } => {
                     let Some(leader) = leaders.pop_front() else {
-                        self.rest = Rest::flush(*rounds);
+                        self.remaining = Remaining::flush(*rounds);
                         continue;
                     };
                     Some(Step::Node(leader, NodeAction::Heartbeat))
@@ -239,12 +237,13 @@ impl Plan {
 
     fn end_flush(&mut self, rounds: u64, cluster: &Cluster) {
         if rounds > 0 {
-            self.rest = Rest::Heartbeats { leaders: cluster.awake_leaders(), rounds: rounds - 1 };
+            self.remaining =
+                Remaining::Heartbeats { leaders: cluster.awake_leaders(), rounds: rounds - 1 };
             return;
         }
         let waiting = cluster.members.values().filter(|member| member.has_pending_sync());
         self.remarks.extend(waiting.map(|member| Idle::SyncPending(member.id)));
-        self.rest = Rest::Nothing;
+        self.remaining = Remaining::Nothing;
     }
 
     #[inline(always)]
@@ -253,11 +252,11 @@ impl Plan {
             self.remarks.push(why);
         }
         let tick_ended = !cluster.is_mid_tick();
-        match &mut self.rest {
-            Rest::Events { left, quiet } if performed == Performed::Event => {
+        match &mut self.remaining {
+            Remaining::Events { left, quiet } if performed == Performed::Event => {
                 (*left, *quiet) = (*left - 1, 0);
             }
-            Rest::Events { quiet, left } if tick_ended => {
+            Remaining::Events { quiet, left } if tick_ended => {
                 *quiet += 1;
                 if *quiet >= QUIET_TICKS_MAX {
                     *left = 0;
@@ -269,13 +268,13 @@ impl Plan {
     }
 }
 
-impl Rest {
+impl Remaining {
     fn flush(rounds: u64) -> Self {
         Self::Flush { behind: MessageNumber(0), delivered: 0, rounds }
     }
 }
 
-/// The messages meant. Of several, those that wait for a paused node are not delivered.
+/// The selected messages. Delivering `all` skips those that wait for a paused node.
 fn messages(
     cluster: &Cluster,
     choice: MessageChoice,
@@ -290,7 +289,7 @@ fn messages(
 }
 
 impl Cluster {
-    /// Carries out a whole action; gives what had nothing to do.
+    /// Runs a whole action, and returns the reasons why parts of it had no effect.
     pub fn act(
         &mut self,
         action: &Action,

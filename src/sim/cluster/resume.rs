@@ -1,8 +1,8 @@
-//! A cluster that begins with the disks of servers that have run before: with snapshots, and with other members than
-//! its founders. No play can say that; the records of server processes can.
+//! Cluster startup from existing disks, which may hold snapshots and a changed membership. Only the records of server
+//! processes need this; a play cannot express it.
 
 use super::cluster::Cluster;
-use super::member::{Member, SharedMember};
+use super::member::{SharedMember, SimMember};
 use super::settings::Setup;
 use crate::ids::{NodeId, NodeSet};
 use crate::log::Config;
@@ -10,7 +10,7 @@ use crate::rng::{Purpose, SeededRng};
 use crate::storage::{MemDisk, Recovered};
 
 impl Cluster {
-    /// `disks` has one for each server from s1 on. A server without one is down, and its first life is still to come.
+    /// `disks` is in node order, from s1. A server without a disk is down and has never started.
     pub(crate) fn resume(setup: &Setup, disks: Vec<Option<Recovered>>) -> Self {
         let mut cluster = Self::new(setup.clone());
         let founders = NodeSet::first(setup.nodes);
@@ -21,7 +21,7 @@ impl Cluster {
                 None => MemDisk::new(rng),
             };
             let voters = if founders.contains(id) { founders } else { NodeSet::EMPTY };
-            let mut member = Member::new(id, setup.seed, disk, Config { voters });
+            let mut member = SimMember::new(id, setup.seed, disk, Config { voters });
             if let Some(found) = found {
                 member.life = 1;
                 member.start(setup.node, setup.rules, found, setup.seed);

@@ -1,6 +1,6 @@
-//! How a cluster is set up: its size, its seed, its settings, and the state its nodes begin with.
+//! Cluster setup: size, seed, settings, and the initial state of the nodes.
 //!
-//! Plain numbers with their bounds; the words for them are in `crate::play`.
+//! The bounds are checked in [`super::bounds`]; the syntax is in `crate::play`.
 
 use super::event::Setting;
 use crate::ids::{Index, NodeId, Term};
@@ -9,21 +9,21 @@ use crate::node::Rules;
 use crate::node::settings::NodeSettings;
 use crate::storage::DiskFlaw;
 
-/// Everything that a cluster begins with. The same set-up and actions give the same run, byte for byte.
+/// A cluster's initial configuration. The same setup and actions give the same run, byte for byte.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct Setup {
-    /// How many voters, 1 to [`crate::ids::NODES_MAX`].
+    /// The number of voters, 1 to [`crate::ids::NODES_MAX`].
     pub nodes: u64,
-    /// What all chance is drawn from.
+    /// The seed of all randomness.
     pub seed: u64,
     pub node: NodeSettings,
     pub network: NetworkSettings,
-    /// Ticks that a disk takes to sync a save; 0: at once.
+    /// Ticks that a disk takes to sync a save; 0 syncs at once.
     pub sync_ticks: u64,
     pub rules: Rules,
-    /// What is wrong with every disk, on purpose: no play can say it.
+    /// A deliberate flaw in every disk. A play cannot set it.
     pub disk_flaw: Option<DiskFlaw>,
-    /// What nodes begin with instead of nothing: at most one for each node, in node order.
+    /// Initial node states: at most one per node, in node order.
     pub presets: Vec<Preset>,
 }
 
@@ -42,25 +42,25 @@ impl Default for Setup {
     }
 }
 
-/// The most requests that come at once.
+/// The maximum number of requests in a burst.
 pub const BURST_MAX: u64 = 1000;
 
-/// What comes to the servers from outside, and what messages meet with.
+/// Settings for message delivery and client load.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub struct NetworkSettings {
-    /// The fewest ticks a message travels, 1 or more.
+    /// The minimum message delay in ticks, 1 or more.
     pub delay_min: u64,
-    /// The most ticks a message travels, `delay_min` or more.
+    /// The maximum message delay in ticks, `delay_min` or more.
     pub delay_max: u64,
     /// Percent of messages lost.
     pub loss_percent: u64,
     /// Percent of messages that arrive twice.
     pub duplicate_percent: u64,
-    /// The most messages in flight on one link, 1 or more; the newest beyond it is lost.
+    /// The maximum number of messages in flight per link, 1 or more. Further messages are lost.
     pub link_queue_max: u64,
     /// How many requests the client of `load` makes at once, 1 to [`BURST_MAX`].
     pub burst: u64,
-    /// Every message is turned into its bytes and back on the way; nothing else may change by it.
+    /// Whether every message is round-tripped through the wire format. This must not change the run.
     pub encodes: bool,
 }
 
@@ -79,19 +79,19 @@ impl Default for NetworkSettings {
 }
 
 impl NetworkSettings {
-    /// Whether chance decides what becomes of a message, or when it arrives.
-    pub(super) fn leaves_to_chance(&self) -> bool {
+    /// Whether a message's fate or delay is random.
+    pub(super) fn is_random(&self) -> bool {
         self.loss_percent > 0 || self.duplicate_percent > 0 || self.delay_min != self.delay_max
     }
 
-    /// Whether chance decides how often a message arrives, and not only when.
-    pub(super) fn tosses_coins(&self) -> bool {
+    /// Whether loss or duplication is random, as opposed to only the delay.
+    pub(super) fn has_random_faults(&self) -> bool {
         [self.loss_percent, self.duplicate_percent].iter().any(|percent| (1..100).contains(percent))
     }
 }
 
 impl Setting {
-    /// Puts the value where it counts from now on.
+    /// Stores the value in the setting that it belongs to.
     pub fn put_into(
         self,
         node: &mut NodeSettings,
@@ -110,19 +110,17 @@ impl Setting {
     }
 }
 
-/// What one node begins with; it counts as already durable, and 1 to `commit_index` as applied.
+/// A node's initial state. It counts as durable, and entries up to `commit_index` count as applied.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct Preset {
     pub node: NodeId,
     pub term: Term,
     pub vote: Option<NodeId>,
     pub log: RaftLog,
-    /// How far that log is committed.
     pub commit_index: Index,
 }
 
 impl Preset {
-    /// Term and vote as on the disk.
     pub fn hard_state(&self) -> HardState {
         HardState { term: self.term, vote: self.vote }
     }

@@ -1,20 +1,19 @@
-//! The state hash: equal for clusters that will behave alike from here on, whatever led to them.
+//! State hash: equal for clusters that will behave alike from now on, regardless of their history.
 //!
-//! In it: of each server what [`crate::node::digest`] says (terms, votes, logs, role, progress, commit and applied
-//! index, saves under way), the keys and values of its store, what its disk would give back now and once all is synced,
-//! messages and clients that wait at it, whether it is down, paused or about to crash; of the links cuts, holds,
-//! losses; the messages in flight; settings and rules. While clocks may run also timers, due ticks, the order of
-//! sending, the rng and the client load.
+//! For each server it covers the [`crate::node::digest`] (term, vote, log, role, progress, commit and applied index,
+//! pending saves), the store, what the disk would recover now and after a full sync, waiting messages and clients, and
+//! whether it is down, paused or armed to crash. It also covers cuts, holds, losses, messages in flight, settings and
+//! rules. If clocks run, it adds timers, due ticks, send order, the rng and the client load.
 //!
-//! Not in it: the numbers of events, messages, requests, saves and lives, the tick, the trace, the work done; what
-//! only observers remember, such as whoever led a term that is over; and where in a disk's file a record lies, which
-//! only `rot` and the tears of a single save could tell. While clocks stand, messages in flight are a bag: any of
-//! them may be next. Invariants about the past are judged on each transition, by whoever walks from state to state; a
-//! first violation is found all the same, since it happens on a transition from a state that is visited.
+//! It omits the numbers of events, messages, requests and saves; the tick, the trace and the work counter; history that
+//! only observers keep, such as the leaders of past terms; and the file offsets of records, which only `rot` and tearing
+//! a single save could reveal. If clocks are stopped, it omits life numbers too, and messages in flight form a multiset,
+//! since any of them may be delivered next. A search checks invariants about the past on each transition. It still finds a
+//! first violation, because that occurs on a transition from a visited state.
 
 use super::action::Traffic;
 use super::cluster::Cluster;
-use super::member::{Member, Process, Running};
+use super::member::{Process, Running, SimMember};
 use super::network::Network;
 use super::settings::Setup;
 use crate::hash::{hash_of, hash_with};
@@ -24,26 +23,26 @@ use crate::storage::{MemDisk, Recovered, StorageError};
 use crate::transport::InFlight;
 use std::borrow::Cow;
 
-/// What tells whether two states are the same, as far as the future goes.
+/// A state hash: equal for states that have the same future.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug, Default)]
 pub struct FutureHash(pub u64);
 
-/// A cluster as what its servers are, and arrows between them: messages, cuts and the like, each known by a number. So
-/// its hash under other names takes no second look at the cluster.
-struct Sketch<'a> {
+/// A cluster as a graph: servers are vertices; messages, cuts and the like are edges, each reduced to a hash. It can be
+/// hashed under a renaming of the servers without reading the cluster again.
+struct ClusterGraph<'a> {
     members: Vec<(NodeId, Cow<'a, Digest>)>,
-    arrows: Vec<Arrow>,
-    /// What is about no server.
+    edges: Vec<Edge>,
+    /// The hash of everything that is not tied to a server.
     rest: u64,
 }
 
-struct Arrow {
+struct Edge {
     from: NodeId,
     to: NodeId,
-    says: u64,
+    label: u64,
 }
 
-/// For each server, by its number, the name it goes by. The first is nobody's.
+/// A renaming of the servers, indexed by node id. Index 0 is the wildcard.
 type Names = [u64; PLACES];
 
 /// A power of two, so that a mask keeps an index within bounds.
@@ -58,32 +57,32 @@ const OWN_NAMES: Names = {
     names
 };
 
-/// Any server, as an end of an arrow.
-const ANYBODY: NodeId = NodeId(0);
+/// The wildcard end of an edge.
+const ANY_NODE: NodeId = NodeId(0);
 
 impl Cluster {
-    /// The hash of the state. [`Clocks::Stand`]: of what matters where everything is done by hand from now on.
+    /// The state hash. With [`Clocks::Stand`], it covers only what matters if no more time passes.
     pub fn state_hash(&self, clocks: Clocks) -> FutureHash {
-        self.sketch(clocks).hash(&OWN_NAMES)
+        self.graph(clocks).hash(&OWN_NAMES)
     }
 
-    /// The same, where it does not matter which of the nodes `alike` is which: states that differ only in that have
-    /// the same hash, nearly always. Clocks must stand, since every node has a generator of its own.
+    /// The state hash with symmetry reduction: states that differ only by a permutation of the nodes in `alike` nearly
+    /// always hash the same. It assumes stopped clocks, since every node has its own rng.
     pub fn state_hash_among(&self, alike: NodeSet) -> FutureHash {
-        let sketch = self.sketch(Clocks::Stand);
-        // Where the members have changed, logs name servers.
+        let graph = self.graph(Clocks::Stand);
+        // After a membership change, log entries name servers, which breaks the symmetry.
         let alike = if self.changes_members { NodeSet::EMPTY } else { alike };
         let alike = self.members.nodes().and(alike);
-        // First nobody knows who the others are, and then what each of them is like.
-        let (mut names, mut likes) = (OWN_NAMES, [0; PLACES]);
+        // Rank the servers by signature: first with the others anonymous, then with their signatures from that pass.
+        let (mut names, mut signatures) = (OWN_NAMES, [0; PLACES]);
         let mut order: Vec<_> = alike.iter().map(|node| (0, place(node))).collect();
         for _ in 0..2 {
             for (rank, node) in &order {
                 names[*node] = *rank;
             }
-            sketch.find_likes(&names, &mut likes);
+            graph.find_signatures(&names, &mut signatures);
             for (rank, node) in &mut order {
-                *rank = likes[*node] | 1 << 63;
+                *rank = signatures[*node] | 1 << 63;
             }
             order.sort_unstable();
             if order.windows(2).all(|pair| pair[0].0 < pair[1].0) {
@@ -93,18 +92,18 @@ impl Cluster {
         for ((_, node), name) in order.into_iter().zip(alike.iter()) {
             names[node] = name.0;
         }
-        sketch.hash(&names)
+        graph.hash(&names)
     }
 
-    /// Computes what the hashes will need of long logs and large stores, which copies share: as many parts of some
-    /// hundred entries as are `left`, which it counts down. Tells whether that was all.
+    /// Precomputes the hashes of long logs and large stores, which clones share. Hashes at most `left` chunks of a few
+    /// hundred entries, and decrements `left` for each. Returns whether it finished.
     pub fn hash_ahead(&self, left: &mut usize) -> bool {
         self.members.values().all(|member| match &member.process {
             Process::Down(Ok(found)) => found.log.hash_ahead(left),
             Process::Down(Err(_)) => true,
             Process::Up(running) => {
                 let server = &running.server;
-                let on_disk = member.is_disk_told().then(|| member.disk.saved()).flatten();
+                let on_disk = member.disk_may_differ().then(|| member.disk.saved()).flatten();
                 server.node.log().hash_ahead(left)
                     && server.store.hash_ahead(left)
                     && on_disk.is_none_or(|found| found.log.hash_ahead(left))
@@ -112,7 +111,7 @@ impl Cluster {
         })
     }
 
-    fn sketch(&self, clocks: Clocks) -> Sketch<'_> {
+    fn graph(&self, clocks: Clocks) -> ClusterGraph<'_> {
         let Self {
             setup,
             members,
@@ -128,7 +127,7 @@ impl Cluster {
             changes_members: _,
             removed,
         } = self;
-        // The others are where a run begins: what has become of them is in its members and its network.
+        // The other fields are initial values; the members and the network hold the current ones.
         let Setup {
             node,
             nodes: _,
@@ -140,41 +139,41 @@ impl Cluster {
             presets: _,
         } = &**setup;
         // Room for every message, and for the links of a server that was cut off.
-        let mut arrows = Vec::with_capacity(network.flights.len() + 2 * members.nodes().len());
-        let links = network.sketch(clocks, *now, &mut arrows);
+        let mut edges = Vec::with_capacity(network.flights.len() + 2 * members.nodes().len());
+        let links = network.graph(clocks, *now, &mut edges);
         let time = (clocks == Clocks::Run).then_some((phase, load));
         let members = members.values().map(|member| (member.id, member.digest(clocks, *now)));
-        Sketch {
+        ClusterGraph {
             members: members.collect(),
-            arrows,
+            edges,
             rest: hash_of((links, sync_ticks, node, rules, time, removed)),
         }
     }
 }
 
-impl Sketch<'_> {
-    /// The hash of it all, under these names.
+impl ClusterGraph<'_> {
+    /// The hash of the graph under a renaming.
     fn hash(&self, names: &Names) -> FutureHash {
         let name = |node| names[place(node)];
         let member = |(id, digest): &(NodeId, Cow<'_, Digest>)| {
             hash_with(digest.number(name), [name(*id), 0])
         };
-        let arrow = |Arrow { from, to, says }: &Arrow| hash_with(*says, [name(*from), name(*to)]);
-        let all = self.members.iter().map(member).chain(self.arrows.iter().map(arrow));
+        let edge = |Edge { from, to, label }: &Edge| hash_with(*label, [name(*from), name(*to)]);
+        let all = self.members.iter().map(member).chain(self.edges.iter().map(edge));
         FutureHash(all.fold(self.rest, u64::wrapping_add))
     }
 
-    /// Finds what each server is like, given names that say so of the others.
-    fn find_likes(&self, names: &Names, likes: &mut Names) {
+    /// Computes each server's signature from its state and edges, with the other servers labelled by `names`.
+    fn find_signatures(&self, names: &Names, signatures: &mut Names) {
         let name = |node| names[place(node)];
         for (id, digest) in &self.members {
-            likes[place(*id)] = digest.number(name);
+            signatures[place(*id)] = digest.number(name);
         }
-        // Likes only put servers in an order, so a product mixes well enough.
-        for Arrow { from, to, says } in &self.arrows {
-            for (end, other, says) in [(from, to, *says), (to, from, says.swap_bytes())] {
-                let seen = says.wrapping_mul(name(*other).wrapping_add(1));
-                likes[place(*end)] = likes[place(*end)].wrapping_add(seen);
+        // Signatures only order the servers, so a product mixes well enough.
+        for Edge { from, to, label } in &self.edges {
+            for (end, other, label) in [(from, to, *label), (to, from, label.swap_bytes())] {
+                let seen = label.wrapping_mul(name(*other).wrapping_add(1));
+                signatures[place(*end)] = signatures[place(*end)].wrapping_add(seen);
             }
         }
     }
@@ -184,7 +183,7 @@ fn place(node: NodeId) -> usize {
     usize::try_from(node.0).unwrap_or_default() % PLACES
 }
 
-impl Member {
+impl SimMember {
     fn digest(&self, clocks: Clocks, now: Tick) -> Cow<'_, Digest> {
         match clocks {
             Clocks::Stand => Cow::Borrowed(self.digest.get(|| self.new_digest(clocks, now))),
@@ -195,7 +194,7 @@ impl Member {
     fn new_digest(&self, clocks: Clocks, now: Tick) -> Digest {
         let Self {
             id: _,
-            began_with,
+            initial_config,
             behaviour,
             flow,
             has_lost_disk,
@@ -216,10 +215,10 @@ impl Member {
             digest.take(flow);
         }
         if *has_lost_disk {
-            digest.take(began_with.voters.len());
+            digest.take(initial_config.voters.len());
         }
         match process {
-            Process::Down(found) => take_reading(found.as_deref(), &mut digest),
+            Process::Down(found) => hash_recovered(found.as_deref(), &mut digest),
             Process::Up(running) => {
                 let Running { server, pending, paused, stalled } = running;
                 server.digest(&mut digest);
@@ -231,30 +230,30 @@ impl Member {
                     let due = pending.iter().map(|save| save.due.0.saturating_sub(now.0));
                     due.for_each(|due| digest.take(due));
                 }
-                if self.is_disk_told() {
-                    take_disk(disk, &mut digest);
+                if self.disk_may_differ() {
+                    hash_disk(disk, &mut digest);
                 }
             }
         }
         if digest.clocks_run() {
-            // What is damaged next can undo what was.
+            // Further corruption can undo earlier corruption.
             let damage = disk.is_damaged().then_some(damage_rng);
             digest.take((clock, forced_timeout, life, rng, damage));
         }
         digest
     }
 
-    /// Where nothing is under way, nothing is damaged and no rule was ever broken, the disk of a running server says
-    /// what memory says.
-    fn is_disk_told(&self) -> bool {
+    /// Whether the disk must be hashed too. It matches a running server's memory unless a save is pending, it is corrupt,
+    /// or a rule was ever off.
+    fn disk_may_differ(&self) -> bool {
         self.disk.is_outside_model() || self.disk.is_damaged() || self.has_pending_sync()
     }
 }
 
 impl Network {
-    /// Gives messages and links as arrows, and the hash of the rest. Messages have an order only while clocks may run.
-    fn sketch(&self, clocks: Clocks, now: Tick, arrows: &mut Vec<Arrow>) -> u64 {
-        // Those that are paused say so themselves.
+    /// Adds messages and links as edges, and returns the hash of the rest. Message order counts only if clocks run.
+    fn graph(&self, clocks: Clocks, now: Tick, edges: &mut Vec<Edge>) -> u64 {
+        // `paused` is covered by the members' digests.
         let Self {
             settings,
             flights,
@@ -263,52 +262,52 @@ impl Network {
             paused: _,
             holds,
             losses,
-            // No server decides anything by them.
+            // No server's decisions depend on addresses.
             addresses: _,
             rng,
             undrawn,
             last: _,
-            is_plain: _,
+            is_fault_free: _,
         } = self;
         for (place, (flight, said)) in flights.iter_hashed().enumerate() {
             let InFlight { number: _, envelope, sent: _, due, held, waiting: _ } = flight;
-            // Also how long it has been due, where it is held up: a delay is counted from there, and so is its turn.
+            // This includes how overdue a held message is, since both a delay and its turn count from the due tick.
             let time =
                 if clocks == Clocks::Run { hash_of((place, due.0.wrapping_sub(now.0))) } else { 0 };
-            let says = hash_with(said, [u64::from(*held), time]);
-            arrows.push(Arrow { from: envelope.from, to: envelope.to, says });
+            let label = hash_with(said, [u64::from(*held), time]);
+            edges.push(Edge { from: envelope.from, to: envelope.to, label });
         }
         for (from, cut) in cut.iter() {
-            arrows.extend(cut.iter().map(|to| Arrow { from, to, says: hash_of("cut") }));
+            edges.extend(cut.iter().map(|to| Edge { from, to, label: hash_of("cut") }));
         }
-        arrows.extend(isolated.iter().map(|it| Arrow {
+        edges.extend(isolated.iter().map(|it| Edge {
             from: it,
             to: it,
-            says: hash_of("isolated"),
+            label: hash_of("isolated"),
         }));
         let held = holds.iter().map(|traffic| (traffic, "held"));
         for (Traffic { link, kind }, what) in held.chain(losses.iter().map(|lost| (lost, "lost"))) {
-            let (from, to) = (link.from.unwrap_or(ANYBODY), link.to.unwrap_or(ANYBODY));
-            arrows.push(Arrow { from, to, says: hash_of((kind, what)) });
+            let (from, to) = (link.from.unwrap_or(ANY_NODE), link.to.unwrap_or(ANY_NODE));
+            edges.push(Edge { from, to, label: hash_of((kind, what)) });
         }
-        let draws = clocks == Clocks::Run || settings.tosses_coins();
+        let draws = clocks == Clocks::Run || settings.has_random_faults();
         hash_of((settings, draws.then_some((rng, undrawn))))
     }
 }
 
-/// Takes what a disk gives back after a crash now, and after one once everything is synced.
-fn take_disk(disk: &MemDisk, digest: &mut Digest) {
+/// Hashes what the disk would recover after a crash now, and after a crash once everything is synced.
+fn hash_disk(disk: &MemDisk, digest: &mut Digest) {
     let mut crashed = disk.clone();
     crashed.crash();
     for disk in [&crashed, disk] {
         match disk.saved() {
-            Some(found) => take_reading(Ok(&found), digest),
-            None => take_reading(disk.peek().as_ref(), digest),
+            Some(found) => hash_recovered(Ok(&found), digest),
+            None => hash_recovered(disk.peek().as_ref(), digest),
         }
     }
 }
 
-fn take_reading(reading: Result<&Recovered, &StorageError>, digest: &mut Digest) {
+fn hash_recovered(reading: Result<&Recovered, &StorageError>, digest: &mut Digest) {
     digest.take(reading.map(|found| (&found.log, &found.snapshot)).ok());
     digest.hard_state(reading.map(|found| found.hard_state).unwrap_or_default());
 }

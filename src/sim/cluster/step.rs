@@ -1,7 +1,7 @@
-//! Steps: what a cluster performs, one at a time, and what comes of each.
+//! Steps, the units of work that a cluster performs, and their results.
 //!
-//! Actions are what people say; [`super::plan`] makes steps of them. A step names one node or one message, and either
-//! does one thing or says why there is nothing to do.
+//! [`super::plan`] breaks actions into steps. A step names one node or one message, and either does one thing or reports
+//! why it has no effect.
 
 use super::action::{
     Action, Asked, MessageAction, MessageChoice, NetworkAction, NodeAction, Nodes, Pick, Request,
@@ -16,27 +16,25 @@ use thiserror::Error;
 /// An action on one node or one message, or the next part of a tick.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub enum Step {
-    /// The next part of the world's tick.
+    /// The next part of the global tick.
     Part,
-    /// Something is done to a node; it ticks once at most.
+    /// An action on one node; it ticks at most once.
     Node(NodeId, NodeAction),
-    /// Something is done to a message.
     Message(MessageNumber, MessageAction),
-    /// Something is done to links.
     Network(NetworkAction),
-    /// These nodes are cut from everyone, all at once.
+    /// Cut all of these nodes off at once.
     Isolate(NodeSet),
     /// A client's request.
     Submit(Asked, Request),
-    /// A client submits every so many ticks, or no more.
+    /// Have a client submit every N ticks; `None` stops it.
     Load(Option<u64>),
     Set(Setting),
-    /// A rule is in force from now on, or not.
+    /// Switch a rule on or off.
     SetRule(RuleName, bool),
 }
 
 impl Step {
-    /// The action that does just this step; none for a part of a tick.
+    /// The action that performs exactly this step; `None` for a part of a tick.
     pub fn action(&self) -> Option<Action> {
         Some(match self {
             Self::Part => return None,
@@ -54,26 +52,25 @@ impl Step {
     }
 }
 
-/// What came of a step.
+/// The result of a step.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Performed {
     Done,
-    /// A part of a tick in which something happened: an end of a sync, a delivery, a clock that made its node act, a
-    /// request of the load.
+    /// A part of a tick in which something happened: a sync completed, a message was delivered, a timer made its node
+    /// act, or the load sent a request.
     Event,
     /// A part of a tick in which nothing happened.
     Quiet,
     Nothing(Idle),
 }
 
-/// Why there was nothing to do.
+/// The reason that a step or action had no effect.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Error)]
 pub enum Idle {
     #[error("{0} is down")]
     Down(NodeId),
     #[error("{0} is already up")]
     Up(NodeId),
-    /// The node stands still.
     #[error("{0} is paused")]
     Paused(NodeId),
     #[error("{0} is not paused")]
@@ -98,13 +95,12 @@ pub enum Idle {
     SyncPending(NodeId),
     #[error("everything that {0} wrote is already synced")]
     Synced(NodeId),
-    /// The disk of the node was told not to sync.
+    /// Syncing is switched off on the node's disk.
     #[error("{0}'s disk does not sync: `sync {0} on`")]
     DoesNotSync(NodeId),
-    /// The node has not applied so much, but only up to `applied`.
     #[error("{node} has not applied #{index}, {}", only_up_to(*.applied))]
     NotApplied { node: NodeId, index: Index, applied: Index },
-    /// The node has nothing applied that its snapshot, up to here, does not cover.
+    /// The node's snapshot, which ends at this index, already covers the requested entry.
     #[error("{}", covered(*.0, *.1))]
     Covered(NodeId, Index),
     #[error("{0} does not know who the members were at #{1}")]
@@ -113,12 +109,11 @@ pub enum Idle {
     UsedName(NodeId),
 }
 
-/// Why a step cannot be done; the cluster is unchanged.
+/// The reason that a step failed. The cluster is unchanged.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Error)]
 pub enum StepError {
     #[error("there is no {0}")]
     NoSuchNode(NodeId),
-    /// The message's receiver stands still.
     #[error("{number} cannot be delivered: {to} is paused")]
     ReceiverPaused { number: MessageNumber, to: NodeId },
     #[error("{node}'s disk holds no entry #{index}")]

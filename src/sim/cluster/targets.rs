@@ -1,4 +1,4 @@
-//! Which nodes and which messages an action means, on a cluster as it is.
+//! Selector resolution: the nodes and messages that an action targets in the current state.
 
 use super::action::{MessageChoice, Nodes, Pick, Traffic};
 use super::cluster::Cluster;
@@ -8,7 +8,7 @@ use crate::ids::{NodeId, NodeSet};
 use crate::transport::{Envelope, InFlight};
 
 impl Cluster {
-    /// The nodes meant, in node order; a remark where there is none.
+    /// The selected nodes. Adds a remark if there are none.
     pub(crate) fn nodes(
         &self,
         nodes: &Nodes,
@@ -32,13 +32,13 @@ impl Cluster {
         Ok(found)
     }
 
-    /// Each of them must be a node of the cluster.
+    /// Checks that all of these nodes exist.
     pub(super) fn check_nodes(&self, nodes: &[NodeId]) -> Result<(), StepError> {
         let stranger = nodes.iter().find(|node| !self.members.nodes().contains(**node));
         stranger.map_or(Ok(()), |node| Err(StepError::NoSuchNode(*node)))
     }
 
-    /// The messages meant, in the order of sending: at least one.
+    /// The selected messages, in send order; never empty.
     pub(super) fn messages(
         &self,
         choice: MessageChoice,
@@ -57,7 +57,7 @@ impl Cluster {
         if found.is_empty() { Err(self.no_such_message(choice)) } else { Ok(found) }
     }
 
-    /// The error, with what the servers themselves tell of such a message.
+    /// The error for a missing message, with the reason if the servers' state shows one.
     fn no_such_message(&self, choice: MessageChoice) -> ActionError {
         let MessageChoice::On(traffic) = choice else {
             return ActionError::NoSuchMessage(choice);

@@ -1,30 +1,29 @@
-//! How a tick passes: in parts, each of which stops at the next event or at the end of the tick. Knows nothing of
-//! actions; read [`super::cluster`] next for how a message is delivered.
+//! Tick execution. A tick runs in parts, each of which stops at the next event or at the end of the tick. Message
+//! delivery is in [`super::cluster`].
 
 use super::action::{Asked, Request};
 use super::cluster::{Cluster, Happenings};
 use super::event::Cause;
-use super::member::Member;
+use super::member::SimMember;
 use crate::ids::NodeId;
 
-/// How far the present tick has come. The parts of a tick have one order: disks, messages, clocks, clients.
+/// The phase of the current tick. The order is fixed: disks, messages, clocks, clients.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
-pub(super) enum Phase {
-    /// Between two ticks.
-    Rest,
+pub(super) enum TickPhase {
+    BetweenTicks,
     Syncs {
-        /// The first member that is still to be looked at.
+        /// The first member still to be checked.
         from: NodeId,
     },
     Deliveries,
     Clocks {
         from: NodeId,
-        /// How many ticks of this member's own clock are still to come; none: not asked yet.
+        /// This member's remaining local ticks; `None` if they have not been computed yet.
         left: Option<u64>,
     },
 }
 
-/// A client that submits by itself.
+/// A client that submits writes periodically.
 #[derive(Clone, Copy, Hash, Debug)]
 pub(super) struct Load {
     pub(super) every: u64,
@@ -52,48 +51,48 @@ impl Load {
 impl Cluster {
     /// Whether a tick has begun and not ended.
     pub fn is_mid_tick(&self) -> bool {
-        self.phase != Phase::Rest
+        self.phase != TickPhase::BetweenTicks
     }
 
-    /// The world's tick goes on to the next event, or to its end; tells whether there was an event.
+    /// Runs the tick up to the next event, or to its end. Returns whether there was an event.
     #[inline(always)]
     pub(super) fn part(&mut self, happenings: &mut Happenings) -> bool {
         // Most parts deliver a message.
-        matches!(self.phase, Phase::Deliveries) && self.deliver_next(happenings)
+        matches!(self.phase, TickPhase::Deliveries) && self.deliver_next(happenings)
             || self.next_event(happenings)
     }
 
-    /// Goes through the phases, from the present one on.
+    /// Runs the phases, starting with the current one.
     #[inline(never)]
     fn next_event(&mut self, happenings: &mut Happenings) -> bool {
-        if self.phase == Phase::Rest {
+        if self.phase == TickPhase::BetweenTicks {
             self.now = self.now.plus(1);
             self.work += self.members.values().len() as u64;
-            self.phase = Phase::Syncs { from: NodeId(1) };
+            self.phase = TickPhase::Syncs { from: NodeId(1) };
         }
-        if let Phase::Syncs { from } = self.phase {
+        if let TickPhase::Syncs { from } = self.phase {
             if self.sync_next(from, happenings) {
                 return true;
             }
-            self.phase = Phase::Deliveries;
+            self.phase = TickPhase::Deliveries;
         }
-        if self.phase == Phase::Deliveries {
+        if self.phase == TickPhase::Deliveries {
             if self.deliver_next(happenings) {
                 return true;
             }
-            self.phase = Phase::Clocks { from: NodeId(1), left: None };
+            self.phase = TickPhase::Clocks { from: NodeId(1), left: None };
         }
-        if let Phase::Clocks { from, left } = self.phase
+        if let TickPhase::Clocks { from, left } = self.phase
             && self.clocks_next(from, left, happenings)
         {
             return true;
         }
-        self.phase = Phase::Rest;
+        self.phase = TickPhase::BetweenTicks;
         self.load_next(happenings)
     }
 
-    /// The members' own clocks go on, in node order, up to the first that makes its node act; tells whether one did.
-    /// `left`: how many ticks of the first are still to come, if it has begun.
+    /// Advances the local clocks in node order until a node acts, and returns whether one did. `left` is the number of
+    /// ticks that remain for `from`, if its turn has begun.
     #[inline(always)]
     fn clocks_next(
         &mut self,
@@ -122,17 +121,17 @@ impl Cluster {
         false
     }
 
-    /// The same for `ticks` ticks of one member's clock, in which its node may have something to do.
+    /// Advances one member's clock by up to `ticks` ticks, until its node acts. Returns whether it did.
     #[inline(never)]
     fn tick_clock(&mut self, node: NodeId, ticks: u64, happenings: &mut Happenings) -> bool {
         let mut acted = None;
         self.with_context(Cause::Tick, happenings, |context| {
-            context.member(node, |member, world, effects| {
-                acted = (0..ticks).rev().find(|_| member.tick(world, effects));
+            context.member(node, |member, env, effects| {
+                acted = (0..ticks).rev().find(|_| member.tick(env, effects));
             });
         });
         if acted.is_some() {
-            self.phase = Phase::Clocks { from: node, left: acted };
+            self.phase = TickPhase::Clocks { from: node, left: acted };
         }
         acted.is_some()
     }
@@ -143,9 +142,9 @@ impl Cluster {
         else {
             return false;
         };
-        self.phase = Phase::Syncs { from: due };
+        self.phase = TickPhase::Syncs { from: due };
         self.with_context(Cause::Tick, happenings, |context| {
-            context.member(due, Member::sync_oldest);
+            context.member(due, SimMember::sync_oldest);
         });
         true
     }

@@ -1,7 +1,7 @@
-//! Stamps facts, and folds them into one number that proves a replay.
+//! Event recorder and trace hash, which verifies that a replay matches the original run.
 //!
-//! Saved sessions hold that number, so the way it is computed is part of their format. It covers all of an event but
-//! the rule that is off, which follows from the rest of the run.
+//! Saved sessions store the hash, so its algorithm is part of their format. It covers every field of an event except the
+//! disabled rule, which follows from the rest of the run.
 
 use super::event::{Cause, EventId, Fact, FactKind, Loss, MessageSummary, Stamped};
 use crate::hash::{Mixer, WordHasher};
@@ -13,55 +13,55 @@ use crate::transport::{AppendEntriesReply, Envelope, Message, MessageNumber};
 use std::hash::{Hash, Hasher};
 use std::mem::discriminant;
 
-/// The hash of all events so far: equal for equal runs, on every machine of 64 bits.
+/// The hash of all events so far: equal for equal runs, on every 64-bit machine.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
 pub struct TraceHash(pub u64);
 
-/// How far the trace has come: part of a cluster's state.
+/// The running hash and last event id; part of a cluster's state.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
 pub(super) struct Trace {
     pub(super) hash: TraceHash,
     pub(super) last: EventId,
-    /// Whether the hash stays as it is: see [`super::Cluster::without_trace_hash`].
+    /// Whether hashing is off: see [`super::Cluster::without_trace_hash`].
     pub(super) is_unhashed: bool,
 }
 
-/// Takes facts during one step, in the order they are decided.
-pub(super) struct Recorder<'a> {
+/// Records the events of one step, in order.
+pub(super) struct EventRecorder<'a> {
     out: &'a mut Vec<Stamped>,
     trace: &'a mut Trace,
     stamp: Stamp,
 }
 
-/// What the events of one input to a node have in common, and what that comes to in the hash.
+/// The fields shared by all events of one input to a node, and their contribution to the hash.
 #[derive(Clone, Copy)]
 struct Stamp {
     node: Option<NodeId>,
     cause: Cause,
     tick: Tick,
     life: u64,
-    words: Weighed,
+    words: WeightedSum,
 }
 
 impl Stamp {
     #[inline(always)]
     fn new(tick: Tick, node: Option<NodeId>, life: u64, cause: Cause) -> Self {
         // The first word is the event's number, which is added later.
-        let words = Weighed::NOTHING.and((EventId(0), tick, node, life, cause));
+        let words = WeightedSum::NOTHING.and((EventId(0), tick, node, life, cause));
         Self { node, cause, tick, life, words }
     }
 }
 
-/// Records a frequent fact, whose fields are given in the order of their declaration. It is hashed like any other, but
-/// without finding out again which kind it is.
+/// Records a frequent fact; list its fields in declaration order. It hashes like any other fact, but avoids matching on
+/// the variant again.
 macro_rules! record {
     ($recorder:expr, $kind:ident { $($field:ident),* }) => {
         $recorder.record(None, (FactKind::$kind as u64, $($field),*), || Fact::$kind { $($field),* })
     };
 }
 
-impl<'a> Recorder<'a> {
-    /// `about`: the node at work and which life of it that is, if there is one.
+impl<'a> EventRecorder<'a> {
+    /// `about` is the current node and its life, if there is one.
     #[inline(always)]
     pub(super) fn new(
         out: &'a mut Vec<Stamped>,
@@ -78,58 +78,58 @@ impl<'a> Recorder<'a> {
         self.stamp.tick
     }
 
-    /// What follows is about this node, in one of its lives.
-    pub(super) fn about(&mut self, node: NodeId, life: u64) {
+    /// Attributes the following events to this node and life.
+    pub(super) fn set_node(&mut self, node: NodeId, life: u64) {
         self.stamp = Stamp::new(self.now(), Some(node), life, self.stamp.cause);
     }
 
-    /// What follows is due to this.
-    pub(super) fn because(&mut self, cause: Cause) {
+    /// Attributes the following events to this cause.
+    pub(super) fn set_cause(&mut self, cause: Cause) {
         if self.stamp.cause != cause {
             self.stamp = Stamp::new(self.now(), self.stamp.node, self.stamp.life, cause);
         }
     }
 
-    /// Takes a fact about the node at work.
+    /// Records a fact about the current node.
     pub(super) fn note(&mut self, fact: Fact) {
-        self.note_without(None, fact);
+        self.note_despite(None, fact);
     }
 
-    /// The same, where a rule that is off would have forbidden it.
+    /// Records a fact about the current node, with the disabled rule that would have prevented it.
     #[inline(never)]
-    pub(super) fn note_without(&mut self, off: Option<RuleName>, fact: Fact) {
+    pub(super) fn note_despite(&mut self, off: Option<RuleName>, fact: Fact) {
         let id = self.next_id();
-        self.fold(id, Apart(&fact));
+        self.fold(id, OutOfLine(&fact));
         self.keep(id, off, || fact);
     }
 
-    /// Takes a fact about the whole cluster, whichever node is at work.
-    pub(super) fn note_all(&mut self, fact: Fact) {
+    /// Records a fact about the whole cluster, regardless of the current node.
+    pub(super) fn note_global(&mut self, fact: Fact) {
         self.about_all().note(fact);
     }
 
     #[inline(always)]
-    fn about_all(&mut self) -> Recorder<'_> {
-        Recorder::new(self.out, self.trace, self.stamp.tick, None, self.stamp.cause)
+    fn about_all(&mut self) -> EventRecorder<'_> {
+        EventRecorder::new(self.out, self.trace, self.stamp.tick, None, self.stamp.cause)
     }
 
-    /// Takes what the node at work has decided.
+    /// Records a decision of the current node.
     #[inline(never)]
     pub(super) fn decided(&mut self, decision: &Decision) {
         if self.out.len() == self.out.capacity() {
-            return self.decided_rarely(decision);
+            return self.decided_slow(decision);
         }
         let Decision { event, off } = decision;
         self.record(*off, (FactKind::Node as u64, event), || Fact::Node(*event));
     }
 
-    /// The same where the list has to grow, which would cost every call some saved registers.
+    /// The slow path for a full buffer. Growing it inline would make every call save more registers.
     #[inline(never)]
-    fn decided_rarely(&mut self, decision: &Decision) {
-        self.note_without(decision.off, Fact::Node(decision.event));
+    fn decided_slow(&mut self, decision: &Decision) {
+        self.note_despite(decision.off, Fact::Node(decision.event));
     }
 
-    /// A message leaves the node at work. Appends and their answers are spelled out, as in `record!`.
+    /// Records a message sent by the current node. Appends and their replies have a fast path like `record!`.
     #[inline(always)]
     pub(super) fn sent(&mut self, number: MessageNumber, envelope: &Envelope) {
         let (to, term) = (envelope.to, envelope.term);
@@ -150,27 +150,27 @@ impl<'a> Recorder<'a> {
         }
     }
 
-    /// A message arrives at it.
+    /// Records a delivery to the current node.
     #[inline(always)]
     pub(super) fn delivered(&mut self, number: MessageNumber, envelope: &Envelope) {
         let (from, kind) = (envelope.from, envelope.message.kind());
         record!(self, Delivered { number, from, kind });
     }
 
-    /// A message is lost, whichever node is at work.
+    /// Records a lost message, as a fact about the whole cluster.
     #[inline(never)]
     pub(super) fn lost(&mut self, number: MessageNumber, envelope: &Envelope, why: Loss) {
         let (from, to, kind) = (envelope.from, envelope.to, envelope.message.kind());
         record!(self.about_all(), Lost { number, from, to, kind, why });
     }
 
-    /// One of its saves has become durable.
+    /// Records that a save of the current node is durable.
     #[inline(always)]
     pub(super) fn durable(&mut self, save: SaveNumber, hard_state: HardState, through: Index) {
         record!(self, Durable { save, hard_state, through });
     }
 
-    /// Takes a fact that is hashed like `words`.
+    /// Records a fact. `words` must hash exactly like it.
     #[inline(always)]
     fn record(&mut self, off: Option<RuleName>, words: impl Hash, fact: impl FnOnce() -> Fact) {
         let id = self.next_id();
@@ -189,8 +189,8 @@ impl<'a> Recorder<'a> {
             return;
         }
         let (words, hash) = (self.stamp.words.and(fact), self.trace.hash.0);
-        let sum = words.sum.wrapping_add(id.0.wrapping_mul(Weighed::NOTHING.next_weight));
-        // The upper half of a product depends on every bit of the word, the lower half does not.
+        let sum = words.sum.wrapping_add(id.0.wrapping_mul(WeightedSum::NOTHING.next_weight));
+        // Only the upper half of a product depends on every bit of the word, so mix both halves.
         let hash = (hash.rotate_left(5) ^ sum ^ sum.rotate_left(32)).wrapping_mul(FOLD);
         self.trace.hash = TraceHash(hash);
     }
@@ -203,11 +203,11 @@ impl<'a> Recorder<'a> {
     }
 }
 
-/// Is hashed like what it holds, but by a copy of that code. The original is left with one caller, a frequent one, and
-/// is compiled into it.
-struct Apart<'a>(&'a Fact);
+/// Hashes like the wrapped fact, but through a separate instantiation of the code. That leaves the original with a single
+/// hot caller, into which it is inlined.
+struct OutOfLine<'a>(&'a Fact);
 
-impl Hash for Apart<'_> {
+impl Hash for OutOfLine<'_> {
     fn hash<H: Hasher>(&self, mut to: &mut H) {
         self.0.hash(&mut to);
     }
@@ -215,21 +215,21 @@ impl Hash for Apart<'_> {
 
 const FOLD: u64 = 0x517c_c1b7_2722_0a95;
 const ODD: u64 = 0x9E37_79B9_7F4A_7C15;
-/// From the weight of one word to that of the next.
+/// The difference between the weights of consecutive words.
 const STEP: u64 = ODD ^ 6;
 
-/// Words added up, each times the weight of its place.
+/// A sum of words, each multiplied by the weight of its position.
 #[derive(Clone, Copy)]
-struct Weighed {
+struct WeightedSum {
     sum: u64,
     next_weight: u64,
 }
 
-impl Weighed {
+impl WeightedSum {
     const NOTHING: Self = Self { sum: FOLD, next_weight: ODD.wrapping_add(STEP) };
 
-    /// The same with the words of a value after them. The weights rise evenly, so two running sums are enough, as in
-    /// Fletcher's checksum, and nothing is multiplied before the end.
+    /// Appends the words of `value`. The weights grow linearly, so two running sums suffice, as in Fletcher's checksum,
+    /// and no multiplication is needed until the end.
     #[inline(always)]
     fn and(self, value: impl Hash) -> Self {
         let mut words = WordHasher(RunningSums::default());
@@ -245,7 +245,7 @@ impl Weighed {
 struct RunningSums {
     count: u64,
     sum: u64,
-    /// Of all values that `sum` has had: the first word is in it `count` times, the last one once.
+    /// The sum of all values that `sum` has had: it counts the first word `count` times and the last one once.
     sums: u64,
 }
 

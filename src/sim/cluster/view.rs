@@ -1,10 +1,10 @@
-//! What an observer may see of a cluster: borrowed, and as cheap as a look.
+//! Read-only views of a cluster and its nodes: borrowed and cheap to copy.
 //!
-//! A node that is down shows what its disk holds; what was in its memory is gone and reads as at the start.
+//! A node that is down shows what its disk holds; its volatile state reads as initial values.
 
 use super::cluster::Cluster;
 use super::event::{ArmedCrash, EventId, RequestId};
-use super::member::{Member, Process, Running};
+use super::member::{Process, Running, SimMember};
 use super::network::Network;
 use super::settings::Setup;
 use super::trace::TraceHash;
@@ -19,21 +19,21 @@ use crate::storage::StorageError;
 use crate::transport::{InFlight, MessageNumber};
 use std::sync::LazyLock;
 
-/// A look at a whole cluster.
+/// A read-only view of a cluster.
 #[derive(Clone, Copy, Debug)]
 pub struct ClusterView<'a> {
     cluster: &'a Cluster,
 }
 
-/// A look at one of its nodes.
+/// A read-only view of one node.
 #[derive(Clone, Copy, Debug)]
 pub struct NodeView<'a> {
-    member: &'a Member,
+    member: &'a SimMember,
 }
 
-/// What a node without memory has applied.
+/// The store of a node that is down.
 static NOTHING_APPLIED: LazyLock<Store> = LazyLock::new(Store::default);
-/// What a disk that cannot be read gives.
+/// The log of a node whose disk cannot be read.
 static NO_LOG: LazyLock<RaftLog> = LazyLock::new(RaftLog::default);
 
 impl Cluster {
@@ -43,12 +43,12 @@ impl Cluster {
 }
 
 impl<'a> ClusterView<'a> {
-    /// A copy of the cluster, to see what would come of something.
+    /// Clones the cluster, to try something out.
     pub fn fork(self) -> Cluster {
         self.cluster.clone()
     }
 
-    /// The world's clock.
+    /// The global clock.
     pub fn now(self) -> Tick {
         self.cluster.now
     }
@@ -58,29 +58,28 @@ impl<'a> ClusterView<'a> {
         self.cluster.is_mid_tick()
     }
 
-    /// What it was set up with.
     pub fn setup(self) -> &'a Setup {
         &self.cluster.setup
     }
 
-    /// Ticks that a disk takes to sync at present.
+    /// The current sync delay of the disks, in ticks.
     pub fn sync_ticks(self) -> u64 {
         self.cluster.sync_ticks
     }
 
-    /// Whether it only replays the records of server processes: nothing happens in it by itself.
+    /// Whether the cluster replays the records of server processes, so that nothing happens by itself.
     pub(crate) fn is_replay(self) -> bool {
-        // A server that has just been added gets its clock stopped by the next action.
+        // Check only the founders: a newly added server's clock is not stopped until the next action.
         let mut founders = self.nodes().filter(|node| node.id().0 <= self.setup().nodes);
         self.sync_ticks() == super::bounds::NEVER && founders.all(|node| node.clock_rate() == 0)
     }
 
-    /// What to call a server that stands still. A record cannot tell whether its process is paused or gone.
+    /// The word for a paused server. In a replay, a paused process cannot be told from a dead one.
     pub(crate) fn paused_word(self) -> &'static str {
         if self.is_replay() { "silent" } else { "paused" }
     }
 
-    /// Every how many ticks a client submits by itself; none: it does not.
+    /// Ticks between the requests of the client load; `None` if there is no load.
     pub fn load(self) -> Option<u64> {
         self.cluster.load.map(|load| load.every)
     }
@@ -93,17 +92,17 @@ impl<'a> ClusterView<'a> {
         self.cluster.members.nodes().len()
     }
 
-    /// The members that the cluster goes by: those of its leader, or else of the server with the best log that is up.
+    /// The current membership: the leader's, or else that of the live server with the most up-to-date log.
     pub fn members(self) -> Members {
         self.cluster.members()
     }
 
-    /// Whether anybody ever asked for other members.
+    /// Whether a membership change was ever requested.
     pub fn has_changed_members(self) -> bool {
         self.cluster.changes_members
     }
 
-    /// How an entry of a log changes the members, if it does. A new server does not know who they were before.
+    /// The membership change that an entry makes, if any. Searches all logs: a new server lacks the previous membership.
     pub fn change_by(self, entry: Entry<'_>) -> Option<MemberChange> {
         let after = members_of(entry.payload.as_bytes())?;
         let holds = |node: &NodeView<'_>| node.log().term_at(entry.index) == Some(entry.term);
@@ -123,7 +122,7 @@ impl<'a> ClusterView<'a> {
         self.members().voters.len()
     }
 
-    /// The servers whose votes and disks count by these.
+    /// The voters of [`Self::members`].
     pub fn config(self) -> Config {
         Config { voters: self.members().voters }
     }
@@ -137,30 +136,30 @@ impl<'a> ClusterView<'a> {
         self.cluster.members.get(id).map(|member| NodeView { member })
     }
 
-    /// The live leader of the highest term.
+    /// The live leader with the highest term.
     pub fn leader(self) -> Option<NodeId> {
         self.cluster.leader()
     }
 
-    /// Every message in flight, in the order of sending.
+    /// Every message in flight, in send order.
     pub fn flights(self) -> impl DoubleEndedIterator<Item = &'a InFlight> {
         self.cluster.network.flights.iter()
     }
 
-    /// How many messages are in flight.
+    /// The number of messages in flight.
     pub fn flight_count(self) -> usize {
         self.cluster.network.flights.len()
     }
 
-    /// The messages in flight from a place on, those that arrive by themselves first and in the order of arrival, then
-    /// those that something holds up, in the order of sending.
+    /// The messages in flight, skipping the first `place`: unobstructed ones in arrival order, then held-up ones in send
+    /// order.
     pub fn flights_by_arrival(self, place: usize) -> impl Iterator<Item = &'a InFlight> {
         let flights = &self.cluster.network.flights;
         let held_up_before = place.saturating_sub(flights.arrival_count());
         flights.arrivals_from(place).chain(flights.held_up().skip(held_up_before))
     }
 
-    /// The message of that number, while it is in flight.
+    /// The message with this number, if it is in flight.
     pub fn flight(self, number: MessageNumber) -> Option<&'a InFlight> {
         self.cluster.network.flights.get(number)
     }
@@ -170,21 +169,21 @@ impl<'a> ClusterView<'a> {
         &self.cluster.network
     }
 
-    /// How much work the run has been so far: node ticks and deliveries.
+    /// The cost of the run so far, in node ticks and deliveries.
     pub fn work(self) -> u64 {
         self.cluster.work
     }
 
-    /// About the memory that a copy has for itself once all nodes have gone on, in bytes; the rest is shared.
+    /// An estimate of the bytes that a clone no longer shares once all nodes have changed.
     pub fn own_bytes(self) -> usize {
         let members = self.cluster.members.values().map(|member| {
             let log = member.running().map_or(0, |running| running.server.node.log().own_bytes());
-            size_of::<Member>() + size_of::<Running>() + log + member.disk.own_bytes()
+            size_of::<SimMember>() + size_of::<Running>() + log + member.disk.own_bytes()
         });
         members.sum::<usize>() + self.flight_count() * size_of::<InFlight>()
     }
 
-    /// The number of the request that was made last.
+    /// The id of the latest request.
     pub fn last_request(self) -> RequestId {
         self.cluster.last_request()
     }
@@ -193,7 +192,7 @@ impl<'a> ClusterView<'a> {
         self.cluster.trace.last
     }
 
-    /// The hash of everything that happened so far.
+    /// The hash of all events so far.
     pub fn trace_hash(self) -> TraceHash {
         self.cluster.trace_hash()
     }
@@ -204,33 +203,32 @@ impl<'a> NodeView<'a> {
         self.member.id
     }
 
-    /// How many processes have run from its disk, the present one included.
+    /// The number of processes that have run from its disk, including the current one.
     pub fn life(self) -> u64 {
         self.member.life
     }
 
-    /// Whether its process runs, or stands still.
+    /// Whether its process is running or paused.
     pub fn is_up(self) -> bool {
         self.member.is_up()
     }
 
-    /// Whether its process stands still.
     pub fn is_paused(self) -> bool {
         self.member.running().is_some_and(|running| running.paused)
     }
 
-    /// The machine itself, while it is up.
+    /// The Raft state machine, if the node is up.
     pub fn raft(self) -> Option<&'a RaftNode> {
         self.member.running().map(|running| &running.server.node)
     }
 
-    /// The members that it goes by; while it is down, by what its disk holds.
+    /// Its current membership; read from disk while it is down.
     pub fn members(self) -> Members {
         let held = || self.members_at(self.log().last_index());
         self.raft().map_or_else(held, RaftNode::members)
     }
 
-    /// The members by its log as far as an index.
+    /// The membership according to its log up to `index`.
     pub fn members_at(self, index: Index) -> Members {
         if let Some(raft) = self.raft() {
             return raft.members_at(index);
@@ -239,20 +237,20 @@ impl<'a> NodeView<'a> {
         let entries = entries.take_while(|entry| entry.index <= index);
         let said = entries.filter_map(|entry| members_of(entry.payload.as_bytes())).last();
         let before = || self.snapshot().map(|snapshot| snapshot.members);
-        said.or_else(before).unwrap_or(self.member.began_with.into())
+        said.or_else(before).unwrap_or(self.member.initial_config.into())
     }
 
-    /// The entry that changes the members last, while the node does not know it to be committed.
+    /// The index of its latest membership entry, unless it knows that entry to be committed.
     pub fn pending_change(self) -> Option<Index> {
         self.raft()?.pending_change()
     }
 
-    /// What it is; none while it is down.
+    /// Its role; `None` while it is down.
     pub fn role(self) -> Option<Role> {
         self.raft().map(RaftNode::role)
     }
 
-    /// Term and vote; of a node that is down, as its disk holds them.
+    /// Its term and vote; read from disk while it is down.
     pub fn hard_state(self) -> HardState {
         match &self.member.process {
             Process::Up(running) => running.server.node.hard_state(),
@@ -260,7 +258,7 @@ impl<'a> NodeView<'a> {
         }
     }
 
-    /// The log; of a node that is down, as its disk holds it.
+    /// Its log; read from disk while it is down.
     pub fn log(self) -> &'a RaftLog {
         match &self.member.process {
             Process::Up(running) => running.server.node.log(),
@@ -268,7 +266,7 @@ impl<'a> NodeView<'a> {
         }
     }
 
-    /// The snapshot behind which its log begins; of a node that is down, as its disk holds it.
+    /// The snapshot that precedes its log; read from disk while it is down.
     pub fn snapshot(self) -> Option<&'a Snapshot> {
         match &self.member.process {
             Process::Up(running) => running.server.node.snapshot(),
@@ -277,7 +275,7 @@ impl<'a> NodeView<'a> {
         .map(AsRef::as_ref)
     }
 
-    /// Why the disk of a node that is down cannot be read.
+    /// The recovery error, if the node is down and its disk cannot be read.
     pub fn damage(self) -> Option<&'a StorageError> {
         match &self.member.process {
             Process::Up(_) => None,
@@ -285,7 +283,7 @@ impl<'a> NodeView<'a> {
         }
     }
 
-    /// The bytes of its write-ahead log as they are now, what is not synced yet included. Renders the whole file.
+    /// The current bytes of its write-ahead log, including unsynced ones. Renders the whole file.
     pub fn disk_bytes(self) -> Vec<u8> {
         self.member.disk.bytes()
     }
@@ -295,7 +293,7 @@ impl<'a> NodeView<'a> {
         self.raft().and_then(RaftNode::leader)
     }
 
-    /// Term and vote as its disk has them.
+    /// Its term and vote on disk.
     pub fn durable_hard_state(self) -> HardState {
         self.raft().map_or_else(|| self.hard_state(), RaftNode::durable_hard_state)
     }
@@ -315,44 +313,44 @@ impl<'a> NodeView<'a> {
         self.raft().map(RaftNode::applied_index).unwrap_or_default()
     }
 
-    /// What it has applied; nothing while it is down.
+    /// Its store; empty while it is down.
     pub fn store(self) -> &'a Store {
         self.member.running().map_or(&NOTHING_APPLIED, |running| &running.server.store)
     }
 
-    /// The votes counted in the campaign it is in or won.
+    /// The votes counted in the election that it is running or has won.
     pub fn votes(self) -> NodeSet {
         self.raft().map(RaftNode::votes).unwrap_or_default()
     }
 
-    /// How many it takes for a quorum, less than a majority where a rule is off; nothing while it is down.
+    /// Its quorum size, which can be below a majority if a rule is off; `None` while it is down.
     pub fn quorum(self) -> Option<usize> {
         self.raft().map(RaftNode::quorum)
     }
 
-    /// What it knows a member to hold (`matchIndex`); 0 where it does not lead.
+    /// Its `matchIndex` for a member; 0 unless it is a leader.
     pub fn match_index(self, member: NodeId) -> Index {
         let progress = self.raft().and_then(|node| node.progress(member));
         progress.map(|progress| progress.match_index).unwrap_or_default()
     }
 
-    /// The next entry it will send a member (`nextIndex`); 0 where it does not lead.
+    /// Its `nextIndex` for a member; 0 unless it is a leader.
     pub fn next_index(self, member: NodeId) -> Index {
         let progress = self.raft().and_then(|node| node.progress(member));
         progress.map(|progress| progress.next_index).unwrap_or_default()
     }
 
-    /// What it knows of a member while it leads; of itself, what its own disk has.
+    /// A leader's replication progress for a member. Its progress for itself tracks its own disk.
     pub fn progress(self, member: NodeId) -> Option<&'a Progress> {
         self.raft().and_then(|node| node.progress(member))
     }
 
-    /// Ticks since its last heartbeats; none where it does not lead.
+    /// Ticks since its last heartbeats; `None` unless it is a leader.
     pub fn silent_ticks(self) -> Option<u64> {
         self.raft().and_then(RaftNode::silent_ticks)
     }
 
-    /// Its election timer, where one runs.
+    /// Its election timer, if one is running.
     pub fn election_timer(self) -> Option<ElectionTimer> {
         self.raft().and_then(RaftNode::election_timer)
     }
@@ -362,12 +360,12 @@ impl<'a> NodeView<'a> {
         self.member.clock.rate
     }
 
-    /// How long the file on its disk is, in bytes.
+    /// The length of its log file, in bytes.
     pub fn disk_len(self) -> u64 {
         self.member.disk.written()
     }
 
-    /// How much of that file survives any crash, in bytes.
+    /// The synced length of its log file, in bytes.
     pub fn disk_synced(self) -> u64 {
         self.member.disk.synced()
     }
@@ -383,37 +381,36 @@ impl<'a> NodeView<'a> {
         self.member.syncs
     }
 
-    /// How many saves wait for its disk.
+    /// The number of unsynced saves.
     pub fn saves_pending(self) -> usize {
         self.member.running().map_or(0, |running| running.pending.len())
     }
 
-    /// How many messages wait for its disk.
+    /// The number of outgoing messages that wait for a sync.
     pub fn messages_waiting(self) -> usize {
         self.member.running().map_or(0, |running| running.server.outbox().len())
     }
 
-    /// A crash that waits for its moment.
     pub fn armed(self) -> Option<ArmedCrash> {
         self.member.armed
     }
 
-    /// A timeout that was set in the place of chance, in ticks.
+    /// The fixed election timeout in ticks, if one was set.
     pub fn forced_timeout(self) -> Option<u64> {
         self.member.forced_timeout
     }
 
-    /// How many clients wait at it for leadership to reach another server.
+    /// The number of clients that wait for a leadership transfer.
     pub fn transfers_waiting(self) -> usize {
         self.member.running().map_or(0, |running| running.server.transfers_waiting())
     }
 
-    /// The requests that wait at it, and for which entry; none: for the process to go on.
+    /// The waiting requests, each with the index of its entry, or `None` if it waits for the process to resume.
     pub fn waiting(self) -> impl Iterator<Item = (RequestId, Option<Index>)> + use<'a> {
         self.member.waiting()
     }
 
-    /// The reads that wait at it for the proof that it still leads.
+    /// The reads that wait for it to confirm its leadership.
     pub fn reads(self) -> impl Iterator<Item = RequestId> + use<'a> {
         let running = self.member.running().into_iter();
         running.flat_map(|running| running.server.reads().map(|(request, _)| *request))

@@ -1,4 +1,4 @@
-//! Parts of the sentences about what happens around the nodes.
+//! Sentence fragments for cluster events: messages, links, processes, disks and clients.
 
 use super::{
     ArmedCrash, Cause, CrashKind, Cut, Heal, Loss, Outcome, Refusal, TransferDoubt, UnknownReason,
@@ -14,7 +14,7 @@ use crate::transport::MessageKind;
 
 pub(super) use crate::node::event::words::ticks;
 
-/// What led to an event: the reason where the event itself has none.
+/// The cause as a clause, for events that have no reason of their own.
 pub fn since(cause: Cause, actor: Actor) -> String {
     match cause {
         Cause::Hand if actor == Actor::RealServers => format!("{} say so", actor.name()),
@@ -32,7 +32,7 @@ impl Loss {
         self.clause_by(from, to, Actor::Person)
     }
 
-    /// The same, with who can have dropped them.
+    /// Like [`Self::clause`], but names `actor` if the messages were dropped by hand.
     pub fn clause_by(self, from: NodeId, to: NodeSet, actor: Actor) -> String {
         let (names, is) = (nodes(to), is_or_are(to));
         match self {
@@ -47,7 +47,7 @@ impl Loss {
     }
 }
 
-/// A request in short: `set x=7`, `transfer to s2`. `text` makes a key or a value safe to show.
+/// A short form of a request: `set x=7`, `transfer to s2`. `text` makes a key or value safe to display.
 pub fn request(what: &Request, text: fn(&[u8]) -> String) -> String {
     match what {
         Request::Set { key, value } => Command::Set { key, value }.in_words(text),
@@ -66,7 +66,7 @@ pub fn request(what: &Request, text: fn(&[u8]) -> String) -> String {
     }
 }
 
-/// What a server "is asked to" do: the request in short, where that is English.
+/// The words that complete "is asked to": the short form of the request, if that is grammatical.
 pub fn asked_to(what: &Request) -> String {
     match what {
         Request::Transfer { to } => format!("transfer its leadership to {to}"),
@@ -88,8 +88,8 @@ fn change_of_members(MemberChange { what, node }: MemberChange) -> String {
     }
 }
 
-/// What a request was answered that has this name: `r1`, or what it asks for. Where it found nobody to ask it is answered
-/// by no node, and is itself what the sentence speaks of.
+/// Describes the outcome of the request called `id` (`r1`, or its short form). If there was no leader to ask, no node
+/// answers, and the request itself is the subject of the sentence.
 pub fn answered(id: &str, outcome: &Outcome) -> Sentence {
     let answers = |with: &str, because: &str| {
         sentence(format!("answers {id}"), because).and(&format!("with {with}"))
@@ -292,7 +292,7 @@ pub(super) fn is_or_are(set: NodeSet) -> &'static str {
     if set.len() == 1 { "is" } else { "are" }
 }
 
-/// `every append from s1 to any node`.
+/// `every append from s1 to any server`.
 pub(super) fn messages(traffic: Traffic) -> String {
     let Link { from, to } = traffic.link;
     let end = |node: Option<NodeId>| node.map_or("any server".to_owned(), |node| node.to_string());

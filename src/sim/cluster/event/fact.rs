@@ -1,10 +1,9 @@
-//! Everything that can happen in a cluster: what nodes decide, and what becomes of messages, links, processes, disks
-//! and clients.
+//! Event payloads: the decisions of nodes, and everything that happens to messages, links, processes, disks and clients.
 //!
-//! An event is declared once, here or, where a node decides it, in [`crate::node::event`]: the variant is its word in
-//! plays and in `--json`, its comment says in help when it happens, its fields are those of the line ([`super::values`]
-//! lists those that are made of parts). The compiler then asks for two arms: its words for people in
-//! [`Fact::sentence_as`], and what it speaks of in [`Fact::mentions`].
+//! Each event is declared once: here, or in [`crate::node::event`] if a node decides it. The variant's name is its keyword
+//! in plays and `--json`, its doc comment is its help text, and its fields are those of its JSON line ([`super::values`]
+//! flattens compound ones). The compiler then requires two match arms: the sentence in [`Fact::sentence_as`], and the
+//! message and entry it refers to in [`Fact::mentions`].
 
 use super::clauses as say;
 use super::values::listed;
@@ -21,8 +20,8 @@ use serde::Serialize;
 use std::sync::Arc;
 use strum::{EnumDiscriminants, EnumMessage, IntoStaticStr, VariantArray};
 
-/// What happened. Which kind it is takes a whole word, so that what follows it is copied word by word as it was
-/// written: a processor waits where it reads across two words that it has just written.
+/// The payload of an event. The discriminant takes a whole word so that the fields are copied in the same words as they
+/// were written: a load that spans two recent stores stalls the processor.
 #[derive(Clone, PartialEq, Eq, Hash, Debug, Serialize, EnumDiscriminants)]
 #[serde(untagged)]
 #[repr(u64)]
@@ -64,16 +63,16 @@ pub enum Fact {
     /// A save was written and waits for the disk.
     Written {
         save: SaveNumber,
-        /// When it is synced, if nothing comes between.
+        /// The earliest tick at which it is synced.
         due: Tick,
-        /// Term and vote that the file gives back once it is.
+        /// The term and vote on disk once it is synced.
         #[serde(flatten)]
         hard_state: HardState,
     },
     /// A save is on disk. What waited for it leaves after this, and the server counts its own disk last.
     Durable {
         save: SaveNumber,
-        /// Term and vote that the disk gives back from now on.
+        /// The term and vote that are now on disk.
         #[serde(flatten)]
         hard_state: HardState,
         /// The last entry that is on the node's own disk and still in its log.
@@ -103,24 +102,24 @@ pub enum Fact {
     },
     /// A server restarted from its disk.
     Restarted {
-        /// Term and vote that the disk gave back.
+        /// The recovered term and vote.
         #[serde(flatten)]
         hard_state: HardState,
-        /// The end of the log that it gave back.
+        /// The end of the recovered log.
         last: LogPosition,
     },
     /// A torn tail was cut off a disk.
     TailCut {
-        /// Where, in bytes.
+        /// The byte offset of the cut.
         at: u64,
         bytes: u64,
     },
     /// A server does not start: its disk is damaged.
     #[strum_discriminants(strum(serialize = "damage"))]
     DamageFound {
-        /// Where, in bytes.
+        /// The byte offset of the damage.
         at: u64,
-        /// Which rule of reading was broken.
+        /// The check that failed.
         #[serde(serialize_with = "super::values::text")]
         why: Arc<str>,
     },
@@ -129,8 +128,8 @@ pub enum Fact {
         index: Index,
         #[serde(serialize_with = "super::values::damage")]
         damage: Damage,
-        /// Whether later bytes of the file prove that the record was synced: then the damage is seen for what it is.
-        /// Where none do, it can look like a torn write.
+        /// Whether later bytes of the file prove that the record was synced, so that recovery detects the corruption.
+        /// Otherwise it can look like a torn write.
         proven: bool,
     },
     /// A server was paused.
@@ -143,7 +142,7 @@ pub enum Fact {
     /// An election timeout was set.
     #[strum_discriminants(strum(serialize = "timeout"))]
     TimeoutSet {
-        /// The timeout; none: drawn at random again.
+        /// The timeout; `None` if it is random again.
         ticks: Option<u64>,
     },
     /// A disk was told to sync, or not to.
@@ -159,7 +158,7 @@ pub enum Fact {
     Isolated { nodes: NodeSet },
     /// The network was split into groups.
     Partitioned {
-        /// Who can reach each other.
+        /// The groups of servers that can reach each other.
         groups: Arc<[NodeSet]>,
     },
     /// Links were healed.
@@ -177,7 +176,7 @@ pub enum Fact {
     /// The client's load changed.
     #[strum_discriminants(strum(serialize = "load"))]
     LoadSet {
-        /// A client submits once in this many ticks; `None`: no more.
+        /// Ticks between the client's requests; `None` if it stops.
         every: Option<u64>,
     },
     /// One of Raft's rules was switched off, or on again.
@@ -195,14 +194,14 @@ pub enum Fact {
 }
 
 impl FactKind {
-    /// Whether a person rather sees how often it happens than each one.
+    /// Whether events of this kind are so frequent that users want a count rather than each one.
     pub fn is_routine(self) -> bool {
         matches!(self, Self::Delivered | Self::Durable | Self::Sent)
     }
 }
 
 impl Fact {
-    /// The end of a process.
+    /// The event for a crash of this kind.
     pub fn crashed(how: CrashKind) -> Self {
         match how {
             CrashKind::Torn { .. } | CrashKind::TornZero => Self::Torn { how },
@@ -210,7 +209,7 @@ impl Fact {
         }
     }
 
-    /// The word that tells events of one kind apart: a reason, a cause, an outcome; none where there is only one.
+    /// The keyword that distinguishes events of one kind, such as a reason or an outcome; `None` if there is none.
     pub fn detail_word(&self) -> Option<&'static str> {
         Some(match self {
             Self::Node(event) => return event.detail(),
@@ -226,7 +225,7 @@ impl Fact {
         })
     }
 
-    /// What it speaks of: a message, and an entry (the last one of several).
+    /// The message and the entry that the event refers to; of several entries, the last.
     pub fn mentions(&self) -> (Option<MessageNumber>, Option<Index>) {
         match *self {
             Self::Node(event) => (None, event.mentions().1),
@@ -268,7 +267,7 @@ impl Fact {
         }
     }
 
-    /// The row of the rulebook that decides this, where one does.
+    /// The rule that governs this event, if any.
     pub fn rule(&self, node: Option<NodeId>) -> Option<RuleName> {
         Some(match self {
             Self::Node(event) => return event.rule(node?),
@@ -290,7 +289,7 @@ impl Fact {
         })
     }
 
-    /// Whether a process ended, with a whole disk or not.
+    /// Whether a process crashed, with or without a torn write.
     pub fn is_crash(&self) -> bool {
         matches!(self, Self::Crashed { .. } | Self::Torn { .. })
     }
@@ -300,7 +299,7 @@ impl Fact {
         self.sentence_as(node, cause, Wording::ONE)
     }
 
-    /// What happened and because of which fact; where the event has no reason of its own, what led to it is the reason.
+    /// Describes what happened and why. If the event has no reason of its own, `cause` is given as the reason.
     #[expect(clippy::too_many_lines, reason = "one arm an event")]
     pub fn sentence_as(&self, node: Option<NodeId>, cause: Cause, wording: Wording) -> Sentence {
         let since = say::since(cause, wording.actor);

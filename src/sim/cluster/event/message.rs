@@ -1,70 +1,67 @@
-//! What a message says, as events carry it: without its entries.
+//! Message summaries, as carried by events.
 
-use super::values::{Field, Listed};
+use super::values::{Field, ToFields};
 use crate::ids::{Index, Term};
 use crate::log::LogPosition;
 use crate::node::event::words::{after, entries, log_end, up_to};
 use crate::transport::{AppendOutcome, Envelope, Message, MessageKind};
 use serde_json::Value;
 
-/// What a message says, without its entries.
+/// A message's contents, without its entries.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub enum MessageSummary {
-    /// A candidate's request and the end of its log.
+    /// A vote request, with the end of the candidate's log.
     Vote(LogPosition),
-    /// Whether the vote was given.
+    /// Whether the vote was granted.
     VoteReply(bool),
     /// An append or a heartbeat.
     Append {
-        /// The place before the entries.
+        /// The position just before the entries.
         prev: LogPosition,
-        /// How many entries; 0 in a heartbeat.
+        /// The number of entries; 0 in a heartbeat.
         count: u64,
-        /// How far the leader knows the log to be committed.
+        /// The leader's commit index.
         commit: Index,
     },
-    /// An answer to one.
     AppendReply {
-        /// The place before the entries it answers.
+        /// The `prev` index of the append that this replies to.
         prev: Index,
         outcome: AppendOutcome,
     },
     /// Start an election at once.
     TimeoutNow,
-    /// The request of a candidate to which leadership is handed, and the end of its log.
+    /// A vote request from the target of a leadership transfer, with the end of its log.
     VoteInTransfer(LogPosition),
-    /// A question of who would vote, and the end of the asker's log.
+    /// A pre-vote request, with the end of the sender's log.
     PreVote(LogPosition),
-    /// The answer to one.
     PreVoteReply {
-        /// The term that would begin.
+        /// The term that the election would start.
         term: Term,
-        /// Whether the sender would vote for the asker.
+        /// Whether the sender would grant its vote.
         granted: bool,
     },
-    /// A heartbeat of a round.
+    /// A heartbeat that carries a round number.
     RoundHeartbeat {
-        /// The place before the next entry.
+        /// The position just before the next entry.
         prev: LogPosition,
-        /// How far the leader knows the log to be committed.
+        /// The leader's commit index.
         commit: Index,
         round: u64,
     },
-    /// The answer to one.
+    /// The reply to a `RoundHeartbeat`.
     RoundReply {
-        /// The place that was compared.
+        /// The `prev` index of that heartbeat.
         prev: Index,
         outcome: AppendOutcome,
         round: u64,
     },
-    /// What the entries up to here have made.
+    /// A snapshot, with the last entry that it covers.
     Snapshot(LogPosition),
-    /// The answer: up to where the sender has all that.
+    /// The reply to a snapshot, with the sender's match index.
     SnapshotReply(Index),
 }
 
 impl MessageSummary {
-    /// What an envelope's message says.
     #[inline]
     pub fn of(envelope: &Envelope) -> Self {
         match &envelope.message {
@@ -112,17 +109,17 @@ impl MessageSummary {
         }
     }
 
-    /// The same as names and values.
+    /// The fields as names and JSON values.
     pub fn fields(&self) -> Vec<(&'static str, Value)> {
         self.list()
     }
 
-    /// Whether an answer says yes; none: it is no answer.
+    /// Whether a reply grants or accepts; `None` if the message carries no such flag.
     pub fn is_yes(&self) -> Option<bool> {
         self.list().iter().find_map(|(_, value)| value.as_bool())
     }
 
-    /// The same in a few words.
+    /// A short description for people.
     pub fn says(&self) -> String {
         match *self {
             Self::Vote(last) | Self::PreVote(last) => log_end(last),
@@ -158,7 +155,7 @@ impl MessageSummary {
     }
 }
 
-impl Listed for MessageSummary {
+impl ToFields for MessageSummary {
     fn list(&self) -> Vec<Field> {
         match *self {
             Self::SnapshotReply(match_index) => vec![("match_index", match_index.0.into())],

@@ -1,7 +1,7 @@
-//! Events with their stamps: who, when, in which life, because of what, and despite which rule.
+//! Cluster events, each stamped with its node, tick, life, cause, and the disabled rule that allowed it.
 //!
-//! [`fact`] declares them, with their words for people; here is what they are made of. [`EVENTS`] lists every kind, for
-//! plays, help and the feed.
+//! [`fact`] declares the payloads and their sentences; this module has the types of their fields. [`EVENTS`] lists every
+//! kind, for plays, help and the feed.
 
 mod clauses;
 pub mod fact;
@@ -21,27 +21,26 @@ use serde::Serialize;
 use std::sync::LazyLock;
 use strum::{EnumMessage, IntoStaticStr, VariantArray};
 
-/// The number of an event within a run, from 1; a replay gives the same one.
+/// An event's number within a run, from 1. A replay assigns the same numbers.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug, Default)]
 pub struct EventId(pub u64);
 
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct Stamped {
-    /// Which event of the run it is.
     pub id: EventId,
     pub tick: Tick,
-    /// The node that it is about; none for the whole cluster.
+    /// The node concerned; `None` for the whole cluster.
     pub node: Option<NodeId>,
-    /// Which life of that node, from 1; 0 for the whole cluster.
+    /// That node's life (incarnation), from 1; 0 for the whole cluster.
     pub life: u64,
     pub cause: Cause,
-    /// The rule that is off and without which this happened, or happened so.
+    /// The disabled rule that would have prevented or changed this event.
     pub off: Option<RuleName>,
     pub fact: Fact,
 }
 
 impl Stamped {
-    /// The rule that decided this, also where it is off; none where no rule of Raft did.
+    /// The Raft rule that governs this event, even if it is off; `None` if no rule does.
     pub fn rule(&self) -> Option<RuleName> {
         self.off.or_else(|| self.fact.rule(self.node))
     }
@@ -52,30 +51,30 @@ impl Stamped {
     }
 }
 
-/// What led to an event.
+/// The trigger of an event.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub enum Cause {
-    /// A person, a play or a fault touched the cluster.
+    /// An action by a user, a play or an injected fault.
     Hand,
-    /// A clock went on.
+    /// A clock ticked.
     Tick,
     /// A message arrived.
     Message(MessageNumber),
-    /// A client asked.
+    /// A client sent a request.
     Request(RequestId),
     /// A save became durable.
     Sync(SaveNumber),
 }
 
-/// Why a message never arrives.
+/// The reason that a message was lost.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug, IntoStaticStr)]
 #[strum(serialize_all = "kebab-case")]
 pub enum Loss {
-    /// The network lost it by chance.
+    /// Random loss.
     Chance,
     /// The link is cut.
     Cut,
-    /// What is sent there is lost on purpose.
+    /// A `lose` statement matches it.
     #[strum(serialize = "lose")]
     Rule,
     /// Too many messages are in flight on the link.
@@ -86,57 +85,57 @@ pub enum Loss {
     Dropped,
 }
 
-/// How a process ended.
+/// The way a process crashed.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug, Serialize, IntoStaticStr)]
 #[serde(untagged)]
 #[strum(serialize_all = "kebab-case")]
 pub enum CrashKind {
-    /// What was not synced is gone.
+    /// All unsynced data is lost.
     Plain,
     /// Right after a write, before its sync.
     AtSync,
-    /// Right before a message left.
+    /// Right before sending a message.
     AtSend,
-    /// With part of what was not synced on the disk: so many bytes of it.
+    /// A prefix of the unsynced data reached the disk.
     #[strum(serialize = "prefix")]
     Torn {
-        /// Bytes left of what was not synced.
+        /// The length of that prefix, in bytes.
         kept: u64,
     },
-    /// With the last unsynced save on the disk, sectors of it zero.
+    /// The last unsynced save reached the disk with some sectors zeroed.
     #[strum(serialize = "zero")]
     TornZero,
-    /// The disk is gone too.
+    /// The disk is lost too.
     Wiped,
     /// The disk failed.
     DiskFailed,
 }
 
-/// A crash that waits for its moment.
+/// A crash that is scheduled for a later write or send.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub enum ArmedCrash {
-    /// The next save, written and not synced.
+    /// After the next save is written, before it is synced.
     AtSync,
-    /// Before the Nth next message leaves, from 1.
+    /// Before the Nth message from now is sent, counting from 1.
     AtSend(u64),
-    /// The disk refuses the next save.
+    /// The next write fails.
     WriteFails,
 }
 
-/// A setting that may change while the cluster runs. A new one stands last: the trace of a saved run has their places.
+/// A setting that can change while the cluster runs. Add new variants last: saved trace hashes depend on the order.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub enum Setting {
-    /// Ticks that a message travels, at least and at most.
+    /// The minimum and maximum message delay, in ticks.
     Delay(u64, u64),
     /// Percent of messages lost.
     Loss(u64),
-    /// Percent of messages repeated.
+    /// Percent of messages duplicated.
     Duplicate(u64),
     /// Ticks that a disk takes to sync.
     Sync(u64),
     /// Whether a new leader appends a no-op.
     Noop(bool),
-    /// The range that election timeouts are drawn from, in ticks; none: no election timer runs unless told.
+    /// The range of election timeouts, in ticks; `None` disables all timers that were not set explicitly.
     Election(Option<(u64, u64)>),
     /// How many requests the client of `load` makes at once.
     Burst(u64),
@@ -145,15 +144,15 @@ pub enum Setting {
 /// One row of [`EVENTS`].
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct EventRow {
-    /// The word for this kind of event.
+    /// The keyword for this kind of event.
     pub word: &'static str,
     /// When it happens, in one sentence.
     pub sentence: &'static str,
-    /// Whether a person wants to see each one; the others are routine and are folded.
+    /// Whether each one is shown; routine events are folded.
     pub notable: bool,
 }
 
-/// Every kind of event as it is declared: those that nodes decide, then all others.
+/// Every kind of event in declaration order: node events first, then the rest.
 pub static EVENTS: LazyLock<Vec<EventRow>> = LazyLock::new(|| {
     let row = |word, text: Option<&'static str>, is_routine: bool| {
         let sentence = text.and_then(|text| text.lines().next()).unwrap_or_default();
@@ -167,7 +166,7 @@ pub static EVENTS: LazyLock<Vec<EventRow>> = LazyLock::new(|| {
 });
 
 impl Fact {
-    /// The word for this kind of event: one of [`EVENTS`].
+    /// The keyword for this kind of event, as listed in [`EVENTS`].
     pub fn word(&self) -> &'static str {
         match self {
             Self::Node(event) => EventKind::from(event).into(),
@@ -175,7 +174,7 @@ impl Fact {
         }
     }
 
-    /// The place of this kind of event in [`EVENTS`].
+    /// The index of this kind of event in [`EVENTS`].
     pub fn kind(&self) -> usize {
         match self {
             Self::Node(event) => EventKind::from(event) as usize,

@@ -1,6 +1,6 @@
-//! Fields of events that are made of parts: what a message says, what was asked and answered, which links are meant.
+//! JSON fields for the compound values in events: requests, outcomes, links and settings.
 //!
-//! What clients said is made visible, so that a line is safe wherever it is printed.
+//! Client data is escaped, so that a line is safe to print anywhere.
 
 use super::{ArmedCrash, Outcome, Refusal, Retry, Setting, TransferDoubt, UnknownReason};
 use crate::cluster::action::{Cut, Damage, Heal, Link, Request, Traffic};
@@ -14,13 +14,13 @@ use serde_json::{Value, json};
 
 pub(super) type Field = (&'static str, Value);
 
-/// Something that is several fields of a line.
-pub(super) trait Listed {
+/// A value that is flattened into several fields of a JSON line.
+pub(super) trait ToFields {
     fn list(&self) -> Vec<Field>;
 }
 
-/// For `serialize_with`: as the fields of a map.
-pub(super) fn listed<S: Serializer>(value: &impl Listed, to: S) -> Result<S::Ok, S::Error> {
+/// For `serialize_with`: writes the fields as a map.
+pub(super) fn listed<S: Serializer>(value: &impl ToFields, to: S) -> Result<S::Ok, S::Error> {
     to.collect_map(value.list())
 }
 
@@ -40,7 +40,7 @@ fn name(node: Option<NodeId>) -> Value {
     node.map(|node| node.to_string()).into()
 }
 
-impl Listed for Request {
+impl ToFields for Request {
     fn list(&self) -> Vec<Field> {
         let (verb, key, value) = match self {
             Self::Transfer { to } => return vec![("verb", "transfer".into()), ("to", json!(to))],
@@ -52,7 +52,7 @@ impl Listed for Request {
             Self::Get { key } => ("get", key, None),
             Self::Read { key } => ("read", key, None),
             Self::Peek { key } => ("peek", key, None),
-            // Each of them is asked for by itself.
+            // Each request of a batch has its own event.
             Self::Together(_) => return Vec::new(),
             Self::Numbered { serial, what } => {
                 return [what.list(), serial.list()].concat();
@@ -64,20 +64,20 @@ impl Listed for Request {
     }
 }
 
-impl Listed for Serial {
+impl ToFields for Serial {
     fn list(&self) -> Vec<Field> {
         vec![("client", self.client.into()), ("serial", self.number.into())]
     }
 }
 
-impl Listed for Retry {
+impl ToFields for Retry {
     fn list(&self) -> Vec<Field> {
         let places = vec![("index", self.index.0.into()), ("done_by", self.done_by.0.into())];
         [self.serial.list(), places, vec![("again", self.again.into())]].concat()
     }
 }
 
-impl Listed for Outcome {
+impl ToFields for Outcome {
     fn list(&self) -> Vec<Field> {
         match self {
             Self::Ok | Self::Absent => Vec::new(),
@@ -132,7 +132,7 @@ impl Listed for Outcome {
     }
 }
 
-impl Listed for ArmedCrash {
+impl ToFields for ArmedCrash {
     fn list(&self) -> Vec<Field> {
         match *self {
             Self::AtSync => vec![("at", "sync".into())],
@@ -146,7 +146,7 @@ fn link(from: NodeId, to: NodeId, both: bool) -> Vec<Field> {
     vec![("from", json!(from)), ("to", json!(to)), ("both", both.into())]
 }
 
-impl Listed for Cut {
+impl ToFields for Cut {
     fn list(&self) -> Vec<Field> {
         match *self {
             Self::Between(a, b) => link(a, b, true),
@@ -155,7 +155,7 @@ impl Listed for Cut {
     }
 }
 
-impl Listed for Heal {
+impl ToFields for Heal {
     fn list(&self) -> Vec<Field> {
         match *self {
             Self::Everything => vec![("all", true.into())],
@@ -166,8 +166,8 @@ impl Listed for Heal {
     }
 }
 
-impl Listed for Traffic {
-    /// An end that stands for any node is `*`, as in plays; so is any kind.
+impl ToFields for Traffic {
+    /// "Any node" and "any kind" are written as `*`, as in plays.
     fn list(&self) -> Vec<Field> {
         let Link { from, to } = self.link;
         let end = |node: Option<NodeId>| node.map_or("*".into(), |node| json!(node));
@@ -176,13 +176,13 @@ impl Listed for Traffic {
     }
 }
 
-impl Listed for Option<Traffic> {
+impl ToFields for Option<Traffic> {
     fn list(&self) -> Vec<Field> {
         self.map_or(vec![("all", true.into())], |traffic| traffic.list())
     }
 }
 
-impl Listed for Setting {
+impl ToFields for Setting {
     fn list(&self) -> Vec<Field> {
         let (setting, values) = match *self {
             Self::Delay(least, most) => {
