@@ -1,9 +1,7 @@
-//! Which event led to which: from a commit back to the acknowledgement that completed it, and on to the client's
-//! request.
+//! Causal chains of events: from a commit back to the acknowledgement that completed it, and on to the client's request.
 //!
-//! A stamp says which tick, message, request or save an event is due to; the rows of `links` say more where more is
-//! known, nearest first. Pure: reads a stretch of the trace, oldest first, and points into it. Where the trace comes
-//! from is `crate::simulation`'s matter.
+//! An event's stamp names the tick, message, request or save behind it; `links` adds more specific causes, nearest first.
+//! These are pure functions over a slice of the trace, oldest first, which `crate::simulation` supplies.
 
 use crate::cluster::event::{
     Cause, Fact, MessageSummary, Outcome, Refusal, Stamped, UnknownReason,
@@ -13,37 +11,39 @@ use crate::node::Event;
 use crate::node::event::{CampaignCause, CommitCause, StepDown};
 use crate::transport::AppendOutcome;
 
-/// Whether an earlier event is what one came of, as far as the two alone can show.
-type Fits = fn(&Stamped, &Stamped) -> bool;
+/// Tests whether the first event can be the cause of the second, judging by those two alone.
+type CauseTest = fn(&Stamped, &Stamped) -> bool;
 
-/// Where what led to an event is looked for.
+/// A test for an event's cause, and the range to search.
 #[derive(Clone, Copy)]
-enum Link {
-    /// In the same breath: of the same tick, message, request or save.
-    Near(Fits),
-    Before(Fits),
+enum CauseSearch {
+    /// Only the preceding events with the same tick and the same [`Cause`].
+    SameCause(CauseTest),
+    Before(CauseTest),
 }
 
-/// What a stretch of the trace tells of where an event came from.
+/// The cause of an event, as far as a slice of the trace shows it.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Origin {
-    /// From the event in this place of the stretch.
+    /// The event at this index of the slice.
     At(usize),
-    /// From an event before the stretch.
+    /// An event before the slice.
     FurtherBack,
-    /// From no event: a clock went on, a hand was at work, a client asked.
+    /// No event: it was a tick, a manual action or a client's request.
     Nothing,
 }
 
-/// Where an event came from; `before` is the trace up to it, without it, oldest first.
+/// Finds the cause of an event. `before` is the trace up to but excluding it, oldest first.
 pub fn origin(event: &Stamped, before: &[Stamped]) -> Origin {
     let mut may_lie_further = false;
     for link in links(event) {
         let found = match link {
-            Link::Near(fits) => near(event, before).find(|place| fits(&before[*place], event)),
-            Link::Before(fits) => {
+            CauseSearch::SameCause(test) => {
+                with_same_cause(event, before).find(|place| test(&before[*place], event))
+            }
+            CauseSearch::Before(test) => {
                 may_lie_further = true;
-                (0..before.len()).rev().find(|place| fits(&before[*place], event))
+                (0..before.len()).rev().find(|place| test(&before[*place], event))
             }
         };
         if let Some(place) = found {
@@ -53,72 +53,75 @@ pub fn origin(event: &Stamped, before: &[Stamped]) -> Origin {
     if may_lie_further { Origin::FurtherBack } else { Origin::Nothing }
 }
 
-/// Whether an earlier event can be where a later one came from: quick, and [`origin`] decides.
+/// A quick filter: whether `earlier` could be the cause of `event`. [`origin`] has the last word.
 pub fn may_lead_to(earlier: &Stamped, event: &Stamped) -> bool {
     links(event).into_iter().any(|link| match link {
-        Link::Near(fits) => is_same_breath(earlier, event) && fits(earlier, event),
-        Link::Before(fits) => fits(earlier, event),
+        CauseSearch::SameCause(test) => has_same_cause(earlier, event) && test(earlier, event),
+        CauseSearch::Before(test) => test(earlier, event),
     })
 }
 
-/// The places of what happened in the same breath, the newest first.
-fn near<'a>(event: &'a Stamped, before: &'a [Stamped]) -> impl Iterator<Item = usize> + 'a {
-    (0..before.len()).rev().take_while(move |place| is_same_breath(&before[*place], event))
+/// The indices of the directly preceding events with the same tick and cause, newest first.
+fn with_same_cause<'a>(
+    event: &'a Stamped,
+    before: &'a [Stamped],
+) -> impl Iterator<Item = usize> + 'a {
+    (0..before.len()).rev().take_while(move |place| has_same_cause(&before[*place], event))
 }
 
-fn is_same_breath(earlier: &Stamped, event: &Stamped) -> bool {
+fn has_same_cause(earlier: &Stamped, event: &Stamped) -> bool {
     earlier.cause == event.cause && earlier.tick == event.tick
 }
 
-/// Where what led to an event is looked for, the best place first.
-fn links(event: &Stamped) -> Vec<Link> {
+/// The searches for an event's cause, best first.
+fn links(event: &Stamped) -> Vec<CauseSearch> {
     let mut links = match &event.fact {
         Fact::Sent { brief, .. } => of_message(brief),
         Fact::Copied { .. } | Fact::Delivered { .. } | Fact::Lost { .. } | Fact::Delayed { .. } => {
-            return vec![Link::Before(is_its_sending)];
+            return vec![CauseSearch::Before(is_its_send)];
         }
-        Fact::Written { .. } | Fact::Durable { .. } => vec![Link::Near(is_its_content)],
+        Fact::Written { .. } | Fact::Durable { .. } => vec![CauseSearch::SameCause(is_its_content)],
         Fact::Asked { .. } => return Vec::new(),
-        Fact::Repeated(_) => vec![Link::Near(is_applied)],
+        Fact::Repeated(_) => vec![CauseSearch::SameCause(is_applied)],
         Fact::Answered { outcome, .. } => of_answer(outcome),
         Fact::Node(fact) => of_node(fact, event.node),
         _ => Vec::new(),
     };
     match event.cause {
-        Cause::Message(_) => links.push(Link::Before(is_its_delivery)),
-        Cause::Request(_) => links.push(Link::Before(is_its_asking)),
-        Cause::Sync(_) => links.push(Link::Before(is_its_writing)),
+        Cause::Message(_) => links.push(CauseSearch::Before(is_its_delivery)),
+        Cause::Request(_) => links.push(CauseSearch::Before(is_its_request)),
+        Cause::Sync(_) => links.push(CauseSearch::Before(is_its_write)),
         Cause::Tick | Cause::Hand => {}
     }
     links
 }
 
-fn of_message(brief: &MessageSummary) -> Vec<Link> {
+fn of_message(brief: &MessageSummary) -> Vec<CauseSearch> {
     match brief {
         MessageSummary::Vote(_) | MessageSummary::VoteInTransfer(_) => {
-            vec![Link::Before(is_its_campaign)]
+            vec![CauseSearch::Before(is_its_campaign)]
         }
-        MessageSummary::PreVote(_) => vec![Link::Before(is_its_question)],
+        MessageSummary::PreVote(_) => vec![CauseSearch::Before(is_its_precampaign)],
         MessageSummary::VoteReply(_) | MessageSummary::PreVoteReply { .. } => {
-            vec![Link::Before(is_its_verdict)]
+            vec![CauseSearch::Before(is_its_vote_decision)]
         }
         MessageSummary::Append { count: 0, .. } | MessageSummary::RoundHeartbeat { .. } => {
-            vec![Link::Near(is_its_heartbeat)]
+            vec![CauseSearch::SameCause(is_its_heartbeat)]
         }
         MessageSummary::Append { .. } => {
-            vec![Link::Near(is_another_try), Link::Before(is_where_its_last_entry_came)]
+            vec![CauseSearch::SameCause(is_retry), CauseSearch::Before(added_its_last_entry)]
         }
         MessageSummary::AppendReply { .. } | MessageSummary::RoundReply { .. } => {
-            vec![Link::Before(is_its_answer)]
+            vec![CauseSearch::Before(is_its_append_decision)]
         }
-        MessageSummary::TimeoutNow => vec![Link::Before(is_its_transfer)],
-        MessageSummary::Snapshot(_) => vec![Link::Near(is_another_try)],
-        MessageSummary::SnapshotReply(_) => vec![Link::Near(is_its_reception)],
+        MessageSummary::TimeoutNow => vec![CauseSearch::Before(is_its_transfer)],
+        MessageSummary::Snapshot(_) => vec![CauseSearch::SameCause(is_retry)],
+        MessageSummary::SnapshotReply(_) => vec![CauseSearch::SameCause(is_its_snapshot_decision)],
     }
 }
 
-fn of_answer(outcome: &Outcome) -> Vec<Link> {
-    let fits: Fits = match outcome {
+fn of_answer(outcome: &Outcome) -> Vec<CauseSearch> {
+    let test: CauseTest = match outcome {
         Outcome::Ok
         | Outcome::Value(_)
         | Outcome::Absent
@@ -139,21 +142,21 @@ fn of_answer(outcome: &Outcome) -> Vec<Link> {
             |earlier, event| is_node(earlier, event, |fact| matches!(fact, Event::Follows { .. }))
         }
         Outcome::Refused(_) | Outcome::NotTransferred(_) => {
-            return vec![Link::Before(is_the_asking_it_answers)];
+            return vec![CauseSearch::Before(is_the_answered_request)];
         }
     };
-    vec![Link::Near(fits), Link::Before(is_the_asking_it_answers)]
+    vec![CauseSearch::SameCause(test), CauseSearch::Before(is_the_answered_request)]
 }
 
-fn of_node(fact: &Event, me: Option<NodeId>) -> Vec<Link> {
-    let fits: Fits = match fact {
+fn of_node(fact: &Event, me: Option<NodeId>) -> Vec<CauseSearch> {
+    let test: CauseTest = match fact {
         Event::VoteGranted { to, .. } if Some(*to) == me => {
             |earlier, event| is_node(earlier, event, |fact| matches!(fact, Event::Campaign { .. }))
         }
         Event::Campaign { why: CampaignCause::Prevote { .. }, .. } => |earlier, event| {
             is_node(earlier, event, |fact| matches!(fact, Event::PrevoteCounted { .. }))
         },
-        Event::PrevoteCounted { from, .. } if Some(*from) == me => is_its_question,
+        Event::PrevoteCounted { from, .. } if Some(*from) == me => is_its_precampaign,
         Event::VoteCounted { from, .. } if Some(*from) == me => is_own_disk,
         Event::MatchAdvanced { peer, .. } if Some(*peer) == me => is_own_disk,
         Event::Leader { .. } => |earlier, event| {
@@ -194,24 +197,24 @@ fn of_node(fact: &Event, me: Option<NodeId>) -> Vec<Link> {
         }
         _ => return Vec::new(),
     };
-    vec![Link::Near(fits)]
+    vec![CauseSearch::SameCause(test)]
 }
 
-/// Whether an earlier event is of the same node and of such a kind.
-fn is_node(earlier: &Stamped, event: &Stamped, fits: impl Fn(&Event) -> bool) -> bool {
-    earlier.node == event.node && matches!(&earlier.fact, Fact::Node(fact) if fits(fact))
+/// Whether `earlier` is a decision of the same node, and passes the test.
+fn is_node(earlier: &Stamped, event: &Stamped, test: impl Fn(&Event) -> bool) -> bool {
+    earlier.node == event.node && matches!(&earlier.fact, Fact::Node(fact) if test(fact))
 }
 
 fn is_applied(earlier: &Stamped, event: &Stamped) -> bool {
     is_node(earlier, event, |fact| matches!(fact, Event::Applied { .. }))
 }
 
-/// The disk's word, where the node counts itself.
+/// A node counts itself once its own disk has synced.
 fn is_own_disk(earlier: &Stamped, event: &Stamped) -> bool {
     earlier.node == event.node && matches!(earlier.fact, Fact::Durable { .. })
 }
 
-/// What a save holds.
+/// Whether `earlier` is a change that needs saving.
 fn is_its_content(earlier: &Stamped, event: &Stamped) -> bool {
     is_node(earlier, event, |fact| {
         matches!(
@@ -228,7 +231,7 @@ fn is_its_content(earlier: &Stamped, event: &Stamped) -> bool {
     })
 }
 
-fn is_its_sending(earlier: &Stamped, event: &Stamped) -> bool {
+fn is_its_send(earlier: &Stamped, event: &Stamped) -> bool {
     let wanted = match event.fact {
         Fact::Copied { original, .. } => original,
         Fact::Delivered { number, .. }
@@ -243,18 +246,18 @@ fn is_its_delivery(earlier: &Stamped, event: &Stamped) -> bool {
     matches!(earlier.fact, Fact::Delivered { number, .. } if Cause::Message(number) == event.cause)
 }
 
-fn is_its_asking(earlier: &Stamped, event: &Stamped) -> bool {
+fn is_its_request(earlier: &Stamped, event: &Stamped) -> bool {
     matches!(earlier.fact, Fact::Asked { request, .. } if Cause::Request(request) == event.cause)
 }
 
-fn is_the_asking_it_answers(earlier: &Stamped, event: &Stamped) -> bool {
+fn is_the_answered_request(earlier: &Stamped, event: &Stamped) -> bool {
     match (&earlier.fact, &event.fact) {
         (Fact::Asked { request: asked, .. }, Fact::Answered { request, .. }) => asked == request,
         _ => false,
     }
 }
 
-fn is_its_writing(earlier: &Stamped, event: &Stamped) -> bool {
+fn is_its_write(earlier: &Stamped, event: &Stamped) -> bool {
     let is_own = (earlier.node, earlier.life) == (event.node, event.life);
     is_own && matches!(earlier.fact, Fact::Written { save, .. } if Cause::Sync(save) == event.cause)
 }
@@ -270,12 +273,11 @@ fn is_its_campaign(earlier: &Stamped, event: &Stamped) -> bool {
     )
 }
 
-/// What a server asks before it campaigns comes of its wish to lead.
-fn is_its_question(earlier: &Stamped, event: &Stamped) -> bool {
+fn is_its_precampaign(earlier: &Stamped, event: &Stamped) -> bool {
     is_node(earlier, event, |fact| matches!(fact, Event::Precampaign { .. }))
 }
 
-fn is_its_verdict(earlier: &Stamped, event: &Stamped) -> bool {
+fn is_its_vote_decision(earlier: &Stamped, event: &Stamped) -> bool {
     let Fact::Sent { to: asker, brief, .. } = &event.fact else {
         return false;
     };
@@ -294,7 +296,7 @@ fn is_its_heartbeat(earlier: &Stamped, event: &Stamped) -> bool {
     is_node(earlier, event, |fact| matches!(fact, Event::Heartbeat { .. }))
 }
 
-fn is_another_try(earlier: &Stamped, event: &Stamped) -> bool {
+fn is_retry(earlier: &Stamped, event: &Stamped) -> bool {
     let Fact::Sent { to, .. } = event.fact else {
         return false;
     };
@@ -306,7 +308,7 @@ fn is_another_try(earlier: &Stamped, event: &Stamped) -> bool {
     })
 }
 
-fn is_where_its_last_entry_came(earlier: &Stamped, event: &Stamped) -> bool {
+fn added_its_last_entry(earlier: &Stamped, event: &Stamped) -> bool {
     let Fact::Sent { brief: MessageSummary::Append { prev, count, .. }, .. } = event.fact else {
         return false;
     };
@@ -323,14 +325,14 @@ fn is_its_transfer(earlier: &Stamped, event: &Stamped) -> bool {
     is_node(earlier, event, |fact| matches!(fact, Event::HandedOver { .. }))
 }
 
-/// What came of a snapshot that is answered.
-fn is_its_reception(earlier: &Stamped, event: &Stamped) -> bool {
+/// Whether `earlier` installed or ignored a snapshot.
+fn is_its_snapshot_decision(earlier: &Stamped, event: &Stamped) -> bool {
     is_node(earlier, event, |fact| {
         matches!(fact, Event::Installed { .. } | Event::SnapshotIgnored { .. })
     })
 }
 
-fn is_its_answer(earlier: &Stamped, event: &Stamped) -> bool {
+fn is_its_append_decision(earlier: &Stamped, event: &Stamped) -> bool {
     let Fact::Sent {
         to: leader,
         brief:

@@ -1,8 +1,8 @@
-//! Claims: what answers, panes and sheets assert, as values.
+//! Claims: the assertions of answers, panes and sheets, as values.
 //!
-//! [`Facts`] makes a claim whenever it hands out something to be shown, and [`Facts::observed_by`] listens. The tests
-//! judge each claim by a second Raft, and each prediction by running on. They do not compile until they can judge a
-//! new variant, and fail if no random run makes it.
+//! [`Facts`] makes a claim whenever it returns something for display, and [`Facts::observed_by`] collects them. The tests
+//! check each claim against a second Raft implementation, and each prediction by running on. They do not compile until
+//! they handle a new variant, and fail if no random run produces it.
 //!
 //! [`Facts`]: super::facts::Facts
 //! [`Facts::observed_by`]: super::facts::Facts::observed_by
@@ -14,24 +14,24 @@ use crate::node::Tally;
 use crate::transport::MessageNumber;
 use strum::{IntoStaticStr, VariantNames};
 
-/// Something that is said about the cluster at one moment.
+/// An assertion about the cluster at one moment.
 #[derive(Clone, PartialEq, Eq, Debug, IntoStaticStr, VariantNames)]
 pub enum Claim {
     /// The votes that a server has, or won with.
     Votes(Tally),
-    /// The votes that it would get if it asked now.
+    /// The votes that a server would get if it asked now.
     Prospects(Tally),
     /// The disks that hold an entry.
     Copies(LogPosition, Tally),
-    /// The same among the voters before that entry, which changes them.
+    /// The disks that hold a membership entry, among the voters before it.
     EarlierCopies(LogPosition, Tally),
     /// The copies of an index that a leader knows of.
     Acknowledged(Index, Tally),
     /// The replies to a round of heartbeats.
     Replies(u64, Tally),
-    /// The voters that a server reaches both ways.
+    /// The voters that a server reaches in both directions.
     Reached(Tally),
-    /// The most that any server which could lead reaches.
+    /// The best reach of any server that could lead.
     BestReach(Tally),
     /// A leader's voters that are in a higher term.
     InHigherTerm(Tally),
@@ -39,7 +39,7 @@ pub enum Claim {
     Committed(LogPosition, bool),
     /// The servers that know an entry to be committed.
     KnowCommitted(LogPosition, NodeSet),
-    /// The leader commits an entry once enough disks hold the one at this index.
+    /// The leader commits `entry` once enough disks hold the entry at `with`.
     CommitsWith {
         entry: LogPosition,
         with: Index,
@@ -58,21 +58,21 @@ pub enum Claim {
         index: Index,
     },
     Membership(NodeId, Membership),
-    /// A server takes itself for a member, and is none in the log of the leader, or in the best log.
+    /// `server` believes it is a member, but is not one in the log of `by`: the leader, or the most up-to-date server.
     LeftOut {
         server: NodeId,
         by: NodeId,
     },
     Timer(NodeId, Timer),
-    /// How many requests wait at a server.
+    /// The number of requests that wait at a server.
     Waiting(NodeId, usize),
-    /// The servers whose stores differ from the first one's, the first keys in which any do, and whether there are more.
+    /// The reference server, the servers whose stores differ from its, the first differing keys, and whether more differ.
     StoresDiffer(NodeId, NodeSet, Vec<Vec<u8>>, bool),
     /// A leader that hears nothing more steps down after this many ticks of its own clock.
     StepsDown(NodeId, u64),
-    /// A message is delivered within this many ticks, unless something is done.
+    /// A message is delivered within this many ticks, unless the user intervenes.
     Arrives(MessageNumber, u64),
-    /// After these statements and this many ticks, the event of this sentence happens.
+    /// After these statements and this many ticks, the event that `sentence` describes happens.
     Happens {
         statements: String,
         after: u64,

@@ -1,4 +1,4 @@
-//! Every count that is shown: votes, copies, replies, and who is reached. Each is a [`Tally`] of one named server.
+//! Quorum counts for display: votes, copies, replies and reachable voters. Each is a [`Tally`] of one specific server.
 
 use super::claim::Claim;
 use super::facts::Facts;
@@ -13,13 +13,13 @@ impl<'a> Facts<'a> {
         Some(self.claimed(node.raft()?.election(), Claim::Votes))
     }
 
-    /// The disks that hold an entry, among the voters of a leader, or else of the server that knows them best.
+    /// The disks that hold an entry, among the voters of `leader`, or else of the latest configuration.
     pub fn copies(&self, entry: Entry<'_>, leader: Option<NodeView<'_>>) -> Tally {
         let tally = leader.map_or(self.reach.authority(), |it| self.reach.tally(it.id()));
         self.claimed(tally.of(self.held(entry)), |tally| Claim::Copies(entry.position(), tally))
     }
 
-    /// The same for a membership change, among the voters that the leader had before it.
+    /// The disks that hold a membership change, among the voters that the leader had before it.
     pub fn earlier_copies(&self, change: Entry<'_>, leader: NodeView<'_>) -> Tally {
         let before = leader.members_at(change.index.prev());
         let tally = Tally::under(leader.id(), before, self.view.rules()).of(self.held(change));
@@ -32,17 +32,17 @@ impl<'a> Facts<'a> {
         self.claimed(tally, |tally| Claim::Acknowledged(index, tally))
     }
 
-    /// The replies that a leader has to a round of heartbeats, its own included.
+    /// A leader's replies to a round of heartbeats, including its own.
     pub fn replies(&self, leader: NodeView<'_>, round: u64) -> Option<Tally> {
         Some(self.claimed(leader.raft()?.round_tally(round), |tally| Claim::Replies(round, tally)))
     }
 
-    /// The voters that a server reaches both ways, itself included.
+    /// The voters that a server reaches in both directions, including itself.
     pub fn reached(&self, node: NodeView<'_>) -> Tally {
         self.claimed(self.reach.tally(node.id()), Claim::Reached)
     }
 
-    /// The same for the best placed of the servers that could lead. If that is not enough, there is no quorum.
+    /// The best reach of any server that could lead. If that is not enough, there is no quorum.
     pub fn best_reach(&self) -> Tally {
         self.claimed(self.reach.best(), Claim::BestReach)
     }
@@ -53,12 +53,12 @@ impl<'a> Facts<'a> {
         self.claimed(tally, Claim::InHigherTerm)
     }
 
-    /// Whether every server counts in a tally, so that "2 of 3" needs no more words.
+    /// Whether every server is a voter in this tally, so that "2 of 3" needs no qualifier.
     pub fn is_everyone(&self, tally: Tally) -> bool {
         self.view.nodes().all(|node| tally.voters().contains(node.id()))
     }
 
-    /// `2 of 3 disks (s1 s2)`, and `2 of 3 voters' disks (s1 s2)` where there are other servers too.
+    /// `2 of 3 disks (s1 s2)`, or `2 of 3 voters' disks (s1 s2)` if some servers are not voters.
     pub(crate) fn listed(&self, tally: Tally, things: &str) -> String {
         let things = match (things, self.is_everyone(tally)) {
             ("servers", false) => "voters",
@@ -71,7 +71,7 @@ impl<'a> Facts<'a> {
         format!("{tally} {things} ({})", tally.counted().listed())
     }
 
-    /// The servers of which something is true.
+    /// The servers that satisfy a predicate.
     pub(crate) fn those(&self, is_true: impl Fn(NodeView<'a>) -> bool) -> NodeSet {
         self.view.nodes().filter(|node| is_true(*node)).map(NodeView::id).collect()
     }

@@ -1,7 +1,7 @@
-//! What is so in the cluster at one moment. Sentences, answers and panes all ask here, so that no two of them disagree.
+//! Facts about the cluster at one moment: the single source for sentences, answers and panes, so that they never disagree.
 //!
-//! What is so and what a server knows of it are two things, and each has its function. What is to come is said only as
-//! far as it is certain: "replaced if s2 reaches it". Read [`super::why`] for the answers that are made of this.
+//! The global truth and a server's knowledge of it have separate functions. Predictions state only what is certain:
+//! "replaced if s2 reaches it". [`super::why`] builds its answers from these facts.
 
 use super::claim::Claim;
 use super::reach::{Obstacle, Reach};
@@ -13,17 +13,17 @@ use crate::node::event::words::{count, entries, nodes, ticks};
 use crate::node::{Role, RuleName};
 use crate::transport::{AppendOutcome, Envelope, Message};
 
-/// What the cluster has committed: all that any server ever knew to be committed.
+/// The cluster's committed log: everything that any server ever knew to be committed.
 #[derive(Clone, PartialEq, Eq, Debug, Default)]
 pub struct Committed {
     /// The last committed index.
     pub through: Index,
-    /// Servers whose logs have all of it, each up to an index. Mostly one is enough; where different entries were taken
-    /// for committed at one index, which never must be, there are more.
+    /// Servers whose logs hold the committed entries, each up to an index. One usually suffices; there are more if
+    /// different entries were committed at one index, which is a safety violation.
     pub logs: Vec<(NodeId, Index)>,
 }
 
-/// A sentence, and the same for a narrow place.
+/// A sentence in a long and a short form.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct Phrase {
     pub long: String,
@@ -36,51 +36,51 @@ impl Phrase {
     }
 }
 
-/// Why an entry is not committed.
+/// The reason that an entry is not committed.
 #[derive(Clone, Copy, Debug)]
 pub enum Open<'a> {
     /// A different entry is committed at its index.
     OtherCommitted(Entry<'a>),
-    /// The same, and nobody has that one any more but in a snapshot.
+    /// A different entry is committed at its index, and survives only in snapshots.
     OtherCovered,
-    /// No server that is up leads.
+    /// There is no live leader.
     NoLeader,
-    /// Most of the leader's voters are in a higher term: they accept nothing from it.
+    /// Most of the leader's voters are in a higher term, so they reject its appends.
     LeftBehind(NodeView<'a>),
     /// The leader does not have it.
     NotOnLeader {
         leader: NodeView<'a>,
-        /// What it has at that index.
+        /// The leader's entry at that index.
         theirs: Option<Entry<'a>>,
     },
-    /// It is from an older term, and the leader has no entry from its own term after it.
+    /// It is from a lower term, and the leader has no entry from its own term after it.
     OldTerm(NodeView<'a>),
-    /// The leader has to count enough copies.
+    /// The leader has yet to count enough copies.
     Counting {
         leader: NodeView<'a>,
-        /// Of which entry: of itself, or of one after it from the leader's own term.
+        /// The entry whose copies count: this one, or a later one from the leader's own term.
         with: Entry<'a>,
     },
 }
 
-/// One look at everything.
+/// Queries about the cluster at one moment.
 pub struct Facts<'a> {
     pub view: ClusterView<'a>,
     pub reach: Reach,
-    /// The live leader of the highest term.
+    /// The live leader with the highest term.
     pub leader: Option<NodeView<'a>>,
     committed: Committed,
     observer: Option<&'a (dyn Fn(Claim) + Sync)>,
 }
 
 impl<'a> Facts<'a> {
-    /// Looks. How far the cluster has committed is known to [`crate::check`], which saw it happen.
+    /// `committed` comes from [`crate::check`], which observes every commit.
     pub fn of(view: ClusterView<'a>, committed: Committed) -> Self {
         let leader = view.leader().and_then(|leader| view.node(leader));
         Self { view, reach: Reach::of(view), leader, committed, observer: None }
     }
 
-    /// The same facts, which tell an observer every claim that is made of them.
+    /// Reports every claim made from these facts to `observer`.
     #[must_use]
     pub fn observed_by(self, observer: &'a (dyn Fn(Claim) + Sync)) -> Self {
         Self { observer: Some(observer), ..self }
@@ -92,13 +92,13 @@ impl<'a> Facts<'a> {
         }
     }
 
-    /// Hands out a value, and makes its claim.
+    /// Returns `value` after making its claim.
     pub(super) fn claimed<T: Copy>(&self, value: T, claim: impl FnOnce(T) -> Claim) -> T {
         self.claim(|| claim(value));
         value
     }
 
-    /// How the stores compare, with up to `keys_max` of the keys that differ.
+    /// Compares the stores, listing up to `keys_max` differing keys.
     pub fn stores(&self, keys_max: usize) -> StoreComparison<'a> {
         let stores = StoreComparison::of(self.view, keys_max);
         if let Some(reference) = stores.reference {
@@ -120,24 +120,24 @@ impl<'a> Facts<'a> {
         self.committed_entries(index).next()
     }
 
-    /// The same: more than one where different entries were taken for committed.
+    /// The committed entries at an index; they differ only after a safety violation.
     fn committed_entries(&self, index: Index) -> impl Iterator<Item = Entry<'a>> {
         let logs = self.committed.logs.iter().filter(move |(_, through)| index <= *through);
         logs.filter_map(move |(node, _)| self.view.node(*node)?.log().entry(index))
     }
 
-    /// Whether that very entry is committed: for ever, also where no live server knows of it.
+    /// Whether this exact entry is committed. That is permanent, even if no live server knows it.
     pub fn is_committed(&self, entry: Entry<'_>) -> bool {
         let is = self.committed_entries(entry.index).any(|committed| committed == entry);
         self.claimed(is, |is| Claim::Committed(entry.position(), is))
     }
 
-    /// Another entry that was taken for committed at the same index.
+    /// A different entry that was committed at the same index.
     pub fn other_committed(&self, entry: Entry<'_>) -> Option<Entry<'a>> {
         self.committed_entries(entry.index).find(|committed| *committed != entry)
     }
 
-    /// The live servers that know that very entry to be committed.
+    /// The live servers that know this exact entry to be committed.
     pub fn know_commit_of(&self, entry: Entry<'_>) -> NodeSet {
         let covered = self.covered(entry);
         let knows = self.those(|node| {
@@ -147,13 +147,13 @@ impl<'a> Facts<'a> {
         self.claimed(knows, |knows| Claim::KnowCommitted(entry.position(), knows))
     }
 
-    /// The servers that have that very entry in a snapshot. Only what is committed is ever in one.
+    /// The servers that have this exact entry in a snapshot. Snapshots contain only committed entries.
     pub fn covered(&self, entry: Entry<'_>) -> NodeSet {
         let all = self.those(|node| node.log().base().index >= entry.index);
         if all.is_empty() || self.is_committed(entry) { all } else { NodeSet::EMPTY }
     }
 
-    /// The disks that hold that very entry, in a log or in a snapshot, whether they count or not.
+    /// The disks that hold this exact entry, in a log or a snapshot, including those of non-voters.
     pub fn held(&self, entry: Entry<'_>) -> NodeSet {
         let covered = self.covered(entry);
         self.those(|node| {
@@ -162,25 +162,25 @@ impl<'a> Facts<'a> {
         })
     }
 
-    /// Whether what is committed at an index stands in snapshots only.
+    /// Whether the committed entry at an index survives only in snapshots.
     fn is_only_covered(&self, index: Index) -> bool {
         index <= self.committed()
             && self.committed_entry(index).is_none()
             && self.view.nodes().any(|node| node.log().base().index >= index)
     }
 
-    /// Whether a different entry is committed at an entry's index, whoever has it. Before that, nothing is decided:
-    /// also the entry of a leader can still give way.
+    /// Whether a different entry is committed at this entry's index, on any server. Until then nothing is decided: even a
+    /// leader's entry can be overwritten.
     pub fn conflicts(&self, entry: Entry<'_>) -> bool {
         self.other_committed(entry).is_some() || self.is_only_covered(entry.index)
     }
 
-    /// Whether an entry is not committed, and still may be.
+    /// Whether an entry is uncommitted, but can still be committed.
     pub fn is_open(&self, entry: Entry<'_>) -> bool {
         self.committed_entry(entry.index).is_none() && !self.conflicts(entry)
     }
 
-    /// The live leaders of the highest term that has one: more than one only while a rule is off.
+    /// The live leaders of the highest term that has one. There can be several only if a rule is off.
     pub fn leaders(&self) -> impl Iterator<Item = NodeView<'a>> {
         let term = self.leader.map(|leader| leader.hard_state().term);
         let leads = move |node: &NodeView<'_>| {
@@ -189,7 +189,7 @@ impl<'a> Facts<'a> {
         self.view.nodes().filter(leads)
     }
 
-    /// Whether some server is in a newer term than this one: a leader of an older term is no leader for long.
+    /// Whether any server is in a higher term than this one.
     pub fn is_stale(&self, node: NodeView<'_>) -> bool {
         self.view.nodes().any(|other| other.hard_state().term > node.hard_state().term)
     }
@@ -199,8 +199,8 @@ impl<'a> Facts<'a> {
         self.in_higher_term(node).is_enough()
     }
 
-    /// Whether a server leads although the others have gone on: another leads a higher term, or the majority that it
-    /// reaches accepts nothing new from it.
+    /// Whether a server still leads although the others have moved on: there is a leader in a higher term, or it reaches
+    /// a majority but most of its voters are in a higher term.
     pub fn is_stale_leader(&self, node: NodeView<'_>) -> bool {
         let term = |node: NodeView<'_>| node.hard_state().term;
         node.role() == Some(Role::Leader)
@@ -208,7 +208,7 @@ impl<'a> Facts<'a> {
                 || self.reach.has_majority(node.id()) && self.is_left_behind(node))
     }
 
-    /// Whom a leader counts as holders of an index, or will count once the replies have arrived that are in flight.
+    /// The copies of an index that a leader counts now, or will count once the replies in flight have arrived.
     pub fn counted_soon(&self, leader: NodeView<'_>, index: Index) -> NodeSet {
         let (id, term) = (leader.id(), leader.hard_state().term);
         let known = self.acknowledged(leader, index);
@@ -219,14 +219,13 @@ impl<'a> Facts<'a> {
         known.of(known.counted().or(replies.map(|flight| flight.envelope.from).collect())).counted()
     }
 
-    /// Whether a leader may count a majority of copies as things are: it reaches enough servers,
-    /// or enough have answered.
+    /// Whether a leader can get a majority of copies as things stand: it reaches enough servers, or enough have replied.
     pub fn can_count(&self, leader: NodeView<'_>, index: Index) -> bool {
         let reached = self.reached(leader);
         reached.is_enough() || reached.of(self.counted_soon(leader, index)).is_enough()
     }
 
-    /// To whom a leader hands its leadership, what that one still needs, and for how long: `lacks #4-5`, `6 ticks`.
+    /// The target of a leadership transfer, what it still needs, and the time left: `lacks #4-5`, `6 ticks`.
     pub fn transfer(&self, leader: NodeView<'_>) -> Option<(NodeId, String, String)> {
         let transfer = leader.raft()?.transferring()?;
         let (log, last) = (leader.log(), leader.log().last_index());
@@ -235,7 +234,7 @@ impl<'a> Facts<'a> {
         let shared = (1..=last.min(theirs.last_index()).0).rev().map(Index);
         let is_shared = |index: &Index| match (log.term_at(*index), theirs.term_at(*index)) {
             (Some(mine), Some(its)) => mine == its,
-            // One of them has a snapshot there.
+            // One of the two has compacted this index.
             _ => *index <= target.commit_index(),
         };
         let shared = shared.into_iter().find(is_shared);
@@ -249,7 +248,7 @@ impl<'a> Facts<'a> {
         Some((transfer.to, needs, ticks(transfer.left)))
     }
 
-    /// What keeps a server from getting an answer of another, in words; `None` where nothing does.
+    /// Describes what prevents `from` from getting a reply from `to`; `None` if nothing does.
     pub fn out_of_reach(&self, from: NodeId, to: NodeId) -> Option<String> {
         let damage = self.view.node(to).and_then(NodeView::damage);
         Some(match self.reach.obstacle(from, to) {
@@ -269,7 +268,7 @@ impl<'a> Facts<'a> {
         })
     }
 
-    /// What becomes of an entry of a server: who has it, whether it is committed, and what it waits for.
+    /// Describes the status of a server's entry: which disks hold it, whether it is committed, and what it waits for.
     pub fn fate(&self, node: NodeView<'a>, entry: Entry<'a>) -> Phrase {
         let held = self.held(entry);
         let on = match held.len() {
@@ -300,7 +299,7 @@ impl<'a> Facts<'a> {
         Phrase::new(format!("{on}; {}", waits.long), format!("{on_some}, {}", waits.short))
     }
 
-    /// Why an entry is not committed, which it is not.
+    /// The reason that an entry is not committed. The entry must be uncommitted.
     pub fn open(&self, entry: Entry<'a>) -> Open<'a> {
         let Entry { index, term, .. } = entry;
         if let Some(other) = self.committed_entry(index) {
@@ -377,7 +376,7 @@ impl<'a> Facts<'a> {
         }
     }
 
-    /// When a leader replaces an entry that it does not have: it has another one there, or none.
+    /// Describes when the leader will overwrite an entry that it lacks. `theirs` is the leader's entry at that index.
     pub(super) fn replaced(
         &self,
         node: NodeView<'a>,
@@ -405,7 +404,7 @@ impl<'a> Facts<'a> {
         }
     }
 
-    /// What a leader still needs to commit an entry by counting another, or the same.
+    /// Describes what a leader still needs to commit `entry` by counting copies of `with`.
     fn counting(&self, leader: NodeView<'a>, with: Entry<'a>, entry: Entry<'a>) -> Phrase {
         let (name, copies) = (leader.id(), self.copies(with, Some(leader)));
         let needed = copies.needed();
@@ -430,7 +429,7 @@ impl<'a> Facts<'a> {
     }
 }
 
-/// Whether a message says that its sender's disk has an index.
+/// Whether a message acknowledges that its sender has `index` on disk.
 pub(super) fn acknowledges(message: &Message, index: Index) -> bool {
     matches!(message, Message::AppendEntriesReply(reply) | Message::RoundReply { reply, .. }
         if matches!(reply.outcome, AppendOutcome::Accepted { match_index } if match_index >= index))

@@ -1,38 +1,33 @@
-//! What the keys and fields of a line mean, for help. Which event has which is in `assets/events.txt`.
+//! Help text for the keys and fields of JSON event lines. `assets/events.txt` shows which event has which.
 
-/// A name that stands in a line, with what its value is.
+/// The documentation of one key or field.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct NameRow {
     pub name: &'static str,
-    /// What its value is in JSON.
     pub takes: Takes,
     /// Its meaning, in a few words.
     pub meaning: &'static str,
 }
 
-/// What a value is in JSON.
+/// The JSON type of a value.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Takes {
     Number,
-    /// A number, or null where there is none.
     NumberOrNull,
-    /// A text of fixed words.
+    /// A string from a fixed set of keywords.
     Word,
-    /// Such a text, or null where there is none.
     WordOrNull,
-    /// A number, or a word in its place.
     NumberOrWord,
-    /// A text of somebody's choice, made visible.
+    /// Arbitrary text, with unprintable bytes escaped.
     Text,
     Flag,
-    /// A node, as `"s1"`; in place of a link's end also `"*"`, any node.
+    /// A node, such as `"s1"`. A link's end can also be `"*"`, any node.
     Node,
-    /// A node, or null where there is none.
     NodeOrNull,
     Nodes,
     /// A list of lists of nodes.
     Groups,
-    /// An object of the keys `kind` and `number`.
+    /// An object with the keys `kind` and `number`.
     Cause,
 }
 
@@ -60,7 +55,7 @@ use Takes::{
     WordOrNull,
 };
 
-/// The keys that every event's line begins with, in their order.
+/// The keys that every event line starts with, in order.
 #[rustfmt::skip]
 pub const KEY_NAMES: [NameRow; 10] = [
     name("v", Number, "version of this schema"),

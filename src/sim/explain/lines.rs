@@ -1,21 +1,21 @@
-//! An event as one line: for a diff and the eye, and as JSON for programs. Both spellings are contracts.
+//! One-line event formats: trace text for people and diffs, and JSON for programs. Both formats are stable.
 //!
-//! Words and fields are those of the event's declaration; a place in the log, `last: { index, term }`, becomes
-//! `last_index` and `last_term`. A line never holds a line break or any other character that could steer a terminal.
-//! What a version has, it keeps; [`SCHEMA_VERSION`] rises when a name or its meaning changes.
+//! Keywords and fields come from the event's declaration. A log position such as `last: { index, term }` is flattened to
+//! `last_index` and `last_term`. A line never contains a line break or any other terminal control character. Fields are
+//! never removed within a version; [`SCHEMA_VERSION`] increases when a name or its meaning changes.
 
 use crate::cluster::event::{Cause, Stamped};
 use crate::text::in_quotes;
 use serde_json::{Map, Value, json, to_value};
 use std::fmt::Write as _;
 
-/// The version of the JSON lines, in each of them as `v`.
+/// The schema version, written as `v` in every JSON line.
 pub const SCHEMA_VERSION: u64 = 2;
 
-/// Texts that somebody chose: quoted in a trace, whatever they are.
+/// Fields with client data, which a trace always quotes.
 const TEXTS: [&str; 2] = ["key", "value"];
 
-/// What an event says besides its word and detail.
+/// An event's fields, apart from its keyword and detail.
 pub fn fields(event: &Stamped) -> Map<String, Value> {
     let declared = to_value(&event.fact).expect("an event is made of numbers and words");
     let mut fields = Map::new();
@@ -34,8 +34,8 @@ pub fn fields(event: &Stamped) -> Map<String, Value> {
 
 /// An event as a line of text: tick, node, life, word, detail, then its fields as `name=value`.
 ///
-/// What there is none of is `-` in the first five, `none` as a value. Nodes in a set stand in braces, as in plays; text
-/// from outside stands in quotes.
+/// A missing value is `-` in the first five columns and `none` in a field. Node sets are in braces, as in plays, and
+/// external text is quoted.
 pub fn trace_line(event: &Stamped) -> String {
     let node = event.node.map_or("-".to_owned(), |node| node.to_string());
     let (word, detail) = (event.fact.word(), event.fact.detail_word().unwrap_or("-"));
@@ -52,8 +52,8 @@ pub fn trace_line(event: &Stamped) -> String {
     line
 }
 
-/// An event as one JSON object: the keys that all have, then its fields. `file` and `line` are the play's name and the
-/// statement during which it happened.
+/// An event as one JSON object: the common keys, then its fields. `file` and `line` locate the statement of the play
+/// during which it happened.
 pub fn json_line(event: &Stamped, file: &str, line: u64) -> String {
     let (kind, number) = match event.cause {
         Cause::Hand => ("hand", None),

@@ -1,11 +1,11 @@
-//! Why something happened: every event as a sentence, which event led to which, and answers to questions.
+//! Explanations: a sentence for every event, causal chains, and answers to "why" questions.
 //!
-//! The words of an event stand where it is declared, in [`crate::node::event`] and [`crate::cluster::event::fact`];
-//! here its rule is added, and said where that rule is off. [`why`] answers questions about the present, from
-//! [`facts`]; [`causes`] leads from an event to what it came of. For machines, see [`lines`].
+//! An event's wording is next to its declaration, in [`crate::node::event`] and [`crate::cluster::event::fact`]. This module
+//! adds the rule, and says so if that rule is off. [`why`] answers questions about the current state from [`facts`];
+//! [`causes`] traces an event back to its cause. [`lines`] has the machine-readable formats.
 //!
-//! Nothing that explains counts servers itself: it shows a [`crate::node::Tally`] that it gets from [`facts`]. What is
-//! shown is a [`claim`], which the tests judge.
+//! Explanations never count servers themselves: they show a [`crate::node::Tally`] from [`facts`]. Everything shown is a
+//! [`claim`], which the tests check.
 
 pub mod causes;
 pub mod claim;
@@ -25,27 +25,27 @@ use crate::node::event::words::{Sentence, Wording};
 use crate::node::rules::{Rule, RuleName};
 use std::fmt;
 
-/// An event in words.
+/// The explanation of an event.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct Explained {
-    /// Whom it is about; `None` where [`Self::what`] names its subject itself.
+    /// The subject; `None` if [`Self::what`] includes its own.
     pub who: Option<NodeId>,
-    /// What happened, without its subject where [`Self::who`] is one: `refuses its vote to s1`.
+    /// The predicate, or the whole sentence if there is no [`Self::who`]: `refuses to vote for s1`.
     pub what: String,
-    /// The same where there is little room: see [`Sentence::brief`].
+    /// A shorter form of `what`: see [`Sentence::brief`].
     pub brief: String,
-    /// The fact that decided it, with the values that were compared. Where a rule is off and would have decided
-    /// otherwise, that is said too: `although .., because one-vote-per-term is off`, or `.. while majority is off`.
+    /// The deciding fact, with the values that were compared. It also names a disabled rule that would have changed the
+    /// outcome: `although ..., because one-vote-per-term is off`, or `... while majority is off`.
     pub because: String,
-    /// It begins with `although`.
+    /// Whether `because` starts with `although`.
     pub has_although: bool,
-    /// The rule that decided, where one did.
+    /// The rule that governs the event, if any.
     pub rule: Option<&'static Rule>,
     pub off: bool,
 }
 
 impl Explained {
-    /// What happened, with whom it is about: `s4 refuses its vote to s1`.
+    /// The full sentence, with its subject: `s4 refuses to vote for s1`.
     pub fn sentence(&self) -> String {
         self.who.map_or(String::new(), |who| format!("{who} ")) + &self.what
     }
@@ -55,14 +55,14 @@ impl Explained {
         self.rule.map(|rule| rule.source)
     }
 
-    /// The reason as a clause of its own: `because ..` or `although ..`.
+    /// The reason as a subordinate clause: `because ...` or `although ...`.
     pub fn reason(&self) -> String {
         if self.has_although { self.because.clone() } else { format!("because {}", self.because) }
     }
 }
 
 impl fmt::Display for Explained {
-    /// `s4 refuses its vote to s1: its own log ends newer: last term 3 > 2 (§5.4.1)`.
+    /// `SENTENCE: REASON (§5.4.1)`.
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         write!(f, "{}: {}", self.sentence(), self.because)?;
         match self.section() {
@@ -72,18 +72,18 @@ impl fmt::Display for Explained {
     }
 }
 
-/// An event in words. Text of clients is made safe to show and cut short.
+/// Explains an event. Client data is escaped and truncated.
 pub fn explain(event: &Stamped) -> Explained {
     explain_as(event, Wording::ONE)
 }
 
-/// The same, as the sentence of several servers or in full.
+/// Like [`explain`], with a choice of wording: for several servers at once, or in full.
 pub fn explain_as(event: &Stamped, wording: Wording) -> Explained {
     let Sentence { what, brief, because } =
         event.fact.sentence_as(event.node, event.cause, wording);
     let (has_although, because) = match event.off.map(RuleName::row) {
         None => (false, because),
-        // What was counted and what was needed say how it would be otherwise.
+        // The counted and required numbers already show the difference.
         Some(Rule { name: RuleName::Majority | RuleName::AliveOrNot, word, .. }) => {
             (false, format!("{because} while {word} is off"))
         }

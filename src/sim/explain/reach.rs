@@ -1,7 +1,7 @@
-//! Who reaches whom: links that carry messages both ways, between processes that run.
+//! Reachability: which running servers can exchange messages in both directions.
 //!
-//! A link counts as cut where everything sent over it is lost on purpose; held messages may still arrive. Messages in
-//! flight are not looked at: see [`super::facts`].
+//! A link counts as cut if all messages on it are dropped on purpose; held messages may still arrive. Messages in flight
+//! are ignored here: see [`super::facts`].
 
 use crate::cluster::action::{Link, Traffic};
 use crate::cluster::{ClusterView, NodeView};
@@ -11,32 +11,31 @@ use crate::node::{Role, Tally};
 use crate::transport::MessageKind;
 use std::cmp::Reverse;
 
-/// The links at one moment.
+/// The connectivity of the cluster at one moment.
 pub struct Reach {
-    /// For each node in node order, to whom its messages pass, itself included.
+    /// For each node in node order, the nodes that its messages reach, including itself.
     passes: Vec<NodeSet>,
-    /// The same without what is lost on purpose: the links that are not cut.
-    whole: Vec<NodeSet>,
+    /// Like `passes`, but considering only cuts, not `lose`.
+    uncut: Vec<NodeSet>,
     up: NodeSet,
-    /// The nodes that are up and do not stand still.
+    /// The nodes that are up and not paused.
     running: NodeSet,
     /// The latest configuration, and an empty tally of the server that has it.
     authority: (Members, Tally),
-    /// For each node in node order, an empty tally of its own; the authority's if it is down or knows no members.
+    /// An empty tally for each node in node order; the authority's if the node is down or has no configuration.
     tallies: Vec<Tally>,
-    /// The running nodes that lead or may start an election, but for those that have missed a committed change.
+    /// The running nodes that lead or may start an election, except those that have missed a committed change.
     contenders: NodeSet,
 }
 
-/// What keeps one node from getting an answer of another.
+/// The reason that one node cannot get a reply from another.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
 pub enum Obstacle {
     Down(NodeId),
-    /// This one's process stands still.
     Paused(NodeId),
-    /// The link is cut, this way.
+    /// The link is cut in this direction.
     Cut(NodeId, NodeId),
-    /// What is sent this way is lost on purpose.
+    /// Messages in this direction are dropped on purpose.
     Lost(NodeId, NodeId),
 }
 
@@ -50,11 +49,11 @@ fn is_outdated(view: ClusterView<'_>, node: NodeView<'_>) -> bool {
     view.has_changed_members() && view.rules().all_hold() && view.nodes().any(is_ahead)
 }
 
-/// The server that knows the members best, and its configuration: the leader, or else the one with the best log.
+/// The latest configuration, with an empty tally of its holder: the leader, or else the most up-to-date server.
 fn authority(view: ClusterView<'_>) -> (Members, Tally) {
     let leader = view.leader().and_then(|leader| view.node(leader));
     let leader = leader.filter(|leader| !is_outdated(view, *leader));
-    // The members of a server that is down are read off its whole log.
+    // Finding the members of a server that is down scans its whole log, so avoid it if they never changed.
     let members = |node: NodeView<'_>| {
         if view.has_changed_members() { node.members() } else { view.members() }
     };
@@ -69,7 +68,6 @@ fn authority(view: ClusterView<'_>) -> (Members, Tally) {
 }
 
 impl Reach {
-    /// The links as they are now.
     pub fn of(view: ClusterView<'_>) -> Self {
         let network = view.network();
         let count = view.node_count();
@@ -79,12 +77,12 @@ impl Reach {
             .map(|traffic| traffic.link)
             .collect();
         let ids = || (0..count).map(NodeId::at_slot);
-        let is_whole = |from: NodeId, to: NodeId| from == to || !network.is_cut(from, to);
-        let whole: Vec<NodeSet> =
-            ids().map(|from| ids().filter(|to| is_whole(from, *to)).collect()).collect();
+        let is_uncut = |from: NodeId, to: NodeId| from == to || !network.is_cut(from, to);
+        let uncut: Vec<NodeSet> =
+            ids().map(|from| ids().filter(|to| is_uncut(from, *to)).collect()).collect();
         let passes = ids().map(|from| {
             let arrives = |to: &NodeId| from == *to || !is_lost(&lost, from, *to);
-            whole[from.slot()].iter().filter(arrives).collect()
+            uncut[from.slot()].iter().filter(arrives).collect()
         });
         let running = || view.nodes().filter(|node| node.is_up() && !node.is_paused());
         let contends = |node: &NodeView<'_>| {
@@ -104,11 +102,11 @@ impl Reach {
             authority,
             tallies: view.nodes().map(tally).collect(),
             contenders: running().filter(contends).map(NodeView::id).collect(),
-            whole,
+            uncut,
         }
     }
 
-    /// The latest configuration: the leader's, or else that of the best log.
+    /// The latest configuration: the leader's, or else that of the most up-to-date log.
     pub(super) fn members(&self) -> Members {
         self.authority.0
     }
@@ -118,12 +116,12 @@ impl Reach {
         self.authority.1
     }
 
-    /// The voters that a node reaches both ways.
+    /// The voters that a node reaches in both directions.
     pub(super) fn tally(&self, node: NodeId) -> Tally {
         self.tallies.get(node.slot()).unwrap_or(&self.authority.1).of(self.around(node))
     }
 
-    /// The same of the best placed node that could lead; empty if there is none.
+    /// The tally of the best-connected node that could lead; empty if there is none.
     pub(super) fn best(&self) -> Tally {
         let rank = |tally: &Tally| {
             let is_latest = tally.voters() == self.authority().voters();
@@ -133,7 +131,7 @@ impl Reach {
         tallies.min_by_key(rank).unwrap_or(self.authority())
     }
 
-    /// Whom a node reaches both ways, itself included; nobody where it does not run.
+    /// The running nodes that a node reaches in both directions, including itself; empty if it is not running.
     pub fn around(&self, node: NodeId) -> NodeSet {
         if self.running.contains(node) {
             self.links(node).and(self.running)
@@ -153,7 +151,7 @@ impl Reach {
         has(&self.passes, other, node)
     }
 
-    /// What keeps a node from getting an answer of another now; `None` where nothing does.
+    /// The reason that `from` cannot get a reply from `to` now, if any.
     pub fn obstacle(&self, from: NodeId, to: NodeId) -> Option<Obstacle> {
         let process = [to, from].into_iter().find_map(|node| {
             let is_up = self.up.contains(node);
@@ -162,7 +160,7 @@ impl Reach {
         });
         let ways = [(from, to), (to, from)];
         let link = ways.into_iter().find_map(|(from, to)| {
-            if !has(&self.whole, from, to) {
+            if !has(&self.uncut, from, to) {
                 Some(Obstacle::Cut(from, to))
             } else if !has(&self.passes, from, to) {
                 Some(Obstacle::Lost(from, to))
@@ -173,27 +171,27 @@ impl Reach {
         process.or(link)
     }
 
-    /// Whether a node reaches both ways as many as it takes for a quorum.
+    /// Whether a node reaches a quorum in both directions.
     pub fn has_majority(&self, node: NodeId) -> bool {
         self.tally(node).is_enough()
     }
 
-    /// Whether a node's links alone keep it from a majority, whether the others run or not.
+    /// Whether a node's links alone keep it from a majority, even if all others were running.
     pub fn is_cut_off(&self, node: NodeId) -> bool {
         !self.tally(node).of(self.links(node)).is_enough()
     }
 
-    /// The most running voters of the best placed node that all reach each other; `None` where the links are too tangled to say quickly.
+    /// The size of the largest clique among the running voters of the best-connected node; `None` if the search gives up.
     pub fn connected(&self) -> Option<usize> {
         let mut steps = CONNECTED_STEPS_MAX;
         let size = self.clique(0, self.running.and(self.best().voters()), &mut steps);
         (steps > 0).then_some(size)
     }
 
-    /// The most nodes of `rest` that all reach each other, and `size` more.
+    /// `size` plus the size of the largest clique in `rest`.
     fn clique(&self, size: usize, rest: NodeSet, steps: &mut usize) -> usize {
         let reached = |node: NodeId| self.links(node).and(rest).len();
-        // A node that reaches all others is in every largest set; else either it is in or it is not.
+        // Branch on the least connected node. If even that one reaches all others, `rest` is a clique.
         let Some(node) = rest.iter().min_by_key(|node| reached(*node)) else {
             return size;
         };
@@ -207,7 +205,7 @@ impl Reach {
         with.max(self.clique(size, others, steps))
     }
 
-    /// The servers in groups between which no message passes, neither way, whoever runs; one group where all is joined.
+    /// The connected components, counting links in either direction and ignoring whether servers run.
     pub fn apart(&self) -> Vec<NodeSet> {
         let mut groups: Vec<NodeSet> = Vec::new();
         for node in (0..self.passes.len()).map(NodeId::at_slot) {
@@ -222,14 +220,14 @@ impl Reach {
         groups
     }
 
-    /// Whom a node's links join it to both ways, whether they run or not.
+    /// The nodes linked to a node in both directions, running or not.
     fn links(&self, node: NodeId) -> NodeSet {
         let sends = self.passes.get(node.slot()).copied().unwrap_or_default();
         sends.iter().filter(|other| has(&self.passes, *other, node)).collect()
     }
 }
 
-/// How often the search for nodes that all reach each other may branch.
+/// The branching budget of the clique search.
 const CONNECTED_STEPS_MAX: usize = 1000;
 
 fn has(links: &[NodeSet], from: NodeId, to: NodeId) -> bool {

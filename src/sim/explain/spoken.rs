@@ -1,6 +1,6 @@
-//! What an event speaks of: a node, a message, a cell of a log. A window lights all three.
+//! Event references: the node, message and log entry that an event mentions, which the window highlights.
 //!
-//! Knows no kind of event: each says this where it is declared, in [`Fact::mentions`].
+//! Each kind of event declares its own, in [`Fact::mentions`].
 
 use crate::cluster::event::{Cause, Fact, Stamped};
 use crate::ids::{Index, NodeId};
@@ -8,10 +8,9 @@ use crate::transport::MessageNumber;
 
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
 pub struct Spoken {
-    /// The node that it is about.
     pub node: Option<NodeId>,
     pub message: Option<MessageNumber>,
-    /// An entry: the last one, where there are more.
+    /// The entry; of several, the last.
     pub entry: Option<Index>,
 }
 

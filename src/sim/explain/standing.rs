@@ -1,4 +1,4 @@
-//! Where a server stands: whether it is a member, what its election timer does, and who waits at it.
+//! Server status: membership, election timer and waiting requests.
 
 use super::claim::Claim;
 use super::facts::Facts;
@@ -10,19 +10,19 @@ use crate::node::{Role, RuleName};
 use std::fmt;
 use strum::IntoStaticStr;
 
-/// What a server is by its own log. One that its log does not name cannot tell why, so there the cluster is asked.
+/// A server's membership according to its own log. If that log does not name it, the cluster's state gives the reason.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, IntoStaticStr)]
 pub enum Membership {
     Voter,
     Learner,
-    /// It has been added, and its log does not say so yet.
+    /// It has been added, but its log does not show that yet.
     Joining,
     Removed,
-    /// It was started, and never added.
+    /// It was started, but never added.
     Outside,
 }
 
-/// When a server's election timer runs out if nothing restarts it, or why it does not. Written as a clause.
+/// The state of an election timer: when it runs out unless it is reset, or why it will not. Displays as a clause.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, IntoStaticStr)]
 pub enum Timer {
     /// After this many ticks; `exact` unless its clock runs fast or slow.
@@ -34,7 +34,7 @@ pub enum Timer {
     ClockStopped,
     Down,
     Leads,
-    /// It starts no elections, because of what it is.
+    /// Its membership does not let it start elections.
     NoVote(Membership),
     /// The setting `election` is off.
     Off,
@@ -91,7 +91,7 @@ impl Facts<'_> {
         self.view.was_removed(id) && !self.reach.members().all().contains(id)
     }
 
-    /// The server whose later configuration leaves out one that is up and takes itself for a member.
+    /// If `node` is up and wrongly believes it is a member: the server whose later configuration omits it.
     pub fn left_out_by(&self, node: NodeView<'_>) -> Option<NodeId> {
         let id = node.id();
         let is_unaware =
@@ -122,7 +122,7 @@ impl Facts<'_> {
         self.claimed(timer, |timer| Claim::Timer(node.id(), timer))
     }
 
-    /// In how many ticks a server's election timer runs out; `None` where it does not.
+    /// Ticks until a server's election timer runs out; `None` if it will not.
     pub fn runs_out_in(&self, node: NodeView<'_>) -> Option<u64> {
         match self.timer(node) {
             Timer::RunsOut { after, .. } => Some(after),
@@ -139,8 +139,8 @@ impl Facts<'_> {
         )
     }
 
-    /// In how many ticks of its own clock check-quorum makes a leader step down if no more replies arrive, and the
-    /// voters whose replies could put that off. `None`: nothing would make it.
+    /// Local ticks until check-quorum makes a leader step down if no more replies arrive, and the voters whose replies
+    /// could postpone that. `None` if check-quorum cannot make it step down.
     pub fn steps_down(&self, leader: NodeView<'_>) -> Option<(u64, NodeSet)> {
         let raft = leader.raft().filter(|raft| raft.settings().checkquorum)?;
         // With `alive-or-not` off, the majority shrinks as the others fall silent.
@@ -156,13 +156,13 @@ impl Facts<'_> {
         Some((self.claimed(left, |left| Claim::StepsDown(raft.id(), left)), late.collect()))
     }
 
-    /// How many requests of any kind wait at a server.
+    /// The number of requests of any kind that wait at a server.
     pub fn requests_at(&self, node: NodeView<'_>) -> usize {
         let count = node.waiting().count() + node.transfers_waiting() + node.reads().count();
         self.claimed(count, |count| Claim::Waiting(node.id(), count))
     }
 
-    /// What a server that is down has left: its disk, an empty one, or one that cannot be read.
+    /// Describes the disk of a server that is down: intact, empty or unreadable.
     pub fn left_behind(&self, node: NodeView<'_>) -> &'static str {
         let is_empty = node.hard_state() == HardState::default();
         match node.damage() {

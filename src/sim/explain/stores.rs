@@ -1,13 +1,13 @@
-//! Whether the servers' stores agree, and in which keys they differ. It compares the stores themselves, so snapshots,
-//! lost disks and rules that are off make no difference.
+//! Store comparison: whether the servers' stores agree, and in which keys they differ. It compares the stores directly,
+//! so it is unaffected by snapshots, lost disks and disabled rules.
 
 use crate::cluster::{ClusterView, NodeView};
 use crate::ids::NodeSet;
 
-/// How the stores of the servers that are up compare. A server that is down has no store.
+/// A comparison of the stores of all live servers. A server that is down has no store.
 #[derive(Clone, Debug)]
 pub struct StoreComparison<'a> {
-    /// The server that the others are compared with: of those that have applied most, the first.
+    /// The baseline: the first server with the highest applied index.
     pub reference: Option<NodeView<'a>>,
     /// The servers whose stores differ from the reference's.
     pub differing: NodeSet,
@@ -29,7 +29,7 @@ impl<'a> StoreComparison<'a> {
                 continue;
             }
             differing.insert(node.id());
-            // Followers mostly lag by the same entries.
+            // Followers usually lag by the same entries, so diff each distinct store once.
             if !hashes.contains(&store.hash()) {
                 hashes.push(store.hash());
                 keys.extend(store.differing_keys(reference, keys_max.saturating_add(1)));

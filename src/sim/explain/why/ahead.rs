@@ -1,8 +1,8 @@
-//! What comes next, and what a statement would change: seen on a copy of the cluster, never guessed.
+//! Lookahead: runs a fork of the cluster to see what happens next, and what a statement would change.
 //!
-//! So an answer recommends only what leads to what it promises, whichever rules are on. What is wanted is an event.
+//! An answer therefore recommends only statements that were seen to produce the promised event, whichever rules are on.
 
-use super::Look;
+use super::AnswerContext;
 use crate::cluster::action::{
     Asked, Heal, MessageAction, MessageChoice, NetworkAction, NodeAction, Nodes, Pick, Request,
 };
@@ -17,48 +17,48 @@ use crate::node::{MemberChange, Role, RuleName};
 use crate::transport::MessageNumber;
 use std::cell::Cell;
 
-/// How many election timeouts are looked ahead, of the longest there is: a first election may fail.
+/// The horizon in multiples of the longest election timeout; more than one, since the first election may fail.
 const TIMEOUTS: u64 = 3;
-/// The fewest and the most ticks that are looked ahead.
+/// The minimum and maximum horizon, in ticks.
 const TICKS: (u64, u64) = (30, 200);
-/// The most work for one answer: ticks of servers, and deliveries.
+/// The work budget for one answer, in node ticks and deliveries.
 const WORK_MAX: u64 = 20_000;
-/// The most statements that are recommended for the same.
+/// The maximum number of alternative statements recommended for one goal.
 const ADVICE_MAX: usize = 3;
 
-/// Whether an event is what somebody waits for; with the cluster right after it.
-pub(crate) type Wanted<'w> = &'w dyn Fn(&Stamped, ClusterView<'_>) -> bool;
+/// Recognises the awaited event, given the cluster at the end of the tick or statements that produced it.
+pub(crate) type EventFilter<'w> = &'w dyn Fn(&Stamped, ClusterView<'_>) -> bool;
 
-/// Something that a person can do.
+/// A statement that the user could run, and its action.
 #[derive(Clone, Debug)]
-pub(crate) struct Deed {
+pub(crate) struct Suggestion {
     statement: String,
     action: Action,
 }
 
-/// What is wanted, as it comes.
+/// An awaited event that the lookahead found.
 #[derive(Clone, Debug)]
-pub(crate) struct Coming {
-    /// Ticks from now on.
+pub(crate) struct Prediction {
+    /// Ticks from now.
     pub(crate) after: u64,
     pub(crate) event: Stamped,
 }
 
-/// Looks ahead from one moment.
-pub(crate) struct Ahead<'a> {
+/// A lookahead from one moment.
+pub(crate) struct Lookahead<'a> {
     view: ClusterView<'a>,
-    /// What is left of [`WORK_MAX`].
+    /// The remainder of [`WORK_MAX`].
     work: Cell<u64>,
-    /// How many ticks the last look ahead covered.
+    /// The number of ticks that the last lookahead covered.
     pub(crate) seen: Cell<u64>,
 }
 
-impl Coming {
-    /// `s1 commits #2 in 3 ticks`, as what follows these statements.
-    pub(crate) fn promised(&self, look: &Look<'_>, statements: &str) -> String {
+impl Prediction {
+    /// `s1 commits #2 in 3 ticks`. Also claims that this follows from `statements`.
+    pub(crate) fn promised(&self, cx: &AnswerContext<'_>, statements: &str) -> String {
         let (what, after) = (explain(&self.event).sentence(), self.after);
         let statements = statements.to_owned();
-        look.facts.claim(|| Claim::Happens { statements, after, sentence: what.clone() });
+        cx.facts.claim(|| Claim::Happens { statements, after, sentence: what.clone() });
         match after {
             0 => format!("{what} at once"),
             after => format!("{what} in {}", ticks(after)),
@@ -66,7 +66,7 @@ impl Coming {
     }
 }
 
-impl Deed {
+impl Suggestion {
     fn new(statement: impl Into<String>, action: Action) -> Self {
         Self { statement: statement.into(), action }
     }
@@ -85,33 +85,33 @@ impl Deed {
         Self::new(format!("deliver {message}"), action)
     }
 
-    /// A client writes something to the leader.
+    /// Submit a write to the leader.
     pub(crate) fn submit() -> Self {
         let request = Request::Set { key: b"x"[..].into(), value: b"1"[..].into() };
         Self::new("submit set KEY VALUE", Action::Submit(Asked::Leader, request))
     }
 
-    /// The leader is asked to change the members.
+    /// Ask the leader for a membership change.
     pub(crate) fn change(change: MemberChange) -> Self {
         let statement = format!("{} {}", <&str>::from(change.what), change.node);
         Self::new(statement, Action::Submit(Asked::Leader, Request::Members(change)))
     }
 
-    /// All that ends a fault: of processes, of links, of disks and clocks, and rules that are off.
+    /// The statements that end the current faults of processes, links, disks and clocks, and switch rules back on.
     fn repairs(view: ClusterView<'_>) -> Vec<Self> {
         let network = view.network();
-        let mut deeds: Vec<_> = view.nodes().filter_map(Self::repair_of).collect();
+        let mut suggestions: Vec<_> = view.nodes().filter_map(Self::repair_of).collect();
         let mut on_network = |is_wanted, statement: &str, action| {
             if is_wanted {
-                deeds.push(Self::new(statement, Action::Network(action)));
+                suggestions.push(Self::new(statement, Action::Network(action)));
             }
         };
         let is_held = network.holds().next().is_some() || view.flights().any(|flight| flight.held);
         on_network(network.has_cuts(), "heal", NetworkAction::Heal(Heal::Everything));
         on_network(network.losses().next().is_some(), "keep", NetworkAction::Keep(None));
         on_network(is_held, "release", NetworkAction::Release(None));
-        deeds.extend(view.rules().off().map(Self::mend));
-        deeds
+        suggestions.extend(view.rules().off().map(Self::mend));
+        suggestions
     }
 
     fn repair_of(node: NodeView<'_>) -> Option<Self> {
@@ -136,26 +136,31 @@ impl Deed {
     }
 }
 
-impl<'a> Ahead<'a> {
+impl<'a> Lookahead<'a> {
     pub(crate) fn of(view: ClusterView<'a>) -> Self {
         Self { view, work: Cell::new(WORK_MAX), seen: Cell::new(0) }
     }
 
-    /// What leads to what is wanted: time alone, what is proposed if that is faster, or else the end of faults, one or
-    /// as many as it takes.
-    pub(crate) fn advice(&self, proposed: &[Deed], wanted: Wanted<'_>) -> Vec<(String, Coming)> {
+    /// Ways to reach the wanted event: waiting, and any `proposed` statement that is faster. Failing those, repairs: a
+    /// single one if possible, or else as many as it takes.
+    pub(crate) fn advice(
+        &self,
+        proposed: &[Suggestion],
+        wanted: EventFilter<'_>,
+    ) -> Vec<(String, Prediction)> {
         let alone = self.after(&[], wanted);
-        let latest = alone.as_ref().map_or(u64::MAX, |coming| coming.after);
-        let mut advice: Vec<_> = alone.into_iter().map(|coming| next(&[], coming)).collect();
-        let single = |deed: &Deed| {
-            let coming = self.within(latest.checked_sub(1)?, &[deed], wanted)?;
-            Some(next(&[deed], coming))
+        let latest = alone.as_ref().map_or(u64::MAX, |prediction| prediction.after);
+        let mut advice: Vec<_> =
+            alone.into_iter().map(|prediction| next(&[], prediction)).collect();
+        let single = |suggestion: &Suggestion| {
+            let prediction = self.within(latest.checked_sub(1)?, &[suggestion], wanted)?;
+            Some(next(&[suggestion], prediction))
         };
         advice.extend(proposed.iter().filter_map(single).take(ADVICE_MAX));
         if !advice.is_empty() {
             return advice;
         }
-        let repairs = Deed::repairs(self.view);
+        let repairs = Suggestion::repairs(self.view);
         advice.extend(repairs.iter().filter_map(single).take(ADVICE_MAX));
         if advice.is_empty() {
             let all: Vec<_> = repairs.iter().chain(proposed.first()).collect();
@@ -164,30 +169,43 @@ impl<'a> Ahead<'a> {
         advice
     }
 
-    /// As few of these as still lead to what is wanted, if all of them do.
-    fn fewest(&self, mut deeds: Vec<&Deed>, wanted: Wanted<'_>) -> Option<(String, Coming)> {
-        let mut coming = self.after(&deeds, wanted)?;
-        for place in (0..deeds.len()).rev() {
-            let mut fewer = deeds.clone();
+    /// A greedily reduced subset of these statements that still reaches the wanted event, if the full set does.
+    fn fewest(
+        &self,
+        mut suggestions: Vec<&Suggestion>,
+        wanted: EventFilter<'_>,
+    ) -> Option<(String, Prediction)> {
+        let mut prediction = self.after(&suggestions, wanted)?;
+        for place in (0..suggestions.len()).rev() {
+            let mut fewer = suggestions.clone();
             fewer.remove(place);
             if let Some(sooner_or_later) = self.after(&fewer, wanted) {
-                (deeds, coming) = (fewer, sooner_or_later);
+                (suggestions, prediction) = (fewer, sooner_or_later);
             }
         }
-        Some(next(&deeds, coming))
+        Some(next(&suggestions, prediction))
     }
 
-    /// The first event that is wanted, once these things are done and time passes.
-    pub(crate) fn after(&self, deeds: &[&Deed], wanted: Wanted<'_>) -> Option<Coming> {
-        self.within(u64::MAX, deeds, wanted)
+    /// The first wanted event after running these statements and letting time pass.
+    pub(crate) fn after(
+        &self,
+        suggestions: &[&Suggestion],
+        wanted: EventFilter<'_>,
+    ) -> Option<Prediction> {
+        self.within(u64::MAX, suggestions, wanted)
     }
 
-    /// The same, if it comes within this many ticks.
-    fn within(&self, ticks: u64, deeds: &[&Deed], wanted: Wanted<'_>) -> Option<Coming> {
+    /// Like [`Self::after`], with a limit in ticks.
+    fn within(
+        &self,
+        ticks: u64,
+        suggestions: &[&Suggestion],
+        wanted: EventFilter<'_>,
+    ) -> Option<Prediction> {
         let (mut copy, mut happened) = (self.view.fork(), Happenings::default());
         let (now, done) = (self.view.now(), self.view.work());
-        for deed in deeds {
-            let idle = copy.act(&deed.action, &mut happened).ok()?;
+        for suggestion in suggestions {
+            let idle = copy.act(&suggestion.action, &mut happened).ok()?;
             if !idle.is_empty() {
                 return None;
             }
@@ -201,14 +219,14 @@ impl<'a> Ahead<'a> {
                 self.work.set(self.work.get().saturating_sub(spent));
                 self.seen.set(view.now().0 - now.0);
                 let event = happened.events.swap_remove(found?);
-                return Some(Coming { after: event.tick.0 - now.0, event });
+                return Some(Prediction { after: event.tick.0 - now.0, event });
             }
             happened.clear();
             copy.act(&Action::Tick(1), &mut happened).ok()?;
         }
     }
 
-    /// How far is looked ahead.
+    /// The horizon, in ticks.
     fn ticks(&self) -> u64 {
         let (least, most) = TICKS;
         let timeout = self.view.setup().node.election_ticks.map_or(0, |(_, longest)| longest);
@@ -217,13 +235,13 @@ impl<'a> Ahead<'a> {
     }
 }
 
-fn next(deeds: &[&Deed], coming: Coming) -> (String, Coming) {
-    let statements: Vec<_> = deeds.iter().map(|deed| &*deed.statement).collect();
-    let statement = if deeds.is_empty() { "tick".to_owned() } else { statements.join("; ") };
-    (statement, coming)
+fn next(suggestions: &[&Suggestion], prediction: Prediction) -> (String, Prediction) {
+    let statements: Vec<_> = suggestions.iter().map(|suggestion| &*suggestion.statement).collect();
+    let statement = if suggestions.is_empty() { "tick".to_owned() } else { statements.join("; ") };
+    (statement, prediction)
 }
 
-/// Wants an event of this kind: at this server, or at any.
+/// Matches an event of this kind at the given server, or at any server for `None`.
 pub(crate) fn does(
     node: impl Into<Option<NodeId>>,
     kind: EventKind,
@@ -235,12 +253,12 @@ pub(crate) fn does(
     }
 }
 
-/// The servers that can start an election now, the most up-to-date log first.
-pub(crate) fn electable(view: ClusterView<'_>) -> Vec<Deed> {
+/// An `elect` for each running server that is not a leader, the most up-to-date log first.
+pub(crate) fn electable(view: ClusterView<'_>) -> Vec<Suggestion> {
     let can = |node: &NodeView<'_>| node.role().is_some_and(|role| role != Role::Leader);
     let mut nodes: Vec<_> = view.nodes().filter(|node| can(node) && !node.is_paused()).collect();
     nodes.sort_by_key(|node| {
         (std::cmp::Reverse((node.log().last().term, node.log().last().index)), node.id())
     });
-    nodes.into_iter().map(|node| Deed::elect(node.id())).collect()
+    nodes.into_iter().map(|node| Suggestion::elect(node.id())).collect()
 }

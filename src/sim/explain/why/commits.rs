@@ -1,11 +1,11 @@
-//! Why an entry is committed, or not: too few copies, an older term, or no leader that could count them (§5.3, §5.4.2).
+//! Answers about commits: why an entry is committed, or is held back by too few copies, a lower term or the lack of a
+//! leader (§5.3, §5.4.2).
 //!
-//! For every copy that is missing there is one sentence. What is counted is what the disks hold; where the leader does
-//! not know of it yet, that is said too.
+//! Each missing copy gets one sentence. Copies are counted on the disks; the answer says so if the leader knows of fewer.
 
-use super::ahead::{Deed, does, electable};
+use super::ahead::{Suggestion, does, electable};
 use super::messages::in_flight;
-use super::{Answer, Look};
+use super::{Answer, AnswerContext};
 use crate::cluster::event::{Fact, Stamped};
 use crate::cluster::{ClusterView, NodeView};
 use crate::explain::claim::Claim;
@@ -19,18 +19,18 @@ use crate::node::event::{CommitCause, EventKind};
 use crate::node::rules::RuleName;
 use crate::transport::Message;
 
-pub(super) fn answer(look: &Look<'_>, index: Index, of: Option<NodeId>) -> Answer {
+pub(super) fn answer(cx: &AnswerContext<'_>, index: Index, of: Option<NodeId>) -> Answer {
     let mut answer = Answer::to(format!("why is #{index} not committed?"));
-    let Some((owner, entry)) = entry(look, index, of) else {
-        return no_entry(look, index, of, answer);
+    let Some((owner, entry)) = entry(cx, index, of) else {
+        return no_entry(cx, index, of, answer);
     };
-    if look.facts.is_committed(entry) {
+    if cx.facts.is_committed(entry) {
         answer.question = format!("why is #{index} committed?");
-        committed(look, entry, &mut answer);
+        committed(cx, entry, &mut answer);
         return answer;
     }
     let own = format!("{}'s #{index} is from term {}", owner.id(), entry.term);
-    match look.facts.open(entry) {
+    match cx.facts.open(entry) {
         Open::OtherCommitted(Entry { term, .. }) => {
             let text = format!("{own}, but a different #{index}, from term {term}, is committed");
             answer.by_rule(RuleName::ConflictReplaced, text);
@@ -43,14 +43,14 @@ pub(super) fn answer(look: &Look<'_>, index: Index, of: Option<NodeId>) -> Answe
             return answer;
         }
         Open::NoLeader => {
-            let copies = look.facts.listed(look.facts.copies(entry, None), "disks");
+            let copies = cx.facts.listed(cx.facts.copies(entry, None), "disks");
             let on = format!("#{index} from term {} is on {copies}", entry.term);
             answer.because(format!("{on}, but only a leader commits, and there is none"));
-            no_majority(look, answer.missing("a leader"));
+            no_majority(cx, answer.missing("a leader"));
         }
         Open::LeftBehind(leader) => {
             let (id, term) = (leader.id(), leader.hard_state().term);
-            let higher = look.facts.listed(look.facts.in_higher_term(leader), "servers");
+            let higher = cx.facts.listed(cx.facts.in_higher_term(leader), "servers");
             let text = format!("{id} leads term {term}, but a higher term has reached {higher}");
             answer.by_rule(
                 RuleName::StaleTermRefused,
@@ -63,30 +63,30 @@ pub(super) fn answer(look: &Look<'_>, index: Index, of: Option<NodeId>) -> Answe
                 Some(other) => format!("has #{index} from term {}", other.term),
                 None => format!("has no #{index}"),
             };
-            let then = look.facts.replaced(owner, leader, theirs);
+            let then = cx.facts.replaced(owner, leader, theirs);
             let text = format!("{own}, but {name} leads term {leads} and {has}: {then}");
             answer.by_rule(RuleName::ConflictReplaced, text);
         }
-        Open::OldTerm(leader) => older_term(look, leader, entry, &mut answer),
-        Open::Counting { leader, with } => counting(look, leader, (entry, with), &mut answer),
+        Open::OldTerm(leader) => older_term(cx, leader, entry, &mut answer),
+        Open::Counting { leader, with } => counting(cx, leader, (entry, with), &mut answer),
     }
-    advise(look, entry, &mut answer);
+    advise(cx, entry, &mut answer);
     answer
 }
 
-/// What gets an entry committed; where nothing does at once, what gets a leader.
-fn advise(look: &Look<'_>, entry: Entry<'_>, answer: &mut Answer) {
-    let proposed = match look.facts.leader {
-        Some(_) => vec![Deed::submit()],
-        None => electable(look.facts.view),
+/// Recommends how to get an entry committed or, failing that, how to get a leader.
+fn advise(cx: &AnswerContext<'_>, entry: Entry<'_>, answer: &mut Answer) {
+    let proposed = match cx.facts.leader {
+        Some(_) => vec![Suggestion::submit()],
+        None => electable(cx.facts.view),
     };
     let commits = |event: &Stamped, view: ClusterView<'_>| is_commit(event, view, entry);
-    if !answer.advise(look, &proposed, &commits) && look.facts.leader.is_none() {
-        answer.advise(look, &proposed, &does(None, EventKind::Leader));
+    if !answer.advise(cx, &proposed, &commits) && cx.facts.leader.is_none() {
+        answer.advise(cx, &proposed, &does(None, EventKind::Leader));
     }
 }
 
-/// Whether a server takes this very entry for committed.
+/// Whether the event commits this exact entry on some server.
 fn is_commit(event: &Stamped, view: ClusterView<'_>, entry: Entry<'_>) -> bool {
     let node = event.node.and_then(|node| view.node(node));
     matches!(event.fact, Fact::Node(Event::Commit { from, to, .. })
@@ -94,13 +94,14 @@ fn is_commit(event: &Stamped, view: ClusterView<'_>, entry: Entry<'_>) -> bool {
         && node.is_some_and(|node| node.log().entry(entry.index) == Some(entry))
 }
 
-/// Whose entry is meant, and the entry: that server's, or else the committed one, the leader's, or the longest log's.
+/// The entry in question and a server that holds it. Prefers the named server's entry, then the committed one, the
+/// leader's, and that of the log with the highest last term.
 fn entry<'a>(
-    look: &Look<'a>,
+    cx: &AnswerContext<'a>,
     index: Index,
     of: Option<NodeId>,
 ) -> Option<(NodeView<'a>, Entry<'a>)> {
-    let (view, committed) = (look.facts.view, look.facts.committed_entry(index));
+    let (view, committed) = (cx.facts.view, cx.facts.committed_entry(index));
     let has = |node: &NodeView<'_>| node.log().entry(index).is_some();
     let is_committed = |node: &NodeView<'_>| node.log().entry(index) == committed;
     let covers = |node: &NodeView<'_>| node.log().base().index >= index;
@@ -109,15 +110,20 @@ fn entry<'a>(
         .filter(has)
         .or_else(|| view.nodes().find(|node| committed.is_some() && is_committed(node)))
         .or_else(|| view.nodes().find(covers))
-        .or_else(|| look.facts.leader.filter(has))
+        .or_else(|| cx.facts.leader.filter(has))
         .or_else(|| view.nodes().filter(has).max_by_key(|node| node.log().last().term))?;
     Some((found, found.log().entry(index)?))
 }
 
-fn no_entry(look: &Look<'_>, index: Index, of: Option<NodeId>, mut answer: Answer) -> Answer {
+fn no_entry(
+    cx: &AnswerContext<'_>,
+    index: Index,
+    of: Option<NodeId>,
+    mut answer: Answer,
+) -> Answer {
     let covers = |node: &NodeView<'_>| node.log().base().index >= index;
-    let named = of.and_then(|node| look.facts.view.node(node)).filter(covers);
-    if let Some(node) = named.or_else(|| look.facts.view.nodes().find(covers)) {
+    let named = of.and_then(|node| cx.facts.view.node(node)).filter(covers);
+    if let Some(node) = named.or_else(|| cx.facts.view.nodes().find(covers)) {
         answer.question = format!("why is #{index} committed?");
         answer.because(format!(
             "{} has a snapshot up to #{}, and only committed entries go into one",
@@ -126,9 +132,9 @@ fn no_entry(look: &Look<'_>, index: Index, of: Option<NodeId>, mut answer: Answe
         ));
         return answer;
     }
-    let lasts = look.facts.view.nodes().map(|node| node.log().last_index());
+    let lasts = cx.facts.view.nodes().map(|node| node.log().last_index());
     let longest = lasts.max().unwrap_or_default();
-    let of = of.and_then(|node| look.facts.view.node(node)).filter(|_| index <= longest);
+    let of = of.and_then(|node| cx.facts.view.node(node)).filter(|_| index <= longest);
     let (whose, last) = match of {
         Some(node) => (format!("{}'s log", node.id()), node.log().last_index()),
         None => ("the longest log".to_owned(), longest),
@@ -142,27 +148,27 @@ fn no_entry(look: &Look<'_>, index: Index, of: Option<NodeId>, mut answer: Answe
             if last >= index)
             && of.is_none_or(|node| event.node == Some(node.id()))
     };
-    answer.advise(look, &[Deed::submit()], &appends);
+    answer.advise(cx, &[Suggestion::submit()], &appends);
     answer
 }
 
-fn committed(look: &Look<'_>, entry: Entry<'_>, answer: &mut Answer) {
+fn committed(cx: &AnswerContext<'_>, entry: Entry<'_>, answer: &mut Answer) {
     let Entry { index, term, .. } = entry;
-    let view = look.facts.view;
-    let copies = look.facts.listed(look.facts.copies(entry, None), "disks");
+    let view = cx.facts.view;
+    let copies = cx.facts.listed(cx.facts.copies(entry, None), "disks");
     answer.because(format!("#{index} from term {term} is committed, and is on {copies}"));
-    // The count that committed it, if it is remembered: a rule may have been off.
+    // Cite the commit event if it is still known: a rule may have been off then.
     let counted = |event: &Stamped| {
         matches!(event.fact, Fact::Node(Event::Commit { by: CommitCause::Counted { .. }, .. }))
             && is_commit(event, view, entry)
     };
-    if let Some(event) = look.past.last_of(&counted) {
+    if let Some(event) = cx.past.last_of(&counted) {
         let explained = explain(event);
         let text =
             format!("{}, at tick {}: {}", explained.sentence(), event.tick, explained.because);
         answer.by_event(&explained, text);
     }
-    let known = look.facts.know_commit_of(entry);
+    let known = cx.facts.know_commit_of(entry);
     answer.because(match known.len() {
         0 => "no server that is up knows that".to_owned(),
         1 => format!("{} knows that", nodes(known)),
@@ -170,24 +176,24 @@ fn committed(look: &Look<'_>, entry: Entry<'_>, answer: &mut Answer) {
     });
     if known.is_empty() {
         let proposed =
-            if look.facts.leader.is_none() { electable(view) } else { vec![Deed::submit()] };
-        answer.advise(look, &proposed, &|event, view| is_commit(event, view, entry));
+            if cx.facts.leader.is_none() { electable(view) } else { vec![Suggestion::submit()] };
+        answer.advise(cx, &proposed, &|event, view| is_commit(event, view, entry));
     }
 }
 
-/// Says where no server reaches a majority.
-pub(super) fn no_majority(look: &Look<'_>, answer: &mut Answer) {
-    let best = look.facts.best_reach();
+/// Adds a reason if no server reaches a majority.
+pub(super) fn no_majority(cx: &AnswerContext<'_>, answer: &mut Answer) {
+    let best = cx.facts.best_reach();
     if best.is_enough() {
         return;
     }
-    let text = match (best.counted().is_empty(), look.facts.is_everyone(best)) {
+    let text = match (best.counted().is_empty(), cx.facts.is_everyone(best)) {
         (true, _) => "no server that could lead reaches a voter".to_owned(),
         (_, true) => {
             format!("no server reaches more than {best}, and a leader needs {}", best.needed())
         }
         (_, false) => {
-            let (id, reached) = (best.server(), look.facts.listed(best, "servers"));
+            let (id, reached) = (best.server(), cx.facts.listed(best, "servers"));
             let needs = format!("{id} reaches {reached}, and needs {}", best.needed());
             format!("no server that could lead reaches a majority: {needs}")
         }
@@ -195,13 +201,13 @@ pub(super) fn no_majority(look: &Look<'_>, answer: &mut Answer) {
     answer.by_rule(RuleName::Majority, text);
 }
 
-/// The leader has it, and nothing from its own term after it.
-fn older_term(look: &Look<'_>, leader: NodeView<'_>, entry: Entry<'_>, answer: &mut Answer) {
+/// The leader has the entry, but none from its own term after it.
+fn older_term(cx: &AnswerContext<'_>, leader: NodeView<'_>, entry: Entry<'_>, answer: &mut Answer) {
     let Entry { index, term, .. } = entry;
     let (id, current) = (leader.id(), leader.hard_state().term);
-    let copies = look.facts.copies(entry, Some(leader));
+    let copies = cx.facts.copies(entry, Some(leader));
     let (on, enough) =
-        (look.facts.listed(copies, "disks"), if copies.is_enough() { ", a majority" } else { "" });
+        (cx.facts.listed(copies, "disks"), if copies.is_enough() { ", a majority" } else { "" });
     let text = format!(
         "#{index} is on {on}{enough}, but it is from term {term}, and {id} leads term {current}: a leader counts copies only of entries from its own term"
     );
@@ -210,9 +216,9 @@ fn older_term(look: &Look<'_>, leader: NodeView<'_>, entry: Entry<'_>, answer: &
     answer.missing(format!("an entry from term {current} after it, on {needed}"));
 }
 
-/// The leader counts copies of the entry, or of one after it from its own term: who has one, and does it know?
+/// The leader is counting copies of `with`: reports which disks hold one, and whether the leader knows.
 fn counting(
-    look: &Look<'_>,
+    cx: &AnswerContext<'_>,
     leader: NodeView<'_>,
     (entry, with): (Entry<'_>, Entry<'_>),
     answer: &mut Answer,
@@ -224,10 +230,9 @@ fn counting(
         let text = format!("{old}: it can commit #{index} only together with its own #{own}");
         answer.by_rule(RuleName::CommitOwnTermOnly, text);
     }
-    let (copies, known) =
-        (look.facts.copies(with, Some(leader)), look.facts.acknowledged(leader, own));
+    let (copies, known) = (cx.facts.copies(with, Some(leader)), cx.facts.acknowledged(leader, own));
     let (on, needed) =
-        (format!("#{own} is on {}", look.facts.listed(copies, "disks")), copies.needed());
+        (format!("#{own} is on {}", cx.facts.listed(copies, "disks")), copies.needed());
     if copies.is_enough() {
         let text = format!("{on}, which is enough, but {id} knows of {known} so far");
         answer.by_rule(RuleName::Majority, text);
@@ -235,31 +240,31 @@ fn counting(
         answer.by_rule(RuleName::Majority, format!("{on}, and {id} needs {needed}"));
         answer.missing(count(copies.missing() as u64, "more copy", "more copies"));
     }
-    for node in known.uncounted().iter().filter_map(|voter| look.facts.view.node(voter)) {
-        look.facts.claim(|| Claim::LacksCopy { leader: id, voter: node.id(), index: own });
-        answer.because(not_counted(look, leader, node, with));
+    for node in known.uncounted().iter().filter_map(|voter| cx.facts.view.node(voter)) {
+        cx.facts.claim(|| Claim::LacksCopy { leader: id, voter: node.id(), index: own });
+        answer.because(not_counted(cx, leader, node, with));
     }
 }
 
-/// Why a leader does not count a server for an entry.
+/// The reason that a leader does not count a server's copy of an entry.
 fn not_counted(
-    look: &Look<'_>,
+    cx: &AnswerContext<'_>,
     leader: NodeView<'_>,
     node: NodeView<'_>,
     entry: Entry<'_>,
 ) -> String {
     let (from, to, index) = (leader.id(), node.id(), entry.index);
-    let holds = |rule| look.facts.view.rules().holds(rule);
+    let holds = |rule| cx.facts.view.rules().holds(rule);
     let (has_it, term) = (node.log().entry(index) == Some(entry), leader.hard_state().term);
     if has_it && node.is_up() && index > node.durable_index() {
         let disk = if node.syncs() { "has not synced it yet" } else { "does not sync" };
         return format!("{to} has it in memory, but its disk {disk}");
     }
-    let reply = || in_flight(look, (to, from), |of, it| of == term && acknowledges(it, index));
+    let reply = || in_flight(cx, (to, from), |of, it| of == term && acknowledges(it, index));
     if has_it && let Some(message) = reply() {
         return format!("{to} has it: {message}");
     }
-    if let Some(why) = look.facts.out_of_reach(from, to) {
+    if let Some(why) = cx.facts.out_of_reach(from, to) {
         return why;
     }
     if has_it {
@@ -273,7 +278,7 @@ fn not_counted(
             if append.entries.first_index().is_some_and(|first| first <= index)
                 && append.entries.last_index().is_some_and(|last| index <= last))
     };
-    if let Some(message) = in_flight(look, (from, to), |of, it| of == term && brings(it)) {
+    if let Some(message) = in_flight(cx, (from, to), |of, it| of == term && brings(it)) {
         return format!("{to}: {message}");
     }
     let Some(progress) = leader.progress(to) else { return format!("{to} does not have it") };

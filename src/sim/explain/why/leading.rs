@@ -1,11 +1,12 @@
-//! Why a server does not lead: its election timer has not run out, votes are missing, or it does not run.
+//! Answers about leadership: a server is not the leader because its timer has not run out, it lacks votes, or it is not
+//! running.
 //!
-//! Where it does lead, the answer says by which votes, and whether that is of any use. Who would vote for it is asked
-//! of copies of the servers themselves.
+//! For a leader, the answer gives the votes it won with, and whether it can make progress. Hypothetical votes come from
+//! asking clones of the servers.
 
-use super::ahead::{Deed, does, electable};
+use super::ahead::{Suggestion, does, electable};
 use super::messages::in_flight;
-use super::{Answer, Look};
+use super::{Answer, AnswerContext};
 use crate::cluster::NodeView;
 use crate::cluster::event::Fact;
 use crate::explain::claim::Claim;
@@ -18,26 +19,26 @@ use crate::node::event::{EventKind, PrevoteDenial, VoteDenial};
 use crate::node::{ChangeKind, Event, MemberChange, Role, RuleName, Tally};
 use crate::transport::{Message, MessageKind};
 
-pub(super) fn answer(look: &Look<'_>, node: NodeView<'_>, answer: &mut Answer) {
+pub(super) fn answer(cx: &AnswerContext<'_>, node: NodeView<'_>, answer: &mut Answer) {
     let id = node.id();
-    answer.reasons.extend(look.is_left_out(node));
-    match (node.raft(), look.facts.votes(node)) {
+    answer.reasons.extend(cx.is_left_out(node));
+    match (node.raft(), cx.facts.votes(node)) {
         (Some(raft), Some(votes)) if raft.role() == Role::Leader => {
-            return leads(look, node, votes, answer);
+            return leads(cx, node, votes, answer);
         }
         (Some(_), _) if node.is_paused() => {
             answer.because(format!(
                 "{id} is {}: its process does not run",
-                look.facts.view.paused_word()
+                cx.facts.view.paused_word()
             ));
         }
         (Some(raft), Some(votes))
             if matches!(raft.role(), Role::Candidate | Role::PreCandidate) =>
         {
-            gathers_votes(look, node, votes, answer);
+            gathers_votes(cx, node, votes, answer);
         }
-        (Some(raft), _) if raft.may_campaign().is_err() => return has_no_vote(look, node, answer),
-        (Some(_), _) => follows(look, node, answer),
+        (Some(raft), _) if raft.may_campaign().is_err() => return has_no_vote(cx, node, answer),
+        (Some(_), _) => follows(cx, node, answer),
         (None, _) => {
             answer.because(match node.damage() {
                 Some(damage) => format!("{id} is down, and its disk cannot be read: {damage}"),
@@ -45,37 +46,39 @@ pub(super) fn answer(look: &Look<'_>, node: NodeView<'_>, answer: &mut Answer) {
             });
         }
     }
-    let defeat = look.last_at(id, |fact| matches!(fact, Fact::Node(Event::SteppedDown { .. })));
+    let defeat = cx.last_at(id, |fact| matches!(fact, Fact::Node(Event::SteppedDown { .. })));
     if let Some(event) = defeat {
         answer.because(format!("earlier, at tick {}: {}", event.tick, explain(event)));
     }
-    // Where nothing makes it lead at once: what gives it the entries that it lacks, or another leader.
-    if !answer.advise(look, &[Deed::elect(id)], &does(id, EventKind::Leader))
-        && !answer.advise(look, &[], &does(id, EventKind::Taken))
-        && look.facts.leader.is_none()
+    // If nothing makes it leader, recommend how to get the entries that it lacks, or how to get another leader.
+    if !answer.advise(cx, &[Suggestion::elect(id)], &does(id, EventKind::Leader))
+        && !answer.advise(cx, &[], &does(id, EventKind::Taken))
+        && cx.facts.leader.is_none()
     {
-        answer.advise(look, &electable(look.facts.view), &does(None, EventKind::Leader));
+        answer.advise(cx, &electable(cx.facts.view), &does(None, EventKind::Leader));
     }
 }
 
-fn has_no_vote(look: &Look<'_>, node: NodeView<'_>, answer: &mut Answer) {
-    let (id, membership) = (node.id(), look.facts.membership(node));
+fn has_no_vote(cx: &AnswerContext<'_>, node: NodeView<'_>, answer: &mut Answer) {
+    let (id, membership) = (node.id(), cx.facts.membership(node));
     answer.because(format!("{id} {membership}; it starts no election"));
-    let deeds = [ChangeKind::Promote, ChangeKind::Add].map(|what| MemberChange { what, node: id });
-    let deed = Deed::change(deeds[usize::from(membership != Membership::Learner)]);
-    answer.advise(look, &[deed], &|event, _| {
+    let suggestions =
+        [ChangeKind::Promote, ChangeKind::Add].map(|what| MemberChange { what, node: id });
+    let suggestion =
+        Suggestion::change(suggestions[usize::from(membership != Membership::Learner)]);
+    answer.advise(cx, &[suggestion], &|event, _| {
         event.node == Some(id)
             && matches!(event.fact, Fact::Node(Event::Configured { voters, .. }) if voters.contains(id))
     });
 }
 
-fn leads(look: &Look<'_>, node: NodeView<'_>, votes: Tally, answer: &mut Answer) {
+fn leads(cx: &AnswerContext<'_>, node: NodeView<'_>, votes: Tally, answer: &mut Answer) {
     let (id, term) = (node.id(), node.hard_state().term);
     answer.question = format!("why does {id} lead?");
-    let (won, needed) = (look.facts.listed(votes, "votes"), votes.needed());
+    let (won, needed) = (cx.facts.listed(votes, "votes"), votes.needed());
     let text = format!("{id} leads term {term}: it won with {won}, and needed {needed}");
     answer.by_rule(RuleName::Majority, text);
-    for rival in look.facts.view.nodes().filter(|it| it.role() == Some(Role::Leader)) {
+    for rival in cx.facts.view.nodes().filter(|it| it.role() == Some(Role::Leader)) {
         let (name, theirs) = (rival.id(), rival.hard_state().term);
         if theirs == term && name != id {
             answer.because(format!("but {name} leads term {term} too, which must never happen"));
@@ -85,89 +88,91 @@ fn leads(look: &Look<'_>, node: NodeView<'_>, votes: Tally, answer: &mut Answer)
         }
     }
     if node.is_paused() {
-        answer.because(format!("but {id} is {}", look.facts.view.paused_word()));
-    } else if let Some(lacks) = look.lacks_majority(node) {
+        answer.because(format!("but {id} is {}", cx.facts.view.paused_word()));
+    } else if let Some(lacks) = cx.lacks_majority(node) {
         answer.by_rule(RuleName::Majority, format!("but {lacks} to commit anything new"));
     }
     let steps_down = does(id, EventKind::SteppedDown);
-    if let Some(coming) = look.ahead.after(&[], &steps_down) {
-        let explained = explain(&coming.event);
-        let text = format!("{}, {}", coming.promised(look, "tick"), explained.reason());
+    if let Some(prediction) = cx.ahead.after(&[], &steps_down) {
+        let explained = explain(&prediction.event);
+        let text = format!("{}, {}", prediction.promised(cx, "tick"), explained.reason());
         answer.by_event(&explained, format!("if nothing changes, {text}"));
-    } else if look.facts.is_stale_leader(node) {
-        answer.advise(look, &[], &steps_down);
+    } else if cx.facts.is_stale_leader(node) {
+        answer.advise(cx, &[], &steps_down);
     }
 }
 
-/// A candidate or pre-candidate: who gave a vote, and why each of the other voters did not. Refusals come first.
-fn gathers_votes(look: &Look<'_>, node: NodeView<'_>, votes: Tally, answer: &mut Answer) {
-    let (id, is_trial) = (node.id(), node.role() == Some(Role::PreCandidate));
+/// For a candidate or pre-candidate: the votes it has, and why each other voter's is missing. Refusals come first.
+fn gathers_votes(cx: &AnswerContext<'_>, node: NodeView<'_>, votes: Tally, answer: &mut Answer) {
+    let (id, is_prevote) = (node.id(), node.role() == Some(Role::PreCandidate));
     let term = node.hard_state().term;
-    let term = if is_trial { term.next() } else { term };
-    let (rule, text) = standing_for(look, node, votes);
+    let term = if is_prevote { term.next() } else { term };
+    let (rule, text) = standing_for(cx, node, votes);
     answer.by_rule(rule, text);
     let [one, several] =
-        if is_trial { ["more pre-vote", "more pre-votes"] } else { ["more vote", "more votes"] };
+        if is_prevote { ["more pre-vote", "more pre-votes"] } else { ["more vote", "more votes"] };
     answer.missing(count(votes.missing() as u64, one, several));
     let missing = votes.uncounted().and(node.members().voters);
     let refusals = missing.iter().filter_map(|voter| {
-        look.facts.claim(|| Claim::LacksVote { candidate: id, voter, term });
-        Some((voter, refusal(look, (id, voter), term, is_trial)?))
+        cx.facts.claim(|| Claim::LacksVote { candidate: id, voter, term });
+        Some((voter, refusal(cx, (id, voter), term, is_prevote)?))
     });
     let refusals: Vec<_> = refusals.collect();
     name_refusals(&refusals, "", "refused", answer);
     for voter in missing.iter().filter(|voter| refusals.iter().all(|(other, _)| other != voter)) {
-        answer.because(without_vote(look, node, voter));
+        answer.because(without_vote(cx, node, voter));
     }
-    match look.facts.timer(node) {
+    match cx.facts.timer(node) {
         timer @ Timer::RunsOut { .. } => answer.because(format!("{timer}; then it tries again")),
         timer => answer.because(timer.to_string()),
     };
-    if !is_trial && refusals.is_empty() {
-        prospects(look, node, answer);
+    if !is_prevote && refusals.is_empty() {
+        prospects(cx, node, answer);
     }
 }
 
 /// `s1 is a candidate in term 2: it has 1 of 3 votes (s1), and needs 2`.
 pub(super) fn standing_for(
-    look: &Look<'_>,
+    cx: &AnswerContext<'_>,
     node: NodeView<'_>,
     votes: Tally,
 ) -> (RuleName, String) {
     let (id, term, needed) = (node.id(), node.hard_state().term, votes.needed());
     if node.role() == Some(Role::PreCandidate) {
-        let (term, has) = (term.next(), look.facts.listed(votes, "pre-votes"));
+        let (term, has) = (term.next(), cx.facts.listed(votes, "pre-votes"));
         let asks = format!("{id} is asking who would vote for it in term {term}");
         return (
             RuleName::AskBeforeCampaigning,
             format!("{asks}: it has {has}, and needs {needed}"),
         );
     }
-    let has = look.facts.listed(votes, "votes");
+    let has = cx.facts.listed(votes, "votes");
     (
         RuleName::Majority,
         format!("{id} is a candidate in term {term}: it has {has}, and needs {needed}"),
     )
 }
 
-/// How a voter refused a candidate's present request, if it did.
+/// A voter's refusal of the candidate's current request, if any.
 fn refusal(
-    look: &Look<'_>,
+    cx: &AnswerContext<'_>,
     (id, voter): (NodeId, NodeId),
     term: Term,
-    is_trial: bool,
+    is_prevote: bool,
 ) -> Option<Event> {
     let asks = |fact: &Fact| {
         matches!(fact, Fact::Node(Event::Precampaign { .. } | Event::Campaign { .. }))
     };
-    let asked = look.last_at(id, asks).map(|event| event.id);
-    let refused = look.last_at(voter, |fact| match *fact {
-        Fact::Node(Event::PrevoteDenied { to, term: of, .. }) => is_trial && (to, of) == (id, term),
+    let asked = cx.last_at(id, asks).map(|event| event.id);
+    let refused = cx.last_at(voter, |fact| match *fact {
+        Fact::Node(Event::PrevoteDenied { to, term: of, .. }) => {
+            is_prevote && (to, of) == (id, term)
+        }
         Fact::Node(
             Event::VoteDenied { to, why: VoteDenial::StaleTerm { theirs: of }, .. }
             | Event::VoteDenied { to, term: of, .. }
             | Event::RequestIgnored { from: to, term: of, .. },
-        ) => !is_trial && (to, of) == (id, term),
+        ) => !is_prevote && (to, of) == (id, term),
         _ => false,
     });
     match refused.filter(|event| Some(event.id) > asked)?.fact {
@@ -176,7 +181,7 @@ fn refusal(
     }
 }
 
-/// One reason for all voters that refuse in the same way.
+/// Adds one reason per group of voters that refuse on the same grounds.
 fn name_refusals(refusals: &[(NodeId, Event)], condition: &str, verb: &str, answer: &mut Answer) {
     let because = |(voter, event): &(NodeId, Event), wording| reason_of(*voter, event, wording);
     for refusal @ (voter, event) in refusals {
@@ -193,7 +198,7 @@ fn name_refusals(refusals: &[(NodeId, Event)], condition: &str, verb: &str, answ
     }
 }
 
-/// Why a voter agrees or refuses.
+/// The reason that a voter grants or refuses its vote.
 pub(super) fn reason_of(voter: NodeId, event: &Event, wording: Wording) -> String {
     let because = event.sentence_as(voter, wording).because;
     match *event {
@@ -207,10 +212,10 @@ pub(super) fn reason_of(voter: NodeId, event: &Event, wording: Wording) -> Strin
     }
 }
 
-/// Why a voter that has not refused has not been counted either.
-fn without_vote(look: &Look<'_>, node: NodeView<'_>, voter: NodeId) -> String {
+/// The reason that a vote is missing although it was not refused.
+fn without_vote(cx: &AnswerContext<'_>, node: NodeView<'_>, voter: NodeId) -> String {
     let (id, term) = (node.id(), node.hard_state().term);
-    let other = look.facts.view.node(voter);
+    let other = cx.facts.view.node(voter);
     let (asks, replies) = match node.role() {
         Some(Role::PreCandidate) => (MessageKind::PreVote, MessageKind::PreVoteReply),
         _ => (MessageKind::Vote, MessageKind::VoteReply),
@@ -220,7 +225,7 @@ fn without_vote(look: &Look<'_>, node: NodeView<'_>, voter: NodeId) -> String {
         _ => theirs == term,
     };
     let message =
-        |link, kind| in_flight(look, link, |of, it| it.kind() == kind && is_current(of, it));
+        |link, kind| in_flight(cx, link, |of, it| it.kind() == kind && is_current(of, it));
     let has_voted = asks == MessageKind::Vote
         && other.is_some_and(|other| other.hard_state() == HardState { term, vote: Some(id) });
     if voter == id {
@@ -237,40 +242,40 @@ fn without_vote(look: &Look<'_>, node: NodeView<'_>, voter: NodeId) -> String {
         format!("{id}'s messages are waiting for its disk")
     } else {
         let silent = || format!("no vote has come from {voter}, and none is in flight");
-        look.facts.out_of_reach(id, voter).unwrap_or_else(silent)
+        cx.facts.out_of_reach(id, voter).unwrap_or_else(silent)
     }
 }
 
-/// A follower: whom it follows, and who could vote for it.
-fn follows(look: &Look<'_>, node: NodeView<'_>, answer: &mut Answer) {
+/// For a follower: its leader, its timer and its chances in an election.
+fn follows(cx: &AnswerContext<'_>, node: NodeView<'_>, answer: &mut Answer) {
     let (id, term) = (node.id(), node.hard_state().term);
     let known = match node.leader() {
         Some(leader) => format!("follows {leader}, which it knows as the leader of term {term}"),
         None => format!("is a follower in term {term} and knows of no leader"),
     };
-    match look.facts.timer(node) {
+    match cx.facts.timer(node) {
         timer @ Timer::RunsOut { .. } => answer.by_rule(
             RuleName::HeartbeatsKeepFollowers,
             format!("{id} {known}: {timer}, unless it hears from a leader or gives a vote"),
         ),
         timer => answer.because(format!("{id} {known}; {timer}")),
     };
-    prospects(look, node, answer);
+    prospects(cx, node, answer);
 }
 
-/// Who would vote for a server if it asked now.
-fn prospects(look: &Look<'_>, node: NodeView<'_>, answer: &mut Answer) {
-    let (id, reached) = (node.id(), look.facts.reached(node));
+/// Reports which voters would refuse a server if it asked now, and whether it would lack a majority.
+fn prospects(cx: &AnswerContext<'_>, node: NodeView<'_>, answer: &mut Answer) {
+    let (id, reached) = (node.id(), cx.facts.reached(node));
     let voters = node.members().voters.iter().filter(|voter| *voter != id);
     let replies =
-        voters.filter_map(|voter| Some((voter, reply_of(look.facts.view.node(voter)?, node)?)));
+        voters.filter_map(|voter| Some((voter, reply_of(cx.facts.view.node(voter)?, node)?)));
     let (willing, refusals): (Vec<_>, Vec<_>) = replies.partition(|(_, event)| is_granted(event));
     name_refusals(&refusals, &format!("if {id} asked now, "), "would refuse", answer);
     let willing: NodeSet = willing.iter().map(|(voter, _)| *voter).chain([id]).collect();
     let willing = reached.of(willing.and(reached.counted()));
-    look.facts.claim(|| Claim::Prospects(willing));
+    cx.facts.claim(|| Claim::Prospects(willing));
     if !willing.is_enough() {
-        let (votes, needed) = (look.facts.listed(willing, "votes"), willing.needed());
+        let (votes, needed) = (cx.facts.listed(willing, "votes"), willing.needed());
         answer.missing(format!(
             "a majority: if {id} asked now, it could get {votes}, and it needs {needed}"
         ));
@@ -281,7 +286,7 @@ pub(super) fn is_granted(event: &Event) -> bool {
     matches!(event, Event::VoteGranted { .. } | Event::PrevoteGranted { .. })
 }
 
-/// What a voter would decide if a server asked for its vote now; `None` where one of them is down.
+/// A voter's decision if the candidate asked now; `None` if either is down.
 pub(super) fn reply_of(voter: NodeView<'_>, candidate: NodeView<'_>) -> Option<Event> {
     voter.raft()?.would_reply_to(candidate.raft()?)
 }

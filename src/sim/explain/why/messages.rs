@@ -1,7 +1,7 @@
-//! Why a message is still in flight, and what will come of it; or what became of it.
+//! Answers about a message: why it is still in flight and what it will cause, or what became of it.
 
-use super::ahead::Deed;
-use super::{Answer, Look};
+use super::ahead::Suggestion;
+use super::{Answer, AnswerContext};
 use crate::cluster::event::{Cause, Fact, Loss, Stamped};
 use crate::cluster::{ClusterView, NodeView};
 use crate::explain::claim::Claim;
@@ -10,32 +10,32 @@ use crate::ids::{NodeId, NodeSet, Term};
 use crate::node::event::words::ticks;
 use crate::transport::{InFlight, Message, MessageNumber};
 
-pub(super) fn answer(look: &Look<'_>, number: MessageNumber) -> Answer {
+pub(super) fn answer(cx: &AnswerContext<'_>, number: MessageNumber) -> Answer {
     let mut answer = Answer::to(format!("why is {number} still in flight?"));
-    let Some(flight) = look.facts.view.flight(number) else {
-        return gone(look, number);
+    let Some(flight) = cx.facts.view.flight(number) else {
+        return gone(cx, number);
     };
-    answer.because(format!("{}; it was sent at tick {}", standing(look, flight), flight.sent));
+    answer.because(format!("{}; it was sent at tick {}", standing(cx, flight), flight.sent));
     let leads_to = |event: &Stamped, _: ClusterView<'_>| {
         event.cause == Cause::Message(number) && matches!(event.fact, Fact::Node(_))
     };
-    if let Some(coming) = look.ahead.after(&[&Deed::deliver(number)], &leads_to) {
-        let explained = explain(&coming.event);
+    if let Some(prediction) = cx.ahead.after(&[&Suggestion::deliver(number)], &leads_to) {
+        let explained = explain(&prediction.event);
         let text = format!("if it arrived now: {}, {}", explained.sentence(), explained.reason());
         answer.by_event(&explained, text);
     }
     let arrives = |event: &Stamped, _: ClusterView<'_>| matches!(event.fact, Fact::Delivered { number: arrived, .. } if arrived == number);
-    answer.advise(look, &[Deed::deliver(number)], &arrives);
+    answer.advise(cx, &[Suggestion::deliver(number)], &arrives);
     answer
 }
 
-fn gone(look: &Look<'_>, wanted: MessageNumber) -> Answer {
+fn gone(cx: &AnswerContext<'_>, wanted: MessageNumber) -> Answer {
     let mut answer = Answer::to(format!("what became of {wanted}?"));
     let is_it = |event: &Stamped| match event.fact {
         Fact::Lost { number, .. } | Fact::Delivered { number, .. } => number == wanted,
         _ => false,
     };
-    let Some(event) = look.past.last_of(&is_it) else {
+    let Some(event) = cx.past.last_of(&is_it) else {
         answer.because(format!("{wanted} is not in flight, and there is no record of it"));
         return answer;
     };
@@ -43,11 +43,11 @@ fn gone(look: &Look<'_>, wanted: MessageNumber) -> Answer {
         answer.because(format!("it arrived at tick {}: {}", event.tick, explain(event).sentence()));
         return answer;
     };
-    let network = look.facts.view.network();
+    let network = cx.facts.view.network();
     let since = match why {
         Loss::Cut if network.is_cut(from, to) => "the link was cut, and still is".to_owned(),
         Loss::Cut => "the link was cut then, and is healed now".to_owned(),
-        Loss::Down if look.facts.view.node(to).is_some_and(NodeView::is_up) => {
+        Loss::Down if cx.facts.view.node(to).is_some_and(NodeView::is_up) => {
             "its receiver was down then, and is up now".to_owned()
         }
         Loss::Down => "its receiver was down, and still is".to_owned(),
@@ -59,21 +59,21 @@ fn gone(look: &Look<'_>, wanted: MessageNumber) -> Answer {
     answer
 }
 
-/// How the first message on a link stands that is meant, by its term and what it says.
+/// The status of the first message on a link that matches the predicate on term and contents.
 pub(super) fn in_flight(
-    look: &Look<'_>,
+    cx: &AnswerContext<'_>,
     link: (NodeId, NodeId),
     is_meant: impl Fn(Term, &Message) -> bool,
 ) -> Option<String> {
     let is_it = |InFlight { envelope, .. }: &&InFlight| {
         (envelope.from, envelope.to) == link && is_meant(envelope.term, &envelope.message)
     };
-    look.facts.view.flights().find(is_it).map(|flight| standing(look, flight))
+    cx.facts.view.flights().find(is_it).map(|flight| standing(cx, flight))
 }
 
 /// `m17 (append) from s1 to s3 arrives in 2 ticks`, or what holds it up.
-pub(super) fn standing(look: &Look<'_>, flight: &InFlight) -> String {
-    let (view, number, envelope) = (look.facts.view, flight.number, &flight.envelope);
+pub(super) fn standing(cx: &AnswerContext<'_>, flight: &InFlight) -> String {
+    let (view, number, envelope) = (cx.facts.view, flight.number, &flight.envelope);
     let (kind, from, to) = (envelope.message.kind().name(), envelope.from, envelope.to);
     let what = format!("{number} ({kind}) from {from} to {to}");
     let left = flight.due.0.saturating_sub(view.now().0).max((!view.is_mid_tick()).into());
@@ -87,7 +87,7 @@ pub(super) fn standing(look: &Look<'_>, flight: &InFlight) -> String {
     } else if view.node(to).is_some_and(|node| node.armed().is_some()) {
         format!("{what} is due {when}, and will be lost if {to} crashes first")
     } else {
-        look.facts.claim(|| Claim::Arrives(number, left));
+        cx.facts.claim(|| Claim::Arrives(number, left));
         format!("{what} arrives {when}")
     }
 }

@@ -1,9 +1,9 @@
-//! Questions about the present: why is s3 not leader, why is #4 not committed, why is nothing happening.
+//! Questions about the current state: why is s3 not leader, why is #4 not committed, why is nothing happening.
 //!
-//! An [`Answer`] is made of the cluster as it is ([`Facts`]), of what happened last ([`Past`]), and of what comes next
-//! on a copy ([`ahead`]), never of guesses. A sentence tells what a server knows, what is so in the cluster, or
-//! what will be, and says which. What is recommended was seen to lead to what it promises. Knows no keys and no screen.
-//! Each question has its file: [`leading`], [`refusals`], [`commits`], [`waiting`], [`quiet`], [`messages`].
+//! An [`Answer`] draws on the current state ([`Facts`]), recent events ([`Past`]) and a lookahead on a fork ([`ahead`]), and
+//! never guesses. Each sentence makes clear whether it states a server's knowledge, the global truth or a prediction.
+//! Every recommendation was tried on a fork. This module is independent of keys and screens. Each question has its own
+//! file: [`leading`], [`refusals`], [`commits`], [`waiting`], [`quiet`], [`messages`].
 
 mod ahead;
 pub mod commits;
@@ -22,34 +22,34 @@ use crate::explain::Explained;
 use crate::ids::{Index, NodeId};
 use crate::node::rules::{Rule, RuleName};
 use crate::transport::MessageNumber;
-use ahead::{Ahead, Deed, Wanted};
+use ahead::{EventFilter, Lookahead, Suggestion};
 
-/// Something that a person wants to know of the present.
+/// A question about the current state.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Question {
     /// Why does this node not lead?
     NotLeader(NodeId),
-    /// Why did this node refuse last?
+    /// What did this node last refuse, and why?
     Refused(NodeId),
-    /// Why is the entry at this index not committed? The leader's, or that of a node.
+    /// Why is the entry at this index not committed? The node, if given, selects whose entry is meant.
     NotCommitted(Index, Option<NodeId>),
     /// What is this node waiting for?
     Waits(NodeId),
     /// Why is this request not answered?
     NotAnswered(RequestId),
-    /// Why is this message still under way?
+    /// Why is this message still in flight?
     UnderWay(MessageNumber),
     /// Why is nothing happening?
     Nothing,
 }
 
-/// What is known of the past, the newest first.
+/// A searchable history of events.
 pub trait Past {
-    /// The newest event that is wanted.
+    /// The newest matching event.
     fn last_of(&self, wanted: &dyn Fn(&Stamped) -> bool) -> Option<&Stamped>;
 }
 
-/// Events in the order in which they happened.
+/// Events in chronological order.
 impl Past for Vec<Stamped> {
     fn last_of(&self, wanted: &dyn Fn(&Stamped) -> bool) -> Option<&Stamped> {
         self.iter().rev().find(|event| wanted(event))
@@ -60,59 +60,59 @@ impl Past for Vec<Stamped> {
 #[derive(Clone, PartialEq, Eq, Debug, Default)]
 pub struct Answer {
     pub question: String,
-    /// Why, the weightiest reason first.
+    /// The reasons, most important first.
     pub reasons: Vec<Reason>,
-    /// What is missing, in a sentence each; empty where nothing is.
+    /// The unmet requirements, one sentence each.
     pub missing: Vec<String>,
-    /// What could be done about it.
+    /// Suggested next steps.
     pub next: Vec<Next>,
 }
 
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct Reason {
-    /// A sentence with the numbers it rests on.
+    /// A sentence, with the numbers behind it.
     pub text: String,
     /// The rule that it follows from.
     pub rule: Option<&'static Rule>,
-    /// Whether the sentence says itself that this rule is off.
+    /// Whether the sentence already says that this rule is off.
     pub says_off: bool,
 }
 
 impl Reason {
-    /// One that follows from no rule.
+    /// A reason that cites no rule.
     pub fn plain(text: impl Into<String>) -> Self {
         Self { text: text.into(), rule: None, says_off: false }
     }
 
-    /// One that tells why an event happened.
+    /// A reason that cites the rule behind an event.
     pub fn of_event(explained: &Explained, text: impl Into<String>) -> Self {
         Self { text: text.into(), rule: explained.rule, says_off: explained.off }
     }
 }
 
-/// Something to do: statements of the play language, and what comes of them.
+/// A suggested next step: statements of the play language, and their result.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct Next {
-    /// The statements: `restart s3`, `heal; elect s2`; `tick` where time alone brings it.
+    /// The statements: `restart s3`, `heal; elect s2`, or `tick` if waiting is enough.
     pub statement: String,
-    /// What happens then, and when: `s1 commits #2 in 3 ticks`.
+    /// The result and its time: `s1 commits #2 in 3 ticks`.
     pub so: String,
 }
 
-/// One look at everything that answers need.
-pub(crate) struct Look<'a> {
+/// The inputs of an answer: present, past and future.
+pub(crate) struct AnswerContext<'a> {
     pub(crate) facts: Facts<'a>,
     pub(crate) past: &'a dyn Past,
-    pub(crate) ahead: Ahead<'a>,
+    pub(crate) ahead: Lookahead<'a>,
 }
 
-impl Look<'_> {
-    /// The newest event of a server that is wanted.
+impl AnswerContext<'_> {
+    /// The newest matching event at a server.
     fn last_at(&self, node: NodeId, wanted: impl Fn(&Fact) -> bool) -> Option<&Stamped> {
         self.past.last_of(&|event| event.node == Some(node) && wanted(&event.fact))
     }
 
-    /// Says that a server which is up is no longer a member, where it does not know that itself.
+    /// The reason to give if a live server was removed but does not know it.
     fn is_left_out(&self, node: NodeView<'_>) -> Option<Reason> {
         let (id, other) = (node.id(), self.facts.left_out_by(node)?);
         Some(Reason::plain(format!(
@@ -120,7 +120,7 @@ impl Look<'_> {
         )))
     }
 
-    /// `s1 reaches 1 of 3 servers (s1), and needs 2`, where that is too few.
+    /// `s1 reaches 1 of 3 servers (s1), and needs 2`; `None` if it reaches enough.
     fn lacks_majority(&self, node: NodeView<'_>) -> Option<String> {
         let reached = Some(self.facts.reached(node)).filter(|reached| !reached.is_enough())?;
         let (listed, needed) = (self.facts.listed(reached, "servers"), reached.needed());
@@ -129,11 +129,13 @@ impl Look<'_> {
 }
 
 pub fn answer(question: Question, facts: Facts<'_>, past: &dyn Past) -> Answer {
-    let look = Look { ahead: Ahead::of(facts.view), facts, past };
-    let about = |id: NodeId, question: String, answer: fn(&Look<'_>, NodeView<'_>, &mut Answer)| {
+    let cx = AnswerContext { ahead: Lookahead::of(facts.view), facts, past };
+    let about = |id: NodeId,
+                 question: String,
+                 answer: fn(&AnswerContext<'_>, NodeView<'_>, &mut Answer)| {
         let mut answered = Answer::to(question);
-        match look.facts.view.node(id) {
-            Some(node) => answer(&look, node, &mut answered),
+        match cx.facts.view.node(id) {
+            Some(node) => answer(&cx, node, &mut answered),
             None => _ = answered.because(format!("there is no {id}")),
         }
         answered
@@ -142,10 +144,10 @@ pub fn answer(question: Question, facts: Facts<'_>, past: &dyn Past) -> Answer {
         Question::NotLeader(id) => about(id, format!("why is {id} not leader?"), leading::answer),
         Question::Refused(id) => about(id, format!("why did {id} refuse?"), refusals::answer),
         Question::Waits(id) => about(id, format!("what is {id} waiting for?"), waiting::answer),
-        Question::NotCommitted(index, node) => commits::answer(&look, index, node),
-        Question::NotAnswered(request) => waiting::answer_request(&look, request),
-        Question::UnderWay(message) => messages::answer(&look, message),
-        Question::Nothing => quiet::answer(&look),
+        Question::NotCommitted(index, node) => commits::answer(&cx, index, node),
+        Question::NotAnswered(request) => waiting::answer_request(&cx, request),
+        Question::UnderWay(message) => messages::answer(&cx, message),
+        Question::Nothing => quiet::answer(&cx),
     }
 }
 
@@ -176,35 +178,35 @@ impl Answer {
         self
     }
 
-    /// Recommends what leads to an event; tells whether anything does.
+    /// Recommends ways to reach the wanted event. Returns whether there are any.
     pub(crate) fn advise(
         &mut self,
-        look: &Look<'_>,
-        proposed: &[Deed],
-        wanted: Wanted<'_>,
+        cx: &AnswerContext<'_>,
+        proposed: &[Suggestion],
+        wanted: EventFilter<'_>,
     ) -> bool {
-        let advice = look.ahead.advice(proposed, wanted);
+        let advice = cx.ahead.advice(proposed, wanted);
         let has_any = !advice.is_empty();
-        for (statement, coming) in advice {
-            self.next.push(Next { so: coming.promised(look, &statement), statement });
+        for (statement, prediction) in advice {
+            self.next.push(Next { so: prediction.promised(cx, &statement), statement });
         }
         has_any
     }
 
-    /// Adds the reasons of another answer, and what that misses.
+    /// Appends another answer's reasons and unmet requirements.
     fn include(&mut self, other: Self) {
         self.reasons.extend(other.reasons);
         self.missing.extend(other.missing);
     }
 
-    /// The answer with one more reason at its end.
+    /// Appends one more reason.
     #[must_use]
     pub fn ending(mut self, text: &str) -> Self {
         self.because(text);
         self
     }
 
-    /// All of it as lines: the question, then the sentences.
+    /// The answer as lines: the question, then the sentences.
     pub fn lines(&self) -> Vec<String> {
         let reasons = self.reasons.iter().map(|reason| match reason.rule {
             Some(rule) => format!("{} ({})", reason.text, rule.source),

@@ -1,4 +1,4 @@
-//! Counts as earlier releases had them, for programs that use those. Granary itself counts with
+//! Deprecated quorum counts, kept for programs written against earlier releases. Granary itself uses
 //! [`crate::node::Tally`].
 
 #![allow(deprecated)]

@@ -1,8 +1,8 @@
-//! What a server refused last, by which rule, and whether it still would.
+//! Answers about refusals: what a server last refused, under which rule, and whether it still would.
 
-use super::ahead::{Deed, does};
+use super::ahead::{Suggestion, does};
 use super::leading::{is_granted, reason_of, reply_of};
-use super::{Answer, Look};
+use super::{Answer, AnswerContext};
 use crate::cluster::event::{Fact, Outcome, Refusal, Stamped};
 use crate::cluster::{ClusterView, NodeView};
 use crate::explain::explain;
@@ -11,9 +11,9 @@ use crate::node::event::words::{Wording, place};
 use crate::node::event::{AppendDenial, EventKind};
 use crate::node::{Event, Role};
 
-pub(super) fn answer(look: &Look<'_>, node: NodeView<'_>, answer: &mut Answer) {
+pub(super) fn answer(cx: &AnswerContext<'_>, node: NodeView<'_>, answer: &mut Answer) {
     let id = node.id();
-    let Some(event) = look.last_at(id, is_refusal) else {
+    let Some(event) = cx.last_at(id, is_refusal) else {
         answer.because(format!("there is no record that {id} refused anything"));
         return;
     };
@@ -21,7 +21,7 @@ pub(super) fn answer(look: &Look<'_>, node: NodeView<'_>, answer: &mut Answer) {
     let text = format!("at tick {}: {id} {}: {}", event.tick, explained.what, explained.because);
     answer.by_event(&explained, text);
     if let Some(rule) = explained.rule {
-        let off = if look.facts.view.rules().holds(rule.name) { "" } else { ", which is off now," };
+        let off = if cx.facts.view.rules().holds(rule.name) { "" } else { ", which is off now," };
         answer.because(format!("the rule {}{off} says: {}", rule.word, rule.sentence));
     }
     match event.fact {
@@ -29,14 +29,14 @@ pub(super) fn answer(look: &Look<'_>, node: NodeView<'_>, answer: &mut Answer) {
             Event::VoteDenied { to, .. }
             | Event::PrevoteDenied { to, .. }
             | Event::RequestIgnored { from: to, .. },
-        ) => of_vote(look, node, to, answer),
+        ) => of_vote(cx, node, to, answer),
         Fact::Node(Event::AppendRefused { from, why, .. }) => {
-            of_append(look, node, from, why, answer);
+            of_append(cx, node, from, why, answer);
         }
         Fact::Answered {
             outcome: Outcome::Refused(Refusal::NotLeader(None) | Refusal::NoLeader),
             ..
-        } if look.facts.leader.is_none() => {
+        } if cx.facts.leader.is_none() => {
             answer.missing("a leader");
         }
         _ => {}
@@ -56,10 +56,10 @@ fn is_refusal(fact: &Fact) -> bool {
     )
 }
 
-/// Whether it would vote now, in the next election of the same candidate.
-fn of_vote(look: &Look<'_>, voter: NodeView<'_>, candidate: NodeId, answer: &mut Answer) {
+/// Reports whether the voter would grant its vote if the same candidate asked again now.
+fn of_vote(cx: &AnswerContext<'_>, voter: NodeView<'_>, candidate: NodeId, answer: &mut Answer) {
     let id = voter.id();
-    let Some(asking) = look.facts.view.node(candidate) else { return };
+    let Some(asking) = cx.facts.view.node(candidate) else { return };
     if asking.role() == Some(Role::Leader) {
         answer.because(format!("{candidate} now leads term {}", asking.hard_state().term));
         return;
@@ -72,19 +72,19 @@ fn of_vote(look: &Look<'_>, voter: NodeView<'_>, candidate: NodeId, answer: &mut
         event.node == Some(id)
             && matches!(event.fact, Fact::Node(Event::VoteGranted { to, .. }) if to == candidate)
     };
-    answer.advise(look, &[Deed::elect(candidate)], &votes);
+    answer.advise(cx, &[Suggestion::elect(candidate)], &votes);
 }
 
-/// What comes of it: the leader tries again, or steps down.
+/// Reports the consequence of a rejected append: the leader retries or steps down.
 fn of_append(
-    look: &Look<'_>,
+    cx: &AnswerContext<'_>,
     node: NodeView<'_>,
     from: NodeId,
     why: AppendDenial,
     answer: &mut Answer,
 ) {
     let (id, term) = (node.id(), node.hard_state().term);
-    let leads = look.facts.view.node(from).filter(|node| node.role() == Some(Role::Leader));
+    let leads = cx.facts.view.node(from).filter(|node| node.role() == Some(Role::Leader));
     match (why, leads) {
         (_, None) => {
             answer.because(format!("{from} is no longer the leader"));
@@ -93,11 +93,11 @@ fn of_append(
             let leading = leader.hard_state().term;
             answer
                 .because(format!("{from} still leads term {leading}, and {id} is in term {term}"));
-            answer.advise(look, &[], &does(from, EventKind::SteppedDown));
+            answer.advise(cx, &[], &does(from, EventKind::SteppedDown));
         }
         (_, Some(leader)) if node.log().last() == leader.log().last() => {
             answer.because(format!("now both logs end at {}", place(node.log().last())));
         }
-        _ => _ = answer.advise(look, &[], &does(id, EventKind::Taken)),
+        _ => _ = answer.advise(cx, &[], &does(id, EventKind::Taken)),
     }
 }

@@ -1,9 +1,9 @@
-//! What a server waits for: its timer, votes, copies, its disk, messages, or to run at all.
+//! Answers about waiting: a server or request waits for a timer, votes, copies, a disk, messages, or a restart.
 
-use super::ahead::Deed;
+use super::ahead::Suggestion;
 use super::leading::standing_for;
 use super::messages::standing;
-use super::{Answer, Look, commits};
+use super::{Answer, AnswerContext, commits};
 use crate::cluster::event::{Fact, Outcome, Refusal, RequestId, Stamped};
 use crate::cluster::{ClusterView, NodeView};
 use crate::explain::explain;
@@ -14,56 +14,56 @@ use crate::node::rules::RuleName;
 use crate::node::{Event, Role};
 use crate::transport::InFlight;
 
-/// How many held messages are told one by one.
+/// The maximum number of held messages to list.
 const HELD_MAX: usize = 4;
 
-pub(super) fn answer(look: &Look<'_>, node: NodeView<'_>, answer: &mut Answer) {
+pub(super) fn answer(cx: &AnswerContext<'_>, node: NodeView<'_>, answer: &mut Answer) {
     let id = node.id();
-    answer.reasons.extend(look.is_left_out(node));
+    answer.reasons.extend(cx.is_left_out(node));
     let begins = |event: &Stamped, _: ClusterView<'_>| {
         event.node == Some(id) && matches!(event.fact, Fact::Restarted { .. } | Fact::Resumed)
     };
-    let (Some(raft), Some(votes)) = (node.raft(), look.facts.votes(node)) else {
-        answer.because(format!("{id} is down, and {}", look.facts.left_behind(node)));
-        answer.advise(look, &[], &begins);
+    let (Some(raft), Some(votes)) = (node.raft(), cx.facts.votes(node)) else {
+        answer.because(format!("{id} is down, and {}", cx.facts.left_behind(node)));
+        answer.advise(cx, &[], &begins);
         return;
     };
     if node.is_paused() {
         let is_its = |flight: &&InFlight| flight.waiting && flight.envelope.to == id;
-        let waiting = look.facts.view.flights().filter(is_its).count();
+        let waiting = cx.facts.view.flights().filter(is_its).count();
         let messages = count(waiting as u64, "message is", "messages are");
         answer.because(format!(
             "{id} is {}, and {messages} waiting for it",
-            look.facts.view.paused_word()
+            cx.facts.view.paused_word()
         ));
-        answer.advise(look, &[], &begins);
+        answer.advise(cx, &[], &begins);
         return;
     }
     match raft.role() {
-        Role::Leader => leader(look, node, answer),
+        Role::Leader => leader(cx, node, answer),
         Role::Candidate | Role::PreCandidate => {
-            let (rule, text) = standing_for(look, node, votes);
+            let (rule, text) = standing_for(cx, node, votes);
             answer.by_rule(rule, text);
         }
-        Role::Follower | Role::Learner => follower(look, node, answer),
+        Role::Follower | Role::Learner => follower(cx, node, answer),
     }
     // A server that cannot lead needs no majority, only its leader.
-    let mut needed = look.facts.leader.map(NodeView::id).into_iter().collect();
+    let mut needed = cx.facts.leader.map(NodeView::id).into_iter().collect();
     if raft.role() == Role::Leader || raft.may_campaign().is_ok() {
         needed = NodeSet::EMPTY;
-        if let Some(lacks) = look.lacks_majority(node) {
+        if let Some(lacks) = cx.lacks_majority(node) {
             answer.by_rule(RuleName::Majority, lacks);
-            needed = look.facts.reached(node).uncounted();
+            needed = cx.facts.reached(node).uncounted();
         }
     }
-    for why in needed.iter().filter_map(|other| look.facts.out_of_reach(id, other)) {
+    for why in needed.iter().filter_map(|other| cx.facts.out_of_reach(id, other)) {
         answer.because(why);
     }
-    disk(look, node, answer);
-    held(look, id, answer);
+    disk(cx, node, answer);
+    held(cx, id, answer);
 }
 
-/// What to say of a leader that has nothing to commit.
+/// Describes a leader that has nothing to commit.
 pub(super) fn is_idle(leader: NodeView<'_>) -> String {
     let leads = format!("{} leads term {}", leader.id(), leader.hard_state().term);
     match leader.log().last_index() {
@@ -72,23 +72,23 @@ pub(super) fn is_idle(leader: NodeView<'_>) -> String {
     }
 }
 
-fn leader(look: &Look<'_>, node: NodeView<'_>, answer: &mut Answer) {
+fn leader(cx: &AnswerContext<'_>, node: NodeView<'_>, answer: &mut Answer) {
     let (id, term, next) = (node.id(), node.hard_state().term, node.commit_index().next());
-    let hands_over = transfer(look, node, answer);
+    let hands_over = transfer(cx, node, answer);
     let Some(entry) = node.log().entry(next) else {
         if let Some(read) = node.reads().next() {
-            read_waits(look, node, read, answer);
-        } else if !hands_over && look.facts.requests_at(node) == 0 {
+            read_waits(cx, node, read, answer);
+        } else if !hands_over && cx.facts.requests_at(node) == 0 {
             answer.because(format!("{}: it is waiting for clients", is_idle(node)));
         }
         return;
     };
     let waits = format!("{id} leads term {term} and is waiting to commit #{next}");
     let copies = |entry| {
-        let copies = look.facts.copies(entry, Some(node));
-        format!("is on {}, and {id} needs {}", look.facts.listed(copies, "disks"), copies.needed())
+        let copies = cx.facts.copies(entry, Some(node));
+        format!("is on {}, and {id} needs {}", cx.facts.listed(copies, "disks"), copies.needed())
     };
-    if entry.term < term && look.facts.view.rules().holds(RuleName::CommitOwnTermOnly) {
+    if entry.term < term && cx.facts.view.rules().holds(RuleName::CommitOwnTermOnly) {
         let old = entry.term;
         let text =
             format!("{waits}: it is from term {old}, and needs an entry from term {term} after it");
@@ -100,7 +100,7 @@ fn leader(look: &Look<'_>, node: NodeView<'_>, answer: &mut Answer) {
     } else {
         answer.by_rule(RuleName::Majority, format!("{waits}: it {}", copies(entry)));
     }
-    let window = look.facts.view.setup().node.inflight_max;
+    let window = cx.facts.view.setup().node.inflight_max;
     for to in node.members().all().iter() {
         if node.progress(to).is_some_and(|progress| progress.unanswered() >= window) {
             let appends = count(window, "append", "appends");
@@ -109,14 +109,14 @@ fn leader(look: &Look<'_>, node: NodeView<'_>, answer: &mut Answer) {
             ));
         }
     }
-    let why = commits::answer(look, next, Some(id));
+    let why = commits::answer(cx, next, Some(id));
     answer.missing.extend(why.missing);
     answer.next.extend(why.next);
 }
 
-/// Says to whom a leader hands over, if it does: until then it takes no requests.
-fn transfer(look: &Look<'_>, node: NodeView<'_>, answer: &mut Answer) -> bool {
-    let Some((to, needs, left)) = look.facts.transfer(node) else {
+/// Reports a leadership transfer in progress, during which the leader refuses requests. Returns whether there is one.
+fn transfer(cx: &AnswerContext<'_>, node: NodeView<'_>, answer: &mut Answer) -> bool {
+    let Some((to, needs, left)) = cx.facts.transfer(node) else {
         return false;
     };
     let text = format!(
@@ -124,34 +124,34 @@ fn transfer(look: &Look<'_>, node: NodeView<'_>, answer: &mut Answer) -> bool {
         node.id()
     );
     answer.by_rule(RuleName::TargetCatchesUpFirst, text);
-    answer.advise(look, &[], &|event, _| {
+    answer.advise(cx, &[], &|event, _| {
         matches!(event.fact, Fact::Node(Event::Leader { .. } | Event::TransferEnded { .. }))
     });
     true
 }
 
-fn follower(look: &Look<'_>, node: NodeView<'_>, answer: &mut Answer) {
-    let (id, timer) = (node.id(), look.facts.timer(node));
+fn follower(cx: &AnswerContext<'_>, node: NodeView<'_>, answer: &mut Answer) {
+    let (id, timer) = (node.id(), cx.facts.timer(node));
     answer.because(match node.leader() {
         Some(leader) => format!(
             "{id} is waiting to hear from {leader}, the last leader that it knows of; {timer}"
         ),
         None => format!("{id} knows of no leader; {timer}"),
     });
-    answer.advise(look, &[Deed::elect(id)], &|event, _| {
+    answer.advise(cx, &[Suggestion::elect(id)], &|event, _| {
         event.node == Some(id)
             && matches!(event.fact, Fact::Delivered { .. } | Fact::Node(Event::Campaign { .. }))
     });
 }
 
-fn disk(look: &Look<'_>, node: NodeView<'_>, answer: &mut Answer) {
+fn disk(cx: &AnswerContext<'_>, node: NodeView<'_>, answer: &mut Answer) {
     let (saves, messages) = (node.saves_pending(), node.messages_waiting());
     if saves == 0 {
         return;
     }
     let id = node.id();
     let pace = if node.syncs() {
-        format!("a sync takes {}", ticks(look.facts.view.sync_ticks()))
+        format!("a sync takes {}", ticks(cx.facts.view.sync_ticks()))
     } else {
         "its disk does not sync".to_owned()
     };
@@ -161,36 +161,36 @@ fn disk(look: &Look<'_>, node: NodeView<'_>, answer: &mut Answer) {
         _ => format!(", holding up {}", count(messages as u64, "message", "messages")),
     };
     answer.by_rule(RuleName::AckAfterSync, format!("{saves} waiting for its disk{held}: {pace}"));
-    answer.advise(look, &[], &|event, _| {
+    answer.advise(cx, &[], &|event, _| {
         event.node == Some(id) && matches!(event.fact, Fact::Durable { .. })
     });
 }
 
-fn held(look: &Look<'_>, id: NodeId, answer: &mut Answer) {
-    let held = look.facts.view.flights().filter(|flight| flight.held && flight.envelope.to == id);
+fn held(cx: &AnswerContext<'_>, id: NodeId, answer: &mut Answer) {
+    let held = cx.facts.view.flights().filter(|flight| flight.held && flight.envelope.to == id);
     let held: Vec<_> = held.take(HELD_MAX).collect();
     let Some(first) = held.first().map(|flight| flight.number) else {
         return;
     };
     for flight in held {
-        answer.because(standing(look, flight));
+        answer.because(standing(cx, flight));
     }
     answer.advise(
-        look,
+        cx,
         &[],
         &|event, _| matches!(event.fact, Fact::Delivered { number, .. } if number == first),
     );
 }
 
-/// About a request that waits for no entry: what was answered, or the transfer that it asked for.
-fn told_last(look: &Look<'_>, request: RequestId, answer: &mut Answer) {
+/// For a request that waits for no entry: reports its answer, or the transfer that it waits for.
+fn report_last_event(cx: &AnswerContext<'_>, request: RequestId, answer: &mut Answer) {
     let speaks_of_it = |event: &Stamped| match event.fact {
         Fact::Asked { request: asked, .. } | Fact::Answered { request: asked, .. } => {
             asked == request
         }
         _ => false,
     };
-    let Some(event) = look.past.last_of(&speaks_of_it) else {
+    let Some(event) = cx.past.last_of(&speaks_of_it) else {
         answer.because(format!("{request} is not waiting: it was answered, or never sent"));
         return;
     };
@@ -205,9 +205,9 @@ fn told_last(look: &Look<'_>, request: RequestId, answer: &mut Answer) {
         Fact::Asked { .. }
             | Fact::Answered { outcome: Outcome::Refused(Refusal::Transferring(_)), .. }
     );
-    let asked = event.node.and_then(|node| look.facts.view.node(node));
+    let asked = event.node.and_then(|node| cx.facts.view.node(node));
     if let Some(node) = asked.filter(|_| waits_for_transfer)
-        && !transfer(look, node, answer)
+        && !transfer(cx, node, answer)
         && answer.reasons.is_empty()
     {
         answer
@@ -215,13 +215,13 @@ fn told_last(look: &Look<'_>, request: RequestId, answer: &mut Answer) {
     }
 }
 
-/// What a read waits for that makes no entry.
-fn read_waits(look: &Look<'_>, node: NodeView<'_>, request: RequestId, answer: &mut Answer) {
+/// Reports what a read that bypasses the log is waiting for.
+fn read_waits(cx: &AnswerContext<'_>, node: NodeView<'_>, request: RequestId, answer: &mut Answer) {
     let id = node.id();
     if node.is_paused() {
         answer.because(format!(
             "{request} is waiting at {id}, which is {}",
-            look.facts.view.paused_word()
+            cx.facts.view.paused_word()
         ));
         return;
     }
@@ -236,11 +236,11 @@ fn read_waits(look: &Look<'_>, node: NodeView<'_>, request: RequestId, answer: &
                 answer.missing(format!("an entry from term {term}"));
                 return;
             }
-            answer.include(commits::answer(look, commit.next(), Some(id)));
+            answer.include(commits::answer(cx, commit.next(), Some(id)));
         }
         Some(ReadHold::Round { round, .. }) => {
-            let Some(replies) = look.facts.replies(node, round) else { return };
-            let (has, needed) = (look.facts.listed(replies, "confirmations"), replies.needed());
+            let Some(replies) = cx.facts.replies(node, round) else { return };
+            let (has, needed) = (cx.facts.listed(replies, "confirmations"), replies.needed());
             let until = format!("until a majority confirms in round {round} that {id} still leads");
             let text =
                 format!("{request} is waiting at {id} {until}: it has {has}, and needs {needed}");
@@ -253,20 +253,20 @@ fn read_waits(look: &Look<'_>, node: NodeView<'_>, request: RequestId, answer: &
     }
 }
 
-/// Why a client has heard nothing.
-pub(super) fn answer_request(look: &Look<'_>, request: RequestId) -> Answer {
+/// Explains why a client has no answer yet.
+pub(super) fn answer_request(cx: &AnswerContext<'_>, request: RequestId) -> Answer {
     let mut answer = Answer::to(format!("why is {request} not answered?"));
-    let nodes = || look.facts.view.nodes();
+    let nodes = || cx.facts.view.nodes();
     let reading = nodes().find(|node| node.reads().any(|waits| waits == request));
     let waiting =
         nodes().find_map(|node| Some((node, node.waiting().find(|it| it.0 == request)?.1)));
     match (reading, waiting) {
-        (Some(node), _) => read_waits(look, node, request, &mut answer),
+        (Some(node), _) => read_waits(cx, node, request, &mut answer),
         (_, Some((node, None))) => {
             answer.because(format!(
                 "{request} is waiting at {}, which is {}",
                 node.id(),
-                look.facts.view.paused_word()
+                cx.facts.view.paused_word()
             ));
         }
         (_, Some((node, Some(index)))) => {
@@ -275,14 +275,14 @@ pub(super) fn answer_request(look: &Look<'_>, request: RequestId) -> Answer {
                 node.id()
             );
             answer.by_rule(RuleName::AnswerWhenCommitted, text);
-            answer.include(commits::answer(look, index, Some(node.id())));
+            answer.include(commits::answer(cx, index, Some(node.id())));
         }
         (None, None) => {
-            told_last(look, request, &mut answer);
+            report_last_event(cx, request, &mut answer);
             return answer;
         }
     }
-    answer.advise(look, &[Deed::submit()], &|event, _| {
+    answer.advise(cx, &[Suggestion::submit()], &|event, _| {
         matches!(event.fact, Fact::Answered { request: answered, .. } if answered == request)
     });
     answer
