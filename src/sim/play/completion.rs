@@ -1,24 +1,24 @@
-//! What may be typed next at the prompt. No grammar of its own: the parser says what it looks for where the text ends.
+//! Prompt completion. It has no grammar of its own: the parser reports what it expects at the end of the text.
 
 use super::names::NamesInUse;
 use super::parse::scope::Scope;
 use super::parse::wanted::{Vocabulary, Wanted};
-use super::parse::wanted_behind;
+use super::parse::wanted_after;
 use super::verbs::verb_named;
 use crate::cluster::settings::Setup;
 use std::ops::Range;
 
-/// A word that may stand where the cursor is.
+/// A candidate word at the cursor.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct Completion {
-    /// The bytes of the line that it replaces: the word typed so far.
+    /// The byte range of the line that it replaces: the word typed so far.
     pub replaces: Range<usize>,
     pub text: String,
-    /// What it means, in one sentence; empty where the word says it all.
+    /// A one-sentence description; empty if the word needs none.
     pub sentence: &'static str,
 }
 
-/// The words that fit at a byte of a line at the prompt, best first: those that the typed part begins.
+/// The completions of the word typed before byte offset `cursor`, best first.
 pub fn complete(line: &str, cursor: usize, setup: &Setup, names: &NamesInUse) -> Vec<Completion> {
     let before = line.get(..cursor).unwrap_or(line);
     let is_part = |c: char| c.is_ascii_alphanumeric() || "_.-".contains(c);
@@ -26,7 +26,7 @@ pub fn complete(line: &str, cursor: usize, setup: &Setup, names: &NamesInUse) ->
     let (before, typed) = before.split_at(start);
     let scope = Scope::new(setup.nodes, names.clone());
     let mut completions: Vec<Completion> = Vec::new();
-    for wanted in wanted_behind(before, &scope) {
+    for wanted in wanted_after(before, &scope) {
         for (text, sentence) in wanted.words(&scope) {
             let begins = text.get(..typed.len()).is_some_and(|it| it.eq_ignore_ascii_case(typed));
             let fits = begins && !is_for_header_only(wanted, &text);

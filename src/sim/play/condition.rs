@@ -1,6 +1,6 @@
-//! What can be asked of a cluster, as typed data, with the tables of its words.
+//! Conditions on a cluster, as typed data, with their keyword tables.
 //!
-//! `super::parse` reads conditions and [`super::evaluate`] answers them.
+//! `super::parse` parses conditions and [`super::evaluate`] evaluates them.
 
 use super::field::{Field, Takes};
 use super::log_literal::LogLiteral;
@@ -14,47 +14,47 @@ use crate::node::Role;
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
-/// Something that holds or not.
+/// A predicate on a run.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub enum Condition {
-    /// The live leader of the highest term is this node; `None`: there is one.
+    /// The live leader with the highest term is this node; with `None`, any node.
     Leader(Option<NodeId>),
     NoLeader,
-    /// This many live nodes lead, in whatever terms.
+    /// The number of live leaders, whatever their terms.
     Leaders(Bound),
-    /// All of these hold, two or more.
+    /// A conjunction of two or more conditions.
     Each(Vec<Condition>),
-    /// All the tests hold at each of the nodes, and there is one.
+    /// At least one node is selected, and all tests hold on each.
     At(Nodes, Vec<FieldTest>),
     /// Logs or stores are equal on the nodes.
     Same(Same, Nodes),
     Request {
         name: Name,
-        /// Whether it got this, or did not.
+        /// `=` if true, `!=` if false.
         is: bool,
         outcome: ExpectedOutcome,
     },
-    /// How many messages are in flight.
+    /// The number of messages in flight.
     Inflight(Traffic, Bound),
     /// Nothing in flight could be delivered.
     Quiet,
     Sent(Traffic, Bound),
-    /// How many appends on the link were refused.
+    /// The number of rejected appends on the link.
     Rejected(Link, Bound),
-    /// What the first matching message says.
+    /// A field of the first matching message in flight.
     Message(Traffic, MessageField, Comparison),
-    /// Something happened since the last such question.
+    /// An event has occurred since the last `expect event`.
     Event {
-        /// A word of the table `EVENTS`.
+        /// A keyword from `EVENTS`.
         kind: &'static str,
-        /// At this node; `None`: anywhere.
+        /// `None` matches any node.
         node: Option<NodeId>,
-        /// With this reason or outcome; `None`: whichever.
+        /// The reason or outcome; `None` matches any.
         detail: Option<Arc<str>>,
     },
     /// No invariant has been violated so far.
     Safe,
-    /// An invariant was broken so far, or was not.
+    /// An invariant has been violated so far (`is`), or has not.
     Violation {
         invariant: Invariant,
         is: bool,
@@ -62,13 +62,13 @@ pub enum Condition {
 }
 
 impl Condition {
-    /// Whether it asks what has happened: asking in an `expect` begins such questions anew.
+    /// Whether it tests for an event. An `expect` that does so clears the events seen so far.
     pub fn asks_for_event(&self) -> bool {
         let mut parts = self.parts().iter();
         parts.any(|part| matches!(part, Self::Event { .. }))
     }
 
-    /// The conditions that hold together, or itself alone.
+    /// The conjuncts, or just this condition.
     pub fn parts(&self) -> &[Self] {
         match self {
             Self::Each(conditions) => conditions,
@@ -76,7 +76,7 @@ impl Condition {
         }
     }
 
-    /// The same with every `violation` turned into `no violation`.
+    /// Turns every `violation` into `no violation`.
     pub fn mend(&mut self) {
         match self {
             Self::Violation { is, .. } => *is = false,
@@ -86,32 +86,32 @@ impl Condition {
     }
 }
 
-/// The word between conditions that are to hold together.
+/// The keyword of a conjunction.
 pub const AND: &str = "and";
 
-/// What is compared between nodes.
+/// The state that `same` compares between nodes.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Same {
-    /// Their logs, and where these begin.
+    /// Their logs, ignoring what snapshots cover.
     Log,
     /// Their keys and values.
     Kv,
 }
 
-/// What a request may have got.
+/// The outcome of a request, as a condition states it.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub enum ExpectedOutcome {
     Ok,
-    /// A get found this.
+    /// A read found this value.
     Value(Arc<[u8]>),
-    /// A get found no such key.
+    /// A read found no such key.
     None,
     Pending,
     Refused,
     Unknown,
 }
 
-/// The words for what a request may have got.
+/// The keywords for outcomes.
 pub const OUTCOMES: &[(&str, ExpectedOutcome)] = &[
     ("ok", ExpectedOutcome::Ok),
     ("none", ExpectedOutcome::None),
@@ -140,7 +140,7 @@ pub(super) const OPERATORS: [(Symbol, Operator); 6] = [
 ];
 
 impl Operator {
-    /// Whether the first number stands so to the second.
+    /// Evaluates `found OP wanted`.
     pub fn holds(self, found: u64, wanted: u64) -> bool {
         match self {
             Self::Equal => found == wanted,
@@ -156,33 +156,32 @@ impl Operator {
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct Bound {
     pub operator: Operator,
-    /// With what, at most 2^63.
+    /// The right-hand side, at most 2^63.
     pub number: u64,
 }
 
-/// What one field of a node must be like.
+/// A test of one field of a node.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct FieldTest {
     pub field: Field,
     pub with: Comparison,
 }
 
-/// A value compared with. All but numbers are equal or not.
+/// An operator and its right-hand side. Only numbers support more than `=` and `!=`.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub enum Comparison {
     Number(Bound),
-    /// Anything else.
     Value {
-        /// Whether it must be this, or must not.
+        /// `=` if true, `!=` if false.
         is: bool,
         value: Value,
     },
 }
 
-/// Keys and values, in the order of keys.
+/// Keys and values, sorted by key.
 pub type Bindings = BTreeMap<Arc<[u8]>, Arc<[u8]>>;
 
-/// What a field that is no number can be.
+/// A non-numeric field value.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub enum Value {
     /// A role; `None` is `down`.
@@ -191,13 +190,13 @@ pub enum Value {
     Log(LogLiteral),
     /// A whole store.
     Bindings(Arc<Bindings>),
-    /// What a key is bound to, or none.
+    /// The value of a key, or `none`.
     Text(Option<Arc<[u8]>>),
     Nodes(NodeSet),
     YesNo(bool),
 }
 
-/// The words for roles; `None` is `down`.
+/// The keywords for roles; `None` is `down`.
 pub const ROLES: &[(&str, Option<Role>)] = &[
     ("follower", Some(Role::Follower)),
     ("candidate", Some(Role::Candidate)),
@@ -211,7 +210,7 @@ pub fn role_word(role: Option<Role>) -> &'static str {
     ROLES.iter().find(|(_, known)| *known == role).map_or("", |(word, _)| word)
 }
 
-/// The same in a sentence.
+/// The role as it is spelled in prose.
 pub fn role_in_words(role: Option<Role>) -> String {
     if role == Some(Role::PreCandidate) { "pre-candidate" } else { role_word(role) }.to_owned()
 }
@@ -222,13 +221,13 @@ pub type MessageField = &'static MessageFieldRow;
 #[derive(PartialEq, Eq, Debug)]
 pub struct MessageFieldRow {
     pub word: &'static str,
-    /// What `--json` calls it, which depends on the kind of the message.
+    /// Its names in `--json`, which depend on the kind of message.
     pub facts: &'static [&'static str],
     pub takes: Takes,
     pub sentence: &'static str,
 }
 
-/// Every field of a message. What a message says is listed once, in [`crate::cluster::event::MessageSummary`].
+/// Every message field that conditions can test. All but the term come from [`crate::cluster::event::MessageSummary`].
 #[rustfmt::skip]
 pub static MESSAGE_FIELDS: &[MessageFieldRow] = &[
     number("term", &["term"], "The sender's term."),

@@ -1,6 +1,6 @@
-//! Whether a condition holds, by a look at the cluster and the observations.
+//! Condition evaluation against a cluster and its observations.
 //!
-//! Changes nothing and makes no sentences: an [`Unmet`] remembers where it looked and tells it when it is read.
+//! It has no side effects and formats nothing: an [`Unmet`] borrows the evidence, and builds its sentence when displayed.
 
 use super::condition::{
     Bound, Comparison, Condition, ExpectedOutcome, FieldTest, MessageField, Same,
@@ -19,7 +19,7 @@ use crate::transport::InFlight;
 
 type Verdict<'a> = Result<(), Unmet<'a>>;
 
-/// Whether the condition holds now.
+/// Evaluates a condition in the current state.
 pub fn holds<'a>(
     condition: &'a Condition,
     view: ClusterView<'a>,
@@ -64,8 +64,10 @@ pub fn holds<'a>(
             let seen = observations.has_seen(kind, *node, detail.as_deref());
             met(seen, Unmet::NoEvent(condition))
         }
-        Condition::Safe => whole(checker.violations().first()),
-        Condition::Violation { invariant, is: false } => whole(checker.violation(*invariant)),
+        Condition::Safe => no_violation(checker.violations().first()),
+        Condition::Violation { invariant, is: false } => {
+            no_violation(checker.violation(*invariant))
+        }
         Condition::Violation { invariant, is: true } => {
             met(checker.violation(*invariant).is_some(), Unmet::Whole(*invariant))
         }
@@ -76,7 +78,7 @@ fn met(holds: bool, unmet: Unmet<'_>) -> Verdict<'_> {
     if holds { Ok(()) } else { Err(unmet) }
 }
 
-fn whole(broken: Option<&Violation>) -> Verdict<'_> {
+fn no_violation(broken: Option<&Violation>) -> Verdict<'_> {
     broken.map_or(Ok(()), |violation| Err(Unmet::Broken(violation)))
 }
 
@@ -85,20 +87,20 @@ fn leader<'a>(wanted: Option<NodeId>, found: Option<NodeId>) -> Verdict<'a> {
     met(is_it, Unmet::Leader { found, wanted })
 }
 
-/// The nodes meant, in node order: at least one, and all that are named.
-fn meant<'a>(nodes: &'a Nodes, view: ClusterView<'a>) -> Result<Vec<NodeView<'a>>, Unmet<'a>> {
-    let meant: Option<Vec<_>> = match nodes {
+/// The selected nodes, in node order. Fails if there are none, or if a named node does not exist.
+fn selected<'a>(nodes: &'a Nodes, view: ClusterView<'a>) -> Result<Vec<NodeView<'a>>, Unmet<'a>> {
+    let selected: Option<Vec<_>> = match nodes {
         Nodes::These(nodes) => nodes.iter().map(|id| view.node(*id)).collect(),
         Nodes::All => Some(view.nodes().collect()),
         Nodes::Live => Some(view.nodes().filter(|node| node.is_up()).collect()),
         Nodes::Leader => view.leader().map(|id| view.node(id).into_iter().collect()),
     };
-    meant.filter(|meant| !meant.is_empty()).ok_or(Unmet::NoNode(nodes))
+    selected.filter(|selected| !selected.is_empty()).ok_or(Unmet::NoNode(nodes))
 }
 
 fn at<'a>(nodes: &'a Nodes, tests: &'a [FieldTest], view: ClusterView<'a>) -> Verdict<'a> {
-    let meant = meant(nodes, view)?;
-    for node in meant {
+    let selected = selected(nodes, view)?;
+    for node in selected {
         for test in tests {
             let reading = test.field.read(node);
             met(reading.meets(&test.with), Unmet::Field(node, test))?;
@@ -108,12 +110,12 @@ fn at<'a>(nodes: &'a Nodes, tests: &'a [FieldTest], view: ClusterView<'a>) -> Ve
 }
 
 fn same<'a>(what: Same, nodes: &'a Nodes, view: ClusterView<'a>) -> Verdict<'a> {
-    let meant = meant(nodes, view)?;
-    // No snapshot hides from this one what two others differ in.
+    let selected = selected(nodes, view)?;
+    // Compare with the least compacted log, so that no snapshot hides a difference between two others.
     let fullest =
-        meant.iter().min_by_key(|node| (what == Same::Log).then(|| node.log().base().index));
+        selected.iter().min_by_key(|node| (what == Same::Log).then(|| node.log().base().index));
     let one = fullest.ok_or(Unmet::NoNode(nodes))?;
-    for other in meant.iter().filter(|other| other.id() != one.id()) {
+    for other in selected.iter().filter(|other| other.id() != one.id()) {
         let equal = match what {
             Same::Log => {
                 one.log().last() == other.log().last()
@@ -126,7 +128,6 @@ fn same<'a>(what: Same, nodes: &'a Nodes, view: ClusterView<'a>) -> Verdict<'a> 
     Ok(())
 }
 
-/// Whether a request got what was expected.
 pub(super) fn meets(found: Option<&Outcome>, expected: &ExpectedOutcome) -> bool {
     match (found, expected) {
         (None, ExpectedOutcome::Pending)
@@ -152,7 +153,7 @@ fn counted<'a>(what: Counted, found: u64, bound: Bound) -> Verdict<'a> {
     met(bound.operator.holds(found, bound.number), unmet)
 }
 
-/// The messages in flight there, in the order of sending.
+/// The matching messages in flight, in send order.
 fn flights(view: ClusterView<'_>, traffic: Traffic) -> impl Iterator<Item = &InFlight> {
     view.flights().filter(move |flight| {
         let envelope = &flight.envelope;
@@ -173,7 +174,7 @@ fn message<'a>(
     met(holds, Unmet::Message(flight, field, with))
 }
 
-/// What a request got, as the language writes it.
+/// A request's outcome in play syntax.
 pub fn outcome_text(outcome: Option<&Outcome>) -> String {
     match outcome {
         None => "pending".to_owned(),

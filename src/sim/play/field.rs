@@ -1,4 +1,4 @@
-//! The fields of a node that conditions ask for. Each is declared once: its name, its word, and how it is read.
+//! Node fields that conditions can test. Each is declared once, with its variant, keyword and accessor.
 
 use super::field_value::FieldValue;
 use crate::cluster::NodeView;
@@ -6,11 +6,10 @@ use crate::ids::NodeId;
 use std::fmt;
 use std::sync::Arc;
 
-/// What a field is compared with.
+/// The type of a field's value.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Takes {
     Number,
-    /// A role's word.
     Role,
     /// A node or `none`.
     Node,
@@ -25,14 +24,14 @@ pub enum Takes {
     YesNo,
 }
 
-/// How a field is written, and made of that.
+/// A field's syntax, with its constructor.
 #[derive(Clone, Debug)]
 pub enum FieldShape {
-    /// The word alone.
+    /// The keyword alone.
     Plain(Field),
-    /// The word, a point and a key.
+    /// The keyword, a dot and a key.
     OfKey(fn(OfKey) -> Field),
-    /// The word, a point and a node.
+    /// The keyword, a dot and a node.
     OfNode(fn(OfNode) -> Field),
 }
 
@@ -43,7 +42,7 @@ type OfNode = NodeId;
 /// One row of [`FIELDS`].
 #[derive(Clone, Debug)]
 pub struct FieldRow {
-    /// Its word, up to a point.
+    /// The keyword, without any dot and suffix.
     pub word: &'static str,
     pub sentence: &'static str,
     pub shape: FieldShape,
@@ -51,7 +50,7 @@ pub struct FieldRow {
 }
 
 impl FieldRow {
-    /// Whether a point and more follow the word.
+    /// Whether the keyword takes a dot and a suffix.
     pub fn is_of_something(&self) -> bool {
         !matches!(self.shape, FieldShape::Plain(_))
     }
@@ -72,7 +71,7 @@ macro_rules! fields {
         },)+];
 
         impl Field {
-            /// What it is at a node now.
+            /// The field's current value at a node.
             pub fn read<'a>(&self, $node: NodeView<'a>) -> FieldValue<'a> {
                 match self {
                     $(Self::$name $(($of))? => FieldValue::$Takes($value),)+
@@ -80,7 +79,7 @@ macro_rules! fields {
             }
         }
 
-        /// As it is written: `term`, `kv.x`, `match.s2`.
+        /// In play syntax: `term`, `kv.x`, `match.s2`.
         impl fmt::Display for Field {
             fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
                 match self {

@@ -1,6 +1,6 @@
-//! What a field of a node or a message is at the moment, and whether that is as wished.
+//! Current values of node and message fields, and their comparison with expected values.
 //!
-//! Borrowed from a view and copied nowhere; words are made only where someone reads them.
+//! Values borrow from a view without copying, and are formatted only for display.
 
 use super::condition::{Comparison, MessageField, Value, role_word};
 use super::field::Field;
@@ -23,14 +23,14 @@ pub enum FieldValue<'a> {
     Node(Option<NodeId>),
     Log(&'a RaftLog),
     Bindings(&'a Store),
-    /// What a key is bound to, or nothing.
+    /// The value of a key, if it has one.
     Text(Option<&'a [u8]>),
     Nodes(NodeSet),
     YesNo(bool),
 }
 
 impl FieldValue<'_> {
-    /// A field of a message; `None` where its kind has no such field.
+    /// A field of a message; `None` if that kind of message has no such field.
     pub fn of_message(envelope: &Envelope, field: MessageField) -> Option<Self> {
         if field.facts == ["term"] {
             return Some(Self::Number(envelope.term.0));
@@ -68,7 +68,7 @@ impl FieldValue<'_> {
 }
 
 impl fmt::Display for FieldValue<'_> {
-    /// As the play language writes it.
+    /// In play syntax.
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
             Self::Number(number) => number.fmt(f),
@@ -87,7 +87,7 @@ impl fmt::Display for FieldValue<'_> {
     }
 }
 
-/// Whether a server's process runs: `up`, `paused` or `down`.
+/// The state of a server's process: `up`, `paused` or `down`.
 pub fn process_word(node: NodeView<'_>) -> &'static str {
     match (node.is_up(), node.is_paused()) {
         (false, _) => "down",

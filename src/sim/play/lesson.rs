@@ -1,17 +1,15 @@
-//! What the statements of a lesson are to each other: which answer belongs to which question, and what to a goal.
+//! Lesson structure: matches answers to their questions, and hints and solutions to their goals.
 //!
-//! A lesson is a play like any other: its statements are done in order, and it stops at each that has
-//! [`Instruction::words`].
+//! A lesson is an ordinary play. Its statements run in order, and it stops at each one that has [`Instruction::words`].
 //!
-//! - At an [`Instruction::Ask`] the student guesses, and the play goes on with or without a guess. At an
-//!   [`Instruction::Answer`], [`asked`] finds the question, and the guess is compared with
-//!   [`Question::right`](super::Question::right).
-//! - At an [`Instruction::Goal`] the student acts. [`task`] gives what belongs to it, [`Task::refuses`] says whether an
-//!   action is allowed. The statements of [`Task::solution`] are done when they are asked for, and after them the play
-//!   goes on after the last one.
-//! - At an [`Instruction::Back`] the cluster is again as it was at the [`Instruction::Mark`] of that name.
+//! - At an [`Instruction::Ask`] the student may guess; the play continues either way. At an [`Instruction::Answer`],
+//!   [`asked`] finds the question, and the guess is compared with [`Question::right`](super::Question::right).
+//! - At an [`Instruction::Goal`] the student acts. [`task`] collects the goal's parts, and [`Task::refuses`] checks each
+//!   action. The statements of [`Task::solution`] run on request, and the play continues after the last of them.
+//! - At an [`Instruction::Back`] the cluster returns to its state at the [`Instruction::Mark`] of that name.
 //!
-//! Without a window a question is printed with its right answer, and the model solutions are done. Runs nothing itself.
+//! Without a window, each question is printed with its right answer, and the model solutions run. This module itself runs
+//! nothing.
 
 use super::condition::Condition;
 use super::mistake::Mistake;
@@ -25,17 +23,17 @@ use std::ops::Range;
 use std::sync::Arc;
 use thiserror::Error;
 
-/// To how many marks a play may go back: the cluster of each is kept.
+/// The maximum number of marks that a play may go back to; a cluster is kept for each.
 pub const MARKS_GONE_BACK_TO_MAX: usize = 16;
 
-/// Verbs that every goal allows: only time passes.
+/// Verbs that every goal allows, since they only advance time.
 pub(super) const ALWAYS_ALLOWED: [&str; 3] = ["tick", "step", "until"];
 
-/// Verbs that a goal allows only by name: they change what is possible at all.
+/// Verbs that a goal must allow explicitly, since they change what is possible.
 const ALLOWED_BY_NAME: [&str; 3] = ["set", "break", "mend"];
 
-/// The place of the question that the answer at this place among the statements is about: the latest above it without
-/// an answer; `None` where another statement stands there.
+/// The index of the question that the answer at index `answer` belongs to: the latest unanswered one above it. `None` if
+/// that statement is not an answer.
 pub fn asked(statements: &[Statement], answer: usize) -> Option<usize> {
     if !matches!(statements.get(answer)?.what, Instruction::Answer(_)) {
         return None;
@@ -51,26 +49,26 @@ pub fn asked(statements: &[Statement], answer: usize) -> Option<usize> {
     open.pop()
 }
 
-/// A goal and what stands below it.
+/// A goal with the statements that belong to it.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct Task<'p> {
-    /// Once this held, the goal is reached, whatever comes later.
+    /// Once this has held, the goal is reached, whatever happens later.
     pub condition: &'p Condition,
-    /// What the student is asked to do.
+    /// The assignment shown to the student.
     pub text: &'p Text,
-    /// Nothing else is allowed; empty where nothing was said, so that all is but `set`, `break` and `mend`.
+    /// The allow list. If it is empty, everything but `set`, `break` and `mend` is allowed.
     pub allowed: Vec<&'p Allowed>,
-    /// In the order in which they are shown.
+    /// In display order.
     pub hints: Vec<&'p Arc<str>>,
-    /// The student reads what is still missing; not below a `hint off`.
+    /// Whether the student is told what is still missing; `hint off` disables this.
     pub tells_unmet: bool,
-    /// Which statements are the model solution; none where the play ends with the task, as an exercise may.
+    /// The indices of the model solution. It may be empty if the play ends with the task, as an exercise can.
     pub solution: Range<usize>,
-    /// The goal can be reached only while a rule is off: the model solution begins with a `break`.
+    /// Whether the goal requires a rule to be off, that is, the model solution starts with a `break`.
     pub needs_break: bool,
 }
 
-/// The task whose goal is at this place among the statements; `None` where another statement stands there.
+/// The task whose goal is at index `goal`; `None` if that statement is not a goal.
 pub fn task(statements: &[Statement], goal: usize) -> Option<Task<'_>> {
     let Instruction::Goal(condition, text) = &statements.get(goal)?.what else { return None };
     let (mut allowed, mut hints, mut at) = (Vec::new(), Vec::new(), goal + 1);
@@ -100,7 +98,7 @@ pub fn task(statements: &[Statement], goal: usize) -> Option<Task<'_>> {
     Some(Task { condition, text, allowed, hints, tells_unmet, solution, needs_break })
 }
 
-/// What is missing for the goal at this place, in its author's words: the text of the first `need` that does not hold.
+/// The author's words for what the goal at index `goal` still lacks: the text of the first `need` that does not hold.
 pub(crate) fn missing<'p>(statements: &'p [Statement], goal: usize, run: &Run) -> Option<&'p str> {
     let below = statements[goal + 1..].iter().map(|statement| &statement.what);
     below.take_while(|what| what.describes_goal()).find_map(|what| match what {
@@ -111,15 +109,15 @@ pub(crate) fn missing<'p>(statements: &'p [Statement], goal: usize, run: &Run) -
     })
 }
 
-/// Why a goal does not allow an action.
+/// The reason that a goal does not allow an action.
 #[derive(Clone, PartialEq, Eq, Debug, Error)]
 pub enum Refusal {
     #[error("only this is allowed here: {}", .0.join(", "))]
     Only(Vec<Arc<str>>),
-    /// This verb has to be allowed by name, and is not.
+    /// This verb must be allowed explicitly, and is not.
     #[error("{0} is not allowed here")]
     NotNamed(Arc<str>),
-    /// It was done as often as allowed.
+    /// Its limit is used up.
     #[error("{verb} is allowed only {often} here", verb = .0, often = how_often(*.1))]
     TooOften(Arc<str>, u64),
 }
@@ -129,7 +127,7 @@ fn how_often(count: u64) -> String {
 }
 
 impl Allowed {
-    /// How often it is still allowed after these actions, in a cluster of this many nodes.
+    /// The uses that remain after the actions in `done`, in a cluster of `nodes` nodes.
     pub fn left(&self, done: &[Action], nodes: u64) -> u64 {
         self.times.map_or(u64::MAX, |most| {
             let same = done.iter().filter(|done| begins(&action_text(done), &self.beginning));
@@ -148,7 +146,7 @@ impl Task<'_> {
         self.violations().next().is_some()
     }
 
-    /// How often statements that begin with a verb are allowed: 0 is not at all, the largest number as often as wanted.
+    /// The limit on uses of a verb: 0 if it is forbidden, `u64::MAX` if it is unlimited.
     pub fn allows(&self, verb: &str) -> u64 {
         if ALWAYS_ALLOWED.contains(&verb) {
             return u64::MAX;
@@ -161,8 +159,7 @@ impl Task<'_> {
         times.max().unwrap_or(0)
     }
 
-    /// How often statements that begin with a verb are still allowed after those that were done since the goal, in a
-    /// cluster of this many nodes.
+    /// The uses of a verb that remain after the actions `done` since the goal, in a cluster of `nodes` nodes.
     pub fn left(&self, verb: &str, done: &[Action], nodes: u64) -> u64 {
         let of_verb = |allowed: &&&Allowed| allowed.beginning.split(' ').next() == Some(verb);
         let most =
@@ -170,8 +167,8 @@ impl Task<'_> {
         most.unwrap_or_else(|| self.allows(verb))
     }
 
-    /// Why an action is not allowed after those that were done since the goal, in a cluster of this many nodes. What is
-    /// done to several nodes counts once for each.
+    /// The reason that `next` is not allowed after the actions `done` since the goal, in a cluster of `nodes` nodes. An
+    /// action on several nodes counts once for each.
     pub fn refuses(&self, done: &[Action], next: &Action, nodes: u64) -> Option<Refusal> {
         let text = action_text(next);
         let begins_with = |verb: &&&str| begins(&text, verb);
@@ -196,7 +193,7 @@ impl Task<'_> {
     }
 }
 
-/// How many nodes an action is done to, where it names nodes; else 1.
+/// The number of nodes that an action targets; 1 if it has no node selector.
 fn times(action: &Action, nodes: u64) -> u64 {
     match action {
         Action::Node(of, _) | Action::Isolate(of) => match of {
@@ -208,7 +205,7 @@ fn times(action: &Action, nodes: u64) -> u64 {
     }
 }
 
-/// Whether a statement begins with these words.
+/// Whether a statement starts with these tokens.
 fn begins(statement: &str, words: &str) -> bool {
     let kinds = |text| tokens(text).list.into_iter().map(|token| token.kind);
     let mut statement = kinds(statement);
@@ -218,7 +215,7 @@ fn begins(statement: &str, words: &str) -> bool {
 }
 
 impl Refusal {
-    /// The same with other names for what statements do, such as keys.
+    /// Renames the statements in this refusal, for example to the keys that run them.
     #[must_use]
     pub fn named(&self, name: impl Fn(&str) -> String) -> Self {
         let name = |statement: &Arc<str>| name(statement).into();
@@ -230,8 +227,8 @@ impl Refusal {
     }
 }
 
-/// The same statements for rules that are all in force: no goal can be reached then that asks for a violation. Its
-/// solution is done all the same, and after it no such violation is expected.
+/// Rewrites statements for a run with all rules on, in which a goal that asks for a violation is unreachable. Its solution
+/// still runs, followed by an expectation that there is no such violation.
 pub(super) fn mended(statements: &[Statement]) -> Vec<Statement> {
     let mut mended = Vec::with_capacity(statements.len());
     let mut unreachable: Option<(Place, Task<'_>)> = None;
@@ -256,7 +253,7 @@ pub(super) fn mended(statements: &[Statement]) -> Vec<Statement> {
     mended
 }
 
-/// What belongs together must stand in its order.
+/// Checks that questions, answers and the parts of goals are in a valid order, and limits the targets of `back`.
 pub(super) fn check(statements: &[Statement]) -> Result<(), Mistake> {
     let (mut open, mut gone_back_to) = (Vec::new(), BTreeSet::new());
     for (at, statement) in statements.iter().enumerate() {
@@ -292,7 +289,7 @@ pub(super) fn check(statements: &[Statement]) -> Result<(), Mistake> {
     open.first().map_or(Ok(()), |place| Err(unanswered(place)))
 }
 
-/// In which order statements stand below a goal, which is 0; `None` where nothing of a goal is.
+/// A statement's position in the required order, from the goal at 0; `None` if it is not part of a task.
 fn rank(what: &Instruction) -> Option<u8> {
     match what {
         Instruction::Goal(..) => Some(0),

@@ -1,6 +1,6 @@
-//! A log as it is written in a play: the term of each entry from the first on, kept as runs.
+//! Log literals: a log as written in a play, with the term of each entry.
 //!
-//! Runs, so that `[1x1000000]` costs no more than it takes to write. Knows no parser and no cluster.
+//! They are run-length encoded, so `[1x1000000]` costs no more than its text. They depend on neither parser nor cluster.
 
 use super::statement::COUNT_MAX;
 use crate::ids::{Index, Term};
@@ -8,26 +8,26 @@ use crate::log::wire::MEMBERS;
 use crate::log::{Payload, RaftLog};
 use std::sync::Arc;
 
-/// The most entries of a log literal.
+/// The maximum number of entries in a log literal.
 pub const ENTRIES_MAX: u64 = COUNT_MAX;
 
-/// Neighbouring entries of one term and kind.
+/// Consecutive entries with the same term and kind.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub struct EntryRun {
     /// Their term, 1 or more.
     pub term: Term,
     pub kind: EntryKind,
-    /// How many, 1 or more.
+    /// The number of entries, 1 or more.
     pub count: u64,
 }
 
-/// What an entry holds, as far as a literal tells.
+/// The kind of an entry's payload.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub enum EntryKind {
     Command,
-    /// Nothing: written `2n`.
+    /// Written `2n`.
     Noop,
-    /// The members of the cluster: written `2c`, for configuration.
+    /// A configuration entry, written `2c`.
     Members,
 }
 
@@ -48,7 +48,7 @@ impl EntryKind {
         }
     }
 
-    /// The kind that a word ends with, and the rest of the word.
+    /// Splits the kind suffix off a word.
     pub(super) fn split(word: &str) -> (&str, Self) {
         let marked = [Self::Noop, Self::Members].into_iter();
         let mut marked = marked.filter_map(|kind| Some((word.strip_suffix(kind.mark())?, kind)));
@@ -71,16 +71,16 @@ impl EntryRun {
     }
 }
 
-/// A log in runs, none like its neighbour, so that equal logs are equal values.
+/// A run-length encoded log. Adjacent runs always differ, so equal logs are equal values.
 #[derive(Clone, PartialEq, Eq, Hash, Debug, Default)]
 pub struct LogLiteral {
     runs: Arc<[EntryRun]>,
-    /// How many entries the runs have together.
+    /// The total number of entries.
     entries: u64,
 }
 
 impl LogLiteral {
-    /// The log of these runs, one after the other. Empty runs and runs that continue the one before may be among them.
+    /// Concatenates runs, dropping empty ones and merging neighbours that are alike.
     pub fn new(runs: impl IntoIterator<Item = EntryRun>) -> Self {
         let mut merged: Vec<EntryRun> = Vec::new();
         for run in runs.into_iter().filter(|run| run.count > 0) {
@@ -92,7 +92,7 @@ impl LogLiteral {
         Self { entries: merged.iter().map(|run| run.count).sum(), runs: merged.into() }
     }
 
-    /// What a log holds, from its first entry on.
+    /// The literal for a log, from its first retained entry.
     pub fn of(log: &RaftLog) -> Self {
         Self::new(log.iter().map(|entry| EntryRun {
             term: entry.term,
@@ -115,7 +115,7 @@ impl LogLiteral {
         self.runs.last().map_or(Term::ZERO, |run| run.term)
     }
 
-    /// The term of the entry at an index; `None` beyond the log and before it.
+    /// The term of the entry at an index; `None` if it is out of range.
     pub fn term_at(&self, index: Index) -> Option<Term> {
         let mut end = 0;
         let holds = |run: &&EntryRun| {
@@ -149,13 +149,13 @@ impl LogLiteral {
         Index(end)
     }
 
-    /// Its shortest spelling, with repetitions written as such: `[1n 1x40 2]`.
+    /// The shortest spelling, with repeat counts: `[1n 1x40 2]`.
     pub fn folded(&self) -> String {
         let words: Vec<_> = self.runs.iter().map(EntryRun::folded).collect();
         format!("[{}]", words.join(" "))
     }
 
-    /// Whether a log holds exactly these entries, from its first one on.
+    /// Whether a log holds exactly these entries, from its first retained entry.
     pub fn is_of(&self, log: &RaftLog) -> bool {
         let length = log.last_index().above(log.first_index().prev());
         let written = self.runs.iter().flat_map(|run| (0..run.count).map(|_| (run.term, run.kind)));

@@ -1,8 +1,8 @@
-//! Whether the goal of a task can still be reached: what is lost for good, as far as it can be known at a glance.
+//! Dead-end detection: a cheap check for whether a task's goal has become unreachable.
 //!
-//! Only what never comes back counts: an answer that was given, a term that has passed, a vote that was cast, an entry
-//! that no server has any more. Where that depends on a rule that is off, or on something that the student may still
-//! do, nothing is claimed. So `None` means "perhaps", never "yes".
+//! Only irreversible facts count: an answer that was given, a term that has passed, a vote that was cast, an entry that no
+//! server has any more. If the result would depend on a rule that is off, or on something that the student may still do,
+//! nothing is claimed. So `None` means "maybe reachable", never "reachable".
 
 use super::condition::{Bound, Comparison, Condition, FieldTest, Operator, Value};
 use super::field::Field;
@@ -18,44 +18,44 @@ use crate::node::event::words::count;
 use crate::node::{Role, Rules};
 use crate::transport::Message;
 
-/// In longer logs nothing is looked for.
+/// Logs are searched only up to this length.
 const ENTRIES_MAX: u64 = 1000;
 
-/// What is asked of a task: the cluster, and what the student may still do.
-struct Look<'a> {
+/// The inputs of the check: the cluster, and what the student may still do.
+struct GoalCheck<'a> {
     run: &'a Run,
     view: ClusterView<'a>,
     task: &'a Task<'a>,
     done: &'a [Action],
 }
 
-/// Why the goal cannot be reached from here, after what was done in the task: a sentence without its full stop.
+/// The reason that the goal is unreachable after the actions in `done`, as a sentence without its full stop.
 pub fn missed(run: &Run, task: &Task<'_>, done: &[Action]) -> Option<String> {
-    let look = Look { run, view: run.view(), task, done };
-    let is_raft = look.view.rules() == Rules::ALL && !task.needs_break;
-    // What is not on a disk yet may be lost again.
-    let is_durable = look.view.nodes().all(|node| node.saves_pending() == 0);
-    if !is_raft || !is_durable || look.may(&["break", "wipe", "tear", "rot"]) {
+    let check = GoalCheck { run, view: run.view(), task, done };
+    let is_raft = check.view.rules() == Rules::ALL && !task.needs_break;
+    // Unsynced state can still be lost, so it is not irreversible.
+    let is_durable = check.view.nodes().all(|node| node.saves_pending() == 0);
+    if !is_raft || !is_durable || check.may(&["break", "wipe", "tear", "rot"]) {
         return None;
     }
-    task.condition.parts().iter().find_map(|part| look.missed(part))
+    task.condition.parts().iter().find_map(|part| check.missed(part))
 }
 
-/// Whether the student may do nothing more but let time pass.
+/// Whether the student can only let time pass from now on.
 pub fn may_only_wait(task: &Task<'_>, done: &[Action], nodes: u64) -> bool {
     let verbs = task.allowed.iter().filter_map(|allowed| allowed.beginning.split(' ').next());
     let mut verbs = verbs.filter(|verb| !ALWAYS_ALLOWED.contains(verb));
     !task.allowed.is_empty() && verbs.all(|verb| task.left(verb, done, nodes) == 0)
 }
 
-impl Look<'_> {
+impl GoalCheck<'_> {
     /// Whether any of these verbs is still allowed.
     fn may(&self, verbs: &[&str]) -> bool {
         let nodes = self.view.node_count() as u64;
         verbs.iter().any(|verb| self.task.left(verb, self.done, nodes) > 0)
     }
 
-    /// The servers that are up, or may start again.
+    /// The servers that are up or may be restarted.
     fn nodes(&self) -> impl Iterator<Item = NodeView<'_>> {
         let may_restart = self.may(&["restart"]);
         self.view.nodes().filter(move |node| node.is_up() || may_restart)
@@ -68,14 +68,14 @@ impl Look<'_> {
     fn missed(&self, part: &Condition) -> Option<String> {
         let unmet = self.run.judge(part).err();
         match part {
-            // A client is answered once.
+            // A request is answered only once.
             Condition::Request { name, .. } => {
                 self.run.observations().outcome(name)?;
                 Some(unmet?.in_task(self.view))
             }
             Condition::Leader(wanted) => {
                 unmet?;
-                // Who leads an older term is the leader again once the newer one is down.
+                // A stale leader counts as the leader again once the one in the higher term is down.
                 let leads = |node: NodeView<'_>| node.role() == Some(Role::Leader);
                 let gone = wanted.and_then(|node| self.gone(node));
                 let may_lead = wanted.and_then(|node| self.view.node(node)).is_some_and(leads);
@@ -101,7 +101,7 @@ impl Look<'_> {
         }
     }
 
-    /// Why a server can never be like this any more.
+    /// The reason that a server can never pass this test again.
     fn missed_at(&self, node: NodeView<'_>, test: &FieldTest) -> Option<String> {
         let id = node.id();
         if let (Field::Votes, Comparison::Value { is: true, value: Value::Nodes(wanted) }) =
@@ -117,7 +117,7 @@ impl Look<'_> {
                 let term = node.hard_state().term;
                 is_beyond(term.0, *bound).then(|| format!("{id} is already in term {term}"))
             }
-            // A server that restarts learns again what is committed.
+            // A restart resets the commit index.
             (Field::Commit, Comparison::Number(bound)) => {
                 let commit = node.commit_index();
                 let is_missed = is_beyond(commit.0, *bound) && !self.may_crash();
@@ -143,19 +143,19 @@ impl Look<'_> {
         }
     }
 
-    /// A server that is down, and nobody may start it.
+    /// A reason, if the server is down and may not be restarted.
     fn gone(&self, node: NodeId) -> Option<String> {
         let is_up = self.view.node(node).is_some_and(NodeView::is_up);
         (!is_up && !self.may(&["restart"]))
             .then(|| format!("{node} is down, and you cannot restart it"))
     }
 
-    /// Too few servers are up for an election, and nobody may start the others.
+    /// A reason, if too few servers are up for an election and the others may not be restarted.
     fn no_more_leaders(&self) -> Option<String> {
         let voters = self.view.members().voters;
         let up = self.view.nodes().filter(|node| voters.contains(node.id()) && node.is_up());
         let (up, needed) = (up.count(), self.view.members().majority());
-        // Votes that were cast before may still count.
+        // A candidate may still win with votes that were cast earlier.
         let is_elected = |node: NodeView<'_>| node.role() == Some(Role::Candidate);
         let is_open = self.may(&["restart", "add", "remove", "promote"])
             || self.view.has_changed_members()
@@ -166,7 +166,7 @@ impl Look<'_> {
         })
     }
 
-    /// A server whose one vote in the term of a candidate went elsewhere, while the goal is about that term.
+    /// A reason, if the voter has voted for another server in the term that the goal requires of the candidate.
     fn has_voted_otherwise(&self, voter: NodeId, candidate: NodeId) -> Option<String> {
         let term = self.wanted_term(candidate)?;
         let state = self.view.node(voter)?.hard_state();
@@ -174,7 +174,7 @@ impl Look<'_> {
         Some(format!("{voter} has already voted for {to} in term {term}"))
     }
 
-    /// The term that the goal says a server must be in.
+    /// The exact term that the goal requires of a server.
     fn wanted_term(&self, node: NodeId) -> Option<Term> {
         let is_about = |nodes: &Nodes| match nodes {
             Nodes::These(these) => these.contains(&node),
@@ -194,7 +194,7 @@ impl Look<'_> {
         })
     }
 
-    /// An entry that no log and no message has any more, of a term that nobody can lead any more.
+    /// A reason, if no log or message has this entry and its term can no longer have a leader.
     fn has_lost(&self, index: Index, term: Term) -> Option<String> {
         let view = self.view;
         let is_in_log = |node: NodeView<'_>| {
@@ -219,7 +219,7 @@ impl Look<'_> {
         is_lost.then(|| format!("no server that can still run has entry {index} from term {term}"))
     }
 
-    /// A value that no log, no message and no store has for a key, and no client may write.
+    /// A reason, if no log, message or store has this value for the key and no client may write it.
     fn is_unset(&self, key: &[u8], value: &[u8]) -> Option<String> {
         let view = self.view;
         let sets = |payload: Payload<'_>| match payload {
@@ -249,7 +249,7 @@ impl Look<'_> {
     }
 }
 
-/// Whether a number that only grows has passed what it is to be.
+/// Whether a monotonically increasing number has overshot its bound.
 fn is_beyond(found: u64, Bound { operator, number }: Bound) -> bool {
     match operator {
         Operator::Equal | Operator::AtMost => found > number,

@@ -1,32 +1,32 @@
-//! What is wrong with a text, in one sentence with its place, and the word that was probably meant.
+//! Parse errors: one sentence with a source position, and a "did you mean" suggestion.
 //!
-//! Only sentences; what is expected where is known in `super::parse`.
+//! This module only words the errors; `super::parse` knows what is expected where.
 
 use super::statement::Place;
 use crate::text::visible;
 use std::fmt;
 
-/// Something wrong in a text. Nothing of the text is run.
+/// A parse error. If a text has one, none of it runs.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct Mistake {
-    /// Where the wrong word stands, or where one is missing.
+    /// The position of the wrong or missing word.
     pub place: Place,
     pub fault: Fault,
 }
 
-/// What is wrong at a place.
+/// The kind of a parse error.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub enum Fault {
     Unexpected {
-        /// What stands there, in backticks or quotes.
+        /// The token found, in backticks or quotes.
         found: String,
         expected: String,
         /// The word that was probably meant.
         hint: Option<String>,
     },
-    /// Nothing gives this any more: every word of the language is there.
+    /// No longer produced: every keyword of the language is implemented.
     NotThereYet(String),
-    /// Well-formed, but it cannot be; one sentence without its full stop.
+    /// Any other error, as one sentence without its full stop.
     Impossible(String),
 }
 
@@ -43,11 +43,11 @@ impl Mistake {
     }
 }
 
-/// What ends `expected` where the words that may stand there are too many for a sentence.
+/// Appended to `expected` if the valid words are too many to list.
 pub(super) const WHERE_LISTED: &str = " (`granary-tui help language` lists them)";
 
 impl Fault {
-    /// The same for somebody who has no shell in which to ask for help.
+    /// Removes the pointer to `granary-tui help`, for users who have no shell at hand.
     #[must_use]
     pub fn without_help(mut self) -> Self {
         if let Self::Unexpected { expected, .. } = &mut self {
@@ -71,7 +71,7 @@ impl fmt::Display for Fault {
 }
 
 impl fmt::Display for Mistake {
-    /// `LINE:COLUMN: ` and what is wrong there.
+    /// `LINE:COLUMN: MESSAGE`.
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         write!(f, "{}: {}", self.place, self.fault)
     }
@@ -79,15 +79,15 @@ impl fmt::Display for Mistake {
 
 impl std::error::Error for Mistake {}
 
-/// The most characters of a found word that a mistake shows.
+/// The maximum number of characters of a word that an error quotes.
 const SHOWN_CHARS_MAX: usize = 40;
 
-/// A word as a mistake shows it: cut short, and without what could upset a terminal.
+/// A word as an error quotes it: truncated, and safe to print on a terminal.
 pub(super) fn shown(word: &str) -> String {
     shortened(word, SHOWN_CHARS_MAX)
 }
 
-/// At most this many characters of a text, made harmless, and `..` for the rest.
+/// Escapes a text and truncates it to `chars_max` characters, marking the cut with `..`.
 pub(super) fn shortened(text: &str, chars_max: usize) -> String {
     let end = text.char_indices().nth(chars_max).map(|(end, _)| end);
     let mut shown = visible(&text[..end.unwrap_or(text.len())]).into_owned();
@@ -97,11 +97,11 @@ pub(super) fn shortened(text: &str, chars_max: usize) -> String {
     shown
 }
 
-/// No word of the language is longer.
+/// No keyword is longer than this.
 const WORD_BYTES_MAX: usize = 24;
 
-/// The word among the candidates that a misspelled one is nearest to, if it is near at all; the earlier of equals. Or
-/// the only one that begins like it.
+/// The candidate closest to a misspelled word, if any is close enough; the first wins a tie. Failing that, the only
+/// candidate that starts with the word.
 pub fn nearest<'a>(word: &str, candidates: impl IntoIterator<Item = &'a str>) -> Option<&'a str> {
     if word.len() > WORD_BYTES_MAX {
         return None;
@@ -114,7 +114,7 @@ pub fn nearest<'a>(word: &str, candidates: impl IntoIterator<Item = &'a str>) ->
     let candidates: Vec<_> = candidates.into_iter().collect();
     let short = candidates.iter().filter(|candidate| candidate.len() <= WORD_BYTES_MAX);
     let nearest = short
-        .map(|candidate| (edits(word, candidate), *candidate))
+        .map(|candidate| (edit_distance(word, candidate), *candidate))
         .filter(|(edits, _)| (1..=near).contains(edits))
         .min_by_key(|(edits, _)| *edits)
         .map(|(_, candidate)| candidate);
@@ -124,8 +124,8 @@ pub fn nearest<'a>(word: &str, candidates: impl IntoIterator<Item = &'a str>) ->
     nearest.or(only)
 }
 
-/// How many letters must be put in, taken out, changed or swapped with a neighbour to make one word of the other.
-fn edits(from: &str, to: &str) -> usize {
+/// The edit distance, counting insertions, deletions, substitutions and swaps of adjacent letters.
+fn edit_distance(from: &str, to: &str) -> usize {
     let (from, to): (Vec<char>, Vec<char>) = (from.chars().collect(), to.chars().collect());
     let mut rows: Vec<Vec<usize>> = vec![(0..=to.len()).collect()];
     for (i, a) in from.iter().enumerate() {

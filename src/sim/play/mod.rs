@@ -1,11 +1,11 @@
-//! The play language: one vocabulary for everything that can be done to a cluster and asked about it.
+//! Play language: one vocabulary for every action on a cluster and every condition about it.
 //!
-//! `parse` turns text into [`statement`]s and [`crate::cluster::settings::Setup`], [`mod@print`] turns them back, and
-//! [`evaluate`] tells whether a [`condition`] holds in a view and the [`observations`] of what happened. What can be
-//! said is in tables: [`verbs::GROUPS`], [`settings::SETTINGS`], [`condition::CONDITIONS`], [`field::FIELDS`].
+//! `parse` turns text into [`statement`]s and a [`crate::cluster::settings::Setup`], and [`mod@print`] turns them back.
+//! [`evaluate`] checks a [`condition`] against a view and the [`observations`] of the run so far. The keywords are in
+//! tables: [`verbs::GROUPS`], [`settings::SETTINGS`], [`condition::CONDITIONS`], [`field::FIELDS`].
 //!
-//! What statements do is said by a [`Script`], and done to a [`Run`]. Knows no file, no screen and no history. Read
-//! [`statement`] next, and for questions and tasks [`lesson`].
+//! A [`Script`] interprets statements, and a [`Run`] executes the resulting instructions. Nothing here depends on files,
+//! screens or history. Read [`statement`] next, and [`lesson`] for questions and tasks.
 
 pub mod completion;
 pub mod condition;

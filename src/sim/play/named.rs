@@ -1,4 +1,4 @@
-//! The nodes that a condition names: it means something only in a cluster that has them.
+//! Node references in a condition, which is meaningful only in a cluster that has those nodes.
 
 use super::condition::{Comparison, Condition, FieldTest, Value};
 use super::field::Field;

@@ -1,6 +1,6 @@
-//! Names of requests: which words may be one, and which are taken.
+//! Names of requests, marks, servers and messages: which words are valid, and which are taken.
 //!
-//! Knows nothing of outcomes; those are in [`super::observations`].
+//! The outcomes of named requests are in [`super::observations`].
 
 use super::condition::{AND, CONDITIONS};
 use super::field::FIELDS;
@@ -12,21 +12,21 @@ use std::collections::BTreeSet;
 use std::fmt;
 use std::sync::Arc;
 
-/// The name of a request: a word that is used once in a play.
+/// The name of a request, unique within a play.
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
 pub struct Name(Arc<str>);
 
-/// Words besides those that begin a condition that are never a name.
+/// Reserved words, in addition to the keywords of conditions and fields.
 const RESERVED: &[&str] = &["all", "live", "max", AND];
 
 impl Name {
-    /// The name that a word spells; `None` where the word means something else in a condition.
+    /// Makes a name of a word; `None` if the word is empty or already means something in a condition.
     pub fn new(word: &str) -> Option<Self> {
         let is_free = !word.is_empty() && Self::other_meaning(word).is_none();
         is_free.then(|| Self(word.into()))
     }
 
-    /// What a word means in a condition already, if it means something.
+    /// The meaning that a word already has in a condition, if any.
     pub fn other_meaning(word: &str) -> Option<&'static str> {
         let meanings = [
             (node_word(word).is_some(), "a server"),
@@ -49,26 +49,26 @@ impl fmt::Display for Name {
     }
 }
 
-/// The names that earlier statements have given: to requests, and to new servers.
+/// The names that earlier statements have given to requests and new servers.
 #[derive(Clone, PartialEq, Eq, Debug, Default)]
 pub struct NamesInUse {
     requests: BTreeSet<Name>,
-    /// Statements have named servers up to this one.
+    /// The highest server number named so far.
     servers: u64,
 }
 
 impl NamesInUse {
-    /// No request has a name, and there are this many servers.
+    /// No request names, and this many servers.
     pub fn of_servers(servers: u64) -> Self {
         Self { servers, ..Self::default() }
     }
 
-    /// Takes a name; tells whether it was free.
+    /// Reserves a name. Returns whether it was free.
     pub fn insert(&mut self, name: Name) -> bool {
         self.requests.insert(name)
     }
 
-    /// Takes the names that these statements give.
+    /// Reserves the names that these statements introduce.
     pub fn take_from(&mut self, statements: &[Statement]) {
         for statement in statements {
             self.requests.extend(statement.what.name().cloned());
@@ -76,7 +76,7 @@ impl NamesInUse {
         }
     }
 
-    /// Servers up to this one may be named.
+    /// Makes the servers up to `last` valid names.
     pub fn extend_servers(&mut self, last: u64) {
         self.servers = self.servers.max(last);
     }
@@ -85,21 +85,21 @@ impl NamesInUse {
         self.requests.contains(name)
     }
 
-    /// The names of requests, in the order of the alphabet.
+    /// The request names, in alphabetical order.
     pub fn iter(&self) -> impl Iterator<Item = &Name> {
         self.requests.iter()
     }
 
-    /// The last server that statements have named.
+    /// The highest server number named so far.
     pub(super) fn servers(&self) -> u64 {
         self.servers
     }
 }
 
-/// Moments that every run has; no mark has their names.
+/// The moments that every run has; marks cannot use these names.
 pub const MOMENTS: [&str; 2] = ["start", "end"];
 
-/// Whether a word may name a moment. Marks are a list of their own: the name of a request or of a node may be one too.
+/// Whether a word can name a mark. Marks have their own namespace, so it may also be the name of a request or node.
 pub fn is_mark(word: &str) -> bool {
     !MOMENTS.contains(&word)
         && matches!(
@@ -108,17 +108,17 @@ pub fn is_mark(word: &str) -> bool {
         )
 }
 
-/// The node that a word spells: `s` and a number from 1 without leading zeros.
+/// Parses a node name: `s` and a positive number without leading zeros.
 pub fn node_word(word: &str) -> Option<NodeId> {
     numbered(word, 's').map(NodeId)
 }
 
-/// The message number that a word spells: `m` and a number from 1 without leading zeros.
+/// Parses a message name: `m` and a positive number without leading zeros.
 pub fn message_word(word: &str) -> Option<MessageNumber> {
     numbered(word, 'm').map(MessageNumber)
 }
 
-/// A number too large for any node or message still has their shape, and so is never taken for something else.
+/// An overflowing number saturates, so that the word is still recognised as a node or message.
 fn numbered(word: &str, letter: char) -> Option<u64> {
     let digits = word.strip_prefix(letter)?;
     let plain = !digits.starts_with('0') && is_number(digits);

@@ -1,7 +1,7 @@
-//! What a play must remember of a run to answer its conditions: outcomes, counters, and what has happened.
+//! Observations: the history that conditions need, namely request outcomes, message counters and events seen.
 //!
-//! It sees events as they happen and judges nothing. A copy is cheap: what it holds is shared until one of the two goes
-//! on. Read [`super::evaluate`] next.
+//! This module only records events; [`super::evaluate`] interprets them. Clones are cheap, because the data is
+//! copy-on-write.
 
 use super::names::Name;
 use crate::cluster::action::{Link, Traffic};
@@ -11,18 +11,16 @@ use crate::transport::{AppendOutcome, MessageKind};
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
-/// How many kinds of messages there are.
 const KINDS: usize = MessageKind::ALL.len();
-/// Outcomes of requests without a name are kept this long, counted in requests: a name is given right after the
-/// asking.
+/// The number of outcomes kept for unnamed requests. A few suffice, since a request is named right after it is sent.
 const UNNAMED_MAX: usize = 16;
 
-/// What has happened so far, as far as conditions ask for it.
+/// The part of a run's history that conditions can query.
 #[derive(Clone, PartialEq, Eq, Debug, Default)]
 pub struct Observations {
     counters: Arc<Counters>,
     requests: Arc<Requests>,
-    seen: Arc<Seen>,
+    seen: Arc<SeenEvents>,
 }
 
 impl Observations {
@@ -30,7 +28,7 @@ impl Observations {
         Self::default()
     }
 
-    /// Takes what happened, in order, each event once.
+    /// Records events. Pass each event once, in order.
     pub fn observe(&mut self, events: &[Stamped]) {
         if events.is_empty() {
             return;
@@ -55,7 +53,7 @@ impl Observations {
         }
     }
 
-    /// Gives a request its name, at the latest before 16 more requests are answered.
+    /// Names a request. Call it before 16 more requests are answered.
     pub fn name(&mut self, request: RequestId, name: Name) {
         let requests = Arc::make_mut(&mut self.requests);
         requests.names.insert(name, request);
@@ -70,22 +68,22 @@ impl Observations {
         self.requests.names.get(name).copied()
     }
 
-    /// What the request of that name got; `None`: nothing yet.
+    /// The outcome of the named request; `None` while it is pending.
     pub fn outcome(&self, name: &Name) -> Option<&Outcome> {
         self.requests.named.get(&self.request(name)?)
     }
 
-    /// How many messages were sent there since the counters were reset.
+    /// The number of matching messages sent since the counters were reset.
     pub fn sent(&self, traffic: Traffic) -> u64 {
-        let kinds = |cell: &Cell| match traffic.kind {
+        let kinds = |cell: &LinkCounters| match traffic.kind {
             Some(kind) => cell.sent[kind as usize],
             None => cell.sent.iter().sum(),
         };
         self.counters.sum(traffic.link, kinds)
     }
 
-    /// Where the last such message went, and why it was lost; `None` where one of the links and kinds meant has had
-    /// another end to its last one.
+    /// The receiver of the last matching message, and why it was lost. `None` unless the latest message was lost for every
+    /// matching link and kind.
     pub fn last_lost(&self, traffic: Traffic) -> Option<(NodeId, Loss)> {
         let mut last = None;
         for (from, to, cell) in self.counters.cells() {
@@ -98,7 +96,7 @@ impl Observations {
         last
     }
 
-    /// How many appends on the link were refused since the counters were reset.
+    /// The number of appends rejected on the link since the counters were reset.
     pub fn rejected(&self, link: Link) -> u64 {
         self.counters.sum(link, |cell| cell.rejected)
     }
@@ -115,31 +113,31 @@ impl Observations {
             .any(|seen| node.is_none_or(|node| seen.nodes.contains(node)))
     }
 
-    /// `sent` and `rejected` count anew.
+    /// Resets `sent` and `rejected`.
     pub fn reset_counters(&mut self) {
         self.counters = Arc::default();
     }
 
-    /// What happened so far is not asked for again: called after an `expect event` that held.
+    /// Clears the events seen so far; called after a successful `expect event`.
     pub fn forget_events(&mut self) {
         self.seen = Arc::default();
     }
 }
 
-/// What was sent on one link.
+/// The counters of one link.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
-struct Cell {
+struct LinkCounters {
     sent: [u64; KINDS],
-    /// Why the last one was lost, if it was.
+    /// For each kind, the reason that the last message was lost, if it was.
     lost: [Option<Loss>; KINDS],
     rejected: u64,
 }
 
-/// A square of cells, a row for each sender.
+/// A square matrix of link counters, one row per sender.
 #[derive(Clone, PartialEq, Eq, Debug, Default)]
 struct Counters {
     side: usize,
-    cells: Vec<Cell>,
+    cells: Vec<LinkCounters>,
 }
 
 impl Counters {
@@ -157,7 +155,7 @@ impl Counters {
         }
     }
 
-    fn cell(&mut self, from: NodeId, to: NodeId) -> &mut Cell {
+    fn cell(&mut self, from: NodeId, to: NodeId) -> &mut LinkCounters {
         let side = from.slot().max(to.slot()) + 1;
         if side > self.side {
             self.widen(side);
@@ -166,21 +164,21 @@ impl Counters {
     }
 
     fn widen(&mut self, side: usize) {
-        let mut cells = vec![Cell::default(); side * side];
+        let mut cells = vec![LinkCounters::default(); side * side];
         for (at, cell) in self.cells.iter().enumerate() {
             cells[at / self.side * side + at % self.side] = *cell;
         }
         (self.side, self.cells) = (side, cells);
     }
 
-    /// Each cell with the sender and the receiver.
-    fn cells(&self) -> impl Iterator<Item = (NodeId, NodeId, &Cell)> {
+    /// Each cell with its sender and receiver.
+    fn cells(&self) -> impl Iterator<Item = (NodeId, NodeId, &LinkCounters)> {
         let end = NodeId::at_slot;
         let cells = self.cells.iter().enumerate();
         cells.map(move |(at, cell)| (end(at / self.side), end(at % self.side), cell))
     }
 
-    fn sum(&self, link: Link, count: impl Fn(&Cell) -> u64) -> u64 {
+    fn sum(&self, link: Link, count: impl Fn(&LinkCounters) -> u64) -> u64 {
         let is_meant = |wanted: Option<NodeId>, node| wanted.is_none_or(|wanted| wanted == node);
         self.cells()
             .filter(|(from, to, _)| is_meant(link.from, *from) && is_meant(link.to, *to))
@@ -189,14 +187,14 @@ impl Counters {
     }
 }
 
-/// Outcomes by request, and names.
+/// Request names and outcomes.
 #[derive(Clone, PartialEq, Eq, Debug, Default)]
 struct Requests {
     names: BTreeMap<Name, RequestId>,
     named: BTreeMap<RequestId, Outcome>,
-    /// Named, and not answered.
+    /// Named, but not yet answered.
     waiting: BTreeSet<RequestId>,
-    /// Answered, and not named: the latest.
+    /// The latest outcomes of unnamed requests.
     unnamed: BTreeMap<RequestId, Outcome>,
 }
 
@@ -213,13 +211,13 @@ impl Requests {
     }
 }
 
-/// For each row of [`EVENTS`], where it happened.
+/// For each row of [`EVENTS`], the details and nodes seen.
 #[derive(Clone, PartialEq, Eq, Debug, Default)]
-struct Seen {
+struct SeenEvents {
     kinds: Vec<Vec<SeenDetail>>,
 }
 
-/// Where events of one kind and one reason happened.
+/// The nodes at which events of one kind and detail occurred.
 #[derive(Clone, PartialEq, Eq, Debug)]
 struct SeenDetail {
     detail: Option<&'static str>,
@@ -227,7 +225,7 @@ struct SeenDetail {
     nodes: NodeSet,
 }
 
-impl Seen {
+impl SeenEvents {
     fn take(&mut self, event: &Stamped) {
         let kind = event.fact.kind();
         if self.kinds.is_empty() {
@@ -246,7 +244,7 @@ impl Seen {
     }
 }
 
-/// Whether two reasons are one; nearly always told by where they lie.
+/// String equality with a pointer comparison first, which nearly always decides.
 fn is_same(one: Option<&'static str>, other: Option<&'static str>) -> bool {
     match (one, other) {
         (Some(one), Some(other)) => std::ptr::eq(one, other) || one == other,

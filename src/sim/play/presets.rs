@@ -1,7 +1,6 @@
-//! What nodes begin with: preset lines added up, and refused where no history of Raft leads there.
+//! Presets: merges `preset` lines into initial node states, and rejects states that Raft could never reach.
 //!
-//! Pure: lines in, presets or the reason out. Works on runs of entries, so that long logs cost little until they are
-//! accepted.
+//! The checks work on runs of entries, so long logs cost little until they are accepted.
 
 use super::log_literal::{EntryKind, EntryRun, LogLiteral};
 use super::statement::Place;
@@ -13,10 +12,10 @@ use crate::log::entry::NOOP;
 use crate::log::wire::{encode_command, encode_members};
 use crate::log::{Config, RaftLog};
 
-/// The most entries in all logs of presets together, equal logs counted once.
+/// The maximum total number of entries in all preset logs, counting equal logs once.
 pub const PRESET_ENTRIES_MAX: u64 = 10_000_000;
 
-/// One line `preset`.
+/// One `preset` line.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub(super) struct PresetLine {
     pub(super) place: Place,
@@ -27,7 +26,7 @@ pub(super) struct PresetLine {
     pub(super) commit: Option<u64>,
 }
 
-/// A vote as a line gives it.
+/// The `vote=` value of a line.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub(super) enum Ballot {
     Nobody,
@@ -49,9 +48,9 @@ impl PresetLine {
     }
 }
 
-/// What one node begins with, its log still in runs.
+/// A node's initial state, with its log still run-length encoded.
 #[derive(Clone, Debug)]
-struct Beginning {
+struct InitialState {
     node: NodeId,
     term: Term,
     vote: Option<NodeId>,
@@ -59,22 +58,22 @@ struct Beginning {
     commit: Index,
 }
 
-/// The presets of all nodes that do not begin with nothing; or, in one sentence, why no history leads there.
+/// The presets of all nodes that do not start blank, or a sentence that says why Raft could not reach this state.
 pub(super) fn presets(nodes: u64, lines: &[PresetLine]) -> Result<Vec<Preset>, String> {
-    let beginnings = added_up(nodes, lines);
-    check_terms(&beginnings)?;
-    check_logs(&distinct_logs(&beginnings))?;
-    check_commits(&beginnings)?;
-    check_electable(&beginnings)?;
-    Ok(built(&beginnings))
+    let states = merge_lines(nodes, lines);
+    check_terms(&states)?;
+    check_logs(&distinct_logs(&states))?;
+    check_commits(&states)?;
+    check_electable(&states)?;
+    Ok(build_presets(&states))
 }
 
-/// Presets of one node add up, a later field over an earlier one; the term is otherwise the highest that any names.
-fn added_up(nodes: u64, lines: &[PresetLine]) -> Vec<Beginning> {
+/// Merges each node's lines; later fields override earlier ones. The term defaults to the highest that any line mentions.
+fn merge_lines(nodes: u64, lines: &[PresetLine]) -> Vec<InitialState> {
     let in_log = |line: &PresetLine| line.log.as_ref().map_or(0, |log| log.last_term().0);
     let highest = lines.iter().map(|line| line.term.unwrap_or(0).max(in_log(line))).max();
-    let mut beginnings: Vec<Beginning> = (1..=nodes)
-        .map(|number| Beginning {
+    let mut states: Vec<InitialState> = (1..=nodes)
+        .map(|number| InitialState {
             node: NodeId(number),
             term: Term(highest.unwrap_or(0)),
             vote: None,
@@ -84,15 +83,15 @@ fn added_up(nodes: u64, lines: &[PresetLine]) -> Vec<Beginning> {
         .collect();
     for line in lines {
         for node in &line.nodes {
-            if let Some(beginning) = beginnings.get_mut(node.slot()) {
-                beginning.take(line);
+            if let Some(state) = states.get_mut(node.slot()) {
+                state.take(line);
             }
         }
     }
-    beginnings
+    states
 }
 
-impl Beginning {
+impl InitialState {
     fn take(&mut self, line: &PresetLine) {
         self.term = line.term.map_or(self.term, Term);
         self.vote = match line.vote {
@@ -106,7 +105,7 @@ impl Beginning {
         }
     }
 
-    /// Whether its log is at least as good as the other's (§5.4.1), so that it can have the other's vote.
+    /// Whether its log is at least as up-to-date as the other's (§5.4.1), so that it could get the other's vote.
     fn is_up_to_date_for(&self, other: &Self) -> bool {
         let end = |log: &LogLiteral| (log.last_term(), log.last_index());
         end(&self.log) >= end(&other.log)
@@ -122,12 +121,12 @@ impl Beginning {
     }
 }
 
-fn majority(beginnings: &[Beginning]) -> usize {
-    majority_of(beginnings.len())
+fn majority(states: &[InitialState]) -> usize {
+    majority_of(states.len())
 }
 
-fn check_terms(beginnings: &[Beginning]) -> Result<(), String> {
-    for Beginning { node, term, vote, log, .. } in beginnings {
+fn check_terms(states: &[InitialState]) -> Result<(), String> {
+    for InitialState { node, term, vote, log, .. } in states {
         let last = log.last_term();
         if last > *term {
             return Err(format!(
@@ -138,32 +137,31 @@ fn check_terms(beginnings: &[Beginning]) -> Result<(), String> {
             return Err(format!("{node} votes for {vote} in term 0, where no server votes"));
         }
     }
-    let highest =
-        beginnings.iter().map(|beginning| beginning.log.last_term()).max().unwrap_or(Term::ZERO);
-    let reached = beginnings.iter().filter(|beginning| beginning.term >= highest).count();
-    if reached < majority(beginnings) {
+    let highest = states.iter().map(|state| state.log.last_term()).max().unwrap_or(Term::ZERO);
+    let reached = states.iter().filter(|state| state.term >= highest).count();
+    if reached < majority(states) {
         return Err(format!(
             "a log holds an entry of term {highest}, which only {reached} of {} servers have reached: \
              no leader can have made it",
-            beginnings.len()
+            states.len()
         ));
     }
     Ok(())
 }
 
-/// Each log once, with the first node that has it.
-fn distinct_logs(beginnings: &[Beginning]) -> Vec<&Beginning> {
-    let mut distinct: Vec<&Beginning> = Vec::new();
-    for beginning in beginnings {
-        if distinct.iter().all(|known| known.log != beginning.log) {
-            distinct.push(beginning);
+/// The first node with each distinct log.
+fn distinct_logs(states: &[InitialState]) -> Vec<&InitialState> {
+    let mut distinct: Vec<&InitialState> = Vec::new();
+    for state in states {
+        if distinct.iter().all(|known| known.log != state.log) {
+            distinct.push(state);
         }
     }
     distinct
 }
 
-fn check_logs(distinct: &[&Beginning]) -> Result<(), String> {
-    let entries: u64 = distinct.iter().map(|beginning| beginning.log.last_index().0).sum();
+fn check_logs(distinct: &[&InitialState]) -> Result<(), String> {
+    let entries: u64 = distinct.iter().map(|state| state.log.last_index().0).sum();
     if entries > PRESET_ENTRIES_MAX {
         return Err(format!(
             "the logs of all presets together hold at most {PRESET_ENTRIES_MAX} entries"
@@ -183,7 +181,7 @@ fn check_logs(distinct: &[&Beginning]) -> Result<(), String> {
     Ok(())
 }
 
-/// The first index at which both logs have the same term although they are not the same up to there (§5.3).
+/// The first index that violates log matching: equal terms, but different logs up to there (§5.3).
 fn mismatch(one: &LogLiteral, other: &LogLiteral) -> Option<Index> {
     let (mut ones, mut others) = (one.runs().iter(), other.runs().iter());
     let (mut a, mut b) = (ones.next().copied(), others.next().copied());
@@ -196,20 +194,20 @@ fn mismatch(one: &LogLiteral, other: &LogLiteral) -> Option<Index> {
         differed |= !alike;
         let count = mine.count.min(theirs.count);
         end += count;
-        a = behind(mine, count).or_else(|| ones.next().copied());
-        b = behind(theirs, count).or_else(|| others.next().copied());
+        a = skip_entries(mine, count).or_else(|| ones.next().copied());
+        b = skip_entries(theirs, count).or_else(|| others.next().copied());
     }
     None
 }
 
-/// What is left of a run after its first entries.
-fn behind(run: EntryRun, count: u64) -> Option<EntryRun> {
+/// The rest of a run after its first `count` entries.
+fn skip_entries(run: EntryRun, count: u64) -> Option<EntryRun> {
     let count = run.count - count;
     (count > 0).then_some(EntryRun { count, ..run })
 }
 
-fn check_commits(beginnings: &[Beginning]) -> Result<(), String> {
-    for one in beginnings {
+fn check_commits(states: &[InitialState]) -> Result<(), String> {
+    for one in states {
         let (node, commit, last) = (one.node, one.commit, one.log.last_index());
         if commit > last {
             return Err(format!(
@@ -217,8 +215,8 @@ fn check_commits(beginnings: &[Beginning]) -> Result<(), String> {
             ));
         }
     }
-    for (place, one) in beginnings.iter().enumerate() {
-        for other in &beginnings[..place] {
+    for (place, one) in states.iter().enumerate() {
+        for other in &states[..place] {
             if !one.holds(other, one.commit.min(other.commit)) {
                 return Err(format!(
                     "what {} and {} have committed is not the same",
@@ -227,36 +225,33 @@ fn check_commits(beginnings: &[Beginning]) -> Result<(), String> {
             }
         }
     }
-    let Some(most) = furthest(beginnings) else {
+    let Some(most) = most_committed(states) else {
         return Ok(());
     };
-    let holders = beginnings.iter().filter(|other| other.holds(most, most.commit)).count();
-    if holders < majority(beginnings) {
+    let holders = states.iter().filter(|other| other.holds(most, most.commit)).count();
+    if holders < majority(states) {
         return Err(format!(
             "{} commits up to {}, which only {holders} of {} servers hold",
             most.node,
             most.commit,
-            beginnings.len()
+            states.len()
         ));
     }
     Ok(())
 }
 
-/// The node that has committed the most, if any has.
-fn furthest(beginnings: &[Beginning]) -> Option<&Beginning> {
-    beginnings
-        .iter()
-        .filter(|beginning| beginning.commit > Index::ZERO)
-        .max_by_key(|beginning| beginning.commit)
+/// The node with the highest commit index, unless that is 0.
+fn most_committed(states: &[InitialState]) -> Option<&InitialState> {
+    states.iter().filter(|state| state.commit > Index::ZERO).max_by_key(|state| state.commit)
 }
 
-fn check_electable(beginnings: &[Beginning]) -> Result<(), String> {
-    let Some(most) = furthest(beginnings) else {
+fn check_electable(states: &[InitialState]) -> Result<(), String> {
+    let Some(most) = most_committed(states) else {
         return Ok(());
     };
-    for one in beginnings.iter().filter(|one| !one.holds(most, most.commit)) {
-        let voters = beginnings.iter().filter(|voter| one.is_up_to_date_for(voter)).count();
-        if voters >= majority(beginnings) {
+    for one in states.iter().filter(|one| !one.holds(most, most.commit)) {
+        let voters = states.iter().filter(|voter| one.is_up_to_date_for(voter)).count();
+        if voters >= majority(states) {
             return Err(format!(
                 "{} lacks a committed entry, of those up to {}, and could still win an election among these logs",
                 one.node, most.commit
@@ -266,30 +261,30 @@ fn check_electable(beginnings: &[Beginning]) -> Result<(), String> {
     Ok(())
 }
 
-fn built(beginnings: &[Beginning]) -> Vec<Preset> {
+fn build_presets(states: &[InitialState]) -> Vec<Preset> {
     let mut logs: Vec<(&LogLiteral, RaftLog)> = Vec::new();
     let mut presets = Vec::new();
-    for beginning in beginnings.iter().filter(|beginning| !beginning.is_blank()) {
-        let known = logs.iter().find(|(literal, _)| **literal == beginning.log);
+    for state in states.iter().filter(|state| !state.is_blank()) {
+        let known = logs.iter().find(|(literal, _)| **literal == state.log);
         let log = if let Some((_, log)) = known {
             log.clone()
         } else {
-            let log = raft_log(&beginning.log, beginnings.len() as u64);
-            logs.push((&beginning.log, log.clone()));
+            let log = raft_log(&state.log, states.len() as u64);
+            logs.push((&state.log, log.clone()));
             log
         };
         presets.push(Preset {
-            node: beginning.node,
-            term: beginning.term,
-            vote: beginning.vote,
+            node: state.node,
+            term: state.term,
+            vote: state.vote,
             log,
-            commit_index: beginning.commit,
+            commit_index: state.commit,
         });
     }
     presets
 }
 
-/// The log that a literal stands for in a cluster of so many: a plain term T at index I is the command `set kI tT`.
+/// Builds the log for a literal in a cluster of `nodes` nodes. A plain term T at index I becomes `set kI tT`.
 fn raft_log(literal: &LogLiteral, nodes: u64) -> RaftLog {
     let members = encode_members(Config { voters: NodeSet::first(nodes) }.into());
     let mut log = RaftLog::default();

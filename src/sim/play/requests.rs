@@ -1,6 +1,6 @@
-//! What clients asked and what they heard: the newest requests, each with its answer once there is one.
+//! Request log: the latest client requests, each with its answer once it has one.
 //!
-//! Read off events; knows nothing of logs or stores.
+//! It is built from events alone, without reading logs or stores.
 
 use crate::cluster::action::Request;
 use crate::cluster::event::{Cause, Fact, Outcome, RequestId, Stamped};
@@ -10,28 +10,28 @@ use crate::node::Event;
 use std::collections::VecDeque;
 use std::sync::Arc;
 
-/// The most requests that are kept where nobody asks for all; the oldest go first.
+/// The default number of requests kept; the oldest are dropped first.
 pub const REQUESTS_MAX: usize = 64;
 
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct RequestRecord {
     pub id: RequestId,
     pub what: Request,
-    /// The node that was asked; `None` where no node was named and none led.
+    /// The node that was asked; `None` if the request was for the leader and there was none.
     pub node: Option<NodeId>,
     pub asked: Tick,
-    /// The entry that carries it; `None` before a leader has taken it.
+    /// The entry that carries it; `None` until a leader appends it.
     pub entry: Option<LogPosition>,
-    /// What the client heard, and when.
+    /// The answer and its tick.
     pub outcome: Option<(Outcome, Tick)>,
 }
 
 #[derive(Clone, Debug)]
 pub struct RequestLog {
-    /// Shared between copies until one of them changes.
+    /// Copy-on-write.
     records: Arc<VecDeque<RequestRecord>>,
     most: usize,
-    /// The request that was answered last, and whether another has been asked since.
+    /// The last request answered, and whether another has been sent since.
     last_answer: Option<(RequestId, bool)>,
 }
 
@@ -42,7 +42,7 @@ impl Default for RequestLog {
 }
 
 impl RequestLog {
-    /// One that keeps them all.
+    /// A log that keeps every request.
     pub fn whole() -> Self {
         Self { most: usize::MAX, ..Self::default() }
     }
@@ -72,12 +72,12 @@ impl RequestLog {
         }
     }
 
-    /// The requests, the oldest kept one first.
+    /// The requests, oldest first.
     pub fn iter(&self) -> impl DoubleEndedIterator<Item = &RequestRecord> + ExactSizeIterator {
         self.records.iter()
     }
 
-    /// The request that was answered last, and whether another has been asked since.
+    /// The last request answered, and whether another has been sent since.
     pub(crate) fn last_answer(&self) -> Option<(&RequestRecord, bool)> {
         let (id, has_newer) = self.last_answer?;
         Some((self.records.iter().rfind(|record| record.id == id)?, has_newer))
@@ -101,7 +101,7 @@ impl RequestLog {
         }
     }
 
-    /// Requests are numbered in the order in which they are asked.
+    /// Ids increase in send order, so the records are sorted.
     fn find(&mut self, id: RequestId) -> Option<&mut RequestRecord> {
         let place = self.records.binary_search_by_key(&id, |record| record.id).ok()?;
         Arc::make_mut(&mut self.records).get_mut(place)

@@ -1,8 +1,7 @@
-//! A cluster with its observers, and the instruction that is being carried out on it.
+//! A [`Run`]: a cluster, its observers, and the instruction being executed on it.
 //!
-//! An instruction goes step by step, so that a long one never holds up a key. What the observers need they get here,
-//! with every step; so a copy of a run is the whole of what is needed to go on from it. What a statement means is
-//! decided in [`super::script`].
+//! Instructions run step by step, so a long one never delays a key press. The observers are updated after every step, so a
+//! clone of a run holds everything needed to continue from it. [`super::script`] defines what statements mean.
 
 use super::condition::Condition;
 use super::evaluate;
@@ -25,20 +24,20 @@ pub struct Run {
     observations: Observations,
     requests: RequestLog,
     checker: Checker,
-    under_way: Option<UnderWay>,
+    active: Option<ActiveInstruction>,
     remarks: Vec<Idle>,
 }
 
-/// An instruction that is not wholly done.
+/// An instruction in progress.
 #[derive(Clone, Debug)]
-struct UnderWay {
+struct ActiveInstruction {
     plan: Plan,
-    /// The name of the request that it makes.
+    /// The name for the request that it sends.
     name: Option<Name>,
 }
 
 impl Run {
-    /// A new cluster, just set up.
+    /// Starts a run on a new cluster.
     pub fn new(setup: Setup) -> Self {
         Self::of(Cluster::new(setup))
     }
@@ -50,7 +49,7 @@ impl Run {
             cluster,
             observations: Observations::default(),
             requests: RequestLog::default(),
-            under_way: None,
+            active: None,
             remarks: Vec::new(),
         }
     }
@@ -59,12 +58,12 @@ impl Run {
         self.cluster.view()
     }
 
-    /// The cluster itself, for copies that go other ways.
+    /// The underlying cluster, for forking.
     pub fn cluster(&self) -> &Cluster {
         &self.cluster
     }
 
-    /// What was counted and what requests got.
+    /// Counters, request outcomes and events seen.
     pub fn observations(&self) -> &Observations {
         &self.observations
     }
@@ -77,13 +76,13 @@ impl Run {
         &self.requests
     }
 
-    /// Whether a condition holds now; if not, how it stands instead.
+    /// Evaluates a condition now. The error describes the actual state.
     pub fn judge<'a>(&'a self, condition: &'a Condition) -> Result<(), Unmet<'a>> {
         evaluate::holds(condition, self.cluster.view(), &self.observations, &self.checker)
     }
 
-    /// Begins an instruction that [`super::script::Next::Do`] asks for, in place of one that is under way. One that
-    /// cannot begin changes nothing.
+    /// Starts an instruction from [`super::script::Next::Do`], replacing any that is in progress. On error, nothing
+    /// changes.
     pub fn begin(&mut self, instruction: &Instruction) -> Result<(), ActionError> {
         let (plan, name) = match instruction {
             Instruction::Act { action, name } => {
@@ -94,7 +93,7 @@ impl Run {
         };
         match instruction {
             Instruction::ResetCounters => self.observations.reset_counters(),
-            // That it held was judged when it was first done.
+            // The script has already checked the condition.
             Instruction::Expect(_) => self.observations.forget_events(),
             Instruction::Goal(..) => {
                 self.observations.reset_counters();
@@ -102,12 +101,12 @@ impl Run {
             }
             _ => {}
         }
-        self.under_way = Some(UnderWay { plan, name });
+        self.active = Some(ActiveInstruction { plan, name });
         self.remarks.clear();
         Ok(())
     }
 
-    /// Of a message that is not in flight, whether it was lost on its way: only who watched can tell.
+    /// Adds the reason to a missing-message error if the message was lost, which only the observations record.
     fn explained(&self, error: ActionError) -> ActionError {
         let traffic = match error {
             ActionError::NoSuchMessage(MessageChoice::On(traffic))
@@ -118,10 +117,10 @@ impl Run {
         lost.map_or(error, |(to, why)| ActionError::Absent(traffic, Absence::Lost(to, why)))
     }
 
-    /// Does the next step of the instruction under way. What happens is put after what `happened` holds already. An
-    /// error ends the instruction; what was done before stays done.
+    /// Performs the next step of the current instruction, appending its events to `happened`. An error ends the
+    /// instruction; earlier steps are not rolled back.
     pub fn advance(&mut self, happened: &mut Happenings) -> Result<Progress, ActionError> {
-        let Some(UnderWay { plan, name }) = &mut self.under_way else {
+        let Some(ActiveInstruction { plan, name }) = &mut self.active else {
             return Ok(Progress::Done);
         };
         let from = happened.events.len();
@@ -136,20 +135,20 @@ impl Run {
         }
         if progress != Ok(Progress::More) {
             self.remarks.extend_from_slice(plan.remarks());
-            self.under_way = None;
+            self.active = None;
         }
         progress
     }
 
-    /// What the next step of the instruction under way will bring, tried on a copy of the cluster.
+    /// Previews the events of the next step, on a clone of the cluster.
     pub fn look_ahead(&self, happened: &mut Happenings) {
-        if let Some(UnderWay { plan, .. }) = &self.under_way {
-            // An error is told once the step is done.
+        if let Some(ActiveInstruction { plan, .. }) = &self.active {
+            // Any error is reported when the step really runs.
             let _ = plan.clone().advance(&mut self.cluster.clone(), happened);
         }
     }
 
-    /// Does a whole instruction.
+    /// Runs an instruction to completion.
     pub fn carry_out(
         &mut self,
         instruction: &Instruction,
@@ -160,28 +159,28 @@ impl Run {
         Ok(())
     }
 
-    /// Finishes a tick that has begun, if one has.
+    /// Finishes the tick in progress, if any.
     pub fn finish_tick(&mut self, happened: &mut Happenings) -> Result<(), ActionError> {
         self.carry_out(&Instruction::act(Action::Tick(0)), happened)
     }
 
-    /// Whether an instruction is under way.
+    /// Whether an instruction is in progress.
     #[deprecated = "`advance` tells when it is done"]
     pub fn is_busy(&self) -> bool {
-        self.under_way.is_some()
+        self.active.is_some()
     }
 
-    /// The instruction under way goes no further; what was done of it stays done.
+    /// Abandons the current instruction, without rolling back its steps.
     pub fn stop(&mut self) {
-        self.under_way = None;
+        self.active = None;
     }
 
-    /// The step that the instruction under way did last, and what came of it.
+    /// The latest step of the current instruction, and its result.
     pub fn last_step(&self) -> Option<&(Step, Performed)> {
-        self.under_way.as_ref()?.plan.last()
+        self.active.as_ref()?.plan.last()
     }
 
-    /// What the last instruction had nothing to do about.
+    /// The reasons why parts of the last instruction had no effect.
     pub fn remarks(&self) -> &[Idle] {
         &self.remarks
     }

@@ -1,10 +1,10 @@
-//! What statements mean: the one interpreter of the play language, for a window and without it.
+//! Interpreter of the play language, shared by the window and headless runs.
 //!
-//! A [`Script`] is given a statement and then says, each time that it is asked, what comes [`Next`]: an instruction to
-//! be carried out, a text to be told. It looks at the run and changes nothing in it, so whoever asks decides how things
-//! are done: a window records them in its history, [`crate::play::run::Run`] alone just does them.
+//! A [`Script`] is given a statement, and then yields what comes [`Next`] on each call: an instruction to execute, or a text
+//! to show. It reads the run but never changes it, so the caller decides how to execute: the window records instructions
+//! in its history, while a plain [`crate::play::run::Run`] just executes them.
 //!
-//! To give a new statement its meaning, add what is left of it to `Rest` and say in [`Script::next`] how it goes on.
+//! To implement a new statement, add its intermediate state to `StatementState` and handle that in [`Script::next`].
 
 use super::condition::Condition;
 use super::run::Run;
@@ -15,44 +15,44 @@ use crate::node::event::words::ticks;
 use std::sync::Arc;
 use thiserror::Error;
 
-/// The statement under way, and what must be remembered of those before it.
+/// The current statement, and the state carried over from earlier ones.
 #[derive(Clone, Debug, Default)]
 pub struct Script {
-    rest: Rest,
-    /// What was broken, and an expectation that held has named it.
+    state: StatementState,
+    /// The violations that a successful expectation has named.
     named: Vec<Invariant>,
 }
 
-/// What is left of a statement.
+/// The unfinished part of a statement.
 #[derive(Clone, Debug, Default)]
-enum Rest {
-    Whole(Instruction),
-    /// Whole ticks until something holds: how many more may pass.
+enum StatementState {
+    NotStarted(Instruction),
+    /// Ticking until the condition holds, with `left` ticks to go.
     Until {
         condition: Condition,
         max: u64,
         left: u64,
     },
-    /// What is asked for and counted begins anew; the task is still to be told.
+    /// The counters and events seen have been reset; the task's text is still to be shown.
     Goal(Condition, Arc<str>),
     #[default]
     Nothing,
 }
 
-/// What a statement asks for next.
+/// The next thing that a statement requires of the caller.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub enum Next {
-    /// This is to be carried out on the run, wholly: an action, or what only its observers take note of.
+    /// Execute this on the run, to completion: an action, or an update of its observers.
     Do {
         instruction: Instruction,
-        /// It is one with what the statement did before: both are undone together.
+        /// Whether it joins the statement's previous instruction, so that both are undone together.
         joined: bool,
     },
     Tell(Arc<str>),
     Mark(Arc<str>),
-    /// The run is again as it was at the latest mark of that name.
+    /// Return the run to its state at the latest mark of this name.
     Back(Arc<str>),
-    /// The run is again as it was after this many steps of the text.
+    /// Return the run to its state after this many steps of the text.
     BackTo(u64),
     Done,
 }
@@ -61,36 +61,37 @@ pub enum Next {
 pub enum Failure {
     #[error(transparent)]
     Action(#[from] ActionError),
-    /// What was expected does not hold: what was found instead.
+    /// An expectation failed; this describes the actual state.
     #[error("{0}")]
     Unmet(String),
-    /// An invariant was broken, and nothing had said that it would be.
+    /// An invariant was violated unexpectedly.
     #[error("{}", .0.sentence())]
     Broken(Violation),
     #[error("the same steps led to a different run: this is a bug in Granary")]
     Diverged,
-    /// What was waited for did not come within this many ticks; `unmet`: how it stands instead.
+    /// An `until` timed out after `max` ticks; `unmet` describes the actual state.
     #[error("gave up after {}: {unmet}", ticks(*.max))]
     NotWithin { max: u64, unmet: String },
 }
 
 impl Script {
-    /// Takes up a statement. Of what belongs to the other half of a rule's play, nothing is done.
+    /// Starts a statement. One that belongs to the other half of a rule's play is skipped.
     pub fn begin(&mut self, statement: &Statement, run: &Run) {
         let instruction = statement.what.under(run.view().rules());
-        self.rest = instruction.cloned().map_or(Rest::Nothing, Rest::Whole);
+        self.state =
+            instruction.cloned().map_or(StatementState::Nothing, StatementState::NotStarted);
     }
 
-    /// What the statement asks for next, once all that it asked for before is done.
+    /// The statement's next requirement. The caller must have completed the previous one.
     pub fn next(&mut self, run: &Run) -> Result<Next, Failure> {
-        match std::mem::take(&mut self.rest) {
-            Rest::Whole(instruction) => self.begin_instruction(instruction, run),
-            Rest::Until { condition, max, left } => self.wait(condition, max, left, run),
-            Rest::Goal(condition, _) if run.judge(&condition).is_ok() => {
+        match std::mem::take(&mut self.state) {
+            StatementState::NotStarted(instruction) => self.begin_instruction(instruction, run),
+            StatementState::Until { condition, max, left } => self.wait(condition, max, left, run),
+            StatementState::Goal(condition, _) if run.judge(&condition).is_ok() => {
                 Err(Failure::Unmet("the goal is reached before anything is done".to_owned()))
             }
-            Rest::Goal(_, text) => Ok(Next::Tell(text)),
-            Rest::Nothing => Ok(Next::Done),
+            StatementState::Goal(_, text) => Ok(Next::Tell(text)),
+            StatementState::Nothing => Ok(Next::Done),
         }
     }
 
@@ -101,21 +102,21 @@ impl Script {
             Instruction::Expect(condition) => {
                 run.judge(&condition).map_err(|unmet| Failure::Unmet(unmet.to_string()))?;
                 self.name_violations(&condition);
-                // What was asked for is not found a second time.
+                // Clear the events seen, so that they do not match a second time.
                 if condition.asks_for_event() {
                     return this(Instruction::Expect(condition));
                 }
                 Ok(Next::Done)
             }
             Instruction::Until { condition, max } if run.view().is_mid_tick() => {
-                self.rest = Rest::Until { condition, max, left: max };
+                self.state = StatementState::Until { condition, max, left: max };
                 this(Instruction::act(Action::Tick(0)))
             }
             Instruction::Until { condition, max } => self.wait(condition, max, max, run),
             Instruction::Note(text) | Instruction::Answer(text) => Ok(Next::Tell(text.words)),
             Instruction::Ask(question) => Ok(Next::Tell(Arc::clone(&question.text))),
             Instruction::Goal(ref condition, ref text) => {
-                self.rest = Rest::Goal(condition.clone(), Arc::clone(&text.words));
+                self.state = StatementState::Goal(condition.clone(), Arc::clone(&text.words));
                 this(instruction)
             }
             Instruction::Solve(what) => self.begin_instruction(*what, run),
@@ -131,7 +132,7 @@ impl Script {
         }
     }
 
-    /// Looks whether what is waited for has come; another tick if not.
+    /// Checks the condition of an `until`, and asks for another tick if it does not hold.
     fn wait(
         &mut self,
         condition: Condition,
@@ -146,11 +147,11 @@ impl Script {
         if left == 0 {
             return Err(Failure::NotWithin { max, unmet: unmet.to_string() });
         }
-        self.rest = Rest::Until { condition, max, left: left - 1 };
+        self.state = StatementState::Until { condition, max, left: left - 1 };
         Ok(Next::Do { instruction: Instruction::act(Action::Tick(1)), joined: left < max })
     }
 
-    /// Does the next step of the statement on a run that has no history. What it tells is not heard.
+    /// Performs the statement's next step on a run without history. Texts, marks and `back` are ignored.
     pub fn advance(
         &mut self,
         run: &mut Run,
@@ -166,8 +167,7 @@ impl Script {
         Ok(Progress::More)
     }
 
-    /// An expectation has held, or a goal was reached: if it was that something is broken, that is no surprise any
-    /// more.
+    /// Marks the violations in a condition as expected. Call it when an expectation has held or a goal is reached.
     pub fn name_violations(&mut self, condition: &Condition) {
         for part in condition.parts() {
             if let Condition::Violation { invariant, is: true } = part
@@ -178,7 +178,7 @@ impl Script {
         }
     }
 
-    /// Whether no expectation that held has named what was broken here.
+    /// Whether no successful expectation has named this violation's invariant.
     pub fn is_unexpected(&self, violation: &Violation) -> bool {
         !self.named.contains(&violation.invariant)
     }

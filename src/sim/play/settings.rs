@@ -1,6 +1,6 @@
-//! The table of settings: their words, what they take, which field of the set-up they are, and where they may stand.
+//! Settings table: each setting's keyword, value syntax and setup field, and whether it can change during a run.
 //!
-//! The numbers and their meaning are in [`crate::cluster::settings`] and [`crate::node::settings`].
+//! The fields themselves are in [`crate::cluster::settings`] and [`crate::node::settings`].
 
 use super::mistake::Mistake;
 use super::parse::cursor::Cursor;
@@ -15,72 +15,72 @@ use crate::node::settings::Backtrack;
 #[derive(Clone, Copy, Debug)]
 pub struct SettingRow {
     pub word: &'static str,
-    /// A value that is not its default.
+    /// A non-default value.
     pub example: &'static str,
     /// What it sets, in one sentence.
     pub sentence: &'static str,
-    value: Value,
-    /// What the cluster is told where it changes during the run; none: it stands only in the header.
+    value: ValueSyntax,
+    /// Builds the cluster's [`Setting`] for a change during the run; `None` if it is allowed only in the header.
     during_run: Option<fn(&Setup) -> Setting>,
 }
 
-/// Which field a setting is, and how its value is written.
+/// A setting's value syntax, with access to its field.
 #[derive(Clone, Copy, Debug)]
-enum Value {
-    /// A number within bounds.
+enum ValueSyntax {
+    /// A number in this inclusive range.
     Number(u64, u64, fn(&mut Setup) -> &mut u64),
     /// `on` or `off`.
     Switch(fn(&mut Setup) -> &mut bool),
-    /// Whatever these read and write.
+    /// A custom parser and printer.
     Other(fn(&mut Cursor<'_>, &mut Setup) -> Result<(), Mistake>, fn(&Setup) -> String),
 }
 
 #[rustfmt::skip]
 pub const SETTINGS: &[SettingRow] = &[
     row("election", "off", "Election timeout in ticks, drawn at every reset; `off`: no timer runs unless `timeout` sets it.",
-        Value::Other(read_election, write_election))
+        ValueSyntax::Other(read_election, write_election))
         .during_run(|setup| Setting::Election(setup.node.election_ticks)),
     row("heartbeat", "2", "Ticks between heartbeats; below the election minimum.",
-        Value::Number(1, COUNT_MAX, |setup| &mut setup.node.heartbeat_ticks)),
+        ValueSyntax::Number(1, COUNT_MAX, |setup| &mut setup.node.heartbeat_ticks)),
     row("delay", "1..3", "Ticks that a message travels, or a range such as 1..3.",
-        Value::Other(read_delay, write_delay))
+        ValueSyntax::Other(read_delay, write_delay))
         .during_run(|setup| Setting::Delay(setup.network.delay_min, setup.network.delay_max)),
     row("loss", "10", "Percent of messages lost.",
-        Value::Number(0, 100, |setup| &mut setup.network.loss_percent))
+        ValueSyntax::Number(0, 100, |setup| &mut setup.network.loss_percent))
         .during_run(|setup| Setting::Loss(setup.network.loss_percent)),
     row("duplicate", "10", "Percent of messages that arrive twice.",
-        Value::Number(0, 100, |setup| &mut setup.network.duplicate_percent))
+        ValueSyntax::Number(0, 100, |setup| &mut setup.network.duplicate_percent))
         .during_run(|setup| Setting::Duplicate(setup.network.duplicate_percent)),
     row("sync", "2", "Ticks that a disk takes to sync; 0: at once.",
-        Value::Number(0, COUNT_MAX, |setup| &mut setup.sync_ticks))
+        ValueSyntax::Number(0, COUNT_MAX, |setup| &mut setup.sync_ticks))
         .during_run(|setup| Setting::Sync(setup.sync_ticks)),
     row("burst", "8", "How many requests the client of `load` makes at once.",
-        Value::Number(1, BURST_MAX, |setup| &mut setup.network.burst))
+        ValueSyntax::Number(1, BURST_MAX, |setup| &mut setup.network.burst))
         .during_run(|setup| Setting::Burst(setup.network.burst)),
     row("queue", "16", "The most messages in flight on one link.",
-        Value::Number(1, COUNT_MAX, |setup| &mut setup.network.link_queue_max)),
+        ValueSyntax::Number(1, COUNT_MAX, |setup| &mut setup.network.link_queue_max)),
     row("noop", "off", "Whether a new leader appends a no-op.",
-        Value::Switch(|setup| &mut setup.node.noop))
+        ValueSyntax::Switch(|setup| &mut setup.node.noop))
         .during_run(|setup| Setting::Noop(setup.node.noop)),
     row("batch", "1", "The most entries in one AppendEntries.",
-        Value::Number(1, COUNT_MAX, |setup| &mut setup.node.batch_entries_max)),
+        ValueSyntax::Number(1, COUNT_MAX, |setup| &mut setup.node.batch_entries_max)),
     row("inflight", "1", "The most unanswered AppendEntries with entries, per follower.",
-        Value::Number(1, COUNT_MAX, |setup| &mut setup.node.inflight_max)),
+        ValueSyntax::Number(1, COUNT_MAX, |setup| &mut setup.node.inflight_max)),
     row("backtrack", "one", "After a rejection, skip a whole `term`, or `one` index.",
-        Value::Other(read_backtrack, write_backtrack)),
+        ValueSyntax::Other(read_backtrack, write_backtrack)),
     row("prevote", "on", "Whether a server asks who would vote for it before it starts an election.",
-        Value::Switch(|setup| &mut setup.node.prevote)),
+        ValueSyntax::Switch(|setup| &mut setup.node.prevote)),
     row("checkquorum", "on", "Whether a leader that hears no majority steps down.",
-        Value::Switch(|setup| &mut setup.node.checkquorum)),
+        ValueSyntax::Switch(|setup| &mut setup.node.checkquorum)),
     row("snapshot", "10", "Entries between snapshots, and as many stay in the log; `off`: only by `snapshot`.",
-        Value::Other(read_snapshot, write_snapshot)),
+        ValueSyntax::Other(read_snapshot, write_snapshot)),
 ];
 
 const fn row(
     word: &'static str,
     example: &'static str,
     sentence: &'static str,
-    value: Value,
+    value: ValueSyntax,
 ) -> SettingRow {
     SettingRow { word, example, sentence, value, during_run: None }
 }
@@ -91,7 +91,7 @@ impl SettingRow {
         self
     }
 
-    /// Whether it may also stand among the actions.
+    /// Whether it can also be set after the header.
     pub fn is_action(&self) -> bool {
         self.during_run.is_some()
     }
@@ -103,27 +103,29 @@ impl SettingRow {
 
     fn read(&self, cursor: &mut Cursor<'_>, setup: &mut Setup) -> Result<(), Mistake> {
         match self.value {
-            Value::Number(low, high, field) => *field(setup) = cursor.need_number(low..=high)?,
-            Value::Switch(field) => {
+            ValueSyntax::Number(low, high, field) => {
+                *field(setup) = cursor.need_number(low..=high)?
+            }
+            ValueSyntax::Switch(field) => {
                 *field(setup) = cursor.need_choice(&[("on", true), ("off", false)])?;
             }
-            Value::Other(read, _) => read(cursor, setup)?,
+            ValueSyntax::Other(read, _) => read(cursor, setup)?,
         }
         Ok(())
     }
 
-    /// `WORD VALUE` as a set-up has it, which is left as it is.
+    /// `WORD VALUE` for a setup. The setup is not modified, but the field accessors need `&mut`.
     fn text(&self, setup: &mut Setup) -> String {
         let value = match self.value {
-            Value::Number(_, _, field) => field(setup).to_string(),
-            Value::Switch(field) => if *field(setup) { "on" } else { "off" }.to_owned(),
-            Value::Other(_, write) => write(setup),
+            ValueSyntax::Number(_, _, field) => field(setup).to_string(),
+            ValueSyntax::Switch(field) => if *field(setup) { "on" } else { "off" }.to_owned(),
+            ValueSyntax::Other(_, write) => write(setup),
         };
         format!("{} {value}", self.word)
     }
 }
 
-/// Reads a setting's word and value into a set-up.
+/// Parses a setting's keyword and value into a setup.
 pub(super) fn read_in_header(
     cursor: &mut Cursor<'_>,
     setup: &mut Setup,
@@ -134,7 +136,7 @@ pub(super) fn read_in_header(
     Ok(row)
 }
 
-/// Reads a setting that may change during the run.
+/// Parses a setting that may change during the run.
 pub(super) fn read_during_run(cursor: &mut Cursor<'_>) -> Result<Setting, Mistake> {
     let row = need_row(cursor, Vocabulary::ACTION_SETTING)?;
     let Some(setting) = row.during_run else {
@@ -147,7 +149,7 @@ pub(super) fn read_during_run(cursor: &mut Cursor<'_>) -> Result<Setting, Mistak
     Ok(setting(&setup))
 }
 
-/// The row of the word under the cursor.
+/// The row for the keyword under the cursor.
 fn need_row(
     cursor: &mut Cursor<'_>,
     vocabulary: Vocabulary,
@@ -157,7 +159,7 @@ fn need_row(
     row.ok_or_else(|| cursor.missing())
 }
 
-/// What differs from the default in a set-up, `WORD VALUE` each.
+/// `WORD VALUE` for each setting that differs from its default.
 pub(super) fn changed(setup: &Setup) -> impl Iterator<Item = String> {
     let (mut setup, mut default) = (setup.clone(), Setup::default());
     SETTINGS.iter().filter_map(move |row| {
@@ -166,7 +168,7 @@ pub(super) fn changed(setup: &Setup) -> impl Iterator<Item = String> {
     })
 }
 
-/// A setting that changes during the run, `WORD VALUE`.
+/// `WORD VALUE` for a change during the run.
 pub(super) fn text_during_run(setting: Setting) -> String {
     let mut setup = Setup::default();
     setting.put_into(&mut setup.node, &mut setup.network, &mut setup.sync_ticks);

@@ -1,6 +1,6 @@
-//! What a play says, as typed data: a set-up and a list of statements, each with its place in the text.
+//! Syntax tree of a play: a setup and a list of statements, each with its source position.
 //!
-//! No words here; they are in [`super::verbs`]. Read [`super::condition`] next.
+//! The keywords are in [`super::verbs`]. Read [`super::condition`] next.
 
 use super::condition::Condition;
 use super::lesson;
@@ -12,22 +12,22 @@ use crate::node::Rules;
 use std::fmt;
 use std::sync::Arc;
 
-/// The largest text of a play, in bytes.
+/// The maximum size of a play's text, in bytes.
 pub const TEXT_BYTES_MAX: usize = 1 << 20;
-/// The most statements of a play, as `repeat` makes them.
+/// The maximum number of statements in a play, after expanding `repeat`.
 pub const STATEMENTS_MAX: usize = 100_000;
-/// The most text that `repeat` may make of a play, in bytes: a long line repeated often is no play.
+/// The maximum size in bytes after expanding `repeat`, which guards against repeating a long line many times.
 pub const REPEATED_BYTES_MAX: usize = 64 << 20;
-/// How deep `repeat` may stand in `repeat`.
+/// The maximum nesting depth of `repeat`.
 pub const REPEAT_DEPTH_MAX: usize = 32;
-/// Unless said otherwise, the largest count.
+/// The default upper bound for counts.
 pub const COUNT_MAX: u64 = 1_000_000;
-/// The largest number that a condition compares with, and the largest term and index.
+/// The largest number in a comparison, and the largest term and index.
 pub const COMPARED_MAX: u64 = 1 << 63;
-/// How many ticks `until` goes on where it does not say.
+/// The default tick limit of `until`.
 pub const UNTIL_TICKS: u64 = 1000;
 
-/// A place in a text: line and column count from 1, the column in characters.
+/// A source position.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
 pub struct Place {
     /// From 1.
@@ -52,14 +52,13 @@ pub struct Play {
     pub title: Option<String>,
     /// One paragraph for that list.
     pub about: Option<String>,
-    /// What its cluster begins with.
     pub setup: Setup,
-    /// What is done, in order; at most [`STATEMENTS_MAX`].
+    /// At most [`STATEMENTS_MAX`].
     pub statements: Vec<Statement>,
 }
 
 impl Play {
-    /// Whether any statement asks how things are. Without one a play fails only by a broken invariant.
+    /// Whether any statement checks a condition. If none does, only a violation or a failed action can fail the play.
     pub fn expects(&self) -> bool {
         fn asks(what: &Instruction) -> bool {
             match what {
@@ -71,9 +70,8 @@ impl Play {
         self.statements.iter().any(|statement| asks(&statement.what))
     }
 
-    /// The same play with all rules on: `break` does nothing, and what was expected to be broken is to be whole.
-    /// So a play of a rule is two: what is done is the same in both, and what is told and expected of one half only
-    /// says so with a [`Half`].
+    /// The same play with all rules on: `break` is removed, and expected violations become expected not to occur. So a
+    /// rule's play has two halves with the same actions; a [`Half`] marks the notes and expectations of only one.
     #[must_use]
     pub fn mended(mut self) -> Self {
         self.setup.rules = Rules::ALL.with_behaviour(self.setup.rules.behaviour());
@@ -94,15 +92,15 @@ impl Play {
     }
 }
 
-/// One statement and where it stands. Those that `repeat` makes keep the place of their source.
+/// A statement and its position. Statements expanded from a `repeat` keep the position of their source.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct Statement {
-    /// Its first word.
+    /// The position of its first word.
     pub place: Place,
     pub what: Instruction,
 }
 
-/// For a statement that was not read from a text: it stands at its start.
+/// For statements without source text; the position is [`Place::START`].
 impl From<Instruction> for Statement {
     fn from(what: Instruction) -> Self {
         Self { place: Place::START, what }
@@ -111,56 +109,56 @@ impl From<Instruction> for Statement {
 
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub enum Instruction {
-    /// Something is done to the cluster.
+    /// An action on the cluster.
     Act {
         action: Action,
-        /// The name given to the request; only a `submit` has one.
+        /// The name given to the request, if the action sends one.
         name: Option<Name>,
     },
     Expect(Condition),
     /// Ticks until a condition holds.
     Until {
         condition: Condition,
-        /// After this many ticks without it the play fails; may be 0.
+        /// The play fails if it does not hold within this many ticks; may be 0.
         max: u64,
     },
-    /// `sent` and `rejected` count anew.
+    /// Resets `sent` and `rejected`.
     ResetCounters,
     Note(Text),
-    /// This moment has a name in the history; [`super::names::is_mark`] says which words may be one.
+    /// Names this moment in the history; see [`super::names::is_mark`] for valid names.
     Mark(Arc<str>),
-    /// A part of a lecture begins, which is planned for this minute.
+    /// Starts a chapter of a lecture, planned for this minute.
     Chapter(u64, Arc<str>),
     /// A note or an expectation that belongs to one half of a rule's play.
     Only(Half, Box<Instruction>),
-    /// A question to the student. An [`Instruction::Answer`] below it tells what became of it.
+    /// A question for the student, resolved by a later [`Instruction::Answer`].
     Ask(Arc<Question>),
-    /// A text that first says what became of the latest question without an answer; [`super::lesson::asked`] finds it.
+    /// A text that resolves the latest unanswered question, which [`super::lesson::asked`] finds.
     Answer(Text),
-    /// The student's turn, until the condition holds; [`super::lesson::task`] has what belongs to it.
+    /// The student's turn, until the condition holds; [`super::lesson::task`] collects its parts.
     Goal(Condition, Text),
-    /// In a window, the student plays this server from here on, or none.
+    /// In a window, the student role-plays this server from here on; `None` ends that.
     Be(Option<NodeId>),
-    /// Below a goal: nothing else may be done. Several add up.
+    /// Below a goal: only these actions are allowed. Several such lists are combined.
     Allow(Vec<Allowed>),
-    /// Below a goal: shown on request, one after the other.
+    /// Below a goal: a hint, shown on request. `None` is `hint off`.
     Hint(Option<Arc<str>>),
     /// Below a goal: a line of the model solution, an [`Instruction::Act`] or [`Instruction::Until`].
     Solve(Box<Instruction>),
-    /// The cluster is again as it was at the latest [`Instruction::Mark`] of that name above.
+    /// Returns the cluster to its state at the latest [`Instruction::Mark`] of this name.
     Back(Arc<str>),
-    /// The cluster is again as it was after this many steps that the text did from its first statement on.
+    /// Returns the cluster to its state after this many steps of the text, counted from its first statement.
     BackTo(u64),
-    /// Below a goal: what the student is told is missing while the condition does not hold.
+    /// Below a goal: tells the student what is missing while the condition does not hold.
     Need(Condition, Arc<str>),
 }
 
-/// What a play tells the student.
+/// A text for the student.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct Text {
     /// One or two sentences.
     pub words: Arc<str>,
-    /// Whether the stores of all nodes are shown below it, as `kv` asks.
+    /// Whether all nodes' stores are shown below it (the `kv` option).
     pub kv: bool,
 }
 
@@ -170,15 +168,15 @@ impl<T: Into<Arc<str>>> From<T> for Text {
     }
 }
 
-/// The letters that answers go by, in their order.
+/// The labels of a question's choices, in order.
 pub const ANSWER_LETTERS: [char; 4] = ['A', 'B', 'C', 'D'];
 
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct Question {
     pub text: Arc<str>,
-    /// Two to four, in the order in which they are shown.
+    /// Two to four, in display order.
     pub choices: Vec<Choice>,
-    /// Which of them is right, from 0.
+    /// The index of the right choice.
     pub right: usize,
 }
 
@@ -186,25 +184,25 @@ pub struct Question {
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct Choice {
     pub text: Arc<str>,
-    /// For a student who chose it.
+    /// Feedback for a student who chose it.
     pub reply: Option<Arc<str>>,
 }
 
-/// What the student may do to reach a goal.
+/// An entry in a goal's allow list.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct Allowed {
-    /// A verb, or more of the beginning of a statement, such as `set delay`.
+    /// A verb, or a longer statement prefix such as `set delay`.
     pub beginning: Arc<str>,
-    /// How many times at most; `None`: as often as wanted.
+    /// The maximum number of uses; `None` is unlimited.
     pub times: Option<u64>,
 }
 
-/// A half of a rule's play. What is done is the same in both; what is told and expected may differ.
+/// A half of a rule's play. Both halves have the same actions, but their notes and expectations may differ.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Half {
     /// While a rule is off.
     Broken,
-    /// While all rules are in force.
+    /// While all rules are on.
     Whole,
 }
 
@@ -213,7 +211,7 @@ impl Half {
     #[deprecated = "`under` tells which one is played"]
     pub const ALL: [Self; 2] = [Self::Broken, Self::Whole];
 
-    /// The verb that makes a statement belong to it.
+    /// The verb that assigns a statement to this half.
     #[deprecated = "`verbs::instruction_text` writes the whole statement"]
     pub fn word(self) -> &'static str {
         match self {
@@ -222,14 +220,14 @@ impl Half {
         }
     }
 
-    /// The half that is played while these rules are in force.
+    /// The half that runs under these rules.
     pub fn under(rules: Rules) -> Self {
         if rules.all_hold() { Self::Whole } else { Self::Broken }
     }
 }
 
 impl Instruction {
-    /// What there is to do while these rules are in force; `None` for what belongs to the other half.
+    /// The instruction to run under these rules; `None` if it belongs to the other half.
     pub fn under(&self, rules: Rules) -> Option<&Self> {
         match self {
             Self::Only(half, what) => (*half == Half::under(rules)).then_some(what),
@@ -246,7 +244,7 @@ impl Instruction {
         matches!(self, Self::Goal(..))
     }
 
-    /// What it says to the student. The play stops there, so that it can be read.
+    /// Its text for the student, if any. The play stops at such a statement so that it can be read.
     pub fn words(&self) -> Option<&Arc<str>> {
         match self {
             Self::Note(text) | Self::Answer(text) | Self::Goal(_, text) => Some(&text.words),
@@ -264,7 +262,7 @@ impl Instruction {
         }
     }
 
-    /// The server whose membership it changes: it may be new.
+    /// The server whose membership it changes, which may be a new one.
     pub fn named_server(&self) -> Option<NodeId> {
         match self {
             Self::Act { action: Action::Submit(_, Request::Members(change)), .. } => {
@@ -275,7 +273,7 @@ impl Instruction {
         }
     }
 
-    /// What is done to the cluster; `None` where only observers take note of something.
+    /// Its action on the cluster, if it is an [`Instruction::Act`].
     pub fn action(&self) -> Option<&Action> {
         match self {
             Self::Act { action, .. } => Some(action),
@@ -283,12 +281,12 @@ impl Instruction {
         }
     }
 
-    /// Whether it does nothing but let time pass.
+    /// Whether it only advances time.
     pub fn passes_time(&self) -> bool {
         self.action().is_some_and(Action::passes_time)
     }
 
-    /// Something is done that has no name.
+    /// An action without a request name.
     pub fn act(action: Action) -> Self {
         Self::Act { action, name: None }
     }

@@ -1,6 +1,6 @@
-//! Words, strings and symbols, each with its place. Knows no verb.
+//! Tokenizer: splits text into words, strings and symbols, each with its position. It knows no keywords.
 //!
-//! `$i` is found here and filled in by `super::parse`: a token remembers where it stood.
+//! A token records where `$i` occurred in it; `super::parse` substitutes the value.
 
 use super::mistake::{Mistake, shown};
 use super::statement::Place;
@@ -9,13 +9,13 @@ use std::borrow::Cow;
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct Token<'a> {
     pub kind: TokenKind<'a>,
-    /// Its first character.
+    /// The position of its first character.
     pub place: Place,
     /// The column after its last character.
     pub end_column: u64,
 }
 
-/// What a token is. Spellings are boxed, so that a text of a million symbols takes no more memory than it may.
+/// The kind of a token. Spellings are boxed to keep tokens small, since a text can have a million symbols.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub enum TokenKind<'a> {
     /// Letters, digits, `_`, inner `.` and `-`, and `$i`.
@@ -25,17 +25,17 @@ pub enum TokenKind<'a> {
     LineEnd,
 }
 
-/// The text of a word or string, without the `$i` in it.
+/// The text of a word or string, with slots for `$i`.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct Spelling<'a> {
-    /// The text, `$i` cut out and escapes resolved.
+    /// The text, with `$i` removed and escapes resolved.
     pub text: Cow<'a, str>,
-    /// Where `$i` was, in bytes of that text, in rising order.
+    /// The byte offsets of `$i` in that text, ascending.
     pub slots: Vec<usize>,
 }
 
 impl Spelling<'_> {
-    /// The text with this in every place where `$i` was.
+    /// The text with `with` in every slot.
     pub fn filled(&self, with: &str) -> String {
         let mut filled =
             String::with_capacity(self.text.len().saturating_add(self.slots.len() * with.len()));
@@ -50,7 +50,7 @@ impl Spelling<'_> {
     }
 }
 
-/// What stands alone, with or without blanks around it.
+/// Punctuation, which needs no spaces around it.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Symbol {
     Arrow,
@@ -71,7 +71,7 @@ pub enum Symbol {
     CloseSet,
 }
 
-/// Every symbol with its spellings: the longest first, the one that is written last.
+/// Every spelling of every symbol. Longer ones precede their prefixes; a symbol's last spelling is the one printed.
 pub const SYMBOLS: &[(&str, Symbol)] = &[
     ("→", Symbol::Arrow),
     ("▸", Symbol::Arrow),
@@ -107,13 +107,13 @@ impl Symbol {
     }
 }
 
-/// A text in tokens, as far as it can be read.
+/// A tokenized text, up to its first error.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct Tokens<'a> {
-    /// The tokens; a line ends with a [`TokenKind::LineEnd`], unless its `|` lets it go on in the next. Up to the line
-    /// of the mistake, where there is one.
+    /// Each line ends with a [`TokenKind::LineEnd`], unless a trailing `|` continues it. After an error, the list stops
+    /// before that line.
     pub list: Vec<Token<'a>>,
-    /// The first thing that is no token.
+    /// The first lexical error.
     pub mistake: Option<Mistake>,
     pub end: Place,
 }
@@ -136,7 +136,7 @@ pub fn tokens(text: &str) -> Tokens<'_> {
     Tokens { list, mistake: None, end }
 }
 
-/// One line, read up to a byte.
+/// The tokenizer for one line; `at` is the byte offset.
 struct LineReader<'a> {
     line: &'a str,
     at: usize,
@@ -178,7 +178,7 @@ impl<'a> LineReader<'a> {
         let Some((spelling, symbol)) = symbol else {
             let first = self.rest().chars().next().unwrap_or(' ');
             let (shown, number) = (shown(&first.to_string()), u32::from(first));
-            // A character that looks like a right one is told from it by its number.
+            // Show the code point, since the character may look just like a valid one.
             let found = if first.is_ascii() {
                 format!("`{shown}`")
             } else {
@@ -213,7 +213,7 @@ impl<'a> LineReader<'a> {
         Spelling { text, slots }
     }
 
-    /// How many bytes of a word stand there: 2 for `$i`, 1 for a letter, a digit or `_`, 0 for anything else.
+    /// The length of the word element at this offset: 2 for `$i`, 1 for a letter, digit or `_`, otherwise 0.
     fn piece(&self, ahead: usize) -> usize {
         match self.rest().as_bytes().get(ahead..) {
             Some([b'$', b'i', ..]) => 2,
@@ -222,7 +222,7 @@ impl<'a> LineReader<'a> {
         }
     }
 
-    /// After a piece of a word: whether a `.` or `-` stands there with another piece after it.
+    /// Whether there is a `.` or `-` at this offset, followed by another word element.
     fn is_inner(&self, ahead: usize) -> bool {
         let mark = self.rest().as_bytes().get(ahead);
         matches!(mark, Some(b'.' | b'-')) && self.piece(ahead + 1) > 0

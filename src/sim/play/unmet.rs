@@ -1,6 +1,6 @@
-//! Why a condition does not hold, in words for students and engineers alike.
+//! Failure messages for conditions, worded for students and engineers alike.
 //!
-//! A sentence says what is so, and after `not` what was wished for: `s1's term is 1, not 2`.
+//! A sentence gives the actual value, then the expected one: `s1's term is 1, not 2`.
 
 use super::condition::{
     Bound, Comparison, Condition, ExpectedOutcome, FieldTest, MessageField, Operator, Same, Value,
@@ -24,7 +24,7 @@ use crate::node::event::words::{count, nodes};
 use crate::transport::{InFlight, MessageKind};
 use thiserror::Error;
 
-/// Why a condition does not hold. Displayed, it is one sentence without its full stop: `s2's term is 3, not 5`.
+/// The reason that a condition does not hold. Displays as a sentence without its full stop: `s2's term is 3, not 5`.
 #[derive(Clone, Copy, Debug, Error)]
 pub enum Unmet<'a> {
     #[error("{}", leads(*.found, *.wanted))]
@@ -37,7 +37,7 @@ pub enum Unmet<'a> {
     Field(NodeView<'a>, &'a FieldTest),
     #[error("the {what}s of {one} and {other} differ", what = same_word(*.0), one = .1, other = .2)]
     Differ(Same, NodeId, NodeId),
-    /// A request got something else; `None`: nothing yet.
+    /// A request has a different outcome; `found` is `None` while it is pending.
     #[error("{}", request(.name, *.found, .expected))]
     Request { name: &'a Name, found: Option<&'a Outcome>, expected: &'a ExpectedOutcome },
     #[error("{}{}", counted(*.what, *.found), instead(&Comparison::Number(*.bound)))]
@@ -46,7 +46,7 @@ pub enum Unmet<'a> {
     NotQuiet(&'a InFlight),
     #[error("no message {} is in flight", traffic_text(*.0))]
     NoMessage(Traffic),
-    /// The first match says something else, or has no such field.
+    /// The first matching message has a different value, or no such field.
     #[error("{}", message_field(.0, .1, .2))]
     Message(&'a InFlight, MessageField, &'a Comparison),
     #[error("the event `{}` has not happened", event_text(.0))]
@@ -65,7 +65,7 @@ pub enum Counted {
     Rejected(Link),
 }
 
-/// Events that tasks often wait for, each as something that a server has done.
+/// Events that tasks often wait for, with the words that complete "s1 has ...".
 const DONE: [(&str, &str); 14] = [
     ("already-held", "received an entry that it already has"),
     ("append-refused", "rejected an append"),
@@ -84,7 +84,7 @@ const DONE: [(&str, &str); 14] = [
 ];
 
 impl Unmet<'_> {
-    /// The same for a student, who does not know the play's names for events and requests.
+    /// The message for a student, who does not know the play's names for events and requests.
     pub fn in_task(&self, view: ClusterView<'_>) -> String {
         match self {
             Self::NoEvent(Condition::Event { kind, node, detail }) => {
@@ -139,7 +139,7 @@ fn no_node(wanted: &Nodes) -> String {
     }
 }
 
-/// Why a server keeps an entry that the leader lacks; `None` where it has no such entry.
+/// The reason that a server keeps an entry that the leader lacks; `None` if it has no such entry.
 fn kept(view: ClusterView<'_>, id: NodeId) -> Option<String> {
     let (node, leader) = (view.node(id)?, view.node(view.leader()?)?);
     let last = leader.log().last();
@@ -204,7 +204,7 @@ fn field(node: NodeView<'_>, test: &FieldTest) -> String {
     }
 }
 
-/// `entry 3 is not committed at s1, only up to entry 2`: how far something has come on a log.
+/// Describes an index that is too low or too high: `entry 3 is not committed at s1; the last such entry is 2`.
 fn reached(found: u64, with: &Comparison, done: &str) -> String {
     let least = match with {
         Comparison::Number(Bound { operator: Operator::Equal | Operator::AtLeast, number }) => {
@@ -223,7 +223,7 @@ fn reached(found: u64, with: &Comparison, done: &str) -> String {
     }
 }
 
-/// Where a log is first other than wished.
+/// Describes the first difference from the expected log.
 fn difference(log: &RaftLog, wanted: &LogLiteral) -> String {
     let found = LogLiteral::of(log);
     let at = Index(found.same_through(wanted).0 + 1);
@@ -305,14 +305,14 @@ fn message_field(flight: &InFlight, field: MessageField, with: &Comparison) -> S
     }
 }
 
-/// The most characters of a value that a sentence shows.
+/// The maximum number of characters of a value in a sentence.
 const VALUE_CHARS_MAX: usize = 200;
 
 fn brief(value: &str) -> String {
     shortened(value, VALUE_CHARS_MAX)
 }
 
-/// `, not 5` or `, expected less than 5`: what was wished for in the place of what was found.
+/// The expected value as a suffix: `, not 5` or `, expected less than 5`.
 fn instead(with: &Comparison) -> String {
     match with {
         Comparison::Number(Bound { operator: Operator::NotEqual, .. })

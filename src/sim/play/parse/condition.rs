@@ -1,4 +1,4 @@
-//! Conditions: one small function for each word that begins one.
+//! Condition parser: one small function per leading keyword.
 
 use super::cursor::Cursor;
 use super::fields::{self, need_bound};
@@ -18,13 +18,13 @@ pub struct ConditionRow {
     pub usage: &'static [&'static str],
     /// When it holds, in one sentence.
     pub sentence: &'static str,
-    /// Statements that show it and hold in any new cluster of five.
+    /// Example statements, which pass in any new cluster of five.
     pub example: &'static str,
-    /// Reads the rest of it.
+    /// Parses what follows the keyword.
     read: fn(&mut Cursor<'_>) -> Read,
 }
 
-/// Every word that begins a condition, besides nodes and names of requests.
+/// Every keyword that starts a condition. A node or a request name can start one too.
 #[rustfmt::skip]
 pub const CONDITIONS: &[ConditionRow] = &[
     row("leader", &["leader", "leader s1"], "The live leader of the highest term is this server; without a name, any server.",
@@ -70,7 +70,7 @@ const fn row(
 const ANY_LINK: Link = Link { from: None, to: None };
 const ANY_TRAFFIC: Traffic = Traffic { link: ANY_LINK, kind: None };
 
-/// A whole condition, or several with `and` between them; what follows is left.
+/// Parses one condition, or several joined by `and`, and stops after the last.
 pub fn condition(cursor: &mut Cursor<'_>) -> Read {
     let first = single(cursor)?;
     let mut conditions = vec![first];
@@ -111,7 +111,7 @@ fn leader(cursor: &mut Cursor<'_>) -> Read {
     cursor.want(Wanted::Of(Vocabulary::FIELD));
     cursor.want(Wanted::Word("max"));
     cursor.want(Wanted::End);
-    // Behind the condition of a `goal` stands its text.
+    // In a `goal`, the condition is followed by the text.
     let ends = cursor.is_at_end() || cursor.is_quoted();
     if ends || matches!(cursor.word(), Some("max" | AND)) {
         return Ok(Condition::Leader(None));
@@ -170,7 +170,7 @@ fn request(cursor: &mut Cursor<'_>) -> Read {
     };
     cursor.advance();
     let is = fields::need_is(cursor)?;
-    cursor.want(Wanted::Said("a value in double quotes"));
+    cursor.want(Wanted::Described("a value in double quotes"));
     let outcome = match cursor.take_quoted() {
         Some(value) => ExpectedOutcome::Value(value.as_bytes().into()),
         None => cursor.need_choice(OUTCOMES)?,
@@ -202,7 +202,7 @@ fn event(cursor: &mut Cursor<'_>) -> Read {
     };
     cursor.advance();
     let node = cursor.take_node()?;
-    cursor.want(Wanted::Said("a reason or outcome"));
+    cursor.want(Wanted::Described("a reason or outcome"));
     let detail = cursor.word().filter(|word| !["max", AND].contains(word));
     if detail.is_some() {
         cursor.advance();

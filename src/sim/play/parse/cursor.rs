@@ -1,7 +1,7 @@
-//! The words of one statement, read from the left, and what was looked for at the place where reading stops.
+//! Token cursor over one statement, which tracks what was expected at the current position.
 //!
-//! Every look leaves a trace, so that a mistake can say all that is expected there, and completion can offer it,
-//! without a second grammar. A look that finds its word moves on.
+//! Every attempt to match is recorded, so errors can list all alternatives and completion can offer them, without a second
+//! grammar. `take_*` methods advance if they match; `need_*` methods also fail if they do not.
 
 use super::scope::Scope;
 use super::wanted::{Vocabulary, Wanted, listed};
@@ -13,13 +13,12 @@ use crate::play::token::{Symbol, Token, TokenKind};
 use crate::play::verbs::verb_called;
 use std::ops::RangeInclusive;
 
-/// Reads one statement.
 pub struct Cursor<'t> {
     tokens: &'t [Token<'t>],
-    /// The same tokens as words of the language are read from them.
+    /// The tokens that keywords are read from: `tokens`, or a lowercase copy.
     words: &'t [Token<'t>],
     at: usize,
-    /// Where a word is missed that should follow the last one.
+    /// The position reported for a missing word at the end.
     end: Place,
     scope: &'t Scope,
     wanted: Vec<Wanted>,
@@ -30,7 +29,7 @@ impl<'t> Cursor<'t> {
         Self { tokens, words: tokens, at: 0, end, scope, wanted: Vec::new() }
     }
 
-    /// Reads words of the language from these tokens; keys, values and names stay as they were typed.
+    /// Reads keywords from these tokens instead; keys, values and names stay as typed.
     pub(super) fn with_words(self, words: &'t [Token<'t>]) -> Self {
         Self { words, ..self }
     }
@@ -39,12 +38,12 @@ impl<'t> Cursor<'t> {
         self.scope
     }
 
-    /// Where the next word stands, or is missed.
+    /// The position of the next token, or of the statement's end.
     pub fn place(&self) -> Place {
         self.peek(0).map_or(self.end, |token| token.place)
     }
 
-    /// Where the statement begins.
+    /// The position of the statement's first token.
     pub fn first_place(&self) -> Place {
         self.tokens.first().map_or(self.end, |token| token.place)
     }
@@ -53,22 +52,20 @@ impl<'t> Cursor<'t> {
         self.at >= self.tokens.len()
     }
 
-    /// The token this many places ahead.
     pub fn peek(&self, ahead: usize) -> Option<&'t Token<'t>> {
         self.tokens.get(self.at + ahead)
     }
 
-    /// The word of the language there, if a word stands there that is not quoted.
+    /// The next token as a keyword, if it is an unquoted word.
     pub fn word(&self) -> Option<&'t str> {
         unquoted(self.words.get(self.at)?)
     }
 
-    /// The same word as it was typed, for names.
+    /// Like [`Self::word`], but in its original case, for names.
     pub fn name(&self) -> Option<&'t str> {
         unquoted(self.peek(0)?)
     }
 
-    /// Whether this symbol stands this many places ahead.
     pub fn is_symbol(&self, ahead: usize, symbol: Symbol) -> bool {
         self.peek(ahead).is_some_and(|token| token.kind == TokenKind::Symbol(symbol))
     }
@@ -77,13 +74,13 @@ impl<'t> Cursor<'t> {
         self.peek(0).is_some_and(|token| matches!(token.kind, TokenKind::Quoted(_)))
     }
 
-    /// Moves on; what was looked for here has been found.
+    /// Consumes a token, and clears the expected alternatives.
     pub fn advance(&mut self) {
         self.at += 1;
         self.wanted.clear();
     }
 
-    /// Says what else would have been taken here.
+    /// Records an alternative that would be accepted here.
     pub fn want(&mut self, wanted: Wanted) {
         self.wanted.push(wanted);
     }
@@ -114,7 +111,7 @@ impl<'t> Cursor<'t> {
         if self.take_symbol(symbol) { Ok(()) } else { Err(self.missing()) }
     }
 
-    /// One of these words, with what it stands for.
+    /// Takes one of these keywords, and returns its value.
     pub fn take_choice<T: Clone>(&mut self, choices: &[(&'static str, T)]) -> Option<T> {
         for (word, _) in choices {
             self.want(Wanted::Word(word));
@@ -129,7 +126,7 @@ impl<'t> Cursor<'t> {
         self.take_choice(choices).ok_or_else(|| self.missing())
     }
 
-    /// A node, if the word there has its shape; it must be one of the cluster's.
+    /// Takes a node if the word looks like one. It is an error if the cluster has no such node.
     pub fn take_node(&mut self) -> Result<Option<NodeId>, Mistake> {
         self.want(Wanted::Of(Vocabulary::NODE));
         let Some(node) = self.word().and_then(node_word) else {
@@ -144,7 +141,7 @@ impl<'t> Cursor<'t> {
         self.take_node()?.ok_or_else(|| self.missing())
     }
 
-    /// The same, or the next new one.
+    /// Parses an existing node, or the next new one.
     pub fn need_node_or_new(&mut self) -> Result<NodeId, Mistake> {
         self.want(Wanted::Of(Vocabulary::NODE_OR_NEW));
         let (nodes, node) = (self.scope.nodes, self.word().and_then(node_word));
@@ -164,7 +161,7 @@ impl<'t> Cursor<'t> {
         Ok(node)
     }
 
-    /// The node must be one of the cluster's.
+    /// Checks that the cluster has this node.
     pub fn check_node(&self, node: NodeId) -> Result<(), Mistake> {
         let nodes = self.scope.nodes;
         if node.0 <= nodes {
@@ -177,7 +174,7 @@ impl<'t> Cursor<'t> {
         Err(Mistake::unexpected(self.place(), self.found(), expected))
     }
 
-    /// A number, if the word there is one; it must lie within the bounds.
+    /// Takes a number if the word is one. It is an error if it is out of bounds.
     pub fn take_number(&mut self, bounds: RangeInclusive<u64>) -> Result<Option<u64>, Mistake> {
         self.want(Wanted::Number(*bounds.start(), *bounds.end()));
         let Some(word) = self.word().filter(|word| is_number(word)) else {
@@ -194,7 +191,7 @@ impl<'t> Cursor<'t> {
     }
 
     pub fn need_text(&mut self, what: &'static str) -> Result<&'t str, Mistake> {
-        self.want(Wanted::Said(what));
+        self.want(Wanted::Described(what));
         match self.peek(0).map(|token| &token.kind) {
             Some(TokenKind::Word(spelling) | TokenKind::Quoted(spelling)) => {
                 self.advance();
@@ -205,11 +202,10 @@ impl<'t> Cursor<'t> {
     }
 
     pub fn need_quoted(&mut self, what: &'static str) -> Result<&'t str, Mistake> {
-        self.want(Wanted::Said(what));
+        self.want(Wanted::Described(what));
         self.take_quoted().ok_or_else(|| self.missing())
     }
 
-    /// A string, if one stands there.
     pub fn take_quoted(&mut self) -> Option<&'t str> {
         match self.peek(0).map(|token| &token.kind) {
             Some(TokenKind::Quoted(spelling)) => {
@@ -225,7 +221,7 @@ impl<'t> Cursor<'t> {
         if self.is_at_end() { Ok(()) } else { Err(self.missing()) }
     }
 
-    /// The mistake that nothing of what was looked for stands here.
+    /// The error for finding none of the expected alternatives here.
     pub fn missing(&self) -> Mistake {
         let hint = self.word().and_then(|word| {
             let candidates: Vec<_> =
@@ -234,7 +230,7 @@ impl<'t> Cursor<'t> {
             let wants_verb = self.wanted.contains(&Wanted::Of(Vocabulary::VERB));
             near.or_else(|| verb_called(word).filter(|_| wants_verb)).map(str::to_owned)
         });
-        // Where the statement ends, that end is not what is missed.
+        // At the end of the statement, do not list the end as expected.
         let is_missed = |wanted: &&Wanted| !self.is_at_end() || **wanted != Wanted::End;
         let missed: Vec<Wanted> = self.wanted.iter().filter(is_missed).copied().collect();
         let shows_words = hint.is_none() && self.word().is_some();
@@ -250,7 +246,7 @@ impl<'t> Cursor<'t> {
         Mistake { place: self.place(), fault }
     }
 
-    /// What stands here, as a mistake shows it.
+    /// The next token, as an error quotes it.
     pub fn found(&self) -> String {
         match self.peek(0).map(|token| &token.kind) {
             Some(TokenKind::Word(spelling)) => format!("`{}`", shown(&spelling.text)),

@@ -1,7 +1,7 @@
-//! From an outline to statements: `repeat` is carried out, `$i` filled in, names and counts are kept.
+//! Expansion of an outline into statements: unrolls `repeat`, substitutes `$i`, and tracks names and size limits.
 
 use super::cursor::Cursor;
-use super::outline::{Item, Span};
+use super::outline::{OutlineItem, TokenSpan};
 use super::scope::Scope;
 use crate::play::mistake::Mistake;
 use crate::play::statement::{Instruction, Place, REPEATED_BYTES_MAX, STATEMENTS_MAX, Statement};
@@ -9,14 +9,13 @@ use crate::play::token::{Spelling, Token, TokenKind};
 use crate::play::verbs::{Form, verb_named};
 use std::borrow::Cow;
 
-/// Makes statements of items.
 pub(super) struct Expander<'t> {
     tokens: &'t [Token<'t>],
     pub(super) scope: Scope,
     pub(super) statements: Vec<Statement>,
-    /// Bytes of all statements so far.
+    /// The total size of the statements so far.
     bytes: usize,
-    /// Where the tokens of the last statement begin, if they mean the same when they are read again.
+    /// The first token index of the previous statement, if parsing it again would give the same result.
     repeatable: Option<usize>,
 }
 
@@ -25,15 +24,19 @@ impl<'t> Expander<'t> {
         Self { tokens, scope, statements: Vec::new(), bytes: 0, repeatable: None }
     }
 
-    /// All of the items, with the number of the innermost repetition, where there is one.
-    pub(super) fn items(&mut self, items: &[Item], turn: Option<u64>) -> Result<(), Mistake> {
+    /// Expands the items. `iteration` is the counter of the innermost `repeat`, if any.
+    pub(super) fn items(
+        &mut self,
+        items: &[OutlineItem],
+        iteration: Option<u64>,
+    ) -> Result<(), Mistake> {
         for item in items {
             match item {
-                Item::Simple(span) => self.simple(span, turn)?,
-                Item::Repeat { head, body } => {
-                    let turns = self.turns(head, turn)?;
-                    for turn in 1..=turns {
-                        self.items(body, Some(turn))?;
+                OutlineItem::Simple(span) => self.simple(span, iteration)?,
+                OutlineItem::Repeat { head, body } => {
+                    let iterations = self.iterations(head, iteration)?;
+                    for iteration in 1..=iterations {
+                        self.items(body, Some(iteration))?;
                     }
                 }
             }
@@ -41,19 +44,19 @@ impl<'t> Expander<'t> {
         Ok(())
     }
 
-    fn turns(&self, head: &Span, turn: Option<u64>) -> Result<u64, Mistake> {
-        let tokens = filled(&self.tokens[head.tokens.clone()], turn)?;
+    fn iterations(&self, head: &TokenSpan, iteration: Option<u64>) -> Result<u64, Mistake> {
+        let tokens = filled(&self.tokens[head.tokens.clone()], iteration)?;
         let mut cursor = Cursor::new(&tokens, head.end, &self.scope);
         cursor.advance();
-        let turns = cursor.need_number(1..=STATEMENTS_MAX as u64)?;
+        let iterations = cursor.need_number(1..=STATEMENTS_MAX as u64)?;
         cursor.need_end()?;
-        Ok(turns)
+        Ok(iterations)
     }
 
-    fn simple(&mut self, span: &Span, turn: Option<u64>) -> Result<(), Mistake> {
+    fn simple(&mut self, span: &TokenSpan, iteration: Option<u64>) -> Result<(), Mistake> {
         let source = &self.tokens[span.tokens.clone()];
         let place = source.first().map_or(span.end, |token| token.place);
-        let tokens = filled(source, turn)?;
+        let tokens = filled(source, iteration)?;
         self.count(&tokens, place)?;
         if self.repeatable == Some(span.tokens.start) {
             self.statements.extend_from_within(self.statements.len() - 1..);
@@ -68,7 +71,7 @@ impl<'t> Expander<'t> {
         let is_repeatable = keeps_scope && matches!(tokens, Cow::Borrowed(_));
         self.repeatable = is_repeatable.then_some(span.tokens.start);
         self.scope.nodes = self.scope.nodes.max(named);
-        if let (Instruction::Mark(name), None) = (&what, turn) {
+        if let (Instruction::Mark(name), None) = (&what, iteration) {
             self.scope.marks.insert(name.clone());
         }
         self.statements.push(Statement { place, what });
@@ -99,10 +102,10 @@ fn length(kind: &TokenKind<'_>) -> usize {
     }
 }
 
-/// The tokens with `$i` filled in. Outside a repetition it stands for itself in a string, and is a mistake in a word.
+/// Substitutes `$i`. Outside a `repeat`, it is literal in a string and an error in a word.
 pub(super) fn filled<'a>(
     tokens: &'a [Token<'a>],
-    turn: Option<u64>,
+    iteration: Option<u64>,
 ) -> Result<Cow<'a, [Token<'a>]>, Mistake> {
     let has_slots = |token: &Token<'_>| match &token.kind {
         TokenKind::Word(spelling) | TokenKind::Quoted(spelling) => !spelling.slots.is_empty(),
@@ -111,11 +114,11 @@ pub(super) fn filled<'a>(
     if !tokens.iter().any(has_slots) {
         return Ok(Cow::Borrowed(tokens));
     }
-    let number = turn.map_or_else(|| "$i".to_owned(), |turn| turn.to_string());
+    let number = iteration.map_or_else(|| "$i".to_owned(), |iteration| iteration.to_string());
     let fill = |token: &Token<'a>| {
         let mut token = token.clone();
         match &mut token.kind {
-            TokenKind::Word(spelling) if turn.is_none() && !spelling.slots.is_empty() => {
+            TokenKind::Word(spelling) if iteration.is_none() && !spelling.slots.is_empty() => {
                 let why = "`$i` works only inside a `repeat`";
                 return Err(Mistake::impossible(token.place, why));
             }
@@ -134,29 +137,29 @@ fn fill(spelling: &mut Spelling<'_>, number: &str) {
     }
 }
 
-/// One whole statement as it stands; or else with the words of the language in small letters, as for `ELECT S1`.
+/// Parses a statement as typed, or else with its keywords in lowercase, as for `ELECT S1`.
 fn in_any_case(tokens: &[Token<'_>], end: Place, scope: &Scope) -> Result<Instruction, Mistake> {
     statement(&mut Cursor::new(tokens, end, scope)).or_else(|mistake| {
-        let small = in_small_letters(tokens);
-        let read = statement(&mut Cursor::new(tokens, end, scope).with_words(&small));
-        // Of two readings, the one that came further was meant.
+        let lower = lowercased(tokens);
+        let read = statement(&mut Cursor::new(tokens, end, scope).with_words(&lower));
+        // Report the error of the attempt that got further.
         read.map_err(|other| if other.place < mistake.place { mistake } else { other })
     })
 }
 
-/// The tokens without capitals in their words.
-pub(super) fn in_small_letters<'a>(tokens: &'a [Token<'a>]) -> Cow<'a, [Token<'a>]> {
-    let mut small = Cow::Borrowed(tokens);
+/// The tokens with their unquoted words in lowercase.
+pub(super) fn lowercased<'a>(tokens: &'a [Token<'a>]) -> Cow<'a, [Token<'a>]> {
+    let mut lower = Cow::Borrowed(tokens);
     for (at, token) in tokens.iter().enumerate() {
         if let TokenKind::Word(spelling) = &token.kind
             && spelling.text.contains(|letter: char| letter.is_ascii_uppercase())
         {
             let text = Cow::Owned(spelling.text.to_ascii_lowercase());
             let spelling = Spelling { text, slots: spelling.slots.clone() };
-            small.to_mut()[at].kind = TokenKind::Word(Box::new(spelling));
+            lower.to_mut()[at].kind = TokenKind::Word(Box::new(spelling));
         }
     }
-    small
+    lower
 }
 
 pub fn statement(cursor: &mut Cursor<'_>) -> Result<Instruction, Mistake> {

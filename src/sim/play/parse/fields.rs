@@ -1,4 +1,4 @@
-//! `FIELD OP VALUE`: which field, how it is compared, and with what.
+//! Parser for field tests: `FIELD OP VALUE`.
 
 use super::cursor::Cursor;
 use super::wanted::{Vocabulary, Wanted};
@@ -11,12 +11,11 @@ use crate::play::statement::COMPARED_MAX;
 use crate::play::token::Symbol;
 use std::collections::BTreeMap;
 
-/// A test of a field; one must stand there.
 pub(super) fn need_test(cursor: &mut Cursor<'_>) -> Result<FieldTest, Mistake> {
     take_test(cursor)?.ok_or_else(|| cursor.missing())
 }
 
-/// A test of a field, if a field stands there.
+/// Parses a field test, if the next word is a field.
 pub(super) fn take_test(cursor: &mut Cursor<'_>) -> Result<Option<FieldTest>, Mistake> {
     let Some((field, takes)) = take_field(cursor)? else {
         return Ok(None);
@@ -56,7 +55,7 @@ fn take_field(cursor: &mut Cursor<'_>) -> Result<Option<(Field, Takes)>, Mistake
     Ok(Some((field, row.takes)))
 }
 
-/// An operator and a value that suit what is compared.
+/// Parses an operator and a value of the given type.
 pub(super) fn need_comparison(
     cursor: &mut Cursor<'_>,
     takes: Takes,
@@ -80,7 +79,7 @@ pub(super) fn need_comparison(
     Ok(Comparison::Value { is, value })
 }
 
-/// `=` or `!=`; tells whether it is `=`.
+/// Parses `=` (true) or `!=` (false).
 pub(super) fn need_is(cursor: &mut Cursor<'_>) -> Result<bool, Mistake> {
     if cursor.take_symbol(Symbol::Equal) {
         return Ok(true);
@@ -109,7 +108,7 @@ fn need_text(cursor: &mut Cursor<'_>) -> Result<Value, Mistake> {
 }
 
 fn need_bindings(cursor: &mut Cursor<'_>) -> Result<Value, Mistake> {
-    cursor.want(Wanted::Said("keys and values such as `{x=5 y=7}`"));
+    cursor.want(Wanted::Described("keys and values such as `{x=5 y=7}`"));
     if !cursor.is_symbol(0, Symbol::OpenSet) {
         return Err(cursor.missing());
     }
@@ -129,7 +128,7 @@ fn need_bindings(cursor: &mut Cursor<'_>) -> Result<Value, Mistake> {
 }
 
 fn need_set(cursor: &mut Cursor<'_>) -> Result<Value, Mistake> {
-    cursor.want(Wanted::Said("servers such as `{s1 s2}`"));
+    cursor.want(Wanted::Described("servers such as `{s1 s2}`"));
     if !cursor.is_symbol(0, Symbol::OpenSet) {
         return Err(cursor.missing());
     }

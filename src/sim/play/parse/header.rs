@@ -1,8 +1,8 @@
-//! The header: title, size, seed, settings and presets, in any order; and what they must fit together to.
+//! Header parser: title, size, seed, settings and presets in any order, and the consistency checks between them.
 
 use super::cursor::Cursor;
-use super::expand::{filled, in_small_letters};
-use super::outline::{Item, Span, is_word};
+use super::expand::{filled, lowercased};
+use super::outline::{OutlineItem, TokenSpan, is_word};
 use super::scope::Scope;
 use super::wanted::{Vocabulary, Wanted};
 use crate::cluster::settings::Setup;
@@ -18,35 +18,35 @@ use crate::play::token::{Symbol, Token};
 use crate::play::verbs::{Form, verb_named, verbs};
 use std::collections::{BTreeMap, BTreeSet};
 
-/// The header as far as it has been read.
+/// The header parsed so far.
 #[derive(Debug, Default)]
-pub struct Draft {
+pub struct HeaderDraft {
     pub(super) title: Option<String>,
     pub(super) about: Option<String>,
     pub setup: Setup,
     presets: Vec<PresetLine>,
-    /// Where the value of a setting stands that was given.
+    /// The position of the value of each setting given.
     settings: BTreeMap<&'static str, Place>,
-    /// The verbs that were given, and may be once.
+    /// The once-only verbs seen so far.
     given: BTreeSet<&'static str>,
 }
 
 type Read = Result<(), Mistake>;
 
-/// Reads the header at the beginning of the items; gives it and what is left of them.
+/// Parses the header from the leading items, and returns it with the remaining items.
 pub(super) fn header<'i>(
     tokens: &[Token<'_>],
-    items: &'i [Item],
-) -> Result<(Draft, &'i [Item]), Mistake> {
+    items: &'i [OutlineItem],
+) -> Result<(HeaderDraft, &'i [OutlineItem]), Mistake> {
     let mut scope = Scope::new(NODES_MAX, NamesInUse::default());
-    let lines: Vec<&Span> = items
+    let lines: Vec<&TokenSpan> = items
         .iter()
         .map_while(|item| match item {
-            Item::Simple(span) if header_verb(tokens, span) => Some(span),
+            OutlineItem::Simple(span) if header_verb(tokens, span) => Some(span),
             _ => None,
         })
         .collect();
-    let mut draft = Draft::default();
+    let mut draft = HeaderDraft::default();
     scope.nodes = size(tokens, &lines, &scope);
     for span in &lines {
         line(tokens, span, &scope, &mut draft)?;
@@ -55,13 +55,13 @@ pub(super) fn header<'i>(
     Ok((draft, &items[lines.len()..]))
 }
 
-fn header_verb(tokens: &[Token<'_>], span: &Span) -> bool {
+fn header_verb(tokens: &[Token<'_>], span: &TokenSpan) -> bool {
     let first = &tokens[span.tokens.start];
     verbs().any(|verb| verb.is_header() && is_word(first, verb.word))
 }
 
-/// How many nodes a later or earlier line `cluster` gives, so that presets may stand before it.
-fn size(tokens: &[Token<'_>], lines: &[&Span], scope: &Scope) -> u64 {
+/// The cluster size, looked up in advance so that presets may precede the `cluster` line.
+fn size(tokens: &[Token<'_>], lines: &[&TokenSpan], scope: &Scope) -> u64 {
     let line = lines.iter().find(|span| is_word(&tokens[span.tokens.start], "cluster"));
     let nodes = line.and_then(|span| {
         let mut cursor = Cursor::new(&tokens[span.tokens.clone()], span.end, scope);
@@ -71,9 +71,9 @@ fn size(tokens: &[Token<'_>], lines: &[&Span], scope: &Scope) -> u64 {
     nodes.unwrap_or(Setup::default().nodes)
 }
 
-fn line(tokens: &[Token<'_>], span: &Span, scope: &Scope, draft: &mut Draft) -> Read {
+fn line(tokens: &[Token<'_>], span: &TokenSpan, scope: &Scope, draft: &mut HeaderDraft) -> Read {
     let tokens = filled(&tokens[span.tokens.clone()], None)?;
-    let words = in_small_letters(&tokens);
+    let words = lowercased(&tokens);
     let mut cursor = Cursor::new(&tokens, span.end, scope).with_words(&words);
     let place = cursor.place();
     let verb = cursor.word().and_then(verb_named);
@@ -92,29 +92,29 @@ fn line(tokens: &[Token<'_>], span: &Span, scope: &Scope, draft: &mut Draft) -> 
     cursor.need_end()
 }
 
-pub fn title(cursor: &mut Cursor<'_>, draft: &mut Draft) -> Read {
+pub fn title(cursor: &mut Cursor<'_>, draft: &mut HeaderDraft) -> Read {
     let text = cursor.need_quoted("a title in double quotes")?;
     draft.title = Some(text.to_owned());
     Ok(())
 }
 
-pub fn about(cursor: &mut Cursor<'_>, draft: &mut Draft) -> Read {
+pub fn about(cursor: &mut Cursor<'_>, draft: &mut HeaderDraft) -> Read {
     let text = cursor.need_quoted("a paragraph in double quotes")?;
     draft.about = Some(text.to_owned());
     Ok(())
 }
 
-pub fn cluster(cursor: &mut Cursor<'_>, draft: &mut Draft) -> Read {
+pub fn cluster(cursor: &mut Cursor<'_>, draft: &mut HeaderDraft) -> Read {
     draft.setup.nodes = cursor.need_number(1..=NODES_MAX)?;
     Ok(())
 }
 
-pub fn seed(cursor: &mut Cursor<'_>, draft: &mut Draft) -> Read {
+pub fn seed(cursor: &mut Cursor<'_>, draft: &mut HeaderDraft) -> Read {
     draft.setup.seed = cursor.need_number(0..=u64::MAX)?;
     Ok(())
 }
 
-pub(in crate::sim::play) fn behaviour(cursor: &mut Cursor<'_>, draft: &mut Draft) -> Read {
+pub(in crate::sim::play) fn behaviour(cursor: &mut Cursor<'_>, draft: &mut HeaderDraft) -> Read {
     draft.setup.rules = draft.setup.rules.with_behaviour(need_behaviour(cursor)?);
     Ok(())
 }
@@ -129,7 +129,7 @@ pub(in crate::sim::play) fn need_behaviour(cursor: &mut Cursor<'_>) -> Result<Be
     })
 }
 
-pub fn set(cursor: &mut Cursor<'_>, draft: &mut Draft) -> Read {
+pub fn set(cursor: &mut Cursor<'_>, draft: &mut HeaderDraft) -> Read {
     let place = cursor.place();
     let named = cursor.word().and_then(|word| SETTINGS.iter().find(|row| row.word == word));
     if let Some(row) = named.filter(|row| draft.settings.contains_key(row.word)) {
@@ -142,7 +142,7 @@ pub fn set(cursor: &mut Cursor<'_>, draft: &mut Draft) -> Read {
     Ok(())
 }
 
-pub fn preset(cursor: &mut Cursor<'_>, draft: &mut Draft) -> Read {
+pub fn preset(cursor: &mut Cursor<'_>, draft: &mut HeaderDraft) -> Read {
     let mut line = PresetLine {
         place: cursor.first_place(),
         nodes: preset_nodes(cursor)?,
@@ -207,13 +207,13 @@ fn preset_field(cursor: &mut Cursor<'_>, line: &mut PresetLine) -> Read {
     Ok(())
 }
 
-/// How the first line begins in a session, a saved run and a found path.
+/// The first-line prefixes of a session, a saved run and a found path.
 const GENERATED: [&str; 3] =
     ["# Written by granary-tui", "# Saved by granary-tui", "# Found by granary-tui"];
 
-impl Draft {
-    /// A play that the program wrote, and that names no behaviour, is from before there was more than one.
-    pub(super) fn date(&mut self, text: &str) {
+impl HeaderDraft {
+    /// A generated play that names no behaviour predates the second one, so it gets the first.
+    pub(super) fn infer_behaviour(&mut self, text: &str) {
         let text = text.trim_start_matches('\u{feff}').trim_start();
         let is_generated = GENERATED.iter().any(|it| text.starts_with(it))
             || self.about.as_ref().is_some_and(|about| about.starts_with(FOUND_BY_FUZZ));
@@ -222,12 +222,12 @@ impl Draft {
         }
     }
 
-    /// What the statements after it may refer to.
+    /// The scope of the statements after the header.
     pub(super) fn scope(&self) -> Scope {
         Scope::new(self.setup.nodes, NamesInUse::default())
     }
 
-    /// What the lines must fit together to.
+    /// Checks the lines against each other, and builds the presets.
     fn check(&mut self) -> Read {
         let (node, at) = (&self.setup.node, &self.settings);
         if let Some((min, _)) = node.election_ticks.filter(|(min, _)| node.heartbeat_ticks >= *min)

@@ -1,8 +1,8 @@
-//! From text to a play, or to one mistake. The whole text is judged before anything of it can run.
+//! Play parser: turns text into a play, or reports one error. The whole text is checked before any of it runs.
 //!
-//! [`pasted`] undoes what was done to the text on its way, [`mod@outline`] finds the statements, [`expand`] repeats
-//! them and fills in `$i`, and a small function for each verb, in [`super::verbs`], reads it with a [`cursor`]. Never
-//! panics, whatever the text.
+//! [`pasted`] undoes copy-and-paste damage, [`mod@outline`] splits the text into statements, and [`expand`] unrolls `repeat`
+//! and substitutes `$i`. A small function per verb, in [`super::verbs`], then parses each statement with a [`cursor`]. No
+//! input causes a panic.
 
 pub(super) mod condition;
 pub(super) mod cursor;
@@ -24,16 +24,16 @@ use super::verbs::{Verb, verb_named};
 use crate::cluster::settings::Setup;
 use cursor::Cursor;
 pub(super) use expand::statement;
-use expand::{Expander, filled, in_small_letters};
+use expand::{Expander, filled, lowercased};
 use header::header;
-use outline::{Item, is_word, outline};
-use pasted::as_typed;
+use outline::{OutlineItem, is_word, outline};
+use pasted::normalize;
 use scope::Scope;
 use wanted::Wanted;
 
 pub fn parse_play(text: &str) -> Result<Play, Mistake> {
     check_size(text.len())?;
-    let text = as_typed(text);
+    let text = normalize(text);
     let (tokens, mut wrong) = (tokens(&text), Vec::new());
     let (items, broken) = outline(&tokens.list, tokens.end);
     wrong.extend(broken);
@@ -41,25 +41,25 @@ pub fn parse_play(text: &str) -> Result<Play, Mistake> {
         let statements = statements(&tokens, rest, draft.scope())?;
         Ok((draft, statements))
     });
-    let (mut draft, statements) = first_wrong(tokens, wrong, read)?;
-    draft.date(&text);
+    let (mut draft, statements) = first_error(tokens, wrong, read)?;
+    draft.infer_behaviour(&text);
     Ok(Play { title: draft.title, about: draft.about, setup: draft.setup, statements })
 }
 
-/// How files begin that have a play inside of something else, and what to do.
+/// Signatures of file formats that may wrap a play, with advice for the user.
 const OTHER_FORMATS: [(&[u8], &str); 2] = [
     (b"{\\rtf", "this is rich text: save it as plain text"),
     (b"<!DOCTYPE html", "this is a web page: save the play that it shows"),
 ];
 
-/// Reads a whole play from the bytes of a file.
+/// Parses a play from the bytes of a file.
 pub fn parse_bytes(bytes: &[u8]) -> Result<Play, Mistake> {
     check_size(bytes.len())?;
     if let Some((_, why)) = OTHER_FORMATS.iter().find(|(begin, _)| bytes.starts_with(begin)) {
         return Err(Mistake::impossible(Place::START, *why));
     }
     match std::str::from_utf8(bytes) {
-        // The lines of old Macs end so; where the first is a comment, all would be one.
+        // Classic Mac line endings. Otherwise a leading comment would swallow the whole file.
         Ok(text) if !text.contains('\n') => parse_play(&text.replace('\r', "\n")),
         Ok(text) => parse_play(text),
         Err(error) => match utf16(bytes) {
@@ -69,7 +69,7 @@ pub fn parse_bytes(bytes: &[u8]) -> Result<Play, Mistake> {
     }
 }
 
-/// The text of a file that some editors and shells of Windows write; its first two bytes say so.
+/// Decodes UTF-16 with a byte-order mark, as written by some Windows editors and shells.
 fn utf16(bytes: &[u8]) -> Option<String> {
     let unit: fn([u8; 2]) -> u16 = match bytes {
         [0xff, 0xfe, ..] => u16::from_le_bytes,
@@ -80,23 +80,23 @@ fn utf16(bytes: &[u8]) -> Option<String> {
     String::from_utf16(&pairs.iter().copied().map(unit).collect::<Vec<_>>()).ok()
 }
 
-/// Reads a line at the prompt, for a cluster that began with this set-up: statements without a header.
+/// Parses a prompt line (statements without a header) for a cluster that started with this setup.
 pub fn parse_line(
     text: &str,
     setup: &Setup,
     names: &NamesInUse,
 ) -> Result<Vec<Statement>, Mistake> {
     check_size(text.len())?;
-    let text = as_typed(text);
+    let text = normalize(text);
     let (tokens, mut wrong) = (tokens(&text), Vec::new());
     let (items, broken) = outline(&tokens.list, tokens.end);
     wrong.extend(broken);
     let scope = Scope::new(setup.nodes, names.clone());
     let read = statements(&tokens, &items, scope);
-    first_wrong(tokens, wrong, read)
+    first_error(tokens, wrong, read)
 }
 
-/// Whether a statement that does something to the cluster can begin with these words.
+/// Whether an action statement can start with this text.
 pub(super) fn begins_action(text: &str, scope: &Scope) -> bool {
     let tokens = tokens(text);
     let words: Vec<Token<'_>> =
@@ -108,7 +108,7 @@ pub(super) fn begins_action(text: &str, scope: &Scope) -> bool {
 
 fn statements(
     tokens: &Tokens<'_>,
-    items: &[Item],
+    items: &[OutlineItem],
     scope: Scope,
 ) -> Result<Vec<Statement>, Mistake> {
     let mut expander = Expander::new(&tokens.list, scope);
@@ -117,8 +117,8 @@ fn statements(
     Ok(expander.statements)
 }
 
-/// What was read; or, of all that is wrong, what stands first in the text.
-fn first_wrong<T>(
+/// The parsed result, or the earliest error in the text.
+fn first_error<T>(
     tokens: Tokens<'_>,
     mut wrong: Vec<Mistake>,
     read: Result<T, Mistake>,
@@ -146,7 +146,7 @@ fn check_size(bytes: usize) -> Result<(), Mistake> {
     Err(Mistake::impossible(Place::START, why))
 }
 
-/// The mistake at the first byte that belongs to no character.
+/// The error for invalid UTF-8, positioned at the first bad byte.
 fn not_utf8(bytes: &[u8], valid: usize) -> Mistake {
     let before = String::from_utf8_lossy(&bytes[..valid]);
     let before = before.strip_prefix('\u{feff}').unwrap_or(&before);
@@ -158,9 +158,9 @@ fn not_utf8(bytes: &[u8], valid: usize) -> Mistake {
     Mistake::impossible(place, "this is not UTF-8: save the file as UTF-8 text")
 }
 
-/// What may stand at the end of an unfinished line; nothing where the line is wrong before that.
-pub(super) fn wanted_behind(text: &str, scope: &Scope) -> Vec<Wanted> {
-    let text = as_typed(text);
+/// The alternatives expected at the end of an unfinished line; none if it has an earlier error.
+pub(super) fn wanted_after(text: &str, scope: &Scope) -> Vec<Wanted> {
+    let text = normalize(text);
     let tokens = tokens(&text);
     if tokens.mistake.is_some() || check_size(text.len()).is_err() {
         return Vec::new();
@@ -170,7 +170,7 @@ pub(super) fn wanted_behind(text: &str, scope: &Scope) -> Vec<Wanted> {
     let is = |token: &Token<'_>, symbol| token.kind == TokenKind::Symbol(symbol);
     let ended = words.iter().rposition(|token| is(token, Symbol::Semicolon));
     let mut first = ended.map_or(0, |last| last + 1);
-    // Behind the colon of a `repeat` another statement begins.
+    // A new statement starts after the colon of a `repeat`.
     while words.get(first).is_some_and(|word| is_word(word, "repeat")) {
         let mut behind = words[first..].iter();
         let Some(colon) = behind.position(|token| is(token, Symbol::Colon)) else {
@@ -181,7 +181,7 @@ pub(super) fn wanted_behind(text: &str, scope: &Scope) -> Vec<Wanted> {
     let Ok(typed) = filled(&words[first..], Some(1)) else {
         return Vec::new();
     };
-    let words = in_small_letters(&typed);
+    let words = lowercased(&typed);
     let mut cursor = Cursor::new(&typed, tokens.end, scope).with_words(&words);
     let complete = statement(&mut cursor);
     if complete.is_ok() || cursor.is_at_end() { cursor.wanted().to_vec() } else { Vec::new() }

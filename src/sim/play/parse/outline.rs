@@ -1,4 +1,4 @@
-//! Which tokens make a statement, and what `repeat` repeats. Reads no statement itself.
+//! Outline of a play: groups tokens into statements and `repeat` blocks, without parsing the statements.
 //!
 //! [`super::expand`] walks the outline.
 
@@ -7,40 +7,39 @@ use crate::play::statement::{Place, REPEAT_DEPTH_MAX};
 use crate::play::token::{Symbol, Token, TokenKind};
 use std::ops::Range;
 
-/// A statement, or a repetition of several.
+/// A statement or a `repeat` block.
 #[derive(Clone, PartialEq, Eq, Debug)]
-pub(super) enum Item {
-    Simple(Span),
-    /// `repeat N:` and what it repeats.
+pub(super) enum OutlineItem {
+    Simple(TokenSpan),
     Repeat {
         /// `repeat N`, without the colon.
-        head: Span,
-        body: Vec<Item>,
+        head: TokenSpan,
+        body: Vec<OutlineItem>,
     },
 }
 
 /// The tokens of a statement.
 #[derive(Clone, PartialEq, Eq, Debug)]
-pub(super) struct Span {
+pub(super) struct TokenSpan {
     pub(super) tokens: Range<usize>,
-    /// Where a word is missed that should follow the last one.
+    /// The position reported for a missing word at the end.
     pub(super) end: Place,
 }
 
-/// The outline of a text, as far as it can be told, and the first thing wrong with it.
-pub(super) fn outline(tokens: &[Token<'_>], end: Place) -> (Vec<Item>, Option<Mistake>) {
+/// The outline of a text up to its first structural error, and that error.
+pub(super) fn outline(tokens: &[Token<'_>], end: Place) -> (Vec<OutlineItem>, Option<Mistake>) {
     let mut outliner = Outliner { tokens, at: 0, end, mistake: None };
     let items = outliner.items(Until::TextEnd, 0);
     (items, outliner.mistake)
 }
 
-/// Where a list of items ends.
+/// The terminator of a list of items.
 #[derive(Clone, Copy, PartialEq, Eq)]
 enum Until {
     TextEnd,
-    /// The line's end, which is left.
+    /// The end of the line, which is not consumed.
     LineEnd,
-    /// A line `end`, which is taken.
+    /// An `end` line, which is consumed.
     EndLine,
 }
 
@@ -52,7 +51,7 @@ struct Outliner<'t> {
 }
 
 impl Outliner<'_> {
-    fn items(&mut self, until: Until, depth: usize) -> Vec<Item> {
+    fn items(&mut self, until: Until, depth: usize) -> Vec<OutlineItem> {
         let mut items = Vec::new();
         while self.mistake.is_none() {
             let Some(token) = self.tokens.get(self.at) else {
@@ -74,13 +73,13 @@ impl Outliner<'_> {
                     self.mistake = Some(Mistake::impossible(token.place, why));
                 }
                 _ if is_word(token, "repeat") => items.extend(self.repeat(depth)),
-                _ => items.push(Item::Simple(self.span(false))),
+                _ => items.push(OutlineItem::Simple(self.span(false))),
             }
         }
         items
     }
 
-    fn repeat(&mut self, depth: usize) -> Option<Item> {
+    fn repeat(&mut self, depth: usize) -> Option<OutlineItem> {
         let place = self.tokens[self.at].place;
         let head = self.span(true);
         if !self.is_symbol(Symbol::Colon) {
@@ -105,11 +104,11 @@ impl Outliner<'_> {
             let why = "this `repeat` repeats nothing";
             self.mistake = Some(Mistake::impossible(place, why));
         }
-        (!body.is_empty()).then_some(Item::Repeat { head, body })
+        (!body.is_empty()).then_some(OutlineItem::Repeat { head, body })
     }
 
-    /// The tokens up to the end of the statement; of a `repeat`, up to its colon.
-    fn span(&mut self, to_colon: bool) -> Span {
+    /// Consumes tokens up to the end of the statement or, with `to_colon`, up to a colon.
+    fn span(&mut self, to_colon: bool) -> TokenSpan {
         let first = self.at;
         let ends = |token: &&Token<'_>| match &token.kind {
             TokenKind::LineEnd | TokenKind::Symbol(Symbol::Semicolon) => true,
@@ -118,10 +117,10 @@ impl Outliner<'_> {
         };
         let length = self.tokens[first..].iter().take_while(|t| !ends(t)).count();
         self.at = first + length;
-        Span { tokens: first..self.at, end: self.end_of(first) }
+        TokenSpan { tokens: first..self.at, end: self.end_of(first) }
     }
 
-    /// The place of the `;` that ends a statement, or else the one after its last character.
+    /// The position of the `;` that ends a statement, or else the one just past its last character.
     fn end_of(&self, first: usize) -> Place {
         match self.tokens.get(self.at) {
             Some(token) if token.kind == TokenKind::Symbol(Symbol::Semicolon) => token.place,
@@ -131,7 +130,7 @@ impl Outliner<'_> {
         }
     }
 
-    /// Whether the line here is `end` alone; it must also begin here.
+    /// Whether the current token is an `end` on a line of its own.
     fn is_end_line(&self) -> bool {
         let here = &self.tokens[self.at];
         let begins = self.at == 0 || self.tokens[self.at - 1].kind == TokenKind::LineEnd;
@@ -144,7 +143,7 @@ impl Outliner<'_> {
     }
 }
 
-/// Whether the token, with which a statement begins, is this word.
+/// Whether the token is this keyword, in any case.
 pub(super) fn is_word(token: &Token<'_>, word: &str) -> bool {
     let is_it = |text: &str| text.eq_ignore_ascii_case(word);
     matches!(&token.kind, TokenKind::Word(spelling) if is_it(&spelling.text) && spelling.slots.is_empty())

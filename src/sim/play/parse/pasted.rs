@@ -1,23 +1,27 @@
-//! Word processors, chats, web pages and other keyboards change blanks, quotes, dashes and signs, and lines are copied
-//! with what stands before them. This makes of such a text what was typed, wherever it can mean nothing else.
+//! Normalisation of pasted text. Word processors, chats, web pages and input methods alter spaces, quotes, dashes and
+//! symbols, and lines get copied with their prompts. This restores the intended text wherever that is unambiguous.
 //!
-//! A character for a character, so that columns stay true; only what is not seen goes. Strings and comments are kept.
+//! Characters are replaced one for one, so columns stay correct; only invisible ones are removed. The contents of strings
+//! and comments are kept.
 
 use crate::text::is_unseen;
 
-/// What stands before a copied line: the sign of a shell, of a quoted mail, of the window's prompt.
-const SIGNS: [&str; 3] = ["$ ", "> ", ":"];
+/// Prefixes of copied lines: a shell prompt, an email quote, the window's prompt.
+const LINE_PREFIXES: [&str; 3] = ["$ ", "> ", ":"];
 
-pub(super) fn as_typed(text: &str) -> String {
+pub(super) fn normalize(text: &str) -> String {
     let mut typed = String::with_capacity(text.len());
     for line in text.split_inclusive('\n') {
         let begun = line.trim_start_matches([' ', '\t']);
-        // The edge of a block of code, with the name of its language, is a comment.
+        // Turn a Markdown code fence, with its language name, into a comment.
         let language = begun.strip_prefix("```").map(str::trim_end);
         if language.is_some_and(|name| name.chars().all(char::is_alphanumeric)) {
             typed.push('#');
         }
-        let sign = SIGNS.iter().find(|sign| begun.starts_with(**sign)).map_or(0, |sign| sign.len());
+        let sign = LINE_PREFIXES
+            .iter()
+            .find(|sign| begun.starts_with(**sign))
+            .map_or(0, |sign| sign.len());
         let (before, line) = line.split_at(line.len() - begun.len() + sign);
         typed.extend(before.chars().map(|_| ' '));
         append(&mut typed, line);
@@ -45,7 +49,7 @@ fn append(typed: &mut String, line: &str) {
                 let escaped = letters.next();
                 typed.extend(escaped.map(|letter| if ascii(letter) == '"' { '"' } else { letter }));
             }
-            // A straight quote ends what any began; others come in pairs.
+            // A straight quote closes any string; a curly one closes only a string that a curly one opened.
             Some(begun) if letter == '"' || plain == '"' && begun != '"' => {
                 typed.push('"');
                 quote = None;
@@ -55,8 +59,8 @@ fn append(typed: &mut String, line: &str) {
     }
 }
 
-/// A character as the language has it. Commas and backticks separate nothing that a blank does not; keyboards for
-/// Chinese and Japanese have a wide character for each plain one.
+/// Maps a character to its ASCII equivalent. Commas and backticks count as spaces. Chinese and Japanese input methods
+/// have a full-width form of each ASCII character.
 fn ascii(letter: char) -> char {
     match letter {
         ',' | '`' | '、' => ' ',

@@ -1,4 +1,4 @@
-//! What may stand at a place, for mistakes ("expected a server or `all`") and for completion.
+//! Expected tokens at a position, for errors ("expected a server or `all`") and for completion.
 
 use super::scope::Scope;
 use crate::check::INVARIANTS;
@@ -18,23 +18,23 @@ use std::borrow::Cow;
 pub enum Wanted {
     Word(&'static str),
     Symbol(Symbol),
-    /// A number within bounds.
+    /// A number in this inclusive range.
     Number(u64, u64),
-    /// A word of a table.
+    /// Any word of a vocabulary.
     Of(Vocabulary),
-    /// Anything of this description.
-    Said(&'static str),
+    /// Something described in prose, with no completions.
+    Described(&'static str),
     End,
 }
 
-/// The most words of a table that a mistake shows.
+/// The maximum number of a vocabulary's words that an error lists.
 const SHOWN_MAX: usize = 20;
 
-/// A table of words: what each of them is, and the words that there are.
+/// A class of words: its description, and a function that lists them.
 #[derive(Clone, Copy, Debug)]
 pub struct Vocabulary(&'static str, fn(&Scope) -> Vec<Offer>);
 
-/// A vocabulary whose words are those of the rows of a table.
+/// A vocabulary made of the keywords of a table.
 macro_rules! words_of {
     ($each:literal, $rows:expr) => {
         Self($each, |_| $rows.map(|row| (Cow::Borrowed(row.word), row.sentence)).collect())
@@ -71,14 +71,14 @@ impl Vocabulary {
     pub const MARK: Self =
         Self("a `mark` that stands above, outside of every `repeat`", |scope| made(&scope.marks));
 
-    /// The words that there are, in brackets; nothing for those that a play makes by itself. `None`: too many.
+    /// The words in parentheses; empty if they depend on the play, and `None` if there are too many.
     fn allowed(self) -> Option<String> {
         let words = (self.1)(&Scope::new(1, NamesInUse::default()));
         let is_made = |(word, about): &Offer| matches!(word, Cow::Owned(_)) && about.is_empty();
         match words.len() {
             _ if words.iter().all(is_made) => Some(String::new()),
             ..=SHOWN_MAX => {
-                // Behind a point a key follows.
+                // Skip prefixes such as `kv.`, which need a key.
                 let words = words.iter().filter(|(word, _)| !word.ends_with('.'));
                 let words: Vec<_> = words.map(|(word, _)| &**word).collect();
                 Some(format!(" ({})", words.join(", ")))
@@ -88,14 +88,14 @@ impl Vocabulary {
     }
 }
 
-/// By their descriptions.
+/// Compares descriptions only.
 impl PartialEq for Vocabulary {
     fn eq(&self, other: &Self) -> bool {
         self.0 == other.0
     }
 }
 
-/// A word that would be taken, and what it means.
+/// An acceptable word and its description.
 pub type Offer = (Cow<'static, str>, &'static str);
 
 fn made(words: impl IntoIterator<Item = impl ToString>) -> Vec<Offer> {
@@ -106,7 +106,7 @@ fn nodes(scope: &Scope) -> impl Iterator<Item = NodeId> {
     (1..=scope.nodes).map(NodeId)
 }
 
-/// A field, and each node's where it is of a node.
+/// The spellings of a field; one per node if it takes a node suffix.
 fn fields(row: &'static FieldRow, scope: &Scope) -> Vec<Offer> {
     match row.shape {
         FieldShape::Plain(_) => vec![(row.word.into(), row.sentence)],
@@ -118,16 +118,16 @@ fn fields(row: &'static FieldRow, scope: &Scope) -> Vec<Offer> {
 }
 
 impl Wanted {
-    /// The words that would be taken.
+    /// The acceptable words.
     pub fn words(self, scope: &Scope) -> Vec<Offer> {
         match self {
             Self::Word(word) => vec![(word.into(), "")],
             Self::Of(vocabulary) => (vocabulary.1)(scope),
-            Self::Symbol(_) | Self::Number(..) | Self::Said(_) | Self::End => Vec::new(),
+            Self::Symbol(_) | Self::Number(..) | Self::Described(_) | Self::End => Vec::new(),
         }
     }
 
-    /// Whether its words are too many to be shown.
+    /// Whether it has too many words to list.
     pub fn is_too_many(self) -> bool {
         matches!(self, Self::Of(vocabulary) if vocabulary.allowed().is_none())
     }
@@ -140,14 +140,13 @@ impl Wanted {
             Self::Number(low, high) if high == 1 << 63 => format!("a number from {low} to 2^63"),
             Self::Number(low, high) => format!("a number from {low} to {high}"),
             Self::Of(vocabulary) => vocabulary.0.to_owned(),
-            Self::Said(what) => what.to_owned(),
+            Self::Described(what) => what.to_owned(),
             Self::End => "the end of the statement".to_owned(),
         }
     }
 }
 
-/// All that is wanted, in words: `a, b or c`, each once. `shows_words`: with the words of each table, for a
-/// person who has none of them in mind.
+/// The alternatives as `a, b or c`, without duplicates. With `shows_words`, each vocabulary also lists its words.
 pub fn listed(wanted: &[Wanted], shows_words: bool) -> String {
     let mut words: Vec<String> = Vec::new();
     for wanted in wanted {

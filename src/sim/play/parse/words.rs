@@ -1,4 +1,4 @@
-//! What several verbs take: nodes, links, traffic, texts, names, logs.
+//! Parsers for arguments that several verbs share: nodes, links, traffic, texts, names and logs.
 
 use super::cursor::Cursor;
 use super::wanted::{Vocabulary, Wanted};
@@ -16,7 +16,7 @@ const NODE_GROUPS: &[(&str, Nodes)] =
     &[("all", Nodes::All), ("live", Nodes::Live), ("leader", Nodes::Leader)];
 
 impl Cursor<'_> {
-    /// `s1 [s2 ..]`, `all`, `live` or `leader`, if such stands there; nodes in node order, each once.
+    /// Takes `s1 [s2 ..]`, `all`, `live` or `leader`. Nodes are sorted and deduplicated.
     pub fn take_nodes(&mut self) -> Result<Option<Nodes>, Mistake> {
         match self.take_node()? {
             Some(first) => self.nodes_after(first).map(Some),
@@ -24,7 +24,7 @@ impl Cursor<'_> {
         }
     }
 
-    /// This node and those that follow, in node order, each once.
+    /// `first` and the nodes that follow, sorted and deduplicated.
     pub(super) fn nodes_after(&mut self, first: NodeId) -> Result<Nodes, Mistake> {
         let mut nodes = vec![first];
         nodes.extend(self.more_nodes()?);
@@ -45,9 +45,9 @@ impl Cursor<'_> {
         Ok(nodes)
     }
 
-    /// `s1->s2` with `*` for any node, if a link stands there.
+    /// Takes a link, `s1->s2`, with `*` for any node.
     pub fn take_link(&mut self) -> Result<Option<Link>, Mistake> {
-        self.want(Wanted::Said("a link such as `s1->s2`"));
+        self.want(Wanted::Described("a link such as `s1->s2`"));
         let begins = self.is_symbol(0, Symbol::Star)
             || (self.word().and_then(node_word).is_some() && self.is_symbol(1, Symbol::Arrow));
         if !begins {
@@ -70,7 +70,7 @@ impl Cursor<'_> {
         self.need_node().map(Some)
     }
 
-    /// `LINK [KIND]`, if a link stands there.
+    /// Takes `LINK [KIND]`.
     pub fn take_traffic(&mut self) -> Result<Option<Traffic>, Mistake> {
         let Some(link) = self.take_link()? else {
             return Ok(None);
@@ -100,7 +100,7 @@ impl Cursor<'_> {
         self.need_number(1..=COUNT_MAX)
     }
 
-    /// A count where one stands, else 1.
+    /// An optional count, 1 by default.
     pub fn count_or_one(&mut self) -> Result<u64, Mistake> {
         Ok(self.take_number(1..=COUNT_MAX)?.unwrap_or(1))
     }
@@ -110,12 +110,12 @@ impl Cursor<'_> {
         Ok(self.need_text(what)?.as_bytes().into())
     }
 
-    /// `as NAME` where it stands; the name must be free.
+    /// Takes `as NAME`; the name must be unused.
     pub fn take_as_name(&mut self) -> Result<Option<Name>, Mistake> {
         if !self.take_word("as") {
             return Ok(None);
         }
-        self.want(Wanted::Said("a name"));
+        self.want(Wanted::Described("a name"));
         let (place, found) = (self.place(), self.found());
         let word = self.name().ok_or_else(|| self.missing())?;
         if let Some(meaning) = Name::other_meaning(word) {
@@ -133,7 +133,7 @@ impl Cursor<'_> {
 
     /// A log literal, `[1x3 2n 4]`.
     pub fn need_log(&mut self) -> Result<LogLiteral, Mistake> {
-        self.want(Wanted::Said("a log such as `[1 1 2n]`"));
+        self.want(Wanted::Described("a log such as `[1 1 2n]`"));
         if !self.is_symbol(0, Symbol::OpenLog) {
             return Err(self.missing());
         }
@@ -152,9 +152,9 @@ impl Cursor<'_> {
         Ok(LogLiteral::new(runs))
     }
 
-    /// Entries of a log, still under the cursor: `4`, `4n`, `4x3`, `4nx3`.
+    /// Parses a run of entries without consuming it: `4`, `4n`, `4x3`, `4nx3`.
     fn need_run(&mut self) -> Result<EntryRun, Mistake> {
-        self.want(Wanted::Said("an entry's term such as `1`, `2n` or `3x5`"));
+        self.want(Wanted::Described("an entry's term such as `1`, `2n` or `3x5`"));
         let word = self.word().ok_or_else(|| self.missing())?;
         let (entry, count) = word.split_once('x').unwrap_or((word, "1"));
         let (term, kind) = EntryKind::split(entry);

@@ -1,4 +1,4 @@
-//! Conditions as text, with their fields and values.
+//! Printer for conditions, with their fields and values.
 
 use super::words::{bindings_text, nodes_text, quoted, traffic_text, value_text_unless};
 use crate::cluster::action::{Nodes, Traffic};
@@ -52,7 +52,7 @@ pub fn condition_text(condition: &Condition) -> String {
     }
 }
 
-/// The event that a condition waits for, `vote-denied s2 log-behind`; nothing for other conditions.
+/// The event that a condition tests for, `vote-denied s2 log-behind`; empty for other conditions.
 pub(in crate::sim::play) fn event_text(condition: &Condition) -> String {
     let Condition::Event { kind, node, detail } = condition else { return String::new() };
     let node = node.map_or_else(String::new, |node| format!(" {node}"));
@@ -60,7 +60,7 @@ pub(in crate::sim::play) fn event_text(condition: &Condition) -> String {
     format!("{kind}{node}{detail}")
 }
 
-/// Traffic on every link is left out.
+/// Omits the traffic if it matches everything.
 fn counted(word: &str, traffic: Traffic, bound: Bound) -> String {
     let (link, kind) = (traffic.link, traffic.kind);
     let anywhere = link.from.is_none() && link.to.is_none() && kind.is_none();

@@ -1,6 +1,6 @@
-//! From typed data back to text: for every action, statement, condition and set-up the one spelling that parses to it.
+//! Play printer: the canonical text of every action, statement, condition and setup, which parses back to the same value.
 //!
-//! Bytes that no play can spell (a line's end, or what is no UTF-8) are shown with U+FFFD. Read `super::parse` next.
+//! Bytes that a play cannot express (a line break, or invalid UTF-8) print as U+FFFD. The inverse is `super::parse`.
 
 mod condition;
 mod words;
@@ -19,10 +19,10 @@ use crate::ids::{Index, NodeId};
 use crate::node::Behaviour;
 pub(super) use words::{listed, range_text, value_text_unless};
 
-/// How `about` begins in the play of a finding.
+/// The prefix of `about` in a play written by `fuzz`.
 pub(crate) const FOUND_BY_FUZZ: &str = "Found by `granary-tui fuzz`.";
 
-/// A whole play, a statement a line.
+/// A whole play, one statement per line.
 pub fn play_text(play: &Play) -> String {
     let mut text = header_text(play.title.as_deref(), play.about.as_deref(), &play.setup);
     for statement in &play.statements {
@@ -32,13 +32,13 @@ pub fn play_text(play: &Play) -> String {
     text
 }
 
-/// A header, a line each: what differs from the default, and the size and seed always.
+/// A header: the size, the seed, and everything that differs from the default, one per line.
 pub fn header_text(title: Option<&str>, about: Option<&str>, setup: &Setup) -> String {
     let is_finding = about.is_some_and(|about| about.starts_with(FOUND_BY_FUZZ));
     header_naming(title, about, setup, is_finding || setup.rules.behaviour() != Behaviour::LATEST)
 }
 
-/// The header of a run that is saved: it names its behaviour even if that is the latest, so later versions replay it.
+/// The header of a saved run. It names its behaviour even if that is the latest, so that later versions can replay it.
 pub(crate) fn saved_header(title: Option<&str>, about: Option<&str>, setup: &Setup) -> String {
     header_naming(title, about, setup, true)
 }

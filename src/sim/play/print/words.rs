@@ -1,4 +1,4 @@
-//! What several statements spell: nodes, links, keys, values and strings.
+//! Printers for arguments that several statements share: nodes, links, keys, values and strings.
 
 use crate::cluster::action::{Link, Nodes, Traffic};
 use crate::ids::NodeId;
@@ -27,19 +27,19 @@ pub fn nodes_text(nodes: &Nodes) -> String {
     }
 }
 
-/// Nodes with blanks between them.
+/// Nodes separated by spaces.
 pub(in crate::sim::play) fn listed(nodes: &[NodeId]) -> String {
     let words: Vec<String> = nodes.iter().map(NodeId::to_string).collect();
     words.join(" ")
 }
 
-/// A key or value: a word where that says the same, else in quotes.
+/// A key or value: a bare word if possible, otherwise quoted.
 pub fn value_text(bytes: &[u8]) -> String {
     let text = String::from_utf8_lossy(bytes);
     if is_word(&text) { text.into_owned() } else { quoted(&text) }
 }
 
-/// The same, in quotes too where a bare word would mean something else.
+/// Like [`value_text`], but also quoted if `means_more` says that the bare word would be ambiguous.
 pub(in crate::sim::play) fn value_text_unless(
     bytes: &[u8],
     means_more: impl Fn(&str) -> bool,
@@ -48,10 +48,10 @@ pub(in crate::sim::play) fn value_text_unless(
     if means_more(&text) { quoted(&text) } else { value_text(bytes) }
 }
 
-/// No longer text is written as a bare word.
+/// Longer texts are always quoted.
 const WORD_BYTES_MAX: usize = 4096;
 
-/// Whether one unquoted word spells this text.
+/// Whether the text tokenises as a single unquoted word.
 fn is_word(text: &str) -> bool {
     text.len() <= WORD_BYTES_MAX
         && matches!(

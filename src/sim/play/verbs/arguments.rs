@@ -1,7 +1,6 @@
-//! What stands behind verbs. An argument is declared once: how it is read and how it is written.
+//! Verb arguments. Each is declared once, with its parser and its printer.
 //!
-//! What it looks for while it is read is also what the prompt offers there, and what a mistake names. [`takes`] makes
-//! the syntax of a verb of its arguments.
+//! What the parser expects also drives completion and error messages. [`takes`] builds a verb's syntax from its arguments.
 
 use crate::cluster::action::{Nodes, Traffic};
 use crate::ids::NodeId;
@@ -17,27 +16,26 @@ use crate::play::statement::{Instruction, Text};
 use std::fmt::Display;
 
 pub(super) struct Argument<T> {
-    /// Reads it where the cursor stands.
     pub(super) read: fn(&mut Cursor<'_>) -> Result<T, Mistake>,
-    /// Writes it with the blank before it.
+    /// Prints it with a leading space.
     pub(super) write: fn(&T) -> String,
 }
 
-/// What stands behind a verb as a whole.
+/// The syntax of everything after a verb.
 #[derive(Clone, Debug)]
 pub(in crate::sim::play) struct Syntax {
-    /// Reads a statement after its verb.
+    /// Parses the rest of the statement.
     pub(super) read: fn(&mut Cursor<'_>) -> Result<Instruction, Mistake>,
-    /// Writes what stands after the verb, with the blank before it; `None` where the statement has another verb.
+    /// Prints the rest of the statement with a leading space; `None` if the statement has a different verb.
     pub(super) write: fn(&Instruction) -> Option<String>,
 }
 
-/// The syntax of a verb: its arguments in their order, and the instruction that they make. Rust has the same words for
-/// making a value and for taking it apart, so this is said once for both.
+/// Builds a verb's syntax from its arguments, in order, and the instruction that they form. The instruction is written
+/// once, and used both as an expression to parse and as a pattern to print.
 macro_rules! takes {
     (|$($name:ident: $argument:ident),*| $($instruction:tt)*) => {
         Syntax {
-            // Some verbs take nothing.
+            // Some verbs have no arguments.
             read: |#[allow(unused_variables)] cursor| {
                 $(let $name = ($argument.read)(cursor)?;)*
                 Ok($($instruction)*)
@@ -50,7 +48,7 @@ macro_rules! takes {
     };
 }
 
-/// The form of a verb that does something to the cluster: its arguments, and the action that they make.
+/// Like [`takes`], for a verb that performs an action on the cluster.
 macro_rules! acts {
     (|$($name:ident: $argument:ident),*| $($action:tt)*) => {
         Form::Statement(takes!(
@@ -61,12 +59,12 @@ macro_rules! acts {
 
 pub(super) use {acts, takes};
 
-/// A word with the blank before it.
+/// A word with a leading space.
 pub(super) fn word(text: impl Display) -> String {
     format!(" {text}")
 }
 
-/// ` N`, or nothing for 1, which need not be said.
+/// ` N`, or nothing for the default of 1.
 pub(super) fn unless_one(count: u64) -> String {
     if count == 1 { String::new() } else { word(count) }
 }
@@ -84,7 +82,7 @@ pub(super) const COUNT: Argument<u64> =
 pub(super) const BEHAVIOUR: Argument<Behaviour> =
     Argument { read: need_behaviour, write: |behaviour| word(behaviour) };
 
-/// A count that need not be said if it is 1.
+/// An optional count, 1 by default.
 pub(super) const COUNT_OR_ONE: Argument<u64> =
     Argument { read: |cursor| cursor.count_or_one(), write: |count| unless_one(*count) };
 
@@ -94,7 +92,7 @@ pub(super) const TRAFFIC: Argument<Traffic> = Argument {
     write: |traffic| word(traffic_text(*traffic)),
 };
 
-/// The same, or nothing for all there is.
+/// `[LINK [KIND]]`; omitted, it means all traffic.
 pub(super) const ANY_TRAFFIC: Argument<Option<Traffic>> = Argument {
     read: |cursor| cursor.take_traffic(),
     write: |traffic| traffic.map_or_else(String::new, |traffic| word(traffic_text(traffic))),
@@ -113,7 +111,7 @@ pub(super) const TEXT: Argument<Text> = Argument {
     write: |text| format!("{} {}", if text.kv { " kv" } else { "" }, quoted(&text.words)),
 };
 
-/// `as NAME`, for a request that conditions ask for later.
+/// `[as NAME]`, so that later conditions can refer to the request.
 pub(super) const AS_NAME: Argument<Option<Name>> = Argument {
     read: |cursor| cursor.take_as_name(),
     write: |name| name.as_ref().map_or_else(String::new, |name| format!(" as {name}")),

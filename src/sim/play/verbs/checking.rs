@@ -1,4 +1,4 @@
-//! Verbs that ask whether something holds.
+//! Verbs for assertions: `expect` and `reset`.
 
 use super::arguments::{CONDITION, takes};
 use super::{Form, Syntax, Verb, verb};

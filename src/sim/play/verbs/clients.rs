@@ -1,4 +1,4 @@
-//! Verbs of clients, and settings that change while the cluster runs.
+//! Verbs for client requests, membership changes and snapshots.
 
 use super::arguments::{AS_NAME, Argument, NODE, NODES, acts, takes, word};
 use super::{Form, Syntax, Verb, verb};
@@ -62,7 +62,7 @@ pub(super) const VERBS: &[Verb] = &[
             |asked: ASKED, key: KEY, name: AS_NAME| Instruction::Act { action: Action::Submit(asked, Request::Peek { key }), name }))),
 ];
 
-/// The last entry that goes, or nothing for the last applied one.
+/// The last entry that a snapshot covers; by default, the last applied one.
 const THROUGH: Argument<Option<Index>> = Argument {
     read: |cursor| Ok(cursor.take_number(1..=COMPARED_MAX)?.map(Index)),
     write: |through| through.map_or_else(String::new, word),
@@ -101,13 +101,13 @@ fn read_submit(cursor: &mut Cursor<'_>) -> Result<Instruction, Mistake> {
     Ok(Instruction::Act { action: Action::Submit(asked, request), name })
 }
 
-/// `from c7 3`, or `c7:3` as a log shows it: command 3 of client 7, if that stands there.
+/// Takes `from c7 3`, or `c7:3` as logs display it: command 3 of client 7.
 fn take_serial(cursor: &mut Cursor<'_>) -> Result<Option<Serial>, Mistake> {
     let is_as_shown = cursor.word().is_some() && cursor.is_symbol(1, Symbol::Colon);
     if !cursor.take_word("from") && !is_as_shown {
         return Ok(None);
     }
-    cursor.want(Wanted::Said("a client such as `c1`"));
+    cursor.want(Wanted::Described("a client such as `c1`"));
     let digits = cursor.word().and_then(|word| word.strip_prefix('c'));
     let digits = digits.filter(|digits| is_number(digits) && !digits.starts_with('0'));
     let client = digits.and_then(|digits| digits.parse().ok());
@@ -119,7 +119,7 @@ fn take_serial(cursor: &mut Cursor<'_>) -> Result<Option<Serial>, Mistake> {
     Ok(Some(Serial { client, number: cursor.need_count()? }))
 }
 
-/// A request as it stands after `submit`; with its own verb where it has one.
+/// A request as written after `submit`, or with its own verb if it has one.
 pub fn request_text(request: &Request) -> String {
     let statement = Instruction::act(Action::Submit(Asked::Leader, request.clone()));
     write_submit(&statement)
@@ -164,7 +164,7 @@ const COUNT_OR_OFF: Argument<Option<u64>> = Argument {
     write: |count| count.map_or_else(|| word("off"), word),
 };
 
-/// The node that is asked; the leader where none is named.
+/// The node to ask; by default, the leader.
 const ASKED_OR_LEADER: Argument<Asked> = Argument {
     read: |cursor| take_asked(cursor).map(|asked| asked.unwrap_or(Asked::Leader)),
     write: |asked| match asked {
@@ -173,7 +173,7 @@ const ASKED_OR_LEADER: Argument<Asked> = Argument {
     },
 };
 
-/// The same in front of another node: alone, a node is the one that is to change.
+/// Like [`ASKED_OR_LEADER`], before another node argument. A single node is the subject of the change.
 const ASKED_TO_CHANGE: Argument<Asked> = Argument {
     read: |cursor| {
         let is_node = |token: &Token<'_>| match &token.kind {
@@ -196,13 +196,13 @@ const ADDRESS: Argument<Arc<str>> = Argument {
     write: |address| word(quoted(address)),
 };
 
-/// A key, in quotes where its word would be taken for a node.
+/// A key, printed in quotes if it would be mistaken for a node.
 const KEY: Argument<Arc<[u8]>> = Argument {
     read: need_key,
     write: |key| word(value_text_unless(key, |key| node_word(key).is_some() || key == "leader")),
 };
 
-/// Before `=` a word is always the key; otherwise a first word that names a node is the node.
+/// A word before `=` is always a key. Otherwise, a leading node name is the node to ask.
 fn take_asked(cursor: &mut Cursor<'_>) -> Result<Option<Asked>, Mistake> {
     if is_binding(cursor) {
         return Ok(None);
@@ -244,7 +244,7 @@ fn need_request(cursor: &mut Cursor<'_>) -> Result<Request, Mistake> {
         let key = need_key(cursor)?;
         return Ok(Request::Get { key });
     }
-    cursor.want(Wanted::Said("`KEY=VALUE`"));
+    cursor.want(Wanted::Described("`KEY=VALUE`"));
     Err(cursor.missing())
 }
 

@@ -1,4 +1,4 @@
-//! Verbs that do harm, and those that end it.
+//! Verbs that inject faults and repair them.
 
 use super::arguments::{Argument, BEHAVIOUR, COUNT, NODES, acts, takes, unless_one, word};
 use super::{Form, Syntax, Verb, verb};
@@ -82,7 +82,7 @@ const CUT: Argument<Cut> = Argument {
     },
 };
 
-/// What [`CUT`] takes, the links of a node, or nothing for every link.
+/// A link as in [`CUT`], a node for all its links, or nothing for all links.
 const HEAL: Argument<Heal> = Argument {
     read: |cursor| {
         let Some(from) = cursor.take_node()? else {
@@ -155,7 +155,7 @@ fn need_group(cursor: &mut Cursor<'_>, named: &mut NodeSet) -> Result<Vec<NodeId
     Ok(group)
 }
 
-/// `345` for s3, s4 and s5; empty where no digits stand.
+/// Takes `345` as s3, s4 and s5; empty if the next word is not digits.
 fn take_digits(cursor: &mut Cursor<'_>) -> Result<Vec<NodeId>, Mistake> {
     let Some(digits) = cursor.word().filter(|word| is_number(word)) else { return Ok(Vec::new()) };
     let wrong = |why: String| Err(Mistake::impossible(cursor.place(), why));
@@ -203,7 +203,7 @@ fn write_crash(instruction: &Instruction) -> Option<String> {
     Some((NODES.write)(nodes) + &when)
 }
 
-/// How much of what was not synced stays: half of it, this many bytes, or all but some sectors.
+/// The unsynced data that survives: half of it, this many bytes, or all but some sectors.
 const TEAR: Argument<Tear> = Argument {
     read: |cursor| {
         if cursor.take_word("zero") {
@@ -222,7 +222,7 @@ const TEAR: Argument<Tear> = Argument {
     },
 };
 
-/// The most sectors that one `tear .. zero` names.
+/// The maximum number of sectors in one `tear ... zero`.
 const SECTORS_MAX: usize = 100;
 
 fn need_sectors(cursor: &mut Cursor<'_>) -> Result<Vec<u64>, Mistake> {
@@ -249,10 +249,10 @@ const DAMAGE: Argument<Damage> = Argument {
     write: |damage| if *damage == Damage::Zeros { word("zero") } else { String::new() },
 };
 
-/// A rate in thousandths: 0, or 100 to 10 000; as a decimal without trailing zeros.
+/// A rate, stored in thousandths (0, or 100 to 10 000) and printed as a decimal without trailing zeros.
 const RATE: Argument<u64> = Argument {
     read: |cursor| {
-        cursor.want(Wanted::Said("a rate: 0, or from 0.1 to 10 with at most three decimals"));
+        cursor.want(Wanted::Described("a rate: 0, or from 0.1 to 10 with at most three decimals"));
         let rate = cursor.word().and_then(thousandths).ok_or_else(|| cursor.missing())?;
         cursor.advance();
         Ok(rate)
@@ -274,7 +274,7 @@ fn thousandths(word: &str) -> Option<u64> {
     (rate == 0 || (100..=10_000).contains(&rate)).then_some(rate)
 }
 
-/// What a disk is told, and the word for it.
+/// The keywords of `sync`, and their actions.
 const SYNC: [(&str, NodeAction); 3] = [
     ("off", NodeAction::Sync(false)),
     ("on", NodeAction::Sync(true)),

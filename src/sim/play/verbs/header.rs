@@ -1,4 +1,4 @@
-//! How a play begins. What reads these lines is in `crate::play::parse::header`.
+//! Header verbs. Their parsers are in `crate::play::parse::header`.
 
 use super::arguments::takes;
 use super::clients::SETTING;

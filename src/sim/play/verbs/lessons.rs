@@ -1,6 +1,6 @@
-//! Verbs that ask the student something: a question with its answers, or a goal with what belongs to it.
+//! Lesson verbs: questions with their answers, and goals with their hints and solutions.
 //!
-//! Which of them may stand where is checked in `crate::play::lesson`.
+//! `crate::play::lesson` checks their order.
 
 use super::arguments::{Argument, CONDITION, TEXT, takes, word};
 use super::{Form, Syntax, Verb, instruction_text, verb, verb_named};
@@ -65,7 +65,7 @@ const SERVER: Argument<Option<NodeId>> = Argument {
     write: |server| server.map_or_else(|| word("nobody"), word),
 };
 
-/// How many answers a question may have.
+/// The allowed number of choices in a question.
 const CHOICES: std::ops::RangeInclusive<usize> = 2..=4;
 
 const QUESTION: Argument<Arc<Question>> = Argument {
@@ -90,11 +90,11 @@ fn need_question(cursor: &mut Cursor<'_>) -> Result<Arc<Question>, Mistake> {
             right.push(choices.len());
         }
         let text = cursor.need_quoted("an answer in double quotes")?.into();
-        cursor.want(Wanted::Said("a reply in double quotes"));
+        cursor.want(Wanted::Described("a reply in double quotes"));
         let reply = cursor.take_quoted().map(Into::into);
         choices.push(Choice { text, reply });
     }
-    // Without this, what stands where a `|` is missing would be counted as a missing answer.
+    // Otherwise a missing `|` would be reported as too few answers.
     cursor.need_end()?;
     match right[..] {
         _ if !CHOICES.contains(&choices.len()) => {
@@ -122,7 +122,7 @@ fn write_goal(instruction: &Instruction) -> Option<String> {
     Some(format!("{kv} {} {}", condition_text(condition), quoted(&text.words)))
 }
 
-/// Verbs or beginnings of statements, each with how often it may be used.
+/// Verbs or statement prefixes, each with an optional limit.
 const ALLOWED: Argument<Vec<Allowed>> = Argument {
     read: |cursor| {
         let mut all = vec![need_allowed(cursor)?];
@@ -145,10 +145,10 @@ const ALLOWED: Argument<Vec<Allowed>> = Argument {
 
 fn need_allowed(cursor: &mut Cursor<'_>) -> Result<Allowed, Mistake> {
     cursor.want(Wanted::Of(Vocabulary::ACTION_VERB));
-    cursor.want(Wanted::Said("the beginning of a statement in double quotes"));
+    cursor.want(Wanted::Described("the beginning of a statement in double quotes"));
     let place = cursor.place();
     let beginning = match cursor.word() {
-        // To name them changes nothing, but they cannot be counted.
+        // Listing these is harmless, but they cannot be limited.
         Some(word) if ALWAYS_ALLOWED.contains(&word) => {
             cursor.advance();
             if cursor.take_number(1..=COUNT_MAX)?.is_some() {
@@ -158,7 +158,7 @@ fn need_allowed(cursor: &mut Cursor<'_>) -> Result<Allowed, Mistake> {
         }
         Some(word) if verb_named(word).is_some_and(Verb::acts) => {
             cursor.advance();
-            // Actions are compared in the one spelling in which they are printed.
+            // Actions are compared in their canonical spelling.
             if word == "split" { "partition" } else { word }
         }
         _ => {
@@ -189,7 +189,7 @@ const HINT: Argument<Option<Arc<str>>> = Argument {
     write: |text| text.as_deref().map_or_else(|| word("off"), |text| word(quoted(text))),
 };
 
-/// A solution does what a student could do, so it neither looks nor tells; `until` lets time pass.
+/// A solution does only what a student could do: actions and `until`, but no checks or texts.
 const SOLUTION: Argument<Box<Instruction>> = Argument {
     read: |cursor| {
         cursor.need_symbol(Symbol::Colon)?;

@@ -1,4 +1,4 @@
-//! Verbs on messages in flight, and on what is sent.
+//! Verbs for messages in flight and for future traffic.
 
 use super::arguments::{ANY_TRAFFIC, Argument, COUNT, TRAFFIC, acts, takes, word};
 use super::{Form, Syntax, Verb, verb};
@@ -47,7 +47,7 @@ pub(super) const VERBS: &[Verb] = &[
 /// `LINK [KIND]` or `mN`.
 const MESSAGE: Argument<MessageChoice> = Argument {
     read: |cursor| {
-        cursor.want(Wanted::Said("a message's number such as `m17`"));
+        cursor.want(Wanted::Described("a message's number such as `m17`"));
         if let Some(number) = cursor.word().and_then(message_word) {
             cursor.advance();
             return Ok(MessageChoice::Number(number));
@@ -60,7 +60,7 @@ const MESSAGE: Argument<MessageChoice> = Argument {
     },
 };
 
-/// Which of several messages; the first unless said.
+/// `[all|last]`; by default, the first matching message.
 const ALL_OR_LAST: Argument<Pick> = Argument {
     read: |cursor| {
         let picks = [("all", Pick::All), ("last", Pick::Last)];

@@ -1,8 +1,7 @@
-//! The table of verbs: every word that begins a statement, how it is written, what it does, and an example that runs.
+//! Verb table: every keyword that starts a statement, with its syntax, description and a runnable example.
 //!
-//! Parser, printer, completion, help and tests walk [`verbs`]. Each group has a file: its rows, and beside them those
-//! of its [`arguments`] that no other group has.
-//! What an action does to the cluster is in [`crate::cluster::action`].
+//! The parser, printer, completion, help and tests all iterate over [`verbs`]. Each group's file has its rows, and those
+//! [`arguments`] that only it uses. The actions themselves are in [`crate::cluster::action`].
 
 mod arguments;
 mod checking;
@@ -19,7 +18,7 @@ pub use clients::request_text;
 
 use super::mistake::Mistake;
 use super::parse::cursor::Cursor;
-use super::parse::header::Draft;
+use super::parse::header::HeaderDraft;
 use super::statement::Instruction;
 use arguments::Syntax;
 
@@ -29,7 +28,7 @@ pub struct Verb {
     pub usage: &'static [&'static str],
     /// What it does, in one sentence.
     pub sentence: &'static str,
-    /// Statements that show it and run in any new cluster of five.
+    /// Example statements, which run in any new cluster of five.
     pub example: &'static str,
     pub(super) form: Form,
 }
@@ -61,8 +60,8 @@ pub fn verb_named(word: &str) -> Option<&'static Verb> {
     verbs().find(|verb| verb.word == word)
 }
 
-/// What other programs call a verb, and its word here.
-const OTHER_WORDS: &[(&str, &str)] = &[
+/// Synonyms from other programs, each with the verb used here.
+const SYNONYMS: &[(&str, &str)] = &[
     ("kill", "crash"),
     ("stop", "pause"),
     ("start", "restart"),
@@ -76,49 +75,49 @@ const OTHER_WORDS: &[(&str, &str)] = &[
     ("assert", "expect"),
 ];
 
-/// The verb that other programs call so.
+/// The verb for a synonym from another program.
 pub fn verb_called(word: &str) -> Option<&'static str> {
-    OTHER_WORDS.iter().find(|(other, _)| *other == word).map(|(_, verb)| *verb)
+    SYNONYMS.iter().find(|(other, _)| *other == word).map(|(_, verb)| *verb)
 }
 
-/// Reads a line of the header after its verb.
-type ReadHeader = fn(&mut Cursor<'_>, &mut Draft) -> Result<(), Mistake>;
+/// Parses the rest of a header line.
+type ReadHeader = fn(&mut Cursor<'_>, &mut HeaderDraft) -> Result<(), Mistake>;
 
-/// Where a verb may stand, and what stands behind it.
+/// A verb's place in a play, and its syntax.
 #[derive(Clone, Debug)]
 pub(super) enum Form {
     Header(ReadHeader),
-    /// It stands after the header.
+    /// An action, allowed after the header.
     Statement(Syntax),
-    /// The same, but it does nothing to the cluster by itself: a check, a text, a goal.
+    /// Allowed after the header, but not an action itself: a check, a text, a goal.
     Script(Syntax),
     Both(ReadHeader, Syntax),
-    /// It shapes the text, and is gone once that is read.
+    /// Structures the text, and produces no statement of its own.
     Text,
 }
 
 impl Verb {
-    /// Whether it may stand in the header.
+    /// Whether it is allowed in the header.
     pub fn is_header(&self) -> bool {
         matches!(self.form, Form::Header(_) | Form::Both(..))
     }
 
-    /// Whether it may stand after the header and at the prompt.
+    /// Whether it is allowed after the header and at the prompt.
     pub fn is_statement(&self) -> bool {
         !matches!(self.form, Form::Header(_))
     }
 
-    /// Whether it does something to the cluster, so that a goal may allow it or not.
+    /// Whether it is an action on the cluster, which a goal can allow or forbid.
     pub fn acts(&self) -> bool {
         self.is_statement() && !matches!(self.form, Form::Script(_) | Form::Text)
     }
 
-    /// Reads what stands after it in a statement; `None` where it begins no statement.
+    /// Parses the rest of a statement; `None` if this verb cannot start one.
     pub(super) fn read(&self, cursor: &mut Cursor<'_>) -> Option<Result<Instruction, Mistake>> {
         self.syntax().map(|syntax| (syntax.read)(cursor))
     }
 
-    /// Writes a statement of this verb; `None` where it has another one.
+    /// Prints a statement; `None` if it has a different verb.
     fn write(&self, instruction: &Instruction) -> Option<String> {
         let arguments = (self.syntax()?.write)(instruction)?;
         Some(self.word.to_owned() + &arguments)
@@ -132,7 +131,7 @@ impl Verb {
     }
 }
 
-/// The one spelling of a statement that is read back as the same.
+/// The canonical text of an instruction, which parses back to the same value.
 pub fn instruction_text(instruction: &Instruction) -> String {
     verbs().find_map(|verb| verb.write(instruction)).expect("every statement has its verb")
 }

@@ -1,7 +1,6 @@
-//! Verbs that switch rules of the rulebook off and on again, and those that say what belongs to one half of a rule's
-//! play.
+//! Verbs that switch Raft's rules off and on, and that assign a statement to one half of a rule's play.
 //!
-//! The names are those of [`crate::node::RULES`]; what a rule decides stands beside it there.
+//! The rules are listed and described in [`crate::node::RULES`].
 
 use super::arguments::{Argument, acts, takes, word};
 use super::{Form, Syntax, Verb, instruction_text, verb, verb_named};
@@ -9,7 +8,7 @@ use crate::cluster::action::Action;
 use crate::node::RuleName;
 use crate::play::mistake::Mistake;
 use crate::play::parse::cursor::Cursor;
-use crate::play::parse::header::Draft;
+use crate::play::parse::header::HeaderDraft;
 use crate::play::parse::wanted::{Vocabulary, Wanted};
 use crate::play::statement::{Half, Instruction};
 use crate::play::token::Symbol;
@@ -28,14 +27,14 @@ pub(super) const VERBS: &[Verb] = &[
     verb("broken", &["broken: expect CONDITION", "broken: note \"TEXT\""],
         "Expects or tells this only while a rule is off.",
         "broken: note \"A rule is off.\"",
-        Form::Script(takes!(|what: LOOK_OR_TEXT| Instruction::Only(Half::Broken, what)))),
+        Form::Script(takes!(|what: EXPECT_OR_NOTE| Instruction::Only(Half::Broken, what)))),
     verb("whole", &["whole: expect CONDITION", "whole: note \"TEXT\""],
         "Expects or tells this only while all rules are on.",
         "whole: expect safe",
-        Form::Script(takes!(|what: LOOK_OR_TEXT| Instruction::Only(Half::Whole, what)))),
+        Form::Script(takes!(|what: EXPECT_OR_NOTE| Instruction::Only(Half::Whole, what)))),
 ];
 
-fn break_at_start(cursor: &mut Cursor<'_>, draft: &mut Draft) -> Result<(), Mistake> {
+fn break_at_start(cursor: &mut Cursor<'_>, draft: &mut HeaderDraft) -> Result<(), Mistake> {
     let rule = (RULE.read)(cursor)?;
     draft.setup.rules = draft.setup.rules.with(rule, false);
     Ok(())
@@ -51,8 +50,8 @@ const RULE: Argument<RuleName> = Argument {
     write: |rule| word(rule),
 };
 
-/// Both halves do the same, so only what looks and what tells may belong to one.
-const LOOK_OR_TEXT: Argument<Box<Instruction>> = Argument {
+/// Both halves must perform the same actions, so only `expect` and `note` can belong to just one.
+const EXPECT_OR_NOTE: Argument<Box<Instruction>> = Argument {
     read: |cursor| {
         cursor.need_symbol(Symbol::Colon)?;
         let verb = cursor.need_choice(&[("expect", "expect"), ("note", "note")])?;

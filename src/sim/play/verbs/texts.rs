@@ -1,4 +1,4 @@
-//! Verbs that tell the learner something, name a moment, and repeat.
+//! Verbs for notes, marks, chapters and repetition.
 
 use super::arguments::{Argument, TEXT, takes, word};
 use super::{Form, Syntax, Verb, verb};
@@ -39,7 +39,7 @@ const TITLE: Argument<Arc<str>> = Argument {
 
 const MARK: Argument<Arc<str>> = Argument {
     read: |cursor| {
-        cursor.want(Wanted::Said("a name for this moment"));
+        cursor.want(Wanted::Described("a name for this moment"));
         let name = cursor.name().ok_or_else(|| cursor.missing())?;
         if !is_mark(name) {
             let why = format!("`{name}` is a moment of every run already: no mark has this name");

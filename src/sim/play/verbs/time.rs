@@ -1,4 +1,4 @@
-//! Verbs that let time pass.
+//! Verbs that advance time and control timers.
 
 use super::arguments::{Argument, CONDITION, COUNT_OR_ONE, NODES, acts, takes, unless_one, word};
 use super::{Form, Syntax, Verb, verb};
@@ -35,7 +35,7 @@ pub(super) const VERBS: &[Verb] = &[
         "elect s1; flush; heartbeat s1", acts!(|nodes: NODES| Action::Node(nodes, NodeAction::Heartbeat))),
 ];
 
-/// `max N`, the ticks after which `until` gives up.
+/// `[max N]`, the tick limit of `until`.
 const MAX: Argument<u64> = Argument {
     read: |cursor| {
         if cursor.take_word("max") { cursor.need_number(0..=COUNT_MAX) } else { Ok(UNTIL_TICKS) }
