@@ -75,7 +75,7 @@ impl Cluster {
 
     fn note(&mut self, fact: Fact, happenings: &mut Happenings) {
         self.with_context(Cause::Hand, happenings, |context| {
-            context.env.recorder.note_global(fact)
+            context.env.recorder.note_global(fact);
         });
     }
 

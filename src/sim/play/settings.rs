@@ -104,7 +104,7 @@ impl SettingRow {
     fn read(&self, cursor: &mut Cursor<'_>, setup: &mut Setup) -> Result<(), Mistake> {
         match self.value {
             ValueSyntax::Number(low, high, field) => {
-                *field(setup) = cursor.need_number(low..=high)?
+                *field(setup) = cursor.need_number(low..=high)?;
             }
             ValueSyntax::Switch(field) => {
                 *field(setup) = cursor.need_choice(&[("on", true), ("off", false)])?;
