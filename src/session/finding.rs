@@ -1,8 +1,7 @@
-//! Looking for the shortest way from the present moment to a condition, and going it.
+//! The window's `find`: a search for the shortest path from the current moment to a condition.
 //!
-//! The search walks over copies while nothing here changes ([`crate::search`]), in slices like any long instruction.
-//! Time stands still in it: clocks do not tick, timers fire and messages arrive one by one. A way that is found is done
-//! as actions, one after the other, undone together. Where none is found, what is told is how far was looked.
+//! The search ([`crate::search`]) works on copies, in slices like any long instruction. Clocks do not tick in it: timers
+//! fire and messages arrive one by one. A path that it finds is carried out as actions, which are undone together.
 
 use super::simulation::{Simulation, StatementOutcome};
 use crate::cluster::{Action, Cluster, Happenings};
@@ -17,26 +16,26 @@ use crate::search::wanted::Wanted;
 use crate::search::{CHANGES, Moves, Walk, WalkStatus};
 use std::fmt;
 
-/// How many states a search looks at where nobody says otherwise.
+/// The default budget of states.
 pub const STATES: usize = 200_000;
-/// How many states a search looks at before a student hears that something cannot be done.
+/// The budget of states before a student is told that something cannot be done.
 const CLAIM_STATES: usize = 50_000;
-/// The most that may be asked for.
+/// The largest budget.
 pub const STATES_MAX: usize = 10_000_000;
-/// A move on a search is as much work as this many steps of a cluster, about.
+/// One move of a search costs about this many steps of a cluster.
 const STEPS_A_MOVE: usize = 40;
-/// What a state that was seen takes, in bytes: how it was reached, and its place in the table of hashes.
+/// The bytes of one visited state: how it was reached, and its entry in the hash table.
 const STATE_BYTES: u64 = 96;
-/// What there is to say where several statements stand in the place of a condition.
+/// The error for several statements in place of a condition.
 pub const ONE_CONDITION: &str = "find one condition at a time; `and` joins several";
-/// The word before how many states are looked at.
+/// The keyword before the budget.
 const MAX: &str = "max";
 
 #[derive(Clone, Debug)]
 pub struct PathSearch {
     walk: Walk<Wanted>,
     budget: usize,
-    /// The way is only told, not gone: a student claims that there is none.
+    /// The search checks a student's claim, so its path is not carried out.
     is_claim: bool,
 }
 
@@ -45,19 +44,19 @@ pub type Sought = SearchResult;
 #[deprecated = "`PathSearch`"]
 pub type Finding = PathSearch;
 
-/// What a search came to.
+/// The result of a search.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct SearchResult {
-    /// What was looked for, as it is written.
+    /// The condition, as text.
     pub condition: String,
     pub status: WalkStatus,
-    /// The actions that lead there; none where it holds already, or was not found.
+    /// The actions that lead there; empty if it already holds, or was not found.
     pub way: Vec<Action>,
-    /// How many states were looked at.
+    /// How many states were visited.
     pub states: usize,
-    /// Every way of up to this many actions was looked at.
+    /// Every path of up to this many actions was tried.
     pub depth: usize,
-    /// Where the paper says why it cannot be, if it does and no rule is broken.
+    /// The section of the paper that proves the condition impossible, if there is one and every rule is on.
     pub source: Option<&'static str>,
 }
 
@@ -81,7 +80,7 @@ impl PathSearch {
         condition_text(self.walk.goal().condition())
     }
 
-    /// How it stands, and what came of it if it has ended.
+    /// The result so far.
     pub fn sought(&self) -> SearchResult {
         SearchResult {
             condition: self.condition(),
@@ -93,7 +92,7 @@ impl PathSearch {
         }
     }
 
-    /// A search proves nothing; what the invariants rest on is argued elsewhere, for rules that are all in force.
+    /// A search proves nothing. The paper's proofs of the invariants apply only with every rule on.
     fn source(&self) -> Option<&'static str> {
         let mut parts = self.walk.goal().condition().parts().iter();
         let source = parts.find_map(|part| match part {
@@ -103,14 +102,14 @@ impl PathSearch {
         source.filter(|_| self.walk.start().view().rules() == Rules::ALL)
     }
 
-    /// The way as actions, in the words that each has in its moment.
+    /// The path as actions, each spelled for the state in which it is taken.
     fn way(&self) -> Vec<Action> {
         let mut cluster: Cluster = self.walk.start().clone();
         let mut happened = Happenings::default();
         let mut way = Vec::new();
         for made in self.walk.way() {
             let action = made.action(cluster.view());
-            // It was done like this on the search.
+            // The search has already done this, so it cannot fail.
             let _ = cluster.act(&action, &mut happened);
             happened.clear();
             way.push(action);
@@ -120,7 +119,7 @@ impl PathSearch {
 }
 
 impl fmt::Display for PathSearch {
-    /// How far it has come: `12000 of 100000 states, every way of up to 4 actions`.
+    /// The progress: `12000 of 100000 states, every path of up to 4 actions`.
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let (states, depth) = (self.walk.states(), self.walk.depth());
         write!(f, "{states} of {} states, every path of up to {}", self.budget, actions(depth))
@@ -160,29 +159,29 @@ impl SearchResult {
         format!("that is not a proof{}", source.unwrap_or_default())
     }
 
-    /// The way as a line of the play language.
+    /// The path as one line of the play language.
     pub fn way_text(&self) -> String {
         self.way_texts().join("; ")
     }
 
-    /// The way as statements of the play language.
+    /// The path as statements.
     pub fn way_texts(&self) -> Vec<String> {
         self.way.iter().map(action_text).collect()
     }
 }
 
 impl Simulation {
-    /// Begins to look for a condition, in at most this many states, or as many as `max` after it says; a sentence where
-    /// it is no condition.
+    /// Starts a search for a condition, in at most this many states unless the line has a `max`. The error is a sentence
+    /// for the user.
     pub fn find(&mut self, line: &str, states: usize) -> Result<(), String> {
         let (condition, budget) = self.read_wanted(line, states)?;
-        self.player.end_run();
+        self.player.end_auto_ticks();
         self.player.finding =
             Some(Box::new(PathSearch::new(condition, Moves::by_hand(), self, budget)));
         Ok(())
     }
 
-    /// Begins to look whether a student is right who claims that a condition cannot be reached with these moves.
+    /// Starts a search that checks a student's claim that these moves cannot reach a condition.
     pub(super) fn check_claim(&mut self, condition: Condition, moves: Moves) {
         let finding = PathSearch::new(condition, moves, self, CLAIM_STATES);
         self.player.finding = Some(Box::new(PathSearch { is_claim: true, ..finding }));
@@ -196,7 +195,7 @@ impl Simulation {
         if line.trim().is_empty() {
             return Err("`find` needs a condition, such as `find leaders >= 2`".to_owned());
         }
-        // It may be about servers that are taken in on the way, as learners or as voters.
+        // The condition may name servers that are added on the way.
         let mut names = self.names().clone();
         names.extend_servers(self.view().node_count() as u64 + 2 * CHANGES);
         let statements = parse_line(&format!("until {line}"), self.setup(), &names)
@@ -212,7 +211,7 @@ impl Simulation {
         }
     }
 
-    /// Goes on with the search; at its end, what is found is to be done next.
+    /// Continues the search, and at its end queues the path that it found.
     pub(super) fn search_on(&mut self, steps: usize) -> Option<StatementOutcome> {
         let finding = self.player.finding.as_mut()?;
         let moves = (steps / STEPS_A_MOVE).max(1);
@@ -226,11 +225,11 @@ impl Simulation {
             return Some(StatementOutcome::Done);
         }
         if !sought.way.is_empty() {
-            self.take_over_from_real_servers();
+            self.take_over_from_processes();
         }
         let joined = !sought.way.is_empty() && self.leave_story();
         for (place, action) in sought.way.iter().enumerate() {
-            self.player.ask_joined(action.clone(), joined || place > 0);
+            self.player.queue_action(action.clone(), joined || place > 0);
         }
         Some(StatementOutcome::SearchEnded(sought))
     }

@@ -1,7 +1,7 @@
-//! Moving in time: to any moment of the history, and along the path that is there.
+//! Time travel: to any moment of the history, and along the known path.
 //!
-//! The feed of events and the position in the play always follow. A step forward repeats what was done next; at the end
-//! of the path it is a new action.
+//! The feed and the position in the play always follow. A step forward replays what was done next; at the end of the path
+//! it is a new action.
 
 use super::simulation::Simulation;
 use crate::cluster::{Action, EventId};
@@ -14,8 +14,8 @@ use thiserror::Error;
 
 /// How many records after the present moment are searched for what a person did.
 const AHEAD_MAX: usize = 100;
-/// How many of these actions are named.
-const TOLD_MAX: usize = 4;
+/// The most of them that are named.
+const NAMED_MAX: usize = 4;
 
 /// The run has reached its limit on memory.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Error)]
@@ -39,14 +39,14 @@ impl Simulation {
         self.is_in_past() && !is_solution_ahead() && !(is_undone() && self.acts_next())
     }
 
-    /// Whether what was done next from here is more than letting time pass.
+    /// Whether the next known instruction does more than pass time.
     fn acts_next(&self) -> bool {
         let (tree, here) = (self.history.tree(), self.history.here());
         tree.after(here.branch, here.steps).is_some_and(|next| !next.asked.passes_time())
     }
 
-    /// What somebody did after this moment, and a step forward does again; `None` where only time passes, or where the
-    /// play or real servers did it.
+    /// The person's actions that going forward will replay; `None` if only time passes, or the play or server processes
+    /// acted.
     pub fn known_next_actions(&self) -> Option<String> {
         let is_own = !self.is_in_saved()
             && !self.story.went_on(&self.history)
@@ -58,7 +58,7 @@ impl Simulation {
         let ahead = tree.path(here.branch, here.steps, u64::MAX).take(AHEAD_MAX);
         let acts = ahead.filter(|done| !done.takes_over && !done.asked.passes_time());
         let texts: Vec<_> =
-            acts.filter_map(|done| Some(instruction_text(&done.what()?))).take(TOLD_MAX).collect();
+            acts.filter_map(|done| Some(instruction_text(&done.what()?))).take(NAMED_MAX).collect();
         (!texts.is_empty()).then(|| texts.join("; "))
     }
 
@@ -70,7 +70,7 @@ impl Simulation {
         next.map(|done| done.from.tick)
     }
 
-    /// From here on nothing is done again; what was done stays a branch.
+    /// Starts a new branch here, so that going forward replays nothing.
     pub fn fork(&mut self) {
         let (branch, last) = (self.history.fork(), self.view().last_event());
         self.reports.begin_branch(branch, last);
@@ -89,7 +89,7 @@ impl Simulation {
 
     fn on(&mut self, stop: Stop, action: Action) -> Result<(), TravelError> {
         if self.goes_on_as_before() {
-            // Where the path has no such place any more, its end is where one stands.
+            // If the path has no such stop, this goes to its end.
             self.history.forth(stop)?;
             self.arrive();
         } else {
@@ -124,7 +124,7 @@ impl Simulation {
         }
         let mut texts = Vec::new();
         loop {
-            // A statement that was stopped on the way is written as far as it went.
+            // An interrupted statement is written as far as it got.
             let text = || done.what().map(|what| instruction_text(&what));
             texts.extend((!done.takes_over).then(text).flatten());
             match tree.before(Moment { steps: done.start, ..here }).filter(|_| done.joined) {
@@ -161,11 +161,11 @@ impl Simulation {
         self.go_to(end)
     }
 
-    /// Begins a new branch at the start, with the play at its beginning; what was done stays to be gone to, and
-    /// [`Self::undo`] at the start goes back to this moment.
+    /// Starts a new branch at the start, with the play at its beginning. The old run is kept, and [`Self::undo`] at the
+    /// start returns to it.
     pub fn start_over(&mut self) {
         self.stop();
-        self.player.end_run();
+        self.player.end_auto_ticks();
         let branch = self.history.start_over();
         self.reports.begin_branch(branch, EventId::default());
         self.reports.forget_alarms();
@@ -173,14 +173,14 @@ impl Simulation {
         self.story.put_position(0);
     }
 
-    /// Where the clock is at the end of the present path.
+    /// The tick at the end of the current path.
     pub fn end_tick(&self) -> Tick {
         let (tree, branch) = (self.history.tree(), self.history.here().branch);
         let last = tree.before(self.history.end_of(branch));
         last.map_or(Tick(0), |last| last.to.tick).max(self.view().now())
     }
 
-    /// Says how much memory the run may take, in bytes.
+    /// Sets the run's limit on memory.
     pub fn set_bytes_max(&mut self, bytes: u64) {
         self.history.set_bytes_max(bytes);
     }
@@ -206,14 +206,14 @@ impl Simulation {
         go: impl FnOnce(&mut Self) -> Result<T, TravelError>,
     ) -> Result<T, TravelError> {
         self.stop();
-        self.player.end_run();
+        self.player.end_auto_ticks();
         let outcome = go(self)?;
         self.undone_at = None;
         self.arrive();
         Ok(outcome)
     }
 
-    /// After each move: the feed, the play and the task follow.
+    /// Updates the feed, the play and the task after a move.
     fn arrive(&mut self) {
         self.reports.follow(&self.history);
         if self.goal_place().is_none() {

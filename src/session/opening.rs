@@ -1,11 +1,10 @@
-//! At which moment a play is opened: its start, its end, a tick, or a moment that it names.
+//! Opening a play or a session at a moment: its start, its end, a tick, a line or a mark.
 //!
-//! The statements up to there are done as if a person had asked for each of them, in slices: a window shows how far
-//! they have come, and can end them.
+//! The statements up to there run in slices, so that a window can show progress and cancel.
 
 use super::moments::Full;
 use super::saved::old_session::OldSession;
-use super::saved::restore::Recall;
+use super::saved::restore::SessionReplay;
 use super::simulation::{Simulation, StatementOutcome};
 use crate::cluster::Action;
 use crate::history::TravelError;
@@ -18,19 +17,19 @@ use std::cmp::Ordering;
 use std::sync::Arc;
 use thiserror::Error;
 
-/// Steps between two looks at how many are left.
+/// Steps between two checks of the remaining budget.
 pub(super) const SLICE_STEPS: usize = 64;
-/// Steps between two looks at how much memory they have taken.
+/// Steps between two checks of memory.
 const WHOLE_STEPS: usize = 10_000;
 
-/// What is on its way when something is opened.
+/// An opening in progress.
 #[derive(Clone, Debug)]
 pub(super) enum Opening {
     /// A moment of the open play.
     At(At),
-    /// A run that was written down.
-    Again(Recall),
-    /// One that an older version wrote down.
+    /// A session.
+    Session(SessionReplay),
+    /// A session of an older version.
     Old(OldSession),
 }
 
@@ -39,26 +38,26 @@ pub(super) enum Opening {
 pub enum At {
     Start,
     End,
-    /// The end; `PgUp` then tells what led there.
+    /// The end; `PgUp` then narrates what led there.
     EndWithStory,
-    /// The start; `PgDn` then tells what happens, event by event.
+    /// The start; `PgDn` then narrates the run, event by event.
     StartWithStory,
-    /// When the clock has just got to this tick, on the way or after the end.
+    /// The moment at which the clock reaches this tick, within the play or after its end.
     Tick(Tick),
-    /// Before what this line of its text says, or the next one that says something.
+    /// Before the first statement on or after this line.
     Line(u64),
     /// After the statement `mark` of this name.
     Mark(Arc<str>),
 }
 
-/// Why a moment was not reached. What was done on the way stays done.
+/// Why a moment was not reached. The steps taken on the way are kept.
 #[derive(Clone, PartialEq, Eq, Debug, Error)]
 pub enum Unreached {
     #[error("{place}: {why}")]
     Failed { place: Place, why: String },
     #[error("the same steps now lead to a different run: another version of Granary saved it")]
     Otherwise,
-    /// The way back to a tick could not be made.
+    /// Going back to a tick failed.
     #[error("{0}")]
     Lost(TravelError),
     #[error("{0}")]
@@ -66,8 +65,7 @@ pub enum Unreached {
 }
 
 impl At {
-    /// The moment that words mean: `start`, `end`, `tick N`, `line N` or a mark of the play. If none, a sentence that
-    /// says so.
+    /// Parses `start`, `end`, `tick N`, `line N` or a mark of the play. The error is a sentence for the user.
     pub fn read(words: &str, play: Option<&Play>) -> Result<Self, String> {
         match words {
             "start" => return Ok(Self::Start),
@@ -103,57 +101,57 @@ impl At {
 }
 
 impl Simulation {
-    /// Begins to go to a moment of the open play; [`Self::open_on`] goes on.
+    /// Starts going to a moment of the open play; [`Self::open_on`] does the work.
     pub fn open_at(&mut self, at: At) {
         self.player.opening = Some(Box::new(Opening::At(at)));
     }
 
-    /// Begins to do again what was written down.
-    pub(super) fn open_again(&mut self, recall: Recall) {
-        self.player.opening = Some(Box::new(Opening::Again(recall)));
+    /// Starts replaying a session.
+    pub(super) fn open_session(&mut self, replay: SessionReplay) {
+        self.player.opening = Some(Box::new(Opening::Session(replay)));
     }
 
-    /// The same with what an older version wrote down.
-    pub(super) fn open_old(&mut self, session: OldSession) {
+    /// Starts replaying a session of an older version.
+    pub(super) fn open_old_session(&mut self, session: OldSession) {
         self.player.opening = Some(Box::new(Opening::Old(session)));
     }
 
-    /// Whether the moment at which this was opened is still to be reached.
+    /// Whether the opening moment has not been reached yet.
     pub fn is_opening(&self) -> bool {
         self.player.opening.is_some()
     }
 
-    /// How far the way there is: `tick 12000, 3 statements to go`.
+    /// The progress of the opening: `tick 12000, 3 statements to go`.
     pub fn opening(&self) -> Option<String> {
         let left = match &**self.player.opening.as_ref()? {
             Opening::At(_) => {
                 self.play().map_or(0, |(open, begun)| open.play.statements.len() - begun)
             }
-            Opening::Again(recall) => recall.lines_left(),
+            Opening::Session(replay) => replay.lines_left(),
             Opening::Old(session) => session.lines_left(),
         };
         let left = count(left as u64, "statement", "statements");
         Some(format!("tick {}, {left} to go", self.view().now()))
     }
 
-    /// Goes on by about this many steps towards the moment at which this is opened. `None`: it is not there yet.
+    /// Takes about this many steps towards the opening moment. `None`: it has not been reached yet.
     pub fn open_on(&mut self, steps: usize) -> Option<Result<(), Unreached>> {
         let mut opening = self.player.opening.take()?;
-        self.player.is_again = matches!(*opening, Opening::Again(_));
+        self.player.is_replaying = matches!(*opening, Opening::Session(_));
         let is_there = match &mut *opening {
             Opening::At(at) => self.go_towards(at, steps),
-            Opening::Again(recall) => recall.go_on(self, steps),
+            Opening::Session(replay) => replay.go_on(self, steps),
             Opening::Old(session) => session.go_on(self, steps),
         };
-        self.player.is_again = false;
+        self.player.is_replaying = false;
         if is_there == Ok(false) {
             self.player.opening = Some(opening);
             return self.stop_if_full().map(|full| Err(Unreached::Full(full)));
         }
-        // Also where it failed, what was done can be told.
+        // Even after a failure, the steps so far can be narrated.
         let told = match *opening {
-            Opening::At(At::StartWithStory) => Some(self.tell_from_start()),
-            Opening::At(At::EndWithStory) => Some(self.begin_retelling(self.history.here())),
+            Opening::At(At::StartWithStory) => Some(self.narrate_from_start()),
+            Opening::At(At::EndWithStory) => Some(self.prepare_narration(self.history.here())),
             _ => None,
         };
         self.mark_as_written();
@@ -170,7 +168,7 @@ impl Simulation {
         Ok(())
     }
 
-    /// Goes on with the statement under way by at most this many of the steps that are left.
+    /// Continues the current statement by at most `most` of the steps that are `left`.
     pub(super) fn work_towards(&mut self, most: usize, left: &mut usize) -> Result<(), Unreached> {
         let steps = most.min(*left);
         *left -= steps;
@@ -182,8 +180,8 @@ impl Simulation {
         }
     }
 
-    /// Does the statements of the open play up to a moment; tells whether it is there. A tick that lies after the end
-    /// is reached by letting time pass.
+    /// Runs the open play towards a moment, and returns whether it is there. A tick after the play's end is reached by
+    /// passing time.
     fn go_towards(&mut self, at: &At, steps: usize) -> Result<bool, Unreached> {
         let mut left = steps;
         while left > 0 {
@@ -195,7 +193,7 @@ impl Simulation {
                 };
                 let now = self.view().now();
                 match now.cmp(&tick) {
-                    Ordering::Less => self.player.ask_joined(Action::Tick(tick.0 - now.0), false),
+                    Ordering::Less => self.player.queue_action(Action::Tick(tick.0 - now.0), false),
                     Ordering::Equal => return Ok(true),
                     Ordering::Greater => {
                         return self.go_to_tick(tick).map(|()| true).map_err(Unreached::Lost);

@@ -1,8 +1,9 @@
-//! What a window works with: a history, an open play, and whatever is still to be done.
+//! The state of a session: a history, an open play, and a queue of work.
 //!
-//! Statements queue up and are worked off in slices ([`Simulation::work`]), so that a long one never holds up a key.
-//! Moving in time is in [`super::moments`]. To `begin` and to `read` is only to queue here.
+//! Statements are queued and then run in slices ([`Simulation::work`]), so that a long one never delays a key. `begin`
+//! and `read` only queue. Time travel is in [`super::moments`].
 
+use super::course::lesson::Student;
 use super::course::shipped::ShippedPlay;
 use super::feed::Feed;
 use super::feed::reports::Reports;
@@ -25,58 +26,56 @@ use crate::play::script::{Failure, Next};
 use crate::play::statement::{Instruction, Play, Statement};
 use std::sync::Arc;
 
-/// All that a window shows and does, without a screen.
+/// Everything that a window shows and does, without a screen.
 #[derive(Clone, Debug)]
 pub struct Simulation {
     setup: Setup,
     pub(super) history: History,
-    /// What is still to be done.
     pub(super) player: Player,
-    /// The open play, how far it is told, and what the student did.
     pub(super) story: Story,
+    pub(super) student: Student,
     pub(super) reports: Reports,
-    /// The real servers that this run follows, if it follows any.
+    /// The server processes that this run follows, if any.
     pub(super) following: Option<Following>,
-    /// What lies ahead of this moment was undone last: no step forward does it again.
+    /// The moment that the last undo led to. Going forward from there does not redo the action.
     pub(super) undone_at: Option<Moment>,
-    /// The names of requests that were given so far.
     names: NamesInUse,
-    /// What is written down of the run.
+    /// The state of the session's file.
     pub journal: Journal,
-    /// What a person looks at, in the words of the window: saved with the run, and understood by the window alone.
+    /// The window's focus, saved with the run. Only the window understands it.
     pub saved_focus: String,
 }
 
-/// A play that is open, and the name it goes by.
+/// An open play and its name.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct OpenPlay {
     /// Its title, or its file's name.
     pub name: String,
     pub play: Play,
-    /// Which play of the program it is, if it is one of them.
+    /// The built-in play that it is, if any.
     pub shipped: Option<&'static ShippedPlay>,
 }
 
-/// What came of a statement, for the person who asked for it.
+/// The outcome of a statement, for the person who asked for it.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub enum StatementOutcome {
     Done,
-    /// It is done, and there was nothing to do for these reasons.
+    /// It had no effect, for these reasons.
     Idle(Vec<Idle>),
     Note(Arc<str>),
     /// The person plays this server from now on; `None`: no server.
     Be(Option<NodeId>),
     Holds(Statement),
-    /// This was broken just now, for the first time. Ticks that pass by themselves have stopped at this very step; what
-    /// somebody asked for goes on as soon as [`Simulation::work`] is called again.
+    /// New violations. Automatic ticks have stopped at this step; requested work continues with the next call of
+    /// [`Simulation::work`].
     Broken(Vec<Violation>),
-    /// The open play went on by itself, and is at its end.
+    /// The open play has run to its end.
     PlayEnded,
     /// The goal of a task was reached just now.
     Reached,
-    /// A search ended; the way that it found is done next.
+    /// A search ended, and the path that it found is queued.
     SearchEnded(SearchResult),
-    /// It failed, and what was still to be done is dropped.
+    /// It failed, and the rest of the queue was dropped.
     Failed {
         statement: Statement,
         failure: Failure,
@@ -91,6 +90,7 @@ impl Simulation {
             setup,
             player: Player::default(),
             story: Story::default(),
+            student: Student::default(),
             reports: Reports::default(),
             following: None,
             undone_at: None,
@@ -112,17 +112,16 @@ impl Simulation {
         self.history.view()
     }
 
-    /// What it was set up with.
     pub fn setup(&self) -> &Setup {
         &self.setup
     }
 
-    /// What was done, and what else was tried.
+    /// Everything that was done, on every branch.
     pub fn history(&self) -> &History {
         &self.history
     }
 
-    /// What was counted and what requests got.
+    /// The counters and the outcomes of requests.
     #[deprecated = "`history().present().observations()`"]
     pub fn observations(&self) -> &Observations {
         self.history.present().observations()
@@ -147,17 +146,17 @@ impl Simulation {
         self.story.play().map(|play| (play, self.story.position()))
     }
 
-    /// The statement of the open play that comes next. What belongs to the other half of a rule's play is passed over.
+    /// The next statement of the open play, skipping those for the other half of a rule's play.
     pub fn next_of_play(&self) -> Option<&Statement> {
         self.story.next(self.rules()).map(|(_, next)| next)
     }
 
-    /// Whether something is still to be done.
+    /// Whether any work is pending.
     pub fn is_busy(&self) -> bool {
         self.player.is_busy()
     }
 
-    /// Whether something that somebody asked for is still to be done: more than a tick that passes by itself.
+    /// Whether the pending work is more than automatic ticks.
     pub fn has_requested_work(&self) -> bool {
         self.player.has_requested_work()
     }
@@ -167,21 +166,21 @@ impl Simulation {
         self.has_requested_work()
     }
 
-    /// Whether no more than the rest of one tick is still to be done.
+    /// Whether the pending work is only the rest of one tick.
     pub fn ends_tick(&self) -> bool {
         self.player.ends_tick()
     }
 
-    /// Queues an action behind what is still to be done. Where that leaves a play's story or the records of real
-    /// servers, the settings with which servers act on their own come first.
+    /// Queues an action. If it leaves a play's story or a replay of server processes, the settings that let the servers
+    /// act on their own are queued first.
     pub fn begin(&mut self, action: Action) {
-        self.take_over_from_real_servers();
+        self.take_over_from_processes();
         let joined = self.leave_story();
-        self.player.ask_joined(action, joined);
+        self.player.queue_action(action, joined);
     }
 
-    /// Ticks pass by themselves, unless something is still to be done; what had nothing to do in them is not told.
-    /// Those that pass one after the other are undone together. In the past it is one tick at a time.
+    /// Queues automatic ticks, unless other work is pending. Consecutive ones are undone together. In the past, this
+    /// replays one tick.
     pub fn pass_ticks(&mut self, count: u64) -> Result<(), TravelError> {
         if self.is_busy() {
             return Ok(());
@@ -189,13 +188,13 @@ impl Simulation {
         if self.goes_on_as_before() {
             return self.tick();
         }
-        self.take_over_from_real_servers();
+        self.take_over_from_processes();
         let joined = self.leave_story();
         self.player.pass_ticks(count, joined);
         Ok(())
     }
 
-    /// Queues the next statement of the open play; tells whether there is one.
+    /// Queues the next statement of the open play. Returns whether there is one.
     pub fn begin_next_of_play(&mut self) -> bool {
         let next = self.story.next(self.rules());
         let Some((before, statement)) = next.map(|(before, next)| (before, next.clone())) else {
@@ -205,13 +204,13 @@ impl Simulation {
         true
     }
 
-    /// Queues the statements of a line; none if it has a mistake. [`Self::work`] does them.
+    /// Parses a line and queues its statements, for [`Self::work`] to run.
     pub fn read(&mut self, line: &str) -> Result<(), Mistake> {
         self.queue_all(parse_line(line, &self.setup, &self.names)?);
         Ok(())
     }
 
-    /// Queues these statements, like those of a line.
+    /// Queues statements, like those of a line.
     pub fn queue_all(&mut self, statements: Vec<Statement>) {
         self.names.take_from(&statements);
         let acts = |statement: &Statement| {
@@ -220,7 +219,7 @@ impl Simulation {
         let mut joined = false;
         let first = statements.iter().position(acts);
         if first.is_some() {
-            self.take_over_from_real_servers();
+            self.take_over_from_processes();
             joined = self.leave_story();
         }
         for (place, statement) in statements.into_iter().enumerate() {
@@ -229,44 +228,44 @@ impl Simulation {
         }
     }
 
-    /// Takes the names that these statements give.
+    /// Reserves the names that these statements give.
     pub(super) fn take_names(&mut self, statements: &[Statement]) {
         self.names.take_from(statements);
     }
 
-    /// What a line of the play language says; nothing is done.
+    /// Parses a line of the play language, without queuing it.
     pub fn parse(&self, line: &str) -> Result<Vec<Statement>, Mistake> {
         parse_line(line, &self.setup, &self.names)
     }
 
-    /// What a line of the play language could go on with.
+    /// The completions of a line of the play language.
     pub fn complete(&self, line: &str, cursor: usize) -> Vec<Completion> {
         completion::complete(line, cursor, &self.setup, &self.names)
     }
 
-    /// Drops what is still to be done; tells whether there was anything.
+    /// Drops the pending work. Returns whether there was any.
     pub fn stop(&mut self) -> bool {
         self.finish_tick();
         self.history.stop();
         self.player.drop_all()
     }
 
-    /// Drops what is still to be done at this very step, be it within a tick.
+    /// Drops the pending statements at this step, even within a tick.
     pub(super) fn stop_within_tick(&mut self) {
         self.history.stop();
         self.player.drop_statements();
     }
 
-    /// Time is not stopped within a tick, where no statement could stop it either.
+    /// Finishes the current tick, since no statement could stop in the middle of one.
     fn finish_tick(&mut self) {
         while self.history.is_passing_time() && self.view().is_mid_tick() {
-            // What fails has ended the instruction already.
+            // A failure has already ended the instruction.
             let _ = self.step(false);
         }
     }
 
-    /// Does at most `steps` steps of what is to be done, and returns as soon as there is something to say: a statement
-    /// has ended, an invariant is broken, a goal is reached. `None`: there is more to do, or nothing at all.
+    /// Runs at most `steps` steps of the pending work, and returns at the first outcome: a statement has ended, an
+    /// invariant is violated, a goal is reached. `None`: there is more to do, or nothing at all.
     pub fn work(&mut self, steps: usize) -> Option<StatementOutcome> {
         if self.player.finding.is_some() && !self.player.is_doing() {
             return self.search_on(steps);
@@ -274,7 +273,7 @@ impl Simulation {
         for _ in 0..steps {
             let said = match self.player.next() {
                 Some((task, is_under_way)) if is_under_way => self.go_on(task),
-                Some((task, _)) => self.take_up(task),
+                Some((task, _)) => self.start_statement(task),
                 None if self.player.playback.is_some() && self.begin_next_of_play() => None,
                 None => return self.player.playback.take().map(|_| StatementOutcome::PlayEnded),
             };
@@ -285,8 +284,8 @@ impl Simulation {
         None
     }
 
-    /// Ends a play that goes on by itself where something fails, and at its next text if it was to go up to there.
-    /// Tells whether this is worth saying: without such a play, everything is.
+    /// Stops a running play at a failure, and at its next text if that is where it was going. Returns whether the outcome
+    /// should be reported, which it always should if no play is running.
     fn stop_playback_at(&mut self, said: &StatementOutcome) -> bool {
         let Some(playback) = self.player.playback else {
             return true;
@@ -294,7 +293,7 @@ impl Simulation {
         let stops = match said {
             StatementOutcome::Note(_) => playback == Playback::Text,
             StatementOutcome::Failed { .. } => true,
-            // It goes on once this is read, and does not stop for what its own texts tell.
+            // A violation that the play's own texts describe is not reported separately.
             StatementOutcome::Broken(broken) => return !self.story.foresees(broken, self.rules()),
             _ => false,
         };
@@ -304,7 +303,7 @@ impl Simulation {
         stops
     }
 
-    /// Does everything that is to be done; gives the last thing that there is to say.
+    /// Runs all pending work, and returns the last outcome.
     pub fn work_off(&mut self) -> Option<StatementOutcome> {
         let mut last = None;
         while self.is_busy() {
@@ -313,12 +312,11 @@ impl Simulation {
         last
     }
 
-    /// The names of requests that were given so far.
     pub(super) fn names(&self) -> &NamesInUse {
         &self.names
     }
 
-    fn take_up(&mut self, mut task: Queued) -> Option<StatementOutcome> {
+    fn start_statement(&mut self, mut task: Queued) -> Option<StatementOutcome> {
         self.reports.feed.begin_action();
         self.player.script.begin(&task.statement, self.history.present());
         if let Some(what) = task.statement.what.under(self.view().rules()) {
@@ -327,7 +325,7 @@ impl Simulation {
         self.go_on(task)
     }
 
-    /// Goes on with a statement by one step.
+    /// Advances a statement by one step.
     fn go_on(&mut self, task: Queued) -> Option<StatementOutcome> {
         let known = self.violations().len();
         let progress =
@@ -356,7 +354,7 @@ impl Simulation {
         }
     }
 
-    /// Begins what the statement asks for next.
+    /// Begins the statement's next instruction.
     fn next(&mut self, task: &Queued) -> Result<Progress, Failure> {
         match self.player.script.next(self.history.present())? {
             Next::Do { instruction, joined } => {
@@ -367,15 +365,15 @@ impl Simulation {
             }
             Next::Tell(text) => self.tell(text, task.of_play.is_some()),
             Next::Mark(name) => self.mark(&name),
-            Next::Back(name) => self.be_at_mark(&name)?,
-            Next::BackTo(steps) => self.be_after(steps)?,
+            Next::Back(name) => self.back_to_mark(&name)?,
+            Next::BackTo(steps) => self.back_to_step(steps)?,
             Next::Done => return Ok(Progress::Done),
         }
         Ok(Progress::More)
     }
 
     fn tell(&mut self, text: Arc<str>, is_of_play: bool) {
-        // After going back it is read again.
+        // Kept in the history, so that it is shown again after going back.
         self.history.remark(Remark::Note(Arc::clone(&text)));
         if !is_of_play {
             self.reports.take_note(text, &self.history);
@@ -385,7 +383,7 @@ impl Simulation {
     fn begin_instruction(&mut self, instruction: Instruction, joined: bool) -> Result<(), Failure> {
         let before = self.history.tree().branch_count();
         let from = (self.history.here().branch, self.view().last_event());
-        if self.player.is_again && self.history.has_future() {
+        if self.player.is_replaying && self.history.has_future() {
             self.history.fork();
         }
         self.history.begin(instruction, joined)?;
@@ -399,14 +397,14 @@ impl Simulation {
         Ok(())
     }
 
-    /// One step of the instruction that the history has under way.
+    /// Runs one step of the current instruction.
     fn step(&mut self, takes_over: bool) -> Result<Progress, Failure> {
         let branch = self.history.here().branch;
         let is_known = self.history.has_future();
         let known = self.violations().len();
         let progress = self.history.work(&mut self.player.happened);
         if is_known {
-            // On a path that was taken before, everything is noted already.
+            // On a known path, the feed already has these events.
             if !self.player.happened.events.is_empty() {
                 self.reports.follow(&self.history);
             }

@@ -1,8 +1,7 @@
-//! What students hand in, judged: their own steps, done in the exercise itself.
+//! Grading of hand-ins: the student's own steps are run in the exercise itself.
 //!
-//! A hand-in is a play. Of it only the title counts, which names the student, and what stands below `mark hand-in`.
-//! These steps take the place of the model solution, so a hand-in cannot change where the exercise begins, what is
-//! allowed in it, or what it asks for. Reads and writes no files.
+//! A hand-in is a play. Only its title, which names the student, and the steps below `mark hand-in` count. They replace
+//! the model solution, so a hand-in cannot change the exercise's start, its limits or its goal.
 
 use crate::cluster::Action;
 use crate::cluster::Setup;
@@ -19,14 +18,14 @@ use crate::session::saved::session_line::FIRST;
 use crate::session::simulation::Simulation;
 use std::fmt;
 
-/// The mark below which the student's own steps stand.
+/// The mark before the student's own steps.
 const HAND_IN: &str = "hand-in";
 /// The mark of a student who says that the goal cannot be reached.
 const IMPOSSIBLE: &str = "impossible";
-/// The most work that one hand-in may be, in server ticks and deliveries.
+/// The budget of work for one hand-in, in server ticks and deliveries.
 const BUDGET: u64 = 1_000_000;
 
-/// A play up to its first goal, with what belongs to that.
+/// A play up to the end of its first task.
 pub struct Exercise {
     play: Play,
     /// The place of the goal among the statements.
@@ -35,22 +34,22 @@ pub struct Exercise {
 
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct Grade {
-    /// Who handed it in, by its title.
+    /// The title of the hand-in.
     pub student: Option<String>,
     pub outcome: Judgement,
-    /// What the student did, as it is written.
+    /// The student's steps, as statements.
     pub steps: Vec<String>,
 }
 
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub enum Judgement {
-    /// With this many actions besides letting time pass.
+    /// In this many actions, not counting the passing of time.
     Reached(usize),
-    /// How it is instead.
+    /// What is missing.
     NotReached(String),
-    /// This step.
+    /// The step that is not allowed.
     NotAllowed(String),
-    /// It is no hand-in.
+    /// Why the file is not a hand-in.
     Unreadable(String),
 }
 
@@ -77,16 +76,16 @@ impl fmt::Display for Judgement {
     }
 }
 
-/// Hears when a goal was reached.
+/// Notes when the goal is reached.
 #[derive(Default)]
-struct Watch {
-    /// Statements that have begun.
+struct GoalWatch {
+    /// How many statements have begun.
     begun: usize,
-    /// How many had when the goal was reached.
+    /// How many had begun when the goal was reached.
     reached: Option<usize>,
 }
 
-impl Observer for Watch {
+impl Observer for GoalWatch {
     fn begins(&mut self, _: Place) {
         self.begun += 1;
     }
@@ -96,7 +95,7 @@ impl Observer for Watch {
 }
 
 impl Exercise {
-    /// The exercise of a play; why there is none, where the play has no goal or does not come as far.
+    /// The exercise of a play. Fails if the play has no goal, or does not get that far.
     pub fn of(mut play: Play) -> Result<Self, String> {
         let is_goal = |statement: &Statement| statement.what.is_goal();
         let goal = play.statements.iter().position(is_goal);
@@ -197,7 +196,7 @@ impl Exercise {
             place: step.place,
             what: Instruction::Solve(Box::new(step.what.clone())),
         }));
-        let mut watch = Watch::default();
+        let mut watch = GoalWatch::default();
         let (run, verdict) = run_play(&play, BUDGET, &mut watch);
         if let Some(begun) = watch.reached {
             let own = steps[..begun - task.solution.start].iter();
@@ -211,13 +210,13 @@ impl Exercise {
         })
     }
 
-    /// Whether the exercise gives a request this name: it means that request then, and no other.
+    /// Whether the exercise gives a request this name, which a hand-in must then not reuse.
     fn gives(&self, name: Option<&Name>) -> bool {
         let given = &self.play.statements[..self.goal];
         name.is_some() && given.iter().any(|statement| statement.what.name() == name)
     }
 
-    /// Whether the file has the exercise's own beginning. It does not count, but tells that somebody changed it.
+    /// Whether the file begins like the exercise. That does not affect the grade, but shows that somebody changed it.
     fn begins_like(&self, handed_in: &Play, begin: usize) -> bool {
         let what = |statements: &[Statement]| -> Vec<_> {
             statements.iter().map(|statement| statement.what.clone()).collect()
@@ -242,7 +241,7 @@ fn is_step(statement: &Statement) -> bool {
     )
 }
 
-/// Whether it is a part of something that the task allows: of a flush that somebody went back into, a file has the
+/// Whether an action is part of one that the task allows. If the student went back into a `flush`, the file has its
 /// parts.
 fn is_part(task: &Task<'_>, action: &Action) -> bool {
     match action {
@@ -255,15 +254,15 @@ fn is_part(task: &Task<'_>, action: &Action) -> bool {
 }
 
 impl Simulation {
-    /// Whether the task at hand is the one that is judged: the first of its play.
+    /// Whether the current task is the graded one, the first of its play.
     pub fn is_judged_task(&self) -> bool {
         let is_goal = |statement: &Statement| statement.what.is_goal();
         let goal = self.goal_place();
         goal.is_some() && goal == self.statements().iter().position(is_goal)
     }
 
-    /// The task at hand as a hand-in of this student: the exercise's beginning, and what was done in the task. `None`
-    /// where there is no task, or it is too much for a play.
+    /// The current task as this student's hand-in: the exercise's start, and the student's steps. `None` outside a task,
+    /// or if it is too long for a play.
     pub fn hand_in(&self, student: &str) -> Option<String> {
         let (open, _) = self.play()?;
         let goal = self.goal_place()?;
@@ -277,7 +276,7 @@ impl Simulation {
         }
         let from = self.story.after(goal).steps;
         let own = statements_since(self, from, false).ok()?;
-        // Below the mark nothing could be taken for the header.
+        // After the mark, nothing can be mistaken for the header.
         for line in own.iter().skip_while(|line| *line == FIRST) {
             text += line;
             text.push('\n');

@@ -1,4 +1,4 @@
-//! The chapters of a lecture: a play that says for which minute each of its parts is planned.
+//! The chapters of a lecture, which is a play whose parts are each planned for a minute.
 
 use crate::play::statement::{Instruction, Play, Statement};
 use crate::session::simulation::Simulation;
@@ -6,11 +6,11 @@ use crate::session::simulation::Simulation;
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct Chapter<'a> {
     pub title: &'a str,
-    /// When it is to begin.
+    /// The minute at which it should begin.
     pub minute: u64,
-    /// When the next one is; `None` for the last.
+    /// The minute of the next chapter; `None` for the last.
     pub until: Option<u64>,
-    /// How many statements of the play stand before it.
+    /// How many statements come before it.
     pub place: usize,
 }
 
@@ -27,7 +27,7 @@ pub fn chapters(statements: &[Statement]) -> Vec<Chapter<'_>> {
     all.map(|(&(place, minute, title), until)| Chapter { title, minute, until, place }).collect()
 }
 
-/// The line of a play behind the first text of the chapter that is planned for a minute; none where it has no chapters.
+/// The line after the first text of the chapter planned for this minute; `None` if the play has no chapters.
 pub fn line_from(play: &Play, minute: u64) -> Option<u64> {
     let chapters = chapters(&play.statements);
     let chapter = chapters.iter().rfind(|chapter| chapter.minute <= minute).or(chapters.first())?;
@@ -37,7 +37,7 @@ pub fn line_from(play: &Play, minute: u64) -> Option<u64> {
 }
 
 impl Simulation {
-    /// The chapter at hand, if the open play is a lecture: the first one before it begins.
+    /// The current chapter, if the open play is a lecture. Before it begins, that is the first.
     pub fn chapter(&self) -> Option<Chapter<'_>> {
         let chapters = chapters(self.statements());
         let begun = chapters.iter().rfind(|chapter| chapter.place < self.story.position());

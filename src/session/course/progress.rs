@@ -1,4 +1,4 @@
-//! How far somebody is with the course: a small text with a line for each lesson, kept from one day to the next.
+//! A student's progress in the course: a small text with a line for each lesson, kept from one day to the next.
 //!
 //! ```text
 //! first-election 8/16 guesses=2,3 task=4
@@ -9,8 +9,7 @@
 //! actions. As a server, 5 of 7 answers were right. Lines that are not understood are kept, so that another version of
 //! the program finds them again. Nothing depends on any of this: without it every lesson begins at its first text.
 //!
-//! A window reads it when it starts and notes each text that is told, with `tui::terminal::course`, which alone knows
-//! the file.
+//! The window reads it at the start and updates it at each text; `tui::terminal::course` handles the file.
 
 use super::shipped::{CHALLENGES, LESSONS, ShippedPlay};
 use crate::play::statement::{Instruction, Play, Statement};
@@ -19,26 +18,26 @@ use std::fmt::Write;
 use std::num::ParseIntError;
 use std::time::Duration;
 
-/// After this long without the course it is time to ask once more.
+/// After this long away, missed questions are asked again.
 pub const ASK_AGAIN_AFTER: Duration = Duration::from_secs(24 * 60 * 60);
 
-/// The most questions that are asked once more.
-const ONCE_MORE_MAX: usize = 5;
+/// The most questions that are asked again.
+const REVIEW_MAX: usize = 5;
 
-/// What was read of all lessons and challenges.
+/// Progress in all lessons and challenges.
 #[derive(Clone, PartialEq, Eq, Debug, Default)]
 pub struct CourseProgress {
-    lines: Vec<Line>,
+    lines: Vec<ProgressLine>,
 }
 
 #[derive(Clone, PartialEq, Eq, Debug)]
-enum Line {
+enum ProgressLine {
     Of(&'static ShippedPlay, LessonProgress),
     /// Not understood, and kept.
     Other(String),
 }
 
-/// How far somebody is with one of them.
+/// Progress in one lesson or challenge.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct LessonProgress {
     /// Texts that were read, and how many there are.
@@ -61,30 +60,29 @@ pub struct OldQuestion {
 
 impl CourseProgress {
     pub fn read(text: &str) -> Self {
-        let line = |line: &str| match understood(line) {
-            Some((lesson, progress)) => Line::Of(lesson, progress),
-            None => Line::Other(line.to_owned()),
+        let line = |line: &str| match parse_line(line) {
+            Some((lesson, progress)) => ProgressLine::Of(lesson, progress),
+            None => ProgressLine::Other(line.to_owned()),
         };
         Self { lines: text.lines().map(line).collect() }
     }
 
     pub fn text(&self) -> String {
         self.lines.iter().fold(String::new(), |text, line| match line {
-            Line::Of(lesson, progress) => text + &spelled(lesson, progress) + "\n",
-            Line::Other(line) => text + line + "\n",
+            ProgressLine::Of(lesson, progress) => text + &spelled(lesson, progress) + "\n",
+            ProgressLine::Other(line) => text + line + "\n",
         })
     }
 
-    /// How far somebody is with the lesson or challenge of this name, such as `lessons/first-election`.
+    /// The progress in the lesson or challenge of this name, such as `lessons/first-election`.
     pub fn of(&self, name: &str) -> Option<&LessonProgress> {
         self.lines.iter().rev().find_map(|line| match line {
-            Line::Of(lesson, progress) if lesson.name == name => Some(progress),
+            ProgressLine::Of(lesson, progress) if lesson.name == name => Some(progress),
             _ => None,
         })
     }
 
-    /// Notes how far somebody is now. What was guessed or done before stays where nothing takes its place. Other plays
-    /// are no part of the course.
+    /// Records progress, keeping earlier guesses and results that nothing replaces. Plays outside the course are ignored.
     pub fn note(&mut self, name: &str, mut now: LessonProgress) {
         let Some(lesson) = course().find(|lesson| lesson.name == name) else {
             return;
@@ -92,7 +90,7 @@ impl CourseProgress {
         if let Some(before) = self.of(name) {
             now.task = now.task.or(before.task);
             now.as_server = now.as_server.or(before.as_server);
-            // Somebody who begins a lesson again has read it all the same.
+            // A finished lesson stays finished when it is begun again.
             if before.texts.told == before.texts.all && before.texts.all == now.texts.all {
                 now.texts = before.texts;
             }
@@ -101,8 +99,9 @@ impl CourseProgress {
                 *guess = guess.or(*before);
             }
         }
-        let is_it = |line: &Line| matches!(line, Line::Of(other, _) if other.name == name);
-        let line = Line::Of(lesson, now);
+        let is_it =
+            |line: &ProgressLine| matches!(line, ProgressLine::Of(other, _) if other.name == name);
+        let line = ProgressLine::Of(lesson, now);
         match self.lines.iter().rposition(is_it) {
             Some(place) => self.lines[place] = line,
             None => self.lines.push(line),
@@ -121,13 +120,12 @@ impl CourseProgress {
             let old = wrong.map(|((statement, _), _)| OldQuestion { lesson, statement });
             old.collect::<Vec<_>>()
         });
-        wrong.take(ONCE_MORE_MAX).collect()
+        wrong.take(REVIEW_MAX).collect()
     }
 }
 
 impl LessonProgress {
-    /// How far somebody is with this play; `guess` says what was chosen at the question of a place among its
-    /// statements.
+    /// The progress in this play; `guess` gives the guess at the question at a place.
     pub fn new(
         play: &Play,
         texts: Texts,
@@ -175,8 +173,8 @@ fn spelled(lesson: &ShippedPlay, progress: &LessonProgress) -> String {
     line
 }
 
-/// What a line says; `None` where any of it means nothing to this version.
-fn understood(line: &str) -> Option<(&'static ShippedPlay, LessonProgress)> {
+/// Parses a line; `None` if this version does not understand all of it.
+fn parse_line(line: &str) -> Option<(&'static ShippedPlay, LessonProgress)> {
     let mut words = line.split(' ');
     let name = words.next()?;
     let lesson = course().find(|lesson| short(lesson) == name)?;
@@ -196,7 +194,7 @@ fn understood(line: &str) -> Option<(&'static ShippedPlay, LessonProgress)> {
             _ => return None,
         }
     }
-    // What is written again says the same.
+    // A line that would be written back differently is kept as it is.
     (spelled(lesson, &progress) == line).then_some((lesson, progress))
 }
 

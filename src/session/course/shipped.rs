@@ -1,8 +1,7 @@
-//! The plays that come with the program: one table, their text part of the binary.
+//! The built-in plays, embedded in the binary.
 //!
-//! The texts are the files of `assets/lessons`, `assets/challenges` and `assets/plays`, and a play's name is its
-//! file's; a lesson's is `lessons/` and its file's name without the number. Knows nothing of who runs them; a test
-//! walks the folders and these tables and finds them equal.
+//! They are the files of `assets/lessons`, `assets/challenges` and `assets/plays`. A play is named after its file; a
+//! lesson's name is `lessons/` and its file's name without the number. A test compares these tables with the folders.
 
 use crate::play::{Play, parse_play};
 use crate::session::simulation::OpenPlay;
@@ -10,7 +9,7 @@ use crate::session::simulation::OpenPlay;
 /// A play that comes with the program.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct ShippedPlay {
-    /// What it is asked for by: `figure-7`.
+    /// Such as `figure-7`.
     pub name: &'static str,
     pub text: &'static str,
 }
@@ -18,7 +17,7 @@ pub struct ShippedPlay {
 /// The course, in its order. Its folder is read by `assets/embed.rs`.
 pub const LESSONS: &[ShippedPlay] = &include!(concat!(env!("OUT_DIR"), "/lessons.rs"));
 
-/// What is to be brought about, if it can be; the easier ones first.
+/// The challenges, easiest first.
 pub const CHALLENGES: &[ShippedPlay] = &include!(concat!(env!("OUT_DIR"), "/challenges.rs"));
 
 macro_rules! shipped {
@@ -145,30 +144,30 @@ pub fn shipped_play(name: &str) -> Option<&'static ShippedPlay> {
 }
 
 impl ShippedPlay {
-    /// What it says; `None` where it is no play, which a test rules out.
+    /// The parsed play. A test makes sure that this is never `None`.
     pub fn play(&self) -> Option<Play> {
         parse_play(self.text).ok()
     }
 
-    /// The same to be opened, by its title; that of a lesson begins with its number.
+    /// The play, ready to open.
     pub fn open(&self) -> Option<OpenPlay> {
         Some(OpenPlay::named(self.name, self.play()?))
     }
 }
 
 impl OpenPlay {
-    /// A play of somebody's own.
+    /// A user's own play.
     pub fn new(name: impl Into<String>, play: Play) -> Self {
         Self { name: name.into(), play, shipped: None }
     }
 
-    /// A play that was open by this name in a run that was written down.
+    /// The play that was open under this name in a session.
     pub(in crate::session) fn again(name: String, play: Play) -> Self {
         let is_it = |shipped: &&ShippedPlay| shipped.open().is_some_and(|open| open.name == name);
         Self { shipped: all_shipped().find(is_it), ..Self::new(name, play) }
     }
 
-    /// A play that was asked for by this name, by its title if it has one; that of a lesson begins with its number.
+    /// A play that was requested by this name. It is shown by its title, after the lesson's number if it has one.
     pub fn named(asked: &str, play: Play) -> Self {
         let title = play.title.clone().unwrap_or_else(|| asked.to_owned());
         let number = LESSONS.iter().position(|lesson| lesson.name == asked);

@@ -1,50 +1,49 @@
-//! A list of what happened for each branch, and the parts of those lists that make up the way to the present moment.
+//! Bounded lists of items for each branch, and the parts of them that form the current path.
 
 use crate::cluster::event::EventId;
 use crate::history::tree::{BranchId, Tree};
 use std::collections::{BTreeMap, VecDeque};
 
-/// Something that an event led to.
+/// An item that belongs to an event.
 pub trait Dated {
     fn event(&self) -> EventId;
 }
 
 /// All branches together keep at most this many times what one branch may keep.
-const ALL_TIMES: usize = 5;
+const TOTAL_FACTOR: usize = 5;
 
-/// Such lists; of each branch the newest `most` are kept.
+/// One list for each branch, of which the newest `most` items are kept.
 #[derive(Clone, Debug)]
 pub struct Branches<T> {
     segments: BTreeMap<BranchId, Segment<T>>,
     /// The parts of segments that make up the present path, the oldest first.
-    path: Vec<Part>,
+    path: Vec<SegmentPrefix>,
     most: usize,
 }
 
-/// What happened on one branch after its fork.
+/// The items of one branch after its fork.
 #[derive(Clone, Debug)]
 struct Segment<T> {
     /// The last event before the fork.
     behind: EventId,
     kept: VecDeque<T>,
-    /// How many went before those that are kept.
+    /// How many older items were dropped.
     gone: usize,
 }
 
-/// The first ones of a branch's segment.
+/// The first `count` items of a branch's segment.
 #[derive(Clone, Copy, Debug)]
-struct Part {
+struct SegmentPrefix {
     branch: BranchId,
     count: usize,
 }
 
 impl<T: Dated> Branches<T> {
-    /// Empty lists.
     pub fn new(most: usize) -> Self {
         Self { segments: BTreeMap::new(), path: Vec::new(), most }
     }
 
-    /// Adds one at the end of a branch, which is the present moment.
+    /// Adds an item at the end of a branch, which must be the current moment.
     pub fn push(&mut self, branch: BranchId, one: T) {
         let empty = || Segment { behind: EventId::default(), kept: VecDeque::new(), gone: 0 };
         let segment = self.segments.entry(branch).or_insert_with(empty);
@@ -56,17 +55,17 @@ impl<T: Dated> Branches<T> {
         let count = segment.kept.len();
         match self.path.last_mut().filter(|part| part.branch == branch) {
             Some(part) => part.count = count,
-            None => self.path.push(Part { branch, count }),
+            None => self.path.push(SegmentPrefix { branch, count }),
         }
     }
 
-    /// Notes that a branch begins after an event. Where too much is kept of all branches, the longest one loses its
-    /// older half.
+    /// Notes that a branch begins after an event. While all branches together keep too much, the longest loses its older
+    /// half.
     pub fn begin(&mut self, branch: BranchId, behind: EventId) {
         let all = |segments: &BTreeMap<BranchId, Segment<T>>| {
             segments.values().map(|segment| segment.kept.len()).sum::<usize>()
         };
-        while all(&self.segments) > self.most * ALL_TIMES {
+        while all(&self.segments) > self.most * TOTAL_FACTOR {
             let longest = self.segments.values_mut().max_by_key(|segment| segment.kept.len());
             let Some(longest) = longest else { break };
             let half = longest.kept.len() / 2;
@@ -77,17 +76,17 @@ impl<T: Dated> Branches<T> {
         self.segments.insert(branch, Segment { behind, kept: VecDeque::new(), gone: 0 });
     }
 
-    /// The present moment is another one: on this branch, after this event.
+    /// Switches to the path that ends on this branch with this event.
     pub fn show(&mut self, tree: &Tree, branch: BranchId, last: EventId) {
         self.path = self.path_to(tree, branch, last);
     }
 
-    fn path_to(&self, tree: &Tree, branch: BranchId, last: EventId) -> Vec<Part> {
+    fn path_to(&self, tree: &Tree, branch: BranchId, last: EventId) -> Vec<SegmentPrefix> {
         let (mut path, mut at, mut last) = (Vec::new(), Some(branch), last);
         while let Some(branch) = at {
             if let Some(segment) = self.segments.get(&branch) {
                 let count = segment.kept.partition_point(|one| one.event() <= last);
-                path.push(Part { branch, count });
+                path.push(SegmentPrefix { branch, count });
                 last = last.min(segment.behind);
             }
             at = tree.fork(branch).map(|fork| fork.branch);
@@ -96,7 +95,7 @@ impl<T: Dated> Branches<T> {
         path
     }
 
-    /// How many of the path are kept.
+    /// How many items of the path are kept.
     pub fn len(&self) -> usize {
         self.path.iter().map(|part| part.count).sum()
     }
@@ -105,22 +104,24 @@ impl<T: Dated> Branches<T> {
         self.len() == 0
     }
 
-    /// How many of the path there were that are not kept.
+    /// How many items of the path were dropped.
     pub fn gone(&self) -> usize {
         self.gone_of(&self.path)
     }
 
-    /// The same of the way to the end of a branch.
+    /// The same for the path to the end of a branch.
     pub fn gone_through(&self, tree: &Tree, branch: BranchId) -> usize {
         self.gone_of(&self.path_to(tree, branch, EventId(u64::MAX)))
     }
 
-    fn gone_of(&self, path: &[Part]) -> usize {
-        let gone = |part: &Part| self.segments.get(&part.branch).map_or(0, |segment| segment.gone);
+    fn gone_of(&self, path: &[SegmentPrefix]) -> usize {
+        let gone = |part: &SegmentPrefix| {
+            self.segments.get(&part.branch).map_or(0, |segment| segment.gone)
+        };
         path.iter().map(gone).sum()
     }
 
-    /// The one in a place, the oldest kept one in place 0.
+    /// The item at this position; 0 is the oldest that is kept.
     pub fn get(&self, place: usize) -> Option<&T> {
         let mut place = place;
         for part in &self.path {
@@ -132,18 +133,18 @@ impl<T: Dated> Branches<T> {
         None
     }
 
-    /// Those of the path, the newest first.
+    /// The items of the path, newest first.
     pub fn newest_first(&self) -> impl Iterator<Item = &T> {
         self.path.iter().rev().flat_map(|part| self.part(*part).rev())
     }
 
-    /// Those of the way to the end of a branch, in order.
+    /// The items on the path to the end of a branch, in order.
     pub fn through(&self, tree: &Tree, branch: BranchId) -> impl Iterator<Item = &T> {
         let path = self.path_to(tree, branch, EventId(u64::MAX));
         path.into_iter().flat_map(|part| self.part(part))
     }
 
-    fn part(&self, part: Part) -> impl DoubleEndedIterator<Item = &T> {
+    fn part(&self, part: SegmentPrefix) -> impl DoubleEndedIterator<Item = &T> {
         let segment = self.segments.get(&part.branch).into_iter();
         segment.flat_map(move |segment| segment.kept.range(..part.count.min(segment.kept.len())))
     }

@@ -1,8 +1,7 @@
-//! What happened, kept for looking back: the events that a person wants to see, the newest ones of them.
+//! The feed: the newest notable events of each branch.
 //!
-//! Each branch has its own; the present path is put together from them. Routine is left out where it comes in: messages
-//! that simply went and came, heartbeats that a cut link swallowed. The whole trace is made again by running the same
-//! statements again.
+//! Routine events, such as ordinary messages and heartbeats lost on a cut link, are dropped as they arrive. The full
+//! trace is recovered by replaying.
 
 pub mod branches;
 pub(super) mod reports;
@@ -22,14 +21,14 @@ use timeline::Timeline;
 
 /// The most events that are kept; the oldest go first.
 pub const FEED_MAX: usize = 10_000;
-/// The most messages lost in one action that are kept for looking at.
+/// The most messages lost in one action that are kept.
 pub const LOST_MAX: usize = 200;
 
-/// The most messages that were sent and whose words are kept, in case they are lost.
+/// The most sent messages whose contents are kept, in case they are lost.
 pub const SENT_MAX: usize = 512;
 
-/// The most events that are looked back through for the same being said already.
-const LOOKED_BACK_MAX: usize = 64;
+/// The most events that are searched for a duplicate.
+const SEARCHED_MAX: usize = 64;
 
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct LostMessage {
@@ -38,7 +37,7 @@ pub struct LostMessage {
     pub to: NodeId,
     pub kind: MessageKind,
     pub why: Loss,
-    /// The sender's term and what it said; `None` where it had been under way for long.
+    /// The sender's term and the contents; `None` if the message was sent too long ago.
     pub said: Option<(Term, MessageSummary)>,
 }
 
@@ -69,21 +68,20 @@ impl Dated for Stamped {
 }
 
 impl Feed {
-    /// Takes what happened on a branch, at its end, and what broke by it: an event that broke something is kept,
-    /// routine or not.
+    /// Adds events at the end of a branch. An event that caused one of the violations is kept even if it is routine.
     pub fn observe(&mut self, branch: BranchId, events: &[Stamped], broken: &[Violation]) {
         self.timeline.observe(branch, events);
         for event in events {
             self.note_message(&event.fact);
             let breaks = broken.iter().any(|violation| violation.event == event.id);
-            let is_new = || !is_held_still(event, self.events.newest_first());
+            let is_new = || !repeats_held_commit(event, self.events.newest_first());
             if breaks || (is_notable(event) && is_new()) {
                 self.events.push(branch, event.clone());
             }
         }
     }
 
-    /// Takes what happened on a branch, at its end, and is not worth telling.
+    /// Adds events at the end of a branch to the timeline alone.
     pub fn pass_over(&mut self, branch: BranchId, events: &[Stamped]) {
         self.timeline.observe(branch, events);
         for event in events {
@@ -97,12 +95,11 @@ impl Feed {
         self.timeline.begin_branch(branch, behind);
     }
 
-    /// The messages that were lost last are these.
     pub(super) fn put_lost(&mut self, lost: VecDeque<LostMessage>) {
         self.lost = lost;
     }
 
-    /// The present moment of a history is another one: on this branch, after this event.
+    /// Switches to the path that ends on this branch with this event.
     pub fn show(&mut self, history: &History, branch: BranchId, last: EventId) {
         self.events.show(history.tree(), branch, last);
         self.timeline.show(history.tree(), branch, last);
@@ -114,7 +111,7 @@ impl Feed {
         }
     }
 
-    /// The events of the way to the end of a branch, in order.
+    /// The events on the path to the end of a branch, in order.
     pub fn through(&self, tree: &Tree, branch: BranchId) -> impl Iterator<Item = &Stamped> {
         self.events.through(tree, branch)
     }
@@ -145,7 +142,7 @@ impl Feed {
         }
     }
 
-    /// Notes that a new action begins: what the one before lost is looked at no more.
+    /// Forgets the messages that the previous action lost.
     pub fn begin_action(&mut self) {
         self.lost.clear();
     }
@@ -159,17 +156,17 @@ impl Feed {
         self.events.is_empty()
     }
 
-    /// How many events of the path there were that are not kept.
+    /// How many events of the path were dropped.
     pub fn gone(&self) -> usize {
         self.events.gone()
     }
 
-    /// The same of the way to the end of a branch.
+    /// The same for the path to the end of a branch.
     pub fn gone_through(&self, tree: &Tree, branch: BranchId) -> usize {
         self.events.gone_through(tree, branch)
     }
 
-    /// The event in a place, the oldest kept one in place 0.
+    /// The event at this position; 0 is the oldest that is kept.
     pub fn get(&self, place: usize) -> Option<&Stamped> {
         self.events.get(place)
     }
@@ -189,12 +186,12 @@ impl Feed {
     }
 }
 
-/// Whether a leader only says again that an entry is held back, with no more disks than before.
-fn is_held_still<'a>(event: &Stamped, before: impl Iterator<Item = &'a Stamped>) -> bool {
+/// Whether a leader merely repeats that a commit is held back, with the same holders as before.
+fn repeats_held_commit<'a>(event: &Stamped, before: impl Iterator<Item = &'a Stamped>) -> bool {
     let Fact::Node(Event::CommitHeld { index, holders, why, .. }) = &event.fact else {
         return false;
     };
-    let newest = before.take(LOOKED_BACK_MAX);
+    let newest = before.take(SEARCHED_MAX);
     let mut held = newest.filter_map(|earlier| match &earlier.fact {
         Fact::Node(Event::CommitHeld { index, holders, why, .. })
             if is_same_life(earlier, event) =>
@@ -210,13 +207,13 @@ fn is_same_life(a: &Stamped, b: &Stamped) -> bool {
     (a.node, a.life) == (b.node, b.life)
 }
 
-/// Keeps one more, and at most so many: the oldest goes.
+/// Pushes an item, and drops the oldest beyond `most`.
 fn keep<T>(kept: &mut VecDeque<T>, one: T, most: usize) {
     kept.push_back(one);
     kept.drain(..kept.len().saturating_sub(most));
 }
 
-/// Whether a person wants to see each such event: what it leaves out is ordinary traffic.
+/// Whether an event is worth showing, as opposed to ordinary traffic.
 pub fn is_notable(event: &Stamped) -> bool {
     let is_routine_lost = matches!(event.fact, Fact::Lost { kind, .. } if kind.is_routine());
     event.row().notable && !is_routine_lost && !follow::is_unsynced(event)

@@ -1,4 +1,4 @@
-//! Who led when, and what was sent: what a diagram of time is drawn from. Read off events.
+//! The data of the time diagram: changes of role and notable messages, derived from events.
 
 use super::branches::{Branches, Dated};
 use crate::cluster::event::{Cause, EventId, Fact, Stamped};
@@ -8,12 +8,12 @@ use crate::node::Event;
 use crate::node::event::CommitCause;
 use crate::transport::MessageNumber;
 
-/// The most changes of roles that are kept of a branch.
+/// The most changes of role that are kept for a branch.
 const TURNS_MAX: usize = 4_096;
-/// The most other marks that are kept of a branch.
+/// The most other marks that are kept for a branch.
 const MARKS_MAX: usize = 8_192;
 
-/// What a server is over a stretch of time.
+/// A server's state over a stretch of time.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Lane {
     Leads,
@@ -22,13 +22,13 @@ pub enum Lane {
     Down,
 }
 
-/// A server became something else.
+/// A server's change of role or term.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct Turn {
     event: EventId,
     pub tick: Tick,
     pub server: NodeId,
-    /// What it is since then.
+    /// Its state from then on.
     pub lane: Lane,
     pub term: Term,
     pub term_before: Term,
@@ -57,11 +57,10 @@ pub enum Marked {
     },
     Arrived(MessageNumber),
     Lost(MessageNumber),
-    /// Somebody did this to the network or to a server.
     Done(Intervention),
 }
 
-/// What somebody did that changes who reaches whom.
+/// An action of the person or the play that changes who reaches whom.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Intervention {
     /// The network was split into groups.
@@ -97,7 +96,7 @@ impl Dated for Mark {
     }
 }
 
-/// What happened when, on the way to the present moment.
+/// The changes of role and the marks on the current path.
 #[derive(Clone, Debug)]
 pub struct Timeline {
     turns: Branches<Turn>,
@@ -116,7 +115,7 @@ impl Timeline {
         self.turns.newest_first()
     }
 
-    /// The highest term on the way to the end of a branch, each time that it rises.
+    /// Each rise of the highest term on the path to the end of a branch.
     pub fn terms(&self, tree: &Tree, branch: BranchId) -> impl Iterator<Item = (Tick, Term)> {
         let mut highest = Term::ZERO;
         self.turns.through(tree, branch).filter_map(move |turn| {
@@ -126,12 +125,12 @@ impl Timeline {
         })
     }
 
-    /// All else, the newest first.
+    /// The marks, newest first.
     pub fn marks(&self) -> impl Iterator<Item = &Mark> {
         self.marks.newest_first()
     }
 
-    pub(in crate::session) fn observe(&mut self, branch: BranchId, events: &[Stamped]) {
+    pub(super) fn observe(&mut self, branch: BranchId, events: &[Stamped]) {
         for stamped in events {
             if let Some(turn) = turn(stamped) {
                 self.turns.push(branch, turn);
@@ -143,7 +142,7 @@ impl Timeline {
         }
     }
 
-    pub(in crate::session) fn begin_branch(&mut self, branch: BranchId, behind: EventId) {
+    pub(super) fn begin_branch(&mut self, branch: BranchId, behind: EventId) {
         self.turns.begin(branch, behind);
         self.marks.begin(branch, behind);
     }

@@ -33,18 +33,18 @@ pub(crate) fn bytes_of(action: &Action) -> u64 {
 }
 
 /// The memory for steps, out of a run's. The rest is for the servers' logs and stores.
-pub(in crate::session) fn budget(memory: u64) -> u64 {
+pub(super) fn budget(memory: u64) -> u64 {
     (memory / 3).min(KEPT_BYTES_MAX)
 }
 
 pub(crate) struct KeptSteps {
-    parts: VecDeque<Part>,
+    parts: VecDeque<StepBatch>,
     /// The first part begins with the state that a play's header says.
     has_start: bool,
     memory: u64,
 }
 
-struct Part {
+struct StepBatch {
     before: Run,
     actions: Vec<Action>,
     bytes: u64,
@@ -52,7 +52,11 @@ struct Part {
 
 impl KeptSteps {
     pub(crate) fn new(before: Run, has_start: bool, memory: u64) -> Self {
-        Self { parts: [Part { before, actions: Vec::new(), bytes: 0 }].into(), has_start, memory }
+        Self {
+            parts: [StepBatch { before, actions: Vec::new(), bytes: 0 }].into(),
+            has_start,
+            memory,
+        }
     }
 
     /// Takes the next actions, and the run after them. False: any more would drop the tick that is wanted.
@@ -70,7 +74,7 @@ impl KeptSteps {
             self.parts.pop_front();
             self.has_start = false;
         }
-        self.parts.push_back(Part { before: after.clone(), actions: Vec::new(), bytes: 0 });
+        self.parts.push_back(StepBatch { before: after.clone(), actions: Vec::new(), bytes: 0 });
         true
     }
 

@@ -1,8 +1,9 @@
-//! Following server processes live. Their new actions wait here, and are done as long as the present moment is the end
-//! of their run. A person who goes back, or does something else, finds them again at that end.
+//! Following server processes live. Their new actions wait here, and are replayed while the current moment is the end of
+//! their run. A person who goes back or acts finds them again at that end.
 
 pub(crate) mod kept_steps;
 
+use super::course::lesson::Student;
 use super::feed::reports::Reports;
 use super::player::Queued;
 use super::simulation::{Simulation, StatementOutcome};
@@ -19,28 +20,28 @@ use crate::play::Instruction;
 use kept_steps::{budget, bytes_of};
 use std::collections::VecDeque;
 
-/// How far real servers are followed.
+/// The state of following server processes.
 #[derive(Clone, Debug, Default)]
 pub(super) struct Following {
-    /// Where their records are.
+    /// The folder of their records.
     folder: String,
     /// This run no longer follows them.
     is_left: bool,
     waiting: VecDeque<Action>,
-    /// About the memory that those take, and the steps that can be gone back to.
+    /// Estimated memory of the waiting actions, and of the steps kept for going back.
     waiting_bytes: u64,
     kept_bytes: u64,
-    /// The end of what was done here of theirs; `None`: that is not reached yet.
+    /// The moment after their last replayed action; `None` until the open play has ended.
     end: Option<Moment>,
-    /// What was heard last, without what they did.
+    /// The latest news, without its actions.
     heard: News,
-    /// Those that stood still before that was known here.
+    /// Servers that stalled before this window knew of it.
     silences: Vec<Stall>,
     /// Where the simulation took over from them.
     takeovers: Vec<Takeover>,
 }
 
-/// The last moment before somebody did what the real servers did not.
+/// The last moment before the person did something that the processes did not.
 #[derive(Clone, Copy, Debug)]
 struct Takeover {
     after: Moment,
@@ -49,16 +50,16 @@ struct Takeover {
 }
 
 impl Simulation {
-    /// The real servers of a folder are followed from the end of the open play on.
+    /// Follows the processes of a folder from the end of the open play on.
     pub fn join_servers(&mut self, folder: &str) {
-        // Somebody may go back before anything is heard of them.
+        // The person may go back before any news arrives.
         let end = self.next_of_play().is_none().then(|| self.history.here());
         let kept_bytes = self.story.statements().iter().map(|it| bytes_of_step(&it.what)).sum();
         let folder = folder.to_owned();
         self.following = Some(Following { folder, kept_bytes, end, ..Following::default() });
     }
 
-    /// The folder that tells all of this run: nothing was done but what its servers did, or the start is not kept.
+    /// The folder whose records stand for this run: nothing else was done, or the start is no longer kept.
     pub fn folder_of_servers(&self) -> Option<&str> {
         let all_theirs =
             |following: &&Following| following.takeovers.is_empty() || self.history.begins_late();
@@ -69,7 +70,7 @@ impl Simulation {
         self.following.as_ref().filter(|following| !following.is_left)
     }
 
-    /// Takes what they did since this was last called; tells whether it changes anything that is shown.
+    /// Takes the processes' news. Returns whether the screen changes.
     pub fn hear_servers(&mut self, mut news: News) -> bool {
         let Some(following) = &mut self.following else { return false };
         let is_new = !news.actions.is_empty();
@@ -79,8 +80,7 @@ impl Simulation {
         std::mem::replace(&mut following.heard, news) != following.heard || is_new
     }
 
-    /// Whether so many of their actions wait that further ones had better stay in their records.
-    #[cfg(not(target_family = "wasm"))]
+    /// Whether so many actions are waiting that no more should be read from the records.
     pub(crate) fn has_enough_news(&self) -> bool {
         let most = budget(self.history.bytes_max()) / 2;
         self.following.as_ref().is_some_and(|following| following.waiting_bytes > most)
@@ -96,37 +96,37 @@ impl Simulation {
         })
     }
 
-    /// They are not followed any more.
+    /// Stops following the processes.
     pub fn leave_servers(&mut self) {
         if let Some(following) = &mut self.following {
             following.is_left = true;
         }
     }
 
-    /// How many of their actions were not done here; `None`: nobody is followed.
+    /// How many of their actions have not been replayed; `None` if no processes are followed.
     pub fn to_come(&self) -> Option<usize> {
         self.followed().map(|following| following.waiting.len())
     }
 
-    /// What was heard of them last, while they are followed.
+    /// The latest news, while processes are followed.
     pub fn news_of_servers(&self) -> Option<&News> {
         self.followed().map(|following| &following.heard)
     }
 
-    /// Whether this is what they do now, as far as anybody knows.
+    /// Whether this moment is the latest known state of running processes.
     pub fn is_live(&self) -> bool {
         self.followed().is_some_and(|following| {
             following.end == Some(self.history.here()) && !following.heard.is_over
         })
     }
 
-    /// Whether they are followed, and this moment is not the end of what they did.
+    /// Whether processes are followed, but this moment is not the end of their run.
     pub fn is_away_from_servers(&self) -> bool {
         let end = self.followed().and_then(|following| following.end);
         end.is_some_and(|end| end != self.history.here())
     }
 
-    /// Goes to the end of what they did.
+    /// Goes to the end of their run.
     pub fn return_to_servers(&mut self) -> Result<(), TravelError> {
         match self.following.as_ref().and_then(|following| following.end) {
             Some(end) => self.go_to(end),
@@ -134,7 +134,7 @@ impl Simulation {
         }
     }
 
-    /// The tick from which on the servers here run by themselves; `None`: all of this is what the real ones did.
+    /// The tick from which the servers are simulated; `None` if everything so far is replayed from the processes.
     pub fn simulated_from(&self) -> Option<Tick> {
         self.takeover().map(|takeover| takeover.tick)
     }
@@ -144,36 +144,36 @@ impl Simulation {
             self.history.has_passed(takeover.after) && !self.history.is_at(takeover.after)
         };
         let takeovers = self.following.as_ref()?.takeovers.iter().filter(is_before);
-        // From those before the last one, the real servers went on.
+        // After each earlier takeover, the person returned to the processes.
         let last = takeovers.max_by_key(|takeover| takeover.after.steps);
         last.filter(|_| !follow::is_replay(self.view()))
     }
 
-    /// Where only the records of real servers acted, the servers run by themselves from now on.
-    pub(super) fn take_over_from_real_servers(&mut self) {
+    /// If the run is a replay of processes, lets the simulated servers act on their own from now on.
+    pub(super) fn take_over_from_processes(&mut self) {
         if self.player.is_doing() || !follow::is_replay(self.view()) {
             return;
         }
         let (after, view) = (self.history.here(), self.view());
         let takeover = Takeover { after, tick: view.now(), last: view.last_event() };
-        let takes_over = self.actions_to_take_over();
+        let takes_over = self.takeover_actions();
         if let Some(following) = &mut self.following {
             following.takeovers.push(takeover);
         }
         for (place, action) in (0..).zip(takes_over) {
-            // What was on its way to a disk has consequences.
+            // Completing a pending sync has effects that should be shown.
             let takes_over = !matches!(action, Action::Node(_, NodeAction::SyncNow));
             self.player.queue(Queued { joined: place > 0, takes_over, ..Queued::act(action) });
         }
     }
 
-    /// What lets the servers run by themselves where only records of real ones acted.
-    pub(super) fn actions_to_take_over(&self) -> Vec<Action> {
+    /// The actions that turn a replay of processes into a simulation.
+    pub(super) fn takeover_actions(&self) -> Vec<Action> {
         let silences = self.following.as_ref().map_or(&[][..], |following| &following.silences);
         follow::detach(self.view(), silences)
     }
 
-    /// What real servers did, or what was done in a saved run, was not done by the person who looks at it.
+    /// Who caused an event: the person looking at a replay or a saved run did not.
     fn actor(&self, event: &Stamped) -> Actor {
         if self.following.is_some() && self.takeover().is_none_or(|taken| event.id <= taken.last) {
             Actor::RealServers
@@ -186,7 +186,7 @@ impl Simulation {
         }
     }
 
-    /// Why an event happened: what `reason` says, given who acted, unless real servers have a reason of their own.
+    /// Why an event happened: `reason` for its actor, unless the processes have a reason of their own.
     pub fn because(&self, event: &Stamped, reason: impl FnOnce(Actor) -> String) -> String {
         let actor = self.actor(event);
         let theirs = follow::because(event).filter(|_| actor == Actor::RealServers);
@@ -198,12 +198,12 @@ impl Simulation {
         self.because(event, |actor| since(event.cause, actor))
     }
 
-    /// An event in words, as it is to be told here.
+    /// An event in words, with the right actor.
     pub fn explain(&self, event: &Stamped) -> Explained {
         self.explain_as(event, Wording::ONE)
     }
 
-    /// The same, as the sentence of several servers or in full.
+    /// The same, worded for several servers or in full.
     pub fn explain_as(&self, event: &Stamped, wording: Wording) -> Explained {
         let actor = self.actor(event);
         let mut explained = explain_as(event, wording.by(actor));
@@ -213,7 +213,7 @@ impl Simulation {
         Explained { because: self.because(event, |_| explained.because), ..explained }
     }
 
-    /// Does what waits, this many actions at most, where the present moment is their end. Gives the alarms that rang.
+    /// Replays at most this many waiting actions, if the current moment is the end of their run. Returns the alarms.
     pub fn follow_servers(&mut self, most: usize) -> Vec<StatementOutcome> {
         let mut alarms = Vec::new();
         if self.is_busy() {
@@ -235,10 +235,10 @@ impl Simulation {
         following.kept_bytes += bytes;
         let is_too_long = following.kept_bytes > budget(self.history.bytes_max());
         for action in next {
-            alarms.extend(self.do_at_once(Queued::act(action)));
+            alarms.extend(self.run_now(Queued::act(action)));
         }
         if is_too_long || self.history.is_full() {
-            self.forget_the_old();
+            self.drop_older_half();
         }
         let end = self.history.here();
         if let Some(following) = &mut self.following {
@@ -247,8 +247,8 @@ impl Simulation {
         alarms
     }
 
-    /// Gives the alarms that rang.
-    fn do_at_once(&mut self, task: Queued) -> Vec<StatementOutcome> {
+    /// Returns the alarms.
+    fn run_now(&mut self, task: Queued) -> Vec<StatementOutcome> {
         let mut alarms = Vec::new();
         self.player.queue(task);
         while self.player.is_doing() {
@@ -259,18 +259,19 @@ impl Simulation {
         alarms
     }
 
-    /// The run begins later from now on: of what lies before, the cluster is kept as it was then, and its time.
-    fn forget_the_old(&mut self) {
-        // What cannot be made again is our own bug, and told where somebody goes back.
+    /// Drops the first half of the history, and keeps the cluster and clock at that point as the new start.
+    fn drop_older_half(&mut self) {
+        // A replay that fails is a bug of ours, which is reported when the person goes back.
         let Ok((later, since)) = self.history.without_its_first_half() else { return };
         (self.history, self.story, self.reports) = (later, Story::default(), Reports::default());
+        self.student = Student::default();
         if let Some(following) = &mut self.following {
             following.takeovers.clear();
             following.kept_bytes = since.iter().map(bytes_of_step).sum();
         }
         for what in since {
-            // What was told before is not told again.
-            drop(self.do_at_once(Queued::new(what.into())));
+            // These alarms have been reported already.
+            drop(self.run_now(Queued::new(what.into())));
         }
     }
 }

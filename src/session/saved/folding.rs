@@ -1,9 +1,7 @@
-//! A path made short: time that passes in many small instructions is written as one, where that leads to the very same
-//! state.
+//! Folding of a path: many small instructions that pass time become one, if that leads to exactly the same state.
 //!
-//! Ticks and steps pass through the same parts of the same ticks. So whatever of them stands before a `tick` is one
-//! `tick` of as many ticks as the clock moved, and steps that each found their event add up. Pure: instructions in,
-//! instructions out.
+//! Ticks and steps go through the same phases of the same ticks. So any run of them that ends in a `tick` is one `tick`
+//! of as many ticks as the clock moved, and steps that each found an event add up.
 
 use crate::cluster::Action;
 use crate::cluster::action::{NodeAction, Nodes};
@@ -13,7 +11,7 @@ use crate::ids::Tick;
 use crate::play::names::NamesInUse;
 use crate::play::statement::{COUNT_MAX, Instruction};
 
-/// The pattern of an instruction that is such an action.
+/// Matches an instruction with this action.
 macro_rules! act {
     ($action:pat) => {
         Instruction::Act { action: $action, .. }
@@ -21,23 +19,23 @@ macro_rules! act {
 }
 
 /// An instruction with the clock before it and after it.
-struct Span {
+struct TimedInstruction {
     instruction: Instruction,
     from: Tick,
     to: Tick,
-    /// Its last step may have given up, where one more would go on waiting.
+    /// Its last step may have given up waiting for an event, so further steps cannot be added to it.
     gave_up: bool,
 }
 
-/// The instructions of a path that begins at this tick, as few as lead to the same state, each one that can be written.
-/// `apart`: the last one stays by itself.
+/// The fewest writable instructions that lead to the same state as this path, which begins at tick `from`. With `apart`,
+/// the last one is not folded.
 pub fn folded(from: Tick, path: Vec<Spelled>, apart: bool) -> Vec<Instruction> {
     let last = if apart { path.len() } else { 0 };
-    let mut spans: Vec<Span> = Vec::new();
+    let mut spans: Vec<TimedInstruction> = Vec::new();
     let mut names = NamesInUse::default();
     let mut from = from;
     for (place, Spelled { instruction, tick }) in path.into_iter().enumerate() {
-        let span = Span {
+        let span = TimedInstruction {
             gave_up: tick.0 - from.0 >= QUIET_TICKS_MAX,
             instruction: with_new_name(instruction, &mut names),
             from,
@@ -54,7 +52,7 @@ pub fn folded(from: Tick, path: Vec<Spelled>, apart: bool) -> Vec<Instruction> {
     instructions.flat_map(within_bounds).collect()
 }
 
-/// A name is given once in a text; what was done under it a second time goes without.
+/// A text may give a name only once, so a second request with it loses the name.
 fn with_new_name(instruction: Instruction, names: &mut NamesInUse) -> Instruction {
     match instruction {
         Instruction::Act { action, name: Some(name) } if !names.insert(name.clone()) => {
@@ -64,7 +62,7 @@ fn with_new_name(instruction: Instruction, names: &mut NamesInUse) -> Instructio
     }
 }
 
-fn push(spans: &mut Vec<Span>, mut span: Span) {
+fn push(spans: &mut Vec<TimedInstruction>, mut span: TimedInstruction) {
     match (&span.instruction, spans.last()) {
         (act!(Action::Tick(_)), _) => {
             while spans.last().is_some_and(|last| last.instruction.passes_time()) {
@@ -72,7 +70,7 @@ fn push(spans: &mut Vec<Span>, mut span: Span) {
             }
             let ticks = span.to.0 - span.from.0;
             span.instruction = Instruction::act(Action::Tick(ticks));
-            // Before anything was done no tick has begun.
+            // At the very start, no tick has begun that `tick 0` could end.
             if ticks == 0 && spans.is_empty() {
                 return;
             }
@@ -99,12 +97,12 @@ fn push(spans: &mut Vec<Span>, mut span: Span) {
     spans.push(span);
 }
 
-/// Several nodes tick one after the other, all of an instruction's ticks each; only one node's add up.
+/// With several nodes, each does all its ticks before the next, so only a single node's ticks add up.
 fn is_one(nodes: &Nodes) -> bool {
     matches!(nodes, Nodes::These(nodes) if nodes.len() == 1)
 }
 
-/// The same with counts that a statement may have.
+/// Splits an instruction whose count is more than a statement may have.
 pub(super) fn within_bounds(instruction: Instruction) -> Vec<Instruction> {
     match instruction {
         act!(Action::Tick(ticks)) => parts(ticks, Action::Tick),
@@ -119,7 +117,7 @@ pub(super) fn within_bounds(instruction: Instruction) -> Vec<Instruction> {
 fn parts(count: u64, action: impl Fn(u64) -> Action) -> Vec<Instruction> {
     let whole = (0..count / COUNT_MAX).map(|_| COUNT_MAX);
     let rest = count % COUNT_MAX;
-    // A tick of no ticks ends the one that has begun: it stays.
+    // `tick 0` ends the current tick, so it stays.
     let rest = (rest > 0 || count == 0).then_some(rest);
     let counts = whole.chain(rest);
     counts.map(|part| Instruction::act(action(part))).collect()

@@ -1,5 +1,5 @@
-//! A session (`--last`): a run that is written down while it is done. Makes text only; `tui::terminal::run_files`
-//! writes the file, and [`super::restore`] reads it.
+//! The writer of sessions, which `--last` resumes. It only makes text: `tui::terminal::run_files` writes the file, and
+//! [`super::restore`] reads it.
 //!
 //! The text is a play, branch by branch. Here a person let s1 start an election, passed a tick, undid that, and crashed s2:
 //!
@@ -18,13 +18,13 @@
 //! ```
 //!
 //! `back step N` goes to the moment after the Nth step that the text does, so whatever is done adds to the end. Only the
-//! last lines are overwritten: the newest statement, which can still grow (`tick 7`, then `tick 8`), where the person is,
-//! and what they look at. [`super::session_line`] has the format of each line.
+//! last lines are overwritten: the newest statement, which can still grow (`tick 7`, then `tick 8`), the current moment,
+//! and the focus. [`super::session_line`] has the format of each line.
 
 use super::folding::within_bounds;
 use super::repeating;
 use super::saving::statement;
-use super::session_line::{FIRST, Here, Line};
+use super::session_line::{FIRST, Here, SessionLine};
 use crate::cluster::Action;
 use crate::history::tree::{Done, Stand, Tree};
 use crate::history::{BranchId, History, Moment, Remark};
@@ -35,89 +35,87 @@ use crate::text::visible;
 use std::fmt::Write;
 use std::sync::Arc;
 
-/// What such a text is known by.
+/// The first bytes of a session.
 pub const MAGIC: &str = "# Written by granary-tui while it was done.";
 
-/// What stands behind that: help for people.
+/// Help for people, which follows the magic.
 const HELP: &str = "\
 `granary-tui THIS-FILE` goes on where it was left, and `granary-tui --last`
 # where the newest such run was left. It is a play: `granary-tui run` runs it, `--at start` tells it from its start.
 ";
 
-/// What to write to the file of a session.
+/// A change to the file of a session.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub enum Change {
     Whole(String),
-    /// From this byte on, in place of whatever stood there.
+    /// Replaces everything from this byte on.
     Tail {
         from: usize,
-        /// What stands there now, to the end.
         text: String,
     },
 }
 
-/// What is written of a run.
+/// The state of a session's file.
 #[derive(Clone, Debug, Default)]
 pub struct Journal {
-    /// The file that it is written to, by the number that its writer has given.
+    /// The number that the writer gave the file.
     pub file: Option<usize>,
-    written: Option<Written>,
-    /// Instead of a run, the folder of real servers that has it.
+    written: Option<WrittenText>,
+    /// The folder of server processes that the file names instead of a run.
     folder: Option<String>,
-    /// The run was opened from a file. Only once something is done is it written again, all of it to a new file, and
-    /// the old one stays as it was.
-    is_elsewhere: bool,
+    /// The run was opened from a file, which stays as it is. The first change writes everything to a new one.
+    is_from_file: bool,
 }
 
-/// What stands in lines that do not change any more, and the last ones, which do.
+/// The text so far: lines that are final, and a tail that can still change.
 #[derive(Clone, Debug)]
-struct Written {
+struct WrittenText {
     bytes: usize,
-    lines: Lines,
+    lines: SessionWriter,
     tail: String,
     saved_focus: String,
 }
 
-/// Where the statements of a text lead.
+/// Text being written, and the moments that its statements lead to.
 #[derive(Clone, Debug, Default)]
-struct Lines {
+struct SessionWriter {
     text: String,
-    numbers: Numbers,
-    /// How many steps of the path of each branch stand there, and how the run stood after them.
+    numbers: StepNumbers,
+    /// For each branch, how many steps are written, and the state after them.
     ends: Vec<(u64, Stand)>,
     remarks_written: usize,
 }
 
-/// The steps of a text, counted through from its first statement, and the moments of a history that they lead to.
+/// The map between step numbers, which count through the whole text, and moments of the history.
 #[derive(Clone, Debug)]
-pub(super) struct Numbers {
-    /// The number of the last step before a stretch of statements, and the moment at which that begins.
+pub(super) struct StepNumbers {
+    /// For each stretch of statements, the number of the step before it and the moment at which it begins.
     stretches: Vec<(u64, Moment)>,
     /// Where the statements so far lead.
     here: Moment,
 }
 
-impl Default for Numbers {
+impl Default for StepNumbers {
     fn default() -> Self {
-        // The first statement is the text's own.
+        // Step 1 is `FIRST`.
         Self { stretches: vec![(1, Moment::default())], here: Moment::default() }
     }
 }
 
-impl Numbers {
+impl StepNumbers {
     fn last(&self) -> u64 {
         let (before, from) = self.stretches[self.stretches.len() - 1];
         before + self.here.steps - from.steps
     }
 
-    /// The statements so far lead to a moment now, by what they did: on this branch.
-    pub(in crate::session) fn go_on(&mut self, here: Moment) {
+    /// Notes that the statements so far have led to this moment.
+    pub(super) fn go_on(&mut self, here: Moment) {
         let last = self.stretches.len() - 1;
         self.stretches[last].1.branch = here.branch;
         self.here = here;
     }
 
-    /// They lead there by going there. A stretch in which nothing was done is none.
+    /// Notes a jump to a moment. An empty stretch is dropped.
     pub(super) fn jump(&mut self, to: Moment) {
         let last = self.last();
         self.stretches.pop_if(|(before, _)| *before == last);
@@ -126,7 +124,7 @@ impl Numbers {
     }
 
     /// The moment after a step.
-    pub(in crate::session) fn moment(&self, number: u64) -> Option<Moment> {
+    pub(super) fn moment(&self, number: u64) -> Option<Moment> {
         let place = self.stretches.partition_point(|(before, _)| *before < number);
         let Some((before, from)) = place.checked_sub(1).map(|place| self.stretches[place]) else {
             return Some(Moment::default());
@@ -150,7 +148,7 @@ impl Numbers {
 }
 
 impl Simulation {
-    /// What is to be written down since the last call; `None` where nothing has changed, or nothing was ever done.
+    /// The change to the session's file since the last call; `None` if there is none, or nothing was ever done.
     pub fn write_down(&mut self) -> Option<Change> {
         let mut journal = std::mem::take(&mut self.journal);
         let change = journal.next(self);
@@ -158,39 +156,39 @@ impl Simulation {
         change
     }
 
-    /// What was done so far stands in the file from which it was opened.
+    /// Notes that the file from which the run was opened already has everything so far.
     pub(in crate::session) fn mark_as_written(&mut self) {
         self.journal.forget();
         let _ = self.write_down();
-        // Where nothing was done yet, there is no file either.
-        self.journal.is_elsewhere = self.journal.written.is_some();
+        // A run in which nothing was done has no file.
+        self.journal.is_from_file = self.journal.written.is_some();
     }
 }
 
-/// The folder of real servers, where the text only names one: their records are the run.
+/// The folder of server processes, if the session only names one: their records are the run.
 pub fn folder_of_servers(text: &str) -> Option<&str> {
     let mut rest = text.strip_prefix(MAGIC)?.split_once('\n')?.1;
     while rest.starts_with("# ") {
         rest = rest.split_once('\n')?.1;
     }
-    match Line::read(rest.strip_suffix('\n')?) {
-        Line::Servers(folder) => Some(folder),
+    match SessionLine::read(rest.strip_suffix('\n')?) {
+        SessionLine::Servers(folder) => Some(folder),
         _ => None,
     }
 }
 
-/// All of a run as such a text, whether it is written down elsewhere or not.
+/// The whole run as the text of a session.
 pub fn whole_text(simulation: &Simulation) -> String {
-    let mut lines = Lines { text: header(simulation), ..Lines::default() };
+    let mut lines = SessionWriter { text: header(simulation), ..SessionWriter::default() };
     lines.write_all(simulation);
-    lines.line(Line::Focus(&simulation.saved_focus));
+    lines.line(SessionLine::Focus(&simulation.saved_focus));
     lines.text
 }
 
 impl Journal {
-    /// What was written so far is gone: next comes the whole text.
+    /// Forgets what was written, so that the next change is the whole text.
     pub fn forget(&mut self) {
-        (self.written, self.folder, self.is_elsewhere) = (None, None, false);
+        (self.written, self.folder, self.is_from_file) = (None, None, false);
     }
 
     fn next(&mut self, simulation: &Simulation) -> Option<Change> {
@@ -203,7 +201,10 @@ impl Journal {
         }
         if let Some(folder) = folder {
             self.folder = Some(folder.to_owned());
-            return Some(Change::Whole(format!("{MAGIC} {HELP}{}\n", Line::Servers(folder))));
+            return Some(Change::Whole(format!(
+                "{MAGIC} {HELP}{}\n",
+                SessionLine::Servers(folder)
+            )));
         }
         let tree = simulation.history.tree();
         if simulation.is_opening() || (self.written.is_none() && tree.is_blank()) {
@@ -211,7 +212,7 @@ impl Journal {
         }
         let (mut lines, before) = match &mut self.written {
             Some(written) => (written.lines.clone(), Some(written)),
-            None => (Lines { text: header(simulation), ..Lines::default() }, None),
+            None => (SessionWriter { text: header(simulation), ..SessionWriter::default() }, None),
         };
         lines.write(simulation, true);
         let mut text = std::mem::take(&mut lines.text);
@@ -220,19 +221,19 @@ impl Journal {
         let (tail, saved_focus) = (last.text, simulation.saved_focus.clone());
         let from = before.as_ref().map(|written| written.bytes);
         if let Some(written) = before {
-            // To look around in a run that was opened from a file is no reason to write another.
-            let has_looked = !self.is_elsewhere && written.saved_focus != saved_focus;
+            // Merely looking around in a run that was opened from a file does not start a new file.
+            let has_looked = !self.is_from_file && written.saved_focus != saved_focus;
             if text.is_empty() && tail == written.tail && !has_looked {
                 return None;
             }
-            if self.is_elsewhere {
+            if self.is_from_file {
                 self.forget();
                 return self.next(simulation);
             }
         }
         let bytes = from.unwrap_or_default() + text.len();
-        let _ = writeln!(text, "{tail}{}", Line::Focus(&saved_focus));
-        self.written = Some(Written { bytes, lines, tail, saved_focus });
+        let _ = writeln!(text, "{tail}{}", SessionLine::Focus(&saved_focus));
+        self.written = Some(WrittenText { bytes, lines, tail, saved_focus });
         Some(match from {
             None => Change::Whole(text),
             Some(from) => Change::Tail { from, text },
@@ -240,8 +241,8 @@ impl Journal {
     }
 }
 
-impl Lines {
-    /// Writes what is not written yet. `only_closed`: without the last instruction, if it can still grow.
+impl SessionWriter {
+    /// Writes the new instructions; with `only_closed`, not the last one if it can still grow.
     fn write(&mut self, simulation: &Simulation, only_closed: bool) {
         let (history, tree) = (&simulation.history, simulation.history.tree());
         let here = history.here();
@@ -254,7 +255,7 @@ impl Lines {
                     break;
                 }
                 if done.start < self.end(branch) {
-                    // Later ticks have become one record with those that are written: only they are new.
+                    // Later ticks were merged into a record that is already written: write only the new ones.
                     (done.start, done.from) = self.ends[branch.0];
                     (done.joined, done.takes_over) = (!done.is_by_tick, false);
                 }
@@ -265,7 +266,7 @@ impl Lines {
         self.tell(history, true);
     }
 
-    /// Writes all the rest, and where the person is.
+    /// Writes everything that is left, and the current moment.
     fn write_all(&mut self, simulation: &Simulation) {
         let (history, tree) = (&simulation.history, simulation.history.tree());
         self.write(simulation, false);
@@ -281,18 +282,24 @@ impl Lines {
         let (hash, lost) = (simulation.view().trace_hash().0, simulation.feed().lost().len());
         let (at, on) = if is_new { (self.numbers.last(), 0) } else { (number(here), number(end)) };
         let left: Vec<_> = history.started_over_at().iter().map(|end| number(*end)).collect();
-        let retold = simulation.story.retold.as_ref().map(|retold| number(retold.end));
+        let retold = simulation.story.narrated_end().map(number);
         for end in left {
-            self.line(Line::Left(end));
+            self.line(SessionLine::Left(end));
         }
         if let Some(end) = retold {
-            self.line(Line::Retold(end));
+            self.line(SessionLine::Retold(end));
         }
         let hash = if is_new { 0 } else { hash };
-        self.line(Line::Here(Here { at, on, hash, position: simulation.story.position(), lost }));
+        self.line(SessionLine::Here(Here {
+            at,
+            on,
+            hash,
+            position: simulation.story.position(),
+            lost,
+        }));
     }
 
-    fn line(&mut self, line: Line<'_>) {
+    fn line(&mut self, line: SessionLine<'_>) {
         let _ = writeln!(self.text, "{line}");
     }
 
@@ -301,19 +308,19 @@ impl Lines {
         self.ends.get(branch.0).map_or(0, |(steps, _)| *steps)
     }
 
-    /// Leads to a moment, if the statements so far do not.
+    /// Writes a jump to a moment, unless the statements so far end there.
     fn go(&mut self, to: Moment, tree: &Tree) {
         let here = self.numbers.here;
         if here.steps != to.steps || !tree.passes(to.branch, here) {
             let number = self.numbers.number(to, tree).unwrap_or_default();
-            self.line(Line::BackTo(number));
+            self.line(SessionLine::BackTo(number));
             self.numbers.jump(to);
         } else if here.branch != to.branch {
             self.numbers.jump(to);
         }
     }
 
-    /// Writes the next remarks; `anywhere`: also where the statements so far do not lead.
+    /// Writes the next remarks; with `anywhere`, also those that need a jump.
     fn tell(&mut self, history: &History, anywhere: bool) {
         let tree = history.tree();
         while let Some((moment, what)) = history.remarks().get(self.remarks_written) {
@@ -326,14 +333,14 @@ impl Lines {
             self.go(*moment, tree);
             match what {
                 Remark::Name(name) => match statement(Instruction::Mark(Arc::clone(name))) {
-                    Some(mark) => self.line(Line::Statement(&mark)),
-                    None => self.line(Line::Mark(name)),
+                    Some(mark) => self.line(SessionLine::Statement(&mark)),
+                    None => self.line(SessionLine::Mark(name)),
                 },
                 Remark::Note(text) => {
                     let note = statement(Instruction::Note(Arc::clone(text).into()));
-                    self.line(Line::Statement(&note.unwrap_or_default()));
+                    self.line(SessionLine::Statement(&note.unwrap_or_default()));
                 }
-                Remark::Played(position) => self.line(Line::Played(*position)),
+                Remark::Played(position) => self.line(SessionLine::Played(*position)),
             }
             self.remarks_written += 1;
         }
@@ -349,12 +356,12 @@ impl Lines {
             let all = spelled.unwrap_or_default().into_iter().flat_map(within_bounds);
             for (place, instruction) in all.enumerate() {
                 if done.joined || place > 0 {
-                    self.line(Line::Joined);
+                    self.line(SessionLine::Joined);
                 }
                 if done.takes_over {
-                    self.line(Line::TakesOver);
+                    self.line(SessionLine::TakesOver);
                 }
-                self.line(Line::Statement(&statement(instruction).unwrap_or_default()));
+                self.line(SessionLine::Statement(&statement(instruction).unwrap_or_default()));
             }
         }
         self.numbers.go_on(Moment { branch, steps: done.end });
@@ -362,40 +369,40 @@ impl Lines {
         self.ends[branch.0] = (done.end, done.to);
     }
 
-    /// Writes the whole ticks of what is under way.
+    /// Writes the completed ticks of the instruction in progress.
     fn under_way(&mut self, simulation: &Simulation) {
         let branch = simulation.history.here().branch;
         let Some(done) = simulation.history.tree().before(simulation.history.here()) else {
             return;
         };
-        // From the middle of a tick, time first passes without another one.
+        // If it began within a tick, the rest of that tick does not count as one.
         let ticks = done.to.tick.0 - done.from.tick.0;
         let ticks = ticks.saturating_sub(u64::from(done.to.is_mid_tick));
         if done.asked.passes_time() && ticks > 0 && done.start >= self.end(branch) {
             self.go(Moment { branch, steps: done.start }, simulation.history.tree());
             if done.joined {
-                self.line(Line::Joined);
+                self.line(SessionLine::Joined);
             }
-            // These are fewer steps than were done, and how many is not known: they get no numbers.
+            // How many steps these ticks took is unknown, so they get no numbers.
             let ticks = statement(Instruction::act(Action::Tick(ticks))).unwrap_or_default();
-            self.line(Line::Statement(&ticks));
+            self.line(SessionLine::Statement(&ticks));
         }
     }
 }
 
-/// What a text begins with: the play that was open, and the set-up.
+/// The start of a session: the open play and the setup.
 fn header(simulation: &Simulation) -> String {
     let mut text = format!("{MAGIC} {HELP}");
     if let Some((open, _)) = simulation.play() {
-        let _ = writeln!(text, "{}", Line::Play(&visible(&open.name)));
+        let _ = writeln!(text, "{}", SessionLine::Play(&visible(&open.name)));
         let play = &open.play;
         let header = header_text(play.title.as_deref(), play.about.as_deref(), &play.setup);
         let statements = play.statements.iter().map(statement_text).collect::<Vec<_>>();
         for line in (header + &repeating::lines(&statements)).lines() {
-            let _ = writeln!(text, "{}", Line::OfPlay(line));
+            let _ = writeln!(text, "{}", SessionLine::OfPlay(line));
         }
     }
     text += &saved_header(None, None, simulation.setup());
-    let _ = writeln!(text, "{}\n{FIRST}", Line::Done);
+    let _ = writeln!(text, "{}\n{FIRST}", SessionLine::Done);
     text
 }

@@ -1,11 +1,11 @@
-//! Sessions as they were written before they had lines `back step N`: a path of plain statements,
-//! and the others in comments above it.
+//! The reader of sessions from before `back step N`: one path of plain statements, with the other paths in comments above
+//! it.
 //!
-//! The present path is done first, then the others, each from where it leaves one that is there already. Where somebody
-//! was within a statement, it is known by how it looked there. What is written now is read by [`super::restore`].
+//! The current path is replayed first, then each other one from its fork. A moment within a statement is recognized by
+//! its fingerprint. [`super::restore`] reads today's sessions.
 
 use super::restore::read;
-use super::session_line::{FIRST, Line, READ_AGAIN, number};
+use super::session_line::{DATA_PREFIX, FIRST, SessionLine, number};
 use crate::history::Moment;
 use crate::ids::Tick;
 use crate::play::statement::Statement;
@@ -16,39 +16,39 @@ use crate::session::simulation::Simulation;
 use std::collections::VecDeque;
 use std::sync::Arc;
 
-/// What begins a line of a path that is not the present one.
-const BESIDE: &str = "#| ";
+/// The prefix of lines on other paths.
+const OTHER_PATH: &str = "#| ";
 
-/// What is still to be done again.
+/// An old session that is being replayed.
 #[derive(Clone, Debug, Default)]
 pub(in crate::session) struct OldSession {
-    /// The path that is being done, and those after it.
-    paths: VecDeque<Path>,
-    /// Of each path, the moments after this many statements.
+    /// The path being replayed, and those after it.
+    paths: VecDeque<OldPath>,
+    /// For each path, the moment after each number of statements.
     ends: Vec<Vec<Moment>>,
-    /// The rest of the line that is being done.
+    /// The rest of the current line.
     statements: VecDeque<Statement>,
     spots: Vec<Spot>,
     started_over_at: Vec<(usize, usize)>,
-    here: Option<Here>,
+    here: Option<LeftAt>,
     /// How many statements of the open play had begun there.
     position: Option<usize>,
-    /// This many messages were lost in the last action, if anybody still looked at them.
+    /// How many messages that the last action lost were still on the screen.
     lost: usize,
-    /// The present path was started over, and nothing was done on it.
+    /// The current path was started over, and is empty.
     is_blank: bool,
-    /// The next line is one with what stands before it.
+    /// The next line is undone together with the one before.
     is_joined: bool,
 }
 
 #[derive(Clone, Debug, Default)]
-struct Path {
-    /// Which path it leaves, and after how many statements.
+struct OldPath {
+    /// The path that it forks from, and after how many statements.
     from: (usize, usize),
     lines: VecDeque<String>,
 }
 
-/// What a moment is known by where it lies within a line: the clock, the trace, whether a tick has begun, the work.
+/// Identifies a moment within a line: the clock, the trace's hash, whether a tick has begun, and the work done.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 struct Fingerprint(Tick, u64, bool, u64);
 
@@ -61,20 +61,20 @@ impl Fingerprint {
 
 /// Whether a moment lies after a statement, somewhere in those that follow, or this many steps into the next.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-enum Where {
+enum SpotKind {
     Behind,
     Within,
     Begun,
 }
 
-const PLACES: [(&str, Where); 3] =
-    [("behind", Where::Behind), ("within", Where::Within), ("begun", Where::Begun)];
+const PLACES: [(&str, SpotKind); 3] =
+    [("behind", SpotKind::Behind), ("within", SpotKind::Within), ("begun", SpotKind::Begun)];
 
-/// A moment to be looked out for on the present path: one with a name, or else that at which the run was left.
+/// A moment to watch for on the current path: a mark, or without a name the moment at which the run was left.
 #[derive(Clone, Debug)]
 struct Spot {
     name: Option<Arc<str>>,
-    place: Where,
+    place: SpotKind,
     statements: usize,
     steps: u64,
     fingerprint: Fingerprint,
@@ -82,91 +82,90 @@ struct Spot {
 
 /// Where the run was left, and the messages that were lost last.
 #[derive(Clone, Debug)]
-struct Here {
+struct LeftAt {
     moment: Moment,
     lost: VecDeque<LostMessage>,
     is_same: bool,
 }
 
 impl Simulation {
-    /// The run that such a text tells, with all of it still to be done. `None` for a text that is none.
+    /// Reads an old session, ready to be replayed. `None` if the text is not one.
     pub(super) fn from_old_session(text: &str) -> Option<Self> {
         let (mut header, mut play, mut name) = (String::new(), String::new(), None);
-        let mut recall = OldSession::default();
+        let mut session = OldSession::default();
         let mut lines = whole_lines(text);
         let mut others = VecDeque::new();
         loop {
             let line = lines.next()?;
-            let Some(told) = line.strip_prefix(READ_AGAIN) else {
-                if let Line::OfPlay(line) = Line::read(line) {
+            let Some(data) = line.strip_prefix(DATA_PREFIX) else {
+                if let SessionLine::OfPlay(line) = SessionLine::read(line) {
                     play.extend([line, "\n"]);
-                } else if let Some(line) = line.strip_prefix(BESIDE) {
+                } else if let Some(line) = line.strip_prefix(OTHER_PATH) {
                     others
                         .back_mut()
-                        .map(|path: &mut Path| path.lines.push_back(line.to_owned()))?;
+                        .map(|path: &mut OldPath| path.lines.push_back(line.to_owned()))?;
                 } else {
                     header.extend([line, "\n"]);
                 }
                 continue;
             };
-            let mut words = told.split(' ');
+            let mut words = data.split(' ');
             match words.next()? {
                 "done" => break,
-                "play" => name = told.split_once(' ').map(|(_, name)| name.to_owned()),
+                "play" => name = data.split_once(' ').map(|(_, name)| name.to_owned()),
                 "path" => {
                     let from = (number(words.next())?, number(words.next())?);
-                    others.push_back(Path { from, lines: VecDeque::new() });
+                    others.push_back(OldPath { from, lines: VecDeque::new() });
                 }
                 "left" => {
-                    recall.started_over_at.push((number(words.next())?, number(words.next())?));
+                    session.started_over_at.push((number(words.next())?, number(words.next())?));
                 }
                 _ => {}
             }
         }
-        let mut path = Path::default();
-        let mut eye = "";
-        // It ends the header, and was never done.
+        let mut path = OldPath::default();
+        let mut focus = "";
+        // This line only ends the header.
         lines.next().filter(|line| *line == FIRST)?;
         for line in lines {
-            if let Line::Focus(told) = Line::read(line) {
-                eye = told;
-            } else if recall.read_spot(line).is_none() {
+            if let SessionLine::Focus(data) = SessionLine::read(line) {
+                focus = data;
+            } else if session.read_spot(line).is_none() {
                 path.lines.push_back(line.to_owned());
             }
         }
         let is_told =
             |line: &String| ["#", "mark ", "note "].iter().any(|begin| line.starts_with(begin));
-        recall.is_blank = path.lines.iter().all(is_told) && !others.is_empty();
-        recall.paths = std::iter::once(path).chain(others).collect();
+        session.is_blank = path.lines.iter().all(is_told) && !others.is_empty();
+        session.paths = std::iter::once(path).chain(others).collect();
         let mut simulation = Self::at_start(&header, name, &play)?;
-        eye.clone_into(&mut simulation.saved_focus);
-        recall.ends.push(vec![Moment::default()]);
-        simulation.open_old(recall);
+        focus.clone_into(&mut simulation.saved_focus);
+        session.ends.push(vec![Moment::default()]);
+        simulation.open_old_session(session);
         Some(simulation)
     }
 }
 
-/// The lines that were written to their end.
+/// The lines that end in a newline.
 pub(super) fn whole_lines(text: &str) -> impl Iterator<Item = &str> {
     text.split_inclusive('\n').filter_map(|line| line.strip_suffix('\n'))
 }
 
 impl OldSession {
-    /// How many lines are still to be done.
     pub(in crate::session) fn lines_left(&self) -> usize {
         self.paths.iter().map(|path| path.lines.len()).sum()
     }
 
-    /// Takes a line that tells where on the path something is; `None` for any other.
+    /// Reads a line that locates a moment on the path; `None` for any other line.
     fn read_spot(&mut self, line: &str) -> Option<()> {
-        let told = line.strip_prefix(READ_AGAIN)?;
-        let mut words = told.split(' ');
+        let data = line.strip_prefix(DATA_PREFIX)?;
+        let mut words = data.split(' ');
         let (name, place) = match words.next()? {
             "here" => {
                 let word = words.next()?;
                 (None, PLACES.iter().find(|(known, _)| *known == word)?.1)
             }
-            "mark" => (Some(words.next()?.into()), Where::Within),
+            "mark" => (Some(words.next()?.into()), SpotKind::Within),
             _ => return None,
         };
         let statements = number(words.next())?;
@@ -183,7 +182,7 @@ impl OldSession {
         Some(())
     }
 
-    /// Goes on by about this many steps; tells whether that was all.
+    /// Replays about this many steps. Returns whether the session is complete.
     pub(in crate::session) fn go_on(
         &mut self,
         simulation: &mut Simulation,
@@ -191,7 +190,7 @@ impl OldSession {
     ) -> Result<bool, Unreached> {
         let mut left = steps;
         while left > 0 {
-            let is_watching = self.look_out(simulation);
+            let is_watching = self.visit_spots(simulation);
             if simulation.player.is_doing() {
                 let most = if is_watching { 1 } else { SLICE_STEPS };
                 simulation.work_towards(most, &mut left)?;
@@ -204,7 +203,7 @@ impl OldSession {
         Ok(false)
     }
 
-    /// Does the next statement of a line; tells whether there is one.
+    /// Queues the next statement of the line. Returns whether there was one.
     fn do_next(&mut self, simulation: &mut Simulation) -> bool {
         self.note_end(simulation);
         let next = self.statements.pop_front();
@@ -217,7 +216,7 @@ impl OldSession {
         is_more
     }
 
-    /// The statement that was done last has ended here. Names and notes are none.
+    /// Notes that a statement ends here. Marks and notes do not count.
     fn note_end(&mut self, simulation: &Simulation) {
         let here = simulation.history.here();
         if let Some(ends) = self.ends.last_mut().filter(|_| !simulation.history.is_busy())
@@ -234,18 +233,18 @@ impl OldSession {
         (ends.len().saturating_sub(1), simulation.history.here().steps.saturating_sub(last))
     }
 
-    /// Notes the spots that are here; tells whether one may come within the statement under way.
-    fn look_out(&mut self, simulation: &mut Simulation) -> bool {
+    /// Handles the spots at this moment. Returns whether one may lie within the current statement.
+    fn visit_spots(&mut self, simulation: &mut Simulation) -> bool {
         if !simulation.player.is_doing() {
             self.note_end(simulation);
         }
         let done = self.done(simulation);
         let is_here = |spot: &Spot| match spot.place {
-            Where::Behind => !simulation.history.is_busy() && done == (spot.statements, 0),
-            Where::Within => {
+            SpotKind::Behind => !simulation.history.is_busy() && done == (spot.statements, 0),
+            SpotKind::Within => {
                 done.0 >= spot.statements && Fingerprint::of(simulation) == spot.fingerprint
             }
-            Where::Begun => done == (spot.statements, spot.steps),
+            SpotKind::Begun => done == (spot.statements, spot.steps),
         };
         if self.spots.iter().any(is_here) {
             let (found, rest): (Vec<_>, Vec<_>) =
@@ -255,7 +254,7 @@ impl OldSession {
                 self.arrive(simulation, spot);
             }
         }
-        let may_come = |spot: &Spot| spot.place != Where::Behind && done.0 >= spot.statements;
+        let may_come = |spot: &Spot| spot.place != SpotKind::Behind && done.0 >= spot.statements;
         self.spots.iter().any(may_come)
     }
 
@@ -264,18 +263,18 @@ impl OldSession {
             return simulation.mark(&name);
         }
         let is_same = Fingerprint::of(simulation) == spot.fingerprint;
-        if spot.place == Where::Begun {
-            // Nothing was done beyond.
+        if spot.place == SpotKind::Begun {
+            // Nothing was done after this.
             simulation.stop_within_tick();
             self.paths[0].lines.clear();
             self.statements.clear();
         }
         let lost = simulation.reports.feed.lost().cloned();
         let (moment, lost) = (simulation.history.here(), lost.take(self.lost).collect());
-        self.here = Some(Here { moment, lost, is_same });
+        self.here = Some(LeftAt { moment, lost, is_same });
     }
 
-    /// Begins the next line; tells whether there is one.
+    /// Begins the next line. Returns whether there was one.
     fn begin_next(&mut self, simulation: &mut Simulation) -> Result<bool, Unreached> {
         let Some(path) = self.paths.front_mut() else {
             return self.end(simulation).map(|()| false);
@@ -283,10 +282,10 @@ impl OldSession {
         let is_joined = std::mem::take(&mut self.is_joined);
         let Some(line) = path.lines.pop_front() else {
             let moment = simulation.history.here();
-            // What was cut off by a killed program is not missed; but what was not found came out differently.
+            // A session that a kill cut short has no spot. A spot that was never found means that the replay diverged.
             let is_same = self.spots.iter().all(|spot| spot.name.is_some());
             self.spots.retain(|spot| spot.name.is_some());
-            self.here.get_or_insert_with(|| Here { moment, lost: VecDeque::new(), is_same });
+            self.here.get_or_insert_with(|| LeftAt { moment, lost: VecDeque::new(), is_same });
             self.paths.pop_front();
             let next = self.paths.front().map(|next| next.from);
             let next = next.map(|(path, statements)| {
@@ -300,9 +299,9 @@ impl OldSession {
             }
             return Ok(true);
         };
-        if let Line::Joined = Line::read(&line) {
+        if let SessionLine::Joined = SessionLine::read(&line) {
             self.is_joined = true;
-        } else if let Line::Played(position) = Line::read(&line) {
+        } else if let SessionLine::Played(position) = SessionLine::read(&line) {
             simulation.advance_play(Some(position));
         } else if self.read_spot(&line).is_none() {
             let statements = read(&line, simulation)?;
@@ -316,9 +315,9 @@ impl OldSession {
         self.ends.get(path)?.get(statements).copied()
     }
 
-    /// All is done: goes to where the run was left.
+    /// Goes to the moment at which the run was left.
     fn end(&mut self, simulation: &mut Simulation) -> Result<(), Unreached> {
-        let Some(Here { moment, lost, is_same }) = self.here.take() else {
+        let Some(LeftAt { moment, lost, is_same }) = self.here.take() else {
             return Ok(());
         };
         if self.is_blank {

@@ -1,27 +1,27 @@
-//! Statements that are said over and over, written as `repeat`. Pure: statements in, lines out.
+//! Compression of repeated statements into `repeat`.
 
 use crate::play::statement::STATEMENTS_MAX;
 
-/// The fewest turns that a `repeat` is written for.
+/// The fewest iterations worth a `repeat`.
 const TURNS_MIN: usize = 3;
-/// The most statements that are looked for as one turn.
+/// The most statements in one iteration.
 const BLOCK_MAX: usize = 8;
-/// What stands for the number of the turn, which counts from 1.
+/// The placeholder for the iteration's number, which counts from 1.
 const TURN: &str = "$i";
 
-/// What a statement says in every turn: the same, or the same but for the number of the turn.
+/// A statement that is the same in every iteration, apart perhaps from the iteration's number.
 #[derive(Clone, Debug)]
-struct Pattern {
+struct RepeatPattern {
     text: String,
     is_numbered: bool,
 }
 
-impl Pattern {
+impl RepeatPattern {
     fn same(text: &str) -> Self {
         Self { text: text.to_owned(), is_numbered: false }
     }
 
-    /// What two statements are the first and the second turn of.
+    /// The pattern whose first two iterations are these statements.
     fn of(first: &str, second: &str) -> Option<Self> {
         if first == second {
             return Some(Self::same(first));
@@ -43,12 +43,12 @@ impl Pattern {
     }
 }
 
-/// Statements as lines: those that repeat, several in a row included, as `repeat`.
+/// Writes statements as lines, with `repeat` for those that recur alone or in blocks.
 pub fn lines(statements: &[String]) -> String {
     let (mut text, mut rest) = (String::new(), statements);
     while let Some((first, others)) = rest.split_first() {
         let blocks = (1..=BLOCK_MAX).filter_map(|length| block(rest, length));
-        // Of those that reach as far, the shortest.
+        // Of the blocks that cover as much, take the shortest.
         let longest = blocks.rev().max_by_key(|(patterns, turns)| patterns.len() * turns);
         if let Some((patterns, turns)) = longest {
             let block: Vec<_> = patterns.iter().map(|pattern| &*pattern.text).collect();
@@ -62,12 +62,13 @@ pub fn lines(statements: &[String]) -> String {
     text
 }
 
-/// The first statements as turns of this many each, if there are enough turns.
-fn block(statements: &[String], length: usize) -> Option<(Vec<Pattern>, usize)> {
+/// The leading statements as iterations of this length, if there are enough of them.
+fn block(statements: &[String], length: usize) -> Option<(Vec<RepeatPattern>, usize)> {
     let mut turns = statements.chunks_exact(length);
     let (first, second) = (turns.next()?, turns.next()?);
     let pairs = first.iter().zip(second);
-    let patterns = pairs.map(|(one, other)| Pattern::of(one, other)).collect::<Option<Vec<_>>>()?;
+    let patterns =
+        pairs.map(|(one, other)| RepeatPattern::of(one, other)).collect::<Option<Vec<_>>>()?;
     let is_turn = |(number, turn): &(usize, &[String])| {
         let mut pairs = patterns.iter().zip(*turn);
         pairs.all(|(pattern, statement)| pattern.is_turn(*number, statement))
@@ -76,13 +77,13 @@ fn block(statements: &[String], length: usize) -> Option<(Vec<Pattern>, usize)> 
     (turns >= TURNS_MIN).then_some((patterns, turns))
 }
 
-/// What two statements have in common that differ in nothing but a 1 and a 2. An escaped text has numbers that are
-/// none.
+/// The common pattern of two statements that differ only in a 1 and a 2. Digits in escapes are not numbers, so escaped
+/// text has none.
 fn numbered(first: &str, second: &str) -> Option<String> {
     if first.contains(['\\', '$']) {
         return None;
     }
-    let (mut first, mut second) = (Parts(first), Parts(second));
+    let (mut first, mut second) = (DigitRuns(first), DigitRuns(second));
     let mut pattern = String::new();
     loop {
         match (first.next(), second.next()) {
@@ -94,10 +95,10 @@ fn numbered(first: &str, second: &str) -> Option<String> {
     }
 }
 
-/// A text as whole numbers and what stands between them.
-struct Parts<'a>(&'a str);
+/// Splits a text into runs of digits and runs of other characters.
+struct DigitRuns<'a>(&'a str);
 
-impl<'a> Iterator for Parts<'a> {
+impl<'a> Iterator for DigitRuns<'a> {
     type Item = &'a str;
 
     fn next(&mut self) -> Option<&'a str> {

@@ -1,11 +1,11 @@
-//! A run that was written down is done again, statement by statement, and is where it was left then.
+//! The reader of sessions: replays one statement by statement, and returns to the moment at which it was left.
 //!
-//! [`super::journal`] says how it is written. What a killed program has not written to its end is passed over.
+//! [`super::journal`] describes the text. A last line that a killed program left unfinished is skipped.
 
-use super::journal::Numbers;
+use super::journal::StepNumbers;
 use super::old_session::whole_lines;
 use super::saving::END_OF_TICK;
-use super::session_line::{FIRST, Here, Line};
+use super::session_line::{FIRST, Here, SessionLine};
 use crate::cluster::Action;
 use crate::history::Moment;
 use crate::play::names::NamesInUse;
@@ -16,21 +16,21 @@ use crate::session::player::Queued;
 use crate::session::simulation::{OpenPlay, Simulation};
 use std::collections::VecDeque;
 
-/// What only texts of older versions hold.
+/// Lines that only sessions of older versions have.
 const OLD: [&str; 4] = ["\n#: path ", "\n#: here behind ", "\n#: here within ", "\n#: here begun "];
 
-/// What is still to be done again.
+/// A session that is being replayed.
 #[derive(Clone, Debug, Default)]
-pub(in crate::session) struct Recall {
+pub(in crate::session) struct SessionReplay {
     lines: VecDeque<String>,
-    numbers: Numbers,
-    /// The next line is one with what stands before it.
+    numbers: StepNumbers,
+    /// The next line is undone together with the one before.
     is_joined: bool,
-    /// Nobody asked for the next line.
+    /// The next line was inserted by the program, not asked for.
     takes_over: bool,
-    /// Where runs were started over.
+    /// The steps at which runs were started over.
     started_over_at: Vec<u64>,
-    /// Where a saved run ended that was told.
+    /// The last step of a narrated saved run.
     retold: Option<u64>,
     here: Option<Here>,
     focus: Option<String>,
@@ -42,8 +42,7 @@ impl Simulation {
         Self::from_session(text)
     }
 
-    /// The run that a text of [`super::journal`] tells, with all of it still to be done: [`Simulation::open_on`] does
-    /// it. `None` for a text that is none.
+    /// Reads a session; [`Simulation::open_on`] then replays it. `None` if the text is not a session.
     pub fn from_session(text: &str) -> Option<Self> {
         if OLD.iter().any(|begin| text.contains(begin)) {
             return Self::from_old_session(text);
@@ -51,23 +50,22 @@ impl Simulation {
         let mut lines = whole_lines(text);
         let (mut header, mut play, mut name) = (String::new(), String::new(), None);
         for line in lines.by_ref() {
-            match Line::read(line) {
-                Line::Done => break,
-                Line::OfPlay(line) => play.extend([line, "\n"]),
-                Line::Play(told) => name = Some(told.to_owned()),
+            match SessionLine::read(line) {
+                SessionLine::Done => break,
+                SessionLine::OfPlay(line) => play.extend([line, "\n"]),
+                SessionLine::Play(told) => name = Some(told.to_owned()),
                 _ => header.extend([line, "\n"]),
             }
         }
-        // It ends the header, and was never done.
+        // This line only ends the header.
         lines.next().filter(|line| *line == FIRST)?;
         let mut simulation = Self::at_start(&header, name, &play)?;
         let lines: VecDeque<_> = lines.map(str::to_owned).collect();
-        simulation.open_again(Recall { lines, ..Recall::default() });
+        simulation.open_session(SessionReplay { lines, ..SessionReplay::default() });
         Some(simulation)
     }
 
-    /// Where a session begins: with its header, or with the play of this name that was open, under the header's
-    /// behaviour.
+    /// The initial state of a session: its header's cluster, or the play that was open, with the header's behaviour.
     pub(super) fn at_start(header: &str, name: Option<String>, play: &str) -> Option<Self> {
         let setup = parse_play(header).ok()?.setup;
         let Some(name) = name else { return Some(Self::new(setup)) };
@@ -77,13 +75,12 @@ impl Simulation {
     }
 }
 
-impl Recall {
-    /// How many lines are still to be done.
+impl SessionReplay {
     pub(in crate::session) fn lines_left(&self) -> usize {
         self.lines.len()
     }
 
-    /// Goes on by about this many steps; tells whether that was all.
+    /// Replays about this many steps. Returns whether the session is complete.
     pub(in crate::session) fn go_on(
         &mut self,
         simulation: &mut Simulation,
@@ -106,23 +103,27 @@ impl Recall {
     }
 
     fn do_line(&mut self, line: &str, simulation: &mut Simulation) -> Result<(), Unreached> {
-        match Line::read(line) {
-            Line::Joined => self.is_joined = true,
-            Line::TakesOver => self.takes_over = true,
-            Line::Focus(words) => self.focus = Some(words.to_owned()),
-            Line::Played(position) => simulation.advance_play(Some(position)),
-            Line::Mark(name) => simulation.mark(name),
-            Line::Left(end) => self.started_over_at.push(end),
-            Line::Retold(end) => self.retold = Some(end),
-            Line::Here(here) => self.here = Some(here),
-            Line::BackTo(step) => {
+        match SessionLine::read(line) {
+            SessionLine::Joined => self.is_joined = true,
+            SessionLine::TakesOver => self.takes_over = true,
+            SessionLine::Focus(words) => self.focus = Some(words.to_owned()),
+            SessionLine::Played(position) => simulation.advance_play(Some(position)),
+            SessionLine::Mark(name) => simulation.mark(name),
+            SessionLine::Left(end) => self.started_over_at.push(end),
+            SessionLine::Retold(end) => self.retold = Some(end),
+            SessionLine::Here(here) => self.here = Some(here),
+            SessionLine::BackTo(step) => {
                 let moment = self.numbers.moment(step).ok_or(Unreached::Otherwise)?;
                 simulation.go_to(moment).map_err(Unreached::Lost)?;
                 self.numbers.jump(moment);
             }
-            Line::Statement(line) => self.do_statements(line, simulation)?,
-            // The header is read, and what another version tells is passed over.
-            Line::Servers(_) | Line::Play(_) | Line::OfPlay(_) | Line::Done | Line::Unknown => {}
+            SessionLine::Statement(line) => self.do_statements(line, simulation)?,
+            // The header has been read, and lines of other versions are skipped.
+            SessionLine::Servers(_)
+            | SessionLine::Play(_)
+            | SessionLine::OfPlay(_)
+            | SessionLine::Done
+            | SessionLine::Unknown => {}
         }
         Ok(())
     }
@@ -134,7 +135,7 @@ impl Recall {
         simulation.take_names(&statements);
         for statement in statements {
             if let Instruction::Mark(name) = &statement.what {
-                // No action: what the last one lost is still looked at.
+                // Not queued as an action, which would clear the messages that the last one lost.
                 simulation.mark(name);
                 continue;
             }
@@ -143,14 +144,14 @@ impl Recall {
         Ok(())
     }
 
-    /// All is done: goes to where the run was left.
+    /// Goes to the moment at which the run was left.
     fn end(&mut self, simulation: &mut Simulation) -> Result<(), Unreached> {
-        // Only now: each frame until then has noted what the eye was on.
+        // Only now, because every frame until now has overwritten the focus.
         simulation.saved_focus = self.focus.take().unwrap_or_default();
         let Some(here) = self.here.take() else {
             return Ok(());
         };
-        // Time that passed by itself is one line: only what it lost last was still looked at.
+        // Automatic ticks are merged into one line, but only the messages lost in the last of them were on the screen.
         let lost = simulation.reports.feed.lost();
         let older = lost.len().saturating_sub(here.lost);
         let lost: VecDeque<_> = lost.skip(older).cloned().collect();
@@ -167,7 +168,7 @@ impl Recall {
         simulation.story.put_position(here.position);
         simulation.restore_left_story();
         if let Some(end) = self.retold.and_then(|end| self.numbers.moment(end)) {
-            simulation.begin_retelling(end).map_err(Unreached::Lost)?;
+            simulation.prepare_narration(end).map_err(Unreached::Lost)?;
         }
         let is_same = here.hash == 0 || simulation.view().trace_hash().0 == here.hash;
         if is_same { Ok(()) } else { Err(Unreached::Otherwise) }
@@ -179,7 +180,7 @@ pub(super) fn read(line: &str, simulation: &Simulation) -> Result<Vec<Statement>
         return Ok(vec![Instruction::act(Action::Tick(0)).into()]);
     }
     let names = NamesInUse::of_servers(simulation.view().node_count() as u64);
-    // A name may be given again on another path. Only where the line asks for a request by its name is it known.
+    // A name may be reused on another branch, so the names in use count only if the line refers to one.
     parse_line(line, simulation.setup(), &names)
         .or_else(|mistake| {
             parse_line(line, simulation.setup(), simulation.names()).map_err(|_| mistake)

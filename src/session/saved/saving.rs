@@ -1,8 +1,7 @@
-//! A saved run (`W`, `y`): a play that proves itself, or a line for a shell that brings this moment back. Sessions, which
-//! `--last` opens, are in [`super::journal`].
+//! Saved runs (`W`, `y`): a play that checks its own result, or a shell command that brings this moment back.
 //!
-//! Both are the instructions of the present path, made short by [`super::folding`]. The play ends with what must hold
-//! then, so that what somebody did is a test for somebody else. Makes text only; other modules write files.
+//! Both hold the instructions of the current path, shortened by [`super::folding`]. The play ends with expectations of
+//! the final state, so one person's run is a test for another.
 
 use super::folding::folded;
 use super::journal::whole_text;
@@ -24,17 +23,16 @@ use crate::session::simulation::Simulation;
 use crate::text::visible;
 use thiserror::Error;
 
-/// What the text of a saved run begins with, and that of one that a search or a test has found.
+/// The first bytes of a saved run, and of one that a search or a test found.
 pub(in crate::session) const SAVED: &str = "# Saved by granary-tui: what was done";
 pub(in crate::session) const FOUND: &str = "# Found by granary-tui";
-/// How a command line begins that brings a moment back.
 const DO: &str = "granary-tui --do ";
-/// The longest line that is offered, in bytes: what shells, chats and one's own eyes still take.
+/// The longest command that is offered, in bytes: what shells, chats and readers can still handle.
 pub const LINE_BYTES_MAX: usize = 2000;
-/// The language has no tick of none. Waiting for what always holds ends the tick that has begun, and no more.
+/// The language has no `tick 0`. Waiting for a condition that always holds ends the current tick and no more.
 pub(super) const END_OF_TICK: &str = "until s1 term>=0 max 0";
-/// What there is for a run that no play can hold.
-const HAD_ALL_THE_SAME: &str = "save an earlier moment; `granary-tui --last` can still resume here";
+/// The advice for a run that no play can hold.
+const TOO_LONG_ADVICE: &str = "save an earlier moment; `granary-tui --last` can still resume here";
 /// The longest log or store that an expectation spells out, in bytes; beyond, only the log's length is expected.
 pub const EXPECTED_BYTES_MAX: usize = 1000;
 
@@ -44,8 +42,8 @@ pub fn replay_line(simulation: &Simulation) -> Option<String> {
     replay_lines(simulation, usize::MAX)
 }
 
-/// The same in lines of at most so many columns, each but the last ending after a statement: a terminal would break it
-/// within a word, and what is copied from there would not work.
+/// The same, broken between statements into lines of at most this many columns. A terminal would break it within a word,
+/// and a copy of that would not work.
 pub fn replay_lines(simulation: &Simulation, columns: usize) -> Option<String> {
     line_of(simulation, statements(simulation, false).ok()?, columns)
 }
@@ -66,7 +64,7 @@ fn line_of(simulation: &Simulation, instructions: Vec<String>, columns: usize) -
     Some(line).filter(|line| is_plain(line))
 }
 
-/// The instructions with what the header of a play says before them, as far as that is not usual.
+/// The instructions, after the header lines that differ from the default.
 fn with_header(simulation: &Simulation, instructions: Vec<String>) -> Vec<String> {
     let header = header_text(None, None, simulation.setup());
     let usual = ["cluster 5", "seed 1"];
@@ -81,7 +79,7 @@ fn is_plain(text: &str) -> bool {
 fn joined(statements: &[String], columns: usize) -> String {
     let (mut text, mut column) = (String::new(), DO.len() + 1);
     for statement in statements {
-        // With what separates it from the next.
+        // Including the separator.
         let width = statement.chars().count() + 1;
         if !text.is_empty() {
             let is_over = column + 1 + width > columns;
@@ -94,17 +92,16 @@ fn joined(statements: &[String], columns: usize) -> String {
     text
 }
 
-/// What a bug of the program has cut short, to take along all the same.
+/// A run that a bug in the program cut short.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct CrashReport {
-    /// A play of all that was begun. It expects nothing: how far the last statement came, nobody knows.
+    /// A play of everything that was begun. It has no expectations, since the last statement may be unfinished.
     pub play: String,
     /// The same as [`replay_line`] has it.
     pub line: Option<String>,
 }
 
-/// All that was begun up to this moment, the instruction under way wholly. Does nothing again: where a bug is about,
-/// that would wake it.
+/// Everything begun so far, including the whole instruction in progress. Replays nothing, which could hit the bug again.
 pub fn crash_report(simulation: &Simulation) -> CrashReport {
     // How far the last instruction came is unknown, so it is not folded into others.
     let was_anything_done = simulation.history().is_busy() || simulation.history().here().steps > 0;
@@ -120,19 +117,18 @@ pub fn crash_report(simulation: &Simulation) -> CrashReport {
 /// Why a run cannot be saved as a play.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Error)]
 pub enum Unsaved {
-    /// The path to this moment cannot be made again: our own bug.
+    /// The path to this moment cannot be replayed, which is a bug of ours.
     #[error(transparent)]
     Travel(#[from] TravelError),
-    #[error("{0} statements are more than a play's {STATEMENTS_MAX}: {HAD_ALL_THE_SAME}")]
+    #[error("{0} statements are more than a play's {STATEMENTS_MAX}: {TOO_LONG_ADVICE}")]
     TooManyStatements(usize),
-    #[error("{0} bytes are more than a play's {TEXT_BYTES_MAX}: {HAD_ALL_THE_SAME}")]
+    #[error("{0} bytes are more than a play's {TEXT_BYTES_MAX}: {TOO_LONG_ADVICE}")]
     TooLong(usize),
     #[error("the window does not have the start of this run: the records of its servers have it")]
     WithoutStart,
 }
 
-/// A text that [`open_at_end`] opens at this moment: a play that proves itself, or where no play can hold the run, what
-/// is written down of it while it is done.
+/// A text that [`open_at_end`] opens at this moment: a play with expectations, or a session if no play can hold the run.
 pub fn saved_text(simulation: &Simulation, title: &str) -> Result<String, Unsaved> {
     match play_text(simulation, title) {
         Err(Unsaved::TooManyStatements(_) | Unsaved::TooLong(_)) => Ok(whole_text(simulation)),
@@ -140,13 +136,13 @@ pub fn saved_text(simulation: &Simulation, title: &str) -> Result<String, Unsave
     }
 }
 
-/// The whole run up to this moment as a play of this title, with what holds at its end. Never more than a play may be.
+/// The whole run so far as a play with this title, ending in expectations of the current state.
 pub fn play_text(simulation: &Simulation, title: &str) -> Result<String, Unsaved> {
     let open = simulation.play().map(|(open, _)| open);
     let origin = open.map_or_else(
         || "a cluster of its own".to_owned(),
         |open| {
-            // What the command line began with is no play of that name.
+            // Statements from the command line are named after their option, and are not a play.
             let what = if open.name.starts_with('-') { "what began with" } else { "the play" };
             format!("{what} {}", visible(&open.name))
         },
@@ -165,7 +161,7 @@ pub fn play_text(simulation: &Simulation, title: &str) -> Result<String, Unsaved
     ended(text, &expected, &to_come)
 }
 
-/// The way to a condition as a play, with what led to where it was looked for, and the alarms that rang on it.
+/// The path to a condition as a play, from the very start, with expectations of the alarms on it.
 pub fn found_text(simulation: &Simulation, sought: &SearchResult) -> Result<String, Unsaved> {
     let way = match sought.way.len() {
         0 => "it already held".to_owned(),
@@ -181,7 +177,7 @@ pub fn found_text(simulation: &Simulation, sought: &SearchResult) -> Result<Stri
     ended(text, &expected, &alarms_to_come(simulation))
 }
 
-/// A play with what must hold at its end, and once the tick that has begun is over.
+/// Appends the expectations for now, and those for the end of the current tick.
 fn ended(mut text: String, expected: &[String], to_come: &[String]) -> Result<String, Unsaved> {
     expect(&mut text, expected);
     if !to_come.is_empty() {
@@ -203,12 +199,12 @@ fn expect(text: &mut String, conditions: &[String]) {
     }
 }
 
-/// What was done, a statement each; `with_notes`: also what was told meanwhile.
+/// The current path as statements, with its notes if `with_notes`.
 fn statements(simulation: &Simulation, with_notes: bool) -> Result<Vec<String>, Unsaved> {
     statements_since(simulation, 0, with_notes)
 }
 
-/// The same of what was done after this many steps.
+/// The same, leaving out the first `steps` steps.
 pub(in crate::session) fn statements_since(
     simulation: &Simulation,
     steps: u64,
@@ -217,7 +213,7 @@ pub(in crate::session) fn statements_since(
     if simulation.history().begins_late() {
         return Err(Unsaved::WithoutStart);
     }
-    // What the last action lost is still looked at, so it must stay the last.
+    // If the messages that the last action lost are on the screen, that action must not be folded.
     let is_looked_at = simulation.feed().lost().len() > 0;
     let (history, here) = (simulation.history(), simulation.history().here());
     let first = history.tree().path(here.branch, steps, here.steps).next();
@@ -228,31 +224,31 @@ pub(in crate::session) fn statements_since(
 /// Instructions as the statements of a play after its header.
 fn spelled(instructions: Vec<Instruction>) -> Vec<String> {
     let mut statements: Vec<_> = instructions.into_iter().filter_map(statement).collect();
-    // What could stand in the header and comes first would be read as part of it, so something must stand before it;
-    // where nothing is counted yet, this changes nothing.
-    if statements.first().is_some_and(|first| is_of_header(first)) {
+    // A first statement that could belong to the header would be read as part of it. `FIRST` prevents that, and changes
+    // nothing here.
+    if statements.first().is_some_and(|first| fits_header(first)) {
         statements.insert(0, FIRST.to_owned());
     }
     statements
 }
 
-fn is_of_header(statement: &str) -> bool {
+fn fits_header(statement: &str) -> bool {
     let word = statement.split(' ').next();
     word.and_then(verb_named).is_some_and(Verb::is_header)
 }
 
-/// An instruction as it is written; `None` for a name that the language cannot give.
-pub(in crate::session) fn statement(what: Instruction) -> Option<String> {
+/// An instruction as a statement; `None` for a mark whose name the language cannot spell.
+pub(super) fn statement(what: Instruction) -> Option<String> {
     match what {
         Instruction::Act { action: Action::Tick(0), .. } => Some(END_OF_TICK.to_owned()),
         Instruction::Mark(name) if !is_mark(&name) => None,
-        // What was done is no lesson any more: of a goal only the counting anew is left.
+        // A saved run is not a lesson, so all that remains of a goal is that it resets the counters.
         Instruction::Goal(..) => statement(Instruction::ResetCounters),
         what => Some(instruction_text(&what)),
     }
 }
 
-/// A text as one word of a POSIX shell, whatever it holds.
+/// Quotes any text as one word of a POSIX shell.
 pub fn in_shell_quotes(text: &str) -> String {
     format!("'{}'", text.replace('\'', r"'\''"))
 }
@@ -262,8 +258,7 @@ pub fn open_at_end(file: &str) -> String {
     format!("granary-tui {} --at end", shell_word(file))
 }
 
-/// The command line that opens a play of the program where it stands. `None` where something else was done, or where no
-/// line of its text begins there.
+/// The command that opens a built-in play at its current position. `None` if the play was left, or is within a line.
 pub fn line_in_play(simulation: &Simulation) -> Option<String> {
     let (open, position) = simulation.play().filter(|_| simulation.is_in_play())?;
     // A session can have the play as it was in an older version.
@@ -280,14 +275,14 @@ pub fn line_in_play(simulation: &Simulation) -> Option<String> {
     }
 }
 
-/// A file's name as a word of a POSIX shell that no program takes for an option, in quotes only where it needs them.
+/// A file name as a shell word that no program mistakes for an option, quoted only if necessary.
 pub fn shell_word(file: &str) -> String {
     let is_plain = |letter: char| letter.is_alphanumeric() || "._-/+,:@%=".contains(letter);
     let file = if file.starts_with('-') { format!("./{file}") } else { file.to_owned() };
     if file.chars().all(is_plain) { file } else { in_shell_quotes(&file) }
 }
 
-/// The conditions that hold now and tell what is on the screen: who leads, and a line for each node.
+/// Conditions that describe the screen: who leads, and one for each node.
 fn expectations(simulation: &Simulation) -> Vec<String> {
     let view = simulation.view();
     let leader = match view.leader() {
@@ -295,7 +290,7 @@ fn expectations(simulation: &Simulation) -> Vec<String> {
         None => "no leader".to_owned(),
     };
     let nodes = view.nodes().map(expectation);
-    // A play names every alarm that has rung.
+    // A play must expect every alarm that it raises.
     let broken = alarms(simulation.history().present());
     std::iter::once(leader).chain(nodes).chain(broken).collect()
 }
@@ -305,10 +300,10 @@ fn alarms(run: &Run) -> Vec<String> {
     broken.map(|violation| format!("violation {}", violation.invariant)).collect()
 }
 
-/// The alarms that ring in the rest of the tick that has begun: a play that ends here ends that too.
+/// The alarms raised in the rest of the current tick, which a play that ends here also runs.
 fn alarms_to_come(simulation: &Simulation) -> Vec<String> {
     let mut ended = simulation.history().present().clone();
-    // What cannot go on rings no more alarms.
+    // A run that cannot continue raises no more alarms.
     let _ = ended.finish_tick(&mut Happenings::default());
     let rung = alarms(simulation.history().present()).len();
     alarms(&ended).split_off(rung)

@@ -1,21 +1,21 @@
-//! The lines of a run that is written down: the one place that knows how each is written and read.
+//! The line format of a session, for both writing and reading.
 //!
-//! Most are statements of the play language. What it has no words for stands in comments.
+//! Most lines are statements of the play language. Whatever the language cannot say goes into comments.
 
 use std::fmt;
 use std::str::FromStr;
 
-/// What begins a comment that is read again.
-pub(super) const READ_AGAIN: &str = "#: ";
-/// What begins a line of the play that was open.
+/// The prefix of a comment that carries data.
+pub(super) const DATA_PREFIX: &str = "#: ";
+/// The prefix of a line of the open play.
 const OF_PLAY: &str = "#< ";
-/// The first statement: it changes nothing, and ends the header, which could take the next one for its own.
+/// The first statement. It changes nothing, but ends the header, which could otherwise claim the next statement.
 pub(in crate::session) const FIRST: &str = "reset counters";
 
-/// A step is known by its number: they are counted through from the first statement of the text.
+/// Steps are numbered through the whole text, from its first statement.
 #[derive(Clone, Copy, Debug)]
-pub(super) enum Line<'a> {
-    /// The folder of real servers, whose records tell the run. Nothing else follows.
+pub(super) enum SessionLine<'a> {
+    /// The folder of server processes whose records are the run. Nothing else follows.
     Servers(&'a str),
     /// The name of the play that was open.
     Play(&'a str),
@@ -23,40 +23,39 @@ pub(super) enum Line<'a> {
     OfPlay(&'a str),
     /// The header ends here.
     Done,
-    /// The next statement is one with what stands before it: they are undone together.
+    /// The next statement is undone together with the one before.
     Joined,
-    /// Nobody asked for the next statement: it is not told.
+    /// The next statement was inserted by the program, and is not shown.
     TakesOver,
     /// Goes to the moment after a step.
     BackTo(u64),
-    /// The moment has a name that no statement can give.
+    /// A mark whose name the language cannot spell.
     Mark(&'a str),
     /// This many statements of the open play were done here.
     Played(usize),
     /// A run that was started over ends with this step.
     Left(u64),
-    /// A saved run that was told ends with this step.
+    /// A narrated saved run ends with this step.
     Retold(u64),
     Here(Here),
-    /// What a person looked at.
+    /// The window's focus.
     Focus(&'a str),
     Statement(&'a str),
-    /// Only another version knows what it says.
+    /// A line of another version.
     Unknown,
 }
 
-/// Where the run was left: at a moment; or at the start, after it was started over; or in the middle of something,
-/// which stands in the last statements.
+/// Where the run was left: at a moment, at the start after starting over, or within the last statements.
 #[derive(Clone, Copy, Debug)]
 pub(super) struct Here {
-    /// The step that led there, and the last one of the path that went on from there.
+    /// The step that led there; `on` is the last step of the path that continues from there.
     pub(super) at: u64,
     pub(super) on: u64,
-    /// The trace. This and `on` are 0 where something was under way.
+    /// The trace's hash. This and `on` are 0 if an instruction was in progress.
     pub(super) hash: u64,
     /// How many statements of the open play were done.
     pub(super) position: usize,
-    /// This many messages were lost in the last action, if anybody still looked at them.
+    /// How many messages that the last action lost were still on the screen.
     pub(super) lost: usize,
 }
 
@@ -66,35 +65,35 @@ impl Here {
     }
 }
 
-impl fmt::Display for Line<'_> {
+impl fmt::Display for SessionLine<'_> {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
             Self::Statement(line) => f.write_str(line),
             Self::BackTo(step) => write!(f, "back step {step}"),
             Self::OfPlay(line) => write!(f, "{OF_PLAY}{line}"),
-            Self::Servers(folder) => write!(f, "{READ_AGAIN}servers {folder}"),
-            Self::Play(name) => write!(f, "{READ_AGAIN}play {name}"),
-            Self::Done => write!(f, "{READ_AGAIN}done"),
-            Self::Joined => write!(f, "{READ_AGAIN}joined"),
-            Self::TakesOver => write!(f, "{READ_AGAIN}takes over"),
-            Self::Mark(name) => write!(f, "{READ_AGAIN}mark {name}"),
-            Self::Played(position) => write!(f, "{READ_AGAIN}played {position}"),
-            Self::Left(step) => write!(f, "{READ_AGAIN}left {step}"),
-            Self::Retold(step) => write!(f, "{READ_AGAIN}retold {step}"),
+            Self::Servers(folder) => write!(f, "{DATA_PREFIX}servers {folder}"),
+            Self::Play(name) => write!(f, "{DATA_PREFIX}play {name}"),
+            Self::Done => write!(f, "{DATA_PREFIX}done"),
+            Self::Joined => write!(f, "{DATA_PREFIX}joined"),
+            Self::TakesOver => write!(f, "{DATA_PREFIX}takes over"),
+            Self::Mark(name) => write!(f, "{DATA_PREFIX}mark {name}"),
+            Self::Played(position) => write!(f, "{DATA_PREFIX}played {position}"),
+            Self::Left(step) => write!(f, "{DATA_PREFIX}left {step}"),
+            Self::Retold(step) => write!(f, "{DATA_PREFIX}retold {step}"),
             Self::Here(Here { at, on, hash, position, lost }) => {
-                write!(f, "{READ_AGAIN}here {at} {on} {hash:016x} {position} {lost}")
+                write!(f, "{DATA_PREFIX}here {at} {on} {hash:016x} {position} {lost}")
             }
-            Self::Focus(words) => write!(f, "{READ_AGAIN}eye {words}"),
+            Self::Focus(words) => write!(f, "{DATA_PREFIX}eye {words}"),
             Self::Unknown => Ok(()),
         }
     }
 }
 
-impl<'a> Line<'a> {
+impl<'a> SessionLine<'a> {
     pub(super) fn read(line: &'a str) -> Self {
         if let Some(line) = line.strip_prefix(OF_PLAY) {
             Self::OfPlay(line)
-        } else if let Some(rest) = line.strip_prefix(READ_AGAIN) {
+        } else if let Some(rest) = line.strip_prefix(DATA_PREFIX) {
             Self::read_comment(rest).unwrap_or(Self::Unknown)
         } else if let Some(Ok(step)) = line.strip_prefix("back step ").map(str::parse) {
             Self::BackTo(step)

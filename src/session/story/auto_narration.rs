@@ -1,7 +1,7 @@
-//! Tells a saved run step by step: each page says what happened next, and why.
+//! Automatic narration of a saved run: each page says what happened next, and why.
 //!
-//! A saved run has no texts of its own. So the whole run is done when it is opened, and then told from its start along
-//! the same path. If the person does something else on the way, `PgDn` leads back.
+//! A saved run has no texts of its own. So it is run to its end when it is opened, and then narrated from its start along
+//! the same path. If the person leaves that path, `PgDn` leads back.
 
 use super::narration::{NextText, Page, Texts};
 use crate::check::Violation;
@@ -14,71 +14,68 @@ use crate::session::saved::saving::{FOUND, SAVED};
 use crate::session::simulation::Simulation;
 use std::sync::Arc;
 
-/// The first writes in a row are told one by one, this many of them; the rest are told together.
-const WRITES_TOLD: usize = 3;
+/// This many writes in a row get a page each; the rest share one.
+const WRITES_SHOWN: usize = 3;
 
-/// Whether this is the text of a saved run, or of one that a search or a test has found.
+/// Whether this is the text of a saved run, or of one that a search or a test found.
 pub fn is_saved_run(text: &[u8]) -> bool {
     [SAVED, FOUND].iter().any(|begin| text.starts_with(begin.as_bytes()))
 }
 
-/// A saved run, and what is told of it.
+/// The pages of a saved run.
 #[derive(Clone, Debug)]
-pub(in crate::session) struct Retold {
-    /// Where it ends.
-    pub(in crate::session) end: Moment,
-    /// Its last event.
+pub(super) struct AutoNarration {
+    pub(super) end: Moment,
     last: EventId,
-    /// The pages, in order.
     stops: Arc<[StoryStop]>,
     /// The tick of the oldest event that is still kept; `None` if all are.
     told_from: Option<Tick>,
-    /// How many stops lie before the last step. The others are told at the end of the run.
+    /// How many stops lie before the last step. The others are shown at the end of the run.
     before_end: usize,
-    /// A moment, and how many stops lie before the step that led to it. Those within the step are told together.
+    /// A moment, and how many stops lie before the step that led to it. The stops within one step share a page.
     before_step: (Moment, usize),
 }
 
-/// One thing that is told.
+/// The subject of one page.
 #[derive(Clone, Debug)]
 pub enum StoryStop {
-    /// The last of some events that belong together.
+    /// The last of a group of related events.
     Event(EventId),
     /// A note that the person or the play wrote there.
     Note(Moment, Arc<str>),
 }
 
-/// The subject of a stop. Events in a row with the same subject are told together.
+/// The subject of a stop. Consecutive events with the same subject share a page.
 #[derive(Clone, Copy, PartialEq, Eq)]
-enum About {
+enum StopSubject {
     Votes(NodeId, Term),
     Refusals(NodeId, Term),
     Deleted(Tick),
     Crash(Tick),
     Restart(Tick),
     Write,
-    /// Only itself.
+    /// An event that is grouped with no other.
     Other(EventId),
 }
 
 /// The subject of an event; `None` if the event is not worth a page.
-fn about(event: &Stamped) -> Option<About> {
+fn about(event: &Stamped) -> Option<StopSubject> {
     Some(match event.fact {
         Fact::Node(Event::VoteGranted { to, term, .. }) if Some(to) != event.node => {
-            About::Votes(to, term)
+            StopSubject::Votes(to, term)
         }
-        Fact::Node(Event::VoteDenied { to, term, .. }) => About::Refusals(to, term),
-        Fact::Node(Event::Truncated { .. }) => About::Deleted(event.tick),
+        Fact::Node(Event::VoteDenied { to, term, .. }) => StopSubject::Refusals(to, term),
+        Fact::Node(Event::Truncated { .. }) => StopSubject::Deleted(event.tick),
         Fact::Asked { .. } | Fact::Node(Event::Commit { by: CommitCause::Counted { .. }, .. }) => {
-            About::Write
+            StopSubject::Write
         }
-        Fact::Node(Event::Campaign { .. } | Event::Leader { .. }) => About::Other(event.id),
-        Fact::Crashed { .. } | Fact::Torn { .. } => About::Crash(event.tick),
-        Fact::Restarted { .. } => About::Restart(event.tick),
-        // What was lost with a link or a server goes without saying.
+        Fact::Node(Event::Campaign { .. } | Event::Leader { .. }) => StopSubject::Other(event.id),
+        Fact::Crashed { .. } | Fact::Torn { .. } => StopSubject::Crash(event.tick),
+        Fact::Restarted { .. } => StopSubject::Restart(event.tick),
+        // A message lost with its link or server needs no page.
         Fact::Node(_) | Fact::Lost { .. } | Fact::Answered { .. } => return None,
-        // What somebody did.
-        _ if event.cause == Cause::Hand && event.row().notable => About::Other(event.id),
+        // Something that the person or the play did.
+        _ if event.cause == Cause::Hand && event.row().notable => StopSubject::Other(event.id),
         _ => return None,
     })
 }
@@ -88,11 +85,12 @@ fn stops<'a>(events: impl Iterator<Item = &'a Stamped>, broken: &[Violation]) ->
     let (mut stops, mut last, mut writes) = (Vec::new(), None, 0);
     for event in events {
         let breaks = broken.iter().any(|violation| violation.event == event.id);
-        let about = if breaks { Some(About::Other(event.id)) } else { about(event) };
+        let about = if breaks { Some(StopSubject::Other(event.id)) } else { about(event) };
         let Some(about) = about else { continue };
-        writes = if about == About::Write { writes + 1 } else { 0 };
-        // A write is asked for and committed.
-        let goes_on = last == Some(about) && (about != About::Write || writes > 2 * WRITES_TOLD);
+        writes = if about == StopSubject::Write { writes + 1 } else { 0 };
+        // Each write has two events: its request and its commit.
+        let goes_on =
+            last == Some(about) && (about != StopSubject::Write || writes > 2 * WRITES_SHOWN);
         if goes_on {
             stops.pop();
         }
@@ -103,31 +101,31 @@ fn stops<'a>(events: impl Iterator<Item = &'a Stamped>, broken: &[Violation]) ->
 }
 
 /// How many stops have been reached after this event and this many steps.
-fn told_by(stops: &[StoryStop], last: EventId, steps: u64) -> usize {
+fn stops_reached(stops: &[StoryStop], last: EventId, steps: u64) -> usize {
     stops.partition_point(|stop| match stop {
         StoryStop::Event(event) => *event <= last,
         StoryStop::Note(moment, _) => moment.steps <= steps,
     })
 }
 
-impl Retold {
-    /// Whether the last thing is told where the run ends.
+impl AutoNarration {
+    /// Whether the last stop is at the end of the run.
     fn ends_with_stop(&self) -> bool {
         self.before_end < self.stops.len()
     }
 }
 
 impl Simulation {
-    /// Tells the run up to the present moment, and goes back to its start.
-    pub(in crate::session) fn tell_from_start(&mut self) -> Result<(), TravelError> {
+    /// Prepares the narration up to the current moment, and goes back to the start.
+    pub(in crate::session) fn narrate_from_start(&mut self) -> Result<(), TravelError> {
         let end = self.history.here();
-        self.begin_retelling(end)?;
+        self.prepare_narration(end)?;
         self.reports.forget_alarms();
         self.go_to(Moment { steps: 0, ..end })
     }
 
-    /// Finds out what there is to tell of the run up to a moment.
-    pub(in crate::session) fn begin_retelling(&mut self, end: Moment) -> Result<(), TravelError> {
+    /// Prepares the narration of the run up to `end`.
+    pub(in crate::session) fn prepare_narration(&mut self, end: Moment) -> Result<(), TravelError> {
         let run = self.history.run_at(end)?;
         let last = run.view().last_event();
         let tree = self.history.tree();
@@ -150,9 +148,10 @@ impl Simulation {
         let stops: Arc<[_]> = all.into_iter().map(|(_, stop)| stop).collect();
         let before = Moment { steps: end.steps.saturating_sub(1), ..end };
         let before = self.history.run_at(before)?.view().last_event();
-        let before_end = told_by(&stops, before, end.steps.saturating_sub(1));
+        let before_end = stops_reached(&stops, before, end.steps.saturating_sub(1));
         let before_step = (end, before_end);
-        self.story.retold = Some(Retold { end, last, stops, told_from, before_end, before_step });
+        self.story.retold =
+            Some(AutoNarration { end, last, stops, told_from, before_end, before_step });
         Ok(())
     }
 
@@ -161,7 +160,7 @@ impl Simulation {
         self.story.retold.is_some()
     }
 
-    /// The tick from which the saved run is told, if it is too long to tell all of it.
+    /// The tick at which the narration begins, if the run is too long to narrate whole.
     pub fn told_from(&self) -> Option<Tick> {
         self.story.retold.as_ref()?.told_from
     }
@@ -176,7 +175,7 @@ impl Simulation {
         self.story.retold.as_ref().is_some_and(|retold| self.history.is_at(retold.end))
     }
 
-    /// Whether something happened in the saved run, and not since somebody went on with it.
+    /// Whether an event belongs to the saved run, and not to what the person did afterwards.
     pub(in crate::session) fn is_of_saved(&self, event: &Stamped) -> bool {
         self.story.retold.as_ref().is_some_and(|retold| {
             let mut saved = self.reports.feed.through(self.history.tree(), retold.end.branch);
@@ -184,8 +183,7 @@ impl Simulation {
         })
     }
 
-    /// Whether it lies on the path of the saved run.
-    fn is_in(&self, retold: &Retold) -> bool {
+    fn is_in(&self, retold: &AutoNarration) -> bool {
         let here = self.history.here();
         here.steps <= retold.end.steps && self.history.tree().passes(retold.end.branch, here)
     }
@@ -196,14 +194,14 @@ impl Simulation {
         let before = here.steps.saturating_sub(1);
         let last = self.history.run_at(Moment { steps: before, ..here })?.view().last_event();
         if let Some(retold) = &mut self.story.retold {
-            retold.before_step = (here, told_by(&retold.stops, last, before));
+            retold.before_step = (here, stops_reached(&retold.stops, last, before));
         }
         Ok(())
     }
 
     /// How many stops have been reached.
-    fn told_of(&self, retold: &Retold) -> usize {
-        told_by(&retold.stops, self.view().last_event(), self.history.here().steps)
+    fn stops_so_far(&self, retold: &AutoNarration) -> usize {
+        stops_reached(&retold.stops, self.view().last_event(), self.history.here().steps)
     }
 
     /// The page of the saved run at this moment.
@@ -214,11 +212,11 @@ impl Simulation {
         } else if self.history.is_at(retold.end) {
             Page::SavedEnd
         } else {
-            Page::Saved(self.told_of(retold))
+            Page::Saved(self.stops_so_far(retold))
         })
     }
 
-    /// What the page with this number tells, from 1: an event or a note, and before it those of the same step.
+    /// The stops on the page with this number, from 1: an event or a note, after any others of the same step.
     pub fn told_at(&self, place: usize) -> impl Iterator<Item = &StoryStop> {
         let last = place.saturating_sub(1);
         let told = self.story.retold.as_ref().map(|retold| {
@@ -239,7 +237,7 @@ impl Simulation {
     pub(super) fn texts_of_saved(&self) -> Option<Texts> {
         let retold = self.story.retold.as_ref()?;
         let all = retold.stops.len() + usize::from(!retold.ends_with_stop());
-        let told = if self.history.is_at(retold.end) { all } else { self.told_of(retold) };
+        let told = if self.history.is_at(retold.end) { all } else { self.stops_so_far(retold) };
         Some(Texts { told, all })
     }
 
@@ -247,14 +245,14 @@ impl Simulation {
     /// from the end to the start. Returns `None` if there is no page before.
     pub fn retell(&mut self, back: bool) -> Result<Option<NextText>, TravelError> {
         let Some(retold) = self.story.retold.clone() else { return Ok(None) };
-        let (Retold { end, stops, .. }, ends_with_stop) = (&retold, retold.ends_with_stop());
+        let (AutoNarration { end, stops, .. }, ends_with_stop) = (&retold, retold.ends_with_stop());
         let start = Moment { steps: 0, ..*end };
         if !self.is_in(&retold) {
             let shared = self.history.tree().shared(end.branch, self.history.here().branch);
             self.go_to(Moment { steps: shared.min(end.steps), ..*end })?;
             return Ok(Some(NextText::Back));
         }
-        let (told, is_at_end) = (self.told_of(&retold), self.history.is_at(*end));
+        let (told, is_at_end) = (self.stops_so_far(&retold), self.history.is_at(*end));
         let left = self.page_of_saved();
         let mut next = match (back, is_at_end) {
             (true, _) if told == 0 && self.history.is_at_start() => return Ok(None),
@@ -274,7 +272,7 @@ impl Simulation {
                     self.travel(|simulation| simulation.history.go_to_event(end.branch, *event))?;
                 }
             }
-            // Several things can happen in one step: then the one before is told at the moment that is left.
+            // Several stops can lie in one step, so going back one stop may not change the page.
             if !back || next.is_none() || self.page_of_saved() != left {
                 break;
             }

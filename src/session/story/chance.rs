@@ -1,7 +1,7 @@
-//! What chance decided for somebody who has left the story: whose election timer ran out first, who else could have won
-//! then, and what would have come of that.
+//! The role of chance in an election after the story was left: whose timer ran out first, who else could have won, and
+//! with what result.
 //!
-//! Nothing is guessed: from the moment right before the election, each of the others is made to ask first, on a copy.
+//! Nothing is guessed: on a copy from just before the election, each other server is made to campaign first.
 
 use crate::cluster::action::{NodeAction, Nodes};
 use crate::cluster::event::{Fact, Stamped};
@@ -16,24 +16,24 @@ use crate::play::Run;
 use crate::play::statement::Instruction;
 use crate::session::simulation::Simulation;
 
-/// In longer logs nothing is looked for.
+/// Longer logs are not analysed.
 const ENTRIES_MAX: u64 = 1000;
 
-/// What chance decided in an election, and up to where that was so.
+/// The explanation of one election, and the moment at which it was won.
 #[derive(Clone, Debug)]
 pub(super) struct Chance {
     at: Moment,
     what: Option<String>,
 }
 
-/// What came of an election that a server won: its log, and how far that is committed.
-struct Outcome {
+/// The log and commit index of a server that won.
+struct Victory {
     terms: Vec<Term>,
     commit: Index,
 }
 
-impl Outcome {
-    /// Whether an entry is committed, or another one in its place; `None`: neither is.
+impl Victory {
+    /// Whether this entry is committed, or another in its place; `None` if neither is.
     fn keeps(&self, index: Index, term: Term) -> Option<bool> {
         let place = usize::try_from(index.0).ok()?.checked_sub(1)?;
         (index <= self.commit).then(|| self.terms.get(place) == Some(&term))
@@ -41,7 +41,7 @@ impl Outcome {
 }
 
 impl Simulation {
-    /// Looks back at the last election, where somebody has just won one after leaving the story.
+    /// Analyses the election, if these events end one after the story was left.
     pub(in crate::session) fn note_chance(&mut self, events: &[Stamped]) {
         let is_won = |event: &&Stamped| matches!(event.fact, Fact::Node(Event::Leader { .. }));
         let Some(won) = events.iter().rfind(is_won) else { return };
@@ -53,7 +53,7 @@ impl Simulation {
         }
     }
 
-    /// What chance decided in the last election, in one or two sentences; `None` where it decided nothing that matters.
+    /// What chance decided in the last election, in one or two sentences; `None` if nothing that matters.
     pub(super) fn chance(&self) -> Option<String> {
         let Chance { at, what } = self.story.left.as_ref()?.chance.as_ref()?;
         what.clone().filter(|_| self.history.has_passed(*at))
@@ -73,18 +73,18 @@ impl Simulation {
         };
         let before = self.run_before(campaign.id)?;
         let view = before.view();
-        // Some clocks may have gone on in this tick already: what counts is how the timers stood before it.
+        // Some clocks may have advanced in this tick already, so the timers are read before it.
         let of_tick = self.feed().newest_first().filter(|event| event.tick == campaign.tick);
         let tick_before = self.run_before(of_tick.last()?.id)?;
         if view.nodes().any(|node| node.log().last_index().0 > ENTRIES_MAX) {
             return None;
         }
         let waits = |node: NodeView<'_>| {
-            // A timeout that somebody has set is no chance.
+            // A timeout that somebody set is not chance.
             let is_usual = node.clock_rate() == 1000 && node.forced_timeout().is_none();
             let is_usual = is_usual && !node.is_paused();
             let left = tick_before.view().node(node.id())?.election_timer()?.left;
-            // One that was set anew in this tick has no part in it.
+            // Nor is a timer that was reset in this tick.
             let is_same = |now: u64| now == left || now + 1 == left;
             node.election_timer().filter(|now| is_usual && is_same(now.left)).map(|_| left)
         };
@@ -102,7 +102,7 @@ impl Simulation {
             ),
             _ => format!("{winner}'s timer ran out {} before {of}'s", ticks(later)),
         };
-        // An entry that a majority has is what one takes for safe.
+        // People assume that an entry on a majority is safe, so its fate matters most.
         for (later, node, other) in &others {
             let differs = |(index, term): &(Index, Term)| {
                 let fates = (own.keeps(*index, *term), other.keeps(*index, *term));
@@ -117,7 +117,7 @@ impl Simulation {
             }
         }
         let last = view.nodes().map(|node| node.log().last_index().0).max()?;
-        let old = |outcome: &Outcome| {
+        let old = |outcome: &Victory| {
             let length = usize::try_from(last).unwrap_or(usize::MAX).min(outcome.terms.len());
             outcome.terms[..length].to_vec()
         };
@@ -127,8 +127,8 @@ impl Simulation {
     }
 }
 
-/// What comes of it if a server asks for votes now, before all others; `None` where it does not win.
-fn if_first(before: &Run, node: NodeId) -> Option<Outcome> {
+/// The result if this server campaigns now, before all others; `None` if it does not win.
+fn if_first(before: &Run, node: NodeId) -> Option<Victory> {
     let (mut copy, mut happened) = (before.clone(), Happenings::default());
     copy.stop();
     let elect = Action::Node(Nodes::These(vec![node]), NodeAction::Elect);
@@ -138,12 +138,12 @@ fn if_first(before: &Run, node: NodeId) -> Option<Outcome> {
     }
     let node = copy.view().node(node).filter(|node| node.role() == Some(Role::Leader))?;
     let terms = node.log().iter().map(|entry| entry.term).collect();
-    // What only a snapshot has is not looked for.
+    // Entries in a snapshot cannot be compared.
     let is_whole = node.log().base().index == Index::ZERO;
-    is_whole.then(|| Outcome { terms, commit: node.commit_index() })
+    is_whole.then(|| Victory { terms, commit: node.commit_index() })
 }
 
-/// The entries that more than half of all servers have, and that are not known to be committed.
+/// The entries that a majority of the voters have, and that are not known to be committed.
 fn on_majority(run: &Run) -> Vec<(Index, Term)> {
     let view = run.view();
     let voters = Reach::of(view).authority();

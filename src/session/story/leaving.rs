@@ -1,8 +1,7 @@
-//! What happens when somebody leaves the story of a play: from there on its servers act on their own.
+//! Leaving the story of a play, after which its servers act on their own.
 //!
-//! A play can have what no real cluster has, such as leaders without a no-op and messages that are lost on purpose. All
-//! of that ends with the first action of the person, by ordinary statements. What may surprise them then is told by
-//! [`super::surprises`].
+//! A play can have what no real cluster has, such as leaders without a no-op and messages that are lost on purpose. The
+//! person's first action ends all that, by ordinary statements. [`super::surprises`] explains what follows.
 
 use super::chance::Chance;
 use crate::cluster::action::NetworkAction;
@@ -18,36 +17,35 @@ use crate::session::simulation::Simulation;
 /// The shortest election timeout, in ticks, for servers of a play that has no election timers.
 const ELECTION_TICKS_MIN: u64 = 10;
 
-/// The cluster as it was when somebody left the story.
+/// The cluster at the moment when the person left the story.
 #[derive(Clone, Debug)]
 pub(super) struct LeftStory {
-    pub(in crate::session) at: Moment,
-    pub(in crate::session) run: Box<Run>,
-    /// What chance decided since.
+    pub(super) at: Moment,
+    pub(super) run: Box<Run>,
+    /// What chance has decided since.
     pub(super) chance: Option<Chance>,
 }
 
 impl Simulation {
-    /// Whether the person's next action leaves the story of the open play. In a task it does not:
-    /// there the student acts.
+    /// Whether the person's next action leaves the story. Within a task it does not: there the student is meant to act.
     pub fn would_leave_story(&self) -> bool {
         // Somebody who went back a little is still on the play's path.
         let is_on_path = self.history.is_at(self.story.fork_at(&self.history));
         let is_told = self.has_texts() && is_on_path && !self.player.is_doing_play();
-        // What is done after the end of a saved run goes on with that run.
+        // Acting after the end of a saved run continues that run.
         let is_open = || self.is_lesson() || self.next_of_play().is_some();
         is_told && !self.is_retold() && self.goal_place().is_none() && is_open()
     }
 
-    /// A copy of the present run to try an action on. If that action leaves the story of a play, or the records of real
-    /// servers, the servers of the copy act on their own.
+    /// A copy of the current run to try an action on. If the action would leave a story or a replay of server processes,
+    /// the copy's servers act on their own.
     pub(in crate::session) fn trial_copy(&self) -> Run {
         let mut copy = self.history.present().clone();
         let is_replay = follow::is_replay(self.view());
         for action in
-            if is_replay { self.actions_to_take_over() } else { self.actions_to_wake_servers() }
+            if is_replay { self.takeover_actions() } else { self.actions_to_wake_servers() }
         {
-            // Each is one of those that can always be done.
+            // These actions cannot fail.
             let _ = copy.carry_out(&Instruction::act(action), &mut Happenings::default());
         }
         copy
@@ -68,8 +66,8 @@ impl Simulation {
         noop.into_iter().chain(keep).chain(timers).collect()
     }
 
-    /// Call this before an action of the person. If the action leaves the story, the servers act on their own from here
-    /// on. Returns whether that took actions of its own: these are undone together with the next one.
+    /// Lets the servers act on their own if the person's next action leaves the story. Returns whether that took any
+    /// actions, which are then undone together with the person's.
     pub(in crate::session) fn leave_story(&mut self) -> bool {
         if !self.would_leave_story() {
             return false;
@@ -88,7 +86,7 @@ impl Simulation {
         !wakes.is_empty()
     }
 
-    /// After time travel, finds out again what the cluster was like when the story was left.
+    /// Recomputes, after time travel, the cluster at the moment when the story was left.
     pub(in crate::session) fn restore_left_story(&mut self) {
         let at = self.story.fork_at(&self.history);
         let is_known = self.story.left.as_ref().is_some_and(|left_story| left_story.at == at);

@@ -1,8 +1,9 @@
-//! The open play: how far it is told, and by which moments of the history.
+//! The story: the open play's position, and its moments in the history.
 //!
-//! A play takes one path through the history, and its statements are done on it only: so each finds the cluster that it
-//! was written for, and a text is there only at its own moment. Whatever else is done stays as a branch. What a person
-//! reads of it is in [`narration`].
+//! A play takes one path through the history, and its statements run only on that path. So each finds the cluster that it
+//! was written for, and a text appears only at its own moment. Any other action makes a branch.
+//!
+//! A *place* is the index of a statement; a *position* is a number of statements done.
 
 pub mod auto_narration;
 mod chance;
@@ -10,7 +11,6 @@ pub mod leaving;
 pub mod narration;
 pub mod surprises;
 
-use super::course::lesson::Student;
 use super::simulation::OpenPlay;
 use crate::check::Violation;
 use crate::cluster::event::EventId;
@@ -18,30 +18,25 @@ use crate::history::{History, Moment};
 use crate::node::Rules;
 use crate::play::condition::Condition;
 use crate::play::statement::{Instruction, Play, Statement};
-use auto_narration::Retold;
+use auto_narration::AutoNarration;
 use leaving::LeftStory;
 use std::sync::Arc;
 
-/// The open play: how far it is told, and by which moments.
 #[derive(Clone, Debug)]
 pub(super) struct Story {
     play: Option<Arc<OpenPlay>>,
-    /// How many of its statements are done.
     position: usize,
-    /// Where the cluster stood when this many of them were done, as the play has them; never empty.
+    /// The moment at each position that was reached; never empty.
     path: Vec<Moment>,
     /// The last event at each of those moments.
     last_events: Vec<EventId>,
-    /// Which of its statements are texts, whatever rules are in force.
+    /// The places of the statements that are texts, under any rules.
     text_places: Arc<[usize]>,
-    /// The last event before it went on by itself.
+    /// The last event before the play last started running.
     way_from: EventId,
-    /// What the cluster was like when somebody left it last.
     left: Option<LeftStory>,
-    /// It is a saved run without texts of its own, told by what happened in it.
-    pub(super) retold: Option<Retold>,
-    /// What the student did in it besides actions.
-    pub(super) student: Student,
+    /// The narration, if this is a saved run without texts of its own.
+    retold: Option<AutoNarration>,
 }
 
 impl Default for Story {
@@ -55,7 +50,6 @@ impl Default for Story {
             way_from: EventId::default(),
             left: None,
             retold: None,
-            student: Student::default(),
         }
     }
 }
@@ -74,22 +68,26 @@ impl Story {
         self.play().map_or(&[], |open| &open.play.statements)
     }
 
-    /// How many statements are done.
     pub(super) fn position(&self) -> usize {
         self.position
     }
 
-    /// Where the cluster stood when this many statements were done; `None`: the play was never so far.
+    /// The end of the saved run that is being narrated.
+    pub(super) fn narrated_end(&self) -> Option<Moment> {
+        self.retold.as_ref().map(|retold| retold.end)
+    }
+
+    /// The moment at this position; `None` if the play never got that far.
     pub(super) fn moment(&self, position: usize) -> Option<Moment> {
         self.path.get(position).copied()
     }
 
-    /// Where the cluster stood after the statement at this place, which was done.
+    /// The moment after the statement at this place, which must be done.
     pub(super) fn after(&self, place: usize) -> Moment {
         self.path[place + 1]
     }
 
-    /// The last event when this many statements were done.
+    /// The last event at this position.
     pub(super) fn last_event(&self, position: usize) -> EventId {
         self.last_events[position.min(self.last_events.len() - 1)]
     }
@@ -98,7 +96,7 @@ impl Story {
         self.path[self.position]
     }
 
-    /// The last moment of the play's own path that led to the present one, or is it.
+    /// The last moment of the play's own path that lies on the way to the current one.
     pub(super) fn fork_at(&self, history: &History) -> Moment {
         let (tree, here, left) = (history.tree(), history.here(), self.left_at());
         let Some(next) = self.moment(self.position + 1) else { return left };
@@ -106,17 +104,17 @@ impl Story {
         if steps > left.steps { Moment { steps, ..next } } else { left }
     }
 
-    /// The furthest that the play ever came.
+    /// The furthest position that the play has reached.
     pub(super) fn furthest(&self) -> usize {
         self.path.len() - 1
     }
 
-    /// Whether the cluster is as the play left it: nothing else was done since.
+    /// Whether the cluster is exactly as the play left it.
     pub(super) fn is_in_play(&self, history: &History) -> bool {
         self.play.is_some() && history.is_at(self.left_at())
     }
 
-    /// Whether what comes after the present moment was done by the play.
+    /// Whether the path ahead of the current moment is the play's.
     pub(super) fn went_on(&self, history: &History) -> bool {
         let (tree, here) = (history.tree(), history.here());
         let is_later =
@@ -124,18 +122,17 @@ impl Story {
         self.path.iter().any(is_later)
     }
 
-    /// The statement that comes next, and how many stand before it. What belongs to the other half of a rule's play is
-    /// passed over.
+    /// The next statement and its place, skipping those for the other half of a rule's play.
     pub(super) fn next(&self, rules: Rules) -> Option<(usize, &Statement)> {
         let mut rest = self.statements().iter().enumerate().skip(self.position);
         rest.find(|(_, next)| {
             let what = next.what.under(rules);
-            // What belongs to a goal is there as soon as the goal is.
+            // The statements that describe a goal take effect together with it.
             what.is_some_and(|what| !what.describes_goal())
         })
     }
 
-    /// This many statements are done, and the history is where the play has led.
+    /// Notes that the play has reached this position at the history's current moment.
     pub(super) fn advance(&mut self, position: usize, history: &History) {
         let before = self.left_at();
         if self.moment(position).is_none_or(|known| !history.is_at(known)) {
@@ -148,7 +145,7 @@ impl Story {
             self.last_events.push(history.view().last_event());
         }
         self.position = position;
-        // Where nothing is left but the other half of a rule's play, it has been played to its end.
+        // If only the other half of a rule's play is left, the play is over.
         if self.next(history.view().rules()).is_none() {
             let all = self.statements().len();
             self.path.resize(all + 1, self.left_at());
@@ -156,13 +153,13 @@ impl Story {
         }
     }
 
-    /// This many statements are done at the present moment, if the play was ever so far.
+    /// Sets the position, if the play has ever got that far.
     pub(super) fn put_position(&mut self, position: usize) {
         self.position = if position < self.path.len() { position } else { self.position };
     }
 
-    /// How many statements were done at the present moment of the history. A play that goes back passes a moment
-    /// twice: then it is the last time up to where the play stands.
+    /// Moves the position to the history's current moment. A play that goes back passes some moments twice; then the last
+    /// visit up to the old position counts.
     pub(super) fn follow(&mut self, history: &History) {
         let before = self.path.iter().enumerate().filter(|(_, known)| history.has_passed(**known));
         let nearest =
@@ -170,7 +167,7 @@ impl Story {
         self.position = nearest.map_or(0, |(place, _)| place);
     }
 
-    /// The moment after this many steps that the play has done.
+    /// The moment after this many of the play's steps.
     pub(super) fn after_steps(&self, steps: u64) -> Option<Moment> {
         let mut left = steps;
         for (statement, moments) in
@@ -187,7 +184,7 @@ impl Story {
         None
     }
 
-    /// The places of the statements that give a moment this name.
+    /// The places of the marks with this name.
     pub(super) fn marks(&self, name: &str) -> impl DoubleEndedIterator<Item = usize> {
         let marks =
             self.statements().iter().enumerate().filter(
@@ -196,14 +193,14 @@ impl Story {
         marks.map(|(place, _)| place)
     }
 
-    /// Whether something else was done since the play was left, and not only time travel.
+    /// Whether the person has acted, and not only travelled in time, since leaving the play.
     pub(super) fn went_on_otherwise(&self, history: &History) -> bool {
         let parted = self.fork_at(history);
         let done = history.tree().after(history.here().branch, parted.steps);
         done.is_some() && !history.is_at(parted)
     }
 
-    /// The places of all texts, whatever rules are in force.
+    /// The places of all texts, under any rules.
     pub(super) fn text_places(&self) -> &[usize] {
         &self.text_places
     }
@@ -212,7 +209,7 @@ impl Story {
         Some(self.statements().get(place)?.what.under(rules)?.words()?)
     }
 
-    /// The texts among the first statements, the last one first.
+    /// The places of the texts before `position`, last first.
     pub(super) fn texts_before(
         &self,
         position: usize,
@@ -222,24 +219,23 @@ impl Story {
         before.iter().rev().copied().filter(move |place| self.text_at(*place, rules).is_some())
     }
 
-    /// The text that comes next, by its place.
+    /// The place of the next text.
     pub(super) fn next_text(&self, rules: Rules) -> Option<usize> {
         let (_, ahead) = self.texts_around(self.position);
         ahead.iter().copied().find(|place| self.text_at(*place, rules).is_some())
     }
 
-    /// The places of the texts among the first statements, and those of all others: found at once, since this is asked
-    /// at every step.
+    /// The places of the texts before and after `position`. A binary search, since this is needed at every step.
     fn texts_around(&self, position: usize) -> (&[usize], &[usize]) {
         self.text_places.split_at(self.text_places.partition_point(|place| *place < position))
     }
 
-    /// Whether it says what it is about before it begins.
+    /// Whether the play has an `about` text.
     pub(super) fn introduces(&self) -> bool {
         self.play().is_some_and(|open| open.play.about.is_some())
     }
 
-    /// Whether a text is still to come, and the play expects further on that all this is broken.
+    /// Whether a text is still to come, and the play goes on to expect all these violations.
     pub(super) fn foresees(&self, broken: &[Violation], rules: Rules) -> bool {
         let ahead = self.statements().iter().skip(self.position);
         let conditions: Vec<_> = ahead
@@ -259,7 +255,6 @@ impl Story {
     }
 }
 
-/// Which statements of a play are texts, whatever rules are in force.
 fn text_places(play: &Play) -> Arc<[usize]> {
     let is_text = |(place, statement): (usize, &Statement)| {
         let what = match &statement.what {

@@ -1,8 +1,7 @@
-//! A play told text by text: on to its next text, back to the one before, and back to it from wherever somebody has
-//! gone.
+//! Narration of the open play: forward to its next text, back to the previous one, and back to the play from another
+//! branch.
 //!
-//! What the play is and how far it has come, a [`Story`](super::Story) knows. How long the way to a text is
-//! shown is the window's matter.
+//! [`Story`](super::Story) holds the position. The window decides how fast the steps between two texts are shown.
 
 use crate::cluster::{Happenings, Progress, Stamped};
 use crate::history::{Moment, Remark, TravelError};
@@ -12,50 +11,50 @@ use crate::play::statement::{Instruction, Statement};
 use crate::session::player::Playback;
 use crate::session::simulation::Simulation;
 
-/// The most steps that are counted ahead: who has more before them sees as much as there is time for.
+/// The most steps that are counted ahead to the next text.
 const STEPS_AHEAD_MAX: u64 = 100_000;
 
-/// What came of asking for the next text.
+/// The result of asking for the next text.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum NextText {
     On,
-    /// Something else was done meanwhile, and the cluster is again as the play left it, with the text of that moment.
+    /// The person had left the play, and is now back where they left it.
     Back,
     /// The play is at its end.
     End,
 }
 
-/// How many texts a play has, and how many of them have been told. What it is about is not counted.
+/// How many texts a play has, not counting its introduction, and how many have been shown.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct Texts {
-    /// From 0; at a text it is that one's number.
+    /// From 0; at a text, this is its number.
     pub told: usize,
     /// At least 1.
     pub all: usize,
 }
 
-/// What there is to read at a moment.
+/// The text to show at a moment.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Page {
-    /// What the play is about, before it begins.
+    /// The play's `about`, before it begins.
     Introduction,
-    /// The play goes on by itself, to the text at this place, or to its end.
+    /// The play is running, to the text at this place or to its end.
     Way(Option<usize>),
-    /// What somebody's own `note` said at this moment.
+    /// The person's own `note` at this moment.
     Own(Moment),
-    /// What the statement at this place of the play says.
+    /// The text of the statement at this place.
     Text(usize),
     /// The question at this place waits for a guess.
     Question(usize),
-    /// The guess was wrong: what is said to that, before the answer at this place.
+    /// The reply to a wrong guess, shown before the answer at this place.
     Reply(usize),
-    /// The student works on the goal at this place.
+    /// The student is working on the goal at this place.
     Task(usize),
-    /// Somebody went on otherwise than the play: how to come back.
+    /// The person has left the play, and is told how to return.
     LeftStory,
-    /// A saved run: this many things that matter have happened; 0 is before the first one.
+    /// A saved run, after this many of its stops.
     Saved(usize),
-    /// The moment at which it was saved.
+    /// The end of a saved run.
     SavedEnd,
 }
 
@@ -67,14 +66,14 @@ impl Page {
 }
 
 impl Simulation {
-    /// What the open play, or a `note` of somebody's own, says of this very moment; `None` where nothing does.
+    /// The text for this moment, from the open play or the person's own `note`.
     pub fn note(&self) -> Option<&str> {
-        let place = || self.told_of_own().or(self.goal_place()).or(self.text_place());
+        let place = || self.text_after_task().or(self.goal_place()).or(self.text_place());
         let of_play = || self.text_at(place()?);
         self.reports.note(&self.history).map(|(text, _)| text).or_else(of_play)
     }
 
-    /// What there is to read at this very moment. A text stands there only while the cluster is as it says.
+    /// The page for this moment. A text is shown only while the cluster is as it describes.
     pub fn page(&self) -> Option<Page> {
         let own = self.reports.note(&self.history).map(|(_, moment)| Page::Own(moment));
         if let Some(page) = self.page_of_saved() {
@@ -86,7 +85,7 @@ impl Simulation {
         if own.is_some() {
             return own;
         }
-        if let Some(place) = self.told_of_own() {
+        if let Some(place) = self.text_after_task() {
             return Some(Page::Text(place));
         }
         if let Some(goal) = self.goal_place() {
@@ -103,7 +102,7 @@ impl Simulation {
         (is_left && is_open()).then_some(Page::LeftStory)
     }
 
-    /// What there is to read once the text at this place is told.
+    /// The page for the text at this place.
     pub fn page_of(&self, place: usize) -> Page {
         match self.statements()[place].what {
             Instruction::Ask(_) => Page::Question(place),
@@ -113,7 +112,7 @@ impl Simulation {
         }
     }
 
-    /// What there is to read, or will be at the end of the way to it: so that nothing moves when it comes.
+    /// The current page, or the one that the play is running to, so that the layout need not move when it arrives.
     pub fn page_ahead(&self) -> Option<Page> {
         match self.page()? {
             Page::Way(next) => next.map(|place| self.page_of(place)),
@@ -121,24 +120,24 @@ impl Simulation {
         }
     }
 
-    /// Whether the play says something of this very moment.
+    /// Whether the play has a text for this moment.
     pub fn has_text(&self) -> bool {
         self.page().is_some_and(|page| !matches!(page, Page::LeftStory | Page::Way(_)))
     }
 
-    /// The newest event of those that are meant since the play goes on by itself.
+    /// The newest matching event since the play last started running.
     pub fn newest_on_way(&self, is_meant: impl Fn(&Stamped) -> bool) -> Option<&Stamped> {
         let newest_first = self.feed().newest_first();
         let mut on_way = newest_first.take_while(|event| event.id > self.story.way_from);
         on_way.find(|event| is_meant(event))
     }
 
-    /// Whether something else was done since the play was left, and not only time travel.
+    /// Whether the person has acted, and not only travelled in time, since leaving the play.
     pub fn went_on_otherwise(&self) -> bool {
         self.story.went_on_otherwise(&self.history)
     }
 
-    /// Whether the play begins a new story before its next text: the cluster is again what it was at first.
+    /// Whether the play goes back to its initial cluster before its next text.
     pub fn begins_anew(&self) -> bool {
         let position = self.story.position();
         let next = self.story.next_text(self.rules()).unwrap_or(position);
@@ -152,14 +151,14 @@ impl Simulation {
         })
     }
 
-    /// The texts of the open play; `None` where it has none.
+    /// The count of the open play's texts; `None` if it has none.
     pub fn texts(&self) -> Option<Texts> {
         if self.is_retold() {
             return self.texts_of_saved();
         }
         let all = self.texts_before(usize::MAX).count();
         let told = self.texts_before(self.story.position()).count();
-        let told = told + usize::from(self.told_of_own().is_some());
+        let told = told + usize::from(self.text_after_task().is_some());
         (all > 0).then_some(Texts { told, all })
     }
 
@@ -168,30 +167,30 @@ impl Simulation {
         self.story.introduces() || self.texts_before(usize::MAX).next().is_some()
     }
 
-    /// Whether the cluster is as the open play left it: nothing else was done since.
+    /// Whether the cluster is exactly as the open play left it.
     pub fn is_in_play(&self) -> bool {
         self.story.is_in_play(&self.history)
     }
 
-    /// Whether the open play goes on by itself.
+    /// Whether the open play is running.
     pub fn is_telling(&self) -> bool {
         self.player.playback.is_some()
     }
 
-    /// Whether it goes on to its next text, with all that happens on the way to be seen.
+    /// Whether it is running to its next text, with every step shown.
     pub fn shows_way(&self) -> bool {
         self.player.playback == Some(Playback::Text)
     }
 
-    /// Goes on to the next text of the open play, or first back to where the play was left.
+    /// Runs the open play to its next text. If the person has left the play, returns to it first.
     pub fn next_text(&mut self) -> Result<NextText, TravelError> {
         if !self.has_solution() {
             return Ok(NextText::End);
         }
-        let is_of_own = self.told_of_own().is_some();
+        let is_of_own = self.text_after_task().is_some();
         match self.page() {
             Some(Page::Reply(answer)) => {
-                self.story.student.replied = Some(answer);
+                self.student.note_reply_read(answer);
                 return Ok(NextText::On);
             }
             Some(Page::Text(told)) if is_of_own => {
@@ -201,7 +200,7 @@ impl Simulation {
                 self.back_to_play()?;
                 self.go_on_after(told);
             }
-            // The play goes on from its own solution, so that what it says next is true.
+            // The play continues from its own solution, so that its next text is true.
             Some(Page::Task(_)) => self.back_to_play()?,
             _ if !self.is_in_play() => {
                 self.back_to_play()?;
@@ -218,12 +217,12 @@ impl Simulation {
         Ok(NextText::On)
     }
 
-    /// Goes back to the text before, with the cluster as it was; tells whether there is one.
+    /// Goes back to the previous text and its moment. Returns whether there is one.
     pub fn previous_text(&mut self) -> Result<bool, TravelError> {
         self.stop();
-        self.story.student.replied = None;
-        if self.told_of_own().is_some() {
-            self.story.student.told_of_own = None;
+        self.student.forget_reply();
+        if self.text_after_task().is_some() {
+            self.student.hide_text_after_task();
             return Ok(true);
         }
         let before = self.goal_place().or(self.text_place()).unwrap_or(self.story.position());
@@ -235,7 +234,7 @@ impl Simulation {
         Ok(true)
     }
 
-    /// Goes back to where the open play was left. What was done there instead is not done again by itself.
+    /// Returns to where the open play was left. The person's own actions from there are not replayed.
     pub fn back_to_play(&mut self) -> Result<(), TravelError> {
         self.go_to_position(self.story.position())?;
         if self.history.has_future() && !self.story.went_on(&self.history) {
@@ -244,7 +243,7 @@ impl Simulation {
         Ok(())
     }
 
-    /// Goes on to the text of this number, from 1, past those before it.
+    /// Runs to the text with this number, from 1.
     pub fn go_on_to_text(&mut self, number: usize) {
         let texts: Vec<_> = self.texts_before(usize::MAX).collect();
         if let Some(place) = number.checked_sub(1).and_then(|number| texts.iter().rev().nth(number))
@@ -253,7 +252,7 @@ impl Simulation {
         }
     }
 
-    /// Goes on to right behind the statement of this place, past all that is told on the way.
+    /// Runs until the statement at this place is done, skipping the texts on the way.
     pub fn go_on_after(&mut self, place: usize) {
         self.play_on(Playback::Statements(place + 1));
         self.work_off();
@@ -271,7 +270,7 @@ impl Simulation {
         })
     }
 
-    /// Goes to a moment that the open play names, also where it is still to come; tells whether it names it.
+    /// Goes to a `mark` of the open play, even one that lies ahead. Returns whether there is such a mark.
     pub fn go_to_mark_of_play(&mut self, name: &str) -> Result<bool, TravelError> {
         let Some(place) = self.story.marks(name).next() else {
             return Ok(false);
@@ -284,27 +283,27 @@ impl Simulation {
         Ok(true)
     }
 
-    /// The run is as it was at the latest `mark` of the play with this name, above the statement that is done next.
-    pub(in crate::session) fn be_at_mark(&mut self, name: &str) -> Result<(), Failure> {
+    /// Carries out `back NAME`: returns to the play's latest earlier `mark` of that name.
+    pub(in crate::session) fn back_to_mark(&mut self, name: &str) -> Result<(), Failure> {
         let position = self.story.position();
         let place = self.story.marks(name).rfind(|place| *place < position);
         let moment = place.and_then(|place| self.story.moment(place + 1));
-        self.be_at(moment.ok_or(Failure::Diverged)?)
+        self.jump_to(moment.ok_or(Failure::Diverged)?)
     }
 
-    /// The run is as it was after this many steps that the play has done.
-    pub(in crate::session) fn be_after(&mut self, steps: u64) -> Result<(), Failure> {
+    /// Carries out `back step N`.
+    pub(in crate::session) fn back_to_step(&mut self, steps: u64) -> Result<(), Failure> {
         let unmet = || Failure::Unmet(format!("the play has not done {steps} steps"));
-        self.be_at(self.story.after_steps(steps).ok_or_else(unmet)?)
+        self.jump_to(self.story.after_steps(steps).ok_or_else(unmet)?)
     }
 
-    fn be_at(&mut self, moment: Moment) -> Result<(), Failure> {
+    fn jump_to(&mut self, moment: Moment) -> Result<(), Failure> {
         self.history.go_to(moment).map_err(|_| Failure::Diverged)?;
         self.reports.follow(&self.history);
         Ok(())
     }
 
-    /// This many statements of the play are done, as the play has them; `None`: it was no statement of the play.
+    /// Notes that this many statements of the play are done. `None`: the statement was not the play's.
     pub(in crate::session) fn advance_play(&mut self, position: Option<usize>) {
         let Some(position) = position else {
             return;
@@ -339,13 +338,13 @@ impl Simulation {
         self.story.position() == 0 && self.story.introduces() && self.is_in_play()
     }
 
-    /// The statement that says something of this moment, by its place in the play.
+    /// The place of the text that describes this moment.
     fn text_place(&self) -> Option<usize> {
         let last = self.texts_before(self.story.position()).next().filter(|_| self.is_in_play());
         last.filter(|place| self.story.moment(*place).is_some_and(|at| self.history.is_at(at)))
     }
 
-    /// The texts among the first statements, the last one first.
+    /// The places of the texts before `position`, last first.
     pub(in crate::session) fn texts_before(&self, position: usize) -> impl Iterator<Item = usize> {
         self.story.texts_before(position, self.rules())
     }
@@ -355,7 +354,7 @@ impl Simulation {
         self.story.text_at(place, self.rules())
     }
 
-    /// In how many steps the open play gets to its next text, found on a copy.
+    /// How many steps lead to the play's next text, counted on a copy.
     pub fn steps_to_text(&self) -> u64 {
         let mut copy = self.history().present().clone();
         let mut happened = Happenings::default();

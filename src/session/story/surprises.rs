@@ -1,5 +1,5 @@
-//! What may surprise whoever has left the story of a play: each surprise follows from the state of the cluster, so that
-//! no play needs a text for it.
+//! Explanations of surprising states after the story was left. Each is derived from the cluster, so no play needs a text
+//! for it.
 
 use crate::cluster::action::Request;
 use crate::cluster::event::{Fact, Outcome};
@@ -52,7 +52,7 @@ impl Simulation {
             .or_else(|| no_leader(facts))
             .or_else(|| self.unheard(facts, before).map(Surprise::from))
             .or_else(|| crashed_unsynced(facts, before).map(Surprise::from))
-            // Before the next two: they speak of an entry by its index, and another one stands there now.
+            // Before the next two, which name an entry by an index that now holds another.
             .or_else(|| self.replaced(facts, before).map(Surprise::from))
             .or_else(|| self.chance().map(Surprise::from))
             .or_else(|| self.committed_together(facts, before).map(Surprise::from))
@@ -61,7 +61,8 @@ impl Simulation {
             .or_else(|| first_noop(facts, before).map(Surprise::from))
     }
 
-    /// What a no-op is, where one stands in the logs and the story has none: it needs a word beside any other surprise.
+    /// An explanation of no-ops, if one has appeared and the story has none. It is shown in addition to any other
+    /// surprise.
     pub fn surprising_noop(&self, facts: &Facts<'_>) -> Option<String> {
         let at = self.story.fork_at(&self.history);
         let left_story = self.story.left.as_ref().filter(|left_story| left_story.at == at)?;
@@ -112,7 +113,7 @@ impl Simulation {
         })
     }
 
-    /// The writes that can never be committed any more, because something else has been since.
+    /// The writes that can never be committed, because other entries were committed in their place.
     fn replaced(&self, facts: &Facts<'_>, before: &Run) -> Option<String> {
         let (known, _) = before.checker().committed(before.view());
         let is_replaced =
@@ -127,7 +128,7 @@ impl Simulation {
             .collect();
         let lost = self.requests().iter().filter_map(|record| {
             let LogPosition { index, term } = record.entry?;
-            // What no server had any more was lost before.
+            // An entry that no server still had was already lost before the story was left.
             let (_, fork) =
                 forks.iter().find(|(node, _)| node.log().term_at(index) == Some(term))?;
             let is_lost = is_replaced(index, term) || has_all_rules && index > *fork;
@@ -166,7 +167,7 @@ impl Simulation {
             let is_with_noop = |(from, to)| from < first && first <= to;
             event.node == Some(leader.id()) && commit(event).is_some_and(is_with_noop)
         })?;
-        // What others had committed until then is not the no-op's doing.
+        // Entries that others had committed by then owe nothing to the no-op.
         let (known, _) = before.checker().committed(before.view());
         let known = older.filter_map(commit).map(|(_, to)| to).fold(known, Index::max);
         let (from, to) = (known.next(), Index(first.0.checked_sub(1)?));
@@ -230,7 +231,7 @@ fn no_disk(facts: &Facts<'_>) -> Option<String> {
     Some(format!("{stuck}'s disk is stopped, so it can promise nothing. Type :sync {stuck} on."))
 }
 
-/// What the entry is that a new leader appends, where the play had none of it.
+/// An explanation of the new leader's no-op, if the play had none.
 fn first_noop(facts: &Facts<'_>, before: &Run) -> Option<String> {
     let log = facts.leader?.log();
     let has_one = log.iter().any(|entry| entry.payload == Payload::Noop);
@@ -261,7 +262,7 @@ fn ties(facts: &Facts<'_>) -> Option<String> {
     }
 }
 
-/// An entry that a crash took out of a log, since it was not on the disk yet, and that its messages carry on.
+/// An entry that a crash removed from a log before it reached the disk.
 fn crashed_unsynced(facts: &Facts<'_>, before: &Run) -> Option<String> {
     let mut down = facts.view.nodes().filter(|node| !node.is_up());
     down.find_map(|node| {

@@ -1,8 +1,7 @@
-//! Walking along causes: what led to an event of the present path, and what it led to.
+//! Causes and effects of an event on the current path.
 //!
-//! The feed keeps notable events only, so the stretch of the trace around an event is made again for each question: a
-//! few milliseconds, and nothing is kept. How far is looked has limits with names; which event led to which is decided
-//! in [`crate::explain::causes`].
+//! The feed keeps only notable events, so each question replays the stretch of the trace around its event. That takes a
+//! few milliseconds and keeps nothing. [`crate::explain::causes`] decides which event led to which.
 
 use crate::cluster::event::{EventId, Stamped};
 use crate::explain::causes::{Origin, may_lead_to, origin};
@@ -10,22 +9,22 @@ use crate::history::Moment;
 use crate::play::Run;
 use crate::session::simulation::Simulation;
 
-/// The most stretches, each from one kept copy to the next, that are looked through for a cause.
+/// The most stretches, each from one keyframe to the next, that are searched for a cause.
 pub const CAUSE_STRETCHES_MAX: usize = 32;
-/// The most events after one that are looked through for what it led to.
+/// The most events that are searched for effects.
 pub const EFFECT_EVENTS_MAX: usize = 20_000;
-/// The most events that are told of what one led to.
+/// The most effects that are reported.
 pub const EFFECTS_MAX: usize = 64;
 /// The most steps of a chain of causes.
 pub const CHAIN_MAX: usize = 32;
 
 impl Simulation {
-    /// An event of the present path by its number, routine or not; `None` where there is none up to here.
+    /// An event of the current path, routine or not; `None` if it has not happened yet.
     pub fn event(&self, id: EventId) -> Option<Stamped> {
         self.history().events_through(id).ok()?.pop()
     }
 
-    /// The run as it was right before the step in which an event of the present path happened.
+    /// The run just before the step in which an event happened.
     pub(in crate::session) fn run_before(&self, event: EventId) -> Option<Run> {
         let mut past = self.history.clone();
         past.go_to_event(past.here().branch, event).ok()?;
@@ -33,7 +32,7 @@ impl Simulation {
         past.run_at(Moment { steps: after.steps.checked_sub(1)?, ..after }).ok()
     }
 
-    /// The event that led to one; `None` where it came of no event, or of one too far back.
+    /// The event that caused this one; `None` if there is none, or it lies too far back.
     pub fn cause_of(&self, id: EventId) -> Option<Stamped> {
         let mut before = self.history().events_through(id).ok()?;
         let event = before.pop()?;
@@ -52,7 +51,7 @@ impl Simulation {
         None
     }
 
-    /// The events up to the present moment that one led to directly, in order.
+    /// The direct effects of an event so far, in order.
     pub fn effects_of(&self, id: EventId) -> Vec<Stamped> {
         let Ok(trace) = self.history().events_from(id, EFFECT_EVENTS_MAX) else {
             return Vec::new();
@@ -68,7 +67,7 @@ impl Simulation {
         behind.iter().enumerate().filter_map(came_of_it).take(EFFECTS_MAX).collect()
     }
 
-    /// The newest event of the present path that is wanted, routine or not.
+    /// The newest matching event of the current path, routine or not.
     pub fn newest_event(&self, wanted: &dyn Fn(&Stamped) -> bool) -> Option<Stamped> {
         let mut last = self.view().last_event();
         for _ in 0..CAUSE_STRETCHES_MAX {
@@ -81,7 +80,7 @@ impl Simulation {
         None
     }
 
-    /// What led to an event, step by step: its cause, the cause of that, and so on.
+    /// An event's cause, the cause of that, and so on.
     pub fn causes_of(&self, id: EventId) -> Vec<Stamped> {
         let mut chain: Vec<Stamped> = Vec::new();
         let mut at = id;

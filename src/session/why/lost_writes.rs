@@ -1,7 +1,6 @@
-//! What clients knew of entries that a server deleted: why no promise was broken, or which one was.
+//! Lost writes: whether the client of a deleted entry had been told "ok".
 //!
-//! A client that hears "ok" may rely on it. Whether one had heard that is read off the run itself, never argued from
-//! the rules: some of them may be off.
+//! A client may rely on "ok". The answer is read from the run itself, never argued from the rules, since some may be off.
 
 use crate::cluster::NodeView;
 use crate::cluster::action::Request;
@@ -19,14 +18,14 @@ use crate::transport::{InFlight, Message};
 
 /// Entries that a server deleted.
 pub struct Deletion {
-    /// Why, and what was told of them.
+    /// Why, and what their clients had been told.
     pub answer: Answer,
     /// The server has entered no other term since.
     pub is_recent: bool,
 }
 
-/// What is known of the client that asked for an entry.
-enum Client {
+/// The state of the client that asked for an entry.
+enum ClientState {
     /// It was told at this tick that its request is done.
     Relies(RequestId, Tick),
     /// It was not, or there is none.
@@ -39,8 +38,8 @@ enum Client {
 const NAMED_MAX: usize = 3;
 
 impl Simulation {
-    /// Why a server deleted entries last, what they were, and what their clients had been told; `None` where it deleted
-    /// none that is still on record.
+    /// Why a server last deleted entries, what they were, and what their clients had been told; `None` if the feed has no
+    /// such deletion.
     pub fn why_deleted(&self, node: NodeId) -> Option<Deletion> {
         let deletes = |event: &&Stamped| {
             event.node == Some(node) && matches!(event.fact, Fact::Node(Event::Truncated { .. }))
@@ -105,7 +104,7 @@ impl Simulation {
         })
     }
 
-    /// The last request of a client to write this, such as `x=5`.
+    /// The last request that wrote this, such as `x=5`.
     pub fn last_write(&self, write: &str) -> Option<RequestId> {
         let writes_it = |request: &Request| match request.as_command() {
             Some(Command::Set { key, value }) => [key, value].join(&b'=') == write.as_bytes(),
@@ -114,7 +113,7 @@ impl Simulation {
         self.requests().iter().rfind(|record| writes_it(&record.what)).map(|record| record.id)
     }
 
-    /// What a client asked for: `set x=5 (r2)`.
+    /// A request in words: `set x=5 (r2)`.
     fn asked(&self, request: RequestId) -> Option<String> {
         let is_it = |event: &&Stamped| matches!(event.fact, Fact::Asked { request: asked, .. } if asked == request);
         match &self.feed().newest_first().find(is_it)?.fact {
@@ -127,7 +126,7 @@ impl Simulation {
     /// where it deleted none.
     pub fn promises_of(&self, event: &Stamped) -> Option<String> {
         let Fact::Node(Event::Truncated { from, last, .. }) = event.fact else { return None };
-        // Real servers do not write down what their clients heard.
+        // Server processes do not record their replies.
         if self.following.is_some() {
             return None;
         }
@@ -140,14 +139,14 @@ impl Simulation {
         let mut is_known = true;
         for entry in deleted {
             match self.client_of(entry, node) {
-                Client::Relies(request, tick) => {
+                ClientState::Relies(request, tick) => {
                     return Some(format!(
                         "the client of {request} was told ok at tick {tick}, so #{} should have stayed",
                         entry.index
                     ));
                 }
-                Client::Waits => {}
-                Client::Unknown => is_known = false,
+                ClientState::Waits => {}
+                ClientState::Unknown => is_known = false,
             }
         }
         Some(if is_known {
@@ -157,7 +156,7 @@ impl Simulation {
         })
     }
 
-    /// The same of the entry that a server had at an index before it deleted that, and when that was.
+    /// The same for the entry that a server deleted at an index, with the tick.
     pub(super) fn promise_of_former(&self, node: NodeId, index: Index) -> Option<String> {
         let deletes = |event: &&Stamped| {
             event.node == Some(node)
@@ -171,7 +170,7 @@ impl Simulation {
         Some(format!("at tick {}, {node} deleted its {entries}: {promises}", event.tick))
     }
 
-    /// What becomes of an entry in whose place another one is committed, and what its client was told.
+    /// The fate of an entry in whose place another is committed, and what its client was told.
     pub(super) fn fate_of_conflict(&self, node: NodeId, index: Index) -> Option<String> {
         let facts = self.facts();
         let entry = facts.view.node(node)?.log().entry(index)?;
@@ -186,8 +185,7 @@ impl Simulation {
         Some(format!("{node} deletes it as soon as it gets the leader's entries{client}"))
     }
 
-    /// The writes among the entries that an event deleted: the log is looked at as it was right before. To lose a read
-    /// breaks no promise.
+    /// The writes among the entries that an event deleted. Losing a read breaks no promise.
     fn deleted(&self, event: &Stamped, from: Index, last: Index) -> Option<Vec<LogPosition>> {
         let before = self.run_before(event.id)?;
         let log = before.view().node(event.node?)?.log();
@@ -200,7 +198,7 @@ impl Simulation {
         Some(writes.map(|entry| LogPosition { index: entry.index, term: entry.term }).collect())
     }
 
-    /// The requests that may have made an entry which a server had.
+    /// The requests that may have created an entry of this server.
     fn requests_for(&self, entry: LogPosition, on: NodeId) -> Vec<RequestId> {
         let asked = |is_meant: &dyn Fn(&Stamped) -> bool| -> Vec<_> {
             let all = self.feed().newest_first().filter(|event| is_meant(event));
@@ -218,13 +216,13 @@ impl Simulation {
         if own.is_empty() { asked(&|_| true) } else { own }
     }
 
-    /// What the client of an entry knows that a server had.
-    fn client_of(&self, entry: LogPosition, on: NodeId) -> Client {
+    /// The state of the client of an entry of this server.
+    fn client_of(&self, entry: LogPosition, on: NodeId) -> ClientState {
         let asked = self.requests_for(entry, on);
         let [request] = asked[..] else {
-            // An entry that nobody asked for stood in its log from the start.
+            // An entry without a request was in the log from the start.
             let is_known = asked.is_empty() && self.feed().gone() == 0;
-            return if is_known { Client::Waits } else { Client::Unknown };
+            return if is_known { ClientState::Waits } else { ClientState::Unknown };
         };
         let mut newest_first = self.feed().newest_first();
         let answer = newest_first.find_map(|event| match &event.fact {
@@ -234,9 +232,9 @@ impl Simulation {
             _ => None,
         });
         match answer {
-            Some((Outcome::Ok | Outcome::Repeated(_), tick)) => Client::Relies(request, tick),
-            None if self.feed().gone() > 0 => Client::Unknown,
-            _ => Client::Waits,
+            Some((Outcome::Ok | Outcome::Repeated(_), tick)) => ClientState::Relies(request, tick),
+            None if self.feed().gone() > 0 => ClientState::Unknown,
+            _ => ClientState::Waits,
         }
     }
 }

@@ -1,7 +1,7 @@
-//! Questions put to a simulation: answers from the present, and a look at one possible future.
+//! Answers to "why?" about the present, and to "what if?" about one possible future.
 //!
-//! "What if" is not guessed: a copy of the present run does the statement, goes on for some ticks, and is thrown
-//! away. What the answers say is decided in [`crate::explain::why`].
+//! "What if" is not guessed: a copy of the run carries out the statement and continues for some ticks.
+//! [`crate::explain::why`] words the answers.
 
 pub mod causes;
 pub mod lost_writes;
@@ -24,11 +24,11 @@ use crate::play::script::{Failure, Script};
 use crate::play::statement::{Instruction, Statement};
 use crate::transport::MessageNumber;
 
-/// How many ticks a possible future is looked at.
+/// How many ticks a possible future runs.
 pub const WHAT_IF_TICKS: u64 = 50;
 /// The most steps that a possible future takes, the statement's own included.
 pub const WHAT_IF_STEPS_MAX: usize = 100_000;
-/// The most events that are told of it.
+/// The most of its events that are reported.
 pub const WHAT_IF_EVENTS_MAX: usize = 8;
 
 impl Past for Feed {
@@ -38,7 +38,7 @@ impl Past for Feed {
 }
 
 impl Simulation {
-    /// What is so in the cluster now.
+    /// The facts about the cluster now.
     pub fn facts(&self) -> Facts<'_> {
         facts_of(self.history().present())
     }
@@ -46,7 +46,7 @@ impl Simulation {
     /// Answers a question about the present.
     pub fn why(&self, question: Question) -> Answer {
         let told = answer(question, self.facts(), self.feed());
-        // Who asks about an index may mean the entry that was deleted there.
+        // A question about an index may mean the entry that was deleted there.
         let former = match question {
             Question::NotCommitted(index, Some(node)) => {
                 self.promise_of_former(node, index).or_else(|| self.fate_of_conflict(node, index))
@@ -57,13 +57,13 @@ impl Simulation {
         former.iter().fold(told, |told, former| told.ending(former))
     }
 
-    /// What its receiver would do if a message arrived now, found on a copy.
+    /// The receiver's events if a message arrived now, found on a copy.
     pub fn if_delivered(&self, number: MessageNumber) -> Vec<Stamped> {
         let message = MessageChoice::Number(number);
         let deliver = Action::Message(message, Pick::First, MessageAction::Deliver);
         let (mut fork, mut happened) = (self.history().present().clone(), Happenings::default());
         fork.stop();
-        // What cannot be delivered leads to nothing.
+        // A message that cannot be delivered causes no events.
         let _ = fork.carry_out(&Instruction::act(deliver), &mut happened);
         happened.events.retain(|event| {
             event.cause == Cause::Message(number) && matches!(event.fact, Fact::Node(_))
@@ -71,13 +71,13 @@ impl Simulation {
         happened.events
     }
 
-    /// What would come of each statement of a line, each done on a copy of the present.
+    /// [`Self::what_if`] for each statement of a line.
     pub fn what_if_read(&self, line: &str) -> Result<Vec<Answer>, Mistake> {
         let statements = self.parse(line)?;
         Ok(statements.iter().map(|statement| self.what_if(statement)).collect())
     }
 
-    /// What would come of a statement: it is done on a copy, and [`WHAT_IF_TICKS`] ticks after it.
+    /// The consequences of a statement: a copy carries it out, and then runs for [`WHAT_IF_TICKS`] ticks.
     pub fn what_if(&self, statement: &Statement) -> Answer {
         let text = statement_text(statement);
         let mut told = Answer { question: format!("what if: {text}?"), ..Answer::default() };
@@ -119,7 +119,7 @@ fn plain(event: &Stamped) -> String {
     format!("{}: {}", explained.sentence(), explained.because)
 }
 
-/// Does a statement to its end, or as far as the limit on steps goes.
+/// Carries out a statement, within the limit on steps.
 fn carry_out(
     fork: &mut Run,
     statement: &Statement,
@@ -136,7 +136,7 @@ fn carry_out(
     Ok(())
 }
 
-/// What one would look for in a future.
+/// Whether an event of a possible future is worth reporting.
 fn is_change(event: &Stamped) -> bool {
     matches!(
         event.fact,

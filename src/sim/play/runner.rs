@@ -1,6 +1,6 @@
-//! A play without a screen: every statement in order, until one fails or the budget of work is spent.
+//! The headless runner of plays: every statement in order, until one fails or the budget of work is spent.
 //!
-//! Prints nothing: an [`Observer`] hears of events, notes and remarks.
+//! It prints nothing, but reports to an [`Observer`].
 
 use crate::check::Violation;
 use crate::cluster::{ClusterView, Happenings, Idle, Progress, Stamped};
@@ -12,29 +12,29 @@ use crate::play::statement::{Instruction, Place, Play, Question, Statement};
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
-/// How much work a run may be where nobody says otherwise: node ticks and deliveries.
+/// The default budget of work, in node ticks and deliveries.
 pub const BUDGET: u64 = 100_000_000;
 
-/// Who hears what happens while a play runs.
+/// Callbacks for what happens while a play runs.
 pub trait Observer {
-    /// What is told from now on happens during the statement at this place.
+    /// The statement at this place begins.
     fn begins(&mut self, _place: Place) {}
     fn happened(&mut self, _events: &[Stamped]) {}
     /// The same events, with the cluster as they left it.
     fn stepped(&mut self, _events: &[Stamped], _view: ClusterView<'_>) {}
-    /// This was broken by what happened just now, for the first time.
+    /// The events just reported caused a new violation.
     fn violated(&mut self, _violation: &Violation) {}
-    /// The play tells the student something.
+    /// The play has a text for the reader.
     fn note(&mut self, _place: Place, _text: &str) {}
-    /// The play asks the student something; nothing waits for an answer.
+    /// The play asks a question; the run does not wait for an answer.
     fn asked(&mut self, _place: Place, _question: &Question) {}
-    /// The cluster is again as it was at this mark: what happens next follows the last event before it.
+    /// The cluster is back at this mark, and the next event follows the last one before it.
     fn went_back(&mut self, _place: Place, _mark: &str, _view: ClusterView<'_>) {}
     /// The open goal holds, for the first time.
     fn reached(&mut self) {}
     /// A statement had nothing to do.
     fn remark(&mut self, _place: Place, _why: Idle) {}
-    /// At the end: this was broken, and no expectation that held has named it.
+    /// At the end: a violation that no expectation named.
     fn unexpected(&mut self, _violation: &Violation) {}
 }
 
@@ -50,7 +50,7 @@ pub enum Verdict {
         place: Place,
         failure: Failure,
     },
-    /// It was more work than allowed.
+    /// The budget of work was spent.
     OverBudget {
         place: Place,
         /// The work allowed, in node ticks and deliveries.
@@ -58,7 +58,7 @@ pub enum Verdict {
     },
 }
 
-/// Runs a play to its end or its first failure; gives the state it ends in.
+/// Runs a play to its end or its first failure, and returns the final state.
 pub fn run_play(play: &Play, budget: u64, observer: &mut dyn Observer) -> (Run, Verdict) {
     let gone_back_to = play.statements.iter().filter_map(|statement| match &statement.what {
         Instruction::Back(name) => Some((Arc::clone(name), None)),
@@ -68,7 +68,7 @@ pub fn run_play(play: &Play, budget: u64, observer: &mut dyn Observer) -> (Run, 
         Instruction::BackTo(steps) => Some((steps, None)),
         _ => None,
     });
-    let mut runner = Runner {
+    let mut runner = PlayRunner {
         run: Run::new(play.setup.clone()),
         script: Script::default(),
         marks: gone_back_to.collect(),
@@ -97,7 +97,6 @@ pub fn run_play(play: &Play, budget: u64, observer: &mut dyn Observer) -> (Run, 
     (runner.run, verdict)
 }
 
-/// Why a play does not go on.
 enum Stopped {
     Failed(Failure),
     OverBudget,
@@ -109,30 +108,30 @@ impl<F: Into<Failure>> From<F> for Stopped {
     }
 }
 
-struct Runner<'a> {
+struct PlayRunner<'a> {
     run: Run,
     script: Script,
-    /// The run at each mark that the play goes back to, once it was there.
+    /// The run at each mark that the play goes back to, once it has been reached.
     marks: BTreeMap<Arc<str>, Option<Run>>,
-    /// The run after each number of steps that the play goes back to, once it was there.
+    /// The same for each number of steps that the play goes back to.
     steps: BTreeMap<u64, Option<Run>>,
     done: u64,
     happened: Happenings,
     /// The statement under way, or the last one.
     place: Place,
-    /// Of each violation that the observer has heard of, the statement during which it happened.
+    /// For each reported violation, the statement during which it happened.
     broken_at: Vec<Place>,
-    /// What was broken, and where, in parts of the run that the play went back from.
+    /// The violations on branches that the play went back from, with their statements.
     left: Vec<(Place, Violation)>,
-    /// The work of those parts.
+    /// The work done on those branches.
     work_left: u64,
-    goal: Option<Goal>,
+    goal: Option<OpenGoal>,
     budget: u64,
     observer: &'a mut dyn Observer,
 }
 
-/// A goal whose model solution is being done.
-struct Goal {
+/// A goal whose model solution is running.
+struct OpenGoal {
     condition: Condition,
     place: Place,
     /// The place of the last statement of the solution.
@@ -140,7 +139,7 @@ struct Goal {
     is_reached: bool,
 }
 
-impl Runner<'_> {
+impl PlayRunner<'_> {
     /// Does all statements. A goal must be reached by its model solution, and by nothing before that.
     fn statements(&mut self, statements: &[Statement]) -> Result<(), Stopped> {
         for (at, statement) in statements.iter().enumerate() {
@@ -149,7 +148,7 @@ impl Runner<'_> {
             if let Some(task) = task(statements, at).filter(|task| !task.solution.is_empty()) {
                 let (condition, place) = (task.condition.clone(), statement.place);
                 let solved_at = task.solution.end - 1;
-                self.goal = Some(Goal { condition, place, solved_at, is_reached: false });
+                self.goal = Some(OpenGoal { condition, place, solved_at, is_reached: false });
             }
             if let Some(goal) = self.goal.take_if(|goal| goal.solved_at == at) {
                 self.check_reached(&goal)?;
@@ -158,7 +157,7 @@ impl Runner<'_> {
         Ok(())
     }
 
-    fn check_reached(&mut self, goal: &Goal) -> Result<(), Stopped> {
+    fn check_reached(&mut self, goal: &OpenGoal) -> Result<(), Stopped> {
         match self.run.judge(&goal.condition) {
             Err(unmet) if !goal.is_reached => {
                 self.place = goal.place;
@@ -211,7 +210,7 @@ impl Runner<'_> {
         let before = self.done;
         loop {
             let progress = self.run.advance(&mut self.happened);
-            // What takes no step counts as one all the same.
+            // An instruction without steps still counts as one.
             if progress == Ok(Progress::More) || self.done == before {
                 self.done += 1;
                 self.keep_step();
@@ -244,7 +243,7 @@ impl Runner<'_> {
         }
     }
 
-    /// The run is again as it was at this mark. What was broken elsewhere stays reported.
+    /// Returns to a mark. Violations on the branch that is left stay reported.
     fn go_back(&mut self, name: &str, mark: Run) {
         let broken = self.run.checker().violations().iter().cloned();
         self.left.extend(self.broken_at.drain(..).zip(broken));
@@ -252,20 +251,20 @@ impl Runner<'_> {
             self.left.iter().find(|(_, known)| known == broken).map_or(self.place, |known| known.0)
         };
         self.broken_at = mark.checker().violations().iter().map(place_of).collect();
-        // All that the mark took was done once, on whatever way.
+        // The work up to the mark counts once.
         self.work_left = self.work_left + self.run.view().work() - mark.view().work();
         self.run = mark;
         self.observer.went_back(self.place, name, self.run.view());
     }
 
-    /// What was broken first and no expectation that held has named, and where.
+    /// The first violation that no expectation named, and its statement.
     fn unexpected(&self) -> Option<(Place, Violation)> {
         let broken = self.run.checker().violations().iter().cloned();
         let mut all = self.left.iter().cloned().chain(self.broken_at.iter().copied().zip(broken));
         all.find(|(_, violation)| self.script.is_unexpected(violation))
     }
 
-    /// Ends the tick that has begun. What was broken without being expected is told where it happened.
+    /// Ends the current tick. An unexpected violation fails the statement during which it happened.
     fn end(&mut self) -> Result<(), Stopped> {
         let finished = self.run.finish_tick(&mut self.happened);
         self.hand_over();

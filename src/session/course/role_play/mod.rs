@@ -1,8 +1,7 @@
-//! Being a server: the window asks what it does, and the real node decides.
+//! Role play (`be`): the person says what a server does next, and the real node decides who is right.
 //!
-//! Before a run goes on by a step, [`Scene`] sees on a copy what that step is for the server. [`table`] says whether
-//! there is a choice, and which answers are right: those that the node bears out. Nothing here changes the run; what a
-//! window does with a question is its own matter.
+//! Before each step, [`Scene`] runs it on a copy. [`table`] says whether it offers a choice, and which answers match what
+//! the node does. Nothing here changes the run.
 
 pub mod scene;
 pub mod table;
@@ -19,25 +18,25 @@ use table::{Often, ROWS, Row};
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct Being {
     pub server: NodeId,
-    asked: Vec<Asked>,
+    asked: Vec<AskedQuestion>,
     /// Where the last append was rejected, until one is accepted.
     rejected: Option<Moment>,
-    /// How many answers were right another day, and how many there were: up to this moment.
+    /// The score of an earlier day (right, all), and the moment that it led to.
     earlier: Option<(Moment, (usize, usize))>,
 }
 
-/// What a server was asked before a step.
+/// A question asked before a step.
 #[derive(Clone, PartialEq, Eq, Debug)]
-struct Asked {
+struct AskedQuestion {
     before: Moment,
-    /// It counts for how often such a thing is asked.
+    /// It counts against the limit on questions of its kind.
     is_counted: bool,
     question: ServerQuestion,
     /// The answer; `None` where the question was skipped.
     answer: Option<usize>,
 }
 
-/// A question, with all that is to be told once it is answered.
+/// A question, with the explanation that follows the answer.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct ServerQuestion {
     /// The place of its kind in [`table::ROWS`].
@@ -56,8 +55,7 @@ impl Being {
         Self { server, asked: Vec::new(), rejected: None, earlier: None }
     }
 
-    /// Looks at what a run does next, and tells whether that is asked; `is_before` says which moments lie before this
-    /// one.
+    /// Returns the question about the run's next step, if one is due. `is_before` says which moments lie before this one.
     pub fn look(
         &mut self,
         run: &Run,
@@ -82,12 +80,12 @@ impl Being {
             Often::AtMost(most) => of_kind.clone().filter(|asked| asked.is_counted).count() < most,
             Often::Always => true,
         };
-        // What is said again and again is asked once.
+        // The same question is not asked twice in a row.
         if !is_due || of_kind.next_back().is_some_and(|last| last.question.text == question.text) {
             return None;
         }
         let is_counted = often != Often::Always;
-        self.asked.push(Asked { before: here, is_counted, question, answer: None });
+        self.asked.push(AskedQuestion { before: here, is_counted, question, answer: None });
         self.question()
     }
 
@@ -95,12 +93,12 @@ impl Being {
         self.asked.last().map(|asked| &asked.question)
     }
 
-    /// The answer to it, from 0; `None` where there is none yet.
+    /// The answer to the last question, from 0, once it is given.
     pub fn answer(&self) -> Option<usize> {
         self.asked.last()?.answer
     }
 
-    /// Answers what was asked last; tells whether that is right, none where there is no such answer.
+    /// Answers the last question. Returns whether that is right; `None` if there is no such choice.
     pub fn choose(&mut self, choice: usize) -> Option<bool> {
         let asked = self.asked.last_mut()?;
         let (_, is_right) = asked.question.choices.get(choice)?;
@@ -114,17 +112,17 @@ impl Being {
 
     /// How many answers were right, and how many there were.
     pub fn score(&self) -> (usize, usize) {
-        let answered = || self.asked.iter().filter_map(Asked::is_right);
+        let answered = || self.asked.iter().filter_map(AskedQuestion::is_right);
         let (right, all) = self.earlier.map_or((0, 0), |(_, score)| score);
         (right + answered().filter(|is_right| *is_right).count(), all + answered().count())
     }
 
-    /// Takes up the score of another day, which led to this moment.
+    /// Restores the score of an earlier day, which led to this moment.
     pub fn restore_score(&mut self, here: Moment, score: (usize, usize)) {
         self.earlier = Some((here, score));
     }
 
-    /// What was answered wrong, each kind once.
+    /// The kinds of question that were answered wrong.
     pub fn missed(&self) -> Vec<&'static Row> {
         let wrong = self.asked.iter().filter(|asked| asked.is_right() == Some(false));
         let mut missed: Vec<_> = wrong.map(|asked| &ROWS[asked.question.row]).collect();
@@ -134,7 +132,7 @@ impl Being {
     }
 }
 
-impl Asked {
+impl AskedQuestion {
     fn is_right(&self) -> Option<bool> {
         self.answer.map(|choice| self.question.choices[choice].1)
     }

@@ -1,4 +1,4 @@
-//! What one step brings to a server, and what the server then does: seen on a copy, before the step is done.
+//! A preview of one step for one server, made on a copy: its input, and its response.
 
 use crate::cluster::action::Request;
 use crate::cluster::event::Fact;
@@ -13,7 +13,7 @@ use crate::transport::{
     AppendEntries, AppendOutcome, Envelope, InFlight, Message, MessageKind, MessageNumber,
 };
 
-/// A server before a step, and what that step will be for it.
+/// A server before a step, and its events in that step.
 pub struct Scene<'a> {
     pub cluster: ClusterView<'a>,
     pub me: NodeView<'a>,
@@ -27,8 +27,8 @@ pub struct Scene<'a> {
 }
 
 impl<'a> Scene<'a> {
-    /// What the next step of a run will be for a server; `None` where it is down, nothing happens to it, or a rule that
-    /// is off makes it do what Raft would not.
+    /// Previews the next step. `None` if the server is down, nothing happens to it, or a rule that is off makes it
+    /// deviate from Raft.
     pub fn ahead(run: &'a Run, server: NodeId, after_rejection: bool) -> Option<Self> {
         let cluster = run.view();
         let me = cluster.node(server)?;
@@ -48,13 +48,13 @@ impl<'a> Scene<'a> {
         Some(Self { cluster, me, raft, flight, after_rejection, events })
     }
 
-    /// What the server decides of this kind.
+    /// The server's event of this kind.
     pub fn event(&self, kind: EventKind) -> Option<&Stamped> {
         let is_it = |event: &&Stamped| matches!(event.fact, Fact::Node(fact) if EventKind::from(fact) == kind);
         self.events.iter().find(is_it)
     }
 
-    /// The first of these kinds that there is an event of.
+    /// Its event of the first of these kinds that occurs.
     pub fn first_of(&self, kinds: &[EventKind]) -> Option<&Stamped> {
         kinds.iter().find_map(|kind| self.event(*kind))
     }
@@ -63,7 +63,7 @@ impl<'a> Scene<'a> {
         self.event(kind).is_some()
     }
 
-    /// What it answers a client.
+    /// Its answer to a client.
     pub fn answer(&self) -> Option<&Stamped> {
         self.events.iter().find(|event| matches!(event.fact, Fact::Answered { .. }))
     }
@@ -84,12 +84,12 @@ impl<'a> Scene<'a> {
         self.message().is_some_and(|message| message.kind() == kind)
     }
 
-    /// Who sent the message; the server itself where none arrives.
+    /// The message's sender; the server itself if none arrives.
     pub fn from(&self) -> NodeId {
         self.envelope().map_or(self.me.id(), |envelope| envelope.from)
     }
 
-    /// The term of the message; that of the server where none arrives.
+    /// The message's term; the server's own if none arrives.
     pub fn theirs(&self) -> Term {
         self.envelope().map_or(self.mine(), |envelope| envelope.term)
     }
@@ -152,7 +152,7 @@ impl<'a> Scene<'a> {
         self.append().map_or(LogPosition::default(), |append| append.prev)
     }
 
-    /// Whether the server's log has that entry: the same term at the same index. What a snapshot covers, all have.
+    /// Whether the server's log has this term at this index. Entries that its snapshot covers always match.
     pub fn has(&self, entry: LogPosition) -> bool {
         let log = self.me.log();
         entry.index < log.base().index || log.term_at(entry.index) == Some(entry.term)
@@ -166,7 +166,7 @@ impl<'a> Scene<'a> {
         }
     }
 
-    /// How far somebody says that it has the server's log.
+    /// The match index that a reply reports.
     pub fn claimed(&self) -> Option<Index> {
         match self.message()? {
             Message::AppendEntriesReply(reply) | Message::RoundReply { reply, .. } => {
@@ -180,7 +180,7 @@ impl<'a> Scene<'a> {
         }
     }
 
-    /// The entry that somebody does not have, who rejects an append.
+    /// The index at which a peer rejected an append.
     pub fn rejected(&self) -> Index {
         match self.message() {
             Some(Message::AppendEntriesReply(reply) | Message::RoundReply { reply, .. }) => {
@@ -210,7 +210,7 @@ impl<'a> Scene<'a> {
         (entry.index, entry.term, copies.counted().len())
     }
 
-    /// How long the election timer had run that runs out.
+    /// How long the election timer had run when it expired.
     pub fn waited(&self) -> Option<u64> {
         self.events.iter().find_map(|event| match event.fact {
             Fact::Node(

@@ -1,7 +1,7 @@
-//! The questions: what reaches a server, what it could do, and when each of that is right. One row a kind.
+//! The table of questions: an input to a server, its possible responses, and when each is right.
 //!
-//! The first row that fits is asked. An answer is right if the real node does just that; of an answer that refuses,
-//! also its reason must be true, so that two of them can be right.
+//! The first row that fits is asked. An answer is right if the real node does just that. A refusal must also give a true
+//! reason, so two refusals can both be right.
 
 use super::scene::Scene;
 use crate::cluster::Stamped;
@@ -22,19 +22,19 @@ use crate::transport::MessageKind;
 
 /// One kind of question.
 pub struct Row {
-    /// What somebody has to learn who answers wrong, and the lesson that teaches it.
+    /// The topic to review after a wrong answer, and the lesson that teaches it.
     pub about: &'static str,
     pub lesson: &'static str,
-    /// Whether such a thing reaches the server, and how often that is asked; never whether an answer would be right.
+    /// Whether this input arrives, and how often to ask about it. It must not depend on the right answer.
     pub often: fn(&Scene<'_>) -> Often,
     /// The event that decides it. Without one there is nothing to choose.
     pub decided_by: for<'a> fn(&'a Scene<'_>) -> Option<&'a Stamped>,
-    /// What has reached the server.
+    /// The input, in words.
     pub said: fn(&Scene<'_>) -> String,
     pub choices: &'static [Choice],
 }
 
-/// An answer in words, none where it makes no sense, and whether it is right.
+/// An answer's text, empty if it does not apply, and whether it is right.
 type Choice = (fn(&Scene<'_>) -> String, fn(&Scene<'_>) -> bool);
 
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
@@ -46,7 +46,7 @@ pub enum Often {
 
 use Often::{Always, AtMost};
 
-/// Every kind of question, the first ones first.
+/// Every kind of question, in order of priority.
 #[rustfmt::skip]
 pub static ROWS: &[Row] = &[
     Row {
@@ -229,7 +229,7 @@ impl Often {
 }
 
 impl Row {
-    /// The kind of question that a step is, by its place in [`ROWS`]; `None` where there is no choice in it.
+    /// The place in [`ROWS`] of the question for a step; `None` if the step offers no choice.
     pub fn of(scene: &Scene<'_>) -> Option<usize> {
         let fits =
             |row: &Self| (row.decided_by)(scene).is_some() && (row.often)(scene) != Often::Never;
@@ -241,7 +241,7 @@ impl Row {
         let Some(decides) = (self.decided_by)(scene) else { return String::new() };
         let mut told = vec![format!("{}.", explain(decides))];
         if matches!(decides.fact, Fact::Node(Event::Appended { .. })) {
-            // What the event does not say, a rule does.
+            // The event does not say this, so the rule does.
             let rule = RuleName::AnswerWhenCommitted.row();
             told.push(format!("{} ({}).", rule.sentence.trim_end_matches('.'), rule.source));
         }
@@ -254,13 +254,12 @@ impl Row {
     }
 }
 
-/// The words of an answer that makes sense only then.
+/// An answer's text, if it applies.
 fn only_if(makes_sense: bool, words: &str) -> String {
     if makes_sense { words.to_owned() } else { String::new() }
 }
 
-/// Whether an append tells more than that all is as it was: its sender is new or of another term, or the last one was
-/// rejected.
+/// Whether an append is more than routine: its sender or term is new, or the last one was rejected.
 fn is_news(it: &Scene<'_>) -> bool {
     it.raft.leader() != Some(it.from()) || it.theirs() != it.mine() || it.after_rejection
 }

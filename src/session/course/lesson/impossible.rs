@@ -1,0 +1,78 @@
+//! A student's claim that the goal of a task cannot be reached, and the verdict on it.
+
+use crate::cluster::Action;
+use crate::history::TravelError;
+use crate::search::{Moves, WalkStatus};
+use crate::session::{SearchResult, Simulation};
+
+/// The verdict on "it cannot be done".
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub enum Claim {
+    /// No solution comes with the task, so the person who grades it decides.
+    Noted,
+    /// It can be done, in this many actions.
+    Wrong(usize),
+    /// It cannot be done with every rule on. With one off, it takes `then` more actions.
+    Right {
+        /// The search that found no path.
+        sought: SearchResult,
+        /// The action of the model solution that switches the rule off.
+        first: Action,
+        then: usize,
+    },
+}
+
+impl Simulation {
+    /// The student claims that the goal is impossible. Returns the length of the model solution if that disproves it. If
+    /// the solution needs a rule off, a search from the start of the task decides.
+    pub fn claim_impossible(&mut self) -> Result<Option<usize>, TravelError> {
+        let (Some(goal), Some(task)) = (self.goal_place(), self.task()) else {
+            return Ok(None);
+        };
+        let actions = self.solution(&task).filter(|action| !action.passes_time()).count();
+        if task.solution.is_empty() {
+            self.back_to_play()?;
+            self.student.claim = Some((goal, Claim::Noted));
+            return Ok(None);
+        }
+        if !task.needs_break {
+            self.student.claim = Some((goal, Claim::Wrong(actions)));
+            return Ok(Some(actions));
+        }
+        let condition = task.condition.clone();
+        let moves = Moves::by_hand().allowed(|verb| task.allows(verb));
+        self.back_to_play()?;
+        self.check_claim(condition, moves);
+        Ok(None)
+    }
+
+    /// Decides the student's claim by the result of the search.
+    pub(in crate::session) fn judge_claim(&mut self, sought: &SearchResult) {
+        let (Some(goal), Some(task)) = (self.goal_place(), self.task()) else { return };
+        let solution: Vec<_> = self.solution(&task).cloned().collect();
+        let claim = match (sought.status, &solution[..]) {
+            (WalkStatus::Found, _) | (_, []) => Claim::Wrong(sought.way.len()),
+            (_, [first, rest @ ..]) => Claim::Right {
+                sought: sought.clone(),
+                first: first.clone(),
+                then: rest.iter().filter(|action| !action.passes_time()).count(),
+            },
+        };
+        self.student.claim = Some((goal, claim));
+    }
+
+    /// The verdict on "it cannot be done", until something else is done.
+    pub fn claim(&self) -> Option<&Claim> {
+        let (goal, claim) = self.student.claim.as_ref()?;
+        (Some(*goal) == self.goal_place() && self.is_in_play()).then_some(claim)
+    }
+
+    /// Whether a hand-in would say that the task cannot be done.
+    pub fn claims_impossible(&self) -> bool {
+        let claim = self.student.claim.as_ref();
+        let was_right = claim.is_some_and(|(at, claim)| {
+            Some(*at) == self.goal_place() && matches!(claim, Claim::Right { .. })
+        });
+        was_right || self.claim().is_some()
+    }
+}

@@ -1,0 +1,46 @@
+//! Lessons from the student's side: guesses at `questions`, `tasks` with their hints, and the claim that a task is
+//! `impossible`.
+//!
+//! [`crate::play::lesson`] decides how the statements of a lesson belong together.
+
+mod impossible;
+mod questions;
+mod tasks;
+
+pub use impossible::Claim;
+pub use questions::last_sentence;
+pub use tasks::TaskState;
+
+use crate::history::Moment;
+use std::collections::BTreeMap;
+
+/// A student's guesses, hints and claims in the open play.
+#[derive(Clone, Debug, Default)]
+pub struct Student {
+    /// The last guess at each question, by the question's place.
+    guesses: BTreeMap<usize, usize>,
+    /// The answer whose reply to a wrong guess has been read, so that its own text comes next.
+    pub(super) replied: Option<usize>,
+    /// How many hints are shown for each goal, by its place.
+    hints: BTreeMap<usize, usize>,
+    reached: Vec<Moment>,
+    /// The place of the text after a task, if it is shown over the student's own solution, and the moment it was shown.
+    pub(super) text_after_task: Option<(usize, Moment)>,
+    /// The place of a goal that the student called impossible, and the verdict.
+    claim: Option<(usize, Claim)>,
+}
+
+impl Student {
+    pub(in crate::session) fn note_reply_read(&mut self, answer: usize) {
+        self.replied = Some(answer);
+    }
+
+    /// The reply to a wrong guess will be shown again.
+    pub(in crate::session) fn forget_reply(&mut self) {
+        self.replied = None;
+    }
+
+    pub(in crate::session) fn hide_text_after_task(&mut self) {
+        self.text_after_task = None;
+    }
+}
