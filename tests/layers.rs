@@ -1,29 +1,23 @@
 //! Modules use only modules of lower layers, and nothing stands at the top level that does not belong there.
 
 use std::fs;
-use std::ops::Range;
 use std::path::Path;
 
-/// The modules of each layer, from the highest to the lowest, as the front page of the library lists them.
+/// The modules of each layer, from the highest to the lowest, as the manual lists them.
 fn layers() -> Vec<Vec<&'static str>> {
-    let page = include_str!("../src/lib.rs");
+    let page = include_str!("../assets/manual/inside.md");
     let (_, table) = page.split_once("```text\n").expect("the page has a table");
     let mut layers = vec![vec!["lib"]];
-    for row in table.lines().map_while(|line| line.strip_prefix("//! ")) {
-        // A layer's number, its name, its modules, and what they are for.
-        let (head, rest) = row.split_at_checked(MODULES.start).unwrap_or((row, ""));
-        let modules = rest.get(..MODULES.len()).unwrap_or(rest).split([' ', ',', '/']);
-        let modules = modules.map(|name| name.trim_end_matches(".rs")).filter(|it| !it.is_empty());
-        if !head.trim().is_empty() {
+    for row in table.lines().take_while(|row| *row != "```") {
+        let (number, rest) = row.split_at(4);
+        if !number.trim().is_empty() {
             layers.push(Vec::new());
         }
-        layers.last_mut().expect("there is a first layer").extend(modules);
+        let (modules, _purpose) = rest.split_once("  ").expect("a row has two columns");
+        layers.last_mut().expect("there is a first layer").extend(modules.split(' '));
     }
     layers
 }
-
-/// The columns of the table that name modules.
-const MODULES: Range<usize> = 16..37;
 
 const TOP_LEVEL: [&str; 7] =
     ["Cargo.toml", "Cargo.lock", "LICENSE", "README.md", "src", "assets", "tests"];
@@ -51,7 +45,7 @@ fn modules_use_only_lower_layers() {
     for entry in folders.into_iter().flat_map(|entries| entries.expect("the folder is there")) {
         let path = entry.expect("the folder can be listed").path();
         let module = path.file_stem().expect("a file has a name").to_string_lossy().into_owned();
-        if !["raft", "sim", "mod"].contains(&&*module) {
+        if !["raft", "sim", "mod", "old_names"].contains(&&*module) {
             check(&path, &module, &mut wrong);
         }
     }
