@@ -81,26 +81,48 @@ fn the_manuals_lesson_table_matches_the_lessons() {
     assert_block("learn", "lessons", &(expected.join("\n") + "\n"));
     let page = text_of(&manual("learn")).split_whitespace().collect::<Vec<_>>().join(" ");
     assert!(page.contains("Press **`L`** in the window: 22 lessons") && LESSONS.len() == 22);
-    assert!(page.contains("stand thirteen challenges") && CHALLENGES.len() == 13);
+    assert!(page.contains("are thirteen challenges") && CHALLENGES.len() == 13);
+}
+
+/// Every command below `parent`, in the order of the help, each followed by its own subcommands.
+fn commands_below(parent: &[String]) -> Vec<Vec<String>> {
+    let help = help_of(parent, "-h");
+    let rows = help.lines().skip_while(|line| *line != "Commands:").skip(1);
+    let rows = rows.take_while(|line| !line.is_empty());
+    let names = rows.filter_map(|row| row.strip_prefix("  ")?.split(' ').next());
+    let commands = names.filter(|name| !name.is_empty());
+    let commands = commands.map(|name| [parent, &[name.to_owned()]].concat());
+    commands
+        .flat_map(|command| [vec![command.clone()], commands_below(&command)].concat())
+        .collect()
+}
+
+fn help_of(command: &[String], option: &str) -> String {
+    run(&[command, &[option.to_owned()]].concat()).out
 }
 
 #[test]
-fn the_command_line_is_that_of_the_help() {
-    let pages = [
-        &["-h"][..],
-        &["run", "-h"],
-        &["wal", "-h"],
-        &["find", "-h"],
-        &["fuzz", "-h"],
-        &["serve", "-h"],
-        &["members", "-h"],
-        &["new-run", "-h"],
-        &["judge", "-h"],
-        &["drive", "-h"],
-    ];
-    let pages = pages.map(|words| run(words).out);
-    let blocks = pages.map(|page| format!("```text\n{page}```\n"));
+fn the_manual_shows_the_short_help_of_every_command() {
+    let block = |command: &[String]| format!("```text\n{}```\n", help_of(command, "-h"));
+    let blocks: Vec<_> = commands_below(&[]).iter().map(|command| block(command)).collect();
+    assert!(blocks.len() > 15, "{blocks:?}");
+    assert_block("commands", "program", &block(&[]));
     assert_block("commands", "command line", &blocks.join("\n"));
+}
+
+#[test]
+fn the_manual_names_the_options_that_the_short_help_leaves_out() {
+    let page = text_of(&manual("commands"));
+    for command in commands_below(&[]).into_iter().chain([Vec::new()]) {
+        let (short, long) = (help_of(&command, "-h"), help_of(&command, "--help"));
+        // An option's own line has the long name in this column, after the short one.
+        let names = long.lines().filter_map(|line| line.get(6..)?.strip_prefix("--"));
+        for name in names.filter_map(|rest| rest.split([' ', '[']).next()) {
+            let is_named = short.contains(&format!(" --{name}"))
+                || [' ', '`'].iter().any(|end| page.contains(&format!("`--{name}{end}")));
+            assert!(is_named, "{command:?} --{name}");
+        }
+    }
 }
 
 #[test]
@@ -200,7 +222,7 @@ fn the_first_minute_goes_as_the_manual_says() {
         "to its log as entry 2",
         "it gets entry 3 to s1",
         "two disks of five",
-        "within some twenty ticks one of the other three leads term 2",
+        "within about twenty ticks one of the other three leads term 2",
     ] {
         assert!(
             page.contains(told),
