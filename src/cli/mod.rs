@@ -18,9 +18,9 @@
 //! [`output`]; what is saved after a panic, [`crash_report`]. Knows nothing of Raft; `granary::simulation` is what it
 //! works with. Read [`options`] next.
 
+mod commands;
 mod completions;
 mod crash_report;
-mod drive;
 mod find;
 mod findings;
 mod fuzz;
@@ -30,7 +30,6 @@ mod hand_out;
 mod headless;
 mod image;
 mod json;
-mod judge;
 mod keys;
 mod language;
 mod lessons;
@@ -45,7 +44,6 @@ mod progress;
 mod report;
 mod requests;
 mod schema;
-mod serve;
 mod sources;
 mod start;
 mod topics;
@@ -53,6 +51,7 @@ mod wal;
 mod wal_words;
 mod window;
 
+use commands::{drive, judge, serve};
 use options::Verb;
 use std::ffi::OsString;
 

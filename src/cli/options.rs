@@ -87,9 +87,9 @@ pub enum Verb {
     /// Delete a cluster's records, and record a new run
     NewRun(DataArgs),
     /// Find the first broken rule in a trace of your own Raft
-    Judge(super::judge::JudgeArgs),
+    Judge(super::commands::judge::JudgeArgs),
     /// Run your Maelstrom nodes under faults, and judge them
-    Drive(super::drive::DriveArgs),
+    Drive(super::commands::drive::DriveArgs),
     /// List the lessons and challenges
     Lessons {
         /// Print the guide for lecturers: a lecture of 45 minutes, and every question with its answer
@@ -316,7 +316,7 @@ pub struct WindowArgs {
     #[arg(long, hide_short_help = true)]
     pub no_mouse: bool,
     #[command(flatten)]
-    pub trace: super::judge::window::TraceArgs,
+    pub trace: super::commands::judge::window::TraceArgs,
 }
 
 /// A set of colours; none: by the terminal's background. It has a name because clap takes a field that is written as an

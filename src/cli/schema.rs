@@ -73,7 +73,7 @@ pub fn grade_page() -> String {
 pub fn judge_page() -> String {
     records_page(
         "every trace gets one line, an object with its name as `file`",
-        super::judge::RECORDS,
+        super::commands::judge::RECORDS,
     )
 }
 

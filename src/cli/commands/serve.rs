@@ -1,8 +1,8 @@
 //! The commands `serve`, `members` and `new-run`: options in, lines and an exit code out, and signals.
 
-use super::options::{DataArgs, MembersArgs, MembersVerb, ServeArgs};
-use super::output::{self, Output};
-use super::{FAILED, FINE, WRONG_USE};
+use crate::cli::options::{DataArgs, MembersArgs, MembersVerb, ServeArgs};
+use crate::cli::output::{self, Output};
+use crate::cli::{FAILED, FINE, WRONG_USE};
 use anyhow::{Context, Result};
 use granary::ids::NodeId;
 use granary::serve::{Admin, AdminError, Exit, MemberList, Notice, Options, ServerProcess};

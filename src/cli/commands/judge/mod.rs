@@ -8,9 +8,9 @@ pub mod window;
 
 pub use json::RECORDS;
 
-use super::output::Output;
-use super::sources::STDIN;
-use super::{FAILED, FINE, WRONG_USE};
+use crate::cli::output::Output;
+use crate::cli::sources::STDIN;
+use crate::cli::{FAILED, FINE, WRONG_USE};
 use anyhow::{Result, bail};
 use clap::{Args, ValueHint};
 use granary::judge::{self, Doubt, Outcome, Progress, Report, Spelling, Totals};
@@ -87,7 +87,7 @@ pub struct Judged {
 
 pub fn run(args: &JudgeArgs) -> Result<u8> {
     if args.go_file {
-        Output::open().pages(include_bytes!("../../../assets/trace/trace.go"));
+        Output::open().pages(include_bytes!("../../../../assets/trace/trace.go"));
         return Ok(FINE);
     }
     if args.files.iter().filter(|file| *file == STDIN).count() > 1 {

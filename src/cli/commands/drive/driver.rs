@@ -3,7 +3,7 @@
 use super::DriveArgs;
 use super::child::{Child, MESSAGE_BYTES_MAX, Watchdog};
 use super::faults::{Network, Parcel};
-use crate::cli::judge::shown;
+use crate::cli::commands::judge::shown;
 use crate::cli::progress::{columns, fitted, write};
 use anyhow::{Context, Result};
 use granary::judge::{Judge, Report};

@@ -9,8 +9,8 @@ mod driver;
 mod faults;
 
 use super::judge::{Judged, Reading, Reporting, report, shown};
-use super::output::print_error;
-use super::{FAILED, WRONG_USE};
+use crate::cli::output::print_error;
+use crate::cli::{FAILED, WRONG_USE};
 use anyhow::{Context, Result, bail};
 use clap::{Args, ValueHint, value_parser};
 use driver::Driver;
