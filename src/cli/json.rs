@@ -1,21 +1,21 @@
-//! The lines of `--json` that are no events. Each is declared once, by [`records!`]: line and help follow from that.
+//! JSON records: the lines of `--json` that are not events. [`records!`] declares each once, for both output and help.
 //!
-//! Events are written by `granary::explain::lines`. Read [`super::schema`] for the help.
+//! Events are written by `granary::explain::lines`.
 
 use granary::explain::lines::SCHEMA_VERSION;
 use serde::{Serialize, Serializer};
 use serde_json::Value;
 
-/// A record for help: its word, what it says, and its keys after `v`, `record` and `file`.
+/// A record's entry in the help: its name, its description, and its keys after `v`, `record` and `file`.
 pub type RecordRow = (&'static str, &'static str, &'static [&'static str]);
 
-/// Keys that depend on the kind of thing that a record is about.
+/// Keys and values that vary with the kind of record.
 pub type Pairs = Vec<(&'static str, Value)>;
 
 pub trait Record: Serialize + Sized {
     const WORD: &'static str;
 
-    /// As a line of JSON; `file`: the file that it is about.
+    /// The record as a line of JSON; `file` is the input that it describes.
     fn line(&self, file: Option<&str>) -> String {
         #[derive(Serialize)]
         struct Line<'a, R> {
@@ -35,8 +35,8 @@ pub fn pairs<S: Serializer>(pairs: &Pairs, serializer: S) -> Result<S::Ok, S::Er
     serializer.collect_map(pairs.iter().map(|(key, value)| (key, value)))
 }
 
-/// Declares structs that are [`Record`]s, and `RECORDS`, their rows for help. Help names a field by its name, or by
-/// what stands after `as`.
+/// Declares [`Record`] structs, and `RECORDS`, their entries in the help. `FIELD as "TEXT"` overrides how the help lists a
+/// field.
 macro_rules! records {
     ($($word:literal, $sentence:literal, struct $name:ident $(<$life:lifetime>)? {
         $($(#[$serde:meta])* $field:ident $(as $shown:literal)?: $type:ty),* $(,)?

@@ -1,64 +1,64 @@
-//! Standard output and standard error: lines of harmless text, dropped quietly once nobody reads them.
+//! Standard output and standard error. Lines are sanitized, so that no input can send control characters to the terminal.
 //!
-//! Knows nothing of what the lines say. Inside the window nothing passes here.
+//! The window draws without this module.
 
-use super::{WRONG_USE, pager};
+use super::exit::USAGE_ERROR;
+use super::pager;
 use granary::text::{visible, visible_json};
 use std::io::{self, BufWriter, ErrorKind, IsTerminal, StdoutLock, Write};
 
-/// Standard output. A person reads along line by line; a program gets whole blocks.
+/// Standard output: line-buffered on a terminal, block-buffered otherwise.
 pub struct Output {
     writer: BufWriter<StdoutLock<'static>>,
-    is_read_along: bool,
-    /// The reader has left: what is written from now on is dropped, and the work goes on to its exit code.
+    is_line_buffered: bool,
+    /// The pipe was closed. Further output is dropped, but the command still runs to get its exit code.
     is_closed: bool,
-    /// The text for a pager, until [`Self::flush`] shows it; `None`: text is written at once.
+    /// Text collected for the pager until [`Self::flush`]; `None` if output is written directly.
     page: Option<Vec<u8>>,
 }
 
 impl Output {
-    /// Takes standard output for as long as this lives.
+    /// Locks standard output until the value is dropped.
     pub fn open() -> Self {
         let stdout = io::stdout();
         Self {
-            is_read_along: stdout.is_terminal(),
+            is_line_buffered: stdout.is_terminal(),
             is_closed: false,
             page: None,
             writer: BufWriter::new(stdout.lock()),
         }
     }
 
-    /// The same for a text that a person reads at leisure: on a terminal that is too short for it, through their pager.
+    /// Like [`Self::open`], but text that does not fit the terminal goes to the pager.
     pub fn for_reading() -> Self {
         let output = Self::open();
-        let page = output.is_read_along.then(Vec::new);
-        Self { is_read_along: false, page, ..output }
+        let page = output.is_line_buffered.then(Vec::new);
+        Self { is_line_buffered: false, page, ..output }
     }
 
-    /// Whether the reader has left, so that nothing needs to be written any more.
     pub fn is_closed(&self) -> bool {
         self.is_closed
     }
 
-    /// Writes one line, made harmless.
+    /// Writes one sanitized line.
     pub fn line(&mut self, text: &str) {
-        self.harmless(&visible(text));
+        self.write_line(&visible(text));
     }
 
-    /// Writes one line of JSON, made harmless, and still the same JSON.
+    /// Writes one line of JSON, sanitized without changing its value.
     pub fn json(&mut self, line: &str) {
-        self.harmless(&visible_json(line));
+        self.write_line(&visible_json(line));
     }
 
-    fn harmless(&mut self, line: &str) {
+    fn write_line(&mut self, line: &str) {
         self.write(line.as_bytes());
         self.write(b"\n");
-        if self.is_read_along {
+        if self.is_line_buffered {
             self.flush();
         }
     }
 
-    /// Writes pages of this program's own making as they are, with their line breaks.
+    /// Writes text verbatim, without sanitizing it, and flushes.
     pub fn pages(&mut self, bytes: &[u8]) {
         self.write(bytes);
         self.flush();
@@ -85,7 +85,7 @@ impl Output {
         }
     }
 
-    /// Ends the program where its output cannot be written. A reader that has left is no error.
+    /// Exits if the output cannot be written. A closed pipe is not an error.
     fn check(&mut self, written: io::Result<()>) {
         let Err(error) = written else { return };
         if error.kind() == ErrorKind::BrokenPipe {
@@ -93,13 +93,13 @@ impl Output {
             return;
         }
         print_error(&format!("granary-tui: the output cannot be written: {error}"));
-        std::process::exit(WRONG_USE.into());
+        std::process::exit(USAGE_ERROR.into());
     }
 }
 
-/// Writes one line, made harmless, to standard error.
+/// Writes one sanitized line to standard error.
 pub fn print_error(text: &str) {
     let line = format!("{}\n", visible(text));
-    // Where even this cannot be written, the exit code has to do.
+    // If this fails too, only the exit code reports the error.
     let _ = io::stderr().write_all(line.as_bytes());
 }

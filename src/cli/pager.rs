@@ -1,7 +1,4 @@
-//! Text that is longer than the terminal, shown by the pager that the person has chosen.
-//!
-//! `PAGER` names it, with its options; without that it is `less`. What is shorter, and what no pager takes, the caller
-//! writes itself.
+//! The user's pager, for text that does not fit the terminal: `$PAGER`, or else `less`.
 
 use rustix::termios::tcgetwinsize;
 use signal_hook::consts::SIGINT;
@@ -11,26 +8,26 @@ use std::process::{Command, Stdio};
 use std::sync::Arc;
 use std::sync::atomic::AtomicBool;
 
-/// What a shell answers where there is no such command, or it cannot be run.
+/// The shell's exit codes for "not found" and "not executable".
 const NOT_RUN: [i32; 2] = [127, 126];
 
-/// Shows a text and waits until it was read. Tells whether that was done: not where it fits on the screen, and not where
-/// there is no pager.
+/// Shows `text` and waits for the pager to exit. Returns `false` if the text fits the screen or there is no pager; the
+/// caller then prints it.
 pub fn show(text: &str) -> bool {
     let Some(mut pager) = command().filter(|_| !fits(text)) else { return false };
-    // Ctrl+C is for the pager: if this program ended first, the shell and the pager would read the same keys.
+    // Ignore Ctrl-C: if this program exited first, the shell and the pager would compete for the keyboard.
     if signal_hook::flag::register(SIGINT, Arc::new(AtomicBool::new(false))).is_err() {
         return false;
     }
     let Ok(mut child) = pager.stdin(Stdio::piped()).spawn() else { return false };
     if let Some(mut input) = child.stdin.take() {
-        // A person may close the pager before the end of the text.
+        // The user may quit the pager before the end of the text.
         let _ = input.write_all(text.as_bytes());
     }
     child.wait().is_ok_and(|status| status.code().is_none_or(|code| !NOT_RUN.contains(&code)))
 }
 
-/// The pager; `None` if the person wants none, or the terminal cannot move its cursor.
+/// The pager's command; `None` if the user wants none, or the terminal is dumb.
 #[expect(
     clippy::disallowed_methods,
     reason = "the environment says which pager a person has chosen"
@@ -41,7 +38,7 @@ fn command() -> Option<Command> {
     }
     let mut command = match env::var_os("PAGER") {
         Some(chosen) if chosen.is_empty() || chosen == "cat" => return None,
-        // It may have options.
+        // `$PAGER` may include options.
         Some(chosen) => {
             let mut shell = Command::new("sh");
             shell.arg("-c").arg(chosen);
@@ -49,7 +46,7 @@ fn command() -> Option<Command> {
         }
         None => Command::new("less"),
     };
-    // The text stays on the screen when it is left, and is in UTF-8 whatever the locale says.
+    // Leave the text on the screen after quitting, and use UTF-8 regardless of the locale.
     for (name, value) in [("LESS", "FRX"), ("LESSCHARSET", "utf-8")] {
         if env::var_os(name).is_none() {
             command.env(name, value);
@@ -58,11 +55,11 @@ fn command() -> Option<Command> {
     Some(command)
 }
 
-/// Whether a text fits on the screen, with the line for the next command below it.
+/// Whether `text` and the next shell prompt fit on the screen.
 fn fits(text: &str) -> bool {
     let Ok(size) = tcgetwinsize(io::stdout()) else { return true };
     let columns = usize::from(size.ws_col).max(1);
     let rows = text.lines().map(|line| line.chars().count().div_ceil(columns).max(1));
-    // A terminal that does not tell its size has none.
+    // Zero rows means that the size is unknown.
     size.ws_row == 0 || rows.sum::<usize>() < usize::from(size.ws_row)
 }

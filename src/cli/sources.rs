@@ -1,8 +1,8 @@
-//! Where plays come from: a file, standard input, the plays that are shipped, or the command line itself.
+//! Loading of plays from a file, standard input, the built-in plays or `--do`, and of the records of server processes.
 //!
-//! Every refusal is one line that begins with the name that was asked for. Nothing is run here.
+//! Every error is one line that begins with the requested name.
 
-use super::options::RulesOff;
+use super::args::RulesOff;
 use anyhow::{Context, Result, bail};
 use granary::play::mistake::{Mistake, nearest};
 use granary::play::statement::{Place, TEXT_BYTES_MAX};
@@ -18,37 +18,36 @@ use std::fs::File;
 use std::io::{self, Read};
 use std::path::Path;
 
-/// What stands for standard input.
+/// The file name that means standard input.
 pub const STDIN: &str = "-";
 
-/// A play and the name that its lines are told by, made harmless.
 pub struct NamedPlay {
-    /// A file's name as it was given, or a shipped play's.
+    /// The name used in messages: the sanitized file name, or that of a built-in play.
     pub name: String,
     pub play: Play,
-    /// It is a run that somebody saved.
+    /// Whether the play was saved from a run, rather than written by hand.
     pub is_saved_run: bool,
 }
 
-/// What a word on the command line can mean.
+/// The input that a file argument names.
 pub enum Source {
     Play(Box<NamedPlay>),
     /// The records of server processes, and the name of their folder.
     Records(String, Box<Recording>),
 }
 
-/// A play that cannot be read: one line that begins with its name.
+/// An input that cannot be read or parsed.
 #[derive(Debug)]
-pub struct Unreadable {
-    /// Its name, made harmless.
+pub struct LoadError {
+    /// The sanitized name.
     pub name: String,
-    /// Where in its text; none where it is no matter of the text.
+    /// The position of a syntax error.
     pub place: Option<Place>,
-    /// Why, in a sentence without its full stop.
+    /// The reason, without a full stop.
     pub why: String,
 }
 
-impl fmt::Display for Unreadable {
+impl fmt::Display for LoadError {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let Self { name, place, why } = self;
         match place {
@@ -58,13 +57,13 @@ impl fmt::Display for Unreadable {
     }
 }
 
-impl std::error::Error for Unreadable {}
+impl std::error::Error for LoadError {}
 
-/// Reads the play that a word on the command line means.
-pub fn read(word: &OsStr) -> Result<NamedPlay, Unreadable> {
+/// Reads the play that a file argument names.
+pub fn read(word: &OsStr) -> Result<NamedPlay, LoadError> {
     match read_any(word, &RulesOff::default())? {
         Source::Play(play) => Ok(*play),
-        Source::Records(name, _) => Err(Unreadable {
+        Source::Records(name, _) => Err(LoadError {
             name,
             place: None,
             why: "this is the folder of a cluster, not a play".to_owned(),
@@ -72,8 +71,8 @@ pub fn read(word: &OsStr) -> Result<NamedPlay, Unreadable> {
     }
 }
 
-/// The same, or the records in a folder; with some rules switched off.
-pub fn read_any(word: &OsStr, rules: &RulesOff) -> Result<Source, Unreadable> {
+/// Reads a play or a cluster's folder. `rules` applies only to a folder; for a play, the caller applies it.
+pub fn read_any(word: &OsStr, rules: &RulesOff) -> Result<Source, LoadError> {
     let name = match word.as_encoded_bytes() {
         b"" => "''".to_owned(),
         bytes => visible_bytes(bytes).into_owned(),
@@ -83,44 +82,43 @@ pub fn read_any(word: &OsStr, rules: &RulesOff) -> Result<Source, Unreadable> {
     }
     let bytes = match bytes_of(word) {
         Ok(bytes) => bytes,
-        Err(error) => return Err(Unreadable { name, place: None, why: format!("{error:#}") }),
+        Err(error) => return Err(LoadError { name, place: None, why: format!("{error:#}") }),
     };
-    // A window on real servers writes down only where their records are.
+    // A session that only followed server processes holds just the path of their folder.
     match str::from_utf8(&bytes).ok().and_then(folder_of_servers) {
         Some(folder) => read_records(name, Path::new(folder), rules),
         None => parse(name, &bytes).map(|play| Source::Play(Box::new(play))),
     }
 }
 
-fn read_records(asked: String, folder: &Path, off: &RulesOff) -> Result<Source, Unreadable> {
+fn read_records(asked: String, folder: &Path, off: &RulesOff) -> Result<Source, LoadError> {
     match Recording::open(folder, |rules| off.off(rules)) {
         Ok(recording) => {
             let name = visible_bytes(folder.as_os_str().as_encoded_bytes()).into_owned();
             Ok(Source::Records(name, Box::new(recording)))
         }
-        Err(error) => Err(Unreadable { name: asked, place: None, why: format!("{error:#}") }),
+        Err(error) => Err(LoadError { name: asked, place: None, why: format!("{error:#}") }),
     }
 }
 
-/// Reads a play that stands on the command line after `option`.
-pub fn read_line(option: &str, text: &str) -> Result<NamedPlay, Unreadable> {
+/// Parses the statements given as the value of `option`.
+pub fn read_line(option: &str, text: &str) -> Result<NamedPlay, LoadError> {
     parse(option.to_owned(), text.as_bytes())
 }
 
-fn parse(name: String, bytes: &[u8]) -> Result<NamedPlay, Unreadable> {
+fn parse(name: String, bytes: &[u8]) -> Result<NamedPlay, LoadError> {
     match parse_bytes(bytes) {
         Ok(play) => {
             let is_saved_run = is_saved_run(bytes);
             Ok(NamedPlay { name, play, is_saved_run })
         }
         Err(Mistake { place, fault }) => {
-            Err(Unreadable { name, place: Some(place), why: fault.to_string() })
+            Err(LoadError { name, place: Some(place), why: fault.to_string() })
         }
     }
 }
 
-/// A file wins over a shipped play of the same name; last comes a file whose name lacks its end, as whoever saved it
-/// may remember it.
+/// Looks for a file named `word`, then for a built-in play, then for `word.play`.
 pub fn bytes_of(word: &OsStr) -> Result<Vec<u8>> {
     if word == STDIN {
         return read_all(io::stdin().lock());
@@ -151,7 +149,7 @@ fn is_shipped(word: &OsStr) -> bool {
     word.to_str().and_then(shipped_play).is_some()
 }
 
-/// The text of a shipped play.
+/// The text of a built-in play.
 pub fn shipped(word: &OsStr) -> Result<Vec<u8>> {
     let word = word.to_str().unwrap_or_default();
     let stem = word.strip_suffix(".play").unwrap_or(word);
@@ -167,7 +165,7 @@ pub fn shipped(word: &OsStr) -> Result<Vec<u8>> {
     bail!("there is no file or built-in play of that name; {hint}");
 }
 
-/// Reads to the end, but no more than what tells that it is too much.
+/// Reads to the end, or fails as soon as the input exceeds the size limit of a play.
 fn read_all(source: impl Read) -> Result<Vec<u8>> {
     let most = TEXT_BYTES_MAX as u64;
     let mut bytes = Vec::new();

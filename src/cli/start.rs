@@ -1,6 +1,6 @@
-//! Where a window and a search begin: a play at one of its moments, or a cluster of its own; and what is looked for.
+//! The starting point of a window or a search: a moment of a play or of recorded servers, or a new cluster.
 
-use super::options::{RulesOff, Start};
+use super::args::{RulesOff, StartArgs};
 use super::sources::{self, NamedPlay, Source};
 use anyhow::{Context, Result, bail};
 use granary::cluster::Setup;
@@ -11,21 +11,25 @@ use granary::simulation::finding::ONE_CONDITION;
 use granary::simulation::simulation::OpenPlay;
 use granary::simulation::{At, Simulation, Unreached};
 
-/// A simulation on its way to a moment.
-pub struct Begun {
-    /// It still has to go there.
+/// A simulation that has been told its starting moment, but has not run to it yet.
+pub struct Launch {
     pub simulation: Simulation,
-    /// How its play was asked for, if it has one.
+    /// The name by which the play or folder was requested.
     pub name: Option<String>,
-    /// That is a run that somebody saved.
+    /// See [`NamedPlay::is_saved_run`].
     pub is_saved_run: bool,
-    /// The records of the server processes that did this.
+    /// The records, if this is a run of server processes.
     pub servers: Option<Box<Recording>>,
 }
 
-impl Begun {
-    /// What the words mean, with these rules out of force from the start. `usual` is the moment where they name none.
-    pub fn of(start: &Start, rules: &RulesOff, usual: &str, memory: u64) -> Result<Self> {
+impl Launch {
+    /// Loads what `start` names, with `rules` switched off. `default_moment` applies without `--at`.
+    pub fn new(
+        start: &StartArgs,
+        rules: &RulesOff,
+        default_moment: &str,
+        memory: u64,
+    ) -> Result<Self> {
         let source = match (&start.file, &start.statements) {
             (Some(file), _) => Some(sources::read_any(file, rules)?),
             (None, Some(statements)) => {
@@ -34,7 +38,7 @@ impl Begun {
             (None, None) => None,
         };
         let read_at = |play: Option<&Play>| {
-            At::read(start.at.as_deref().unwrap_or(usual), play)
+            At::read(start.at.as_deref().unwrap_or(default_moment), play)
                 .map_err(anyhow::Error::msg)
                 .context("--at")
         };
@@ -53,12 +57,12 @@ impl Begun {
                 (recording.simulation(&name, memory, wanted), Some(name), false, Some(recording))
             }
             None => {
-                let usual = Setup::default();
+                let defaults = Setup::default();
                 let setup = Setup {
-                    nodes: start.nodes.unwrap_or(usual.nodes),
-                    seed: start.seed.unwrap_or(usual.seed),
-                    rules: rules.off(usual.rules),
-                    ..usual
+                    nodes: start.nodes.unwrap_or(defaults.nodes),
+                    seed: start.seed.unwrap_or(defaults.seed),
+                    rules: rules.off(defaults.rules),
+                    ..defaults
                 };
                 (Simulation::new(setup), None, false, None)
             }
@@ -68,7 +72,7 @@ impl Begun {
         Ok(Self { simulation, name, is_saved_run, servers })
     }
 
-    /// Marks the run as that of server processes, if it is; gives their records, if these can be followed on.
+    /// If this is a run of server processes, marks it as such. Returns their records if they can still be followed.
     pub fn join_servers(&mut self) -> Option<Box<Recording>> {
         let (servers, folder) = (self.servers.take()?, self.name.as_ref()?);
         let path = std::path::absolute(folder).unwrap_or_else(|_| folder.into());
@@ -80,15 +84,15 @@ impl Begun {
         Some(servers)
     }
 
-    /// What is not shown of a recorded run: its older steps, or its end.
+    /// Describes what is missing from a recorded run: its oldest steps, or its end.
     pub fn gaps(&self) -> Option<String> {
         let over = self.servers.as_ref()?.why_over().map(str::to_owned);
         let gaps: Vec<_> = over.into_iter().chain(self.simulation.dropped_steps()).collect();
         (!gaps.is_empty()).then(|| gaps.join("; "))
     }
 
-    /// Why the moment was not reached, with the name of the play before its line and column.
-    pub fn told(&self, why: &Unreached) -> String {
+    /// The error message for a moment that was not reached.
+    pub fn error_message(&self, why: &Unreached) -> String {
         match (&self.name, why) {
             (Some(name), Unreached::Failed { .. }) => format!("{name}:{why}"),
             (_, Unreached::Full(_)) => format!("{why}; `--memory` raises the limit"),
@@ -97,7 +101,7 @@ impl Begun {
     }
 }
 
-/// A condition as it stands after `expect`, about a cluster of so many nodes.
+/// Parses a condition, written as after `expect`, for a cluster of `nodes` servers.
 pub fn condition(text: &str, nodes: u64) -> Result<Condition> {
     let setup = Setup { nodes, ..Setup::default() };
     let statements = parse_line(&format!("expect {text}"), &setup, &NamesInUse::default());

@@ -1,8 +1,8 @@
 //! The commands `serve`, `members` and `new-run`: options in, lines and an exit code out, and signals.
 
-use crate::cli::options::{DataArgs, MembersArgs, MembersVerb, ServeArgs};
+use super::serve_args::{DataArgs, MembersArgs, MembersVerb, ServeArgs};
+use crate::cli::exit::{FAILED, SUCCESS, USAGE_ERROR};
 use crate::cli::output::{self, Output};
-use crate::cli::{FAILED, FINE, WRONG_USE};
 use anyhow::{Context, Result};
 use granary::ids::NodeId;
 use granary::serve::{Admin, AdminError, Exit, MemberList, Notice, Options, ServerProcess};
@@ -30,15 +30,15 @@ pub fn serve(args: &ServeArgs) -> Result<u8> {
     Ok(match server.run() {
         Ok(Exit::Refused(why)) => {
             output::print_error(&format!("{id} ends: {why}"));
-            WRONG_USE
+            USAGE_ERROR
         }
         Ok(Exit::Removed) => {
             say(&format!("{id} was removed from the cluster, and ends"));
-            FINE
+            SUCCESS
         }
         Ok(_) => {
             say(&format!("{id} has stopped"));
-            FINE
+            SUCCESS
         }
         Err(error) => {
             output::print_error(&format!("{id} ends: {error:#}"));
@@ -115,11 +115,11 @@ fn administer(
                 out.line(&line);
             }
             out.flush();
-            FINE
+            SUCCESS
         }
         Err(error) => {
             output::print_error(&format!("granary-tui: {error}"));
-            if matches!(error, AdminError::Refused(_)) { WRONG_USE } else { FAILED }
+            if matches!(error, AdminError::Refused(_)) { USAGE_ERROR } else { FAILED }
         }
     }
 }

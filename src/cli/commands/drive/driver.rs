@@ -4,7 +4,7 @@ use super::DriveArgs;
 use super::child::{Child, MESSAGE_BYTES_MAX, Watchdog};
 use super::faults::{Network, Parcel};
 use crate::cli::commands::judge::shown;
-use crate::cli::progress::{columns, fitted, write};
+use crate::cli::status_line::{columns, fitted, write};
 use anyhow::{Context, Result};
 use granary::judge::{Judge, Report};
 use granary::text::{short, visible_bytes};

@@ -9,8 +9,8 @@ mod driver;
 mod faults;
 
 use super::judge::{Judged, Reading, Reporting, report, shown};
+use crate::cli::exit::{FAILED, USAGE_ERROR};
 use crate::cli::output::print_error;
-use crate::cli::{FAILED, WRONG_USE};
 use anyhow::{Context, Result, bail};
 use clap::{Args, ValueHint, value_parser};
 use driver::Driver;
@@ -83,7 +83,7 @@ pub fn run(args: &DriveArgs) -> Result<u8> {
     Ok(match u8::try_from(signal.load(Ordering::Relaxed)) {
         _ if code == FAILED => code,
         Ok(number @ 1..) => 128 + number,
-        _ if ending.has_deaths => WRONG_USE,
+        _ if ending.has_deaths => USAGE_ERROR,
         _ => code,
     })
 }

@@ -8,9 +8,9 @@ pub mod window;
 
 pub use json::RECORDS;
 
+use crate::cli::exit::{FAILED, SUCCESS, USAGE_ERROR};
 use crate::cli::output::Output;
 use crate::cli::sources::STDIN;
-use crate::cli::{FAILED, FINE, WRONG_USE};
 use anyhow::{Result, bail};
 use clap::{Args, ValueHint};
 use granary::judge::{self, Doubt, Outcome, Progress, Report, Spelling, Totals};
@@ -88,7 +88,7 @@ pub struct Judged {
 pub fn run(args: &JudgeArgs) -> Result<u8> {
     if args.go_file {
         Output::open().pages(include_bytes!("../../../../assets/trace/trace.go"));
-        return Ok(FINE);
+        return Ok(SUCCESS);
     }
     if args.files.iter().filter(|file| *file == STDIN).count() > 1 {
         bail!("-: standard input can be read once only");
@@ -111,11 +111,11 @@ pub fn report(all: &[Judged], reading: &Reading, reporting: &Reporting) -> u8 {
     }
     out.flush();
     let code = |judged: &Judged| match judged.report.outcome {
-        Outcome::NothingProved => FINE,
+        Outcome::NothingProved => SUCCESS,
         Outcome::Broken(_) => FAILED,
-        Outcome::CannotJudge(_) => WRONG_USE,
+        Outcome::CannotJudge(_) => USAGE_ERROR,
     };
-    all.iter().map(code).max().unwrap_or(FINE)
+    all.iter().map(code).max().unwrap_or(SUCCESS)
 }
 
 fn judge_files(files: &[OsString], spellings: &[Spelling]) -> Judged {

@@ -2,8 +2,8 @@
 
 use super::{Judged, Reading};
 use crate::cli::output::Output;
-use crate::cli::pages::wrapped;
 use crate::cli::sources::STDIN;
+use crate::cli::wrap::wrapped;
 use granary::judge::{Line, Outcome, Verdict};
 use granary::simulation::saving::shell_word;
 

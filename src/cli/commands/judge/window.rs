@@ -1,11 +1,11 @@
 //! A trace in the window, or one frame of it as text.
 
 use super::{Reading, open, shown};
-use crate::cli::FINE;
-use crate::cli::options::WindowArgs;
+use crate::cli::commands::window::args::WindowArgs;
+use crate::cli::commands::window::screen::{open_screen, printing_theme};
+use crate::cli::exit::SUCCESS;
 use crate::cli::output::Output;
 use crate::cli::sources::STDIN;
-use crate::cli::window::{open_screen, printing_theme};
 use anyhow::{Context, Error, Result, anyhow, bail};
 use clap::{Args, ValueHint};
 use granary::judge::Outcome;
@@ -91,7 +91,7 @@ fn show(mut window: TraceWindow, args: &WindowArgs) -> Result<u8> {
         let lines =
             window.frame_lines(args.size, window.preferences.theme.palette != Palette::Never);
         Output::open().pages((lines.join("\n") + "\n").as_bytes());
-        return Ok(FINE);
+        return Ok(SUCCESS);
     }
     terminal::check_terminal(&terminal_info).map_err(|why| {
         let reason = why.split_once(". ").map_or(&*why, |(reason, _)| reason);
@@ -100,7 +100,7 @@ fn show(mut window: TraceWindow, args: &WindowArgs) -> Result<u8> {
     window.set_speed(args.speed);
     let screen = open_screen(args, &terminal_info, &mut window.preferences)?;
     Ok(match trace::run(window, screen) {
-        ExitReason::Quit => FINE,
+        ExitReason::Quit => SUCCESS,
         ExitReason::Ended(ending) => ending.end_program(),
     })
 }

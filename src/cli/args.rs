@@ -1,0 +1,54 @@
+//! Options that several commands share. Clap prints the doc comments of their fields as help.
+
+use super::values::one_of;
+use clap::{Args, value_parser};
+use granary::ids::NODES_MAX;
+use granary::node::{RULES, RuleName, Rules};
+use std::ffi::OsString;
+
+/// The default of `--memory`; it equals [`granary::history::memory::MEMORY`].
+pub const MEMORY_DEFAULT: &str = "1G";
+
+/// The starting point of a window or a search.
+#[derive(Args, Debug, Default, Clone)]
+pub struct StartArgs {
+    /// Begin with this play: a file, or the name of a built-in play
+    ///
+    /// A window also opens the trace of your own Raft: see `granary-tui help your-raft`.
+    #[arg(value_name = "FILE.play", hide_short_help = true)]
+    pub file: Option<OsString>,
+    /// Begin with these statements
+    #[arg(long = "do", value_name = "STATEMENTS", conflicts_with = "file")]
+    pub statements: Option<String>,
+    /// Go to this moment: start, end, "tick N", "line N" or a mark
+    ///
+    /// A mark is the name that a statement `mark NAME` of the play gives. "line N" is the moment before that line runs.
+    /// Without this option a window opens a file at its start, and a search begins at its end. The statements of --do
+    /// run at once, so the line that quitting prints brings back the moment that you left.
+    #[arg(long, value_name = "MOMENT", hide_short_help = true)]
+    pub at: Option<String>,
+    /// Number of servers, without a play [default: 5]
+    #[arg(long, value_name = "N", hide_short_help = true, value_parser = value_parser!(u64).range(1..=NODES_MAX), conflicts_with_all = ["file", "statements"])]
+    pub nodes: Option<u64>,
+    /// Seed for everything random [default: 1]
+    #[arg(long, value_name = "N", hide_short_help = true, conflicts_with_all = ["file", "statements"])]
+    pub seed: Option<u64>,
+}
+
+/// Rules of Raft to switch off.
+#[derive(Args, Debug, Default, Clone)]
+pub struct RulesOff {
+    /// Switch off this rule at the start (can be repeated)
+    ///
+    /// This shows which rules a play depends on. `granary-tui help language` lists the rules.
+    #[arg(long = "break", value_name = "RULE", hide_possible_values = true,
+        value_parser = one_of(RULES.iter().map(|rule| (rule.word, rule.name))))]
+    pub broken: Vec<RuleName>,
+}
+
+impl RulesOff {
+    /// Returns `rules` with these switched off.
+    pub fn off(&self, rules: Rules) -> Rules {
+        self.broken.iter().fold(rules, |rules, rule| rules.with(*rule, false))
+    }
+}

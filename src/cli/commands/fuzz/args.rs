@@ -1,0 +1,86 @@
+//! Options of `fuzz`. Clap prints the doc comments of the fields as help.
+
+use crate::cli::args::{MEMORY_DEFAULT, RulesOff};
+use crate::cli::values::{memory, one_of, seeds, up_to};
+use clap::{Args, ValueHint, value_parser};
+use granary::fuzz::options::{FUZZED_NODES_MAX, FUZZED_TICKS_MAX};
+use granary::fuzz::{Options, PROFILES, Profile};
+use granary::node::Rules;
+use granary::storage::{DISK_FLAWS, DiskFlaw};
+use std::num::NonZero;
+use std::ops::Range;
+use std::path::PathBuf;
+use std::thread;
+
+/// The maximum of `--jobs`.
+const JOBS_MAX: u64 = 256;
+
+/// The default of `--out`.
+pub const OUT_DEFAULT: &str = ".";
+
+#[derive(Args, Debug)]
+pub struct FuzzArgs {
+    /// Seeds to run, without B itself
+    #[arg(long, value_name = "A..B", default_value = "0..1000", value_parser = seeds)]
+    pub seeds: Range<u64>,
+    /// End a run only when this condition holds
+    ///
+    /// It is written as after `expect`, such as 'violation acknowledged-kept'. Without it a run ends at the first
+    /// alarm, and that may come long before the one that matters.
+    #[arg(long, value_name = "CONDITION")]
+    pub until: Option<String>,
+    /// Stop at the first seed that finds something
+    #[arg(long)]
+    pub first: bool,
+    /// Print every finding and the summary as JSON lines
+    ///
+    /// Their fields are listed below.
+    #[arg(long)]
+    pub json: bool,
+    /// Servers, 1 to 7 [default: drawn by each seed]
+    #[arg(long, value_name = "N", value_parser = value_parser!(u64).range(1..=FUZZED_NODES_MAX))]
+    nodes: Option<u64>,
+    /// How long the faults last [default: by the profile]
+    #[arg(long, value_name = "N", value_parser = value_parser!(u64).range(1..=FUZZED_TICKS_MAX))]
+    ticks: Option<u64>,
+    /// Length and strictness of the runs
+    #[arg(long, value_name = "WORD", default_value = "quick",
+        value_parser = one_of(PROFILES.iter().map(|row| (row.word, row.name))))]
+    profile: Profile,
+    #[command(flatten)]
+    rules: RulesOff,
+    /// Give every disk this flaw
+    #[arg(long, value_name = "FLAW", hide_possible_values = true,
+        value_parser = one_of(DISK_FLAWS.iter().map(|row| (row.word, row.name))))]
+    flaw: Option<DiskFlaw>,
+    /// Save plays of the findings in this folder
+    #[arg(long, value_name = "DIR", default_value = OUT_DEFAULT, value_hint = ValueHint::DirPath)]
+    pub out: PathBuf,
+    /// Number of threads [default: one per processor]
+    #[arg(long, value_name = "N", value_parser = up_to(JOBS_MAX))]
+    jobs: Option<usize>,
+    /// Limit the memory, such as 512M or 4G
+    ///
+    /// All runs at one time share it; one that needs more than its share ends early.
+    #[arg(long, value_name = "SIZE", default_value = MEMORY_DEFAULT, value_parser = memory)]
+    memory: u64,
+}
+
+impl FuzzArgs {
+    /// The number of worker threads.
+    pub fn jobs(&self) -> usize {
+        self.jobs.unwrap_or_else(|| thread::available_parallelism().map_or(1, NonZero::get))
+    }
+
+    /// The options for each run. Memory is divided among the workers and the one run that is being shrunk.
+    pub fn options(&self) -> Options {
+        Options {
+            profile: self.profile,
+            nodes: self.nodes,
+            ticks: self.ticks,
+            rules: self.rules.off(Rules::ALL),
+            flaw: self.flaw,
+            memory: self.memory / (self.jobs() as u64 + 1),
+        }
+    }
+}

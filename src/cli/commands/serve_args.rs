@@ -1,0 +1,90 @@
+//! Options of `serve`, `members` and `new-run`. Clap prints the doc comments of the fields as help.
+
+use crate::cli::values::{bytes, server};
+use clap::{Args, Subcommand, ValueHint, value_parser};
+use granary::follow::cluster_file::TICK_MS;
+use granary::ids::NODES_MAX;
+use std::path::PathBuf;
+
+/// A server as a process of its own.
+///
+/// It accepts clients from this machine only, and every user of it can be one. The record holds all keys and
+/// values. Anyone who has the file `cluster` can speak for any server.
+#[derive(Args, Debug)]
+pub struct ServeArgs {
+    /// Number of the server, from 1
+    #[arg(value_name = "N", value_parser = value_parser!(u64).range(1..=NODES_MAX))]
+    pub server: u64,
+    #[command(flatten)]
+    pub folder: DataArgs,
+    /// HOST:PORT of every founder, in their order [default: three on this machine, from port 7001]
+    #[arg(long, value_name = "A,B,C", value_delimiter = ',')]
+    pub at: Vec<String>,
+    /// Length of a tick in milliseconds; an election begins after 10 to 19 [default: 100]
+    #[arg(long, value_name = "MS", value_parser = value_parser!(u64).range(*TICK_MS.start()..=*TICK_MS.end()))]
+    pub tick: Option<u64>,
+    /// Seed of the random waiting times [default: 1]
+    #[arg(long, value_name = "N")]
+    pub seed: Option<u64>,
+    /// Accept a folder that was moved to a new disk after a crash, or new addresses in the file `cluster`
+    ///
+    /// Use it once, and only if the original folder has not run since it was copied. With a backup, writes can be lost.
+    #[arg(long)]
+    pub moved: bool,
+    /// At a new server's first start, ask this member if no founder is left
+    #[arg(long, value_name = "HOST:PORT")]
+    pub join: Option<String>,
+    /// Refuse writes that make the store larger than this [default: 1G]
+    #[arg(long, value_name = "SIZE", value_parser = bytes)]
+    pub max_store: Option<u64>,
+    /// Take a snapshot when the log is this long, or as long as the store [default: 32M]
+    #[arg(long, value_name = "SIZE", value_parser = bytes)]
+    pub max_log: Option<u64>,
+    /// End the record at this length [default: 1G]
+    #[arg(long, value_name = "SIZE", value_parser = bytes)]
+    pub max_record: Option<u64>,
+}
+
+#[derive(Args, Debug)]
+pub struct DataArgs {
+    /// Folder of the cluster
+    #[arg(long, value_name = "DIR", default_value = "granary", global = true, value_hint = ValueHint::DirPath)]
+    pub data: PathBuf,
+}
+
+/// Without a command, lists every member with its role, its address, and how many entries it lags behind the leader.
+///
+/// Only somebody who can read the file `cluster` can do any of this.
+#[derive(Args, Debug)]
+#[command(disable_help_subcommand = true)]
+pub struct MembersArgs {
+    #[command(flatten)]
+    pub folder: DataArgs,
+    #[command(subcommand)]
+    pub verb: Option<MembersVerb>,
+}
+
+#[derive(Subcommand, Debug)]
+pub enum MembersVerb {
+    /// Add a server as a learner; it gets its vote once it runs and has caught up
+    Add {
+        /// Number of the server: the next one that was never used
+        #[arg(value_name = "N", value_parser = server)]
+        server: u64,
+        /// Where it will listen
+        #[arg(value_name = "HOST:PORT")]
+        address: String,
+    },
+    /// Remove a server for good
+    Remove {
+        /// Number of the server
+        #[arg(value_name = "N", value_parser = server)]
+        server: u64,
+    },
+    /// Hand leadership to a server
+    Lead {
+        /// Number of the server
+        #[arg(value_name = "N", value_parser = server)]
+        server: u64,
+    },
+}

@@ -1,0 +1,91 @@
+//! Reading and creating write-ahead log files. An existing file is never modified.
+
+use crate::cli::sources::STDIN;
+use anyhow::{Context, Result, bail};
+use granary::ids::Index;
+use granary::text::visible_bytes;
+use std::ffi::{OsStr, OsString};
+use std::fs::{File, OpenOptions};
+use std::io::{self, Read, Write};
+use std::path::Path;
+
+/// The size limit for input files.
+pub const FILE_BYTES_MAX: u64 = 256 << 20;
+
+pub struct WalFile {
+    pub bytes: Vec<u8>,
+    /// Whether the length changed during the read, so another process is writing to the file.
+    pub is_changing: bool,
+}
+
+/// A file name, sanitized for output.
+pub fn shown(word: &OsStr) -> String {
+    match word.as_encoded_bytes() {
+        b"" => "''".to_owned(),
+        bytes => visible_bytes(bytes).into_owned(),
+    }
+}
+
+/// The name of a snapshot's file beside a log: `s1.wal.snapshot-102`.
+pub fn snapshot_name(log: &OsStr, last: Index) -> OsString {
+    let mut name = log.to_owned();
+    name.push(format!(".snapshot-{last}"));
+    name
+}
+
+/// Reads a whole regular file, or standard input.
+pub fn read(word: &OsStr) -> Result<WalFile> {
+    if word == STDIN {
+        return Ok(WalFile { bytes: read_limited(io::stdin().lock())?, is_changing: false });
+    }
+    let path = Path::new(word);
+    // Check the type first: opening a named pipe would block until it has a writer.
+    let metadata = path.metadata().context("cannot be read")?;
+    if metadata.is_dir() {
+        bail!("this is a directory; name a file in it");
+    }
+    if !metadata.is_file() {
+        bail!("this is no regular file, as a write-ahead log is");
+    }
+    let file = File::open(path).context("cannot be opened")?;
+    let bytes = read_limited(&file)?;
+    let length_now = file.metadata().context("cannot be read")?.len();
+    Ok(WalFile { is_changing: length_now != bytes.len() as u64, bytes })
+}
+
+fn read_limited(source: impl Read) -> Result<Vec<u8>> {
+    let mut bytes = Vec::new();
+    source.take(FILE_BYTES_MAX + 1).read_to_end(&mut bytes).context("cannot be read")?;
+    if bytes.len() as u64 > FILE_BYTES_MAX {
+        bail!("this is more than the {FILE_BYTES_MAX} bytes (256 MiB) that are read of a file");
+    }
+    Ok(bytes)
+}
+
+/// Checks in advance, as far as possible, that a new file of this name can be created.
+pub fn check_is_free(word: &OsStr) -> Result<()> {
+    let path = Path::new(word);
+    if path.symlink_metadata().is_ok() {
+        bail!("this exists already, and is not overwritten");
+    }
+    match path.parent() {
+        Some(folder) if folder == Path::new("") || folder.is_dir() => Ok(()),
+        Some(folder) => bail!("there is no folder {} to write it to", shown(folder.as_os_str())),
+        None => bail!("this names no file"),
+    }
+}
+
+/// Creates a file that only its owner can read. If writing fails, the file is removed.
+pub fn write_new(word: &OsStr, bytes: &[u8]) -> Result<()> {
+    let mut options = OpenOptions::new();
+    options.write(true).create_new(true);
+    #[cfg(unix)]
+    std::os::unix::fs::OpenOptionsExt::mode(&mut options, 0o600);
+    let mut file = options.open(word).context("cannot be made")?;
+    let written = file.write_all(bytes).and_then(|()| file.sync_all());
+    if written.is_err() {
+        // `create_new` ensures that the file is ours. The write error is the one worth reporting.
+        let _ = std::fs::remove_file(word);
+    }
+    written.context("cannot be written")
+}

@@ -1,0 +1,86 @@
+//! Options of the window. Clap prints the doc comments of the fields as help.
+
+use crate::cli::args::{MEMORY_DEFAULT, StartArgs};
+use crate::cli::commands::judge::window::TraceArgs;
+use crate::cli::values::{memory, one_of, size};
+use clap::{Args, ValueHint, value_parser};
+use granary::tui::pace::{SPEED_DEFAULT, SPEEDS};
+use granary::tui::terminal_info::ColorChoice;
+use granary::tui::theme::Palette;
+use std::iter;
+use std::path::PathBuf;
+
+#[derive(Args, Debug)]
+#[allow(
+    clippy::struct_excessive_bools,
+    reason = "each is a switch of the command line, and stands for itself"
+)]
+pub struct WindowArgs {
+    #[command(flatten)]
+    pub start: StartArgs,
+    /// Pick up where you left off
+    ///
+    /// This works after quitting, a closed terminal or a crash. `--last=2` is the run before, and so on:
+    /// the newest 20 are kept, in ~/.local/state/granary.
+    #[arg(long, value_name = "N", num_args = 0..=1, require_equals = true, default_missing_value = "1",
+        value_parser = value_parser!(u16).range(1..), conflicts_with_all = ["file", "statements", "at", "nodes", "seed"])]
+    pub last: Option<u16>,
+    /// Begin a lecture at the chapter of this minute
+    #[arg(
+        long,
+        value_name = "MINUTE",
+        requires = "file",
+        conflicts_with = "at",
+        hide_short_help = true
+    )]
+    pub from: Option<u64>,
+    /// Print the questions of a lecture as a sheet for students, and open no window
+    #[arg(long, requires = "file", conflicts_with = "frame", hide_short_help = true)]
+    pub hand_out: bool,
+    /// Print the window's content at this moment, and open no window
+    ///
+    /// It is text, one line per row, for any output; no terminal is needed. It has colours where --color says always, or
+    /// where the output is a terminal. Where a play fails on the way, it is the frame of the failure, and the exit code
+    /// is 1.
+    #[arg(long, group = "frame", hide_short_help = true)]
+    pub print: bool,
+    /// Write this moment, or a whole play, as an SVG picture
+    ///
+    /// A play that is opened without --at becomes one moving picture, from its start to its end.
+    #[arg(long, value_name = "FILE", group = "frame", hide_short_help = true, value_hint = ValueHint::FilePath)]
+    pub svg: Option<PathBuf>,
+    /// Write the same as a terminal recording, for asciinema
+    #[arg(long, value_name = "FILE", group = "frame", hide_short_help = true, value_hint = ValueHint::FilePath)]
+    pub cast: Option<PathBuf>,
+    /// Size of the printed frame, in columns and lines
+    #[arg(long, value_name = "WxH", default_value = "120x40", value_parser = size, requires = "frame", hide_short_help = true)]
+    pub size: (u16, u16),
+    /// Run the clock at this speed
+    #[arg(long, value_name = "LABEL", default_value = SPEEDS[SPEED_DEFAULT].label, hide_short_help = true,
+        value_parser = one_of(SPEEDS.iter().map(|speed| (speed.label, speed.label))))]
+    pub speed: &'static str,
+    /// Limit the memory of the run, such as 512M or 4G
+    ///
+    /// Near the limit, going back takes longer; when it is full, the run pauses and says so.
+    #[arg(long, value_name = "SIZE", default_value = MEMORY_DEFAULT, value_parser = memory, hide_short_help = true)]
+    pub memory: u64,
+    /// Use colours: if the terminal has them, or always
+    #[arg(long, value_name = "WHEN", default_value = "auto", hide_short_help = true, value_parser = one_of([
+        ("auto", ColorChoice::Auto), ("always", ColorChoice::Always), ("never", ColorChoice::Never)]))]
+    pub color: ColorChoice,
+    /// Colour theme; auto follows the terminal's background
+    #[arg(long, value_name = "NAME", default_value = "auto", hide_short_help = true, value_parser = one_of(
+        iter::once(("auto", None)).chain(Palette::ALL.map(|(palette, word)| (word, Some(palette))))))]
+    pub theme: ChosenPalette,
+    /// Draw with ASCII characters only
+    #[arg(long, hide_short_help = true)]
+    pub ascii: bool,
+    /// Leave the mouse to the terminal
+    #[arg(long, hide_short_help = true)]
+    pub no_mouse: bool,
+    #[command(flatten)]
+    pub trace: TraceArgs,
+}
+
+/// `None` follows the terminal's background. The alias keeps clap from treating the field as an option without a default.
+type ChosenPalette = Option<Palette>;

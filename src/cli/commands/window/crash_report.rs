@@ -1,0 +1,25 @@
+//! The report after a panic: its message, the saved run, and a command that reproduces it.
+//!
+//! It goes to standard error after the terminal is restored. `granary::simulation::saving` writes the play.
+
+use crate::cli::output::print_error;
+use granary::simulation::Simulation;
+use granary::simulation::saving::{crash_report, open_at_end};
+use granary::tui::terminal::{files, panics};
+
+/// The name of the saved play, unless it is taken.
+const NAME: &str = "granary-bug";
+
+pub fn save_and_print(simulation: &Simulation) {
+    panics::speak();
+    let crash_report = crash_report(simulation);
+    let saved = files::write_beside_others(NAME, &crash_report.play);
+    match &saved {
+        Ok(name) => print_error(&format!("granary-tui: what was done is saved as {name}")),
+        Err(error) => print_error(&format!("granary-tui: what was done is not saved: {error}")),
+    }
+    if let Some(line) = crash_report.line.or_else(|| saved.as_deref().ok().map(open_at_end)) {
+        print_error("granary-tui: this does it again:");
+        print_error(&line);
+    }
+}

@@ -1,0 +1,32 @@
+//! The window's key bindings as plain text, from `granary::tui::keymap`.
+
+use crate::cli::wrap::{HELP_COLUMNS, wrapped};
+use granary::tui::keymap::{BINDINGS, Binding, Group};
+use std::fmt::Write as _;
+
+const INDENT: usize = 4;
+const NAME_COLUMNS: usize = 16;
+
+/// The bindings under each heading, in the order of the help.
+pub fn by_group() -> impl Iterator<Item = (&'static str, Vec<&'static Binding>)> {
+    Group::ALL.into_iter().map(|(group, title)| {
+        let rows = BINDINGS.iter().filter(|row| row.group == group && row.is_listed());
+        (title, rows.collect())
+    })
+}
+
+/// Every key with its description, grouped under headings.
+pub fn list() -> String {
+    let mut text = String::from("Keys:\n");
+    for (title, rows) in by_group() {
+        let _ = writeln!(text, "  {title}");
+        for row in rows {
+            let mut name = row.shown();
+            for line in wrapped(row.sentence, HELP_COLUMNS - INDENT - NAME_COLUMNS) {
+                let _ = writeln!(text, "{:INDENT$}{name:NAME_COLUMNS$}{line}", "");
+                name.clear();
+            }
+        }
+    }
+    text
+}

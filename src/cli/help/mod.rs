@@ -1,0 +1,71 @@
+//! Help: long help texts, the pages of the manual, the man page and shell completions.
+//!
+//! The parser uses this module, so functions that need the definition of the command line take it as `program`.
+
+pub mod completions;
+mod examples;
+mod fuzz;
+mod keys;
+mod language;
+pub mod man;
+mod manual;
+mod schema;
+
+use super::commands::lessons;
+use super::exit::SUCCESS;
+use super::output::Output;
+use anyhow::{Result, bail};
+use clap::{Arg, ArgAction, Command};
+use examples::EXAMPLES;
+use granary::text::visible;
+use manual::TOPICS;
+
+/// Adds the help texts that are built at run time to the derived definition.
+pub fn with_full_help(program: Command) -> Command {
+    let examples = EXAMPLES.iter().map(|(line, about)| format!("  {line:40}{about}"));
+    let examples = examples.collect::<Vec<_>>().join("\n");
+    let pages = TOPICS.map(|(name, _)| name).join(" ");
+    let help = "Print the help on a command, or a page of the manual: try `learn`";
+    let version = Arg::new("version").short('V').long("version").action(ArgAction::Version);
+    program
+        .after_long_help(format!(
+            "Pages, for `help`:\n  {pages} language\n\nExamples:\n{examples}\n\n{}",
+            keys::list()
+        ))
+        // No blank line after the first, so that the short help fits a screen of 24 lines.
+        .help_template("{about}\n{usage-heading} {usage}\n\n{all-args}{after-help}")
+        .disable_version_flag(true)
+        .arg(version.help("Print version").hide_short_help(true))
+        .mut_arg("fields", |fields| fields.hide_short_help(true))
+        .mut_subcommand("help", |command| command.about(help))
+        .mut_subcommand("run", |run| run.after_long_help(schema::run_page()))
+        .mut_subcommand("wal", |wal| wal.after_long_help(schema::wal_page()))
+        .mut_subcommand("find", |find| find.after_long_help(schema::find_page()))
+        .mut_subcommand("grade", |grade| grade.after_long_help(schema::grade_page()))
+        .mut_subcommand("judge", |judge| judge.after_long_help(schema::judge_page()))
+        .mut_subcommand("drive", |drive| drive.after_long_help(schema::judge_page()))
+        .mut_subcommand("fuzz", |fuzz| fuzz.after_long_help(fuzz::page()))
+}
+
+/// The `help` command: prints a page of the manual, or the help on a command, the language or the whole program.
+pub fn print(mut program: Command, topic: Option<&str>) -> Result<u8> {
+    program.build();
+    let text = match topic {
+        None => program.render_long_help().to_string(),
+        Some("language") => language::page(),
+        Some("lecture") => return lessons::guide(lessons::PLAN),
+        Some(topic) => match (manual::page(topic), program.find_subcommand_mut(topic)) {
+            (Some(page), _) => page,
+            (None, Some(command)) => command.render_long_help().to_string(),
+            (None, None) => {
+                let commands = program.get_subcommands().map(Command::get_name);
+                let commands = commands.filter(|command| *command != "help");
+                let pages = TOPICS.iter().map(|(name, _)| *name);
+                let known: Vec<_> = pages.chain(["language"]).chain(commands).collect();
+                bail!("there is no help on `{}`, but on {}", visible(topic), known.join(", "));
+            }
+        },
+    };
+    Output::for_reading().pages(text.as_bytes());
+    Ok(SUCCESS)
+}

@@ -1,0 +1,121 @@
+//! The command-line parser. Clap prints the doc comments of the commands as help.
+
+use super::commands::drive::DriveArgs;
+use super::commands::find::args::FindArgs;
+use super::commands::fuzz::args::FuzzArgs;
+use super::commands::grade::GradeArgs;
+use super::commands::judge::JudgeArgs;
+use super::commands::lessons::LessonsArgs;
+use super::commands::plays::PlaysArgs;
+use super::commands::run::args::RunArgs;
+use super::commands::serve_args::{DataArgs, MembersArgs, ServeArgs};
+use super::commands::wal::WalArgs;
+use super::commands::window::args::WindowArgs;
+use super::exit::{SUCCESS, USAGE_ERROR};
+use super::help;
+use super::output::{self, Output};
+use super::wrap::HELP_COLUMNS;
+use clap::{Command, CommandFactory, FromArgMatches, Parser, Subcommand};
+use clap_complete::Shell;
+use granary::text::visible_bytes;
+use std::ffi::OsString;
+
+/// See Raft think: real Raft code on a simulated cluster, in a terminal window
+#[derive(Parser, Debug)]
+#[command(name = "granary-tui", version, max_term_width = HELP_COLUMNS)]
+#[command(args_conflicts_with_subcommands = true, disable_help_subcommand = true)]
+#[command(override_usage = "granary-tui [OPTIONS] [FILE.play]  or  granary-tui COMMAND")]
+pub struct Cli {
+    /// The window's options, which apply if there is no command.
+    #[command(flatten)]
+    pub window: WindowArgs,
+    #[command(subcommand)]
+    pub command: Option<CliCommand>,
+}
+
+#[derive(Subcommand, Debug)]
+pub enum CliCommand {
+    /// Run plays without a window
+    Run(RunArgs),
+    /// Show what a write-ahead log file holds, and verify it
+    Wal(WalArgs),
+    /// Find the shortest path to a condition, as a play
+    Find(FindArgs),
+    /// Search random runs for violated invariants
+    Fuzz(FuzzArgs),
+    /// Run a server process of a cluster, for Redis clients
+    Serve(ServeArgs),
+    /// List or change the members of a running cluster
+    Members(MembersArgs),
+    /// Delete a cluster's records, and record a new run
+    NewRun(DataArgs),
+    /// Find the first broken rule in a trace of your own Raft
+    Judge(JudgeArgs),
+    /// Run your Maelstrom nodes under faults, and judge them
+    Drive(DriveArgs),
+    /// List the lessons and challenges
+    Lessons(LessonsArgs),
+    /// Judge what students hand in for an exercise
+    Grade(GradeArgs),
+    /// List the plays that come with the program, or print one
+    Plays(PlaysArgs),
+    /// Print the completions for a shell
+    Completions {
+        /// The shell
+        shell: Shell,
+    },
+    /// Print the manual page, for `man -l`
+    Man,
+    /// Print a page of the manual, or the help on a command
+    Help {
+        /// A page such as `learn`, or a command such as `run`
+        topic: Option<String>,
+    },
+}
+
+/// The definition of the command line with all its help texts.
+pub fn command() -> Command {
+    help::with_full_help(Cli::command())
+}
+
+/// Parses a command line, including the program's name. If it asks for help or is invalid, prints the response and returns
+/// the exit code as the error.
+pub fn parse(args: impl Iterator<Item = OsString>) -> Result<Cli, u8> {
+    let args: Vec<_> = args.collect();
+    let try_parse = |args: &[OsString]| {
+        // Building the full help takes longer than most commands take to run, so do it only on demand.
+        let matches = match Cli::command().try_get_matches_from(args) {
+            Err(error) if is_help(&error) => command().try_get_matches_from(args),
+            matches => matches,
+        }?;
+        Cli::from_arg_matches(&matches)
+    };
+    try_parse(&args).map_err(|error| print_response(&error, || try_parse(&sanitized(&args)).err()))
+}
+
+fn is_help(error: &clap::Error) -> bool {
+    use clap::error::ErrorKind::{DisplayHelp, DisplayHelpOnMissingArgumentOrSubcommand};
+    matches!(error.kind(), DisplayHelp | DisplayHelpOnMissingArgumentOrSubcommand)
+}
+
+/// Prints clap's help or error. Clap quotes invalid arguments verbatim, so an error is produced again from sanitized
+/// arguments; the only line breaks left are then clap's own.
+fn print_response(error: &clap::Error, sanitized_error: impl Fn() -> Option<clap::Error>) -> u8 {
+    let is_error = error.use_stderr();
+    let text = match sanitized_error() {
+        Some(sanitized) if sanitized.use_stderr() == is_error => sanitized.to_string(),
+        _ => error.to_string(),
+    };
+    if is_error {
+        text.lines().for_each(output::print_error);
+        return USAGE_ERROR;
+    }
+    let mut out = Output::for_reading();
+    text.lines().for_each(|line| out.line(line));
+    out.flush();
+    SUCCESS
+}
+
+fn sanitized(args: &[OsString]) -> Vec<OsString> {
+    args.iter().map(|arg| visible_bytes(arg.as_encoded_bytes()).into_owned().into()).collect()
+}
