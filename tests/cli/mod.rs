@@ -8,6 +8,7 @@ mod frames;
 mod fuzz;
 mod grade;
 mod help;
+mod imports;
 mod lessons;
 mod pictures;
 pub mod readme;
