@@ -1,9 +1,9 @@
 //! The driver's loop: it hears the nodes, delivers what is due, plays the client, and writes and judges the trace.
 
-use super::DriveArgs;
+use super::args::DriveArgs;
 use super::child::{Child, MESSAGE_BYTES_MAX, Watchdog};
 use super::faults::{Network, Parcel};
-use crate::cli::commands::judge::shown;
+use crate::cli::commands::judge::files::shown;
 use crate::cli::status_line::{columns, fitted, write};
 use anyhow::{Context, Result};
 use granary::judge::{Judge, Report};

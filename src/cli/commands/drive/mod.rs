@@ -4,54 +4,25 @@
 //! One thread does all of it and never blocks on a child. [`child`] has the processes and their pipes, [`faults`] the
 //! network and what goes wrong when, and [`driver`] the loop between them.
 
+mod args;
 mod child;
 mod driver;
 mod faults;
 
-use super::judge::{Judged, Reading, Reporting, report, shown};
+pub use args::DriveArgs;
+
+use super::judge::files::{Judged, shown};
+use super::judge::report;
 use crate::cli::exit::{FAILED, USAGE_ERROR};
 use crate::cli::output::print_error;
 use anyhow::{Context, Result, bail};
-use clap::{Args, ValueHint, value_parser};
 use driver::Driver;
 use signal_hook::consts::{SIGHUP, SIGINT, SIGQUIT, SIGTERM};
-use std::ffi::OsString;
 use std::io::ErrorKind;
 use std::path::PathBuf;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicUsize, Ordering};
 use std::{fs, io};
-
-/// Which program is run, and what is done to it.
-///
-/// Each node gets Maelstrom's `init`, and then the writes of its workload lin-kv. Messages are delayed and links are
-/// cut. The run ends at the first broken rule. The exit code is that of `judge`, or 2 if a node ends by itself.
-#[derive(Args, Debug)]
-pub struct DriveArgs {
-    /// Your node and its arguments, after --
-    #[arg(value_name = "COMMAND", required = true, trailing_var_arg = true, value_hint = ValueHint::CommandWithArguments)]
-    command: Vec<OsString>,
-    /// Number of nodes
-    #[arg(long, value_name = "N", default_value_t = 3, value_parser = value_parser!(u8).range(2..=9))]
-    nodes: u8,
-    /// Length of the run
-    #[arg(long, value_name = "N", default_value_t = 60, value_parser = value_parser!(u64).range(1..=86_400))]
-    seconds: u64,
-    #[arg(long, help = "Also kill and restart nodes; each saves its state in $RAFT_DIR")]
-    kill: bool,
-    /// Seed of the faults [default: by the clock]
-    ///
-    /// Your nodes have their own clocks and their own chance, so a seed does not repeat a run.
-    #[arg(long, value_name = "N")]
-    seed: Option<u64>,
-    /// New folder for the trace [default: drive-1, drive-2, ...]
-    #[arg(long, value_name = "DIR", value_hint = ValueHint::DirPath)]
-    out: Option<PathBuf>,
-    #[command(flatten)]
-    reading: Reading,
-    #[command(flatten)]
-    reporting: Reporting,
-}
 
 pub fn run(args: &DriveArgs) -> Result<u8> {
     let signal = Arc::new(AtomicUsize::new(0));

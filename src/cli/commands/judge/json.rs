@@ -1,6 +1,6 @@
 //! The judge's reports for a program: one line for each trace.
 
-use super::Judged;
+use super::files::Judged;
 use crate::cli::json::{Record, records};
 use granary::judge::{Line, Outcome};
 use serde_json::{Value, json};

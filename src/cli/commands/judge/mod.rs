@@ -2,7 +2,9 @@
 //!
 //! `granary::judge` does the judging. [`text`] prints a report for a person, [`json`] for a program.
 
+pub mod files;
 mod json;
+pub mod options;
 mod text;
 pub mod window;
 
@@ -13,12 +15,10 @@ use crate::cli::output::Output;
 use crate::cli::sources::STDIN;
 use anyhow::{Result, bail};
 use clap::{Args, ValueHint};
+use files::{Judged, open, shown};
 use granary::judge::{self, Doubt, Outcome, Progress, Report, Spelling, Totals};
-use granary::text::visible_bytes;
-use std::ffi::{OsStr, OsString};
-use std::fs::File;
-use std::io::{self, BufRead, BufReader};
-use std::path::Path;
+use options::{Reading, Reporting};
+use std::ffi::OsString;
 
 /// Which traces are judged.
 ///
@@ -42,47 +42,6 @@ pub struct JudgeArgs {
     /// Print the Go file that writes traces for MIT 6.5840
     #[arg(long, exclusive = true)]
     go_file: bool,
-}
-
-/// How reports are printed.
-#[derive(Args, Debug)]
-pub struct Reporting {
-    /// Print the facts about a stall for every run
-    #[arg(long)]
-    stalls: bool,
-    /// Print a JSON line per trace
-    ///
-    /// Its fields are listed below.
-    #[arg(long)]
-    json: bool,
-}
-
-/// How the lines of a trace are spelled.
-#[derive(Args, Debug, Default, Clone)]
-pub struct Reading {
-    /// Say what a field of your trace means (can be repeated)
-    ///
-    /// `Latest.Index=last_index` names a field, `Err:OK=success` the value that means yes, and `type:Sync=append` a
-    /// type of message. `NAME=ignore` skips a field.
-    #[arg(long = "field", value_name = "NAME=MEANING", value_parser = spelling)]
-    fields: Vec<(String, Spelling)>,
-}
-
-fn spelling(text: &str) -> Result<(String, Spelling), String> {
-    Ok((text.to_owned(), text.parse()?))
-}
-
-impl Reading {
-    pub fn spellings(&self) -> Vec<Spelling> {
-        self.fields.iter().map(|field| field.1.clone()).collect()
-    }
-}
-
-/// A trace and what was found in it.
-pub struct Judged {
-    /// Its files, made harmless.
-    pub names: Vec<String>,
-    pub report: Report,
 }
 
 pub fn run(args: &JudgeArgs) -> Result<u8> {
@@ -137,22 +96,4 @@ fn judge_files(files: &[OsString], spellings: &[Spelling]) -> Judged {
         names: files.iter().map(|file| shown(file)).collect(),
         report: judge::judge(sources, spellings),
     }
-}
-
-pub fn open(file: &OsStr) -> Result<Box<dyn BufRead>, String> {
-    if file == STDIN {
-        return Ok(Box::new(io::stdin().lock()));
-    }
-    if Path::new(file).is_dir() {
-        return Err(
-            "this is a directory; name the files in it, as in `granary-tui judge DIRECTORY/*`"
-                .to_owned(),
-        );
-    }
-    let file = File::open(file).map_err(|error| format!("it cannot be opened: {error}"))?;
-    Ok(Box::new(BufReader::with_capacity(1 << 16, file)))
-}
-
-pub fn shown(file: &OsStr) -> String {
-    visible_bytes(file.as_encoded_bytes()).into_owned()
 }

@@ -1,6 +1,7 @@
 //! The judge's reports for a person. Of many traces, each likely cause is shown once, with its shortest proof.
 
-use super::{Judged, Reading};
+use super::files::Judged;
+use super::options::Reading;
 use crate::cli::output::Output;
 use crate::cli::sources::STDIN;
 use crate::cli::wrap::wrapped;
@@ -62,7 +63,7 @@ fn broken(judged: &Judged, verdict: &Verdict, reading: &Reading, out: &mut Outpu
     let invariant =
         verdict.invariant.map_or(String::new(), |invariant| format!(" That violates {invariant}."));
     paragraph(&format!("Proved: {}.{invariant}", verdict.proved), out);
-    judged.print_lines(&verdict.marked_evidence("   <- look here"), out);
+    print_lines(judged, &verdict.marked_evidence("   <- look here"), out);
     paragraph(&format!("In your code: {}", cause.advice()), out);
     let others: Vec<_> = verdict.causes[1..].iter().map(|cause| cause.word()).collect();
     if !others.is_empty() {
@@ -98,9 +99,9 @@ fn nothing_proved(judged: &Judged, shows_stalls: bool, out: &mut Output) {
     out.line(if progress.leaders.is_empty() { "  No server ever leads." } else { "  Who led:" });
     let leaders: Vec<_> =
         progress.leaders.iter().map(|it| (Some(it.line), it.text.clone())).collect();
-    judged.print_lines(&leaders, out);
+    print_lines(judged, &leaders, out);
     out.line("  What each server last refused:");
-    judged.print_lines(&progress.refusals, out);
+    print_lines(judged, &progress.refusals, out);
 }
 
 fn paragraph(text: &str, out: &mut Output) {
@@ -111,26 +112,11 @@ fn paragraph(text: &str, out: &mut Output) {
     }
 }
 
-impl Judged {
-    pub(super) fn file_of(&self, line: Line) -> &str {
-        &self.names[line.file as usize]
-    }
-
-    /// `run.log:77`.
-    fn place(&self, line: Line) -> String {
-        format!("{}:{}", self.file_of(line), line.number)
-    }
-
-    /// `line 77`, or its place if the trace has several files.
-    fn label(&self, line: Line) -> String {
-        if self.names.len() > 1 { self.place(line) } else { format!("line {}", line.number) }
-    }
-
-    fn print_lines(&self, rows: &[(Option<Line>, String)], out: &mut Output) {
-        let label = |line: &Option<Line>| line.map(|line| self.label(line)).unwrap_or_default();
-        let width = rows.iter().map(|row| label(&row.0).chars().count()).max().unwrap_or(0);
-        for (line, text) in rows {
-            out.line(&format!("    {:width$}  {text}", label(line)));
-        }
+/// Lines of the trace with their texts, in two columns.
+fn print_lines(judged: &Judged, rows: &[(Option<Line>, String)], out: &mut Output) {
+    let label = |line: &Option<Line>| line.map(|line| judged.label(line)).unwrap_or_default();
+    let width = rows.iter().map(|row| label(&row.0).chars().count()).max().unwrap_or(0);
+    for (line, text) in rows {
+        out.line(&format!("    {:width$}  {text}", label(line)));
     }
 }

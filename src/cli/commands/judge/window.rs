@@ -1,13 +1,12 @@
 //! A trace in the window, or one frame of it as text.
 
-use super::{Reading, open, shown};
+use super::files::{open, shown};
 use crate::cli::commands::window::args::WindowArgs;
 use crate::cli::commands::window::screen::{open_screen, printing_theme};
 use crate::cli::exit::SUCCESS;
 use crate::cli::output::Output;
 use crate::cli::sources::STDIN;
 use anyhow::{Context, Error, Result, anyhow, bail};
-use clap::{Args, ValueHint};
 use granary::judge::Outcome;
 use granary::judge::replay::Replay;
 use granary::tui::terminal::run::ExitReason;
@@ -15,26 +14,7 @@ use granary::tui::terminal::{self, trace};
 use granary::tui::theme::Palette;
 use granary::tui::trace::TraceWindow;
 use granary::tui::window::SERVERS_MAX;
-use std::ffi::OsString;
 use std::path::Path;
-
-/// The window's options that are only for traces.
-#[derive(Args, Debug)]
-pub struct TraceArgs {
-    /// Open the trace of one run, with a file for each server
-    #[arg(long, value_name = "FILE", num_args = 1.., conflicts_with_all = ["file", "statements", "last"],
-        hide_short_help = true, value_hint = ValueHint::FilePath)]
-    merge: Vec<OsString>,
-    #[command(flatten)]
-    reading: Reading,
-}
-
-impl TraceArgs {
-    /// Whether an option says that the file is a trace.
-    pub fn are_given(&self) -> bool {
-        !self.merge.is_empty() || !self.reading.fields.is_empty()
-    }
-}
 
 /// Opens the trace that the words name, and gives the exit code; `None` if no line of the file belongs to a trace.
 pub fn open_trace(args: &WindowArgs) -> Result<Option<u8>> {

@@ -1,7 +1,7 @@
 //! Options of the window. Clap prints the doc comments of the fields as help.
 
 use crate::cli::args::{MEMORY_DEFAULT, StartArgs};
-use crate::cli::commands::judge::window::TraceArgs;
+use crate::cli::commands::judge::options::TraceArgs;
 use crate::cli::values::{memory, one_of, size};
 use clap::{Args, ValueHint, value_parser};
 use granary::tui::pace::{SPEED_DEFAULT, SPEEDS};

@@ -1,0 +1,57 @@
+//! Options that `judge` shares with `drive` and the window.
+
+use clap::{Args, ValueHint};
+use granary::judge::Spelling;
+use std::ffi::OsString;
+
+/// How reports are printed.
+#[derive(Args, Debug)]
+pub struct Reporting {
+    /// Print the facts about a stall for every run
+    #[arg(long)]
+    pub stalls: bool,
+    /// Print a JSON line per trace
+    ///
+    /// Its fields are listed below.
+    #[arg(long)]
+    pub json: bool,
+}
+
+/// How the lines of a trace are spelled.
+#[derive(Args, Debug, Default, Clone)]
+pub struct Reading {
+    /// Say what a field of your trace means (can be repeated)
+    ///
+    /// `Latest.Index=last_index` names a field, `Err:OK=success` the value that means yes, and `type:Sync=append` a
+    /// type of message. `NAME=ignore` skips a field.
+    #[arg(long = "field", value_name = "NAME=MEANING", value_parser = spelling)]
+    pub fields: Vec<(String, Spelling)>,
+}
+
+fn spelling(text: &str) -> Result<(String, Spelling), String> {
+    Ok((text.to_owned(), text.parse()?))
+}
+
+impl Reading {
+    pub fn spellings(&self) -> Vec<Spelling> {
+        self.fields.iter().map(|field| field.1.clone()).collect()
+    }
+}
+
+/// The window's options that are only for traces.
+#[derive(Args, Debug)]
+pub struct TraceArgs {
+    /// Open the trace of one run, with a file for each server
+    #[arg(long, value_name = "FILE", num_args = 1.., conflicts_with_all = ["file", "statements", "last"],
+        hide_short_help = true, value_hint = ValueHint::FilePath)]
+    pub merge: Vec<OsString>,
+    #[command(flatten)]
+    pub reading: Reading,
+}
+
+impl TraceArgs {
+    /// Whether an option says that the file is a trace.
+    pub fn are_given(&self) -> bool {
+        !self.merge.is_empty() || !self.reading.fields.is_empty()
+    }
+}
