@@ -1,9 +1,9 @@
 //! Administration of a running cluster: its members, its leader, and its records.
 //!
-//! Every question is signed with the word in the file `cluster`, so only somebody who can read that file can ask.
+//! Every request is signed with the word in the file `cluster`, so only somebody who can read that file can ask.
 
 use super::disk::{cluster_file, files, folder, recorder};
-use super::peers::handshake::{self, Call, Welcome};
+use super::peers::handshake::{self, Call, CallReply};
 use super::socket;
 use crate::follow::cluster_file::{ClusterSpec, read_address};
 use crate::ids::NodeId;
@@ -22,7 +22,7 @@ const ASK_AGAIN_AFTER: Duration = Duration::from_millis(20);
 #[non_exhaustive]
 pub struct MemberList {
     /// The number of that server. It is the leader's, if one could be found.
-    pub told_by: u64,
+    pub reported_by: u64,
     /// The leader's number.
     pub leader: Option<u64>,
     pub members: Vec<Member>,
@@ -35,7 +35,7 @@ pub struct Member {
     /// False for a learner.
     pub is_voter: bool,
     pub address: String,
-    /// Whether the server that tells has a connection with it.
+    /// Whether the reporting server has a connection with it.
     pub is_reachable: bool,
     /// How many of the leader's entries it is not known to have. Only the leader knows.
     pub lag: Option<u64>,
@@ -53,9 +53,9 @@ pub enum AdminError {
 
 #[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
-pub(super) enum Question {
+pub(super) enum AdminRequest {
     List,
-    /// `has_begun`: an earlier question of this caller may have begun the change.
+    /// `has_begun`: an earlier request of this caller may have begun the change.
     Change {
         change: Change,
         has_begun: bool,
@@ -72,14 +72,14 @@ pub(super) enum Change {
 }
 
 #[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
-pub(super) struct Answer {
-    pub status: Status,
+pub(super) struct AdminReply {
+    pub status: AdminStatus,
     pub list: MemberList,
 }
 
 #[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
-pub(super) enum Status {
+pub(super) enum AdminStatus {
     Done,
     Begun,
     /// Ask again, or ask the leader.
@@ -99,7 +99,7 @@ pub struct Admin {
 }
 
 impl Admin {
-    /// Reads the folder of a cluster. It asks the servers that have run there, the founders, and whoever these name.
+    /// Reads the folder of a cluster. It asks the servers that have run there, the founders, and any server that they name.
     pub fn open(data: &Path) -> Result<Self, AdminError> {
         let cluster = cluster_file::require(data).map_err(|error| refused(&error))?;
         let founder = |id: NodeId| cluster.addresses.get(id.slot()).map(ToString::to_string);
@@ -117,7 +117,7 @@ impl Admin {
 
     /// The members as the leader knows them; without a leader, as another server does.
     pub fn members(&mut self) -> Result<MemberList, AdminError> {
-        let mut lists = self.ask_around(|list| list.leader == Some(list.told_by));
+        let mut lists = self.ask_around(|list| list.leader == Some(list.reported_by));
         lists.pop().ok_or_else(|| self.nobody_answers())
     }
 
@@ -125,9 +125,9 @@ impl Admin {
     pub fn add(&mut self, server: NodeId, address: &str) -> Result<(), AdminError> {
         let address = read_address(address).map_err(AdminError::Refused)?;
         let members = self.members()?.members;
-        let is_twin =
+        let has_same_address =
             |it: &&Member| it.number != server.0 && socket::are_same(&it.address, &address);
-        if let Some(Member { number, address, .. }) = members.iter().find(is_twin) {
+        if let Some(Member { number, address, .. }) = members.iter().find(has_same_address) {
             return Err(AdminError::Refused(format!("s{number} has the address {address}")));
         }
         self.change(&Change::Add(server.0, address.to_string()))
@@ -146,7 +146,7 @@ impl Admin {
     /// Deletes the records, so that a new run begins. Running servers restart within their processes, and the others
     /// follow when they meet them. If none runs, only the records in this folder are deleted, and the result is false.
     pub fn new_run(&mut self) -> Result<bool, AdminError> {
-        if self.contacts.clone().iter().any(|address| self.ask(address, Question::NewRun).is_ok()) {
+        if self.contacts.clone().iter().any(|address| self.ask(address, AdminRequest::NewRun).is_ok()) {
             return Ok(true);
         }
         let folders: Vec<_> =
@@ -173,7 +173,7 @@ impl Admin {
         let find =
             |list: &MemberList| list.members.iter().find(|it| it.number == server.0).cloned();
         let last =
-            self.ask_around(|list| find(list).is_some() || list.leader == Some(list.told_by)).pop();
+            self.ask_around(|list| find(list).is_some() || list.leader == Some(list.reported_by)).pop();
         Ok(find(&last.ok_or_else(|| self.nobody_answers())?).map(|member| member.address))
     }
 
@@ -183,7 +183,7 @@ impl Admin {
         while !lists.last().is_some_and(&is_enough)
             && let Some(address) = self.contacts.iter().find(|it| !asked.contains(*it)).cloned()
         {
-            let list = self.ask(&address, Question::List).map(|answer| answer.list);
+            let list = self.ask(&address, AdminRequest::List).map(|answer| answer.list);
             // A new server knows no members at first.
             lists.extend(list.ok().filter(|list| !list.members.is_empty()));
             asked.push(address);
@@ -200,29 +200,29 @@ impl Admin {
             let address = self.contacts[0].clone();
             self.contacts.rotate_left(1);
             match self
-                .ask(&address, Question::Change { change: change.clone(), has_begun })
+                .ask(&address, AdminRequest::Change { change: change.clone(), has_begun })
                 .map(|it| it.status)
             {
-                Ok(Status::Done) => return Ok(()),
-                Ok(Status::Refused(why)) => return Err(AdminError::Refused(why)),
-                Ok(Status::Begun) | Err(Unanswered { may_have_arrived: true }) => has_begun = true,
-                Ok(Status::Later) | Err(_) => {}
+                Ok(AdminStatus::Done) => return Ok(()),
+                Ok(AdminStatus::Refused(why)) => return Err(AdminError::Refused(why)),
+                Ok(AdminStatus::Begun) | Err(Unanswered { may_have_arrived: true }) => has_begun = true,
+                Ok(AdminStatus::Later) | Err(_) => {}
             }
             thread::sleep(ASK_AGAIN_AFTER);
         }
         Err(AdminError::Unavailable(if has_begun {
-            "the change was not committed in time, but it still may be: `granary-tui members` shows what counts".to_owned()
+            "the change was not committed in time, but it still may be: check with `granary-tui members`".to_owned()
         } else {
             "no leader could take the change, and nothing has changed: a majority of the voters must be up".to_owned()
         }))
     }
 
     /// Asks once. The servers that the answer names become contacts, and its leader is asked next.
-    fn ask(&mut self, address: &str, question: Question) -> Result<Answer, Unanswered> {
+    fn ask(&mut self, address: &str, request: AdminRequest) -> Result<AdminReply, Unanswered> {
         let mut stream = socket::connect(address, CONNECT_WITHIN, ANSWER_WITHIN)
             .map_err(|_| Unanswered { may_have_arrived: false })?;
-        let answer = match handshake::call(&mut stream, self.cluster.word, &Call::Admin(question)) {
-            Ok(Welcome::Admin(answer)) => answer,
+        let answer = match handshake::call(&mut stream, self.cluster.word, &Call::Admin(request)) {
+            Ok(CallReply::Admin(answer)) => answer,
             Ok(_) => {
                 self.stranger = Some(address.to_owned());
                 return Err(Unanswered { may_have_arrived: false });
@@ -248,7 +248,7 @@ impl Admin {
     fn nobody_answers(&self) -> AdminError {
         match &self.stranger {
             Some(address) => {
-                AdminError::Refused(format!("the server at {address} has another file `cluster`"))
+                AdminError::Refused(format!("the server at {address} has a different file `cluster`"))
             }
             None => AdminError::Unavailable(format!(
                 "no server answers at {}",

@@ -1,26 +1,26 @@
 //! The event loop of a server process, with group commit. One thread has all sockets, the replica and its files.
 //!
-//! A turn takes everything that has come, and then lets out what follows, in this order:
+//! A turn handles all inputs that have arrived, and then releases their effects in this order:
 //!
 //! 1. The inputs are written to the record.
 //! 2. Messages and replies that need not wait for the disk leave. Followers write while the leader does.
 //! 3. The log is written and synced, once for all saves.
 //! 4. That is recorded too, and what waited for it leaves.
 //!
-//! Nothing is known outside that a record lacks. So the records of all servers hold the cause of everything that anybody
-//! received, also after `kill -9`.
+//! Nothing leaves before its cause is recorded. So the records explain every message and reply that was received, even
+//! after `kill -9`.
 
-use super::admin::Question;
+use super::admin::AdminRequest;
 use super::disk::compaction::Compactor;
 use super::disk::folder::Folder;
 use super::disk::log_file::Staged;
 use super::listener::{self, Listener};
 use super::mailbox::{Mail, Mailbox, in_background};
-use super::peers::handshake::{Call, Caller, Refusal, Welcome};
-use super::peers::links::{self, Links, Verdict};
+use super::peers::handshake::{Call, Caller, CallRefusal, CallReply};
+use super::peers::links::{self, Links, PeerNotice};
 use super::peers::transfer::Received;
 use super::redis::clients::{Backend, Clients};
-use super::replica::{Replica, Surroundings};
+use super::replica::{Replica, Environment};
 use super::{Exit, Options, UPKEEP, membership};
 use crate::ids::{NodeId, Term};
 use anyhow::Result;
@@ -34,7 +34,7 @@ use std::time::{Duration, Instant};
 const EVENTS_MAX: usize = 1024;
 /// Syncs of this size keep a disk busy. If they outrun a snapshot or a follower, they get only a third of the time.
 const LARGE_SYNC_BYTES: usize = 256 << 10;
-/// The disk keeps room for so many times the log's usual length: for the log while a follower catches up, and for the
+/// The disk keeps room for this multiple of the log's usual length: for the log while a follower catches up, and for the
 /// next snapshot.
 const DISK_RESERVE: u64 = 6;
 
@@ -43,7 +43,7 @@ pub struct EventLoop {
     poll: Poll,
     pub mailbox: Mailbox,
     mail: Receiver<Mail>,
-    around: Surroundings,
+    env: Environment,
     folder: Folder,
     replica: Replica,
     compactor: Compactor,
@@ -52,12 +52,12 @@ pub struct EventLoop {
     clients: Clients,
     ticks: Timer,
     upkeeps: Timer,
-    /// The leader, and the trouble with snapshots, that were reported last.
-    told_leader: Option<(NodeId, Term)>,
-    told_trouble: Option<Instant>,
+    /// The leader that was last reported, and the time of the last warning about snapshots.
+    reported_leader: Option<(NodeId, Term)>,
+    warned_at: Option<Instant>,
 }
 
-/// What ends a life of the server.
+/// Why a life of the server ends.
 enum End {
     Exit(Exit),
     NewRun(u64),
@@ -70,7 +70,7 @@ struct Timer {
 }
 
 impl Timer {
-    /// A process that stood still does not make up for the periods that it missed.
+    /// A process that was paused does not make up for the periods that it missed.
     fn fires(&mut self, now: Instant) -> bool {
         let is_due = now >= self.next;
         if is_due {
@@ -84,32 +84,32 @@ impl EventLoop {
     pub fn new(
         (socket, address): (TcpListener, &str),
         (folder, replica): (Folder, Replica),
-        around: Surroundings,
+        env: Environment,
         options: &Options,
     ) -> Result<Self> {
         let poll = Poll::new()?;
         let registry = || poll.registry().try_clone();
         let (mailbox, mail) = Mailbox::new(Waker::new(poll.registry(), listener::WAKER)?);
-        let tools = (registry()?, mailbox.clone(), around.notifier.clone());
-        let links = Links::new(&around.cluster, address, &folder, tools);
+        let tools = (registry()?, mailbox.clone(), env.notifier.clone());
+        let links = Links::new(&env.cluster, address, &folder, tools);
         let listener = Listener::new(
             socket,
-            (around.cluster.word, links.patience()),
+            (env.cluster.word, links.timeout()),
             registry()?,
             mailbox.clone(),
         )?;
-        let (now, tick) = (Instant::now(), Duration::from_millis(around.cluster.tick_ms));
+        let (now, tick) = (Instant::now(), Duration::from_millis(env.cluster.tick_ms));
         Ok(Self {
             compactor: Compactor::new(options.log_bytes),
             clients: Clients::new(listener::clients_max(), options.store_bytes),
             ticks: Timer { period: tick, next: now + tick },
             upkeeps: Timer { period: UPKEEP, next: now },
-            told_leader: None,
-            told_trouble: None,
+            reported_leader: None,
+            warned_at: None,
             poll,
             mailbox,
             mail,
-            around,
+            env,
             folder,
             replica,
             listener,
@@ -121,29 +121,29 @@ impl EventLoop {
     pub fn run(mut self) -> Result<Exit> {
         let mut events = Events::with_capacity(EVENTS_MAX);
         loop {
-            self.links.directory.update(&self.replica, &self.around.cluster);
+            self.links.directory.update(&self.replica, &self.env.cluster);
             let end = self.turn(&mut events)?;
             self.commit()?;
-            self.tell_leader();
+            self.report_leader();
             let Some(end) = end else { continue };
             self.replica.stop();
-            self.let_out();
+            self.flush_output();
             self.folder.note_progress(self.replica.node(), self.replica.recorder.checkpoint());
             match end {
                 End::Exit(exit @ Exit::Refused(_)) => return Ok(exit),
                 End::Exit(exit) => return self.folder.close(exit == Exit::Removed).map(|()| exit),
                 End::NewRun(run) => {
                     self.folder.set_run(run);
-                    self.replica = self.replica.restart(&mut self.folder, &self.around)?;
+                    self.replica = self.replica.restart(&mut self.folder, &self.env)?;
                     self.links.restart(&self.folder);
                     self.upkeeps.next = Instant::now();
-                    self.around.notifier.say(format!("{} begins a new run", self.folder.id()));
+                    self.env.notifier.info(format!("{} begins a new run", self.folder.id()));
                 }
             }
         }
     }
 
-    /// Waits for something to do, and puts all that has come to the replica.
+    /// Waits for something to do, and hands all inputs to the replica.
     fn turn(&mut self, events: &mut Events) -> Result<Option<End>> {
         self.wait(events)?;
         while let Ok(mail) = self.mail.try_recv() {
@@ -155,7 +155,7 @@ impl EventLoop {
         self.links.receive(|arrival, envelope| {
             folder.witness(envelope, replica.node()).map(|()| replica.receive(arrival, envelope))
         })?;
-        self.links.directory.update(&self.replica, &self.around.cluster);
+        self.links.directory.update(&self.replica, &self.env.cluster);
         let now = Instant::now();
         if self.ticks.fires(now) {
             self.tick();
@@ -194,14 +194,14 @@ impl EventLoop {
 
     /// Steps 1 to 4.
     fn commit(&mut self) -> Result<()> {
-        self.let_out();
+        self.flush_output();
         if self.replica.has_unsynced() {
             let (began, is_large) =
                 (Instant::now(), self.replica.log().unsynced() >= LARGE_SYNC_BYTES);
             if let Some(error) = self.replica.sync(&mut self.folder)? {
                 self.on_compaction_failure(&error);
             }
-            self.let_out();
+            self.flush_output();
             if is_large && self.compactor.is_outrun(&self.replica, self.links.reachable()) {
                 std::thread::sleep((2 * began.elapsed()).min(self.ticks.period));
             }
@@ -209,7 +209,7 @@ impl EventLoop {
         Ok(())
     }
 
-    fn let_out(&mut self) {
+    fn flush_output(&mut self) {
         let now = Instant::now();
         self.links.enqueue(&mut self.replica, now);
         self.clients.take_answers(&mut self.replica, &self.links);
@@ -221,7 +221,7 @@ impl EventLoop {
     fn tick(&mut self) {
         self.replica.tick();
         if let Some(learner) = membership::promote(&mut self.replica, &self.links) {
-            self.around.notifier.say(format!("{learner} has caught up, and gets its vote"));
+            self.env.notifier.info(format!("{learner} has caught up, and gets its vote"));
         }
     }
 
@@ -238,13 +238,13 @@ impl EventLoop {
         match mail {
             Mail::Stop => return Ok(Some(End::Exit(Exit::Stopped))),
             Mail::Dialed { peer, life, answer } => {
-                let verdict = self.links.on_dialed(
+                let notice = self.links.on_dialed(
                     (peer, life),
                     answer,
                     &mut self.folder,
                     &mut self.replica,
                 )?;
-                return Ok(verdict.map(|verdict| self.end_of(verdict)));
+                return Ok(notice.map(|notice| self.end_of(notice)));
             }
             Mail::Called(called) => {
                 self.listener.on_handshake_done();
@@ -259,35 +259,35 @@ impl EventLoop {
                 self.install(*received)?;
             }
             Mail::SnapshotReceived(Ok(late)) => in_background(move || drop(late)),
-            Mail::SnapshotReceived(Err(error)) => self.tell_trouble(format!("{error:#}")),
+            Mail::SnapshotReceived(Err(error)) => self.warn_once_a_minute(format!("{error:#}")),
         }
         Ok(None)
     }
 
     fn on_called(&mut self, mut stream: TcpStream, caller: &Caller) -> Result<Option<End>> {
-        let Call::Admin(question) = &caller.call else {
-            let verdict =
+        let Call::Admin(request) = &caller.call else {
+            let notice =
                 self.links.on_called(stream, caller, &mut self.folder, &mut self.replica)?;
-            return Ok(verdict.map(|verdict| self.end_of(verdict)));
+            return Ok(notice.map(|notice| self.end_of(notice)));
         };
-        let welcome = if caller.is_signed {
-            self.links.directory.update(&self.replica, &self.around.cluster);
-            Welcome::Admin(membership::answer(question, &mut self.replica, &self.links))
+        let reply = if caller.is_signed {
+            self.links.directory.update(&self.replica, &self.env.cluster);
+            CallReply::Admin(membership::answer(request, &mut self.replica, &self.links))
         } else {
-            Welcome::Refused(Refusal::OtherCluster)
+            CallReply::Refused(CallRefusal::OtherCluster)
         };
-        let _ = caller.answer(&mut stream, self.around.cluster.word, &welcome);
-        let begins_run = caller.is_signed && *question == Question::NewRun;
+        let _ = caller.answer(&mut stream, self.env.cluster.word, &reply);
+        let begins_run = caller.is_signed && *request == AdminRequest::NewRun;
         Ok(begins_run.then(|| End::NewRun(self.folder.run().saturating_add(1))))
     }
 
-    fn end_of(&mut self, verdict: Verdict) -> End {
-        match verdict {
-            Verdict::Amnesia { found_by, amnesia } => {
+    fn end_of(&mut self, notice: PeerNotice) -> End {
+        match notice {
+            PeerNotice::Amnesia { found_by, amnesia } => {
                 End::Exit(Exit::Refused(self.folder.refuse(found_by, amnesia)))
             }
-            Verdict::Removed => End::Exit(Exit::Removed),
-            Verdict::LaterRun(run) => End::NewRun(run),
+            PeerNotice::Removed => End::Exit(Exit::Removed),
+            PeerNotice::LaterRun(run) => End::NewRun(run),
         }
     }
 
@@ -299,7 +299,7 @@ impl EventLoop {
         self.commit()?;
         let (id, base) = (self.folder.id(), self.replica.node().log().base());
         if base != before {
-            self.around.notifier.say(format!(
+            self.env.notifier.info(format!(
                 "{id} has installed a snapshot up to #{} from {}",
                 base.index, arrival.from
             ));
@@ -310,29 +310,29 @@ impl EventLoop {
 
     fn on_compaction_failure(&mut self, error: &anyhow::Error) {
         self.compactor.on_failure();
-        self.tell_trouble(format!(
+        self.warn_once_a_minute(format!(
             "{} cannot shorten its log, and will try again: {error:#}",
             self.folder.id()
         ));
     }
 
-    /// What fails at every attempt is said once a minute.
-    fn tell_trouble(&mut self, what: String) {
-        if self.told_trouble.is_none_or(|at| at.elapsed() >= Duration::from_secs(60)) {
-            self.told_trouble = Some(Instant::now());
-            self.around.notifier.warn(what);
+    /// A failure that repeats at every attempt must not flood the terminal.
+    fn warn_once_a_minute(&mut self, what: String) {
+        if self.warned_at.is_none_or(|at| at.elapsed() >= Duration::from_secs(60)) {
+            self.warned_at = Some(Instant::now());
+            self.env.notifier.warn(what);
         }
     }
 
-    fn tell_leader(&mut self) {
+    fn report_leader(&mut self) {
         let (id, node) = (self.folder.id(), self.replica.node());
         let Some(now @ (leader, term)) =
             node.leader().map(|leader| (leader, node.hard_state().term))
         else {
             return;
         };
-        if self.told_leader.replace(now) != Some(now) {
-            self.around.notifier.say(if leader == id {
+        if self.reported_leader.replace(now) != Some(now) {
+            self.env.notifier.info(if leader == id {
                 format!("{id} leads term {term}")
             } else {
                 format!("{id} follows {leader}, leader of term {term}")

@@ -13,14 +13,14 @@ use thiserror::Error;
 /// How many of its latest lives a server can prove to descend from.
 pub const LINEAGE_MAX: usize = 64;
 
-/// What a server shows its peers. It stays the same for one life, from a start to the next.
+/// The identity that a server shows its peers. It stays the same for one life, from a start to the next.
 #[derive(Clone, PartialEq, Eq, Debug, Default, Serialize, Deserialize)]
 pub struct Credentials {
     /// A random number, drawn when the folder was created.
     pub folder: u64,
     /// How often the server has started from that folder.
     pub life: u64,
-    /// A random number for each life, the present one first. A restored copy draws other numbers than the original did.
+    /// A random number for each life, the current one first. A restored copy draws different numbers from the original.
     pub lineage: Vec<u64>,
     /// The term and the last index that this life began with. The first version of the handshake does not have them.
     pub began_with: Option<Watermark>,
@@ -62,7 +62,7 @@ impl Watermark {
         *self = Self { term: self.term.max(to.term), index: self.index.max(to.index) };
     }
 
-    /// What a message proves about its sender's disk. Entries that are not committed may still be deleted, so only
+    /// The watermark that a message proves for its sender's disk. Entries that are not committed may still be deleted, so only
     /// committed ones count.
     pub fn proved_by(envelope: &Envelope, commit: Index) -> Self {
         let index = match &envelope.message {
@@ -97,7 +97,7 @@ impl Credentials {
     }
 }
 
-/// The first entry up to `commit` for which a current leader has another term than this node. Raft rules that out,
+/// The first entry up to `commit` for which a current leader has a different term from this node. Raft rules that out,
 /// unless a majority has lost part of its logs.
 pub fn contradiction(node: &RaftNode, commit: Index, envelope: &Envelope) -> Option<Index> {
     if envelope.term < node.hard_state().term {

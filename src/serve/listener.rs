@@ -37,11 +37,11 @@ pub struct Listener {
     /// Connections that have sent nothing yet, and may be clients.
     silent: BTreeMap<usize, Socket>,
     lobby: BTreeMap<usize, Visitor>,
-    /// Those of both that have had an event.
+    /// The connections in `silent` and `lobby` that have had an event.
     woken: Vec<usize>,
     handshakes: usize,
     word: u64,
-    patience: Duration,
+    timeout: Duration,
     registry: Registry,
     mailbox: Mailbox,
 }
@@ -49,7 +49,7 @@ pub struct Listener {
 #[derive(Debug)]
 struct Visitor {
     socket: Socket,
-    /// The error that it gets; `None` once it has.
+    /// The error reply that it is owed; `None` once that is sent.
     refusal: Option<&'static str>,
     upkeeps: u32,
 }
@@ -72,7 +72,7 @@ pub fn clients_max() -> usize {
 impl Listener {
     pub fn new(
         mut socket: TcpListener,
-        (word, patience): (u64, Duration),
+        (word, timeout): (u64, Duration),
         registry: Registry,
         mailbox: Mailbox,
     ) -> io::Result<Self> {
@@ -88,7 +88,7 @@ impl Listener {
             woken,
             handshakes: 0,
             word,
-            patience,
+            timeout,
             registry,
             mailbox,
         })
@@ -98,7 +98,7 @@ impl Listener {
         self.may_accept
     }
 
-    /// Tells whether the event was its own.
+    /// Returns whether the event was for the listener or for a connection that it still holds.
     pub fn on(&mut self, event: &Event) -> bool {
         let token = event.token().0;
         let visitor = self.lobby.get_mut(&token).map(|visitor| &mut visitor.socket);
@@ -111,10 +111,10 @@ impl Listener {
         event.token() == LISTENER
     }
 
-    /// Hands on the connections that have spoken, and accepts new ones.
+    /// Hands on the connections that have sent their first byte, and accepts new ones.
     pub fn work(&mut self, clients: &mut Clients) {
         for token in std::mem::take(&mut self.woken) {
-            self.sort(token, clients);
+            self.classify(token, clients);
         }
         for _ in 0..ACCEPTS_PER_TURN {
             if !self.may_accept {
@@ -168,7 +168,7 @@ impl Listener {
         Ok(())
     }
 
-    fn sort(&mut self, token: usize, clients: &mut Clients) {
+    fn classify(&mut self, token: usize, clients: &mut Clients) {
         let visitor = self.lobby.get(&token);
         let is_refused = visitor.is_some_and(|visitor| visitor.refusal.is_none());
         let socket = self.silent.get(&token).or(visitor.map(|visitor| &visitor.socket));
@@ -196,17 +196,17 @@ impl Listener {
     }
 
     fn shake_hands(&mut self, socket: Socket) {
-        let (word, patience, stream) =
-            (self.word, self.patience, socket.into_blocking(&self.registry));
+        let (word, timeout, stream) =
+            (self.word, self.timeout, socket.into_blocking(&self.registry));
         self.handshakes += 1;
-        let listen = move || {
+        let accept = move || {
             let mut stream = stream?;
-            socket::set_patience(&stream, patience)?;
+            socket::set_timeout(&stream, timeout)?;
             let caller =
-                handshake::listen(&mut socket::Deadline::new(&mut stream, 2 * patience), word)?;
+                handshake::accept(&mut socket::Deadline::new(&mut stream, 2 * timeout), word)?;
             Ok((stream, caller))
         };
-        self.mailbox.spawn(listen, Mail::Called);
+        self.mailbox.spawn(accept, Mail::Called);
     }
 }
 

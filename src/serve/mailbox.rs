@@ -1,7 +1,7 @@
-//! Background work. Whatever blocks for long runs in a thread of its own, and its result wakes the event loop.
+//! Background threads and their mailbox. Work that blocks for long runs in a thread of its own, and its result wakes the event loop.
 
 use super::disk::compaction::Written;
-use super::peers::handshake::{Caller, Welcome};
+use super::peers::handshake::{Caller, CallReply};
 use super::peers::transfer::Received;
 use crate::ids::NodeId;
 use anyhow::Result;
@@ -16,16 +16,16 @@ const STACK_BYTES: usize = 256 << 10;
 
 #[derive(Debug)]
 pub enum Mail {
-    /// A call to a peer has ended, which this life of the server began.
+    /// A call to a peer has ended. `life` is the life of this server that began it.
     Dialed {
         peer: NodeId,
         life: u64,
-        answer: Result<(TcpStream, Welcome)>,
+        answer: Result<(TcpStream, CallReply)>,
     },
     /// A caller has said hello.
     Called(Result<(TcpStream, Caller)>),
     SnapshotWritten(Result<Box<Written>>),
-    /// The transfer of this message has ended, well or not.
+    /// The transfer of this message has succeeded or failed.
     SnapshotSent {
         peer: NodeId,
         life: u64,

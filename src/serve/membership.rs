@@ -1,8 +1,8 @@
 //! Membership changes on the leader's side: the answers to [`super::admin`], and the promotion of learners.
 //!
-//! A question never waits. The caller repeats it until the change is committed, with whichever server leads by then.
+//! A request never waits. The caller repeats it until the change is committed, with whichever server leads by then.
 
-use super::admin::{Answer, Change, Member, MemberList, Question, Status};
+use super::admin::{AdminReply, Change, Member, MemberList, AdminRequest, AdminStatus};
 use super::peers::links::Links;
 use super::replica::Replica;
 use crate::follow::cluster_file::read_address;
@@ -13,25 +13,25 @@ use crate::node::{ChangeKind, MemberChange, RaftNode, Role};
 /// A learner gets its vote when it lacks less than this. The node's own rule counts entries, which may be large.
 const LAG_BYTES_MAX: u64 = 16 << 20;
 
-pub fn answer(question: &Question, replica: &mut Replica, links: &Links) -> Answer {
-    let status = match question {
-        Question::List | Question::NewRun => Status::Done,
-        Question::Change { .. } if replica.node().role() != Role::Leader => Status::Later,
-        Question::Change { change: Change::Lead(to), has_begun } => {
+pub fn answer(request: &AdminRequest, replica: &mut Replica, links: &Links) -> AdminReply {
+    let status = match request {
+        AdminRequest::List | AdminRequest::NewRun => AdminStatus::Done,
+        AdminRequest::Change { .. } if replica.node().role() != Role::Leader => AdminStatus::Later,
+        AdminRequest::Change { change: Change::Lead(to), has_begun } => {
             lead(NodeId(*to), *has_begun, replica, links)
         }
-        Question::Change { .. } if !may_change(replica.node()) => Status::Later,
-        Question::Change { change: Change::Add(id, address), has_begun } => {
+        AdminRequest::Change { .. } if !may_change(replica.node()) => AdminStatus::Later,
+        AdminRequest::Change { change: Change::Add(id, address), has_begun } => {
             add(NodeId(*id), address, *has_begun, replica, links)
         }
-        Question::Change { change: Change::Remove(id), has_begun } => {
+        AdminRequest::Change { change: Change::Remove(id), has_begun } => {
             remove(NodeId(*id), *has_begun, replica, links)
         }
     };
-    Answer { status, list: list(replica.node(), links) }
+    AdminReply { status, list: list(replica.node(), links) }
 }
 
-/// Gives a learner its vote, if one has caught up; tells which.
+/// Gives a learner its vote, if one has caught up; returns that learner.
 pub fn promote(replica: &mut Replica, links: &Links) -> Option<NodeId> {
     let node = replica.node();
     let is_close = |learner: &NodeId| {
@@ -47,7 +47,7 @@ pub fn promote(replica: &mut Replica, links: &Links) -> Option<NodeId> {
     Some(learner)
 }
 
-/// Whether the node would take a change now. Only such changes are put to it, so no refused one adds a server to a run.
+/// Whether the node would take a change now. Only such changes are submitted, so no refused one adds a server to a run.
 fn may_change(node: &RaftNode) -> bool {
     node.role() == Role::Leader
         && node.transferring().is_none()
@@ -55,15 +55,15 @@ fn may_change(node: &RaftNode) -> bool {
         && node.log().term_at(node.commit_index()) == Some(node.hard_state().term)
 }
 
-fn add(id: NodeId, address: &str, has_begun: bool, replica: &mut Replica, links: &Links) -> Status {
+fn add(id: NodeId, address: &str, has_begun: bool, replica: &mut Replica, links: &Links) -> AdminStatus {
     let (members, next) = (replica.node().members().all(), links.directory.next_number());
     let address = match read_address(address) {
         Ok(address) => address,
-        Err(why) => return Status::Refused(why),
+        Err(why) => return AdminStatus::Refused(why),
     };
     let owner = members.iter().find(|member| links.directory.address(*member) == Some(&address));
-    Status::Refused(if has_begun && owner == Some(id) {
-        return Status::Done;
+    AdminStatus::Refused(if has_begun && owner == Some(id) {
+        return AdminStatus::Done;
     } else if members.contains(id) {
         format!("{id} is a member already")
     } else if next.0 > NODES_MAX {
@@ -81,49 +81,49 @@ fn add(id: NodeId, address: &str, has_begun: bool, replica: &mut Replica, links:
         format!("{old} runs an earlier release: upgrade it first")
     } else {
         replica.change_members(MemberChange { what: ChangeKind::Learner, node: id }, Some(address));
-        return Status::Begun;
+        return AdminStatus::Begun;
     })
 }
 
-fn remove(id: NodeId, has_begun: bool, replica: &mut Replica, links: &Links) -> Status {
+fn remove(id: NodeId, has_begun: bool, replica: &mut Replica, links: &Links) -> AdminStatus {
     let node = replica.node();
     let mut voters = node.members().voters;
     voters.remove(id);
     let away = voters.without(links.alive());
     if !node.members().all().contains(id) {
         return if has_begun {
-            Status::Done
+            AdminStatus::Done
         } else {
-            Status::Refused(format!("{id} is not a member"))
+            AdminStatus::Refused(format!("{id} is not a member"))
         };
     }
     if voters.is_empty() {
-        return Status::Refused(format!("{id} is the last voter"));
+        return AdminStatus::Refused(format!("{id} is the last voter"));
     }
     if voters.len() - away.len() < majority_of(voters.len()) {
         let away = away.listed();
-        return Status::Refused(format!(
+        return AdminStatus::Refused(format!(
             "without {id} there would be no majority: the leader cannot reach {away}"
         ));
     }
     if id != node.id() {
         replica.change_members(MemberChange { what: ChangeKind::Remove, node: id }, None);
-        return Status::Begun;
+        return AdminStatus::Begun;
     }
     // A leader that removed itself would leave the others to wait for an election timeout.
     let held = |voter: &NodeId| node.progress(*voter).map(|it| it.match_index);
     if let Some(successor) = voters.without(away).iter().max_by_key(held) {
         replica.transfer(successor);
     }
-    Status::Later
+    AdminStatus::Later
 }
 
-fn lead(to: NodeId, has_begun: bool, replica: &mut Replica, links: &Links) -> Status {
+fn lead(to: NodeId, has_begun: bool, replica: &mut Replica, links: &Links) -> AdminStatus {
     let node = replica.node();
-    Status::Refused(if node.transferring().is_some() {
-        return Status::Later;
+    AdminStatus::Refused(if node.transferring().is_some() {
+        return AdminStatus::Later;
     } else if to == node.id() {
-        return Status::Done;
+        return AdminStatus::Done;
     } else if node.members().learners.contains(to) {
         format!("{to} is a learner, and has no vote yet")
     } else if !node.members().voters.contains(to) {
@@ -134,7 +134,7 @@ fn lead(to: NodeId, has_begun: bool, replica: &mut Replica, links: &Links) -> St
         format!("{to} did not take over in time; {} leads", node.id())
     } else {
         replica.transfer(to);
-        return Status::Begun;
+        return AdminStatus::Begun;
     })
 }
 
@@ -150,7 +150,7 @@ pub fn list(node: &RaftNode, links: &Links) -> MemberList {
             .map(|it| if id == node.id() { 0 } else { last.above(it.match_index) }),
     };
     MemberList {
-        told_by: node.id().0,
+        reported_by: node.id().0,
         leader: node.leader().filter(|leader| alive.contains(*leader)).map(|leader| leader.0),
         members: members.all().iter().map(member).collect(),
     }

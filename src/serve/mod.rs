@@ -53,13 +53,13 @@ use disk::folder::{self, Folder};
 use disk::{cluster_file, log_file::LogFile};
 use event_loop::EventLoop;
 use mailbox::{Mail, Mailbox};
-use replica::{Replica, Surroundings};
+use replica::{Replica, Environment};
 use std::fmt;
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 use std::time::{Duration, SystemTime, UNIX_EPOCH};
 
-/// How often a server looks after its connections, whatever the length of a tick.
+/// The period of housekeeping for connections and files, whatever the length of a tick.
 const UPKEEP: Duration = Duration::from_millis(100);
 /// Where the message about a refused folder points.
 const A_DISK_DIED: &str = "see \"A disk died\" in `granary-tui help servers`";
@@ -72,7 +72,7 @@ pub struct Options {
     pub data: PathBuf,
     pub server: NodeId,
     /// The `HOST:PORT` of every founder, in their order; if empty, three on this machine from port 7001. Like the next
-    /// two, it counts when the cluster is created, and may later be repeated but not changed.
+    /// two, it applies when the cluster is created, and may later be repeated but not changed.
     pub addresses: Vec<String>,
     /// The length of a tick; 100 by default.
     pub tick_ms: Option<u64>,
@@ -157,15 +157,15 @@ impl ServerProcess {
         }
         let log = LogFile::open(&folder, &cluster.setup)?;
         let shown = folder.path.display();
-        notifier.say(format!("{id} listens at {address} and keeps its log in {shown}. Ctrl-C ends it; so does kill -9."));
+        notifier.info(format!("{id} listens at {address} and keeps its log in {shown}. Ctrl-C ends it; so does kill -9."));
         for rule in cluster.setup.rules.off() {
             notifier.warn(format!(
                 "{id} runs without the rule {rule}, as `cluster` says: Raft's promises may not hold"
             ));
         }
-        let around = Surroundings { cluster, record_bytes: options.record_bytes, notifier };
-        let replica = Replica::start(log, &mut folder, &around)?;
-        EventLoop::new((socket, &address), (folder, replica), around, options).map(Self)
+        let env = Environment { cluster, record_bytes: options.record_bytes, notifier };
+        let replica = Replica::start(log, &mut folder, &env)?;
+        EventLoop::new((socket, &address), (folder, replica), env, options).map(Self)
     }
 
     pub fn stopper(&self) -> Stopper {
@@ -189,7 +189,7 @@ impl Stopper {
 struct Notifier(Arc<dyn Fn(Notice) + Send + Sync>);
 
 impl Notifier {
-    fn say(&self, text: String) {
+    fn info(&self, text: String) {
         self.0(Notice::Info(text));
     }
 

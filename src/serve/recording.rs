@@ -23,9 +23,9 @@ use std::path::{Path, PathBuf};
 use std::thread;
 use std::time::Duration;
 
-/// What was recorded less than this ago may still get a cause before it.
+/// Newer inputs are held back, since an earlier input of another server may not be recorded yet.
 const LATE_MS: u64 = 300;
-/// What lacks its cause for longer than this is reported.
+/// An input whose cause is missing for longer than this is reported.
 const MISSING_MS: u64 = 2000;
 /// One call of [`Recording::news`] gives actions that take about this much memory, so that a window stays responsive.
 const NEWS_BYTES: u64 = 16 << 20;
@@ -37,8 +37,8 @@ pub struct Recording {
     /// The number of the run.
     run: u64,
     replayer: Replayer,
-    records: BTreeMap<NodeId, Record>,
-    /// The state before the first input, and whether a play's header can say it.
+    records: BTreeMap<NodeId, OpenRecord>,
+    /// The state before the first input, and whether a play's header can express it.
     first: Option<(Run, bool)>,
     /// When the first server began, in milliseconds since 1970.
     begin_ms: u64,
@@ -48,7 +48,7 @@ pub struct Recording {
 }
 
 #[derive(Debug)]
-struct Record {
+struct OpenRecord {
     reader: RecordReader,
     /// The time of the last frame that was read, in milliseconds since 1970.
     now_ms: u64,
@@ -76,7 +76,7 @@ impl Recording {
         cluster_file::require(data)?;
         let mut records = BTreeMap::new();
         for id in folder::local_servers(data) {
-            records.extend(Record::open(data, id)?.map(|record| (id, record)));
+            records.extend(OpenRecord::open(data, id)?.map(|record| (id, record)));
         }
         // A server that has been down since a new run began still has its record of an earlier one.
         let run = records.values().map(|record| record.reader.run).max().unwrap_or_default();
@@ -151,7 +151,7 @@ impl Recording {
         self.over.as_deref()
     }
 
-    /// What the servers did since the last call, but for the last moment, and which of them are silent. An error: they
+    /// What the servers did since the last call, except for the last moment, and which of them are silent. An error: they
     /// cannot be followed any further.
     pub fn news(&mut self) -> Result<News, String> {
         if let Some(why) = &self.over {
@@ -196,7 +196,7 @@ impl Recording {
         if !go_on(&mut self.replayer) || !self.replay(u64::MAX, &mut go_on)? {
             return Ok(());
         }
-        // A cause is recorded before what follows from it: what waits at a second look too has none.
+        // A cause is recorded before its effect, so an input that still waits at a second look has lost its cause.
         let Some(missing @ (server, _)) = self.replayer.missing() else { return Ok(()) };
         thread::sleep(Duration::from_millis(LATE_MS));
         self.look_again()?;
@@ -229,7 +229,7 @@ impl Recording {
         }
     }
 
-    /// Finds what the records have gained, and those of new servers.
+    /// Finds new frames, and the records of new servers.
     fn look_again(&mut self) -> Result<()> {
         const NEW_RUN: &str = "a new run has begun: open the folder again to see it";
         let nodes: Vec<_> = self.replayer.run().view().nodes().map(NodeView::id).collect();
@@ -237,7 +237,7 @@ impl Recording {
             match self.records.get_mut(&id) {
                 Some(record) if record.reader.is_replaced() => bail!(NEW_RUN),
                 Some(record) => record.reader.look_again()?,
-                None => match Record::open(&self.top, id)? {
+                None => match OpenRecord::open(&self.top, id)? {
                     Some(record) if record.reader.run > self.run => bail!(NEW_RUN),
                     record => self
                         .records
@@ -273,7 +273,7 @@ impl Recording {
     }
 }
 
-impl Record {
+impl OpenRecord {
     fn open(top: &Path, id: NodeId) -> Result<Option<Self>> {
         let reader = RecordReader::open(top.join(id.to_string()).join("record"))?;
         Ok(reader.map(|reader| Self { now_ms: reader.first.at_ms, reader }))
@@ -298,7 +298,7 @@ impl Record {
         Ok(true)
     }
 
-    /// What its server's disk held when it began.
+    /// The server's disk when the record began.
     fn first_disk(&self, cluster: &ClusterSpec) -> Result<Recovered> {
         if self.reader.first.hard_state.term.0 == 0 {
             return Ok(Recovered::default());
@@ -315,7 +315,7 @@ impl Record {
 /// The disk of every server that existed when the run began, as far as it has a record.
 fn first_disks(
     cluster: &ClusterSpec,
-    records: &BTreeMap<NodeId, Record>,
+    records: &BTreeMap<NodeId, OpenRecord>,
 ) -> Result<Vec<Option<Recovered>>> {
     let (mut disks, mut last) = (BTreeMap::new(), cluster.setup.nodes);
     for (id, record) in records {

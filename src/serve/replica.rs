@@ -1,11 +1,11 @@
 //! The replica: a [`Server`] on a real log, with every input recorded. It knows no sockets.
 //!
-//! Inputs only gather their effects. The event loop then calls [`Replica::record`] before anything leaves, and
+//! Inputs only buffer their effects. The event loop then calls [`Replica::record`] before anything leaves, and
 //! [`Replica::sync`] once for all saves.
 
 use super::disk::folder::Folder;
 use super::disk::log_file::{LogFile, Staged};
-use super::disk::recorder::{Opening, Recorder};
+use super::disk::recorder::{NewLife, Recorder};
 use super::identity::Watermark;
 use super::mailbox::in_background;
 use super::{Notifier, now_ms};
@@ -34,9 +34,9 @@ use std::sync::Arc;
 /// Entries in one append, and unanswered appends. Together they are well above what clients may have in flight, so a
 /// follower that is behind gains on them.
 const FLOW: (u64, u64) = (2048, 32);
-/// A batch of `SET`s is put to the server at this size.
+/// A batch of `SET`s is submitted at this size.
 const BATCH_BYTES: usize = 1 << 20;
-/// What a key takes in a snapshot beside its bytes and those of its value.
+/// The overhead of a key in a snapshot.
 const SNAPSHOT_BYTES_PER_KEY: u64 = 33;
 
 #[derive(Debug)]
@@ -70,7 +70,7 @@ impl Host for ProcessHost {
     fn decided(&mut self, _: &[Decision]) {}
 
     fn write(&mut self, number: SaveNumber, save: &Save, _: &RaftNode) -> Result<(), Infallible> {
-        self.log.gather(save);
+        self.log.buffer(save);
         self.pending.push_back(number);
         self.has_output = true;
         Ok(())
@@ -98,27 +98,27 @@ impl Host for ProcessHost {
     }
 }
 
-/// What every life of a server begins with.
+/// The settings that all lives of a server process share.
 #[derive(Debug)]
-pub struct Surroundings {
+pub struct Environment {
     pub cluster: ClusterSpec,
     pub record_bytes: u64,
     pub notifier: Notifier,
 }
 
 impl Replica {
-    /// Begins a life, from a log that was found with so many bytes. It is recorded before any peer can hear of it.
+    /// Begins a life from an opened log. The start is recorded before any peer can hear of it.
     pub fn start(
         (log, recovered, found_bytes): (LogFile, Recovered, u64),
         folder: &mut Folder,
-        around: &Surroundings,
+        env: &Environment,
     ) -> Result<Self> {
-        let (setup, id) = (&around.cluster.setup, folder.id());
+        let (setup, id) = (&env.cluster.setup, folder.id());
         let (hard_state, last, base) =
             (recovered.hard_state, recovered.log.last_index(), recovered.log.base().index);
         folder.begin_life(Watermark { term: hard_state.term.0, index: last.0 })?;
         let start = Start {
-            cluster: around.cluster.to_string(),
+            cluster: env.cluster.to_string(),
             server: id,
             life: folder.credentials().life,
             at_ms: now_ms(),
@@ -129,8 +129,8 @@ impl Replica {
             kept_bytes: log.len(),
         };
         let (run, checkpoint) = (folder.run(), folder.checkpoint().clone());
-        let opening = Opening { folder: &folder.path, start: &start, run, base, checkpoint };
-        let mut recorder = Recorder::open(&opening, around.record_bytes, around.notifier.clone());
+        let life = NewLife { folder: &folder.path, start: &start, run, base, checkpoint };
+        let mut recorder = Recorder::open(&life, env.record_bytes, env.notifier.clone());
         let settings = with_larger_flow(setup.node);
         recorder.push(&Item::Start(Box::new(start)));
         let flow =
@@ -171,14 +171,14 @@ impl Replica {
     }
 
     /// Begins the next life without reading the log again. Everything must be synced.
-    pub fn restart(self, folder: &mut Folder, around: &Surroundings) -> Result<Self> {
+    pub fn restart(self, folder: &mut Folder, env: &Environment) -> Result<Self> {
         let Self { server, host, .. } = self;
         let (hard_state, log) = (server.node.durable_hard_state(), server.node.log().clone());
         let snapshot = server.node.snapshot().cloned();
         in_background(move || drop(server));
         let (recovered, length) =
             (Recovered { hard_state, log, snapshot, ..Recovered::default() }, host.log.len());
-        Self::start((host.log, recovered, length), folder, around)
+        Self::start((host.log, recovered, length), folder, env)
     }
 
     pub fn node(&self) -> &RaftNode {
@@ -197,7 +197,7 @@ impl Replica {
         self.node().role() == Role::Leader
     }
 
-    /// Whether leadership is on its way to another server.
+    /// Whether leadership is being transferred.
     pub fn is_handing_over(&self) -> bool {
         self.server.transfers_waiting() > 0
     }
@@ -219,7 +219,7 @@ impl Replica {
         self.host.has_output = true;
     }
 
-    /// Looks after the files. `reserve`: the bytes that the record must leave free on the disk.
+    /// Housekeeping for the files. `reserve`: the bytes that the record must leave free on the disk.
     pub fn upkeep(&mut self, reserve: u64) {
         self.host.log.trim_if_idle();
         self.recorder.leave_room(reserve);
@@ -242,7 +242,7 @@ impl Replica {
         });
     }
 
-    /// The same for a snapshot, whose file is durable.
+    /// Receives a snapshot whose file is already durable.
     pub fn receive_snapshot(&mut self, arrival: Arrival, envelope: &Envelope, staged: Staged) {
         self.with_staged(staged, |replica| replica.receive(arrival, envelope));
     }
@@ -304,13 +304,13 @@ impl Replica {
         store.memory().held - keys * (BINDING_BYTES as u64 - SNAPSHOT_BYTES_PER_KEY)
     }
 
-    /// A snapshot of all that is applied, if that is more than the last one has.
+    /// A snapshot of the applied state, if that is newer than the last snapshot.
     pub fn snapshot_now(&self) -> Option<Snapshot> {
         let last = self.node().may_cover(self.node().applied_index())?;
         Some(self.server.snapshot_of(last, self.store().clone()).0)
     }
 
-    /// Puts a snapshot whose file is durable in the place of its entries.
+    /// Replaces entries with a snapshot whose file is durable.
     pub fn compact(&mut self, snapshot: Snapshot, staged: Staged) {
         self.recorder.push(&Directive::Snapshot(snapshot.last.index).into());
         self.with_staged(staged, |replica| {
@@ -386,7 +386,7 @@ impl Replica {
     }
 }
 
-/// The defaults of a simulated cluster are small enough to watch. What the file `cluster` sets stays.
+/// The defaults of a simulated cluster are small enough to watch. Values from the file `cluster` are kept.
 fn with_larger_flow(settings: NodeSettings) -> NodeSettings {
     let flow = |settings: NodeSettings| (settings.batch_entries_max, settings.inflight_max);
     let is_default = flow(settings) == flow(NodeSettings::default());

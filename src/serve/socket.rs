@@ -59,21 +59,21 @@ impl Socket {
                 self.is_readable = count == room || self.has_hung_up;
                 Ok(count)
             }
-            Err(error) => nothing(error, &mut self.is_readable),
+            Err(error) => zero_if_blocked(error, &mut self.is_readable),
         }
     }
 
     /// Writes as much as fits; 0 if nothing does.
     pub fn write(&mut self, bytes: &[u8]) -> io::Result<usize> {
-        self.stream.write(bytes).or_else(|error| nothing(error, &mut self.is_writable))
+        self.stream.write(bytes).or_else(|error| zero_if_blocked(error, &mut self.is_writable))
     }
 
     pub fn write_vectored(&mut self, slices: &[IoSlice<'_>]) -> io::Result<usize> {
-        self.stream.write_vectored(slices).or_else(|error| nothing(error, &mut self.is_writable))
+        self.stream.write_vectored(slices).or_else(|error| zero_if_blocked(error, &mut self.is_writable))
     }
 }
 
-fn nothing(error: io::Error, is_ready: &mut bool) -> io::Result<usize> {
+fn zero_if_blocked(error: io::Error, is_ready: &mut bool) -> io::Result<usize> {
     match error.kind() {
         ErrorKind::WouldBlock => *is_ready = false,
         ErrorKind::Interrupted => {}
@@ -113,11 +113,11 @@ pub fn listen(address: &str) -> io::Result<TcpListener> {
     Err(last)
 }
 
-/// A blocking connection, on which no read or write takes longer than `patience`.
+/// A blocking connection, on which no read or write takes longer than `timeout`.
 pub fn connect(
     address: &str,
     within: Duration,
-    patience: Duration,
+    timeout: Duration,
 ) -> io::Result<std::net::TcpStream> {
     let mut last = Err(ErrorKind::AddrNotAvailable.into());
     for address in resolve(address)? {
@@ -125,16 +125,16 @@ pub fn connect(
     }
     let stream = last?;
     stream.set_nodelay(true)?;
-    set_patience(&stream, patience)?;
+    set_timeout(&stream, timeout)?;
     Ok(stream)
 }
 
-pub fn set_patience(stream: &std::net::TcpStream, patience: Duration) -> io::Result<()> {
-    stream.set_read_timeout(Some(patience))?;
-    stream.set_write_timeout(Some(patience))
+pub fn set_timeout(stream: &std::net::TcpStream, timeout: Duration) -> io::Result<()> {
+    stream.set_read_timeout(Some(timeout))?;
+    stream.set_write_timeout(Some(timeout))
 }
 
-/// A blocking connection that cannot be read after a time, however slowly its bytes trickle in.
+/// A blocking connection that cannot be read after a deadline, however slowly its bytes trickle in.
 pub struct Deadline<'a>(&'a mut std::net::TcpStream, Instant);
 
 impl<'a> Deadline<'a> {

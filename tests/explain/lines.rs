@@ -138,7 +138,7 @@ fn losses_of_real_servers_are_not_attributed_to_the_user() {
         why,
     };
     for (fact, since) in [
-        (lost(Loss::Rule), "no connection stands there"),
+        (lost(Loss::Rule), "that link has no connection"),
         (lost(Loss::Dropped), "it never arrived"),
         (Fact::Resumed, "it records its inputs again"),
     ] {

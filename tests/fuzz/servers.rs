@@ -51,7 +51,7 @@ fn any_request_is_answered_or_ends_its_connection() {
         if !is_whole {
             choices.change(&mut bytes);
         }
-        let replies = redis::talk(cluster.address(1), &[&bytes[..], b"PING last\r\n"].concat());
+        let replies = redis::exchange(cluster.address(1), &[&bytes[..], b"PING last\r\n"].concat());
         let in_transaction = replies.ends_with(b"is carried out\r\n");
         assert!(!is_whole || replies.ends_with(b"last\r\n") || in_transaction);
     });
@@ -103,12 +103,12 @@ impl Peer {
         let length = u32::try_from(json.len()).expect("it is short").to_le_bytes();
         let mut bytes = [&length[..], &hasher.finish().to_le_bytes(), &json].concat();
         change(&mut bytes);
-        let mut welcome = Vec::new();
+        let mut reply = Vec::new();
         let _ = stream.write_all(&[&bytes, rest].concat()).and(stream.shutdown(Shutdown::Write));
-        let _ = stream.read_to_end(&mut welcome);
+        let _ = stream.read_to_end(&mut reply);
         ["{\"peer\":", "{\"admin\":"]
             .iter()
-            .any(|it| String::from_utf8_lossy(&welcome).contains(it))
+            .any(|it| String::from_utf8_lossy(&reply).contains(it))
     }
 
     fn assert_that_the_server_runs(&self) {
@@ -154,5 +154,5 @@ fn the_server_survives_any_bytes_on_a_peer_link_or_in_a_snapshot_transfer() {
         peer.call(peer.file.word, &call, |_| {}, &bytes);
     });
     peer.assert_that_the_server_runs();
-    peer.cluster.wait_for_words(1, "s1 did not get the snapshot from s2");
+    peer.cluster.wait_for_output(1, "s1 did not get the snapshot from s2");
 }

@@ -1,4 +1,4 @@
-//! What Redis clients meet: replies byte for byte, the order of commands, redirects and limits.
+//! Redis clients: replies byte for byte, the order of commands, redirects and limits.
 
 use super::cluster::{Cluster, within_patience};
 use super::redis::{self, Answer, Connection};
@@ -8,13 +8,13 @@ fn bytes_of(lines: &[&str]) -> Vec<u8> {
     redis::encode(&lines.iter().map(|line| line.split(' ').collect()).collect::<Vec<Vec<_>>>())
 }
 
-fn talk(cluster: &Cluster, bytes: &[u8]) -> String {
-    String::from_utf8(redis::talk(cluster.address(1), bytes)).expect("it is text")
+fn exchange(cluster: &Cluster, bytes: &[u8]) -> String {
+    String::from_utf8(redis::exchange(cluster.address(1), bytes)).expect("it is text")
 }
 
 /// The replies are those of Redis 8 in cluster mode.
 #[test]
-fn replies_are_those_of_redis() {
+fn replies_match_redis_byte_for_byte() {
     let cluster = Cluster::start(1);
     cluster.set("{k}a", "1");
     let expected = [
@@ -41,17 +41,17 @@ fn replies_are_those_of_redis() {
         ("PING", ""),
     ];
     let (lines, replies): (Vec<_>, String) = expected.into_iter().unzip();
-    assert_eq!(talk(&cluster, &bytes_of(&lines)), replies);
-    assert_eq!(talk(&cluster, b"PING\r\n\r\n*0\r\nping\n"), "+PONG\r\n+PONG\r\n");
-    assert_eq!(talk(&cluster, b"*1\r\n:1\r\n"), "-ERR Protocol error: expected '$', got ':'\r\n");
-    assert_eq!(talk(&cluster, b"*x\r\n"), "-ERR Protocol error: invalid multibulk length\r\n");
+    assert_eq!(exchange(&cluster, &bytes_of(&lines)), replies);
+    assert_eq!(exchange(&cluster, b"PING\r\n\r\n*0\r\nping\n"), "+PONG\r\n+PONG\r\n");
+    assert_eq!(exchange(&cluster, b"*1\r\n:1\r\n"), "-ERR Protocol error: expected '$', got ':'\r\n");
+    assert_eq!(exchange(&cluster, b"*x\r\n"), "-ERR Protocol error: invalid multibulk length\r\n");
 }
 
 #[test]
 fn hello_has_all_fields_and_keeps_the_version() {
     let cluster = Cluster::start(1);
     cluster.set("x", "5");
-    let said = talk(&cluster, &bytes_of(&["HELLO 3", "HELLO", "GET none", "HELLO 2", "GET none"]));
+    let said = exchange(&cluster, &bytes_of(&["HELLO 3", "HELLO", "GET none", "HELLO 2", "GET none"]));
     assert_eq!(said.matches("%7\r\n$6\r\nserver\r\n").count(), 2, "{said}");
     for field in ["$2\r\nid\r\n:", "$4\r\nrole\r\n$6\r\nmaster\r\n", "$7\r\nmodules\r\n*0\r\n"] {
         assert_eq!(said.matches(field).count(), 3, "{said}");
@@ -119,30 +119,30 @@ fn a_request_beyond_a_limit_is_refused_and_the_connection_goes_on() {
 }
 
 #[test]
-fn what_a_web_page_can_send_is_not_carried_out() {
+fn http_requests_and_inline_commands_are_not_carried_out() {
     let cluster = Cluster::start(1);
     cluster.set("x", "5");
     for first in ["POST / HTTP/1.1\r\nHost: localhost\r\n\r\n", "SET x 6\r\n", "PING\r\nDEL x\r\n"]
     {
-        let said = talk(&cluster, &[first.as_bytes(), &bytes_of(&["DEL x"])].concat());
+        let said = exchange(&cluster, &[first.as_bytes(), &bytes_of(&["DEL x"])].concat());
         assert!(said.ends_with("the only inline command is PING; send the others as arrays\r\n"));
     }
     assert_eq!(cluster.ask(&["GET", "x"]), Answer::bulk("5"));
 }
 
 #[test]
-fn a_follower_names_the_leader_and_the_living_or_says_that_the_cluster_is_down() {
+fn a_follower_redirects_to_the_leader_and_lists_live_replicas_or_says_clusterdown() {
     let mut cluster = Cluster::stopped(3);
     cluster.start_again(1);
     cluster.wait_until_it_listens(1);
-    let said = talk(&cluster, &bytes_of(&["SET x 5", "CLUSTER SLOTS", "CLUSTER INFO", "INFO"]));
+    let said = exchange(&cluster, &bytes_of(&["SET x 5", "CLUSTER SLOTS", "CLUSTER INFO", "INFO"]));
     assert!(said.starts_with("-CLUSTERDOWN ") && said.contains("cluster_state:fail"), "{said}");
     assert!(said.contains("\r\ncluster_enabled:1\r\nloading"), "{said}");
     cluster.start_again(2);
     cluster.set("x", "5");
     within_patience(|| {
         cluster.change("lead 2");
-        let said = talk(&cluster, &bytes_of(&["GET x", "CLUSTER SLOTS", "CLUSTER NODES"]));
+        let said = exchange(&cluster, &bytes_of(&["GET x", "CLUSTER SLOTS", "CLUSTER NODES"]));
         let mut expected =
             format!("-MOVED 16287 {}\r\n*1\r\n*4\r\n:0\r\n:16383\r\n", cluster.address(2));
         for server in [2, 1] {
@@ -194,13 +194,13 @@ fn clients_beyond_the_limit_get_an_error_and_leave_descriptors_for_peers() {
     let mut clients: Vec<_> = (0..128).map(|_| served()).collect();
     assert!((0..200).all(|_| ping().0.is_error("ERR max number of clients reached")));
     cluster.start_again(2);
-    cluster.wait_for_words(1, " term ");
+    cluster.wait_for_output(1, " term ");
     clients.pop();
     within_patience(|| cluster.info(1, "role"));
 }
 
 #[test]
-fn clients_that_hoard_memory_are_sent_away_and_others_are_served() {
+fn clients_that_hoard_memory_are_disconnected_and_others_are_served() {
     let cluster = Cluster::start(1);
     cluster.set("x", "5");
     cluster.set("large", &"v".repeat(1 << 20));

@@ -188,7 +188,7 @@ impl Cluster {
         self.run(server, self.command(server));
     }
 
-    /// The same, after something that the shell is told first.
+    /// The same, after a shell command such as `ulimit`.
     pub fn start_after(&mut self, server: usize, words: &str) {
         let command = self.command(server);
         let mut shell = Command::new("sh");
@@ -321,7 +321,7 @@ impl Cluster {
     }
 
     /// Waits until a server has said something.
-    pub fn wait_for_words(&self, server: usize, words: &str) -> String {
+    pub fn wait_for_output(&self, server: usize, words: &str) -> String {
         within_patience(|| Some(self.said(server)).filter(|said| said.contains(words)))
     }
 
@@ -338,7 +338,7 @@ impl Cluster {
     }
 
     /// The program runs the folder, and each log there is that of the real server.
-    pub fn assert_that_records_are_the_run(&self) {
+    pub fn assert_replay_matches_logs(&self) {
         let logs: Vec<_> = (1..=self.servers.len()).map(|server| self.folder(server)).collect();
         let mut command = Command::new(PROGRAM);
         command.arg("run").arg("--quiet").arg(self.top());

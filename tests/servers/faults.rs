@@ -1,15 +1,15 @@
-//! What goes wrong in a server's process: a write that ends in its middle, a pause, and a terminal that closes.
+//! Faults of a server process: a write that fails halfway, a pause, and a terminal that closes.
 
 use super::cluster::{Cluster, signal};
 use super::redis::Answer;
 use std::thread;
 use std::time::Duration;
 
-/// Longer than a server may say nothing before it is told so.
+/// Long enough for a replay to show a server as paused.
 const SILENCE: Duration = Duration::from_millis(2700);
 
 #[test]
-fn a_write_that_ends_in_its_middle_ends_the_server_and_its_next_start_goes_on() {
+fn a_failed_log_write_ends_the_server_and_a_restart_recovers() {
     let mut cluster = Cluster::start(3);
     let follower = cluster.leader() % 3 + 1;
     cluster.kill(follower);
@@ -19,16 +19,16 @@ fn a_write_that_ends_in_its_middle_ends_the_server_and_its_next_start_goes_on() 
         assert_eq!(cluster.ask(&["SET", &number.to_string(), &value]), Answer::simple("OK"));
     }
     assert_eq!(cluster.wait(follower), Some(1));
-    let said = cluster.wait_for_words(follower, " ends: ");
+    let said = cluster.wait_for_output(follower, " ends: ");
     assert!(said.contains("File too large"), "{said}");
     cluster.start_again(follower);
     cluster.wait_until_all_agree();
     cluster.stop();
-    cluster.assert_that_records_are_the_run();
+    cluster.assert_replay_matches_logs();
 }
 
 #[test]
-fn a_process_that_stands_still_is_shown_so_and_loses_nothing() {
+fn a_paused_leader_loses_nothing_and_the_replay_shows_the_pause() {
     let mut cluster = Cluster::start(3);
     assert_eq!(cluster.ask(&["SET", "x", "5"]), Answer::simple("OK"));
     let leader = cluster.process(cluster.leader());
@@ -39,9 +39,9 @@ fn a_process_that_stands_still_is_shown_so_and_loses_nothing() {
     assert_eq!(cluster.ask(&["GET", "x"]), Answer::bulk("5"));
     cluster.wait_until_all_agree();
     cluster.stop();
-    cluster.assert_that_records_are_the_run();
-    let told = cluster.run_records(0, &["--trace"]);
-    assert!(told.contains(" paused -") && told.contains(" resumed -"), "it is not shown");
+    cluster.assert_replay_matches_logs();
+    let printed = cluster.run_records(0, &["--trace"]);
+    assert!(printed.contains(" paused -") && printed.contains(" resumed -"), "it is not shown");
 }
 
 #[test]

@@ -8,12 +8,12 @@ use std::os::unix::fs::PermissionsExt;
 use std::process::Command;
 
 #[test]
-fn a_second_process_on_a_folder_and_other_options_are_refused() {
+fn a_second_process_on_a_folder_and_changed_options_are_refused() {
     let cluster = Cluster::start(1);
     let (code, said) = outcome(&mut cluster.command(1));
     assert!(code == 2 && said.contains("another process has"), "{said}");
     let (code, said) = outcome(cluster.command(1).args(["--seed", "9"]));
-    assert!(code == 2 && said.contains("--seed: this cluster was made with another one"), "{said}");
+    assert!(code == 2 && said.contains("--seed: this cluster was created with a different value"), "{said}");
 }
 
 #[test]
@@ -54,7 +54,7 @@ fn the_file_cluster_may_be_saved_by_any_editor() {
         cluster.wait_until_all_agree_on_something();
     }
     cluster.stop();
-    cluster.assert_that_records_are_the_run();
+    cluster.assert_replay_matches_logs();
     let mistakes = [
         (text.replace("tick 20", "tick fast"), "cluster: line 2: `tick` needs"),
         (
@@ -70,7 +70,7 @@ fn the_file_cluster_may_be_saved_by_any_editor() {
 }
 
 #[test]
-fn a_founder_may_have_a_host_name_and_a_rule_that_is_off_is_said() {
+fn a_founder_may_have_a_host_name_and_a_rule_that_is_off_gets_a_warning() {
     let mut cluster = Cluster::stopped(1);
     fs::create_dir(cluster.top()).expect("a folder can be made");
     let port = cluster.address(1).port();
@@ -80,7 +80,7 @@ fn a_founder_may_have_a_host_name_and_a_rule_that_is_off_is_said() {
     let mut command = Command::new(PROGRAM);
     command.args(["serve", "1", "--data"]).arg(cluster.top());
     cluster.run(1, command);
-    cluster.wait_for_words(1, "s1 runs without the rule vote-survives-crash");
+    cluster.wait_for_output(1, "s1 runs without the rule vote-survives-crash");
     assert_eq!(cluster.ask(&["SET", "x", "5"]), Answer::simple("OK"));
 }
 

@@ -1,4 +1,4 @@
-//! Folders that are not what they were: lost, copied, restored or moved, and edited files `cluster`.
+//! Lost, copied, restored and moved folders, and edited files `cluster`.
 
 use super::cluster::{Cluster, signal};
 use super::redis::Answer;
@@ -96,7 +96,7 @@ fn a_copy_of_an_earlier_life_is_refused_at_every_start() {
     }
     cluster.start_again(1);
     cluster.assert_refused(2, "s1 has found that s2 runs with an old copy of its folder");
-    cluster.wait_for_words(1, "s2 runs with an old copy of its folder");
+    cluster.wait_for_output(1, "s2 runs with an old copy of its folder");
     cluster.stop();
     cluster.assert_refused(2, "as its peers have found");
 }
@@ -112,7 +112,7 @@ fn the_override_does_not_get_a_backup_past_a_peer_that_saw_more() {
     restore(&cluster, follower, &backup);
     start_moved(&mut cluster, follower);
     assert_eq!(cluster.wait(follower), Some(2));
-    cluster.wait_for_words(follower, "runs with an old copy of its folder");
+    cluster.wait_for_output(follower, "runs with an old copy of its folder");
 }
 
 #[test]
@@ -170,7 +170,7 @@ fn a_server_that_sees_a_committed_entry_contradicted_stops() {
     }
     cluster.start_again(witness);
     assert_eq!(cluster.wait(witness), Some(1));
-    cluster.wait_for_words(witness, "which is committed: the cluster has lost acknowledged writes");
+    cluster.wait_for_output(witness, "which is committed: the cluster has lost acknowledged writes");
 }
 
 #[test]
@@ -189,10 +189,10 @@ fn an_edited_list_of_members_is_refused() {
 }
 
 #[test]
-fn a_server_of_another_cluster_is_not_let_in() {
+fn a_server_of_another_cluster_is_refused() {
     let mut cluster = cluster();
     cluster.kill(3);
     cluster.run(3, cluster.command_in(3, &cluster.top().with_file_name("elsewhere")));
-    cluster.wait_for_words(1, "s3 has another file `cluster`");
-    cluster.wait_for_words(3, "s1 has another file `cluster`");
+    cluster.wait_for_output(1, "s3 has a different file `cluster`");
+    cluster.wait_for_output(3, "s1 has a different file `cluster`");
 }

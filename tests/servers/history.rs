@@ -90,7 +90,7 @@ fn the_judge_finds_stale_reads_and_lost_writes() {
 }
 
 #[test]
-fn the_judge_holds_a_pipeline_to_its_order() {
+fn the_judge_rejects_a_pipeline_that_took_effect_out_of_order() {
     use Effect::{Get, Set};
     let pipeline = |first, second| vec![during(1, 2, 0, first), during(1, 2, 0, second)];
     assert!(is_linearizable(&vec![pipeline(Set(7), Get(Some(7)))]));

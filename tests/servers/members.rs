@@ -56,7 +56,7 @@ fn three_become_five_and_the_founders_may_all_leave() {
     for founder in 1..=3 {
         cluster.change(&format!("remove {founder}"));
         assert_eq!(cluster.wait(founder), Some(0));
-        cluster.wait_for_words(founder, "was removed from the cluster, and ends");
+        cluster.wait_for_output(founder, "was removed from the cluster, and ends");
     }
     cluster.assert_refused(1, "s1 was removed from the cluster");
     // From now on, only snapshots have the addresses.
@@ -81,14 +81,14 @@ fn three_become_five_and_the_founders_may_all_leave() {
 }
 
 #[test]
-fn a_server_that_was_removed_while_it_was_down_learns_so_from_any_peer() {
+fn a_server_that_was_removed_while_it_was_down_learns_it_from_any_peer() {
     let mut cluster = Cluster::start(3);
     cluster.wait_until_all_agree_on_something();
     cluster.kill(3);
     cluster.change("remove 3");
     cluster.start_again(3);
     assert_eq!(cluster.wait(3), Some(0));
-    cluster.wait_for_words(3, "s3 was removed from the cluster, and ends");
+    cluster.wait_for_output(3, "s3 was removed from the cluster, and ends");
 }
 
 #[test]
@@ -113,7 +113,7 @@ fn a_new_server_on_another_machine_needs_only_the_file_cluster_and_one_address()
 }
 
 #[test]
-fn changes_that_would_do_harm_are_refused() {
+fn unsafe_and_impossible_changes_of_members_are_refused() {
     let mut cluster = Cluster::start(3);
     cluster.wait_until_all_agree_on_something();
     let (free, taken) = (free_address(), cluster.address(1));
@@ -150,7 +150,7 @@ fn only_somebody_with_the_clusters_file_can_list_or_change_members() {
     {
         let (code, said) =
             outcome(Command::new(PROGRAM).args(words.split(' ')).arg("--data").arg(&elsewhere));
-        assert!(code == 0 || said.contains("has another file `cluster`"), "{said}");
+        assert!(code == 0 || said.contains("has a different file `cluster`"), "{said}");
         assert_eq!(code, 2, "{words}: {said}");
     }
     assert_eq!(cluster.admin("members").1.lines().count(), 2);

@@ -1,5 +1,5 @@
-//! Real servers: processes on this machine, killed at any moment, spoken to as Redis clients do. What they wrote down
-//! is a run, and in it every server has the log that its real one has, byte for byte.
+//! Server processes on this machine, under Redis clients and kills. Their records must replay to the same logs, byte for
+//! byte.
 
 mod clients;
 pub mod cluster;
@@ -20,7 +20,7 @@ use redis::Answer;
 use workload::Workload;
 
 #[test]
-fn what_was_promised_is_there_after_kill_9_and_the_records_are_the_run() {
+fn acknowledged_writes_survive_kill_9_and_the_records_replay_to_the_same_logs() {
     let mut cluster = Cluster::start(3);
     assert_eq!(cluster.ask(&["SET", "x", "5"]), Answer::simple("OK"));
     let leader = cluster.leader();
@@ -35,12 +35,12 @@ fn what_was_promised_is_there_after_kill_9_and_the_records_are_the_run() {
     assert_eq!(cluster.ask(&["GET", "y"]), Answer::bulk("6"));
     cluster.wait_until_all_agree();
     cluster.stop();
-    cluster.assert_that_records_are_the_run();
-    let told = cluster.run_records(0, &["--state"]);
-    assert_eq!(told.matches("kv={y=6}").count(), 3, "{told}");
-    let told = cluster.run_records(0, &["--trace"]);
-    assert!(told.contains(" durable - save="), "{told}");
-    assert!(!told.contains(" sync - on="), "a sync is no switch");
+    cluster.assert_replay_matches_logs();
+    let printed = cluster.run_records(0, &["--state"]);
+    assert_eq!(printed.matches("kv={y=6}").count(), 3, "{printed}");
+    let printed = cluster.run_records(0, &["--trace"]);
+    assert!(printed.contains(" durable - save="), "{printed}");
+    assert!(!printed.contains(" sync - on="), "a sync is no switch");
 }
 
 /// The logs are so short that every round has snapshots, and a server that was down needs one. `GRANARY_KILLS` sets the
@@ -93,5 +93,5 @@ fn histories_are_linearizable_through_kills_pauses_snapshots_and_changes_of_memb
     workload.judge(&cluster);
     cluster.wait_until_all_agree();
     cluster.stop();
-    cluster.assert_that_records_are_the_run();
+    cluster.assert_replay_matches_logs();
 }

@@ -33,9 +33,9 @@ fn a_record_at_its_limit_says_so_and_one_command_begins_a_new_run() {
         assert_eq!(cluster.info(server, "record").as_deref(), Some("on"));
     }
     cluster.stop();
-    let told = cluster.run_records(0, &["--state"]);
-    assert_eq!(told.matches("something=new x=5}").count(), 3, "{told}");
-    assert!(told.contains("from 3 records replay exactly") && !told.contains("limit"), "{told}");
+    let printed = cluster.run_records(0, &["--state"]);
+    assert_eq!(printed.matches("something=new x=5}").count(), 3, "{printed}");
+    assert!(printed.contains("from 3 records replay exactly") && !printed.contains("limit"), "{printed}");
 }
 
 #[test]
@@ -107,9 +107,9 @@ fn a_session_that_follows_servers_reopens_their_folder() {
     let Some(Change::Whole(text)) = simulation.write_down() else { panic!("nothing is written") };
     let file = cluster.folder(1).join("written.play");
     fs::write(&file, text).expect("a file can be written");
-    let told = Cluster::run_file(0, &["--state"], &file);
-    assert!(told.contains("kv={x=5}"), "{told}");
+    let printed = Cluster::run_file(0, &["--state"], &file);
+    assert!(printed.contains("kv={x=5}"), "{printed}");
     fs::remove_file(cluster.top().join("cluster")).expect("a file can be deleted");
-    let told = Cluster::run_file(2, &[], &file);
-    assert!(told.contains("written.play: ") && told.contains("has no file `cluster`"), "{told}");
+    let printed = Cluster::run_file(2, &[], &file);
+    assert!(printed.contains("written.play: ") && printed.contains("has no file `cluster`"), "{printed}");
 }

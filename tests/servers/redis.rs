@@ -1,10 +1,10 @@
-//! As much of a Redis client as the tests need.
+//! A minimal Redis client.
 
 use std::io::{BufRead, BufReader, Error, ErrorKind, Read, Result, Write};
 use std::net::{Shutdown, SocketAddr, TcpStream};
 use std::time::Duration;
 
-/// After this a server that does not answer hangs.
+/// A server that does not answer within this time is taken to hang.
 const PATIENCE: Duration = Duration::from_secs(5);
 
 /// What a server answered.
@@ -83,7 +83,7 @@ pub fn pipeline(address: SocketAddr, lines: &[&str]) -> Vec<Answer> {
 }
 
 /// Sends bytes as they are, and gives all that comes back until the server hangs up.
-pub fn talk(address: SocketAddr, bytes: &[u8]) -> Vec<u8> {
+pub fn exchange(address: SocketAddr, bytes: &[u8]) -> Vec<u8> {
     let mut stream = TcpStream::connect(address).expect("the server listens");
     stream.set_read_timeout(Some(PATIENCE)).expect("a timeout can be set");
     stream.write_all(bytes).expect("it takes what is sent");

@@ -43,21 +43,21 @@ fn with_a_follower_left_behind() -> (Cluster, usize) {
 }
 
 #[test]
-fn a_follower_that_missed_deleted_entries_gets_a_snapshot_also_in_the_run() {
+fn a_follower_that_missed_deleted_entries_gets_a_snapshot_that_the_replay_reproduces() {
     let (mut cluster, follower) = with_a_follower_left_behind();
     cluster.start_again(follower);
-    cluster.wait_for_words(follower, "has installed a snapshot");
+    cluster.wait_for_output(follower, "has installed a snapshot");
     cluster.wait_until_all_agree();
     assert_eq!(cluster.number(follower, "keys"), 301);
     cluster.stop();
-    cluster.assert_that_records_are_the_run();
+    cluster.assert_replay_matches_logs();
 }
 
 #[test]
-fn a_snapshot_that_does_not_fit_on_the_disk_changes_nothing_and_comes_again() {
+fn a_snapshot_that_does_not_fit_on_the_disk_changes_nothing_and_is_sent_again() {
     let (mut cluster, follower) = with_a_follower_left_behind();
     cluster.start_after(follower, "ulimit -f 100");
-    let said = cluster.wait_for_words(follower, "did not get the snapshot");
+    let said = cluster.wait_for_output(follower, "did not get the snapshot");
     assert!(said.contains("log.snapshot-") && said.contains("File too large"), "{said}");
     assert_eq!(cluster.number(follower, "snapshot_index"), 0);
     cluster.kill(follower);
@@ -66,7 +66,7 @@ fn a_snapshot_that_does_not_fit_on_the_disk_changes_nothing_and_comes_again() {
     let is_left_over = |name: &String| name.rsplit('.').next() == Some("tmp");
     within_patience(|| (!files_of(&cluster, follower).iter().any(is_left_over)).then_some(()));
     cluster.stop();
-    cluster.assert_that_records_are_the_run();
+    cluster.assert_replay_matches_logs();
 }
 
 #[test]

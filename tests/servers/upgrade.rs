@@ -31,17 +31,17 @@ fn first_release() -> Cluster {
 }
 
 #[test]
-fn old_folders_start_and_their_records_go_on() {
+fn old_folders_start_and_their_records_continue() {
     let mut cluster = first_release();
-    let told = cluster.run_records(0, &["--state"]);
-    assert_eq!(told.matches("kv={before=1 during=2}").count(), 3, "{told}");
+    let printed = cluster.run_records(0, &["--state"]);
+    assert_eq!(printed.matches("kv={before=1 during=2}").count(), 3, "{printed}");
     (1..=3).for_each(|server| cluster.start_again(server));
     cluster.set("later", "3");
     assert_eq!(cluster.ask(&["GET", "before"]), Answer::bulk("1"));
     cluster.wait_until_all_agree();
     cluster.stop();
-    let told = cluster.run_records(0, &["--state"]);
-    assert_eq!(told.matches("kv={before=1 during=2 later=3}").count(), 3, "{told}");
+    let printed = cluster.run_records(0, &["--state"]);
+    assert_eq!(printed.matches("kv={before=1 during=2 later=3}").count(), 3, "{printed}");
 }
 
 #[test]
@@ -53,8 +53,8 @@ fn old_logs_are_compacted_and_their_records_keep_the_state_that_they_began_with(
         within_patience(|| (cluster.number(server, "snapshot_index") > 0).then_some(()));
     }
     cluster.stop();
-    let told = cluster.run_records(0, &["--state"]);
-    assert_eq!(told.matches("kv={before=1 during=2 k0=").count(), 3, "{told}");
+    let printed = cluster.run_records(0, &["--state"]);
+    assert_eq!(printed.matches("kv={before=1 during=2 k0=").count(), 3, "{printed}");
 }
 
 #[test]

@@ -58,8 +58,8 @@ fn options(args: &ServeArgs) -> Options {
     options
 }
 
-/// Whether SIGHUP is to stop the server cleanly: not under `nohup`, which ignores it. Only Linux tells that without
-/// changing it; elsewhere the signal is left as it is.
+/// Whether SIGHUP is to stop the server cleanly: not under `nohup`, which ignores it. Only Linux lets us check that
+/// without changing it; elsewhere the signal is left as it is.
 fn heeds_hangup() -> bool {
     let status = std::fs::read_to_string("/proc/self/status").unwrap_or_default();
     let ignored = status.lines().find_map(|line| line.strip_prefix("SigIgn:"));
@@ -67,7 +67,7 @@ fn heeds_hangup() -> bool {
     ignored.is_some_and(|mask| mask & (1 << (SIGHUP - 1)) == 0)
 }
 
-/// A server goes on if nobody reads what it says.
+/// A closed standard output must not stop a server.
 fn say(text: &str) {
     let _ = writeln!(std::io::stdout(), "{}", visible(text));
 }
@@ -130,7 +130,7 @@ fn table(list: &MemberList) -> Vec<String> {
     let row = |[server, role, address, lag]: [&str; 4]| {
         format!("{server:6}  {role:8}  {address:width$}  {lag}")
     };
-    let has_leader = list.leader == Some(list.told_by);
+    let has_leader = list.leader == Some(list.reported_by);
     let mut lines = vec![row(["server", "role", "address", "lag"])];
     for member in &list.members {
         let role = match (list.leader == Some(member.number), member.is_voter) {
@@ -144,7 +144,7 @@ fn table(list: &MemberList) -> Vec<String> {
         lines.push(row([&format!("s{}", member.number), role, &member.address, &lag]));
     }
     if !has_leader {
-        lines.push(format!("No leader answers. This is what s{} believes.", list.told_by));
+        lines.push(format!("No leader answers. This is what s{} believes.", list.reported_by));
     }
     lines
 }

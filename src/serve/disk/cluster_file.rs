@@ -1,4 +1,4 @@
-//! The file `cluster` on disk: reading it, and what a new one says.
+//! The file `cluster` on disk: reading, creating, and checking options against it.
 
 use super::files;
 use crate::cluster::Setup;
@@ -19,7 +19,7 @@ pub fn read(top: &Path) -> Result<Option<ClusterSpec>> {
     let Some(bytes) = files::read(&path)? else { return Ok(None) };
     let shown = path.display();
     ensure!(!bytes.contains(&0), "{shown} is not UTF-8 text: save it with that encoding");
-    // Only a comment can have other letters than ASCII.
+    // Only a comment can contain non-ASCII text.
     let cluster = ClusterSpec::read(&String::from_utf8_lossy(&bytes));
     cluster.map(Some).map_err(|why| anyhow!("{shown}: {why}"))
 }
@@ -37,7 +37,7 @@ pub fn propose(options: &Options) -> Result<ClusterSpec> {
     ensure!(addresses.len() as u64 <= NODES_MAX, "--at: a cluster has at most {NODES_MAX} servers");
     for (place, address) in addresses.iter().enumerate() {
         if let Some(twin) = addresses[..place].iter().find(|other| are_same(other, address)) {
-            bail!("--at: two servers cannot have the same address, as {twin} and {address} are");
+            bail!("--at: two servers cannot have the same address, but {twin} and {address} are the same");
         }
     }
     let tick_ms = options.tick_ms.unwrap_or(ClusterFile::default().tick_ms);
@@ -65,7 +65,7 @@ pub fn check(top: &Path, cluster: &ClusterSpec, options: &Options) -> Result<()>
     ];
     if let Some((option, _)) = differences.iter().find(|(_, differs)| *differs) {
         let path = top.join("cluster");
-        bail!("{option}: this cluster was made with another one; {} says which", path.display());
+        bail!("{option}: this cluster was created with a different value, which is in {}", path.display());
     }
     Ok(())
 }

@@ -20,8 +20,8 @@ use std::time::{Duration, Instant};
 const REST_BYTES_MAX: u64 = 12 << 20;
 /// If clients write as fast as the thread, the rest never gets small.
 const ROUNDS_MAX: u32 = 8;
-/// While a follower catches up, compaction waits until the log has so many times its usual length.
-const PATIENCE: u64 = 3;
+/// While a follower catches up, compaction waits until the log has this multiple of its usual length.
+const CATCH_UP_FACTOR: u64 = 3;
 const RETRY_AFTER: Duration = Duration::from_secs(5);
 
 #[derive(Debug)]
@@ -67,18 +67,18 @@ impl Compactor {
     pub fn advance(&mut self, replica: &mut Replica, reachable: NodeSet, mailbox: &Mailbox) {
         let (node, threshold) = (replica.node(), self.threshold(replica));
         let length = replica.log().len();
-        let waits = |index, patience: u64| {
-            length < threshold.saturating_mul(patience) && is_needed(node, reachable, index)
+        let waits = |index, factor: u64| {
+            length < threshold.saturating_mul(factor) && is_needed(node, reachable, index)
         };
         self.stage = match std::mem::replace(&mut self.stage, Stage::Idle) {
             Stage::Idle => {
-                // After many deletes, the last snapshot is what takes the room.
+                // After many deletes, the last snapshot takes most of the disk space.
                 let last = node.snapshot().map_or(0, |snapshot| snapshot.point().length);
                 let is_due = (length >= threshold || last / 2 > threshold)
                     && self.retry_at.is_none_or(|at| at <= Instant::now());
                 if is_due { Stage::Due(node.applied_index()) } else { Stage::Idle }
             }
-            Stage::Due(index) if waits(index, PATIENCE) => Stage::Due(index),
+            Stage::Due(index) if waits(index, CATCH_UP_FACTOR) => Stage::Due(index),
             Stage::Due(_) => begin(replica, mailbox),
             writing @ Stage::Writing(_) => writing,
             // The leader's snapshot has overtaken it.
@@ -89,7 +89,7 @@ impl Compactor {
             Stage::Written(mut written) => {
                 let (from, commit) = (written.log.last, node.commit_index());
                 let rest = node.log().slice(from.next(), commit.above(from), usize::MAX);
-                if waits(written.snapshot.last.index, PATIENCE + 1) {
+                if waits(written.snapshot.last.index, CATCH_UP_FACTOR + 1) {
                     Stage::Written(written)
                 } else if bytes_of(&rest) > REST_BYTES_MAX && written.rounds < ROUNDS_MAX {
                     written.rounds += 1;

@@ -121,18 +121,18 @@ pub fn link_or_copy(from: &Path, to: &Path) -> Result<()> {
     sync_name(to)
 }
 
-/// Deletes the files in a folder whose names are meant.
-pub fn remove_all(folder: &Path, is_meant: impl Fn(&str) -> bool) -> Result<()> {
+/// Deletes the files in a folder whose names match.
+pub fn remove_all(folder: &Path, matches: impl Fn(&str) -> bool) -> Result<()> {
     for entry in fs::read_dir(folder).with_context(cannot("read", folder))? {
         let path = entry.with_context(cannot("read", folder))?.path();
-        if path.file_name().and_then(|name| name.to_str()).is_some_and(&is_meant) {
+        if path.file_name().and_then(|name| name.to_str()).is_some_and(&matches) {
             fs::remove_file(&path).with_context(cannot("delete", &path))?;
         }
     }
     Ok(())
 }
 
-/// Appends to a vector what a file has at an offset, up to `most` bytes; gives how many that was.
+/// Appends up to `most` bytes from an offset of a file to a vector; returns their number.
 pub fn read_at(mut file: &File, offset: u64, most: usize, into: &mut Vec<u8>) -> io::Result<usize> {
     file.seek(SeekFrom::Start(offset))?;
     into.reserve(most);
@@ -176,7 +176,7 @@ impl TempFile {
         sync(&self.file).with_context(cannot("sync", self.path()))
     }
 
-    /// Gives it its name, durably. It must have been synced.
+    /// Renames it to its final name, durably. It must have been synced.
     pub fn keep_as(mut self, path: &Path) -> Result<()> {
         rename(self.path(), path)?;
         self.path = None;

@@ -41,12 +41,12 @@ struct ServerFile {
     is_removed: bool,
     /// Set while the server runs, and so after a crash.
     running: Option<Fingerprint>,
-    /// A peer has found this folder out.
+    /// Why a peer has refused this folder.
     refused: Option<Amnesia>,
     peers: BTreeMap<u64, KnownLife>,
 }
 
-/// The files as the file system knows them. A copy has the same bytes, but another fingerprint.
+/// The files as the file system knows them. A copy has the same bytes, but a different fingerprint.
 #[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
 struct Fingerprint {
     /// The log's inode and time of creation: inodes alone are reused.
@@ -59,7 +59,7 @@ struct Fingerprint {
 
 /// The file `progress`. It only has facts that are durable elsewhere, so it need not be synced: an old one proves less.
 #[derive(Clone, PartialEq, Eq, Debug, Default, Serialize, Deserialize)]
-struct Progress {
+struct ProgressFile {
     folder: u64,
     /// The server's durable term, and the last committed entry on its disk.
     own: Watermark,
@@ -72,8 +72,8 @@ struct Progress {
 pub struct Folder {
     pub path: PathBuf,
     file: ServerFile,
-    progress: Progress,
-    saved_progress: Progress,
+    progress: ProgressFile,
+    saved_progress: ProgressFile,
     progress_file: File,
     /// With a rule of Raft switched off, a disk may lack what its server has promised.
     has_all_rules: bool,
@@ -111,14 +111,14 @@ impl Folder {
             );
         }
         let progress =
-            files::read(&path.join("progress"))?.and_then(|bytes| Progress::read(&bytes));
+            files::read(&path.join("progress"))?.and_then(|bytes| ProgressFile::read(&bytes));
         let folder = file.credentials.folder;
         let progress = progress.filter(|progress| progress.folder == folder).unwrap_or_default();
         // Copies of several folders need not be from the same moment.
-        let known = if moved { Progress::default() } else { progress.clone() };
+        let known = if moved { ProgressFile::default() } else { progress.clone() };
         Ok(Self {
-            progress: Progress { folder, record: progress.record, ..known },
-            saved_progress: Progress::default(),
+            progress: ProgressFile { folder, record: progress.record, ..known },
+            saved_progress: ProgressFile::default(),
             progress_file: files::open(&path.join("progress"))?,
             has_all_rules: cluster.setup.rules.all_hold(),
             path,
@@ -153,7 +153,7 @@ impl Folder {
         &self.progress.record
     }
 
-    /// Begins the next life, with the term and the last index that the log gave back.
+    /// Begins the next life, with the term and the last index that were read from the log.
     pub fn begin_life(&mut self, found: Watermark) -> Result<()> {
         let had = self.progress.own;
         ensure!(
@@ -208,7 +208,7 @@ impl Folder {
         self.save().map(Ok)
     }
 
-    /// A peer has found this folder out. That is final, also if the peer is down at the next start.
+    /// Notes that a peer has refused this folder. That is final, even if the peer is down at the next start.
     pub fn refuse(&mut self, by: NodeId, amnesia: Amnesia) -> String {
         self.file.refused = Some(amnesia);
         // If this cannot be saved, the peer will say it again.
@@ -235,7 +235,7 @@ impl Folder {
         Ok(())
     }
 
-    /// Updates the file `progress`, if there is any.
+    /// Updates the file `progress`, if anything has changed.
     pub fn note_progress(&mut self, node: &RaftNode, record: &Checkpoint) {
         self.progress.record.clone_from(record);
         let index = node.commit_index().min(node.durable_index()).0;
@@ -259,7 +259,7 @@ impl Folder {
     }
 }
 
-impl Progress {
+impl ProgressFile {
     fn read(bytes: &[u8]) -> Option<Self> {
         serde_json::from_slice(frame_at(bytes, 0, 1)?).ok()
     }
@@ -355,7 +355,7 @@ fn pin_cluster(
         bail!("the members in {shown} were edited: {id} has met s{met}, which is not listed");
     }
     if let Some((word, first)) = first {
-        ensure!(word == cluster.word, "{shown} is from another cluster than {}", folder.display());
+        ensure!(word == cluster.word, "{shown} belongs to a different cluster from {}", folder.display());
         ensure!(
             first.len() == now,
             "the members in {shown} were edited: the cluster began with {}, not with {now}. Put the file back, and \

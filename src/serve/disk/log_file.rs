@@ -1,7 +1,7 @@
-//! The write-ahead log in a real file. Its bytes are those of a simulated disk, also after a snapshot has shortened it.
+//! The write-ahead log in a real file. Its bytes are those of a simulated disk, even after a snapshot has shortened it.
 //!
-//! Saves gather, and go out in one write. A save that names a snapshot may replace the file instead, by a [`NewLog`]
-//! that begins behind the snapshot. The snapshot's file is durable first, and the old one is deleted last, so a crash
+//! Saves are buffered, and go out in one write. A save that names a snapshot may instead replace the file with a
+//! [`NewLog`] that begins after it. The snapshot's file is durable first, and the old one is deleted last, so a crash
 //! at any point leaves a log and the snapshot that it names.
 
 use super::files::{self, TempFile, cannot};
@@ -32,27 +32,27 @@ const WRITES_SYNC: bool = cfg!(target_os = "linux");
 /// While small saves keep coming, the file ends in up to this many zeros. A sync that does not change the file's length
 /// need not write its inode, and takes half the time.
 const AHEAD_BYTES: u64 = 256 << 10;
-/// A log's place in the sequence of salts is looked for among so many.
+/// A log's place in the sequence of salts is searched for among this many.
 const SALTS_MAX: usize = 1 << 22;
 
 #[derive(Debug)]
 pub struct LogFile {
     pub path: PathBuf,
     file: File,
-    /// The simulated disk's sequence of salts, behind this file's.
+    /// The simulated disk's sequence of salts, positioned after this file's.
     salts: SeededRng,
     salt: u64,
     hard_state: HardState,
-    gathered: Vec<u8>,
+    buffered: Vec<u8>,
     synced: u64,
     /// Where the zeros end, and the length at the last call of [`Self::trim_if_idle`].
     ahead: u64,
     seen: u64,
     /// The last index of the snapshot that the durable file names.
     base: Index,
-    /// What the next save that names a snapshot will use.
+    /// The files for the next save that names a snapshot.
     staged: Option<Staged>,
-    /// The same, once that save has gathered.
+    /// The same, once that save is buffered.
     named: Option<(SnapshotPoint, Staged)>,
 }
 
@@ -63,7 +63,7 @@ pub struct Staged {
     pub log: Option<NewLog>,
 }
 
-/// A log that begins behind a snapshot, as one save with all entries since. Committed entries can be written ahead.
+/// A log that begins after a snapshot, as one save with all entries since. Committed entries can be written ahead.
 #[derive(Debug)]
 pub struct NewLog {
     file: TempFile,
@@ -74,7 +74,7 @@ pub struct NewLog {
 }
 
 impl LogFile {
-    /// Opens a server's log, or creates it. Gives what it holds, and its length as it was found, without zeros at its end.
+    /// Opens a server's log, or creates it. Returns its content, and its length as it was found, without zeros at its end.
     pub fn open(folder: &Folder, setup: &Setup) -> Result<(Self, Recovered, u64)> {
         let path = folder.path.join("log");
         let file = files::open(&path)?;
@@ -106,14 +106,14 @@ impl LogFile {
         files::remove_all(&folder.path, |name| {
             name.ends_with(TempFile::SUFFIX) || name.starts_with("log.snapshot-") && name != current
         })?;
-        let (file, gathered) = (open_for_saves(&path)?, Vec::new());
+        let (file, buffered) = (open_for_saves(&path)?, Vec::new());
         let log = Self {
             path,
             file,
             salts,
             salt,
             hard_state,
-            gathered,
+            buffered,
             synced,
             ahead: 0,
             seen: synced,
@@ -124,25 +124,25 @@ impl LogFile {
         Ok((log, recovered, found))
     }
 
-    /// The length of the file with all that has gathered.
+    /// The length of the file including buffered saves.
     pub fn len(&self) -> u64 {
-        self.synced + self.gathered.len() as u64
+        self.synced + self.buffered.len() as u64
     }
 
     pub fn unsynced(&self) -> usize {
-        self.gathered.len()
+        self.buffered.len()
     }
 
     pub fn next_salt(&self) -> u64 {
         self.salts.clone().bits()
     }
 
-    /// Sets the files for the snapshot that the next input may save; gives back those that were not used.
+    /// Sets the files for the snapshot that the next input may save; returns those that were not used.
     pub fn stage(&mut self, staged: Option<Staged>) -> Option<Staged> {
         std::mem::replace(&mut self.staged, staged)
     }
 
-    pub fn gather(&mut self, save: &Save) {
+    pub fn buffer(&mut self, save: &Save) {
         let hard_state = save.hard_state.filter(|hard| *hard != self.hard_state);
         let point = save.snapshot.as_ref().map(|snapshot| snapshot.point());
         if hard_state.is_none() && save.entries.is_empty() && point.is_none() {
@@ -153,11 +153,11 @@ impl LogFile {
             self.named = Some((point, self.staged.take().expect("a snapshot is staged first")));
         }
         let mark = SaveMark { own_offset: self.len(), synced: self.synced, salt: self.salt };
-        wal::put_save_behind(&mut self.gathered, mark, hard_state, point, &save.entries);
+        wal::put_save_behind(&mut self.buffered, mark, hard_state, point, &save.entries);
         self.hard_state = hard_state.unwrap_or(self.hard_state);
     }
 
-    /// Makes all that has gathered durable; `log` is what the file then gives back. After an error, the server must end.
+    /// Makes the buffered saves durable; `log` is the log after them. After an error, the server must end.
     /// `Some`: the log could not be shortened, for this reason, and has grown instead.
     pub fn sync(&mut self, log: &RaftLog, folder: &mut Folder) -> Result<Option<anyhow::Error>> {
         let Some((point, Staged { snapshot, log: begun })) = self.named.take() else {
@@ -192,23 +192,23 @@ impl LogFile {
     }
 
     fn append(&mut self) -> Result<()> {
-        if self.gathered.is_empty() {
+        if self.buffered.is_empty() {
             return Ok(());
         }
-        let is_small = (self.gathered.len() as u64) < AHEAD_BYTES / 16;
+        let is_small = (self.buffered.len() as u64) < AHEAD_BYTES / 16;
         if is_small && self.len() > self.ahead && self.synced != self.seen {
             self.ahead = self.len() + AHEAD_BYTES;
             // If the file cannot grow, the write says so.
             let _ = self.file.set_len(self.ahead);
         }
-        let written = self.file.write_all_at(&self.gathered, self.synced);
+        let written = self.file.write_all_at(&self.buffered, self.synced);
         written.with_context(cannot("write", &self.path))?;
         if !WRITES_SYNC {
             files::sync(&self.file).with_context(cannot("sync", &self.path))?;
         }
         self.synced = self.len();
-        self.gathered.clear();
-        self.gathered.shrink_to(BUFFER_BYTES);
+        self.buffered.clear();
+        self.buffered.shrink_to(BUFFER_BYTES);
         Ok(())
     }
 
@@ -242,13 +242,13 @@ impl LogFile {
         // Closing the last handle frees the old file's blocks, which takes time.
         in_background(move || drop(old));
         (self.salt, self.synced, self.ahead) = (self.salts.bits(), new.length, 0);
-        self.gathered.clear();
+        self.buffered.clear();
         Ok(())
     }
 }
 
 impl NewLog {
-    /// Where the hard state stands. It is written last, since it can change until then.
+    /// The offset of the hard state. It is written last, since it can change until then.
     const HARD_STATE_AT: u64 = wal::NEW_FILE_BYTES + wal::MARK_FRAME_BYTES;
 
     pub fn begin(log: &Path, salt: u64, point: SnapshotPoint) -> Result<Self> {
@@ -297,7 +297,7 @@ impl NewLog {
     }
 }
 
-/// What a log held when it had this length.
+/// The content of a log when it had this length.
 pub fn load(path: &Path, length: u64, setup: &Setup) -> Result<Recovered> {
     read(path, length, setup)?.map_or(Ok(Recovered::default()), |it| recovered(path, it))
 }

@@ -1,4 +1,4 @@
-//! Reads a record frame by frame, while its server may still write to it.
+//! The record reader: it reads frame by frame, while the server may still be writing.
 
 use super::files::{self, cannot};
 use crate::follow::directive::Directive;

@@ -22,12 +22,12 @@ use std::path::{Path, PathBuf};
 /// The name of the log that a record began with.
 pub const FIRST_LOG: &str = "record.log";
 /// How long inputs that led to nothing may wait, in milliseconds.
-const GATHERED_MS: u64 = 1000;
+const BUFFERED_MS: u64 = 1000;
 /// Items become a frame at this size. A frame has at most 16 MiB.
-const GATHERED_BYTES: usize = 1 << 20;
-/// Room below the limit for the frame that says so.
+const BUFFERED_BYTES: usize = 1 << 20;
+/// Room below the limit for the final frame.
 const END_BYTES: u64 = 128;
-/// The disk's free space is looked at when the record has grown by this much.
+/// The disk's free space is checked when the record has grown by this much.
 const SPACE_CHECK_BYTES: u64 = 64 << 10;
 
 /// How far a record is known to be whole, so that a start only reads what follows.
@@ -60,7 +60,7 @@ pub struct Recorder {
 }
 
 /// The life that begins, as far as its record is concerned.
-pub struct Opening<'a> {
+pub struct NewLife<'a> {
     pub folder: &'a Path,
     pub start: &'a Start,
     pub run: u64,
@@ -81,9 +81,9 @@ pub fn delete(folder: &Path) -> Result<()> {
 
 impl Recorder {
     /// Opens a record behind its last whole frame, or begins one.
-    pub fn open(opening: &Opening<'_>, limit: u64, notifier: Notifier) -> Self {
+    pub fn open(life: &NewLife<'_>, limit: u64, notifier: Notifier) -> Self {
         let mut recorder = Self {
-            path: opening.folder.join("record"),
+            path: life.folder.join("record"),
             file: None,
             checkpoint: Checkpoint::default(),
             limit,
@@ -91,13 +91,13 @@ impl Recorder {
             items: Vec::new(),
             frame: Vec::new(),
             ticks: 0,
-            last_ms: opening.start.at_ms,
+            last_ms: life.start.at_ms,
             notifier,
         };
         let reader = RecordReader::open(recorder.path.clone());
-        let opened = reader.and_then(|reader| match reader.filter(|it| it.run == opening.run) {
-            Some(reader) => recorder.resume(reader, opening),
-            None => recorder.begin(opening).map(|()| None),
+        let opened = reader.and_then(|reader| match reader.filter(|it| it.run == life.run) {
+            Some(reader) => recorder.resume(reader, life),
+            None => recorder.begin(life).map(|()| None),
         });
         if let Some(why) = opened.unwrap_or_else(|error| Some(format!("{error:#}"))) {
             recorder.end(why);
@@ -106,16 +106,16 @@ impl Recorder {
         recorder
     }
 
-    fn begin(&mut self, opening: &Opening<'_>) -> Result<()> {
-        delete(opening.folder)?;
-        if opening.start.hard_state.term.0 > 0 {
-            keep_first_log(opening)?;
+    fn begin(&mut self, life: &NewLife<'_>) -> Result<()> {
+        delete(life.folder)?;
+        if life.start.hard_state.term.0 > 0 {
+            keep_first_log(life)?;
         }
         let file = files::open(&self.path)?;
         file.write_all_at(&HEADER, 0).with_context(cannot("write", &self.path))?;
         self.file = Some(file);
         (self.checkpoint.began_ms, self.checkpoint.length) =
-            (opening.start.at_ms, HEADER.len() as u64);
+            (life.start.at_ms, HEADER.len() as u64);
         Ok(())
     }
 
@@ -123,22 +123,22 @@ impl Recorder {
     fn resume(
         &mut self,
         mut reader: RecordReader,
-        opening: &Opening<'_>,
+        life: &NewLife<'_>,
     ) -> Result<Option<String>> {
         let lacks_end = Some("it lacks its end, as after a power cut".to_owned());
         let known = &mut self.checkpoint;
         // The first release kept no checkpoint, and took the first state from the live log.
         known.began_ms = reader.first.at_ms;
-        if opening.checkpoint.began_ms == known.began_ms {
-            *known = opening.checkpoint.clone();
+        if life.checkpoint.began_ms == known.began_ms {
+            *known = life.checkpoint.clone();
             if known.ended.is_some() || !reader.skip_to(known.length) {
                 return Ok(known.ended.clone().or(lacks_end));
             }
         } else if reader.first.hard_state.term.0 > 0
-            && opening.base == Index::ZERO
-            && !opening.folder.join(FIRST_LOG).exists()
+            && life.base == Index::ZERO
+            && !life.folder.join(FIRST_LOG).exists()
         {
-            keep_first_log(opening)?;
+            keep_first_log(life)?;
         }
         while let Some(frame) = reader.next()? {
             let starts = frame.items.iter().filter(|item| matches!(item, Item::Start(_)));
@@ -155,10 +155,10 @@ impl Recorder {
         self.file = Some(file);
         let settings =
             |start: &Start| ClusterSpec::read(&start.cluster).map(|it| (it.tick_ms, it.setup));
-        Ok(if opening.start.kept_bytes > known.log_bytes {
+        Ok(if life.start.kept_bytes > known.log_bytes {
             lacks_end
         } else {
-            let is_changed = settings(&reader.first) != settings(opening.start);
+            let is_changed = settings(&reader.first) != settings(life.start);
             is_changed.then(|| "the settings in `cluster` have changed".to_owned())
         })
     }
@@ -184,14 +184,14 @@ impl Recorder {
     }
 
     pub fn is_large(&self) -> bool {
-        self.items.len() >= GATHERED_BYTES
+        self.items.len() >= BUFFERED_BYTES
     }
 
     pub fn is_overdue(&self) -> bool {
-        now_ms().abs_diff(self.last_ms) >= GATHERED_MS
+        now_ms().abs_diff(self.last_ms) >= BUFFERED_MS
     }
 
-    /// Writes what has gathered; what follows from it makes the log this long.
+    /// Writes the buffered items. `log_bytes` is the length of the log after their effects.
     pub fn flush(&mut self, log_bytes: u64) {
         self.push_ticks();
         if self.items.is_empty() {
@@ -255,10 +255,10 @@ impl Recorder {
 }
 
 /// A log only grows until it is replaced as a whole, so a second name keeps it as it is now.
-fn keep_first_log(opening: &Opening<'_>) -> Result<()> {
-    let [from, to] = ["log", FIRST_LOG].map(|name| opening.folder.join(name));
-    if opening.base > Index::ZERO {
-        let [from, to] = [&from, &to].map(|log| snapshot_file::path(log, opening.base));
+fn keep_first_log(life: &NewLife<'_>) -> Result<()> {
+    let [from, to] = ["log", FIRST_LOG].map(|name| life.folder.join(name));
+    if life.base > Index::ZERO {
+        let [from, to] = [&from, &to].map(|log| snapshot_file::path(log, life.base));
         files::link_or_copy(&from, &to)?;
     }
     files::link_or_copy(&from, &to)

@@ -1,6 +1,6 @@
-//! The two ends of a connection that carries messages one way: `number u64 | frame`, where number 0 is a pulse.
+//! The two ends of a connection that carries messages one way: `number u64 | frame`, where number 0 is a keepalive.
 //!
-//! The receiver sends single bytes back as its pulse. So each end learns that the other is gone within an election
+//! The receiver sends single bytes back as its keepalive. So each end learns that the other is gone within an election
 //! timeout, however long TCP would go on retransmitting.
 
 use crate::follow::Arrival;
@@ -22,13 +22,13 @@ const BUFFER_BYTES: usize = 128 << 10;
 const TURN_BYTES: usize = 6 << 20;
 const NUMBER_BYTES: usize = size_of::<u64>();
 
-/// What both ends have.
+/// The state that both kinds of connection share.
 #[derive(Debug)]
 pub struct Endpoint {
     pub socket: Socket,
     /// The peer's life.
     pub life: u64,
-    /// The peer is of the first release, which neither sends nor expects pulses.
+    /// The peer is of the first release, which neither sends nor expects keepalives.
     pub is_legacy: bool,
     /// Periods of upkeep since the peer was heard.
     pub silent: u32,
@@ -41,7 +41,7 @@ pub struct Outbound {
     queue: VecDeque<(u64, Envelope)>,
     bytes: Vec<u8>,
     written: usize,
-    /// Since when the queue has had only what may be held, and how many bytes of entries that is.
+    /// While the queue has only appends that may wait: since when, and the bytes of their entries.
     held: Option<(Instant, u64)>,
 }
 
@@ -74,7 +74,7 @@ impl Outbound {
         }
     }
 
-    pub fn pulse(&mut self) {
+    pub fn keepalive(&mut self) {
         if self.bytes.is_empty() {
             self.bytes.extend([0; NUMBER_BYTES]);
         }
@@ -88,7 +88,7 @@ impl Outbound {
             .then(|| held.map_or(now, |(since, _)| since + HOLD))
     }
 
-    /// Writes what is due, and reads the peer's pulses.
+    /// Writes what is due, and reads the peer's keepalives.
     pub fn flush(&mut self, now: Instant) -> io::Result<()> {
         while self.end.socket.is_readable {
             if self.end.socket.read(&mut Vec::with_capacity(64))? > 0 {
@@ -165,8 +165,8 @@ impl Inbound {
         }
     }
 
-    pub fn pulse(&mut self) {
-        // If the connection is gone, reading tells.
+    pub fn keepalive(&mut self) {
+        // If the connection is gone, the next read finds out.
         let _ = self.end.socket.write(&[0]);
     }
 

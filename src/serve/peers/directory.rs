@@ -12,16 +12,16 @@ use std::sync::Arc;
 pub struct Directory {
     /// Every server that the file `cluster`, the snapshot or the log names, removed ones included.
     addresses: Addresses,
-    /// What callers have said of themselves.
-    hearsay: Addresses,
+    /// The addresses that callers gave for themselves.
+    announced: Addresses,
     /// The servers whose removal is applied here. Their numbers are never used again.
     pub removed: NodeSet,
-    /// What it was made from: the last change in the log, the snapshot, and the members that are applied.
+    /// The state that it was built from: the last change in the log, the snapshot, and the members that are applied.
     made_from: Option<(Option<LogPosition>, Index, Members)>,
 }
 
 impl Directory {
-    /// Follows the log; tells whether anything may have changed.
+    /// Follows the log; returns whether anything may have changed.
     pub fn update(&mut self, replica: &Replica, cluster: &ClusterSpec) -> bool {
         let (node, log) = (replica.node(), replica.node().log());
         let position = |index| Some(LogPosition { index, term: log.term_at(index)? });
@@ -42,19 +42,19 @@ impl Directory {
         true
     }
 
-    pub fn hear_of(&mut self, server: NodeId, address: &str) {
+    pub fn note_announced(&mut self, server: NodeId, address: &str) {
         if !address.is_empty() {
-            self.hearsay.insert(server, address.into());
+            self.announced.insert(server, address.into());
         }
     }
 
     pub fn address(&self, server: NodeId) -> Option<&Arc<str>> {
-        self.addresses.get(&server).or_else(|| self.hearsay.get(&server))
+        self.addresses.get(&server).or_else(|| self.announced.get(&server))
     }
 
     /// The servers that may take part, as far as is known here.
     pub fn servers(&self) -> NodeSet {
-        let known = self.addresses.keys().chain(self.hearsay.keys());
+        let known = self.addresses.keys().chain(self.announced.keys());
         known.copied().collect::<NodeSet>().without(self.removed)
     }
 

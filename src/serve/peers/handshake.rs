@@ -4,14 +4,14 @@
 //!  caller:   magic, nonce
 //!  listener: nonce
 //!  caller:   call, signed with the word and the listener's nonce
-//!  listener: welcome or refusal, signed with the word and the caller's nonce
+//!  listener: acceptance or refusal, signed with the word and the caller's nonce
 //! ```
 //!
 //! The first version was one unsigned hello each way. It is still spoken with peers that have not been upgraded, so
 //! that a cluster can be upgraded one server at a time. All of this blocks, and runs in threads.
 
 use crate::log::codec::{DecodeError, Reader, Writer};
-use crate::serve::admin::{Answer, Question};
+use crate::serve::admin::{AdminReply, AdminRequest};
 use crate::serve::disk::files::random;
 use crate::serve::identity::{Amnesia, Credentials};
 use serde::de::DeserializeOwned;
@@ -27,7 +27,7 @@ const LEGACY_MAGIC: [u8; 8] = *b"\0GRAN\x01\0\0";
 const OPENING_BYTES: usize = 53;
 const SIGNED_BYTES_MAX: u32 = 64 << 10;
 
-/// A server that calls another one, or answers.
+/// How a server introduces itself, as caller or as listener.
 #[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
 pub struct Hello {
     pub from: u64,
@@ -49,7 +49,7 @@ pub enum Call {
     Link(Hello),
     /// A snapshot's file follows.
     Snapshot(Hello, SnapshotOffer),
-    Admin(Question),
+    Admin(AdminRequest),
 }
 
 /// An `InstallSnapshot` message without its snapshot.
@@ -66,19 +66,19 @@ pub struct SnapshotOffer {
     pub crc: u32,
 }
 
-/// A listener's answer.
+/// The listener's reply to a [`Call`].
 #[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
-pub enum Welcome {
+pub enum CallReply {
     Peer(Hello),
-    Admin(Answer),
-    Refused(Refusal),
+    Admin(AdminReply),
+    Refused(CallRefusal),
 }
 
-/// Why a server does not talk to another one.
+/// Why a server refuses a connection from another one.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
-pub enum Refusal {
+pub enum CallRefusal {
     OtherCluster,
     /// The call was meant for another server, or another life.
     WrongReceiver,
@@ -88,7 +88,7 @@ pub enum Refusal {
     LaterRun(u64),
 }
 
-/// A caller that waits for its answer.
+/// A caller that is waiting for its reply.
 #[derive(Debug)]
 pub struct Caller {
     pub call: Call,
@@ -99,7 +99,7 @@ pub struct Caller {
 }
 
 /// Calls a server. [`ErrorKind::Unsupported`]: it hung up on the opening, as one of the first version does.
-pub fn call(stream: &mut (impl Read + Write), word: u64, call: &Call) -> io::Result<Welcome> {
+pub fn call(stream: &mut (impl Read + Write), word: u64, call: &Call) -> io::Result<CallReply> {
     let nonce = random();
     let mut opening = [MAGIC, nonce.to_le_bytes()].concat();
     opening.resize(OPENING_BYTES, 0);
@@ -108,19 +108,19 @@ pub fn call(stream: &mut (impl Read + Write), word: u64, call: &Call) -> io::Res
         if error.kind() == ErrorKind::UnexpectedEof { ErrorKind::Unsupported.into() } else { error }
     })?;
     stream.write_all(&signed(call, word, theirs)?)?;
-    let (welcome, is_signed) = read_signed(stream, word, nonce)?;
-    Ok(if is_signed { welcome } else { Welcome::Refused(Refusal::OtherCluster) })
+    let (reply, is_signed) = read_signed(stream, word, nonce)?;
+    Ok(if is_signed { reply } else { CallReply::Refused(CallRefusal::OtherCluster) })
 }
 
 /// Calls a server of the first version. Its refusals are not signed, so they are not taken for a verdict.
-pub fn call_legacy(stream: &mut (impl Read + Write), hello: &Hello) -> io::Result<Welcome> {
+pub fn call_legacy(stream: &mut (impl Read + Write), hello: &Hello) -> io::Result<CallReply> {
     stream.write_all(&legacy_bytes(hello, 0))?;
     let (theirs, verdict) = read_legacy(&read_array(stream)?)?;
-    Ok(if verdict == 0 { Welcome::Peer(theirs) } else { Welcome::Refused(Refusal::OtherCluster) })
+    Ok(if verdict == 0 { CallReply::Peer(theirs) } else { CallReply::Refused(CallRefusal::OtherCluster) })
 }
 
 /// Reads a caller's hello.
-pub fn listen(stream: &mut (impl Read + Write), word: u64) -> io::Result<Caller> {
+pub fn accept(stream: &mut (impl Read + Write), word: u64) -> io::Result<Caller> {
     let opening: [u8; OPENING_BYTES] = read_array(stream)?;
     let Some(theirs) = opening.strip_prefix(&MAGIC).and_then(<[u8]>::first_chunk) else {
         return Ok(Caller {
@@ -141,10 +141,10 @@ impl Caller {
     }
 
     /// Sends the answer, in the caller's version. It is short enough never to block.
-    pub fn answer(&self, stream: &mut impl Write, word: u64, welcome: &Welcome) -> io::Result<()> {
-        let bytes = match (self.nonce, welcome, &self.call) {
-            (Some(nonce), ..) => signed(welcome, word, nonce)?,
-            (None, Welcome::Peer(hello), _) => legacy_bytes(hello, 0),
+    pub fn answer(&self, stream: &mut impl Write, word: u64, reply: &CallReply) -> io::Result<()> {
+        let bytes = match (self.nonce, reply, &self.call) {
+            (Some(nonce), ..) => signed(reply, word, nonce)?,
+            (None, CallReply::Peer(hello), _) => legacy_bytes(hello, 0),
             // The caller's own checksum goes back: a stranger must not learn the right one.
             (None, _, Call::Link(theirs)) => {
                 legacy_bytes(&Hello { from: theirs.to, to: theirs.from, ..theirs.clone() }, 1)
@@ -199,7 +199,7 @@ fn legacy_bytes(hello: &Hello, verdict: u8) -> Vec<u8> {
     bytes
 }
 
-/// A hello of the first version, and its verdict: 0 is a welcome.
+/// A hello of the first version, and its verdict: 0 means accepted.
 fn read_legacy(bytes: &[u8; OPENING_BYTES]) -> io::Result<(Hello, u8)> {
     let rest = bytes.strip_prefix(&LEGACY_MAGIC).ok_or(ErrorKind::InvalidData)?;
     let read = |mut reader: Reader<'_>| -> Result<_, DecodeError> {

@@ -1,6 +1,6 @@
 //! The links of one server to its peers: dialling, numbering messages, and replacing connections that have gone silent.
 //!
-//! What is sent while no connection stands is lost, as Raft allows. Messages are numbered all the same, so that a record
+//! Messages to a peer without a connection are lost, as Raft allows. Messages are numbered all the same, so that a record
 //! can say which of them arrived. [`admission`] decides who may connect.
 
 mod admission;
@@ -8,7 +8,7 @@ mod admission;
 use super::connection::{Inbound, Outbound};
 use super::directory::Directory;
 use super::handshake::{self, Call, Hello, SnapshotOffer};
-use super::transfer::{self, Lease};
+use super::transfer::{self, TransferGuard};
 use crate::follow::cluster_file::ClusterSpec;
 use crate::follow::directive::Directive;
 use crate::follow::{Arrival, Item};
@@ -29,7 +29,7 @@ use std::io::ErrorKind;
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 
-pub use admission::Verdict;
+pub use admission::PeerNotice;
 
 /// Tokens below this one are those of links: two for each server.
 #[expect(clippy::cast_possible_truncation, reason = "it is a small number")]
@@ -43,16 +43,16 @@ const CONNECT_MIN: Duration = Duration::from_millis(300);
 pub struct Links {
     pub directory: Directory,
     peers: BTreeMap<NodeId, Peer>,
-    /// This life's hello, to whoever.
+    /// This life's hello, without a receiver.
     me: Hello,
     word: u64,
     /// How long a connection may be silent.
-    patience: Duration,
+    timeout: Duration,
     upkeeps: u32,
     /// The followers whose answers complete a majority.
     needed: NodeSet,
     /// Kept while a snapshot is being received. A newer one ends the transfer.
-    receiving: Lease,
+    receiving: TransferGuard,
     registry: Registry,
     mailbox: Mailbox,
     notifier: Notifier,
@@ -69,8 +69,8 @@ struct Peer {
     /// The life and the number of the last message from there, and of the last snapshot.
     heard: (u64, u64),
     heard_snapshot: (u64, u64),
-    sending: Option<(SnapshotOffer, Lease)>,
-    /// What was last said to be wrong with it.
+    sending: Option<(SnapshotOffer, TransferGuard)>,
+    /// The last warning about it.
     complaint: Option<String>,
 }
 
@@ -99,10 +99,10 @@ impl Links {
             peers: BTreeMap::new(),
             me,
             word: cluster.word,
-            patience: Duration::from_millis(timeout).max(SILENCE_MIN),
+            timeout: Duration::from_millis(timeout).max(SILENCE_MIN),
             upkeeps: 0,
             needed: NodeSet::EMPTY,
-            receiving: Lease::default(),
+            receiving: TransferGuard::default(),
             registry,
             mailbox,
             notifier,
@@ -113,18 +113,18 @@ impl Links {
     pub fn restart(&mut self, folder: &Folder) {
         (self.me.credentials, self.me.run) = (folder.credentials().clone(), folder.run());
         self.peers.clear();
-        self.receiving = Lease::default();
+        self.receiving = TransferGuard::default();
     }
 
     pub fn id(&self) -> NodeId {
         NodeId(self.me.from)
     }
 
-    pub fn patience(&self) -> Duration {
-        self.patience
+    pub fn timeout(&self) -> Duration {
+        self.timeout
     }
 
-    /// The peers that a connection goes to.
+    /// The peers to which there is an outbound connection.
     pub fn reachable(&self) -> NodeSet {
         self.peers_where(|peer| peer.outbound.is_some())
     }
@@ -141,8 +141,8 @@ impl Links {
         self.peers_where(|peer| peer.outbound.as_ref().is_some_and(|it| it.end.is_legacy))
     }
 
-    fn peers_where(&self, is_so: impl Fn(&Peer) -> bool) -> NodeSet {
-        self.peers.iter().filter(|(_, peer)| is_so(peer)).map(|(id, _)| *id).collect()
+    fn peers_where(&self, matches: impl Fn(&Peer) -> bool) -> NodeSet {
+        self.peers.iter().filter(|(_, peer)| matches(peer)).map(|(id, _)| *id).collect()
     }
 
     pub fn on(&mut self, event: &Event) {
@@ -246,7 +246,7 @@ impl Links {
             );
             return false;
         }
-        let (call, lease) = (Call::Snapshot(self.hello(to), offer), Lease::default());
+        let (call, guard) = (Call::Snapshot(self.hello(to), offer), TransferGuard::default());
         let (peer, number) = (self.peers.entry(to).or_default(), offer.number);
         let is_running =
             peer.sending.as_ref().is_some_and(|(it, _)| SnapshotOffer { number, ..*it } == offer);
@@ -254,11 +254,11 @@ impl Links {
             return false;
         };
         // The receiver syncs as it goes, which may take longer than a heartbeat would.
-        let (word, patience, watch) = (self.word, 3 * self.patience, lease.watch());
-        peer.sending = Some((offer, lease));
+        let (word, timeout, watch) = (self.word, 3 * self.timeout, guard.watch());
+        peer.sending = Some((offer, guard));
         let life = self.me.credentials.life;
         self.mailbox.spawn(
-            move || transfer::send((&address, word, patience), &call, &snapshot, watch),
+            move || transfer::send((&address, word, timeout), &call, &snapshot, watch),
             move |_| Mail::SnapshotSent { peer: to, life, number },
         );
         true
@@ -279,12 +279,12 @@ impl Links {
         }
     }
 
-    /// Sends pulses, closes silent connections and those of removed servers, and dials where there is none.
+    /// Sends keepalives, closes silent connections and those of removed servers, and dials where there is none.
     pub fn upkeep(&mut self, replica: &mut Replica, folder: &Folder, now: Instant) {
         let limit =
-            u32::try_from(self.patience.as_millis() / UPKEEP.as_millis()).unwrap_or(u32::MAX);
+            u32::try_from(self.timeout.as_millis() / UPKEEP.as_millis()).unwrap_or(u32::MAX);
         self.upkeeps = self.upkeeps.wrapping_add(1);
-        let is_pulse_due = self.upkeeps.is_multiple_of(limit / 3);
+        let is_keepalive_due = self.upkeeps.is_multiple_of(limit / 3);
         for (id, peer) in &mut self.peers {
             let is_over = |end: &mut super::connection::Endpoint| {
                 end.silent += u32::from(!end.is_legacy);
@@ -294,8 +294,8 @@ impl Links {
             if peer.outbound.as_mut().is_some_and(|outbound| is_over(&mut outbound.end)) {
                 peer.hang_up(*id, replica);
             }
-            if is_pulse_due {
-                peer.pulse();
+            if is_keepalive_due {
+                peer.keepalive();
             }
         }
         for id in self.directory.servers().iter() {
@@ -313,18 +313,18 @@ impl Links {
             return;
         };
         peer.is_dialing = true;
-        let (word, patience, may_be_legacy) = (self.word, self.patience, folder.may_be_legacy(id));
+        let (word, timeout, may_be_legacy) = (self.word, self.timeout, folder.may_be_legacy(id));
         let dial = move || {
-            let connect = || socket::connect(&address, (patience / 3).max(CONNECT_MIN), patience);
+            let connect = || socket::connect(&address, (timeout / 3).max(CONNECT_MIN), timeout);
             let mut stream = connect()?;
-            let welcome = match handshake::call(&mut stream, word, &Call::Link(hello.clone())) {
+            let reply = match handshake::call(&mut stream, word, &Call::Link(hello.clone())) {
                 Err(error) if error.kind() == ErrorKind::Unsupported && may_be_legacy => {
                     stream = connect()?;
                     handshake::call_legacy(&mut stream, &hello)?
                 }
-                welcome => welcome?,
+                reply => reply?,
             };
-            Ok((stream, welcome))
+            Ok((stream, reply))
         };
         self.mailbox.spawn(dial, move |answer| Mail::Dialed { peer: id, life, answer });
     }
@@ -333,7 +333,7 @@ impl Links {
         Hello { to: to.0, ..self.me.clone() }
     }
 
-    /// Says what is wrong with a peer, unless that was said last.
+    /// Warns about a peer, unless the last warning was the same.
     fn complain(&mut self, id: NodeId, why: String) {
         let complaint = &mut self.peers.entry(id).or_default().complaint;
         if complaint.as_ref() != Some(&why) {
@@ -350,23 +350,23 @@ impl Peer {
         }
     }
 
-    fn pulse(&mut self) {
+    fn keepalive(&mut self) {
         if let Some(inbound) = &mut self.inbound {
             inbound.shrink();
             if !inbound.end.is_legacy {
-                inbound.pulse();
+                inbound.keepalive();
             }
         }
         if let Some(outbound) = &mut self.outbound {
             outbound.shrink();
             if !outbound.end.is_legacy {
-                outbound.pulse();
+                outbound.keepalive();
             }
         }
     }
 }
 
-/// What an older connection brings late is lost: so a record tells which messages never came.
+/// Late messages from an older connection are dropped, so that a record shows which messages never arrived.
 fn is_next(heard: &mut (u64, u64), arrival: Arrival) -> bool {
     let is_next = (arrival.life, arrival.number) > *heard;
     *heard = (arrival.life, arrival.number).max(*heard);

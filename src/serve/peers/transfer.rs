@@ -1,7 +1,7 @@
 //! The transfer of a snapshot: in chunks, on a connection and in threads of its own, so that heartbeats never wait for
 //! it. The receiver's node gets it as one message, once it is whole and durable.
 
-use super::handshake::{self, Call, Hello, SnapshotOffer, Welcome};
+use super::handshake::{self, Call, Hello, SnapshotOffer, CallReply};
 use crate::follow::Arrival;
 use crate::ids::{Index, NodeId, Term};
 use crate::log::LogPosition;
@@ -18,15 +18,15 @@ use std::path::Path;
 use std::sync::{Arc, Weak};
 use std::time::Duration;
 
-/// A transfer goes on for as long as this is kept.
+/// Dropping this cancels the transfer.
 #[derive(Debug, Default)]
-pub struct Lease(Arc<()>);
+pub struct TransferGuard(Arc<()>);
 
-/// A connection that fails once its lease is gone.
+/// A connection that fails once its guard is gone.
 #[derive(Debug)]
-pub struct Leased {
+pub struct TransferStream {
     stream: TcpStream,
-    lease: Weak<()>,
+    guard: Weak<()>,
 }
 
 #[derive(Debug)]
@@ -35,18 +35,18 @@ pub struct Received {
     pub envelope: Envelope,
     pub file: TempFile,
     /// The sender waits until this is closed, and sends no second copy until then.
-    pub connection: Leased,
+    pub connection: TransferStream,
 }
 
-impl Lease {
+impl TransferGuard {
     pub fn watch(&self) -> Weak<()> {
         Arc::downgrade(&self.0)
     }
 }
 
-impl Leased {
+impl TransferStream {
     pub fn is_current(&self) -> bool {
-        self.lease.strong_count() > 0
+        self.guard.strong_count() > 0
     }
 
     fn stream(&mut self) -> io::Result<&mut TcpStream> {
@@ -58,7 +58,7 @@ impl Leased {
     }
 }
 
-impl Read for Leased {
+impl Read for TransferStream {
     fn read(&mut self, into: &mut [u8]) -> io::Result<usize> {
         self.stream()?.read(into)
     }
@@ -79,14 +79,14 @@ impl SnapshotOffer {
 
 /// Sends a snapshot, and waits until the receiver's node has it.
 pub fn send(
-    (address, word, patience): (&str, u64, Duration),
+    (address, word, timeout): (&str, u64, Duration),
     call: &Call,
     snapshot: &Snapshot,
-    lease: Weak<()>,
+    guard: Weak<()>,
 ) -> Result<()> {
-    let mut stream = socket::connect(address, patience, patience)?;
-    ensure!(matches!(handshake::call(&mut stream, word, call)?, Welcome::Peer(_)), "it is refused");
-    let mut connection = Leased { stream, lease };
+    let mut stream = socket::connect(address, timeout, timeout)?;
+    ensure!(matches!(handshake::call(&mut stream, word, call)?, CallReply::Peer(_)), "it is refused");
+    let mut connection = TransferStream { stream, guard };
     snapshot.write(|chunk| connection.stream()?.write_all(chunk))?;
     Ok(connection.read_to_end(&mut Vec::new()).map(drop)?)
 }
@@ -96,10 +96,10 @@ pub fn receive(
     stream: TcpStream,
     (hello, offer): (&Hello, SnapshotOffer),
     log: &Path,
-    lease: Weak<()>,
+    guard: Weak<()>,
 ) -> Result<Box<Received>> {
     let (from, to) = (NodeId(hello.from), NodeId(hello.to));
-    let mut connection = Leased { stream, lease };
+    let mut connection = TransferStream { stream, guard };
     let (snapshot, file) = snapshot_file::receive(log, offer.point(), &mut connection)
         .with_context(|| format!("{to} did not get the snapshot from {from}"))?;
     let (life, number, crc) = (hello.credentials.life, offer.number, offer.crc);

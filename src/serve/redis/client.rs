@@ -1,13 +1,13 @@
 //! One client's connection: its requests in, its replies out, and the order between them.
 //!
-//! A connection's commands take effect in their order. Writes keep it by their place in the log, and reads by their
-//! place in the leader's queue, but the two ways do not know each other. So a `GET` behind a write goes through the log
-//! too, and any other change of the way waits until the earlier commands are answered.
+//! A connection's commands take effect in their order. Writes are ordered by the log, and reads by the leader's
+//! read queue, but nothing orders one path against the other. So a `GET` that follows a write goes through the log too,
+//! and any other switch between the paths waits until the earlier commands are answered.
 
-use super::clients::{Backend, Traffic, Work};
-use super::commands::{self, Asked};
+use super::clients::{Backend, SharedLoad, Work};
+use super::commands::{self, RedisCommand};
 use super::keys::Query;
-use super::output::{Output, Reply};
+use super::output::{ReplyQueue, Reply};
 use super::resp::{self, Parsed, Parser, REQUEST_BYTES_MAX, WORDS_MAX};
 use super::status::{self, Report};
 use crate::command::Command;
@@ -42,9 +42,9 @@ enum Phase {
     Open,
     /// The client has sent its last byte, and may still read.
     HalfClosed,
-    /// No more requests are taken. What comes is dropped: closing on unread bytes could destroy the last reply.
+    /// No more requests are taken. Further input is dropped: closing on unread bytes could destroy the last reply.
     Ending,
-    /// The last reply is written, and the client is to hang up.
+    /// The last reply is written, and the client should hang up.
     Lingering,
 }
 
@@ -61,14 +61,14 @@ pub struct Client {
     name: Vec<u8>,
     /// Between `MULTI` and `EXEC`. Clients send what is in between without waiting, so all of it must be refused.
     in_transaction: bool,
-    /// From the oldest command that is not answered on, and the number of that one.
+    /// The replies from the oldest unanswered command onwards, and the number of that command.
     replies: VecDeque<Option<Reply>>,
     first_reply: usize,
     /// Unanswered commands: all in the log, the writes among them, and reads beside the log.
     logged: usize,
     writes: usize,
     reads: usize,
-    output: Output,
+    output: ReplyQueue,
     hashing: Option<Store>,
     /// Periods of upkeep since it read or wrote anything.
     pub idle: u32,
@@ -91,13 +91,13 @@ impl Client {
             logged: 0,
             writes: 0,
             reads: 0,
-            output: Output::default(),
+            output: ReplyQueue::default(),
             hashing: None,
             idle: 0,
         }
     }
 
-    /// The memory that it takes from what all clients share.
+    /// Its share of the memory that all clients have in common.
     pub fn held(&self) -> usize {
         self.input.capacity().saturating_sub(INPUT_BYTES) + self.output.len()
     }
@@ -114,7 +114,7 @@ impl Client {
         !self.replies.is_empty()
     }
 
-    /// Takes no more requests. The last reply comes behind those of the commands under way, so it is not taken for one.
+    /// Takes no more requests. The last reply follows those of the commands in flight, so it is not mistaken for one.
     pub fn end(&mut self, last: Option<Reply>) {
         (self.phase, self.input, self.used) = (Phase::Ending, Vec::new(), 0);
         if let Some(reply) = last {
@@ -130,7 +130,7 @@ impl Client {
     }
 
     /// Reads and begins commands until it has to wait. An error: the connection is gone.
-    pub fn serve(&mut self, traffic: &mut Traffic, backend: &mut Backend<'_>) -> io::Result<Wait> {
+    pub fn serve(&mut self, load: &mut SharedLoad, backend: &mut Backend<'_>) -> io::Result<Wait> {
         for _ in 0..STEPS_PER_TURN {
             let needed = if self.is_ending() {
                 self.used = self.input.len();
@@ -142,32 +142,32 @@ impl Client {
                 }
                 self.input.len() - self.used + 1
             } else {
-                match self.take_request(traffic, backend) {
+                match self.take_request(load, backend) {
                     Ok(None) => continue,
                     Ok(Some(needed)) => needed,
                     Err(wait) => return Ok(wait),
                 }
             };
-            if let Some(wait) = self.read(needed, traffic.room())? {
+            if let Some(wait) = self.read(needed, load.room())? {
                 return Ok(wait);
             }
         }
         Ok(Wait::NextTurn)
     }
 
-    /// Takes the next request; `Some`: it is not whole, and needs so many bytes.
+    /// Takes the next request; `Some`: it is incomplete, and needs this many bytes.
     fn take_request(
         &mut self,
-        traffic: &mut Traffic,
+        load: &mut SharedLoad,
         backend: &mut Backend<'_>,
     ) -> Result<Option<usize>, Wait> {
         let input = std::mem::take(&mut self.input);
         let (rest, mut last) = (&input[self.used..], None);
         let taken = match self.parser.parse(rest) {
             Ok(Parsed::Request(length)) => {
-                let asked = commands::read(&resp::words(&rest[..length]));
-                last = matches!(asked, Asked::Quit).then_some(None);
-                self.begin(asked, traffic, backend).map(|()| (length, None))
+                let request = commands::parse_command(&resp::words(&rest[..length]));
+                last = matches!(request, RedisCommand::Quit).then_some(None);
+                self.begin(request, load, backend).map(|()| (length, None))
             }
             Ok(Parsed::Skipped(length)) => Ok((length, None)),
             Ok(Parsed::TooLarge(length)) => {
@@ -235,38 +235,38 @@ impl Client {
 
     fn begin(
         &mut self,
-        asked: Asked<'_>,
-        traffic: &mut Traffic,
+        request: RedisCommand<'_>,
+        load: &mut SharedLoad,
         backend: &mut Backend<'_>,
     ) -> Result<(), Wait> {
         if self.replies.len() >= UNANSWERED_MAX {
             return Err(Wait::Itself);
         }
         let place = (self.id, self.first_reply + self.replies.len());
-        match asked {
-            Asked::Write(_) if self.reads > 0 => return Err(Wait::Itself),
-            Asked::Write(command) if !self.in_transaction => {
-                if let Some(refusal) = traffic.log(&command, place, backend)? {
+        match request {
+            RedisCommand::Write(_) if self.reads > 0 => return Err(Wait::Itself),
+            RedisCommand::Write(command) if !self.in_transaction => {
+                if let Some(refusal) = load.log(&command, place, backend)? {
                     self.reply(refusal);
                     return Ok(());
                 }
                 (self.logged, self.writes) = (self.logged + 1, self.writes + 1);
             }
-            Asked::Read(Query::Get(key)) if !self.in_transaction && self.writes > 0 => {
-                traffic.log(&Command::Get { key: &key }, place, backend)?;
+            RedisCommand::Read(Query::Get(key)) if !self.in_transaction && self.writes > 0 => {
+                load.log(&Command::Get { key: &key }, place, backend)?;
                 self.logged += 1;
             }
-            Asked::Read(query) if !self.in_transaction && self.logged == 0 => {
+            RedisCommand::Read(query) if !self.in_transaction && self.logged == 0 => {
                 let holds_memory = self.has_unanswered() || self.output.len() > 0;
-                traffic.read(query, holds_memory, place, backend)?;
+                load.read(query, holds_memory, place, backend)?;
                 self.reads += 1;
             }
             _ if self.has_unanswered() => return Err(Wait::Itself),
-            Asked::Report(Report::Info) if !self.has_hashed(backend.replica.store()) => {
+            RedisCommand::Report(Report::Info) if !self.has_hashed(backend.replica.store()) => {
                 return Err(Wait::NextTurn);
             }
-            asked => {
-                let reply = self.answer_here(asked, traffic, backend);
+            request => {
+                let reply = self.answer_here(request, load, backend);
                 self.reply(reply);
                 return Ok(());
             }
@@ -289,39 +289,39 @@ impl Client {
     }
 
     /// The reply to a command that needs no other server.
-    fn answer_here(&mut self, asked: Asked<'_>, traffic: &Traffic, backend: &Backend<'_>) -> Reply {
+    fn answer_here(&mut self, request: RedisCommand<'_>, load: &SharedLoad, backend: &Backend<'_>) -> Reply {
         let was_in_transaction = self.in_transaction;
-        self.in_transaction = match asked {
-            Asked::Multi => true,
-            Asked::Exec | Asked::Discard | Asked::Quit => false,
+        self.in_transaction = match request {
+            RedisCommand::Multi => true,
+            RedisCommand::Exec | RedisCommand::Discard | RedisCommand::Quit => false,
             _ => was_in_transaction,
         };
         let refusal = "ERR this store has no transactions: nothing from 'multi' to 'exec' or 'discard' is carried out";
-        match asked {
-            Asked::Multi | Asked::Write(_) | Asked::Read(_) => Reply::error(refusal),
+        match request {
+            RedisCommand::Multi | RedisCommand::Write(_) | RedisCommand::Read(_) => Reply::error(refusal),
             _ if self.in_transaction => Reply::error(refusal),
-            Asked::Exec if was_in_transaction => {
+            RedisCommand::Exec if was_in_transaction => {
                 Reply::error("EXECABORT Transaction discarded because of previous errors.")
             }
-            Asked::Exec => Reply::error("ERR EXEC without MULTI"),
-            Asked::Discard if !was_in_transaction => Reply::error("ERR DISCARD without MULTI"),
-            Asked::Discard | Asked::Quit => Reply::OK,
-            Asked::Report(report) => {
-                status::report(report, backend.replica, backend.links, traffic.capacity)
+            RedisCommand::Exec => Reply::error("ERR EXEC without MULTI"),
+            RedisCommand::Discard if !was_in_transaction => Reply::error("ERR DISCARD without MULTI"),
+            RedisCommand::Discard | RedisCommand::Quit => Reply::OK,
+            RedisCommand::Report(report) => {
+                status::report(report, backend.replica, backend.links, load.capacity)
             }
-            Asked::Hello(version, name) => {
+            RedisCommand::Hello(version, name) => {
                 self.version = version.unwrap_or(self.version);
                 self.name = name.unwrap_or(&self.name).to_vec();
                 status::hello(self.version, self.id, backend.replica)
             }
-            Asked::SetName(name) => {
+            RedisCommand::SetName(name) => {
                 self.name = name.to_vec();
                 Reply::OK
             }
-            Asked::GetName if self.name.is_empty() => Reply::Nil,
-            Asked::GetName => Reply::bulk(&self.name),
-            Asked::Id => Reply::count(self.id),
-            Asked::Reply(reply) => reply,
+            RedisCommand::GetName if self.name.is_empty() => Reply::Nil,
+            RedisCommand::GetName => Reply::bulk(&self.name),
+            RedisCommand::Id => Reply::count(self.id),
+            RedisCommand::Reply(reply) => reply,
         }
     }
 
@@ -350,7 +350,7 @@ impl Client {
         }
     }
 
-    /// Writes replies; tells whether that lets it go on with requests. An error: the connection is gone.
+    /// Writes replies; returns whether it can now take more requests. An error: the connection is gone.
     pub fn flush(&mut self) -> io::Result<bool> {
         let was_full = self.output.len() >= OUTPUT_BYTES_MAX && self.socket.is_writable;
         if self.output.flush(&mut self.socket)? {

@@ -1,6 +1,6 @@
 //! All clients of a server, and the limits that they share: connections, commands in flight, memory and the store's size.
 //!
-//! At a limit on commands or memory, clients wait. Only one that holds memory and does nothing with it is sent away.
+//! At a limit on commands or memory, clients wait. Only one that holds memory and does nothing with it is disconnected.
 
 use super::client::{Client, Wait};
 use super::keys::{Cursors, Query, slot};
@@ -22,12 +22,12 @@ const MEMORY_BYTES: usize = 64 << 20;
 const LOGGED_MAX: usize = 8192;
 const LOGGED_BYTES_MAX: usize = 4 << 20;
 const SMALL_BYTES: usize = 256;
-/// Reads that wait for their proof, counted by [`Query::weight`].
+/// Reads that wait for the leader to confirm its leadership, counted by [`Query::weight`].
 const READS_MAX: usize = 1024;
 /// Periods of upkeep in which a client may hold scarce memory without using it, or put off hanging up.
 const IDLE_MAX: u32 = 20;
 
-/// What commands are put to.
+/// The parts of the server that commands use.
 pub struct Backend<'a> {
     pub replica: &'a mut Replica,
     pub links: &'a Links,
@@ -48,13 +48,13 @@ struct Pending {
     work: Work,
     slot: u16,
     bytes: usize,
-    /// By how much it may make the store grow.
+    /// The most that it can add to the store.
     growth: u64,
 }
 
 /// The commands in flight, and the memory in use.
 #[derive(Debug)]
-pub struct Traffic {
+pub struct SharedLoad {
     pub capacity: Capacity,
     pending: BTreeMap<RequestId, Pending>,
     logged: usize,
@@ -65,9 +65,9 @@ pub struct Traffic {
 }
 
 #[derive(Debug)]
-struct Entry {
+struct ClientSlot {
     client: Client,
-    /// What [`Traffic::memory`] has of it.
+    /// The bytes that [`SharedLoad::memory`] counts for this client.
     counted: usize,
     is_ready: bool,
     is_parked: bool,
@@ -75,9 +75,9 @@ struct Entry {
 
 #[derive(Debug)]
 pub struct Clients {
-    all: HashMap<usize, Entry>,
-    traffic: Traffic,
-    /// Those that may be able to go on, those that wait for others, and those that may have something to write.
+    all: HashMap<usize, ClientSlot>,
+    load: SharedLoad,
+    /// Clients that may be able to continue, clients that wait for others, and clients that may have replies to write.
     ready: Vec<usize>,
     parked: Vec<usize>,
     to_flush: Vec<usize>,
@@ -85,7 +85,7 @@ pub struct Clients {
     cursors: Cursors,
 }
 
-impl Traffic {
+impl SharedLoad {
     pub fn room(&self) -> usize {
         MEMORY_BYTES.saturating_sub(self.memory)
     }
@@ -168,23 +168,23 @@ impl Traffic {
     }
 }
 
-impl Entry {
+impl ClientSlot {
     fn wake(&mut self, id: usize, ready: &mut Vec<usize>) {
         if !std::mem::replace(&mut self.is_ready, true) {
             ready.push(id);
         }
     }
 
-    fn count(&mut self, traffic: &mut Traffic) {
+    fn count(&mut self, load: &mut SharedLoad) {
         let held = self.client.held();
-        traffic.memory = traffic.memory + held - std::mem::replace(&mut self.counted, held);
+        load.memory = load.memory + held - std::mem::replace(&mut self.counted, held);
     }
 }
 
 impl Clients {
     pub fn new(clients_max: usize, store_bytes_max: u64) -> Self {
         let capacity = Capacity { clients: 0, clients_max, store_bytes_max };
-        let traffic = Traffic {
+        let load = SharedLoad {
             capacity,
             pending: BTreeMap::new(),
             logged: 0,
@@ -196,7 +196,7 @@ impl Clients {
         let (ready, parked, to_flush) = Default::default();
         Self {
             all: HashMap::new(),
-            traffic,
+            load,
             ready,
             parked,
             to_flush,
@@ -210,7 +210,7 @@ impl Clients {
     }
 
     pub fn max(&self) -> usize {
-        self.traffic.capacity.clients_max
+        self.load.capacity.clients_max
     }
 
     pub fn has_work(&self) -> bool {
@@ -218,7 +218,7 @@ impl Clients {
     }
 
     pub fn insert(&mut self, id: usize, socket: Socket) {
-        let entry = Entry {
+        let entry = ClientSlot {
             client: Client::new(socket, id),
             counted: 0,
             is_ready: false,
@@ -236,12 +236,12 @@ impl Clients {
 
     /// Lets every client that can go on begin its commands.
     pub fn serve(&mut self, backend: &mut Backend<'_>) {
-        self.traffic.capacity.clients = self.all.len();
+        self.load.capacity.clients = self.all.len();
         for id in std::mem::take(&mut self.ready) {
             let Some(entry) = self.all.get_mut(&id) else { continue };
             entry.is_ready = false;
-            let wait = entry.client.serve(&mut self.traffic, backend);
-            entry.count(&mut self.traffic);
+            let wait = entry.client.serve(&mut self.load, backend);
+            entry.count(&mut self.load);
             self.to_flush.push(id);
             self.lacks_memory |= matches!(wait, Ok(Wait::Memory));
             match wait {
@@ -264,7 +264,7 @@ impl Clients {
         let mut has_answers = false;
         for (request, outcome) in answers {
             has_answers = true;
-            let Some(Pending { place: (id, place), work, slot, .. }) = self.traffic.finish(request)
+            let Some(Pending { place: (id, place), work, slot, .. }) = self.load.finish(request)
             else {
                 continue;
             };
@@ -281,7 +281,7 @@ impl Clients {
                     slot,
                     links,
                 ),
-                // The store has only gone forward since the proof, and this client's next write waits for the reply.
+                // The store has only moved forward since the read was confirmed, and the client's next write waits.
                 (_, Work::Read(query)) => query.answer(&server.store, &mut self.cursors),
                 (Outcome::Value(value), _) => Reply::Bulk(value),
                 (_, Work::LoggedGet) => Reply::Nil,
@@ -289,7 +289,7 @@ impl Clients {
                 (_, Work::Set) => Reply::OK,
             };
             entry.client.answer(place, &work, reply);
-            entry.count(&mut self.traffic);
+            entry.count(&mut self.load);
             entry.wake(id, &mut self.ready);
             if self.to_flush.last() != Some(&id) {
                 self.to_flush.push(id);
@@ -302,11 +302,11 @@ impl Clients {
 
     /// Writes replies. The record must have their causes.
     pub fn flush(&mut self) {
-        let (mut ids, before) = (std::mem::take(&mut self.to_flush), self.traffic.memory);
+        let (mut ids, before) = (std::mem::take(&mut self.to_flush), self.load.memory);
         for id in ids.drain(..) {
             let Some(entry) = self.all.get_mut(&id) else { continue };
             let goes_on: io::Result<bool> = entry.client.flush();
-            entry.count(&mut self.traffic);
+            entry.count(&mut self.load);
             match goes_on {
                 Ok(true) => entry.wake(id, &mut self.ready),
                 Ok(false) => {}
@@ -314,12 +314,12 @@ impl Clients {
             }
         }
         self.to_flush = ids;
-        if self.lacks_memory && self.traffic.memory < before {
+        if self.lacks_memory && self.load.memory < before {
             self.unpark();
         }
     }
 
-    /// Frees the buffers of idle clients, and sends away those that keep memory from others.
+    /// Frees the buffers of idle clients, and disconnects those that keep memory from others.
     pub fn upkeep(&mut self) {
         let mut idlers = Vec::new();
         for (id, entry) in &mut self.all {
@@ -336,15 +336,15 @@ impl Clients {
         }
         idlers.sort_unstable();
         while let Some((is_lingering, _, id)) = idlers.pop()
-            && (is_lingering || self.traffic.memory > MEMORY_BYTES / 2)
+            && (is_lingering || self.load.memory > MEMORY_BYTES / 2)
         {
             match self.all.get_mut(&id).filter(|entry| !entry.client.is_ending()) {
                 Some(entry) => {
                     let why = "ERR this connection holds more memory than the server can spare: read the replies, \
-                               or send shorter pipelines; the commands behind this one were not carried out";
+                               or send shorter pipelines; the commands after this one were not carried out";
                     entry.client.end(Some(Reply::error(why)));
                     entry.client.idle = 0;
-                    entry.count(&mut self.traffic);
+                    entry.count(&mut self.load);
                     entry.wake(id, &mut self.ready);
                 }
                 None => self.remove(id),
@@ -354,7 +354,7 @@ impl Clients {
         self.unpark();
     }
 
-    /// Those that have waited come before the others.
+    /// Clients that have waited go first.
     fn unpark(&mut self) {
         let later = self.ready.len();
         for id in self.parked.drain(..) {
@@ -367,6 +367,6 @@ impl Clients {
     }
 
     fn remove(&mut self, id: usize) {
-        self.traffic.memory -= self.all.remove(&id).map_or(0, |entry| entry.counted);
+        self.load.memory -= self.all.remove(&id).map_or(0, |entry| entry.counted);
     }
 }

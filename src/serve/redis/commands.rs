@@ -1,4 +1,4 @@
-//! The table of commands, and what the words of a request ask for. Errors have Redis' wording where it has one.
+//! The table of Redis commands, and the parser of their arguments. Errors have Redis' wording where it has one.
 
 use super::keys::{self, Query, SCAN_KEYS_MAX};
 use super::output::Reply;
@@ -7,16 +7,16 @@ use super::status::Report;
 use crate::command::{Command, KEY_BYTES_MAX, VALUE_BYTES_MAX};
 use std::sync::Arc;
 
-/// The most of a client's words that an error repeats.
+/// An error quotes at most this much of a client's request.
 const QUOTED_BYTES_MAX: usize = 128;
 const NAME_BYTES_MAX: usize = 1024;
 
 #[derive(Debug)]
-pub enum Asked<'a> {
+pub enum RedisCommand<'a> {
     Write(Command<'a>),
     Read(Query),
     Report(Report),
-    /// To speak this version from now on, and perhaps to have this name.
+    /// The protocol version and the client name to use from now on, if given.
     Hello(Option<u8>, Option<&'a [u8]>),
     SetName(&'a [u8]),
     GetName,
@@ -33,63 +33,63 @@ type Words<'a> = [&'a [u8]];
 
 struct Row {
     name: &'static str,
-    /// How many words it has with its name; if negative, at least so many.
+    /// The number of words, including the name; a negative number is a minimum.
     arity: i8,
     flag: &'static str,
     /// The place of its last key: 0 if it has none, -1 if all its words are keys.
     last_key: i8,
-    read: for<'a> fn(&Words<'a>) -> Result<Asked<'a>, String>,
+    parse: for<'a> fn(&Words<'a>) -> Result<RedisCommand<'a>, String>,
 }
 
 const fn row(
     name: &'static str,
     (arity, flag, last_key): (i8, &'static str, i8),
-    read: for<'a> fn(&Words<'a>) -> Result<Asked<'a>, String>,
+    parse: for<'a> fn(&Words<'a>) -> Result<RedisCommand<'a>, String>,
 ) -> Row {
-    Row { name, arity, flag, last_key, read }
+    Row { name, arity, flag, last_key, parse }
 }
 
 #[rustfmt::skip]
 const COMMANDS: &[Row] = &[
-    row("get", (2, "readonly", 1), |words| Ok(Asked::Read(Query::Get(key(words[0])?.into())))),
+    row("get", (2, "readonly", 1), |words| Ok(RedisCommand::Read(Query::Get(key(words[0])?.into())))),
     row("set", (-3, "write", 1), set),
     row("del", (-2, "write", -1), delete),
-    row("mget", (-2, "readonly", -1), |words| Ok(Asked::Read(Query::MGet(owned(words))))),
-    row("exists", (-2, "readonly", -1), |words| Ok(Asked::Read(Query::Exists(owned(words))))),
-    row("dbsize", (1, "readonly", 0), |_| Ok(Asked::Read(Query::Size))),
-    row("keys", (2, "readonly", 0), |words| Ok(Asked::Read(Query::Keys(pattern(words[0])?)))),
+    row("mget", (-2, "readonly", -1), |words| Ok(RedisCommand::Read(Query::MGet(owned(words))))),
+    row("exists", (-2, "readonly", -1), |words| Ok(RedisCommand::Read(Query::Exists(owned(words))))),
+    row("dbsize", (1, "readonly", 0), |_| Ok(RedisCommand::Read(Query::Size))),
+    row("keys", (2, "readonly", 0), |words| Ok(RedisCommand::Read(Query::Keys(pattern(words[0])?)))),
     row("scan", (-2, "readonly", 0), scan),
     row("ping", (-1, "fast", 0), ping),
-    row("echo", (2, "fast", 0), |words| Ok(Asked::Reply(Reply::bulk(words[0])))),
+    row("echo", (2, "fast", 0), |words| Ok(RedisCommand::Reply(Reply::bulk(words[0])))),
     row("select", (2, "fast", 0), select),
-    row("info", (-1, "stale", 0), |_| Ok(Asked::Report(Report::Info))),
+    row("info", (-1, "stale", 0), |_| Ok(RedisCommand::Report(Report::Info))),
     row("hello", (-1, "fast", 0), hello),
     row("client", (-2, "stale", 0), client),
     row("cluster", (-2, "stale", 0), cluster),
     row("command", (-1, "stale", 0), command),
     row("config", (-2, "stale", 0), config),
     // A read goes to the leader all the same.
-    row("readonly", (1, "fast", 0), |_| Ok(Asked::Reply(Reply::OK))),
-    row("readwrite", (1, "fast", 0), |_| Ok(Asked::Reply(Reply::OK))),
+    row("readonly", (1, "fast", 0), |_| Ok(RedisCommand::Reply(Reply::OK))),
+    row("readwrite", (1, "fast", 0), |_| Ok(RedisCommand::Reply(Reply::OK))),
     // Whatever follows these two, the commands behind them must be refused.
-    row("multi", (-1, "fast", 0), |_| Ok(Asked::Multi)),
-    row("exec", (-1, "stale", 0), |_| Ok(Asked::Exec)),
-    row("discard", (1, "fast", 0), |_| Ok(Asked::Discard)),
-    row("quit", (-1, "fast", 0), |_| Ok(Asked::Quit)),
+    row("multi", (-1, "fast", 0), |_| Ok(RedisCommand::Multi)),
+    row("exec", (-1, "stale", 0), |_| Ok(RedisCommand::Exec)),
+    row("discard", (1, "fast", 0), |_| Ok(RedisCommand::Discard)),
+    row("quit", (-1, "fast", 0), |_| Ok(RedisCommand::Quit)),
 ];
 
-pub fn read<'a>(words: &Words<'a>) -> Asked<'a> {
-    let Some((name, rest)) = words.split_first() else { return Asked::Reply(Reply::Nil) };
+pub fn parse_command<'a>(words: &Words<'a>) -> RedisCommand<'a> {
+    let Some((name, rest)) = words.split_first() else { return RedisCommand::Reply(Reply::Nil) };
     let fits = |row: &Row| {
         let least = usize::from(row.arity.unsigned_abs());
         words.len() == least || row.arity < 0 && words.len() > least
     };
-    let asked = match find(name) {
-        Some(row) if fits(row) => (row.read)(rest),
+    let parsed = match find(name) {
+        Some(row) if fits(row) => (row.parse)(rest),
         Some(row) => Err(wrong_count(row.name)),
         None => Err(unknown(name, rest)),
     };
-    asked.unwrap_or_else(|why| Asked::Reply(Reply::Error(why)))
+    parsed.unwrap_or_else(|why| RedisCommand::Reply(Reply::Error(why)))
 }
 
 fn find(name: &[u8]) -> Option<&'static Row> {
@@ -153,12 +153,12 @@ fn number(word: &[u8]) -> Result<i64, String> {
     integer(word).ok_or_else(|| "ERR value is not an integer or out of range".to_owned())
 }
 
-fn set<'a>(words: &Words<'a>) -> Result<Asked<'a>, String> {
+fn set<'a>(words: &Words<'a>) -> Result<RedisCommand<'a>, String> {
     match *words {
         [_, value] if value.len() > VALUE_BYTES_MAX => {
             Err(format!("ERR a value has at most {VALUE_BYTES_MAX} bytes"))
         }
-        [name, value] => Ok(Asked::Write(Command::Set { key: key(name)?, value })),
+        [name, value] => Ok(RedisCommand::Write(Command::Set { key: key(name)?, value })),
         _ => Err(
             "ERR 'set' takes no options here: this store has no expiry and no conditional writes"
                 .to_owned(),
@@ -166,9 +166,9 @@ fn set<'a>(words: &Words<'a>) -> Result<Asked<'a>, String> {
     }
 }
 
-fn delete<'a>(words: &Words<'a>) -> Result<Asked<'a>, String> {
+fn delete<'a>(words: &Words<'a>) -> Result<RedisCommand<'a>, String> {
     match *words {
-        [name] => Ok(Asked::Write(Command::Delete { key: key(name)? })),
+        [name] => Ok(RedisCommand::Write(Command::Delete { key: key(name)? })),
         _ => {
             Err("ERR 'del' takes one key here: this store cannot delete several in one step"
                 .to_owned())
@@ -176,7 +176,7 @@ fn delete<'a>(words: &Words<'a>) -> Result<Asked<'a>, String> {
     }
 }
 
-fn scan<'a>(words: &Words<'a>) -> Result<Asked<'a>, String> {
+fn scan<'a>(words: &Words<'a>) -> Result<RedisCommand<'a>, String> {
     let cursor = str::from_utf8(words[0]).ok().and_then(|cursor| cursor.parse().ok());
     let (cursor, mut wanted) = (cursor.ok_or("ERR invalid cursor")?, b"*".to_vec());
     let (mut count, mut wants_strings) = (10, true);
@@ -191,28 +191,28 @@ fn scan<'a>(words: &Words<'a>) -> Result<Asked<'a>, String> {
         }
     }
     let (pattern, count) = (wants_strings.then_some(wanted), count.min(SCAN_KEYS_MAX));
-    Ok(Asked::Read(Query::Scan { cursor, pattern, count }))
+    Ok(RedisCommand::Read(Query::Scan { cursor, pattern, count }))
 }
 
-fn ping<'a>(words: &Words<'a>) -> Result<Asked<'a>, String> {
+fn ping<'a>(words: &Words<'a>) -> Result<RedisCommand<'a>, String> {
     match words {
-        [] => Ok(Asked::Reply(Reply::Status("PONG"))),
-        [text] => Ok(Asked::Reply(Reply::bulk(text))),
+        [] => Ok(RedisCommand::Reply(Reply::Status("PONG"))),
+        [text] => Ok(RedisCommand::Reply(Reply::bulk(text))),
         _ => Err(wrong_count("ping")),
     }
 }
 
-fn select<'a>(words: &Words<'a>) -> Result<Asked<'a>, String> {
+fn select<'a>(words: &Words<'a>) -> Result<RedisCommand<'a>, String> {
     let is_first = number(words[0])? == 0;
     if is_first {
-        Ok(Asked::Reply(Reply::OK))
+        Ok(RedisCommand::Reply(Reply::OK))
     } else {
         Err("ERR SELECT is not allowed in cluster mode".to_owned())
     }
 }
 
-fn hello<'a>(words: &Words<'a>) -> Result<Asked<'a>, String> {
-    let Some((version, options)) = words.split_first() else { return Ok(Asked::Hello(None, None)) };
+fn hello<'a>(words: &Words<'a>) -> Result<RedisCommand<'a>, String> {
+    let Some((version, options)) = words.split_first() else { return Ok(RedisCommand::Hello(None, None)) };
     let version =
         match integer(version).ok_or("ERR Protocol version is not an integer or out of range")? {
             2 => 2,
@@ -220,9 +220,9 @@ fn hello<'a>(words: &Words<'a>) -> Result<Asked<'a>, String> {
             _ => return Err("NOPROTO unsupported protocol version".to_owned()),
         };
     match *options {
-        [] => Ok(Asked::Hello(Some(version), None)),
+        [] => Ok(RedisCommand::Hello(Some(version), None)),
         [option, name] if option.eq_ignore_ascii_case(b"setname") => {
-            Ok(Asked::Hello(Some(version), Some(client_name(name)?)))
+            Ok(RedisCommand::Hello(Some(version), Some(client_name(name)?)))
         }
         [option, ..] if option.eq_ignore_ascii_case(b"auth") => {
             Err("ERR 'hello' takes no AUTH here: this server has no passwords".to_owned())
@@ -239,13 +239,13 @@ fn client_name(name: &[u8]) -> Result<&[u8], String> {
     if name.iter().all(u8::is_ascii_graphic) { Ok(name) } else { Err(special.to_owned()) }
 }
 
-fn client<'a>(words: &Words<'a>) -> Result<Asked<'a>, String> {
+fn client<'a>(words: &Words<'a>) -> Result<RedisCommand<'a>, String> {
     let (name, rest) = subcommand(words);
     Ok(match (&*name, rest) {
-        ("setname", [name]) => Asked::SetName(client_name(name)?),
-        ("getname", []) => Asked::GetName,
-        ("id", []) => Asked::Id,
-        ("setinfo", [_, _]) => Asked::Reply(Reply::OK),
+        ("setname", [name]) => RedisCommand::SetName(client_name(name)?),
+        ("getname", []) => RedisCommand::GetName,
+        ("id", []) => RedisCommand::Id,
+        ("setinfo", [_, _]) => RedisCommand::Reply(Reply::OK),
         _ => {
             return Err(unknown_subcommand(
                 "client",
@@ -256,13 +256,13 @@ fn client<'a>(words: &Words<'a>) -> Result<Asked<'a>, String> {
     })
 }
 
-fn cluster<'a>(words: &Words<'a>) -> Result<Asked<'a>, String> {
+fn cluster<'a>(words: &Words<'a>) -> Result<RedisCommand<'a>, String> {
     let (name, rest) = subcommand(words);
     Ok(match (&*name, rest) {
-        ("slots", []) => Asked::Report(Report::Slots),
-        ("nodes", []) => Asked::Report(Report::Nodes),
-        ("info", []) => Asked::Report(Report::State),
-        ("keyslot", [key]) => Asked::Reply(Reply::count(keys::slot(key))),
+        ("slots", []) => RedisCommand::Report(Report::Slots),
+        ("nodes", []) => RedisCommand::Report(Report::Nodes),
+        ("info", []) => RedisCommand::Report(Report::State),
+        ("keyslot", [key]) => RedisCommand::Reply(Reply::count(keys::slot(key))),
         _ => {
             return Err(unknown_subcommand(
                 "cluster",
@@ -273,12 +273,12 @@ fn cluster<'a>(words: &Words<'a>) -> Result<Asked<'a>, String> {
     })
 }
 
-fn command<'a>(words: &Words<'a>) -> Result<Asked<'a>, String> {
+fn command<'a>(words: &Words<'a>) -> Result<RedisCommand<'a>, String> {
     let all = || Reply::Array(COMMANDS.iter().map(describe).collect());
     let Some((name, rest)) = (!words.is_empty()).then(|| subcommand(words)) else {
-        return Ok(Asked::Reply(all()));
+        return Ok(RedisCommand::Reply(all()));
     };
-    Ok(Asked::Reply(match (&*name, rest) {
+    Ok(RedisCommand::Reply(match (&*name, rest) {
         ("count", []) => Reply::count(COMMANDS.len()),
         ("info", []) => all(),
         ("info", names) => {
@@ -290,7 +290,7 @@ fn command<'a>(words: &Words<'a>) -> Result<Asked<'a>, String> {
     }))
 }
 
-/// A command as cluster clients want to know it, to find its keys.
+/// A command's entry in `COMMAND`, from which cluster clients learn where its keys are.
 fn describe(row: &Row) -> Reply {
     let has_keys = i8::from(row.last_key != 0);
     let [arity, first, last, step] =
@@ -307,8 +307,8 @@ fn describe(row: &Row) -> Reply {
     Reply::Array(fields.into_iter().chain(std::iter::repeat_n(Reply::Set(Vec::new()), 4)).collect())
 }
 
-/// `redis-benchmark` asks how writes are kept.
-fn config<'a>(words: &Words<'a>) -> Result<Asked<'a>, String> {
+/// `redis-benchmark` asks for the persistence settings.
+fn config<'a>(words: &Words<'a>) -> Result<RedisCommand<'a>, String> {
     const SETTINGS: [(&str, &str); 3] =
         [("save", ""), ("appendonly", "yes"), ("appendfsync", "always")];
     let (name, patterns) = subcommand(words);
@@ -318,5 +318,5 @@ fn config<'a>(words: &Words<'a>) -> Result<Asked<'a>, String> {
     let wanted = SETTINGS
         .iter()
         .filter(|(name, _)| patterns.iter().any(|it| keys::matches(it, name.as_bytes())));
-    Ok(Asked::Reply(Reply::Map(wanted.map(|(name, value)| (*name, Reply::bulk(value))).collect())))
+    Ok(RedisCommand::Reply(Reply::Map(wanted.map(|(name, value)| (*name, Reply::bulk(value))).collect())))
 }

@@ -27,7 +27,7 @@ pub enum Query {
     },
 }
 
-/// Where the latest scans stand. A cursor must be a number, and a key's place changes as others come and go, so the
+/// The positions of the latest scans. A cursor must be a number, and a key's place changes as others come and go, so the
 /// server remembers the key. An unknown cursor begins again, since a scan may repeat keys but must not miss any.
 #[derive(Debug)]
 pub struct Cursors {
@@ -57,7 +57,7 @@ impl Query {
         key.map_or_else(|| b"*"[..].into(), Arc::clone)
     }
 
-    /// As how many `GET`s it counts, by the keys that it may look at.
+    /// Its cost in `GET`s: the number of keys that it may look at.
     pub fn weight(&self) -> usize {
         match self {
             Self::Get(_) | Self::Size => 1,
@@ -114,7 +114,7 @@ impl Cursors {
     }
 }
 
-/// How many keys are at most this one, which may be gone.
+/// The number of keys up to and including this one, which may have been deleted.
 fn place_after(store: &Store, last: &[u8]) -> usize {
     let (mut low, mut high) = (0, store.iter().len());
     while low < high {

@@ -14,7 +14,7 @@ const SLICES_MAX: usize = 256;
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub enum Reply {
     Status(&'static str),
-    /// Its first word is for programs.
+    /// Its first word is the error code.
     Error(String),
     Integer(i64),
     Bulk(Arc<[u8]>),
@@ -24,7 +24,7 @@ pub enum Reply {
     Array(Vec<Reply>),
     Set(Vec<Reply>),
     Map(Vec<(&'static str, Reply)>),
-    /// An array of so many bulk strings, encoded already: there may be millions.
+    /// The count and the encoded bytes of an array of bulk strings: there may be millions.
     Keys(usize, Vec<u8>),
 }
 
@@ -70,7 +70,7 @@ impl Chunk {
 }
 
 #[derive(Debug, Default)]
-pub struct Output {
+pub struct ReplyQueue {
     chunks: VecDeque<Chunk>,
     /// How much of the first chunk is written.
     written: usize,
@@ -78,7 +78,7 @@ pub struct Output {
     len: usize,
 }
 
-impl Output {
+impl ReplyQueue {
     pub fn len(&self) -> usize {
         self.len
     }
@@ -87,7 +87,7 @@ impl Output {
         let is_old = version == 2;
         match reply {
             Reply::Status(text) => self.put(&[b"+", text.as_bytes(), b"\r\n"]),
-            // A client's own words may stand in it.
+            // A client's own bytes may be quoted in it.
             Reply::Error(text) => {
                 self.put(&[b"-", text.replace(['\r', '\n'], " ").as_bytes(), b"\r\n"]);
             }
@@ -127,7 +127,7 @@ impl Output {
         }
     }
 
-    /// Writes as much as the socket takes; tells whether that was anything.
+    /// Writes as much as the socket takes; returns whether it took anything.
     pub fn flush(&mut self, socket: &mut Socket) -> io::Result<bool> {
         let mut has_written = false;
         while socket.is_writable && self.len > 0 {

@@ -1,4 +1,4 @@
-//! The parser of requests. A request is an array of bulk strings.
+//! The RESP parser. A request is an array of bulk strings.
 //!
 //! Redis also takes commands as plain lines, but that is what a web page can make a browser send. So the only such
 //! command is `PING`, and any other line ends the connection.
@@ -11,12 +11,12 @@ const BULK_BYTES_MAX: i64 = 512 << 20;
 const COUNT_MAX: i64 = i32::MAX as i64;
 const LINE_BYTES_MAX: usize = 4096;
 
-/// What stands at the beginning of the input.
+/// The item at the start of the input.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Parsed {
-    /// A whole request of so many bytes: see [`words`].
+    /// A whole request of this many bytes: see [`words`].
     Request(usize),
-    /// So many bytes are to be dropped: an empty request, or part of one that is too large.
+    /// This many bytes must be dropped: an empty request, or part of one that is too large.
     Skipped(usize),
     /// The same, and they are the end of one that is too large.
     TooLarge(usize),
@@ -29,12 +29,12 @@ pub enum Parsed {
 pub struct Parser {
     at: usize,
     words_left: usize,
-    /// The request is too large, and so many bytes of its present word are still to come.
+    /// The request is too large, and this many bytes of its current word are still to come.
     skipping: Option<usize>,
 }
 
 impl Parser {
-    /// After any result but [`Parsed::Partial`], the next call must begin behind those bytes, or with the same request
+    /// After any result but [`Parsed::Partial`], the next call must begin after those bytes, or with the same request
     /// again. An error is the text of a protocol error.
     pub fn parse(&mut self, input: &[u8]) -> Result<Parsed, String> {
         if self.words_left == 0 && self.skipping.is_none() {
@@ -107,14 +107,14 @@ pub fn words(request: &[u8]) -> Vec<&[u8]> {
     words
 }
 
-/// A number as Redis reads it: no plus sign, and no zeros in front.
+/// A number as Redis reads it: no plus sign, and no leading zeros.
 pub fn integer(word: &[u8]) -> Option<i64> {
     let digits = word.strip_prefix(b"-").unwrap_or(word);
     let is_plain = word == b"0" || matches!(digits.first(), Some(b'1'..=b'9'));
     str::from_utf8(word).ok().filter(|_| is_plain)?.parse().ok()
 }
 
-/// The number behind the mark at a place, and the end of its line; `None` if the line is not whole yet.
+/// The number after the `*` or `$` at an offset, and the end of its line; `None` if the line is not whole yet.
 fn length(input: &[u8], at: usize, most: i64, kind: &str) -> Result<Option<(i64, usize)>, String> {
     const LONGEST: usize = "-9223372036854775808\r\n".len();
     let rest = input.get(at + 1..).unwrap_or_default();

@@ -1,4 +1,4 @@
-//! What a server says of itself and its cluster: `INFO`, `CLUSTER`, `HELLO`, and where a client should go instead.
+//! Status replies and redirects: `INFO`, `CLUSTER`, `HELLO`, `MOVED` and `CLUSTERDOWN`.
 //!
 //! To a cluster client, the leader is the one master with all slots, and the other members are its replicas.
 
@@ -29,12 +29,12 @@ pub struct Capacity {
     pub store_bytes_max: u64,
 }
 
-/// `leader`, unless this server has no connection with it: a client would find it no better.
-fn living(leader: Option<NodeId>, links: &Links) -> Option<NodeId> {
+/// `leader`, unless this server has no connection with it: a client could probably not reach it either.
+fn reachable_leader(leader: Option<NodeId>, links: &Links) -> Option<NodeId> {
     leader.filter(|leader| links.alive().contains(*leader))
 }
 
-fn place(server: NodeId, links: &Links) -> (&str, u16) {
+fn endpoint(server: NodeId, links: &Links) -> (&str, u16) {
     links.directory.address(server).map_or(("", 0), |address| host_and_port(address))
 }
 
@@ -44,7 +44,7 @@ fn name(server: NodeId) -> String {
 
 /// The reply of a server that does not lead.
 pub fn redirect(leader: Option<NodeId>, slot: u16, links: &Links) -> Reply {
-    match living(leader, links).map(|leader| place(leader, links)) {
+    match reachable_leader(leader, links).map(|leader| endpoint(leader, links)) {
         Some((host, port @ 1..)) => Reply::Error(format!("MOVED {slot} {host}:{port}")),
         _ => Reply::error("CLUSTERDOWN The cluster is down: no leader is known"),
     }
@@ -64,14 +64,14 @@ pub fn hello(version: u8, client: usize, replica: &Replica) -> Reply {
 }
 
 pub fn report(report: Report, replica: &Replica, links: &Links, capacity: Capacity) -> Reply {
-    let (leader, members) = (living(replica.node().leader(), links), replica.node().members());
+    let (leader, members) = (reachable_leader(replica.node().leader(), links), replica.node().members());
     match report {
         Report::Info => Reply::Text(info(replica, capacity)),
         Report::Slots => {
             let range = leader.map(|leader| {
                 let replicas = members.voters.and(links.alive()).iter().filter(|it| *it != leader);
                 let servers = std::iter::once(leader).chain(replicas).map(|server| {
-                    let (host, port) = place(server, links);
+                    let (host, port) = endpoint(server, links);
                     Reply::Array(vec![
                         Reply::bulk(host),
                         Reply::count(port),
@@ -99,7 +99,7 @@ pub fn report(report: Report, replica: &Replica, links: &Links, capacity: Capaci
 }
 
 fn node_line(server: NodeId, leader: Option<NodeId>, replica: &Replica, links: &Links) -> String {
-    let ((host, port), term) = (place(server, links), replica.node().hard_state().term);
+    let ((host, port), term) = (endpoint(server, links), replica.node().hard_state().term);
     let myself = if server == links.id() { "myself," } else { "" };
     let (role, master, slots) = match leader {
         Some(leader) if leader == server => ("master", None, format!(" 0-{LAST_SLOT}")),

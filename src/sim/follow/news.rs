@@ -6,22 +6,21 @@ use crate::cluster::event::{Fact, Loss};
 use crate::cluster::{Action, Stamped};
 use crate::ids::NodeId;
 
-/// What real servers did since they were last asked, and what is not heard of them.
+/// The actions of server processes since the last poll, and the servers that are silent.
 #[derive(Clone, PartialEq, Eq, Debug, Default)]
 pub struct News {
     pub actions: Vec<Action>,
-    /// Whose record lacks what another one needs, and for how many seconds.
+    /// The server whose record lacks an input that another record depends on, and for how many seconds.
     pub missing: Option<(NodeId, u64)>,
-    /// Those that say nothing, the longest first, and for how many seconds.
+    /// The silent servers, the longest first, and for how many seconds.
     pub silent: Vec<(NodeId, u64)>,
-    /// Those that stood still before that was known.
+    /// Pauses that were only noticed afterwards.
     pub silences: Vec<Stall>,
-    /// None of them runs any more, as far as anybody knows.
+    /// No server seems to be running any more.
     pub is_over: bool,
 }
 
-/// Whether it tells of a real server's write that its disk does not have yet: its record says when it does, and that is
-/// told.
+/// Whether an event is a server process's write that is not synced yet. The sync is an event of its own.
 pub fn is_unsynced(event: &Stamped) -> bool {
     matches!(event.fact, Fact::Written { due, .. } if due.0 >= event.tick.0 + NEVER)
 }
@@ -35,17 +34,17 @@ pub(crate) fn what(event: &Stamped) -> Option<&'static str> {
     }
 }
 
-/// Why an event of real servers happened, where the reason of a simulated one would be wrong.
+/// Why an event of server processes happened, where the reason for a simulated server would be wrong.
 pub fn because(event: &Stamped) -> Option<&'static str> {
     Some(match event.fact {
-        Fact::Losing(_) | Fact::Lost { why: Loss::Rule, .. } => "no connection stands there",
-        Fact::Keeping(_) => "a connection stands there",
+        Fact::Losing(_) | Fact::Lost { why: Loss::Rule, .. } => "that link has no connection",
+        Fact::Keeping(_) => "that link has a connection now",
         Fact::Crashed { how: crate::cluster::event::CrashKind::Plain } => {
             "its process has ended; it keeps what was synced"
         }
         Fact::Lost { why: Loss::Dropped, .. } => "it never arrived",
         Fact::Paused => {
-            "it has recorded nothing for some time: its process is gone or stands still"
+            "it has recorded nothing for some time: its process has ended or is paused"
         }
         Fact::Resumed => "it records its inputs again",
         _ => return None,

@@ -29,16 +29,16 @@ use crate::transport::{Message, MessageKind, MessageNumber, wire};
 use std::collections::{BTreeMap, VecDeque};
 use thiserror::Error;
 
-/// A server that runs records something at least once a second. One that has not for this long stands still.
+/// A server that runs records something at least once a second. One that is silent for this long is paused or down.
 pub const SILENCE_MS: u64 = 2500;
 
-/// More ticks than any server gathers before it records them.
+/// More ticks than any server buffers before it records them.
 const TICKS_MAX: u64 = 1000;
 
 /// How many ticks of a break are shown at most.
 const PAUSE_TICKS_MAX: u64 = 100_000;
 
-/// A record says something else than the replay does.
+/// A record disagrees with the replay.
 #[derive(Clone, PartialEq, Eq, Debug, Error)]
 #[error("the record of {server} does not fit: {why}")]
 pub struct Divergence {
@@ -47,11 +47,11 @@ pub struct Divergence {
     pub why: String,
 }
 
-/// A server that stood still before that could be known: from its last input until it was paused here.
+/// The time from a silent server's last input until the replay noticed, and paused it.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct Stall {
     pub server: NodeId,
-    /// When it spoke last.
+    /// The tick of its last input.
     pub after: Tick,
     /// When it was paused.
     pub until: Tick,
@@ -196,12 +196,12 @@ impl Replayer {
                 _ => None,
             }
         });
-        // One that has more to say waits itself.
+        // A server that has more items is itself waiting.
         let has_more = |id| self.servers.get(&id).is_some_and(|server| !server.items.is_empty());
         lacks.min_by_key(|(id, at_ms)| (has_more(*id), *at_ms)).filter(|_| self.ended.is_none())
     }
 
-    /// Replays the next item that is ready, if it happened before a time; tells whether there was one.
+    /// Replays the next item that is ready, if it happened before a time; returns whether there was one.
     pub fn next(&mut self, before_ms: u64) -> Result<bool, Divergence> {
         self.happenings.clear();
         self.event_ends.clear();
@@ -225,7 +225,7 @@ impl Replayer {
         if let Some(real) = log_bytes {
             self.note_log_length(id, real);
         }
-        // Only its next start tells how a process ended, but it is shown where it ended.
+        // Only its next start reveals how a process ended, but it is shown where it ended.
         match self.server(id).items.front().map(|next| &next.item) {
             Some(Item::Start(start)) => {
                 let start = start.clone();
@@ -253,12 +253,12 @@ impl Replayer {
         }
     }
 
-    /// What is sent on these links is lost, until a record says that a connection stands.
-    fn disconnect(&mut self, is_meant: impl Fn(NodeId, NodeId) -> bool) {
+    /// Messages on these links are lost until a record says that they are connected.
+    fn disconnect(&mut self, matches: impl Fn(NodeId, NodeId) -> bool) {
         let nodes: Vec<_> = self.servers.keys().copied().collect();
         for (from, to) in nodes.iter().flat_map(|from| nodes.iter().map(move |to| (*from, *to))) {
             let is_lost = || self.run.view().network().losses().any(|it| *it == traffic(from, to));
-            if from != to && is_meant(from, to) && !is_lost() {
+            if from != to && matches(from, to) && !is_lost() {
                 self.act(Action::Network(NetworkAction::Lose(traffic(from, to))));
             }
         }
@@ -268,14 +268,14 @@ impl Replayer {
         let tick = at_ms.saturating_sub(self.begin_ms) / self.tick_ms;
         let now = self.run.view().now().0;
         if tick > now {
-            // For longer nothing ran, or a clock was put right.
+            // A longer gap means that no server ran, or that a clock was adjusted.
             let passed = (tick - now).min(PAUSE_TICKS_MAX);
             self.begin_ms += (tick - now - passed) * self.tick_ms;
             self.act(Action::Tick(passed));
         }
     }
 
-    /// A server that records nothing for long stands still. If its process is gone, its next start tells.
+    /// A server that records nothing for long is shown as paused. Its next start reveals whether it had crashed.
     fn note_silence(&mut self, speaker: NodeId, at_ms: u64) {
         self.server(speaker).heard_ms = Some(at_ms);
         if self.node(speaker).is_ok_and(NodeView::is_paused) {
@@ -313,7 +313,7 @@ impl Replayer {
             Item::Down { to } => {
                 _ = self.act(Action::Network(NetworkAction::Lose(traffic(id, to))));
             }
-            // It stays to be looked at as it was; its next start tells that it ended.
+            // The server stays visible as it was, until its next start.
             Item::Stop => {}
             Item::Statement(text) => {
                 let unknown = || format!("`{}` needs a newer granary-tui", visible(&text));
@@ -375,20 +375,20 @@ impl Replayer {
         if crc != arrival.crc {
             let Arrival { from, number, .. } = arrival;
             return Err(format!(
-                "message {number} of {from} says something else than {from} does here"
+                "message {number} of {from} differs from the one that {from} sends in the replay"
             ));
         }
         self.act(message_action(message, MessageAction::Deliver));
         Ok(())
     }
 
-    /// The directives that follow a start, which are so many items into a server's queue.
+    /// The directives that follow a start, which begin `skipped` items into a server's queue.
     fn directives(&self, id: NodeId, skipped: usize) -> impl Iterator<Item = Directive> {
         let items = self.servers.get(&id).into_iter().flat_map(|server| &server.items);
         items.skip(skipped).map_while(|next| Directive::of(&next.item))
     }
 
-    /// Ends a server's process with as much of its log as the next start found, whose directives are so many items on.
+    /// Ends a server's process with as much of its log as the next start found, whose directives begin at `skipped`.
     fn end_life(&mut self, id: NodeId, start: &Start, skipped: usize) -> Result<(), String> {
         let (server, node) = (&self.servers[&id], self.node(id)?);
         if server.life == 0 || !node.is_up() {
@@ -470,7 +470,7 @@ impl Replayer {
         self.act(Action::Node(Nodes::These(vec![id]), action));
     }
 
-    /// Tells whether the action could be done. One that could not has changed nothing, and is left out.
+    /// Returns whether the action could be done. One that could not has changed nothing, and is left out.
     fn act(&mut self, action: Action) -> bool {
         let from = self.happenings.events.len();
         let instruction = Instruction::act(action.clone());

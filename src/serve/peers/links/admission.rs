@@ -1,8 +1,8 @@
-//! Admission: what becomes of a connection once its handshake is done, on the side of the caller and of the listener.
+//! Admission of peers: the checks after a handshake, on both the calling and the listening side.
 
 use super::super::connection::{Endpoint, Inbound, Outbound};
-use super::super::handshake::{Call, Caller, Hello, Refusal, Welcome};
-use super::super::transfer::{self, Lease};
+use super::super::handshake::{Call, Caller, Hello, CallRefusal, CallReply};
+use super::super::transfer::{self, TransferGuard};
 use super::{Links, token};
 use crate::follow::Item;
 use crate::ids::{NODES_MAX, NodeId};
@@ -17,30 +17,30 @@ use std::time::{Duration, Instant};
 
 const DIAL_AFTER_REFUSAL: Duration = Duration::from_secs(1);
 
-/// What a peer says that concerns the whole server.
+/// News from a peer that ends this life of the server.
 #[derive(Clone, Copy, Debug)]
-pub enum Verdict {
+pub enum PeerNotice {
     Amnesia { found_by: NodeId, amnesia: Amnesia },
     Removed,
     LaterRun(u64),
 }
 
 impl Links {
-    /// A call of this server has ended. A peer that is away is no news.
+    /// A call of this server has ended. An unreachable peer is not reported.
     pub fn on_dialed(
         &mut self,
         (id, life): (NodeId, u64),
-        answer: Result<(TcpStream, Welcome)>,
+        answer: Result<(TcpStream, CallReply)>,
         folder: &mut Folder,
         replica: &mut Replica,
-    ) -> Result<Option<Verdict>> {
+    ) -> Result<Option<PeerNotice>> {
         if life != self.me.credentials.life {
             return Ok(None);
         }
         self.peers.entry(id).or_default().is_dialing = false;
-        let Ok((stream, welcome)) = answer else { return Ok(None) };
-        match welcome {
-            Welcome::Peer(hello) if hello.from == id.0 && self.check(&hello, folder)?.is_ok() => {
+        let Ok((stream, reply)) = answer else { return Ok(None) };
+        match reply {
+            CallReply::Peer(hello) if hello.from == id.0 && self.check(&hello, folder)?.is_ok() => {
                 if let Ok(end) = self.endpoint(stream, &hello, false) {
                     // What was sent until now is lost, and what follows is not: the record must show the difference.
                     self.enqueue(replica, Instant::now());
@@ -49,13 +49,13 @@ impl Links {
                 }
                 return Ok(None);
             }
-            Welcome::Refused(Refusal::Amnesia(amnesia)) => {
-                return Ok(Some(Verdict::Amnesia { found_by: id, amnesia }));
+            CallReply::Refused(CallRefusal::Amnesia(amnesia)) => {
+                return Ok(Some(PeerNotice::Amnesia { found_by: id, amnesia }));
             }
-            Welcome::Refused(Refusal::Removed) => return Ok(Some(Verdict::Removed)),
-            Welcome::Refused(Refusal::LaterRun(run)) => return Ok(Some(Verdict::LaterRun(run))),
-            Welcome::Refused(refusal) => self.report(id, refusal),
-            Welcome::Peer(_) | Welcome::Admin(_) => {}
+            CallReply::Refused(CallRefusal::Removed) => return Ok(Some(PeerNotice::Removed)),
+            CallReply::Refused(CallRefusal::LaterRun(run)) => return Ok(Some(PeerNotice::LaterRun(run))),
+            CallReply::Refused(refusal) => self.report(id, refusal),
+            CallReply::Peer(_) | CallReply::Admin(_) => {}
         }
         self.peers.entry(id).or_default().dial_after = Some(Instant::now() + DIAL_AFTER_REFUSAL);
         Ok(None)
@@ -68,7 +68,7 @@ impl Links {
         caller: &Caller,
         folder: &mut Folder,
         replica: &mut Replica,
-    ) -> Result<Option<Verdict>> {
+    ) -> Result<Option<PeerNotice>> {
         let (hello, offer) = match &caller.call {
             Call::Link(hello) => (hello, None),
             Call::Snapshot(hello, offer) => (hello, Some(*offer)),
@@ -76,29 +76,29 @@ impl Links {
         };
         let id = NodeId(hello.from);
         let checked = if !(caller.is_signed || caller.is_legacy() && folder.may_be_legacy(id)) {
-            self.report(id, Refusal::OtherCluster);
-            Err(Refusal::OtherCluster)
+            self.report(id, CallRefusal::OtherCluster);
+            Err(CallRefusal::OtherCluster)
         } else if offer.is_some_and(|offer| offer.life != self.me.credentials.life) {
-            Err(Refusal::WrongReceiver)
+            Err(CallRefusal::WrongReceiver)
         } else {
             self.check(hello, folder)?
         };
         if checked.is_ok() && hello.run > self.me.run {
-            return Ok(Some(Verdict::LaterRun(hello.run)));
+            return Ok(Some(PeerNotice::LaterRun(hello.run)));
         }
-        let welcome = checked.map_or_else(Welcome::Refused, |()| Welcome::Peer(self.hello(id)));
-        if caller.answer(&mut stream, self.word, &welcome).is_err() || checked.is_err() {
+        let reply = checked.map_or_else(CallReply::Refused, |()| CallReply::Peer(self.hello(id)));
+        if caller.answer(&mut stream, self.word, &reply).is_err() || checked.is_err() {
             return Ok(None);
         }
         if let Some(offer) = offer {
-            self.receiving = Lease::default();
-            let (hello, log, lease) =
+            self.receiving = TransferGuard::default();
+            let (hello, log, guard) =
                 (hello.clone(), replica.log().path.clone(), self.receiving.watch());
-            let _ = socket::set_patience(&stream, 3 * self.patience);
-            let receive = move || transfer::receive(stream, (&hello, offer), &log, lease);
+            let _ = socket::set_timeout(&stream, 3 * self.timeout);
+            let receive = move || transfer::receive(stream, (&hello, offer), &log, guard);
             self.mailbox.spawn(receive, Mail::SnapshotReceived);
         } else if let Ok(end) = self.endpoint(stream, hello, true) {
-            self.directory.hear_of(id, &hello.address);
+            self.directory.note_announced(id, &hello.address);
             let peer = self.peers.entry(id).or_default();
             // The connection to a life that is over would swallow messages until it is found to be silent.
             let is_stale =
@@ -113,34 +113,34 @@ impl Links {
     }
 
     /// Checks a hello, and reports what is wrong with it. An error: the folder cannot be written.
-    fn check(&mut self, hello: &Hello, folder: &mut Folder) -> Result<Result<(), Refusal>> {
+    fn check(&mut self, hello: &Hello, folder: &mut Folder) -> Result<Result<(), CallRefusal>> {
         let id = NodeId(hello.from);
         let is_legacy = hello.credentials.as_known().is_legacy;
         let checked = if hello.cluster != self.me.cluster || !(1..=NODES_MAX).contains(&id.0) {
-            Err(Refusal::OtherCluster)
+            Err(CallRefusal::OtherCluster)
         } else if hello.to != self.me.from || id == self.id() {
-            Err(Refusal::WrongReceiver)
+            Err(CallRefusal::WrongReceiver)
         } else if self.directory.removed.contains(id) {
-            Err(Refusal::Removed)
+            Err(CallRefusal::Removed)
         } else if let Err(amnesia) = folder.meet(id, &hello.credentials)? {
-            Err(Refusal::Amnesia(amnesia))
+            Err(CallRefusal::Amnesia(amnesia))
         } else if hello.run < self.me.run && !is_legacy {
             // No message may cross from one run into another.
-            Err(Refusal::LaterRun(self.me.run))
+            Err(CallRefusal::LaterRun(self.me.run))
         } else {
             Ok(())
         };
         Ok(checked.inspect_err(|refusal| self.report(id, *refusal)))
     }
 
-    fn report(&mut self, id: NodeId, refusal: Refusal) {
+    fn report(&mut self, id: NodeId, refusal: CallRefusal) {
         let why = match refusal {
-            Refusal::OtherCluster => {
-                "has another file `cluster`: copy one of them to all servers before they start for the first time"
+            CallRefusal::OtherCluster => {
+                "has a different file `cluster`: copy one of them to all servers before they start for the first time"
                     .to_owned()
             }
-            Refusal::Amnesia(amnesia) => format!("{amnesia}; {}", crate::serve::A_DISK_DIED),
-            Refusal::WrongReceiver | Refusal::Removed | Refusal::LaterRun(_) => return,
+            CallRefusal::Amnesia(amnesia) => format!("{amnesia}; {}", crate::serve::A_DISK_DIED),
+            CallRefusal::WrongReceiver | CallRefusal::Removed | CallRefusal::LaterRun(_) => return,
         };
         if self.directory.servers().contains(id) {
             self.complain(id, why);
