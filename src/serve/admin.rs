@@ -146,7 +146,12 @@ impl Admin {
     /// Deletes the records, so that a new run begins. Running servers restart within their processes, and the others
     /// follow when they meet them. If none runs, only the records in this folder are deleted, and the result is false.
     pub fn new_run(&mut self) -> Result<bool, AdminError> {
-        if self.contacts.clone().iter().any(|address| self.ask(address, AdminRequest::NewRun).is_ok()) {
+        if self
+            .contacts
+            .clone()
+            .iter()
+            .any(|address| self.ask(address, AdminRequest::NewRun).is_ok())
+        {
             return Ok(true);
         }
         let folders: Vec<_> =
@@ -172,8 +177,9 @@ impl Admin {
         self.contacts.splice(..0, contact.map(str::to_owned));
         let find =
             |list: &MemberList| list.members.iter().find(|it| it.number == server.0).cloned();
-        let last =
-            self.ask_around(|list| find(list).is_some() || list.leader == Some(list.reported_by)).pop();
+        let last = self
+            .ask_around(|list| find(list).is_some() || list.leader == Some(list.reported_by))
+            .pop();
         Ok(find(&last.ok_or_else(|| self.nobody_answers())?).map(|member| member.address))
     }
 
@@ -205,7 +211,9 @@ impl Admin {
             {
                 Ok(AdminStatus::Done) => return Ok(()),
                 Ok(AdminStatus::Refused(why)) => return Err(AdminError::Refused(why)),
-                Ok(AdminStatus::Begun) | Err(Unanswered { may_have_arrived: true }) => has_begun = true,
+                Ok(AdminStatus::Begun) | Err(Unanswered { may_have_arrived: true }) => {
+                    has_begun = true
+                }
                 Ok(AdminStatus::Later) | Err(_) => {}
             }
             thread::sleep(ASK_AGAIN_AFTER);
@@ -247,9 +255,9 @@ impl Admin {
 
     fn nobody_answers(&self) -> AdminError {
         match &self.stranger {
-            Some(address) => {
-                AdminError::Refused(format!("the server at {address} has a different file `cluster`"))
-            }
+            Some(address) => AdminError::Refused(format!(
+                "the server at {address} has a different file `cluster`"
+            )),
             None => AdminError::Unavailable(format!(
                 "no server answers at {}",
                 self.contacts.join(", ")

@@ -1,7 +1,7 @@
 //! Background threads and their mailbox. Work that blocks for long runs in a thread of its own, and its result wakes the event loop.
 
 use super::disk::compaction::Written;
-use super::peers::handshake::{Caller, CallReply};
+use super::peers::handshake::{CallReply, Caller};
 use super::peers::transfer::Received;
 use crate::ids::NodeId;
 use anyhow::Result;

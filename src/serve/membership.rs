@@ -2,7 +2,7 @@
 //!
 //! A request never waits. The caller repeats it until the change is committed, with whichever server leads by then.
 
-use super::admin::{AdminReply, Change, Member, MemberList, AdminRequest, AdminStatus};
+use super::admin::{AdminReply, AdminRequest, AdminStatus, Change, Member, MemberList};
 use super::peers::links::Links;
 use super::replica::Replica;
 use crate::follow::cluster_file::read_address;
@@ -55,7 +55,13 @@ fn may_change(node: &RaftNode) -> bool {
         && node.log().term_at(node.commit_index()) == Some(node.hard_state().term)
 }
 
-fn add(id: NodeId, address: &str, has_begun: bool, replica: &mut Replica, links: &Links) -> AdminStatus {
+fn add(
+    id: NodeId,
+    address: &str,
+    has_begun: bool,
+    replica: &mut Replica,
+    links: &Links,
+) -> AdminStatus {
     let (members, next) = (replica.node().members().all(), links.directory.next_number());
     let address = match read_address(address) {
         Ok(address) => address,

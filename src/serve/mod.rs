@@ -53,7 +53,7 @@ use disk::folder::{self, Folder};
 use disk::{cluster_file, log_file::LogFile};
 use event_loop::EventLoop;
 use mailbox::{Mail, Mailbox};
-use replica::{Replica, Environment};
+use replica::{Environment, Replica};
 use std::fmt;
 use std::path::{Path, PathBuf};
 use std::sync::Arc;

@@ -69,7 +69,9 @@ impl Socket {
     }
 
     pub fn write_vectored(&mut self, slices: &[IoSlice<'_>]) -> io::Result<usize> {
-        self.stream.write_vectored(slices).or_else(|error| zero_if_blocked(error, &mut self.is_writable))
+        self.stream
+            .write_vectored(slices)
+            .or_else(|error| zero_if_blocked(error, &mut self.is_writable))
     }
 }
 

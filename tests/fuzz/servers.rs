@@ -106,9 +106,7 @@ impl Peer {
         let mut reply = Vec::new();
         let _ = stream.write_all(&[&bytes, rest].concat()).and(stream.shutdown(Shutdown::Write));
         let _ = stream.read_to_end(&mut reply);
-        ["{\"peer\":", "{\"admin\":"]
-            .iter()
-            .any(|it| String::from_utf8_lossy(&reply).contains(it))
+        ["{\"peer\":", "{\"admin\":"].iter().any(|it| String::from_utf8_lossy(&reply).contains(it))
     }
 
     fn assert_that_the_server_runs(&self) {

@@ -43,7 +43,10 @@ fn replies_match_redis_byte_for_byte() {
     let (lines, replies): (Vec<_>, String) = expected.into_iter().unzip();
     assert_eq!(exchange(&cluster, &bytes_of(&lines)), replies);
     assert_eq!(exchange(&cluster, b"PING\r\n\r\n*0\r\nping\n"), "+PONG\r\n+PONG\r\n");
-    assert_eq!(exchange(&cluster, b"*1\r\n:1\r\n"), "-ERR Protocol error: expected '$', got ':'\r\n");
+    assert_eq!(
+        exchange(&cluster, b"*1\r\n:1\r\n"),
+        "-ERR Protocol error: expected '$', got ':'\r\n"
+    );
     assert_eq!(exchange(&cluster, b"*x\r\n"), "-ERR Protocol error: invalid multibulk length\r\n");
 }
 
@@ -51,7 +54,8 @@ fn replies_match_redis_byte_for_byte() {
 fn hello_has_all_fields_and_keeps_the_version() {
     let cluster = Cluster::start(1);
     cluster.set("x", "5");
-    let said = exchange(&cluster, &bytes_of(&["HELLO 3", "HELLO", "GET none", "HELLO 2", "GET none"]));
+    let said =
+        exchange(&cluster, &bytes_of(&["HELLO 3", "HELLO", "GET none", "HELLO 2", "GET none"]));
     assert_eq!(said.matches("%7\r\n$6\r\nserver\r\n").count(), 2, "{said}");
     for field in ["$2\r\nid\r\n:", "$4\r\nrole\r\n$6\r\nmaster\r\n", "$7\r\nmodules\r\n*0\r\n"] {
         assert_eq!(said.matches(field).count(), 3, "{said}");

@@ -13,7 +13,10 @@ fn a_second_process_on_a_folder_and_changed_options_are_refused() {
     let (code, said) = outcome(&mut cluster.command(1));
     assert!(code == 2 && said.contains("another process has"), "{said}");
     let (code, said) = outcome(cluster.command(1).args(["--seed", "9"]));
-    assert!(code == 2 && said.contains("--seed: this cluster was created with a different value"), "{said}");
+    assert!(
+        code == 2 && said.contains("--seed: this cluster was created with a different value"),
+        "{said}"
+    );
 }
 
 #[test]

@@ -170,7 +170,8 @@ fn a_server_that_sees_a_committed_entry_contradicted_stops() {
     }
     cluster.start_again(witness);
     assert_eq!(cluster.wait(witness), Some(1));
-    cluster.wait_for_output(witness, "which is committed: the cluster has lost acknowledged writes");
+    cluster
+        .wait_for_output(witness, "which is committed: the cluster has lost acknowledged writes");
 }
 
 #[test]

@@ -36,6 +36,32 @@ fn a_server_whose_disk_died_is_replaced_at_its_address() {
     assert_eq!(cluster.admin("new-run").0, 0);
     cluster.start_again(1);
     cluster.wait_until_all_agree_on_something();
+    assert_shown_as_removed(&cluster, "s2");
+    cluster.stop();
+    cluster.run_records(0, &[]);
+}
+
+/// The window shows a healthy cluster: a server that is gone for good is not down, and splits no network.
+#[track_caller]
+fn assert_shown_as_removed(cluster: &Cluster, server: &str) {
+    within_patience(|| {
+        let mut window = Command::new(PROGRAM);
+        let (_, screen) = outcome(window.arg(cluster.top()).args(["--print", "--size", "120x30"]));
+        let is_removed = |line: &str| line.contains(&format!("{server}  ○ removed"));
+        let is_joined = screen.lines().next()?.contains(" connected");
+        (is_joined && screen.lines().any(is_removed)).then_some(())
+    });
+}
+
+#[test]
+fn a_new_run_knows_from_the_logs_that_a_founder_was_removed() {
+    let mut cluster = Cluster::start(3);
+    cluster.wait_until_all_have_met();
+    cluster.change("remove 3");
+    assert_eq!(cluster.wait(3), Some(0));
+    assert_eq!(cluster.admin("new-run").0, 0);
+    cluster.wait_until_all_agree_on_something();
+    assert_shown_as_removed(&cluster, "s3");
     cluster.stop();
     cluster.run_records(0, &[]);
 }

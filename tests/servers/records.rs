@@ -35,7 +35,10 @@ fn a_record_at_its_limit_says_so_and_one_command_begins_a_new_run() {
     cluster.stop();
     let printed = cluster.run_records(0, &["--state"]);
     assert_eq!(printed.matches("something=new x=5}").count(), 3, "{printed}");
-    assert!(printed.contains("from 3 records replay exactly") && !printed.contains("limit"), "{printed}");
+    assert!(
+        printed.contains("from 3 records replay exactly") && !printed.contains("limit"),
+        "{printed}"
+    );
 }
 
 #[test]
@@ -111,5 +114,8 @@ fn a_session_that_follows_servers_reopens_their_folder() {
     assert!(printed.contains("kv={x=5}"), "{printed}");
     fs::remove_file(cluster.top().join("cluster")).expect("a file can be deleted");
     let printed = Cluster::run_file(2, &[], &file);
-    assert!(printed.contains("written.play: ") && printed.contains("has no file `cluster`"), "{printed}");
+    assert!(
+        printed.contains("written.play: ") && printed.contains("has no file `cluster`"),
+        "{printed}"
+    );
 }

@@ -37,7 +37,9 @@ pub fn propose(options: &Options) -> Result<ClusterSpec> {
     ensure!(addresses.len() as u64 <= NODES_MAX, "--at: a cluster has at most {NODES_MAX} servers");
     for (place, address) in addresses.iter().enumerate() {
         if let Some(twin) = addresses[..place].iter().find(|other| are_same(other, address)) {
-            bail!("--at: two servers cannot have the same address, but {twin} and {address} are the same");
+            bail!(
+                "--at: two servers cannot have the same address, but {twin} and {address} are the same"
+            );
         }
     }
     let tick_ms = options.tick_ms.unwrap_or(ClusterFile::default().tick_ms);
@@ -65,7 +67,10 @@ pub fn check(top: &Path, cluster: &ClusterSpec, options: &Options) -> Result<()>
     ];
     if let Some((option, _)) = differences.iter().find(|(_, differs)| *differs) {
         let path = top.join("cluster");
-        bail!("{option}: this cluster was created with a different value, which is in {}", path.display());
+        bail!(
+            "{option}: this cluster was created with a different value, which is in {}",
+            path.display()
+        );
     }
     Ok(())
 }

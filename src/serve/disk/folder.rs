@@ -355,7 +355,11 @@ fn pin_cluster(
         bail!("the members in {shown} were edited: {id} has met s{met}, which is not listed");
     }
     if let Some((word, first)) = first {
-        ensure!(word == cluster.word, "{shown} belongs to a different cluster from {}", folder.display());
+        ensure!(
+            word == cluster.word,
+            "{shown} belongs to a different cluster from {}",
+            folder.display()
+        );
         ensure!(
             first.len() == now,
             "the members in {shown} were edited: the cluster began with {}, not with {now}. Put the file back, and \

@@ -120,11 +120,7 @@ impl Recorder {
     }
 
     /// `Some`: it cannot go on, for this reason.
-    fn resume(
-        &mut self,
-        mut reader: RecordReader,
-        life: &NewLife<'_>,
-    ) -> Result<Option<String>> {
+    fn resume(&mut self, mut reader: RecordReader, life: &NewLife<'_>) -> Result<Option<String>> {
         let lacks_end = Some("it lacks its end, as after a power cut".to_owned());
         let known = &mut self.checkpoint;
         // The first release kept no checkpoint, and took the first state from the live log.

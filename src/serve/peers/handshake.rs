@@ -116,7 +116,11 @@ pub fn call(stream: &mut (impl Read + Write), word: u64, call: &Call) -> io::Res
 pub fn call_legacy(stream: &mut (impl Read + Write), hello: &Hello) -> io::Result<CallReply> {
     stream.write_all(&legacy_bytes(hello, 0))?;
     let (theirs, verdict) = read_legacy(&read_array(stream)?)?;
-    Ok(if verdict == 0 { CallReply::Peer(theirs) } else { CallReply::Refused(CallRefusal::OtherCluster) })
+    Ok(if verdict == 0 {
+        CallReply::Peer(theirs)
+    } else {
+        CallReply::Refused(CallRefusal::OtherCluster)
+    })
 }
 
 /// Reads a caller's hello.

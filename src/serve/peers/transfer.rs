@@ -1,7 +1,7 @@
 //! The transfer of a snapshot: in chunks, on a connection and in threads of its own, so that heartbeats never wait for
 //! it. The receiver's node gets it as one message, once it is whole and durable.
 
-use super::handshake::{self, Call, Hello, SnapshotOffer, CallReply};
+use super::handshake::{self, Call, CallReply, Hello, SnapshotOffer};
 use crate::follow::Arrival;
 use crate::ids::{Index, NodeId, Term};
 use crate::log::LogPosition;
@@ -85,7 +85,10 @@ pub fn send(
     guard: Weak<()>,
 ) -> Result<()> {
     let mut stream = socket::connect(address, timeout, timeout)?;
-    ensure!(matches!(handshake::call(&mut stream, word, call)?, CallReply::Peer(_)), "it is refused");
+    ensure!(
+        matches!(handshake::call(&mut stream, word, call)?, CallReply::Peer(_)),
+        "it is refused"
+    );
     let mut connection = TransferStream { stream, guard };
     snapshot.write(|chunk| connection.stream()?.write_all(chunk))?;
     Ok(connection.read_to_end(&mut Vec::new()).map(drop)?)

@@ -7,7 +7,7 @@
 use super::clients::{Backend, SharedLoad, Work};
 use super::commands::{self, RedisCommand};
 use super::keys::Query;
-use super::output::{ReplyQueue, Reply};
+use super::output::{Reply, ReplyQueue};
 use super::resp::{self, Parsed, Parser, REQUEST_BYTES_MAX, WORDS_MAX};
 use super::status::{self, Report};
 use crate::command::Command;
@@ -289,7 +289,12 @@ impl Client {
     }
 
     /// The reply to a command that needs no other server.
-    fn answer_here(&mut self, request: RedisCommand<'_>, load: &SharedLoad, backend: &Backend<'_>) -> Reply {
+    fn answer_here(
+        &mut self,
+        request: RedisCommand<'_>,
+        load: &SharedLoad,
+        backend: &Backend<'_>,
+    ) -> Reply {
         let was_in_transaction = self.in_transaction;
         self.in_transaction = match request {
             RedisCommand::Multi => true,
@@ -298,13 +303,17 @@ impl Client {
         };
         let refusal = "ERR this store has no transactions: nothing from 'multi' to 'exec' or 'discard' is carried out";
         match request {
-            RedisCommand::Multi | RedisCommand::Write(_) | RedisCommand::Read(_) => Reply::error(refusal),
+            RedisCommand::Multi | RedisCommand::Write(_) | RedisCommand::Read(_) => {
+                Reply::error(refusal)
+            }
             _ if self.in_transaction => Reply::error(refusal),
             RedisCommand::Exec if was_in_transaction => {
                 Reply::error("EXECABORT Transaction discarded because of previous errors.")
             }
             RedisCommand::Exec => Reply::error("ERR EXEC without MULTI"),
-            RedisCommand::Discard if !was_in_transaction => Reply::error("ERR DISCARD without MULTI"),
+            RedisCommand::Discard if !was_in_transaction => {
+                Reply::error("ERR DISCARD without MULTI")
+            }
             RedisCommand::Discard | RedisCommand::Quit => Reply::OK,
             RedisCommand::Report(report) => {
                 status::report(report, backend.replica, backend.links, load.capacity)

@@ -212,7 +212,9 @@ fn select<'a>(words: &Words<'a>) -> Result<RedisCommand<'a>, String> {
 }
 
 fn hello<'a>(words: &Words<'a>) -> Result<RedisCommand<'a>, String> {
-    let Some((version, options)) = words.split_first() else { return Ok(RedisCommand::Hello(None, None)) };
+    let Some((version, options)) = words.split_first() else {
+        return Ok(RedisCommand::Hello(None, None));
+    };
     let version =
         match integer(version).ok_or("ERR Protocol version is not an integer or out of range")? {
             2 => 2,
@@ -318,5 +320,7 @@ fn config<'a>(words: &Words<'a>) -> Result<RedisCommand<'a>, String> {
     let wanted = SETTINGS
         .iter()
         .filter(|(name, _)| patterns.iter().any(|it| keys::matches(it, name.as_bytes())));
-    Ok(RedisCommand::Reply(Reply::Map(wanted.map(|(name, value)| (*name, Reply::bulk(value))).collect())))
+    Ok(RedisCommand::Reply(Reply::Map(
+        wanted.map(|(name, value)| (*name, Reply::bulk(value))).collect(),
+    )))
 }

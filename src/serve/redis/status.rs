@@ -64,7 +64,8 @@ pub fn hello(version: u8, client: usize, replica: &Replica) -> Reply {
 }
 
 pub fn report(report: Report, replica: &Replica, links: &Links, capacity: Capacity) -> Reply {
-    let (leader, members) = (reachable_leader(replica.node().leader(), links), replica.node().members());
+    let (leader, members) =
+        (reachable_leader(replica.node().leader(), links), replica.node().members());
     match report {
         Report::Info => Reply::Text(info(replica, capacity)),
         Report::Slots => {

@@ -208,7 +208,7 @@ impl Simulation {
         let actor = self.actor(event);
         let mut explained = explain_as(event, wording.by(actor));
         if let Some(what) = follow::news::what(event).filter(|_| actor == Actor::RealServers) {
-            (explained.what, explained.brief) = (what.to_owned(), what.to_owned());
+            (explained.what, explained.brief) = (what.clone(), what);
         }
         Explained { because: self.because(event, |_| explained.because), ..explained }
     }

@@ -4,6 +4,7 @@
 use super::cluster::Cluster;
 use super::member::{SharedMember, SimMember};
 use super::settings::Setup;
+use super::view::NodeView;
 use crate::ids::{NodeId, NodeSet};
 use crate::log::Config;
 use crate::rng::{Purpose, SeededRng};
@@ -35,6 +36,8 @@ impl Cluster {
             }
         }
         cluster.changes_members = true;
+        let all: NodeSet = cluster.view().nodes().map(NodeView::id).collect();
+        cluster.removed = all.without(cluster.view().members().all());
         cluster
     }
 }

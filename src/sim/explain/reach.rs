@@ -205,7 +205,8 @@ impl Reach {
         with.max(self.clique(size, others, steps))
     }
 
-    /// The connected components, counting links in either direction and ignoring whether servers run.
+    /// The connected components, counting links in either direction and ignoring whether servers run. A component is
+    /// left out if its servers have all been removed and have stopped.
     pub fn apart(&self) -> Vec<NodeSet> {
         let mut groups: Vec<NodeSet> = Vec::new();
         for node in (0..self.passes.len()).map(NodeId::at_slot) {
@@ -216,6 +217,7 @@ impl Reach {
             groups = others;
             groups.push(own.iter().flat_map(|group| group.iter()).chain([node]).collect());
         }
+        groups.retain(|group| !group.and(self.running.or(self.members().all())).is_empty());
         groups.sort_by_key(|group| group.iter().next());
         groups
     }

@@ -1,6 +1,7 @@
 //! News of server processes that a window follows: their actions, and which of them are silent.
 
 use super::replayer::Stall;
+use crate::cluster::action::Traffic;
 use crate::cluster::bounds::NEVER;
 use crate::cluster::event::{Fact, Loss};
 use crate::cluster::{Action, Stamped};
@@ -26,26 +27,31 @@ pub fn is_unsynced(event: &Stamped) -> bool {
 }
 
 /// What a server process did, where the words for a simulated server would claim too much.
-pub(crate) fn what(event: &Stamped) -> Option<&'static str> {
-    match event.fact {
-        Fact::Paused => Some("fell silent"),
-        Fact::Resumed => Some("came back"),
-        _ => None,
-    }
+pub(crate) fn what(event: &Stamped) -> Option<String> {
+    Some(match event.fact {
+        Fact::Paused => "fell silent".to_owned(),
+        Fact::Resumed => "came back".to_owned(),
+        Fact::Losing(Traffic { link, .. }) => {
+            format!("{} has no connection to {}", link.from?, link.to?)
+        }
+        Fact::Keeping(Some(Traffic { link, .. })) => {
+            format!("{} connects to {}", link.from?, link.to?)
+        }
+        _ => return None,
+    })
 }
 
 /// Why an event of server processes happened, where the reason for a simulated server would be wrong.
 pub fn because(event: &Stamped) -> Option<&'static str> {
     Some(match event.fact {
-        Fact::Losing(_) | Fact::Lost { why: Loss::Rule, .. } => "that link has no connection",
-        Fact::Keeping(_) => "that link has a connection now",
+        Fact::Losing(_) => "it has not connected yet, or the connection has ended",
+        Fact::Lost { why: Loss::Rule, .. } => "that link has no connection",
+        Fact::Keeping(_) => "the handshake has succeeded",
         Fact::Crashed { how: crate::cluster::event::CrashKind::Plain } => {
             "its process has ended; it keeps what was synced"
         }
         Fact::Lost { why: Loss::Dropped, .. } => "it never arrived",
-        Fact::Paused => {
-            "it has recorded nothing for some time: its process has ended or is paused"
-        }
+        Fact::Paused => "it has recorded nothing for some time: its process has ended or is paused",
         Fact::Resumed => "it records its inputs again",
         _ => return None,
     })

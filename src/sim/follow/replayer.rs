@@ -21,6 +21,7 @@ use crate::command::Command;
 use crate::ids::{Index, NodeId, Tick};
 use crate::log::RaftLog;
 use crate::log::codec::FRAME_HEAD_BYTES;
+use crate::log::wire::members_of;
 use crate::node::Behaviour;
 use crate::play::{Instruction, Run};
 use crate::storage::Recovered;
@@ -506,8 +507,11 @@ pub(crate) fn first_state(cluster: &ClusterSpec, disks: Vec<Option<Recovered>>) 
         Setup { network, sync_ticks: NEVER, presets: Vec::new(), ..cluster.setup.clone() };
     // Snapshots are inputs.
     setup.node.snapshot_entries = None;
-    let has_snapshot = disks.iter().flatten().any(|disk| disk.snapshot.is_some());
-    if has_snapshot || disks.len() as u64 > setup.nodes {
+    let is_beyond_presets = |disk: &Recovered| {
+        disk.snapshot.is_some()
+            || disk.log.iter().any(|entry| members_of(entry.payload.as_bytes()).is_some())
+    };
+    if disks.iter().flatten().any(is_beyond_presets) || disks.len() as u64 > setup.nodes {
         return (Run::of(Cluster::resume(&setup, disks)), false);
     }
     let presets = (1..).map(NodeId).zip(disks).filter_map(|(node, disk)| {

@@ -161,8 +161,8 @@ impl Ring {
             return (Vec::new(), Vec::new());
         }
         let group = |node: NodeId| groups.iter().position(|group| group.contains(node));
-        let servers: Vec<_> =
-            self.badges.iter().map(|(node, _)| (self.middle(*node), group(*node))).collect();
+        let servers = self.badges.iter().map(|(node, _)| (self.middle(*node), group(*node)));
+        let servers: Vec<_> = servers.filter(|(_, group)| group.is_some()).collect();
         let mut border = Vec::new();
         for x in 0..u32::from(self.area.width) * 2 {
             let mut y = 0;

@@ -1,7 +1,7 @@
 //! Admission of peers: the checks after a handshake, on both the calling and the listening side.
 
 use super::super::connection::{Endpoint, Inbound, Outbound};
-use super::super::handshake::{Call, Caller, Hello, CallRefusal, CallReply};
+use super::super::handshake::{Call, CallRefusal, CallReply, Caller, Hello};
 use super::super::transfer::{self, TransferGuard};
 use super::{Links, token};
 use crate::follow::Item;
@@ -53,7 +53,9 @@ impl Links {
                 return Ok(Some(PeerNotice::Amnesia { found_by: id, amnesia }));
             }
             CallReply::Refused(CallRefusal::Removed) => return Ok(Some(PeerNotice::Removed)),
-            CallReply::Refused(CallRefusal::LaterRun(run)) => return Ok(Some(PeerNotice::LaterRun(run))),
+            CallReply::Refused(CallRefusal::LaterRun(run)) => {
+                return Ok(Some(PeerNotice::LaterRun(run)));
+            }
             CallReply::Refused(refusal) => self.report(id, refusal),
             CallReply::Peer(_) | CallReply::Admin(_) => {}
         }
