@@ -1,6 +1,6 @@
 //! Redis clients: replies byte for byte, the order of commands, redirects and limits.
 
-use super::cluster::{Cluster, within_patience};
+use super::cluster::{Cluster, signal, within_patience};
 use super::redis::{self, Answer, Connection};
 use std::fmt::Write as _;
 
@@ -220,4 +220,30 @@ fn clients_that_hoard_memory_are_disconnected_and_others_are_served() {
     assert_eq!(cluster.ask(&["GET", "x"]), Answer::bulk("5"));
     cluster.set("other", &"w".repeat(1 << 20));
     assert!(cluster.peak_memory(1) < 150 << 20, "{}", cluster.peak_memory(1));
+}
+
+/// A server that served all ready clients in one turn would send no heartbeat meanwhile, and lose its leadership.
+#[test]
+fn many_busy_clients_do_not_hold_up_the_rest_of_the_server() {
+    let cluster = Cluster::start(1);
+    cluster.set("x", "5");
+    let connect = || {
+        let mut connection = Connection::open(cluster.address(1)).expect("it listens");
+        connection.send(&[["PING"]]).and_then(|()| connection.read()).expect("it answers");
+        connection
+    };
+    let (mut writer, mut busy) = (connect(), [(); 60].map(|()| connect()));
+    let costly = [vec!["CONFIG", "GET"], vec!["?"; 8000]].concat();
+    // All requests are there when the server next looks.
+    signal(cluster.process(1), "-STOP");
+    writer.send(&[["SET", "y", "6"]]).expect("it fits into the socket");
+    for connection in &mut busy {
+        connection.send(&[&costly[..], &["INFO"]]).expect("it fits into the socket");
+    }
+    signal(cluster.process(1), "-CONT");
+    let saw_the_write = busy.iter_mut().any(|connection| {
+        let info = connection.read().and_then(|_| connection.read()).expect("it answers");
+        matches!(info, Answer::Bulk(text) if text.contains("keys:2"))
+    });
+    assert!(saw_the_write, "the log was not synced until all clients were served");
 }

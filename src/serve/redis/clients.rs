@@ -13,8 +13,9 @@ use crate::serve::socket::Socket;
 use crate::server::{Outcome, Refusal, RequestId};
 use crate::state::BINDING_BYTES;
 use mio::event::Event;
-use std::collections::{BTreeMap, HashMap};
+use std::collections::{BTreeMap, HashMap, VecDeque};
 use std::io;
+use std::time::{Duration, Instant};
 
 /// Buffers beyond each client's own, for all of them together.
 const MEMORY_BYTES: usize = 64 << 20;
@@ -26,6 +27,9 @@ const SMALL_BYTES: usize = 256;
 const READS_MAX: usize = 1024;
 /// Periods of upkeep in which a client may hold scarce memory without using it, or put off hanging up.
 const IDLE_MAX: u32 = 20;
+/// A turn of the event loop spends this long on requests, and as long on replies. The other clients wait for the next
+/// turn, so that thousands of busy ones cannot hold up the heartbeats.
+const TIME_SLICE: Duration = Duration::from_millis(5);
 
 /// The parts of the server that commands use.
 pub struct Backend<'a> {
@@ -65,22 +69,25 @@ pub struct SharedLoad {
 }
 
 #[derive(Debug)]
-struct ClientSlot {
+struct Connection {
     client: Client,
     /// The bytes that [`SharedLoad::memory`] counts for this client.
     counted: usize,
     is_ready: bool,
     is_parked: bool,
+    needs_flush: bool,
 }
 
 #[derive(Debug)]
 pub struct Clients {
-    all: HashMap<usize, ClientSlot>,
+    all: HashMap<usize, Connection>,
     load: SharedLoad,
     /// Clients that may be able to continue, clients that wait for others, and clients that may have replies to write.
     ready: Vec<usize>,
     parked: Vec<usize>,
-    to_flush: Vec<usize>,
+    to_flush: VecDeque<usize>,
+    /// The ready clients that are being served. All of them get their turn before any gets another.
+    round: VecDeque<usize>,
     lacks_memory: bool,
     cursors: Cursors,
 }
@@ -168,10 +175,16 @@ impl SharedLoad {
     }
 }
 
-impl ClientSlot {
+impl Connection {
     fn wake(&mut self, id: usize, ready: &mut Vec<usize>) {
         if !std::mem::replace(&mut self.is_ready, true) {
             ready.push(id);
+        }
+    }
+
+    fn flush_soon(&mut self, id: usize, to_flush: &mut VecDeque<usize>) {
+        if !std::mem::replace(&mut self.needs_flush, true) {
+            to_flush.push_back(id);
         }
     }
 
@@ -193,13 +206,14 @@ impl Clients {
             reads: 0,
             memory: 0,
         };
-        let (ready, parked, to_flush) = Default::default();
+        let (ready, parked, to_flush, round) = Default::default();
         Self {
             all: HashMap::new(),
             load,
             ready,
             parked,
             to_flush,
+            round,
             lacks_memory: false,
             cursors: Cursors::default(),
         }
@@ -214,40 +228,45 @@ impl Clients {
     }
 
     pub fn has_work(&self) -> bool {
-        !self.ready.is_empty() || !self.to_flush.is_empty()
+        !(self.round.is_empty() && self.ready.is_empty() && self.to_flush.is_empty())
     }
 
     pub fn insert(&mut self, id: usize, socket: Socket) {
-        let entry = ClientSlot {
+        let connection = Connection {
             client: Client::new(socket, id),
             counted: 0,
             is_ready: false,
             is_parked: false,
+            needs_flush: false,
         };
-        self.all.entry(id).or_insert(entry).wake(id, &mut self.ready);
+        self.all.entry(id).or_insert(connection).wake(id, &mut self.ready);
     }
 
     pub fn on(&mut self, event: &Event) {
-        if let Some(entry) = self.all.get_mut(&event.token().0) {
-            entry.client.socket.on(event);
-            entry.wake(event.token().0, &mut self.ready);
+        if let Some(connection) = self.all.get_mut(&event.token().0) {
+            connection.client.socket.on(event);
+            connection.wake(event.token().0, &mut self.ready);
         }
     }
 
-    /// Lets every client that can go on begin its commands.
+    /// Lets ready clients begin their commands, for one time slice.
     pub fn serve(&mut self, backend: &mut Backend<'_>) {
         self.load.capacity.clients = self.all.len();
-        for id in std::mem::take(&mut self.ready) {
-            let Some(entry) = self.all.get_mut(&id) else { continue };
-            entry.is_ready = false;
-            let wait = entry.client.serve(&mut self.load, backend);
-            entry.count(&mut self.load);
-            self.to_flush.push(id);
+        if self.round.is_empty() {
+            self.round.extend(self.ready.drain(..));
+        }
+        let deadline = Instant::now() + TIME_SLICE;
+        while let Some(id) = next_before(deadline, &mut self.round) {
+            let Some(connection) = self.all.get_mut(&id) else { continue };
+            connection.is_ready = false;
+            let wait = connection.client.serve(&mut self.load, backend);
+            connection.count(&mut self.load);
+            connection.flush_soon(id, &mut self.to_flush);
             self.lacks_memory |= matches!(wait, Ok(Wait::Memory));
             match wait {
-                Ok(Wait::NextTurn) => entry.wake(id, &mut self.ready),
+                Ok(Wait::NextTurn) => connection.wake(id, &mut self.ready),
                 Ok(Wait::Server | Wait::Memory)
-                    if !std::mem::replace(&mut entry.is_parked, true) =>
+                    if !std::mem::replace(&mut connection.is_parked, true) =>
                 {
                     self.parked.push(id);
                 }
@@ -268,7 +287,7 @@ impl Clients {
             else {
                 continue;
             };
-            let Some(entry) = self.all.get_mut(&id) else { continue };
+            let Some(connection) = self.all.get_mut(&id) else { continue };
             let reply = match (outcome, &work) {
                 (Outcome::Refused(Refusal::NotLeader(leader)), _) => {
                     status::redirect(leader, slot, links)
@@ -288,32 +307,30 @@ impl Clients {
                 (outcome, Work::Delete) => Reply::Integer((outcome != Outcome::Absent).into()),
                 (_, Work::Set) => Reply::OK,
             };
-            entry.client.answer(place, &work, reply);
-            entry.count(&mut self.load);
-            entry.wake(id, &mut self.ready);
-            if self.to_flush.last() != Some(&id) {
-                self.to_flush.push(id);
-            }
+            connection.client.answer(place, &work, reply);
+            connection.count(&mut self.load);
+            connection.wake(id, &mut self.ready);
+            connection.flush_soon(id, &mut self.to_flush);
         }
         if has_answers {
             self.unpark();
         }
     }
 
-    /// Writes replies. The record must have their causes.
+    /// Writes replies, for one time slice. The record must have their causes.
     pub fn flush(&mut self) {
-        let (mut ids, before) = (std::mem::take(&mut self.to_flush), self.load.memory);
-        for id in ids.drain(..) {
-            let Some(entry) = self.all.get_mut(&id) else { continue };
-            let goes_on: io::Result<bool> = entry.client.flush();
-            entry.count(&mut self.load);
+        let (deadline, before) = (Instant::now() + TIME_SLICE, self.load.memory);
+        while let Some(id) = next_before(deadline, &mut self.to_flush) {
+            let Some(connection) = self.all.get_mut(&id) else { continue };
+            connection.needs_flush = false;
+            let goes_on: io::Result<bool> = connection.client.flush();
+            connection.count(&mut self.load);
             match goes_on {
-                Ok(true) => entry.wake(id, &mut self.ready),
+                Ok(true) => connection.wake(id, &mut self.ready),
                 Ok(false) => {}
                 Err(_) => self.remove(id),
             }
         }
-        self.to_flush = ids;
         if self.lacks_memory && self.load.memory < before {
             self.unpark();
         }
@@ -322,8 +339,8 @@ impl Clients {
     /// Frees the buffers of idle clients, and disconnects those that keep memory from others.
     pub fn upkeep(&mut self) {
         let mut idlers = Vec::new();
-        for (id, entry) in &mut self.all {
-            let client = &mut entry.client;
+        for (id, connection) in &mut self.all {
+            let client = &mut connection.client;
             client.idle = if client.has_unanswered() { 0 } else { client.idle.saturating_add(1) };
             if client.idle == IDLE_MAX {
                 client.shrink();
@@ -338,14 +355,14 @@ impl Clients {
         while let Some((is_lingering, _, id)) = idlers.pop()
             && (is_lingering || self.load.memory > MEMORY_BYTES / 2)
         {
-            match self.all.get_mut(&id).filter(|entry| !entry.client.is_ending()) {
-                Some(entry) => {
+            match self.all.get_mut(&id).filter(|connection| !connection.client.is_ending()) {
+                Some(connection) => {
                     let why = "ERR this connection holds more memory than the server can spare: read the replies, \
                                or send shorter pipelines; the commands after this one were not carried out";
-                    entry.client.end(Some(Reply::error(why)));
-                    entry.client.idle = 0;
-                    entry.count(&mut self.load);
-                    entry.wake(id, &mut self.ready);
+                    connection.client.end(Some(Reply::error(why)));
+                    connection.client.idle = 0;
+                    connection.count(&mut self.load);
+                    connection.wake(id, &mut self.ready);
                 }
                 None => self.remove(id),
             }
@@ -358,15 +375,19 @@ impl Clients {
     fn unpark(&mut self) {
         let later = self.ready.len();
         for id in self.parked.drain(..) {
-            if let Some(entry) = self.all.get_mut(&id) {
-                entry.is_parked = false;
-                entry.wake(id, &mut self.ready);
+            if let Some(connection) = self.all.get_mut(&id) {
+                connection.is_parked = false;
+                connection.wake(id, &mut self.ready);
             }
         }
         self.ready.rotate_left(later);
     }
 
     fn remove(&mut self, id: usize) {
-        self.load.memory -= self.all.remove(&id).map_or(0, |entry| entry.counted);
+        self.load.memory -= self.all.remove(&id).map_or(0, |connection| connection.counted);
     }
+}
+
+fn next_before(deadline: Instant, queue: &mut VecDeque<usize>) -> Option<usize> {
+    if Instant::now() < deadline { queue.pop_front() } else { None }
 }
