@@ -99,7 +99,8 @@ pub struct Admin {
 }
 
 impl Admin {
-    /// Reads the folder of a cluster. It asks the servers that have run there, the founders, and any server that they name.
+    /// Reads the folder of a cluster. It asks the servers that have run there, the founders, and any server that they
+    /// name.
     pub fn open(data: &Path) -> Result<Self, AdminError> {
         let cluster = cluster_file::require(data).map_err(|error| refused(&error))?;
         let founder = |id: NodeId| cluster.addresses.get(id.slot()).map(ToString::to_string);

@@ -34,8 +34,8 @@ use std::time::{Duration, Instant};
 const EVENTS_MAX: usize = 1024;
 /// Syncs of this size keep a disk busy. If they outrun a snapshot or a follower, they get only a third of the time.
 const LARGE_SYNC_BYTES: usize = 256 << 10;
-/// The disk keeps room for this multiple of the log's usual length: for the log while a follower catches up, and for the
-/// next snapshot.
+/// The disk keeps room for this multiple of the log's usual length: for the log while a follower catches up, and for
+/// the next snapshot.
 const DISK_RESERVE: u64 = 6;
 
 #[derive(Debug)]

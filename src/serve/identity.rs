@@ -62,8 +62,8 @@ impl Watermark {
         *self = Self { term: self.term.max(to.term), index: self.index.max(to.index) };
     }
 
-    /// The watermark that a message proves for its sender's disk. Entries that are not committed may still be deleted, so only
-    /// committed ones count.
+    /// The watermark that a message proves for its sender's disk. Entries that are not committed may still be deleted,
+    /// so only committed ones count.
     pub fn proved_by(envelope: &Envelope, commit: Index) -> Self {
         let index = match &envelope.message {
             Message::AppendEntries(append) => append.leader_commit,

@@ -1,4 +1,5 @@
-//! Background threads and their mailbox. Work that blocks for long runs in a thread of its own, and its result wakes the event loop.
+//! Background threads and their mailbox. Work that blocks for long runs in a thread of its own, and its result wakes
+//! the event loop.
 
 use super::disk::compaction::Written;
 use super::peers::handshake::{CallReply, Caller};

@@ -140,8 +140,8 @@ pub struct ServerProcess(EventLoop);
 pub struct Stopper(Mailbox);
 
 impl ServerProcess {
-    /// Opens the port, checks the folder and reads the log. It also raises the process's limit on open files, if that is
-    /// too low for all clients.
+    /// Opens the port, checks the folder and reads the log. It also raises the process's limit on open files, if that
+    /// is too low for all clients.
     pub fn start(
         options: &Options,
         notify: impl Fn(Notice) + Send + Sync + 'static,
@@ -204,7 +204,8 @@ impl fmt::Debug for Notifier {
     }
 }
 
-/// Reads the file `cluster`, or creates it. Nothing is created unless the port is free, so a second try may name another.
+/// Reads the file `cluster`, or creates it. Nothing is created unless the port is free, so a second try may name
+/// another.
 fn open_cluster(top: &Path, options: &Options) -> Result<ClusterSpec> {
     if cluster_file::read(top)?.is_none() {
         let (cluster, id) = (cluster_file::propose(options)?, options.server);

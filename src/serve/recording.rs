@@ -151,8 +151,8 @@ impl Recording {
         self.over.as_deref()
     }
 
-    /// What the servers did since the last call, except for the last moment, and which of them are silent. An error: they
-    /// cannot be followed any further.
+    /// What the servers did since the last call, except for the last moment, and which of them are silent. An error:
+    /// they cannot be followed any further.
     pub fn news(&mut self) -> Result<News, String> {
         if let Some(why) = &self.over {
             return Err(why.clone());

@@ -12,7 +12,7 @@ use std::time::{Duration, Instant};
 use tempfile::TempDir;
 
 pub const PROGRAM: &str = env!("CARGO_BIN_EXE_granary-tui");
-/// After this something that should come never will.
+/// How long a test waits for anything.
 const PATIENCE: Duration = Duration::from_secs(60);
 const PAUSE: Duration = Duration::from_millis(20);
 
@@ -20,7 +20,7 @@ pub struct Cluster {
     folder: TempDir,
     founders: usize,
     addresses: Vec<SocketAddr>,
-    /// What every server gets on its command line.
+    /// The options of every server.
     options: Vec<String>,
     /// By number, from 1; none: not running.
     servers: Vec<Option<Child>>,
@@ -46,7 +46,7 @@ pub fn free_address() -> SocketAddr {
 }
 
 impl Cluster {
-    /// Room for so many founders.
+    /// A cluster with this many founders, none of them started.
     pub fn stopped(founders: usize) -> Self {
         Self {
             folder: TempDir::new().expect("a folder can be made"),
@@ -69,14 +69,14 @@ impl Cluster {
         self
     }
 
-    /// Room for one more server, at this address; gives its number.
+    /// Room for one more server, at this address; returns its number.
     pub fn make_room(&mut self, address: SocketAddr) -> usize {
         self.addresses.push(address);
         self.servers.push(None);
         self.servers.len()
     }
 
-    /// Adds a server, starts it, and waits until it votes; gives its number.
+    /// Adds a server, starts it, and waits until it votes; returns its number.
     pub fn add(&mut self) -> usize {
         let server = self.make_room(free_address());
         self.change(&format!("add {server} {}", self.address(server)));
@@ -106,7 +106,7 @@ impl Cluster {
         });
     }
 
-    /// Runs the program on the cluster's folder; gives its exit code and what it says.
+    /// Runs the program on the cluster's folder; returns its exit code and its output.
     pub fn admin(&self, words: &str) -> (i32, String) {
         outcome(Command::new(PROGRAM).args(words.split(' ')).arg("--data").arg(self.top()))
     }
@@ -197,7 +197,7 @@ impl Cluster {
         self.run(server, shell);
     }
 
-    /// Runs a server, and keeps what it says.
+    /// Runs a server, and keeps its output.
     pub fn run(&mut self, server: usize, mut command: Command) {
         let said = File::options().create(true).append(true).open(self.words(server));
         let said = said.expect("a file can be made");
@@ -217,7 +217,7 @@ impl Cluster {
         self.servers[server - 1].as_ref().expect("it runs").id()
     }
 
-    /// Waits until a server ends by itself; gives its exit code.
+    /// Waits until a server ends by itself; returns its exit code.
     pub fn wait(&mut self, server: usize) -> Option<i32> {
         let child = self.servers[server - 1].as_mut().expect("it runs");
         let status = within_patience(|| child.try_wait().expect("it can be waited for"));
@@ -236,12 +236,12 @@ impl Cluster {
         self.running().into_iter().for_each(|server| self.stop_one(server));
     }
 
-    /// Asks until somebody answers for good.
+    /// Asks until a server gives a definite answer.
     pub fn ask(&self, words: &[&str]) -> Answer {
         within_patience(|| self.ask_once(words))
     }
 
-    /// Asks every server once; none: nobody said for good what became of it.
+    /// Asks every server once; `None` if none gave a definite answer.
     pub fn ask_once(&self, words: &[&str]) -> Option<Answer> {
         let answers =
             self.running().into_iter().filter_map(|it| redis::ask(self.address(it), words).ok());
@@ -277,7 +277,7 @@ impl Cluster {
         Some(fields.map(|field| value(field).expect("INFO has that field").to_owned()))
     }
 
-    /// All that run have applied the same, and all that they have.
+    /// Waits until all running servers have the same log, and have applied all of it.
     pub fn wait_until_all_agree(&self) {
         within_patience(|| {
             let state = |server| self.infos(server, ["last_index", "applied_index", "store"]);
@@ -286,7 +286,7 @@ impl Cluster {
         });
     }
 
-    /// Writes so many values of 1000 bytes to so many keys, `k0` and up, in pipelines.
+    /// Writes values of 1000 bytes to the keys `k0` and up, in pipelines.
     pub fn fill(&self, writes: usize, keys: usize) {
         let set = |number| format!("SET k{} {number:01000}", number % keys);
         for lines in (0..writes).map(set).collect::<Vec<_>>().chunks(20) {
@@ -310,7 +310,7 @@ impl Cluster {
         text.unwrap_or_default().lines().find_map(number).unwrap_or_default()
     }
 
-    /// All have applied a write that is made now.
+    /// Writes once, and waits until all servers have applied that.
     pub fn wait_until_all_agree_on_something(&self) {
         assert_eq!(self.ask(&["SET", "something", "new"]), Answer::simple("OK"));
         self.wait_until_all_agree();
@@ -325,7 +325,7 @@ impl Cluster {
         within_patience(|| Some(self.said(server)).filter(|said| said.contains(words)))
     }
 
-    /// The program runs the folder, and ends with this code; gives what it says.
+    /// Replays the folder, expecting this exit code; returns its output.
     pub fn run_records(&self, code: i32, options: &[&str]) -> String {
         Self::run_file(code, options, &self.top())
     }
@@ -337,7 +337,7 @@ impl Cluster {
         said
     }
 
-    /// The program runs the folder, and each log there is that of the real server.
+    /// Replays the folder, and compares each replayed log with the server's own.
     pub fn assert_replay_matches_logs(&self) {
         let logs: Vec<_> = (1..=self.servers.len()).map(|server| self.folder(server)).collect();
         let mut command = Command::new(PROGRAM);
@@ -370,7 +370,7 @@ impl Drop for Cluster {
     }
 }
 
-/// Runs a command; gives its exit code and all that it says.
+/// Runs a command; returns its exit code and its output.
 pub fn outcome(command: &mut Command) -> (i32, String) {
     let ran = command.output().expect("the program runs");
     let said = String::from_utf8_lossy(&[ran.stdout, ran.stderr].concat()).into_owned();

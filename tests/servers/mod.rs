@@ -1,5 +1,5 @@
-//! Server processes on this machine, under Redis clients and kills. Their records must replay to the same logs, byte for
-//! byte.
+//! Server processes on this machine, under Redis clients and kills. Their records must replay to the same logs, byte
+//! for byte.
 
 mod clients;
 pub mod cluster;

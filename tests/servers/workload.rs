@@ -95,7 +95,7 @@ impl Workload {
         history
     }
 
-    /// Sends one pipeline; tells whether all of it was carried out.
+    /// Sends one pipeline; returns whether all of it was carried out.
     fn pipeline(
         &self,
         to: &mut Connection,

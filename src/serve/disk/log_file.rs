@@ -74,7 +74,8 @@ pub struct NewLog {
 }
 
 impl LogFile {
-    /// Opens a server's log, or creates it. Returns its content, and its length as it was found, without zeros at its end.
+    /// Opens a server's log, or creates it. Returns its content, and its length as it was found, without zeros at its
+    /// end.
     pub fn open(folder: &Folder, setup: &Setup) -> Result<(Self, Recovered, u64)> {
         let path = folder.path.join("log");
         let file = files::open(&path)?;

@@ -1,7 +1,7 @@
 //! The links of one server to its peers: dialling, numbering messages, and replacing connections that have gone silent.
 //!
-//! Messages to a peer without a connection are lost, as Raft allows. Messages are numbered all the same, so that a record
-//! can say which of them arrived. [`admission`] decides who may connect.
+//! Messages to a peer without a connection are lost, as Raft allows. Messages are numbered all the same, so that a
+//! record can say which of them arrived. [`admission`] decides who may connect.
 
 mod admission;
 

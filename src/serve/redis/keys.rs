@@ -27,8 +27,8 @@ pub enum Query {
     },
 }
 
-/// The positions of the latest scans. A cursor must be a number, and a key's place changes as others come and go, so the
-/// server remembers the key. An unknown cursor begins again, since a scan may repeat keys but must not miss any.
+/// The positions of the latest scans. A cursor must be a number, and a key's place changes as others come and go, so
+/// the server remembers the key. An unknown cursor begins again, since a scan may repeat keys but must not miss any.
 #[derive(Debug)]
 pub struct Cursors {
     /// Random, so that the cursors of another server are unknown; small enough for JavaScript's numbers.

@@ -33,7 +33,7 @@ pub const TICK_MS: RangeInclusive<u64> = 10..=10_000;
 /// A cluster's file whose addresses are all IP addresses.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct ClusterFile {
-    /// Drawn once, and told to nobody outside.
+    /// The cluster's secret, drawn when the file is created.
     pub word: u64,
     /// The length of a tick, in milliseconds.
     pub tick_ms: u64,
@@ -151,7 +151,7 @@ impl ClusterSpec {
 }
 
 impl OwnLines {
-    /// Tells whether a line is one of its own.
+    /// Returns whether a line is one of these.
     fn take(&mut self, number: usize, line: &str) -> Result<bool, String> {
         let line = line.split('#').next().unwrap_or_default().to_ascii_lowercase();
         let Some((name, value)) = line.trim().split_once(char::is_whitespace) else {
@@ -182,7 +182,7 @@ impl OwnLines {
     }
 }
 
-/// Checks `HOST:PORT`, and gives its one spelling.
+/// Checks `HOST:PORT`, and returns its canonical spelling.
 pub(crate) fn read_address(text: &str) -> Result<Arc<str>, String> {
     let text = text.trim();
     if let Some(address) = text.parse::<SocketAddr>().ok().filter(|address| address.port() > 0) {

@@ -16,7 +16,7 @@ pub(crate) enum Directive {
     },
     /// The number of the run that the record belongs to.
     Run(u64),
-    /// The last index of the snapshot that the log began behind.
+    /// The last index of the snapshot that the log began after.
     Base(Index),
     Snapshot(Index),
     Transfer(NodeId),

@@ -1,4 +1,4 @@
-//! A server's record as bytes: its inputs, in the order in which it took them.
+//! The record format: a server's inputs, in the order in which it took them.
 //!
 //! ```text
 //! GRIN 1 | frame | frame | ..        a frame is a write:
@@ -6,7 +6,7 @@
 //! ```
 //!
 //! Frames are those of the write-ahead log. Numbers are LEB128. Reading is total: any bytes give frames up to the first
-//! that is not whole, or an error where a whole frame says what this version does not know.
+//! that is not whole, or an error if a whole frame has an item that this version does not know.
 
 use crate::command::Command;
 use crate::ids::{Index, NodeId, Term};
@@ -16,12 +16,12 @@ use crate::log::codec::{
 };
 use crate::log::wire::read_command;
 
-/// What every record begins with: "GRIN", then the version.
+/// The start of every record: "GRIN", then the version.
 pub const HEADER: [u8; 8] = *b"GRIN\x01\0\0\0";
 
 /// The shortest payload of a frame: two numbers and an item.
 const FRAME_BYTES_MIN: usize = 3;
-/// Bytes of a number of 64 bits, at most.
+/// The longest encoding of a 64-bit number.
 const NUMBER_BYTES_MAX: usize = 10;
 
 /// One input of a server.
@@ -31,18 +31,18 @@ pub enum Item {
     /// This many ticks of its own clock.
     Ticks(u64),
     Message(Arrival),
-    /// A client's command, as a log holds it; or several `SET`s that came together, one behind the other.
+    /// A client's command, as a log holds it; or several `SET`s that came together, one after the other.
     Request(Vec<u8>),
     /// All that was written is durable now.
     Synced,
-    /// Its process ends by itself.
+    /// A clean stop.
     Stop,
-    /// What it sends reaches this life of a peer from now on.
+    /// It has connected to this life of a peer.
     Up {
         to: NodeId,
         life: u64,
     },
-    /// What it sends to a peer is lost from now on.
+    /// Its connection to a peer has ended.
     Down {
         to: NodeId,
     },
@@ -62,17 +62,17 @@ pub struct Start {
     /// Milliseconds since 1970.
     pub at_ms: u64,
     pub version: String,
-    /// Term and vote that its log gave back.
+    /// The term and vote that it read from its log.
     pub hard_state: HardState,
     /// The last index of that log.
     pub last: Index,
     /// The length of the log's file as it was found, in bytes.
     pub found_bytes: u64,
-    /// And without its torn end.
+    /// The same, without a torn end.
     pub kept_bytes: u64,
 }
 
-/// A message that arrived: which one it is follows from its sender's record.
+/// The arrival of a message. Replaying its sender gives its content.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct Arrival {
     pub from: NodeId,
@@ -84,12 +84,12 @@ pub struct Arrival {
     pub crc: u32,
 }
 
-/// What one write put down.
+/// The items of one write.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct Frame {
     /// Milliseconds since the frame before it.
     pub since_ms: u64,
-    /// How long the server's log is once what follows from these items is written, in bytes.
+    /// The length of the server's log in bytes, after the effects of these items.
     pub log_bytes: u64,
     pub items: Vec<Item>,
 }
@@ -178,7 +178,7 @@ fn put_start(out: &mut Writer<'_>, start: &Start) {
     }
 }
 
-/// Puts a frame with the bytes of some items after what is there.
+/// Appends a frame with some encoded items.
 pub fn put_frame(bytes: &mut Vec<u8>, since_ms: u64, log_bytes: u64, items: &[u8]) {
     Writer::new(bytes).frame(|out| {
         number(out, since_ms);
@@ -187,7 +187,7 @@ pub fn put_frame(bytes: &mut Vec<u8>, since_ms: u64, log_bytes: u64, items: &[u8
     });
 }
 
-/// The frame at a place, and the place behind it. `None`: no whole frame stands there (yet).
+/// The frame at an offset, and the offset after it. `None`: there is no whole frame (yet).
 pub fn read_frame(bytes: &[u8], at: usize) -> Option<Result<(Frame, usize), DecodeError>> {
     let payload = frame_at(bytes, at, FRAME_BYTES_MIN)?;
     let end = at + FRAME_HEAD_BYTES + payload.len();
@@ -246,7 +246,7 @@ fn start(reader: &mut Reader<'_>) -> Result<Start, DecodeError> {
     })
 }
 
-/// Text as it stands; what is no text becomes so.
+/// Reads a string; invalid UTF-8 is replaced.
 fn text(reader: &mut Reader<'_>) -> Result<String, DecodeError> {
     Ok(String::from_utf8_lossy(read_sized(reader)?).into_owned())
 }
@@ -258,7 +258,7 @@ fn sized(out: &mut Writer<'_>, bytes: &[u8]) {
 
 fn read_sized<'a>(reader: &mut Reader<'a>) -> Result<&'a [u8], DecodeError> {
     let length = read_number(reader)?;
-    // Longer than any memory is longer than what is left.
+    // A length beyond `usize` is also beyond the input.
     reader.bytes(usize::try_from(length).unwrap_or(usize::MAX))
 }
 

@@ -100,7 +100,8 @@ pub struct Replayer {
 }
 
 impl Replayer {
-    /// Begins where the records begin. `logs` has, for each server that had a log already, its first start and that log.
+    /// Begins where the records begin. `logs` has, for each server that had a log already, its first start and that
+    /// log.
     pub fn new(file: &ClusterFile, begin_ms: u64, logs: &[(Start, RaftLog)]) -> Self {
         let mut disks = vec![None; usize::try_from(file.setup.nodes).unwrap_or_default()];
         for (start, log) in logs {

@@ -5,7 +5,7 @@ use crate::cluster::action::{NetworkAction, NodeAction, Nodes};
 use crate::cluster::event::Setting;
 use crate::cluster::{Action, ClusterView, NodeView};
 
-/// The rate of a clock that is right, in thousandths.
+/// The rate of a normal clock, in thousandths.
 const USUAL_RATE: u64 = 1000;
 
 /// Whether a cluster only replays records: nothing happens in it by itself.
@@ -14,7 +14,7 @@ pub fn is_replay(view: ClusterView<'_>) -> bool {
 }
 
 /// The actions that let such a cluster run by itself from where the processes are: clocks run, disks sync, messages
-/// arrive. Servers that stood still then stand still.
+/// arrive. Servers that were silent are paused.
 pub fn detach(view: ClusterView<'_>, stalls: &[Stall]) -> Vec<Action> {
     let is_writing = |node: &NodeView<'_>| !node.is_paused() && node.saves_pending() > 0;
     let writing: Vec<_> = view.nodes().filter(is_writing).map(NodeView::id).collect();
