@@ -194,7 +194,6 @@ impl NodeSet {
     }
 
     /// How many nodes of the set come before this one; `None` if it is not in the set.
-    #[inline(never)]
     pub fn rank(self, node: NodeId) -> Option<usize> {
         let bit = Self::bit(node).filter(|_| self.contains(node))?;
         Some((self.bits() & (bit - 1)).count_ones() as usize)
@@ -333,7 +332,6 @@ impl<T> NodeMap<T> {
         self.values.get_mut(place)
     }
 
-    #[inline]
     fn place(&self, node: NodeId) -> Option<usize> {
         let slot = usize::try_from(node.0.wrapping_sub(1)).ok()?;
         if slot < self.gapless { Some(slot) } else { self.nodes.rank(node) }

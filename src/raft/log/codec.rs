@@ -191,7 +191,6 @@ impl<'a> Writer<'a> {
 }
 
 /// The payload of the frame at `at`, if its checksum is right and its length is from `min` to [`FRAME_PAYLOAD_MAX`].
-#[inline]
 pub fn frame_at(bytes: &[u8], at: usize, min: usize) -> Option<&[u8]> {
     let (length, crc, rest) = frame_head_at(bytes, at)?;
     if !(min..=FRAME_PAYLOAD_MAX).contains(&length) {
@@ -207,7 +206,6 @@ fn frame_crc(payload: &[u8]) -> u32 {
 }
 
 /// The unverified length and checksum of the frame at `at`, and all bytes after them; `None` if the head is incomplete.
-#[inline]
 pub fn frame_head_at(bytes: &[u8], at: usize) -> Option<(usize, u32, &[u8])> {
     let (head, rest) = bytes.get(at..)?.split_first_chunk::<FRAME_HEAD_BYTES>()?;
     let [l0, l1, l2, l3, c0, c1, c2, c3] = *head;

@@ -32,7 +32,6 @@ impl Ends {
     }
 
     /// Where the first `count` entries end.
-    #[inline(always)]
     pub(super) fn end(&self, count: usize) -> usize {
         match self.uniform_length() {
             Some(each) => count * each as usize,
@@ -41,7 +40,6 @@ impl Ends {
     }
 
     /// Adds an entry of this length.
-    #[inline]
     pub(super) fn push(&mut self, length: usize) {
         if !self.push_uniform(1, position(length)) {
             self.push_listed(std::iter::once(length));
@@ -59,7 +57,6 @@ impl Ends {
     }
 
     /// Adds entries of one length if that needs no list, and returns whether it did.
-    #[inline(always)]
     fn push_uniform(&mut self, count: u32, each: u32) -> bool {
         let fits = self.count == 0 || self.uniform_length() == Some(each);
         if fits {
@@ -69,7 +66,6 @@ impl Ends {
     }
 
     /// Adds entries of these lengths to the list, which is made if there is none yet.
-    #[inline(never)]
     fn push_listed(&mut self, lengths: impl Iterator<Item = usize>) {
         let mut end = self.end(self.len());
         if let Some(each) = self.uniform_length() {

@@ -7,7 +7,7 @@ use super::LogPosition;
 use super::ends::{Ends, position};
 use crate::hash::hash_of;
 use crate::ids::{Index, NodeId, Term};
-use crate::room::{append, trim};
+use crate::room::trim;
 use serde::Serialize;
 use std::hash::{Hash, Hasher};
 use std::ops::Range;
@@ -137,10 +137,9 @@ impl Chunk {
         (self.len() > 0).then(|| self.later.last().map_or(self.term, |(_, term)| *term))
     }
 
-    #[inline]
     pub(crate) fn push(&mut self, term: Term, payload: &[u8]) {
         self.expect_term(term);
-        append(&mut self.bytes, payload);
+        self.bytes.extend_from_slice(payload);
         self.ends.push(payload.len());
     }
 
@@ -153,10 +152,9 @@ impl Chunk {
         } else {
             self.push_runs(other, from, to);
         }
-        append(&mut self.bytes, &other.bytes[other.end(from)..other.end(to)]);
+        self.bytes.extend_from_slice(&other.bytes[other.end(from)..other.end(to)]);
     }
 
-    #[inline(never)]
     fn push_runs(&mut self, other: &Self, from: usize, to: usize) {
         let mut at = from;
         while at < to {
@@ -378,7 +376,6 @@ impl Entries {
     }
 
     /// Sums a value over the pieces. Most ranges are one piece, which needs no loop.
-    #[inline(always)]
     fn sum(&self, of: impl Fn(&ChunkSlice) -> usize) -> usize {
         match &self.0 {
             Slices::None => 0,
@@ -393,7 +390,6 @@ impl Entries {
     }
 
     /// The total size of the payloads, computed without visiting each entry.
-    #[inline]
     pub fn payload_bytes(&self) -> u64 {
         let bytes = |piece: &ChunkSlice| {
             let (from, to) = piece.ends();
@@ -403,7 +399,6 @@ impl Entries {
     }
 
     /// The first piece and the last one.
-    #[inline(always)]
     fn outer(&self) -> Option<(&ChunkSlice, &ChunkSlice)> {
         match &self.0 {
             Slices::None => None,
@@ -465,7 +460,6 @@ impl Entries {
 
     /// The entries with an index of `from` or more.
     #[must_use]
-    #[inline]
     pub fn starting_at(&self, from: Index) -> Self {
         if self.first_index().is_none_or(|first| first >= from) {
             return self.clone();
@@ -483,7 +477,6 @@ impl Entries {
     }
 
     /// Narrows each piece to the bounds that `places` returns for it.
-    #[inline(never)]
     fn each(&self, places: impl Fn(&ChunkSlice) -> (u32, u32)) -> Self {
         let cut = |piece: &ChunkSlice| {
             let (from, to) = places(piece);

@@ -212,7 +212,6 @@ impl RaftLog {
             && tail.byte_len() < CHUNK_BYTES_MAX - ADOPTED_BYTES_MIN
     }
 
-    #[inline(never)]
     fn take_piece(&mut self, piece: &ChunkSlice) {
         let is_large = |chunk: &&Arc<Chunk>| {
             chunk.len() >= CHUNK_ENTRIES_MAX || chunk.byte_len() >= ADOPTED_BYTES_MIN
@@ -367,7 +366,6 @@ impl RaftLog {
         self.locate_sealed(index)
     }
 
-    #[inline(never)]
     fn locate_sealed(&self, index: Index) -> Option<(&Chunk, usize)> {
         let chunk =
             self.sealed.get(self.sealed.partition_point(|chunk| chunk.last_index() < index))?;

@@ -154,7 +154,6 @@ pub fn members_of(bytes: &[u8]) -> Option<Members> {
 }
 
 /// Decodes a command, skipping any session prefix. A no-op is an error.
-#[inline(always)]
 pub fn decode_command(bytes: &[u8]) -> Result<Command<'_>, DecodeError> {
     command_at(bytes, 0)
 }
@@ -197,7 +196,6 @@ pub fn put_record(out: &mut Writer<'_>, record: &Record<'_>) {
     }
 }
 
-#[inline]
 pub fn decode_record(bytes: &[u8]) -> Result<Record<'_>, DecodeError> {
     match bytes.split_first_chunk::<PLACE_BYTES>() {
         // The fast path: nearly every record is a valid command.
@@ -246,7 +244,6 @@ fn decode_other_record(bytes: &[u8]) -> Result<Record<'_>, DecodeError> {
 }
 
 /// Whether the bytes are exactly one command without a session prefix. Must agree with [`command_at`] on those.
-#[inline]
 fn is_whole_command(bytes: &[u8]) -> bool {
     let Some((&[tag, k0, k1, k2, k3], rest)) = bytes.split_first_chunk() else {
         return false;

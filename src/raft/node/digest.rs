@@ -47,7 +47,6 @@ impl Digest {
     }
 
     /// Hashes a value that contains no server id.
-    #[inline]
     pub fn take(&mut self, value: impl Hash) {
         value.hash(&mut self.hasher);
     }

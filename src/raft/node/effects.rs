@@ -55,7 +55,6 @@ pub struct Effects {
 
 impl Effects {
     /// Empties the buffer and keeps its memory.
-    #[inline(always)]
     pub fn clear(&mut self) {
         self.save = None;
         self.messages.clear();

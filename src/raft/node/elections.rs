@@ -53,7 +53,6 @@ impl RaftNode {
     }
 
     /// Handles a vote request from the current term.
-    #[inline(never)]
     pub(super) fn on_request_vote(
         &mut self,
         from: NodeId,
@@ -103,7 +102,6 @@ impl RaftNode {
         (is_drawn && !self.rules.holds(rule)).then_some(rule)
     }
 
-    #[inline(never)]
     pub(super) fn on_vote_reply(
         &mut self,
         from: NodeId,

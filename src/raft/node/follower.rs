@@ -73,7 +73,6 @@ impl RaftNode {
         true
     }
 
-    #[inline(always)]
     fn take_append(&mut self, from: NodeId, append: &AppendEntries, effects: &mut Effects) {
         let checked = append.entries.last_index().unwrap_or(append.prev.index);
         let checked = checked.max(self.log.base().index);
@@ -112,7 +111,6 @@ impl RaftNode {
     }
 
     /// Merges a leader's entries into the log. Returns the rule, if any, that is off and would have decided otherwise.
-    #[inline(never)]
     fn splice(
         &mut self,
         from: NodeId,
@@ -162,7 +160,6 @@ impl RaftNode {
         off
     }
 
-    #[inline(never)]
     fn refuse_append(
         &mut self,
         from: NodeId,

@@ -292,7 +292,6 @@ impl RaftNode {
         self.hand_over_if_ready(from, effects);
     }
 
-    #[inline(never)]
     fn on_refused(&mut self, from: NodeId, refusal: Refusal, effects: &mut Effects) {
         let Some(progress) = self.progress_of(from) else {
             let (term, why) = (self.hard.term, AckUseless::NoMember);
@@ -412,7 +411,6 @@ impl RaftNode {
         }
     }
 
-    #[inline(never)]
     fn send_missing(&mut self, peer: NodeId, effects: &mut Effects) {
         if self.needs_snapshot(peer) {
             return self.send_snapshot(peer, effects);

@@ -107,7 +107,6 @@ impl Membership {
     }
 
     /// Records the configurations among newly appended entries, and returns whether there were any.
-    #[inline(always)]
     fn extend(&mut self, entries: &Entries) -> bool {
         let known = self.in_log.len();
         entries.visit_payloads(|index, payload| self.take(index, payload));
@@ -215,7 +214,6 @@ impl RaftNode {
         }
     }
 
-    #[inline(never)]
     pub(super) fn note_heartbeat_to_learners(&mut self) {
         for learner in self.members().learners.iter() {
             if let Some(progress) = self.progress_mut(learner) {
@@ -282,7 +280,6 @@ impl RaftNode {
     }
 
     /// Scans newly appended entries: a configuration among them takes effect at once.
-    #[inline(always)]
     pub(super) fn scan_members(
         &mut self,
         entries: &Entries,
@@ -295,7 +292,6 @@ impl RaftNode {
     }
 
     /// Works out which configuration applies now, and adopts it.
-    #[inline(never)]
     pub(super) fn update_members(&mut self, why: MembersCause, effects: &mut Effects) {
         let (last, committed) = (self.membership.last(), self.membership.at(self.commit_index));
         let (now, off) = self.rules.judge(|rules| membership::in_force(rules, last, committed));
@@ -341,7 +337,6 @@ impl RaftNode {
     }
 
     /// Whether it leads and has committed its own removal, so that it should [`Self::retire`].
-    #[inline(always)]
     pub fn has_led_to_its_end(&self) -> bool {
         self.is_leading()
             && !self.membership.now.voters.contains(self.id)

@@ -73,7 +73,6 @@ impl RaftNode {
     }
 
     /// Handles a pre-vote request for the term after `theirs`. It changes no state, whatever the answer.
-    #[inline(never)]
     pub(super) fn on_prevote(
         &mut self,
         from: NodeId,
@@ -95,7 +94,6 @@ impl RaftNode {
     }
 
     /// The voter may be in a lower term.
-    #[inline(never)]
     pub(super) fn on_prevote_reply(
         &mut self,
         from: NodeId,
@@ -154,7 +152,6 @@ impl RaftNode {
 
     /// Whether a vote request, including its term, is ignored because the node hears a leader (`leader-stickiness`). A
     /// leadership transfer uses a different message, which is never ignored.
-    #[inline(never)]
     pub(super) fn ignores_request(&self, envelope: &Envelope, effects: &mut Effects) -> bool {
         let (Message::RequestVote(_), Some(heard)) = (&envelope.message, self.hears_leader())
         else {

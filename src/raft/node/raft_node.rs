@@ -319,7 +319,6 @@ impl RaftNode {
         }
     }
 
-    #[inline(never)]
     fn step_down(&mut self, why: StepDown, rng: &mut SeededRng, effects: &mut Effects) {
         let was = self.state.role();
         self.state = RoleState::Follower { silent: 0 };
@@ -360,12 +359,10 @@ impl RaftNode {
         }
     }
 
-    #[inline(always)]
     pub(super) fn needed(&self) -> usize {
         self.needed_under(self.rules)
     }
 
-    #[inline(always)]
     pub(super) fn needed_under(&self, rules: Rules) -> usize {
         elections::quorum(rules, self.members(), || self.recent_peers.heard().len())
     }
@@ -479,7 +476,6 @@ impl RaftNode {
 
     /// Whether nothing is left to count, save or apply, as after most inputs. A rule that is off, or was, can leave
     /// something to do.
-    #[inline(always)]
     fn is_settled(&self) -> bool {
         self.rules.all_hold()
             && self.commit_index == self.applied_index
@@ -488,7 +484,6 @@ impl RaftNode {
             && !self.waits_for_own_vote()
     }
 
-    #[inline(never)]
     fn save_and_apply(&mut self, effects: &mut Effects) {
         self.count_own_vote(effects);
         let hard_state = elections::hard_state_to_save(self.rules, self.hard, self.saves.written);

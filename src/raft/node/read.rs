@@ -104,7 +104,6 @@ impl RaftNode {
     }
 
     /// Records a follower's reply to a round. It counts whether or not the follower's log matched.
-    #[inline(never)]
     pub(super) fn on_round_reply(&mut self, from: NodeId, round: u64, effects: &mut Effects) {
         let Some(reads) = self.reads_mut() else {
             return;

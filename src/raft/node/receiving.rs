@@ -14,6 +14,7 @@ use crate::transport::{Envelope, Message};
 
 impl RaftNode {
     /// Handles a message, which may contain anything. `effects` must be empty.
+    #[inline(always)]
     pub fn receive(&mut self, envelope: &Envelope, rng: &mut SeededRng, effects: &mut Effects) {
         if let Some(why) = self.implausible(envelope) {
             effects.decided(Event::Implausible { from: envelope.from, why });
@@ -48,7 +49,6 @@ impl RaftNode {
     }
 
     /// Adopts a higher term or rejects a lower one. Returns whether the message should be dispatched.
-    #[inline(never)]
     fn check_other_term(
         &mut self,
         envelope: &Envelope,

@@ -44,7 +44,6 @@ impl Saves {
     }
 
     /// The save that makes the current term and vote durable, if any. `unsaved` means that this input will save them.
-    #[inline(always)]
     pub(super) fn of_hard_state(&self, unsaved: bool) -> Option<SaveNumber> {
         if unsaved {
             return Some(self.next());

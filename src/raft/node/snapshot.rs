@@ -67,7 +67,6 @@ impl RaftNode {
     }
 
     /// Sends a follower the latest snapshot. Later entries follow once it has arrived.
-    #[inline(never)]
     pub(super) fn send_snapshot(&mut self, peer: NodeId, effects: &mut Effects) {
         let Some(snapshot) = self.snapshot.clone() else {
             return;
@@ -104,7 +103,6 @@ impl RaftNode {
     }
 
     /// Handles a snapshot from the leader of the current term.
-    #[inline(never)]
     pub(super) fn on_install_snapshot(
         &mut self,
         from: NodeId,
@@ -184,7 +182,6 @@ impl RaftNode {
         self.send(from, reply, WaitsFor::TermAndVote, effects);
     }
 
-    #[inline(never)]
     pub(super) fn on_install_reply(
         &mut self,
         from: NodeId,

@@ -64,7 +64,6 @@ impl RaftNode {
         }
     }
 
-    #[inline(never)]
     fn try_handing_over(&mut self, to: NodeId, effects: &mut Effects) {
         let (last, known) = (self.log.last_index(), self.progress_of(to));
         let matched = known.map_or(Index::ZERO, |progress| progress.match_index);
@@ -93,7 +92,6 @@ impl RaftNode {
     }
 
     /// Handles `TimeoutNow` from the leader of the current term.
-    #[inline(never)]
     pub(super) fn on_timeout_now(
         &mut self,
         from: NodeId,

@@ -169,7 +169,6 @@ impl Server {
     }
 
     /// Answers the confirmed reads. Everything that was committed when they began has been applied by now.
-    #[inline(never)]
     pub(super) fn answer_reads(&mut self, host: &mut impl Host) {
         while !self.reads.is_empty()
             && let Some(proof) = self.node.take_read_proof()
@@ -197,7 +196,6 @@ impl Server {
     }
 
     /// Answers the transfers whose outcome is known, or that have ended.
-    #[inline(never)]
     pub(super) fn answer_transfers(&mut self, host: &mut impl Host) {
         let (leader, transfer) = (self.node.leader(), self.node.transferring());
         let is_overdue = self.has_overdue_transfer();
@@ -225,7 +223,6 @@ impl Server {
     }
 
     /// Answers all waiting commands and reads with "unknown", because the node has stopped leading.
-    #[inline(never)]
     pub(super) fn answer_unknown(&mut self, host: &mut impl Host) {
         for request in self.stop_waiting() {
             host.answer(request, Outcome::Unknown(UnknownReason::StoppedLeading), None);

@@ -59,7 +59,6 @@ pub struct Waiting {
 }
 
 impl Server {
-    #[inline(always)]
     pub fn new(node: RaftNode, store: Store) -> Self {
         Self {
             node,
@@ -135,13 +134,11 @@ impl Server {
         Ok(())
     }
 
-    #[inline(never)]
     fn send_all<H: Host>(messages: &mut Vec<Outgoing>, host: &mut H) -> Result<(), H::End> {
         messages.drain(..).try_for_each(|next| host.send(next.envelope))
     }
 
     /// Whether steps 2 and 5 are enough: no save, read or transfer is pending, and neither role nor store is replaced.
-    #[inline(always)]
     fn is_simple(&self, effects: &Effects) -> bool {
         self.node.is_saved()
             && effects.installed.is_none()
@@ -152,7 +149,6 @@ impl Server {
     }
 
     /// Repeats the steps for as long as they lead to another input.
-    #[inline(never)]
     fn carry_out_rounds<H: Host>(
         &mut self,
         effects: &mut Effects,
@@ -179,7 +175,6 @@ impl Server {
     }
 
     /// Steps 1 to 5. Returns the last save that has become durable.
-    #[inline(always)]
     fn one_round<H: Host>(
         &mut self,
         effects: &mut Effects,
@@ -223,7 +218,6 @@ impl Server {
 
     /// A disk keeps the entries after a snapshot that matches its log. If a rule is off and the node has deleted
     /// them, the snapshot's last entry is written again first, which ends the log there.
-    #[inline(never)]
     fn write_cut<H: Host>(
         &mut self,
         number: SaveNumber,
@@ -315,7 +309,6 @@ impl Server {
     }
 
     /// Replaces the store with a snapshot's.
-    #[inline(never)]
     fn install(&mut self, snapshot: &Snapshot, host: &mut impl Host) {
         self.store = snapshot.store.clone();
         // A request can be waiting here only if a rule is off and a non-leader has accepted a command.
@@ -332,7 +325,6 @@ impl Server {
     }
 
     /// Sends the messages whose saves are durable. Order is kept, so a message can be held up by an earlier one.
-    #[inline(never)]
     fn release<H: Host>(&mut self, host: &mut H) -> Result<(), H::End> {
         while self.outbox.front().is_some_and(|next| self.is_due(next.departure))
             && let Some(outgoing) = self.outbox.pop_front()
@@ -351,7 +343,6 @@ impl Server {
     }
 
     /// Applies committed entries in order, and answers their clients.
-    #[inline(never)] // Most inputs commit nothing: within `carry_out` they would pay for its variables.
     fn apply(&mut self, effects: &mut Effects, host: &mut impl Host) {
         let Some(range) = effects.apply.take() else { return };
         let ((first, last), rules) = (range.into_inner(), self.node.rules());

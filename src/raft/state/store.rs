@@ -84,7 +84,6 @@ impl Store {
         self.addresses.as_deref().cloned().unwrap_or_default()
     }
 
-    #[inline(never)]
     pub(crate) fn note_addresses(&mut self, addresses: BTreeMap<NodeId, Arc<str>>) {
         if !addresses.is_empty() {
             Arc::make_mut(self.addresses.get_or_insert_default()).extend(addresses);

@@ -111,7 +111,6 @@ impl Memory {
 }
 
 impl TreeKey {
-    #[inline(always)]
     fn cmp(&self, wanted: SearchKey<'_>) -> Ordering {
         self.prefix.cmp(&wanted.prefix).then_with(|| {
             // With equal prefixes, keys this short can differ only in length.
@@ -313,7 +312,6 @@ fn put<T>(list: &mut Vec<T>, at: usize, one: T) -> Option<Vec<T>> {
 }
 
 /// Binary search for a key that belongs at `from` or later.
-#[inline(never)]
 fn search<T>(
     list: &[T],
     from: usize,

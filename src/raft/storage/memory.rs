@@ -217,14 +217,12 @@ impl MemDisk {
 
     /// Deduplicates memory with the server's log, without changing any byte of the file. It is cheap when there is
     /// nothing to share, so call it after every write, or every few.
-    #[inline]
     pub fn share(&mut self, log: &RaftLog) {
         if self.unshared < self.pieces.len() {
             self.share_pieces(log);
         }
     }
 
-    #[inline(never)]
     fn share_pieces(&mut self, log: &RaftLog) {
         while let Some(piece) = self.pieces.get(self.unshared) {
             if piece.last_index() > Some(log.shared_through()) {
@@ -243,7 +241,6 @@ impl MemDisk {
 
     /// Rewrites the file if a new snapshot has made half of it obsolete, keeping only the hard state, the snapshot record
     /// and the later entries. Everything must be synced. The replacement is atomic: a crash leaves the old or the new file.
-    #[inline]
     pub fn renew(&mut self) {
         if std::mem::take(&mut self.has_new_snapshot)
             && !self.is_damaged
@@ -253,7 +250,6 @@ impl MemDisk {
         }
     }
 
-    #[inline(never)]
     fn rewrite(&mut self) {
         let read = || (self.renews_torn && self.flaw.is_none()).then(|| self.peek().ok())?;
         let Some(Recovered { hard_state, log, snapshot, .. }) = self.saved().or_else(read) else {
@@ -279,7 +275,6 @@ impl MemDisk {
     }
 
     /// Recovers the file. The `Reading` is `None` if the file must be created again.
-    #[inline(always)]
     fn read(&self) -> Result<(Recovered, Option<Arc<Reading>>), StorageError> {
         let (mut bytes, reading) = match &self.known {
             Some(known) if self.is_as_read() => (Vec::new(), Arc::clone(known)),
@@ -338,7 +333,6 @@ impl MemDisk {
     }
 
     /// Appends a save as a piece of its own, which shares the memory of its entries.
-    #[inline(never)]
     fn append_shared(&mut self, save: &Save, hard_state: Option<HardState>) {
         self.seal();
         self.pieces.extend(Piece::of(PlacedSave {
@@ -353,7 +347,6 @@ impl MemDisk {
     }
 
     /// Stores a snapshot file. If everything is synced, recovery can need only the latest of the older ones.
-    #[inline(never)]
     fn keep_snapshot(&mut self, snapshot: &Arc<Snapshot>) {
         if self.synced == self.written {
             let old = self.snapshots.len().saturating_sub(1);
@@ -364,7 +357,6 @@ impl MemDisk {
     }
 
     /// Ends the open run; the next one begins at its end.
-    #[inline(never)]
     pub(super) fn seal(&mut self) {
         if self.open.is_empty() {
             return;

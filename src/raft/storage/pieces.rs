@@ -121,7 +121,6 @@ impl PlacedSave {
 }
 
 impl SaveShapes {
-    #[inline]
     fn push(&mut self, hard_state: Option<HardState>, entries: usize, unsynced: u64) {
         if let Some(hard) = hard_state {
             self.hard_states.push((self.saves, hard));

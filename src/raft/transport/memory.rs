@@ -147,7 +147,6 @@ impl MemTransport {
     }
 
     /// A message's slot. Numbers usually have no gaps, so the position is computed first, and searched for only if wrong.
-    #[inline(never)]
     pub(crate) fn place(&self, number: MessageNumber) -> Option<Place> {
         let used = self.used();
         let guess = usize::try_from(number.0.checked_sub(used.first()?.number.0)?).ok()?;
@@ -184,7 +183,6 @@ impl MemTransport {
     }
 
     /// Finds the first message, and drops the empty slots if they are many.
-    #[inline(never)]
     fn compact_slots(&mut self) {
         if self.slots.len() - self.count > self.count.max(EMPTY_SLACK) {
             self.slots.retain(|slot| slot.flight.is_some());
@@ -239,7 +237,6 @@ impl MemTransport {
     }
 
     /// The due tick and number of the next deliverable message.
-    #[inline(always)]
     pub fn next_due(&self) -> Option<(Tick, MessageNumber)> {
         match &self.due {
             None => {
@@ -284,7 +281,6 @@ impl MemTransport {
     }
 
     /// Adds a new message to the `due` list, building that if necessary. A single message in flight needs no list.
-    #[inline(never)]
     fn list(&mut self, number: MessageNumber, arrives: Option<Tick>) {
         if let (Some(due), true) = (arrives, self.is_empty()) {
             (self.due, self.latest) = (None, due);
@@ -322,7 +318,6 @@ fn put(list: &mut VecDeque<(Tick, MessageNumber)>, key: (Tick, MessageNumber)) {
 }
 
 /// Removes a key from a sorted list if it is there, usually at the front.
-#[inline(never)]
 fn withdraw(list: &mut VecDeque<(Tick, MessageNumber)>, key: (Tick, MessageNumber)) {
     if list.front() == Some(&key) {
         list.pop_front();

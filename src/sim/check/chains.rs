@@ -78,7 +78,6 @@ impl Chains {
         self.first.get(slot).copied()
     }
 
-    #[inline]
     fn first_term(&self, index: Index) -> Term {
         match self.terms.last() {
             Some((from, term)) if *from <= index => *term,

@@ -29,7 +29,6 @@ impl Checker {
     }
 
     /// Checks a message as it is sent. This is the most frequent event.
-    #[inline(never)]
     pub(super) fn sent(
         &mut self,
         look: EventContext<'_>,

@@ -178,7 +178,6 @@ impl NodeModel {
 
     /// The hash of its log up to an index; `None` beyond its end. The part in a snapshot counts as the committed log,
     /// which was checked when the snapshot was taken or installed.
-    #[inline]
     pub(super) fn hash_at(
         &self,
         index: Index,

@@ -52,7 +52,6 @@ impl Host for SimHost<'_, '_> {
         Ok(())
     }
 
-    #[inline(always)]
     fn sync(&mut self, node: &RaftNode) -> Result<Option<SaveNumber>, CrashKind> {
         if let Some(save) = self.written.take() {
             return self.make_durable(save, self.disk.written(), self.disk.hard_state(), node);
@@ -64,7 +63,6 @@ impl Host for SimHost<'_, '_> {
         }
     }
 
-    #[inline(never)]
     fn send(&mut self, envelope: Envelope) -> Result<(), CrashKind> {
         if let Some(ArmedCrash::AtSend(left)) = self.armed {
             *left = left.saturating_sub(1);
@@ -98,7 +96,6 @@ impl SimHost<'_, '_> {
     }
 
     /// Queues the sync of a save that ends at offset `end`.
-    #[inline(never)]
     fn queue(&mut self, save: SaveNumber, end: u64) {
         let hard_state = self.disk.hard_state();
         let due = self.env.recorder.now().plus(self.env.sync_ticks);
@@ -108,7 +105,6 @@ impl SimHost<'_, '_> {
     }
 
     /// Syncs the oldest pending save.
-    #[inline(never)]
     fn sync_oldest(&mut self, node: &RaftNode) -> Result<Option<SaveNumber>, CrashKind> {
         let Some(PendingSync { save, end, hard_state, .. }) = self.pending.pop_front() else {
             return Ok(None);

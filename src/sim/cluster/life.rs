@@ -140,7 +140,6 @@ impl SimMember {
     }
 
     /// Starts the process from recovered state.
-    #[inline(always)]
     pub(super) fn start(
         &mut self,
         settings: NodeSettings,

@@ -244,7 +244,6 @@ impl SimMember {
     }
 
     /// Fast path for a local tick that only advances counters, as most do. If it returns false, nothing has changed.
-    #[inline(always)]
     pub(super) fn pass_quiet_tick(&mut self) -> bool {
         self.running_mut().is_some_and(|Running { server, .. }| {
             server.transfers_waiting() == 0
@@ -361,7 +360,6 @@ impl SharedMember {
         member
     }
 
-    #[inline(never)]
     fn unshare(&mut self) -> &mut SimMember {
         if let Self::Shared(member, CHANGES_UNTIL_OWN) = self {
             *self = Self::Own(Box::new(SimMember::clone(member)));

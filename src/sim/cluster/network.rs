@@ -258,7 +258,6 @@ impl Network {
         self.launch_copy(original, flight, recorder);
     }
 
-    #[inline(never)]
     fn launch_copy(
         &mut self,
         original: MessageNumber,
@@ -280,7 +279,6 @@ impl Network {
     }
 
     /// A link can be full only if the total in flight reaches its limit, so the per-link count is rarely needed.
-    #[inline(always)]
     fn is_full(&self, envelope: &Envelope) -> bool {
         let most = usize::try_from(self.settings.link_queue_max).unwrap_or(usize::MAX);
         let link = |envelope: &Envelope| (envelope.from, envelope.to);
@@ -395,7 +393,6 @@ impl Transport for SimTransport<'_, '_> {
 
 impl Network {
     /// The slow path of sending, which applies all faults.
-    #[inline(never)]
     fn send_with_faults(
         &mut self,
         number: MessageNumber,
@@ -443,7 +440,6 @@ impl Traffic {
     }
 }
 
-#[inline(always)]
 fn any_matches(traffic: &[Traffic], envelope: &Envelope) -> bool {
     let (from, to) = (envelope.from, envelope.to);
     traffic.iter().any(|traffic| traffic.matches(from, to, envelope.message.kind()))

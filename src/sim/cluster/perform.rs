@@ -33,7 +33,6 @@ impl Cluster {
     }
 
     /// Handles every step but [`Step::Part`], which is by far the most common and should not pay for this stack frame.
-    #[inline(never)]
     fn perform_other(
         &mut self,
         step: &Step,

@@ -142,7 +142,6 @@ impl Plan {
     }
 
     /// Performs the next step. An error ends the plan; earlier steps are not rolled back.
-    #[inline]
     pub fn advance(
         &mut self,
         cluster: &mut Cluster,
@@ -166,7 +165,6 @@ impl Plan {
         Ok(Progress::More)
     }
 
-    #[inline(never)]
     fn advance_otherwise(
         &mut self,
         cluster: &mut Cluster,
@@ -183,7 +181,6 @@ impl Plan {
         Ok(Progress::More)
     }
 
-    #[inline(always)]
     fn next(&mut self, cluster: &Cluster) -> Result<Option<Step>, ActionError> {
         loop {
             let step = match &mut self.remaining {
@@ -246,7 +243,6 @@ impl Plan {
         self.remaining = Remaining::Nothing;
     }
 
-    #[inline(always)]
     fn note(&mut self, performed: Performed, cluster: &Cluster) {
         if let Performed::Nothing(why) = performed {
             self.remarks.push(why);

@@ -36,7 +36,6 @@ impl Load {
         Self { every, countdown: every, sent: 0 }
     }
 
-    #[inline(never)]
     fn next_writes(&mut self, count: u64) -> Request {
         self.countdown = self.every;
         let writes = (0..count).map(|_| {
@@ -63,7 +62,6 @@ impl Cluster {
     }
 
     /// Runs the phases, starting with the current one.
-    #[inline(never)]
     fn next_event(&mut self, happenings: &mut Happenings) -> bool {
         if self.phase == TickPhase::BetweenTicks {
             self.now = self.now.plus(1);
@@ -93,7 +91,6 @@ impl Cluster {
 
     /// Advances the local clocks in node order until a node acts, and returns whether one did. `left` is the number of
     /// ticks that remain for `from`, if its turn has begun.
-    #[inline(always)]
     fn clocks_next(
         &mut self,
         from: NodeId,
@@ -122,7 +119,6 @@ impl Cluster {
     }
 
     /// Advances one member's clock by up to `ticks` ticks, until its node acts. Returns whether it did.
-    #[inline(never)]
     fn tick_clock(&mut self, node: NodeId, ticks: u64, happenings: &mut Happenings) -> bool {
         let mut acted = None;
         self.with_context(Cause::Tick, happenings, |context| {

@@ -15,7 +15,6 @@ use crate::node::{ChangeKind, Correction, MemberChange};
 
 impl Cluster {
     /// Sends a membership change to a server, or refuses it if it would reuse a removed name.
-    #[inline(never)]
     pub(super) fn change_members(
         &mut self,
         asked: NodeId,

@@ -92,7 +92,6 @@ impl Coverage {
         }
     }
 
-    #[inline(never)]
     fn crashed(&mut self, slot: usize, how: CrashKind, tick: Tick) {
         match how {
             CrashKind::AtSync => self.marks.hit(Mark::CrashBeforeSync),
@@ -150,7 +149,6 @@ impl Coverage {
         }
     }
 
-    #[inline(never)]
     fn campaign(&mut self, slot: usize, term: Term) {
         if let Some(before) = self.elections.get(&Term(term.0.saturating_sub(1))) {
             let is_split = !before.is_won && before.candidates.len() >= 2;
@@ -173,7 +171,6 @@ impl Coverage {
         election.candidates.insert(NodeId::at_slot(slot));
     }
 
-    #[inline(never)]
     fn granted(&mut self, slot: usize, to: NodeId, term: Term) {
         let seen = &mut self.nodes[slot];
         if seen.granted == Some((term, to)) && to.slot() != slot {
@@ -190,7 +187,6 @@ impl Coverage {
         }
     }
 
-    #[inline(never)]
     fn won(&mut self, slot: usize, term: Term, last: LogPosition) {
         self.leaders_won += 1;
         self.elections.entry(term).or_default().is_won = true;
@@ -214,7 +210,6 @@ impl Coverage {
         }
     }
 
-    #[inline(never)]
     fn answered(&mut self, request: RequestId, outcome: &Outcome) {
         let entry = self.entries.remove(&request);
         match outcome {

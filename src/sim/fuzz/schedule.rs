@@ -120,7 +120,6 @@ struct Injector<'a> {
 }
 
 impl Injector<'_> {
-    #[inline(never)]
     fn inject(&mut self, fault: Fault) {
         match fault {
             Fault::Loss | Fault::Repetition | Fault::Delay | Fault::Queue | Fault::SlowDisk => {}

@@ -230,7 +230,6 @@ impl<'a> Trial<'a> {
         was_possible
     }
 
-    #[inline(never)]
     fn follow_plan(&mut self, action: Action, hear: &mut impl FnMut(&Stamped)) {
         let Ok(plan) = &mut Plan::new(&action, &self.cluster) else {
             return;
@@ -246,7 +245,6 @@ impl<'a> Trial<'a> {
     }
 
     /// `action` is called only if actions are kept.
-    #[inline(always)]
     fn end_action(&mut self, was_possible: bool, action: impl FnOnce() -> Option<Action>) {
         if was_possible {
             self.done.note(action);
@@ -279,7 +277,6 @@ impl<'a> Trial<'a> {
 
     /// The run's approximate memory use, in bytes; vectors may be half empty. Actions count even if they are not kept, so
     /// that a seed reaches the limit at the same step in a search as on its own.
-    #[inline(never)]
     fn bytes(&self) -> u64 {
         let view = self.view();
         let done = self.done.count * size_of::<Action>();
@@ -300,7 +297,6 @@ impl<'a> Trial<'a> {
         }
     }
 
-    #[inline(never)]
     fn check_events(&mut self, hear: &mut impl FnMut(&Stamped)) {
         let view = self.cluster.view();
         let events = &self.happenings.events;

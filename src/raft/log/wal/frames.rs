@@ -50,7 +50,6 @@ impl Frames<'_> {
 impl<'a> Iterator for Frames<'a> {
     type Item = Frame<'a>;
 
-    #[inline]
     fn next(&mut self) -> Option<Frame<'a>> {
         let payload = frame_at(self.bytes, self.at, PAYLOAD_MIN)?;
         let at = self.at as u64;

@@ -171,7 +171,6 @@ impl Rules {
     pub const ALL: Self = Self { broken: 0, behaviour: Behaviour::LATEST };
 
     /// Whether no rule is off, whatever the behaviour.
-    #[inline(always)]
     pub fn all_hold(self) -> bool {
         self.broken == 0
     }

@@ -62,7 +62,6 @@ pub enum MessageSummary {
 }
 
 impl MessageSummary {
-    #[inline]
     pub fn of(envelope: &Envelope) -> Self {
         match &envelope.message {
             Message::RequestVote(request) => Self::Vote(request.last),
