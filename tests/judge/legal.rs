@@ -166,6 +166,31 @@ fn a_trace_may_begin_with_a_leader_and_with_entries() {
 }
 
 #[test]
+fn a_leader_whose_election_is_not_shown_may_send_entries_of_any_earlier_term() {
+    let mut counted = append(7, (0, 0), &[], 0);
+    counted["entries"] = 2.into();
+    for request in [snapshot(7, (2, 1)), counted] {
+        let mut script = Script::replicated();
+        script.event("members", 1, &json!({"members": ["n1"]}));
+        script.call(1, 3, request, yes(7));
+        script.call(1, 3, append(7, (2, 1), &[], 2), yes(7));
+        passes(&script);
+    }
+}
+
+#[test]
+fn lines_that_follow_a_crash_line_are_a_doubt_only_if_no_start_line_comes() {
+    let mut script = Script::replicated();
+    script.event("crash", 1, &json!({}));
+    for _ in 0..300 {
+        script.call(1, 2, append(1, (2, 1), &[], 0), Value::Null);
+    }
+    assert!(doubt(&script.text()).contains("write `start` for every restart"));
+    script.event("start", 1, &json!({}));
+    passes(&script);
+}
+
+#[test]
 fn a_command_stays_the_same_however_it_is_encoded() {
     let mut script = Script::replicated();
     for (server, command) in

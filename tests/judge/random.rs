@@ -15,6 +15,9 @@ use serde_json::Value;
 use std::collections::BTreeMap;
 use std::ops::Range;
 
+/// A server applies an entry and crashes in one step; a lone leader sends a snapshot.
+const ONCE_ACCUSED: [u64; 2] = [2154, 4814];
+
 fn seeds(usual: Range<u64>) -> Range<u64> {
     let Ok(range) = std::env::var("JUDGE_SEEDS") else { return usual };
     let (first, end) = range.split_once("..").expect("JUDGE_SEEDS is a range such as 0..1000");
@@ -128,7 +131,7 @@ fn merged(lines: &[&Value]) -> Report {
 fn no_run_is_accused_however_threads_move_its_lines() {
     let (mut wrong, mut total, mut passed) = (Vec::new(), 0, 0);
     let seeds = seeds(0..60);
-    for seed in seeds.clone() {
+    for seed in seeds.clone().chain(ONCE_ACCUSED) {
         let lines = trace_of(seed, Rules::ALL);
         let mut rng = Xoshiro256PlusPlus::seed_from_u64(seed);
         let moved = with_threads(&lines, [0, 3, 10, 40, 400][rng.random_range(0..5)], &mut rng);

@@ -40,6 +40,7 @@ fn a_trace_is_found_inside_any_log() {
     is_read(each_line(|line| format!("{{\"raft\":\"ticking\"}} {{oops\n{line}\n")), &[], 38);
     is_read(each_line(|line| format!("{}\n", json!({"level": "info", "msg": line}))), &[], 19);
     is_read(each_line(|line| format!("{{\"level\":\"info\",\"fields\":{line}}},\n")), &[], 19);
+    is_read(each_line(|line| format!("level=INFO msg={} node=1\n", json!(line))), &[], 19);
     is_read(|script| format!("\u{feff}{}", script.text()), &[], 19);
     is_read(each_line(|line| format!("{line}\r")), &[], 1);
 }

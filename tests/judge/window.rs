@@ -101,6 +101,16 @@ fn the_program_tells_a_trace_from_a_play() {
 }
 
 #[test]
+fn a_trace_may_have_more_servers_than_the_main_window() {
+    let mut script = Script::of(10);
+    script.elect(1, 1, (0, 0), &[2, 3]);
+    script.restart(10);
+    let folder = Folder::with(&[("run.log", script.text().as_bytes())]);
+    let frame = run(&["--print", "--size", "80x24", &folder.word("run.log")]).out;
+    assert!(frame.contains("n10 ? not shown") && frame.contains("n10 restarts"), "{frame}");
+}
+
+#[test]
 fn it_runs_in_a_terminal_and_gives_that_back() {
     let folder = Folder::with(&[("run.log", truncating().text().as_bytes())]);
     let mut pty = Pty::open_with(80, 24, &[crate::cli::PROGRAM, &folder.word("run.log")], &[]);

@@ -80,6 +80,7 @@ pub enum Certainty {
 #[derive(Clone, Copy, Debug)]
 pub enum Act {
     Start,
+    Restart,
     Crash,
     Members,
     /// The index as the trace writes it.
@@ -221,6 +222,7 @@ impl Replay {
         let names = &self.judge.facts.names;
         let does = match step.act {
             Act::Start => "starts".to_owned(),
+            Act::Restart => "restarts".to_owned(),
             Act::Crash => "crashes".to_owned(),
             Act::Members => "names its voters".to_owned(),
             Act::Apply(index) => format!("applies #{index}"),
@@ -335,6 +337,9 @@ impl Recorder {
     fn record(&mut self, record: &Record, line: Line, text: Box<str>, facts: &Facts) {
         let message = facts.message.filter(|sent| !matches!(sent.content, Content::Other));
         let (server, act) = match (&record.event, message) {
+            (TraceEvent::Start { server, .. }, _) if self.latest.contains_key(server) => {
+                (*server, Act::Restart)
+            }
             (TraceEvent::Start { server, .. }, _) => (*server, Act::Start),
             (TraceEvent::Crash { server }, _) => (*server, Act::Crash),
             (TraceEvent::Members { server, .. }, _) => (*server, Act::Members),
@@ -403,7 +408,7 @@ fn known_after(act: &Act, earlier: Known, name: Name, facts: &Facts) -> Known {
     let term = server.shown.term;
     let role = match act {
         _ if server.is_down => SeenRole::Down,
-        Act::Start => SeenRole::Unknown,
+        Act::Start | Act::Restart => SeenRole::Unknown,
         // A request may have been made before the server moved on.
         Act::Send { content: Content::Request(request), .. } if request.term >= term => {
             match request.kind {
@@ -424,7 +429,7 @@ fn known_after(act: &Act, earlier: Known, name: Name, facts: &Facts) -> Known {
         _ => earlier.role,
     };
     let applied = match act {
-        Act::Start => None,
+        Act::Start | Act::Restart => None,
         Act::Apply(index) => earlier.applied.max(Some(*index)),
         _ => earlier.applied,
     };

@@ -93,6 +93,11 @@ impl TraceWriter {
             Fact::Crashed { how } | Fact::Torn { how } => {
                 self.wiped.extend((how == CrashKind::Wiped).then_some(node));
                 self.decided.remove(&node);
+                // The commands of this step were looked up in what the crash has left of the log.
+                let applied = lines.iter_mut().filter(|line| line["node"] == name(node));
+                for line in applied.filter_map(Value::as_object_mut) {
+                    line.remove("command");
+                }
                 lines.push(json!({"raft": "crash", "node": name(node)}));
             }
             Fact::Restarted { .. } | Fact::ServerStarted => {

@@ -24,6 +24,10 @@ pub(super) fn draw(window: &TraceWindow, area: Rect, buffer: &mut Buffer) {
     }
     let count = replay.servers.len();
     let mut ring = Ring::new(count, (logs::name_columns(window) + 4, 1), area);
+    if !ring.is_apart() {
+        Pen::on(buffer, area, 0, theme).text(" needs a larger window", theme.label());
+        return;
+    }
     let (courses, signs): (Vec<_>, Vec<_>) = courses(window).into_iter().unzip();
     ring.place(courses);
     let sign = |number: MessageNumber| usize::try_from(number.0).ok().and_then(|at| signs.get(at));

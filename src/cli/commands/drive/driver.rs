@@ -345,7 +345,7 @@ impl<'a> Driver<'a> {
                 ("ends by itself", self.args.kill.then_some(self.now + 1000))
             }
             Life::Starting(_, since) if self.now - since > PATIENCE => {
-                ("does not answer init within 10 s, and is killed; does it flush its output?", None)
+                ("does not answer init, or does not flush its output, and is killed", None)
             }
             _ => {
                 if self.nodes[at]
@@ -415,6 +415,9 @@ impl<'a> Driver<'a> {
             return Ok(());
         }
         let is_terminal = io::stderr().is_terminal();
+        if !is_terminal && elapsed.is_none() && self.next_progress > 0 {
+            return Ok(());
+        }
         self.next_progress =
             self.now + if is_terminal { 200 } else { (self.args.seconds * 100).max(1000) };
         let line = match elapsed {

@@ -13,7 +13,6 @@ use granary::tui::terminal::run::ExitReason;
 use granary::tui::terminal::{self, trace};
 use granary::tui::theme::Palette;
 use granary::tui::trace::TraceWindow;
-use granary::tui::window::SERVERS_MAX;
 use std::path::Path;
 
 /// Opens the trace that the words name, and gives the exit code; `None` if no line of the file belongs to a trace.
@@ -34,13 +33,6 @@ pub fn open_trace(args: &WindowArgs) -> Result<Option<u8>> {
         _ if replay.steps.is_empty() && !is_meant => return Ok(None),
         Outcome::CannotJudge(doubt) if replay.steps.is_empty() => {
             bail!("{}: cannot be judged: {}", names[0], doubt.why)
-        }
-        _ if replay.servers.len() as u64 > SERVERS_MAX => {
-            bail!(
-                "{}: a window shows 1 to {SERVERS_MAX} servers, not {}; use `granary-tui judge`",
-                names[0],
-                replay.servers.len()
-            );
         }
         _ if args.svg.is_some() || args.cast.is_some() || args.hand_out || args.from.is_some() => {
             bail!(

@@ -7,6 +7,7 @@ use super::logs::Position;
 use super::post::Request;
 use crate::judge::record::{Line, Name, RequestBody, RequestKind, Term};
 use crate::judge::report::Doubt;
+use std::collections::BTreeMap;
 
 /// With this many requests and not one arrival, lines must be missing.
 const SILENCE_MAX: u64 = 20;
@@ -30,8 +31,8 @@ pub struct Coverage {
     has_entries: bool,
     pub(super) has_members: bool,
     pub(super) arrivals: u64,
-    /// Requests from servers between their `crash` and `start` lines, and the first of them.
-    after_crash: Option<(Line, u64)>,
+    /// For each server with no `start` line after its `crash`: the first request that it has sent since, and how many.
+    after_crash: BTreeMap<Name, (Line, u64)>,
     first_campaign: Option<(Term, Position)>,
     /// The restarts since the last request: the first, and how many.
     restarts: Option<(Line, usize)>,
@@ -40,7 +41,8 @@ pub struct Coverage {
 }
 
 impl Coverage {
-    pub(super) fn note_restart(&mut self, line: Line) {
+    pub(super) fn note_restart(&mut self, name: Name, line: Line) {
+        self.after_crash.remove(&name);
         self.restarts.get_or_insert((line, 0)).1 += 1;
     }
 
@@ -58,7 +60,7 @@ impl Facts {
         self.coverage.has_appends |= kind == RequestKind::Append;
         self.coverage.has_entries |= body.count.is_some();
         if self.servers[&from].is_down {
-            self.coverage.after_crash.get_or_insert((line, 0)).1 += 1;
+            self.coverage.after_crash.entry(from).or_insert((line, 0)).1 += 1;
         }
         if kind != RequestKind::Vote {
             return;
@@ -136,11 +138,11 @@ impl Facts {
                 None => "no server sends a vote request or an append".to_owned(),
             });
         }
-        if let Some((line, _)) = coverage
-            .after_crash
-            .filter(|(_, count)| count * 2 > totals.requests.max(20 * SILENCE_MAX))
+        let after_crash: u64 = coverage.after_crash.values().map(|(_, count)| count).sum();
+        if let Some(&(line, _)) = coverage.after_crash.values().min()
+            && after_crash * 2 > totals.requests.max(20 * SILENCE_MAX)
         {
-            let why = "most requests are sent between a `crash` and a `start` line; write `start` for every restart";
+            let why = "most requests are sent after a `crash` line of their sender; write `start` for every restart";
             return Some(at(&(line, why.to_owned())));
         }
         if coverage.arrivals == 0 {

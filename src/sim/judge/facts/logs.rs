@@ -87,14 +87,17 @@ impl Logs {
         self.shorten(log, |_| true)
     }
 
-    /// A prefix of the log that surely reaches an index: the exact one, if its term is known.
+    /// A prefix of the log that surely reaches an index: the exact one, if the trace tells the term of that entry.
     pub fn through(&self, log: Position, index: Index) -> Position {
         if index <= 0 {
             return Position::EMPTY;
         }
         let run = self.shorten(log, |shorter| shorter.index >= index);
-        let is_exact = run.is_endless() || self.branches.contains_key(&run.term);
-        if is_exact { Position { index: index.min(run.index), ..run } } else { run }
+        if self.branches.contains_key(&run.term) {
+            Position { index: index.min(run.index), ..run }
+        } else {
+            run
+        }
     }
 
     /// The entry at an index of a log; `None` if the log is shorter or the trace does not tell.

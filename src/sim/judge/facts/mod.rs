@@ -81,7 +81,7 @@ impl Facts {
                 let (server, logs) = self.server_and_logs(name);
                 server.begin_life(line, wiped, logs);
                 if server.restart_after(Line::default()).is_some() {
-                    self.coverage.note_restart(line);
+                    self.coverage.note_restart(name, line);
                 }
             }
             TraceEvent::Crash { server } => {
@@ -143,7 +143,6 @@ impl Facts {
             last_index: 0,
             least: Position::EMPTY,
             most: Position::EMPTY,
-
             commit: 0,
         };
         let (index, term) = (body.index.unwrap_or(0), body.index_term.unwrap_or(0));

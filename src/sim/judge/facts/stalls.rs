@@ -182,7 +182,7 @@ impl Facts {
                 format!("refuses to vote in term {term} for {to}, which has {log}")
             }
             RequestKind::Append => {
-                format!("rejects {to}'s append of term {term} after {log}")
+                format!("rejects {to}'s append of term {term}, which needs {log}")
             }
             _ => format!("rejects a heartbeat of term {term} from {to}"),
         };

@@ -126,6 +126,14 @@ impl Reader {
                 rest = &rest[length..];
                 continue;
             }
+            if depth == 0
+                && let Some((quoted, length)) = unquoted(rest)
+            {
+                is_torn |= self.scan(&quoted, depth + 1)?;
+                false_starts += 1;
+                rest = if false_starts < FALSE_STARTS_MAX { &rest[length..] } else { "" };
+                continue;
+            }
             if rest.contains("'raft':") {
                 return Err(
                     "expected JSON, found single quotes; in Python, print json.dumps(line)"
@@ -256,9 +264,17 @@ impl Reader {
     }
 }
 
+/// The rest of a quoted value that has JSON in it, as loggers write `msg="{\"raft\":...}"`, and its length when quoted.
+fn unquoted(rest: &str) -> Option<(String, usize)> {
+    let quoted = rest.starts_with("{\\\"").then(|| format!("\"{rest}"))?;
+    let (value, length) = Json::leading(&quoted)?;
+    Some((value.text()?.to_owned(), length - 1))
+}
+
 /// Whether the text from a brace that begins no JSON to the next brace was part of a line of a trace.
 fn is_piece_of_trace(piece: &str) -> bool {
-    let marks = ["\"raft\":", "\"Raft\":", "\"msg_id\":", "\"in_reply_to\":", "\"nid\":"];
+    let marks =
+        ["\"raft\":", "\"raft\\\":", "\"Raft\":", "\"msg_id\":", "\"in_reply_to\":", "\"nid\":"];
     let piece = piece.trim_end();
     let is_beginning = piece.len() > 1 && "{\"raft\":".starts_with(piece);
     is_beginning || piece.ends_with("\"body\":") || marks.iter().any(|mark| piece.contains(mark))
