@@ -2,7 +2,7 @@
 
 use crate::choices::{Choices, random};
 use crate::judge::script::Script;
-use granary::judge::{Outcome, judge};
+use granary::judge::{TraceOutcome, judge};
 use serde_json::{Value, json};
 
 const EXECUTIONS: usize = 20_000;
@@ -44,7 +44,8 @@ fn any_trace_is_judged_and_a_verdict_cites_only_existing_lines() {
         let bytes = nearly_a_trace(&mut choices, healthy.clone());
         let files = choices.one_of(&[1, 1, 1, 2]);
         let lines = bytes.split(|byte| *byte == b'\n').count();
-        if let Outcome::Broken(verdict) = judge(bytes.chunks(bytes.len() / files + 1), &[]).outcome
+        if let TraceOutcome::Broken(verdict) =
+            judge(bytes.chunks(bytes.len() / files + 1), &[]).outcome
         {
             assert!(!verdict.causes.is_empty(), "{verdict:?}");
             assert!(

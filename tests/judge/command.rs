@@ -85,7 +85,7 @@ fn a_play_can_be_piped_into_the_judge() {
 }
 
 #[test]
-fn names_from_a_trace_cannot_steer_the_terminal() {
+fn names_from_a_trace_cannot_send_escape_sequences_to_the_terminal() {
     let trace = truncating().text().replace("n2", "\\u001b]0;n2\\u0007");
     let ran = run_with(&["judge", "-"], trace.as_bytes());
     assert!(ran.code == 1 && !ran.out.contains(['\x1b', '\x07']), "{:?}", ran.out);

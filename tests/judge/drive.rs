@@ -99,7 +99,7 @@ fn a_node_that_truncates_is_caught_and_the_run_ends_there() {
 }
 
 #[test]
-fn a_node_that_floods_is_survived() {
+fn the_driver_survives_a_node_that_floods() {
     assert!(
         drive_shell("yes noise >&2 & yes noise")
             .err
@@ -116,13 +116,13 @@ fn a_node_that_floods_is_survived() {
 }
 
 #[test]
-fn a_node_that_hangs_is_survived() {
+fn the_driver_survives_a_node_that_hangs() {
     let ran = drive_shell("trap '' TERM INT HUP; wait");
     assert!(ran.code == 2 && ran.out.contains("cannot be judged"), "{}{}", ran.out, ran.err);
 }
 
 #[test]
-fn a_node_that_dies_is_reported_with_its_last_words() {
+fn a_node_that_dies_is_reported_with_the_end_of_its_stderr() {
     let ran = drive_shell("echo 'index out of range' >&2; exit 7");
     assert!(
         ran.code == 2

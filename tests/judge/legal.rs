@@ -1,14 +1,14 @@
-//! What looks odd and is legal, and what a trace may leave out. None of it is accused.
+//! Legal behaviour that looks odd, and lines that a trace may leave out. None of it is accused.
 
 use super::script::{Script, append, granted, no, snapshot, vote, yes};
 use super::{doubt, judged};
-use granary::judge::{Outcome, Report};
+use granary::judge::{TraceOutcome, TraceReport};
 use serde_json::{Value, json};
 
 #[track_caller]
-fn passes(script: &Script) -> Report {
+fn passes(script: &Script) -> TraceReport {
     let report = judged(&script.text());
-    assert_eq!(report.outcome, Outcome::NothingProved);
+    assert_eq!(report.outcome, TraceOutcome::NothingProved);
     report
 }
 

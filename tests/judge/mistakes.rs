@@ -2,12 +2,12 @@
 
 use super::script::{Script, append, granted, no, snapshot, vote, yes};
 use super::{causes, judged, verdict_of};
-use granary::judge::Verdict;
+use granary::judge::TraceVerdict;
 use serde_json::{Value, json};
 
 /// The verdict, whose likeliest cause must be this one.
 #[track_caller]
-fn blamed(script: &Script, cause: &str) -> Verdict {
+fn blamed(script: &Script, cause: &str) -> TraceVerdict {
     let report = judged(&script.text());
     let verdict = verdict_of(report.clone()).unwrap_or_else(|| panic!("{:?}", report.outcome));
     assert_eq!(causes(&verdict)[0], cause, "{verdict:?}");
@@ -26,7 +26,7 @@ pub fn truncating() -> Script {
 }
 
 #[test]
-fn a_lost_entry_is_put_down_to_the_late_append() {
+fn a_lost_entry_is_blamed_on_the_late_append() {
     let verdict = blamed(&truncating(), "truncate-only-on-conflict");
     let lines: Vec<_> = verdict.evidence.iter().map(|evidence| evidence.line.number).collect();
     assert_eq!(
@@ -48,7 +48,7 @@ fn a_lost_entry_is_found_when_the_two_appends_overlap() {
 }
 
 #[test]
-fn a_lost_entry_is_put_down_to_a_snapshot() {
+fn a_lost_entry_is_blamed_on_a_snapshot() {
     let mut script = Script::replicated();
     script.call(1, 2, snapshot(1, (1, 1)), json!({"term": 1}));
     script.call(1, 2, append(1, (2, 1), &[], 2), no(1));

@@ -11,25 +11,25 @@ mod reading;
 pub mod script;
 mod window;
 
-use granary::judge::{Outcome, Report, Verdict, judge};
+use granary::judge::{TraceOutcome, TraceReport, TraceVerdict, judge};
 
-fn judged(text: &str) -> Report {
+fn judged(text: &str) -> TraceReport {
     judge([text.as_bytes()], &[])
 }
 
-fn causes(verdict: &Verdict) -> Vec<&'static str> {
+fn causes(verdict: &TraceVerdict) -> Vec<&'static str> {
     verdict.causes.iter().map(|cause| cause.word()).collect()
 }
 
-fn verdict_of(report: Report) -> Option<Verdict> {
-    if let Outcome::Broken(verdict) = report.outcome { Some(*verdict) } else { None }
+fn verdict_of(report: TraceReport) -> Option<TraceVerdict> {
+    if let TraceOutcome::Broken(verdict) = report.outcome { Some(*verdict) } else { None }
 }
 
 /// Why a trace cannot be judged.
 #[track_caller]
 fn doubt(text: &str) -> String {
     match judged(text).outcome {
-        Outcome::CannotJudge(doubt) => doubt.why,
+        TraceOutcome::CannotJudge(doubt) => doubt.why,
         outcome => panic!("{outcome:?}"),
     }
 }

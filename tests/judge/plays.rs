@@ -3,7 +3,7 @@
 use super::{causes, judged, verdict_of};
 use crate::cli::text_of;
 use granary::cluster::{ClusterView, Stamped};
-use granary::judge::{TraceWriter, Verdict};
+use granary::judge::{TraceVerdict, TraceWriter};
 use granary::node::RULES;
 use granary::play::Play;
 use granary::simulation::{BUDGET, Observer, ShippedPlay, run_play, shipped_play};
@@ -17,7 +17,7 @@ impl Observer for Tracer {
     }
 }
 
-fn verdict_on(play: &Play) -> Option<Verdict> {
+fn verdict_on(play: &Play) -> Option<TraceVerdict> {
     let mut tracer = Tracer::default();
     run_play(play, BUDGET, &mut tracer);
     verdict_of(judged(&super::random::text(&tracer.1)))

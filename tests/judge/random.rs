@@ -6,8 +6,8 @@ use super::{causes, judged, verdict_of};
 use granary::cluster::{Cluster, Happenings, Plan, Progress};
 use granary::fuzz::{Options, Sought, run_seed};
 use granary::ids::Index;
-use granary::judge::replay::{Certainty, LogCell, Replay};
-use granary::judge::{Outcome, Report, TraceWriter, judge};
+use granary::judge::replay::{Certainty, LogCell, TraceReplay};
+use granary::judge::{TraceOutcome, TraceReport, TraceWriter, judge};
 use granary::node::{RULES, RuleName, Rules};
 use rand::rngs::Xoshiro256PlusPlus;
 use rand::{RngExt, SeedableRng};
@@ -118,7 +118,7 @@ pub fn text<'a>(lines: impl IntoIterator<Item = &'a Value>) -> String {
     String::from_utf8(bytes).expect("JSON is text")
 }
 
-fn merged(lines: &[&Value]) -> Report {
+fn merged(lines: &[&Value]) -> TraceReport {
     let mut files: BTreeMap<_, Vec<_>> = BTreeMap::new();
     for line in lines {
         files.entry(author(line)).or_default().push(*line);
@@ -141,9 +141,9 @@ fn no_run_is_accused_however_threads_move_its_lines() {
         for (way, report) in reports.enumerate() {
             total += report.totals.lines;
             match report.outcome {
-                Outcome::NothingProved => passed += u64::from(way == 0),
+                TraceOutcome::NothingProved => passed += u64::from(way == 0),
                 // A single server sends nothing, and some networks lose everything.
-                Outcome::CannotJudge(doubt) if doubt.line.is_none() => {}
+                TraceOutcome::CannotJudge(doubt) if doubt.line.is_none() => {}
                 outcome => {
                     let file = format!("{}/judge-{seed}.jsonl", env!("CARGO_TARGET_TMPDIR"));
                     std::fs::write(&file, &text).expect("the trace can be kept");
@@ -195,7 +195,7 @@ fn the_true_logs_lie_between_the_bounds_that_the_window_shows() {
         let lines = watched_trace_of(seed, Rules::ALL, |lines, cluster| {
             moments.push((lines, cluster.clone()));
         });
-        let replay = Replay::of(vec![text(&lines).as_bytes()], &[]);
+        let replay = TraceReplay::of(vec![text(&lines).as_bytes()], &[]);
         for (lines, cluster) in
             moments.iter().filter(|moment| !moment.1.view().has_changed_members())
         {

@@ -3,11 +3,12 @@
 use super::mistakes::truncating;
 use super::script::{Script, append, no, vote, yes};
 use super::{causes, doubt, judged, verdict_of};
-use granary::judge::{LINE_BYTES_MAX, Outcome, Report, Spelling, judge};
+use granary::judge::{FieldSpelling, LINE_BYTES_MAX, TraceOutcome, TraceReport, judge};
 use serde_json::{Value, json};
 
-fn taught(text: &str, fields: &[&str]) -> Report {
-    let spellings: Vec<Spelling> = fields.iter().map(|field| field.parse().expect(field)).collect();
+fn taught(text: &str, fields: &[&str]) -> TraceReport {
+    let spellings: Vec<FieldSpelling> =
+        fields.iter().map(|field| field.parse().expect(field)).collect();
     judge([text.as_bytes()], &spellings)
 }
 
@@ -18,7 +19,7 @@ fn is_read(rewrite: impl Fn(&Script) -> String, fields: &[&str], line: u32) {
     let verdict = verdict_of(report.clone()).unwrap_or_else(|| panic!("{:?}", report.outcome));
     assert_eq!((causes(&verdict)[0], verdict.line.number), ("truncate-only-on-conflict", line));
     let healthy = taught(&rewrite(&Script::healthy()), fields);
-    assert_eq!((healthy.outcome, healthy.totals.committed), (Outcome::NothingProved, 3));
+    assert_eq!((healthy.outcome, healthy.totals.committed), (TraceOutcome::NothingProved, 3));
 }
 
 fn each_line(rewrite: impl Fn(&str) -> String) -> impl Fn(&Script) -> String {
@@ -105,11 +106,12 @@ fn a_line_may_break_off_only_where_its_process_ends() {
     let text = Script::healthy().text();
     let report = judged(&format!("{}\nFAIL\n", &text[..text.len() - 9]));
     assert!(
-        report.outcome == Outcome::NothingProved && report.notes[0].text.contains("breaks off")
+        report.outcome == TraceOutcome::NothingProved
+            && report.notes[0].text.contains("breaks off")
     );
     let restarted =
         format!("{text}{{\"raft\":\"send\",\"sr{{\"raft\":\"start\",\"node\":\"n1\"}}\n");
-    assert_eq!(judged(&restarted).outcome, Outcome::NothingProved);
+    assert_eq!(judged(&restarted).outcome, TraceOutcome::NothingProved);
     assert!(doubt(&text.replacen("\"msg_id\":3}}", "\"msg", 1)).contains("not complete JSON"));
 }
 
@@ -149,7 +151,7 @@ fn the_messages_of_clients_are_skipped() {
     let put = json!({"type": "KVServer.PutAppend", "key": "x", "client": 7, "seq": 1});
     script.call(9, 2, put, json!({"err": "OK"}));
     let report = judged(&script.text());
-    assert_eq!((report.outcome, report.totals.servers), (Outcome::NothingProved, 3));
+    assert_eq!((report.outcome, report.totals.servers), (TraceOutcome::NothingProved, 3));
 }
 
 #[test]
@@ -223,7 +225,7 @@ fn the_trace_of_etcd_is_read_as_it_is() {
     ]
     .concat();
     let report = judged(&text);
-    assert_eq!((report.outcome, report.totals.committed), (Outcome::NothingProved, 4));
+    assert_eq!((report.outcome, report.totals.committed), (TraceOutcome::NothingProved, 4));
     let verdict = verdict_of(judged(&(text + &both(("MsgHeartbeat", 1, 2), [2, 0, 0, 0, 5]))));
     assert_eq!(verdict.as_ref().map(|verdict| causes(verdict)[0]), Some("commit-quorum"));
 }
@@ -243,7 +245,7 @@ pub fn stalled() -> Script {
 fn a_stalled_run_gets_facts_and_no_verdict() {
     let report = judged(&stalled().text());
     let progress = report.progress;
-    assert_eq!((report.outcome, progress.has_stalled), (Outcome::NothingProved, true));
+    assert_eq!((report.outcome, progress.has_stalled), (TraceOutcome::NothingProved, true));
     assert_eq!(progress.since.map(|line| line.number), Some(13));
     assert!(progress.leaders[0].text.starts_with("n1 begins to lead term 1"));
     assert!(progress.refusals[2].1.starts_with("n3 rejects n1's append of term 1"));

@@ -4,13 +4,16 @@ use super::mistakes::truncating;
 use super::script::Script;
 use crate::cli::{Folder, run};
 use crate::pty::Pty;
-use granary::judge::replay::Replay;
+use granary::judge::replay::TraceReplay;
 use granary::tui::input::{Input, Key, KeyCode};
 use granary::tui::trace::TraceWindow;
 use ratatui::layout::Rect;
 
 fn window(script: &Script) -> TraceWindow {
-    TraceWindow::new(Replay::of(vec![script.text().as_bytes()], &[]), vec!["run.log".to_owned()])
+    TraceWindow::new(
+        TraceReplay::of(vec![script.text().as_bytes()], &[]),
+        vec!["run.log".to_owned()],
+    )
 }
 
 /// The frame after these keys; `\n` is Enter.
@@ -23,7 +26,7 @@ fn after(window: &mut TraceWindow, keys: &str) -> String {
 }
 
 #[test]
-fn it_opens_just_before_the_proof_as_the_manual_shows() {
+fn the_window_opens_just_before_the_proof_as_the_manual_shows() {
     let frame = after(&mut window(&truncating()), "");
     assert!(frame.contains("line 18") && frame.contains("the next line proves it"), "{frame}");
     crate::cli::readme::assert_block("your-raft", "window", &format!("```text\n{frame}```\n"));
@@ -111,7 +114,7 @@ fn a_trace_may_have_more_servers_than_the_main_window() {
 }
 
 #[test]
-fn it_runs_in_a_terminal_and_gives_that_back() {
+fn the_window_runs_in_a_terminal_and_restores_it() {
     let folder = Folder::with(&[("run.log", truncating().text().as_bytes())]);
     let mut pty = Pty::open_with(80, 24, &[crate::cli::PROGRAM, &folder.word("run.log")], &[]);
     pty.wait_for("the next line proves it");

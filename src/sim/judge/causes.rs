@@ -5,24 +5,24 @@ use crate::node::RuleName;
 
 /// A rule of the rulebook, or an invariant where the trace does not point to one rule.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub enum Cause {
+pub enum LikelyCause {
     Rule(RuleName),
     Invariant(Invariant),
 }
 
-impl From<RuleName> for Cause {
+impl From<RuleName> for LikelyCause {
     fn from(rule: RuleName) -> Self {
         Self::Rule(rule)
     }
 }
 
-impl From<Invariant> for Cause {
+impl From<Invariant> for LikelyCause {
     fn from(invariant: Invariant) -> Self {
         Self::Invariant(invariant)
     }
 }
 
-impl Cause {
+impl LikelyCause {
     /// Its name, such as `one-vote-per-term`.
     pub fn word(self) -> &'static str {
         match self {

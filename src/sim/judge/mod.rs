@@ -1,7 +1,7 @@
 //! The judge: reads the messages of anybody's Raft, and names the first line that proves a rule broken.
 //!
 //! ```text
-//!   lines ──▶ read ──▶ records ──▶ facts ──▶ Report
+//!   lines ──▶ read ──▶ records ──▶ facts ──▶ TraceReport
 //!             any spelling         two bounds on each log, votes, commits
 //! ```
 //!
@@ -9,13 +9,13 @@
 //! the trace. For a test of your own:
 //!
 //! ```
-//! use granary::judge::{Outcome, judge};
+//! use granary::judge::{TraceOutcome, judge};
 //!
 //! let trace = r#"
 //!     {"raft":"start","node":"n1"}
 //!     {"raft":"send","src":"n1","dest":"n2","body":{"type":"heartbeat","msg_id":1,"term":1}}
 //! "#;
-//! let Outcome::Broken(verdict) = judge([trace.as_bytes()], &[]).outcome else { panic!("it was not elected") };
+//! let TraceOutcome::Broken(verdict) = judge([trace.as_bytes()], &[]).outcome else { panic!("it was not elected") };
 //! assert_eq!(verdict.line.number, 3);
 //! assert_eq!(verdict.proved, "n1 leads term 1, in which it never asked for votes");
 //! ```
@@ -30,24 +30,29 @@ pub mod replay;
 mod report;
 mod writer;
 
-pub use causes::Cause;
+pub use causes::LikelyCause;
 pub use read::LINE_BYTES_MAX;
-pub use read::fields::Spelling;
-pub use record::Line;
-pub use report::{Doubt, Evidence, Note, Outcome, Progress, Report, Totals, Verdict};
+pub use read::fields::FieldSpelling;
+pub use record::TraceLine;
+pub use report::{
+    Doubt, Evidence, Note, StallFacts, Totals, TraceOutcome, TraceReport, TraceVerdict,
+};
 #[doc(hidden)]
 pub use writer::TraceWriter;
 
 use facts::gaps::Gap;
-use facts::{Facts, Stop};
-use read::fields::Vocabulary;
+use facts::{JudgingEnd, TraceFacts};
+use read::fields::FieldNames;
 use read::merge::Merge;
-use read::{Cursor, Reader};
-use record::Record;
+use read::{FileCursor, TraceReader};
+use record::TraceRecord;
 use std::io::BufRead;
 
 /// Judges one trace: a single file, or one file for each server. `spellings` are what `--field` teaches.
-pub fn judge<R: BufRead>(files: impl IntoIterator<Item = R>, spellings: &[Spelling]) -> Report {
+pub fn judge<R: BufRead>(
+    files: impl IntoIterator<Item = R>,
+    spellings: &[FieldSpelling],
+) -> TraceReport {
     let mut judge = Judge::new(spellings);
     let mut merge = Merge::new(files);
     while !judge.has_ended()
@@ -62,23 +67,23 @@ pub fn judge<R: BufRead>(files: impl IntoIterator<Item = R>, spellings: &[Spelli
 #[doc(hidden)]
 #[derive(Debug)]
 pub struct Judge {
-    reader: Reader,
+    reader: TraceReader,
     /// For the lines that are given one at a time.
-    cursor: Cursor,
-    facts: Facts,
+    cursor: FileCursor,
+    facts: TraceFacts,
     records: u64,
     /// A verdict that waits for these gaps to be closed.
-    pending: Option<(Box<Verdict>, Vec<Gap>)>,
-    ending: Option<Outcome>,
+    pending: Option<(Box<TraceVerdict>, Vec<Gap>)>,
+    ending: Option<TraceOutcome>,
 }
 
 impl Judge {
-    pub fn new(spellings: &[Spelling]) -> Self {
-        let reader = Reader::new(Vocabulary::new(spellings));
+    pub fn new(spellings: &[FieldSpelling]) -> Self {
+        let reader = TraceReader::new(FieldNames::new(spellings));
         Self {
             reader,
-            cursor: Cursor::default(),
-            facts: Facts::default(),
+            cursor: FileCursor::default(),
+            facts: TraceFacts::default(),
             records: 0,
             pending: None,
             ending: None,
@@ -102,23 +107,25 @@ impl Judge {
         self.facts.totals()
     }
 
-    pub fn finish(&self) -> Report {
+    pub fn finish(&self) -> TraceReport {
         self.report(self.cursor.torn.into_iter())
     }
 
     /// Gives the record's line with its place in the order of judging.
-    fn take(&mut self, record: &Record) -> Line {
+    fn take(&mut self, record: &TraceRecord) -> TraceLine {
         self.records += 1;
-        let line = Line { order: self.records, ..record.line };
+        let line = TraceLine { order: self.records, ..record.line };
         if self.has_ended() {
             return line;
         }
         match self.facts.take(line, &record.event) {
-            Err(Stop::Unreadable(why)) => {
-                self.ending = Some(Outcome::CannotJudge(Doubt { line: Some(line), why }));
+            Err(JudgingEnd::Unreadable(why)) => {
+                self.ending = Some(TraceOutcome::CannotJudge(Doubt { line: Some(line), why }));
             }
             // Whatever follows a broken rule would rest on it.
-            Err(Stop::Broken(verdict, gaps)) => drop(self.pending.get_or_insert((verdict, gaps))),
+            Err(JudgingEnd::Broken(verdict, gaps)) => {
+                self.pending.get_or_insert((verdict, gaps));
+            }
             Ok(()) => {}
         }
         if let Some((verdict, gaps)) = self.pending.as_ref().filter(|_| self.ending.is_none()) {
@@ -126,33 +133,33 @@ impl Judge {
                 self.facts.coverage.unclear.first().filter(|unclear| unclear.0 <= verdict.line);
             if let Some((line, why)) = unclear {
                 self.ending =
-                    Some(Outcome::CannotJudge(Doubt { line: Some(*line), why: why.clone() }));
+                    Some(TraceOutcome::CannotJudge(Doubt { line: Some(*line), why: why.clone() }));
             } else if gaps.iter().all(|gap| self.facts.open_gap(gap).is_none()) {
-                self.ending = Some(Outcome::Broken(verdict.clone()));
+                self.ending = Some(TraceOutcome::Broken(verdict.clone()));
             }
         }
         line
     }
 
-    fn report(&self, torn: impl Iterator<Item = Line>) -> Report {
+    fn report(&self, torn: impl Iterator<Item = TraceLine>) -> TraceReport {
         let open = self.pending.as_ref().and_then(|(verdict, gaps)| {
             let why = gaps.iter().find_map(|gap| self.facts.open_gap(gap))?;
             Some(Doubt { line: Some(verdict.line), why })
         });
         let too_little =
             || self.facts.too_little(self.reader.skipped, self.reader.other_type.as_deref());
-        let doubt = || open.or_else(too_little).map(Outcome::CannotJudge);
-        let outcome = self.ending.clone().or_else(doubt).unwrap_or(Outcome::NothingProved);
+        let doubt = || open.or_else(too_little).map(TraceOutcome::CannotJudge);
+        let outcome = self.ending.clone().or_else(doubt).unwrap_or(TraceOutcome::NothingProved);
         let note =
             |line, text: &str| Note { line, text: text.to_owned(), times: 1, is_hint: false };
         let mut notes = self.facts.notes();
-        if outcome == Outcome::NothingProved {
+        if outcome == TraceOutcome::NothingProved {
             notes.extend(self.facts.coverage.unclear.iter().map(|(line, why)| note(*line, why)));
             notes.extend(
                 torn.map(|line| note(line, "the trace breaks off in this line, which was skipped")),
             );
         }
         notes.sort_by_key(|note| (note.line.file, note.line.number));
-        Report { outcome, totals: self.totals(), notes, progress: self.facts.progress() }
+        TraceReport { outcome, totals: self.totals(), notes, progress: self.facts.progress() }
     }
 }

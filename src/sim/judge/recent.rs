@@ -1,4 +1,4 @@
-//! A map that forgets its oldest keys, so that a long trace takes no more memory than a short one.
+//! A bounded map: it forgets its oldest keys, so that a long trace takes no more memory than a short one.
 
 use crate::hash::StateHasher;
 use std::hash::BuildHasherDefault;

@@ -8,11 +8,11 @@ pub type Term = i64;
 /// An index into a log.
 pub type Index = i64;
 /// The hash of a command or an id: equal for values that differ only in how they are written.
-pub type Digest = u64;
+pub type ValueHash = u64;
 
 /// A line of a trace. Lines are ordered as they were judged, also across merged files.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug, Default)]
-pub struct Line {
+pub struct TraceLine {
     pub(super) order: u64,
     /// Which of the merged files, from 0.
     pub file: u32,
@@ -20,24 +20,24 @@ pub struct Line {
     pub number: u32,
 }
 
-/// The name of a server or a client, by its place in [`Names`].
+/// The name of a server or a client, by its place in [`NameTable`].
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
-pub struct Name(u16);
+pub struct NameId(u16);
 
 /// All names of a trace.
 #[derive(Debug, Default)]
-pub struct Names {
+pub struct NameTable {
     texts: Vec<String>,
-    by_digest: BTreeMap<Digest, Name>,
+    by_digest: BTreeMap<ValueHash, NameId>,
 }
 
-impl Names {
+impl NameTable {
     /// The name with this digest; `None` if it is new and there is no room for another.
-    pub fn intern(&mut self, digest: Digest, text: impl FnOnce() -> String) -> Option<Name> {
+    pub fn intern(&mut self, digest: ValueHash, text: impl FnOnce() -> String) -> Option<NameId> {
         if let Some(name) = self.by_digest.get(&digest) {
             return Some(*name);
         }
-        let name = Name(u16::try_from(self.texts.len()).ok()?);
+        let name = NameId(u16::try_from(self.texts.len()).ok()?);
         let text = text();
         // A bare number would read like a term or an index.
         let is_number = text.bytes().all(|byte| byte.is_ascii_digit());
@@ -47,17 +47,17 @@ impl Names {
     }
 
     /// The name as a sentence has it: `n3`, `server 3`.
-    pub fn of(&self, name: Name) -> &str {
+    pub fn of(&self, name: NameId) -> &str {
         &self.texts[usize::from(name.0)]
     }
 
     /// The name as the trace has it.
-    pub fn bare(&self, name: Name) -> &str {
+    pub fn bare(&self, name: NameId) -> &str {
         self.of(name).trim_start_matches("server ")
     }
 
     /// `n1, n2 and n3`, or `servers 1 and 2`.
-    pub fn listed(&self, names: &[Name]) -> String {
+    pub fn listed(&self, names: &[NameId]) -> String {
         match names {
             [] => "no server".to_owned(),
             [one] => self.of(*one).to_owned(),
@@ -71,8 +71,8 @@ impl Names {
 }
 
 #[derive(Clone, Debug)]
-pub struct Record {
-    pub line: Line,
+pub struct TraceRecord {
+    pub line: TraceLine,
     /// The writer's clock, in milliseconds. No proof rests on it.
     pub ms: Option<i64>,
     pub event: TraceEvent,
@@ -82,24 +82,24 @@ pub struct Record {
 pub enum TraceEvent {
     /// A server's process begins. `wiped`: it may have lost what it had promised.
     Start {
-        server: Name,
+        server: NameId,
         wiped: bool,
     },
     Crash {
-        server: Name,
+        server: NameId,
     },
     /// The servers whose votes and copies this one counts from now on.
     Members {
-        server: Name,
-        voters: Vec<Name>,
+        server: NameId,
+        voters: Vec<NameId>,
     },
     Apply {
-        server: Name,
+        server: NameId,
         index: Index,
-        command: Option<Digest>,
+        command: Option<ValueHash>,
     },
-    Send(Letter),
-    Receive(Letter),
+    Send(TracedMessage),
+    Receive(TracedMessage),
     /// Something that was not understood and could make a correct server look wrong.
     Unclear(String),
     /// The line cannot be read, so nothing after it can be judged.
@@ -108,11 +108,11 @@ pub enum TraceEvent {
 
 /// A message with its envelope.
 #[derive(Clone, Debug)]
-pub struct Letter {
-    pub from: Name,
-    pub to: Name,
+pub struct TracedMessage {
+    pub from: NameId,
+    pub to: NameId,
     /// The id of the request that this is, or that it replies to.
-    pub id: Option<Digest>,
+    pub id: Option<ValueHash>,
     pub is_reply: bool,
     pub body: Body,
 }
@@ -160,7 +160,7 @@ pub struct RequestBody {
 pub struct EntryBody {
     pub term: Option<Term>,
     pub index: Option<Index>,
-    pub command: Option<Digest>,
+    pub command: Option<ValueHash>,
 }
 
 #[derive(Clone, Debug)]
@@ -177,9 +177,9 @@ pub struct ReplyBody {
     pub is_prompt: bool,
 }
 
-impl Letter {
+impl TracedMessage {
     /// What the message says, as one number; `None` if the line does not say it.
-    pub fn content(&self) -> Option<Digest> {
+    pub fn content(&self) -> Option<ValueHash> {
         match &self.body {
             Body::Request(it) => {
                 Some(hash_of((it.kind, it.term, it.index, it.index_term, it.commit, it.count)))
@@ -192,17 +192,17 @@ impl Letter {
     }
 
     /// The same for the line that sends a message and the lines that receive it.
-    pub fn key(&self) -> Digest {
+    pub fn key(&self) -> ValueHash {
         let id = self.id.or_else(|| self.content()).unwrap_or_default();
         key(self.from, self.to, self.is_reply, id)
     }
 
     /// The key of the request that this reply names.
-    pub fn request_key(&self) -> Option<Digest> {
+    pub fn request_key(&self) -> Option<ValueHash> {
         Some(key(self.to, self.from, false, self.id?))
     }
 }
 
-fn key(from: Name, to: Name, is_reply: bool, id: Digest) -> Digest {
+fn key(from: NameId, to: NameId, is_reply: bool, id: ValueHash) -> ValueHash {
     hash_of((from, to, is_reply, id))
 }

@@ -1,17 +1,17 @@
-//! A judged trace as steps to go back and forth in. Each step keeps what was proved about its server at that line.
+//! Replay: a judged trace as steps for the window. Each step keeps what was proved about its server at that line.
 
-use super::facts::Facts;
+use super::facts::TraceFacts;
 use super::facts::logs::Position;
-use super::facts::post::{Reply, Request};
+use super::facts::sent_messages::{TracedReply, TracedRequest};
 use super::read::merge::Merge;
 use super::read::without_colours;
-use super::record::{Index, Line, Name, Record, Term, TraceEvent};
-use super::report::Report;
-use super::{Judge, Spelling};
+use super::record::{Index, NameId, Term, TraceEvent, TraceLine, TraceRecord};
+use super::report::TraceReport;
+use super::{FieldSpelling, Judge};
 use std::collections::{BTreeMap, VecDeque};
 use std::io::BufRead;
 
-pub use super::facts::post::Content;
+pub use super::facts::sent_messages::SentContent;
 pub use super::record::RequestKind;
 
 /// How many steps are kept: the last ones before the verdict or the end.
@@ -36,11 +36,11 @@ pub enum SeenRole {
 
 /// What the lines so far prove about a server.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
-pub struct Known {
+pub struct ProvedState {
     pub role: SeenRole,
     /// The highest term in which it has sent anything; 0 before that.
     pub term: Term,
-    pub vote: Option<Name>,
+    pub vote: Option<NameId>,
     /// The highest index that it has applied in this life, as the trace writes it.
     pub applied: Option<Index>,
     floor: Position,
@@ -48,7 +48,7 @@ pub struct Known {
     ceiling: [Position; 2],
 }
 
-impl Known {
+impl ProvedState {
     /// The highest index at which it may have an entry.
     pub fn last_index(&self) -> Index {
         self.ceiling.iter().map(|log| log.index).fold(self.floor.index, Index::max)
@@ -78,7 +78,7 @@ pub enum Certainty {
 }
 
 #[derive(Clone, Copy, Debug)]
-pub enum Act {
+pub enum StepKind {
     Start,
     Restart,
     Crash,
@@ -87,52 +87,52 @@ pub enum Act {
     Apply(Index),
     /// `arrives`: how many steps later; `None` if no step shows that.
     Send {
-        to: Name,
-        content: Content,
+        to: NameId,
+        content: SentContent,
         arrives: Option<usize>,
     },
     Receive {
-        from: Name,
-        content: Content,
-        sent: Line,
+        from: NameId,
+        content: SentContent,
+        sent: TraceLine,
     },
 }
 
 #[derive(Clone, Debug)]
 pub struct TraceStep {
-    pub line: Line,
+    pub line: TraceLine,
     /// Its time in milliseconds; that of a wall clock counts from the file's first line.
     pub ms: Option<i64>,
     pub text: Box<str>,
-    pub server: Name,
-    pub act: Act,
+    pub server: NameId,
+    pub act: StepKind,
     /// Its server after this step.
-    pub known: Known,
+    pub known: ProvedState,
     /// It changes a role or a term, or says no.
     pub is_notable: bool,
     committed: Position,
 }
 
 #[derive(Debug)]
-pub struct Replay {
+pub struct TraceReplay {
     pub steps: Vec<TraceStep>,
     /// In the order of their names.
-    pub servers: Vec<Name>,
-    pub report: Report,
+    pub servers: Vec<NameId>,
+    pub report: TraceReport,
     /// Whether earlier steps were left out, and what they had proved.
     pub is_cut: bool,
-    before: BTreeMap<Name, Known>,
+    before: BTreeMap<NameId, ProvedState>,
     /// The places of each server's steps.
-    steps_of: BTreeMap<Name, Vec<usize>>,
+    steps_of: BTreeMap<NameId, Vec<usize>>,
     judge: Judge,
 }
 
-impl Replay {
+impl TraceReplay {
     /// Judges a trace as [`super::judge`] does. The steps end with the line of the verdict.
-    pub fn of<R: BufRead>(files: Vec<R>, spellings: &[Spelling]) -> Self {
+    pub fn of<R: BufRead>(files: Vec<R>, spellings: &[FieldSpelling]) -> Self {
         let mut judge = Judge::new(spellings);
         judge.reader.labels = Some(BTreeMap::new());
-        let mut recorder = Recorder::default();
+        let mut recorder = StepRecorder::default();
         let mut merge = Merge::new(files);
         while !judge.has_ended()
             && let Some(record) =
@@ -151,7 +151,7 @@ impl Replay {
         for (at, step) in recorder.steps.iter().enumerate() {
             steps_of.entry(step.server).or_default().push(at);
         }
-        let Recorder { steps, before, .. } = recorder;
+        let StepRecorder { steps, before, .. } = recorder;
         let (servers, report) = (judge.facts.servers_by_name(), judge.report(merge.torn()));
         Self {
             steps: steps.into(),
@@ -165,22 +165,22 @@ impl Replay {
     }
 
     /// As the trace has it.
-    pub fn name(&self, server: Name) -> &str {
+    pub fn name(&self, server: NameId) -> &str {
         self.judge.facts.names.bare(server)
     }
 
     /// As a sentence has it: `n3`, `server 3`.
-    pub fn full_name(&self, server: Name) -> &str {
+    pub fn full_name(&self, server: NameId) -> &str {
         self.judge.facts.names.of(server)
     }
 
     /// The place of a line's step, or of the next step.
-    pub fn place_of(&self, line: Line) -> usize {
+    pub fn place_of(&self, line: TraceLine) -> usize {
         self.steps.partition_point(|step| step.line < line)
     }
 
     /// A server after this many steps.
-    pub fn known(&self, server: Name, done: usize) -> Known {
+    pub fn known(&self, server: NameId, done: usize) -> ProvedState {
         let own = self.steps_of.get(&server).map_or(&[][..], Vec::as_slice);
         match own[..own.partition_point(|at| *at < done)].last() {
             Some(at) => self.steps[*at].known,
@@ -194,8 +194,8 @@ impl Replay {
     }
 
     /// A place of a server's log after this many steps; the first has index 1.
-    pub fn cell(&self, known: &Known, index: Index, done: usize) -> LogCell<'_> {
-        let Facts { logs, commits, .. } = &self.judge.facts;
+    pub fn cell(&self, known: &ProvedState, index: Index, done: usize) -> LogCell<'_> {
+        let TraceFacts { logs, commits, .. } = &self.judge.facts;
         let (entry, certainty) = if index <= known.floor.index {
             let committed =
                 done.checked_sub(1).map(|last| self.steps[last].committed).unwrap_or_default();
@@ -221,26 +221,26 @@ impl Replay {
     pub fn sentence(&self, step: &TraceStep) -> String {
         let names = &self.judge.facts.names;
         let does = match step.act {
-            Act::Start => "starts".to_owned(),
-            Act::Restart => "restarts".to_owned(),
-            Act::Crash => "crashes".to_owned(),
-            Act::Members => "names its voters".to_owned(),
-            Act::Apply(index) => format!("applies #{index}"),
-            Act::Send { to, content: Content::Request(request), .. } => {
+            StepKind::Start => "starts".to_owned(),
+            StepKind::Restart => "restarts".to_owned(),
+            StepKind::Crash => "crashes".to_owned(),
+            StepKind::Members => "names its voters".to_owned(),
+            StepKind::Apply(index) => format!("applies #{index}"),
+            StepKind::Send { to, content: SentContent::Request(request), .. } => {
                 self.asks(names.of(to), &request)
             }
-            Act::Send { to, content: Content::Reply(reply), .. } => {
+            StepKind::Send { to, content: SentContent::Reply(reply), .. } => {
                 self.replies(names.of(to), &reply)
             }
-            Act::Receive { from, content, sent } => {
+            StepKind::Receive { from, content, sent } => {
                 format!("gets {} from {} (line {})", noun(&content), names.of(from), sent.number)
             }
-            Act::Send { to, .. } => format!("sends {} a message", names.of(to)),
+            StepKind::Send { to, .. } => format!("sends {} a message", names.of(to)),
         };
         format!("{} {does}", names.of(step.server))
     }
 
-    fn asks(&self, to: &str, request: &Request) -> String {
+    fn asks(&self, to: &str, request: &TracedRequest) -> String {
         let (numbering, term) = (self.judge.facts.numbering, request.term);
         let commit = match request.commit {
             commit if commit > 0 => format!(", commit #{}", self.written(commit)),
@@ -271,7 +271,7 @@ impl Replay {
         }
     }
 
-    fn replies(&self, to: &str, reply: &Reply) -> String {
+    fn replies(&self, to: &str, reply: &TracedReply) -> String {
         let does = match (reply.kind, reply.success) {
             (RequestKind::PreVote, _) => format!("replies to {to}'s pre-vote request"),
             (RequestKind::Vote, true) => format!("votes for {to} in term {}", reply.term),
@@ -292,66 +292,79 @@ impl Replay {
     }
 }
 
-fn noun(content: &Content) -> &'static str {
+fn noun(content: &SentContent) -> &'static str {
     match content {
-        Content::Request(request) => match request.kind {
+        SentContent::Request(request) => match request.kind {
             RequestKind::PreVote => "a pre-vote request",
             RequestKind::Vote => "a vote request",
             RequestKind::Append if request.has_entries() => "an append",
             RequestKind::Append | RequestKind::Heartbeat => "a heartbeat",
             RequestKind::Snapshot => "a snapshot",
         },
-        Content::Reply(Reply { kind: RequestKind::Vote, success: true, .. }) => "a vote",
-        Content::Reply(Reply { kind: RequestKind::Vote, .. }) => "a refusal",
-        Content::Reply(Reply { kind: RequestKind::Append, success: true, .. }) => "a confirmation",
-        Content::Reply(Reply { kind: RequestKind::Append, .. }) => "a rejection",
-        Content::Reply(_) | Content::Other => "a reply",
+        SentContent::Reply(TracedReply { kind: RequestKind::Vote, success: true, .. }) => "a vote",
+        SentContent::Reply(TracedReply { kind: RequestKind::Vote, .. }) => "a refusal",
+        SentContent::Reply(TracedReply { kind: RequestKind::Append, success: true, .. }) => {
+            "a confirmation"
+        }
+        SentContent::Reply(TracedReply { kind: RequestKind::Append, .. }) => "a rejection",
+        SentContent::Reply(_) | SentContent::Other => "a reply",
     }
 }
 
 #[derive(Default)]
-struct Recorder {
+struct StepRecorder {
     steps: VecDeque<TraceStep>,
     /// Each server before the first step that is kept, and after the last.
-    before: BTreeMap<Name, Known>,
-    latest: BTreeMap<Name, Known>,
+    before: BTreeMap<NameId, ProvedState>,
+    latest: BTreeMap<NameId, ProvedState>,
     /// For each file, the lines that were read and are not judged yet, and the time from which its clock is shown.
     texts: BTreeMap<u32, VecDeque<(u32, Box<str>)>>,
     epochs: BTreeMap<u32, i64>,
 }
 
-impl Recorder {
-    fn keep(&mut self, line: Line, bytes: &[u8]) {
+impl StepRecorder {
+    fn keep(&mut self, line: TraceLine, bytes: &[u8]) {
         let text = String::from_utf8_lossy(&bytes[..bytes.len().min(TEXT_BYTES_MAX)]);
         let more = if bytes.len() > TEXT_BYTES_MAX { "..." } else { "" };
         let text = [without_colours(&text).trim_end(), more].concat();
         self.texts.entry(line.file).or_default().push_back((line.number, text.into()));
     }
 
-    fn text_of(&mut self, line: Line) -> Box<str> {
+    fn text_of(&mut self, line: TraceLine) -> Box<str> {
         let texts = self.texts.entry(line.file).or_default();
         texts.drain(..texts.partition_point(|text| text.0 < line.number));
         texts.front().map(|text| text.1.clone()).unwrap_or_default()
     }
 
-    fn record(&mut self, record: &Record, line: Line, text: Box<str>, facts: &Facts) {
-        let message = facts.message.filter(|sent| !matches!(sent.content, Content::Other));
+    fn record(
+        &mut self,
+        record: &TraceRecord,
+        line: TraceLine,
+        text: Box<str>,
+        facts: &TraceFacts,
+    ) {
+        let message = facts.message.filter(|sent| !matches!(sent.content, SentContent::Other));
         let (server, act) = match (&record.event, message) {
             (TraceEvent::Start { server, .. }, _) if self.latest.contains_key(server) => {
-                (*server, Act::Restart)
+                (*server, StepKind::Restart)
             }
-            (TraceEvent::Start { server, .. }, _) => (*server, Act::Start),
-            (TraceEvent::Crash { server }, _) => (*server, Act::Crash),
-            (TraceEvent::Members { server, .. }, _) => (*server, Act::Members),
-            (TraceEvent::Apply { server, index, .. }, _) => (*server, Act::Apply(*index)),
-            (TraceEvent::Send(letter), Some(sent)) => {
-                (letter.from, Act::Send { to: letter.to, content: sent.content, arrives: None })
-            }
-            (TraceEvent::Receive(letter), Some(sent)) => {
+            (TraceEvent::Start { server, .. }, _) => (*server, StepKind::Start),
+            (TraceEvent::Crash { server }, _) => (*server, StepKind::Crash),
+            (TraceEvent::Members { server, .. }, _) => (*server, StepKind::Members),
+            (TraceEvent::Apply { server, index, .. }, _) => (*server, StepKind::Apply(*index)),
+            (TraceEvent::Send(message), Some(sent)) => (
+                message.from,
+                StepKind::Send { to: message.to, content: sent.content, arrives: None },
+            ),
+            (TraceEvent::Receive(message), Some(sent)) => {
                 self.note_arrival(sent.line);
                 (
-                    letter.to,
-                    Act::Receive { from: letter.from, content: sent.content, sent: sent.line },
+                    message.to,
+                    StepKind::Receive {
+                        from: message.from,
+                        content: sent.content,
+                        sent: sent.line,
+                    },
                 )
             }
             _ => return,
@@ -361,8 +374,8 @@ impl Recorder {
         self.latest.insert(server, known);
         let says_no = matches!(
             act,
-            Act::Send {
-                content: Content::Reply(Reply {
+            StepKind::Send {
+                content: SentContent::Reply(TracedReply {
                     kind: RequestKind::Vote | RequestKind::Append,
                     success: false,
                     ..
@@ -392,10 +405,10 @@ impl Recorder {
         }
     }
 
-    fn note_arrival(&mut self, sent: Line) {
+    fn note_arrival(&mut self, sent: TraceLine) {
         if let Ok(at) = self.steps.binary_search_by_key(&sent, |step| step.line) {
             let later = self.steps.len() - at;
-            if let Act::Send { arrives, .. } = &mut self.steps[at].act {
+            if let StepKind::Send { arrives, .. } = &mut self.steps[at].act {
                 arrives.get_or_insert(later);
             }
         }
@@ -403,14 +416,19 @@ impl Recorder {
 }
 
 /// A server's role is what it last acted as: a message that has only reached it proves nothing.
-fn known_after(act: &Act, earlier: Known, name: Name, facts: &Facts) -> Known {
+fn known_after(
+    act: &StepKind,
+    earlier: ProvedState,
+    name: NameId,
+    facts: &TraceFacts,
+) -> ProvedState {
     let Some(server) = facts.servers.get(&name) else { return earlier };
     let term = server.shown.term;
     let role = match act {
         _ if server.is_down => SeenRole::Down,
-        Act::Start | Act::Restart => SeenRole::Unknown,
+        StepKind::Start | StepKind::Restart => SeenRole::Unknown,
         // A request may have been made before the server moved on.
-        Act::Send { content: Content::Request(request), .. } if request.term >= term => {
+        StepKind::Send { content: SentContent::Request(request), .. } if request.term >= term => {
             match request.kind {
                 RequestKind::PreVote => SeenRole::Unknown,
                 RequestKind::Vote if term == earlier.term && earlier.role != SeenRole::Unknown => {
@@ -420,7 +438,7 @@ fn known_after(act: &Act, earlier: Known, name: Name, facts: &Facts) -> Known {
                 _ => SeenRole::Leader,
             }
         }
-        Act::Send { content: Content::Reply(reply), .. }
+        StepKind::Send { content: SentContent::Reply(reply), .. }
             if reply.success && reply.term == term && reply.kind != RequestKind::PreVote =>
         {
             SeenRole::Follower
@@ -429,8 +447,8 @@ fn known_after(act: &Act, earlier: Known, name: Name, facts: &Facts) -> Known {
         _ => earlier.role,
     };
     let applied = match act {
-        Act::Start | Act::Restart => None,
-        Act::Apply(index) => earlier.applied.max(Some(*index)),
+        StepKind::Start | StepKind::Restart => None,
+        StepKind::Apply(index) => earlier.applied.max(Some(*index)),
         _ => earlier.applied,
     };
     // The log that it asked for votes with stays until a leader reaches it.
@@ -450,7 +468,7 @@ fn known_after(act: &Act, earlier: Known, name: Name, facts: &Facts) -> Known {
             ceiling[1] = log;
         }
     }
-    Known {
+    ProvedState {
         role,
         term,
         vote: server.votes.get(&term).map(|vote| vote.candidate),

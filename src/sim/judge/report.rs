@@ -1,42 +1,42 @@
-//! What the judge says of a trace: a verdict, a doubt, or that nothing is proved.
+//! The report on a trace: a verdict, a doubt, or that nothing is proved.
 
-use super::causes::Cause;
-use super::record::Line;
+use super::causes::LikelyCause;
+use super::record::TraceLine;
 use crate::check::Invariant;
 use crate::node::event::words::count;
 use std::fmt;
 
 /// All that is known after the last line, or after the first that proves a rule broken.
 #[derive(Clone, PartialEq, Eq, Debug)]
-pub struct Report {
-    pub outcome: Outcome,
+pub struct TraceReport {
+    pub outcome: TraceOutcome,
     pub totals: Totals,
     /// Things that are worth knowing and change no exit code.
     pub notes: Vec<Note>,
     /// What the run was last seen doing.
-    pub progress: Progress,
+    pub progress: StallFacts,
 }
 
 #[derive(Clone, PartialEq, Eq, Debug)]
-pub enum Outcome {
+pub enum TraceOutcome {
     /// No line proves a rule broken. That does not make the program correct.
     NothingProved,
-    Broken(Box<Verdict>),
+    Broken(Box<TraceVerdict>),
     CannotJudge(Doubt),
 }
 
 /// Why a trace cannot be judged, with what would help.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct Doubt {
-    pub line: Option<Line>,
+    pub line: Option<TraceLine>,
     pub why: String,
 }
 
 /// A broken rule and its proof.
 #[derive(Clone, PartialEq, Eq, Debug)]
-pub struct Verdict {
+pub struct TraceVerdict {
     /// The first line that proves it.
-    pub line: Line,
+    pub line: TraceLine,
     /// The server at fault, as the trace names it.
     pub server: String,
     /// What the lines prove, as a sentence without its full stop.
@@ -46,12 +46,12 @@ pub struct Verdict {
     /// The lines of the proof, in order.
     pub evidence: Vec<Evidence>,
     /// The mistakes that would explain it, the likeliest first; never empty. None of them is proved.
-    pub causes: Vec<Cause>,
+    pub causes: Vec<LikelyCause>,
 }
 
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct Evidence {
-    pub line: Line,
+    pub line: TraceLine,
     pub text: String,
     /// The mistake was most likely made at this line.
     pub is_suspect: bool,
@@ -73,7 +73,7 @@ pub struct Totals {
 /// The first line at which something was seen, and how often it was.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct Note {
-    pub line: Line,
+    pub line: TraceLine,
     pub text: String,
     pub times: u64,
     /// It may explain a stall, but runs that pass have it too.
@@ -82,17 +82,17 @@ pub struct Note {
 
 /// Facts for a run that has stopped committing. They accuse no server.
 #[derive(Clone, PartialEq, Eq, Debug, Default)]
-pub struct Progress {
+pub struct StallFacts {
     /// The run ends with many requests that lead to no commit.
     pub has_stalled: bool,
     /// The last line that shows a new commit.
-    pub since: Option<Line>,
+    pub since: Option<TraceLine>,
     /// That commit, and what has followed.
     pub summary: String,
     /// The leader at that line, and the latest ones after it.
     pub leaders: Vec<Evidence>,
     /// The last no of each server, in the order of their names.
-    pub refusals: Vec<(Option<Line>, String)>,
+    pub refusals: Vec<(Option<TraceLine>, String)>,
 }
 
 /// `53 requests, 1 leader, 2 entries committed`.
@@ -104,17 +104,17 @@ impl fmt::Display for Totals {
     }
 }
 
-impl Progress {
+impl StallFacts {
     /// Since when nothing is committed; `label` names a line.
-    pub fn sentence(&self, label: impl Fn(Line) -> String) -> String {
+    pub fn sentence(&self, label: impl Fn(TraceLine) -> String) -> String {
         let since = self.since.map_or(String::new(), |line| format!(" after {}", label(line)));
         format!("Nothing is committed{since}: {}.", self.summary)
     }
 }
 
-impl Verdict {
+impl TraceVerdict {
     /// The lines of the proof and their texts, with a mark behind that of the suspect.
-    pub fn marked_evidence(&self, mark: &str) -> Vec<(Option<Line>, String)> {
+    pub fn marked_evidence(&self, mark: &str) -> Vec<(Option<TraceLine>, String)> {
         let suspect = Some(self.suspect_line()).filter(|_| self.evidence.len() > 1);
         let mark = |line| if suspect == Some(line) { mark } else { "" };
         self.evidence
@@ -124,13 +124,13 @@ impl Verdict {
     }
 
     /// The line at which the mistake was most likely made.
-    pub fn suspect_line(&self) -> Line {
+    pub fn suspect_line(&self) -> TraceLine {
         let suspect = self.evidence.iter().find(|evidence| evidence.is_suspect);
         suspect.map_or(self.line, |evidence| evidence.line)
     }
 
     #[must_use]
-    pub(super) fn citing(mut self, line: Line, text: String) -> Self {
+    pub(super) fn citing(mut self, line: TraceLine, text: String) -> Self {
         let at = self.evidence.partition_point(|known| known.line < line);
         if self.evidence.get(at).is_none_or(|known| known.line != line) {
             self.evidence.insert(at, Evidence { line, text, is_suspect: false });
@@ -140,7 +140,7 @@ impl Verdict {
 
     /// Cites a line, and makes it the suspect if there is none yet.
     #[must_use]
-    pub(super) fn suspecting(self, line: Line, text: String) -> Self {
+    pub(super) fn suspecting(self, line: TraceLine, text: String) -> Self {
         let has_suspect = self.evidence.iter().any(|evidence| evidence.is_suspect);
         let mut verdict = self.citing(line, text);
         for evidence in &mut verdict.evidence {
@@ -151,7 +151,7 @@ impl Verdict {
 
     /// Adds causes that are less likely than those that it has.
     #[must_use]
-    pub(super) fn or<C: Into<Cause>>(mut self, causes: impl IntoIterator<Item = C>) -> Self {
+    pub(super) fn or<C: Into<LikelyCause>>(mut self, causes: impl IntoIterator<Item = C>) -> Self {
         for cause in causes.into_iter().map(Into::into) {
             if !self.causes.contains(&cause) {
                 self.causes.push(cause);

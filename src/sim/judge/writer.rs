@@ -1,4 +1,4 @@
-//! A run of Granary's own servers as a trace: an example of the format, and what the judge is tested with.
+//! The trace writer: Granary's own runs as traces, as examples of the format and to test the judge with.
 
 use super::recent::Recent;
 use crate::cluster::event::{Cause, CrashKind, MessageSummary};

@@ -3,7 +3,7 @@
 use super::run::ExitReason;
 use super::{Clock, Ending, Screen};
 use crate::tui::pace::{FRAME_MIN, Pace};
-use crate::tui::trace::{TraceWindow, Wish};
+use crate::tui::trace::{LoopRequest, TraceWindow};
 use std::panic::{AssertUnwindSafe, catch_unwind};
 
 /// Shows a trace until the person quits, or the terminal or a panic ends it. Then the terminal is restored.
@@ -31,10 +31,10 @@ fn until_left(window: &mut TraceWindow, screen: &mut Screen) -> Result<(), Endin
         }
         for input in &inputs {
             match window.update(input, area) {
-                Wish::Nothing => {}
-                Wish::Redraw => screen.forget(),
-                Wish::Suspend => screen.suspend().unwrap_or_else(|why| window.say(why)),
-                Wish::Quit => return Ok(()),
+                LoopRequest::Nothing => {}
+                LoopRequest::Redraw => screen.forget(),
+                LoopRequest::Suspend => screen.suspend().unwrap_or_else(|why| window.say(why)),
+                LoopRequest::Quit => return Ok(()),
             }
         }
     }

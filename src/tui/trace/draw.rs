@@ -1,7 +1,7 @@
 //! A frame of the trace window: where its panes stand, the header, the list of steps, and the row of keys.
 
 use super::{Overlay, TraceWindow, logs, network, texts, time};
-use crate::judge::Outcome;
+use crate::judge::TraceOutcome;
 use crate::judge::replay::SeenRole;
 use crate::tui::pace::SPEEDS;
 use crate::tui::panes::heading::Heading;
@@ -131,17 +131,17 @@ fn draw_rows(rows: &[Line<'_>], area: Rect, theme: &Theme, buffer: &mut Buffer) 
 fn draw_header(window: &TraceWindow, area: Rect, buffer: &mut Buffer) {
     let (theme, replay) = (&window.preferences.theme, &window.replay);
     let (standing, style) = match &replay.report.outcome {
-        Outcome::Broken(_) if window.done == replay.steps.len() => {
+        TraceOutcome::Broken(_) if window.done == replay.steps.len() => {
             (format!(" {} a rule is broken ", theme.signs.no), theme.alarm())
         }
-        Outcome::Broken(_) if window.done + 1 == replay.steps.len() => {
+        TraceOutcome::Broken(_) if window.done + 1 == replay.steps.len() => {
             ("the next line proves it".to_owned(), theme.lost().bold())
         }
-        Outcome::Broken(verdict) => {
+        TraceOutcome::Broken(verdict) => {
             (format!("proof at line {}", window.label(verdict.line)), theme.lost())
         }
-        Outcome::CannotJudge(_) => ("cannot be judged".to_owned(), theme.lost()),
-        Outcome::NothingProved => ("nothing proved".to_owned(), theme.label()),
+        TraceOutcome::CannotJudge(_) => ("cannot be judged".to_owned(), theme.lost()),
+        TraceOutcome::NothingProved => ("nothing proved".to_owned(), theme.label()),
     };
     let mut pen = Pen::on(buffer, area, 0, theme);
     let state = if window.is_running {

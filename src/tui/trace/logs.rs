@@ -2,7 +2,7 @@
 
 use super::TraceWindow;
 use crate::ids::Term;
-use crate::judge::replay::{Act, Certainty, Content, Known, LogCell, SeenRole};
+use crate::judge::replay::{Certainty, LogCell, ProvedState, SeenRole, SentContent, StepKind};
 use crate::tui::panes::heading::Heading;
 use crate::tui::pen::{Pen, columns};
 use crate::tui::theme::Theme;
@@ -21,7 +21,7 @@ pub(super) fn term(term: i64) -> Term {
 }
 
 /// The sign, the word and the colours of a role.
-pub(super) fn role(known: &Known, theme: &Theme) -> (char, &'static str, Style) {
+pub(super) fn role(known: &ProvedState, theme: &Theme) -> (char, &'static str, Style) {
     let signs = theme.signs;
     match known.role {
         SeenRole::Leader => (signs.leader, "LEADER", theme.solid(term(known.term)).bold()),
@@ -128,10 +128,10 @@ fn draw_cell(cell: LogCell<'_>, width: u16, theme: &Theme, pen: &mut Pen<'_>) {
 fn focus(window: &TraceWindow) -> Option<i64> {
     let next = window.replay.steps.get(window.done);
     next.into_iter().chain(window.last_step()).find_map(|step| match step.act {
-        Act::Send { content, .. } | Act::Receive { content, .. } => match content {
-            Content::Request(request) => Some(request.named.index),
-            Content::Reply(reply) => Some(reply.named.index),
-            Content::Other => None,
+        StepKind::Send { content, .. } | StepKind::Receive { content, .. } => match content {
+            SentContent::Request(request) => Some(request.named.index),
+            SentContent::Reply(reply) => Some(reply.named.index),
+            SentContent::Other => None,
         }
         .filter(|index| *index > 0),
         _ => None,

@@ -2,7 +2,7 @@
 //!
 //! Such a run can only be looked at, and little is known of its servers. So it has no cluster and no simulation behind
 //! it, which could lend it timers, disks or reasons that its code never had. It shares the pen, the theme and the ring
-//! with the main window, and draws a [`Replay`]. This file has the state and the keys; read `draw` next.
+//! with the main window, and draws a [`TraceReplay`]. This file has the state and the keys; read `draw` next.
 
 mod draw;
 mod logs;
@@ -14,8 +14,8 @@ use super::input::{Input, Key, KeyCode};
 use super::pace::{SPEED_DEFAULT, SPEEDS, Speed};
 use super::preferences::Preferences;
 use super::print;
-use crate::judge::replay::{Replay, TraceStep};
-use crate::judge::{Line, Outcome, Verdict};
+use crate::judge::replay::{TraceReplay, TraceStep};
+use crate::judge::{TraceLine, TraceOutcome, TraceVerdict};
 use ratatui::buffer::Buffer;
 use ratatui::layout::{Position, Rect};
 
@@ -24,7 +24,7 @@ const ACTING_KEYS: &str = "xrPtApiHdDo>ca:RO";
 
 /// What the loop is to do after an input.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub enum Wish {
+pub enum LoopRequest {
     Nothing,
     Redraw,
     Suspend,
@@ -41,7 +41,7 @@ enum Overlay {
 #[derive(Debug)]
 pub struct TraceWindow {
     pub preferences: Preferences,
-    replay: Replay,
+    replay: TraceReplay,
     /// The names of its files.
     files: Vec<String>,
     /// How many steps are done.
@@ -62,11 +62,11 @@ pub struct TraceWindow {
 
 impl TraceWindow {
     /// Opens just before the line of the verdict; else where commits stopped, or at the end.
-    pub fn new(replay: Replay, files: Vec<String>) -> Self {
+    pub fn new(replay: TraceReplay, files: Vec<String>) -> Self {
         let progress = &replay.report.progress;
         let done = match &replay.report.outcome {
-            Outcome::Broken(verdict) => replay.place_of(verdict.line),
-            Outcome::NothingProved if progress.has_stalled => {
+            TraceOutcome::Broken(verdict) => replay.place_of(verdict.line),
+            TraceOutcome::NothingProved if progress.has_stalled => {
                 progress.since.map_or(0, |line| replay.place_of(line) + 1)
             }
             _ => replay.steps.len(),
@@ -118,7 +118,7 @@ impl TraceWindow {
     }
 
     /// `area`: the screen that a click means.
-    pub fn update(&mut self, input: &Input, area: Rect) -> Wish {
+    pub fn update(&mut self, input: &Input, area: Rect) -> LoopRequest {
         match *input {
             Input::Key(key) => {
                 self.said = None;
@@ -137,21 +137,21 @@ impl TraceWindow {
             Input::Background { is_light } => self.preferences.heed_background(is_light),
             Input::Click { .. } | Input::Paste(_) | Input::Resize | Input::Resumed => {}
         }
-        Wish::Nothing
+        LoopRequest::Nothing
     }
 
-    fn press(&mut self, key: Key, area: Rect) -> Wish {
+    fn press(&mut self, key: Key, area: Rect) -> LoopRequest {
         match key.code {
-            KeyCode::Char('c') if key.ctrl => return Wish::Quit,
-            KeyCode::Char('z') if key.ctrl => return Wish::Suspend,
-            KeyCode::Char('l') if key.ctrl => return Wish::Redraw,
+            KeyCode::Char('c') if key.ctrl => return LoopRequest::Quit,
+            KeyCode::Char('z') if key.ctrl => return LoopRequest::Suspend,
+            KeyCode::Char('l') if key.ctrl => return LoopRequest::Redraw,
             _ if key.ctrl || key.alt => {}
-            KeyCode::Char('q') => return Wish::Quit,
+            KeyCode::Char('q') => return LoopRequest::Quit,
             code if self.typed.is_some() => self.type_line(code),
             code if self.overlay.is_some() => self.read_on(code, area),
             code => self.command(code),
         }
-        Wish::Nothing
+        LoopRequest::Nothing
     }
 
     fn command(&mut self, code: KeyCode) {
@@ -213,7 +213,7 @@ impl TraceWindow {
     /// Goes to the moment after the next or the previous line that the report cites.
     fn go_to_cited(&mut self, forward: bool) {
         let is_kept =
-            |line: &Line| self.replay.steps.first().is_some_and(|first| first.line <= *line);
+            |line: &TraceLine| self.replay.steps.first().is_some_and(|first| first.line <= *line);
         let cited =
             self.cited().into_iter().filter(is_kept).map(|line| self.replay.place_of(line) + 1);
         let target = if forward {
@@ -280,8 +280,8 @@ impl TraceWindow {
         self.replay.steps.get(self.done.checked_sub(1)?)
     }
 
-    fn verdict(&self) -> Option<&Verdict> {
-        if let Outcome::Broken(verdict) = &self.replay.report.outcome {
+    fn verdict(&self) -> Option<&TraceVerdict> {
+        if let TraceOutcome::Broken(verdict) = &self.replay.report.outcome {
             Some(verdict)
         } else {
             None
@@ -289,14 +289,14 @@ impl TraceWindow {
     }
 
     /// The lines that the report names.
-    fn cited(&self) -> Vec<Line> {
+    fn cited(&self) -> Vec<TraceLine> {
         let progress = &self.replay.report.progress;
         match &self.replay.report.outcome {
-            Outcome::Broken(verdict) => {
+            TraceOutcome::Broken(verdict) => {
                 verdict.evidence.iter().map(|evidence| evidence.line).collect()
             }
-            Outcome::CannotJudge(doubt) => doubt.line.into_iter().collect(),
-            Outcome::NothingProved => {
+            TraceOutcome::CannotJudge(doubt) => doubt.line.into_iter().collect(),
+            TraceOutcome::NothingProved => {
                 let leaders = progress.leaders.iter().map(|leader| leader.line);
                 leaders
                     .chain(progress.since)
@@ -307,7 +307,7 @@ impl TraceWindow {
     }
 
     /// The name of a line's file, without its folder.
-    fn file_of(&self, line: Line) -> &str {
+    fn file_of(&self, line: TraceLine) -> &str {
         self.files
             .get(line.file as usize)
             .and_then(|file| file.rsplit('/').next())
@@ -315,7 +315,7 @@ impl TraceWindow {
     }
 
     /// `77`, or `n3.log:77` if there are several files.
-    fn label(&self, line: Line) -> String {
+    fn label(&self, line: TraceLine) -> String {
         let file =
             if self.files.len() > 1 { format!("{}:", self.file_of(line)) } else { String::new() };
         format!("{file}{}", line.number)

@@ -2,7 +2,7 @@
 
 use super::{TraceWindow, logs};
 use crate::ids::NodeId;
-use crate::judge::replay::{Act, Content, RequestKind};
+use crate::judge::replay::{RequestKind, SentContent, StepKind};
 use crate::transport::MessageNumber;
 use crate::tui::dots::Dots;
 use crate::tui::panes::ring::{Course, Ring};
@@ -66,7 +66,7 @@ fn courses(window: &TraceWindow) -> Vec<(Course, (String, Style))> {
     let slot = |name| replay.servers.iter().position(|server| *server == name).map(NodeId::at_slot);
     let sent =
         replay.steps[..window.done].iter().rev().zip(0..STEPS_BACK).filter_map(|(step, age)| {
-            let Act::Send { to, content, arrives } = step.act else { return None };
+            let StepKind::Send { to, content, arrives } = step.act else { return None };
             let takes = arrives.or((age == 0).then_some(2)).filter(|takes| *takes > age)?;
             #[expect(clippy::cast_precision_loss, reason = "it is a place on the screen")]
             let way = 0.15 + 0.7 * (age + 1) as f64 / takes as f64;
@@ -90,10 +90,10 @@ fn courses(window: &TraceWindow) -> Vec<(Course, (String, Style))> {
 }
 
 /// The signs of the main window.
-fn sign(window: &TraceWindow, content: &Content) -> (String, Style) {
+fn sign(window: &TraceWindow, content: &SentContent) -> (String, Style) {
     let (theme, signs) = (&window.preferences.theme, window.preferences.theme.signs);
     match content {
-        Content::Request(request) => {
+        SentContent::Request(request) => {
             let text = match request.kind {
                 RequestKind::PreVote | RequestKind::Vote => "?".to_owned(),
                 RequestKind::Snapshot => signs.snapshot.to_string(),
@@ -105,9 +105,11 @@ fn sign(window: &TraceWindow, content: &Content) -> (String, Style) {
             };
             (text, theme.line(logs::term(request.term)))
         }
-        Content::Reply(reply) if matches!(reply.kind, RequestKind::Vote | RequestKind::Append) => {
+        SentContent::Reply(reply)
+            if matches!(reply.kind, RequestKind::Vote | RequestKind::Append) =>
+        {
             ((if reply.success { signs.yes } else { signs.no }).to_string(), theme.text())
         }
-        Content::Reply(_) | Content::Other => (signs.heartbeat.to_string(), theme.text()),
+        SentContent::Reply(_) | SentContent::Other => (signs.heartbeat.to_string(), theme.text()),
     }
 }

@@ -1,7 +1,7 @@
 //! The texts of the trace window as rows: the judge's report, a line of the trace, and the help.
 
 use super::{Overlay, TraceWindow};
-use crate::judge::{self, Outcome, Verdict};
+use crate::judge::{TraceLine, TraceOutcome, TraceVerdict};
 use crate::text::visible;
 use crate::tui::pen::{columns, columns_of};
 use crate::tui::sheets::wrap;
@@ -51,10 +51,10 @@ impl Rows {
     }
 
     /// Lines of the trace with their texts; the present step's stands out.
-    fn cite(&mut self, window: &TraceWindow, cited: &[(Option<judge::Line>, String)]) {
+    fn cite(&mut self, window: &TraceWindow, cited: &[(Option<TraceLine>, String)]) {
         let theme = &window.preferences.theme;
         let label =
-            |line: Option<judge::Line>| line.map(|line| window.label(line)).unwrap_or_default();
+            |line: Option<TraceLine>| line.map(|line| window.label(line)).unwrap_or_default();
         let width = cited.iter().map(|it| label(it.0).chars().count()).max().unwrap_or(0);
         for (line, text) in cited {
             let is_present = line.is_some() && window.last_step().map(|step| step.line) == *line;
@@ -73,14 +73,14 @@ pub(super) fn report(window: &TraceWindow, width: u16, is_whole: bool) -> Vec<Li
     let (theme, report) = (&window.preferences.theme, &window.replay.report);
     let mut rows = Rows { rows: Vec::new(), width };
     match &report.outcome {
-        Outcome::Broken(broken) => verdict(window, broken, is_whole, &mut rows),
-        Outcome::CannotJudge(doubt) => {
+        TraceOutcome::Broken(broken) => verdict(window, broken, is_whole, &mut rows),
+        TraceOutcome::CannotJudge(doubt) => {
             let place = doubt
                 .line
                 .map_or("The trace".to_owned(), |line| format!("Line {}", window.label(line)));
             rows.paragraph(&format!("{place} cannot be judged: {}.", doubt.why), theme.loud());
         }
-        Outcome::NothingProved => {
+        TraceOutcome::NothingProved => {
             let progress = &report.progress;
             rows.paragraph(&format!("No broken rule is proved: {}.", report.totals), theme.loud());
             if progress.has_stalled || is_whole {
@@ -105,7 +105,7 @@ pub(super) fn report(window: &TraceWindow, width: u16, is_whole: bool) -> Vec<Li
     rows.rows
 }
 
-fn verdict(window: &TraceWindow, verdict: &Verdict, is_whole: bool, rows: &mut Rows) {
+fn verdict(window: &TraceWindow, verdict: &TraceVerdict, is_whole: bool, rows: &mut Rows) {
     let (theme, cause) = (&window.preferences.theme, verdict.causes[0]);
     rows.paragraph(&format!("Proved: {}.", verdict.proved), theme.loud().bold());
     rows.paragraph(&format!("Likely cause: {} ({})", cause.word(), cause.source()), theme.lost());

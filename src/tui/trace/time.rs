@@ -1,7 +1,7 @@
 //! Time: a lane for each server over all steps of the trace, with the present moment as an upright line.
 
 use super::{TraceWindow, logs};
-use crate::judge::replay::{Known, SeenRole};
+use crate::judge::replay::{ProvedState, SeenRole};
 use crate::tui::pen::{Pen, cells, columns};
 use crate::tui::theme::Theme;
 use ratatui::buffer::Buffer;
@@ -55,7 +55,7 @@ pub(super) fn draw(window: &TraceWindow, area: Rect, buffer: &mut Buffer) {
 }
 
 /// A sign where the role has changed, else a line.
-fn lane(before: &Known, known: &Known, theme: &Theme) -> (char, Style) {
+fn lane(before: &ProvedState, known: &ProvedState, theme: &Theme) -> (char, Style) {
     let (signs, colour) = (theme.signs, theme.line(logs::term(known.term)));
     let is_new = (before.role, before.term) != (known.role, known.term);
     match known.role {

@@ -1,6 +1,6 @@
 //! The options of `drive`.
 
-use crate::cli::commands::judge::options::{Reading, Reporting};
+use crate::cli::commands::judge::options::{FieldArgs, ReportArgs};
 use clap::{Args, ValueHint, value_parser};
 use std::ffi::OsString;
 use std::path::PathBuf;
@@ -31,7 +31,7 @@ pub struct DriveArgs {
     #[arg(long, value_name = "DIR", value_hint = ValueHint::DirPath)]
     pub out: Option<PathBuf>,
     #[command(flatten)]
-    pub reading: Reading,
+    pub reading: FieldArgs,
     #[command(flatten)]
-    pub reporting: Reporting,
+    pub reporting: ReportArgs,
 }

@@ -18,7 +18,7 @@ pub const MESSAGE_BYTES_MAX: usize = LINE_BYTES_MAX - 1024;
 const INPUT_BYTES_MAX: usize = 1 << 20;
 
 /// A running node, in a process group of its own.
-pub struct Child {
+pub struct NodeProcess {
     process: process::Child,
     input: ChildStdin,
     unwritten: VecDeque<u8>,
@@ -26,7 +26,7 @@ pub struct Child {
     pub errors: LinePipe<ChildStderr>,
 }
 
-impl Child {
+impl NodeProcess {
     pub fn spawn(command: &[OsString], raft_dir: &Path) -> io::Result<Self> {
         let mut process = Command::new(&command[0])
             .args(&command[1..])
@@ -64,10 +64,10 @@ impl Child {
 
     pub fn give(&mut self, line: &str) {
         self.unwritten.extend(line.bytes().chain([b'\n']));
-        self.write_on();
+        self.flush_input();
     }
 
-    pub fn write_on(&mut self) {
+    pub fn flush_input(&mut self) {
         while !self.unwritten.is_empty() {
             match self.input.write(self.unwritten.as_slices().0) {
                 Ok(count) => drop(self.unwritten.drain(..count)),
@@ -77,11 +77,11 @@ impl Child {
         }
     }
 
-    /// What is worth waking up for; `hears`: also its messages.
-    pub fn awaited(&self, hears: bool) -> impl Iterator<Item = PollFd<'_>> {
+    /// What is worth waking up for; `reads_output`: also its messages.
+    pub fn awaited(&self, reads_output: bool) -> impl Iterator<Item = PollFd<'_>> {
         let pipes = [
             (self.input.as_fd(), PollFlags::OUT, !self.unwritten.is_empty()),
-            (self.output.pipe.as_fd(), PollFlags::IN, hears && !self.output.has_ended),
+            (self.output.pipe.as_fd(), PollFlags::IN, reads_output && !self.output.has_ended),
             (self.errors.pipe.as_fd(), PollFlags::IN, !self.errors.has_ended),
         ];
         pipes
@@ -113,7 +113,7 @@ impl Child {
     }
 }
 
-impl Drop for Child {
+impl Drop for NodeProcess {
     fn drop(&mut self) {
         self.end();
     }

@@ -1,12 +1,12 @@
-//! The driver's loop: it hears the nodes, delivers what is due, plays the client, and writes and judges the trace.
+//! The driver's loop: it reads from the nodes, delivers what is due, plays the client, and writes and judges the trace.
 
 use super::args::DriveArgs;
-use super::child::{Child, MESSAGE_BYTES_MAX, Watchdog};
-use super::faults::{Network, Parcel};
+use super::child::{MESSAGE_BYTES_MAX, NodeProcess, Watchdog};
+use super::faults::{DelayedMessage, FaultyNetwork};
 use crate::cli::commands::judge::files::shown;
 use crate::cli::status_line::{columns, fitted, write};
 use anyhow::{Context, Result};
-use granary::judge::{Judge, Report};
+use granary::judge::{Judge, TraceReport};
 use granary::text::{short, visible_bytes};
 use rand::RngExt;
 use rustix::event::{Timespec, poll};
@@ -23,31 +23,31 @@ const PATIENCE: u64 = 10_000;
 const TRACE_BYTES_MAX: usize = 256 << 20;
 /// How much of each node's standard error is kept, and how many of its last lines are shown.
 const STDERR_BYTES_MAX: usize = 16 << 20;
-const LAST_WORDS: usize = 5;
+const STDERR_TAIL_LINES: usize = 5;
 const CLIENT: &str = "c1";
 
-enum Life {
+enum ProcessState {
     /// It was started at this time, and has not answered `init`.
-    Starting(Child, u64),
-    Up(Child),
+    Starting(NodeProcess, u64),
+    Up(NodeProcess),
     /// Until this time, or for good.
     Down(Option<u64>),
 }
 
-struct Node {
+struct DrivenNode {
     name: String,
-    life: Life,
+    state: ProcessState,
     folder: PathBuf,
     stderr: File,
     stderr_bytes: usize,
-    last_words: VecDeque<String>,
+    stderr_tail: VecDeque<String>,
     /// When it got the first of the messages since it last sent one, and how many there are.
     unanswered: Option<(u64, u64)>,
 }
 
-impl Node {
-    fn child(&mut self) -> Option<&mut Child> {
-        if let Life::Starting(child, _) | Life::Up(child) = &mut self.life {
+impl DrivenNode {
+    fn child(&mut self) -> Option<&mut NodeProcess> {
+        if let ProcessState::Starting(child, _) | ProcessState::Up(child) = &mut self.state {
             Some(child)
         } else {
             None
@@ -56,8 +56,8 @@ impl Node {
 }
 
 /// What is left when all processes have ended.
-pub struct Ending {
-    pub report: Report,
+pub struct DriveResult {
+    pub report: TraceReport,
     /// What the nodes did that a node should not.
     pub remarks: Vec<String>,
     /// A node has ended by itself, or has never answered.
@@ -67,9 +67,9 @@ pub struct Ending {
 pub struct Driver<'a> {
     args: &'a DriveArgs,
     /// Before the watchdog, so that they are dropped first.
-    nodes: Vec<Node>,
+    nodes: Vec<DrivenNode>,
     watchdog: Watchdog,
-    network: Network,
+    network: FaultyNetwork,
     judge: Judge,
     trace: BufWriter<File>,
     trace_bytes: usize,
@@ -93,13 +93,13 @@ impl<'a> Driver<'a> {
                 File::create(folder.join(format!("{name}.stderr")))?,
             );
             fs::create_dir(&own)?;
-            nodes.push(Node {
+            nodes.push(DrivenNode {
                 name,
-                life: Life::Down(None),
+                state: ProcessState::Down(None),
                 folder: own,
                 stderr,
                 stderr_bytes: 0,
-                last_words: VecDeque::new(),
+                stderr_tail: VecDeque::new(),
                 unanswered: None,
             });
         }
@@ -111,7 +111,7 @@ impl<'a> Driver<'a> {
         let mut driver = Self {
             args,
             watchdog: Watchdog::start().context("/bin/sh cannot be started")?,
-            network: Network::new(nodes.len(), args.seed.unwrap_or_else(by_clock)),
+            network: FaultyNetwork::new(nodes.len(), args.seed.unwrap_or_else(by_clock)),
             nodes,
             judge: Judge::new(&args.reading.spellings()),
             trace: BufWriter::new(File::create(trace)?),
@@ -135,18 +135,19 @@ impl<'a> Driver<'a> {
         while !is_stopped() && !self.judge.has_ended() {
             self.sleep();
             for node in 0..self.nodes.len() {
-                self.hear(node)?;
+                self.read_pipes(node)?;
                 self.watch(node)?;
             }
-            while let Some(parcel) = self.network.arrival(self.now) {
-                self.deliver(&parcel)?;
+            while let Some(delayed) = self.network.arrival(self.now) {
+                self.deliver(&delayed)?;
             }
-            let is_starting = self.nodes.iter().any(|node| matches!(node.life, Life::Starting(..)));
+            let is_starting =
+                self.nodes.iter().any(|node| matches!(node.state, ProcessState::Starting(..)));
             ready_at = ready_at.or((!is_starting).then_some(self.now));
             let elapsed = ready_at.map(|ready| self.now - ready);
             if elapsed.is_some() {
                 self.ask_for_a_write();
-                self.cause_trouble()?;
+                self.inject_faults()?;
             }
             self.show_progress(elapsed)?;
             if self.trace_bytes > TRACE_BYTES_MAX {
@@ -156,7 +157,8 @@ impl<'a> Driver<'a> {
                 );
                 break;
             }
-            let is_left = self.nodes.iter().any(|node| !matches!(node.life, Life::Down(None)));
+            let is_left =
+                self.nodes.iter().any(|node| !matches!(node.state, ProcessState::Down(None)));
             if !is_left || elapsed >= Some(self.args.seconds * 1000) {
                 break;
             }
@@ -164,12 +166,12 @@ impl<'a> Driver<'a> {
         self.trace.flush().context("the trace cannot be written")
     }
 
-    pub fn finish(self) -> Ending {
+    pub fn finish(self) -> DriveResult {
         if io::stderr().is_terminal() {
             write(&format!("\r{}\r", fitted("", columns())));
         }
         let has_deaths = self.remarks.keys().any(|(_, kind)| *kind == "ends");
-        Ending {
+        DriveResult {
             report: self.judge.finish(),
             remarks: self.remarks.into_values().flatten().collect(),
             has_deaths,
@@ -180,19 +182,23 @@ impl<'a> Driver<'a> {
         let names: Vec<_> = self.nodes.iter().map(|node| node.name.clone()).collect();
         let program = || format!("{} cannot be started", shown(&self.args.command[0]));
         let mut child =
-            Child::spawn(&self.args.command, &self.nodes[at].folder).with_context(program)?;
+            NodeProcess::spawn(&self.args.command, &self.nodes[at].folder).with_context(program)?;
         let body = json!({"type": "init", "msg_id": 0, "node_id": names[at], "node_ids": names});
         child.give(&json!({"src": "c0", "dest": names[at], "body": body}).to_string());
-        (self.nodes[at].life, self.nodes[at].unanswered) = (Life::Starting(child, self.now), None);
+        (self.nodes[at].state, self.nodes[at].unanswered) =
+            (ProcessState::Starting(child, self.now), None);
         self.watchdog.watch(self.nodes.iter_mut().filter_map(|node| Some(node.child()?.id())));
         self.record(json!({"raft": "start", "node": names[at]}))
     }
 
     /// Ends a node's process; `until`: when it restarts. Tells how it ended.
     fn stop(&mut self, at: usize, until: Option<u64>) -> Result<String> {
-        let life = std::mem::replace(&mut self.nodes[at].life, Life::Down(until));
-        let status =
-            if let Life::Starting(child, _) | Life::Up(child) = life { child.kill() } else { None };
+        let state = std::mem::replace(&mut self.nodes[at].state, ProcessState::Down(until));
+        let status = if let ProcessState::Starting(child, _) | ProcessState::Up(child) = state {
+            child.kill()
+        } else {
+            None
+        };
         self.watchdog.watch(self.nodes.iter_mut().filter_map(|node| Some(node.child()?.id())));
         self.network.disconnect(at);
         self.record(json!({"raft": "crash", "node": self.nodes[at].name}))?;
@@ -220,10 +226,10 @@ impl<'a> Driver<'a> {
         self.now = u64::try_from(self.began.elapsed().as_millis()).unwrap_or(u64::MAX);
     }
 
-    fn hear(&mut self, at: usize) -> Result<()> {
+    fn read_pipes(&mut self, at: usize) -> Result<()> {
         let has_room = self.network.has_room_for(at);
         let Some(child) = self.nodes[at].child() else { return Ok(()) };
-        child.write_on();
+        child.flush_input();
         let (errors, output) =
             (child.errors.lines(), if has_room { child.output.lines() } else { Vec::new() });
         output.iter().try_for_each(|line| self.take_output(at, line))?;
@@ -237,11 +243,11 @@ impl<'a> Driver<'a> {
             node.stderr_bytes += bytes.len();
             node.stderr.write_all(&bytes).context("a node's standard error cannot be kept")?;
         }
-        let last = &lines[lines.len().saturating_sub(LAST_WORDS)..];
-        node.last_words.extend(
+        let last = &lines[lines.len().saturating_sub(STDERR_TAIL_LINES)..];
+        node.stderr_tail.extend(
             last.iter().map(|line| visible_bytes(&line[..line.len().min(200)]).into_owned()),
         );
-        node.last_words.drain(..node.last_words.len().saturating_sub(LAST_WORDS));
+        node.stderr_tail.drain(..node.stderr_tail.len().saturating_sub(STDERR_TAIL_LINES));
         // Maelstrom allows nothing but messages on standard output, so `apply` lines may come here.
         let objects = lines
             .iter()
@@ -275,9 +281,9 @@ impl<'a> Driver<'a> {
         let node = &mut self.nodes[at];
         node.unanswered = None;
         if message["dest"] == "c0" {
-            node.life = match std::mem::replace(&mut node.life, Life::Down(None)) {
-                Life::Starting(child, _) => Life::Up(child),
-                life => life,
+            node.state = match std::mem::replace(&mut node.state, ProcessState::Down(None)) {
+                ProcessState::Starting(child, _) => ProcessState::Up(child),
+                state => state,
             };
         }
         let name = node.name.clone();
@@ -306,15 +312,15 @@ impl<'a> Driver<'a> {
         self.record(
             json!({"raft": "send", "src": name, "dest": self.nodes[to].name, "body": body}),
         )?;
-        self.network.send(Parcel { from: at, to, line, body }, self.now);
+        self.network.send(DelayedMessage { from: at, to, line, body }, self.now);
         Ok(())
     }
 
     /// The `recv` line repeats the body, because ids begin again after a restart.
-    fn deliver(&mut self, parcel: &Parcel) -> Result<()> {
-        if self.give(parcel.to, &parcel.line) {
-            let (src, dest) = (&self.nodes[parcel.from].name, &self.nodes[parcel.to].name);
-            self.record(json!({"raft": "recv", "src": src, "dest": dest, "body": parcel.body}))?;
+    fn deliver(&mut self, delayed: &DelayedMessage) -> Result<()> {
+        if self.give(delayed.to, &delayed.line) {
+            let (src, dest) = (&self.nodes[delayed.from].name, &self.nodes[delayed.to].name);
+            self.record(json!({"raft": "recv", "src": src, "dest": dest, "body": delayed.body}))?;
         }
         Ok(())
     }
@@ -322,7 +328,7 @@ impl<'a> Driver<'a> {
     /// Tells whether the node got the line.
     fn give(&mut self, at: usize, line: &str) -> bool {
         let node = &mut self.nodes[at];
-        let Life::Up(child) = &mut node.life else { return false };
+        let ProcessState::Up(child) = &mut node.state else { return false };
         if !child.has_room() {
             self.remark(at, "deaf", || {
                 "does not keep up with its input; messages to it were dropped".to_owned()
@@ -337,14 +343,16 @@ impl<'a> Driver<'a> {
     /// Notices a node that has ended, hangs, or is due to restart.
     fn watch(&mut self, at: usize) -> Result<()> {
         let patience = PATIENCE.min(self.args.seconds * 500);
-        let (what, until) = match &self.nodes[at].life {
-            Life::Down(Some(until)) if *until <= self.now => return self.spawn(at),
-            Life::Starting(child, _) if child.has_ended() => ("ends before it answers init", None),
+        let (what, until) = match &self.nodes[at].state {
+            ProcessState::Down(Some(until)) if *until <= self.now => return self.spawn(at),
+            ProcessState::Starting(child, _) if child.has_ended() => {
+                ("ends before it answers init", None)
+            }
             // Without --kill, a node is not expected to have saved anything.
-            Life::Up(child) if child.has_ended() => {
+            ProcessState::Up(child) if child.has_ended() => {
                 ("ends by itself", self.args.kill.then_some(self.now + 1000))
             }
-            Life::Starting(_, since) if self.now - since > PATIENCE => {
+            ProcessState::Starting(_, since) if self.now - since > PATIENCE => {
                 ("does not answer init, or does not flush its output, and is killed", None)
             }
             _ => {
@@ -359,10 +367,10 @@ impl<'a> Driver<'a> {
                 return Ok(());
             }
         };
-        self.hear(at)?;
+        self.read_pipes(at)?;
         let status = self.stop(at, until)?;
         let node = &self.nodes[at];
-        let said = node.last_words.iter().map(|line| format!("  {}: {line}", node.name));
+        let said = node.stderr_tail.iter().map(|line| format!("  {}: {line}", node.name));
         let first = format!("{} {what}{status}, after {} ms", node.name, self.now);
         self.remarks
             .entry((at, "ends"))
@@ -397,10 +405,10 @@ impl<'a> Driver<'a> {
         );
     }
 
-    fn cause_trouble(&mut self) -> Result<()> {
+    fn inject_faults(&mut self) -> Result<()> {
         let victim = self.network.change(self.now, self.leader, self.args.kill);
         if let Some(victim) =
-            victim.filter(|victim| matches!(self.nodes[*victim].life, Life::Up(_)))
+            victim.filter(|victim| matches!(self.nodes[*victim].state, ProcessState::Up(_)))
         {
             let pause = if self.network.rng.random() { 100 } else { 1500 };
             self.stop(victim, Some(self.now + pause))?;
@@ -426,7 +434,7 @@ impl<'a> Driver<'a> {
                 elapsed / 1000,
                 self.args.seconds,
                 self.judge.totals(),
-                self.network.weather()
+                self.network.conditions()
             ),
             None => format!("waiting for {} nodes to answer init", self.nodes.len()),
         };

@@ -9,12 +9,12 @@ use std::collections::BTreeMap;
 
 /// With this many bytes of a node in flight, its output is not read until some have arrived.
 const IN_FLIGHT_BYTES_MAX: usize = 1 << 20;
-/// The longest delay of a late message, in each kind of weather.
+/// The longest delay of a late message, in each phase.
 const DELAYS_MAX: [u64; 4] = [0, 40, 500, 1500];
-/// How long one kind of weather lasts, at least and at most.
-const SPELLS: [(u64, u64); 2] = [(300, 1500), (1500, 6000)];
+/// How long one phase lasts, at least and at most.
+const PHASES: [(u64, u64); 2] = [(300, 1500), (1500, 6000)];
 
-pub struct Parcel {
+pub struct DelayedMessage {
     pub from: usize,
     pub to: usize,
     /// The message as its receiver gets it, and its body.
@@ -22,13 +22,13 @@ pub struct Parcel {
     pub body: Value,
 }
 
-pub struct Network {
+pub struct FaultyNetwork {
     /// For single messages. How often it is asked depends on the nodes' timing.
     pub rng: Xoshiro256PlusPlus,
     /// For cuts and kills only, so that a seed gives the same sequence of them.
     schedule: Xoshiro256PlusPlus,
     /// By when they are due, and then in the order of sending.
-    parcels: BTreeMap<(u64, u64), Parcel>,
+    in_flight: BTreeMap<(u64, u64), DelayedMessage>,
     sent: u64,
     bytes_from: Vec<usize>,
     /// Which side of the cut each node is on.
@@ -37,12 +37,12 @@ pub struct Network {
     next_change: u64,
 }
 
-impl Network {
+impl FaultyNetwork {
     pub fn new(nodes: usize, seed: u64) -> Self {
         Self {
             rng: Xoshiro256PlusPlus::seed_from_u64(!seed),
             schedule: Xoshiro256PlusPlus::seed_from_u64(seed),
-            parcels: BTreeMap::new(),
+            in_flight: BTreeMap::new(),
             sent: 0,
             bytes_from: vec![0; nodes],
             sides: vec![false; nodes],
@@ -51,12 +51,12 @@ impl Network {
         }
     }
 
-    pub fn send(&mut self, parcel: Parcel, now: u64) {
+    pub fn send(&mut self, delayed: DelayedMessage, now: u64) {
         let is_late = self.rng.random_range(0..10) < 3;
         let delay = self.rng.random_range(0..=if is_late { self.delay_max } else { 2 });
         self.sent += 1;
-        self.bytes_from[parcel.from] += parcel.line.len();
-        self.parcels.insert((now + delay, self.sent), parcel);
+        self.bytes_from[delayed.from] += delayed.line.len();
+        self.in_flight.insert((now + delay, self.sent), delayed);
     }
 
     pub fn has_room_for(&self, node: usize) -> bool {
@@ -64,16 +64,16 @@ impl Network {
     }
 
     pub fn next_due(&self) -> Option<u64> {
-        self.parcels.first_key_value().map(|(due, _)| due.0)
+        self.in_flight.first_key_value().map(|(due, _)| due.0)
     }
 
     /// The next message that is due and does not cross the cut.
-    pub fn arrival(&mut self, now: u64) -> Option<Parcel> {
+    pub fn arrival(&mut self, now: u64) -> Option<DelayedMessage> {
         while self.next_due()? <= now {
-            let (_, parcel) = self.parcels.pop_first()?;
-            self.bytes_from[parcel.from] -= parcel.line.len();
-            if self.sides[parcel.from] == self.sides[parcel.to] {
-                return Some(parcel);
+            let (_, delayed) = self.in_flight.pop_first()?;
+            self.bytes_from[delayed.from] -= delayed.line.len();
+            if self.sides[delayed.from] == self.sides[delayed.to] {
+                return Some(delayed);
             }
         }
         None
@@ -81,19 +81,19 @@ impl Network {
 
     /// A node's connections end with it. Its next life begins its ids again, and would mistake old replies.
     pub fn disconnect(&mut self, node: usize) {
-        self.parcels.retain(|_, parcel| {
-            let stays = parcel.from != node && parcel.to != node;
-            self.bytes_from[parcel.from] -= if stays { 0 } else { parcel.line.len() };
+        self.in_flight.retain(|_, delayed| {
+            let stays = delayed.from != node && delayed.to != node;
+            self.bytes_from[delayed.from] -= if stays { 0 } else { delayed.line.len() };
             stays
         });
     }
 
-    /// Changes the weather if that is due. Gives a node to kill now, if any may be killed.
+    /// Begins the next phase if that is due. Gives a node to kill now, if any may be killed.
     pub fn change(&mut self, now: u64, leader: usize, kills: bool) -> Option<usize> {
         if now < self.next_change {
             return None;
         }
-        let (least, most) = SPELLS[self.schedule.random_range(0..SPELLS.len())];
+        let (least, most) = PHASES[self.schedule.random_range(0..PHASES.len())];
         self.next_change = now + self.schedule.random_range(least..=most);
         self.delay_max = DELAYS_MAX[self.schedule.random_range(0..DELAYS_MAX.len())];
         let was_cut = self.sides.contains(&true);
@@ -115,7 +115,7 @@ impl Network {
     }
 
     /// `n1 cut off, delays up to 500 ms`.
-    pub fn weather(&self) -> String {
+    pub fn conditions(&self) -> String {
         let cut = self
             .sides
             .iter()

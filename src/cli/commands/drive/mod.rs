@@ -11,7 +11,7 @@ mod faults;
 
 pub use args::DriveArgs;
 
-use super::judge::files::{Judged, shown};
+use super::judge::files::{JudgedTrace, shown};
 use super::judge::report;
 use crate::cli::exit::{FAILED, USAGE_ERROR};
 use crate::cli::output::print_error;
@@ -47,7 +47,7 @@ pub fn run(args: &DriveArgs) -> Result<u8> {
     }
     ran?;
     let code = report(
-        &[Judged { names: vec![shown(trace.as_os_str())], report: ending.report }],
+        &[JudgedTrace { names: vec![shown(trace.as_os_str())], report: ending.report }],
         &args.reading,
         &args.reporting,
     );

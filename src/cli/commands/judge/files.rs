@@ -1,7 +1,7 @@
 //! Trace files: how they are opened, and how a report names them and their lines.
 
 use crate::cli::sources::STDIN;
-use granary::judge::{Line, Report};
+use granary::judge::{TraceLine, TraceReport};
 use granary::text::visible_bytes;
 use std::ffi::OsStr;
 use std::fs::File;
@@ -9,24 +9,24 @@ use std::io::{self, BufRead, BufReader};
 use std::path::Path;
 
 /// A trace and what was found in it.
-pub struct Judged {
+pub struct JudgedTrace {
     /// Its files, made harmless.
     pub names: Vec<String>,
-    pub report: Report,
+    pub report: TraceReport,
 }
 
-impl Judged {
-    pub fn file_of(&self, line: Line) -> &str {
+impl JudgedTrace {
+    pub fn file_of(&self, line: TraceLine) -> &str {
         &self.names[line.file as usize]
     }
 
     /// `run.log:77`.
-    pub fn place(&self, line: Line) -> String {
+    pub fn place(&self, line: TraceLine) -> String {
         format!("{}:{}", self.file_of(line), line.number)
     }
 
     /// `line 77`, or its place if the trace has several files.
-    pub fn label(&self, line: Line) -> String {
+    pub fn label(&self, line: TraceLine) -> String {
         if self.names.len() > 1 { self.place(line) } else { format!("line {}", line.number) }
     }
 }

@@ -1,8 +1,8 @@
 //! The judge's reports for a program: one line for each trace.
 
-use super::files::Judged;
+use super::files::JudgedTrace;
 use crate::cli::json::{Record, records};
-use granary::judge::{Line, Outcome};
+use granary::judge::{TraceLine, TraceOutcome};
 use serde_json::{Value, json};
 
 records! {
@@ -18,12 +18,12 @@ records! {
     }
 }
 
-pub fn line(judged: &Judged) -> String {
+pub fn line(judged: &JudgedTrace) -> String {
     let (report, totals) = (&judged.report, judged.report.totals);
     let (word, line, text, verdict) = match &report.outcome {
-        Outcome::NothingProved => ("nothing-proved", None, None, None),
-        Outcome::CannotJudge(doubt) => ("cannot-judge", doubt.line, Some(&*doubt.why), None),
-        Outcome::Broken(verdict) => {
+        TraceOutcome::NothingProved => ("nothing-proved", None, None, None),
+        TraceOutcome::CannotJudge(doubt) => ("cannot-judge", doubt.line, Some(&*doubt.why), None),
+        TraceOutcome::Broken(verdict) => {
             ("broken", Some(verdict.line), Some(&*verdict.proved), Some(verdict))
         }
     };
@@ -61,12 +61,12 @@ pub fn line(judged: &Judged) -> String {
         leaders: totals.leaders,
         committed: totals.committed,
         notes: notes.collect(),
-        progress: (report.outcome == Outcome::NothingProved).then(|| progress(judged)),
+        progress: (report.outcome == TraceOutcome::NothingProved).then(|| progress(judged)),
     };
     record.line(Some(judged.file_of(line.unwrap_or_default())))
 }
 
-fn progress(judged: &Judged) -> Value {
+fn progress(judged: &JudgedTrace) -> Value {
     let progress = &judged.report.progress;
     let leaders =
         progress.leaders.iter().map(|leader| cited(judged, Some(leader.line), &leader.text, []));
@@ -80,8 +80,8 @@ fn progress(judged: &Judged) -> Value {
 }
 
 fn cited<const N: usize>(
-    judged: &Judged,
-    line: Option<Line>,
+    judged: &JudgedTrace,
+    line: Option<TraceLine>,
     text: &str,
     rest: [(&str, Value); N],
 ) -> Value {

@@ -15,9 +15,9 @@ use crate::cli::output::Output;
 use crate::cli::sources::STDIN;
 use anyhow::{Result, bail};
 use clap::{Args, ValueHint};
-use files::{Judged, open, shown};
-use granary::judge::{self, Doubt, Outcome, Progress, Report, Spelling, Totals};
-use options::{Reading, Reporting};
+use files::{JudgedTrace, open, shown};
+use granary::judge::{self, Doubt, FieldSpelling, StallFacts, Totals, TraceOutcome, TraceReport};
+use options::{FieldArgs, ReportArgs};
 use std::ffi::OsString;
 
 /// Which traces are judged.
@@ -31,14 +31,14 @@ pub struct JudgeArgs {
     #[arg(value_name = "FILE", required_unless_present = "go_file", value_hint = ValueHint::FilePath)]
     files: Vec<OsString>,
     #[command(flatten)]
-    reading: Reading,
+    reading: FieldArgs,
     /// Treat the files as one run, with a file for each server
     ///
     /// Each file keeps its order, and a message arrives after it was sent. Clocks play no part.
     #[arg(long)]
     merge: bool,
     #[command(flatten)]
-    reporting: Reporting,
+    reporting: ReportArgs,
     /// Print the Go file that writes traces for MIT 6.5840
     #[arg(long, exclusive = true)]
     go_file: bool,
@@ -59,7 +59,7 @@ pub fn run(args: &JudgeArgs) -> Result<u8> {
 }
 
 /// Prints the reports, and gives the exit code for all of them.
-pub fn report(all: &[Judged], reading: &Reading, reporting: &Reporting) -> u8 {
+pub fn report(all: &[JudgedTrace], reading: &FieldArgs, reporting: &ReportArgs) -> u8 {
     let mut out = Output::open();
     if reporting.json {
         for judged in all {
@@ -69,30 +69,30 @@ pub fn report(all: &[Judged], reading: &Reading, reporting: &Reporting) -> u8 {
         text::print(all, reading, reporting.stalls, &mut out);
     }
     out.flush();
-    let code = |judged: &Judged| match judged.report.outcome {
-        Outcome::NothingProved => SUCCESS,
-        Outcome::Broken(_) => FAILED,
-        Outcome::CannotJudge(_) => USAGE_ERROR,
+    let code = |judged: &JudgedTrace| match judged.report.outcome {
+        TraceOutcome::NothingProved => SUCCESS,
+        TraceOutcome::Broken(_) => FAILED,
+        TraceOutcome::CannotJudge(_) => USAGE_ERROR,
     };
     all.iter().map(code).max().unwrap_or(SUCCESS)
 }
 
-fn judge_files(files: &[OsString], spellings: &[Spelling]) -> Judged {
+fn judge_files(files: &[OsString], spellings: &[FieldSpelling]) -> JudgedTrace {
     let mut sources = Vec::new();
     for file in files {
         match open(file) {
             Ok(source) => sources.push(source),
             Err(why) => {
-                let outcome = Outcome::CannotJudge(Doubt { line: None, why });
-                let (totals, progress) = (Totals::default(), Progress::default());
-                return Judged {
+                let outcome = TraceOutcome::CannotJudge(Doubt { line: None, why });
+                let (totals, progress) = (Totals::default(), StallFacts::default());
+                return JudgedTrace {
                     names: vec![shown(file)],
-                    report: Report { outcome, totals, notes: Vec::new(), progress },
+                    report: TraceReport { outcome, totals, notes: Vec::new(), progress },
                 };
             }
         }
     }
-    Judged {
+    JudgedTrace {
         names: files.iter().map(|file| shown(file)).collect(),
         report: judge::judge(sources, spellings),
     }

@@ -1,12 +1,12 @@
 //! Options that `judge` shares with `drive` and the window.
 
 use clap::{Args, ValueHint};
-use granary::judge::Spelling;
+use granary::judge::FieldSpelling;
 use std::ffi::OsString;
 
 /// How reports are printed.
 #[derive(Args, Debug)]
-pub struct Reporting {
+pub struct ReportArgs {
     /// Print the facts about a stall for every run
     #[arg(long)]
     pub stalls: bool,
@@ -19,21 +19,21 @@ pub struct Reporting {
 
 /// How the lines of a trace are spelled.
 #[derive(Args, Debug, Default, Clone)]
-pub struct Reading {
+pub struct FieldArgs {
     /// Say what a field of your trace means (can be repeated)
     ///
     /// `Latest.Index=last_index` names a field, `Err:OK=success` the value that means yes, and `type:Sync=append` a
     /// type of message. `NAME=ignore` skips a field.
     #[arg(long = "field", value_name = "NAME=MEANING", value_parser = spelling)]
-    pub fields: Vec<(String, Spelling)>,
+    pub fields: Vec<(String, FieldSpelling)>,
 }
 
-fn spelling(text: &str) -> Result<(String, Spelling), String> {
+fn spelling(text: &str) -> Result<(String, FieldSpelling), String> {
     Ok((text.to_owned(), text.parse()?))
 }
 
-impl Reading {
-    pub fn spellings(&self) -> Vec<Spelling> {
+impl FieldArgs {
+    pub fn spellings(&self) -> Vec<FieldSpelling> {
         self.fields.iter().map(|field| field.1.clone()).collect()
     }
 }
@@ -46,7 +46,7 @@ pub struct TraceArgs {
         hide_short_help = true, value_hint = ValueHint::FilePath)]
     pub merge: Vec<OsString>,
     #[command(flatten)]
-    pub reading: Reading,
+    pub reading: FieldArgs,
 }
 
 impl TraceArgs {

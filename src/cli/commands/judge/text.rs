@@ -1,11 +1,11 @@
 //! The judge's reports for a person. Of many traces, each likely cause is shown once, with its shortest proof.
 
-use super::files::Judged;
-use super::options::Reading;
+use super::files::JudgedTrace;
+use super::options::FieldArgs;
 use crate::cli::output::Output;
 use crate::cli::sources::STDIN;
 use crate::cli::wrap::wrapped;
-use granary::judge::{Line, Outcome, Verdict};
+use granary::judge::{TraceLine, TraceOutcome, TraceVerdict};
 use granary::simulation::saving::shell_word;
 
 /// The width of the paragraphs.
@@ -13,17 +13,17 @@ const COLUMNS: usize = 100;
 /// How many other traces with the same cause are named.
 const OTHERS_MAX: usize = 5;
 
-pub fn print(all: &[Judged], reading: &Reading, shows_stalls: bool, out: &mut Output) {
-    let mut by_cause: Vec<Vec<(&Judged, &Verdict)>> = Vec::new();
+pub fn print(all: &[JudgedTrace], reading: &FieldArgs, shows_stalls: bool, out: &mut Output) {
+    let mut by_cause: Vec<Vec<(&JudgedTrace, &TraceVerdict)>> = Vec::new();
     for judged in all {
         match &judged.report.outcome {
-            Outcome::NothingProved => nothing_proved(judged, shows_stalls, out),
-            Outcome::CannotJudge(doubt) => {
+            TraceOutcome::NothingProved => nothing_proved(judged, shows_stalls, out),
+            TraceOutcome::CannotJudge(doubt) => {
                 let place =
                     doubt.line.map_or_else(|| judged.names.join(" "), |line| judged.place(line));
                 out.line(&format!("{place}: cannot be judged: {}", doubt.why));
             }
-            Outcome::Broken(verdict) => {
+            TraceOutcome::Broken(verdict) => {
                 match by_cause.iter_mut().find(|group| group[0].1.causes[0] == verdict.causes[0]) {
                     Some(group) => group.push((judged, verdict)),
                     None => by_cause.push(vec![(judged, verdict)]),
@@ -44,14 +44,16 @@ pub fn print(all: &[Judged], reading: &Reading, shows_stalls: bool, out: &mut Ou
     }
     if all.len() > 1 {
         let broken: usize = by_cause.iter().map(Vec::len).sum();
-        let fine =
-            all.iter().filter(|judged| judged.report.outcome == Outcome::NothingProved).count();
+        let fine = all
+            .iter()
+            .filter(|judged| judged.report.outcome == TraceOutcome::NothingProved)
+            .count();
         let unjudged = all.len() - broken - fine;
         out.line(&format!("{} traces: {broken} with a broken rule, {fine} with none proved, {unjudged} not judged", all.len()));
     }
 }
 
-fn broken(judged: &Judged, verdict: &Verdict, reading: &Reading, out: &mut Output) {
+fn broken(judged: &JudgedTrace, verdict: &TraceVerdict, reading: &FieldArgs, out: &mut Output) {
     let cause = verdict.causes[0];
     out.line(&format!(
         "{}: {} ({}) is the likely cause: {}",
@@ -81,7 +83,7 @@ fn broken(judged: &Judged, verdict: &Verdict, reading: &Reading, out: &mut Outpu
     out.line(&format!("  What the rule is for: granary-tui {}", cause.play()));
 }
 
-fn nothing_proved(judged: &Judged, shows_stalls: bool, out: &mut Output) {
+fn nothing_proved(judged: &JudgedTrace, shows_stalls: bool, out: &mut Output) {
     let (totals, progress) = (judged.report.totals, &judged.report.progress);
     out.line(&format!("{}: no broken rule is proved: {totals}", judged.names.join(" ")));
     let shows_stalls = shows_stalls || progress.has_stalled;
@@ -113,8 +115,8 @@ fn paragraph(text: &str, out: &mut Output) {
 }
 
 /// Lines of the trace with their texts, in two columns.
-fn print_lines(judged: &Judged, rows: &[(Option<Line>, String)], out: &mut Output) {
-    let label = |line: &Option<Line>| line.map(|line| judged.label(line)).unwrap_or_default();
+fn print_lines(judged: &JudgedTrace, rows: &[(Option<TraceLine>, String)], out: &mut Output) {
+    let label = |line: &Option<TraceLine>| line.map(|line| judged.label(line)).unwrap_or_default();
     let width = rows.iter().map(|row| label(&row.0).chars().count()).max().unwrap_or(0);
     for (line, text) in rows {
         out.line(&format!("    {:width$}  {text}", label(line)));

@@ -7,8 +7,8 @@ use crate::cli::exit::SUCCESS;
 use crate::cli::output::Output;
 use crate::cli::sources::STDIN;
 use anyhow::{Context, Error, Result, anyhow, bail};
-use granary::judge::Outcome;
-use granary::judge::replay::Replay;
+use granary::judge::TraceOutcome;
+use granary::judge::replay::TraceReplay;
 use granary::tui::terminal::run::ExitReason;
 use granary::tui::terminal::{self, trace};
 use granary::tui::theme::Palette;
@@ -28,10 +28,10 @@ pub fn open_trace(args: &WindowArgs) -> Result<Option<u8>> {
     let names: Vec<_> = files.iter().map(|file| shown(file)).collect();
     let sources =
         files.iter().map(|file| open(file).map_err(|why| anyhow!("{}: {why}", shown(file))));
-    let replay = Replay::of(sources.collect::<Result<_>>()?, &args.trace.reading.spellings());
+    let replay = TraceReplay::of(sources.collect::<Result<_>>()?, &args.trace.reading.spellings());
     match &replay.report.outcome {
         _ if replay.steps.is_empty() && !is_meant => return Ok(None),
-        Outcome::CannotJudge(doubt) if replay.steps.is_empty() => {
+        TraceOutcome::CannotJudge(doubt) if replay.steps.is_empty() => {
             bail!("{}: cannot be judged: {}", names[0], doubt.why)
         }
         _ if args.svg.is_some() || args.cast.is_some() || args.hand_out || args.from.is_some() => {

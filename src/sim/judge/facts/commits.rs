@@ -3,12 +3,12 @@
 use super::gaps::Gap;
 use super::logs::Position;
 use super::losses::STRANGE_LOG;
-use super::post::Reply;
-use super::server::Shown;
-use super::{Facts, Judged, Stop};
+use super::sent_messages::TracedReply;
+use super::server::TermAtLine;
+use super::{CheckResult, JudgingEnd, TraceFacts};
 use crate::check::Invariant;
-use crate::judge::record::{Digest, Index, Line, Name, Term};
-use crate::judge::report::Verdict;
+use crate::judge::record::{Index, NameId, Term, TraceLine, ValueHash};
+use crate::judge::report::TraceVerdict;
 use crate::node::RuleName as Rule;
 use std::collections::BTreeMap;
 
@@ -16,23 +16,23 @@ use std::collections::BTreeMap;
 pub struct Commits {
     /// No entry after this one can be committed, by the replies that have reached leaders.
     pub allowed: Index,
-    pub allowed_at: Option<Line>,
+    pub allowed_at: Option<TraceLine>,
     /// The logs have entries from before the trace began.
     pub(super) has_unseen: bool,
     /// The highest entry that a leader has announced as committed.
     pub announced: Position,
-    announced_by: Shown,
+    announced_by: TermAtLine,
     /// The command of each entry, by index and term, and the first line that sent it.
-    commands: BTreeMap<(Index, Term), (Digest, Line)>,
+    commands: BTreeMap<(Index, Term), (ValueHash, TraceLine)>,
     /// The first command that was applied at each index.
-    applied: BTreeMap<Index, (Digest, Name, Line)>,
+    applied: BTreeMap<Index, (ValueHash, NameId, TraceLine)>,
     /// Whether applied commands have so far been those of the entries with their indexes; `None` before the first.
     numbers_agree: Option<bool>,
 }
 
 impl Commits {
     /// Takes entries for committed although no replies show it.
-    pub(super) fn inherit(&mut self, index: Index, line: Line) {
+    pub(super) fn inherit(&mut self, index: Index, line: TraceLine) {
         if index > self.allowed {
             (self.allowed, self.allowed_at) = (index, Some(line));
         }
@@ -42,41 +42,45 @@ impl Commits {
     pub(super) fn note_command(
         &mut self,
         entry: Position,
-        command: Digest,
-        line: Line,
-    ) -> (Digest, Line) {
+        command: ValueHash,
+        line: TraceLine,
+    ) -> (ValueHash, TraceLine) {
         *self.commands.entry((entry.index, entry.term)).or_insert((command, line))
     }
 
-    pub fn command(&self, entry: Position) -> Option<(Digest, Line)> {
+    pub fn command(&self, entry: Position) -> Option<(ValueHash, TraceLine)> {
         self.commands.get(&(entry.index, entry.term)).copied()
     }
 }
 
-impl Facts {
-    pub(super) fn confirmation_arrives(&mut self, name: Name, from: Name, reply: &Reply) {
+impl TraceFacts {
+    pub(super) fn confirmation_arrives(&mut self, name: NameId, from: NameId, reply: &TracedReply) {
         let (term, line) = (reply.term, self.line);
         let server = self.server(name);
         if reply.success && term < server.shown.term {
-            server.late_confirmation = Some(Shown { term, line });
+            server.late_confirmation = Some(TermAtLine { term, line });
         }
-        let Some(reign) = self.reigns.get_mut(&term).filter(|reign| reign.leader == name) else {
+        let Some(leadership) =
+            self.leaderships.get_mut(&term).filter(|leadership| leadership.leader == name)
+        else {
             return;
         };
         if reply.overstates {
-            reign.overstated = Some((from, line));
+            leadership.overstated = Some((from, line));
         }
-        match reign.copies.iter_mut().find(|copy| copy.0 == from) {
+        match leadership.copies.iter_mut().find(|copy| copy.0 == from) {
             Some(copy) if reply.credit > copy.1 => *copy = (from, reply.credit, line),
-            None if reply.credit > 0 => reign.copies.push((from, reply.credit, line)),
+            None if reply.credit > 0 => leadership.copies.push((from, reply.credit, line)),
             _ => {}
         }
         self.count_copies(name, term);
     }
 
     /// Raises what may be committed: an entry of the leader's own term on a majority, or any entry on all servers.
-    pub(super) fn count_copies(&mut self, name: Name, term: Term) {
-        let Some(reign) = self.reigns.get(&term).filter(|reign| reign.leader == name) else {
+    pub(super) fn count_copies(&mut self, name: NameId, term: Term) {
+        let Some(leadership) =
+            self.leaderships.get(&term).filter(|leadership| leadership.leader == name)
+        else {
             return;
         };
         let is_allowed = |index: &Index| {
@@ -85,8 +89,11 @@ impl Facts {
             is_own && self.is_majority(name, &holders)
                 || self.for_any_voters(name, &holders, |have, all| have == all)
         };
-        let higher =
-            reign.copies.iter().map(|copy| copy.1).filter(|index| *index > self.commits.allowed);
+        let higher = leadership
+            .copies
+            .iter()
+            .map(|copy| copy.1)
+            .filter(|index| *index > self.commits.allowed);
         if let Some(index) = higher.filter(is_allowed).max() {
             self.commits.inherit(index, self.line);
         }
@@ -96,20 +103,20 @@ impl Facts {
     }
 
     /// The leader of a term, and the followers that it knows to have its log up to an index.
-    fn holders(&self, term: Term, index: Index) -> Vec<Name> {
-        let Some(reign) = self.reigns.get(&term) else { return Vec::new() };
-        let followers = reign.copies.iter().filter(|copy| copy.1 >= index).map(|copy| copy.0);
-        followers.chain([reign.leader]).collect()
+    fn holders(&self, term: Term, index: Index) -> Vec<NameId> {
+        let Some(leadership) = self.leaderships.get(&term) else { return Vec::new() };
+        let followers = leadership.copies.iter().filter(|copy| copy.1 >= index).map(|copy| copy.0);
+        followers.chain([leadership.leader]).collect()
     }
 
     /// Whether a leader may have committed entries out of the trace's sight.
-    fn commits_unseen(&self, name: Name, term: Term) -> bool {
-        let leads = self.reigns.get(&term).is_some_and(|reign| reign.leader == name);
+    fn commits_unseen(&self, name: NameId, term: Term) -> bool {
+        let leads = self.leaderships.get(&term).is_some_and(|leadership| leadership.leader == name);
         leads && self.logs.base(term).is_none() || self.servers[&name].may_be_alone(name)
     }
 
     /// A leader sends its commit index.
-    pub(super) fn announce(&mut self, name: Name, term: Term, index: Index) -> Judged {
+    pub(super) fn announce(&mut self, name: NameId, term: Term, index: Index) -> CheckResult {
         if self.commits_unseen(name, term) {
             self.commits.inherit(index, self.line);
         }
@@ -121,7 +128,7 @@ impl Facts {
             && let Some(entry) = self.logs.entry(Position::of_leader(term), index)
         {
             (self.commits.announced, self.commits.announced_by) =
-                (entry, Shown { term, line: self.line });
+                (entry, TermAtLine { term, line: self.line });
         }
         let server = self.server(name);
         server.commit_max = server.commit_max.max(index);
@@ -129,7 +136,7 @@ impl Facts {
         Ok(())
     }
 
-    fn commits_too_early(&self, name: Name, term: Term, index: Index, does: &str) -> Stop {
+    fn commits_too_early(&self, name: NameId, term: Term, index: Index, does: &str) -> JudgingEnd {
         let (server, who) = (&self.servers[&name], self.names.of(name));
         let (holders, written) = (self.holders(term, index), self.numbering.written(index));
         let entry = self.logs.entry(Position::of_leader(term), index).unwrap_or_default();
@@ -155,15 +162,15 @@ impl Facts {
                 verdict = verdict.suspecting(late.line, text).or([Rule::AcksOfThisTerm]);
             }
         }
-        let reign = self.reigns.get(&term);
-        if let Some((from, line)) = reign.and_then(|reign| reign.overstated) {
+        let leadership = self.leaderships.get(&term);
+        if let Some((from, line)) = leadership.and_then(|leadership| leadership.overstated) {
             let text = format!(
                 "a reply arrives in which {} confirms more than it was sent",
                 self.names.of(from)
             );
             verdict = verdict.suspecting(line, text).or([Rule::AckWhatWasChecked]);
         }
-        for &(from, index, line) in reign.iter().flat_map(|reign| &reign.copies) {
+        for &(from, index, line) in leadership.iter().flat_map(|leadership| &leadership.copies) {
             let (from, index) = (self.names.of(from), self.numbering.written(index));
             verdict = verdict.citing(
                 line,
@@ -180,10 +187,15 @@ impl Facts {
             .or(self.members_rules());
         let voters = self.voters_gap(name, term, holders).filter(|_| !is_old);
         let gaps = [Gap::Entries, Gap::Replies { to_leaders: true }].into_iter().chain(voters);
-        Stop::Broken(Box::new(verdict), gaps.collect())
+        JudgingEnd::Broken(Box::new(verdict), gaps.collect())
     }
 
-    pub(super) fn apply(&mut self, name: Name, written: Index, command: Option<Digest>) -> Judged {
+    pub(super) fn apply(
+        &mut self,
+        name: NameId,
+        written: Index,
+        command: Option<ValueHash>,
+    ) -> CheckResult {
         self.admit(name)?;
         let index = self.numbering.applied(written);
         let term = self.servers[&name].shown.term;
@@ -203,9 +215,15 @@ impl Facts {
         }
     }
 
-    fn applies_too_early(&self, name: Name, term: Term, index: Index, written: Index) -> Stop {
+    fn applies_too_early(
+        &self,
+        name: NameId,
+        term: Term,
+        index: Index,
+        written: Index,
+    ) -> JudgingEnd {
         let does = format!("applies #{written}");
-        if self.reigns.get(&term).is_some_and(|reign| reign.leader == name) {
+        if self.leaderships.get(&term).is_some_and(|leadership| leadership.leader == name) {
             return self.commits_too_early(name, term, index, &does);
         }
         let mut verdict = self
@@ -230,16 +248,16 @@ impl Facts {
         ];
         let verdict =
             verdict.or(as_leader.into_iter().filter(|_| has_won)).or(self.members_rules());
-        Stop::Broken(Box::new(verdict), vec![Gap::Entries, Gap::Replies { to_leaders: true }])
+        JudgingEnd::Broken(Box::new(verdict), vec![Gap::Entries, Gap::Replies { to_leaders: true }])
     }
 
     fn check_command(
         &mut self,
-        name: Name,
+        name: NameId,
         index: Index,
         written: Index,
-        command: Digest,
-    ) -> Judged {
+        command: ValueHash,
+    ) -> CheckResult {
         let first = *self.commits.applied.entry(written).or_insert((command, name, self.line));
         let entry = self.logs.entry(self.commits.announced, index);
         let right = entry.and_then(|entry| Some((entry, self.commits.command(entry)?)));
@@ -266,10 +284,10 @@ impl Facts {
     /// Each entry comes with the first line that sent it.
     fn applies_stale_entry(
         &self,
-        name: Name,
-        own: (Position, Line),
-        right: (Position, Line),
-    ) -> Verdict {
+        name: NameId,
+        own: (Position, TraceLine),
+        right: (Position, TraceLine),
+    ) -> TraceVerdict {
         let (applied, committed) = (self.numbering.entry(own.0), self.numbering.entry(right.0));
         let proved = format!("applies {applied}, but the committed entry is {committed}");
         self.verdict(name, &proved, &format!("applies the command of {applied}"))
@@ -281,11 +299,11 @@ impl Facts {
     /// `committed`: the entry that the server should have applied, if that is known.
     fn applies_other_command(
         &self,
-        name: Name,
+        name: NameId,
         written: Index,
-        other: Name,
+        other: NameId,
         committed: Option<Position>,
-    ) -> Verdict {
+    ) -> TraceVerdict {
         let ceiling = &self.servers[&name].ceiling;
         let differs = |log, right: Position| {
             self.logs.entry(log, right.index).is_some_and(|own| own != right)
@@ -301,11 +319,11 @@ impl Facts {
 
     fn or_wrong_command(
         &self,
-        verdict: Verdict,
+        verdict: TraceVerdict,
         written: Index,
-        first: (Digest, Name, Line),
-        command: Digest,
-    ) -> Verdict {
+        first: (ValueHash, NameId, TraceLine),
+        command: ValueHash,
+    ) -> TraceVerdict {
         let verdict = if first.0 == command {
             verdict
         } else {
@@ -315,7 +333,7 @@ impl Facts {
     }
 
     /// A new leader has every entry that was committed in a lower term (§5.4).
-    pub(super) fn check_completeness(&self, name: Name, term: Term) -> Judged {
+    pub(super) fn check_completeness(&self, name: NameId, term: Term) -> CheckResult {
         let (entry, by) = (self.commits.announced, self.commits.announced_by);
         if by.term >= term || !self.logs.lacks(Position::of_leader(term), entry) {
             return Ok(());
@@ -344,14 +362,14 @@ impl Facts {
     }
 
     /// Adds the mistakes that can lose a committed entry. Most are caught earlier, unless threads or a crash hide them.
-    fn or_lost_commit(&self, verdict: Verdict) -> Verdict {
+    fn or_lost_commit(&self, verdict: TraceVerdict) -> TraceVerdict {
         let voting = [Rule::CandidateUpToDate, Rule::LastTermFirst];
         let unseen = [Rule::CommitOwnTermOnly, Rule::MatchStartsUnknown];
         let unsaved = [Rule::OwnDiskCountsLikeAny, Rule::AckAfterSync, Rule::LogSurvivesCrash];
         let has_crashed = self
             .servers
             .values()
-            .any(|it| it.is_down || it.restart_after(Line::default()).is_some());
+            .any(|it| it.is_down || it.restart_after(TraceLine::default()).is_some());
         verdict
             .or(voting)
             .or(unseen.into_iter().filter(|_| self.commits.has_unseen))

@@ -3,12 +3,12 @@
 use super::gaps::Gap;
 use super::logs::Position;
 use super::losses::STRANGE_LOG;
-use super::post::{Reply, Request};
-use super::server::{Call, Campaign, Shown, Vote};
-use super::{Facts, Judged, Stop};
+use super::sent_messages::{TracedReply, TracedRequest};
+use super::server::{Campaign, OpenRequest, TermAtLine, Vote};
+use super::{CheckResult, JudgingEnd, TraceFacts};
 use crate::check::Invariant;
-use crate::judge::record::{Index, Name, Term};
-use crate::judge::report::Verdict;
+use crate::judge::record::{Index, NameId, Term};
+use crate::judge::report::TraceVerdict;
 use crate::node::RuleName as Rule;
 
 /// What lets two majorities miss each other, or a server count the wrong ones, once the members change.
@@ -25,10 +25,10 @@ pub(super) const MEMBERS_RULES: [Rule; 6] = [
 const ELECTION_RULES: [Rule; 4] =
     [Rule::Majority, Rule::VotesOfThisTerm, Rule::VotesCountedOnce, Rule::AliveOrNot];
 
-impl Facts {
+impl TraceFacts {
     /// The log that a vote request names. Where appends are numbered differently, the first log that fits only one of
     /// the two numberings decides.
-    pub(super) fn candidate_log(&mut self, name: Name, index: Index, term: Term) -> Position {
+    pub(super) fn candidate_log(&mut self, name: NameId, index: Index, term: Term) -> Position {
         self.numbering.learn_from_vote(index, term);
         if let Some(other) = self.numbering.alternative().filter(|_| term > 0) {
             let server = &self.servers[&name];
@@ -46,8 +46,8 @@ impl Facts {
     }
 
     /// A server asks for a vote.
-    pub(super) fn campaign(&mut self, request: Request) -> Judged {
-        let Request { from: name, term, named: last, line, .. } = request;
+    pub(super) fn campaign(&mut self, request: TracedRequest) -> CheckResult {
+        let TracedRequest { from: name, term, named: last, line, .. } = request;
         let server = self.server(name);
         let is_first = !server.campaigns.contains_key(&term);
         let campaign = server.campaigns.entry(term).or_insert_with(|| Campaign {
@@ -71,7 +71,7 @@ impl Facts {
         Ok(())
     }
 
-    fn check_candidate_log(&self, name: Name, last: Position) -> Judged {
+    fn check_candidate_log(&self, name: NameId, last: Position) -> CheckResult {
         let server = &self.servers[&name];
         let does = || format!("asks for votes with {}", self.numbering.log(last));
         if self.logs.lacks(last, server.floor.log) {
@@ -98,7 +98,7 @@ impl Facts {
     }
 
     /// Whether a server's entry is from a term that no server has won, and was made during the trace.
-    fn is_from_leaderless_term(&self, name: Name, entry: Position) -> bool {
+    fn is_from_leaderless_term(&self, name: NameId, entry: Position) -> bool {
         let server = &self.servers[&name];
         let sees_all =
             !self.coverage.has_members && self.servers.values().all(|it| it.start.is_some());
@@ -107,7 +107,7 @@ impl Facts {
         sees_all && (is_later || is_new) && !self.winners.contains_key(&entry.term)
     }
 
-    fn cast_vote(&mut self, name: Name, term: Term, candidate: Name) -> Judged {
+    fn cast_vote(&mut self, name: NameId, term: Term, candidate: NameId) -> CheckResult {
         let vote = Vote { candidate, line: self.line };
         let server = self.servers.entry(name).or_default();
         let first = *server.votes.entry(term).or_insert(vote);
@@ -135,7 +135,13 @@ impl Facts {
         Err(self.second_vote(name, term, first, candidate).into())
     }
 
-    fn second_vote(&self, name: Name, term: Term, first: Vote, candidate: Name) -> Verdict {
+    fn second_vote(
+        &self,
+        name: NameId,
+        term: Term,
+        first: Vote,
+        candidate: NameId,
+    ) -> TraceVerdict {
         let (server, who) = (&self.servers[&name], self.names.of(name));
         let votes = |candidate| {
             if candidate == name {
@@ -164,8 +170,8 @@ impl Facts {
             .or((server.heard >= term).then_some(Rule::VoteKeptInTerm))
     }
 
-    pub(super) fn grant_vote(&mut self, name: Name, call: &Call) -> Judged {
-        let Request { from: candidate, term, named: last, .. } = call.request;
+    pub(super) fn grant_vote(&mut self, name: NameId, call: &OpenRequest) -> CheckResult {
+        let TracedRequest { from: candidate, term, named: last, .. } = call.request;
         self.cast_vote(name, term, candidate)?;
         // A vote may be repeated after the winner has added to the voter's log.
         if !call.floor.log.is_more_up_to_date(last) || self.servers[&name].heard >= term {
@@ -185,10 +191,10 @@ impl Facts {
         Err(self.explain_loss(verdict, name, call.floor, call.floor.log.index))
     }
 
-    pub(super) fn vote_arrives(&mut self, name: Name, voter: Name, reply: &Reply) {
+    pub(super) fn vote_arrives(&mut self, name: NameId, voter: NameId, reply: &TracedReply) {
         let line = self.line;
         let server = self.server(name);
-        let late = Shown { term: reply.term, line };
+        let late = TermAtLine { term: reply.term, line };
         server.late_vote =
             Some(late).filter(|_| reply.term < server.shown.term).or(server.late_vote);
         let Some(campaign) = server.campaigns.get_mut(&reply.term) else { return };
@@ -205,7 +211,7 @@ impl Facts {
     }
 
     /// From the moment that a majority has arrived, a candidate may lead and add entries.
-    pub(super) fn count_votes(&mut self, name: Name, term: Term) {
+    pub(super) fn count_votes(&mut self, name: NameId, term: Term) {
         let campaign =
             self.servers[&name].campaigns.get(&term).filter(|campaign| !campaign.has_won);
         let Some(campaign) = campaign else { return };
@@ -214,7 +220,7 @@ impl Facts {
         }
         let last = campaign.last;
         let first = *self.winners.entry(term).or_insert(name);
-        if !self.reigns.contains_key(&term) {
+        if !self.leaderships.contains_key(&term) {
             // Two may seem to win while the members change. The first append will show which one did.
             if first == name { self.set_base(term, last) } else { self.logs.forget_base(term) }
         }
@@ -224,7 +230,7 @@ impl Facts {
     }
 
     /// The verdict on a server that acts as leader without having won.
-    pub(super) fn not_elected(&self, name: Name, term: Term) -> Stop {
+    pub(super) fn not_elected(&self, name: NameId, term: Term) -> JudgingEnd {
         let (server, who) = (&self.servers[&name], self.names.of(name));
         let does = format!("acts as the leader of term {term}");
         let Some(campaign) = server.campaigns.get(&term) else {
@@ -272,10 +278,10 @@ impl Facts {
             .into_iter()
             .chain([Gap::Replies { to_leaders: false }])
             .collect();
-        Stop::Broken(Box::new(verdict), gaps)
+        JudgingEnd::Broken(Box::new(verdict), gaps)
     }
 
-    fn never_asked(&self, name: Name, term: Term, does: &str) -> Verdict {
+    fn never_asked(&self, name: NameId, term: Term, does: &str) -> TraceVerdict {
         let (server, who) = (&self.servers[&name], self.names.of(name));
         let proved = format!("leads term {term}, in which it never asked for votes");
         let mut verdict = self.verdict(name, &proved, does).violating(Invariant::ElectedByQuorum);
@@ -301,7 +307,7 @@ impl Facts {
 }
 
 /// The servers whose votes a candidate has, its own included unless it has given that away.
-fn voters(name: Name, campaign: &Campaign) -> Vec<Name> {
+fn voters(name: NameId, campaign: &Campaign) -> Vec<NameId> {
     let own = campaign.gave_up.is_none().then_some(name);
     campaign.votes.iter().map(|vote| vote.0).chain(own).collect()
 }

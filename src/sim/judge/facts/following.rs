@@ -1,22 +1,22 @@
-//! What a reply proves about its sender: its term, and whether its log fits an append (§5.1, §5.3).
+//! Followers: what a reply proves about its sender: its term, and whether its log fits an append (§5.1, §5.3).
 
 use super::logs::Position;
-use super::post::{Reply, Request};
-use super::server::{Call, Floor, Shown, Suspect};
-use super::{Facts, Judged};
+use super::sent_messages::{TracedReply, TracedRequest};
+use super::server::{Floor, OpenRequest, Suspect, TermAtLine};
+use super::{CheckResult, TraceFacts};
 use crate::check::Invariant;
-use crate::judge::record::{Name, ReplyBody, RequestKind};
+use crate::judge::record::{NameId, ReplyBody, RequestKind};
 use crate::node::RuleName as Rule;
 
-impl Facts {
+impl TraceFacts {
     pub(super) fn judge_reply(
         &mut self,
-        name: Name,
-        call: &Call,
-        reply: &Reply,
+        name: NameId,
+        call: &OpenRequest,
+        reply: &TracedReply,
         body: &ReplyBody,
-    ) -> Judged {
-        let (Request { kind, term, last_index, .. }, line) = (call.request, self.line);
+    ) -> CheckResult {
+        let (TracedRequest { kind, term, last_index, .. }, line) = (call.request, self.line);
         // A snapshot may come in pieces, and a yes to one of them promises nothing.
         let obeys = reply.success && kind != RequestKind::Snapshot;
         self.check_term(name, call, reply, obeys)?;
@@ -37,7 +37,13 @@ impl Facts {
     }
 
     /// A server never goes back to a lower term.
-    fn check_term(&self, name: Name, call: &Call, reply: &Reply, obeys: bool) -> Judged {
+    fn check_term(
+        &self,
+        name: NameId,
+        call: &OpenRequest,
+        reply: &TracedReply,
+        obeys: bool,
+    ) -> CheckResult {
         let (before, term) = (call.shown, call.request.term);
         let restart = self.servers[&name].restart_after(before.line);
         let obeys_stale = obeys && term < before.term;
@@ -78,9 +84,9 @@ impl Facts {
         .into())
     }
 
-    fn accept(&mut self, name: Name, call: &Call, body: &ReplyBody) -> Judged {
-        let Request { kind, term, named: prev, least, most, commit, .. } = call.request;
-        let now = Shown { term, line: self.line };
+    fn accept(&mut self, name: NameId, call: &OpenRequest, body: &ReplyBody) -> CheckResult {
+        let TracedRequest { kind, term, named: prev, least, most, commit, .. } = call.request;
+        let now = TermAtLine { term, line: self.line };
         // A reply may confirm less than the append brought.
         let matched = body.match_index.map(|index| self.numbering.index(index));
         let confirmed = match matched.filter(|index| *index < least.index) {
@@ -132,8 +138,8 @@ impl Facts {
         Ok(())
     }
 
-    fn reject(&mut self, name: Name, call: &Call, body: &ReplyBody) -> Judged {
-        let (Request { term, named: prev, last_index, .. }, line) = (call.request, self.line);
+    fn reject(&mut self, name: NameId, call: &OpenRequest, body: &ReplyBody) -> CheckResult {
+        let (TracedRequest { term, named: prev, last_index, .. }, line) = (call.request, self.line);
         let server = &self.servers[&name];
         // A server may reject whatever its snapshot covers, and any committed entry may be in one.
         let committed =

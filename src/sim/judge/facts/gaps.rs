@@ -2,10 +2,10 @@
 //!
 //! A verdict that depends on a gap waits. A later line may close the gap; if none does, the trace cannot be judged.
 
-use super::Facts;
+use super::TraceFacts;
 use super::logs::Position;
-use super::post::Request;
-use crate::judge::record::{Line, Name, RequestBody, RequestKind, Term};
+use super::sent_messages::TracedRequest;
+use crate::judge::record::{NameId, RequestBody, RequestKind, Term, TraceLine};
 use crate::judge::report::Doubt;
 use std::collections::BTreeMap;
 
@@ -19,12 +19,12 @@ pub enum Gap {
     /// No append has a field for its entries.
     Entries,
     /// A group is too small only if servers count that took no part in this term's election.
-    Voters { term: Term, group: Vec<Name> },
+    Voters { term: Term, group: Vec<NameId> },
 }
 
 /// Which kinds of lines a trace has been seen to write.
 #[derive(Debug, Default)]
-pub struct Coverage {
+pub struct LinesSeen {
     /// Whether a reply has arrived at a candidate, and at a leader.
     pub(super) has_replies: [bool; 2],
     pub(super) has_appends: bool,
@@ -32,30 +32,35 @@ pub struct Coverage {
     pub(super) has_members: bool,
     pub(super) arrivals: u64,
     /// For each server with no `start` line after its `crash`: the first request that it has sent since, and how many.
-    after_crash: BTreeMap<Name, (Line, u64)>,
+    after_crash: BTreeMap<NameId, (TraceLine, u64)>,
     first_campaign: Option<(Term, Position)>,
     /// The restarts since the last request: the first, and how many.
-    restarts: Option<(Line, usize)>,
+    restarts: Option<(TraceLine, usize)>,
     /// What was not understood. After any of these no server is accused.
-    pub unclear: Vec<(Line, String)>,
+    pub unclear: Vec<(TraceLine, String)>,
 }
 
-impl Coverage {
-    pub(super) fn note_restart(&mut self, name: Name, line: Line) {
+impl LinesSeen {
+    pub(super) fn note_restart(&mut self, name: NameId, line: TraceLine) {
         self.after_crash.remove(&name);
         self.restarts.get_or_insert((line, 0)).1 += 1;
     }
 
-    pub(super) fn note_unclear(&mut self, line: Line, why: String) {
+    pub(super) fn note_unclear(&mut self, line: TraceLine, why: String) {
         if self.unclear.len() < 8 && self.unclear.iter().all(|known| known.1 != why) {
             self.unclear.push((line, why));
         }
     }
 }
 
-impl Facts {
-    pub(super) fn note_coverage(&mut self, to: Name, request: &Request, body: &RequestBody) {
-        let Request { kind, from, term, named, line, .. } = *request;
+impl TraceFacts {
+    pub(super) fn note_coverage(
+        &mut self,
+        to: NameId,
+        request: &TracedRequest,
+        body: &RequestBody,
+    ) {
+        let TracedRequest { kind, from, term, named, line, .. } = *request;
         let restarts = self.coverage.restarts.take();
         self.coverage.has_appends |= kind == RequestKind::Append;
         self.coverage.has_entries |= body.count.is_some();
@@ -82,7 +87,7 @@ impl Facts {
     }
 
     /// The gap behind a verdict that a group is no majority, unless the server has named its voters.
-    pub(super) fn voters_gap(&self, name: Name, term: Term, group: Vec<Name>) -> Option<Gap> {
+    pub(super) fn voters_gap(&self, name: NameId, term: Term, group: Vec<NameId>) -> Option<Gap> {
         self.servers[&name].configs.is_empty().then_some(Gap::Voters { term, group })
     }
 
@@ -97,7 +102,7 @@ impl Facts {
                 "no append has a field for its entries; name it with --field NAME=entries".to_owned()
             }),
             Gap::Voters { term, group } => {
-                let took_part = |name: &Name| {
+                let took_part = |name: &NameId| {
                     let ballots = self.servers[name].ballots;
                     ballots.is_some_and(|(lowest, highest)| (lowest..=highest).contains(term))
                 };
@@ -117,7 +122,7 @@ impl Facts {
     /// Why a trace without a verdict has shown too little to pass. `skipped` lines were not understood.
     pub fn too_little(&self, skipped: u64, other_type: Option<&str>) -> Option<Doubt> {
         let (totals, coverage) = (self.totals(), &self.coverage);
-        let at = |(line, why): &(Line, String)| Doubt { line: Some(*line), why: why.clone() };
+        let at = |(line, why): &(TraceLine, String)| Doubt { line: Some(*line), why: why.clone() };
         let whole = |why: String| Some(Doubt { line: None, why });
         if skipped * 10 > totals.requests {
             return coverage.unclear.first().map(at);
@@ -128,7 +133,7 @@ impl Facts {
             return whole(why.to_owned());
         }
         let has_no_appends =
-            self.reigns.is_empty() && !self.winners.is_empty() && other_type.is_some();
+            self.leaderships.is_empty() && !self.winners.is_empty() && other_type.is_some();
         if totals.requests == 0 || has_no_appends {
             return whole(match other_type {
                 Some(word) => format!(
@@ -151,7 +156,7 @@ impl Facts {
                     .to_owned(),
             );
         }
-        let to_leaders = !self.reigns.is_empty();
+        let to_leaders = !self.leaderships.is_empty();
         let gaps = [
             (Gap::Replies { to_leaders }, coverage.arrivals > SILENCE_MAX),
             (Gap::Entries, self.stalls.shown > 0),

@@ -1,33 +1,33 @@
-//! What a leader sends: it must have been elected, and all its messages of a term must come from one log (§5.3).
+//! Leaders: each must have been elected, and all its messages of a term must come from one log (§5.3).
 
 use super::logs::Position;
 use super::losses::STRANGE_LOG;
-use super::post::Request;
+use super::sent_messages::TracedRequest;
 use super::server::Floor;
-use super::{Facts, Judged, Stop};
+use super::{CheckResult, JudgingEnd, TraceFacts};
 use crate::check::Invariant;
-use crate::judge::causes::Cause;
-use crate::judge::record::{EntryBody, Index, Line, Name, RequestBody, RequestKind, Term};
-use crate::judge::report::Verdict;
+use crate::judge::causes::LikelyCause;
+use crate::judge::record::{EntryBody, Index, NameId, RequestBody, RequestKind, Term, TraceLine};
+use crate::judge::report::TraceVerdict;
 use crate::node::RuleName as Rule;
 
 /// A term in which a server has acted as leader.
 #[derive(Clone, Debug)]
-pub struct Reign {
-    pub leader: Name,
+pub struct Leadership {
+    pub leader: NameId,
     /// Its first and its latest request.
-    pub first: Line,
-    pub last: Line,
+    pub first: TraceLine,
+    pub last: TraceLine,
     /// The best reply that has arrived from each follower: how much it confirms, and its line.
-    pub copies: Vec<(Name, Index, Line)>,
+    pub copies: Vec<(NameId, Index, TraceLine)>,
     /// A reply that named a match index beyond what its sender can have.
-    pub overstated: Option<(Name, Line)>,
+    pub overstated: Option<(NameId, TraceLine)>,
 }
 
-impl Facts {
+impl TraceFacts {
     /// Works out which part of the leader's log a request covers.
-    pub(super) fn measure(&mut self, request: &mut Request, body: &RequestBody) {
-        self.crown(request.from, request.term);
+    pub(super) fn measure(&mut self, request: &mut TracedRequest, body: &RequestBody) {
+        self.begin_leadership(request.from, request.term);
         let log = Position::of_leader(request.term);
         let (index, term) = (body.index.unwrap_or(0), body.index_term.unwrap_or(0));
         let count = body.count.unwrap_or(0);
@@ -60,9 +60,9 @@ impl Facts {
         }
     }
 
-    /// Begins a reign at a term's first request, if the server may have been elected.
-    fn crown(&mut self, name: Name, term: Term) {
-        if self.reigns.contains_key(&term) || !self.may_lead(name, term) {
+    /// Begins a leadership at a term's first request, if the server may have been elected.
+    fn begin_leadership(&mut self, name: NameId, term: Term) {
+        if self.leaderships.contains_key(&term) || !self.may_lead(name, term) {
             return;
         }
         match self.servers[&name].campaigns.get(&term).filter(|campaign| campaign.has_won) {
@@ -73,14 +73,20 @@ impl Facts {
             None => self.logs.forget_base(term),
         }
         let line = self.line;
-        self.reigns.insert(
+        self.leaderships.insert(
             term,
-            Reign { leader: name, first: line, last: line, copies: Vec::new(), overstated: None },
+            Leadership {
+                leader: name,
+                first: line,
+                last: line,
+                copies: Vec::new(),
+                overstated: None,
+            },
         );
     }
 
     /// Whether it has won the term, or may have won it out of sight: alone, or before the trace began.
-    fn may_lead(&self, name: Name, term: Term) -> bool {
+    fn may_lead(&self, name: NameId, term: Term) -> bool {
         let server = &self.servers[&name];
         let was_running =
             server.start.is_none() && server.first_term.is_none_or(|first| first == term);
@@ -97,13 +103,13 @@ impl Facts {
     }
 
     /// A server sends an append, a heartbeat or a snapshot.
-    pub(super) fn lead(&mut self, request: Request, body: &RequestBody) -> Judged {
-        let Request { from: name, term, line, .. } = request;
-        match self.reigns.get_mut(&term) {
-            Some(reign) if reign.leader == name => reign.last = line,
+    pub(super) fn lead(&mut self, request: TracedRequest, body: &RequestBody) -> CheckResult {
+        let TracedRequest { from: name, term, line, .. } = request;
+        match self.leaderships.get_mut(&term) {
+            Some(leadership) if leadership.leader == name => leadership.last = line,
             _ => return Err(self.second_leader(name, term)),
         }
-        if self.reigns[&term].first == line {
+        if self.leaderships[&term].first == line {
             self.check_completeness(name, term)?;
         }
         self.check_named_entry(&request)?;
@@ -122,21 +128,21 @@ impl Facts {
         self.announce(name, term, commit)
     }
 
-    fn second_leader(&self, name: Name, term: Term) -> Stop {
-        let reign = self.reigns.get(&term).filter(|_| self.may_lead(name, term));
-        let Some(reign) = reign else { return self.not_elected(name, term) };
+    fn second_leader(&self, name: NameId, term: Term) -> JudgingEnd {
+        let leadership = self.leaderships.get(&term).filter(|_| self.may_lead(name, term));
+        let Some(leadership) = leadership else { return self.not_elected(name, term) };
         let (does, rival) =
-            (format!("acts as the leader of term {term}"), self.names.of(reign.leader));
+            (format!("acts as the leader of term {term}"), self.names.of(leadership.leader));
         self.verdict(name, &format!("and {rival} both lead term {term}"), &does)
-            .citing(reign.first, format!("{rival} {does}"))
+            .citing(leadership.first, format!("{rival} {does}"))
             .violating(Invariant::ElectionSafety)
             .or(self.members_rules())
             .or([Rule::Majority, Rule::OneVotePerTerm, Rule::VoteSurvivesCrash, Rule::AliveOrNot])
             .into()
     }
 
-    fn check_named_entry(&self, request: &Request) -> Judged {
-        let Request { from: name, term, named, kind, .. } = *request;
+    fn check_named_entry(&self, request: &TracedRequest) -> CheckResult {
+        let TracedRequest { from: name, term, named, kind, .. } = *request;
         if !self.logs.lacks(Position::of_leader(term), named) {
             return Ok(());
         }
@@ -147,11 +153,11 @@ impl Facts {
         };
         let first = (kind == RequestKind::Snapshot && named.term <= term)
             .then_some(Invariant::SnapshotExact);
-        Err(self.two_logs(name, term, named, &does, first.map(Cause::from)).into())
+        Err(self.two_logs(name, term, named, &does, first.map(LikelyCause::from)).into())
     }
 
-    fn check_entries(&mut self, request: &Request, entries: &[EntryBody]) -> Judged {
-        let Request { from: name, term, first_index, .. } = *request;
+    fn check_entries(&mut self, request: &TracedRequest, entries: &[EntryBody]) -> CheckResult {
+        let TracedRequest { from: name, term, first_index, .. } = *request;
         let log = Position::of_leader(term);
         for (entry, index) in entries.iter().zip(first_index..).filter(|(_, index)| *index > 0) {
             let written = entry
@@ -201,12 +207,12 @@ impl Facts {
     /// The verdict on a leader that names an entry which is not in its log.
     fn two_logs(
         &self,
-        name: Name,
+        name: NameId,
         term: Term,
         entry: Position,
         does: &str,
-        first: Option<Cause>,
-    ) -> Verdict {
+        first: Option<LikelyCause>,
+    ) -> TraceVerdict {
         let (server, who) = (&self.servers[&name], self.names.of(name));
         if entry.term > term {
             let proved =
@@ -237,7 +243,7 @@ impl Facts {
     }
 
     /// Adds the mistakes that give a server a log which no leader ever had.
-    fn or_strange_log(&self, verdict: Verdict, name: Name, term: Term) -> Verdict {
+    fn or_strange_log(&self, verdict: TraceVerdict, name: NameId, term: Term) -> TraceVerdict {
         let server = &self.servers[&name];
         let campaign = server.campaigns.get(&term);
         let has_restarted =

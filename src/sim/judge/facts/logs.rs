@@ -1,4 +1,4 @@
-//! Every log of a run, from one position for each leader.
+//! Logs: all those of a run, from one position for each leader.
 //!
 //! The leader of a term has the log that it named when it asked for votes, its *base*, and after that only entries from
 //! its own term. So the logs form a tree of terms, and a log is known by its last entry. Where a term's base is not
@@ -39,7 +39,7 @@ impl Position {
 }
 
 #[derive(Clone, Copy, Debug)]
-struct Branch {
+struct TermBase {
     base: Position,
     /// The base of an ancestor, spaced as in a skew binary list: a search takes logarithmic time.
     skip: Position,
@@ -48,7 +48,7 @@ struct Branch {
 
 #[derive(Debug, Default)]
 pub struct Logs {
-    branches: LookupMap<Term, Branch>,
+    branches: LookupMap<Term, TermBase>,
 }
 
 impl Logs {
@@ -66,7 +66,7 @@ impl Logs {
         });
         if base.term < term {
             self.branches
-                .insert(term, Branch { base, skip: far.unwrap_or(base), depth: depth(base) + 1 });
+                .insert(term, TermBase { base, skip: far.unwrap_or(base), depth: depth(base) + 1 });
         }
     }
 

@@ -2,9 +2,9 @@
 
 use super::gaps::Gap;
 use super::server::{Floor, Suspect};
-use super::{Facts, Stop};
-use crate::judge::record::{Index, Line, Name, RequestKind};
-use crate::judge::report::Verdict;
+use super::{JudgingEnd, TraceFacts};
+use crate::judge::record::{Index, NameId, RequestKind, TraceLine};
+use crate::judge::report::TraceVerdict;
 use crate::node::RuleName as Rule;
 use std::mem::discriminant;
 
@@ -17,9 +17,14 @@ pub(super) const STRANGE_LOG: [Rule; 5] = [
     Rule::SnapshotReplacesConflict,
 ];
 
-impl Facts {
+impl TraceFacts {
     /// The steps that can have deleted an entry of a floor: the first of each kind, the likeliest first.
-    pub(super) fn suspects(&self, name: Name, floor: Floor, lost: Index) -> Vec<(Line, Suspect)> {
+    pub(super) fn suspects(
+        &self,
+        name: NameId,
+        floor: Floor,
+        lost: Index,
+    ) -> Vec<(TraceLine, Suspect)> {
         let server = &self.servers[&name];
         let waiting = server.calls.iter().filter(|call| call.request.kind == RequestKind::Append);
         let waiting = waiting.filter(|call| call.request.term >= server.shown.term);
@@ -45,11 +50,11 @@ impl Facts {
     /// Completes a verdict on a server that acts as if it lacked the entry at an index of its floor.
     pub(super) fn explain_loss(
         &self,
-        verdict: Verdict,
-        name: Name,
+        verdict: TraceVerdict,
+        name: NameId,
         floor: Floor,
         lost: Index,
-    ) -> Stop {
+    ) -> JudgingEnd {
         let who = self.names.of(name);
         let had = if floor.is_own { "leads and sends" } else { "confirms" };
         let mut verdict =
@@ -107,7 +112,7 @@ impl Facts {
     }
 
     /// Cites the last append that a server accepted, with the most that it can have.
-    pub(super) fn cite_ceiling(&self, verdict: Verdict, name: Name) -> Verdict {
+    pub(super) fn cite_ceiling(&self, verdict: TraceVerdict, name: NameId) -> TraceVerdict {
         let (server, who) = (&self.servers[&name], self.names.of(name));
         let best = server
             .ceiling
@@ -133,8 +138,8 @@ impl Facts {
     }
 
     /// A verdict about logs holds only if the trace shows the entries of appends.
-    pub(super) fn unless_entries_unseen(&self, verdict: Verdict) -> Stop {
+    pub(super) fn unless_entries_unseen(&self, verdict: TraceVerdict) -> JudgingEnd {
         let gaps = if self.coverage.has_appends { vec![Gap::Entries] } else { Vec::new() };
-        Stop::Broken(Box::new(verdict), gaps)
+        JudgingEnd::Broken(Box::new(verdict), gaps)
     }
 }

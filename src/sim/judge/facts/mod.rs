@@ -6,7 +6,7 @@
 //! server gets the benefit.
 //!
 //! This file routes records. [`elections`], [`leading`], [`following`] and [`commits`] have the checks; [`server`],
-//! [`logs`] and [`post`] what they know.
+//! [`logs`] and [`sent_messages`] what they know.
 
 mod commits;
 mod elections;
@@ -16,71 +16,72 @@ mod leading;
 pub mod logs;
 mod losses;
 pub mod numbering;
-pub mod post;
+pub mod sent_messages;
 pub mod server;
 mod stalls;
 
 use super::record::{
-    Body, Digest, Letter, Line, Name, Names, ReplyBody, RequestBody, RequestKind, Term, TraceEvent,
+    Body, NameId, NameTable, ReplyBody, RequestBody, RequestKind, Term, TraceEvent, TraceLine,
+    TracedMessage, ValueHash,
 };
-use super::report::{Note, Totals, Verdict};
+use super::report::{Note, Totals, TraceVerdict};
 use crate::ids::NODES_MAX;
 use commits::Commits;
-use gaps::{Coverage, Gap};
-use leading::Reign;
+use gaps::{Gap, LinesSeen};
+use leading::Leadership;
 use logs::{Logs, Position};
 use numbering::Numbering;
-use post::{Content, IN_FLIGHT_MAX, Post, Reply, Request, Sent};
-use server::{Call, Server};
+use sent_messages::{IN_FLIGHT_MAX, Sent, SentContent, SentMessages, TracedReply, TracedRequest};
+use server::{OpenRequest, TracedServer};
 use stalls::Stalls;
 use std::collections::BTreeMap;
 
 /// Why a line ends the judging.
 #[derive(Debug)]
-pub enum Stop {
+pub enum JudgingEnd {
     /// The verdict holds once all of these gaps are closed.
-    Broken(Box<Verdict>, Vec<Gap>),
+    Broken(Box<TraceVerdict>, Vec<Gap>),
     Unreadable(String),
 }
 
-impl From<Verdict> for Stop {
-    fn from(verdict: Verdict) -> Self {
+impl From<TraceVerdict> for JudgingEnd {
+    fn from(verdict: TraceVerdict) -> Self {
         Self::Broken(Box::new(verdict), Vec::new())
     }
 }
 
-type Judged<T = ()> = Result<T, Stop>;
+type CheckResult<T = ()> = Result<T, JudgingEnd>;
 
 #[derive(Debug, Default)]
-pub struct Facts {
-    pub names: Names,
+pub struct TraceFacts {
+    pub names: NameTable,
     /// The line that is being judged.
-    line: Line,
-    pub servers: BTreeMap<Name, Server>,
+    line: TraceLine,
+    pub servers: BTreeMap<NameId, TracedServer>,
     pub logs: Logs,
     pub numbering: Numbering,
-    post: Post,
+    sent_messages: SentMessages,
     /// The message of the line that was judged last, if it has one.
     pub message: Option<Sent>,
     /// The first server to win each term.
-    winners: BTreeMap<Term, Name>,
-    pub reigns: BTreeMap<Term, Reign>,
+    winners: BTreeMap<Term, NameId>,
+    pub leaderships: BTreeMap<Term, Leadership>,
     pub commits: Commits,
-    pub coverage: Coverage,
+    pub coverage: LinesSeen,
     stalls: Stalls,
     notes: BTreeMap<&'static str, Note>,
     requests: u64,
 }
 
-impl Facts {
-    pub fn take(&mut self, line: Line, event: &TraceEvent) -> Judged {
+impl TraceFacts {
+    pub fn take(&mut self, line: TraceLine, event: &TraceEvent) -> CheckResult {
         (self.line, self.message) = (line, None);
         match *event {
             TraceEvent::Start { server: name, wiped } => {
                 self.admit(name)?;
                 let (server, logs) = self.server_and_logs(name);
                 server.begin_life(line, wiped, logs);
-                if server.restart_after(Line::default()).is_some() {
+                if server.restart_after(TraceLine::default()).is_some() {
                     self.coverage.note_restart(name, line);
                 }
             }
@@ -90,16 +91,18 @@ impl Facts {
             }
             TraceEvent::Members { server, ref voters } => self.change_members(server, voters)?,
             TraceEvent::Apply { server, index, command } => self.apply(server, index, command)?,
-            TraceEvent::Send(ref letter) if letter.from != letter.to => self.send(letter)?,
-            TraceEvent::Receive(ref letter) if letter.from != letter.to => self.receive(letter)?,
+            TraceEvent::Send(ref message) if message.from != message.to => self.send(message)?,
+            TraceEvent::Receive(ref message) if message.from != message.to => {
+                self.receive(message)?;
+            }
             TraceEvent::Send(_) | TraceEvent::Receive(_) => {}
             TraceEvent::Unclear(ref why) => self.coverage.note_unclear(line, why.clone()),
-            TraceEvent::Unreadable(ref why) => return Err(Stop::Unreadable(why.clone())),
+            TraceEvent::Unreadable(ref why) => return Err(JudgingEnd::Unreadable(why.clone())),
         }
         Ok(())
     }
 
-    fn change_members(&mut self, name: Name, voters: &[Name]) -> Judged {
+    fn change_members(&mut self, name: NameId, voters: &[NameId]) -> CheckResult {
         self.admit(name)?;
         let mut voters = voters.to_vec();
         voters.sort();
@@ -115,27 +118,31 @@ impl Facts {
     }
 
     /// A message leaves. It is filed even if it proves something, since later lines may have to confirm the verdict.
-    fn send(&mut self, letter: &Letter) -> Judged {
-        let (content, judged) = match &letter.body {
+    fn send(&mut self, message: &TracedMessage) -> CheckResult {
+        let (content, judged) = match &message.body {
             Body::Request(body) => {
-                self.admit(letter.from)?;
-                self.admit(letter.to)?;
-                let request = self.request(letter, body)?;
-                (Content::Request(request), self.judge_request(letter.to, request, body))
+                self.admit(message.from)?;
+                self.admit(message.to)?;
+                let request = self.request(message, body)?;
+                (SentContent::Request(request), self.judge_request(message.to, request, body))
             }
-            Body::Reply(body) => self.reply(letter, body)?,
-            Body::Other => (Content::Other, Ok(())),
+            Body::Reply(body) => self.reply(message, body)?,
+            Body::Other => (SentContent::Other, Ok(())),
         };
-        let (line, digest) = (self.line, letter.content());
-        self.post.send(letter.key(), line, digest, content);
+        let (line, digest) = (self.line, message.content());
+        self.sent_messages.send(message.key(), line, digest, content);
         self.message = Some(Sent { content, line, digest, has_arrived: false });
         judged
     }
 
-    fn request(&mut self, letter: &Letter, body: &RequestBody) -> Judged<Request> {
-        let mut request = Request {
+    fn request(
+        &mut self,
+        message: &TracedMessage,
+        body: &RequestBody,
+    ) -> CheckResult<TracedRequest> {
+        let mut request = TracedRequest {
             kind: body.kind,
-            from: letter.from,
+            from: message.from,
             term: body.term,
             line: self.line,
             named: Position::EMPTY,
@@ -151,16 +158,21 @@ impl Facts {
             RequestKind::Vote if body.term < 1 => {
                 let why =
                     format!("this vote request has term {}, but terms must begin at 1", body.term);
-                return Err(Stop::Unreadable(why));
+                return Err(JudgingEnd::Unreadable(why));
             }
-            RequestKind::Vote => request.named = self.candidate_log(letter.from, index, term),
+            RequestKind::Vote => request.named = self.candidate_log(message.from, index, term),
             _ => self.measure(&mut request, body),
         }
         Ok(request)
     }
 
-    fn judge_request(&mut self, to: Name, request: Request, body: &RequestBody) -> Judged {
-        let Request { kind, from, term, line, .. } = request;
+    fn judge_request(
+        &mut self,
+        to: NameId,
+        request: TracedRequest,
+        body: &RequestBody,
+    ) -> CheckResult {
+        let TracedRequest { kind, from, term, line, .. } = request;
         self.stalls.note_request(&request);
         if kind == RequestKind::PreVote {
             return Ok(());
@@ -180,16 +192,20 @@ impl Facts {
         Ok(())
     }
 
-    fn reply(&mut self, letter: &Letter, body: &ReplyBody) -> Judged<(Content, Judged)> {
-        let (name, line) = (letter.from, self.line);
-        let key = letter.request_key().or_else(|| self.unnamed_request(letter, body));
+    fn reply(
+        &mut self,
+        message: &TracedMessage,
+        body: &ReplyBody,
+    ) -> CheckResult<(SentContent, CheckResult)> {
+        let (name, line) = (message.from, self.line);
+        let key = message.request_key().or_else(|| self.unnamed_request(message, body));
         let call = key.and_then(|key| self.servers.get_mut(&name)?.end_call(key));
-        let request = match (call, key.and_then(|key| self.post.get(key))) {
+        let request = match (call, key.and_then(|key| self.sent_messages.get(key))) {
             (Some(call), _) => call.request,
-            (_, Some(Sent { content: Content::Request(request), has_arrived: true, .. })) => {
+            (_, Some(Sent { content: SentContent::Request(request), has_arrived: true, .. })) => {
                 request
             }
-            (_, Some(Sent { content: Content::Request(_), .. })) => {
+            (_, Some(Sent { content: SentContent::Request(_), .. })) => {
                 return Err(self
                     .unmatched("this reply answers a request that no line has received", "recv"));
             }
@@ -198,11 +214,11 @@ impl Facts {
                     self.unmatched("this reply answers a request that no line has sent", "send")
                 );
             }
-            _ => return Ok((Content::Other, Ok(()))),
+            _ => return Ok((SentContent::Other, Ok(()))),
         };
         let success = match (&body.success, request.kind) {
             (Err(why), RequestKind::Vote | RequestKind::Append) => {
-                return Err(Stop::Unreadable(why.clone()));
+                return Err(JudgingEnd::Unreadable(why.clone()));
             }
             // It confirms nothing, and only tells a stale leader of the higher term.
             _ if body.term > Some(request.term) && body.match_index == Some(0) => false,
@@ -211,7 +227,7 @@ impl Facts {
         let reply = self.summarize(name, &request, body, success);
         let (server, logs) = self.server_and_logs(name);
         if !success && request.kind != RequestKind::Snapshot && body.success.is_ok() {
-            server.refusal = Some((line, letter.to, reply));
+            server.refusal = Some((line, message.to, reply));
         }
         let judged = match call {
             _ if request.kind == RequestKind::PreVote => Ok(()),
@@ -221,19 +237,20 @@ impl Facts {
                 Ok(())
             }
         };
-        Ok((Content::Reply(reply), judged))
+        Ok((SentContent::Reply(reply), judged))
     }
 
     /// Without ids, a reply answers the last request of its kind that has come from that server.
-    fn unnamed_request(&mut self, letter: &Letter, body: &ReplyBody) -> Option<Digest> {
+    fn unnamed_request(&mut self, message: &TracedMessage, body: &ReplyBody) -> Option<ValueHash> {
         let class =
             |kind: RequestKind| if kind.is_from_leader() { RequestKind::Append } else { kind };
-        let fits = |call: &Call| {
-            call.request.from == letter.to && body.kind.map(class) == Some(class(call.request.kind))
+        let fits = |call: &OpenRequest| {
+            call.request.from == message.to
+                && body.kind.map(class) == Some(class(call.request.kind))
         };
-        let server = self.servers.get_mut(&letter.from)?;
+        let server = self.servers.get_mut(&message.from)?;
         let (fitting, others) = server.calls.iter().copied().partition(fits);
-        let mut fitting: Vec<Call> = fitting;
+        let mut fitting: Vec<OpenRequest> = fitting;
         let last = fitting.pop()?;
         server.calls = others.into();
         server.calls.push_back(last);
@@ -250,12 +267,12 @@ impl Facts {
 
     fn summarize(
         &mut self,
-        name: Name,
-        request: &Request,
+        name: NameId,
+        request: &TracedRequest,
         body: &ReplyBody,
         success: bool,
-    ) -> Reply {
-        let Request { kind, term, line: asked, named, last_index, .. } = *request;
+    ) -> TracedReply {
+        let TracedRequest { kind, term, line: asked, named, last_index, .. } = *request;
         // Any number in the reply may tell the leader that the server has more, and the leader may believe what is true.
         let told = body.hints.map(|hints| hints.1).max(body.match_index);
         let told = told.map_or(0, |told| self.numbering.index(told).max(told));
@@ -272,25 +289,25 @@ impl Facts {
         };
         let overstates =
             success && body.match_index.is_some_and(|index| self.numbering.index(index) > credit);
-        Reply { kind, term, asked, named, said: body.term, success, credit, overstates }
+        TracedReply { kind, term, asked, named, said: body.term, success, credit, overstates }
     }
 
-    fn receive(&mut self, letter: &Letter) -> Judged {
-        let key = letter.key();
-        let meant = self.post.receive(key, letter.content());
+    fn receive(&mut self, message: &TracedMessage) -> CheckResult {
+        let key = message.key();
+        let meant = self.sent_messages.receive(key, message.content());
         let Some(newest) = meant.last().copied() else {
             let are_servers =
-                [letter.from, letter.to].iter().all(|name| self.servers.contains_key(name));
-            let is_raft = match &letter.body {
+                [message.from, message.to].iter().all(|name| self.servers.contains_key(name));
+            let is_raft = match &message.body {
                 Body::Request(_) => true,
                 Body::Reply(reply) => reply.term.is_some() || are_servers,
-                Body::Other => are_servers && letter.id.is_some(),
+                Body::Other => are_servers && message.id.is_some(),
             };
             let what = "this message arrives, but no line has sent it";
             return if is_raft { Err(self.unmatched(what, "send")) } else { Ok(()) };
         };
         self.message = Some(newest);
-        if let Content::Request(request) = newest.content {
+        if let SentContent::Request(request) = newest.content {
             if meant.iter().any(|sent| !sent.has_arrived && sent.digest != newest.digest) {
                 let why = "two requests in flight have this msg_id; make ids unique across restarts, or repeat the \
                            whole body in `recv` lines";
@@ -298,30 +315,30 @@ impl Facts {
             }
             self.coverage.arrivals += 1;
             let line = self.line;
-            let (server, logs) = self.server_and_logs(letter.to);
+            let (server, logs) = self.server_and_logs(message.to);
             server.receive(key, request, line, logs);
         }
         // Of several replies to one request, the server may have got the best.
         let replies = meant.iter().filter_map(|sent| match sent.content {
-            Content::Reply(reply) => Some(reply),
+            SentContent::Reply(reply) => Some(reply),
             _ => None,
         });
-        let (mut best, mut is_first): (Option<Reply>, _) = (None, true);
+        let (mut best, mut is_first): (Option<TracedReply>, _) = (None, true);
         for reply in replies.rev() {
-            let is_same = |best: &Reply| {
+            let is_same = |best: &TracedReply| {
                 best.asked == reply.asked || best.term == reply.term && best.kind == reply.kind
             };
             if best.is_none_or(|best| {
                 !is_same(&best) || (reply.success, reply.credit) > (best.success, best.credit)
             }) {
-                self.reply_arrives(letter.to, letter.from, &reply, std::mem::take(&mut is_first));
+                self.reply_arrives(message.to, message.from, &reply, std::mem::take(&mut is_first));
                 best = Some(reply);
             }
         }
         Ok(())
     }
 
-    fn reply_arrives(&mut self, name: Name, from: Name, reply: &Reply, is_newest: bool) {
+    fn reply_arrives(&mut self, name: NameId, from: NameId, reply: &TracedReply, is_newest: bool) {
         let line = self.line;
         self.server(name).reach(reply.said.unwrap_or(0), line);
         match reply.kind {
@@ -336,39 +353,47 @@ impl Facts {
         }
     }
 
-    fn unmatched(&self, what: &str, word: &str) -> Stop {
-        let limit = if self.post.has_forgotten() {
+    fn unmatched(&self, what: &str, word: &str) -> JudgingEnd {
+        let limit = if self.sent_messages.has_forgotten() {
             format!(". Or it is too late: the judge waits for {IN_FLIGHT_MAX} newer messages")
         } else {
             String::new()
         };
-        Stop::Unreadable(format!(
+        JudgingEnd::Unreadable(format!(
             "{what}; write a `{word}` line for every message, with the same src, dest and id, from the start of the \
              run. If each server has a file of its own, use --merge{limit}"
         ))
     }
 
     /// Makes a name a server's.
-    fn admit(&mut self, name: Name) -> Judged {
+    fn admit(&mut self, name: NameId) -> CheckResult {
         self.server(name);
         if self.servers.len() as u64 > NODES_MAX {
-            return Err(Stop::Unreadable(format!("a trace may have at most {NODES_MAX} servers")));
+            return Err(JudgingEnd::Unreadable(format!(
+                "a trace may have at most {NODES_MAX} servers"
+            )));
         }
         Ok(())
     }
 
-    fn server(&mut self, name: Name) -> &mut Server {
+    fn server(&mut self, name: NameId) -> &mut TracedServer {
         self.servers.entry(name).or_default()
     }
 
-    fn server_and_logs(&mut self, name: Name) -> (&mut Server, &Logs) {
+    fn server_and_logs(&mut self, name: NameId) -> (&mut TracedServer, &Logs) {
         (self.servers.entry(name).or_default(), &self.logs)
     }
 
     /// Whether a test holds for one of the sets of voters that a server may go by. It gets how many of these voters
     /// are in the group, and how many there are.
-    fn for_any_voters(&self, name: Name, group: &[Name], test: fn(usize, usize) -> bool) -> bool {
-        let among = |voters: &Vec<Name>| group.iter().filter(|name| voters.contains(name)).count();
+    fn for_any_voters(
+        &self,
+        name: NameId,
+        group: &[NameId],
+        test: fn(usize, usize) -> bool,
+    ) -> bool {
+        let among =
+            |voters: &Vec<NameId>| group.iter().filter(|name| voters.contains(name)).count();
         match &self.servers[&name].configs[..] {
             [] => {
                 let voters = self.first_voters();
@@ -382,16 +407,16 @@ impl Facts {
     }
 
     /// The voters of a server that has no `members` line.
-    fn first_voters(&self) -> impl Iterator<Item = Name> + Clone {
+    fn first_voters(&self) -> impl Iterator<Item = NameId> + Clone {
         self.servers.iter().filter(|(_, server)| !server.has_joined).map(|(name, _)| *name)
     }
 
-    fn is_majority(&self, name: Name, group: &[Name]) -> bool {
+    fn is_majority(&self, name: NameId, group: &[NameId]) -> bool {
         self.for_any_voters(name, group, |have, voters| 2 * have > voters)
     }
 
     /// `n1 and n2, 2 of 5`: those of a group that a server may count, and of how many.
-    fn tally(&self, name: Name, group: &[Name]) -> String {
+    fn tally(&self, name: NameId, group: &[NameId]) -> String {
         let all: Vec<_> = self.first_voters().collect();
         let voters = self.servers[&name].configs.last().unwrap_or(&all);
         let counted: Vec<_> =
@@ -400,9 +425,9 @@ impl Facts {
     }
 
     /// A verdict on the present line. Both texts continue the server's name.
-    fn verdict(&self, name: Name, proved: &str, does: &str) -> Verdict {
+    fn verdict(&self, name: NameId, proved: &str, does: &str) -> TraceVerdict {
         let who = self.names.of(name);
-        let verdict = Verdict {
+        let verdict = TraceVerdict {
             line: self.line,
             server: self.names.bare(name).to_owned(),
             proved: format!("{who} {proved}"),
@@ -425,7 +450,7 @@ impl Facts {
     }
 
     /// All servers, with `n9` before `n10`.
-    pub fn servers_by_name(&self) -> Vec<Name> {
+    pub fn servers_by_name(&self) -> Vec<NameId> {
         let mut servers: Vec<_> = self.servers.keys().copied().collect();
         servers.sort_by_key(|name| (self.names.of(*name).len(), self.names.of(*name)));
         servers
@@ -436,7 +461,8 @@ impl Facts {
     }
 
     pub fn totals(&self) -> Totals {
-        let unseen = self.reigns.keys().filter(|term| !self.winners.contains_key(term)).count();
+        let unseen =
+            self.leaderships.keys().filter(|term| !self.winners.contains_key(term)).count();
         Totals {
             lines: self.line.order,
             servers: self.servers.len() as u64,

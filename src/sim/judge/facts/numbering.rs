@@ -1,4 +1,4 @@
-//! How a program numbers its log. An empty log ends at -1, 0 or 1, and vote requests may count differently from appends.
+//! Index numbering: an empty log ends at -1, 0 or 1, and vote requests may count differently from appends.
 
 use super::logs::Position;
 use crate::judge::record::{Index, Term};

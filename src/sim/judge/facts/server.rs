@@ -1,11 +1,11 @@
-//! What the trace has proved about one server: its term, its votes, and two bounds on its log.
+//! A server as the trace proves it: its term, its votes, and two bounds on its log.
 //!
 //! The *floor* is what it must hold: what it confirmed, less whatever a leader that has reached it since does not have.
 //! The *ceiling* is what it may hold: all that reached it and was not replaced.
 
 use super::logs::{Logs, Position};
-use super::post::{Reply, Request};
-use crate::judge::record::{Digest, Index, Line, Name, RequestKind, Term};
+use super::sent_messages::{TracedReply, TracedRequest};
+use crate::judge::record::{Index, NameId, RequestKind, Term, TraceLine, ValueHash};
 use std::collections::{BTreeMap, VecDeque};
 
 /// How many requests may wait for their replies. An older one counts as one that may take effect at any time.
@@ -19,9 +19,9 @@ const CONFIGS_MAX: usize = 3;
 
 /// A term, and the line that showed it.
 #[derive(Clone, Copy, Debug, Default)]
-pub struct Shown {
+pub struct TermAtLine {
     pub term: Term,
-    pub line: Line,
+    pub line: TraceLine,
 }
 
 /// A log that a server must hold.
@@ -29,10 +29,10 @@ pub struct Shown {
 pub struct Floor {
     pub log: Position,
     /// The line that proves it, and the log that this line names.
-    pub line: Line,
+    pub line: TraceLine,
     pub named: Position,
     /// The server had it at some moment between this line and that one.
-    pub since: Line,
+    pub since: TraceLine,
     /// It sent these entries as leader; else it confirmed them.
     pub is_own: bool,
     /// It may have had other entries there until then.
@@ -41,12 +41,12 @@ pub struct Floor {
 
 /// A request that has arrived. It takes effect at some moment before its reply.
 #[derive(Clone, Copy, Debug)]
-pub struct Call {
-    pub key: Digest,
-    pub request: Request,
-    pub line: Line,
+pub struct OpenRequest {
+    pub key: ValueHash,
+    pub request: TracedRequest,
+    pub line: TraceLine,
     /// What held for the server during all that time.
-    pub shown: Shown,
+    pub shown: TermAtLine,
     pub floor: Floor,
 }
 
@@ -63,20 +63,20 @@ pub enum Suspect {
 
 #[derive(Clone, Copy, Debug)]
 pub struct Vote {
-    pub candidate: Name,
-    pub line: Line,
+    pub candidate: NameId,
+    pub line: TraceLine,
 }
 
 /// A server's attempt to be elected.
 #[derive(Clone, Debug)]
 pub struct Campaign {
-    pub line: Line,
+    pub line: TraceLine,
     /// The log that it named.
     pub last: Position,
     /// The first arrival of each vote.
-    pub votes: Vec<(Name, Line)>,
+    pub votes: Vec<(NameId, TraceLine)>,
     /// Votes that arrived again.
-    pub repeats: Vec<(Name, Line)>,
+    pub repeats: Vec<(NameId, TraceLine)>,
     pub has_won: bool,
     /// It has voted for a rival since.
     pub gave_up: Option<Vote>,
@@ -84,77 +84,77 @@ pub struct Campaign {
 
 #[derive(Debug, Default)]
 #[expect(clippy::struct_excessive_bools, reason = "each is a fact of its own")]
-pub struct Server {
+pub struct TracedServer {
     /// The latest `start` line, and whether the server had run before it.
-    pub start: Option<(Line, bool)>,
+    pub start: Option<(TraceLine, bool)>,
     pub is_down: bool,
     /// The highest term in which it has sent anything, and the first.
-    pub shown: Shown,
+    pub shown: TermAtLine,
     pub first_term: Option<Term>,
     /// The highest term of any message that has reached it, and of any leader's.
-    pub reached: Shown,
+    pub reached: TermAtLine,
     pub heard: Term,
     /// The last append that it accepted.
-    pub followed: Shown,
+    pub followed: TermAtLine,
     /// The lowest and the highest term in which it has asked or was asked for a vote.
     pub ballots: Option<(Term, Term)>,
     pub votes: BTreeMap<Term, Vote>,
     pub campaigns: BTreeMap<Term, Campaign>,
     /// The last yes that arrived for a request of an earlier term: a vote, and a confirmation.
-    pub late_vote: Option<Shown>,
-    pub late_confirmation: Option<Shown>,
+    pub late_vote: Option<TermAtLine>,
+    pub late_confirmation: Option<TermAtLine>,
     pub floor: Floor,
     /// The floor without a leader's own entries, which it may send before it saves them.
     pub saved: Floor,
     /// Its log is a prefix of one of these, apart from entries whose leader the trace does not show.
     pub ceiling: Vec<Position>,
     /// When an append last took a log out of the ceiling.
-    pub narrowed: Shown,
+    pub narrowed: TermAtLine,
     /// Its commit index, and so its snapshot, reaches no further.
     pub commit_max: Index,
-    pub calls: VecDeque<Call>,
-    pub suspects: VecDeque<(Line, Suspect)>,
+    pub calls: VecDeque<OpenRequest>,
+    pub suspects: VecDeque<(TraceLine, Suspect)>,
     /// It has rejected an append that fits, and was given the benefit of the doubt.
     pub was_spared: bool,
     /// Its latest sets of voters; none if the trace names none.
-    pub configs: Vec<Vec<Name>>,
+    pub configs: Vec<Vec<NameId>>,
     /// Its first `members` line did not name it, so it is not one of the first voters.
     pub has_joined: bool,
     /// An append has replaced entries that it may have had.
     pub had_conflict: bool,
     /// Its last no: the line, the server that had asked, and the reply.
-    pub refusal: Option<(Line, Name, Reply)>,
+    pub refusal: Option<(TraceLine, NameId, TracedReply)>,
 }
 
-impl Server {
+impl TracedServer {
     /// The line of its latest restart, if that is after this line.
-    pub fn restart_after(&self, line: Line) -> Option<Line> {
+    pub fn restart_after(&self, line: TraceLine) -> Option<TraceLine> {
         self.start.filter(|(start, is_restart)| *is_restart && *start > line).map(|it| it.0)
     }
 
-    pub fn show(&mut self, term: Term, line: Line) {
+    pub fn show(&mut self, term: Term, line: TraceLine) {
         if term > 0 {
             self.first_term.get_or_insert(term);
         }
         if term > self.shown.term {
-            self.shown = Shown { term, line };
+            self.shown = TermAtLine { term, line };
         }
     }
 
-    pub fn reach(&mut self, term: Term, line: Line) {
+    pub fn reach(&mut self, term: Term, line: TraceLine) {
         if term > self.reached.term {
-            self.reached = Shown { term, line };
+            self.reached = TermAtLine { term, line };
         }
     }
 
-    pub fn begin_life(&mut self, line: Line, wiped: bool, logs: &Logs) {
+    pub fn begin_life(&mut self, line: TraceLine, wiped: bool, logs: &Logs) {
         let is_restart = self.start.is_some() || self.is_down || self.first_term.is_some();
         (self.start, self.is_down) = (Some((line, is_restart)), false);
         while let Some(call) = self.calls.pop_front() {
             self.leave_open(&call.request, logs);
         }
         if wiped {
-            (self.shown, self.saved) = (Shown::default(), Floor::default());
+            (self.shown, self.saved) = (TermAtLine::default(), Floor::default());
             self.votes.clear();
             self.campaigns.clear();
         }
@@ -169,18 +169,24 @@ impl Server {
     }
 
     /// Whether it may be the only voter, which needs no messages to lead and to commit.
-    pub fn may_be_alone(&self, own_name: Name) -> bool {
+    pub fn may_be_alone(&self, own_name: NameId) -> bool {
         self.configs.iter().any(|voters| *voters == [own_name])
     }
 
-    pub fn configure(&mut self, voters: Vec<Name>) {
+    pub fn configure(&mut self, voters: Vec<NameId>) {
         self.configs.retain(|known| *known != voters);
         self.configs.push(voters);
         self.configs.drain(..self.configs.len().saturating_sub(CONFIGS_MAX));
     }
 
     /// A request arrives. If it is a current leader's, the server may from now on delete what that leader lacks.
-    pub fn receive(&mut self, key: Digest, request: Request, line: Line, logs: &Logs) {
+    pub fn receive(
+        &mut self,
+        key: ValueHash,
+        request: TracedRequest,
+        line: TraceLine,
+        logs: &Logs,
+    ) {
         if request.kind != RequestKind::PreVote {
             self.reach(request.term, line);
         }
@@ -198,7 +204,13 @@ impl Server {
                 self.may_hold(request.most, logs);
             }
         }
-        self.calls.push_back(Call { key, request, line, shown: self.shown, floor: self.floor });
+        self.calls.push_back(OpenRequest {
+            key,
+            request,
+            line,
+            shown: self.shown,
+            floor: self.floor,
+        });
         if self.calls.len() > CALLS_MAX
             && let Some(call) = self.calls.pop_front()
         {
@@ -207,7 +219,7 @@ impl Server {
     }
 
     /// Ends a call. Of several copies of a request, a reply may answer the earliest, and so may the next reply.
-    pub fn end_call(&mut self, key: Digest) -> Option<Call> {
+    pub fn end_call(&mut self, key: ValueHash) -> Option<OpenRequest> {
         let newest = self.calls.iter().rposition(|call| call.key == key)?;
         let sent = self.calls[newest].request.line;
         let earliest =
@@ -217,7 +229,7 @@ impl Server {
     }
 
     /// A request may have taken effect, or may still do so, without a reply that proves anything.
-    pub fn leave_open(&mut self, request: &Request, logs: &Logs) {
+    pub fn leave_open(&mut self, request: &TracedRequest, logs: &Logs) {
         if request.kind.is_from_leader() {
             self.commit_max = self.commit_max.max(request.commit);
             self.may_hold(request.most, logs);
@@ -234,7 +246,7 @@ impl Server {
     }
 
     /// It has accepted an append of this term, so its log is none of those that lack the append's last entry.
-    pub fn narrow(&mut self, entry: Position, at: Shown, logs: &Logs) {
+    pub fn narrow(&mut self, entry: Position, at: TermAtLine, logs: &Logs) {
         let before = self.ceiling.len();
         if self.heard <= at.term && before < CEILING_MAX {
             self.ceiling.retain(|log| log.term > at.term || !logs.lacks(*log, entry));
@@ -264,7 +276,7 @@ impl Server {
         self.possible_logs().take(counted).map(shared).max().unwrap_or(0)
     }
 
-    pub fn suspect(&mut self, line: Line, suspect: Suspect) {
+    pub fn suspect(&mut self, line: TraceLine, suspect: Suspect) {
         if self.suspects.len() == SUSPECTS_MAX
             || self.suspects.back().is_some_and(|last| last.1 == suspect)
         {

@@ -1,10 +1,10 @@
-//! Runs that stall. Messages do not show timers or locks, so there are facts and hints here, and never a verdict.
+//! Stalls. Messages do not show timers or locks, so there are facts and hints here, and never a verdict.
 
-use super::Facts;
-use super::post::{Reply, Request};
-use super::server::Call;
-use crate::judge::record::{Index, Line, Name, RequestKind, Term};
-use crate::judge::report::{Evidence, Note, Progress};
+use super::TraceFacts;
+use super::sent_messages::{TracedReply, TracedRequest};
+use super::server::OpenRequest;
+use crate::judge::record::{Index, NameId, RequestKind, Term, TraceLine};
+use crate::judge::report::{Evidence, Note, StallFacts};
 use crate::node::event::words::count;
 use std::collections::BTreeMap;
 
@@ -19,15 +19,15 @@ const REJECTIONS_MAX: u64 = 20;
 pub struct Stalls {
     /// The highest index that a server has announced as committed or applied, and the first line that did.
     pub(super) shown: Index,
-    shown_at: Option<Line>,
+    shown_at: Option<TraceLine>,
     /// Requests since then: all, those that ask for votes with no leader heard since, and those that offer more.
     requests: u64,
     campaigning: u64,
     offering: u64,
     /// For each follower, the rejections in a row that its leader has seen.
-    rejections: BTreeMap<Name, Rejections>,
+    rejections: BTreeMap<NameId, Rejections>,
     /// For each server, the last vote that it refused although its log is no better.
-    refused: BTreeMap<Name, (Line, Term, Name)>,
+    refused: BTreeMap<NameId, (TraceLine, Term, NameId)>,
 }
 
 #[derive(Clone, Copy, Debug)]
@@ -37,17 +37,17 @@ struct Rejections {
     /// The entries before the first and the latest rejected append, and when the latest rejection arrived.
     first: Index,
     latest: Index,
-    line: Line,
+    line: TraceLine,
 }
 
 impl Stalls {
-    pub(super) fn note_request(&mut self, request: &Request) {
+    pub(super) fn note_request(&mut self, request: &TracedRequest) {
         self.requests += 1;
         self.campaigning += u64::from(!request.kind.is_from_leader());
         self.offering += u64::from(request.last_index > self.shown);
     }
 
-    pub(super) fn note_commit(&mut self, index: Index, line: Line) {
+    pub(super) fn note_commit(&mut self, index: Index, line: TraceLine) {
         if index > self.shown {
             (self.shown, self.shown_at) = (index, Some(line));
             (self.requests, self.campaigning, self.offering) = (0, 0, 0);
@@ -55,9 +55,14 @@ impl Stalls {
     }
 }
 
-impl Facts {
-    pub(super) fn watch_backing_off(&mut self, leader: Name, follower: Name, reply: &Reply) {
-        let Reply { kind, term, named, success, .. } = *reply;
+impl TraceFacts {
+    pub(super) fn watch_backing_off(
+        &mut self,
+        leader: NameId,
+        follower: NameId,
+        reply: &TracedReply,
+    ) {
+        let TracedReply { kind, term, named, success, .. } = *reply;
         if success && kind.is_from_leader() {
             self.stalls.campaigning = 0;
         }
@@ -91,7 +96,12 @@ impl Facts {
         });
     }
 
-    pub(super) fn watch_refused_vote(&mut self, name: Name, call: &Call, reply: &Reply) {
+    pub(super) fn watch_refused_vote(
+        &mut self,
+        name: NameId,
+        call: &OpenRequest,
+        reply: &TracedReply,
+    ) {
         let (server, request) = (&self.servers[&name], call.request);
         let may_be_better = server.possible_logs().any(|log| log.is_more_up_to_date(request.named));
         let is_free = |term| !server.votes.contains_key(&term);
@@ -119,7 +129,7 @@ impl Facts {
         Some(Note { line, text, times: 1, is_hint: true })
     }
 
-    pub fn progress(&self) -> Progress {
+    pub fn progress(&self) -> StallFacts {
         let Stalls { shown, shown_at, requests, campaigning, offering, .. } = self.stalls;
         let (requests, written) =
             (count(requests, "request", "requests"), self.numbering.written(shown));
@@ -139,7 +149,7 @@ impl Facts {
             _ => summary,
         };
         let servers = self.servers_by_name();
-        Progress {
+        StallFacts {
             has_stalled: campaigning.max(offering) >= STALLED_AFTER * servers.len().max(1) as u64,
             since: shown_at,
             summary,
@@ -148,29 +158,30 @@ impl Facts {
         }
     }
 
-    fn leaders_since(&self, line: Line) -> Vec<Evidence> {
-        let since: Vec<_> = self.reigns.iter().filter(|(_, reign)| reign.last >= line).collect();
-        let before = self.reigns.iter().next_back().filter(|_| since.is_empty());
+    fn leaders_since(&self, line: TraceLine) -> Vec<Evidence> {
+        let since: Vec<_> =
+            self.leaderships.iter().filter(|(_, leadership)| leadership.last >= line).collect();
+        let before = self.leaderships.iter().next_back().filter(|_| since.is_empty());
         let skipped = since.len().saturating_sub(LEADERS_MAX);
         let listed = since.into_iter().chain(before).skip(skipped).enumerate();
-        let leader = |(at, (term, reign)): (usize, (&Term, &super::Reign))| {
-            let who = self.names.of(reign.leader);
+        let leader = |(at, (term, leadership)): (usize, (&Term, &super::Leadership))| {
+            let who = self.names.of(leadership.leader);
             let more = if at == 0 && skipped > 0 {
                 format!(", after {skipped} more leaders")
             } else {
                 String::new()
             };
-            let followers: Vec<_> = reign.copies.iter().map(|copy| copy.0).collect();
+            let followers: Vec<_> = leadership.copies.iter().map(|copy| copy.0).collect();
             let text = format!(
                 "{who} begins to lead term {term}{more}; it gets confirmations from {}",
                 self.names.listed(&followers)
             );
-            Evidence { line: reign.first, text, is_suspect: false }
+            Evidence { line: leadership.first, text, is_suspect: false }
         };
         listed.map(leader).collect()
     }
 
-    fn last_refusal(&self, name: Name) -> (Option<Line>, String) {
+    fn last_refusal(&self, name: NameId) -> (Option<TraceLine>, String) {
         let who = self.names.of(name);
         let Some((line, to, reply)) = self.servers[&name].refusal else {
             return (None, format!("{who} never refuses anything"));

@@ -2,9 +2,9 @@
 //!
 //! Its messages have no ids. A `recv` line repeats the message, and a reply follows its request in the same step.
 
-use super::Reader;
+use super::TraceReader;
 use super::json::Json;
-use crate::judge::record::{Body, Letter, ReplyBody, RequestBody, RequestKind, TraceEvent};
+use crate::judge::record::{Body, ReplyBody, RequestBody, RequestKind, TraceEvent, TracedMessage};
 
 /// The event of an etcd line; `None` if this is not one.
 pub fn event_of<'j>(line: &'j Json<'j>) -> Option<&'j Json<'j>> {
@@ -12,7 +12,7 @@ pub fn event_of<'j>(line: &'j Json<'j>) -> Option<&'j Json<'j>> {
     ["name", "nid", "conf"].iter().all(|key| event.get(key).is_some()).then_some(event)
 }
 
-impl Reader {
+impl TraceReader {
     pub(super) fn etcd_event(&mut self, event: &Json<'_>) -> Result<(), String> {
         let server = self.name(field(event, "nid")?)?;
         let name = field(event, "name")?.text().unwrap_or_default();
@@ -30,8 +30,13 @@ impl Reader {
             let (from, to) =
                 (self.name(field(message, "from")?)?, self.name(field(message, "to")?)?);
             let body = body(message)?;
-            let letter =
-                Letter { from, to, id: None, is_reply: matches!(body, Body::Reply(_)), body };
+            let letter = TracedMessage {
+                from,
+                to,
+                id: None,
+                is_reply: matches!(body, Body::Reply(_)),
+                body,
+            };
             let is_sent = name.starts_with("Send");
             self.events.push(if is_sent {
                 TraceEvent::Send(letter)

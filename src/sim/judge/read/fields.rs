@@ -1,6 +1,6 @@
 //! Field names: what a key of a trace means. Case and punctuation do not count, and `--field` teaches more names.
 
-use super::json::{Json, Member};
+use super::json::{Json, JsonMember};
 use crate::judge::recent::LookupMap;
 use crate::judge::record::RequestKind;
 use crate::text::short;
@@ -8,7 +8,7 @@ use std::str::FromStr;
 
 /// Where in a line a key stands.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub enum Scope {
+pub enum KeyScope {
     Envelope,
     Body,
     Entry,
@@ -21,7 +21,7 @@ macro_rules! fields {
         #[derive(Clone, Copy, PartialEq, Eq, Debug)]
         pub enum Field { $($field),* }
 
-        const FIELDS: &[(Field, &[Scope], &str)] = &[$((Field::$field, &[$(Scope::$scope),+], $spellings)),*];
+        const FIELDS: &[(Field, &[KeyScope], &str)] = &[$((Field::$field, &[$(KeyScope::$scope),+], $spellings)),*];
     };
 }
 
@@ -136,9 +136,9 @@ fn letters(name: &str) -> impl Iterator<Item = u8> {
 
 /// The FNV hash of a name's letters. The key of a nested field continues that of its parent.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
-struct Key(u64);
+struct KeyHash(u64);
 
-impl Key {
+impl KeyHash {
     const ROOT: Self = Self(0xcbf2_9ce4_8422_2325);
 
     fn and(self, name: &str) -> Self {
@@ -149,39 +149,38 @@ impl Key {
 
 /// What one `--field` teaches: `NAME=MEANING` or `NAME:VALUE=MEANING`.
 #[derive(Clone, Debug)]
-pub struct Spelling(Taught);
+pub struct FieldSpelling(SpellingKind);
 
 #[derive(Clone, Debug)]
-enum Taught {
-    Field(Key, Field),
+enum SpellingKind {
+    Field(KeyHash, Field),
     /// The flag is true if the key has this value.
-    Flag(Key, String, Field),
-    Event(Key, EventWord),
-    Type(Key, TypeWord),
+    Flag(KeyHash, String, Field),
+    Event(KeyHash, EventWord),
+    Type(KeyHash, TypeWord),
 }
 
-impl FromStr for Spelling {
+impl FromStr for FieldSpelling {
     type Err = String;
 
     fn from_str(text: &str) -> Result<Self, String> {
         let (name, meaning) = text.rsplit_once('=').ok_or("expected NAME=MEANING")?;
         let (name, value) = name.split_once(':').map_or((name, None), |it| (it.0, Some(it.1)));
-        let (key, meaning) = (Key::ROOT.and(name), plain(meaning));
+        let (key, meaning) = (KeyHash::ROOT.and(name), plain(meaning));
         let means = |field: &Field| field.spellings().any(|word| plain(word) == meaning);
         let field = FIELDS.iter().map(|row| row.0).find(means);
-        let is_named = |field: Field| field.spellings().any(|word| Key::ROOT.and(word) == key);
+        let is_named = |field: Field| field.spellings().any(|word| KeyHash::ROOT.and(word) == key);
         let taught = match (value, field) {
-            _ if key == Key::ROOT => Err("the name is missing".to_owned()),
+            _ if key == KeyHash::ROOT => Err("the name is missing".to_owned()),
             (Some(value), _) if is_named(Field::Event) => word_of(&EVENT_WORDS, &meaning)
-                .map(|word| Taught::Event(Key::ROOT.and(value), word)),
-            (Some(value), _) if is_named(Field::Type) => {
-                word_of(&TYPE_WORDS, &meaning).map(|word| Taught::Type(Key::ROOT.and(value), word))
-            }
+                .map(|word| SpellingKind::Event(KeyHash::ROOT.and(value), word)),
+            (Some(value), _) if is_named(Field::Type) => word_of(&TYPE_WORDS, &meaning)
+                .map(|word| SpellingKind::Type(KeyHash::ROOT.and(value), word)),
             (Some(value), Some(flag @ (Field::Success | Field::Reject | Field::PreVote))) => {
-                Ok(Taught::Flag(key, value.to_owned(), flag))
+                Ok(SpellingKind::Flag(key, value.to_owned(), flag))
             }
             (Some(_), _) => Err("NAME:VALUE can mean success, reject or prevote".to_owned()),
-            (None, Some(field)) => Ok(Taught::Field(key, field)),
+            (None, Some(field)) => Ok(SpellingKind::Field(key, field)),
             (None, None) => Err(expected(FIELDS.iter().map(|row| row.2))),
         };
         taught.map(Self)
@@ -200,15 +199,15 @@ fn expected(rows: impl Iterator<Item = &'static str>) -> String {
 
 /// All names that a trace may use.
 #[derive(Clone, Debug)]
-pub struct Vocabulary {
+pub struct FieldNames {
     /// For each scope and key: its rank among the spellings, and its meaning.
-    keys: [LookupMap<Key, (u8, Field)>; 3],
-    events: Vec<(Key, EventWord)>,
-    taught: Vec<Taught>,
+    keys: [LookupMap<KeyHash, (u8, Field)>; 3],
+    events: Vec<(KeyHash, EventWord)>,
+    taught: Vec<SpellingKind>,
 }
 
-impl Vocabulary {
-    pub fn new(spellings: &[Spelling]) -> Self {
+impl FieldNames {
+    pub fn new(spellings: &[FieldSpelling]) -> Self {
         let taught: Vec<_> = spellings.iter().map(|spelling| spelling.0.clone()).collect();
         let mut keys: [LookupMap<_, _>; 3] = Default::default();
         let mut events = Vec::new();
@@ -219,30 +218,32 @@ impl Vocabulary {
         };
         for (field, ..) in FIELDS {
             let ranked = field.spellings().zip(1..);
-            ranked.for_each(|(word, rank)| add(Key::ROOT.and(word), rank, *field));
+            ranked.for_each(|(word, rank)| add(KeyHash::ROOT.and(word), rank, *field));
         }
         for taught in &taught {
             match *taught {
-                Taught::Field(key, field) | Taught::Flag(key, _, field) => add(key, 0, field),
-                Taught::Event(key, word) => events.push((key, word)),
-                Taught::Type(..) => {}
+                SpellingKind::Field(key, field) | SpellingKind::Flag(key, _, field) => {
+                    add(key, 0, field);
+                }
+                SpellingKind::Event(key, word) => events.push((key, word)),
+                SpellingKind::Type(..) => {}
             }
         }
         for (event, words) in EVENT_WORDS {
-            events.extend(words.split(' ').map(|word| (Key::ROOT.and(word), event)));
+            events.extend(words.split(' ').map(|word| (KeyHash::ROOT.and(word), event)));
         }
         Self { keys, events, taught }
     }
 
     pub fn event(&self, word: &str) -> Option<EventWord> {
-        let key = Key::ROOT.and(word);
+        let key = KeyHash::ROOT.and(word);
         self.events.iter().find(|row| row.0 == key).map(|row| row.1)
     }
 
     pub fn message_type(&self, word: &str) -> Option<TypeWord> {
-        let (key, word) = (Key::ROOT.and(word), plain(word));
+        let (key, word) = (KeyHash::ROOT.and(word), plain(word));
         let taught = self.taught.iter().find_map(|taught| match taught {
-            Taught::Type(known, meaning) if *known == key => Some(*meaning),
+            SpellingKind::Type(known, meaning) if *known == key => Some(*meaning),
             _ => None,
         });
         let mut rows = TYPE_WORDS.iter();
@@ -252,28 +253,28 @@ impl Vocabulary {
     }
 
     /// The fields of an object, and of the objects in it.
-    pub fn fields<'j>(&self, scope: Scope, object: &'j Json<'j>) -> Fields<'j> {
+    pub fn fields<'j>(&self, scope: KeyScope, object: &'j Json<'j>) -> Fields<'j> {
         let mut fields = Fields { known: [None; FIELDS.len()], unknown: Vec::new() };
-        self.gather(scope, object, (None, Key::ROOT), &mut fields);
+        self.gather(scope, object, (None, KeyHash::ROOT), &mut fields);
         fields
     }
 
     fn gather<'j>(
         &self,
-        scope: Scope,
+        scope: KeyScope,
         object: &'j Json<'j>,
-        (parent, path): (Option<&'j Member<'j>>, Key),
+        (parent, path): (Option<&'j JsonMember<'j>>, KeyHash),
         fields: &mut Fields<'j>,
     ) {
         let keys = &self.keys[scope as usize];
         let find = |key| keys.get(&key).map(|&(rank, field)| (key, rank, field));
         let wraps =
             |name: &str| WRAPPERS.contains(&&*plain(name)) || is_tag(self.message_type(name));
-        let is_wrapped = scope == Scope::Body && parent.is_some_and(|parent| wraps(&parent.0));
+        let is_wrapped = scope == KeyScope::Body && parent.is_some_and(|parent| wraps(&parent.0));
         for member @ (name, value) in object.members() {
             let key = path.and(name);
             let inner =
-                || find(Key::ROOT.and(name)).map(|(key, rank, field)| (key, rank + 100, field));
+                || find(KeyHash::ROOT.and(name)).map(|(key, rank, field)| (key, rank + 100, field));
             match find(key).or_else(|| is_wrapped.then(inner).flatten()) {
                 Some((key, rank, field)) if holds(field, value) => {
                     let found = (rank, self.as_taught(key, value), Unknown { parent, member });
@@ -295,9 +296,11 @@ impl Vocabulary {
     }
 
     /// The value itself, or the flag that `--field NAME:VALUE` makes of it.
-    fn as_taught<'j>(&self, key: Key, value: &'j Json<'j>) -> &'j Json<'j> {
+    fn as_taught<'j>(&self, key: KeyHash, value: &'j Json<'j>) -> &'j Json<'j> {
         let wanted = self.taught.iter().filter_map(|taught| match taught {
-            Taught::Flag(known, wanted, _) if *known == key => Some(*wanted == value.to_string()),
+            SpellingKind::Flag(known, wanted, _) if *known == key => {
+                Some(*wanted == value.to_string())
+            }
             _ => None,
         });
         match wanted.max() {
@@ -326,8 +329,8 @@ fn holds(field: Field, value: &Json<'_>) -> bool {
 /// A field without a known meaning.
 #[derive(Clone, Copy, Debug)]
 pub struct Unknown<'j> {
-    parent: Option<&'j Member<'j>>,
-    member: &'j Member<'j>,
+    parent: Option<&'j JsonMember<'j>>,
+    member: &'j JsonMember<'j>,
 }
 
 impl<'j> Unknown<'j> {

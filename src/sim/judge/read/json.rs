@@ -1,7 +1,7 @@
 //! JSON values that borrow their text. Most of a trace's time is spent here, and `serde_json::Value` copies every key.
 
 use crate::hash::hash_of;
-use crate::judge::record::Digest;
+use crate::judge::record::ValueHash;
 use serde::de::{Deserialize, Deserializer, MapAccess, SeqAccess, Visitor};
 use std::borrow::Cow;
 use std::fmt;
@@ -10,7 +10,7 @@ use std::fmt;
 const NUMBER_MAX: i128 = 1 << 53;
 
 /// A key of an object, and its value.
-pub type Member<'a> = (Cow<'a, str>, Json<'a>);
+pub type JsonMember<'a> = (Cow<'a, str>, Json<'a>);
 
 #[derive(Clone, PartialEq, Debug)]
 pub enum Json<'a> {
@@ -20,7 +20,7 @@ pub enum Json<'a> {
     Fraction(f64),
     Text(Cow<'a, str>),
     List(Vec<Json<'a>>),
-    Object(Vec<Member<'a>>),
+    Object(Vec<JsonMember<'a>>),
 }
 
 impl<'a> Json<'a> {
@@ -32,7 +32,7 @@ impl<'a> Json<'a> {
     }
 
     /// The members of an object; none for any other value.
-    pub fn members(&self) -> &[Member<'a>] {
+    pub fn members(&self) -> &[JsonMember<'a>] {
         if let Self::Object(members) = self { members } else { &[] }
     }
 
@@ -101,7 +101,7 @@ impl<'a> Json<'a> {
 
     /// A hash that survives what encoders do to a value on its way: keys in another order, `5` as `"5"` or `5.0`, and
     /// `null` as `""`, `[]` or a missing key.
-    pub fn digest(&self) -> Digest {
+    pub fn digest(&self) -> ValueHash {
         if let Some(number) = self.whole() {
             return hash_of((1, number));
         }

@@ -1,8 +1,8 @@
-//! Files as one trace. Each keeps its own order, and a message arrives only after it was sent; clocks play no part.
+//! Merging files into one trace. Each keeps its own order, and a message arrives only after it was sent; clocks play no part.
 
-use super::{Cursor, LINE_BYTES_MAX, Reader};
+use super::{FileCursor, LINE_BYTES_MAX, TraceReader};
 use crate::judge::recent::Recent;
-use crate::judge::record::{Digest, Line, Name, Names, Record, TraceEvent};
+use crate::judge::record::{NameId, NameTable, TraceEvent, TraceLine, TraceRecord, ValueHash};
 use std::collections::{BTreeMap, BTreeSet};
 use std::io::{BufRead, Read};
 
@@ -11,7 +11,7 @@ const AHEAD: usize = 1024;
 
 struct File<R> {
     source: Option<R>,
-    cursor: Cursor,
+    cursor: FileCursor,
     /// Its logical clock: later than all that its records so far depend on.
     clock: u64,
 }
@@ -23,15 +23,15 @@ pub struct Merge<R> {
     /// When each message was sent, by the logical clock.
     sent: Recent<u64, 100_000>,
     /// How often each message is sent in the records that were read ahead.
-    upcoming: BTreeMap<Digest, usize>,
+    upcoming: BTreeMap<ValueHash, usize>,
     /// The names that have sent anything so far.
-    senders: BTreeSet<Name>,
+    senders: BTreeSet<NameId>,
 }
 
 impl<R: BufRead> Merge<R> {
     pub fn new(sources: impl IntoIterator<Item = R>) -> Self {
         let file =
-            |(source, at)| File { source: Some(source), cursor: Cursor::of_file(at), clock: 0 };
+            |(source, at)| File { source: Some(source), cursor: FileCursor::of_file(at), clock: 0 };
         let files = sources.into_iter().zip(0..).map(file).collect();
         Self {
             files,
@@ -43,17 +43,17 @@ impl<R: BufRead> Merge<R> {
     }
 
     /// The lines at which files break off.
-    pub fn torn(&self) -> impl Iterator<Item = Line> {
+    pub fn torn(&self) -> impl Iterator<Item = TraceLine> {
         self.files.iter().filter_map(|file| file.cursor.torn)
     }
 
     /// `keep` gets the text of every line that has a record.
     pub fn next(
         &mut self,
-        reader: &mut Reader,
-        names: &mut Names,
-        keep: &mut impl FnMut(Line, &[u8]),
-    ) -> Option<Record> {
+        reader: &mut TraceReader,
+        names: &mut NameTable,
+        keep: &mut impl FnMut(TraceLine, &[u8]),
+    ) -> Option<TraceRecord> {
         let is_merged = self.files.len() > 1;
         for at in 0..self.files.len() {
             self.fill(at, if is_merged { AHEAD } else { 1 }, reader, names, keep);
@@ -66,8 +66,8 @@ impl<R: BufRead> Merge<R> {
         let ((_, clock), at) = turns.min()?;
         let record = self.files[at].cursor.records.pop_front()?;
         self.files[at].clock = clock + 1;
-        if let TraceEvent::Send(letter) = &record.event {
-            let key = letter.key();
+        if let TraceEvent::Send(message) = &record.event {
+            let key = message.key();
             self.sent.insert(key, clock + 1);
             if let Some(count) = self.upcoming.remove(&key).filter(|count| *count > 1) {
                 self.upcoming.insert(key, count - 1);
@@ -78,16 +78,16 @@ impl<R: BufRead> Merge<R> {
 
     /// The file with the least turn is next: how much speaks against its next record, and that record's logical time.
     fn turn(&self, file: &File<R>) -> Option<(u8, u64)> {
-        let TraceEvent::Receive(letter) = &file.cursor.records.front()?.event else {
+        let TraceEvent::Receive(message) = &file.cursor.records.front()?.event else {
             return Some((0, file.clock));
         };
-        let key = letter.key();
+        let key = message.key();
         Some(match (self.sent.get(key), self.upcoming.contains_key(&key)) {
             (Some(sent), false) => (0, file.clock.max(*sent)),
             // It may be the later copy that arrives. A reply's later copy may say more, so replies wait longest.
-            (Some(sent), true) => (1 + u8::from(letter.is_reply), file.clock.max(*sent)),
+            (Some(sent), true) => (1 + u8::from(message.is_reply), file.clock.max(*sent)),
             // It comes from a client, or else the judge will complain.
-            (None, false) => (3 + u8::from(self.senders.contains(&letter.from)), file.clock),
+            (None, false) => (3 + u8::from(self.senders.contains(&message.from)), file.clock),
             (None, true) => (5, file.clock),
         })
     }
@@ -96,9 +96,9 @@ impl<R: BufRead> Merge<R> {
         &mut self,
         at: usize,
         wanted: usize,
-        reader: &mut Reader,
-        names: &mut Names,
-        keep: &mut impl FnMut(Line, &[u8]),
+        reader: &mut TraceReader,
+        names: &mut NameTable,
+        keep: &mut impl FnMut(TraceLine, &[u8]),
     ) {
         let is_merged = self.files.len() > 1;
         let File { source, cursor, .. } = &mut self.files[at];
@@ -121,9 +121,9 @@ impl<R: BufRead> Merge<R> {
             }
             for record in cursor.records.range(known..) {
                 match &record.event {
-                    TraceEvent::Send(letter) if is_merged => {
-                        *self.upcoming.entry(letter.key()).or_default() += 1;
-                        self.senders.insert(letter.from);
+                    TraceEvent::Send(message) if is_merged => {
+                        *self.upcoming.entry(message.key()).or_default() += 1;
+                        self.senders.insert(message.from);
                     }
                     TraceEvent::Unreadable(_) => *source = None,
                     _ => {}

@@ -1,9 +1,11 @@
 //! The body of a message: which kind it is, and Figure 2's fields. A field that is needed and missing is an error.
 
-use super::Reader;
-use super::fields::{Field, Fields, Scope, TypeWord, Unknown, plain};
+use super::TraceReader;
+use super::fields::{Field, Fields, KeyScope, TypeWord, Unknown, plain};
 use super::json::Json;
-use crate::judge::record::{Body, EntryBody, Letter, Name, ReplyBody, RequestBody, RequestKind};
+use crate::judge::record::{
+    Body, EntryBody, NameId, ReplyBody, RequestBody, RequestKind, TracedMessage,
+};
 use crate::text::short;
 use std::borrow::Cow;
 
@@ -18,15 +20,15 @@ fn names_reply(word: &str) -> bool {
         || ["reply", "response", "resp", "result"].iter().any(|end| last.ends_with(end))
 }
 
-impl Reader {
+impl TraceReader {
     /// `is_sent`: this is the line that must say all about the message. A `recv` line needs only the id.
     pub(super) fn letter(
         &mut self,
-        (from, to): (Name, Name),
+        (from, to): (NameId, NameId),
         body: &Json<'_>,
         is_sent: bool,
-    ) -> Result<Letter, String> {
-        let fields = self.vocabulary.fields(Scope::Body, body);
+    ) -> Result<TracedMessage, String> {
+        let fields = self.vocabulary.fields(KeyScope::Body, body);
         let tag = || {
             let mut objects =
                 body.members().iter().filter(|(_, value)| !value.members().is_empty());
@@ -63,7 +65,7 @@ impl Reader {
             Some(TypeWord::Ignore) | None => Ok(Body::Other),
         };
         let body = if is_sent || id.is_none() { body? } else { body.unwrap_or(Body::Other) };
-        Ok(Letter { from, to, id, is_reply, body })
+        Ok(TracedMessage { from, to, id, is_reply, body })
     }
 
     /// What a type means, and whether it is a reply's. A trace has only a few types, so the answers are kept.
@@ -169,7 +171,7 @@ impl Reader {
         };
         let mut entries = Vec::with_capacity(items.len());
         for item in items {
-            let fields = self.vocabulary.fields(Scope::Entry, item);
+            let fields = self.vocabulary.fields(KeyScope::Entry, item);
             entries.push(EntryBody {
                 term: fields.get(Field::Term).and_then(Json::number),
                 index: fields.get(Field::Index).and_then(Json::number),

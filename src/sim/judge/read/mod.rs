@@ -6,9 +6,9 @@ pub mod json;
 pub mod merge;
 mod message;
 
-use super::record::{Digest, Line, Name, Names, Record, TraceEvent};
+use super::record::{NameId, NameTable, TraceEvent, TraceLine, TraceRecord, ValueHash};
 use crate::text::{short, visible};
-use fields::{EventWord, Field, Fields, Scope, TypeWord, Vocabulary};
+use fields::{EventWord, Field, FieldNames, Fields, KeyScope, TypeWord};
 use json::Json;
 use std::borrow::Cow;
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
@@ -23,10 +23,10 @@ const UNCLEAR_MAX: usize = 8;
 
 /// What the files of one trace have in common.
 #[derive(Debug)]
-pub struct Reader {
-    vocabulary: Vocabulary,
+pub struct TraceReader {
+    vocabulary: FieldNames,
     /// The trace's names, on loan while a line is read.
-    names: Names,
+    names: NameTable,
     /// The events of the line that is being read.
     events: Vec<TraceEvent>,
     ms: Option<i64>,
@@ -35,38 +35,38 @@ pub struct Reader {
     /// A type of message that was taken for a client's.
     pub other_type: Option<String>,
     /// The first words of each command, if somebody will show them.
-    pub labels: Option<BTreeMap<Digest, String>>,
+    pub labels: Option<BTreeMap<ValueHash, String>>,
     types: Vec<(String, (Option<TypeWord>, bool))>,
     unclear: BTreeSet<String>,
     flags: BTreeMap<(&'static str, String), bool>,
-    etcd_voters: BTreeMap<Name, Vec<Name>>,
+    etcd_voters: BTreeMap<NameId, Vec<NameId>>,
 }
 
 /// How far one file has been read.
 #[derive(Debug, Default)]
-pub struct Cursor {
-    pub line: Line,
+pub struct FileCursor {
+    pub line: TraceLine,
     /// A line that breaks off. That does no harm if it is the last one of its process.
-    pub torn: Option<Line>,
-    pub records: VecDeque<Record>,
+    pub torn: Option<TraceLine>,
+    pub records: VecDeque<TraceRecord>,
 }
 
-impl Cursor {
+impl FileCursor {
     pub fn of_file(file: u32) -> Self {
-        Self { line: Line { file, ..Line::default() }, ..Self::default() }
+        Self { line: TraceLine { file, ..TraceLine::default() }, ..Self::default() }
     }
 
     /// Ends the file at a line that cannot be read.
-    pub fn fail(&mut self, line: Line, why: String) {
-        self.records.push_back(Record { line, ms: None, event: TraceEvent::Unreadable(why) });
+    pub fn fail(&mut self, line: TraceLine, why: String) {
+        self.records.push_back(TraceRecord { line, ms: None, event: TraceEvent::Unreadable(why) });
     }
 }
 
-impl Reader {
-    pub fn new(vocabulary: Vocabulary) -> Self {
+impl TraceReader {
+    pub fn new(vocabulary: FieldNames) -> Self {
         Self {
             vocabulary,
-            names: Names::default(),
+            names: NameTable::default(),
             events: Vec::new(),
             ms: None,
             skipped: 0,
@@ -80,7 +80,7 @@ impl Reader {
     }
 
     /// Reads the next line of a file, and queues its records.
-    pub fn read(&mut self, bytes: &[u8], names: &mut Names, cursor: &mut Cursor) {
+    pub fn read(&mut self, bytes: &[u8], names: &mut NameTable, cursor: &mut FileCursor) {
         cursor.line.number = cursor.line.number.saturating_add(1);
         let line = cursor.line;
         if let Some(why) = refusal(bytes, line) {
@@ -103,7 +103,7 @@ impl Reader {
                            with a single call";
                 cursor.fail(torn, why.to_owned());
             }
-            cursor.records.push_back(Record { line, ms: self.ms, event });
+            cursor.records.push_back(TraceRecord { line, ms: self.ms, event });
         }
         if let Err(why) = read {
             cursor.fail(line, why);
@@ -150,7 +150,7 @@ impl Reader {
 
     /// Takes an object of a trace, or looks for one inside it: loggers wrap their lines in JSON of their own.
     fn take(&mut self, object: &Json<'_>, depth: usize) -> Result<bool, String> {
-        let fields = self.vocabulary.fields(Scope::Envelope, object);
+        let fields = self.vocabulary.fields(KeyScope::Envelope, object);
         if let Some(word) = fields.get(Field::Event).and_then(Json::text)
             && !word.contains('{')
         {
@@ -236,19 +236,19 @@ impl Reader {
         Ok(())
     }
 
-    fn named(&mut self, fields: &Fields<'_>, field: Field) -> Result<Name, String> {
+    fn named(&mut self, fields: &Fields<'_>, field: Field) -> Result<NameId, String> {
         fields
             .get(field)
             .map_or_else(|| Err(fields.advice("this line", &[field])), |name| self.name(name))
     }
 
-    fn name(&mut self, name: &Json<'_>) -> Result<Name, String> {
+    fn name(&mut self, name: &Json<'_>) -> Result<NameId, String> {
         let text = || visible(&name.to_string()).chars().take(60).collect();
         let name = self.names.intern(name.digest(), text);
         name.ok_or_else(|| "a trace may name at most 65,536 servers and clients".to_owned())
     }
 
-    fn command(&mut self, command: &Json<'_>) -> Digest {
+    fn command(&mut self, command: &Json<'_>) -> ValueHash {
         let digest = command.digest();
         if let Some(labels) = &mut self.labels {
             labels.entry(digest).or_insert_with(|| command.label().chars().take(16).collect());
@@ -281,7 +281,7 @@ fn is_piece_of_trace(piece: &str) -> bool {
 }
 
 /// Why a line is not even looked at.
-fn refusal(bytes: &[u8], line: Line) -> Option<String> {
+fn refusal(bytes: &[u8], line: TraceLine) -> Option<String> {
     let why = match bytes {
         _ if bytes.len() > LINE_BYTES_MAX => {
             "this line is longer than 4 MiB; write the number of entries instead of a long list, and leave out the \

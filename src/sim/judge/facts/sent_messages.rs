@@ -2,23 +2,23 @@
 
 use super::logs::Position;
 use crate::judge::recent::Recent;
-use crate::judge::record::{Digest, Index, Line, Name, RequestKind, Term};
+use crate::judge::record::{Index, NameId, RequestKind, Term, TraceLine, ValueHash};
 
 /// How many newer messages may be sent while one is still in flight or waits for its reply.
 pub const IN_FLIGHT_MAX: usize = 50_000;
 /// How many newer messages may arrive between two copies of one.
 const ARRIVED_MAX: usize = 20_000;
 /// How many different messages with one id are kept. Ids repeat after restarts, and copies get replies of their own.
-const NAMESAKES_MAX: usize = 4;
+const SAME_ID_MAX: usize = 4;
 
 /// A request, with indexes from 1.
 #[derive(Clone, Copy, Debug)]
-pub struct Request {
+pub struct TracedRequest {
     pub kind: RequestKind,
-    pub from: Name,
+    pub from: NameId,
     pub term: Term,
     /// The line that sent it.
-    pub line: Line,
+    pub line: TraceLine,
     /// The last entry of a candidate or a snapshot, or the entry before an append.
     pub named: Position,
     /// The indexes of its first entry, and of the last that it covers.
@@ -30,7 +30,7 @@ pub struct Request {
     pub commit: Index,
 }
 
-impl Request {
+impl TracedRequest {
     pub fn has_entries(&self) -> bool {
         self.kind == RequestKind::Append && self.first_index <= self.last_index
     }
@@ -38,11 +38,11 @@ impl Request {
 
 /// A reply, with what the judge needs of its request.
 #[derive(Clone, Copy, Debug)]
-pub struct Reply {
+pub struct TracedReply {
     pub kind: RequestKind,
     /// The term and the line of the request, and the entry that it named.
     pub term: Term,
-    pub asked: Line,
+    pub asked: TraceLine,
     pub named: Position,
     /// The term that the reply has, if any.
     pub said: Option<Term>,
@@ -54,62 +54,68 @@ pub struct Reply {
 }
 
 #[derive(Clone, Copy, Debug)]
-pub enum Content {
-    Request(Request),
-    Reply(Reply),
+pub enum SentContent {
+    Request(TracedRequest),
+    Reply(TracedReply),
     Other,
 }
 
 #[derive(Clone, Copy, Debug)]
 pub struct Sent {
-    pub content: Content,
-    pub line: Line,
-    pub digest: Option<Digest>,
+    pub content: SentContent,
+    pub line: TraceLine,
+    pub digest: Option<ValueHash>,
     pub has_arrived: bool,
 }
 
 /// Messages by their keys; the newest of a key is last.
 #[derive(Debug, Default)]
-pub struct Post {
+pub struct SentMessages {
     in_flight: Recent<Vec<Sent>, IN_FLIGHT_MAX>,
     arrived: Recent<Vec<Sent>, ARRIVED_MAX>,
 }
 
-impl Post {
-    pub fn send(&mut self, key: Digest, line: Line, digest: Option<Digest>, content: Content) {
-        let mut namesakes = self.take(key).unwrap_or_else(|| Vec::with_capacity(1));
-        if namesakes.len() == NAMESAKES_MAX {
-            let done = namesakes.iter().position(|sent| sent.has_arrived || sent.digest == digest);
-            namesakes.remove(done.unwrap_or(0));
+impl SentMessages {
+    pub fn send(
+        &mut self,
+        key: ValueHash,
+        line: TraceLine,
+        digest: Option<ValueHash>,
+        content: SentContent,
+    ) {
+        let mut same_id = self.take(key).unwrap_or_else(|| Vec::with_capacity(1));
+        if same_id.len() == SAME_ID_MAX {
+            let done = same_id.iter().position(|sent| sent.has_arrived || sent.digest == digest);
+            same_id.remove(done.unwrap_or(0));
         }
-        namesakes.push(Sent { content, line, digest, has_arrived: false });
-        self.in_flight.insert(key, namesakes);
+        same_id.push(Sent { content, line, digest, has_arrived: false });
+        self.in_flight.insert(key, same_id);
     }
 
     /// The messages that a `recv` line can mean, as they were before it; the likeliest is last.
-    pub fn receive(&mut self, key: Digest, digest: Option<Digest>) -> Vec<Sent> {
-        let Some(mut namesakes) = self.take(key) else { return Vec::new() };
-        let is_told = digest.is_some() && namesakes.iter().any(|sent| sent.digest == digest);
+    pub fn receive(&mut self, key: ValueHash, digest: Option<ValueHash>) -> Vec<Sent> {
+        let Some(mut same_id) = self.take(key) else { return Vec::new() };
+        let is_told = digest.is_some() && same_id.iter().any(|sent| sent.digest == digest);
         let is_meant = |sent: &Sent| !is_told || sent.digest == digest;
-        let meant = namesakes.iter().copied().filter(is_meant).collect();
-        if let Some(sent) = namesakes.iter_mut().rfind(|sent| is_meant(sent)) {
+        let meant = same_id.iter().copied().filter(is_meant).collect();
+        if let Some(sent) = same_id.iter_mut().rfind(|sent| is_meant(sent)) {
             sent.has_arrived = true;
         }
-        self.arrived.insert(key, namesakes);
+        self.arrived.insert(key, same_id);
         meant
     }
 
     /// The newest message of a key that has arrived, or else the newest.
-    pub fn get(&self, key: Digest) -> Option<Sent> {
-        let namesakes = self.arrived.get(key).or_else(|| self.in_flight.get(key))?;
-        namesakes.iter().max_by_key(|sent| sent.has_arrived).copied()
+    pub fn get(&self, key: ValueHash) -> Option<Sent> {
+        let same_id = self.arrived.get(key).or_else(|| self.in_flight.get(key))?;
+        same_id.iter().max_by_key(|sent| sent.has_arrived).copied()
     }
 
     pub fn has_forgotten(&self) -> bool {
         self.in_flight.has_forgotten() || self.arrived.has_forgotten()
     }
 
-    fn take(&mut self, key: Digest) -> Option<Vec<Sent>> {
+    fn take(&mut self, key: ValueHash) -> Option<Vec<Sent>> {
         self.in_flight.remove(key).or_else(|| self.arrived.remove(key))
     }
 }
