@@ -180,6 +180,19 @@ fn without_ids_a_reply_answers_the_last_request() {
 }
 
 #[test]
+fn overlapping_requests_without_ids_get_the_advice_to_add_ids() {
+    let line = |word, (src, dest), body: &Value| json!({"raft": word, "src": src, "dest": dest, "body": body});
+    let request = append(1, (2, 1), &[], 0);
+    let reply = json!({"type": "append_entries_reply", "term": 1, "success": true});
+    let mut script = Script::replicated();
+    for word in ["send", "recv", "send", "recv"] {
+        script.lines.push(line(word, ("n1", "n2"), &request));
+    }
+    script.lines.extend([line("send", ("n2", "n1"), &reply), line("send", ("n2", "n1"), &reply)]);
+    assert!(doubt(&script.text()).contains("give each request a msg_id"));
+}
+
+#[test]
 fn files_are_merged_by_cause_whatever_their_clocks_say() {
     let script = truncating();
     let files = ["n3", "n2", "n1"].map(|name| {

@@ -36,6 +36,8 @@ use server::{OpenRequest, TracedServer};
 use stalls::Stalls;
 use std::collections::BTreeMap;
 
+const USE_IDS: &str = "give each request a msg_id, and repeat it in the reply as in_reply_to";
+
 /// Why a line ends the judging.
 #[derive(Debug)]
 pub enum JudgingEnd {
@@ -210,9 +212,14 @@ impl TraceFacts {
                     .unmatched("this reply answers a request that no line has received", "recv"));
             }
             (_, None) if !body.is_prompt && body.term.and(body.success.as_ref().ok()).is_some() => {
-                return Err(
-                    self.unmatched("this reply answers a request that no line has sent", "send")
-                );
+                return Err(match message.id {
+                    Some(_) => {
+                        self.unmatched("this reply answers a request that no line has sent", "send")
+                    }
+                    None => JudgingEnd::Unreadable(format!(
+                        "no request is known to wait for this reply; {USE_IDS}"
+                    )),
+                });
             }
             _ => return Ok((SentContent::Other, Ok(()))),
         };
@@ -258,9 +265,8 @@ impl TraceFacts {
             server.leave_open(&call.request, &self.logs);
         }
         if !body.is_prompt && fitting.iter().any(|call| call.key != last.key) {
-            let why = "this reply could answer more than one request; give each request a msg_id, and repeat it in the \
-                       reply as in_reply_to";
-            self.coverage.note_unclear(self.line, why.to_owned());
+            let why = format!("this reply could answer more than one request; {USE_IDS}");
+            self.coverage.note_unclear(self.line, why);
         }
         Some(last.key)
     }
