@@ -161,3 +161,12 @@ fn a_leader_without_a_committed_entry_is_named_although_threads_hide_the_vote() 
     script.send(3, 2, append(2, (0, 0), &[], 0));
     assert!(blamed(&script, "candidate-up-to-date").proved.contains("without #1 of term 1"));
 }
+
+#[test]
+fn a_candidate_that_applies_may_have_taken_too_few_votes_for_a_majority() {
+    let mut script = Script::replicated();
+    script.elect(2, 2, (2, 1), &[]);
+    script.apply(2, 3, "3.2");
+    let verdict = verdict_of(judged(&script.text())).expect("it applies too early");
+    assert!(causes(&verdict).contains(&"majority"), "{verdict:?}");
+}

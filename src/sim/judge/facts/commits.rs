@@ -239,15 +239,18 @@ impl TraceFacts {
                 .citing(line, format!("the log can be committed up to #{allowed}, and no further"));
         }
         // The line of a leader's apply may be written after it has stepped down, or before its first append.
-        let has_won = self.servers[&name].has_won();
+        let server = &self.servers[&name];
+        let (has_won, has_campaigned) = (server.has_won(), !server.campaigns.is_empty());
         let as_leader = [
             Rule::CommitOwnTermOnly,
             Rule::MatchStartsUnknown,
             Rule::Majority,
             Rule::AcksOfThisTerm,
         ];
-        let verdict =
-            verdict.or(as_leader.into_iter().filter(|_| has_won)).or(self.members_rules());
+        let verdict = verdict
+            .or(as_leader.into_iter().filter(|_| has_won))
+            .or(has_campaigned.then_some(Rule::Majority))
+            .or(self.members_rules());
         JudgingEnd::Broken(Box::new(verdict), vec![Gap::Entries, Gap::Replies { to_leaders: true }])
     }
 
