@@ -3,7 +3,9 @@
 use super::pen::{cells, columns};
 use super::view::View;
 use crate::cluster::action::Request;
-use crate::cluster::event::{self, Fact, Outcome, Refusal, RequestId, UnknownReason};
+use crate::cluster::event::{
+    self, Fact, Outcome, Refusal, RequestId, TransferDoubt, UnknownReason,
+};
 use crate::cluster::{NodeView, Stamped};
 use crate::command::Command;
 use crate::explain::{Explained, explain_as};
@@ -160,6 +162,15 @@ pub fn payload_in_short(payload: Payload<'_>) -> String {
         .unwrap_or_else(|_| "?".to_owned())
 }
 
+/// What a server gathers: one of them, and several.
+pub fn votes(node: NodeView<'_>) -> (&'static str, &'static str) {
+    if node.role() == Some(Role::PreCandidate) {
+        ("pre-vote", "pre-votes")
+    } else {
+        ("vote", "votes")
+    }
+}
+
 /// A client's request: `set x=7`.
 pub fn request(request: &Request) -> String {
     event::request(request, in_line)
@@ -265,12 +276,20 @@ fn answered(node: Option<NodeId>, outcome: &Outcome) -> Result<String, String> {
             let value = value
                 .as_ref()
                 .map_or("no such key".to_owned(), |value| format!("value {}", in_line(value)));
-            let why = proof.map_or("no server was asked".to_owned(), |proof| {
-                format!("{} answered round {}", proof.answered.listed(), proof.round)
-            });
+            let why = match proof {
+                None => "no server was asked".to_owned(),
+                Some(proof) if proof.answered.is_empty() => "no other server was needed".to_owned(),
+                Some(proof) => {
+                    format!("{} answered round {}", proof.answered.listed(), proof.round)
+                }
+            };
             Ok(format!("{value}: as of #{applied}, {why}"))
         }
-        Outcome::NotTransferred(_) => Err("unknown: no new leader was heard of".to_owned()),
+        Outcome::NotTransferred(doubt) => Err(match doubt {
+            TransferDoubt::Ended => format!("unknown: {name} stopped waiting"),
+            TransferDoubt::OtherLeads(leader) => format!("unknown: {name} follows {leader}"),
+            TransferDoubt::Crashed => format!("unknown: {name} crashed"),
+        }),
         Outcome::Unknown(UnknownReason::StoppedLeading) => {
             Err(format!("no answer: {name} stepped down"))
         }

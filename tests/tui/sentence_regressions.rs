@@ -360,6 +360,91 @@ const TABLE: &[Case] = &[
         &["!1 y=6"],
         &["!2"],
     ),
+    // There is a quorum only where a server could be elected, also by a change that is in flight.
+    case(
+        "cluster 3; elect s1; settle; crash s2; remove s3; tick 200",
+        "frame",
+        &["1 of 2 voters NO QUORUM"],
+        &["○ out"],
+    ),
+    case(
+        "cluster 3; elect s1; settle; crash s2; remove s3; tick 200",
+        "why nothing",
+        &["s3 cannot be elected", "s1 reaches 1 of 2 voters (s1), and needs 2"],
+        &[],
+    ),
+    case("cluster 2; elect s1; settle; add s3; crash s1", "frame", &[], &["NO QUORUM"]),
+    case("cluster 3; elect s1; settle; remove s3; crash s1; tick 30", "frame", &["NO QUORUM"], &[]),
+    // What a leader waits for is its own count, whoever else leads and whatever others know.
+    case(
+        "cluster 3; elect s1; settle; submit x=1; deliver s1->s2; elect s2; deliver s2->s3; deliver s3->s2",
+        "why wait s1",
+        &["which is enough, but s1 knows of 1 of 3 so far"],
+        &["missing"],
+    ),
+    case(
+        "cluster 3; elect s1; settle; submit x=1; deliver s1->s2; elect s2; deliver s2->s3; deliver s3->s2",
+        "why r1",
+        &["which is enough, but s1 knows of 1 of 3 so far"],
+        &["#3", "missing"],
+    ),
+    case(
+        "cluster 3; elect s1; settle; submit x=1; flush; crash s1; elect s2; deliver s2->s3; deliver s3->s2; isolate s3; read s2 x",
+        "why r2",
+        &["#3 is on 1 of 3 disks (s2)", "missing: 1 more copy of #3"],
+        &["is committed, and"],
+    ),
+    case(
+        "cluster 3; elect s1; settle; submit x=1; flush; crash s1; elect s2; deliver s2->s3; deliver s3->s2; isolate s3; read s2 x",
+        "why nothing",
+        &["#3 is on 1 of 3 disks (s2)"],
+        &["is committed, and"],
+    ),
+    // The past is told by the rules of its time.
+    case(
+        "cluster 3; elect s1; settle; break majority; submit x=1",
+        "why leader s1",
+        &["(s1 s2), and needed 2"],
+        &["off", "needed 2 ("],
+    ),
+    case(
+        "cluster 3; break majority; elect s1; settle; mend majority",
+        "why leader s1",
+        &["and needed 1; majority was off"],
+        &["§5.2"],
+    ),
+    case(
+        "cluster 3; elect s1; settle; submit x=1; settle; wipe all",
+        "why r1",
+        &["with ok"],
+        &["never"],
+    ),
+    case(
+        "cluster 3; elect s1; settle; break config-when-appended; add s4",
+        "frame",
+        &["#2 does not count yet"],
+        &["counts already"],
+    ),
+    case(
+        "cluster 3; elect s1; settle; transfer s1 s2; elect s3; settle",
+        "frame",
+        &["unknown: s1 follows s3"],
+        &["heard of"],
+    ),
+    case(
+        "cluster 1; elect s1; settle; read x",
+        "frame",
+        &["no other server was needed"],
+        &["answered round"],
+    ),
+    case("cluster 3; set prevote on; elect s1", "frame", &["1/3 pre-votes"], &["1 of 3 votes  "]),
+    case(
+        "cluster 3; elect s1; settle; transfer s1 s2; read x",
+        "why r2",
+        &["takes no requests until that is over"],
+        &["catch up"],
+    ),
+    case("cluster 3; elect s1; settle; tick", "why commit 0", &["there is no #0"], &["snapshot"]),
 ];
 
 #[test]

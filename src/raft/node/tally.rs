@@ -74,6 +74,11 @@ impl Tally {
     pub fn is_enough(self) -> bool {
         self.missing() == 0
     }
+
+    /// Whether it has and needs more than half of the voters, as any election that is won with all rules on.
+    pub(crate) fn is_majority(self) -> bool {
+        self.is_enough() && self.needed * 2 > self.voters.len()
+    }
 }
 
 impl fmt::Display for Tally {

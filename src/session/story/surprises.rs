@@ -188,7 +188,7 @@ impl Simulation {
 /// Why no server can become leader, or why the leader can commit nothing, and what helps.
 fn no_leader(facts: &Facts<'_>) -> Option<Surprise> {
     let (view, best) = (facts.view, facts.best_reach());
-    if best.is_enough() || view.nodes().any(|node| may_still_win(facts, node)) {
+    if !facts.has_no_quorum() || view.nodes().any(|node| may_still_win(facts, node)) {
         return None;
     }
     let remedy = if best.of(facts.those(|node| node.is_up() && !node.is_paused())).is_enough() {

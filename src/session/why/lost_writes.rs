@@ -7,6 +7,7 @@ use crate::cluster::action::Request;
 use crate::cluster::event::{self, Cause, Fact, Outcome, RequestId, Stamped};
 use crate::command::Command;
 use crate::explain::explain;
+use crate::explain::facts::Facts;
 use crate::explain::why::{Answer, Reason};
 use crate::ids::{Index, NodeId, Tick};
 use crate::log::wire::decode_command;
@@ -76,7 +77,7 @@ impl Simulation {
 
     /// What became of a command whose entry is in no log any more; `None` where the entry can still be committed, or
     /// was.
-    pub(super) fn fate_of(&self, request: RequestId) -> Option<String> {
+    pub(super) fn fate_of(&self, facts: &Facts<'_>, request: RequestId) -> Option<String> {
         // What was committed is deleted only where an invariant is violated.
         if self.following.is_some() || !self.violations().is_empty() {
             return None;
@@ -97,7 +98,7 @@ impl Simulation {
         };
         let view = self.view();
         let is_gone = !view.nodes().any(has_it) && !view.flights().any(brings_it);
-        is_gone.then(|| {
+        (is_gone && facts.was_never_committed(LogPosition { index, term })).then(|| {
             format!(
                 "its entry #{index} is no longer in any log and was never committed, so {request} was never carried out"
             )
@@ -181,6 +182,8 @@ impl Simulation {
         }
         let place = Some(LogPosition { index, term: entry.term });
         let asked = self.requests().iter().rfind(|record| record.entry == place);
+        // A rule may have been off when it was answered.
+        let asked = asked.filter(|record| !matches!(record.outcome, Some((Outcome::Ok, _))));
         let client = asked.map_or("", |_| "; its client was never told ok");
         Some(format!("{node} deletes it as soon as it gets the leader's entries{client}"))
     }

@@ -45,15 +45,21 @@ impl Simulation {
 
     /// Answers a question about the present.
     pub fn why(&self, question: Question) -> Answer {
-        let told = answer(question, self.facts(), self.feed());
+        self.why_by(question, self.facts())
+    }
+
+    /// The same from these facts, whose claims a test can observe.
+    #[doc(hidden)]
+    pub fn why_by(&self, question: Question, facts: Facts<'_>) -> Answer {
         // A question about an index may mean the entry that was deleted there.
         let former = match question {
             Question::NotCommitted(index, Some(node)) => {
                 self.promise_of_former(node, index).or_else(|| self.fate_of_conflict(node, index))
             }
-            Question::NotAnswered(request) => self.fate_of(request),
+            Question::NotAnswered(request) => self.fate_of(&facts, request),
             _ => None,
         };
+        let told = answer(question, facts, self.feed());
         former.iter().fold(told, |told, former| told.ending(former))
     }
 

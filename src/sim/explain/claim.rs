@@ -33,6 +33,8 @@ pub enum Claim {
     Reached(Tally),
     /// The best reach of any server that could lead.
     BestReach(Tally),
+    /// Whether nothing new is committed by itself. If not, and there is no leader, one is elected.
+    NoQuorum(bool),
     /// A leader's voters that are in a higher term.
     InHigherTerm(Tally),
     /// Whether an entry is committed.
@@ -45,6 +47,12 @@ pub enum Claim {
         with: Index,
         leader: NodeId,
     },
+    /// No leader of an older term than this one commits an entry.
+    DependsOn(LogPosition, NodeId),
+    /// Whether a server goes by the members in its entry at an index.
+    InForce(NodeId, Index, bool),
+    /// A server's removal is committed.
+    Out(NodeId),
     /// A candidate lacks a server's vote in this term, and it would count.
     LacksVote {
         candidate: NodeId,

@@ -5,7 +5,7 @@ use super::facts::Facts;
 use crate::cluster::NodeView;
 use crate::ids::{Index, NodeSet};
 use crate::log::Entry;
-use crate::node::Tally;
+use crate::node::{RuleName, Tally};
 
 impl<'a> Facts<'a> {
     /// The votes that a server has, or that a leader won with; `None` while it is down.
@@ -42,9 +42,18 @@ impl<'a> Facts<'a> {
         self.claimed(self.reach.tally(node.id()), Claim::Reached)
     }
 
-    /// The best reach of any server that could lead. If that is not enough, there is no quorum.
+    /// The best reach of any server that could lead.
     pub fn best_reach(&self) -> Tally {
         self.claimed(self.reach.best(), Claim::BestReach)
+    }
+
+    /// Whether nothing new can be committed until somebody mends something.
+    pub fn has_no_quorum(&self) -> bool {
+        let best = self.reach.best();
+        // With `alive-or-not` off, the majority shrinks as the others fall silent.
+        let shrinks = !self.view.rules().holds(RuleName::AliveOrNot) && !best.counted().is_empty();
+        let has_none = !best.is_enough() && !shrinks && !self.reach.awaits_majority(self.view);
+        self.claimed(has_none, Claim::NoQuorum)
     }
 
     /// A server's voters that are in a higher term than it is.

@@ -8,7 +8,7 @@ use super::reach::{Obstacle, Reach};
 use super::stores::StoreComparison;
 use crate::cluster::{ClusterView, NodeView};
 use crate::ids::{Index, NodeId, NodeSet};
-use crate::log::Entry;
+use crate::log::{Entry, LogPosition, Members};
 use crate::node::event::words::{count, entries, nodes, ticks};
 use crate::node::{Role, RuleName};
 use crate::transport::{AppendOutcome, Envelope, Message};
@@ -130,6 +130,24 @@ impl<'a> Facts<'a> {
     pub fn is_committed(&self, entry: Entry<'_>) -> bool {
         let is = self.committed_entries(entry.index).any(|committed| committed == entry);
         self.claimed(is, |is| Claim::Committed(entry.position(), is))
+    }
+
+    /// Whether an entry is known never to have been committed. Once all copies of a committed index are lost, nobody
+    /// can tell which entry it was.
+    pub(crate) fn was_never_committed(&self, at: LogPosition) -> bool {
+        let is_other = |entry: Entry<'_>| entry.term != at.term;
+        let never =
+            at.index > self.committed() || self.committed_entry(at.index).is_some_and(is_other);
+        if never {
+            self.claim(|| Claim::Committed(at, false));
+        }
+        never
+    }
+
+    /// The last committed configuration, from the server that has most of what is committed.
+    pub(super) fn committed_members(&self) -> Option<Members> {
+        let (node, through) = self.committed.logs.first()?;
+        Some(self.view.node(*node)?.members_at(*through))
     }
 
     /// A different entry that was committed at the same index.
@@ -301,7 +319,7 @@ impl<'a> Facts<'a> {
 
     /// The reason that an entry is not committed. The entry must be uncommitted.
     pub fn open(&self, entry: Entry<'a>) -> Open<'a> {
-        let Entry { index, term, .. } = entry;
+        let index = entry.index;
         if let Some(other) = self.committed_entry(index) {
             return Open::OtherCommitted(other);
         }
@@ -311,6 +329,10 @@ impl<'a> Facts<'a> {
         let Some(leader) = self.leader else {
             return Open::NoLeader;
         };
+        if let Some(counting) = self.last_chance(entry) {
+            return counting;
+        }
+        self.claim(|| Claim::DependsOn(entry.position(), leader.id()));
         if self.is_left_behind(leader) && self.view.rules().holds(RuleName::StaleTermRefused) {
             return Open::LeftBehind(leader);
         }
@@ -318,20 +340,45 @@ impl<'a> Facts<'a> {
         if theirs != Some(entry) {
             return Open::NotOnLeader { leader, theirs };
         }
-        let current = leader.hard_state().term;
+        let with = self.counted_with(leader, entry);
+        with.map_or(Open::OldTerm(leader), |with| Open::Counting { leader, with })
+    }
+
+    /// A leader that has been overtaken can still commit an entry, with replies that were given before.
+    fn last_chance(&self, entry: Entry<'a>) -> Option<Open<'a>> {
+        let mut overtaken = self.view.nodes().filter(|node| {
+            node.role() == Some(Role::Leader)
+                && self.is_stale(*node)
+                && node.log().entry(entry.index) == Some(entry)
+        });
+        overtaken.find_map(|leader| {
+            let with = self.counted_with(leader, entry)?;
+            let reached = self.reach.around(leader.id());
+            let may_reply = self.those(|node| {
+                let accepts = node.hard_state().term <= leader.hard_state().term
+                    || !self.view.rules().holds(RuleName::StaleTermRefused);
+                let has_replied =
+                    node.messages_waiting() > 0 && node.log().entry(with.index) == Some(with);
+                reached.contains(node.id()) && (accepts || has_replied)
+            });
+            let copies = self.counted_soon(leader, with.index).or(may_reply);
+            let is_enough = self.reach.tally(leader.id()).of(copies).is_enough();
+            is_enough.then_some(Open::Counting { leader, with })
+        })
+    }
+
+    /// The entry whose copies a leader counts to commit one of its entries: that one, or the first from its own term
+    /// after it; `None` where it has none.
+    pub(crate) fn counted_with(&self, leader: NodeView<'a>, entry: Entry<'a>) -> Option<Entry<'a>> {
+        let (log, current) = (leader.log(), leader.hard_state().term);
         let counts_all = !self.view.rules().holds(RuleName::CommitOwnTermOnly);
-        let counting = |with: Entry<'a>| {
-            let (entry, id) = (entry.position(), leader.id());
-            self.claim(|| Claim::CommitsWith { entry, with: with.index, leader: id });
-            Open::Counting { leader, with }
+        let with = if entry.term == current || counts_all {
+            entry
+        } else {
+            log.entry(log.first_of_run(log.last_index())).filter(|own| own.term == current)?
         };
-        if term == current || counts_all {
-            return counting(entry);
-        }
-        let last = leader.log().last();
-        let first = leader.log().first_of_run(last.index);
-        let own = leader.log().entry(first).filter(|_| last.term == current);
-        own.map_or(Open::OldTerm(leader), counting)
+        let (entry, leader) = (entry.position(), leader.id());
+        Some(self.claimed(with, |with| Claim::CommitsWith { entry, with: with.index, leader }))
     }
 
     fn waits_for(&self, node: NodeView<'a>, entry: Entry<'a>) -> Phrase {

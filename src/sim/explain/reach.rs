@@ -7,8 +7,10 @@ use crate::cluster::action::{Link, Traffic};
 use crate::cluster::{ClusterView, NodeView};
 use crate::ids::{NodeId, NodeSet};
 use crate::log::Members;
+use crate::log::wire::members_of;
+use crate::node::rules::elections::is_up_to_date;
 use crate::node::{Role, Tally};
-use crate::transport::MessageKind;
+use crate::transport::{Message, MessageKind};
 use std::cmp::Reverse;
 
 /// The connectivity of the cluster at one moment.
@@ -26,6 +28,8 @@ pub struct Reach {
     tallies: Vec<Tally>,
     /// The running nodes that lead or may start an election, except those that have missed a committed change.
     contenders: NodeSet,
+    /// Left out of these: the nodes that reach a majority which would refuse them for their logs.
+    unelectable: NodeSet,
 }
 
 /// The reason that one node cannot get a reply from another.
@@ -95,15 +99,84 @@ impl Reach {
             let raft = node.raft().filter(|raft| !raft.members().voters.is_empty());
             raft.map_or(authority.1, |raft| raft.tally(NodeSet::EMPTY))
         };
-        Self {
+        let mut reach = Self {
             passes: passes.collect(),
             up: view.nodes().filter(|node| node.is_up()).map(NodeView::id).collect(),
             running: running().map(NodeView::id).collect(),
             authority,
             tallies: view.nodes().map(tally).collect(),
             contenders: running().filter(contends).map(NodeView::id).collect(),
+            unelectable: NodeSet::EMPTY,
             uncut,
-        }
+        };
+        let contenders = reach.contenders.iter().filter_map(|node| view.node(node));
+        let unelectable = contenders.filter(|node| reach.is_unelectable(view, *node));
+        reach.unelectable = unelectable.map(NodeView::id).collect();
+        reach.contenders = reach.contenders.without(reach.unelectable);
+        reach
+    }
+
+    /// Whether a node reaches a majority, but too few of it would follow it, and nothing mends its log.
+    fn is_unelectable(&self, view: ClusterView<'_>, node: NodeView<'_>) -> bool {
+        let (id, reached) = (node.id(), self.tally(node.id()));
+        let would_follow = |voter: &NodeView<'_>| {
+            voter.id() == id
+                || node.role() == Some(Role::Leader)
+                    && voter.hard_state().term <= node.hard_state().term
+                || is_up_to_date(view.rules(), node.log().last(), voter.log().last())
+        };
+        let willing: NodeSet = view.nodes().filter(would_follow).map(NodeView::id).collect();
+        reached.is_enough()
+            && !reached.of(willing.and(reached.counted())).is_enough()
+            && self.coming_members(view, node).next().is_none()
+    }
+
+    /// The configurations that a node can get, with the entries that are in flight to it or that a leader has for it.
+    /// Nothing, if there are no such entries.
+    fn coming_members(
+        &self,
+        view: ClusterView<'_>,
+        node: NodeView<'_>,
+    ) -> impl Iterator<Item = Members> {
+        let (id, around) = (node.id(), self.around(node.id()));
+        let leaders = view.nodes().filter(move |leader| {
+            around.contains(leader.id())
+                && leader.progress(id).is_some()
+                && leader.hard_state().term >= node.hard_state().term
+                && leader.log().last() != node.log().last()
+        });
+        let flights = view.flights().filter(move |it| it.envelope.to == id && it.is_deliverable());
+        let sent = flights.flat_map(move |flight| {
+            let sender = view.node(flight.envelope.from).map(NodeView::members);
+            match &flight.envelope.message {
+                Message::AppendEntries(append) if !append.entries.is_empty() => {
+                    let entries = append.entries.iter();
+                    entries
+                        .filter_map(|it| members_of(it.payload.as_bytes()))
+                        .chain(sender)
+                        .collect()
+                }
+                message if message.kind() == MessageKind::Snapshot => sender.into_iter().collect(),
+                _ => Vec::new(),
+            }
+        });
+        leaders.map(NodeView::members).chain(sent)
+    }
+
+    /// Whether a change of the members is on its way to a node that would reach a majority with it.
+    pub(super) fn awaits_majority(&self, view: ClusterView<'_>) -> bool {
+        let awaits = |node: NodeView<'_>| {
+            self.coming_members(view, node).any(|members| {
+                let tally = Tally::under(node.id(), members, view.rules());
+                members != node.members() && tally.of(self.around(node.id())).is_enough()
+            })
+        };
+        view.has_changed_members() && view.nodes().any(awaits)
+    }
+
+    /// The nodes that reach a majority which would refuse them for their logs.
+    pub(super) fn unelectable(&self) -> NodeSet {
+        self.unelectable
     }
 
     /// The latest configuration: the leader's, or else that of the most up-to-date log.

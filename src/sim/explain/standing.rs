@@ -3,8 +3,8 @@
 use super::claim::Claim;
 use super::facts::Facts;
 use crate::cluster::NodeView;
-use crate::ids::{NodeId, NodeSet};
-use crate::log::HardState;
+use crate::ids::{Index, NodeId, NodeSet};
+use crate::log::{HardState, Members};
 use crate::node::event::words::ticks;
 use crate::node::{Role, RuleName};
 use std::fmt;
@@ -86,9 +86,22 @@ impl Facts<'_> {
         self.claimed(membership, |membership| Claim::Membership(id, membership))
     }
 
-    /// Whether a server has been removed, whatever its own log says.
-    pub(crate) fn is_removed(&self, id: crate::ids::NodeId) -> bool {
-        self.view.was_removed(id) && !self.reach.members().all().contains(id)
+    /// Whether a server's removal is committed, whatever its own log says.
+    pub(crate) fn is_removed(&self, id: NodeId) -> bool {
+        let lacks_it = |members: Members| !members.voters.is_empty() && !members.all().contains(id);
+        let is_removed = self.view.was_removed(id)
+            && lacks_it(self.reach.members())
+            && self.committed_members().is_some_and(lacks_it);
+        if is_removed {
+            self.claim(|| Claim::Out(id));
+        }
+        is_removed
+    }
+
+    /// Whether a server goes by the members in one of its entries.
+    pub(crate) fn is_in_force(&self, node: NodeView<'_>, change: Index) -> bool {
+        let is = node.members() == node.members_at(change);
+        self.claimed(is, |is| Claim::InForce(node.id(), change, is))
     }
 
     /// If `node` is up and wrongly believes it is a member: the server whose later configuration omits it.

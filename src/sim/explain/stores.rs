@@ -23,7 +23,7 @@ impl<'a> StoreComparison<'a> {
         let up = || view.nodes().filter(|node| node.is_up());
         let reference = up().min_by_key(|node| std::cmp::Reverse(node.applied_index()));
         let (mut differing, mut keys, mut hashes) = (NodeSet::EMPTY, Vec::new(), Vec::new());
-        for (node, reference) in up().zip(std::iter::repeat(reference).map_while(|it| it)) {
+        for (node, reference) in up().filter_map(|node| Some((node, reference?))) {
             let (store, reference) = (node.store(), reference.store());
             if store.agrees_with(reference) {
                 continue;

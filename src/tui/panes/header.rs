@@ -168,7 +168,7 @@ fn connected(view: &View<'_>) -> Line<'static> {
     let theme = view.theme;
     let best = view.facts.best_reach();
     let groups = view.facts.reach.apart();
-    let no_quorum = if best.is_enough() { "" } else { " NO QUORUM" };
+    let no_quorum = if view.facts.has_no_quorum() { " NO QUORUM" } else { "" };
     if groups.len() > 1 {
         let split = Span::styled("split ", theme.lost());
         let names = Span::styled(split_in_short(&groups, theme), theme.lost().bold());
@@ -181,7 +181,7 @@ fn connected(view: &View<'_>) -> Line<'static> {
     let after = match (partly, view.facts.is_everyone(best)) {
         (true, _) => "",
         (_, true) => " connected",
-        _ if best.is_enough() => " voters connected",
+        _ if no_quorum.is_empty() => " voters connected",
         _ => " voters",
     };
     Line::from(vec![

@@ -60,8 +60,11 @@ fn sheet(view: &View<'_>) -> Sheet {
     let name = name_of(being.server);
     let Some(question) = being.question().filter(|_| *stage != Stage::Over) else {
         let (right, all) = being.score();
-        let all = words::count(all as u64, "answer", "answers");
-        let mut rows = vec![SheetRow::Strong(format!("{right} of {all} right."))];
+        let mut rows = vec![SheetRow::Strong(match (right, all) {
+            (0, 1) => "Your answer was wrong.".to_owned(),
+            (_, 1) => "Your answer was right.".to_owned(),
+            _ => format!("{right} of {all} answers right."),
+        })];
         let missed = being.missed();
         if !missed.is_empty() {
             rows.extend([

@@ -14,21 +14,30 @@ pub fn sheet(view: &View<'_>) -> Option<Sheet> {
     let change = leader.log().entry(index)?;
     let (before, now) = (facts.earlier_copies(change, leader), facts.copies(change, Some(leader)));
     let voters = format!("{} of {}", now.needed(), now.voters().listed());
+    let counts =
+        if facts.is_in_force(leader, index) { "counts already" } else { "does not count yet" };
     let said = match (!facts.is_committed(change)).then(|| facts.open(change)) {
         None => format!("#{index} is committed, but {id} does not know that yet."),
-        Some(Open::Counting { with, .. }) => {
-            let what =
-                if with.index == index { "it".to_owned() } else { format!("#{}", with.index) };
-            format!(
-                "#{index} counts already, and is committed once {id} knows that {voters} have {what} on disk."
-            )
+        Some(Open::Counting { .. } | Open::OldTerm(_)) => {
+            match facts.counted_with(leader, change) {
+                Some(with) => {
+                    let what = if with.index == index {
+                        "it".to_owned()
+                    } else {
+                        format!("#{}", with.index)
+                    };
+                    format!(
+                        "#{index} {counts}, and is committed once {id} knows that {voters} have {what} on disk."
+                    )
+                }
+                None => format!(
+                    "#{index} {counts}. It is from term {}, so {id} can commit it only with an entry from term {} (§5.4.2).",
+                    change.term,
+                    leader.hard_state().term
+                ),
+            }
         }
-        Some(Open::OldTerm(_)) => format!(
-            "#{index} counts already. It is from term {}, so {id} can commit it only with an entry from term {} (§5.4.2).",
-            change.term,
-            leader.hard_state().term
-        ),
-        Some(_) => format!("#{index} counts for {id}, but {id} is a stale leader."),
+        Some(_) => format!("For {id}, #{index} {counts}, but {id} is a stale leader."),
     };
     let all = before.voters().or(now.voters());
     let rows = [("before", before), ("now", now)]

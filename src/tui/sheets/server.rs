@@ -154,7 +154,7 @@ fn majority(view: &View<'_>, node: NodeView<'_>, sheet: &mut Sheet) {
     match node.role() {
         Some(Role::Candidate | Role::PreCandidate) => {
             if let Some(votes) = view.facts.votes(node) {
-                sheet.group("its votes").majority(view.theme, votes);
+                sheet.group(&format!("its {}", words::votes(node).1)).majority(view.theme, votes);
             }
         }
         Some(Role::Leader) => {
@@ -242,7 +242,7 @@ fn election(view: &View<'_>, node: NodeView<'_>, sheet: &mut Sheet) {
     }
     if let Some(votes) = view.facts.votes(node).filter(|votes| !votes.counted().is_empty()) {
         sheet.fact_with(
-            "votes",
+            words::votes(node).1,
             votes.counted().listed(),
             format!("{votes}, {} needed", votes.needed()),
         );

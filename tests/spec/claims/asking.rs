@@ -8,12 +8,12 @@ use super::{Kinds, texts};
 use granary::cluster::ClusterView;
 use granary::cluster::event::RequestId;
 use granary::explain::claim::Claim;
-use granary::explain::why::{Question, answer};
+use granary::explain::why::Question;
 use granary::ids::Index;
 use granary::play::Run;
 use granary::simulation::Simulation;
 use granary::tui::draw::draw;
-use granary::tui::panes::header;
+use granary::tui::panes::{header, store};
 use granary::tui::sheets::{chosen, members, server};
 use granary::tui::ui::Ui;
 use granary::tui::view::View;
@@ -42,8 +42,9 @@ pub fn everything(simulation: &Simulation, run: &Run, truth: &Truth, kinds: &mut
         Verdict::Ok(())
     };
     for question in questions(run.view()) {
-        let lines =
-            answer(question, simulation.facts().observed_by(&observer), simulation.feed()).lines();
+        let answer = simulation.why_by(question, simulation.facts().observed_by(&observer));
+        let lines = answer.lines();
+        texts::cites_rightly(&answer, &heard.lock().expect("no panic"), truth.rules)?;
         // Event sentences were already checked with their events.
         let is_event = |line: &&str| line.contains("at tick ") || line.starts_with("if it arrived");
         let own: Vec<_> = lines.iter().map(String::as_str).filter(|line| !is_event(line)).collect();
@@ -61,6 +62,8 @@ pub fn everything(simulation: &Simulation, run: &Run, truth: &Truth, kinds: &mut
             judge(&sheet, &sheet)?;
             let header = drawn((120, 1), |area, buffer| header::draw(&view, area, buffer));
             judge(&header, &header)?;
+            let pane = drawn((120, 140), |area, buffer| (store::PANE.draw)(&view, area, buffer));
+            judge(&pane, &pane)?;
             let frame = drawn((200, 60), |_, buffer| draw(&view, &view.layout((200, 60)), buffer));
             judge(&frame, "")?;
         }
@@ -76,7 +79,7 @@ fn drawn((width, height): (u16, u16), draw: impl Fn(Rect, &mut Buffer)) -> Strin
 }
 
 fn questions(view: ClusterView<'_>) -> Vec<Question> {
-    let mut questions = vec![Question::Nothing];
+    let mut questions = vec![Question::Nothing, Question::NotCommitted(Index::ZERO, None)];
     let mut entries = BTreeSet::new();
     for node in view.nodes() {
         let (id, log) = (node.id(), node.log());

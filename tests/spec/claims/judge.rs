@@ -63,6 +63,14 @@ impl Judge<'_> {
             }
             Claim::Reached(tally) => self.tally(*tally, &self.reached(server(tally))),
             Claim::BestReach(tally) => self.best_reach(*tally),
+            Claim::NoQuorum(true) => predictions::commits_nothing_new(run),
+            Claim::NoQuorum(false) => predictions::gets_a_leader(run),
+            Claim::DependsOn(entry, leader) => predictions::depends_on(run, *entry, *leader),
+            Claim::InForce(node, index, is) => {
+                let s = truth.server(*node);
+                same(is, &(named(s.memory.first(index.0)) == Some(truth.members(s))))
+            }
+            Claim::Out(node) => same(&(truth.is_safe && truth.is_committed_member(*node)), &false),
             Claim::InHigherTerm(tally) => {
                 self.tally(*tally, &truth.those(|it| image(it).term > image(server(tally)).term))
             }
@@ -223,10 +231,22 @@ impl Judge<'_> {
             self.tally(tally, &self.reached(truth.server(tally.server())))?;
         }
         let is_exact = truth.rules.holds(RuleName::AliveOrNot)
-            && truth.rules.holds(RuleName::RemovedUntilCommitted);
+            && truth.rules.holds(RuleName::RemovedUntilCommitted)
+            && truth.rules.holds(RuleName::LastTermFirst)
+            && truth.rules.holds(RuleName::EqualLogsSuffice);
+        let end = |id: u64| {
+            let image = image(truth.server(NodeId(id)));
+            (image.last_term(), image.last_index())
+        };
         for s in truth.spec.servers.values().filter(|_| !tally.is_enough() && is_exact) {
             let counting = truth.counting(s.id, truth.members(s));
-            let reached = self.reached(s).iter().filter(|id| counting.contains(id)).count();
+            let supports = |id: u64| {
+                let term = image(truth.server(NodeId(id))).term;
+                s.role == Role::Leader && term <= s.term() || end(id) <= end(s.id)
+            };
+            let reached = self.reached(s);
+            let reached =
+                reached.iter().filter(|id| counting.contains(id) && supports(**id)).count();
             let could_lead =
                 (s.role == Role::Leader || s.may_campaign()) && !truth.lacks_committed(s);
             demand!(!could_lead || !s.is_majority(reached), "s{} reaches {reached}", s.id);

@@ -2,12 +2,17 @@
 
 use super::super::ids::Ids;
 use super::super::state::Verdict;
-use granary::cluster::action::{Action, MessageAction, MessageChoice, NodeAction, Nodes, Pick};
+use granary::cluster::action::{
+    Action, Asked, MessageAction, MessageChoice, NodeAction, Nodes, Pick, Request,
+};
 use granary::cluster::event::Setting;
-use granary::cluster::{Cluster, Fact, Happenings, Stamped};
+use granary::cluster::{Cluster, Fact, Happenings, NodeView, Stamped};
 use granary::explain::explain;
+use granary::explain::facts::{Committed, Facts};
 use granary::ids::NodeId;
-use granary::node::{Event, Tally};
+use granary::log::LogPosition;
+use granary::node::event::CommitCause;
+use granary::node::{Event, Role, RuleName, Tally};
 use granary::play::names::NamesInUse;
 use granary::play::{Instruction, Run, parse_line};
 use granary::transport::{MessageKind, MessageNumber};
@@ -135,4 +140,84 @@ pub fn votes_for(run: &Run, tally: Tally) -> Ids {
         }
     }
     votes
+}
+
+/// The index and the leader's term of a commit that a leader has counted.
+fn counted(event: &Stamped) -> Option<LogPosition> {
+    match event.fact {
+        Fact::Node(Event::Commit { to, by: CommitCause::Counted { current, .. }, .. }) => {
+            Some(LogPosition { index: to, term: current })
+        }
+        _ => None,
+    }
+}
+
+/// No leader commits an entry that does not exist yet, although a client keeps writing.
+pub fn commits_nothing_new(run: &Run) -> Verdict {
+    let (view, mut copy) = (run.view(), run.view().fork());
+    // These count copies that do not exist, or servers twice.
+    let miscounts = [RuleName::VotesCountedOnce, RuleName::MatchStartsUnknown];
+    if view.rules().off().any(|rule| miscounts.contains(&rule)) {
+        return Ok(());
+    }
+    let last = view.nodes().map(|node| node.log().last_index()).max().unwrap_or_default();
+    let write = Request::Set { key: b"x"[..].into(), value: b"1"[..].into() };
+    for _ in 0..4 {
+        done(&mut copy, &Action::Submit(Asked::Leader, write.clone()));
+        let happened = done(&mut copy, &Action::Tick(20));
+        let new = happened.iter().filter_map(counted).find(|commit| commit.index > last);
+        demand!(new.is_none(), "{new:?} is committed");
+    }
+    Ok(())
+}
+
+/// Where no server leads and only links and processes are at fault, one is elected, or the quorum is seen to be gone.
+pub fn gets_a_leader(run: &Run) -> Verdict {
+    let (view, mut copy) = (run.view(), run.view().fork());
+    let is_sound = |node: NodeView<'_>| node.syncs() && node.clock_rate() == 1000;
+    let network = view.network();
+    let is_hindered = network.losses().next().is_some() || network.holds().next().is_some();
+    if view.leader().is_some()
+        || is_hindered
+        || !view.rules().all_hold()
+        || !view.nodes().all(is_sound)
+    {
+        return Ok(());
+    }
+    for setting in [
+        Setting::Loss(0),
+        Setting::Delay(1, 1),
+        Setting::Sync(0),
+        Setting::Election(Some((10, 30))),
+    ] {
+        done(&mut copy, &Action::Set(setting));
+    }
+    let is_settled = |_| {
+        let happened = done(&mut copy, &Action::Tick(10));
+        happened.iter().any(|event| matches!(event.fact, Fact::Node(Event::Leader { .. })))
+            || Facts::of(copy.view(), Committed::default()).has_no_quorum()
+    };
+    demand!((0..200).any(is_settled), "no leader is elected");
+    Ok(())
+}
+
+/// No leader of an older term than this one commits the entry.
+pub fn depends_on(run: &Run, entry: LogPosition, leader: NodeId) -> Verdict {
+    let view = run.view();
+    let term = view.node(leader).expect("it leads").hard_state().term;
+    let is_older = |node: &NodeView<'_>| {
+        node.role() == Some(Role::Leader)
+            && node.hard_state().term < term
+            && node.log().term_at(entry.index) == Some(entry.term)
+    };
+    for older in view.nodes().filter(is_older).filter(|_| view.rules().all_hold()) {
+        let commits = |event: &Stamped| {
+            let is_it =
+                |at: LogPosition| at.term == older.hard_state().term && at.index >= entry.index;
+            counted(event).is_some_and(is_it)
+        };
+        let happened = done(&mut view.fork(), &Action::Tick(30));
+        demand!(!happened.iter().any(commits), "{} commits it", older.id());
+    }
+    Ok(())
 }

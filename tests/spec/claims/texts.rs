@@ -3,7 +3,8 @@
 use super::super::state::Verdict;
 use granary::explain::claim::Claim;
 use granary::explain::standing::{Membership, Timer};
-use granary::node::Tally;
+use granary::explain::why::Answer;
+use granary::node::{RuleName, Rules, Tally};
 
 /// A phrase, and the claim that must have been made wherever it is shown.
 type Backing = (&'static str, fn(&Claim) -> bool);
@@ -18,9 +19,16 @@ const PHRASES: &[Backing] = &[
     ("\"steps down", |it| matches!(it, Claim::StepsDown(..))),
     ("steps down as leader", |it| matches!(it, Claim::Happens { .. })),
     ("steps down in", |_| false),
-    ("NO QUORUM", |it| matches!(it, Claim::BestReach(best) if !best.is_enough())),
+    ("NO QUORUM", |it| matches!(it, Claim::NoQuorum(true))),
     ("and is committed once", |it| matches!(it, Claim::CommitsWith { .. })),
-    ("the same everywhere", |it| matches!(it, Claim::StoresDiffer(..))),
+    (
+        "the same everywhere",
+        |it| matches!(it, Claim::StoresDiffer(_, differing, ..) if differing.is_empty()),
+    ),
+    ("counts already", |it| matches!(it, Claim::InForce(.., true))),
+    ("does not count yet", |it| matches!(it, Claim::InForce(.., false))),
+    ("never committed", |it| matches!(it, Claim::Committed(_, false))),
+    ("more cop", |it| matches!(it, Claim::Copies(_, copies) if !copies.is_enough())),
     ("nothing new happens", |it| matches!(it, Claim::Quiet(_))),
 ];
 
@@ -32,6 +40,14 @@ const NEVER: &[&str] = &[
     "still hears",
     "still in flight to",
     " in 0 ticks",
+    ",  ",
+    "snapshot up to #0",
+];
+
+/// What no answer may say together: that a leader waits for a commit, and then why the entry is committed.
+const NEVER_BOTH: &[[&str; 2]] = &[
+    ["until an entry from term", "is committed, and is on"],
+    ["has not committed", "is committed, and is on"],
 ];
 
 pub fn is_backed(text: &str, claims: &[Claim]) -> Verdict {
@@ -57,6 +73,8 @@ pub fn is_backed(text: &str, claims: &[Claim]) -> Verdict {
 pub fn is_sane(text: &str) -> Verdict {
     let found = NEVER.iter().find(|phrase| text.contains(**phrase));
     demand!(found.is_none(), "it says {found:?}");
+    let found = NEVER_BOTH.iter().find(|both| both.iter().all(|phrase| text.contains(phrase)));
+    demand!(found.is_none(), "it says {found:?}");
     Ok(())
 }
 
@@ -73,4 +91,24 @@ fn tally_of(claim: &Claim) -> Option<Tally> {
         | Claim::InHigherTerm(tally) => Some(tally),
         _ => None,
     }
+}
+
+/// The paper is cited only for a real majority, and a rule that is off now is not blamed for what happened before.
+pub fn cites_rightly(answer: &Answer, claims: &[Claim], rules: Rules) -> Verdict {
+    for reason in answer.reasons.iter().filter(|reason| !reason.says_off) {
+        let (Some(rule), text) = (reason.rule, &reason.text) else { continue };
+        let has_won = text.contains("it won with");
+        if !rules.holds(rule.name) {
+            demand!(!has_won && !text.contains("at tick "), "{} was on for `{text}`", rule.word);
+        } else if rule.name == RuleName::Majority && !text.contains("at tick ") {
+            let shown =
+                claims.iter().filter_map(tally_of).filter(|it| text.contains(&it.to_string()));
+            let is_majority = |it: Tally| {
+                it.needed() == it.voters().len() / 2 + 1 && (it.is_enough() || !has_won)
+            };
+            let verdicts: Vec<_> = shown.map(is_majority).collect();
+            demand!(verdicts.is_empty() || verdicts.contains(&true), "no majority in `{text}`");
+        }
+    }
+    Ok(())
 }

@@ -215,6 +215,14 @@ impl Truth {
         self.committed.get(place).is_some_and(|entry| entry.term == at.term.0)
     }
 
+    /// Whether the last committed configuration names a server.
+    pub fn is_committed_member(&self, node: NodeId) -> bool {
+        let Some((voters, learners)) = named(&self.committed) else {
+            return self.server(NodeId(1)).everyone.contains(&node.0) && self.follows;
+        };
+        voters.contains(&node.0) || learners.contains(&node.0)
+    }
+
     /// Whether a server's log is behind the committed one.
     pub fn lacks_committed(&self, s: &Server) -> bool {
         (image(s).last_term(), image(s).last_index()) < (self.top.1, self.top.0)

@@ -113,7 +113,7 @@ pub fn grant_vote(rules: Rules, facts: VoteFacts) -> Result<(), VoteDenial> {
 }
 
 /// The comparison of logs (`candidate-up-to-date`, `last-term-first`, `equal-logs-suffice`).
-pub(super) fn is_up_to_date(rules: Rules, theirs: LogPosition, mine: LogPosition) -> bool {
+pub(crate) fn is_up_to_date(rules: Rules, theirs: LogPosition, mine: LogPosition) -> bool {
     if !rules.holds(RuleName::CandidateUpToDate) {
         return true;
     }

@@ -176,7 +176,7 @@ fn refusal(why: Refusal) -> String {
             "only a leader takes commands, and it knows of no leader".to_owned()
         }
         Refusal::Transferring(to) => {
-            format!("it is handing over to {to}, which must be able to catch up")
+            format!("it is handing over to {to}, and takes no requests until that is over")
         }
         Refusal::Outdated(last) => format!(
             "the client's later command {last} is already done, so this one is outdated and is not applied"

@@ -21,6 +21,10 @@ use crate::transport::Message;
 
 pub(super) fn answer(cx: &AnswerContext<'_>, index: Index, of: Option<NodeId>) -> Answer {
     let mut answer = Answer::to(format!("why is #{index} not committed?"));
+    if index == Index::ZERO {
+        answer.because("there is no #0: a log begins at #1");
+        return answer;
+    }
     let Some((owner, entry)) = entry(cx, index, of) else {
         return no_entry(cx, index, of, answer);
     };
@@ -71,6 +75,17 @@ pub(super) fn answer(cx: &AnswerContext<'_>, index: Index, of: Option<NodeId>) -
         Open::Counting { leader, with } => counting(cx, leader, (entry, with), &mut answer),
     }
     advise(cx, entry, &mut answer);
+    answer
+}
+
+/// What a leader lacks to commit its next entry itself, whatever other servers know of that entry.
+pub(super) fn answer_for_leader(cx: &AnswerContext<'_>, leader: NodeView<'_>) -> Answer {
+    let mut answer = Answer::default();
+    let Some(entry) = leader.log().entry(leader.commit_index().next()) else { return answer };
+    match cx.facts.counted_with(leader, entry) {
+        Some(with) => counting(cx, leader, (entry, with), &mut answer),
+        None => older_term(cx, leader, entry, &mut answer),
+    }
     answer
 }
 
@@ -166,7 +181,7 @@ fn committed(cx: &AnswerContext<'_>, entry: Entry<'_>, answer: &mut Answer) {
         let explained = explain(event);
         let text =
             format!("{}, at tick {}: {}", explained.sentence(), event.tick, explained.because);
-        answer.by_event(&explained, text);
+        answer.by_event(cx, &explained, text);
     }
     let known = cx.facts.know_commit_of(entry);
     answer.because(match known.len() {
@@ -183,11 +198,19 @@ fn committed(cx: &AnswerContext<'_>, entry: Entry<'_>, answer: &mut Answer) {
 
 /// Adds a reason if no server reaches a majority.
 pub(super) fn no_majority(cx: &AnswerContext<'_>, answer: &mut Answer) {
-    let best = cx.facts.best_reach();
-    if best.is_enough() {
+    if !cx.facts.has_no_quorum() {
         return;
     }
-    let text = match (best.counted().is_empty(), cx.facts.is_everyone(best)) {
+    let (best, unelectable) = (cx.facts.best_reach(), cx.facts.reach.unelectable());
+    if !unelectable.is_empty() {
+        let names = nodes(unelectable);
+        let text = format!(
+            "{names} cannot be elected now: too many of the voters in reach have newer logs"
+        );
+        answer.by_rule(RuleName::CandidateUpToDate, text);
+    }
+    let is_simple = cx.facts.is_everyone(best) && unelectable.is_empty();
+    let text = match (best.counted().is_empty(), is_simple) {
         (true, _) => "no server that could lead reaches a voter".to_owned(),
         (_, true) => {
             format!("no server reaches more than {best}, and a leader needs {}", best.needed())
@@ -198,7 +221,7 @@ pub(super) fn no_majority(cx: &AnswerContext<'_>, answer: &mut Answer) {
             format!("no server that could lead reaches a majority: {needs}")
         }
     };
-    answer.by_rule(RuleName::Majority, text);
+    answer.by_count(cx, text);
 }
 
 /// The leader has the entry, but none from its own term after it.
@@ -231,19 +254,30 @@ fn counting(
         answer.by_rule(RuleName::CommitOwnTermOnly, text);
     }
     let (copies, known) = (cx.facts.copies(with, Some(leader)), cx.facts.acknowledged(leader, own));
-    let (on, needed) =
-        (format!("#{own} is on {}", cx.facts.listed(copies, "disks")), copies.needed());
-    if copies.is_enough() {
-        let text = format!("{on}, which is enough, but {id} knows of {known} so far");
-        answer.by_rule(RuleName::Majority, text);
-    } else {
-        answer.by_rule(RuleName::Majority, format!("{on}, and {id} needs {needed}"));
-        answer.missing(count(copies.missing() as u64, "more copy", "more copies"));
+    answer.by_count(cx, format!("#{own} {}", copies_clause(cx, leader, with)));
+    if !copies.is_enough() {
+        let more = count(copies.missing() as u64, "more copy", "more copies");
+        answer.missing(if own > index { format!("{more} of #{own}") } else { more });
     }
     for node in known.uncounted().iter().filter_map(|voter| cx.facts.view.node(voter)) {
         cx.facts.claim(|| Claim::LacksCopy { leader: id, voter: node.id(), index: own });
         answer.because(not_counted(cx, leader, node, with));
     }
+}
+
+/// `is on 1 of 3 disks (s1), and s1 needs 2`.
+pub(super) fn copies_clause(
+    cx: &AnswerContext<'_>,
+    leader: NodeView<'_>,
+    entry: Entry<'_>,
+) -> String {
+    let (id, copies) = (leader.id(), cx.facts.copies(entry, Some(leader)));
+    let on = format!("is on {}", cx.facts.listed(copies, "disks"));
+    if copies.is_enough() {
+        let known = cx.facts.acknowledged(leader, entry.index);
+        return format!("{on}, which is enough, but {id} knows of {known} so far");
+    }
+    format!("{on}, and {id} needs {}", copies.needed())
 }
 
 /// The reason that a leader does not count a server's copy of an entry.

@@ -77,7 +77,14 @@ fn leads(cx: &AnswerContext<'_>, node: NodeView<'_>, votes: Tally, answer: &mut 
     answer.question = format!("why does {id} lead?");
     let (won, needed) = (cx.facts.listed(votes, "votes"), votes.needed());
     let text = format!("{id} leads term {term}: it won with {won}, and needed {needed}");
-    answer.by_rule(RuleName::Majority, text);
+    if !votes.is_majority() {
+        answer.because(format!("{text}; {} was off", rule_off_at_election(cx, id)));
+    } else if cx.facts.view.rules().holds(cx.counting_rule()) {
+        answer.by_count(cx, text);
+    } else {
+        // What is off now had no part in it.
+        answer.because(text);
+    }
     for rival in cx.facts.view.nodes().filter(|it| it.role() == Some(Role::Leader)) {
         let (name, theirs) = (rival.id(), rival.hard_state().term);
         if theirs == term && name != id {
@@ -90,15 +97,26 @@ fn leads(cx: &AnswerContext<'_>, node: NodeView<'_>, votes: Tally, answer: &mut 
     if node.is_paused() {
         answer.because(format!("but {id} is {}", cx.facts.view.paused_word()));
     } else if let Some(lacks) = cx.lacks_majority(node) {
-        answer.by_rule(RuleName::Majority, format!("but {lacks} to commit anything new"));
+        answer.by_count(cx, format!("but {lacks} to commit anything new"));
     }
     let steps_down = does(id, EventKind::SteppedDown);
     if let Some(prediction) = cx.ahead.after(&[], &steps_down) {
         let explained = explain(&prediction.event);
         let text = format!("{}, {}", prediction.promised(cx, "tick"), explained.reason());
-        answer.by_event(&explained, format!("if nothing changes, {text}"));
+        answer.by_event(cx, &explained, format!("if nothing changes, {text}"));
     } else if cx.facts.is_stale_leader(node) {
         answer.advise(cx, &[], &steps_down);
+    }
+}
+
+/// The rule without which a server won although it had no majority; `a rule` where that is forgotten.
+fn rule_off_at_election(cx: &AnswerContext<'_>, leader: NodeId) -> &'static str {
+    let won = cx.last_at(leader, |fact| matches!(fact, Fact::Node(Event::Leader { .. })));
+    match won.and_then(|event| event.off) {
+        Some(rule @ (RuleName::Majority | RuleName::AliveOrNot | RuleName::VotesCountedOnce)) => {
+            rule.row().word
+        }
+        _ => "a rule",
     }
 }
 
@@ -148,7 +166,7 @@ pub(super) fn standing_for(
     }
     let has = cx.facts.listed(votes, "votes");
     (
-        RuleName::Majority,
+        cx.counting_rule(),
         format!("{id} is a candidate in term {term}: it has {has}, and needs {needed}"),
     )
 }

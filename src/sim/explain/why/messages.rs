@@ -22,7 +22,7 @@ pub(super) fn answer(cx: &AnswerContext<'_>, number: MessageNumber) -> Answer {
     if let Some(prediction) = cx.ahead.after(&[&Suggestion::deliver(number)], &leads_to) {
         let explained = explain(&prediction.event);
         let text = format!("if it arrived now: {}, {}", explained.sentence(), explained.reason());
-        answer.by_event(&explained, text);
+        answer.by_event(cx, &explained, text);
     }
     let arrives = |event: &Stamped, _: ClusterView<'_>| matches!(event.fact, Fact::Delivered { number: arrived, .. } if arrived == number);
     answer.advise(cx, &[Suggestion::deliver(number)], &arrives);

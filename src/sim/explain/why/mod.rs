@@ -107,6 +107,13 @@ pub(crate) struct AnswerContext<'a> {
 }
 
 impl AnswerContext<'_> {
+    /// The rule to cite for how many are needed: one that is off and changes that, if there is one.
+    fn counting_rule(&self) -> RuleName {
+        let mut rules =
+            [RuleName::Majority, RuleName::AliveOrNot, RuleName::OnlyVotersCount].into_iter();
+        rules.find(|rule| !self.facts.view.rules().holds(*rule)).unwrap_or(RuleName::Majority)
+    }
+
     /// The newest matching event at a server.
     fn last_at(&self, node: NodeId, wanted: impl Fn(&Fact) -> bool) -> Option<&Stamped> {
         self.past.last_of(&|event| event.node == Some(node) && wanted(&event.fact))
@@ -169,8 +176,25 @@ impl Answer {
         self
     }
 
-    pub(crate) fn by_event(&mut self, explained: &Explained, text: impl Into<String>) {
-        self.reasons.push(Reason::of_event(explained, text));
+    /// Adds a reason that says how many are needed now.
+    pub(crate) fn by_count(
+        &mut self,
+        cx: &AnswerContext<'_>,
+        text: impl Into<String>,
+    ) -> &mut Self {
+        self.by_rule(cx.counting_rule(), text)
+    }
+
+    /// Adds the reason of an event. A rule that has been switched off since had no part in it.
+    pub(crate) fn by_event(
+        &mut self,
+        cx: &AnswerContext<'_>,
+        explained: &Explained,
+        text: impl Into<String>,
+    ) {
+        let reason = Reason::of_event(explained, text);
+        let holds = |rule: &&Rule| explained.off || cx.facts.view.rules().holds(rule.name);
+        self.reasons.push(Reason { rule: reason.rule.filter(holds), ..reason });
     }
 
     pub(crate) fn missing(&mut self, text: impl Into<String>) -> &mut Self {

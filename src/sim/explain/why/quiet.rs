@@ -1,7 +1,7 @@
 //! Answers about an idle cluster: the next event to come, servers that are not running, held messages, or no work left.
 
 use super::ahead::{Suggestion, does, electable};
-use super::commits::no_majority;
+use super::commits::{answer_for_leader, no_majority};
 use super::{Answer, AnswerContext, waiting};
 use crate::cluster::NodeView;
 use crate::cluster::event::{Fact, Stamped};
@@ -69,7 +69,8 @@ fn with_leader(cx: &AnswerContext<'_>, leader: NodeView<'_>, answer: &mut Answer
         let mut why = super::commits::answer(cx, next, Some(id));
         answer.because(format!("{id} leads term {term}, and has not committed #{next}"));
         answer.next.append(&mut why.next);
-        return answer.include(why);
+        let is_committed = leader.log().entry(next).is_some_and(|it| cx.facts.is_committed(it));
+        return answer.include(if is_committed { answer_for_leader(cx, leader) } else { why });
     }
     answer.because(waiting::is_idle(leader));
     let mut is_asked = cx.facts.view.load().is_some();

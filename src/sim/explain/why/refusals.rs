@@ -19,7 +19,7 @@ pub(super) fn answer(cx: &AnswerContext<'_>, node: NodeView<'_>, answer: &mut An
     };
     let explained = explain(event);
     let text = format!("at tick {}: {id} {}: {}", event.tick, explained.what, explained.because);
-    answer.by_event(&explained, text);
+    answer.by_event(cx, &explained, text);
     if let Some(rule) = explained.rule {
         let off = if cx.facts.view.rules().holds(rule.name) { "" } else { ", which is off now," };
         answer.because(format!("the rule {}{off} says: {}", rule.word, rule.sentence));

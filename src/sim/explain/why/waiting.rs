@@ -52,7 +52,7 @@ pub(super) fn answer(cx: &AnswerContext<'_>, node: NodeView<'_>, answer: &mut An
     if raft.role() == Role::Leader || raft.may_campaign().is_ok() {
         needed = NodeSet::EMPTY;
         if let Some(lacks) = cx.lacks_majority(node) {
-            answer.by_rule(RuleName::Majority, lacks);
+            answer.by_count(cx, lacks);
             needed = cx.facts.reached(node).uncounted();
         }
     }
@@ -84,21 +84,18 @@ fn leader(cx: &AnswerContext<'_>, node: NodeView<'_>, answer: &mut Answer) {
         return;
     };
     let waits = format!("{id} leads term {term} and is waiting to commit #{next}");
-    let copies = |entry| {
-        let copies = cx.facts.copies(entry, Some(node));
-        format!("is on {}, and {id} needs {}", cx.facts.listed(copies, "disks"), copies.needed())
-    };
-    if entry.term < term && cx.facts.view.rules().holds(RuleName::CommitOwnTermOnly) {
+    let with = cx.facts.counted_with(node, entry);
+    if with == Some(entry) {
+        answer.by_count(cx, format!("{waits}: it {}", commits::copies_clause(cx, node, entry)));
+    } else {
         let old = entry.term;
         let text =
             format!("{waits}: it is from term {old}, and needs an entry from term {term} after it");
         answer.by_rule(RuleName::CommitOwnTermOnly, text);
-        let own = node.log().entry(node.log().first_of_run(node.log().last_index()));
-        if let Some(own) = own.filter(|own| own.term == term) {
-            answer.by_rule(RuleName::Majority, format!("its own #{} {}", own.index, copies(own)));
+        if let Some(own) = with {
+            let copies = commits::copies_clause(cx, node, own);
+            answer.by_count(cx, format!("its own #{} {copies}", own.index));
         }
-    } else {
-        answer.by_rule(RuleName::Majority, format!("{waits}: it {}", copies(entry)));
     }
     let window = cx.facts.view.setup().node.inflight_max;
     for to in node.members().all().iter() {
@@ -109,9 +106,8 @@ fn leader(cx: &AnswerContext<'_>, node: NodeView<'_>, answer: &mut Answer) {
             ));
         }
     }
-    let why = commits::answer(cx, next, Some(id));
-    answer.missing.extend(why.missing);
-    answer.next.extend(why.next);
+    answer.missing.extend(commits::answer_for_leader(cx, node).missing);
+    answer.next.extend(commits::answer(cx, next, Some(id)).next);
 }
 
 /// Reports a leadership transfer in progress, during which the leader refuses requests. Returns whether there is one.
@@ -227,7 +223,7 @@ fn read_waits(cx: &AnswerContext<'_>, node: NodeView<'_>, request: RequestId, an
     }
     let place = node.reads().position(|waits| waits == request).unwrap_or_default();
     match node.raft().and_then(|raft| raft.read_hold(place)) {
-        Some(ReadHold::OwnTerm { term, commit }) => {
+        Some(ReadHold::OwnTerm { term, .. }) => {
             let text = format!(
                 "{request} is waiting at {id} until an entry from term {term} is committed: before that, {id} may not know of every committed entry"
             );
@@ -236,7 +232,7 @@ fn read_waits(cx: &AnswerContext<'_>, node: NodeView<'_>, request: RequestId, an
                 answer.missing(format!("an entry from term {term}"));
                 return;
             }
-            answer.include(commits::answer(cx, commit.next(), Some(id)));
+            answer.include(commits::answer_for_leader(cx, node));
         }
         Some(ReadHold::Round { round, .. }) => {
             let Some(replies) = cx.facts.replies(node, round) else { return };
