@@ -321,3 +321,18 @@ fn clearing_events_frees_what_they_own() {
     happenings.clear();
     assert_eq!((Arc::strong_count(&key), happenings.events.len()), (1, 0));
 }
+
+#[test]
+fn every_kind_of_request_is_held_to_the_limits_on_keys_and_values() {
+    use granary::command::{KEY_BYTES_MAX, Serial, VALUE_BYTES_MAX};
+    let key: Arc<[u8]> = vec![b'k'; KEY_BYTES_MAX + 1].into();
+    let value = vec![b'v'; VALUE_BYTES_MAX + 1].into();
+    let what = Arc::new(Request::Set { key: b"x"[..].into(), value });
+    let numbered = Request::Numbered { serial: Serial { client: 1, number: 1 }, what };
+    for request in [Request::Read { key: Arc::clone(&key) }, Request::Peek { key }, numbered] {
+        let submit = Action::Submit(Asked::Leader, request);
+        let mut cluster = Cluster::new(Setup::default());
+        let refusal = cluster.act(&submit, &mut Happenings::default()).expect_err("it is too long");
+        assert!(refusal.to_string().contains("the length of the"), "{refusal}");
+    }
+}

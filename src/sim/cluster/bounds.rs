@@ -7,7 +7,7 @@ use super::action::{NetworkAction, NodeAction, Request};
 use super::event::{ArmedCrash, Setting};
 use super::settings::{BURST_MAX, NetworkSettings, Setup};
 use super::step::Step;
-use crate::command::{KEY_BYTES_MAX, VALUE_BYTES_MAX};
+use crate::command::{Command, KEY_BYTES_MAX, VALUE_BYTES_MAX};
 use crate::ids::NODES_MAX;
 use crate::log::addresses::ADDRESS_BYTES_MAX;
 use crate::node::NodeSettings;
@@ -116,10 +116,13 @@ fn check_request(request: &Request) -> Result<(), OutOfBounds> {
     if let Request::Together(requests) = request {
         return requests.iter().try_for_each(check_request);
     }
-    let Some(command) = request.as_command() else {
+    let Some(key) = request.key() else {
         return Ok(());
     };
-    check("the length of the key", command.key().len() as u64, 1..=KEY_BYTES_MAX as u64)?;
-    let value = if let Request::Set { value, .. } = request { value.len() } else { 0 };
+    check("the length of the key", key.len() as u64, 1..=KEY_BYTES_MAX as u64)?;
+    let value = match request.as_command() {
+        Some(Command::Set { value, .. }) => value.len(),
+        _ => 0,
+    };
     check("the length of the value", value as u64, 0..=VALUE_BYTES_MAX as u64)
 }

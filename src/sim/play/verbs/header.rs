@@ -25,7 +25,7 @@ pub(super) const VERBS: &[Verb] = &[
         "Runs the servers as an earlier release did; every saved run names its own.",
         "behaviour 1", Form::Header(header::behaviour)),
     verb("set", &["set SETTING VALUE"],
-        "Changes a setting: election, delay, loss, duplicate, sync and noop at any time, the others in the header.",
+        "Changes a setting: election, delay, loss, duplicate, sync, noop and burst at any time, the others in the header.",
         "set loss 20", Form::Both(header::set, takes!(
             |setting: SETTING| Instruction::Act { action: Action::Set(setting), name: None }))),
     verb("preset", &["preset NODES [term=T] [vote=s1] [log=[..]] [commit=N]"],
