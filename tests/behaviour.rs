@@ -1,12 +1,12 @@
 //! Behaviour versions: files from an earlier release replay as they ran, and everything else gets the latest behaviour.
 
 use granary::check::Invariant;
-use granary::fuzz::{Alarm, Goal, Options, Sought, run_seed};
+use granary::fuzz::{Alarm, FuzzOptions, LivenessGoal, StopCondition, run_seed};
 use granary::node::{Behaviour, RuleName, Rules};
 use granary::play::parse_play;
-use granary::simulation::journal::{MAGIC, whole_text};
-use granary::simulation::saving::play_text;
-use granary::simulation::{BUDGET, NoObserver, Simulation, Verdict, run_play};
+use granary::session::saved::journal::{MAGIC, whole_text};
+use granary::session::saved::saving::play_text;
+use granary::session::{BUDGET, NoObserver, Simulation, Verdict, run_play};
 
 /// The first behaviour promotes a learner that is down, which leaves two voters.
 const PROMOTION: &str = "elect s1\nlearner s2\ncrash s2\npromote s2\n";
@@ -68,16 +68,17 @@ fn sessions_and_saved_runs_name_their_behaviour() {
 
 /// Whether a seed raises an alarm under the first behaviour, and under the latest.
 fn raised(alarm: Alarm, rules: Rules, seed: u64) -> [bool; 2] {
-    let sought = Sought::OneOf(vec![alarm]);
+    let sought = StopCondition::OneOf(vec![alarm]);
     [Behaviour::FIRST, Behaviour::LATEST].map(|behaviour| {
-        let options = Options { rules: rules.with_behaviour(behaviour), ..Options::default() };
+        let options =
+            FuzzOptions { rules: rules.with_behaviour(behaviour), ..FuzzOptions::default() };
         run_seed(seed, &options, &sought).ending.alarm(&sought).is_some()
     })
 }
 
 #[test]
 fn fuzz_notices_a_request_that_is_never_answered() {
-    assert_eq!(raised(Alarm::Missed(Goal::Answers), Rules::ALL, 84), [true, false]);
+    assert_eq!(raised(Alarm::Missed(LivenessGoal::Answers), Rules::ALL, 84), [true, false]);
 }
 
 #[test]

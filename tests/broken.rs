@@ -2,16 +2,16 @@
 //!
 //! `tests/score` and `tests/spec` check which violations follow, and how soon they are detected.
 
-use granary::cluster::action::{Action, NodeAction, Nodes};
-use granary::cluster::{Cluster, Happenings, Setup};
+use granary::cluster::action::{Action, NodeAction, NodeSelector};
+use granary::cluster::{Cluster, EventBuffer, Setup};
 use granary::explain::explain;
 use granary::explain::lines::json_line;
-use granary::fuzz::{Case, Ending, Options, Sought, run_case, run_seed};
+use granary::fuzz::{Case, FuzzOptions, RunResult, StopCondition, run_case, run_seed};
 use granary::ids::NodeId;
 use granary::node::{RULES, RuleName, Rules};
 use granary::play::parse_play;
 use granary::rng::{Purpose, SeededRng};
-use granary::simulation::{BUDGET, NoObserver, Verdict, run_play, shipped_play};
+use granary::session::{BUDGET, NoObserver, Verdict, run_play, shipped_play};
 
 /// Random runs by default, each with different rules off.
 const SEEDS: u64 = 500;
@@ -51,15 +51,19 @@ fn elections_work_while_votes_or_terms_are_not_saved() {
                 sync_ticks,
                 ..Setup::default()
             });
-            let mut happenings = Happenings::default();
+            let mut happenings = EventBuffer::default();
             for round in 0..5 {
                 act(&mut cluster, &Action::Tick(200), &mut happenings);
                 let leader = cluster.leader().expect("someone leads without the rule");
-                let crash = Action::Node(Nodes::These(vec![leader]), NodeAction::Crash);
+                let crash = Action::Node(NodeSelector::These(vec![leader]), NodeAction::Crash);
                 act(&mut cluster, &crash, &mut happenings);
                 act(&mut cluster, &Action::Tick(200), &mut happenings);
                 assert!(cluster.leader().is_some(), "{rule}, round {round}");
-                act(&mut cluster, &Action::Node(Nodes::All, NodeAction::Restart), &mut happenings);
+                act(
+                    &mut cluster,
+                    &Action::Node(NodeSelector::All, NodeAction::Restart),
+                    &mut happenings,
+                );
             }
         }
     }
@@ -68,20 +72,20 @@ fn elections_work_while_votes_or_terms_are_not_saved() {
 #[test]
 fn a_mended_rule_applies_again_on_every_server() {
     let mut cluster = Cluster::new(Setup::default());
-    let mut happenings = Happenings::default();
+    let mut happenings = EventBuffer::default();
     for in_force in [false, true] {
         let set = Action::SetRule(RuleName::Majority, in_force);
         act(&mut cluster, &set, &mut happenings);
-        let all = Nodes::All;
+        let all = NodeSelector::All;
         act(&mut cluster, &Action::Node(all.clone(), NodeAction::Crash), &mut happenings);
         act(&mut cluster, &Action::Node(all, NodeAction::Restart), &mut happenings);
         let holds = cluster.view().rules().holds(RuleName::Majority);
         assert_eq!(holds, in_force);
-        let two = Nodes::These(vec![NodeId(3), NodeId(4), NodeId(5)]);
+        let two = NodeSelector::These(vec![NodeId(3), NodeId(4), NodeId(5)]);
         act(&mut cluster, &Action::Node(two, NodeAction::Crash), &mut happenings);
         act(&mut cluster, &Action::Tick(300), &mut happenings);
         assert_eq!(cluster.leader().is_some(), !in_force, "two of five lead");
-        act(&mut cluster, &Action::Node(Nodes::All, NodeAction::Restart), &mut happenings);
+        act(&mut cluster, &Action::Node(NodeSelector::All, NodeAction::Restart), &mut happenings);
     }
 }
 
@@ -111,16 +115,16 @@ fn cases(seeds: u64) -> Vec<Case> {
 }
 
 fn case(seed: u64) -> Case {
-    let options = Options { ticks: Some(TICKS), ..Options::default() };
-    Case { convergence: None, ..run_seed(seed, &options, &Sought::Any).case }
+    let options = FuzzOptions { ticks: Some(TICKS), ..FuzzOptions::default() };
+    Case { convergence: None, ..run_seed(seed, &options, &StopCondition::Any).case }
 }
 
 /// Replays a case under `rules`, ignoring alarms. For some seeds, it also renders every event as a sentence and as JSON.
-fn run(case: &Case, rules: Rules) -> Ending {
+fn run(case: &Case, rules: Rules) -> RunResult {
     let case = Case { setup: Setup { rules, ..case.setup.clone() }, ..case.clone() };
     if case.setup.seed.is_multiple_of(TOLD_EVERY) {
         let mut cluster = Cluster::new(case.setup.clone());
-        let mut happenings = Happenings::default();
+        let mut happenings = EventBuffer::default();
         for action in &case.fault_actions {
             act(&mut cluster, action, &mut happenings);
             for stamped in happenings.events.drain(..) {
@@ -131,10 +135,10 @@ fn run(case: &Case, rules: Rules) -> Ending {
             }
         }
     }
-    run_case(&case, &Sought::OneOf(Vec::new()))
+    run_case(&case, &StopCondition::OneOf(Vec::new()))
 }
 
 /// Runs an action, and ignores it if it is impossible.
-fn act(cluster: &mut Cluster, action: &Action, happenings: &mut Happenings) {
+fn act(cluster: &mut Cluster, action: &Action, happenings: &mut EventBuffer) {
     let _ = cluster.act(action, happenings);
 }

@@ -2,9 +2,9 @@
 //!
 //! `tests/browser/same.js` repeats the first test in WebAssembly, and `tests/browser/student.js` uses the real page.
 
-use granary::simulation::all_shipped;
-use granary::tui::browser::{Browser, Opening, Page, open};
-use granary::tui::svg::Paper;
+use granary::session::all_shipped;
+use granary::tui::browser::{Browser, PageOptions, WebPage, open};
+use granary::tui::svg::DefaultColors;
 use granary::tui::window::Window;
 use serde_json::json;
 use std::cell::RefCell;
@@ -60,7 +60,7 @@ impl TestPage {
     }
 }
 
-impl Page for TestPage {
+impl WebPage for TestPage {
     /// Each reading advances the clock.
     fn now(&self) -> u64 {
         let mut told = self.0.borrow_mut();
@@ -68,7 +68,7 @@ impl Page for TestPage {
         told.now
     }
 
-    fn draw(&mut self, paper: Paper, changes: &str) {
+    fn draw(&mut self, paper: DefaultColors, changes: &str) {
         let paper = [paper.ground, paper.ink].concat();
         self.tell(&["draw", &paper, changes]).screen.process(changes.as_bytes());
     }
@@ -118,7 +118,7 @@ impl Tab {
     }
 
     fn load(address: &str, run: &str, page: TestPage) -> Self {
-        let window = open(&Opening { address, run, size: SIZE }, page.clone());
+        let window = open(&PageOptions { address, run, size: SIZE }, page.clone());
         let mut tab = Self { window, page };
         tab.press(&[""]);
         tab
@@ -171,7 +171,7 @@ fn every_play_opens_on_a_page() {
     let mut plays = Vec::new();
     for play in all_shipped() {
         let page = TestPage::default();
-        let window = open(&Opening { address: play.name, run: "", size: SIZE }, page.clone());
+        let window = open(&PageOptions { address: play.name, run: "", size: SIZE }, page.clone());
         Tab { window, page: page.clone() }.press(&KEYS);
         let told = page.0.borrow();
         assert!(told.calls.len() > 1000, "{} shows nothing", play.name);

@@ -1,13 +1,13 @@
 //! The `Cluster` API: actions in, events and views out. A clone is a fork, and the same seed gives the same run.
 
 use granary::cluster::action::{
-    Action, Asked, Damage, Link, MessageAction, MessageChoice, NetworkAction, NodeAction, Nodes,
-    Pick, Request, Traffic,
+    Action, Damage, Link, MessageAction, MessageChoice, MessageFilter, NetworkAction, NodeAction,
+    NodeSelector, Pick, Request, RequestTarget,
 };
 use granary::cluster::event::{ArmedCrash, Setting};
 use granary::cluster::settings::NetworkSettings;
 use granary::cluster::{
-    ActionError, Cluster, Fact, Happenings, NodeView, Plan, Setup, Stamped, StepError,
+    ActionError, Cluster, ClusterEvent, EventBuffer, Fact, NodeView, Plan, Setup, StepError,
 };
 use granary::hash::{Mixer, WordHasher};
 use granary::ids::{Index, NodeId, Term, Tick};
@@ -16,8 +16,8 @@ use std::collections::HashSet;
 use std::hash::{Hash, Hasher};
 use std::sync::Arc;
 
-fn run(cluster: &mut Cluster, actions: &[Action]) -> Vec<Stamped> {
-    let mut happenings = Happenings::default();
+fn run(cluster: &mut Cluster, actions: &[Action]) -> Vec<ClusterEvent> {
+    let mut happenings = EventBuffer::default();
     for action in actions {
         cluster.act(action, &mut happenings).expect("the action can be carried out");
     }
@@ -26,13 +26,13 @@ fn run(cluster: &mut Cluster, actions: &[Action]) -> Vec<Stamped> {
 
 fn set(key: &str, value: &str) -> Action {
     Action::Submit(
-        Asked::Leader,
+        RequestTarget::Leader,
         Request::Set { key: key.as_bytes().into(), value: value.as_bytes().into() },
     )
 }
 
-fn only(node: u64) -> Nodes {
-    Nodes::These(vec![NodeId(node)])
+fn only(node: u64) -> NodeSelector {
+    NodeSelector::These(vec![NodeId(node)])
 }
 
 fn busy_actions() -> Vec<Action> {
@@ -44,9 +44,9 @@ fn busy_actions() -> Vec<Action> {
         Action::Set(Setting::Delay(1, 5)),
         Action::Load(Some(2)),
         Action::Tick(60),
-        Action::Node(Nodes::Leader, NodeAction::Crash),
+        Action::Node(NodeSelector::Leader, NodeAction::Crash),
         Action::Step(200),
-        Action::Node(Nodes::All, NodeAction::Restart),
+        Action::Node(NodeSelector::All, NodeAction::Restart),
         Action::Set(Setting::Sync(2)),
         Action::Tick(100),
     ]
@@ -183,7 +183,7 @@ fn snapshots_keep_the_disk_size_bounded() {
 #[test]
 fn an_action_with_a_number_out_of_bounds_is_refused_and_changes_nothing() {
     let request = |key: &[u8], value: &[u8]| {
-        Action::Submit(Asked::Leader, Request::Set { key: key.into(), value: value.into() })
+        Action::Submit(RequestTarget::Leader, Request::Set { key: key.into(), value: value.into() })
     };
     let mut cluster = Cluster::new(Setup::default());
     run(&mut cluster, &[Action::Node(only(1), NodeAction::Elect), Action::Settle]);
@@ -202,7 +202,7 @@ fn an_action_with_a_number_out_of_bounds_is_refused_and_changes_nothing() {
         request(&[b'k'; 4097], b"1"),
         request(b"x", &vec![b'v'; (1 << 20) + 1]),
     ] {
-        let refused = cluster.act(&action, &mut Happenings::default());
+        let refused = cluster.act(&action, &mut EventBuffer::default());
         let is_told = matches!(refused, Err(ActionError::Step(StepError::OutOfBounds(_))));
         assert!(is_told, "{action:?}: {refused:?}");
         assert_eq!(cluster.state_hash(Clocks::Run), before, "{action:?}");
@@ -245,7 +245,7 @@ fn one_servers_clock_can_be_advanced_by_any_number_of_ticks() {
     let action = Action::Node(only(1), NodeAction::Tick(u64::MAX));
     let mut plan = Plan::new(&action, &cluster).expect("s1 is there");
     for _ in 0..100 {
-        plan.advance(&mut cluster, &mut Happenings::default()).expect("s1 is up");
+        plan.advance(&mut cluster, &mut EventBuffer::default()).expect("s1 is up");
     }
     assert!(cluster.view().node(NodeId(1)).expect("s1").hard_state().term > Term(1));
 }
@@ -279,7 +279,7 @@ fn every_fact_has_its_row_in_the_event_table() {
 #[test]
 fn the_due_tick_of_a_held_message_changes_the_hash_only_while_clocks_run() {
     let s1_to_s2 = Link { from: Some(NodeId(1)), to: Some(NodeId(2)) };
-    let traffic = Traffic { link: s1_to_s2, kind: None };
+    let traffic = MessageFilter { link: s1_to_s2, kind: None };
     let mut cluster = Cluster::new(Setup::default());
     run(&mut cluster, &[Action::Network(NetworkAction::Hold(traffic))]);
     run(&mut cluster, &[Action::Node(only(1), NodeAction::Elect), Action::Tick(10)]);
@@ -299,7 +299,7 @@ fn batched_requests_are_answered_singly_and_sent_in_one_append_per_follower() {
         key: format!("k{number}").as_bytes().into(),
         value: [b'v'].as_slice().into(),
     });
-    let together = Action::Submit(Asked::Leader, Request::Together(sets.collect()));
+    let together = Action::Submit(RequestTarget::Leader, Request::Together(sets.collect()));
     let events = run(&mut cluster, &[together, Action::Settle]);
     let all = |word: &'static str| events.iter().filter(move |event| event.fact.word() == word);
     let each =
@@ -312,8 +312,8 @@ fn batched_requests_are_answered_singly_and_sent_in_one_append_per_follower() {
 #[test]
 fn clearing_events_frees_what_they_own() {
     let key: Arc<[u8]> = b"x".as_slice().into();
-    let (mut cluster, mut happenings) = (Cluster::new(Setup::default()), Happenings::default());
-    let read = Action::Submit(Asked::Leader, Request::Get { key: Arc::clone(&key) });
+    let (mut cluster, mut happenings) = (Cluster::new(Setup::default()), EventBuffer::default());
+    let read = Action::Submit(RequestTarget::Leader, Request::Get { key: Arc::clone(&key) });
     for action in [read, Action::Tick(40)] {
         cluster.act(&action, &mut happenings).expect("the action can be carried out");
     }
@@ -330,9 +330,10 @@ fn every_kind_of_request_is_held_to_the_limits_on_keys_and_values() {
     let what = Arc::new(Request::Set { key: b"x"[..].into(), value });
     let numbered = Request::Numbered { serial: Serial { client: 1, number: 1 }, what };
     for request in [Request::Read { key: Arc::clone(&key) }, Request::Peek { key }, numbered] {
-        let submit = Action::Submit(Asked::Leader, request);
+        let submit = Action::Submit(RequestTarget::Leader, request);
         let mut cluster = Cluster::new(Setup::default());
-        let refusal = cluster.act(&submit, &mut Happenings::default()).expect_err("it is too long");
+        let refusal =
+            cluster.act(&submit, &mut EventBuffer::default()).expect_err("it is too long");
         assert!(refusal.to_string().contains("the length of the"), "{refusal}");
     }
 }

@@ -6,10 +6,10 @@
 //! to 3 million states, or as many as `GRANARY_STATES` says.
 
 use granary::check::{Checker, Invariant};
-use granary::cluster::{Cluster, ClusterView, Setup, Stamped};
+use granary::cluster::{Cluster, ClusterEvent, ClusterView, Setup};
 use granary::ids::NodeSet;
 use granary::node::{NodeSettings, RuleName, Rules};
-use granary::search::{ANY, Bounds, Goal, MoveKind, Moves, Walk, WalkStatus};
+use granary::search::{ANY, Bounds, BreadthFirstSearch, Goal, MoveKind, Moves, SearchStatus};
 
 /// Any violation on any move, including moves to states that were already seen.
 struct AnyViolation;
@@ -17,7 +17,7 @@ struct AnyViolation;
 impl Goal for AnyViolation {
     type Memory = Checker;
 
-    fn see(&self, checker: &mut Checker, view: ClusterView<'_>, events: &[Stamped]) {
+    fn see(&self, checker: &mut Checker, view: ClusterView<'_>, events: &[ClusterEvent]) {
         checker.observe(events, view);
     }
 
@@ -52,17 +52,22 @@ fn setup(nodes: u64, rules: Rules) -> Setup {
     }
 }
 
-fn walk(setup: Setup, moves: Moves, alike: NodeSet, states: usize) -> Walk<AnyViolation> {
+fn walk(
+    setup: Setup,
+    moves: Moves,
+    alike: NodeSet,
+    states: usize,
+) -> BreadthFirstSearch<AnyViolation> {
     let cluster = Cluster::new(setup);
     let checker = Checker::new(cluster.view());
-    let mut walk =
-        Walk::new(AnyViolation, cluster, checker, moves, states).with_symmetric_nodes(alike);
-    while walk.work(100_000) == WalkStatus::More {}
+    let mut walk = BreadthFirstSearch::new(AnyViolation, cluster, checker, moves, states)
+        .with_symmetric_nodes(alike);
+    while walk.work(100_000) == SearchStatus::More {}
     walk
 }
 
 /// The status, the number of states, and the greatest depth.
-fn end(walk: &Walk<AnyViolation>) -> (WalkStatus, usize, usize) {
+fn end(walk: &BreadthFirstSearch<AnyViolation>) -> (SearchStatus, usize, usize) {
     (walk.status(), walk.states(), walk.deepest())
 }
 
@@ -70,37 +75,37 @@ fn end(walk: &Walk<AnyViolation>) -> (WalkStatus, usize, usize) {
 fn invariants_hold_with_one_term_one_write_and_six_messages() {
     let moves = moves(1, 9, 6).with(MoveKind::Heartbeat, 0).with(MoveKind::Submit, 1);
     let up_to_names = walk(setup(3, Rules::ALL), moves.clone(), NodeSet::first(3), WHOLE);
-    assert_eq!(end(&up_to_names), (WalkStatus::Exhausted, 17_248, 22));
+    assert_eq!(end(&up_to_names), (SearchStatus::Exhausted, 17_248, 22));
     // The same without symmetry reduction, to show that it hides nothing.
     let each = walk(setup(3, Rules::ALL), moves, NodeSet::EMPTY, WHOLE);
-    assert_eq!(end(&each), (WalkStatus::Exhausted, 103_297, 22));
+    assert_eq!(end(&each), (SearchStatus::Exhausted, 103_297, 22));
 }
 
 #[test]
 fn invariants_hold_with_one_term_two_entries_and_eight_messages() {
     let moves = moves(1, 2, 8).with(MoveKind::Heartbeat, 0);
     let walk = walk(setup(3, Rules::ALL), moves, NodeSet::first(3), WHOLE);
-    assert_eq!(end(&walk), (WalkStatus::Exhausted, 19_752, 22));
+    assert_eq!(end(&walk), (SearchStatus::Exhausted, 19_752, 22));
 }
 
 #[test]
 fn invariants_hold_with_two_terms_two_entries_and_four_messages() {
     let moves = moves(2, 2, 4).with(MoveKind::Heartbeat, 0);
     let walk = walk(setup(3, Rules::ALL), moves, NodeSet::first(3), WHOLE);
-    assert_eq!(end(&walk), (WalkStatus::Exhausted, 40_628, 29));
+    assert_eq!(end(&walk), (SearchStatus::Exhausted, 40_628, 29));
 }
 
 #[test]
 fn invariants_hold_with_two_terms_two_entries_three_messages_and_heartbeats() {
     let walk = walk(setup(3, Rules::ALL), moves(2, 2, 3), NodeSet::first(3), WHOLE);
-    assert_eq!(end(&walk), (WalkStatus::Exhausted, 7889, 43));
+    assert_eq!(end(&walk), (SearchStatus::Exhausted, 7889, 43));
 }
 
 #[test]
 #[ignore = "takes a minute"]
 fn invariants_hold_with_two_terms_two_entries_four_messages_and_heartbeats() {
     let walk = walk(setup(3, Rules::ALL), moves(2, 2, 4), NodeSet::first(3), WHOLE);
-    assert_eq!(end(&walk), (WalkStatus::Exhausted, 877_429, 56));
+    assert_eq!(end(&walk), (SearchStatus::Exhausted, 877_429, 56));
 }
 
 /// The state limit for the spaces of optional features.
@@ -113,7 +118,7 @@ fn invariants_hold_with_pre_vote_and_check_quorum() {
     (setup.node.prevote, setup.node.checkquorum) = (true, true);
     let moves = moves(2, 2, 4).with(MoveKind::Crash, 1).with(MoveKind::Restart, ANY);
     let walk = walk(setup, moves, NodeSet::first(3), SOME);
-    assert_ne!(walk.status(), WalkStatus::Found, "{:?}", walk.way());
+    assert_ne!(walk.status(), SearchStatus::Found, "{:?}", walk.way());
     assert!(walk.deepest() >= 10, "{} moves", walk.deepest());
 }
 
@@ -121,7 +126,7 @@ fn invariants_hold_with_pre_vote_and_check_quorum() {
 fn reads_confirmed_by_heartbeat_rounds_are_never_stale() {
     let moves = moves(2, 2, 4).with(MoveKind::Heartbeat, 0).with(MoveKind::ReadStore, 2);
     let walk = walk(setup(3, Rules::ALL), moves, NodeSet::first(3), SOME);
-    assert_ne!(walk.status(), WalkStatus::Found, "{:?}", walk.way());
+    assert_ne!(walk.status(), SearchStatus::Found, "{:?}", walk.way());
     assert!(walk.deepest() >= 10, "{} moves", walk.deepest());
 }
 
@@ -131,7 +136,7 @@ fn invariants_hold_with_snapshots() {
     let moves = moves(2, 2, 4).with(MoveKind::Heartbeat, 2).with(MoveKind::Snapshot, 2);
     let moves = moves.with(MoveKind::Crash, 1).with(MoveKind::Restart, ANY);
     let walk = walk(setup(3, Rules::ALL), moves, NodeSet::first(3), SOME);
-    assert_ne!(walk.status(), WalkStatus::Found, "{:?}", walk.way());
+    assert_ne!(walk.status(), SearchStatus::Found, "{:?}", walk.way());
     assert!(walk.deepest() >= 10, "{} moves", walk.deepest());
 }
 
@@ -141,7 +146,7 @@ fn invariants_hold_with_single_server_membership_changes() {
     let moves = moves(2, 4, 4).with(MoveKind::Heartbeat, 0).with(MoveKind::Submit, 1);
     let moves = moves.with(MoveKind::Add, 1).with(MoveKind::Remove, 1);
     let walk = walk(setup(2, Rules::ALL), moves, NodeSet::first(2), SOME);
-    assert_ne!(walk.status(), WalkStatus::Found, "{:?}", walk.way());
+    assert_ne!(walk.status(), SearchStatus::Found, "{:?}", walk.way());
     assert!(walk.deepest() >= 10, "{} moves", walk.deepest());
 }
 
@@ -150,7 +155,7 @@ fn two_changes_at_once_can_give_two_majorities() {
     let moves = moves(1, 3, 12).with(MoveKind::Heartbeat, 0).with(MoveKind::Submit, 0);
     let rules = Rules::ALL.with(RuleName::OneChangeAtATime, false);
     let walk = walk(setup(3, rules), moves.with(MoveKind::Add, 2), NodeSet::first(3), SOME);
-    assert_eq!(walk.status(), WalkStatus::Found);
+    assert_eq!(walk.status(), SearchStatus::Found);
     assert_eq!((first_broken(&walk), walk.way().len()), (Invariant::QuorumsOverlap, 7));
 }
 
@@ -170,7 +175,7 @@ fn each_broken_rule_is_found_at_its_known_depth() {
     for (rule, invariant, depth) in CANARIES {
         let setup = setup(3, Rules::ALL.with(*rule, false));
         let walk = walk(setup, moves(3, 3, 5), NodeSet::first(3), 400_000);
-        assert_eq!(walk.status(), WalkStatus::Found, "{rule}");
+        assert_eq!(walk.status(), SearchStatus::Found, "{rule}");
         let broken = first_broken(&walk);
         assert_eq!((broken, walk.way().len()), (*invariant, *depth), "{rule}");
     }
@@ -193,7 +198,7 @@ fn wide(name: &str, setup: Setup, moves: Moves) {
         walk.made(),
         walk.depth()
     );
-    assert_ne!(walk.status(), WalkStatus::Found, "{:?}", walk.way());
+    assert_ne!(walk.status(), SearchStatus::Found, "{:?}", walk.way());
 }
 
 /// Adds one crash, and any number of dropped and duplicated messages.
@@ -249,15 +254,15 @@ fn figure_8_violates_commit_quorum_if_old_terms_commit_by_counting() {
     let broken = Rules::ALL.with(RuleName::CommitOwnTermOnly, false);
     let moves = moves(4, 3, 8).with(MoveKind::Submit, 0);
     let walk = walk(figure_8(broken), moves, NodeSet::first(5), 400_000);
-    assert_eq!(walk.status(), WalkStatus::Found);
+    assert_eq!(walk.status(), SearchStatus::Found);
     assert_eq!((first_broken(&walk), walk.way().len()), (Invariant::CommitQuorum, 11));
 }
 
 /// The first invariant that the found path violates.
-fn first_broken(walk: &Walk<AnyViolation>) -> Invariant {
+fn first_broken(walk: &BreadthFirstSearch<AnyViolation>) -> Invariant {
     let mut cluster = walk.start().clone();
     let mut checker = Checker::new(cluster.view());
-    let mut happened = granary::cluster::Happenings::default();
+    let mut happened = granary::cluster::EventBuffer::default();
     for made in walk.way() {
         let action = made.action(cluster.view());
         cluster.act(&action, &mut happened).expect("the way can be gone");

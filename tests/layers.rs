@@ -87,7 +87,6 @@ fn check(path: &Path, module: &str, wrong: &mut Vec<String>) {
 
 /// How many layers are above that of a module.
 fn above(module: &str) -> usize {
-    let module = if module == "simulation" { "session" } else { module };
     let found = layers().iter().position(|layer| layer.contains(&module));
     found.unwrap_or_else(|| panic!("{module} has no layer"))
 }

@@ -6,8 +6,8 @@ use granary::play::condition::Condition;
 use granary::play::lesson::{asked, task};
 use granary::play::statement::{ANSWER_LETTERS, Instruction, Question, Statement};
 use granary::play::{Play, parse_play};
-use granary::simulation::lecture::chapters;
-use granary::simulation::{
+use granary::session::course::lecture::chapters;
+use granary::session::{
     BUDGET, CHALLENGES, CourseProgress, LESSONS, LessonProgress, NoObserver, SHIPPED, ShippedPlay,
     Texts, Verdict, run_play,
 };

@@ -33,6 +33,7 @@ mod language;
 mod layers;
 mod lessons;
 mod node;
+mod old_names;
 mod plays;
 mod rules;
 mod score;

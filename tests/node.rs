@@ -4,14 +4,14 @@ use granary::command::Command;
 use granary::ids::{Index, NodeId, NodeSet};
 use granary::log::wire::encode_command;
 use granary::log::{Config, Payload};
-use granary::node::{Effects, Identity, NodeSettings, NotTaken, RaftNode, Rules};
+use granary::node::{Effects, NodeConfig, NodeSettings, ProposeError, RaftNode, Rules};
 use granary::rng::{Purpose, SeededRng};
 use granary::storage::Recovered;
 
 /// The leader of a single-server cluster.
 fn leader() -> RaftNode {
     let mut rng = SeededRng::new(1, Purpose::Timers, 1, 1);
-    let identity = Identity {
+    let identity = NodeConfig {
         id: NodeId(1),
         config: Config { voters: NodeSet::first(1) },
         settings: NodeSettings::default(),
@@ -31,7 +31,7 @@ fn leader() -> RaftNode {
 #[test]
 fn propose_command_refuses_bytes_that_a_log_could_not_read_back() {
     let (mut node, mut effects) = (leader(), Effects::default());
-    assert_eq!(node.propose_command(b"hello", &mut effects), Err(NotTaken::NotACommand));
+    assert_eq!(node.propose_command(b"hello", &mut effects), Err(ProposeError::NotACommand));
     let command = encode_command(&Command::Set { key: b"x", value: b"1" });
     assert_eq!(node.propose_command(&command, &mut effects).map(|at| at.index), Ok(Index(2)));
 }
@@ -44,7 +44,7 @@ fn propose_accepts_any_bytes_except_the_no_op_payload() {
         let end = node.log().last_index();
         let proposed = node.propose(&payload, &mut effects);
         if payload == [3] {
-            assert_eq!(proposed, Err(NotTaken::StandsForNoop));
+            assert_eq!(proposed, Err(ProposeError::StandsForNoop));
             assert_eq!(node.log().last_index(), end);
             continue;
         }

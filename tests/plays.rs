@@ -7,12 +7,12 @@
 use crate::golden;
 use crate::play_files::files_below;
 use granary::check::Violation;
-use granary::cluster::Stamped;
+use granary::cluster::ClusterEvent;
 use granary::explain::lines::trace_line;
 use granary::play::print::play_text;
 use granary::play::{Instruction, Play, parse_play};
-use granary::simulation::feed::is_notable;
-use granary::simulation::{BUDGET, NoObserver, Observer, Verdict, run_play};
+use granary::session::feed::is_notable;
+use granary::session::{BUDGET, NoObserver, Observer, Verdict, run_play};
 use std::collections::BTreeMap;
 use std::fs;
 use std::path::{Path, PathBuf};
@@ -130,7 +130,7 @@ struct Events {
 }
 
 impl Observer for Events {
-    fn happened(&mut self, events: &[Stamped]) {
+    fn happened(&mut self, events: &[ClusterEvent]) {
         for event in events {
             if is_notable(event) {
                 self.notable.push(trace_line(event));

@@ -3,14 +3,14 @@
 
 use granary::check::{INVARIANTS, Invariant, Violation};
 use granary::cluster::action::Action;
-use granary::cluster::{Happenings, Progress};
+use granary::cluster::{EventBuffer, PlanStatus};
 use granary::fuzz::GOALS;
 use granary::ids::Tick;
 use granary::node::rules::Rule;
 use granary::node::{RULES, RuleName};
 use granary::play::{Half, Instruction, Play, Run, Script, Statement, parse_play};
-use granary::simulation::simulation::OpenPlay;
-use granary::simulation::{
+use granary::session::simulation::OpenPlay;
+use granary::session::{
     BUDGET, NoObserver, RULE_PLAYS, Simulation, StatementOutcome, Verdict, run_play,
 };
 use std::fs;
@@ -168,7 +168,7 @@ fn plays() -> impl Iterator<Item = (&'static Rule, Play)> {
 }
 
 fn shipped(name: &str) -> Play {
-    let shipped = granary::simulation::shipped_play(name);
+    let shipped = granary::session::shipped_play(name);
     let text = shipped.map_or("", |play| play.text);
     parse_play(text).unwrap_or_else(|mistake| panic!("{name}:{mistake}"))
 }
@@ -198,10 +198,10 @@ fn is_action(statement: &Statement) -> bool {
 /// Runs a statement to its end.
 fn done(script: &mut Script, run: &mut Run, statement: &Statement) {
     script.begin(statement, run);
-    let mut happened = Happenings::default();
+    let mut happened = EventBuffer::default();
     while script
         .advance(run, &mut happened)
         .unwrap_or_else(|failure| panic!("{}: {failure}", statement.place))
-        == Progress::More
+        == PlanStatus::More
     {}
 }

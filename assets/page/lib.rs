@@ -2,13 +2,13 @@
 //!
 //! Strings are passed through the module's memory. The window's behaviour in a page is in [`granary::tui::browser`].
 
-use granary::tui::browser::{Browser, Opening, Page, open};
-use granary::tui::svg::{Paper, indexed_colors};
+use granary::tui::browser::{Browser, PageOptions, WebPage, open};
+use granary::tui::svg::{DefaultColors, indexed_colors};
 use granary::tui::window::Window;
 use std::cell::RefCell;
 use std::time::Duration;
 
-// Imports from the page. A string is passed as a pointer and a length. [`Page`] documents what each is for.
+// Imports from the page. A string is passed as a pointer and a length. [`WebPage`] documents what each is for.
 #[link(wasm_import_module = "page")]
 unsafe extern "C" {
     /// Milliseconds since the page was opened.
@@ -34,16 +34,16 @@ thread_local! {
     static INBOX: RefCell<Vec<u8>> = const { RefCell::new(Vec::new()) };
 }
 
-/// The [`Page`] implemented by `page.js`.
+/// The [`WebPage`] implemented by `page.js`.
 struct Script;
 
 #[expect(clippy::cast_possible_truncation, clippy::cast_sign_loss, reason = "times are positive")]
-impl Page for Script {
+impl WebPage for Script {
     fn now(&self) -> u64 {
         (now() * 1000.0).round() as u64
     }
 
-    fn draw(&mut self, paper: Paper, changes: &str) {
+    fn draw(&mut self, paper: DefaultColors, changes: &str) {
         let paper = [paper.ground, paper.ink].concat();
         draw(paper.as_ptr(), paper.len(), changes.as_ptr(), changes.len());
     }
@@ -100,7 +100,7 @@ pub extern "C" fn begin(columns: u16, rows: u16) {
     let texts = INBOX.take();
     let texts = String::from_utf8_lossy(&texts);
     let (address, run) = texts.split_once('\0').unwrap_or((&texts, ""));
-    let opening = Opening { address, run, size: (columns, rows) };
+    let opening = PageOptions { address, run, size: (columns, rows) };
     WINDOW.set(Some(open(&opening, Script)));
 }
 

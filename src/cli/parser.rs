@@ -44,6 +44,9 @@ pub enum CliCommand {
     /// Search random runs for violated invariants
     Fuzz(FuzzArgs),
     /// Run a server process of a cluster, for Redis clients
+    ///
+    /// It accepts clients from this machine only, and every user of it can be one. The record holds all keys and
+    /// values. Anyone who has the file `cluster` can speak for any server.
     Serve(ServeArgs),
     /// List or change the members of a running cluster
     Members(MembersArgs),
@@ -52,6 +55,9 @@ pub enum CliCommand {
     /// Find the first broken rule in a trace of your own Raft
     Judge(JudgeArgs),
     /// Run your Maelstrom nodes under faults, and judge them
+    ///
+    /// Each node gets Maelstrom's `init`, and then the writes of its workload lin-kv. Messages are delayed and links are
+    /// cut. The run ends at the first broken rule. The exit code is that of `judge`, or 2 if a node ends by itself.
     Drive(DriveArgs),
     /// List the lessons and challenges
     Lessons(LessonsArgs),

@@ -4,13 +4,13 @@
 
 use super::args::RulesOff;
 use anyhow::{Context, Result, bail};
-use granary::play::mistake::{Mistake, nearest};
-use granary::play::statement::{Place, TEXT_BYTES_MAX};
+use granary::play::parse_error::{ParseError, nearest};
+use granary::play::statement::{SourcePosition, TEXT_BYTES_MAX};
 use granary::play::{Play, parse_bytes};
 use granary::serve::Recording;
-use granary::simulation::journal::folder_of_servers;
-use granary::simulation::retelling::is_saved_run;
-use granary::simulation::{all_shipped, shipped_play};
+use granary::session::saved::journal::folder_of_servers;
+use granary::session::story::auto_narration::is_saved_run;
+use granary::session::{all_shipped, shipped_play};
 use granary::text::visible_bytes;
 use std::ffi::OsStr;
 use std::fmt;
@@ -42,7 +42,7 @@ pub struct LoadError {
     /// The sanitized name.
     pub name: String,
     /// The position of a syntax error.
-    pub place: Option<Place>,
+    pub place: Option<SourcePosition>,
     /// The reason, without a full stop.
     pub why: String,
 }
@@ -112,7 +112,7 @@ fn parse(name: String, bytes: &[u8]) -> Result<NamedPlay, LoadError> {
             let is_saved_run = is_saved_run(bytes);
             Ok(NamedPlay { name, play, is_saved_run })
         }
-        Err(Mistake { place, fault }) => {
+        Err(ParseError { place, fault }) => {
             Err(LoadError { name, place: Some(place), why: fault.to_string() })
         }
     }

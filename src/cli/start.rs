@@ -7,9 +7,9 @@ use granary::cluster::Setup;
 use granary::ids::Tick;
 use granary::play::{Condition, Instruction, NamesInUse, Play, Statement, parse_line};
 use granary::serve::Recording;
-use granary::simulation::finding::ONE_CONDITION;
-use granary::simulation::simulation::OpenPlay;
-use granary::simulation::{At, Simulation, Unreached};
+use granary::session::finding::ONE_CONDITION;
+use granary::session::simulation::OpenPlay;
+use granary::session::{At, OpenError, Simulation};
 
 /// A simulation that has been told its starting moment, but has not run to it yet.
 pub struct Launch {
@@ -92,10 +92,10 @@ impl Launch {
     }
 
     /// The error message for a moment that was not reached.
-    pub fn error_message(&self, why: &Unreached) -> String {
+    pub fn error_message(&self, why: &OpenError) -> String {
         match (&self.name, why) {
-            (Some(name), Unreached::Failed { .. }) => format!("{name}:{why}"),
-            (_, Unreached::Full(_)) => format!("{why}; `--memory` raises the limit"),
+            (Some(name), OpenError::Failed { .. }) => format!("{name}:{why}"),
+            (_, OpenError::Full(_)) => format!("{why}; `--memory` raises the limit"),
             _ => why.to_string(),
         }
     }

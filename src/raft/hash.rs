@@ -5,6 +5,9 @@
 use std::hash::{Hash, Hasher};
 use std::sync::atomic::{AtomicU64, Ordering};
 
+#[doc(hidden)]
+pub use crate::raft::old_names::hash::*;
+
 /// Folds a sequence of 64-bit words into a hash.
 pub trait Mixer {
     fn word(&mut self, word: u64);
@@ -111,12 +114,12 @@ pub fn hash_with(hash: u64, [one, other]: [u64; 2]) -> u64 {
 
 /// The lazily computed hash of an immutable value. Clones keep it.
 #[derive(Debug, Default)]
-pub struct KeptHash(
+pub struct CachedHash(
     /// 0 until it is computed.
     AtomicU64,
 );
 
-impl KeptHash {
+impl CachedHash {
     /// Returns the hash, calling `make` the first time.
     pub fn get(&self, make: impl FnOnce() -> u64) -> u64 {
         let known = self.0.load(Ordering::Relaxed);
@@ -129,7 +132,7 @@ impl KeptHash {
     }
 }
 
-impl Clone for KeptHash {
+impl Clone for CachedHash {
     fn clone(&self) -> Self {
         Self(AtomicU64::new(self.0.load(Ordering::Relaxed)))
     }

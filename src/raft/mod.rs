@@ -6,6 +6,7 @@ pub mod hash;
 pub mod ids;
 pub mod log;
 pub mod node;
+mod old_names;
 pub mod rng;
 pub(crate) mod room;
 pub mod server;

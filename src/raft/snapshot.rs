@@ -16,7 +16,7 @@ use crate::log::codec::{
     frame_at, frame_head_at,
 };
 use crate::log::wire::{
-    PAYLOAD_MIN, Record, SnapshotPoint, addresses_of, decode_command, decode_record,
+    PAYLOAD_MIN, SnapshotPoint, WalRecord, addresses_of, decode_command, decode_record,
     encode_members_at, members_of, put_command, serial_of,
 };
 use crate::log::{Entry, LogPosition, Members, Payload, wal};
@@ -82,13 +82,13 @@ impl Snapshot {
         let mut command = encode_members_at(self.members, &self.store.addresses());
         let LogPosition { index, term } = self.last;
         let entry = Entry { index, term, payload: Payload::Command(&command) };
-        wal::put_frame(&mut chunk, &Record::Entry(entry));
+        wal::put_frame(&mut chunk, &WalRecord::Entry(entry));
         for (key, bound) in self.store.iter() {
             command.clear();
             put_command(&mut command, &Command::Set { key, value: &bound.value });
             let payload = Payload::Command(&command);
             let entry = Entry { index: bound.set_by, term: Term::ZERO, payload };
-            wal::put_frame(&mut chunk, &Record::Entry(entry));
+            wal::put_frame(&mut chunk, &WalRecord::Entry(entry));
             if chunk.len() >= CHUNK_BYTES {
                 flush(&mut chunk)?;
             }
@@ -216,7 +216,7 @@ impl SnapshotReader {
     /// Decodes the first frame: the last included entry and the configuration.
     fn decode_head(&mut self, at: usize, payload: &[u8]) -> Result<(), DecodeError> {
         let record = decode_record(payload).map_err(|error| within(error, at))?;
-        if let Record::Entry(Entry { index, term, payload }) = record
+        if let WalRecord::Entry(Entry { index, term, payload }) = record
             && let Some(members) = members_of(payload.as_bytes())
             && index.0 <= INDEX_MAX
         {
@@ -244,8 +244,11 @@ fn session(payload: &[u8]) -> Result<(Serial, Index), DecodeError> {
 }
 
 /// The index of the entry that set a key, the key and its value.
-fn bound<'a>(record: &Record<'a>, at: usize) -> Result<(Index, &'a [u8], &'a [u8]), DecodeError> {
-    if let Record::Entry(Entry { index, term: Term::ZERO, payload: Payload::Command(bytes) }) =
+fn bound<'a>(
+    record: &WalRecord<'a>,
+    at: usize,
+) -> Result<(Index, &'a [u8], &'a [u8]), DecodeError> {
+    if let WalRecord::Entry(Entry { index, term: Term::ZERO, payload: Payload::Command(bytes) }) =
         record
         && let Ok(Command::Set { key, value }) = decode_command(bytes)
         && serial_of(bytes).is_none()

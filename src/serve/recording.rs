@@ -13,9 +13,9 @@ use crate::follow::{Item, News, Replayer};
 use crate::ids::{NodeId, Tick};
 use crate::log::wire::addresses_of;
 use crate::node::Rules;
-use crate::play::{Failure, Place, Run};
+use crate::play::{Failure, Run, SourcePosition};
 use crate::session::following::kept_steps::{KeptSteps, bytes_of};
-use crate::simulation::{Observer, Simulation, Verdict};
+use crate::session::{Observer, Simulation, Verdict};
 use crate::storage::Recovered;
 use anyhow::{Context, Error, Result, bail};
 use std::collections::BTreeMap;
@@ -106,7 +106,8 @@ impl Recording {
     /// ticks and deliveries.
     pub fn check(mut self, budget: u64, observer: &mut dyn Observer) -> Checked {
         self.first = None;
-        let (mut place, mut verdict, mut alarms) = (Place { line: 0, column: 1 }, Verdict::Held, 0);
+        let (mut place, mut verdict, mut alarms) =
+            (SourcePosition { line: 0, column: 1 }, Verdict::Held, 0);
         let replayed = self.replay_all(|replayer| {
             replayer.take_actions();
             replayer.take_silences();

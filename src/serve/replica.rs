@@ -18,7 +18,7 @@ use crate::ids::{NodeId, NodeSet};
 use crate::log::Config;
 use crate::log::wire::put_command;
 use crate::node::{
-    Decision, Effects, Identity, MemberChange, NodeSettings, RaftNode, Role, RuleName, SaveNumber,
+    Decision, Effects, MemberChange, NodeConfig, NodeSettings, RaftNode, Role, RuleName, SaveNumber,
 };
 use crate::rng::{Purpose, SeededRng};
 use crate::server::{Host, Outcome, RequestId, Server};
@@ -143,7 +143,8 @@ impl Replica {
         let founders = NodeSet::first(setup.nodes);
         let config =
             Config { voters: if founders.contains(id) { founders } else { NodeSet::EMPTY } };
-        let identity = Identity { id, config, settings, rules: setup.rules, forced_timeout: None };
+        let identity =
+            NodeConfig { id, config, settings, rules: setup.rules, forced_timeout: None };
         // The replay counts lives from the beginning of the record.
         let mut rng =
             SeededRng::new(setup.seed, Purpose::Timers, id.0, recorder.checkpoint().starts);

@@ -4,7 +4,7 @@
 //! fire and messages arrive one by one. A path that it finds is carried out as actions, which are undone together.
 
 use super::simulation::{Simulation, StatementOutcome};
-use crate::cluster::{Action, Cluster, Happenings};
+use crate::cluster::{Action, Cluster, EventBuffer};
 use crate::node::Rules;
 use crate::node::event::words::actions;
 use crate::play::condition::Condition;
@@ -12,9 +12,12 @@ use crate::play::parse_line;
 use crate::play::print::{action_text, condition_text};
 use crate::play::statement::{Instruction, Statement};
 use crate::search::walk::COPIES;
-use crate::search::wanted::Wanted;
-use crate::search::{CHANGES, Moves, Walk, WalkStatus};
+use crate::search::wanted::ConditionGoal;
+use crate::search::{BreadthFirstSearch, CHANGES, Moves, SearchStatus};
 use std::fmt;
+
+#[doc(hidden)]
+pub use crate::session::old_names::finding::*;
 
 /// The default budget of states.
 pub const STATES: usize = 200_000;
@@ -33,23 +36,18 @@ const MAX: &str = "max";
 
 #[derive(Clone, Debug)]
 pub struct PathSearch {
-    walk: Walk<Wanted>,
+    walk: BreadthFirstSearch<ConditionGoal>,
     budget: usize,
     /// The search checks a student's claim, so its path is not carried out.
     is_claim: bool,
 }
-
-#[deprecated = "`SearchResult`"]
-pub type Sought = SearchResult;
-#[deprecated = "`PathSearch`"]
-pub type Finding = PathSearch;
 
 /// The result of a search.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct SearchResult {
     /// The condition, as text.
     pub condition: String,
-    pub status: WalkStatus,
+    pub status: SearchStatus,
     /// The actions that lead there; empty if it already holds, or was not found.
     pub way: Vec<Action>,
     /// How many states were visited.
@@ -63,7 +61,7 @@ pub struct SearchResult {
 impl PathSearch {
     fn new(condition: Condition, moves: Moves, simulation: &Simulation, budget: usize) -> Self {
         let present = simulation.trial_copy();
-        let wanted = Wanted::new(condition);
+        let wanted = ConditionGoal::new(condition);
         let alike = wanted.alike(present.view().node_count() as u64);
         let memory = wanted.memory(present.observations(), present.checker());
         // Half of the memory for states, half for copies.
@@ -72,7 +70,8 @@ impl PathSearch {
         let copies = usize::try_from(half).unwrap_or(usize::MAX) / (2 * copy);
         let budget = budget.min(usize::try_from(half / STATE_BYTES).unwrap_or(usize::MAX));
         let start = present.cluster().clone().without_trace_hash();
-        let walk = Walk::new(wanted, start, memory, moves, budget).with_symmetric_nodes(alike);
+        let walk = BreadthFirstSearch::new(wanted, start, memory, moves, budget)
+            .with_symmetric_nodes(alike);
         Self { walk: walk.keeping(copies.min(COPIES)), budget, is_claim: false }
     }
 
@@ -105,7 +104,7 @@ impl PathSearch {
     /// The path as actions, each spelled for the state in which it is taken.
     fn way(&self) -> Vec<Action> {
         let mut cluster: Cluster = self.walk.start().clone();
-        let mut happened = Happenings::default();
+        let mut happened = EventBuffer::default();
         let mut way = Vec::new();
         for made in self.walk.way() {
             let action = made.action(cluster.view());
@@ -130,21 +129,21 @@ impl fmt::Display for SearchResult {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let (condition, states, depth) = (&self.condition, self.states, actions(self.depth));
         match self.status {
-            WalkStatus::Found if self.way.is_empty() => write!(f, "{condition} already holds"),
-            WalkStatus::Found => {
+            SearchStatus::Found if self.way.is_empty() => write!(f, "{condition} already holds"),
+            SearchStatus::Found => {
                 let (count, way) = (actions(self.way.len()), self.way_text());
                 write!(f, "found in {count}: {way}")
             }
-            WalkStatus::More => write!(
+            SearchStatus::More => write!(
                 f,
                 "stopped: {condition} holds in none of {states} states, on paths of up to {depth}"
             ),
-            WalkStatus::OverBudget => write!(
+            SearchStatus::OverBudget => write!(
                 f,
                 "not found: {condition} holds in none of {states} states, on paths of up to {depth}; {}",
                 self.no_proof()
             ),
-            WalkStatus::Exhausted => write!(
+            SearchStatus::Exhausted => write!(
                 f,
                 "not found: {condition} holds in none of the {states} states that a search can reach; {}",
                 self.no_proof()
@@ -215,7 +214,7 @@ impl Simulation {
     pub(super) fn search_on(&mut self, steps: usize) -> Option<StatementOutcome> {
         let finding = self.player.finding.as_mut()?;
         let moves = (steps / STEPS_A_MOVE).max(1);
-        if finding.walk.work(moves) == WalkStatus::More {
+        if finding.walk.work(moves) == SearchStatus::More {
             return None;
         }
         let (sought, is_claim) = (finding.sought(), finding.is_claim);

@@ -40,6 +40,7 @@ pub mod finding;
 pub(crate) mod following;
 #[doc(hidden)]
 pub mod moments;
+mod old_names;
 #[doc(hidden)]
 pub mod opening;
 mod player;
@@ -53,21 +54,17 @@ pub mod story;
 pub mod why;
 
 pub use crate::play::requests::{RequestLog, RequestRecord};
-pub use crate::play::runner::{self, BUDGET, NoObserver, Observer, Verdict, run_play};
-pub use crate::play::{Failure, Run};
-pub use course::lesson::{Claim, TaskState};
+pub use crate::play::{BUDGET, Failure, NoObserver, Observer, Run, Verdict, run_play};
+pub use course::lesson::{ClaimVerdict, TaskState};
 pub use course::progress::{CourseProgress, LessonProgress};
 pub use course::shipped::{
     CHALLENGES, LESSONS, RULE_PLAYS, SHIPPED, ShippedPlay, all_shipped, shipped_play,
 };
-pub use course::{grading, lecture, lesson, progress, role_play as be, shipped};
-pub use feed::{Feed, branches, timeline};
+pub use feed::Feed;
 pub use finding::SearchResult;
-#[expect(deprecated, reason = "the old name")]
-pub use finding::Sought;
-pub use opening::{At, Unreached};
-pub use saved::{folding, journal, repeating, saving};
+pub use opening::{At, OpenError};
 pub use simulation::{Simulation, StatementOutcome};
 pub use story::narration::{NextText, Page, Texts};
-pub use story::{auto_narration as retelling, leaving, narration as telling, surprises};
-pub use why::{causes, lost_writes as promises};
+
+#[doc(hidden)]
+pub use crate::session::old_names::top::*;

@@ -12,6 +12,9 @@ use crate::ids::Tick;
 use crate::play::verbs::instruction_text;
 use thiserror::Error;
 
+#[doc(hidden)]
+pub use crate::session::old_names::moments::*;
+
 /// How many records after the present moment are searched for what a person did.
 const AHEAD_MAX: usize = 100;
 /// The most of them that are named.
@@ -20,7 +23,7 @@ const NAMED_MAX: usize = 4;
 /// The run has reached its limit on memory.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Error)]
 #[error("stopped: the run fills its {} MiB of memory", .bytes >> 20)]
-pub struct Full {
+pub struct MemoryFull {
     pub bytes: u64,
 }
 
@@ -187,14 +190,14 @@ impl Simulation {
 
     /// Stops whatever is running if the run has reached its limit on memory, and then raises the limit by an eighth: a
     /// person who goes on is warned again.
-    pub fn stop_if_full(&mut self) -> Option<Full> {
+    pub fn stop_if_full(&mut self) -> Option<MemoryFull> {
         if !self.history.is_full() {
             return None;
         }
         self.stop();
         let most = self.history.bytes_max();
         self.history.set_bytes_max(most + most / 8);
-        Some(Full { bytes: most })
+        Some(MemoryFull { bytes: most })
     }
 
     pub fn mark(&mut self, name: &str) {

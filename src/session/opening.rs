@@ -2,7 +2,7 @@
 //!
 //! The statements up to there run in slices, so that a window can show progress and cancel.
 
-use super::moments::Full;
+use super::moments::MemoryFull;
 use super::saved::old_session::OldSession;
 use super::saved::restore::SessionReplay;
 use super::simulation::{Simulation, StatementOutcome};
@@ -10,12 +10,15 @@ use crate::cluster::Action;
 use crate::history::TravelError;
 use crate::ids::Tick;
 use crate::node::event::words::count;
-use crate::play::mistake::nearest;
 use crate::play::names::is_number;
-use crate::play::statement::{Instruction, Place, Play};
+use crate::play::parse_error::nearest;
+use crate::play::statement::{Instruction, Play, SourcePosition};
 use std::cmp::Ordering;
 use std::sync::Arc;
 use thiserror::Error;
+
+#[doc(hidden)]
+pub use crate::session::old_names::opening::*;
 
 /// Steps between two checks of the remaining budget.
 pub(super) const SLICE_STEPS: usize = 64;
@@ -52,16 +55,16 @@ pub enum At {
 
 /// Why a moment was not reached. The steps taken on the way are kept.
 #[derive(Clone, PartialEq, Eq, Debug, Error)]
-pub enum Unreached {
+pub enum OpenError {
     #[error("{place}: {why}")]
-    Failed { place: Place, why: String },
+    Failed { place: SourcePosition, why: String },
     #[error("the same steps now lead to a different run: another version of Granary saved it")]
     Otherwise,
     /// Going back to a tick failed.
     #[error("{0}")]
     Lost(TravelError),
     #[error("{0}")]
-    Full(Full),
+    Full(MemoryFull),
 }
 
 impl At {
@@ -135,7 +138,7 @@ impl Simulation {
     }
 
     /// Takes about this many steps towards the opening moment. `None`: it has not been reached yet.
-    pub fn open_on(&mut self, steps: usize) -> Option<Result<(), Unreached>> {
+    pub fn open_on(&mut self, steps: usize) -> Option<Result<(), OpenError>> {
         let mut opening = self.player.opening.take()?;
         self.player.is_replaying = matches!(*opening, Opening::Session(_));
         let is_there = match &mut *opening {
@@ -146,7 +149,7 @@ impl Simulation {
         self.player.is_replaying = false;
         if is_there == Ok(false) {
             self.player.opening = Some(opening);
-            return self.stop_if_full().map(|full| Err(Unreached::Full(full)));
+            return self.stop_if_full().map(|full| Err(OpenError::Full(full)));
         }
         // Even after a failure, the steps so far can be narrated.
         let told = match *opening {
@@ -155,11 +158,11 @@ impl Simulation {
             _ => None,
         };
         self.mark_as_written();
-        let is_told = told.map_or(Ok(()), |told| told.map_err(Unreached::Lost));
+        let is_told = told.map_or(Ok(()), |told| told.map_err(OpenError::Lost));
         Some(is_there.and(is_told))
     }
 
-    pub fn open_wholly(&mut self) -> Result<(), Unreached> {
+    pub fn open_wholly(&mut self) -> Result<(), OpenError> {
         while self.is_opening() {
             if let Some(end) = self.open_on(WHOLE_STEPS) {
                 return end;
@@ -169,12 +172,12 @@ impl Simulation {
     }
 
     /// Continues the current statement by at most `most` of the steps that are `left`.
-    pub(super) fn work_towards(&mut self, most: usize, left: &mut usize) -> Result<(), Unreached> {
+    pub(super) fn work_towards(&mut self, most: usize, left: &mut usize) -> Result<(), OpenError> {
         let steps = most.min(*left);
         *left -= steps;
         match self.work(steps) {
             Some(StatementOutcome::Failed { statement, failure }) => {
-                Err(Unreached::Failed { place: statement.place, why: failure.to_string() })
+                Err(OpenError::Failed { place: statement.place, why: failure.to_string() })
             }
             _ => Ok(()),
         }
@@ -182,7 +185,7 @@ impl Simulation {
 
     /// Runs the open play towards a moment, and returns whether it is there. A tick after the play's end is reached by
     /// passing time.
-    fn go_towards(&mut self, at: &At, steps: usize) -> Result<bool, Unreached> {
+    fn go_towards(&mut self, at: &At, steps: usize) -> Result<bool, OpenError> {
         let mut left = steps;
         while left > 0 {
             if self.player.is_doing() {
@@ -196,7 +199,7 @@ impl Simulation {
                     Ordering::Less => self.player.queue_action(Action::Tick(tick.0 - now.0), false),
                     Ordering::Equal => return Ok(true),
                     Ordering::Greater => {
-                        return self.go_to_tick(tick).map(|()| true).map_err(Unreached::Lost);
+                        return self.go_to_tick(tick).map(|()| true).map_err(OpenError::Lost);
                     }
                 }
             }

@@ -3,19 +3,19 @@
 
 use super::finding::PathSearch;
 use super::opening::Opening;
-use crate::cluster::{Action, Happenings};
+use crate::cluster::{Action, EventBuffer};
 use crate::play::script::Script;
 use crate::play::statement::{Instruction, Statement};
 use std::collections::VecDeque;
 
 #[derive(Clone, Debug, Default)]
 pub(super) struct Player {
-    queue: VecDeque<Queued>,
-    under_way: Option<Queued>,
+    queue: VecDeque<QueuedStatement>,
+    under_way: Option<QueuedStatement>,
     /// The instructions of the current statement.
     pub(super) script: Script,
     /// Set while the open play is running.
-    pub(super) playback: Option<Playback>,
+    pub(super) playback: Option<PlaybackLimit>,
     /// The last instruction was an automatic tick.
     last_passed: bool,
     pub(super) finding: Option<Box<PathSearch>>,
@@ -23,12 +23,12 @@ pub(super) struct Player {
     /// A session is being replayed: each of its paths is a branch of its own, even if two begin alike.
     pub(super) is_replaying: bool,
     /// A buffer for the events of one step, reused.
-    pub(super) happened: Happenings,
+    pub(super) happened: EventBuffer,
 }
 
 /// How far a running play goes.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub(super) enum Playback {
+pub(super) enum PlaybackLimit {
     Text,
     /// Until this many of its statements are done, whatever texts come on the way.
     Statements(usize),
@@ -36,7 +36,7 @@ pub(super) enum Playback {
 
 /// A queued statement.
 #[derive(Clone, Debug)]
-pub(super) struct Queued {
+pub(super) struct QueuedStatement {
     pub(super) statement: Statement,
     /// It is undone together with the one before.
     pub(super) joined: bool,
@@ -47,7 +47,7 @@ pub(super) struct Queued {
     pub(super) of_play: Option<usize>,
 }
 
-impl Queued {
+impl QueuedStatement {
     pub(super) fn new(statement: Statement) -> Self {
         Self { statement, joined: false, is_auto_tick: false, takes_over: false, of_play: None }
     }
@@ -58,23 +58,23 @@ impl Queued {
 }
 
 impl Player {
-    pub(super) fn queue(&mut self, task: Queued) {
+    pub(super) fn queue(&mut self, task: QueuedStatement) {
         self.last_passed = false;
         self.queue.push_back(task);
     }
 
     /// Queues an action; with `joined`, it is undone together with the one before.
     pub(super) fn queue_action(&mut self, action: Action, joined: bool) {
-        self.queue(Queued { joined, ..Queued::act(action) });
+        self.queue(QueuedStatement { joined, ..QueuedStatement::act(action) });
     }
 
     /// Queues automatic ticks. Consecutive ones are undone together.
     pub(super) fn pass_ticks(&mut self, count: u64, joined: bool) {
         let joined = std::mem::replace(&mut self.last_passed, true) || joined;
-        self.queue.push_back(Queued {
+        self.queue.push_back(QueuedStatement {
             joined,
             is_auto_tick: true,
-            ..Queued::act(Action::Tick(count))
+            ..QueuedStatement::act(Action::Tick(count))
         });
     }
 
@@ -84,13 +84,13 @@ impl Player {
     }
 
     /// The next statement, and whether it has already begun.
-    pub(super) fn next(&mut self) -> Option<(Queued, bool)> {
+    pub(super) fn next(&mut self) -> Option<(QueuedStatement, bool)> {
         let begun = self.under_way.take().map(|task| (task, true));
         begun.or_else(|| self.queue.pop_front().map(|task| (task, false)))
     }
 
     /// Puts back a statement that is not finished.
-    pub(super) fn keep(&mut self, task: Queued) {
+    pub(super) fn keep(&mut self, task: QueuedStatement) {
         self.under_way = Some(task);
     }
 
@@ -117,7 +117,7 @@ impl Player {
     }
 
     /// The current statement and the queued ones.
-    fn tasks(&self) -> impl Iterator<Item = &Queued> {
+    fn tasks(&self) -> impl Iterator<Item = &QueuedStatement> {
         self.under_way.iter().chain(&self.queue)
     }
 
@@ -136,7 +136,7 @@ impl Player {
 
     /// Whether only the rest of one tick is pending, as after an alarm.
     pub(super) fn ends_tick(&self) -> bool {
-        let is_tick = |task: &Queued| {
+        let is_tick = |task: &QueuedStatement| {
             matches!(&task.statement.what, Instruction::Act { action: Action::Tick(1), .. })
         };
         let is_else = self.finding.is_some() || self.opening.is_some() || self.playback.is_some();

@@ -9,22 +9,25 @@ use super::feed::Feed;
 use super::feed::reports::Reports;
 use super::finding::SearchResult;
 use super::following::Following;
-use super::player::{Playback, Player, Queued};
+use super::player::{PlaybackLimit, Player, QueuedStatement};
 use super::saved::journal::Journal;
 use super::story::Story;
 use crate::check::Violation;
-use crate::cluster::{Action, ClusterView, Idle, Progress, Setup};
+use crate::cluster::{Action, ClusterView, NoEffect, PlanStatus, Setup};
 use crate::history::{History, Moment, Remark, TravelError};
 use crate::ids::NodeId;
 use crate::play::completion::{self, Completion};
-use crate::play::mistake::Mistake;
 use crate::play::names::NamesInUse;
 use crate::play::observations::Observations;
+use crate::play::parse_error::ParseError;
 use crate::play::parse_line;
 use crate::play::requests::RequestLog;
-use crate::play::script::{Failure, Next};
+use crate::play::script::{Failure, ScriptStep};
 use crate::play::statement::{Instruction, Play, Statement};
 use std::sync::Arc;
+
+#[doc(hidden)]
+pub use crate::session::old_names::simulation::*;
 
 /// Everything that a window shows and does, without a screen.
 #[derive(Clone, Debug)]
@@ -61,7 +64,7 @@ pub struct OpenPlay {
 pub enum StatementOutcome {
     Done,
     /// It had no effect, for these reasons.
-    Idle(Vec<Idle>),
+    Idle(Vec<NoEffect>),
     Note(Arc<str>),
     /// The person plays this server from now on; `None`: no server.
     Be(Option<NodeId>),
@@ -200,12 +203,15 @@ impl Simulation {
         let Some((before, statement)) = next.map(|(before, next)| (before, next.clone())) else {
             return false;
         };
-        self.player.queue(Queued { of_play: Some(before + 1), ..Queued::new(statement) });
+        self.player.queue(QueuedStatement {
+            of_play: Some(before + 1),
+            ..QueuedStatement::new(statement)
+        });
         true
     }
 
     /// Parses a line and queues its statements, for [`Self::work`] to run.
-    pub fn read(&mut self, line: &str) -> Result<(), Mistake> {
+    pub fn read(&mut self, line: &str) -> Result<(), ParseError> {
         self.queue_all(parse_line(line, &self.setup, &self.names)?);
         Ok(())
     }
@@ -224,7 +230,7 @@ impl Simulation {
         }
         for (place, statement) in statements.into_iter().enumerate() {
             let joined = joined && first == Some(place);
-            self.player.queue(Queued { joined, ..Queued::new(statement) });
+            self.player.queue(QueuedStatement { joined, ..QueuedStatement::new(statement) });
         }
     }
 
@@ -234,7 +240,7 @@ impl Simulation {
     }
 
     /// Parses a line of the play language, without queuing it.
-    pub fn parse(&self, line: &str) -> Result<Vec<Statement>, Mistake> {
+    pub fn parse(&self, line: &str) -> Result<Vec<Statement>, ParseError> {
         parse_line(line, &self.setup, &self.names)
     }
 
@@ -291,7 +297,7 @@ impl Simulation {
             return true;
         };
         let stops = match said {
-            StatementOutcome::Note(_) => playback == Playback::Text,
+            StatementOutcome::Note(_) => playback == PlaybackLimit::Text,
             StatementOutcome::Failed { .. } => true,
             // A violation that the play's own texts describe is not reported separately.
             StatementOutcome::Broken(broken) => return !self.story.foresees(broken, self.rules()),
@@ -316,7 +322,7 @@ impl Simulation {
         &self.names
     }
 
-    fn start_statement(&mut self, mut task: Queued) -> Option<StatementOutcome> {
+    fn start_statement(&mut self, mut task: QueuedStatement) -> Option<StatementOutcome> {
         self.reports.feed.begin_action();
         self.player.script.begin(&task.statement, self.history.present());
         if let Some(what) = task.statement.what.under(self.view().rules()) {
@@ -326,12 +332,12 @@ impl Simulation {
     }
 
     /// Advances a statement by one step.
-    fn go_on(&mut self, task: Queued) -> Option<StatementOutcome> {
+    fn go_on(&mut self, task: QueuedStatement) -> Option<StatementOutcome> {
         let known = self.violations().len();
         let progress =
             if self.history.is_busy() { self.step(task.takes_over) } else { self.next(&task) };
         match progress {
-            Ok(Progress::More) => {
+            Ok(PlanStatus::More) => {
                 let is_auto_tick = task.is_auto_tick;
                 self.player.keep(task);
                 let said =
@@ -342,7 +348,7 @@ impl Simulation {
                 }
                 said
             }
-            Ok(Progress::Done) => {
+            Ok(PlanStatus::Done) => {
                 self.advance_play(task.of_play);
                 Some(self.said(task))
             }
@@ -355,21 +361,21 @@ impl Simulation {
     }
 
     /// Begins the statement's next instruction.
-    fn next(&mut self, task: &Queued) -> Result<Progress, Failure> {
+    fn next(&mut self, task: &QueuedStatement) -> Result<PlanStatus, Failure> {
         match self.player.script.next(self.history.present())? {
-            Next::Do { instruction, joined } => {
+            ScriptStep::Do { instruction, joined } => {
                 self.begin_instruction(instruction, joined || task.joined)?;
                 if task.takes_over {
                     self.history.take_over();
                 }
             }
-            Next::Tell(text) => self.tell(text, task.of_play.is_some()),
-            Next::Mark(name) => self.mark(&name),
-            Next::Back(name) => self.back_to_mark(&name)?,
-            Next::BackTo(steps) => self.back_to_step(steps)?,
-            Next::Done => return Ok(Progress::Done),
+            ScriptStep::Tell(text) => self.tell(text, task.of_play.is_some()),
+            ScriptStep::Mark(name) => self.mark(&name),
+            ScriptStep::Back(name) => self.back_to_mark(&name)?,
+            ScriptStep::BackTo(steps) => self.back_to_step(steps)?,
+            ScriptStep::Done => return Ok(PlanStatus::Done),
         }
-        Ok(Progress::More)
+        Ok(PlanStatus::More)
     }
 
     fn tell(&mut self, text: Arc<str>, is_of_play: bool) {
@@ -398,7 +404,7 @@ impl Simulation {
     }
 
     /// Runs one step of the current instruction.
-    fn step(&mut self, takes_over: bool) -> Result<Progress, Failure> {
+    fn step(&mut self, takes_over: bool) -> Result<PlanStatus, Failure> {
         let branch = self.history.here().branch;
         let is_known = self.history.has_future();
         let known = self.violations().len();
@@ -419,10 +425,10 @@ impl Simulation {
         }
         self.player.happened.clear();
         // The instruction may be done. Whether the statement is done too, the next call finds out.
-        progress.map(|_| Progress::More)
+        progress.map(|_| PlanStatus::More)
     }
 
-    fn said(&self, task: Queued) -> StatementOutcome {
+    fn said(&self, task: QueuedStatement) -> StatementOutcome {
         let remarks = self.history.present().remarks();
         if let Some(words) = task.statement.what.words() {
             return StatementOutcome::Note(Arc::clone(words));

@@ -8,5 +8,6 @@ pub mod follow;
 pub mod fuzz;
 pub mod history;
 pub mod judge;
+mod old_names;
 pub mod play;
 pub mod search;

@@ -4,13 +4,13 @@
 //! share a row, and so do repetitions.
 
 use crate::check::Invariant;
-use crate::cluster::Stamped;
+use crate::cluster::ClusterEvent;
 use crate::cluster::event::{Cause, EVENTS, EventId, Fact, Loss, Outcome};
 use crate::ids::{Index, NodeId};
 use crate::node::Event;
 use crate::node::event::AppendDenial;
 use crate::node::event::words::Wording;
-use crate::simulation::{Feed, Simulation};
+use crate::session::{Feed, Simulation};
 use crate::transport::MessageKind;
 use std::fmt;
 
@@ -42,7 +42,7 @@ impl FeedFilter {
         }
     }
 
-    pub fn shows(&self, event: &Stamped, simulation: &Simulation) -> bool {
+    pub fn shows(&self, event: &ClusterEvent, simulation: &Simulation) -> bool {
         match self {
             Self::Off => true,
             Self::Node(node) => event.node == Some(*node),
@@ -93,7 +93,7 @@ enum Fold {
 pub fn feed_rows(
     simulation: &Simulation,
     filter: &FeedFilter,
-    walked: Option<&Stamped>,
+    walked: Option<&ClusterEvent>,
 ) -> Vec<FeedRow> {
     let feed = simulation.feed();
     let mut rows: Vec<FeedRow> = Vec::new();
@@ -144,12 +144,12 @@ pub fn feed_rows(
 }
 
 /// The row of an event, or else the last row before it.
-pub fn line_of(id: EventId, rows: &[FeedRow], feed: &Feed, walked: Option<&Stamped>) -> usize {
+pub fn line_of(id: EventId, rows: &[FeedRow], feed: &Feed, walked: Option<&ClusterEvent>) -> usize {
     let is_it = |row: &FeedRow| row.event(feed, walked).is_some_and(|event| event.id <= id);
     rows.iter().rposition(is_it).unwrap_or(0)
 }
 
-fn insert(rows: &mut Vec<FeedRow>, feed: &Feed, walked: &Stamped) {
+fn insert(rows: &mut Vec<FeedRow>, feed: &Feed, walked: &ClusterEvent) {
     let id = |row: &FeedRow| row.event(feed, None).map(|event| event.id);
     if rows.iter().any(|row| id(row) == Some(walked.id)) {
         return;
@@ -175,12 +175,16 @@ impl FeedRow {
     }
 
     /// The row's oldest event.
-    pub fn event<'a>(&self, feed: &'a Feed, walked: Option<&'a Stamped>) -> Option<&'a Stamped> {
+    pub fn event<'a>(
+        &self,
+        feed: &'a Feed,
+        walked: Option<&'a ClusterEvent>,
+    ) -> Option<&'a ClusterEvent> {
         self.place.map_or(walked, |place| feed.get(place))
     }
 
     /// Whether the row only says that a commit is held back, and `by` commits the entry in the same tick or repeats that.
-    fn is_overtaken(&self, by: &Stamped, feed: &Feed) -> bool {
+    fn is_overtaken(&self, by: &ClusterEvent, feed: &Feed) -> bool {
         let Fact::Node(Event::Commit { to, .. } | Event::CommitHeld { index: to, .. }) = by.fact
         else {
             return false;
@@ -211,9 +215,10 @@ impl FeedRow {
 
     /// Absorbs the next event of the feed if it belongs to the same step.
     fn absorb(&mut self, place: usize, feed: &Feed) -> bool {
-        let step = |event: &Stamped| (event.tick, event.node, event.cause);
+        let step = |event: &ClusterEvent| (event.tick, event.node, event.cause);
         let last = feed.get(self.newest).filter(|last| last.node.is_some() && is_step(last));
-        let begins = |event: &Stamped| matches!(event.fact, Fact::Node(Event::Campaign { .. }));
+        let begins =
+            |event: &ClusterEvent| matches!(event.fact, Fact::Node(Event::Campaign { .. }));
         let next = feed.get(place).filter(|next| is_step(next) && !begins(next));
         let belongs = self.alarm.is_none()
             && self.count == 1
@@ -230,7 +235,7 @@ impl FeedRow {
 }
 
 /// Whether an event can share a step with others. Something that was done to a server gets its own row.
-fn is_step(event: &Stamped) -> bool {
+fn is_step(event: &ClusterEvent) -> bool {
     match event.fact {
         Fact::Node(_) => true,
         Fact::Answered { .. } => event.cause != Cause::Hand,
@@ -240,7 +245,7 @@ fn is_step(event: &Stamped) -> bool {
 
 /// Whether the event leaves a client without an answer. It gets its own row, because it would not fit next to what the
 /// server does.
-pub fn leaves_client(event: &Stamped) -> bool {
+pub fn leaves_client(event: &ClusterEvent) -> bool {
     matches!(event.fact, Fact::Answered { outcome: Outcome::Unknown(_), .. })
 }
 
@@ -270,7 +275,7 @@ fn merge_last(rows: &mut Vec<FeedRow>, feed: &Feed) {
 }
 
 /// Whether two different servers did the same thing.
-fn is_same_step(one: &Stamped, other: &Stamped) -> bool {
+fn is_same_step(one: &ClusterEvent, other: &ClusterEvent) -> bool {
     let (Fact::Node(a), Fact::Node(b)) = (&one.fact, &other.fact) else {
         return false;
     };
@@ -292,7 +297,7 @@ fn is_same_step(one: &Stamped, other: &Stamped) -> bool {
         }
 }
 
-fn fold(event: &Stamped) -> Option<Fold> {
+fn fold(event: &ClusterEvent) -> Option<Fold> {
     match event.fact {
         Fact::Node(Event::Retried { peer, .. }) => Some(Fold::Retried(event.node, peer)),
         Fact::Node(Event::AppendRefused { from, prev, why }) => {

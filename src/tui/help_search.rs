@@ -2,14 +2,14 @@
 //! settings.
 
 use super::input::{Key, KeyCode};
-use super::keymap::{self, HelpLine, HelpRow, Meaning, ON_HEADING};
+use super::keymap::{self, HelpLine, HelpRow, ON_HEADING, ResolvedKey};
 use super::sheets::actions::{self, MenuAction};
 use super::sheets::lessons;
 use super::view::View;
 use super::window_verbs::WINDOW_VERBS;
 use crate::play::settings::SETTINGS;
 use crate::play::verbs::{Verb, verbs};
-use crate::simulation::ShippedPlay;
+use crate::session::ShippedPlay;
 
 /// The essential keys, described for beginners.
 const ESSENTIAL_KEYS: [(Key, &str); 14] = [
@@ -61,7 +61,7 @@ pub(super) struct HelpItem {
 /// What Enter does on a line.
 pub(super) enum HelpAction {
     /// The key's meaning, or the reason why it is unavailable.
-    Key(Result<Meaning, &'static str>),
+    Key(Result<ResolvedKey, &'static str>),
     Action(MenuAction),
     /// Runs the verb if it needs no argument other than a server. Otherwise opens the prompt with it.
     Verb(&'static Verb),

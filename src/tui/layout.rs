@@ -7,6 +7,9 @@ use super::panes::Pane;
 use super::pen::cells;
 use ratatui::layout::{Position, Rect};
 
+#[doc(hidden)]
+pub use crate::tui::old_names::layout::*;
+
 /// The smallest usable size. Below it, the window shows only one line that says so.
 pub const SIZE_MIN: (u16, u16) = (40, 12);
 /// The largest size that is drawn, even if the terminal claims 65535x65535.
@@ -28,7 +31,7 @@ const THIRD_MAX: u16 = 59;
 
 /// Size class of a screen, by both width and height.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug, Default)]
-pub enum Class {
+pub enum SizeClass {
     /// Below [`SIZE_MIN`]: one line.
     #[default]
     TooSmall,
@@ -44,7 +47,7 @@ pub enum Class {
     Full,
 }
 
-impl Class {
+impl SizeClass {
     pub fn of(width: u16, height: u16) -> Self {
         let sizes = [
             ((180, 50), Self::Full),
@@ -112,9 +115,9 @@ impl PanePlace {
 pub struct Layout {
     /// The drawn area, at most [`SIZE_MAX`].
     pub area: Rect,
-    pub class: Class,
+    pub class: SizeClass,
     pub header: Rect,
-    /// The visible panes, in Tab order. Empty if the class is [`Class::TooSmall`].
+    /// The visible panes, in Tab order. Empty if the class is [`SizeClass::TooSmall`].
     pub places: Vec<PanePlace>,
     /// The area for reading matter, including its heading.
     pub reading: Option<Rect>,
@@ -127,14 +130,14 @@ pub struct Layout {
 impl Layout {
     /// Lays out a screen of any size.
     pub fn of(width: u16, height: u16, needs: &LayoutNeeds) -> Self {
-        let time = Class::of(width, height) >= Class::Wide;
+        let time = SizeClass::of(width, height) >= SizeClass::Wide;
         Self::with((width, height), needs, Extras { time, request: false })
     }
 
     pub(super) fn with((width, height): (u16, u16), needs: &LayoutNeeds, extras: Extras) -> Self {
         let area = Rect::new(0, 0, width.min(SIZE_MAX.0), height.min(SIZE_MAX.1));
-        let class = Class::of(area.width, area.height);
-        if class == Class::TooSmall {
+        let class = SizeClass::of(area.width, area.height);
+        if class == SizeClass::TooSmall {
             return Self { area, ..Self::default() };
         }
         let (header, rest) = split_top(area, 1);
@@ -180,7 +183,7 @@ impl Layout {
 
     fn arrange(&mut self, body: Rect, needs: &LayoutNeeds, extras: Extras) {
         let servers = cells(needs.servers).clamp(1, SIZE_MAX.1);
-        let has_third = self.class == Class::Full && extras.time;
+        let has_third = self.class == SizeClass::Full && extras.time;
         let own_time = if has_third { time_height(servers) } else { 0 };
         let (left, third) = if has_third {
             let (left, third) = split_right(body, (body.width - THIRD_FROM).min(THIRD_MAX));
@@ -203,11 +206,11 @@ impl Layout {
         let (below, bottom) =
             split_bottom(below, own_time.min(below.height.saturating_sub(WHY_KEPT)));
         let network = match self.class {
-            Class::TooSmall | Class::Tiny => 0,
-            Class::Small => 22,
-            Class::Normal => 29,
-            Class::Wide => 51,
-            Class::Full => 62,
+            SizeClass::TooSmall | SizeClass::Tiny => 0,
+            SizeClass::Small => 22,
+            SizeClass::Normal => 29,
+            SizeClass::Wide => 51,
+            SizeClass::Full => 62,
         };
         let (left, column) = split_left(below, network);
         self.put(Pane::Network, left);
@@ -249,13 +252,13 @@ impl Layout {
             }
             ReadingSpace::Text(needed) => {
                 let usual = match self.class {
-                    Class::Full => 9,
-                    Class::Wide => 8,
+                    SizeClass::Full => 9,
+                    SizeClass::Wide => 8,
                     _ => 7,
                 };
                 let beside = column.height.saturating_sub(WHY_KEPT).max(column.height.min(3));
                 // On a small screen, the text has priority.
-                let is_long = self.class <= Class::Normal && needed > beside;
+                let is_long = self.class <= SizeClass::Normal && needed > beside;
                 let most = match is_long {
                     true if needed + WHY_USEFUL <= column.height => needed,
                     true => column.height,
@@ -274,12 +277,12 @@ impl Layout {
         }
         let time = match self.class {
             _ if !has_time => 0,
-            Class::Wide if self.reading.is_some() => servers + 3,
-            Class::Wide => time_height(servers),
+            SizeClass::Wide if self.reading.is_some() => servers + 3,
+            SizeClass::Wide => time_height(servers),
             _ => servers + 2,
         };
         // On a small screen, Time appears only on request, and then it has priority over Why.
-        let is_asked_for = time > 0 && self.class < Class::Wide;
+        let is_asked_for = time > 0 && self.class < SizeClass::Wide;
         let time = match rest.height {
             lines if lines >= time + if is_asked_for { WHY_USEFUL } else { least } => time,
             lines if is_asked_for => lines,
@@ -303,12 +306,12 @@ fn time_height(servers: u16) -> u16 {
 }
 
 /// Rows per server in the logs: as many as leave enough room below.
-fn lines_per_server(class: Class, servers: u16, height: u16) -> u16 {
+fn lines_per_server(class: SizeClass, servers: u16, height: u16) -> u16 {
     const BELOW_MIN: u16 = 14;
     let most = match class {
         _ if servers >= 8 => 1,
-        Class::Full => 3,
-        Class::Wide => 2,
+        SizeClass::Full => 3,
+        SizeClass::Wide => 2,
         _ => 1,
     };
     let fits = |lines: &u16| 2 + servers * lines + BELOW_MIN <= height;

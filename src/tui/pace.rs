@@ -3,6 +3,9 @@
 //! Callers pass the time in microseconds; the clock is in [`super::terminal`]. Time lost to a suspend or to system sleep is
 //! not caught up.
 
+#[doc(hidden)]
+pub use crate::tui::old_names::pace::*;
+
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct Speed {
     /// As shown in the status line: `x4`.
@@ -32,17 +35,17 @@ pub const SPEED_DEFAULT: usize = 2;
 /// The most time that is caught up at once, in microseconds. A longer gap means that the program was not running.
 pub const CATCH_UP_MAX: u64 = 250_000;
 
-/// One tick, in the unit of [`Pace::credit`]: microseconds times ticks per 1000 seconds.
+/// One tick, in the unit of [`TickPacer::credit`]: microseconds times ticks per 1000 seconds.
 const ONE_TICK: u64 = 1_000_000_000;
 
 /// Converts elapsed time into due ticks, and carries the fractional tick over.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub struct Pace {
+pub struct TickPacer {
     since: u64,
     credit: u64,
 }
 
-impl Pace {
+impl TickPacer {
     /// Starts at `now`, in microseconds of any monotonic clock. The first tick is due one period later.
     pub const fn start(now: u64) -> Self {
         Self { since: now, credit: 0 }
@@ -78,7 +81,7 @@ impl Pace {
 
 /// Adaptive batch size: as many ticks or steps as fit into [`BATCH_TIME`], judged by earlier batches.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub struct Batch {
+pub struct BatchSizer {
     most: u64,
 }
 
@@ -91,13 +94,13 @@ pub const ANSWER_TIME: u64 = 1_000;
 /// How long requested work may delay the next key, in microseconds. Short enough for Esc to feel immediate.
 pub const DONE_FIRST_TIME: u64 = 50_000;
 
-impl Default for Batch {
+impl Default for BatchSizer {
     fn default() -> Self {
         Self { most: 1 }
     }
 }
 
-impl Batch {
+impl BatchSizer {
     /// How many of the due ticks to run now. The rest are dropped.
     pub fn of(self, due: u64) -> u64 {
         due.min(self.most)
@@ -118,11 +121,11 @@ pub const FRAME_MIN: u64 = 33_333;
 
 /// Frame rate limiter: keeps frames [`FRAME_MIN`] apart.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
-pub struct Frames {
+pub struct FrameLimiter {
     next: u64,
 }
 
-impl Frames {
+impl FrameLimiter {
     /// Microseconds until the next frame may be drawn, or 0 if it may be drawn now.
     pub fn wait(&self, now: u64) -> u64 {
         self.next.saturating_sub(now)
@@ -151,14 +154,14 @@ const SHOW_STEP: u64 = 60_000;
 
 /// Paces the animation to a play's next text, with equal time for each step.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub struct WayPace {
+pub struct AnimationPacer {
     begin: u64,
     time: u64,
     steps: u64,
     done: u64,
 }
 
-impl WayPace {
+impl AnimationPacer {
     pub fn start(now: u64, steps: u64, in_lecture: bool) -> Self {
         let time = steps.saturating_mul(SHOW_STEP).min(SHOW_MAX);
         let time = if in_lecture { time * LECTURE_SLOWDOWN } else { time };

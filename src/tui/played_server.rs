@@ -1,14 +1,17 @@
 //! Role-play state of the window: the server that the user plays, and the stage of its current question.
 //!
-//! The questions come from [`crate::simulation::be`].
+//! The questions come from [`crate::session::course::role_play`].
 
 use crate::ids::NodeId;
-use crate::simulation::be::Being;
+use crate::session::course::role_play::RolePlay;
+
+#[doc(hidden)]
+pub use crate::tui::old_names::played_server::*;
 
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct PlayedServer {
-    pub being: Being,
-    pub stage: Stage,
+    pub being: RolePlay,
+    pub stage: RolePlayStage,
     /// When the question appeared, on the window's clock.
     pub since: u64,
     /// The clock was running before the question.
@@ -17,7 +20,7 @@ pub struct PlayedServer {
 
 /// The stage of a role-play question.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub enum Stage {
+pub enum RolePlayStage {
     /// No question is open, and the run continues.
     Free,
     Asked,
@@ -31,21 +34,26 @@ pub enum Stage {
 
 impl PlayedServer {
     pub fn new(server: NodeId) -> Self {
-        Self { being: Being::new(server), stage: Stage::Free, since: 0, was_running: false }
+        Self {
+            being: RolePlay::new(server),
+            stage: RolePlayStage::Free,
+            since: 0,
+            was_running: false,
+        }
     }
 
     /// Whether the run is paused for a question, its answer or the summary.
     pub fn holds(&self) -> bool {
-        self.stage != Stage::Free
+        self.stage != RolePlayStage::Free
     }
 
     /// Whether the server's decision is being shown.
     pub fn is_told(&self) -> bool {
-        matches!(self.stage, Stage::Told { .. })
+        matches!(self.stage, RolePlayStage::Told { .. })
     }
 
     /// Whether the user is still playing the server. If so, only what that server knows may be shown.
     pub fn is_played(&self) -> bool {
-        self.stage != Stage::Over
+        self.stage != RolePlayStage::Over
     }
 }

@@ -3,11 +3,14 @@
 use super::pace::{SPEED_DEFAULT, SPEEDS, Speed};
 use super::prompt::{PromptKind, TypedLines};
 use super::theme::{Palette, Theme};
-use crate::simulation::progress::{CourseProgress, OldQuestion};
+use crate::session::course::progress::{CourseProgress, OldQuestion};
+
+#[doc(hidden)]
+pub use crate::tui::old_names::preferences::*;
 
 /// The user's progress through the course.
 #[derive(Clone, PartialEq, Eq, Debug, Default)]
-pub struct Course {
+pub struct CourseState {
     /// Progress per lesson.
     pub progress: CourseProgress,
     /// The last lesson was read at least a day ago, so a review is due.
@@ -34,7 +37,7 @@ pub struct Preferences {
     pub searched: TypedLines,
     /// The name that was last typed for a hand-in.
     pub student: String,
-    pub course: Course,
+    pub course: CourseState,
 }
 
 impl Default for Preferences {
@@ -49,7 +52,7 @@ impl Default for Preferences {
             typed: TypedLines::default(),
             searched: TypedLines::default(),
             student: String::new(),
-            course: Course::default(),
+            course: CourseState::default(),
         }
     }
 }

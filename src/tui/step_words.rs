@@ -7,9 +7,9 @@ use super::feed_rows::FeedRow;
 use super::pen::columns;
 use super::view::View;
 use super::words::by_name;
-use crate::cluster::Stamped;
+use crate::cluster::ClusterEvent;
 use crate::cluster::event::Fact;
-use crate::explain::Explained;
+use crate::explain::Explanation;
 use crate::ids::{NodeId, NodeSet};
 use crate::node::Event;
 use crate::node::event::words::{Wording, nodes};
@@ -19,14 +19,14 @@ pub struct StepWords<'a> {
     pub what: String,
     view: &'a View<'a>,
     row: &'a FeedRow,
-    first: &'a Stamped,
+    first: &'a ClusterEvent,
     /// The clauses of [`Self::what`], if the row is a server's step.
     clauses: Vec<Clause<'a>>,
 }
 
 /// One part of a step.
 struct Clause<'a> {
-    event: &'a Stamped,
+    event: &'a ClusterEvent,
     place: usize,
     what: String,
     brief: String,
@@ -35,7 +35,7 @@ struct Clause<'a> {
 
 impl<'a> StepWords<'a> {
     /// Words a row whose step has these events (at least one), for lines of `room` columns.
-    pub fn of(view: &'a View<'a>, row: &'a FeedRow, step: &[&'a Stamped], room: u16) -> Self {
+    pub fn of(view: &'a View<'a>, row: &'a FeedRow, step: &[&'a ClusterEvent], room: u16) -> Self {
         let first = step[0];
         let words = |what, clauses| Self { what, view, row, first, clauses };
         if let Some(invariant) = row.alarm {
@@ -90,7 +90,7 @@ impl<'a> StepWords<'a> {
         };
         if !self.row.others.iter().all(is_same) {
             let (what, reason) = (explained.brief.clone(), reason(&explained));
-            return format!("{} {reason}", Explained { what, ..explained }.sentence());
+            return format!("{} {reason}", Explanation { what, ..explained }.sentence());
         }
         let reason = reason(&view.simulation.explain_as(chosen.event, self.row.wording()));
         if self.clauses.last().is_some_and(|last| last.place != chosen.place) {
@@ -102,15 +102,15 @@ impl<'a> StepWords<'a> {
     }
 }
 
-fn clauses<'a>(view: &View<'_>, step: &[&'a Stamped], wording: Wording) -> Vec<Clause<'a>> {
+fn clauses<'a>(view: &View<'_>, step: &[&'a ClusterEvent], wording: Wording) -> Vec<Clause<'a>> {
     let has = |wanted: fn(&Event) -> bool| {
         step.iter().any(|event| matches!(&event.fact, Fact::Node(event) if wanted(event)))
     };
     let tells_term = has(|event| matches!(event, Event::TermAdopted { .. }));
     let is_campaign = has(|event| matches!(event, Event::Campaign { .. }));
     let cuts = has(|event| matches!(event, Event::Truncated { .. }));
-    let clause = |(place, event): (usize, &&'a Stamped)| {
-        let Explained { what, brief, .. } = by_name(view.simulation, event, wording);
+    let clause = |(place, event): (usize, &&'a ClusterEvent)| {
+        let Explanation { what, brief, .. } = by_name(view.simulation, event, wording);
         let votes = matches!(event.fact, Fact::Node(Event::VoteGranted { .. }));
         let what = if tells_term && votes { brief.clone() } else { what };
         // Without its replacement, the deleted entry would seem to be the one that is committed.
@@ -145,13 +145,13 @@ fn fitting(mut clauses: Vec<Clause<'_>>, room: u16) -> Vec<Clause<'_>> {
     clauses
 }
 
-fn reason(explained: &Explained) -> String {
+fn reason(explained: &Explanation) -> String {
     let section = explained.section().map_or(String::new(), |section| format!(" ({section})"));
     format!("{}{section}", explained.reason())
 }
 
 /// The importance of an event within its step: highest if a rule is off, lowest if it only leads up to the rest.
-fn weight(event: &Stamped) -> u8 {
+fn weight(event: &ClusterEvent) -> u8 {
     match event.fact {
         _ if event.off.is_some() => 5,
         Fact::Node(Event::Truncated { .. }) => 4,
@@ -168,7 +168,7 @@ fn weight(event: &Stamped) -> u8 {
 }
 
 /// Whether an event is a landmark: an election, a new leader, a commit, a truncation, a crash or a partition.
-pub fn is_turning_point(event: &Stamped) -> bool {
+pub fn is_turning_point(event: &ClusterEvent) -> bool {
     event.fact.is_crash()
         || matches!(
             event.fact,
@@ -182,7 +182,7 @@ pub fn is_turning_point(event: &Stamped) -> bool {
 }
 
 /// The intended recipients of a row's lost messages.
-pub fn receivers(view: &View<'_>, row: &FeedRow, first: &Stamped) -> Vec<NodeId> {
+pub fn receivers(view: &View<'_>, row: &FeedRow, first: &ClusterEvent) -> Vec<NodeId> {
     let others = row.others.iter().filter_map(|place| view.simulation.feed().get(*place));
     let lost = std::iter::once(first).chain(others);
     let to = lost.filter_map(|event| match event.fact {

@@ -10,6 +10,9 @@ use ratatui::style::{Color, Modifier};
 use std::collections::BTreeSet;
 use std::fmt::Write;
 
+#[doc(hidden)]
+pub use crate::tui::old_names::svg::*;
+
 /// A cell's width and height, in tenths of a pixel so that the arithmetic stays in integers.
 const CELL: (u32, u32) = (84, 170);
 const MARGIN: u32 = 80;
@@ -22,14 +25,14 @@ pub struct Picture {
 
 /// The terminal's default text and background colours.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub struct Paper {
+pub struct DefaultColors {
     /// The colour of unstyled text.
     pub ink: &'static str,
     pub ground: &'static str,
 }
 
-pub const DARK: Paper = Paper { ink: "#d6d6d6", ground: "#121216" };
-pub const LIGHT: Paper = Paper { ink: "#1c1c1c", ground: "#ffffff" };
+pub const DARK: DefaultColors = DefaultColors { ink: "#d6d6d6", ground: "#121216" };
+pub const LIGHT: DefaultColors = DefaultColors { ink: "#1c1c1c", ground: "#ffffff" };
 
 /// RGB values of the sixteen ANSI colours in exports.
 pub(super) const PLAIN: [u32; 16] = [
@@ -37,14 +40,14 @@ pub(super) const PLAIN: [u32; 16] = [
     0x66_66_66, 0xf1_4c_4c, 0x23_d1_8b, 0xf5_f5_43, 0x3b_8e_ea, 0xd6_70_d6, 0x29_b8_db, 0xff_ff_ff,
 ];
 
-impl Paper {
+impl DefaultColors {
     pub fn of(palette: Palette) -> Self {
         if palette == Palette::Light { LIGHT } else { DARK }
     }
 }
 
 /// Renders one SVG. Several frames make a looping animation.
-pub fn svg(pictures: &[Picture], paper: Paper) -> String {
+pub fn svg(pictures: &[Picture], paper: DefaultColors) -> String {
     let Some(first) = pictures.first() else {
         return String::new();
     };
@@ -133,7 +136,7 @@ fn timing(pictures: &[Picture], shown: &BTreeSet<(usize, usize)>) -> String {
 }
 
 /// Renders a row: backgrounds, then dots, then text.
-fn line(frame: &Buffer, row: u16, paper: Paper) -> String {
+fn line(frame: &Buffer, row: u16, paper: DefaultColors) -> String {
     let (mut grounds, mut marks, mut texts) = (String::new(), String::new(), String::new());
     let mut run: Option<(u32, u32, String)> = None;
     let mut text: Option<(u32, String, String)> = None;
@@ -173,7 +176,7 @@ fn line(frame: &Buffer, row: u16, paper: Paper) -> String {
     grounds + &marks + &texts
 }
 
-fn finish_background(run: Option<(u32, u32, String)>, paper: Paper, out: &mut String) {
+fn finish_background(run: Option<(u32, u32, String)>, paper: DefaultColors, out: &mut String) {
     if let Some((from, to, color)) = run.filter(|(.., color)| color != paper.ground) {
         let (x, width) = (tenths(from * CELL.0), tenths((to - from) * CELL.0));
         let _ = write!(
@@ -184,7 +187,7 @@ fn finish_background(run: Option<(u32, u32, String)>, paper: Paper, out: &mut St
     }
 }
 
-fn finish_text(text: Option<(u32, String, String)>, paper: Paper, out: &mut String) {
+fn finish_text(text: Option<(u32, String, String)>, paper: DefaultColors, out: &mut String) {
     let Some((column, style, words)) = text else { return };
     let blanks = words.len() - words.trim_start_matches(' ').len();
     let words = words.trim_matches(' ');
@@ -240,7 +243,7 @@ fn draw(symbol: char, column: u32, ink: &str, out: &mut String) {
 }
 
 /// The colours of a cell's text and background, as `#rrggbb`.
-fn colors(cell: &Cell, paper: Paper) -> (String, String) {
+fn colors(cell: &Cell, paper: DefaultColors) -> (String, String) {
     let front = color(cell.fg, paper.ink);
     let back = color(cell.bg, paper.ground);
     if cell.modifier.contains(Modifier::REVERSED) { (back, front) } else { (front, back) }

@@ -7,11 +7,11 @@ use super::feed_rows::FeedFilter;
 use super::prompt::Candidate;
 use super::sheets::lessons;
 use crate::cluster::event::{EVENTS, RequestId};
-use crate::explain::why::Question;
+use crate::explain::why::WhyQuestion;
 use crate::ids::{Index, NODES_MAX, NodeId};
-use crate::play::mistake::nearest;
+use crate::play::parse_error::nearest;
 use crate::play::verbs::{verb_named, verbs};
-use crate::simulation::{ShippedPlay, all_shipped};
+use crate::session::{ShippedPlay, all_shipped};
 use crate::transport::MessageNumber;
 
 /// Every window verb in alphabetical order, with its usual argument and its description.
@@ -68,7 +68,7 @@ pub enum WindowCommand {
     AskSelected,
     /// All questions about a server.
     AskNode(NodeId),
-    Ask(Question),
+    Ask(WhyQuestion),
     /// The fate of the last such write, for example `x=5`.
     AskWrite(String),
     /// Previews one possible future after this statement.
@@ -187,14 +187,14 @@ fn read_why(rest: &str) -> Result<WindowCommand, String> {
     let words: Vec<&str> = rest.split_whitespace().collect();
     match words[..] {
         [] => Ok(WindowCommand::AskSelected),
-        ["nothing"] => Ok(WindowCommand::Ask(Question::Nothing)),
-        ["leader", node] => Ok(WindowCommand::Ask(Question::NotLeader(read_node(node)?))),
-        ["refused", node] => Ok(WindowCommand::Ask(Question::Refused(read_node(node)?))),
-        ["wait", node] => Ok(WindowCommand::Ask(Question::Waits(read_node(node)?))),
+        ["nothing"] => Ok(WindowCommand::Ask(WhyQuestion::Nothing)),
+        ["leader", node] => Ok(WindowCommand::Ask(WhyQuestion::NotLeader(read_node(node)?))),
+        ["refused", node] => Ok(WindowCommand::Ask(WhyQuestion::Refused(read_node(node)?))),
+        ["wait", node] => Ok(WindowCommand::Ask(WhyQuestion::Waits(read_node(node)?))),
         ["commit", index] => {
             let index = number(index.trim_start_matches('#'));
             let index = index.ok_or("which entry? Such as `why commit 4`")?;
-            Ok(WindowCommand::Ask(Question::NotCommitted(Index(index), None)))
+            Ok(WindowCommand::Ask(WhyQuestion::NotCommitted(Index(index), None)))
         }
         ["leader" | "refused" | "wait"] => Err("which server? Such as s3".to_owned()),
         ["commit"] => Err("which entry? Such as `why commit 4`".to_owned()),
@@ -210,10 +210,10 @@ fn read_why(rest: &str) -> Result<WindowCommand, String> {
 /// Parses the name of a server, a request or a message.
 fn read_subject(word: &str) -> Result<WindowCommand, String> {
     if let Some(request) = word.strip_prefix('r').and_then(number) {
-        return Ok(WindowCommand::Ask(Question::NotAnswered(RequestId(request))));
+        return Ok(WindowCommand::Ask(WhyQuestion::NotAnswered(RequestId(request))));
     }
     if let Some(message) = word.strip_prefix('m').and_then(number) {
-        return Ok(WindowCommand::Ask(Question::UnderWay(MessageNumber(message))));
+        return Ok(WindowCommand::Ask(WhyQuestion::UnderWay(MessageNumber(message))));
     }
     match read_node(word) {
         Ok(node) => Ok(WindowCommand::AskNode(node)),

@@ -4,11 +4,11 @@ use super::pen::{cells, columns};
 use super::view::View;
 use crate::cluster::action::Request;
 use crate::cluster::event::{
-    self, Fact, Outcome, Refusal, RequestId, TransferDoubt, UnknownReason,
+    self, Fact, Outcome, Refusal, RequestId, TransferFailure, UnknownReason,
 };
-use crate::cluster::{NodeView, Stamped};
+use crate::cluster::{ClusterEvent, NodeView};
 use crate::command::Command;
-use crate::explain::{Explained, explain_as};
+use crate::explain::{Explanation, explain_as};
 use crate::ids::{Index, NodeId};
 use crate::log::codec::DecodeError;
 use crate::log::wire::{decode_command, members_of};
@@ -19,7 +19,7 @@ pub use crate::node::event::words::{actions, count, entries};
 use crate::node::{ChangeKind, MemberChange};
 use crate::node::{Role, Tally};
 use crate::play::names::node_word;
-use crate::simulation::{RequestRecord, Simulation};
+use crate::session::{RequestRecord, Simulation};
 use crate::snapshot::Snapshot;
 use crate::text::{TEXT_CHARS_MAX, visible, visible_bytes};
 use ratatui::text::Span;
@@ -84,19 +84,19 @@ pub fn capitalized(text: &str) -> String {
 }
 
 /// An event as a sentence that names requests by content instead of by number: `s1 answers x=5 with ok`.
-pub fn happened(simulation: &Simulation, event: &Stamped, wording: Wording) -> String {
+pub fn happened(simulation: &Simulation, event: &ClusterEvent, wording: Wording) -> String {
     by_name(simulation, event, wording).sentence()
 }
 
 /// Explains an event, naming requests by their content.
-pub fn by_name(simulation: &Simulation, event: &Stamped, wording: Wording) -> Explained {
+pub fn by_name(simulation: &Simulation, event: &ClusterEvent, wording: Wording) -> Explanation {
     let explained = explain_as(event, wording);
     match &event.fact {
-        Fact::Asked { .. } => Explained { what: explained.brief.clone(), ..explained },
+        Fact::Asked { .. } => Explanation { what: explained.brief.clone(), ..explained },
         Fact::Answered { request, outcome } => {
             let Sentence { what, brief, .. } =
                 event::answered(&name_of(simulation, *request), outcome);
-            Explained { what, brief, ..explained }
+            Explanation { what, brief, ..explained }
         }
         _ => explained,
     }
@@ -286,9 +286,9 @@ fn answered(node: Option<NodeId>, outcome: &Outcome) -> Result<String, String> {
             Ok(format!("{value}: as of #{applied}, {why}"))
         }
         Outcome::NotTransferred(doubt) => Err(match doubt {
-            TransferDoubt::Ended => format!("unknown: {name} stopped waiting"),
-            TransferDoubt::OtherLeads(leader) => format!("unknown: {name} follows {leader}"),
-            TransferDoubt::Crashed => format!("unknown: {name} crashed"),
+            TransferFailure::Ended => format!("unknown: {name} stopped waiting"),
+            TransferFailure::OtherLeads(leader) => format!("unknown: {name} follows {leader}"),
+            TransferFailure::Crashed => format!("unknown: {name} crashed"),
         }),
         Outcome::Unknown(UnknownReason::StoppedLeading) => {
             Err(format!("no answer: {name} stepped down"))

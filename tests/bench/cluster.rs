@@ -8,8 +8,8 @@ mod figures;
 
 use figures::{cpu_seconds, report};
 use granary::check::Checker;
-use granary::cluster::action::{Action, Asked, NodeAction, Nodes, Request};
-use granary::cluster::{Cluster, Happenings, NodeView, Setup, Step};
+use granary::cluster::action::{Action, NodeAction, NodeSelector, Request, RequestTarget};
+use granary::cluster::{Cluster, EventBuffer, NodeView, Setup, Step};
 use granary::ids::{Index, NodeId};
 use granary::node::settings::NodeSettings;
 use std::collections::BTreeMap;
@@ -105,7 +105,7 @@ fn resident_bytes() -> f64 {
 struct Bench {
     cluster: Cluster,
     checker: Option<Checker>,
-    happenings: Happenings,
+    happenings: EventBuffer,
     leader: NodeId,
     /// The index of the last entry before the commands.
     base: Index,
@@ -125,14 +125,14 @@ impl Bench {
         let mut bench = Self {
             cluster,
             checker: None,
-            happenings: Happenings::default(),
+            happenings: EventBuffer::default(),
             leader: NodeId(1),
             base: Index(1),
             sent: 0,
             told: Index::ZERO,
         };
         for action in
-            [Action::Node(Nodes::These(vec![NodeId(1)]), NodeAction::Elect), Action::Settle]
+            [Action::Node(NodeSelector::These(vec![NodeId(1)]), NodeAction::Elect), Action::Settle]
         {
             bench.cluster.act(&action, &mut bench.happenings).expect("an election");
         }
@@ -182,7 +182,7 @@ impl Bench {
             let next = end.min(done + window);
             if next > sent {
                 let requests = Request::Together((sent..next).map(request).collect());
-                self.step(&Step::Submit(Asked::Node(self.leader), requests));
+                self.step(&Step::Submit(RequestTarget::Node(self.leader), requests));
                 self.sent = next;
             }
             // If no append will announce the commit, a heartbeat must.

@@ -9,7 +9,7 @@ mod figures;
 
 use figures::{cpu_seconds, report};
 use granary::cluster::Setup;
-use granary::simulation::Simulation;
+use granary::session::Simulation;
 
 /// Ticks per batch.
 const BATCH: u64 = 100;

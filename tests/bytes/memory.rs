@@ -6,7 +6,7 @@
 use granary::ids::{Index, Term};
 use granary::log::codec::Writer;
 use granary::log::wal::{Strictness, new_file, put_frame, recover};
-use granary::log::wire::Record;
+use granary::log::wire::WalRecord;
 use granary::log::{Entry, HardState, Payload};
 use granary::play::parse_bytes;
 use granary::play::statement::TEXT_BYTES_MAX;
@@ -75,10 +75,10 @@ fn keys(bytes: &[u8]) {
 fn file_of_noops(count: u64) -> Vec<u8> {
     let mut bytes = new_file(1);
     let hard = HardState { term: Term(1), vote: None };
-    put_frame(&mut bytes, &Record::HardState(hard));
+    put_frame(&mut bytes, &WalRecord::HardState(hard));
     for index in 1..=count {
         let entry = Entry { index: Index(index), term: Term(1), payload: Payload::Noop };
-        put_frame(&mut bytes, &Record::Entry(entry));
+        put_frame(&mut bytes, &WalRecord::Entry(entry));
     }
     bytes
 }

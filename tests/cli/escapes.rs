@@ -7,7 +7,7 @@ use crate::vt::{having_read, steers};
 use granary::command::Command;
 use granary::ids::{Index, Term};
 use granary::log::wal::{new_file, put_frame};
-use granary::log::wire::{Record, encode_command};
+use granary::log::wire::{WalRecord, encode_command};
 use granary::log::{Entry, HardState, Payload};
 use std::ffi::OsString;
 
@@ -137,13 +137,13 @@ fn escapes_in_write_ahead_logs_are_printed_as_plain_text() {
     for case in corpus("escapes") {
         let mut bytes = new_file(1);
         let hard = HardState { term: Term(1), vote: None };
-        put_frame(&mut bytes, &Record::HardState(hard));
+        put_frame(&mut bytes, &WalRecord::HardState(hard));
         let set = encode_command(&Command::Set { key: &case.bytes, value: &case.bytes });
         let get = encode_command(&Command::Get { key: &case.bytes });
         for (index, payload) in (1..).zip([&set, &get]) {
             let payload = Payload::from_bytes(payload);
             let entry = Entry { index: Index(index), term: Term(1), payload };
-            put_frame(&mut bytes, &Record::Entry(entry));
+            put_frame(&mut bytes, &WalRecord::Entry(entry));
         }
         // The same bytes again, outside any record.
         bytes.extend(&case.bytes);

@@ -2,10 +2,10 @@
 
 use crate::cli::{Folder, PROGRAM, run, text_of};
 use granary::cluster::event::EVENTS;
-use granary::fuzz::Goal;
+use granary::fuzz::LivenessGoal;
 use granary::node::RULES;
 use granary::play::parse_play;
-use granary::simulation::{BUDGET, NoObserver, SHIPPED, Verdict, run_play};
+use granary::session::{BUDGET, NoObserver, SHIPPED, Verdict, run_play};
 use granary::tui::keymap::BINDINGS;
 
 const COLUMNS_MAX: usize = 80;
@@ -305,7 +305,7 @@ fn holds(example: &str) {
         let ran = run(&words.split(' ').collect::<Vec<_>>());
         // A liveness rule's play fails, because it waits for progress that never comes.
         let rule = RULES.iter().find(|rule| words.ends_with(&format!("/{}", rule.word)));
-        let waits = rule.is_some_and(|rule| Goal::named(rule.protects).is_some());
+        let waits = rule.is_some_and(|rule| LivenessGoal::named(rule.protects).is_some());
         assert_eq!(ran.code, i32::from(waits), "{example}: {}{}", ran.out, ran.err);
         return;
     }

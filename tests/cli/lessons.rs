@@ -2,7 +2,7 @@
 
 use crate::cli::run;
 use granary::play::Instruction;
-use granary::simulation::{CHALLENGES, LESSONS, ShippedPlay, shipped_play};
+use granary::session::{CHALLENGES, LESSONS, ShippedPlay, shipped_play};
 
 #[test]
 fn every_lesson_and_challenge_is_listed_with_the_name_that_opens_it() {

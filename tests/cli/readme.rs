@@ -2,8 +2,8 @@
 
 use crate::cli::{Folder, run, run_with, text_of};
 use crate::golden::difference;
-use granary::simulation::{CHALLENGES, LESSONS};
-use granary::tui::keymap::{BINDINGS, Group};
+use granary::session::{CHALLENGES, LESSONS};
+use granary::tui::keymap::{BINDINGS, KeyGroup};
 use std::path::Path;
 use std::sync::Mutex;
 
@@ -54,7 +54,7 @@ fn code(text: &str) -> String {
 fn the_manuals_key_table_matches_the_bindings() {
     let mut expected = vec!["| key | what it does | as a statement |".to_owned()];
     expected.push("|---|---|---|".to_owned());
-    for (group, title) in Group::ALL {
+    for (group, title) in KeyGroup::ALL {
         expected.push(format!("| **{title}** | | |"));
         let rows = BINDINGS.iter().filter(|row| row.group == group);
         expected.extend(rows.map(|row| {

@@ -2,11 +2,11 @@
 //! harmless.
 
 use crate::cli::{Folder, HOLDS, program, run, run_with};
-use granary::cluster::Stamped;
+use granary::cluster::ClusterEvent;
 use granary::explain::lines::{SCHEMA_VERSION, json_line, trace_line};
 use granary::play::parse_play;
-use granary::play::statement::Place;
-use granary::simulation::{BUDGET, Observer, run_play};
+use granary::play::statement::SourcePosition;
+use granary::session::{BUDGET, Observer, run_play};
 use serde_json::Value;
 use std::io::Read;
 
@@ -22,10 +22,10 @@ struct Lines {
 }
 
 impl Observer for Lines {
-    fn begins(&mut self, place: Place) {
+    fn begins(&mut self, place: SourcePosition) {
         self.line = place.line;
     }
-    fn happened(&mut self, events: &[Stamped]) {
+    fn happened(&mut self, events: &[ClusterEvent]) {
         for event in events {
             self.trace += &(trace_line(event) + "\n");
             self.json.push(json_line(event, "-", self.line));

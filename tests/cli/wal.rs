@@ -5,7 +5,7 @@ use crate::cli::{FAILS, Folder, run, run_with, text_of};
 use granary::ids::NodeId;
 use granary::log::wal::{Recovery, Strictness, recover};
 use granary::play::parse_play;
-use granary::simulation::{BUDGET, NoObserver, run_play};
+use granary::session::{BUDGET, NoObserver, run_play};
 use serde_json::Value;
 use std::fs;
 use std::path::Path;

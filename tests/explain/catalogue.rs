@@ -1,13 +1,13 @@
 //! Catalogue of the events in all plays: for each kind, its fields and one sentence per reason.
 
 use crate::play_files::files_below;
-use granary::cluster::{Fact, Stamped};
-use granary::explain::fields::{FIELD_NAMES, Takes};
+use granary::cluster::{ClusterEvent, Fact};
+use granary::explain::fields::{FIELD_NAMES, JsonType};
 use granary::explain::lines::fields;
 use granary::explain::{explain, explain_as};
 use granary::node::event::words::Wording;
 use granary::play::parse_play;
-use granary::simulation::{BUDGET, Observer, run_play};
+use granary::session::{BUDGET, Observer, run_play};
 use serde_json::Value;
 use std::collections::BTreeMap;
 use std::fmt;
@@ -45,7 +45,7 @@ impl Catalogue {
 }
 
 impl Observer for Catalogue {
-    fn happened(&mut self, events: &[Stamped]) {
+    fn happened(&mut self, events: &[ClusterEvent]) {
         for event in events {
             let kind = self.kinds.entry(event.fact.word()).or_default();
             kind.count += 1;
@@ -75,7 +75,7 @@ impl Observer for Catalogue {
 }
 
 /// Asserts that the verb has a plural, for shared sentences such as `s1 s2 append #3`.
-fn assert_has_plural(event: &Stamped) {
+fn assert_has_plural(event: &ClusterEvent) {
     let verb = |wording| {
         let what = explain_as(event, wording).what;
         what.split(' ').next().unwrap_or_default().to_owned()
@@ -99,13 +99,13 @@ fn assert_documented_type(name: &str, value: &Value) {
     let row = row.unwrap_or_else(|| panic!("{name} is not explained in FIELD_NAMES"));
     let is_node = |text: &str| text == "*" || text.starts_with('s');
     let is_so = match (row.takes, value) {
-        (Takes::Number | Takes::NumberOrNull | Takes::NumberOrWord, Value::Number(_))
-        | (Takes::NumberOrNull | Takes::NodeOrNull, Value::Null)
-        | (Takes::Word | Takes::NumberOrWord | Takes::Text, Value::String(_))
-        | (Takes::Flag, Value::Bool(_)) => true,
-        (Takes::Node | Takes::NodeOrNull, Value::String(text)) => is_node(text),
-        (Takes::Nodes, Value::Array(items)) => items.iter().all(Value::is_string),
-        (Takes::Groups, Value::Array(items)) => items.iter().all(Value::is_array),
+        (JsonType::Number | JsonType::NumberOrNull | JsonType::NumberOrWord, Value::Number(_))
+        | (JsonType::NumberOrNull | JsonType::NodeOrNull, Value::Null)
+        | (JsonType::Word | JsonType::NumberOrWord | JsonType::Text, Value::String(_))
+        | (JsonType::Flag, Value::Bool(_)) => true,
+        (JsonType::Node | JsonType::NodeOrNull, Value::String(text)) => is_node(text),
+        (JsonType::Nodes, Value::Array(items)) => items.iter().all(Value::is_string),
+        (JsonType::Groups, Value::Array(items)) => items.iter().all(Value::is_array),
         _ => false,
     };
     assert!(is_so, "{name}: {value:?}");

@@ -3,9 +3,9 @@
 //! The expected lines are a contract with scripts. Changing one requires a new schema version.
 
 use granary::cluster::action::Request;
-use granary::cluster::event::{Cause, EventId, Fact, Loss, RequestId, Stamped};
+use granary::cluster::event::{Cause, ClusterEvent, EventId, Fact, Loss, RequestId};
 use granary::explain::lines::{json_line, trace_line};
-use granary::explain::spoken::sender;
+use granary::explain::mentions::sender;
 use granary::explain::{explain, explain_as};
 use granary::follow::because;
 use granary::ids::{Index, NodeId, NodeSet, Term, Tick};
@@ -14,7 +14,7 @@ use granary::node::event::words::{Actor, Wording};
 use granary::node::event::{CommitCause, VoteDenial};
 use granary::node::{Event, RuleName};
 use granary::play::parse_play;
-use granary::simulation::{BUDGET, Observer, run_play};
+use granary::session::{BUDGET, Observer, run_play};
 use granary::text::exact;
 use granary::transport::{MessageKind, MessageNumber};
 use serde_json::Value;
@@ -27,20 +27,20 @@ fn set(nodes: &[u64]) -> NodeSet {
     nodes.iter().copied().map(NodeId).collect()
 }
 
-fn stamped(node: Option<NodeId>, cause: Cause, fact: Fact) -> Stamped {
+fn stamped(node: Option<NodeId>, cause: Cause, fact: Fact) -> ClusterEvent {
     let life = node.map_or(0, |_| 2);
-    Stamped { id: EventId(9), tick: Tick(21), node, life, cause, off: None, fact }
+    ClusterEvent { id: EventId(9), tick: Tick(21), node, life, cause, off: None, fact }
 }
 
-fn on_s3(fact: Fact) -> Stamped {
+fn on_s3(fact: Fact) -> ClusterEvent {
     stamped(Some(NodeId(3)), Cause::Hand, fact)
 }
 
-fn of_all(fact: Fact) -> Stamped {
+fn of_all(fact: Fact) -> ClusterEvent {
     stamped(None, Cause::Hand, fact)
 }
 
-fn spelled() -> Vec<(Stamped, &'static str, &'static str)> {
+fn spelled() -> Vec<(ClusterEvent, &'static str, &'static str)> {
     let node = |cause, event| stamped(Some(NodeId(3)), cause, Fact::Node(event));
     let log_behind = VoteDenial::LogBehind { mine: at(5, 3), theirs: at(7, 2) };
     let counted = CommitCause::Counted {
@@ -163,11 +163,11 @@ fn every_pre_vote_event_caused_by_a_message_names_its_sender() {
 }
 
 #[derive(Default)]
-struct Prevotes(Vec<Stamped>);
+struct Prevotes(Vec<ClusterEvent>);
 
 impl Observer for Prevotes {
-    fn happened(&mut self, events: &[Stamped]) {
-        let is_one = |event: &&Stamped| {
+    fn happened(&mut self, events: &[ClusterEvent]) {
+        let is_one = |event: &&ClusterEvent| {
             matches!(event.cause, Cause::Message(_)) && event.fact.word().starts_with("prevote-")
         };
         self.0.extend(events.iter().filter(is_one).cloned());

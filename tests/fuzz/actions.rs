@@ -2,8 +2,8 @@
 
 use crate::choices::Choices;
 use granary::cluster::action::{
-    Action, Asked, Cut, Damage, Heal, Link, MessageAction, MessageChoice, NetworkAction,
-    NodeAction, Nodes, Pick, Request, Tear, Traffic,
+    Action, Cut, Damage, Heal, Link, MessageAction, MessageChoice, MessageFilter, NetworkAction,
+    NodeAction, NodeSelector, Pick, Request, RequestTarget, Tear,
 };
 use granary::cluster::event::{ArmedCrash, Setting};
 use granary::ids::{Index, NodeId};
@@ -21,16 +21,16 @@ impl World {
         NodeId(choices.within(1, self.nodes))
     }
 
-    fn nodes(&self, choices: &mut Choices<'_>) -> Nodes {
+    fn nodes(&self, choices: &mut Choices<'_>) -> NodeSelector {
         match choices.below(8) {
-            0 => Nodes::All,
-            1 => Nodes::Live,
-            2 => Nodes::Leader,
-            _ => Nodes::These(vec![self.node(choices)]),
+            0 => NodeSelector::All,
+            1 => NodeSelector::Live,
+            2 => NodeSelector::Leader,
+            _ => NodeSelector::These(vec![self.node(choices)]),
         }
     }
 
-    fn traffic(&self, choices: &mut Choices<'_>) -> Traffic {
+    fn traffic(&self, choices: &mut Choices<'_>) -> MessageFilter {
         let end = |choices: &mut Choices<'_>| {
             let is_named = choices.below(3) > 0;
             is_named.then(|| self.node(choices))
@@ -40,7 +40,7 @@ impl World {
             5 => None,
             place => Some(MessageKind::ALL[place].0),
         };
-        Traffic { link: Link { from, to }, kind }
+        MessageFilter { link: Link { from, to }, kind }
     }
 
     fn message(&self, choices: &mut Choices<'_>) -> (MessageChoice, Pick) {
@@ -150,8 +150,12 @@ impl World {
         }
     }
 
-    fn asked(&self, choices: &mut Choices<'_>) -> Asked {
-        if choices.is_so() { Asked::Leader } else { Asked::Node(self.node(choices)) }
+    fn asked(&self, choices: &mut Choices<'_>) -> RequestTarget {
+        if choices.is_so() {
+            RequestTarget::Leader
+        } else {
+            RequestTarget::Node(self.node(choices))
+        }
     }
 }
 

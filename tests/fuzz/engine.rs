@@ -6,7 +6,7 @@ use crate::choices::Choices;
 use crate::choices::random;
 use crate::fuzz::actions::World;
 use granary::cluster::action::{Action, NodeAction};
-use granary::cluster::{ClusterView, Happenings, Progress, Setup};
+use granary::cluster::{ClusterView, EventBuffer, PlanStatus, Setup};
 use granary::play::{Instruction, Run};
 
 const EXECUTIONS: usize = 300;
@@ -41,7 +41,7 @@ fn is_outside_fault_model(action: &Action) -> bool {
 
 struct Trial {
     run: Run,
-    happened: Happenings,
+    happened: EventBuffer,
     sent: u64,
 }
 
@@ -57,7 +57,7 @@ impl Trial {
         setup.node.inflight_max = choices.within(1, 4);
         setup.node.batch_entries_max = choices.within(1, 8);
         setup.sync_ticks = choices.within(0, 3);
-        Self { run: Run::new(setup), happened: Happenings::default(), sent: 0 }
+        Self { run: Run::new(setup), happened: EventBuffer::default(), sent: 0 }
     }
 
     fn view(&self) -> ClusterView<'_> {
@@ -79,8 +79,8 @@ impl Trial {
         }
         while self.view().work() < WORK_MAX {
             match self.run.advance(&mut self.happened) {
-                Ok(Progress::More) => {}
-                Ok(Progress::Done) | Err(_) => break,
+                Ok(PlanStatus::More) => {}
+                Ok(PlanStatus::Done) | Err(_) => break,
             }
         }
         let last = self.view().flights().last().map(|flight| flight.number.0);

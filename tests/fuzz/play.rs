@@ -15,7 +15,7 @@ const STATEMENTS_MAX: usize = 500;
 fn any_text_is_a_printable_play_or_an_error_with_a_valid_position() {
     let corpus: Vec<_> = corpus("plays")
         .into_iter()
-        .chain(granary::simulation::SHIPPED.iter().map(|play| play.text.as_bytes().to_vec()))
+        .chain(granary::session::SHIPPED.iter().map(|play| play.text.as_bytes().to_vec()))
         .collect();
     random!(400, EXECUTIONS, |input| {
         let mut choices = Choices::of(input);

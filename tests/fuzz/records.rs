@@ -10,7 +10,7 @@ use granary::log::codec::Writer;
 use granary::log::wire::encode_members;
 use granary::log::{HardState, Members};
 use granary::serve::{Options, Recording, ServerProcess};
-use granary::simulation::NoObserver;
+use granary::session::NoObserver;
 use granary::snapshot::{self, Snapshot};
 use std::fs;
 

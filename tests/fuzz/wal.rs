@@ -6,8 +6,10 @@ use crate::choices::{Choices, mend_checksums};
 use crate::fuzz::corpus;
 use crate::fuzz::wire::any_payload;
 use granary::ids::{Index, NodeId, TERM_MAX, Term};
-use granary::log::wal::{Reading, Recovery, Strictness, new_file, put_frame, put_save, recover};
-use granary::log::wire::{Record, SaveMark};
+use granary::log::wal::{
+    Recovery, Strictness, WalContents, new_file, put_frame, put_save, recover,
+};
+use granary::log::wire::{SaveMark, WalRecord};
 use granary::log::{Entries, Entry, HardState, Payload};
 
 const EXECUTIONS: usize = 30_000;
@@ -34,14 +36,14 @@ fn any_file(choices: &mut Choices<'_>) -> Vec<u8> {
     const SALT: u64 = 7;
     let mut bytes = new_file(SALT);
     let (mut synced, mut term, mut last) = (0, 1, 0);
-    put_frame(&mut bytes, &Record::HardState(HardState { term: Term(term), vote: None }));
+    put_frame(&mut bytes, &WalRecord::HardState(HardState { term: Term(term), vote: None }));
     for _ in 0..choices.below(12) {
         let at = bytes.len() as u64;
         let record = match choices.below(3) {
             0 => {
                 synced = if choices.is_so() { at } else { synced };
                 let odd = choices.below(16) == 15;
-                Record::SaveMark(SaveMark {
+                WalRecord::SaveMark(SaveMark {
                     own_offset: if odd { choices.number() } else { at },
                     synced: if odd { choices.number() } else { synced },
                     salt: if odd { choices.number() } else { SALT },
@@ -53,7 +55,7 @@ fn any_file(choices: &mut Choices<'_>) -> Vec<u8> {
                     more => term.saturating_add(more as u64),
                 };
                 let vote = choices.is_so().then(|| NodeId(choices.number()));
-                Record::HardState(HardState { term: Term(term), vote })
+                WalRecord::HardState(HardState { term: Term(term), vote })
             }
             _ => {
                 last = match choices.below(8) {
@@ -75,7 +77,7 @@ fn any_file(choices: &mut Choices<'_>) -> Vec<u8> {
 fn put_entry(bytes: &mut Vec<u8>, index: u64, term: u64, payload: &[u8]) {
     put_frame(
         bytes,
-        &Record::Entry(Entry {
+        &WalRecord::Entry(Entry {
             index: Index(index),
             term: Term(term),
             payload: Payload::from_bytes(payload),
@@ -83,14 +85,14 @@ fn put_entry(bytes: &mut Vec<u8>, index: u64, term: u64, payload: &[u8]) {
     );
 }
 
-fn opened(bytes: &[u8], strictness: Strictness) -> Option<Reading> {
+fn opened(bytes: &[u8], strictness: Strictness) -> Option<WalContents> {
     match recover(bytes, strictness) {
         Ok(Recovery::Opened(reading)) => Some(*reading),
         _ => None,
     }
 }
 
-fn cut(bytes: &[u8], reading: &Reading) -> Vec<u8> {
+fn cut(bytes: &[u8], reading: &WalContents) -> Vec<u8> {
     bytes[..usize::try_from(reading.length).expect("it is in memory")].to_vec()
 }
 
@@ -108,7 +110,7 @@ fn recovery_of_any_bytes_gives_a_consistent_verdict() {
                     assert!(reading.proven <= reading.length);
                     assert!(strictness != Strictness::Strict || reading.findings.is_empty());
                     let kept = cut(&bytes, &reading);
-                    let expected = Reading { torn_bytes: 0, ..*reading };
+                    let expected = WalContents { torn_bytes: 0, ..*reading };
                     assert_eq!(opened(&kept, strictness), Some(expected));
                 }
                 Err(damage) => {

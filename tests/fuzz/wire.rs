@@ -8,7 +8,7 @@ use granary::command::Command;
 use granary::ids::{Index, NodeId, NodeSet, Term};
 use granary::log::wire::encode_command;
 use granary::log::{Config, Entries, LogPosition};
-use granary::node::raft_node::Identity;
+use granary::node::raft_node::NodeConfig;
 use granary::node::settings::NodeSettings;
 use granary::node::{Effects, RaftNode, Rules};
 use granary::rng::{Purpose, SeededRng};
@@ -125,7 +125,7 @@ fn any_message_decodes_back_to_itself() {
 
 /// One of three servers, in a randomly chosen role.
 fn a_server(choices: &mut Choices<'_>, rng: &mut SeededRng) -> RaftNode {
-    let identity = Identity {
+    let identity = NodeConfig {
         id: NodeId(1),
         config: Config { voters: NodeSet::first(3) },
         settings: NodeSettings::default(),

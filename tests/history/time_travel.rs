@@ -1,12 +1,12 @@
 //! Time travel: a revisited moment has exactly the same state, and abandoned branches are kept.
 
-use granary::cluster::{Happenings, Progress, Setup};
+use granary::cluster::{EventBuffer, PlanStatus, Setup};
 use granary::history::compare::Difference;
 use granary::history::travel::Stop;
 use granary::history::{History, Moment};
 use granary::play::parse_play;
 use granary::play::state_line;
-use granary::simulation::Simulation;
+use granary::session::Simulation;
 
 /// The whole observable state, as text.
 fn state_text(simulation: &Simulation) -> String {
@@ -296,10 +296,10 @@ fn a_repeated_action_that_is_stopped_halfway_can_be_redone_from_there() {
 fn a_history_can_seek_without_a_simulation() {
     let play = parse_play("cluster 3\nelect s1\nflush\ntick 10").expect("a play");
     let mut history = History::new(play.setup.clone());
-    let mut happened = Happenings::default();
+    let mut happened = EventBuffer::default();
     for statement in &play.statements {
         history.begin(statement.what.clone(), false).expect("it can begin");
-        while history.work(&mut happened).expect("it goes on") == Progress::More {}
+        while history.work(&mut happened).expect("it goes on") == PlanStatus::More {}
     }
     let hash = history.view().trace_hash();
     let end = history.here();

@@ -3,7 +3,7 @@
 use crate::hostile::{in_good_time, replay};
 use granary::play::statement::TEXT_BYTES_MAX;
 use granary::play::{parse_bytes, parse_play};
-use granary::simulation::{NoObserver, Verdict, run_play};
+use granary::session::{NoObserver, Verdict, run_play};
 use granary::text::visible;
 
 /// The work limit per case, in server ticks and deliveries.

@@ -2,7 +2,7 @@
 
 use granary::ids::{Index, NodeId, NodeSet, Term};
 use granary::log::{Config, Entries, HardState, LogPosition, RaftLog};
-use granary::node::{Effects, Event, Identity, NodeSettings, RaftNode, Role, Rules};
+use granary::node::{Effects, Event, NodeConfig, NodeSettings, RaftNode, Role, Rules};
 use granary::rng::{Purpose, SeededRng};
 use granary::storage::Recovered;
 use granary::transport::{AppendEntries, Envelope, Message, RequestVoteReply};
@@ -18,7 +18,7 @@ impl Server {
     /// A server that has recovered this state from its disk.
     pub fn holding(hard_state: HardState, log: RaftLog) -> Self {
         let mut rng = SeededRng::new(1, Purpose::Network, 2, 0);
-        let identity = Identity {
+        let identity = NodeConfig {
             id: NodeId(2),
             config: Config { voters: NodeSet::first(3) },
             settings: NodeSettings::default(),

@@ -5,8 +5,10 @@ use crate::hostile::{in_good_time, replay};
 use granary::command::{Command, VALUE_BYTES_MAX};
 use granary::ids::{Index, NodeId, TERM_MAX, Term};
 use granary::log::codec::Writer;
-use granary::log::wal::{Flaw, Reading, Recovery, Strictness, new_file, put_frame, recover};
-use granary::log::wire::{Record, SaveMark, encode_command};
+use granary::log::wal::{
+    CorruptionKind, Recovery, Strictness, WalContents, new_file, put_frame, recover,
+};
+use granary::log::wire::{SaveMark, WalRecord, encode_command};
 use granary::log::{Entry, HardState, Payload, RaftLog};
 use granary::play::LogLiteral;
 
@@ -23,7 +25,7 @@ fn describe(bytes: &[u8]) -> String {
     verdict
 }
 
-fn describe_opened(bytes: &[u8], reading: &Reading) -> String {
+fn describe_opened(bytes: &[u8], reading: &WalContents) -> String {
     let hard = reading.hard_state;
     let mut server = Server::holding(hard, reading.log.clone());
     // A server must keep working on any recovered state.
@@ -60,20 +62,20 @@ fn head(term: u64) -> Vec<u8> {
     let mut bytes = new_file(SALT);
     put_mark(&mut bytes);
     let vote = None;
-    put_frame(&mut bytes, &Record::HardState(HardState { term: Term(term), vote }));
+    put_frame(&mut bytes, &WalRecord::HardState(HardState { term: Term(term), vote }));
     bytes
 }
 
 fn put_mark(bytes: &mut Vec<u8>) {
     let own_offset = bytes.len() as u64;
     let mark = SaveMark { own_offset, synced: own_offset, salt: SALT };
-    put_frame(bytes, &Record::SaveMark(mark));
+    put_frame(bytes, &WalRecord::SaveMark(mark));
 }
 
 fn put_entry(bytes: &mut Vec<u8>, index: u64, payload: &[u8]) {
     let payload = Payload::from_bytes(payload);
     let entry = Entry { index: Index(index), term: Term(1), payload };
-    put_frame(bytes, &Record::Entry(entry));
+    put_frame(bytes, &WalRecord::Entry(entry));
 }
 
 #[test]
@@ -104,7 +106,7 @@ fn many_marks_that_prove_nothing_are_skipped_quickly() {
     for _ in 0..15_000 {
         let own_offset = bytes.len() as u64;
         let mark = SaveMark { own_offset, synced: at, salt: SALT };
-        put_frame(&mut bytes, &Record::SaveMark(mark));
+        put_frame(&mut bytes, &WalRecord::SaveMark(mark));
     }
     let verdict = in_good_time("reading", || describe(&bytes));
     assert!(verdict.contains(&format!("{at} of {} bytes", bytes.len())), "{verdict}");
@@ -128,7 +130,7 @@ fn the_largest_entry_is_recovered_and_oversized_records_are_not() {
     let at = head(1).len();
     let damage = recover(&framed(16 << 20), Strictness::Strict).expect_err("it is no command");
     assert_eq!(damage.at, at as u64);
-    assert!(matches!(damage.flaw, Flaw::Undecodable(_)), "{damage}");
+    assert!(matches!(damage.flaw, CorruptionKind::Undecodable(_)), "{damage}");
     // With one more byte, it is not a frame at all.
     let beyond = recover(&framed((16 << 20) + 1), Strictness::Strict);
     assert!(matches!(beyond, Ok(Recovery::Opened(reading)) if reading.length == at as u64));

@@ -2,17 +2,17 @@
 
 use super::{causes, judged, verdict_of};
 use crate::cli::text_of;
-use granary::cluster::{ClusterView, Stamped};
+use granary::cluster::{ClusterEvent, ClusterView};
 use granary::judge::{TraceVerdict, TraceWriter};
 use granary::node::RULES;
 use granary::play::Play;
-use granary::simulation::{BUDGET, Observer, ShippedPlay, run_play, shipped_play};
+use granary::session::{BUDGET, Observer, ShippedPlay, run_play, shipped_play};
 
 #[derive(Default)]
 struct Tracer(TraceWriter, Vec<serde_json::Value>);
 
 impl Observer for Tracer {
-    fn stepped(&mut self, events: &[Stamped], view: ClusterView<'_>) {
+    fn stepped(&mut self, events: &[ClusterEvent], view: ClusterView<'_>) {
         self.1.extend(self.0.lines(events, view));
     }
 }

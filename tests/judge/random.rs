@@ -3,8 +3,8 @@
 //! `JUDGE_SEEDS=0..100000 cargo test --release judge::random::no_run` runs more seeds.
 
 use super::{causes, judged, verdict_of};
-use granary::cluster::{Cluster, Happenings, Plan, Progress};
-use granary::fuzz::{Options, Sought, run_seed};
+use granary::cluster::{Cluster, EventBuffer, Plan, PlanStatus};
+use granary::fuzz::{FuzzOptions, StopCondition, run_seed};
 use granary::ids::Index;
 use granary::judge::replay::{Certainty, LogCell, TraceReplay};
 use granary::judge::{TraceOutcome, TraceReport, TraceWriter, judge};
@@ -31,15 +31,16 @@ fn trace_of(seed: u64, rules: Rules) -> Vec<Value> {
 /// `watch` gets the number of lines so far and the cluster, after each action.
 fn watched_trace_of(seed: u64, rules: Rules, mut watch: impl FnMut(usize, &Cluster)) -> Vec<Value> {
     let ticks = if seed.is_multiple_of(16) { 1000 } else { 250 };
-    let options = Options { rules, ticks: Some(ticks), memory: 1 << 26, ..Options::default() };
-    let outcome = run_seed(seed, &options, &Sought::OneOf(Vec::new()));
+    let options =
+        FuzzOptions { rules, ticks: Some(ticks), memory: 1 << 26, ..FuzzOptions::default() };
+    let outcome = run_seed(seed, &options, &StopCondition::OneOf(Vec::new()));
     let mut cluster = Cluster::new(outcome.case.setup);
     let (mut writer, mut happened, mut lines) =
-        (TraceWriter::default(), Happenings::default(), Vec::new());
+        (TraceWriter::default(), EventBuffer::default(), Vec::new());
     for action in &outcome.ending.done {
         let mut plan = Plan::new(action, &cluster).expect("it was possible before");
-        let mut progress = Ok(Progress::More);
-        while progress == Ok(Progress::More) && lines.len() < 30_000 {
+        let mut progress = Ok(PlanStatus::More);
+        while progress == Ok(PlanStatus::More) && lines.len() < 30_000 {
             progress = plan.advance(&mut cluster, &mut happened);
             lines.extend(writer.lines(&happened.events, cluster.view()));
             happened.clear();

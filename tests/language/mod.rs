@@ -6,16 +6,16 @@ mod limits;
 mod round_trip;
 
 use crate::lines;
-use granary::cluster::{Happenings, Progress, Setup};
+use granary::cluster::{EventBuffer, PlanStatus, Setup};
 use granary::play::condition::CONDITIONS;
 use granary::play::field::FIELDS;
 use granary::play::print::play_text;
 use granary::play::verbs::verbs;
 use granary::play::{
-    Failure, Mistake, NamesInUse, Play, Run, Script, Statement, complete, parse_bytes, parse_line,
-    parse_play,
+    Failure, NamesInUse, ParseError, Play, Run, Script, Statement, complete, parse_bytes,
+    parse_line, parse_play,
 };
-use granary::simulation::{BUDGET, NoObserver, Verdict, run_play};
+use granary::session::{BUDGET, NoObserver, Verdict, run_play};
 use std::fs;
 
 #[test]
@@ -132,7 +132,7 @@ fn judged(text: &str) -> String {
 fn done(run: &mut Run, statement: &Statement) -> Result<(), Failure> {
     let mut script = Script::default();
     script.begin(statement, run);
-    while script.advance(run, &mut Happenings::default())? == Progress::More {}
+    while script.advance(run, &mut EventBuffer::default())? == PlanStatus::More {}
     Ok(())
 }
 
@@ -152,7 +152,7 @@ fn play(text: &str) -> Play {
 }
 
 /// The error in a play that must be invalid.
-fn mistake(text: &str) -> Mistake {
+fn mistake(text: &str) -> ParseError {
     match parse_play(text) {
         Ok(play) => panic!("{text:?} is wrong, but means {:?}", play.statements),
         Err(mistake) => mistake,

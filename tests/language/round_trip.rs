@@ -4,8 +4,8 @@ use crate::choices::{Choices, random};
 use crate::language::play;
 use granary::cluster::Setup;
 use granary::cluster::action::{
-    Action, Asked, Cut, Damage, Heal, Link, MessageAction, MessageChoice, NetworkAction,
-    NodeAction, Nodes, Pick, Request, Tear, Traffic,
+    Action, Cut, Damage, Heal, Link, MessageAction, MessageChoice, MessageFilter, NetworkAction,
+    NodeAction, NodeSelector, Pick, Request, RequestTarget, Tear,
 };
 use granary::cluster::event::{ArmedCrash, Setting};
 use granary::command::Serial;
@@ -15,13 +15,13 @@ use granary::node::{ChangeKind, MemberChange, RULES, Role, Rules};
 use granary::play::condition::{
     Bound, Comparison, Condition, ExpectedOutcome, FieldTest, MESSAGE_FIELDS, Operator, Same, Value,
 };
-use granary::play::field::{FIELDS, Field, FieldShape, Takes};
+use granary::play::field::{FIELDS, Field, FieldShape, FieldType};
 use granary::play::log_literal::{EntryKind, EntryRun};
 use granary::play::print::{header_text, play_text, statement_text};
 use granary::play::statement::{Allowed, Choice};
 use granary::play::{
-    Half, Instruction, LogLiteral, Mistake, Name, NamesInUse, Place, Question, Statement, Text,
-    parse_line,
+    Half, Instruction, LogLiteral, Name, NamesInUse, ParseError, Question, SourcePosition,
+    Statement, Text, parse_line,
 };
 use granary::transport::{MessageKind, MessageNumber};
 use std::collections::{BTreeMap, BTreeSet};
@@ -40,12 +40,12 @@ fn node_list(choices: &mut Choices<'_>) -> Vec<NodeId> {
     choices.several(1..=4, node).into_iter().collect::<BTreeSet<_>>().into_iter().collect()
 }
 
-fn nodes(choices: &mut Choices<'_>) -> Nodes {
+fn nodes(choices: &mut Choices<'_>) -> NodeSelector {
     match choices.below(4) {
-        0 => Nodes::All,
-        1 => Nodes::Live,
-        2 => Nodes::Leader,
-        _ => Nodes::These(node_list(choices)),
+        0 => NodeSelector::All,
+        1 => NodeSelector::Live,
+        2 => NodeSelector::Leader,
+        _ => NodeSelector::These(node_list(choices)),
     }
 }
 
@@ -72,9 +72,9 @@ fn link(choices: &mut Choices<'_>) -> Link {
     Link { from, to: to.filter(|to| from != Some(*to)) }
 }
 
-fn traffic(choices: &mut Choices<'_>) -> Traffic {
+fn traffic(choices: &mut Choices<'_>) -> MessageFilter {
     let link = link(choices);
-    Traffic { link, kind: choices.maybe(|choices| choices.one_of(&MessageKind::ALL).0) }
+    MessageFilter { link, kind: choices.maybe(|choices| choices.one_of(&MessageKind::ALL).0) }
 }
 
 fn message(choices: &mut Choices<'_>) -> MessageChoice {
@@ -150,7 +150,7 @@ fn mark(choices: &mut Choices<'_>) -> Arc<str> {
 }
 
 fn request(choices: &mut Choices<'_>) -> Action {
-    let asked = choices.maybe(node).map_or(Asked::Leader, Asked::Node);
+    let asked = choices.maybe(node).map_or(RequestTarget::Leader, RequestTarget::Node);
     let key = text(choices);
     let set = |choices: &mut Choices<'_>| {
         let (key, value) = (text(choices), text(choices));
@@ -322,22 +322,22 @@ fn log(choices: &mut Choices<'_>) -> LogLiteral {
     }))
 }
 
-fn comparison(choices: &mut Choices<'_>, takes: Takes) -> Comparison {
+fn comparison(choices: &mut Choices<'_>, takes: FieldType) -> Comparison {
     const ROLES: [Role; 5] =
         [Role::Follower, Role::Candidate, Role::Leader, Role::PreCandidate, Role::Learner];
     let is = choices.is_so();
     let value = match takes {
-        Takes::Number => return Comparison::Number(bound(choices)),
-        Takes::Role => Value::Role(choices.maybe(|choices| choices.one_of(&ROLES))),
-        Takes::Node => Value::Node(choices.maybe(node)),
-        Takes::Log => Value::Log(log(choices)),
-        Takes::Bindings => {
+        FieldType::Number => return Comparison::Number(bound(choices)),
+        FieldType::Role => Value::Role(choices.maybe(|choices| choices.one_of(&ROLES))),
+        FieldType::Node => Value::Node(choices.maybe(node)),
+        FieldType::Log => Value::Log(log(choices)),
+        FieldType::Bindings => {
             let bindings = choices.several(0..=3, |choices| (text(choices), text(choices)));
             Value::Bindings(bindings.into_iter().collect::<BTreeMap<_, _>>().into())
         }
-        Takes::Text => Value::Text(choices.maybe(text)),
-        Takes::Nodes => Value::Nodes(choices.several(0..=3, node).into_iter().collect()),
-        Takes::YesNo => Value::YesNo(choices.is_so()),
+        FieldType::Text => Value::Text(choices.maybe(text)),
+        FieldType::Nodes => Value::Nodes(choices.several(0..=3, node).into_iter().collect()),
+        FieldType::YesNo => Value::YesNo(choices.is_so()),
     };
     Comparison::Value { is, value }
 }
@@ -349,9 +349,9 @@ fn test(choices: &mut Choices<'_>) -> FieldTest {
     });
     let plain: Vec<_> = plain.collect();
     let (field, takes) = match choices.below(6) {
-        0 => (Field::Key(choices.several(1..=3, word).join(".").into()), Takes::Text),
-        1 => (Field::Match(node(choices)), Takes::Number),
-        2 => (Field::Next(node(choices)), Takes::Number),
+        0 => (Field::Key(choices.several(1..=3, word).join(".").into()), FieldType::Text),
+        1 => (Field::Match(node(choices)), FieldType::Number),
+        2 => (Field::Next(node(choices)), FieldType::Number),
         _ => choices.one_of(&plain),
     };
     FieldTest { field, with: comparison(choices, takes) }
@@ -384,14 +384,17 @@ fn single_condition(choices: &mut Choices<'_>) -> Condition {
         3 => Condition::Quiet,
         4 => {
             let one = match nodes(choices) {
-                Nodes::These(nodes) => Nodes::These(vec![nodes[0]]),
+                NodeSelector::These(nodes) => NodeSelector::These(vec![nodes[0]]),
                 others => others,
             };
             Condition::At(one, choices.several(1..=3, test))
         }
         5 => {
-            let several = Some(nodes(choices)).filter(|nodes| *nodes != Nodes::Leader);
-            Condition::Same(choices.one_of(&[Same::Log, Same::Kv]), several.unwrap_or(Nodes::All))
+            let several = Some(nodes(choices)).filter(|nodes| *nodes != NodeSelector::Leader);
+            Condition::Same(
+                choices.one_of(&[Same::Log, Same::Kv]),
+                several.unwrap_or(NodeSelector::All),
+            )
         }
         6 => Condition::Request {
             name: Name::new("r1").expect("a free word"),
@@ -504,8 +507,8 @@ fn setup(choices: &mut Choices<'_>) -> Setup {
 const EXECUTIONS: usize = 3000;
 
 /// Prints the instructions, and returns the text with the result of parsing it.
-fn read_back(instructions: &[Instruction]) -> (String, Result<Vec<Instruction>, Mistake>) {
-    let place = Place { line: 1, column: 1 };
+fn read_back(instructions: &[Instruction]) -> (String, Result<Vec<Instruction>, ParseError>) {
+    let place = SourcePosition { line: 1, column: 1 };
     let text = |what: &Instruction| statement_text(&Statement { place, what: what.clone() });
     let text = instructions.iter().map(text).collect::<Vec<_>>().join("\n");
     let mut names = NamesInUse::default();

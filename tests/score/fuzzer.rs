@@ -1,25 +1,25 @@
 //! The fuzzer itself: its tables and summaries, and the shrinking and saving of findings.
 
 use granary::cluster::Setup;
-use granary::cluster::action::{Action, Asked, NodeAction, Nodes, Request};
-use granary::fuzz::run::Standing;
+use granary::cluster::action::{Action, NodeAction, NodeSelector, Request, RequestTarget};
+use granary::fuzz::run::NodeSummary;
 use granary::fuzz::{
-    Alarm, Case, Convergence, Ending, FAULTS, GOALS, MARKS, Options, Outcome, PROFILES, Sought,
-    Summary, Swarm, run_case, run_seed, script, shrink,
+    Alarm, Case, Convergence, FAULTS, FuzzOptions, GOALS, MARKS, PROFILES, RunResult, SeedOutcome,
+    StopCondition, Summary, Swarm, run_case, run_seed, script, shrink,
 };
 use granary::ids::{NodeId, NodeSet};
 use granary::node::{RULES, RuleName, Rules};
 use granary::play::parse_play;
 use granary::play::print::{play_text, statement_text};
 use granary::play::statement::{Instruction, Statement};
-use granary::simulation::{BUDGET, NoObserver, Verdict, run_play};
+use granary::session::{BUDGET, NoObserver, Verdict, run_play};
 use granary::storage::DISK_FLAWS;
 use std::collections::BTreeSet;
 use std::sync::LazyLock;
 
 /// The runs of the first hundred seeds, shared by several tests.
-pub static FIRST_RUNS: LazyLock<Vec<Outcome>> = LazyLock::new(|| {
-    (0..100).map(|seed| run_seed(seed, &Options::default(), &Sought::Any)).collect()
+pub static FIRST_RUNS: LazyLock<Vec<SeedOutcome>> = LazyLock::new(|| {
+    (0..100).map(|seed| run_seed(seed, &FuzzOptions::default(), &StopCondition::Any)).collect()
 });
 
 #[test]
@@ -35,7 +35,7 @@ fn summaries_of_seed_ranges_add_up() {
     let sum = |seeds: std::ops::Range<u64>| {
         let mut summary = Summary::default();
         for seed in seeds {
-            summary.add(&run_seed(seed, &without(RuleName::Majority), &Sought::Any));
+            summary.add(&run_seed(seed, &without(RuleName::Majority), &StopCondition::Any));
         }
         summary
     };
@@ -63,7 +63,8 @@ fn every_action_of_a_random_run_can_be_written_in_a_play() {
 
 #[test]
 fn options_apply_to_every_seed() {
-    let options = Options { nodes: Some(4), ticks: Some(30), ..without(RuleName::LastTermFirst) };
+    let options =
+        FuzzOptions { nodes: Some(4), ticks: Some(30), ..without(RuleName::LastTermFirst) };
     for seed in 0..20 {
         let swarm = Swarm::of(seed, &options);
         assert_eq!((swarm.setup.nodes, swarm.setup.seed, swarm.ticks), (4, seed, 30));
@@ -78,7 +79,7 @@ fn options_apply_to_every_seed() {
 #[test]
 fn switching_a_rule_off_does_not_change_a_seeds_faults() {
     // Each kind of fault has its own generator, so its draws never depend on the other kinds.
-    let (some, other) = (Swarm::of(3, &Options::default()), without(RuleName::Majority));
+    let (some, other) = (Swarm::of(3, &FuzzOptions::default()), without(RuleName::Majority));
     assert_eq!(some.recurring, Swarm::of(3, &other).recurring);
 }
 
@@ -91,7 +92,7 @@ fn a_finding_shrinks_to_a_short_play_that_reproduces_it() {
         RuleName::EqualLogsSuffice,
     ] {
         let (case, alarm, long) = found(rule);
-        let sought = Sought::OneOf(vec![alarm]);
+        let sought = StopCondition::OneOf(vec![alarm]);
         let short = shrink(&case, &sought, 600).expect("the alarm rings in it");
         assert!(short.ending.alarms.contains(&alarm), "{rule}");
         assert!(short.runs <= 600);
@@ -107,7 +108,7 @@ fn a_finding_shrinks_to_a_short_play_that_reproduces_it() {
 
 #[test]
 fn a_saved_random_run_ends_in_the_same_state() {
-    let rare = run_seed(501_378, &Options::default(), &Sought::Any);
+    let rare = run_seed(501_378, &FuzzOptions::default(), &StopCondition::Any);
     for (seed, outcome) in (0..).zip(&*FIRST_RUNS).chain([(501_378, &rare)]) {
         assert_saved_ends_as(&outcome.case, &outcome.ending, &format!("seed {seed}"));
     }
@@ -118,7 +119,7 @@ fn a_saved_random_run_with_a_rule_off_ends_in_the_same_state() {
     let mut found = 0;
     for rule in RULES {
         for seed in 0..3 {
-            let outcome = run_seed(seed, &without(rule.name), &Sought::Any);
+            let outcome = run_seed(seed, &without(rule.name), &StopCondition::Any);
             if !outcome.ending.alarms.is_empty() {
                 let told = format!("seed {seed} without {}", rule.word);
                 assert_saved_ends_as(&outcome.case, &outcome.ending, &told);
@@ -130,18 +131,18 @@ fn a_saved_random_run_with_a_rule_off_ends_in_the_same_state() {
 }
 
 /// Asserts that a run's play ends at the same tick, with every server in the same state.
-fn assert_saved_ends_as(case: &Case, ending: &Ending, told: &str) {
+fn assert_saved_ends_as(case: &Case, ending: &RunResult, told: &str) {
     let play = script(case, ending, "saved").expect("its disks have no flaw");
     let (run, verdict) = run_play(&play, BUDGET, &mut NoObserver);
-    let stands: Vec<_> = run.view().nodes().map(Standing::of).collect();
+    let stands: Vec<_> = run.view().nodes().map(NodeSummary::of).collect();
     assert_eq!(verdict, Verdict::Held, "{told}");
     assert_eq!((run.view().now(), &stands), (ending.tick, &ending.standing), "{told}");
 }
 
 #[test]
 fn a_command_refused_during_a_leadership_transfer_is_submitted_again() {
-    let to = |node, action| Action::Node(Nodes::These(vec![NodeId(node)]), action);
-    let transfer = Action::Submit(Asked::Leader, Request::Transfer { to: NodeId(3) });
+    let to = |node, action| Action::Node(NodeSelector::These(vec![NodeId(node)]), action);
+    let transfer = Action::Submit(RequestTarget::Leader, Request::Transfer { to: NodeId(3) });
     let case = Case {
         setup: Setup { nodes: 3, ..Setup::default() },
         fault_actions: vec![to(1, NodeAction::Elect), Action::Settle, transfer],
@@ -150,17 +151,17 @@ fn a_command_refused_during_a_leadership_transfer_is_submitted_again() {
             left_out: vec![to(3, NodeAction::Crash)],
         }),
     };
-    let ending = run_case(&case, &Sought::Any);
+    let ending = run_case(&case, &StopCondition::Any);
     assert_eq!(ending.alarms, []);
-    let is_submit = |action: &&Action| matches!(action, Action::Submit(Asked::Node(_), _));
+    let is_submit = |action: &&Action| matches!(action, Action::Submit(RequestTarget::Node(_), _));
     assert!(ending.done[ending.fault_count..].iter().filter(is_submit).count() > 1);
 }
 
 #[test]
 fn a_case_without_the_sought_alarm_is_not_shrunk() {
-    let outcome = run_seed(0, &Options::default(), &Sought::Any);
+    let outcome = run_seed(0, &FuzzOptions::default(), &StopCondition::Any);
     let alarm = Alarm::named("vote-once").expect("an invariant");
-    assert_eq!(shrink(&outcome.case, &Sought::OneOf(vec![alarm]), 100), None);
+    assert_eq!(shrink(&outcome.case, &StopCondition::OneOf(vec![alarm]), 100), None);
 }
 
 #[test]
@@ -178,14 +179,14 @@ fn the_core_that_must_converge_is_a_majority() {
     }
 }
 
-fn without(rule: RuleName) -> Options {
-    Options { rules: Rules::ALL.with(rule, false), ..Options::default() }
+fn without(rule: RuleName) -> FuzzOptions {
+    FuzzOptions { rules: Rules::ALL.with(rule, false), ..FuzzOptions::default() }
 }
 
 /// The first case that raises an alarm with `rule` off, that alarm, and the number of actions.
 fn found(rule: RuleName) -> (Case, Alarm, usize) {
     let options = without(rule);
-    let mut outcomes = (0..100).map(|seed| run_seed(seed, &options, &Sought::Any));
+    let mut outcomes = (0..100).map(|seed| run_seed(seed, &options, &StopCondition::Any));
     let outcome = outcomes.find(|outcome| !outcome.ending.alarms.is_empty());
     let outcome = outcome.expect("it rings soon");
     let alarm = outcome.ending.alarms[0];

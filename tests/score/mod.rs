@@ -12,11 +12,12 @@ mod fuzzer;
 mod table;
 
 use granary::fuzz::{
-    Alarm, Ending, Mark, Options, Outcome, Sought, Summary, run_case, run_seed, search_seed,
+    Alarm, CoverageMark, FuzzOptions, RunResult, SeedOutcome, StopCondition, Summary, run_case,
+    run_seed, search_seed,
 };
 use granary::node::{RULES, RuleName, Rules};
 use granary::play::parse_play;
-use granary::simulation::{BUDGET, Failure, NoObserver, Verdict, run_play, shipped_play};
+use granary::session::{BUDGET, Failure, NoObserver, Verdict, run_play, shipped_play};
 use granary::storage::DISK_FLAWS;
 use std::env;
 use std::ops::Range;
@@ -58,22 +59,22 @@ fn every_mutation_is_caught_by_a_few_seeds_or_by_its_play() {
 #[test]
 fn the_correct_engine_raises_no_alarm_and_reaches_every_coverage_mark() {
     let outcomes = run_in_parallel(0..SILENT_SEEDS, |seed| {
-        search_seed(seed, &Options::default(), &Sought::Any)
+        search_seed(seed, &FuzzOptions::default(), &StopCondition::Any)
     });
     let mut summary = Summary::default();
     for outcome in &outcomes {
-        let alarm = outcome.ending.alarm(&Sought::Any);
+        let alarm = outcome.ending.alarm(&StopCondition::Any);
         assert_eq!(alarm, None, "{}", describe(outcome));
         summary.add(outcome);
     }
-    let missing: Vec<Mark> = summary.marks.missing().collect();
+    let missing: Vec<CoverageMark> = summary.marks.missing().collect();
     assert_eq!(missing, [], "never seen");
 }
 
 #[test]
 fn a_case_that_is_run_again_ends_the_same() {
     for (seed, outcome) in fuzzer::FIRST_RUNS.iter().enumerate().take(20) {
-        let again = run_case(&outcome.case, &Sought::Any);
+        let again = run_case(&outcome.case, &StopCondition::Any);
         assert_eq!(again, outcome.ending, "seed {seed}");
     }
 }
@@ -81,16 +82,16 @@ fn a_case_that_is_run_again_ends_the_same() {
 #[test]
 fn search_seed_and_run_seed_agree() {
     let rules = Rules::ALL.with(RuleName::OneVotePerTerm, false);
-    let options = Options { rules, nodes: Some(3), ..Options::default() };
+    let options = FuzzOptions { rules, nodes: Some(3), ..FuzzOptions::default() };
     let mut found = 0;
     for seed in 0..40 {
-        let outcome = run_seed(seed, &options, &Sought::Any);
-        let searched = search_seed(seed, &options, &Sought::Any);
-        if outcome.ending.alarm(&Sought::Any).is_some() {
+        let outcome = run_seed(seed, &options, &StopCondition::Any);
+        let searched = search_seed(seed, &options, &StopCondition::Any);
+        if outcome.ending.alarm(&StopCondition::Any).is_some() {
             found += 1;
             assert_eq!(searched, outcome, "seed {seed}");
         } else {
-            let without_actions = Ending { done: Vec::new(), ..outcome.ending };
+            let without_actions = RunResult { done: Vec::new(), ..outcome.ending };
             assert_eq!(searched.ending, without_actions, "seed {seed}");
         }
     }
@@ -117,7 +118,7 @@ fn the_whole_score() {
 /// Prints how often a mutation is found. Returns whether it is found within its limit, or by its play.
 fn scored(mutation: &Mutation, seeds: u64) -> bool {
     let options = mutation.options();
-    let sought = Sought::OneOf(mutation.wanted());
+    let sought = StopCondition::OneOf(mutation.wanted());
     let found = run_in_parallel(0..seeds, |seed| caught(seed, &options, &sought));
     let hits = found.iter().flatten().count();
     let first = found.iter().position(Option::is_some);
@@ -138,7 +139,7 @@ fn scored(mutation: &Mutation, seeds: u64) -> bool {
 }
 
 /// The first alarm of a seed, if the seed raises a sought one.
-fn caught(seed: u64, options: &Options, sought: &Sought) -> Option<String> {
+fn caught(seed: u64, options: &FuzzOptions, sought: &StopCondition) -> Option<String> {
     let ending = run_seed(seed, options, sought).ending;
     let is_caught = ending.alarms.iter().any(|alarm| sought.wants(*alarm));
     let first = ending.alarms.first().map(ToString::to_string);
@@ -147,7 +148,7 @@ fn caught(seed: u64, options: &Options, sought: &Sought) -> Option<String> {
 
 /// The first of the seeds in which a mutation is found.
 fn first_caught(mutation: &Mutation, mut seeds: Range<u64>) -> Option<u64> {
-    let (options, sought) = (mutation.options(), Sought::OneOf(mutation.wanted()));
+    let (options, sought) = (mutation.options(), StopCondition::OneOf(mutation.wanted()));
     seeds.find(|seed| caught(*seed, &options, &sought).is_some())
 }
 
@@ -194,7 +195,7 @@ fn run_in_parallel<T: Send>(seeds: Range<u64>, run: impl Fn(u64) -> T + Sync) ->
     all.into_iter().map(|(_, outcome)| outcome).collect()
 }
 
-fn describe(outcome: &Outcome) -> String {
+fn describe(outcome: &SeedOutcome) -> String {
     let violation = outcome.ending.violations.first();
     let violation = violation.map(ToString::to_string).unwrap_or_default();
     format!("{violation}\n{}", outcome.swarm)

@@ -3,7 +3,7 @@
 //! The numbers are our own: `M` for rules, `S` for disks. Defects that the engine cannot express, or need not catch, are
 //! in [`NOT_COUNTED`].
 
-use granary::fuzz::{Alarm, Options};
+use granary::fuzz::{Alarm, FuzzOptions};
 use granary::node::{RuleName, Rules};
 use granary::storage::DiskFlaw;
 
@@ -123,12 +123,12 @@ pub const NOT_COUNTED: &[(&str, &str)] = &[
 
 impl Mutation {
     /// The fuzzer's options with this mutation applied.
-    pub fn options(&self) -> Options {
+    pub fn options(&self) -> FuzzOptions {
         let rule = RuleName::named(self.word);
-        Options {
+        FuzzOptions {
             rules: rule.map_or(Rules::ALL, |rule| Rules::ALL.with(rule, false)),
             flaw: DiskFlaw::named(self.word),
-            ..Options::default()
+            ..FuzzOptions::default()
         }
     }
 

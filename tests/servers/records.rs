@@ -4,8 +4,8 @@ use super::cluster::{Cluster, within_patience};
 use super::redis::Answer;
 use granary::cluster::Setup;
 use granary::serve::Recording;
-use granary::simulation::Simulation;
-use granary::simulation::journal::Change;
+use granary::session::Simulation;
+use granary::session::saved::journal::FileChange;
 use std::fs;
 
 #[test]
@@ -107,7 +107,9 @@ fn a_session_that_follows_servers_reopens_their_folder() {
     cluster.stop();
     let mut simulation = Simulation::new(Setup::default());
     simulation.join_servers(&cluster.top().to_string_lossy());
-    let Some(Change::Whole(text)) = simulation.write_down() else { panic!("nothing is written") };
+    let Some(FileChange::Whole(text)) = simulation.write_down() else {
+        panic!("nothing is written")
+    };
     let file = cluster.folder(1).join("written.play");
     fs::write(&file, text).expect("a file can be written");
     let printed = Cluster::run_file(0, &["--state"], &file);

@@ -8,7 +8,7 @@ use super::prevote;
 use super::state::{Body, Follower, Needs, Packet, Reads, Role, Server, Verdict};
 use granary::ids::NodeSet;
 use granary::log::LogPosition;
-use granary::node::event::{CampaignCause, StepDown, VoteDenial, VoteUseless};
+use granary::node::event::{CampaignCause, StepDown, VoteDenial, VoteIgnoreReason};
 use granary::transport::MessageKind;
 
 /// An upper bound on a clock's ticks between two observations.
@@ -197,19 +197,21 @@ pub fn vote_withheld(s: &mut Server, from: u64, term: u64) -> Verdict {
 
 /// A vote reply is ignored if it has a lower term (as in the TLA+ specification), if there is no campaign, or if its
 /// sender is not a voter or was already counted.
-pub fn vote_ignored(s: &mut Server, from: u64, term: u64, why: VoteUseless) -> Verdict {
+pub fn vote_ignored(s: &mut Server, from: u64, term: u64, why: VoteIgnoreReason) -> Verdict {
     let packet = s.heard(from)?;
     let Body::Vote { granted } = packet.body else {
         return Err(format!("s{} took another message for a vote", s.id));
     };
     let is_true = match why {
-        VoteUseless::OldTerm => packet.term < s.term(),
-        VoteUseless::NewerTerm => false,
-        VoteUseless::NotCampaigning => {
+        VoteIgnoreReason::OldTerm => packet.term < s.term(),
+        VoteIgnoreReason::NewerTerm => false,
+        VoteIgnoreReason::NotCampaigning => {
             packet.term == s.term() && matches!(s.role, Role::Follower | Role::PreCandidate)
         }
-        VoteUseless::NoVote => packet.term == s.term() && granted && !s.electors().contains(&from),
-        VoteUseless::Repeated => packet.term == s.term() && granted && s.votes.contains(&from),
+        VoteIgnoreReason::NoVote => {
+            packet.term == s.term() && granted && !s.electors().contains(&from)
+        }
+        VoteIgnoreReason::Repeated => packet.term == s.term() && granted && s.votes.contains(&from),
     };
     demand!(
         is_true && term == packet.term,

@@ -37,7 +37,7 @@ mod transfer;
 use granary::cluster::event::EVENTS;
 use granary::node::{RULES, Rules};
 use granary::play::parse_play;
-use granary::simulation::RULE_PLAYS;
+use granary::session::RULE_PLAYS;
 use plays::Stopped;
 use std::collections::BTreeSet;
 use std::fmt::Write as _;

@@ -11,7 +11,7 @@ use super::{
 use granary::cluster::action::{Cut, Heal, Request};
 use granary::cluster::event::{Cause, CrashKind, Outcome};
 use granary::cluster::settings::NetworkSettings;
-use granary::cluster::{ClusterView, Fact, Setup, Stamped};
+use granary::cluster::{ClusterEvent, ClusterView, Fact, Setup};
 use granary::ids::{NodeId, NodeSet};
 use granary::log::wire;
 use granary::node::Event;
@@ -49,7 +49,7 @@ impl Spec {
     }
 
     /// Checks the events of one step, and the resulting state.
-    pub fn step(&mut self, happened: &[Stamped], view: ClusterView<'_>) -> Verdict {
+    pub fn step(&mut self, happened: &[ClusterEvent], view: ClusterView<'_>) -> Verdict {
         let mut touched = Ids::default();
         for stamped in happened {
             self.event(stamped, view).map_err(|why| format!("{why} [{stamped:?}]"))?;
@@ -62,7 +62,7 @@ impl Spec {
         compare::with_view(self, view, &touched).map_err(after)
     }
 
-    fn event(&mut self, stamped: &Stamped, view: ClusterView<'_>) -> Verdict {
+    fn event(&mut self, stamped: &ClusterEvent, view: ClusterView<'_>) -> Verdict {
         demand!(
             stamped.id.0 == self.last_event + 1 && stamped.tick.0 >= self.last_tick,
             "event {} follows event {}",

@@ -5,8 +5,8 @@ use super::state::{Body, Role, Server, Verdict};
 use granary::ids::NodeSet;
 use granary::log::LogPosition;
 use granary::node::Event;
-use granary::node::event::{PrevoteDenial, PrevoteUseless};
-use granary::node::rules::prevote::Heard;
+use granary::node::event::{PrevoteDenial, PrevoteIgnoreReason};
+use granary::node::rules::prevote::LeaderContact;
 
 /// An upper bound on a clock's ticks between two observations.
 const TICKS_BETWEEN_LOOKS_MAX: u64 = 10;
@@ -62,13 +62,13 @@ pub fn event(s: &mut Server, event: &Event, by_hand: bool) -> Verdict {
             let (asked, granted) = answered(s, from.0)?;
             let is_asking = s.role == Role::PreCandidate;
             let is_true = match why {
-                PrevoteUseless::NotAsking => !is_asking,
-                PrevoteUseless::OtherTerm { asks } => {
+                PrevoteIgnoreReason::NotAsking => !is_asking,
+                PrevoteIgnoreReason::OtherTerm { asks } => {
                     is_asking && asks.0 == s.term() + 1 && asked != asks.0
                 }
-                PrevoteUseless::Repeated => is_asking && granted && s.votes.contains(&from.0),
-                PrevoteUseless::NoVote => is_asking && granted && !s.voters.contains(&from.0),
-                PrevoteUseless::NewerTerm => false,
+                PrevoteIgnoreReason::Repeated => is_asking && granted && s.votes.contains(&from.0),
+                PrevoteIgnoreReason::NoVote => is_asking && granted && !s.voters.contains(&from.0),
+                PrevoteIgnoreReason::NewerTerm => false,
             };
             demand!(is_true && asked == term.0, "s{} ignored {from}, but {why:?} is not so", s.id);
             s.settle();
@@ -154,9 +154,9 @@ pub fn hears_leader(s: &Server) -> bool {
     s.role == Role::Leader || s.leader_heard.is_some()
 }
 
-fn is_heard(s: &Server, heard: Heard) -> bool {
+fn is_heard(s: &Server, heard: LeaderContact) -> bool {
     if s.role == Role::Leader {
-        return heard == Heard { leader: granary::ids::NodeId(s.id), ago: 0 };
+        return heard == LeaderContact { leader: granary::ids::NodeId(s.id), ago: 0 };
     }
     s.leader == Some(heard.leader.0) && s.leader_heard == Some(heard.ago)
 }

@@ -7,7 +7,7 @@ use super::elections::{is_append_of_its_term, owe, owe_with_term};
 use super::snapshots;
 use super::state::{Body, Entry, Follower, Needs, Role, Server, Verdict, place};
 use granary::log::LogPosition;
-use granary::node::event::{AckUseless, AppendDenial, Implausible};
+use granary::node::event::{AckIgnoreReason, AppendDenial, Implausible};
 use granary::node::settings::Backtrack;
 
 /// The append being handled.
@@ -196,7 +196,7 @@ pub fn match_advances(s: &mut Server, peer: u64, from: u64, to: u64) -> Verdict 
 }
 
 /// A reply is ignored if it has a lower term, if the server does not lead, or if it says nothing new.
-pub fn ack_ignored(s: &mut Server, from: u64, term: u64, why: AckUseless) -> Verdict {
+pub fn ack_ignored(s: &mut Server, from: u64, term: u64, why: AckIgnoreReason) -> Verdict {
     let packet = s.heard(from)?;
     demand!(
         matches!(packet.body, Body::Ack { .. } | Body::Refusal { .. } | Body::Installed { .. }),
@@ -204,18 +204,19 @@ pub fn ack_ignored(s: &mut Server, from: u64, term: u64, why: AckUseless) -> Ver
         s.id
     );
     let is_true = match (why, packet.body) {
-        (AckUseless::OldTerm, _) => packet.term < s.term(),
-        (AckUseless::NoMember, _) => {
+        (AckIgnoreReason::OldTerm, _) => packet.term < s.term(),
+        (AckIgnoreReason::NoMember, _) => {
             is_to_this_leadership(s, packet.term) && !s.peers().any(|peer| peer == from)
         }
-        (AckUseless::NotLeading, _) => packet.term == s.term() && s.role != Role::Leader,
-        (AckUseless::Known, Body::Ack { match_index, .. } | Body::Installed { match_index }) => {
-            is_to_this_leadership(s, packet.term) && match_index <= follower(s, from)?.matched
-        }
-        (AckUseless::Installing, Body::Refusal { .. }) => {
+        (AckIgnoreReason::NotLeading, _) => packet.term == s.term() && s.role != Role::Leader,
+        (
+            AckIgnoreReason::Known,
+            Body::Ack { match_index, .. } | Body::Installed { match_index },
+        ) => is_to_this_leadership(s, packet.term) && match_index <= follower(s, from)?.matched,
+        (AckIgnoreReason::Installing, Body::Refusal { .. }) => {
             is_to_this_leadership(s, packet.term) && follower(s, from)?.installing
         }
-        (AckUseless::Overtaken, Body::Refusal { prev_index, .. }) => {
+        (AckIgnoreReason::Overtaken, Body::Refusal { prev_index, .. }) => {
             is_to_this_leadership(s, packet.term) && !is_news(follower(s, from)?, prev_index)
         }
         _ => false,
@@ -225,7 +226,7 @@ pub fn ack_ignored(s: &mut Server, from: u64, term: u64, why: AckUseless) -> Ver
         "s{} ignored an answer of s{from} ({why:?}), but it has no such reason",
         s.id
     );
-    if why == AckUseless::Known {
+    if why == AckIgnoreReason::Known {
         let claimed = acknowledged(s, from)?;
         return advance_follower(s, from, claimed);
     }

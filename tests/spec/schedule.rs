@@ -5,18 +5,18 @@
 use super::compare;
 use super::state::{Spec, Verdict};
 use granary::cluster::action::{
-    Action, Asked, Cut, Heal, Link, MessageAction, MessageChoice, NetworkAction, NodeAction, Nodes,
-    Pick, Request, Tear, Traffic,
+    Action, Cut, Heal, Link, MessageAction, MessageChoice, MessageFilter, NetworkAction,
+    NodeAction, NodeSelector, Pick, Request, RequestTarget, Tear,
 };
 use granary::cluster::event::{ArmedCrash, Setting};
-use granary::cluster::{Cluster, Happenings, Plan, Progress, Setup, TraceHash};
+use granary::cluster::{Cluster, EventBuffer, Plan, PlanStatus, Setup, TraceHash};
 use granary::command::Serial;
 use granary::ids::{Index, NodeId};
 use granary::node::settings::Backtrack;
 use granary::node::{ChangeKind, MemberChange, Rules};
 use granary::play::parse_play;
 use granary::rng::{Purpose, SeededRng};
-use granary::simulation::shipped_play;
+use granary::session::shipped_play;
 use granary::transport::MessageKind;
 use std::sync::Arc;
 
@@ -33,7 +33,7 @@ const DRAWS_MIN: usize = 12;
 pub struct CheckedCluster {
     pub cluster: Cluster,
     pub spec: Spec,
-    happenings: Happenings,
+    happenings: EventBuffer,
     trail: Vec<TraceHash>,
     kinds: Vec<&'static str>,
 }
@@ -45,7 +45,7 @@ impl CheckedCluster {
         Self {
             cluster,
             spec,
-            happenings: Happenings::default(),
+            happenings: EventBuffer::default(),
             trail: Vec::new(),
             kinds: Vec::new(),
         }
@@ -56,7 +56,7 @@ impl CheckedCluster {
         let Ok(mut plan) = Plan::new(action, &self.cluster) else {
             return Ok(());
         };
-        while let Ok(Progress::More) = plan.advance(&mut self.cluster, &mut self.happenings) {
+        while let Ok(PlanStatus::More) = plan.advance(&mut self.cluster, &mut self.happenings) {
             let events = &self.happenings.events;
             self.trail.push(self.cluster.trace_hash());
             for word in events.iter().map(|it| it.fact.word()) {
@@ -122,9 +122,9 @@ fn act_at_random(watched: &mut CheckedCluster, rng: &mut SeededRng) -> Verdict {
         Action::Network(NetworkAction::Heal(Heal::Everything)),
         Action::Network(NetworkAction::Release(None)),
         Action::Network(NetworkAction::Keep(None)),
-        Action::Node(Nodes::All, NodeAction::Resume),
-        Action::Node(Nodes::All, NodeAction::Sync(true)),
-        Action::Node(Nodes::All, NodeAction::Restart),
+        Action::Node(NodeSelector::All, NodeAction::Resume),
+        Action::Node(NodeSelector::All, NodeAction::Sync(true)),
+        Action::Node(NodeSelector::All, NodeAction::Restart),
         Action::Tick(60),
         Action::Settle,
     ] {
@@ -168,7 +168,11 @@ fn some_setup(rules: Rules, seed: u64, rng: &mut SeededRng) -> Setup {
 fn any_action(value: &str, nodes: u64, rng: &mut SeededRng) -> Action {
     let one = NodeId(rng.range(1..=nodes));
     let other = NodeId(rng.range(1..=nodes));
-    let some = [Nodes::These(vec![one]), Nodes::Leader, Nodes::These(vec![one, other])];
+    let some = [
+        NodeSelector::These(vec![one]),
+        NodeSelector::Leader,
+        NodeSelector::These(vec![one, other]),
+    ];
     let it = some[rng_place(rng, some.len())].clone();
     let draw = rng.range(0..=99);
     match draw {
@@ -194,13 +198,13 @@ fn any_action(value: &str, nodes: u64, rng: &mut SeededRng) -> Action {
 fn turmoil(value: &str, nodes: u64, rng: &mut SeededRng) -> Action {
     let one = NodeId(rng.range(1..=nodes));
     match rng.range(0..=9) {
-        0..=1 => Action::Node(Nodes::These(vec![one]), NodeAction::Elect),
-        2 => Action::Node(Nodes::These(vec![one]), NodeAction::Sync(false)),
-        3 => Action::Node(Nodes::These(vec![one]), NodeAction::Sync(true)),
-        4 => Action::Isolate(Nodes::Leader),
+        0..=1 => Action::Node(NodeSelector::These(vec![one]), NodeAction::Elect),
+        2 => Action::Node(NodeSelector::These(vec![one]), NodeAction::Sync(false)),
+        3 => Action::Node(NodeSelector::These(vec![one]), NodeAction::Sync(true)),
+        4 => Action::Isolate(NodeSelector::Leader),
         5 => Action::Network(NetworkAction::Heal(Heal::Everything)),
         6 => Action::Flush,
-        7 => Action::Node(Nodes::All, snapshot(rng)),
+        7 => Action::Node(NodeSelector::All, snapshot(rng)),
         _ => submit(value, one, rng),
     }
 }
@@ -212,7 +216,7 @@ fn snapshot(rng: &mut SeededRng) -> NodeAction {
 fn submit(value: &str, one: NodeId, rng: &mut SeededRng) -> Action {
     let key = format!("k{}", rng.range(1..=3)).as_bytes().into();
     let value: Arc<[u8]> = value.as_bytes().into();
-    let asked = if rng.percent(70) { Asked::Leader } else { Asked::Node(one) };
+    let asked = if rng.percent(70) { RequestTarget::Leader } else { RequestTarget::Node(one) };
     let request = match rng.range(0..=9) {
         0 => Request::Delete { key },
         1 | 2 => Request::Get { key },
@@ -241,11 +245,11 @@ fn change_members(nodes: u64, rng: &mut SeededRng) -> Action {
     let (node, one) = (rng.range(1..=next), NodeId(rng.range(1..=nodes)));
     let kinds = [ChangeKind::Learner, ChangeKind::Promote, ChangeKind::Add, ChangeKind::Remove];
     let change = MemberChange { what: kinds[rng_place(rng, 4)], node: NodeId(node) };
-    let asked = if rng.percent(80) { Asked::Leader } else { Asked::Node(one) };
+    let asked = if rng.percent(80) { RequestTarget::Leader } else { RequestTarget::Node(one) };
     Action::Submit(asked, Request::Members(change))
 }
 
-fn to_process(it: Nodes, rng: &mut SeededRng) -> Action {
+fn to_process(it: NodeSelector, rng: &mut SeededRng) -> Action {
     match rng.range(0..=24) {
         0..=1 => Action::Node(it, NodeAction::Crash),
         2 => Action::Node(it, NodeAction::CrashAt(ArmedCrash::WriteFails)),
@@ -254,11 +258,11 @@ fn to_process(it: Nodes, rng: &mut SeededRng) -> Action {
         7 => Action::Node(it, NodeAction::Tear(Tear::Half)),
         8 => Action::Node(it, NodeAction::Tear(Tear::Bytes(rng.range(0..=200)))),
         9 => Action::Node(it, NodeAction::Tear(Tear::Zero(vec![rng.range(0..=1)]))),
-        10..=16 => Action::Node(Nodes::All, NodeAction::Restart),
+        10..=16 => Action::Node(NodeSelector::All, NodeAction::Restart),
         17 => Action::Node(it, NodeAction::Pause),
-        18..=19 => Action::Node(Nodes::All, NodeAction::Resume),
+        18..=19 => Action::Node(NodeSelector::All, NodeAction::Resume),
         20 => Action::Node(it, NodeAction::Sync(false)),
-        21 => Action::Node(Nodes::All, NodeAction::Sync(true)),
+        21 => Action::Node(NodeSelector::All, NodeAction::Sync(true)),
         22 => Action::Node(it, NodeAction::SyncNow),
         23 => Action::Node(it, NodeAction::Clock([0, 500, 1000, 2000, 10_000][rng_place(rng, 5)])),
         _ => Action::Node(it, NodeAction::Timeout(rng.percent(50).then(|| rng.range(5..=30)))),
@@ -269,7 +273,7 @@ fn to_links(one: NodeId, other: NodeId, rng: &mut SeededRng) -> Action {
     match rng.range(0..=15) {
         0..=1 => Action::Network(NetworkAction::Cut(Cut::Between(one, other))),
         2..=3 => Action::Network(NetworkAction::Cut(Cut::OneWay(one, other))),
-        4..=5 => Action::Isolate(Nodes::Leader),
+        4..=5 => Action::Isolate(NodeSelector::Leader),
         6..=7 => Action::Network(NetworkAction::Partition(vec![vec![one, other]])),
         8..=10 => Action::Network(NetworkAction::Heal(Heal::Everything)),
         11 => Action::Network(NetworkAction::Heal(Heal::Node(one))),
@@ -291,9 +295,9 @@ fn to_messages(one: NodeId, other: NodeId, rng: &mut SeededRng) -> Action {
     }
 }
 
-fn traffic(one: NodeId, other: NodeId, rng: &mut SeededRng) -> Traffic {
+fn traffic(one: NodeId, other: NodeId, rng: &mut SeededRng) -> MessageFilter {
     let kind = MessageKind::ALL[rng_place(rng, MessageKind::ALL.len())].0;
-    Traffic {
+    MessageFilter {
         link: Link { from: rng.percent(40).then_some(one), to: rng.percent(40).then_some(other) },
         kind: rng.percent(60).then_some(kind),
     }

@@ -9,7 +9,7 @@ use super::state::{Body, Entry, Needs, Packet, Role, Server, Verdict};
 use granary::log::LogPosition;
 use granary::log::wire::members_of;
 use granary::node::Event;
-use granary::node::event::{SnapshotCause, SnapshotUseless};
+use granary::node::event::{SnapshotCause, SnapshotIgnoreReason};
 use granary::snapshot::Snapshot;
 
 pub fn event(s: &mut Server, event: &Event, by_hand: bool) -> Verdict {
@@ -154,20 +154,22 @@ fn install(s: &mut Server, from: u64, last: LogPosition, why: SnapshotCause) -> 
 }
 
 /// A snapshot is ignored if the log has everything that it covers, or if it comes from a stale leader.
-fn ignore(s: &mut Server, from: u64, last: LogPosition, why: SnapshotUseless) -> Verdict {
+fn ignore(s: &mut Server, from: u64, last: LogPosition, why: SnapshotIgnoreReason) -> Verdict {
     covered_by(s, from, last)?;
     let (theirs, index) = (s.heard(from)?.term, last.index.0);
     let is_true = match why {
-        SnapshotUseless::StaleTerm { theirs: said, .. } => theirs < s.term() && said.0 == theirs,
-        SnapshotUseless::Older { commit } => {
+        SnapshotIgnoreReason::StaleTerm { theirs: said, .. } => {
+            theirs < s.term() && said.0 == theirs
+        }
+        SnapshotIgnoreReason::Older { commit } => {
             theirs == s.term() && index <= s.commit && commit.0 == s.commit
         }
-        SnapshotUseless::Held => {
+        SnapshotIgnoreReason::Held => {
             theirs == s.term() && index > s.commit && s.memory.term_at(index) == Some(last.term.0)
         }
     };
     demand!(is_true, "s{} keeps its log ({why:?}), but has no such reason", s.id);
-    if matches!(why, SnapshotUseless::StaleTerm { .. }) {
+    if matches!(why, SnapshotIgnoreReason::StaleTerm { .. }) {
         s.settle();
         owe_with_term(s, from, Body::Installed { match_index: 0 });
     }

@@ -5,7 +5,7 @@ use super::elections;
 use super::members;
 use super::state::{Asked, Body, Needs, Role, Server, Verdict};
 use granary::cluster::action::Request;
-use granary::cluster::event::{Outcome, Refusal, TransferDoubt};
+use granary::cluster::event::{Outcome, Refusal, TransferFailure};
 use granary::ids::{Index, NodeId};
 use granary::node::Event;
 use granary::node::event::{CampaignDenial, TransferEnd};
@@ -97,9 +97,9 @@ pub fn answer(s: Option<&Server>, asked: &Asked, outcome: &Outcome) -> Option<Ve
     };
     let is_true = match outcome {
         Outcome::Transferred(leader) => s.leader == Some(to.0) && *leader == to,
-        Outcome::NotTransferred(TransferDoubt::Crashed) => !s.up,
-        Outcome::NotTransferred(TransferDoubt::Ended) => s.transfer != Some(to.0),
-        Outcome::NotTransferred(TransferDoubt::OtherLeads(other)) => s.leader == Some(other.0),
+        Outcome::NotTransferred(TransferFailure::Crashed) => !s.up,
+        Outcome::NotTransferred(TransferFailure::Ended) => s.transfer != Some(to.0),
+        Outcome::NotTransferred(TransferFailure::OtherLeads(other)) => s.leader == Some(other.0),
         Outcome::Refused(Refusal::NotLeader(leader)) => {
             s.role != Role::Leader && leader.map(|node| node.0) == s.leader
         }

@@ -3,11 +3,11 @@
 use crate::tui::scenarios::after;
 use crate::tui::window::TestWindow;
 use granary::play::parse_play;
-use granary::simulation::At;
-use granary::simulation::Simulation;
-use granary::simulation::retelling::is_saved_run;
-use granary::simulation::saving::saved_text;
-use granary::simulation::simulation::OpenPlay;
+use granary::session::At;
+use granary::session::Simulation;
+use granary::session::saved::saving::saved_text;
+use granary::session::simulation::OpenPlay;
+use granary::session::story::auto_narration::is_saved_run;
 
 /// Runs `lines`, saves the run and reopens it. Also returns the original's final trace hash.
 fn saved(lines: &str) -> (TestWindow, u64) {

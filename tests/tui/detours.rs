@@ -6,8 +6,8 @@ use granary::cluster::{ClusterView, NodeView};
 use granary::explain::explain;
 use granary::ids::{Index, NodeId};
 use granary::node::Role;
-use granary::simulation::journal::whole_text;
-use granary::simulation::{LESSONS, Page, RequestRecord, SHIPPED, Simulation};
+use granary::session::saved::journal::whole_text;
+use granary::session::{LESSONS, Page, RequestRecord, SHIPPED, Simulation};
 use granary::tui::panes::Pane;
 
 /// Ticks to watch after a crash.

@@ -2,7 +2,9 @@
 
 use granary::tui::decode::{ANSWER_TIMEOUT, Decoder, KEY_TIMEOUT, PASTE_TIMEOUT, REST_TIMEOUT};
 use granary::tui::input::{Input, Key, KeyCode, PASTE_MAX};
-use granary::tui::pace::{BATCH_TIME, Batch, CATCH_UP_MAX, FRAME_MIN, Frames, Pace, SPEEDS, Speed};
+use granary::tui::pace::{
+    BATCH_TIME, BatchSizer, CATCH_UP_MAX, FRAME_MIN, FrameLimiter, SPEEDS, Speed, TickPacer,
+};
 use granary::tui::terminal_info::{ColorChoice, ColorDepth, TerminalInfo};
 
 fn decode(bytes: &[u8]) -> Vec<Input> {
@@ -281,7 +283,7 @@ const FOUR_A_SECOND: Speed = SPEEDS[2];
 
 #[test]
 fn ticks_fall_due_by_elapsed_time_regardless_of_polling() {
-    let mut often = Pace::start(0);
+    let mut often = TickPacer::start(0);
     let mut count = 0;
     for now in (0..=10_000_000).step_by(7_000) {
         count += often.due(now, FOUR_A_SECOND);
@@ -293,7 +295,7 @@ fn ticks_fall_due_by_elapsed_time_regardless_of_polling() {
 #[test]
 fn exactly_one_tick_is_due_after_the_announced_wait() {
     for speed in SPEEDS {
-        let mut pace = Pace::start(5);
+        let mut pace = TickPacer::start(5);
         let mut now = 5;
         for _ in 0..100 {
             let wait = pace.until_next(now, speed).expect("the speed is not 0");
@@ -309,7 +311,7 @@ fn exactly_one_tick_is_due_after_the_announced_wait() {
 fn catching_up_after_a_long_sleep_is_limited() {
     let hour = 3_600_000_000;
     for speed in SPEEDS {
-        let mut pace = Pace::start(0);
+        let mut pace = TickPacer::start(0);
         let most = (CATCH_UP_MAX * speed.ticks_per_1000_s / 1_000_000_000).max(1);
         assert_eq!(pace.due(hour, speed), most, "{}", speed.label);
         assert_eq!(pace.due(hour, speed), 0);
@@ -318,7 +320,7 @@ fn catching_up_after_a_long_sleep_is_limited() {
 
 #[test]
 fn a_speed_change_keeps_the_elapsed_fraction_of_a_tick() {
-    let mut pace = Pace::start(0);
+    let mut pace = TickPacer::start(0);
     assert_eq!(pace.due(200_000, FOUR_A_SECOND), 0);
     let twice = SPEEDS[3];
     assert_eq!(pace.until_next(200_000, twice), Some(25_000));
@@ -327,7 +329,7 @@ fn a_speed_change_keeps_the_elapsed_fraction_of_a_tick() {
 
 #[test]
 fn a_tick_resumes_where_it_was_after_a_suspend() {
-    let mut pace = Pace::start(0);
+    let mut pace = TickPacer::start(0);
     assert_eq!(pace.due(200_000, FOUR_A_SECOND), 0);
     pace.restart(60_000_000);
     assert_eq!(pace.due(60_000_000, FOUR_A_SECOND), 0);
@@ -336,7 +338,7 @@ fn a_tick_resumes_where_it_was_after_a_suspend() {
 
 #[test]
 fn frames_are_limited_to_thirty_per_second_and_the_first_is_immediate() {
-    let mut frames = Frames::default();
+    let mut frames = FrameLimiter::default();
     let drawn = (0..1_000_000).step_by(1000).filter(|&now| {
         let may = frames.wait(now) == 0;
         if may {
@@ -352,16 +354,16 @@ fn frames_are_limited_to_thirty_per_second_and_the_first_is_immediate() {
 
 #[test]
 fn pacing_survives_a_clock_that_jumps_back_or_to_its_maximum() {
-    let mut pace = Pace::start(1_000_000);
+    let mut pace = TickPacer::start(1_000_000);
     assert_eq!(pace.due(0, FOUR_A_SECOND), 0);
     assert!(pace.due(u64::MAX, SPEEDS[8]) >= 1);
     let stopped = Speed { label: "x0", ticks_per_1000_s: 0 };
-    assert_eq!(Pace::start(0).until_next(5, stopped), None);
+    assert_eq!(TickPacer::start(0).until_next(5, stopped), None);
 }
 
 #[test]
 fn the_tick_batch_grows_and_shrinks_to_fit_its_time_budget() {
-    let mut batch = Batch::default();
+    let mut batch = BatchSizer::default();
     let took = |ticks: u64, per_tick: u64| ticks * per_tick;
     let mut had = Vec::new();
     for per_tick in [10, 10, 10, 10, 10, 10, 10, 10, 10, 10, 5_000, 5_000, 5_000, 5_000, 5_000] {

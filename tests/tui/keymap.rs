@@ -2,11 +2,11 @@
 
 use granary::cluster::Setup;
 use granary::play::parse_play;
-use granary::simulation::simulation::OpenPlay;
-use granary::simulation::{ShippedPlay, Simulation, shipped_play};
+use granary::session::simulation::OpenPlay;
+use granary::session::{ShippedPlay, Simulation, shipped_play};
 use granary::tui::input::{Input, Key, KeyCode};
 use granary::tui::keymap::legend::LEGEND;
-use granary::tui::keymap::{BINDINGS, Group, HelpLine, Mode, footer, help, meaning, name};
+use granary::tui::keymap::{BINDINGS, HelpLine, KeyGroup, Mode, footer, help, meaning, name};
 use granary::tui::panes::{PANES, Pane};
 use granary::tui::update::App;
 use granary::tui::view::View;
@@ -139,7 +139,7 @@ fn every_binding_has_keys_a_label_and_a_description() {
         let first = name(row.keys[0].0);
         assert!(row.keys.len() > 1 || words == first, "{words} is {first}");
     }
-    for (group, title) in Group::ALL {
+    for (group, title) in KeyGroup::ALL {
         assert_eq!(group.title(), title);
         assert!(BINDINGS.iter().any(|row| row.group == group), "{title}");
     }
@@ -297,7 +297,7 @@ fn the_help_finds_keys_by_word_and_runs_only_active_ones() {
     let beneath = open.view().beneath();
     let all = help("", &beneath);
     let listed = BINDINGS.iter().filter(|row| row.is_listed()).count();
-    assert_eq!(all.len(), listed + Group::ALL.len() + LEGEND.len() + 1);
+    assert_eq!(all.len(), listed + KeyGroup::ALL.len() + LEGEND.len() + 1);
     let found = help("CRASH S1", &beneath);
     let [heading, kill] = &found[..] else {
         panic!("one key crashes, not {}", found.len());

@@ -1,6 +1,6 @@
 //! Pane layout at each screen size.
 
-use granary::tui::layout::{Class, Layout, LayoutNeeds, ReadingSpace, SIZE_MAX};
+use granary::tui::layout::{Layout, LayoutNeeds, ReadingSpace, SIZE_MAX, SizeClass};
 use granary::tui::panes::Pane::{self, Logs, Network, Server, Store, Time, Why};
 use ratatui::layout::Rect;
 
@@ -13,20 +13,20 @@ fn layout(size: Size, servers: usize, reading: ReadingSpace) -> Layout {
 #[test]
 fn the_size_class_depends_on_both_width_and_height() {
     let table = [
-        ((1, 1), Class::TooSmall),
-        ((39, 200), Class::TooSmall),
-        ((500, 11), Class::TooSmall),
-        ((40, 12), Class::Tiny),
-        ((60, 20), Class::Small),
-        ((79, 60), Class::Small),
-        ((80, 24), Class::Normal),
-        ((119, 60), Class::Normal),
-        ((120, 36), Class::Wide),
-        ((200, 49), Class::Wide),
-        ((180, 50), Class::Full),
+        ((1, 1), SizeClass::TooSmall),
+        ((39, 200), SizeClass::TooSmall),
+        ((500, 11), SizeClass::TooSmall),
+        ((40, 12), SizeClass::Tiny),
+        ((60, 20), SizeClass::Small),
+        ((79, 60), SizeClass::Small),
+        ((80, 24), SizeClass::Normal),
+        ((119, 60), SizeClass::Normal),
+        ((120, 36), SizeClass::Wide),
+        ((200, 49), SizeClass::Wide),
+        ((180, 50), SizeClass::Full),
     ];
     for ((width, height), class) in table {
-        assert_eq!(Class::of(width, height), class, "{width}x{height}");
+        assert_eq!(SizeClass::of(width, height), class, "{width}x{height}");
     }
 }
 

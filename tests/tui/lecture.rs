@@ -2,10 +2,10 @@
 
 use crate::tui::frame_text::text;
 use crate::tui::window::TestWindow;
-use granary::simulation::journal::whole_text;
-use granary::simulation::{LessonProgress, Page, Simulation};
+use granary::session::saved::journal::whole_text;
+use granary::session::{LessonProgress, Page, Simulation};
 use granary::tui::input::{Input, Key, KeyCode};
-use granary::tui::update::{App, NotWritten};
+use granary::tui::update::{App, ExportError};
 use granary::tui::window::{Device, Window};
 use ratatui::buffer::Buffer;
 use ratatui::layout::Rect;
@@ -125,7 +125,7 @@ impl Device for FakeScreen {
     fn copy(&mut self, _: &str) -> Result<(), String> {
         Ok(())
     }
-    fn write(&mut self, _: &str, _: &str, _: bool) -> Result<(), NotWritten> {
+    fn write(&mut self, _: &str, _: &str, _: bool) -> Result<(), ExportError> {
         Ok(())
     }
     fn note(&mut self, _: &str, _: LessonProgress) {}

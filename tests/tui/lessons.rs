@@ -8,11 +8,9 @@ use granary::play::parse_play;
 use granary::play::print::statement_text;
 use granary::play::statement::{ANSWER_LETTERS, Instruction, Question, Statement};
 use granary::rng::{Purpose, SeededRng};
-use granary::simulation::grading::{Exercise, Judgement};
-use granary::simulation::progress::CourseProgress;
-use granary::simulation::{
-    CHALLENGES, LESSONS, Page, SHIPPED, ShippedPlay, TaskState, shipped_play,
-};
+use granary::session::course::grading::{Exercise, Judgement};
+use granary::session::course::progress::CourseProgress;
+use granary::session::{CHALLENGES, LESSONS, Page, SHIPPED, ShippedPlay, TaskState, shipped_play};
 use granary::tui::input::{Key, KeyCode};
 use granary::tui::panes::Pane;
 use granary::tui::update::LoopRequest;

@@ -2,7 +2,7 @@
 
 use crate::tui::scenarios::after;
 use crate::tui::window::TestWindow;
-use granary::simulation::{LESSONS, Page};
+use granary::session::{LESSONS, Page};
 use granary::tui::ui::Ui;
 use std::collections::BTreeSet;
 

@@ -3,7 +3,7 @@
 use crate::tui::detours::told_again;
 use crate::tui::window::TestWindow;
 use granary::cluster::Action;
-use granary::cluster::action::{NodeAction, Nodes};
+use granary::cluster::action::{NodeAction, NodeSelector};
 use granary::follow::{News, Stall};
 use granary::ids::{NodeId, Tick};
 
@@ -65,7 +65,7 @@ fn role_play_is_refused_on_real_servers_but_works_on_a_simulated_branch() {
 #[test]
 fn events_of_real_servers_are_not_attributed_to_the_user() {
     let mut window = following();
-    let silent = Action::Node(Nodes::These(vec![NodeId(3)]), NodeAction::Pause);
+    let silent = Action::Node(NodeSelector::These(vec![NodeId(3)]), NodeAction::Pause);
     window.app.hear_servers(News { actions: vec![silent], ..News::default() });
     window.app.follow_servers();
     window.sees("silent").sees("it has recorded nothing for some time").misses("you or the play");

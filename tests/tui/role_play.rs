@@ -1,14 +1,14 @@
 //! Role-play questions (`be`). Every answer is checked against the server's state before and after the step: the right
 //! answers must be true, and the wrong ones false.
 
-use granary::cluster::{Action, Happenings, NodeView, Progress, Setup};
-use granary::fuzz::{Options, Sought, run_seed};
+use granary::cluster::{Action, EventBuffer, NodeView, PlanStatus, Setup};
+use granary::fuzz::{FuzzOptions, StopCondition, run_seed};
 use granary::history::Moment;
 use granary::ids::{Index, NodeId, Term};
 use granary::node::{RULES, Role, Rules};
 use granary::play::{Instruction, Run, parse_play};
-use granary::simulation::be::table::ROWS;
-use granary::simulation::be::{Being, ServerQuestion};
+use granary::session::course::role_play::table::ROWS;
+use granary::session::course::role_play::{RolePlay, ServerQuestion};
 use granary::transport::{AppendEntries, Envelope, Message};
 use std::collections::BTreeMap;
 
@@ -16,10 +16,10 @@ use std::collections::BTreeMap;
 fn ask(
     setup: Setup,
     actions: &[Action],
-    being: &mut Being,
+    being: &mut RolePlay,
     mut hear: impl FnMut(&ServerQuestion, &Run, &Run),
 ) {
-    let (mut run, mut happened, mut steps) = (Run::new(setup), Happenings::default(), 0);
+    let (mut run, mut happened, mut steps) = (Run::new(setup), EventBuffer::default(), 0);
     for action in actions {
         if run.begin(&Instruction::act(action.clone())).is_err() {
             continue;
@@ -35,7 +35,7 @@ fn ask(
                 hear(&question, &before, &run);
             }
             steps += 1;
-            if progress != Ok(Progress::More) {
+            if progress != Ok(PlanStatus::More) {
                 break;
             }
         }
@@ -222,10 +222,10 @@ impl Findings {
     /// Judges all questions to one server in random runs.
     fn runs(&mut self, seeds: std::ops::Range<u64>, ticks: u64, rules: Rules) {
         for seed in seeds {
-            let options = Options { rules, ticks: Some(ticks), ..Options::default() };
-            let case = run_seed(seed, &options, &Sought::OneOf(Vec::new())).case;
+            let options = FuzzOptions { rules, ticks: Some(ticks), ..FuzzOptions::default() };
+            let case = run_seed(seed, &options, &StopCondition::OneOf(Vec::new())).case;
             let server = NodeId(seed % case.setup.nodes + 1);
-            let mut being = Being::new(server);
+            let mut being = RolePlay::new(server);
             ask(case.setup, &case.fault_actions, &mut being, |question, before, after| {
                 self.take(server, question, before, after);
             });
@@ -269,7 +269,7 @@ fn a_typical_run_asks_between_5_and_25_questions() {
     let mut counts = Vec::new();
     for seed in 0..30 {
         let mut kinds = BTreeMap::<usize, usize>::new();
-        let mut being = Being::new(NodeId(3));
+        let mut being = RolePlay::new(NodeId(3));
         ask(
             Setup { nodes: 5, seed, ..Setup::default() },
             &actions,

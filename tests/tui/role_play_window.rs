@@ -4,13 +4,13 @@ use crate::tui::window::TestWindow;
 use granary::cluster::NodeView;
 use granary::ids::NodeId;
 use granary::node::Role;
-use granary::simulation::Page;
-use granary::simulation::be::ServerQuestion;
-use granary::tui::played_server::Stage;
+use granary::session::Page;
+use granary::session::course::role_play::ServerQuestion;
+use granary::tui::played_server::RolePlayStage;
 
 const SIZES: [(u16, u16); 5] = [(40, 12), (60, 20), (80, 24), (120, 40), (200, 60)];
 
-fn stage(window: &TestWindow) -> Option<Stage> {
+fn stage(window: &TestWindow) -> Option<RolePlayStage> {
     window.app.ui.played.as_ref().map(|played| played.stage)
 }
 
@@ -44,7 +44,7 @@ fn role_play_asks_a_question_explains_the_answer_and_continues() {
     let now = window.app.now;
     assert!(!window.app.go_on_in_time(now + 500_000_000));
     window.keys("PgDn");
-    assert_eq!(stage(&window), Some(Stage::Free));
+    assert_eq!(stage(&window), Some(RolePlayStage::Free));
 
     window.line("deliver s2->s3 vote").keys("A").sees("You said \"Vote for s2\".");
     reads(&mut window, "s3 refuses to vote for s2: it has already voted for s1 in term 1 (§5.2)");
@@ -76,7 +76,7 @@ fn a_running_clock_pauses_at_a_question_and_resumes_after_it() {
     let mut questions = 0;
     for _ in 0..60 {
         window.pass(1);
-        while stage(&window) == Some(Stage::Asked) {
+        while stage(&window) == Some(RolePlayStage::Asked) {
             questions += 1;
             assert!(!window.app.ui.is_running && !window.app.has_work());
             // A skipped question is not scored. The answer shows for a moment, then the clock resumes.
@@ -147,7 +147,8 @@ fn every_question_of_the_role_play_lesson_can_be_answered() {
     let mut window = TestWindow::shipped("lessons/be-a-server");
     let (mut right, mut before) = (String::new(), None::<ServerQuestion>);
     while window.app.simulation.page().is_none_or(|page| !matches!(page, Page::Task(_))) {
-        let asked = window.app.ui.played.as_ref().filter(|played| played.stage == Stage::Asked);
+        let asked =
+            window.app.ui.played.as_ref().filter(|played| played.stage == RolePlayStage::Asked);
         let Some(question) = asked.and_then(|played| played.being.question()).cloned() else {
             window.keys("PgDn");
             continue;
@@ -191,12 +192,12 @@ fn the_lesson_hides_the_other_servers_between_questions_too() {
     let mut window = TestWindow::shipped("lessons/be-a-server");
     window.keys("PgDn");
     let mut texts = 0;
-    while stage(&window).is_some_and(|stage| stage != Stage::Over) {
+    while stage(&window).is_some_and(|stage| stage != RolePlayStage::Over) {
         for id in ["s1", "s2"] {
             assert!(window.row(id).ends_with("s3 cannot see this log"), "{}", window.shown());
         }
         window.misses("LEADER 1").misses("newest last");
-        texts += usize::from(stage(&window) == Some(Stage::Free));
+        texts += usize::from(stage(&window) == Some(RolePlayStage::Free));
         window.keys("PgDn");
     }
     assert!(texts > 5, "{texts}");

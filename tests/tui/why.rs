@@ -1,7 +1,7 @@
 //! The Why pane: following causes, questions about the selection, and filtering and folding of the feed.
 
 use crate::tui::window::TestWindow;
-use granary::cluster::Stamped;
+use granary::cluster::ClusterEvent;
 use granary::cluster::event::Fact;
 use granary::explain::{explain, explain_as};
 use granary::ids::NodeId;
@@ -204,7 +204,7 @@ fn the_reason_below_a_row_belongs_to_an_event_that_the_row_names() {
                 places.take(row.events).filter_map(|place| feed.get(place)).collect();
             let words = StepWords::of(&view, row, &step, room);
             let reason = words.reason();
-            let is_said = |event: &&Stamped| {
+            let is_said = |event: &&ClusterEvent| {
                 let explained = explain(event);
                 let begin: String = explained.what.split(' ').take(1).collect();
                 if let Fact::Lost { from, why, .. } = event.fact {
@@ -232,7 +232,7 @@ fn a_row_about_several_servers_has_no_singular_reason() {
     // In these, "it" is a message.
     const OF_MESSAGES: [&str; 3] = ["because it comes ", "because it must ", "because it is from "];
     let mut several = 0;
-    for play in granary::simulation::LESSONS {
+    for play in granary::session::LESSONS {
         let mut window = TestWindow::shipped(play.name);
         while window.app.simulation.next_of_play().is_some() {
             window.keys("PgDn");

@@ -1,4 +1,4 @@
-//! The `grade` command: prints a verdict for each student's hand-in. `granary::simulation::grading` decides it.
+//! The `grade` command: prints a verdict for each student's hand-in. `granary::session::course::grading` decides it.
 
 use crate::cli::exit::{FAILED, SUCCESS};
 use crate::cli::json::{Record, records};
@@ -6,7 +6,7 @@ use crate::cli::output::Output;
 use crate::cli::sources::{self, LoadError};
 use anyhow::{Context, Result, anyhow, bail};
 use clap::{Args, ValueHint};
-use granary::simulation::grading::{Exercise, Grade, Judgement};
+use granary::session::course::grading::{Exercise, Grade, Judgement};
 use granary::text::visible;
 use std::collections::BTreeMap;
 use std::ffi::{OsStr, OsString};

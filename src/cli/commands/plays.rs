@@ -8,8 +8,8 @@ use anyhow::{Result, anyhow, bail};
 use clap::{Args, ValueHint};
 use granary::node::RULES;
 use granary::play::{Instruction, Statement, parse_play};
-use granary::simulation::grading::Exercise;
-use granary::simulation::{BUDGET, CHALLENGES, LESSONS, NoObserver, SHIPPED, Verdict, run_play};
+use granary::session::course::grading::Exercise;
+use granary::session::{BUDGET, CHALLENGES, LESSONS, NoObserver, SHIPPED, Verdict, run_play};
 use granary::text::visible;
 use std::ffi::{OsStr, OsString};
 

@@ -6,10 +6,6 @@ use granary::follow::cluster_file::TICK_MS;
 use granary::ids::NODES_MAX;
 use std::path::PathBuf;
 
-/// A server as a process of its own.
-///
-/// It accepts clients from this machine only, and every user of it can be one. The record holds all keys and
-/// values. Anyone who has the file `cluster` can speak for any server.
 #[derive(Args, Debug)]
 pub struct ServeArgs {
     /// Number of the server, from 1

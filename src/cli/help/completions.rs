@@ -8,7 +8,7 @@ use crate::cli::output::Output;
 use clap::builder::PossibleValuesParser;
 use clap::{Arg, Command};
 use clap_complete::Shell;
-use granary::simulation::all_shipped;
+use granary::session::all_shipped;
 
 const PROGRAM: &str = "granary-tui";
 

@@ -1,15 +1,15 @@
 //! The window's key bindings as plain text, from `granary::tui::keymap`.
 
 use crate::cli::wrap::{HELP_COLUMNS, wrapped};
-use granary::tui::keymap::{BINDINGS, Binding, Group};
+use granary::tui::keymap::{BINDINGS, KeyBinding, KeyGroup};
 use std::fmt::Write as _;
 
 const INDENT: usize = 4;
 const NAME_COLUMNS: usize = 16;
 
 /// The bindings under each heading, in the order of the help.
-pub fn by_group() -> impl Iterator<Item = (&'static str, Vec<&'static Binding>)> {
-    Group::ALL.into_iter().map(|(group, title)| {
+pub fn by_group() -> impl Iterator<Item = (&'static str, Vec<&'static KeyBinding>)> {
+    KeyGroup::ALL.into_iter().map(|(group, title)| {
         let rows = BINDINGS.iter().filter(|row| row.group == group && row.is_listed());
         (title, rows.collect())
     })

@@ -5,7 +5,7 @@
 
 use crate::cli::wrap::{HELP_COLUMNS, wrapped};
 use granary::check::INVARIANTS;
-use granary::cluster::Stamped;
+use granary::cluster::ClusterEvent;
 use granary::cluster::event::EVENTS;
 use granary::ids::NodeId;
 use granary::node::RULES;
@@ -15,7 +15,7 @@ use granary::play::field_value::FieldValue;
 use granary::play::parse_play;
 use granary::play::settings::SETTINGS;
 use granary::play::verbs::{GROUPS, verbs};
-use granary::simulation::{BUDGET, Observer, RULE_PLAYS, Run, run_play};
+use granary::session::{BUDGET, Observer, RULE_PLAYS, Run, run_play};
 use granary::transport::MessageKind;
 
 const INTRODUCTION: &str = "\
@@ -200,7 +200,7 @@ fn run_example(play: &str, seen: &mut EventNames) -> Run {
 struct EventNames(Vec<&'static str>);
 
 impl Observer for EventNames {
-    fn happened(&mut self, events: &[Stamped]) {
+    fn happened(&mut self, events: &[ClusterEvent]) {
         self.0.extend(events.iter().map(|event| event.fact.word()));
     }
 }

@@ -237,13 +237,13 @@ impl Chunk {
 
 /// The entries `from..to` of a shared chunk; at least one.
 #[derive(Clone, Debug)]
-pub(super) struct ChunkSlice {
+pub(super) struct Piece {
     chunk: Arc<Chunk>,
     from: u32,
     to: u32,
 }
 
-impl ChunkSlice {
+impl Piece {
     pub(super) fn new(chunk: Arc<Chunk>, from: usize, to: usize) -> Self {
         let (from, to) = (position(from), position(to));
         Self { chunk, from, to }
@@ -291,9 +291,9 @@ pub struct Entries(Slices);
 enum Slices {
     #[default]
     None,
-    One(ChunkSlice),
+    One(Piece),
     /// A thin pointer, because the size of this enum adds to that of every message.
-    Many(Arc<Vec<ChunkSlice>>),
+    Many(Arc<Vec<Piece>>),
 }
 
 impl Entries {
@@ -320,7 +320,7 @@ impl Entries {
         if chunk.len() == 0 {
             return Self::NONE;
         }
-        Self(Slices::One(ChunkSlice::whole(chunk)))
+        Self(Slices::One(Piece::whole(chunk)))
     }
 
     /// Copies the entries to the end of a chunk.
@@ -342,7 +342,7 @@ impl Entries {
 
     /// Joins consecutive ranges.
     pub(crate) fn concat<'a>(parts: impl IntoIterator<Item = &'a Self>) -> Self {
-        let mut pieces: Vec<ChunkSlice> = Vec::new();
+        let mut pieces: Vec<Piece> = Vec::new();
         for piece in parts.into_iter().flat_map(Self::pieces) {
             match pieces.last_mut() {
                 Some(last) if Arc::ptr_eq(&last.chunk, &piece.chunk) && last.to == piece.from => {
@@ -354,7 +354,7 @@ impl Entries {
         Self::from_pieces(pieces)
     }
 
-    pub(super) fn from_pieces(mut pieces: Vec<ChunkSlice>) -> Self {
+    pub(super) fn from_pieces(mut pieces: Vec<Piece>) -> Self {
         pieces.retain(|piece| piece.len() > 0);
         match pieces.len() {
             0 => Self::NONE,
@@ -363,7 +363,7 @@ impl Entries {
         }
     }
 
-    pub(super) fn pieces(&self) -> &[ChunkSlice] {
+    pub(super) fn pieces(&self) -> &[Piece] {
         match &self.0 {
             Slices::None => &[],
             Slices::One(piece) => std::slice::from_ref(piece),
@@ -372,11 +372,11 @@ impl Entries {
     }
 
     pub fn len(&self) -> usize {
-        self.sum(ChunkSlice::len)
+        self.sum(Piece::len)
     }
 
     /// Sums a value over the pieces. Most ranges are one piece, which needs no loop.
-    fn sum(&self, of: impl Fn(&ChunkSlice) -> usize) -> usize {
+    fn sum(&self, of: impl Fn(&Piece) -> usize) -> usize {
         match &self.0 {
             Slices::None => 0,
             Slices::One(piece) => of(piece),
@@ -391,7 +391,7 @@ impl Entries {
 
     /// The total size of the payloads, computed without visiting each entry.
     pub fn payload_bytes(&self) -> u64 {
-        let bytes = |piece: &ChunkSlice| {
+        let bytes = |piece: &Piece| {
             let (from, to) = piece.ends();
             piece.chunk.end(to) - piece.chunk.end(from)
         };
@@ -399,7 +399,7 @@ impl Entries {
     }
 
     /// The first piece and the last one.
-    fn outer(&self) -> Option<(&ChunkSlice, &ChunkSlice)> {
+    fn outer(&self) -> Option<(&Piece, &Piece)> {
         match &self.0 {
             Slices::None => None,
             Slices::One(piece) => Some((piece, piece)),
@@ -433,7 +433,7 @@ impl Entries {
     /// Calls `visit` with each payload, in log order. Cheaper than [`Self::iter`].
     #[inline(always)]
     pub(crate) fn visit_payloads(&self, mut visit: impl FnMut(Index, &[u8])) {
-        for ChunkSlice { chunk, from, to } in self.pieces() {
+        for Piece { chunk, from, to } in self.pieces() {
             for at in *from..*to {
                 visit(chunk.first.plus(u64::from(at)), chunk.payload_at(at as usize));
             }
@@ -443,7 +443,7 @@ impl Entries {
     /// The term of all entries, if they lie in one chunk that has a single term.
     pub(crate) fn only_term(&self) -> Option<Term> {
         match &self.0 {
-            Slices::One(ChunkSlice { chunk, .. }) if chunk.later.is_empty() => Some(chunk.term),
+            Slices::One(Piece { chunk, .. }) if chunk.later.is_empty() => Some(chunk.term),
             _ => None,
         }
     }
@@ -477,11 +477,11 @@ impl Entries {
     }
 
     /// Narrows each piece to the bounds that `places` returns for it.
-    fn each(&self, places: impl Fn(&ChunkSlice) -> (u32, u32)) -> Self {
-        let cut = |piece: &ChunkSlice| {
+    fn each(&self, places: impl Fn(&Piece) -> (u32, u32)) -> Self {
+        let cut = |piece: &Piece| {
             let (from, to) = places(piece);
             let chunk = Arc::clone(&piece.chunk);
-            ChunkSlice { chunk, from, to }
+            Piece { chunk, from, to }
         };
         match &self.0 {
             // Most ranges are one piece, which needs no list.

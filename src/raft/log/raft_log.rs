@@ -4,7 +4,7 @@
 //! The log asserts only that its indexes are contiguous: with a rule off, terms may decrease. `crate::node::rules`
 //! decides what to keep, truncate and append.
 
-use super::entry::{Chunk, ChunkSlice, Entries, Entry};
+use super::entry::{Chunk, Piece, Entries, Entry};
 use super::shared_list::SharedList;
 use super::wire::PLACE_BYTES;
 use crate::ids::{Index, Term};
@@ -12,6 +12,9 @@ use serde::Serialize;
 use std::hash::{Hash, Hasher};
 use std::ops::Range;
 use std::sync::Arc;
+
+#[doc(hidden)]
+pub use crate::raft::old_names::log_raft_log::*;
 
 /// A chunk is full at this many entries.
 const CHUNK_ENTRIES_MAX: usize = 256;
@@ -49,7 +52,7 @@ impl Default for RaftLog {
 
 /// The result of comparing incoming entries with a log.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub struct Comparison {
+pub struct LogComparison {
     /// The end of the prefix of the entries that the log already has; the index before them if it has none.
     pub held_through: Index,
     /// The log's own entry at the first index where the terms differ.
@@ -205,14 +208,14 @@ impl RaftLog {
     }
 
     /// Whether a piece is from a small chunk, and cannot fill the tail.
-    fn has_room_for(&self, piece: &ChunkSlice) -> bool {
+    fn has_room_for(&self, piece: &Piece) -> bool {
         let (chunk, tail) = (piece.chunk(), &self.tail);
         chunk.len() + tail.len() < CHUNK_ENTRIES_MAX
             && chunk.byte_len() < ADOPTED_BYTES_MIN
             && tail.byte_len() < CHUNK_BYTES_MAX - ADOPTED_BYTES_MIN
     }
 
-    fn take_piece(&mut self, piece: &ChunkSlice) {
+    fn take_piece(&mut self, piece: &Piece) {
         let is_large = |chunk: &&Arc<Chunk>| {
             chunk.len() >= CHUNK_ENTRIES_MAX || chunk.byte_len() >= ADOPTED_BYTES_MIN
         };
@@ -302,21 +305,21 @@ impl RaftLog {
             let end;
             (end, room) = fit_within(chunk, wanted, room, ENTRY_EXTRA_BYTES);
             next = chunk.first.plus(end as u64);
-            pieces.push(ChunkSlice::new(Arc::clone(chunk), start, end));
+            pieces.push(Piece::new(Arc::clone(chunk), start, end));
             at += 1;
         }
         if next <= last && room > 0 {
-            pieces.push(ChunkSlice::whole(self.gather_tail(next, last, room)));
+            pieces.push(Piece::whole(self.gather_tail(next, last, room)));
         }
         Entries::from_pieces(pieces)
     }
 
     /// Compares incoming entries with the log's entries at the same indexes.
-    pub fn compare(&self, entries: &Entries) -> Comparison {
+    pub fn compare(&self, entries: &Entries) -> LogComparison {
         let before = entries.first_index().unwrap_or(Index::FIRST).prev();
         // Usually they start after the end of the log.
         if before >= self.last_index() {
-            return Comparison { held_through: before, conflict: None };
+            return LogComparison { held_through: before, conflict: None };
         }
         // Compacted entries are committed, so a leader that resends them sends the same ones.
         let covered = self.base.index.min(entries.last_index().unwrap_or_default());
@@ -326,12 +329,12 @@ impl RaftLog {
                 Some(term) if term == entry.term => held_through = entry.index,
                 Some(term) => {
                     let conflict = Some(LogPosition { index: entry.index, term });
-                    return Comparison { held_through, conflict };
+                    return LogComparison { held_through, conflict };
                 }
                 None => break,
             }
         }
-        Comparison { held_through, conflict: None }
+        LogComparison { held_through, conflict: None }
     }
 
     /// The first index with the same term as the entry at `index`; `index` itself if the log has no such entry.

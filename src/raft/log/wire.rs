@@ -11,6 +11,9 @@ use super::raft_log::LogPosition;
 use crate::command::{Command, KEY_BYTES_MAX, Serial, VALUE_BYTES_MAX};
 use crate::ids::{INDEX_MAX, Index, NODES_MAX, NodeId, NodeSet, Term};
 
+#[doc(hidden)]
+pub use crate::raft::old_names::log_wire::*;
+
 pub const SET: u8 = 0;
 pub const DELETE: u8 = 1;
 pub const GET: u8 = 2;
@@ -64,7 +67,7 @@ pub struct SnapshotPoint {
 
 /// A decoded payload.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub enum Record<'a> {
+pub enum WalRecord<'a> {
     Entry(Entry<'a>),
     HardState(HardState),
     SaveMark(SaveMark),
@@ -158,27 +161,27 @@ pub fn decode_command(bytes: &[u8]) -> Result<Command<'_>, DecodeError> {
     command_at(bytes, 0)
 }
 
-pub fn encode_record(record: &Record<'_>) -> Vec<u8> {
+pub fn encode_record(record: &WalRecord<'_>) -> Vec<u8> {
     let mut bytes = Vec::new();
     put_record(&mut Writer::new(&mut bytes), record);
     bytes
 }
 
-pub fn put_record(out: &mut Writer<'_>, record: &Record<'_>) {
+pub fn put_record(out: &mut Writer<'_>, record: &WalRecord<'_>) {
     match record {
-        Record::Entry(entry) => {
+        WalRecord::Entry(entry) => {
             out.u64(entry.index.0);
             out.u64(entry.term.0);
             out.bytes(entry.payload.as_bytes());
         }
-        Record::HardState(hard) => {
+        WalRecord::HardState(hard) => {
             out.u64(0);
             out.u64(hard.term.0);
             out.u8(HARD_STATE);
             out.u8(u8::from(hard.vote.is_some()));
             out.u64(hard.vote.map_or(0, |vote| vote.0));
         }
-        Record::SaveMark(mark) => {
+        WalRecord::SaveMark(mark) => {
             out.u64(0);
             out.u64(0);
             out.u8(SAVE_MARK);
@@ -186,7 +189,7 @@ pub fn put_record(out: &mut Writer<'_>, record: &Record<'_>) {
             out.u64(mark.synced);
             out.u64(mark.salt);
         }
-        Record::Snapshot(point) => {
+        WalRecord::Snapshot(point) => {
             out.u64(point.last.index.0);
             out.u64(point.last.term.0);
             out.u8(SNAPSHOT_POINT);
@@ -196,13 +199,13 @@ pub fn put_record(out: &mut Writer<'_>, record: &Record<'_>) {
     }
 }
 
-pub fn decode_record(bytes: &[u8]) -> Result<Record<'_>, DecodeError> {
+pub fn decode_record(bytes: &[u8]) -> Result<WalRecord<'_>, DecodeError> {
     match bytes.split_first_chunk::<PLACE_BYTES>() {
         // The fast path: nearly every record is a valid command.
         Some((place, payload)) if is_whole_command(payload) => {
             let (index, term) = place.split_at(PLACE_BYTES / 2);
             let number = |half: &[u8]| half.first_chunk().copied().map_or(0, u64::from_le_bytes);
-            Ok(Record::Entry(Entry {
+            Ok(WalRecord::Entry(Entry {
                 index: Index(number(index)),
                 term: Term(number(term)),
                 payload: Payload::Command(payload),
@@ -212,7 +215,7 @@ pub fn decode_record(bytes: &[u8]) -> Result<Record<'_>, DecodeError> {
     }
 }
 
-fn decode_other_record(bytes: &[u8]) -> Result<Record<'_>, DecodeError> {
+fn decode_other_record(bytes: &[u8]) -> Result<WalRecord<'_>, DecodeError> {
     let mut reader = Reader::new(bytes);
     let (index, term, tag) = (reader.u64()?, reader.u64()?, reader.u8()?);
     match tag {
@@ -232,11 +235,11 @@ fn decode_other_record(bytes: &[u8]) -> Result<Record<'_>, DecodeError> {
             let last = LogPosition { index: Index(index), term: Term(term) };
             let (length, crc) = (reader.u64()?, reader.u32()?);
             reader.finish()?;
-            return Ok(Record::Snapshot(SnapshotPoint { last, length, crc }));
+            return Ok(WalRecord::Snapshot(SnapshotPoint { last, length, crc }));
         }
         _ => return Err(error_at(DecodeKind::UnknownTag(tag), PLACE_BYTES)),
     }
-    Ok(Record::Entry(Entry {
+    Ok(WalRecord::Entry(Entry {
         index: Index(index),
         term: Term(term),
         payload: Payload::from_bytes(&bytes[PLACE_BYTES..]),
@@ -376,7 +379,7 @@ fn hard_state<'a>(
     mut reader: Reader<'_>,
     index: u64,
     term: Term,
-) -> Result<Record<'a>, DecodeError> {
+) -> Result<WalRecord<'a>, DecodeError> {
     let present = reader.yes_or_no()?;
     let at = reader.at();
     let vote = reader.u64()?;
@@ -385,17 +388,21 @@ fn hard_state<'a>(
         return Err(error_at(DecodeKind::VoteWithoutVoting(vote), at));
     }
     no_index(index)?;
-    Ok(Record::HardState(HardState { term, vote: present.then_some(NodeId(vote)) }))
+    Ok(WalRecord::HardState(HardState { term, vote: present.then_some(NodeId(vote)) }))
 }
 
-fn save_mark<'a>(mut reader: Reader<'_>, index: u64, term: u64) -> Result<Record<'a>, DecodeError> {
+fn save_mark<'a>(
+    mut reader: Reader<'_>,
+    index: u64,
+    term: u64,
+) -> Result<WalRecord<'a>, DecodeError> {
     let mark = SaveMark { own_offset: reader.u64()?, synced: reader.u64()?, salt: reader.u64()? };
     reader.finish()?;
     no_index(index)?;
     if term != 0 {
         return Err(error_at(DecodeKind::MarkWithTerm(term), 8));
     }
-    Ok(Record::SaveMark(mark))
+    Ok(WalRecord::SaveMark(mark))
 }
 
 fn no_index(index: u64) -> Result<(), DecodeError> {

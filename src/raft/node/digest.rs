@@ -8,7 +8,7 @@ use super::leader::Leadership;
 use super::raft_node::RaftNode;
 use super::role::RoleState;
 use super::rules::RuleName;
-use super::{Departure, Outgoing};
+use super::{Outgoing, SendAfter};
 use crate::hash::{StateHasher, hash_with};
 use crate::ids::NodeId;
 use crate::log::HardState;
@@ -173,8 +173,8 @@ impl RaftNode {
     pub fn digest_outgoing(&self, outgoing: &Outgoing, digest: &mut Digest) {
         let Outgoing { envelope: Envelope { from: _, to, term, message }, departure } = outgoing;
         let save = match departure {
-            Departure::AtOnce => None,
-            Departure::InTurn(save) => Some(save.map(|save| self.saves.age(save))),
+            SendAfter::AtOnce => None,
+            SendAfter::InTurn(save) => Some(save.map(|save| self.saves.age(save))),
         };
         digest.take((term, message, save));
         digest.nodes([*to]);

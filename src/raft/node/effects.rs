@@ -14,6 +14,9 @@ use serde::Serialize;
 use std::ops::RangeInclusive;
 use std::sync::Arc;
 
+#[doc(hidden)]
+pub use crate::raft::old_names::node_effects::*;
+
 /// The number of a save, from 1, within one life of a node.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug, Default, Serialize)]
 pub struct SaveNumber(pub u64);
@@ -22,12 +25,12 @@ pub struct SaveNumber(pub u64);
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct Outgoing {
     pub envelope: Envelope,
-    pub departure: Departure,
+    pub departure: SendAfter,
 }
 
 /// When a message may be sent.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub enum Departure {
+pub enum SendAfter {
     /// Immediately. This is for a leader's messages, because its term is already durable.
     AtOnce,
     /// In order, and only once this save is durable; `None` if there is no save to wait for.

@@ -4,7 +4,7 @@
 
 use super::behaviour::Correction;
 use super::effects::Effects;
-use super::event::{CampaignCause, Event, VoteDenial, VoteUseless};
+use super::event::{CampaignCause, Event, VoteDenial, VoteIgnoreReason};
 use super::raft_node::{RaftNode, WaitsFor};
 use super::role::RoleState;
 use super::rules::RuleName;
@@ -110,7 +110,11 @@ impl RaftNode {
         effects: &mut Effects,
     ) {
         if matches!(self.state, RoleState::Follower { .. } | RoleState::PreCandidate) {
-            effects.decided(Event::VoteIgnored { from, term, why: VoteUseless::NotCampaigning });
+            effects.decided(Event::VoteIgnored {
+                from,
+                term,
+                why: VoteIgnoreReason::NotCampaigning,
+            });
         } else if reply.granted {
             self.count_vote(from, effects);
         } else {
@@ -119,7 +123,7 @@ impl RaftNode {
     }
 
     pub(super) fn ignore_stale_vote(from: NodeId, term: Term, effects: &mut Effects) {
-        effects.decided(Event::VoteIgnored { from, term, why: VoteUseless::OldTerm });
+        effects.decided(Event::VoteIgnored { from, term, why: VoteIgnoreReason::OldTerm });
     }
 
     pub(super) fn waits_for_own_vote(&self) -> bool {
@@ -143,7 +147,11 @@ impl RaftNode {
         let election = if is_past { self.election() } else { self.tally(self.votes) };
         let (term, needed) = (self.hard.term, election.needed());
         if !(if is_past { election.voters().contains(from) } else { self.counts(from) }) {
-            return effects.decided(Event::VoteIgnored { from, term, why: VoteUseless::NoVote });
+            return effects.decided(Event::VoteIgnored {
+                from,
+                term,
+                why: VoteIgnoreReason::NoVote,
+            });
         }
         let (counted, off) =
             self.rules.judge(|rules| elections::count_vote(rules, self.votes, from));

@@ -3,7 +3,7 @@
 //! [`super::rules`] makes the decisions, and [`super::progress`] tracks each follower.
 
 use super::effects::Effects;
-use super::event::{AckUseless, CommitCause, Event, Implausible, MembersCause, StepDown};
+use super::event::{AckIgnoreReason, CommitCause, Event, Implausible, MembersCause, StepDown};
 use super::progress::{CanSend, Progress};
 use super::raft_node::{RaftNode, WaitsFor};
 use super::read::Reads;
@@ -13,7 +13,7 @@ use super::rules::commit::{self, CountFacts};
 use super::rules::elections;
 use super::rules::membership;
 use super::rules::prevote;
-use super::rules::replication::{self, Refusal};
+use super::rules::replication::{self, AppendRejection};
 use super::settings::APPEND_BYTES_MAX;
 use super::tally::Tally;
 use super::transfer::Transfer;
@@ -244,7 +244,7 @@ impl RaftNode {
         effects: &mut Effects,
     ) {
         if !self.is_leading() {
-            let why = AckUseless::NotLeading;
+            let why = AckIgnoreReason::NotLeading;
             effects.decided(Event::AckIgnored { from, term: self.hard.term, why });
             return;
         }
@@ -255,7 +255,7 @@ impl RaftNode {
             AppendOutcome::Refused { conflict_term, conflict_first } => {
                 self.on_refused(
                     from,
-                    Refusal { prev: reply.prev_index, conflict_term, conflict_first },
+                    AppendRejection { prev: reply.prev_index, conflict_term, conflict_first },
                     effects,
                 );
             }
@@ -263,7 +263,7 @@ impl RaftNode {
     }
 
     pub(super) fn ignore_stale_append_reply(from: NodeId, term: Term, effects: &mut Effects) {
-        effects.decided(Event::AckIgnored { from, term, why: AckUseless::OldTerm });
+        effects.decided(Event::AckIgnored { from, term, why: AckIgnoreReason::OldTerm });
     }
 
     pub(super) fn on_accepted(&mut self, from: NodeId, claimed: Index, effects: &mut Effects) {
@@ -274,14 +274,18 @@ impl RaftNode {
         }
         let (rules, term) = (self.rules, self.hard.term);
         let Some(progress) = self.progress_mut(from) else {
-            return effects.decided(Event::AckIgnored { from, term, why: AckUseless::NoMember });
+            return effects.decided(Event::AckIgnored {
+                from,
+                term,
+                why: AckIgnoreReason::NoMember,
+            });
         };
         let known = progress.match_index;
         let (matched, off) =
             rules.judge(|rules| replication::match_after_ack(rules, known, claimed));
         progress.acknowledged(claimed, matched);
         if matched == known {
-            effects.decided(Event::AckIgnored { from, term, why: AckUseless::Known });
+            effects.decided(Event::AckIgnored { from, term, why: AckIgnoreReason::Known });
         } else {
             progress.idle_heartbeats = 0;
             let advanced = Event::MatchAdvanced { peer: from, from: known, to: matched };
@@ -292,9 +296,9 @@ impl RaftNode {
         self.hand_over_if_ready(from, effects);
     }
 
-    fn on_refused(&mut self, from: NodeId, refusal: Refusal, effects: &mut Effects) {
+    fn on_refused(&mut self, from: NodeId, refusal: AppendRejection, effects: &mut Effects) {
         let Some(progress) = self.progress_of(from) else {
-            let (term, why) = (self.hard.term, AckUseless::NoMember);
+            let (term, why) = (self.hard.term, AckIgnoreReason::NoMember);
             return effects.decided(Event::AckIgnored { from, term, why });
         };
         if progress.installing().is_some() {
@@ -305,7 +309,7 @@ impl RaftNode {
             is_open && progress.is_news(refusal.prev)
         });
         if !is_news {
-            let why = AckUseless::Overtaken;
+            let why = AckIgnoreReason::Overtaken;
             effects.decided_without(off, Event::AckIgnored { from, term: self.hard.term, why });
             return;
         }

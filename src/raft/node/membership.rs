@@ -10,7 +10,7 @@ use super::effects::Effects;
 use super::event::{CampaignDenial, ChangeDenial, Event, MembersCause, StepDown};
 use super::leader::Leadership;
 use super::progress::{IDLE_HEARTBEATS_MAX, Progress};
-use super::raft_node::{NotTaken, RaftNode};
+use super::raft_node::{ProposeError, RaftNode};
 use super::role::{Role, RoleState};
 use super::rules::membership::{self, ChangeFacts};
 use super::rules::{RuleName, Rules};
@@ -155,7 +155,7 @@ impl RaftNode {
         &mut self,
         change: MemberChange,
         effects: &mut Effects,
-    ) -> Result<LogPosition, NotTaken> {
+    ) -> Result<LogPosition, ProposeError> {
         self.change_members_at(change, None, effects)
     }
 
@@ -165,12 +165,12 @@ impl RaftNode {
         change: MemberChange,
         address: Option<Arc<str>>,
         effects: &mut Effects,
-    ) -> Result<LogPosition, NotTaken> {
+    ) -> Result<LogPosition, ProposeError> {
         if !self.is_leading() {
-            return Err(NotTaken::NotLeader(self.leader));
+            return Err(ProposeError::NotLeader(self.leader));
         }
         if let Some(Transfer { to, .. }) = self.transferring() {
-            return Err(NotTaken::Transferring(to));
+            return Err(ProposeError::Transferring(to));
         }
         let facts = ChangeFacts {
             pending: self.membership.pending(self.commit_index),
@@ -179,9 +179,9 @@ impl RaftNode {
         };
         let (verdict, off) = self.rules.judge(|rules| membership::may_change(rules, facts));
         let members = verdict.and_then(|()| change.applied_to(self.members()));
-        let members = members.map_err(NotTaken::Members)?;
+        let members = members.map_err(ProposeError::Members)?;
         if change.what == ChangeKind::Promote && self.has(Correction::PromotionWaits) {
-            self.has_caught_up(change.node).map_err(NotTaken::Members)?;
+            self.has_caught_up(change.node).map_err(ProposeError::Members)?;
         }
         effects.rule_off = off;
         let address = address.filter(|_| !self.members().all().contains(change.node));

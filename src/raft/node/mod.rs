@@ -142,16 +142,16 @@
 //! use granary::rng::{SeededRng, Purpose};
 //! use granary::ids::{NodeId, NodeSet, Term};
 //! use granary::log::{Config, LogPosition};
-//! use granary::node::{Effects, Identity, NodeSettings, RaftNode, Rules};
+//! use granary::node::{Effects, NodeConfig, NodeSettings, RaftNode, Rules};
 //! use granary::storage::Recovered;
 //! use granary::transport::{Envelope, Message, RequestVote};
 //!
 //! let (s1, s2, s3) = (NodeId(1), NodeId(2), NodeId(3));
 //! let config = Config { voters: NodeSet::first(3) };
 //! let (settings, rules) = (NodeSettings::default(), Rules::ALL);
-//! let identity = Identity { id: s1, config, settings, rules, forced_timeout: None };
+//! let node_config = NodeConfig { id: s1, config, settings, rules, forced_timeout: None };
 //! let mut rng = SeededRng::new(1, Purpose::Timers, 1, 1);
-//! let mut node = RaftNode::start(identity, Recovered::default(), &mut rng);
+//! let mut node = RaftNode::start(node_config, Recovered::default(), &mut rng);
 //!
 //! // Two candidates ask for a vote in term 1. The first gets it.
 //! let mut effects = Effects::default();
@@ -211,12 +211,15 @@ pub mod transfer;
 pub use behaviour::Behaviour;
 pub(crate) use behaviour::Correction;
 pub use digest::{Clocks, Digest};
-pub use effects::{Departure, Effects, Outgoing, SaveNumber};
+pub use effects::{Effects, Outgoing, SaveNumber, SendAfter};
 pub use event::{Decision, Event};
 pub use membership::{ChangeKind, MemberChange};
-pub use raft_node::{ElectionTimer, Identity, NotTaken, RaftNode};
+pub use raft_node::{ElectionTimer, NodeConfig, ProposeError, RaftNode};
 pub use read::ReadProof;
 pub use role::Role;
 pub use rules::{RULES, RuleName, Rules};
 pub use settings::NodeSettings;
 pub use tally::Tally;
+
+#[doc(hidden)]
+pub use crate::raft::old_names::node::*;

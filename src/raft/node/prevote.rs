@@ -5,11 +5,11 @@
 //! server that hears from a leader refuses. [`super::rules::prevote`] makes the decisions.
 
 use super::effects::Effects;
-use super::event::{CampaignCause, Event, PrevoteUseless};
+use super::event::{CampaignCause, Event, PrevoteIgnoreReason};
 use super::raft_node::{RaftNode, WaitsFor};
 use super::role::RoleState;
 use super::rules::elections::{self, TimerCause};
-use super::rules::prevote::{self, Heard, PrevoteFacts};
+use super::rules::prevote::{self, LeaderContact, PrevoteFacts};
 use crate::ids::{NodeId, NodeSet, Term};
 use crate::rng::{Purpose, SeededRng};
 use crate::transport::{Envelope, Message, PreVote, PreVoteReply, RequestVote};
@@ -103,9 +103,9 @@ impl RaftNode {
     ) {
         let (term, asks) = (reply.asked_term, self.asked_term());
         let why = if !matches!(self.state, RoleState::PreCandidate) {
-            PrevoteUseless::NotAsking
+            PrevoteIgnoreReason::NotAsking
         } else if term != asks {
-            PrevoteUseless::OtherTerm { asks }
+            PrevoteIgnoreReason::OtherTerm { asks }
         } else if reply.granted {
             return self.count_prevote(from, rng, effects);
         } else {
@@ -119,13 +119,13 @@ impl RaftNode {
     fn count_prevote(&mut self, from: NodeId, rng: &mut SeededRng, effects: &mut Effects) {
         let (term, needed) = (self.asked_term(), self.needed());
         if !self.counts(from) {
-            effects.decided(Event::PrevoteIgnored { from, term, why: PrevoteUseless::NoVote });
+            effects.decided(Event::PrevoteIgnored { from, term, why: PrevoteIgnoreReason::NoVote });
             return;
         }
         let (counted, off) =
             self.rules.judge(|rules| elections::count_vote(rules, self.votes, from));
         let Ok(votes) = counted else {
-            let why = PrevoteUseless::Repeated;
+            let why = PrevoteIgnoreReason::Repeated;
             effects.decided(Event::PrevoteIgnored { from, term, why });
             return;
         };
@@ -140,11 +140,11 @@ impl RaftNode {
 
     /// The leader that this node hears: itself, or the current term's leader if that has been in touch within the minimum
     /// election timeout. `None` after a change of term or a restart, and while the node is seeking votes.
-    pub fn hears_leader(&self) -> Option<Heard> {
+    pub fn hears_leader(&self) -> Option<LeaderContact> {
         match self.state {
-            RoleState::Leader(_) => Some(Heard { leader: self.id, ago: 0 }),
+            RoleState::Leader(_) => Some(LeaderContact { leader: self.id, ago: 0 }),
             RoleState::Follower { silent } if silent < self.settings.election_ticks_min() => {
-                self.leader.map(|leader| Heard { leader, ago: silent })
+                self.leader.map(|leader| LeaderContact { leader, ago: silent })
             }
             _ => None,
         }

@@ -7,7 +7,7 @@
 //! returns the decision, and the rule that is off and would have decided otherwise; the event carries that rule.
 
 use super::behaviour::Correction;
-use super::effects::{Departure, Effects, Outgoing, SaveNumber};
+use super::effects::{Effects, Outgoing, SaveNumber, SendAfter};
 use super::event::{CampaignCause, ChangeDenial, CommitCause, Event, MembersCause, StepDown};
 use super::membership::Membership;
 use super::recent_peers::RecentPeers;
@@ -27,6 +27,9 @@ use crate::snapshot::Snapshot;
 use crate::storage::Recovered;
 use crate::transport::{Envelope, Message};
 use std::sync::Arc;
+
+#[doc(hidden)]
+pub use crate::raft::old_names::node_raft_node::*;
 
 /// One Raft node: a plain value that does no I/O.
 #[derive(Clone, PartialEq, Eq, Debug)]
@@ -75,7 +78,7 @@ pub(super) enum WaitsFor {
 
 /// Why a node refuses a client's request.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
-pub enum NotTaken {
+pub enum ProposeError {
     /// It is not the leader; this is the leader, if it knows one.
     NotLeader(Option<NodeId>),
     /// It is transferring leadership to this server, which could not catch up if the log kept growing.
@@ -92,7 +95,7 @@ pub enum NotTaken {
 
 /// The configuration with which a node starts.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub struct Identity {
+pub struct NodeConfig {
     pub id: NodeId,
     /// The initial members of the cluster.
     pub config: Config,
@@ -104,7 +107,7 @@ pub struct Identity {
 
 impl RaftNode {
     /// Starts a node from the state recovered from its disk. With a blank disk it starts in term 0.
-    pub fn start(identity: Identity, recovered: Recovered, rng: &mut SeededRng) -> Self {
+    pub fn start(identity: NodeConfig, recovered: Recovered, rng: &mut SeededRng) -> Self {
         let log = replication::log_after_crash(identity.rules, recovered.log);
         let hard = recovered.hard_state;
         let saves = Saves::recovered(hard, log.last_index());
@@ -240,8 +243,8 @@ impl RaftNode {
         &mut self,
         payload: &[u8],
         effects: &mut Effects,
-    ) -> Result<LogPosition, NotTaken> {
-        decode_command(payload).map_err(|_| NotTaken::NotACommand)?;
+    ) -> Result<LogPosition, ProposeError> {
+        decode_command(payload).map_err(|_| ProposeError::NotACommand)?;
         self.propose(payload, effects)
     }
 
@@ -254,7 +257,7 @@ impl RaftNode {
         &mut self,
         payload: &[u8],
         effects: &mut Effects,
-    ) -> Result<LogPosition, NotTaken> {
+    ) -> Result<LogPosition, ProposeError> {
         let taken = self.take(payload, effects)?;
         self.replicate_from(taken.index, effects);
         Ok(taken)
@@ -262,17 +265,21 @@ impl RaftNode {
 
     /// Like [`Self::propose`], but only appends. Call [`Self::replicate_from`] afterwards, so that a batch of commands
     /// shares one save and one message per follower.
-    pub fn take(&mut self, payload: &[u8], effects: &mut Effects) -> Result<LogPosition, NotTaken> {
+    pub fn take(
+        &mut self,
+        payload: &[u8],
+        effects: &mut Effects,
+    ) -> Result<LogPosition, ProposeError> {
         if payload == [NOOP] || members_of(payload).is_some() {
-            return Err(NotTaken::StandsForNoop);
+            return Err(ProposeError::StandsForNoop);
         }
         let (may_append, off) =
             self.rules.judge(|rules| replication::may_append(rules, self.state.role()));
         if !may_append {
-            return Err(NotTaken::NotLeader(self.leader));
+            return Err(ProposeError::NotLeader(self.leader));
         }
         if let Some(Transfer { to, .. }) = self.transferring() {
-            return Err(NotTaken::Transferring(to));
+            return Err(ProposeError::Transferring(to));
         }
         effects.rule_off = off;
         let index = self.append(payload, false, effects);
@@ -415,16 +422,16 @@ impl RaftNode {
     }
 
     #[inline(always)]
-    fn departure(&self, waits_for: WaitsFor) -> Departure {
+    fn departure(&self, waits_for: WaitsFor) -> SendAfter {
         let term_and_vote = || {
             let unsaved = elections::hard_state_to_save(self.rules, self.hard, self.saves.written);
             self.saves.of_hard_state(unsaved.is_some())
         };
         match waits_for {
-            WaitsFor::Nothing => Departure::AtOnce,
-            WaitsFor::TermAndVote => Departure::InTurn(term_and_vote()),
+            WaitsFor::Nothing => SendAfter::AtOnce,
+            WaitsFor::TermAndVote => SendAfter::InTurn(term_and_vote()),
             WaitsFor::EntriesThrough(index) => {
-                Departure::InTurn(term_and_vote().max(self.saves.of_entry(index)))
+                SendAfter::InTurn(term_and_vote().max(self.saves.of_entry(index)))
             }
         }
     }

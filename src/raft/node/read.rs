@@ -9,7 +9,7 @@
 use super::effects::Effects;
 use super::event::{Event, ReadHold};
 use super::leader::Leadership;
-use super::raft_node::{NotTaken, RaftNode};
+use super::raft_node::{ProposeError, RaftNode};
 use super::role::RoleState;
 use super::rules::{commit, membership};
 use super::transfer::Transfer;
@@ -49,13 +49,13 @@ pub struct ReadProof {
 
 impl RaftNode {
     /// Starts a read. [`Self::take_read_proof`] later returns the proofs, in the order of the reads.
-    pub fn read(&mut self, effects: &mut Effects) -> Result<(), NotTaken> {
+    pub fn read(&mut self, effects: &mut Effects) -> Result<(), ProposeError> {
         let members = self.members().all();
         if let Some(Transfer { to, .. }) = self.transferring() {
-            return Err(NotTaken::Transferring(to));
+            return Err(ProposeError::Transferring(to));
         }
         let RoleState::Leader(leadership) = &mut self.state else {
-            return Err(NotTaken::NotLeader(self.leader));
+            return Err(ProposeError::NotLeader(self.leader));
         };
         let reads = leadership.reads.get_or_insert_with(|| {
             let answered = NodeMap::new(members, |_| 0);

@@ -2,7 +2,9 @@
 
 use super::behaviour::Correction;
 use super::effects::Effects;
-use super::event::{AckUseless, Event, Implausible, PrevoteUseless, StepDown, VoteUseless};
+use super::event::{
+    AckIgnoreReason, Event, Implausible, PrevoteIgnoreReason, StepDown, VoteIgnoreReason,
+};
 use super::raft_node::RaftNode;
 use super::read;
 use super::rules::elections::{self, TermCheckKind, TermVerdict, TimerCause};
@@ -130,12 +132,12 @@ impl RaftNode {
         let (from, term) = (envelope.from, envelope.term);
         effects.decided(match envelope.message {
             Message::RequestVoteReply(_) => {
-                Event::VoteIgnored { from, term, why: VoteUseless::NewerTerm }
+                Event::VoteIgnored { from, term, why: VoteIgnoreReason::NewerTerm }
             }
             Message::PreVoteReply(_) => {
-                Event::PrevoteIgnored { from, term, why: PrevoteUseless::NewerTerm }
+                Event::PrevoteIgnored { from, term, why: PrevoteIgnoreReason::NewerTerm }
             }
-            _ => Event::AckIgnored { from, term, why: AckUseless::NewerTerm },
+            _ => Event::AckIgnored { from, term, why: AckIgnoreReason::NewerTerm },
         });
     }
 

@@ -7,9 +7,9 @@
 
 use super::behaviour::Correction;
 use super::effects::Effects;
-use super::event::{AckUseless, CommitCause, Event, SnapshotCause, SnapshotUseless};
+use super::event::{AckIgnoreReason, CommitCause, Event, SnapshotCause, SnapshotIgnoreReason};
 use super::raft_node::{RaftNode, WaitsFor};
-use super::rules::snapshots::{self, Reception, SnapshotFacts};
+use super::rules::snapshots::{self, SnapshotFacts, SnapshotVerdict};
 use super::rules::{RuleName, replication};
 use crate::ids::{Index, NodeId, Term};
 use crate::log::{Entries, LogPosition, RaftLog};
@@ -97,7 +97,7 @@ impl RaftNode {
         if resends {
             self.send_snapshot(from, effects);
         } else {
-            let (term, why) = (self.hard.term, AckUseless::Installing);
+            let (term, why) = (self.hard.term, AckIgnoreReason::Installing);
             effects.decided_without(off, Event::AckIgnored { from, term, why });
         }
     }
@@ -118,16 +118,16 @@ impl RaftNode {
         let facts = SnapshotFacts { last, commit, term_there };
         let (reception, off) = self.rules.judge(|rules| snapshots::receive(rules, facts));
         match reception {
-            Reception::Older => {
-                let why = SnapshotUseless::Older { commit };
+            SnapshotVerdict::Older => {
+                let why = SnapshotIgnoreReason::Older { commit };
                 effects.decided_without(off, Event::SnapshotIgnored { from, last, why });
             }
-            Reception::Held => {
-                let why = SnapshotUseless::Held;
+            SnapshotVerdict::Held => {
+                let why = SnapshotIgnoreReason::Held;
                 effects.decided_without(off, Event::SnapshotIgnored { from, last, why });
                 self.commit_to((last.index, None), CommitCause::Told { leader: from }, effects);
             }
-            Reception::Install { keeps_rest } => {
+            SnapshotVerdict::Install { keeps_rest } => {
                 let why = snapshot_cause(facts, self.log.last_index());
                 effects.decided_without(off, Event::Installed { from, last, why });
                 self.install(snapshot, keeps_rest, effects);
@@ -176,7 +176,7 @@ impl RaftNode {
         last: LogPosition,
         effects: &mut Effects,
     ) {
-        let why = SnapshotUseless::StaleTerm { mine: self.hard.term, theirs };
+        let why = SnapshotIgnoreReason::StaleTerm { mine: self.hard.term, theirs };
         effects.decided(Event::SnapshotIgnored { from, last, why });
         let reply = Message::InstallSnapshotReply { match_index: Index::ZERO };
         self.send(from, reply, WaitsFor::TermAndVote, effects);
@@ -191,7 +191,7 @@ impl RaftNode {
         if self.is_leading() {
             self.on_accepted(from, match_index, effects);
         } else {
-            let (term, why) = (self.hard.term, AckUseless::NotLeading);
+            let (term, why) = (self.hard.term, AckIgnoreReason::NotLeading);
             effects.decided(Event::AckIgnored { from, term, why });
         }
     }

@@ -7,7 +7,7 @@
 use super::behaviour::Correction;
 use super::effects::Effects;
 use super::event::{CampaignCause, CampaignDenial, Event, TransferEnd};
-use super::raft_node::{NotTaken, RaftNode, WaitsFor};
+use super::raft_node::{ProposeError, RaftNode, WaitsFor};
 use super::role::RoleState;
 use super::rules::elections;
 use crate::ids::{Index, NodeId, Term};
@@ -24,18 +24,18 @@ pub struct Transfer {
 
 impl RaftNode {
     /// Starts a transfer to `to`. Repeating the target changes nothing; a different target replaces the earlier one.
-    pub fn transfer(&mut self, to: NodeId, effects: &mut Effects) -> Result<(), NotTaken> {
+    pub fn transfer(&mut self, to: NodeId, effects: &mut Effects) -> Result<(), ProposeError> {
         let (left, voters) = (self.settings.election_ticks_min(), self.members().voters);
         let checks_itself = self.has(Correction::TransfersEnd);
         let RoleState::Leader(leadership) = &mut self.state else {
-            return Err(NotTaken::NotLeader(self.leader));
+            return Err(ProposeError::NotLeader(self.leader));
         };
         if (to != self.id || checks_itself) && !voters.contains(to) {
-            return Err(NotTaken::NoVote(to));
+            return Err(ProposeError::NoVote(to));
         }
         // A `TimeoutNow` cannot be recalled, so it cannot promise to stay leader.
         if let Some(transfer) = leadership.transfer.filter(|_| to == self.id && checks_itself) {
-            return Err(NotTaken::Transferring(transfer.to));
+            return Err(ProposeError::Transferring(transfer.to));
         }
         if to != self.id && leadership.transfer.is_none_or(|transfer| transfer.to != to) {
             let replaced = leadership.transfer.replace(Transfer { to, left });

@@ -3,10 +3,13 @@
 use crate::command::{Reply, Serial};
 use crate::ids::{Index, NodeId};
 use crate::node::event::ChangeDenial;
-use crate::node::{NotTaken, ReadProof};
+use crate::node::{ProposeError, ReadProof};
 use serde::Serialize;
 use std::fmt;
 use std::sync::Arc;
+
+#[doc(hidden)]
+pub use crate::raft::old_names::server_event::*;
 
 /// The number of a client's request within a run, from 1. Written `r3`.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug, Default, Serialize)]
@@ -32,7 +35,7 @@ pub enum Outcome {
     /// The transfer succeeded, and this server leads now.
     Transferred(NodeId),
     /// The transfer did not succeed, as far as the server that was asked knows.
-    NotTransferred(TransferDoubt),
+    NotTransferred(TransferFailure),
     /// A value read from the server's store, without a log entry.
     Seen {
         /// `None` if the key is absent.
@@ -96,21 +99,21 @@ pub enum UnknownReason {
 
 /// Why a server cannot confirm a leadership transfer.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
-pub enum TransferDoubt {
+pub enum TransferFailure {
     /// It gave up waiting, or was asked to hand over to a different server.
     Ended,
     OtherLeads(NodeId),
     Crashed,
 }
 
-impl From<NotTaken> for Refusal {
-    fn from(why: NotTaken) -> Self {
+impl From<ProposeError> for Refusal {
+    fn from(why: ProposeError) -> Self {
         match why {
-            NotTaken::NotLeader(leader) => Self::NotLeader(leader),
-            NotTaken::Transferring(to) => Self::Transferring(to),
-            NotTaken::NoVote(to) => Self::NoVote(to),
-            NotTaken::Members(why) => Self::Members(why),
-            NotTaken::StandsForNoop | NotTaken::NotACommand => {
+            ProposeError::NotLeader(leader) => Self::NotLeader(leader),
+            ProposeError::Transferring(to) => Self::Transferring(to),
+            ProposeError::NoVote(to) => Self::NoVote(to),
+            ProposeError::Members(why) => Self::Members(why),
+            ProposeError::StandsForNoop | ProposeError::NotACommand => {
                 unreachable!("a server encodes its commands itself")
             }
         }

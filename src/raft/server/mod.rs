@@ -17,6 +17,9 @@ mod requests;
 #[allow(clippy::module_inception, reason = "the file is named by what it holds")]
 pub mod server;
 
-pub use event::{Outcome, Refusal, RequestId, Retry, TransferDoubt, UnknownReason};
+pub use event::{Outcome, Refusal, RequestId, Retry, TransferFailure, UnknownReason};
 pub use host::Host;
 pub use server::Server;
+
+#[doc(hidden)]
+pub use crate::raft::old_names::server::*;

@@ -1,13 +1,13 @@
 //! Client requests: commands, reads, membership changes and transfers, and when each is answered.
 
-use super::event::{Outcome, RequestId, TransferDoubt, UnknownReason};
+use super::event::{Outcome, RequestId, TransferFailure, UnknownReason};
 use super::host::Host;
-use super::server::{Server, Waiting};
+use super::server::{Server, WaitingRequest};
 use crate::command::{Command, Serial};
 use crate::ids::{Index, NodeId};
 use crate::log::{LogPosition, wire};
 use crate::node::rules::commit::{self, AnswerTime};
-use crate::node::{Effects, MemberChange, NotTaken, ReadProof, RuleName};
+use crate::node::{Effects, MemberChange, ProposeError, ReadProof, RuleName};
 use std::sync::Arc;
 
 impl Server {
@@ -105,7 +105,7 @@ impl Server {
     fn answer_or_wait(
         &mut self,
         request: RequestId,
-        taken: Result<LogPosition, NotTaken>,
+        taken: Result<LogPosition, ProposeError>,
         early: &mut Vec<(Index, RequestId)>,
         host: &mut impl Host,
     ) -> Option<Index> {
@@ -117,7 +117,7 @@ impl Server {
             }
         };
         match commit::answer_time(self.node.rules()) {
-            AnswerTime::Applied => self.waiting.push_back(Waiting { index, term, request }),
+            AnswerTime::Applied => self.waiting.push_back(WaitingRequest { index, term, request }),
             AnswerTime::Appended => early.push((index, request)),
         }
         Some(index)
@@ -202,13 +202,13 @@ impl Server {
         self.transfers.retain(|(request, to)| {
             let outcome = match leader {
                 Some(leader) if leader == *to => Outcome::Transferred(leader),
-                None if is_overdue => Outcome::NotTransferred(TransferDoubt::Ended),
+                None if is_overdue => Outcome::NotTransferred(TransferFailure::Ended),
                 None => return true,
                 Some(_) if transfer.is_some_and(|transfer| transfer.to == *to) => return true,
                 Some(leader) if leader == self.node.id() => {
-                    Outcome::NotTransferred(TransferDoubt::Ended)
+                    Outcome::NotTransferred(TransferFailure::Ended)
                 }
-                Some(leader) => Outcome::NotTransferred(TransferDoubt::OtherLeads(leader)),
+                Some(leader) => Outcome::NotTransferred(TransferFailure::OtherLeads(leader)),
             };
             host.answer(*request, outcome, None);
             false
@@ -234,7 +234,7 @@ impl Server {
         let lost = Outcome::Unknown(UnknownReason::Crashed);
         let waiting = self.stop_waiting().map(move |request| (request, lost.clone()));
         let transfers = std::mem::take(&mut self.transfers).into_iter();
-        let lost = Outcome::NotTransferred(TransferDoubt::Crashed);
+        let lost = Outcome::NotTransferred(TransferFailure::Crashed);
         waiting.chain(transfers.map(move |(request, _)| (request, lost.clone())))
     }
 

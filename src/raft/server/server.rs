@@ -19,14 +19,17 @@ use super::host::Host;
 use crate::command::Command;
 use crate::ids::{Index, NodeId, Term};
 use crate::log::{Entry, LogPosition, Payload, wire};
-use crate::node::rules::commit::{self, Novelty};
+use crate::node::rules::commit::{self, SerialCheck};
 use crate::node::rules::{Rules, snapshots};
-use crate::node::{Departure, Digest, Effects, Outgoing, RaftNode, RuleName, SaveNumber};
+use crate::node::{Digest, Effects, Outgoing, RaftNode, RuleName, SaveNumber, SendAfter};
 use crate::snapshot::Snapshot;
 use crate::state::Store;
 use crate::storage::Save;
 use std::collections::VecDeque;
 use std::sync::Arc;
+
+#[doc(hidden)]
+pub use crate::raft::old_names::server_server::*;
 
 /// A server's in-memory state, all of which is lost in a crash.
 #[derive(Clone, Debug)]
@@ -36,7 +39,7 @@ pub struct Server {
     /// The state machine.
     pub store: Store,
     /// In log order.
-    pub(super) waiting: VecDeque<Waiting>,
+    pub(super) waiting: VecDeque<WaitingRequest>,
     /// Pending leadership transfers, with their targets.
     pub(super) transfers: Vec<(RequestId, NodeId)>,
     /// Reads that are waiting for confirmation, oldest first, with their keys.
@@ -50,7 +53,7 @@ pub struct Server {
 
 /// A request that is waiting for its entry to be applied.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub struct Waiting {
+pub struct WaitingRequest {
     /// The entry's index.
     pub index: Index,
     /// The entry's term: a different term at that index means that the entry was overwritten.
@@ -73,7 +76,7 @@ impl Server {
     }
 
     /// The requests that are waiting for their entries, in log order.
-    pub fn waiting(&self) -> impl ExactSizeIterator<Item = &Waiting> {
+    pub fn waiting(&self) -> impl ExactSizeIterator<Item = &WaitingRequest> {
         self.waiting.iter()
     }
 
@@ -92,7 +95,7 @@ impl Server {
         let Self { node, store, waiting, transfers, reads, outbox, synced: _, payload: _ } = self;
         node.digest(digest);
         digest.take((store.hash(), waiting.len(), outbox.len()));
-        for Waiting { index, term, request: _ } in waiting {
+        for WaitingRequest { index, term, request: _ } in waiting {
             digest.take((index, term));
         }
         for (_, to) in transfers {
@@ -243,7 +246,7 @@ impl Server {
         messages.reverse();
         while let Some(outgoing) = messages.pop() {
             let is_next = self.outbox.is_empty() && self.is_due(outgoing.departure);
-            if is_next || outgoing.departure == Departure::AtOnce {
+            if is_next || outgoing.departure == SendAfter::AtOnce {
                 host.send(outgoing.envelope)?;
             } else {
                 self.outbox.push_back(outgoing);
@@ -335,10 +338,10 @@ impl Server {
     }
 
     /// Whether the save that a message waits for is durable.
-    fn is_due(&self, departure: Departure) -> bool {
+    fn is_due(&self, departure: SendAfter) -> bool {
         match departure {
-            Departure::AtOnce => true,
-            Departure::InTurn(save) => save <= Some(self.synced),
+            SendAfter::AtOnce => true,
+            SendAfter::InTurn(save) => save <= Some(self.synced),
         }
     }
 
@@ -393,7 +396,7 @@ pub fn replay(store: &mut Store, rules: Rules, entry: Entry<'_>) {
     };
     if let Some(serial) = wire::serial_of(bytes) {
         let last = store.done_for(serial.client).map(|done| done.number);
-        if commit::novelty(rules, last, serial.number) != Novelty::New {
+        if commit::novelty(rules, last, serial.number) != SerialCheck::New {
             return;
         }
         store.note_done(serial, entry.index);
@@ -414,17 +417,17 @@ fn apply_once(
     let done = store.done_for(serial.client);
     let last = done.map(|done| done.number);
     let (novelty, off) = rules.judge(|rules| commit::novelty(rules, last, serial.number));
-    if let Some(done) = done.filter(|_| novelty != Novelty::New || off.is_some()) {
-        let again = novelty == Novelty::New;
+    if let Some(done) = done.filter(|_| novelty != SerialCheck::New || off.is_some()) {
+        let again = novelty == SerialCheck::New;
         host.repeated(Retry { serial, index, done_by: done.by, again }, off);
     }
     match (novelty, last, done) {
-        (Novelty::Outdated, Some(last), _) => Outcome::Refused(Refusal::Outdated(last)),
-        (Novelty::Repeated, _, Some(done)) if !matches!(command, Command::Get { .. }) => {
+        (SerialCheck::Outdated, Some(last), _) => Outcome::Refused(Refusal::Outdated(last)),
+        (SerialCheck::Repeated, _, Some(done)) if !matches!(command, Command::Get { .. }) => {
             Outcome::Repeated(done.by)
         }
         // Replies are not stored, so a retried read is executed again.
-        (Novelty::Repeated, ..) => store.apply(index, &command).into(),
+        (SerialCheck::Repeated, ..) => store.apply(index, &command).into(),
         _ => {
             store.note_done(serial, index);
             store.apply(index, &command).into()

@@ -3,5 +3,8 @@
 pub mod store;
 mod tree;
 
-pub use store::{Binding, Store};
+pub use store::{Store, StoreEntry};
 pub(crate) use tree::BINDING_BYTES;
+
+#[doc(hidden)]
+pub use crate::raft::old_names::state::*;

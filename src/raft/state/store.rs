@@ -9,9 +9,12 @@ use crate::ids::{Index, NodeId};
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
+#[doc(hidden)]
+pub use crate::raft::old_names::state_store::*;
+
 /// A stored value.
 #[derive(Clone, PartialEq, Eq, Debug)]
-pub struct Binding {
+pub struct StoreEntry {
     pub value: Arc<[u8]>,
     /// The index of the entry that set it.
     pub set_by: Index,
@@ -19,7 +22,7 @@ pub struct Binding {
 
 /// The last command of a client session that was applied.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
-pub struct Done {
+pub struct SessionEntry {
     /// Its serial number.
     pub number: u64,
     /// The index of its entry.
@@ -32,7 +35,7 @@ pub struct Done {
 pub struct Store {
     tree: BPlusTree,
     /// `None` before the first command of a session; shared between copies until one of them changes.
-    sessions: Option<Arc<BTreeMap<u64, Done>>>,
+    sessions: Option<Arc<BTreeMap<u64, SessionEntry>>>,
     /// The addresses that applied configurations had, kept here so that snapshots have them.
     addresses: Option<Arc<BTreeMap<NodeId, Arc<str>>>>,
 }
@@ -58,12 +61,12 @@ impl Store {
     }
 
     /// The last command applied for a client.
-    pub fn done_for(&self, client: u64) -> Option<Done> {
+    pub fn done_for(&self, client: u64) -> Option<SessionEntry> {
         self.sessions.as_ref()?.get(&client).copied()
     }
 
     /// The last command applied for each client, in client order.
-    pub fn sessions(&self) -> impl Iterator<Item = (u64, Done)> {
+    pub fn sessions(&self) -> impl Iterator<Item = (u64, SessionEntry)> {
         let sessions = self.sessions.iter().flat_map(|sessions| sessions.iter());
         sessions.map(|(client, done)| (*client, *done))
     }
@@ -71,7 +74,7 @@ impl Store {
     /// Records that the entry at `by` applied a session's command.
     pub fn note_done(&mut self, serial: Serial, by: Index) {
         let sessions = Arc::make_mut(self.sessions.get_or_insert_default());
-        sessions.insert(serial.client, Done { number: serial.number, by });
+        sessions.insert(serial.client, SessionEntry { number: serial.number, by });
     }
 
     /// Drops all client sessions, and keeps the keys.
@@ -90,7 +93,7 @@ impl Store {
         }
     }
 
-    pub fn get(&self, key: &[u8]) -> Option<&Binding> {
+    pub fn get(&self, key: &[u8]) -> Option<&StoreEntry> {
         self.tree.get(key)
     }
 
@@ -100,7 +103,7 @@ impl Store {
     }
 
     /// All keys and values, in key order. Skipping any number of them takes logarithmic time.
-    pub fn iter(&self) -> impl ExactSizeIterator<Item = (&[u8], &Binding)> {
+    pub fn iter(&self) -> impl ExactSizeIterator<Item = (&[u8], &StoreEntry)> {
         // No adapter here: it would step through each skipped item.
         self.tree.iter()
     }

@@ -5,7 +5,7 @@
 //!
 //! Keys are compared by their first eight bytes as a big-endian number; the rest is read only if those are equal.
 
-use super::store::Binding;
+use super::store::StoreEntry;
 use crate::hash::hash_of;
 use crate::ids::Index;
 use std::cmp::Ordering;
@@ -40,7 +40,7 @@ pub(crate) const BINDING_BYTES: usize = 128;
 #[derive(Clone, Debug)]
 struct LeafItem {
     key: TreeKey,
-    binding: Binding,
+    binding: StoreEntry,
 }
 
 #[derive(Clone, Debug)]
@@ -87,7 +87,7 @@ impl Default for TreeNode {
 }
 
 impl LeafItem {
-    fn parts(&self) -> (&[u8], &Binding) {
+    fn parts(&self) -> (&[u8], &StoreEntry) {
         (&self.key.bytes, &self.binding)
     }
 }
@@ -144,7 +144,7 @@ impl<'a> SearchKey<'a> {
     }
 }
 
-impl Binding {
+impl StoreEntry {
     /// Replaces the value, in place if it has the same length and is not shared.
     fn set(&mut self, value: &[u8], index: Index) {
         self.set_by = index;
@@ -160,7 +160,7 @@ impl BPlusTree {
         self.len
     }
 
-    pub(super) fn get(&self, key: &[u8]) -> Option<&Binding> {
+    pub(super) fn get(&self, key: &[u8]) -> Option<&StoreEntry> {
         let wanted = SearchKey::new(key);
         let mut node = &self.root;
         loop {
@@ -204,7 +204,7 @@ impl BPlusTree {
     #[inline(never)]
     fn insert(&mut self, wanted: SearchKey<'_>, value: &[u8], set_by: Index) {
         let fresh =
-            LeafItem { key: wanted.to_key(), binding: Binding { value: value.into(), set_by } };
+            LeafItem { key: wanted.to_key(), binding: StoreEntry { value: value.into(), set_by } };
         self.memory.take(BINDING_BYTES + wanted.bytes.len() + value.len());
         self.len += 1;
         let root = self.memory.own(&mut self.root);
@@ -216,7 +216,7 @@ impl BPlusTree {
     }
 
     /// Copies the shared nodes on the key's path, and clears their hashes.
-    fn binding_mut(&mut self, wanted: SearchKey<'_>) -> Option<&mut Binding> {
+    fn binding_mut(&mut self, wanted: SearchKey<'_>) -> Option<&mut StoreEntry> {
         let mut node = self.memory.own(&mut self.root);
         loop {
             node.hash.take();
@@ -491,7 +491,7 @@ pub(super) struct Iter<'a> {
 }
 
 impl<'a> Iterator for Iter<'a> {
-    type Item = (&'a [u8], &'a Binding);
+    type Item = (&'a [u8], &'a StoreEntry);
 
     fn next(&mut self) -> Option<Self::Item> {
         if self.leaf.len() == 0 && self.next < self.tree.len {

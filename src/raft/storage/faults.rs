@@ -1,13 +1,13 @@
 //! Fault injection for the simulated disk: crashes that lose or tear unsynced data, and corruption of synced data.
 //!
 //! Any disk may tear a write in a crash, and recovery must cope with that; rot is outside what Raft tolerates.
-//! [`crate::log::wal::reading`] explains how the two are told apart.
+//! [`crate::log::wal::recovery`] explains how the two are told apart.
 
 use super::memory::MemDisk;
-use super::pieces::{Piece, RecordSearch};
+use super::pieces::{DiskPiece, RecordSearch};
 use crate::ids::Index;
 use crate::log::wal::SECTOR_BYTES;
-use crate::log::wal::reading::sectors;
+use crate::log::wal::recovery::sectors;
 use crate::rng::SeededRng;
 use std::ops::Range;
 
@@ -38,7 +38,7 @@ impl MemDisk {
         let unsynced = self.synced..self.written;
         if !unsynced.is_empty() {
             self.seal();
-            let begin = self.pieces.last().map_or(0, Piece::last_save_at);
+            let begin = self.pieces.last().map_or(0, DiskPiece::last_save_at);
             let torn = begin.max(unsynced.start)..unsynced.end;
             self.change(begin, |at, bytes| {
                 for sector in sectors {

@@ -3,7 +3,7 @@
 use super::Save;
 use crate::log::HardState;
 use crate::log::codec::make_checksum_right;
-use crate::log::wal::{self, Damage, HEADER, Recovery, Strictness};
+use crate::log::wal::{self, HEADER, Recovery, Strictness, WalCorruption};
 use crate::log::wire::PAYLOAD_MIN;
 use crate::table::table;
 
@@ -27,7 +27,7 @@ pub(super) fn recover(
     mut bytes: Vec<u8>,
     strictness: Strictness,
     flaw: Option<DiskFlaw>,
-) -> (Vec<u8>, Result<Recovery, Damage>) {
+) -> (Vec<u8>, Result<Recovery, WalCorruption>) {
     if flaw == Some(DiskFlaw::SkipsChecksums) {
         make_checksums_right(&mut bytes);
     }

@@ -7,9 +7,11 @@
 //! Large saves share their entries' memory. `faults` injects faults, and `pieces` has the representation.
 
 use super::flaw::{self, DiskFlaw};
-use super::pieces::{OpenRun, Piece, PlacedSave};
+use super::pieces::{OpenRun, DiskPiece, PlacedSave};
 use super::{Recovered, Save, Storage, StorageError, TornTail};
-use crate::log::wal::{self, Damage, Flaw, NEW_FILE_BYTES, Reading, Recovery, Strictness};
+use crate::log::wal::{
+    self, CorruptionKind, NEW_FILE_BYTES, Recovery, Strictness, WalContents, WalCorruption,
+};
 use crate::log::{Entries, HardState, RaftLog, SharedList};
 use crate::rng::SeededRng;
 use crate::snapshot::Snapshot;
@@ -26,7 +28,7 @@ pub struct MemDisk {
     /// Draws the salt of every new file.
     rng: SeededRng,
     pub(super) salt: u64,
-    pub(super) pieces: SharedList<Piece>,
+    pub(super) pieces: SharedList<DiskPiece>,
     open: OpenRun,
     /// The snapshot files, each durable before a save refers to it. Those that no recovery can need are deleted.
     pub(super) snapshots: Vec<Arc<Snapshot>>,
@@ -50,7 +52,7 @@ pub struct MemDisk {
     /// Term and vote that a flaw holds back.
     late: Option<HardState>,
     /// The cached result of the last recovery. While its bytes are untouched, only later ones are read again.
-    pub(super) known: Option<Arc<Reading>>,
+    pub(super) known: Option<Arc<WalContents>>,
 }
 
 impl MemDisk {
@@ -58,7 +60,7 @@ impl MemDisk {
     pub fn new(mut rng: SeededRng) -> Self {
         let salt = rng.bits();
         let mut pieces = SharedList::default();
-        pieces.push(Piece::raw(0, wal::new_file(salt)));
+        pieces.push(DiskPiece::raw(0, wal::new_file(salt)));
         Self {
             rng,
             salt,
@@ -194,14 +196,14 @@ impl MemDisk {
     }
 
     /// The snapshot file that the log refers to. A missing or mismatched file is corruption.
-    fn snapshot_of(&self, reading: &Reading) -> Result<Option<Arc<Snapshot>>, StorageError> {
+    fn snapshot_of(&self, reading: &WalContents) -> Result<Option<Arc<Snapshot>>, StorageError> {
         let Some((at, point)) = reading.snapshot else {
             return Ok(None);
         };
         let mut files = self.snapshots.iter().rev();
         let found = files.find(|file| file.last == point.last && file.point() == point).cloned();
-        let flaw = Flaw::SnapshotLost { last: point.last.index };
-        found.map(Some).ok_or_else(|| Damage { at, flaw }.into())
+        let flaw = CorruptionKind::SnapshotLost { last: point.last.index };
+        found.map(Some).ok_or_else(|| WalCorruption { at, flaw }.into())
     }
 
     /// The highest offset that a durable mark proves was synced; 0 if the file cannot be opened. Corruption beyond it can
@@ -274,13 +276,13 @@ impl MemDisk {
         (self.strictness, self.flaw) = (strictness, flaw);
     }
 
-    /// Recovers the file. The `Reading` is `None` if the file must be created again.
-    fn read(&self) -> Result<(Recovered, Option<Arc<Reading>>), StorageError> {
+    /// Recovers the file. The `WalContents` is `None` if the file must be created again.
+    fn read(&self) -> Result<(Recovered, Option<Arc<WalContents>>), StorageError> {
         let (mut bytes, reading) = match &self.known {
             Some(known) if self.is_as_read() => (Vec::new(), Arc::clone(known)),
             Some(known) => {
                 let bytes = self.bytes_from(known.length);
-                let reading = wal::read_on(Reading::clone(known), &bytes, self.strictness)?;
+                let reading = wal::read_on(WalContents::clone(known), &bytes, self.strictness)?;
                 (bytes, Arc::new(reading))
             }
             None => {
@@ -335,14 +337,14 @@ impl MemDisk {
     /// Appends a save as a piece of its own, which shares the memory of its entries.
     fn append_shared(&mut self, save: &Save, hard_state: Option<HardState>) {
         self.seal();
-        self.pieces.extend(Piece::of(PlacedSave {
+        self.pieces.extend(DiskPiece::of(PlacedSave {
             at: self.written,
             synced: self.synced,
             hard_state,
             snapshot: save.snapshot.clone(),
             entries: save.entries.clone(),
         }));
-        self.written = self.pieces.last().map_or(self.written, Piece::end);
+        self.written = self.pieces.last().map_or(self.written, DiskPiece::end);
         self.open = OpenRun::starting_at(self.written);
     }
 

@@ -7,7 +7,7 @@ mod flaw;
 pub mod memory;
 mod pieces;
 
-use crate::log::wal::{Damage, Finding};
+use crate::log::wal::{Finding, WalCorruption};
 use crate::log::{Entries, HardState, RaftLog};
 use crate::snapshot::Snapshot;
 use std::sync::Arc;
@@ -60,8 +60,8 @@ pub enum StorageError {
     Failed { what: &'static str },
 }
 
-impl From<Damage> for StorageError {
-    fn from(damage: Damage) -> Self {
+impl From<WalCorruption> for StorageError {
+    fn from(damage: WalCorruption) -> Self {
         Self::Damaged { at: damage.at, why: damage.flaw.to_string() }
     }
 }

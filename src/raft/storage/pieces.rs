@@ -10,7 +10,7 @@ use crate::log::wal::{ENTRY_EXTRA_BYTES, put_save_behind, save_bytes};
 use crate::log::wal::{
     HARD_STATE_FRAME_BYTES, MARK_FRAME_BYTES, SNAPSHOT_POINT_FRAME_BYTES, put_frame,
 };
-use crate::log::wire::{CONTROL, PAYLOAD_MIN, PLACE_BYTES, Record, SaveMark};
+use crate::log::wire::{CONTROL, PAYLOAD_MIN, PLACE_BYTES, SaveMark, WalRecord};
 use crate::log::{Chunk, Entries, HardState, RaftLog};
 use crate::room::trim;
 use crate::snapshot::Snapshot;
@@ -22,7 +22,7 @@ type PieceContents<'a> = (Option<HardState>, Option<&'a Arc<Snapshot>>, &'a Entr
 
 /// A part of the file. Parts follow each other without a gap.
 #[derive(Clone, Debug)]
-pub(super) enum Piece {
+pub(super) enum DiskPiece {
     Saves(Arc<SaveRun>),
     Raw { at: u64, bytes: Arc<[u8]> },
 }
@@ -197,18 +197,18 @@ impl SaveRun {
         let mut entries = self.entries.iter();
         for (hard_state, count, unsynced) in self.shapes.iter() {
             let mark = SaveMark { own_offset: at, synced: at - unsynced, salt };
-            put_frame(out, &Record::SaveMark(mark));
+            put_frame(out, &WalRecord::SaveMark(mark));
             at += MARK_FRAME_BYTES;
             if let Some(hard) = hard_state {
-                put_frame(out, &Record::HardState(hard));
+                put_frame(out, &WalRecord::HardState(hard));
                 at += HARD_STATE_FRAME_BYTES;
             }
             if let Some(snapshot) = &self.snapshot {
-                put_frame(out, &Record::Snapshot(snapshot.point()));
+                put_frame(out, &WalRecord::Snapshot(snapshot.point()));
                 at += SNAPSHOT_POINT_FRAME_BYTES;
             }
             for entry in entries.by_ref().take(count) {
-                put_frame(out, &Record::Entry(entry));
+                put_frame(out, &WalRecord::Entry(entry));
                 at += ENTRY_EXTRA_BYTES + entry.payload.as_bytes().len() as u64;
             }
         }
@@ -275,18 +275,18 @@ impl OpenRun {
     }
 
     /// A sealed copy; `None` if it is empty.
-    pub(super) fn as_piece(&self) -> Option<Piece> {
+    pub(super) fn as_piece(&self) -> Option<DiskPiece> {
         if self.is_empty() { None } else { self.clone().seal() }
     }
 
     /// Returns `None` if it is empty.
-    pub(super) fn seal(mut self) -> Option<Piece> {
+    pub(super) fn seal(mut self) -> Option<DiskPiece> {
         if self.is_empty() {
             return None;
         }
         self.chunk.shrink();
         self.shapes.shrink();
-        Some(Piece::Saves(Arc::new(SaveRun {
+        Some(DiskPiece::Saves(Arc::new(SaveRun {
             at: self.at,
             end: self.end,
             entries: Entries::whole(self.chunk),
@@ -296,7 +296,7 @@ impl OpenRun {
     }
 }
 
-impl Piece {
+impl DiskPiece {
     pub(super) fn raw(at: u64, bytes: Vec<u8>) -> Self {
         let bytes = bytes.into();
         Self::Raw { at, bytes }

@@ -4,7 +4,7 @@
 //! delayed or held.
 
 use super::message::Envelope;
-use crate::hash::{KeptHash, hash_of};
+use crate::hash::{CachedHash, hash_of};
 use crate::ids::Tick;
 use crate::room::with_room;
 use serde::Serialize;
@@ -62,7 +62,7 @@ struct Slot {
     number: MessageNumber,
     flight: Option<InFlight>,
     /// The hash of the term and the message.
-    hash: KeptHash,
+    hash: CachedHash,
 }
 
 /// The position of a message's slot. Valid until the next removal.
@@ -97,7 +97,7 @@ impl MemTransport {
     pub fn launch(&mut self, flight: InFlight) {
         let number = flight.number;
         self.admit(number, flight.is_deliverable().then_some(flight.due));
-        self.slots.push(Slot { number, flight: Some(flight), hash: KeptHash::default() });
+        self.slots.push(Slot { number, flight: Some(flight), hash: CachedHash::default() });
     }
 
     /// Like [`Self::launch`], for a message that is not held up.
@@ -112,7 +112,7 @@ impl MemTransport {
         self.admit(number, Some(due));
         let slots = with_room(&mut self.slots);
         let flight = InFlight { number, envelope, sent, due, held: false, waiting: false };
-        slots.push(Slot { number, flight: Some(flight), hash: KeptHash::default() });
+        slots.push(Slot { number, flight: Some(flight), hash: CachedHash::default() });
     }
 
     /// Counts a new message and, if it is deliverable, records when it is due.

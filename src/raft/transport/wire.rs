@@ -11,7 +11,7 @@ use crate::ids::{Index, NodeId, Term};
 use crate::log::codec::{
     DecodeError, DecodeKind, FRAME_HEAD_BYTES, FRAME_PAYLOAD_MAX, Reader, Writer, error_at,
 };
-use crate::log::wire::{PLACE_BYTES, Record, decode_record, put_record};
+use crate::log::wire::{PLACE_BYTES, WalRecord, decode_record, put_record};
 use crate::log::{Entries, LogPosition};
 use crate::snapshot::Snapshot;
 use std::sync::Arc;
@@ -163,7 +163,7 @@ fn put_append(out: &mut Writer<'_>, append: &AppendEntries) {
     out.count(append.entries.len());
     for entry in append.entries.iter() {
         out.count(PLACE_BYTES + entry.payload.as_bytes().len());
-        put_record(out, &Record::Entry(entry));
+        put_record(out, &WalRecord::Entry(entry));
     }
 }
 
@@ -249,7 +249,7 @@ fn entry_after<'a>(
     let at = reader.at();
     let payload = reader.bytes(length)?;
     let within = |error: DecodeError| DecodeError { kind: error.kind, at: at as u64 + error.at };
-    let Record::Entry(entry) = decode_record(payload).map_err(within)? else {
+    let WalRecord::Entry(entry) = decode_record(payload).map_err(within)? else {
         return Err(error_at(DecodeKind::NotAnEntry, at + PLACE_BYTES));
     };
     if before.0 >= u64::MAX - 1 || entry.index != before.next() {

@@ -40,7 +40,7 @@ struct ServerFile {
     #[serde(default)]
     is_removed: bool,
     /// Set while the server runs, and so after a crash.
-    running: Option<Fingerprint>,
+    running: Option<FolderFingerprint>,
     /// Why a peer has refused this folder.
     refused: Option<Amnesia>,
     peers: BTreeMap<u64, KnownLife>,
@@ -48,7 +48,7 @@ struct ServerFile {
 
 /// The files as the file system knows them. A copy has the same bytes, but a different fingerprint.
 #[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
-struct Fingerprint {
+struct FolderFingerprint {
     /// The log's inode and time of creation: inodes alone are reused.
     log: (u64, u64),
     /// The same for the file that is about to replace it, or has.
@@ -101,7 +101,7 @@ impl Folder {
         );
         pin_cluster(&mut file, cluster, &path, moved)?;
         if let Some(before) = file.running.as_ref().filter(|_| !moved) {
-            let now = Fingerprint::of(&path)?;
+            let now = FolderFingerprint::of(&path)?;
             ensure!(
                 (now.log == before.log || Some(now.log) == before.next_log)
                     && (now.lock == before.lock || !had_lock),
@@ -171,7 +171,7 @@ impl Folder {
         me.lineage.insert(0, files::random());
         me.lineage.truncate(LINEAGE_MAX);
         me.began_with = Some(found);
-        self.file.running = Some(Fingerprint::of(&self.path)?);
+        self.file.running = Some(FolderFingerprint::of(&self.path)?);
         self.write_progress();
         self.save()
     }
@@ -179,7 +179,8 @@ impl Folder {
     /// This file is about to replace the log.
     pub fn expect_log(&mut self, next: &Path) -> Result<()> {
         let next_log = Some(identify(next)?);
-        self.file.running = Some(Fingerprint { next_log, ..Fingerprint::of(&self.path)? });
+        self.file.running =
+            Some(FolderFingerprint { next_log, ..FolderFingerprint::of(&self.path)? });
         self.save()
     }
 
@@ -265,7 +266,7 @@ impl ProgressFile {
     }
 }
 
-impl Fingerprint {
+impl FolderFingerprint {
     fn of(folder: &Path) -> Result<Self> {
         let lock = folder.join("lock");
         let lock = fs::metadata(&lock).with_context(cannot("read", &lock))?;

@@ -10,8 +10,8 @@ use super::snapshot_file;
 use crate::cluster::Setup;
 use crate::ids::Index;
 use crate::log::codec::{FRAME_HEAD_BYTES, frame_at};
-use crate::log::wal::{self, Damage, Reading, Recovery, Strictness};
-use crate::log::wire::{PAYLOAD_MIN, Record, SaveMark, SnapshotPoint};
+use crate::log::wal::{self, Recovery, Strictness, WalContents, WalCorruption};
+use crate::log::wire::{PAYLOAD_MIN, SaveMark, SnapshotPoint, WalRecord};
 use crate::log::{Entries, HardState, RaftLog};
 use crate::rng::{Purpose, SeededRng};
 use crate::serve::mailbox::in_background;
@@ -271,7 +271,7 @@ impl NewLog {
     pub fn append(&mut self, entries: &Entries) -> Result<()> {
         let mut bytes = Vec::new();
         for entry in entries.iter() {
-            wal::put_frame(&mut bytes, &Record::Entry(entry));
+            wal::put_frame(&mut bytes, &WalRecord::Entry(entry));
             self.last = entry.index;
             if bytes.len() >= BLOCK_BYTES / 4 {
                 self.write(&mut bytes)?;
@@ -284,9 +284,9 @@ impl NewLog {
         // A last mark says that all before it is synced, so that damage there cannot pass for a torn write.
         let (mut bytes, at) = (Vec::new(), self.length);
         let mark = SaveMark { own_offset: at, synced: at, salt: self.salt };
-        wal::put_frame(&mut bytes, &Record::SaveMark(mark));
+        wal::put_frame(&mut bytes, &WalRecord::SaveMark(mark));
         self.write(&mut bytes)?;
-        wal::put_frame(&mut bytes, &Record::HardState(hard_state));
+        wal::put_frame(&mut bytes, &WalRecord::HardState(hard_state));
         let written = self.file.file.write_all_at(&bytes, Self::HARD_STATE_AT);
         written.with_context(cannot("write", self.file.path()))?;
         self.file.sync()
@@ -303,21 +303,22 @@ pub fn load(path: &Path, length: u64, setup: &Setup) -> Result<Recovered> {
     read(path, length, setup)?.map_or(Ok(Recovered::default()), |it| recovered(path, it))
 }
 
-fn recovered(path: &Path, reading: Reading) -> Result<Recovered> {
+fn recovered(path: &Path, reading: WalContents) -> Result<Recovered> {
     let snapshot =
         reading.snapshot.map(|(_, point)| snapshot_file::load(path, point)).transpose()?;
-    let Reading { hard_state, log, .. } = reading;
+    let WalContents { hard_state, log, .. } = reading;
     Ok(Recovered { hard_state, log, snapshot: snapshot.map(Arc::new), ..Recovered::default() })
 }
 
 /// Reads a log block by block, so that it is in memory only once. `None`: its creation was never finished.
-fn read(path: &Path, length: u64, setup: &Setup) -> Result<Option<Reading>> {
+fn read(path: &Path, length: u64, setup: &Setup) -> Result<Option<WalContents>> {
     let strictness =
         if setup.rules.all_hold() { Strictness::Strict } else { Strictness::RaftRuleBroken };
-    let damaged =
-        |damage: Damage| anyhow!("{}: {damage}; `granary-tui wal` shows more", path.display());
+    let damaged = |damage: WalCorruption| {
+        anyhow!("{}: {damage}; `granary-tui wal` shows more", path.display())
+    };
     let file = File::open(path).with_context(cannot("open", path))?;
-    let (mut reading, mut bytes) = (None::<Reading>, Vec::new());
+    let (mut reading, mut bytes) = (None::<WalContents>, Vec::new());
     let block = |at: u64, most: usize, bytes: &mut Vec<u8>| {
         let left = usize::try_from(length - at).unwrap_or(usize::MAX);
         bytes.clear();

@@ -3,7 +3,7 @@
 use super::files::{self, cannot};
 use crate::follow::directive::Directive;
 use crate::follow::record::HEADER;
-use crate::follow::{Frame, Item, Start, read_frame};
+use crate::follow::{Item, RecordFrame, Start, read_frame};
 use crate::log::codec::{FRAME_HEAD_BYTES, FRAME_PAYLOAD_MAX, frame_head_at};
 use anyhow::{Context, Result, bail, ensure};
 use std::fs::{self, File};
@@ -89,7 +89,7 @@ impl RecordReader {
     }
 
     /// The next frame, if it is whole.
-    pub fn next(&mut self) -> Result<Option<Frame>> {
+    pub fn next(&mut self) -> Result<Option<RecordFrame>> {
         while !self.is_at_end() {
             if let Some(frame) = read_frame(&self.buffer, self.used) {
                 let (frame, end) = frame.with_context(cannot("read", &self.path))?;

@@ -7,9 +7,9 @@
 use super::clients::{Backend, SharedLoad, Work};
 use super::commands::{self, RedisCommand};
 use super::keys::Query;
-use super::output::{Reply, ReplyQueue};
+use super::output::{RedisReply, ReplyQueue};
 use super::resp::{self, Parsed, Parser, REQUEST_BYTES_MAX, WORDS_MAX};
-use super::status::{self, Report};
+use super::status::{self, StatusReport};
 use crate::command::Command;
 use crate::serve::socket::Socket;
 use crate::state::Store;
@@ -62,7 +62,7 @@ pub struct Client {
     /// Between `MULTI` and `EXEC`. Clients send what is in between without waiting, so all of it must be refused.
     in_transaction: bool,
     /// The replies from the oldest unanswered command onwards, and the number of that command.
-    replies: VecDeque<Option<Reply>>,
+    replies: VecDeque<Option<RedisReply>>,
     first_reply: usize,
     /// Unanswered commands: all in the log, the writes among them, and reads beside the log.
     logged: usize,
@@ -115,7 +115,7 @@ impl Client {
     }
 
     /// Takes no more requests. The last reply follows those of the commands in flight, so it is not mistaken for one.
-    pub fn end(&mut self, last: Option<Reply>) {
+    pub fn end(&mut self, last: Option<RedisReply>) {
         (self.phase, self.input, self.used) = (Phase::Ending, Vec::new(), 0);
         if let Some(reply) = last {
             self.reply(reply);
@@ -171,7 +171,7 @@ impl Client {
             }
             Ok(Parsed::Skipped(length)) => Ok((length, None)),
             Ok(Parsed::TooLarge(length)) => {
-                self.reply(Reply::Error(format!(
+                self.reply(RedisReply::Error(format!(
                     "ERR a value has at most {} bytes, and a request {REQUEST_BYTES_MAX} bytes and {WORDS_MAX} words",
                     crate::command::VALUE_BYTES_MAX
                 )));
@@ -183,7 +183,7 @@ impl Client {
             }
             Ok(Parsed::Partial(needed)) => Ok((0, Some(needed))),
             Err(why) => {
-                last = Some(Some(Reply::Error(format!("ERR Protocol error: {why}"))));
+                last = Some(Some(RedisReply::Error(format!("ERR Protocol error: {why}"))));
                 Ok((0, None))
             }
         };
@@ -262,7 +262,9 @@ impl Client {
                 self.reads += 1;
             }
             _ if self.has_unanswered() => return Err(Wait::Itself),
-            RedisCommand::Report(Report::Info) if !self.has_hashed(backend.replica.store()) => {
+            RedisCommand::Report(StatusReport::Info)
+                if !self.has_hashed(backend.replica.store()) =>
+            {
                 return Err(Wait::NextTurn);
             }
             request => {
@@ -294,7 +296,7 @@ impl Client {
         request: RedisCommand<'_>,
         load: &SharedLoad,
         backend: &Backend<'_>,
-    ) -> Reply {
+    ) -> RedisReply {
         let was_in_transaction = self.in_transaction;
         self.in_transaction = match request {
             RedisCommand::Multi => true,
@@ -304,17 +306,17 @@ impl Client {
         let refusal = "ERR this store has no transactions: nothing from 'multi' to 'exec' or 'discard' is carried out";
         match request {
             RedisCommand::Multi | RedisCommand::Write(_) | RedisCommand::Read(_) => {
-                Reply::error(refusal)
+                RedisReply::error(refusal)
             }
-            _ if self.in_transaction => Reply::error(refusal),
+            _ if self.in_transaction => RedisReply::error(refusal),
             RedisCommand::Exec if was_in_transaction => {
-                Reply::error("EXECABORT Transaction discarded because of previous errors.")
+                RedisReply::error("EXECABORT Transaction discarded because of previous errors.")
             }
-            RedisCommand::Exec => Reply::error("ERR EXEC without MULTI"),
+            RedisCommand::Exec => RedisReply::error("ERR EXEC without MULTI"),
             RedisCommand::Discard if !was_in_transaction => {
-                Reply::error("ERR DISCARD without MULTI")
+                RedisReply::error("ERR DISCARD without MULTI")
             }
-            RedisCommand::Discard | RedisCommand::Quit => Reply::OK,
+            RedisCommand::Discard | RedisCommand::Quit => RedisReply::OK,
             RedisCommand::Report(report) => {
                 status::report(report, backend.replica, backend.links, load.capacity)
             }
@@ -325,16 +327,16 @@ impl Client {
             }
             RedisCommand::SetName(name) => {
                 self.name = name.to_vec();
-                Reply::OK
+                RedisReply::OK
             }
-            RedisCommand::GetName if self.name.is_empty() => Reply::Nil,
-            RedisCommand::GetName => Reply::bulk(&self.name),
-            RedisCommand::Id => Reply::count(self.id),
+            RedisCommand::GetName if self.name.is_empty() => RedisReply::Nil,
+            RedisCommand::GetName => RedisReply::bulk(&self.name),
+            RedisCommand::Id => RedisReply::count(self.id),
             RedisCommand::Reply(reply) => reply,
         }
     }
 
-    fn reply(&mut self, reply: Reply) {
+    fn reply(&mut self, reply: RedisReply) {
         if self.replies.is_empty() {
             self.output.push(reply, self.version);
         } else {
@@ -343,7 +345,7 @@ impl Client {
     }
 
     /// The command at this place has its reply.
-    pub fn answer(&mut self, place: usize, work: &Work, reply: Reply) {
+    pub fn answer(&mut self, place: usize, work: &Work, reply: RedisReply) {
         match work {
             Work::Read(_) => self.reads -= 1,
             Work::LoggedGet => self.logged -= 1,

@@ -5,7 +5,7 @@
 
 use super::client::{Client, Wait};
 use super::keys::{Cursors, Query, slot};
-use super::output::Reply;
+use super::output::RedisReply;
 use super::status::{self, Capacity};
 use crate::command::Command;
 use crate::serve::peers::links::Links;
@@ -104,7 +104,7 @@ impl SharedLoad {
         command: &Command<'_>,
         place: (usize, usize),
         backend: &mut Backend<'_>,
-    ) -> Result<Option<Reply>, Wait> {
+    ) -> Result<Option<RedisReply>, Wait> {
         let replica = &mut *backend.replica;
         let (work, bytes, growth) = match *command {
             Command::Set { key, value } => {
@@ -130,7 +130,11 @@ impl SharedLoad {
             let why = format!(
                 "OOM command not allowed: the store has reached its limit of {most} bytes; DEL makes room"
             );
-            return if self.logged > 0 { Err(Wait::Server) } else { Ok(Some(Reply::Error(why))) };
+            return if self.logged > 0 {
+                Err(Wait::Server)
+            } else {
+                Ok(Some(RedisReply::Error(why)))
+            };
         }
         (self.logged, self.logged_bytes, self.growth) =
             (self.logged + 1, self.logged_bytes + bytes, self.growth + growth);
@@ -293,7 +297,7 @@ impl Clients {
                 (Outcome::Refused(Refusal::NotLeader(leader)), _) => {
                     status::redirect(leader, slot, links)
                 }
-                (Outcome::Unknown(_), Work::Set | Work::Delete) => Reply::error(
+                (Outcome::Unknown(_), Work::Set | Work::Delete) => RedisReply::error(
                     "UNKNOWN this server stopped leading: the command may be carried out or not",
                 ),
                 (Outcome::Refused(_) | Outcome::Unknown(_), _) => status::redirect(
@@ -303,10 +307,10 @@ impl Clients {
                 ),
                 // The store has only moved forward since the read was confirmed, and the client's next write waits.
                 (_, Work::Read(query)) => query.answer(&server.store, &mut self.cursors),
-                (Outcome::Value(value), _) => Reply::Bulk(value),
-                (_, Work::LoggedGet) => Reply::Nil,
-                (outcome, Work::Delete) => Reply::Integer((outcome != Outcome::Absent).into()),
-                (_, Work::Set) => Reply::OK,
+                (Outcome::Value(value), _) => RedisReply::Bulk(value),
+                (_, Work::LoggedGet) => RedisReply::Nil,
+                (outcome, Work::Delete) => RedisReply::Integer((outcome != Outcome::Absent).into()),
+                (_, Work::Set) => RedisReply::OK,
             };
             connection.client.answer(place, &work, reply);
             connection.count(&mut self.load);
@@ -360,7 +364,7 @@ impl Clients {
                 Some(connection) => {
                     let why = "ERR this connection holds more memory than the server can spare: read the replies, \
                                or send shorter pipelines; the commands after this one were not carried out";
-                    connection.client.end(Some(Reply::error(why)));
+                    connection.client.end(Some(RedisReply::error(why)));
                     connection.client.idle = 0;
                     connection.count(&mut self.load);
                     connection.wake(id, &mut self.ready);

@@ -1,9 +1,9 @@
 //! The table of Redis commands, and the parser of their arguments. Errors have Redis' wording where it has one.
 
 use super::keys::{self, Query, SCAN_KEYS_MAX};
-use super::output::Reply;
+use super::output::RedisReply;
 use super::resp::integer;
-use super::status::Report;
+use super::status::StatusReport;
 use crate::command::{Command, KEY_BYTES_MAX, VALUE_BYTES_MAX};
 use std::sync::Arc;
 
@@ -15,7 +15,7 @@ const NAME_BYTES_MAX: usize = 1024;
 pub enum RedisCommand<'a> {
     Write(Command<'a>),
     Read(Query),
-    Report(Report),
+    Report(StatusReport),
     /// The protocol version and the client name to use from now on, if given.
     Hello(Option<u8>, Option<&'a [u8]>),
     SetName(&'a [u8]),
@@ -26,7 +26,7 @@ pub enum RedisCommand<'a> {
     Discard,
     Quit,
     /// The reply is known already.
-    Reply(Reply),
+    Reply(RedisReply),
 }
 
 type Words<'a> = [&'a [u8]];
@@ -60,17 +60,17 @@ const COMMANDS: &[Row] = &[
     row("keys", (2, "readonly", 0), |words| Ok(RedisCommand::Read(Query::Keys(pattern(words[0])?)))),
     row("scan", (-2, "readonly", 0), scan),
     row("ping", (-1, "fast", 0), ping),
-    row("echo", (2, "fast", 0), |words| Ok(RedisCommand::Reply(Reply::bulk(words[0])))),
+    row("echo", (2, "fast", 0), |words| Ok(RedisCommand::Reply(RedisReply::bulk(words[0])))),
     row("select", (2, "fast", 0), select),
-    row("info", (-1, "stale", 0), |_| Ok(RedisCommand::Report(Report::Info))),
+    row("info", (-1, "stale", 0), |_| Ok(RedisCommand::Report(StatusReport::Info))),
     row("hello", (-1, "fast", 0), hello),
     row("client", (-2, "stale", 0), client),
     row("cluster", (-2, "stale", 0), cluster),
     row("command", (-1, "stale", 0), command),
     row("config", (-2, "stale", 0), config),
     // A read goes to the leader all the same.
-    row("readonly", (1, "fast", 0), |_| Ok(RedisCommand::Reply(Reply::OK))),
-    row("readwrite", (1, "fast", 0), |_| Ok(RedisCommand::Reply(Reply::OK))),
+    row("readonly", (1, "fast", 0), |_| Ok(RedisCommand::Reply(RedisReply::OK))),
+    row("readwrite", (1, "fast", 0), |_| Ok(RedisCommand::Reply(RedisReply::OK))),
     // Whatever follows these two, the commands behind them must be refused.
     row("multi", (-1, "fast", 0), |_| Ok(RedisCommand::Multi)),
     row("exec", (-1, "stale", 0), |_| Ok(RedisCommand::Exec)),
@@ -79,7 +79,9 @@ const COMMANDS: &[Row] = &[
 ];
 
 pub fn parse_command<'a>(words: &Words<'a>) -> RedisCommand<'a> {
-    let Some((name, rest)) = words.split_first() else { return RedisCommand::Reply(Reply::Nil) };
+    let Some((name, rest)) = words.split_first() else {
+        return RedisCommand::Reply(RedisReply::Nil);
+    };
     let fits = |row: &Row| {
         let least = usize::from(row.arity.unsigned_abs());
         words.len() == least || row.arity < 0 && words.len() > least
@@ -89,7 +91,7 @@ pub fn parse_command<'a>(words: &Words<'a>) -> RedisCommand<'a> {
         Some(row) => Err(wrong_count(row.name)),
         None => Err(unknown(name, rest)),
     };
-    parsed.unwrap_or_else(|why| RedisCommand::Reply(Reply::Error(why)))
+    parsed.unwrap_or_else(|why| RedisCommand::Reply(RedisReply::Error(why)))
 }
 
 fn find(name: &[u8]) -> Option<&'static Row> {
@@ -196,8 +198,8 @@ fn scan<'a>(words: &Words<'a>) -> Result<RedisCommand<'a>, String> {
 
 fn ping<'a>(words: &Words<'a>) -> Result<RedisCommand<'a>, String> {
     match words {
-        [] => Ok(RedisCommand::Reply(Reply::Status("PONG"))),
-        [text] => Ok(RedisCommand::Reply(Reply::bulk(text))),
+        [] => Ok(RedisCommand::Reply(RedisReply::Status("PONG"))),
+        [text] => Ok(RedisCommand::Reply(RedisReply::bulk(text))),
         _ => Err(wrong_count("ping")),
     }
 }
@@ -205,7 +207,7 @@ fn ping<'a>(words: &Words<'a>) -> Result<RedisCommand<'a>, String> {
 fn select<'a>(words: &Words<'a>) -> Result<RedisCommand<'a>, String> {
     let is_first = number(words[0])? == 0;
     if is_first {
-        Ok(RedisCommand::Reply(Reply::OK))
+        Ok(RedisCommand::Reply(RedisReply::OK))
     } else {
         Err("ERR SELECT is not allowed in cluster mode".to_owned())
     }
@@ -247,7 +249,7 @@ fn client<'a>(words: &Words<'a>) -> Result<RedisCommand<'a>, String> {
         ("setname", [name]) => RedisCommand::SetName(client_name(name)?),
         ("getname", []) => RedisCommand::GetName,
         ("id", []) => RedisCommand::Id,
-        ("setinfo", [_, _]) => RedisCommand::Reply(Reply::OK),
+        ("setinfo", [_, _]) => RedisCommand::Reply(RedisReply::OK),
         _ => {
             return Err(unknown_subcommand(
                 "client",
@@ -261,10 +263,10 @@ fn client<'a>(words: &Words<'a>) -> Result<RedisCommand<'a>, String> {
 fn cluster<'a>(words: &Words<'a>) -> Result<RedisCommand<'a>, String> {
     let (name, rest) = subcommand(words);
     Ok(match (&*name, rest) {
-        ("slots", []) => RedisCommand::Report(Report::Slots),
-        ("nodes", []) => RedisCommand::Report(Report::Nodes),
-        ("info", []) => RedisCommand::Report(Report::State),
-        ("keyslot", [key]) => RedisCommand::Reply(Reply::count(keys::slot(key))),
+        ("slots", []) => RedisCommand::Report(StatusReport::Slots),
+        ("nodes", []) => RedisCommand::Report(StatusReport::Nodes),
+        ("info", []) => RedisCommand::Report(StatusReport::State),
+        ("keyslot", [key]) => RedisCommand::Reply(RedisReply::count(keys::slot(key))),
         _ => {
             return Err(unknown_subcommand(
                 "cluster",
@@ -276,37 +278,39 @@ fn cluster<'a>(words: &Words<'a>) -> Result<RedisCommand<'a>, String> {
 }
 
 fn command<'a>(words: &Words<'a>) -> Result<RedisCommand<'a>, String> {
-    let all = || Reply::Array(COMMANDS.iter().map(describe).collect());
+    let all = || RedisReply::Array(COMMANDS.iter().map(describe).collect());
     let Some((name, rest)) = (!words.is_empty()).then(|| subcommand(words)) else {
         return Ok(RedisCommand::Reply(all()));
     };
     Ok(RedisCommand::Reply(match (&*name, rest) {
-        ("count", []) => Reply::count(COMMANDS.len()),
+        ("count", []) => RedisReply::count(COMMANDS.len()),
         ("info", []) => all(),
-        ("info", names) => {
-            Reply::Array(names.iter().map(|it| find(it).map_or(Reply::Nil, describe)).collect())
-        }
-        ("list", []) => Reply::keys(COMMANDS.iter().map(|row| row.name.as_bytes())),
-        ("docs", _) => Reply::Map(Vec::new()),
+        ("info", names) => RedisReply::Array(
+            names.iter().map(|it| find(it).map_or(RedisReply::Nil, describe)).collect(),
+        ),
+        ("list", []) => RedisReply::keys(COMMANDS.iter().map(|row| row.name.as_bytes())),
+        ("docs", _) => RedisReply::Map(Vec::new()),
         _ => return Err(unknown_subcommand("command", words, &["count", "info", "list", "docs"])),
     }))
 }
 
 /// A command's entry in `COMMAND`, from which cluster clients learn where its keys are.
-fn describe(row: &Row) -> Reply {
+fn describe(row: &Row) -> RedisReply {
     let has_keys = i8::from(row.last_key != 0);
     let [arity, first, last, step] =
-        [row.arity, has_keys, row.last_key, has_keys].map(Reply::count);
+        [row.arity, has_keys, row.last_key, has_keys].map(RedisReply::count);
     let fields = [
-        Reply::bulk(row.name),
+        RedisReply::bulk(row.name),
         arity,
-        Reply::Set(vec![Reply::Status(row.flag)]),
+        RedisReply::Set(vec![RedisReply::Status(row.flag)]),
         first,
         last,
         step,
     ];
     // Categories, tips, key specifications and subcommands: clients expect the lists, even if they are empty.
-    Reply::Array(fields.into_iter().chain(std::iter::repeat_n(Reply::Set(Vec::new()), 4)).collect())
+    RedisReply::Array(
+        fields.into_iter().chain(std::iter::repeat_n(RedisReply::Set(Vec::new()), 4)).collect(),
+    )
 }
 
 /// `redis-benchmark` asks for the persistence settings.
@@ -320,7 +324,7 @@ fn config<'a>(words: &Words<'a>) -> Result<RedisCommand<'a>, String> {
     let wanted = SETTINGS
         .iter()
         .filter(|(name, _)| patterns.iter().any(|it| keys::matches(it, name.as_bytes())));
-    Ok(RedisCommand::Reply(Reply::Map(
-        wanted.map(|(name, value)| (*name, Reply::bulk(value))).collect(),
+    Ok(RedisCommand::Reply(RedisReply::Map(
+        wanted.map(|(name, value)| (*name, RedisReply::bulk(value))).collect(),
     )))
 }

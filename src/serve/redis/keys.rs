@@ -1,6 +1,6 @@
 //! Queries over several keys, patterns, the cursors of `SCAN`, and hash slots.
 
-use super::output::Reply;
+use super::output::RedisReply;
 use crate::command::KEY_BYTES_MAX;
 use crate::serve::disk::files::random;
 use crate::state::Store;
@@ -67,23 +67,23 @@ impl Query {
         }
     }
 
-    pub fn answer(&self, store: &Store, cursors: &mut Cursors) -> Reply {
+    pub fn answer(&self, store: &Store, cursors: &mut Cursors) -> RedisReply {
         let value = |key: &Arc<[u8]>| {
-            store.get(key).map_or(Reply::Nil, |it| Reply::Bulk(Arc::clone(&it.value)))
+            store.get(key).map_or(RedisReply::Nil, |it| RedisReply::Bulk(Arc::clone(&it.value)))
         };
         let all = || store.iter().map(|(key, _)| key);
         match self {
             Self::Get(key) => value(key),
-            Self::MGet(keys) => Reply::Array(keys.iter().map(value).collect()),
+            Self::MGet(keys) => RedisReply::Array(keys.iter().map(value).collect()),
             Self::Exists(keys) => {
-                Reply::count(keys.iter().filter(|key| store.get(key).is_some()).count())
+                RedisReply::count(keys.iter().filter(|key| store.get(key).is_some()).count())
             }
-            Self::Size => Reply::count(store.iter().len()),
-            Self::Keys(pattern) => Reply::keys(all().filter(|key| matches(pattern, key))),
+            Self::Size => RedisReply::count(store.iter().len()),
+            Self::Keys(pattern) => RedisReply::keys(all().filter(|key| matches(pattern, key))),
             Self::Scan { cursor, pattern, count } => {
                 let from = cursors.last_key(*cursor).map_or(0, |last| place_after(store, last));
                 let page = store.iter().skip(from).take(*count).map(|(key, _)| key);
-                let keys = Reply::keys(
+                let keys = RedisReply::keys(
                     page.filter(|key| pattern.as_ref().is_some_and(|it| matches(it, key))),
                 );
                 let last = store
@@ -91,7 +91,7 @@ impl Query {
                     .nth(from + count - 1)
                     .filter(|_| from + count < store.iter().len());
                 let next = last.map_or(0, |(key, _)| cursors.remember(key));
-                Reply::Array(vec![Reply::bulk(next.to_string()), keys])
+                RedisReply::Array(vec![RedisReply::bulk(next.to_string()), keys])
             }
         }
     }

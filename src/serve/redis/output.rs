@@ -12,7 +12,7 @@ const CHUNK_BYTES: usize = 16 << 10;
 const SLICES_MAX: usize = 256;
 
 #[derive(Clone, PartialEq, Eq, Debug)]
-pub enum Reply {
+pub enum RedisReply {
     Status(&'static str),
     /// Its first word is the error code.
     Error(String),
@@ -21,14 +21,14 @@ pub enum Reply {
     /// A report for people, which version 3 marks as such.
     Text(String),
     Nil,
-    Array(Vec<Reply>),
-    Set(Vec<Reply>),
-    Map(Vec<(&'static str, Reply)>),
+    Array(Vec<RedisReply>),
+    Set(Vec<RedisReply>),
+    Map(Vec<(&'static str, RedisReply)>),
     /// The count and the encoded bytes of an array of bulk strings: there may be millions.
     Keys(usize, Vec<u8>),
 }
 
-impl Reply {
+impl RedisReply {
     pub const OK: Self = Self::Status("OK");
 
     pub fn error(text: impl Into<String>) -> Self {
@@ -55,12 +55,12 @@ impl Reply {
 }
 
 #[derive(Debug)]
-enum Chunk {
+enum OutputChunk {
     Own(Vec<u8>),
     Shared(Arc<[u8]>),
 }
 
-impl Chunk {
+impl OutputChunk {
     fn bytes(&self) -> &[u8] {
         match self {
             Self::Own(bytes) => bytes,
@@ -71,7 +71,7 @@ impl Chunk {
 
 #[derive(Debug, Default)]
 pub struct ReplyQueue {
-    chunks: VecDeque<Chunk>,
+    chunks: VecDeque<OutputChunk>,
     /// How much of the first chunk is written.
     written: usize,
     /// The bytes of all chunks.
@@ -83,46 +83,46 @@ impl ReplyQueue {
         self.len
     }
 
-    pub fn push(&mut self, reply: Reply, version: u8) {
+    pub fn push(&mut self, reply: RedisReply, version: u8) {
         let is_old = version == 2;
         match reply {
-            Reply::Status(text) => self.put(&[b"+", text.as_bytes(), b"\r\n"]),
+            RedisReply::Status(text) => self.put(&[b"+", text.as_bytes(), b"\r\n"]),
             // A client's own bytes may be quoted in it.
-            Reply::Error(text) => {
+            RedisReply::Error(text) => {
                 self.put(&[b"-", text.replace(['\r', '\n'], " ").as_bytes(), b"\r\n"]);
             }
-            Reply::Integer(number) => self.header(':', number),
-            Reply::Bulk(bytes) => {
+            RedisReply::Integer(number) => self.header(':', number),
+            RedisReply::Bulk(bytes) => {
                 self.header('$', bytes.len());
                 if bytes.len() < SHARED_BYTES_MIN {
                     self.put(&[&bytes]);
                 } else {
-                    self.append(Chunk::Shared(bytes));
+                    self.append(OutputChunk::Shared(bytes));
                 }
                 self.put(&[b"\r\n"]);
             }
-            Reply::Text(text) if is_old => self.push(Reply::bulk(text), version),
-            Reply::Text(text) => {
+            RedisReply::Text(text) if is_old => self.push(RedisReply::bulk(text), version),
+            RedisReply::Text(text) => {
                 self.header('=', "txt:".len() + text.len());
                 self.put(&[b"txt:", text.as_bytes(), b"\r\n"]);
             }
-            Reply::Nil => self.put(&[if is_old { b"$-1\r\n" } else { b"_\r\n" }]),
-            Reply::Set(items) if !is_old => self.list('~', items, version),
-            Reply::Array(items) | Reply::Set(items) => self.list('*', items, version),
-            Reply::Map(pairs) => {
+            RedisReply::Nil => self.put(&[if is_old { b"$-1\r\n" } else { b"_\r\n" }]),
+            RedisReply::Set(items) if !is_old => self.list('~', items, version),
+            RedisReply::Array(items) | RedisReply::Set(items) => self.list('*', items, version),
+            RedisReply::Map(pairs) => {
                 if is_old {
                     self.header('*', 2 * pairs.len());
                 } else {
                     self.header('%', pairs.len());
                 }
                 for (name, value) in pairs {
-                    self.push(Reply::bulk(name), version);
+                    self.push(RedisReply::bulk(name), version);
                     self.push(value, version);
                 }
             }
-            Reply::Keys(count, bytes) => {
+            RedisReply::Keys(count, bytes) => {
                 self.header('*', count);
-                self.append(Chunk::Own(bytes));
+                self.append(OutputChunk::Own(bytes));
             }
         }
     }
@@ -135,7 +135,7 @@ impl ReplyQueue {
             let count = if self.chunks.len() == 1 {
                 socket.write(first)?
             } else {
-                let others = self.chunks.iter().skip(1).take(SLICES_MAX).map(Chunk::bytes);
+                let others = self.chunks.iter().skip(1).take(SLICES_MAX).map(OutputChunk::bytes);
                 socket.write_vectored(
                     &std::iter::once(first).chain(others).map(IoSlice::new).collect::<Vec<_>>(),
                 )?
@@ -154,7 +154,7 @@ impl ReplyQueue {
         Ok(has_written)
     }
 
-    fn list(&mut self, mark: char, items: Vec<Reply>, version: u8) {
+    fn list(&mut self, mark: char, items: Vec<RedisReply>, version: u8) {
         self.header(mark, items.len());
         for item in items {
             self.push(item, version);
@@ -169,17 +169,17 @@ impl ReplyQueue {
 
     fn put(&mut self, parts: &[&[u8]]) {
         match self.chunks.back_mut() {
-            Some(Chunk::Own(last)) if last.len() < CHUNK_BYTES => {
+            Some(OutputChunk::Own(last)) if last.len() < CHUNK_BYTES => {
                 for part in parts {
                     last.extend_from_slice(part);
                     self.len += part.len();
                 }
             }
-            _ => self.append(Chunk::Own(parts.concat())),
+            _ => self.append(OutputChunk::Own(parts.concat())),
         }
     }
 
-    fn append(&mut self, chunk: Chunk) {
+    fn append(&mut self, chunk: OutputChunk) {
         self.len += chunk.bytes().len();
         self.chunks.push_back(chunk);
     }

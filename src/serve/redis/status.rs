@@ -2,7 +2,7 @@
 //!
 //! To a cluster client, the leader is the one master with all slots, and the other members are its replicas.
 
-use super::output::Reply;
+use super::output::RedisReply;
 use crate::ids::NodeId;
 use crate::node::Role;
 use crate::serve::peers::links::Links;
@@ -13,7 +13,7 @@ use std::fmt::Write as _;
 const LAST_SLOT: i64 = 16383;
 
 #[derive(Clone, Copy, Debug)]
-pub enum Report {
+pub enum StatusReport {
     Info,
     Slots,
     Nodes,
@@ -43,54 +43,59 @@ fn name(server: NodeId) -> String {
 }
 
 /// The reply of a server that does not lead.
-pub fn redirect(leader: Option<NodeId>, slot: u16, links: &Links) -> Reply {
+pub fn redirect(leader: Option<NodeId>, slot: u16, links: &Links) -> RedisReply {
     match reachable_leader(leader, links).map(|leader| endpoint(leader, links)) {
-        Some((host, port @ 1..)) => Reply::Error(format!("MOVED {slot} {host}:{port}")),
-        _ => Reply::error("CLUSTERDOWN The cluster is down: no leader is known"),
+        Some((host, port @ 1..)) => RedisReply::Error(format!("MOVED {slot} {host}:{port}")),
+        _ => RedisReply::error("CLUSTERDOWN The cluster is down: no leader is known"),
     }
 }
 
-pub fn hello(version: u8, client: usize, replica: &Replica) -> Reply {
+pub fn hello(version: u8, client: usize, replica: &Replica) -> RedisReply {
     let leads = replica.node().role() == Role::Leader;
-    Reply::Map(vec![
-        ("server", Reply::bulk("granary")),
-        ("version", Reply::bulk(env!("CARGO_PKG_VERSION"))),
-        ("proto", Reply::count(version)),
-        ("id", Reply::count(client)),
-        ("mode", Reply::bulk("cluster")),
-        ("role", Reply::bulk(if leads { "master" } else { "replica" })),
-        ("modules", Reply::Array(Vec::new())),
+    RedisReply::Map(vec![
+        ("server", RedisReply::bulk("granary")),
+        ("version", RedisReply::bulk(env!("CARGO_PKG_VERSION"))),
+        ("proto", RedisReply::count(version)),
+        ("id", RedisReply::count(client)),
+        ("mode", RedisReply::bulk("cluster")),
+        ("role", RedisReply::bulk(if leads { "master" } else { "replica" })),
+        ("modules", RedisReply::Array(Vec::new())),
     ])
 }
 
-pub fn report(report: Report, replica: &Replica, links: &Links, capacity: Capacity) -> Reply {
+pub fn report(
+    report: StatusReport,
+    replica: &Replica,
+    links: &Links,
+    capacity: Capacity,
+) -> RedisReply {
     let (leader, members) =
         (reachable_leader(replica.node().leader(), links), replica.node().members());
     match report {
-        Report::Info => Reply::Text(info(replica, capacity)),
-        Report::Slots => {
+        StatusReport::Info => RedisReply::Text(info(replica, capacity)),
+        StatusReport::Slots => {
             let range = leader.map(|leader| {
                 let replicas = members.voters.and(links.alive()).iter().filter(|it| *it != leader);
                 let servers = std::iter::once(leader).chain(replicas).map(|server| {
                     let (host, port) = endpoint(server, links);
-                    Reply::Array(vec![
-                        Reply::bulk(host),
-                        Reply::count(port),
-                        Reply::bulk(name(server)),
+                    RedisReply::Array(vec![
+                        RedisReply::bulk(host),
+                        RedisReply::count(port),
+                        RedisReply::bulk(name(server)),
                     ])
                 });
-                Reply::Array(
-                    [0, LAST_SLOT].map(Reply::Integer).into_iter().chain(servers).collect(),
+                RedisReply::Array(
+                    [0, LAST_SLOT].map(RedisReply::Integer).into_iter().chain(servers).collect(),
                 )
             });
-            Reply::Array(range.into_iter().collect())
+            RedisReply::Array(range.into_iter().collect())
         }
-        Report::Nodes => Reply::Text(
+        StatusReport::Nodes => RedisReply::Text(
             members.all().iter().map(|it| node_line(it, leader, replica, links)).collect(),
         ),
-        Report::State => {
+        StatusReport::State => {
             let (state, slots) = if leader.is_some() { ("ok", LAST_SLOT + 1) } else { ("fail", 0) };
-            Reply::Text(format!(
+            RedisReply::Text(format!(
                 "cluster_enabled:1\r\ncluster_state:{state}\r\ncluster_slots_assigned:16384\r\n\
                  cluster_slots_ok:{slots}\r\ncluster_known_nodes:{}\r\ncluster_size:1\r\n",
                 members.all().len()

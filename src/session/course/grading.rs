@@ -12,7 +12,7 @@ use crate::play::lesson::{Task, task};
 use crate::play::names::Name;
 use crate::play::print::{header_text, statement_text};
 use crate::play::runner::{NoObserver, Observer, Verdict, run_play};
-use crate::play::statement::{Instruction, Place, Statement, TEXT_BYTES_MAX};
+use crate::play::statement::{Instruction, SourcePosition, Statement, TEXT_BYTES_MAX};
 use crate::session::saved::saving::statements_since;
 use crate::session::saved::session_line::FIRST;
 use crate::session::simulation::Simulation;
@@ -86,7 +86,7 @@ struct GoalWatch {
 }
 
 impl Observer for GoalWatch {
-    fn begins(&mut self, _: Place) {
+    fn begins(&mut self, _: SourcePosition) {
         self.begun += 1;
     }
     fn reached(&mut self) {

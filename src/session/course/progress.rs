@@ -18,6 +18,9 @@ use std::fmt::Write;
 use std::num::ParseIntError;
 use std::time::Duration;
 
+#[doc(hidden)]
+pub use crate::session::old_names::course_progress::*;
+
 /// After this long away, missed questions are asked again.
 pub const ASK_AGAIN_AFTER: Duration = Duration::from_secs(24 * 60 * 60);
 

@@ -8,7 +8,7 @@ pub(super) mod reports;
 pub mod timeline;
 
 use crate::check::Violation;
-use crate::cluster::event::{EventId, Fact, Loss, MessageSummary, Stamped};
+use crate::cluster::event::{ClusterEvent, EventId, Fact, Loss, MessageSummary};
 use crate::follow;
 use crate::history::tree::Tree;
 use crate::history::{BranchId, History};
@@ -44,7 +44,7 @@ pub struct LostMessage {
 /// The notable events of every branch, and those of the present path up to the present moment.
 #[derive(Clone, Debug)]
 pub struct Feed {
-    events: Branches<Stamped>,
+    events: Branches<ClusterEvent>,
     timeline: Timeline,
     lost: VecDeque<LostMessage>,
     sent: VecDeque<(MessageNumber, Term, MessageSummary)>,
@@ -61,7 +61,7 @@ impl Default for Feed {
     }
 }
 
-impl Dated for Stamped {
+impl Dated for ClusterEvent {
     fn event(&self) -> EventId {
         self.id
     }
@@ -69,7 +69,7 @@ impl Dated for Stamped {
 
 impl Feed {
     /// Adds events at the end of a branch. An event that caused one of the violations is kept even if it is routine.
-    pub fn observe(&mut self, branch: BranchId, events: &[Stamped], broken: &[Violation]) {
+    pub fn observe(&mut self, branch: BranchId, events: &[ClusterEvent], broken: &[Violation]) {
         self.timeline.observe(branch, events);
         for event in events {
             self.note_message(&event.fact);
@@ -82,7 +82,7 @@ impl Feed {
     }
 
     /// Adds events at the end of a branch to the timeline alone.
-    pub fn pass_over(&mut self, branch: BranchId, events: &[Stamped]) {
+    pub fn pass_over(&mut self, branch: BranchId, events: &[ClusterEvent]) {
         self.timeline.observe(branch, events);
         for event in events {
             self.note_message(&event.fact);
@@ -112,7 +112,7 @@ impl Feed {
     }
 
     /// The events on the path to the end of a branch, in order.
-    pub fn through(&self, tree: &Tree, branch: BranchId) -> impl Iterator<Item = &Stamped> {
+    pub fn through(&self, tree: &Tree, branch: BranchId) -> impl Iterator<Item = &ClusterEvent> {
         self.events.through(tree, branch)
     }
 
@@ -167,16 +167,16 @@ impl Feed {
     }
 
     /// The event at this position; 0 is the oldest that is kept.
-    pub fn get(&self, place: usize) -> Option<&Stamped> {
+    pub fn get(&self, place: usize) -> Option<&ClusterEvent> {
         self.events.get(place)
     }
 
     /// The events of the path, the newest first.
-    pub fn newest_first(&self) -> impl Iterator<Item = &Stamped> {
+    pub fn newest_first(&self) -> impl Iterator<Item = &ClusterEvent> {
         (0..self.len()).rev().filter_map(|place| self.get(place))
     }
 
-    pub fn newest(&self) -> Option<&Stamped> {
+    pub fn newest(&self) -> Option<&ClusterEvent> {
         self.get(self.len().checked_sub(1)?)
     }
 
@@ -187,7 +187,10 @@ impl Feed {
 }
 
 /// Whether a leader merely repeats that a commit is held back, with the same holders as before.
-fn repeats_held_commit<'a>(event: &Stamped, before: impl Iterator<Item = &'a Stamped>) -> bool {
+fn repeats_held_commit<'a>(
+    event: &ClusterEvent,
+    before: impl Iterator<Item = &'a ClusterEvent>,
+) -> bool {
     let Fact::Node(Event::CommitHeld { index, holders, why, .. }) = &event.fact else {
         return false;
     };
@@ -203,7 +206,7 @@ fn repeats_held_commit<'a>(event: &Stamped, before: impl Iterator<Item = &'a Sta
     held.next() == Some((index, holders, why))
 }
 
-fn is_same_life(a: &Stamped, b: &Stamped) -> bool {
+fn is_same_life(a: &ClusterEvent, b: &ClusterEvent) -> bool {
     (a.node, a.life) == (b.node, b.life)
 }
 
@@ -214,7 +217,7 @@ fn keep<T>(kept: &mut VecDeque<T>, one: T, most: usize) {
 }
 
 /// Whether an event is worth showing, as opposed to ordinary traffic.
-pub fn is_notable(event: &Stamped) -> bool {
+pub fn is_notable(event: &ClusterEvent) -> bool {
     let is_routine_lost = matches!(event.fact, Fact::Lost { kind, .. } if kind.is_routine());
     event.row().notable && !is_routine_lost && !follow::is_unsynced(event)
 }

@@ -1,12 +1,15 @@
 //! The data of the time diagram: changes of role and notable messages, derived from events.
 
 use super::branches::{Branches, Dated};
-use crate::cluster::event::{Cause, EventId, Fact, Stamped};
+use crate::cluster::event::{Cause, ClusterEvent, EventId, Fact};
 use crate::history::tree::{BranchId, Tree};
 use crate::ids::{NodeId, Term, Tick};
 use crate::node::Event;
 use crate::node::event::CommitCause;
 use crate::transport::MessageNumber;
+
+#[doc(hidden)]
+pub use crate::session::old_names::feed_timeline::*;
 
 /// The most changes of role that are kept for a branch.
 const TURNS_MAX: usize = 4_096;
@@ -15,7 +18,7 @@ const MARKS_MAX: usize = 8_192;
 
 /// A server's state over a stretch of time.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub enum Lane {
+pub enum LaneState {
     Leads,
     Candidate,
     Follows,
@@ -24,12 +27,12 @@ pub enum Lane {
 
 /// A server's change of role or term.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub struct Turn {
+pub struct RoleChange {
     event: EventId,
     pub tick: Tick,
     pub server: NodeId,
     /// Its state from then on.
-    pub lane: Lane,
+    pub lane: LaneState,
     pub term: Term,
     pub term_before: Term,
 }
@@ -39,11 +42,11 @@ pub struct Turn {
 pub struct Mark {
     event: EventId,
     pub tick: Tick,
-    pub what: Marked,
+    pub what: MarkKind,
 }
 
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub enum Marked {
+pub enum MarkKind {
     /// This leader found that a majority has an entry.
     Commit(NodeId),
     /// This server started from its disk.
@@ -72,7 +75,7 @@ pub enum Intervention {
     Crash(NodeId),
 }
 
-impl Turn {
+impl RoleChange {
     /// Whether it happened after an event.
     pub fn is_after(&self, event: EventId) -> bool {
         self.event > event
@@ -84,7 +87,7 @@ impl Turn {
     }
 }
 
-impl Dated for Turn {
+impl Dated for RoleChange {
     fn event(&self) -> EventId {
         self.event
     }
@@ -99,7 +102,7 @@ impl Dated for Mark {
 /// The changes of role and the marks on the current path.
 #[derive(Clone, Debug)]
 pub struct Timeline {
-    turns: Branches<Turn>,
+    turns: Branches<RoleChange>,
     marks: Branches<Mark>,
 }
 
@@ -111,7 +114,7 @@ impl Default for Timeline {
 
 impl Timeline {
     /// Changes of roles and terms, the newest first.
-    pub fn turns(&self) -> impl Iterator<Item = &Turn> {
+    pub fn turns(&self) -> impl Iterator<Item = &RoleChange> {
         self.turns.newest_first()
     }
 
@@ -130,7 +133,7 @@ impl Timeline {
         self.marks.newest_first()
     }
 
-    pub(super) fn observe(&mut self, branch: BranchId, events: &[Stamped]) {
+    pub(super) fn observe(&mut self, branch: BranchId, events: &[ClusterEvent]) {
         for stamped in events {
             if let Some(turn) = turn(stamped) {
                 self.turns.push(branch, turn);
@@ -153,41 +156,43 @@ impl Timeline {
     }
 }
 
-fn turn(stamped: &Stamped) -> Option<Turn> {
+fn turn(stamped: &ClusterEvent) -> Option<RoleChange> {
     let (lane, term, term_before) = match &stamped.fact {
         Fact::Node(Event::Campaign { term, .. }) => {
-            (Lane::Candidate, *term, Term(term.0.saturating_sub(1)))
+            (LaneState::Candidate, *term, Term(term.0.saturating_sub(1)))
         }
-        Fact::Node(Event::Leader { term, .. }) => (Lane::Leads, *term, *term),
-        Fact::Node(Event::TermAdopted { from, to, .. }) => (Lane::Follows, *to, *from),
-        Fact::Node(Event::SteppedDown { term, .. }) => (Lane::Follows, *term, *term),
-        Fact::Crashed { .. } | Fact::Torn { .. } => (Lane::Down, Term::ZERO, Term::ZERO),
-        Fact::Restarted { hard_state, .. } => (Lane::Follows, hard_state.term, hard_state.term),
+        Fact::Node(Event::Leader { term, .. }) => (LaneState::Leads, *term, *term),
+        Fact::Node(Event::TermAdopted { from, to, .. }) => (LaneState::Follows, *to, *from),
+        Fact::Node(Event::SteppedDown { term, .. }) => (LaneState::Follows, *term, *term),
+        Fact::Crashed { .. } | Fact::Torn { .. } => (LaneState::Down, Term::ZERO, Term::ZERO),
+        Fact::Restarted { hard_state, .. } => {
+            (LaneState::Follows, hard_state.term, hard_state.term)
+        }
         _ => return None,
     };
     let (event, tick, server) = (stamped.id, stamped.tick, stamped.node?);
-    Some(Turn { event, tick, server, lane, term, term_before })
+    Some(RoleChange { event, tick, server, lane, term, term_before })
 }
 
-fn mark(stamped: &Stamped) -> Option<Marked> {
+fn mark(stamped: &ClusterEvent) -> Option<MarkKind> {
     let is_by_hand = stamped.cause == Cause::Hand;
     Some(match &stamped.fact {
         Fact::Node(Event::Commit { by: CommitCause::Counted { .. }, .. }) => {
-            Marked::Commit(stamped.node?)
+            MarkKind::Commit(stamped.node?)
         }
-        Fact::Restarted { .. } => Marked::Restart(stamped.node?),
+        Fact::Restarted { .. } => MarkKind::Restart(stamped.node?),
         Fact::Sent { number, to, term, brief } if !brief.kind().is_routine() => {
-            Marked::Sent { number: *number, from: stamped.node?, to: *to, term: *term }
+            MarkKind::Sent { number: *number, from: stamped.node?, to: *to, term: *term }
         }
-        Fact::Delivered { number, kind, .. } if !kind.is_routine() => Marked::Arrived(*number),
-        Fact::Lost { number, kind, .. } if !kind.is_routine() => Marked::Lost(*number),
+        Fact::Delivered { number, kind, .. } if !kind.is_routine() => MarkKind::Arrived(*number),
+        Fact::Lost { number, kind, .. } if !kind.is_routine() => MarkKind::Lost(*number),
         Fact::Crashed { .. } | Fact::Torn { .. } if is_by_hand => {
-            Marked::Done(Intervention::Crash(stamped.node?))
+            MarkKind::Done(Intervention::Crash(stamped.node?))
         }
-        Fact::Partitioned { .. } => Marked::Done(Intervention::Partition),
-        Fact::WasCut(_) => Marked::Done(Intervention::Cut),
-        Fact::Isolated { .. } => Marked::Done(Intervention::Isolate),
-        Fact::Healed(_) => Marked::Done(Intervention::Heal),
+        Fact::Partitioned { .. } => MarkKind::Done(Intervention::Partition),
+        Fact::WasCut(_) => MarkKind::Done(Intervention::Cut),
+        Fact::Isolated { .. } => MarkKind::Done(Intervention::Isolate),
+        Fact::Healed(_) => MarkKind::Done(Intervention::Heal),
         _ => return None,
     })
 }

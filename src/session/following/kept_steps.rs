@@ -4,7 +4,7 @@ use crate::cluster::Action;
 use crate::cluster::action::Request;
 use crate::history::History;
 use crate::ids::Tick;
-use crate::play::{Instruction, Place, Play, Run, Statement};
+use crate::play::{Instruction, Play, Run, SourcePosition, Statement};
 use crate::session::simulation::{OpenPlay, Simulation};
 use std::collections::VecDeque;
 
@@ -83,7 +83,7 @@ impl KeptSteps {
         let before = self.parts[0].before.clone();
         let actions = self.parts.into_iter().flat_map(|part| part.actions);
         let statements = (1..).zip(actions).map(|(line, action)| Statement {
-            place: Place { line, column: 1 },
+            place: SourcePosition { line, column: 1 },
             what: Instruction::act(action),
         });
         let (title, setup) = (Some(name.to_owned()), before.view().setup().clone());

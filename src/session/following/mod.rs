@@ -5,13 +5,13 @@ pub(crate) mod kept_steps;
 
 use super::course::lesson::Student;
 use super::feed::reports::Reports;
-use super::player::Queued;
+use super::player::QueuedStatement;
 use super::simulation::{Simulation, StatementOutcome};
 use super::story::Story;
 use crate::cluster::action::NodeAction;
 use crate::cluster::event::{Cause, EventId, since};
-use crate::cluster::{Action, Stamped};
-use crate::explain::{Explained, explain_as};
+use crate::cluster::{Action, ClusterEvent};
+use crate::explain::{Explanation, explain_as};
 use crate::follow::{self, News, Stall};
 use crate::history::{Moment, TravelError};
 use crate::ids::Tick;
@@ -163,7 +163,11 @@ impl Simulation {
         for (place, action) in (0..).zip(takes_over) {
             // Completing a pending sync has effects that should be shown.
             let takes_over = !matches!(action, Action::Node(_, NodeAction::SyncNow));
-            self.player.queue(Queued { joined: place > 0, takes_over, ..Queued::act(action) });
+            self.player.queue(QueuedStatement {
+                joined: place > 0,
+                takes_over,
+                ..QueuedStatement::act(action)
+            });
         }
     }
 
@@ -174,7 +178,7 @@ impl Simulation {
     }
 
     /// Who caused an event: the person looking at a replay or a saved run did not.
-    fn actor(&self, event: &Stamped) -> Actor {
+    fn actor(&self, event: &ClusterEvent) -> Actor {
         if self.following.is_some() && self.takeover().is_none_or(|taken| event.id <= taken.last) {
             Actor::RealServers
         } else if event.cause == Cause::Hand && self.is_of_saved(event) {
@@ -187,30 +191,30 @@ impl Simulation {
     }
 
     /// Why an event happened: `reason` for its actor, unless the processes have a reason of their own.
-    pub fn because(&self, event: &Stamped, reason: impl FnOnce(Actor) -> String) -> String {
+    pub fn because(&self, event: &ClusterEvent, reason: impl FnOnce(Actor) -> String) -> String {
         let actor = self.actor(event);
         let theirs = follow::because(event).filter(|_| actor == Actor::RealServers);
         theirs.map_or_else(|| reason(actor), str::to_owned)
     }
 
     /// What led to an event, in words.
-    pub fn cause_in_words(&self, event: &Stamped) -> String {
+    pub fn cause_in_words(&self, event: &ClusterEvent) -> String {
         self.because(event, |actor| since(event.cause, actor))
     }
 
     /// An event in words, with the right actor.
-    pub fn explain(&self, event: &Stamped) -> Explained {
+    pub fn explain(&self, event: &ClusterEvent) -> Explanation {
         self.explain_as(event, Wording::ONE)
     }
 
     /// The same, worded for several servers or in full.
-    pub fn explain_as(&self, event: &Stamped, wording: Wording) -> Explained {
+    pub fn explain_as(&self, event: &ClusterEvent, wording: Wording) -> Explanation {
         let actor = self.actor(event);
         let mut explained = explain_as(event, wording.by(actor));
         if let Some(what) = follow::news::what(event).filter(|_| actor == Actor::RealServers) {
             (explained.what, explained.brief) = (what.clone(), what);
         }
-        Explained { because: self.because(event, |_| explained.because), ..explained }
+        Explanation { because: self.because(event, |_| explained.because), ..explained }
     }
 
     /// Replays at most this many waiting actions, if the current moment is the end of their run. Returns the alarms.
@@ -235,7 +239,7 @@ impl Simulation {
         following.kept_bytes += bytes;
         let is_too_long = following.kept_bytes > budget(self.history.bytes_max());
         for action in next {
-            alarms.extend(self.run_now(Queued::act(action)));
+            alarms.extend(self.run_now(QueuedStatement::act(action)));
         }
         if is_too_long || self.history.is_full() {
             self.drop_older_half();
@@ -248,7 +252,7 @@ impl Simulation {
     }
 
     /// Returns the alarms.
-    fn run_now(&mut self, task: Queued) -> Vec<StatementOutcome> {
+    fn run_now(&mut self, task: QueuedStatement) -> Vec<StatementOutcome> {
         let mut alarms = Vec::new();
         self.player.queue(task);
         while self.player.is_doing() {
@@ -271,7 +275,7 @@ impl Simulation {
         }
         for what in since {
             // These alarms have been reported already.
-            drop(self.run_now(Queued::new(what.into())));
+            drop(self.run_now(QueuedStatement::new(what.into())));
         }
     }
 }

@@ -4,9 +4,9 @@
 //! of as many ticks as the clock moved, and steps that each found an event add up.
 
 use crate::cluster::Action;
-use crate::cluster::action::{NodeAction, Nodes};
+use crate::cluster::action::{NodeAction, NodeSelector};
 use crate::cluster::plan::QUIET_TICKS_MAX;
-use crate::history::spelling::Spelled;
+use crate::history::spelling::PathInstruction;
 use crate::ids::Tick;
 use crate::play::names::NamesInUse;
 use crate::play::statement::{COUNT_MAX, Instruction};
@@ -29,12 +29,12 @@ struct TimedInstruction {
 
 /// The fewest writable instructions that lead to the same state as this path, which begins at tick `from`. With `apart`,
 /// the last one is not folded.
-pub fn folded(from: Tick, path: Vec<Spelled>, apart: bool) -> Vec<Instruction> {
+pub fn folded(from: Tick, path: Vec<PathInstruction>, apart: bool) -> Vec<Instruction> {
     let last = if apart { path.len() } else { 0 };
     let mut spans: Vec<TimedInstruction> = Vec::new();
     let mut names = NamesInUse::default();
     let mut from = from;
-    for (place, Spelled { instruction, tick }) in path.into_iter().enumerate() {
+    for (place, PathInstruction { instruction, tick }) in path.into_iter().enumerate() {
         let span = TimedInstruction {
             gave_up: tick.0 - from.0 >= QUIET_TICKS_MAX,
             instruction: with_new_name(instruction, &mut names),
@@ -98,8 +98,8 @@ fn push(spans: &mut Vec<TimedInstruction>, mut span: TimedInstruction) {
 }
 
 /// With several nodes, each does all its ticks before the next, so only a single node's ticks add up.
-fn is_one(nodes: &Nodes) -> bool {
-    matches!(nodes, Nodes::These(nodes) if nodes.len() == 1)
+fn is_one(nodes: &NodeSelector) -> bool {
+    matches!(nodes, NodeSelector::These(nodes) if nodes.len() == 1)
 }
 
 /// Splits an instruction whose count is more than a statement may have.

@@ -1,4 +1,4 @@
-//! The writer of sessions, which `--last` resumes. It only makes text: `tui::terminal::run_files` writes the file, and
+//! The writer of sessions, which `--last` resumes. It only makes text: `tui::terminal::session_files` writes the file, and
 //! [`super::restore`] reads it.
 //!
 //! The text is a play, branch by branch. Here a person let s1 start an election, passed a tick, undid that, and crashed s2:
@@ -26,7 +26,7 @@ use super::repeating;
 use super::saving::statement;
 use super::session_line::{FIRST, Here, SessionLine};
 use crate::cluster::Action;
-use crate::history::tree::{Done, Stand, Tree};
+use crate::history::tree::{PathRecord, RunSummary, Tree};
 use crate::history::{BranchId, History, Moment, Remark};
 use crate::play::print::{header_text, saved_header, statement_text};
 use crate::play::statement::Instruction;
@@ -34,6 +34,9 @@ use crate::session::simulation::Simulation;
 use crate::text::visible;
 use std::fmt::Write;
 use std::sync::Arc;
+
+#[doc(hidden)]
+pub use crate::session::old_names::saved_journal::*;
 
 /// The first bytes of a session.
 pub const MAGIC: &str = "# Written by granary-tui while it was done.";
@@ -46,7 +49,7 @@ const HELP: &str = "\
 
 /// A change to the file of a session.
 #[derive(Clone, PartialEq, Eq, Debug)]
-pub enum Change {
+pub enum FileChange {
     Whole(String),
     /// Replaces everything from this byte on.
     Tail {
@@ -82,7 +85,7 @@ struct SessionWriter {
     text: String,
     numbers: StepNumbers,
     /// For each branch, how many steps are written, and the state after them.
-    ends: Vec<(u64, Stand)>,
+    ends: Vec<(u64, RunSummary)>,
     remarks_written: usize,
 }
 
@@ -149,7 +152,7 @@ impl StepNumbers {
 
 impl Simulation {
     /// The change to the session's file since the last call; `None` if there is none, or nothing was ever done.
-    pub fn write_down(&mut self) -> Option<Change> {
+    pub fn write_down(&mut self) -> Option<FileChange> {
         let mut journal = std::mem::take(&mut self.journal);
         let change = journal.next(self);
         self.journal = journal;
@@ -191,7 +194,7 @@ impl Journal {
         (self.written, self.folder, self.is_from_file) = (None, None, false);
     }
 
-    fn next(&mut self, simulation: &Simulation) -> Option<Change> {
+    fn next(&mut self, simulation: &Simulation) -> Option<FileChange> {
         let folder = simulation.folder_of_servers();
         if folder.is_some() && folder == self.folder.as_deref() {
             return None;
@@ -201,7 +204,7 @@ impl Journal {
         }
         if let Some(folder) = folder {
             self.folder = Some(folder.to_owned());
-            return Some(Change::Whole(format!(
+            return Some(FileChange::Whole(format!(
                 "{MAGIC} {HELP}{}\n",
                 SessionLine::Servers(folder)
             )));
@@ -235,8 +238,8 @@ impl Journal {
         let _ = writeln!(text, "{tail}{}", SessionLine::Focus(&saved_focus));
         self.written = Some(WrittenText { bytes, lines, tail, saved_focus });
         Some(match from {
-            None => Change::Whole(text),
-            Some(from) => Change::Tail { from, text },
+            None => FileChange::Whole(text),
+            Some(from) => FileChange::Tail { from, text },
         })
     }
 }
@@ -346,7 +349,7 @@ impl SessionWriter {
         }
     }
 
-    fn record(&mut self, done: &Done<'_>, branch: BranchId, simulation: &Simulation) {
+    fn record(&mut self, done: &PathRecord<'_>, branch: BranchId, simulation: &Simulation) {
         self.go(Moment { branch, steps: done.start }, simulation.history.tree());
         let ticks = done.to.tick.0 - done.from.tick.0;
         if done.is_by_tick && ticks > 1 {
@@ -365,7 +368,7 @@ impl SessionWriter {
             }
         }
         self.numbers.go_on(Moment { branch, steps: done.end });
-        self.ends.resize(self.ends.len().max(branch.0 + 1), (0, Stand::default()));
+        self.ends.resize(self.ends.len().max(branch.0 + 1), (0, RunSummary::default()));
         self.ends[branch.0] = (done.end, done.to);
     }
 

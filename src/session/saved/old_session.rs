@@ -10,8 +10,8 @@ use crate::history::Moment;
 use crate::ids::Tick;
 use crate::play::statement::Statement;
 use crate::session::feed::LostMessage;
-use crate::session::opening::{SLICE_STEPS, Unreached};
-use crate::session::player::Queued;
+use crate::session::opening::{OpenError, SLICE_STEPS};
+use crate::session::player::QueuedStatement;
 use crate::session::simulation::Simulation;
 use std::collections::VecDeque;
 use std::sync::Arc;
@@ -187,7 +187,7 @@ impl OldSession {
         &mut self,
         simulation: &mut Simulation,
         steps: usize,
-    ) -> Result<bool, Unreached> {
+    ) -> Result<bool, OpenError> {
         let mut left = steps;
         while left > 0 {
             let is_watching = self.visit_spots(simulation);
@@ -211,7 +211,7 @@ impl OldSession {
         if let Some(statement) = next {
             let joined = self.is_joined;
             self.is_joined &= !self.statements.is_empty();
-            simulation.player.queue(Queued { joined, ..Queued::new(statement) });
+            simulation.player.queue(QueuedStatement { joined, ..QueuedStatement::new(statement) });
         }
         is_more
     }
@@ -275,7 +275,7 @@ impl OldSession {
     }
 
     /// Begins the next line. Returns whether there was one.
-    fn begin_next(&mut self, simulation: &mut Simulation) -> Result<bool, Unreached> {
+    fn begin_next(&mut self, simulation: &mut Simulation) -> Result<bool, OpenError> {
         let Some(path) = self.paths.front_mut() else {
             return self.end(simulation).map(|()| false);
         };
@@ -295,7 +295,7 @@ impl OldSession {
                 moment
             });
             if let Some(Some(moment)) = next {
-                simulation.go_to(moment).map_err(Unreached::Lost)?;
+                simulation.go_to(moment).map_err(OpenError::Lost)?;
             }
             return Ok(true);
         };
@@ -316,14 +316,14 @@ impl OldSession {
     }
 
     /// Goes to the moment at which the run was left.
-    fn end(&mut self, simulation: &mut Simulation) -> Result<(), Unreached> {
+    fn end(&mut self, simulation: &mut Simulation) -> Result<(), OpenError> {
         let Some(LeftAt { moment, lost, is_same }) = self.here.take() else {
             return Ok(());
         };
         if self.is_blank {
             simulation.start_over();
         } else if moment != simulation.history.here() {
-            simulation.go_to(moment).map_err(Unreached::Lost)?;
+            simulation.go_to(moment).map_err(OpenError::Lost)?;
         }
         simulation.reports.feed.put_lost(lost);
         let ends = self.started_over_at.iter().filter_map(|end| self.moment(*end)).collect();
@@ -331,6 +331,6 @@ impl OldSession {
         if let Some(position) = self.position {
             simulation.story.put_position(position);
         }
-        if is_same { Ok(()) } else { Err(Unreached::Otherwise) }
+        if is_same { Ok(()) } else { Err(OpenError::Otherwise) }
     }
 }

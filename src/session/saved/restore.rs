@@ -11,8 +11,8 @@ use crate::history::Moment;
 use crate::play::names::NamesInUse;
 use crate::play::statement::{Instruction, Statement};
 use crate::play::{parse_line, parse_play};
-use crate::session::opening::{SLICE_STEPS, Unreached};
-use crate::session::player::Queued;
+use crate::session::opening::{OpenError, SLICE_STEPS};
+use crate::session::player::QueuedStatement;
 use crate::session::simulation::{OpenPlay, Simulation};
 use std::collections::VecDeque;
 
@@ -85,7 +85,7 @@ impl SessionReplay {
         &mut self,
         simulation: &mut Simulation,
         steps: usize,
-    ) -> Result<bool, Unreached> {
+    ) -> Result<bool, OpenError> {
         let mut left = steps;
         while left > 0 {
             if simulation.player.is_doing() {
@@ -102,7 +102,7 @@ impl SessionReplay {
         Ok(false)
     }
 
-    fn do_line(&mut self, line: &str, simulation: &mut Simulation) -> Result<(), Unreached> {
+    fn do_line(&mut self, line: &str, simulation: &mut Simulation) -> Result<(), OpenError> {
         match SessionLine::read(line) {
             SessionLine::Joined => self.is_joined = true,
             SessionLine::TakesOver => self.takes_over = true,
@@ -113,8 +113,8 @@ impl SessionReplay {
             SessionLine::Retold(end) => self.retold = Some(end),
             SessionLine::Here(here) => self.here = Some(here),
             SessionLine::BackTo(step) => {
-                let moment = self.numbers.moment(step).ok_or(Unreached::Otherwise)?;
-                simulation.go_to(moment).map_err(Unreached::Lost)?;
+                let moment = self.numbers.moment(step).ok_or(OpenError::Otherwise)?;
+                simulation.go_to(moment).map_err(OpenError::Lost)?;
                 self.numbers.jump(moment);
             }
             SessionLine::Statement(line) => self.do_statements(line, simulation)?,
@@ -128,7 +128,7 @@ impl SessionReplay {
         Ok(())
     }
 
-    fn do_statements(&mut self, line: &str, simulation: &mut Simulation) -> Result<(), Unreached> {
+    fn do_statements(&mut self, line: &str, simulation: &mut Simulation) -> Result<(), OpenError> {
         let joined = std::mem::take(&mut self.is_joined);
         let takes_over = std::mem::take(&mut self.takes_over);
         let statements = read(line, simulation)?;
@@ -139,13 +139,17 @@ impl SessionReplay {
                 simulation.mark(name);
                 continue;
             }
-            simulation.player.queue(Queued { joined, takes_over, ..Queued::new(statement) });
+            simulation.player.queue(QueuedStatement {
+                joined,
+                takes_over,
+                ..QueuedStatement::new(statement)
+            });
         }
         Ok(())
     }
 
     /// Goes to the moment at which the run was left.
-    fn end(&mut self, simulation: &mut Simulation) -> Result<(), Unreached> {
+    fn end(&mut self, simulation: &mut Simulation) -> Result<(), OpenError> {
         // Only now, because every frame until now has overwritten the focus.
         simulation.saved_focus = self.focus.take().unwrap_or_default();
         let Some(here) = self.here.take() else {
@@ -155,12 +159,12 @@ impl SessionReplay {
         let lost = simulation.reports.feed.lost();
         let older = lost.len().saturating_sub(here.lost);
         let lost: VecDeque<_> = lost.skip(older).cloned().collect();
-        let on = self.numbers.moment(here.on).ok_or(Unreached::Otherwise)?;
-        let at = self.numbers.moment(here.at).ok_or(Unreached::Otherwise)?;
+        let on = self.numbers.moment(here.on).ok_or(OpenError::Otherwise)?;
+        let at = self.numbers.moment(here.at).ok_or(OpenError::Otherwise)?;
         if here.is_start() {
             simulation.start_over();
         } else if here.on > 0 && simulation.history.here() != (Moment { branch: on.branch, ..at }) {
-            simulation.go_to(Moment { branch: on.branch, ..at }).map_err(Unreached::Lost)?;
+            simulation.go_to(Moment { branch: on.branch, ..at }).map_err(OpenError::Lost)?;
         }
         simulation.reports.feed.put_lost(lost);
         let ends = self.started_over_at.iter().filter_map(|end| self.numbers.moment(*end));
@@ -168,14 +172,14 @@ impl SessionReplay {
         simulation.story.put_position(here.position);
         simulation.restore_left_story();
         if let Some(end) = self.retold.and_then(|end| self.numbers.moment(end)) {
-            simulation.prepare_narration(end).map_err(Unreached::Lost)?;
+            simulation.prepare_narration(end).map_err(OpenError::Lost)?;
         }
         let is_same = here.hash == 0 || simulation.view().trace_hash().0 == here.hash;
-        if is_same { Ok(()) } else { Err(Unreached::Otherwise) }
+        if is_same { Ok(()) } else { Err(OpenError::Otherwise) }
     }
 }
 
-pub(super) fn read(line: &str, simulation: &Simulation) -> Result<Vec<Statement>, Unreached> {
+pub(super) fn read(line: &str, simulation: &Simulation) -> Result<Vec<Statement>, OpenError> {
     if line == END_OF_TICK {
         return Ok(vec![Instruction::act(Action::Tick(0)).into()]);
     }
@@ -185,5 +189,5 @@ pub(super) fn read(line: &str, simulation: &Simulation) -> Result<Vec<Statement>
         .or_else(|mistake| {
             parse_line(line, simulation.setup(), simulation.names()).map_err(|_| mistake)
         })
-        .map_err(|mistake| Unreached::Failed { place: mistake.place, why: mistake.to_string() })
+        .map_err(|mistake| OpenError::Failed { place: mistake.place, why: mistake.to_string() })
 }

@@ -7,7 +7,7 @@ use super::folding::folded;
 use super::journal::whole_text;
 use super::repeating;
 use super::session_line::FIRST;
-use crate::cluster::{Action, Happenings, NodeView};
+use crate::cluster::{Action, EventBuffer, NodeView};
 use crate::history::TravelError;
 use crate::ids::Tick;
 use crate::play::field::Field;
@@ -22,6 +22,9 @@ use crate::session::finding::SearchResult;
 use crate::session::simulation::Simulation;
 use crate::text::visible;
 use thiserror::Error;
+
+#[doc(hidden)]
+pub use crate::session::old_names::saved_saving::*;
 
 /// The first bytes of a saved run, and of one that a search or a test found.
 pub(in crate::session) const SAVED: &str = "# Saved by granary-tui: what was done";
@@ -116,7 +119,7 @@ pub fn crash_report(simulation: &Simulation) -> CrashReport {
 
 /// Why a run cannot be saved as a play.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Error)]
-pub enum Unsaved {
+pub enum SaveError {
     /// The path to this moment cannot be replayed, which is a bug of ours.
     #[error(transparent)]
     Travel(#[from] TravelError),
@@ -129,15 +132,15 @@ pub enum Unsaved {
 }
 
 /// A text that [`open_at_end`] opens at this moment: a play with expectations, or a session if no play can hold the run.
-pub fn saved_text(simulation: &Simulation, title: &str) -> Result<String, Unsaved> {
+pub fn saved_text(simulation: &Simulation, title: &str) -> Result<String, SaveError> {
     match play_text(simulation, title) {
-        Err(Unsaved::TooManyStatements(_) | Unsaved::TooLong(_)) => Ok(whole_text(simulation)),
+        Err(SaveError::TooManyStatements(_) | SaveError::TooLong(_)) => Ok(whole_text(simulation)),
         text => text,
     }
 }
 
 /// The whole run so far as a play with this title, ending in expectations of the current state.
-pub fn play_text(simulation: &Simulation, title: &str) -> Result<String, Unsaved> {
+pub fn play_text(simulation: &Simulation, title: &str) -> Result<String, SaveError> {
     let open = simulation.play().map(|(open, _)| open);
     let origin = open.map_or_else(
         || "a cluster of its own".to_owned(),
@@ -154,7 +157,7 @@ pub fn play_text(simulation: &Simulation, title: &str) -> Result<String, Unsaved
     let (expected, to_come) = (expectations(simulation), alarms_to_come(simulation));
     let count = statements.len() + expected.len() + to_come.len() + 1;
     if count > STATEMENTS_MAX {
-        return Err(Unsaved::TooManyStatements(count));
+        return Err(SaveError::TooManyStatements(count));
     }
     text += &repeating::lines(&statements);
     text += "\n# What is so now.\n";
@@ -162,7 +165,7 @@ pub fn play_text(simulation: &Simulation, title: &str) -> Result<String, Unsaved
 }
 
 /// The path to a condition as a play, from the very start, with expectations of the alarms on it.
-pub fn found_text(simulation: &Simulation, sought: &SearchResult) -> Result<String, Unsaved> {
+pub fn found_text(simulation: &Simulation, sought: &SearchResult) -> Result<String, SaveError> {
     let way = match sought.way.len() {
         0 => "it already held".to_owned(),
         1 => "the last action is a shortest path there".to_owned(),
@@ -178,7 +181,7 @@ pub fn found_text(simulation: &Simulation, sought: &SearchResult) -> Result<Stri
 }
 
 /// Appends the expectations for now, and those for the end of the current tick.
-fn ended(mut text: String, expected: &[String], to_come: &[String]) -> Result<String, Unsaved> {
+fn ended(mut text: String, expected: &[String], to_come: &[String]) -> Result<String, SaveError> {
     expect(&mut text, expected);
     if !to_come.is_empty() {
         text += END_OF_TICK;
@@ -186,7 +189,7 @@ fn ended(mut text: String, expected: &[String], to_come: &[String]) -> Result<St
         expect(&mut text, to_come);
     }
     if text.len() > TEXT_BYTES_MAX {
-        return Err(Unsaved::TooLong(text.len()));
+        return Err(SaveError::TooLong(text.len()));
     }
     Ok(text)
 }
@@ -200,7 +203,7 @@ fn expect(text: &mut String, conditions: &[String]) {
 }
 
 /// The current path as statements, with its notes if `with_notes`.
-fn statements(simulation: &Simulation, with_notes: bool) -> Result<Vec<String>, Unsaved> {
+fn statements(simulation: &Simulation, with_notes: bool) -> Result<Vec<String>, SaveError> {
     statements_since(simulation, 0, with_notes)
 }
 
@@ -209,9 +212,9 @@ pub(in crate::session) fn statements_since(
     simulation: &Simulation,
     steps: u64,
     with_notes: bool,
-) -> Result<Vec<String>, Unsaved> {
+) -> Result<Vec<String>, SaveError> {
     if simulation.history().begins_late() {
-        return Err(Unsaved::WithoutStart);
+        return Err(SaveError::WithoutStart);
     }
     // If the messages that the last action lost are on the screen, that action must not be folded.
     let is_looked_at = simulation.feed().lost().len() > 0;
@@ -304,7 +307,7 @@ fn alarms(run: &Run) -> Vec<String> {
 fn alarms_to_come(simulation: &Simulation) -> Vec<String> {
     let mut ended = simulation.history().present().clone();
     // A run that cannot continue raises no more alarms.
-    let _ = ended.finish_tick(&mut Happenings::default());
+    let _ = ended.finish_tick(&mut EventBuffer::default());
     let rung = alarms(simulation.history().present()).len();
     alarms(&ended).split_off(rung)
 }

@@ -5,7 +5,7 @@
 
 use super::narration::{NextText, Page, Texts};
 use crate::check::Violation;
-use crate::cluster::event::{Cause, EventId, Fact, Stamped};
+use crate::cluster::event::{Cause, ClusterEvent, EventId, Fact};
 use crate::history::{Moment, Remark, TravelError};
 use crate::ids::{NodeId, Term, Tick};
 use crate::node::Event;
@@ -59,7 +59,7 @@ enum StopSubject {
 }
 
 /// The subject of an event; `None` if the event is not worth a page.
-fn about(event: &Stamped) -> Option<StopSubject> {
+fn about(event: &ClusterEvent) -> Option<StopSubject> {
     Some(match event.fact {
         Fact::Node(Event::VoteGranted { to, term, .. }) if Some(to) != event.node => {
             StopSubject::Votes(to, term)
@@ -81,7 +81,7 @@ fn about(event: &Stamped) -> Option<StopSubject> {
 }
 
 /// The events that get a page, in order.
-fn stops<'a>(events: impl Iterator<Item = &'a Stamped>, broken: &[Violation]) -> Vec<EventId> {
+fn stops<'a>(events: impl Iterator<Item = &'a ClusterEvent>, broken: &[Violation]) -> Vec<EventId> {
     let (mut stops, mut last, mut writes) = (Vec::new(), None, 0);
     for event in events {
         let breaks = broken.iter().any(|violation| violation.event == event.id);
@@ -176,7 +176,7 @@ impl Simulation {
     }
 
     /// Whether an event belongs to the saved run, and not to what the person did afterwards.
-    pub(in crate::session) fn is_of_saved(&self, event: &Stamped) -> bool {
+    pub(in crate::session) fn is_of_saved(&self, event: &ClusterEvent) -> bool {
         self.story.retold.as_ref().is_some_and(|retold| {
             let mut saved = self.reports.feed.through(self.history.tree(), retold.end.branch);
             event.id <= retold.last && (self.is_in(retold) || saved.any(|known| known == event))

@@ -3,9 +3,9 @@
 //!
 //! Nothing is guessed: on a copy from just before the election, each other server is made to campaign first.
 
-use crate::cluster::action::{NodeAction, Nodes};
-use crate::cluster::event::{Fact, Stamped};
-use crate::cluster::{Action, Happenings, NodeView};
+use crate::cluster::action::{NodeAction, NodeSelector};
+use crate::cluster::event::{ClusterEvent, Fact};
+use crate::cluster::{Action, EventBuffer, NodeView};
 use crate::explain::reach::Reach;
 use crate::history::Moment;
 use crate::ids::{Index, NodeId, Term};
@@ -42,8 +42,8 @@ impl Victory {
 
 impl Simulation {
     /// Analyses the election, if these events end one after the story was left.
-    pub(in crate::session) fn note_chance(&mut self, events: &[Stamped]) {
-        let is_won = |event: &&Stamped| matches!(event.fact, Fact::Node(Event::Leader { .. }));
+    pub(in crate::session) fn note_chance(&mut self, events: &[ClusterEvent]) {
+        let is_won = |event: &&ClusterEvent| matches!(event.fact, Fact::Node(Event::Leader { .. }));
         let Some(won) = events.iter().rfind(is_won) else { return };
         if self.story.left.is_some() && self.went_on_otherwise() {
             let chance = Chance { at: self.history.here(), what: self.decided_by_chance(won) };
@@ -59,7 +59,7 @@ impl Simulation {
         what.clone().filter(|_| self.history.has_passed(*at))
     }
 
-    fn decided_by_chance(&self, won: &Stamped) -> Option<String> {
+    fn decided_by_chance(&self, won: &ClusterEvent) -> Option<String> {
         let (winner, Fact::Node(Event::Leader { term: led, .. })) = (won.node?, &won.fact) else {
             return None;
         };
@@ -129,9 +129,9 @@ impl Simulation {
 
 /// The result if this server campaigns now, before all others; `None` if it does not win.
 fn if_first(before: &Run, node: NodeId) -> Option<Victory> {
-    let (mut copy, mut happened) = (before.clone(), Happenings::default());
+    let (mut copy, mut happened) = (before.clone(), EventBuffer::default());
     copy.stop();
-    let elect = Action::Node(Nodes::These(vec![node]), NodeAction::Elect);
+    let elect = Action::Node(NodeSelector::These(vec![node]), NodeAction::Elect);
     for action in [elect, Action::Settle] {
         copy.carry_out(&Instruction::act(action), &mut happened).ok()?;
         happened.clear();

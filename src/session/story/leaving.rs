@@ -6,12 +6,12 @@
 use super::chance::Chance;
 use crate::cluster::action::NetworkAction;
 use crate::cluster::event::Setting;
-use crate::cluster::{Action, Happenings};
+use crate::cluster::{Action, EventBuffer};
 use crate::follow;
 use crate::history::Moment;
 use crate::play::Run;
 use crate::play::statement::Instruction;
-use crate::session::player::Queued;
+use crate::session::player::QueuedStatement;
 use crate::session::simulation::Simulation;
 
 /// The shortest election timeout, in ticks, for servers of a play that has no election timers.
@@ -46,7 +46,7 @@ impl Simulation {
             if is_replay { self.takeover_actions() } else { self.actions_to_wake_servers() }
         {
             // These actions cannot fail.
-            let _ = copy.carry_out(&Instruction::act(action), &mut Happenings::default());
+            let _ = copy.carry_out(&Instruction::act(action), &mut EventBuffer::default());
         }
         copy
     }
@@ -80,7 +80,11 @@ impl Simulation {
         });
         for (place, action) in wakes.iter().enumerate() {
             let joined = place > 0;
-            self.player.queue(Queued { joined, takes_over: true, ..Queued::act(action.clone()) });
+            self.player.queue(QueuedStatement {
+                joined,
+                takes_over: true,
+                ..QueuedStatement::act(action.clone())
+            });
         }
         self.work_off();
         !wakes.is_empty()

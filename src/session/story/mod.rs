@@ -22,6 +22,9 @@ use auto_narration::AutoNarration;
 use leaving::LeftStory;
 use std::sync::Arc;
 
+#[doc(hidden)]
+pub use crate::session::old_names::story::*;
+
 #[derive(Clone, Debug)]
 pub(super) struct Story {
     play: Option<Arc<OpenPlay>>,

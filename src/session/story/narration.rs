@@ -3,12 +3,12 @@
 //!
 //! [`Story`](super::Story) holds the position. The window decides how fast the steps between two texts are shown.
 
-use crate::cluster::{Happenings, Progress, Stamped};
+use crate::cluster::{ClusterEvent, EventBuffer, PlanStatus};
 use crate::history::{Moment, Remark, TravelError};
 use crate::node::Rules;
 use crate::play::script::{Failure, Script};
 use crate::play::statement::{Instruction, Statement};
-use crate::session::player::Playback;
+use crate::session::player::PlaybackLimit;
 use crate::session::simulation::Simulation;
 
 /// The most steps that are counted ahead to the next text.
@@ -126,7 +126,7 @@ impl Simulation {
     }
 
     /// The newest matching event since the play last started running.
-    pub fn newest_on_way(&self, is_meant: impl Fn(&Stamped) -> bool) -> Option<&Stamped> {
+    pub fn newest_on_way(&self, is_meant: impl Fn(&ClusterEvent) -> bool) -> Option<&ClusterEvent> {
         let newest_first = self.feed().newest_first();
         let mut on_way = newest_first.take_while(|event| event.id > self.story.way_from);
         on_way.find(|event| is_meant(event))
@@ -179,7 +179,7 @@ impl Simulation {
 
     /// Whether it is running to its next text, with every step shown.
     pub fn shows_way(&self) -> bool {
-        self.player.playback == Some(Playback::Text)
+        self.player.playback == Some(PlaybackLimit::Text)
     }
 
     /// Runs the open play to its next text. If the person has left the play, returns to it first.
@@ -213,7 +213,7 @@ impl Simulation {
         if self.next_of_play().is_none() {
             return Ok(NextText::End);
         }
-        self.play_on(Playback::Text);
+        self.play_on(PlaybackLimit::Text);
         Ok(NextText::On)
     }
 
@@ -254,11 +254,11 @@ impl Simulation {
 
     /// Runs until the statement at this place is done, skipping the texts on the way.
     pub fn go_on_after(&mut self, place: usize) {
-        self.play_on(Playback::Statements(place + 1));
+        self.play_on(PlaybackLimit::Statements(place + 1));
         self.work_off();
     }
 
-    fn play_on(&mut self, playback: Playback) {
+    fn play_on(&mut self, playback: PlaybackLimit) {
         (self.player.playback, self.story.way_from) = (Some(playback), self.view().last_event());
     }
 
@@ -278,7 +278,7 @@ impl Simulation {
         let furthest = self.story.furthest();
         self.go_to_position(furthest.min(place + 1))?;
         if place + 1 > furthest {
-            self.play_on(Playback::Statements(place + 1));
+            self.play_on(PlaybackLimit::Statements(place + 1));
         }
         Ok(true)
     }
@@ -311,7 +311,7 @@ impl Simulation {
         self.story.advance(position, &self.history);
         self.reports.drop_note();
         self.history.remark(Remark::Played(position));
-        let done = Playback::Statements(self.story.position());
+        let done = PlaybackLimit::Statements(self.story.position());
         self.player.playback.take_if(|playback| *playback == done);
     }
 
@@ -357,12 +357,12 @@ impl Simulation {
     /// How many steps lead to the play's next text, counted on a copy.
     pub fn steps_to_text(&self) -> u64 {
         let mut copy = self.history().present().clone();
-        let mut happened = Happenings::default();
+        let mut happened = EventBuffer::default();
         let (mut script, mut steps) = (Script::default(), 0);
         for statement in self.statements().iter().skip(self.story.position()) {
             script.begin(statement, &copy);
             while steps < STEPS_AHEAD_MAX
-                && matches!(script.advance(&mut copy, &mut happened), Ok(Progress::More))
+                && matches!(script.advance(&mut copy, &mut happened), Ok(PlanStatus::More))
             {
                 happened.clear();
                 steps += 1;

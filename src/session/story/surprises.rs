@@ -3,7 +3,7 @@
 
 use crate::cluster::action::Request;
 use crate::cluster::event::{Fact, Outcome};
-use crate::cluster::{NodeView, Stamped};
+use crate::cluster::{ClusterEvent, NodeView};
 use crate::explain::facts::Facts;
 use crate::ids::{Index, NodeSet};
 use crate::log::{LogPosition, Payload};
@@ -158,7 +158,7 @@ impl Simulation {
         let (log, term) = (leader.log(), leader.hard_state().term);
         let first = log.first_of_run(log.last_index());
         log.entry(first).filter(|entry| entry.term == term && entry.payload == Payload::Noop)?;
-        let commit = |event: &Stamped| match event.fact {
+        let commit = |event: &ClusterEvent| match event.fact {
             Fact::Node(Event::Commit { from, to, .. }) => Some((from, to)),
             _ => None,
         };

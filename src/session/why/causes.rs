@@ -3,7 +3,7 @@
 //! The feed keeps only notable events, so each question replays the stretch of the trace around its event. That takes a
 //! few milliseconds and keeps nothing. [`crate::explain::causes`] decides which event led to which.
 
-use crate::cluster::event::{EventId, Stamped};
+use crate::cluster::event::{ClusterEvent, EventId};
 use crate::explain::causes::{Origin, may_lead_to, origin};
 use crate::history::Moment;
 use crate::play::Run;
@@ -20,7 +20,7 @@ pub const CHAIN_MAX: usize = 32;
 
 impl Simulation {
     /// An event of the current path, routine or not; `None` if it has not happened yet.
-    pub fn event(&self, id: EventId) -> Option<Stamped> {
+    pub fn event(&self, id: EventId) -> Option<ClusterEvent> {
         self.history().events_through(id).ok()?.pop()
     }
 
@@ -33,7 +33,7 @@ impl Simulation {
     }
 
     /// The event that caused this one; `None` if there is none, or it lies too far back.
-    pub fn cause_of(&self, id: EventId) -> Option<Stamped> {
+    pub fn cause_of(&self, id: EventId) -> Option<ClusterEvent> {
         let mut before = self.history().events_through(id).ok()?;
         let event = before.pop()?;
         let mut behind = id;
@@ -52,14 +52,14 @@ impl Simulation {
     }
 
     /// The direct effects of an event so far, in order.
-    pub fn effects_of(&self, id: EventId) -> Vec<Stamped> {
+    pub fn effects_of(&self, id: EventId) -> Vec<ClusterEvent> {
         let Ok(trace) = self.history().events_from(id, EFFECT_EVENTS_MAX) else {
             return Vec::new();
         };
         let Some((event, behind)) = trace.split_first() else {
             return Vec::new();
         };
-        let came_of_it = |(place, later): (usize, &Stamped)| {
+        let came_of_it = |(place, later): (usize, &ClusterEvent)| {
             let is_its =
                 may_lead_to(event, later) && origin(later, &trace[..=place]) == Origin::At(0);
             is_its.then(|| later.clone())
@@ -68,7 +68,7 @@ impl Simulation {
     }
 
     /// The newest matching event of the current path, routine or not.
-    pub fn newest_event(&self, wanted: &dyn Fn(&Stamped) -> bool) -> Option<Stamped> {
+    pub fn newest_event(&self, wanted: &dyn Fn(&ClusterEvent) -> bool) -> Option<ClusterEvent> {
         let mut last = self.view().last_event();
         for _ in 0..CAUSE_STRETCHES_MAX {
             let mut stretch = self.history().events_through(last).ok()?;
@@ -81,8 +81,8 @@ impl Simulation {
     }
 
     /// An event's cause, the cause of that, and so on.
-    pub fn causes_of(&self, id: EventId) -> Vec<Stamped> {
-        let mut chain: Vec<Stamped> = Vec::new();
+    pub fn causes_of(&self, id: EventId) -> Vec<ClusterEvent> {
+        let mut chain: Vec<ClusterEvent> = Vec::new();
         let mut at = id;
         while let Some(cause) = self.cause_of(at).filter(|_| chain.len() < CHAIN_MAX) {
             at = cause.id;

@@ -4,7 +4,7 @@
 
 use crate::cluster::NodeView;
 use crate::cluster::action::Request;
-use crate::cluster::event::{self, Cause, Fact, Outcome, RequestId, Stamped};
+use crate::cluster::event::{self, Cause, ClusterEvent, Fact, Outcome, RequestId};
 use crate::command::Command;
 use crate::explain::explain;
 use crate::explain::facts::Facts;
@@ -42,7 +42,7 @@ impl Simulation {
     /// Why a server last deleted entries, what they were, and what their clients had been told; `None` if the feed has no
     /// such deletion.
     pub fn why_deleted(&self, node: NodeId) -> Option<Deletion> {
-        let deletes = |event: &&Stamped| {
+        let deletes = |event: &&ClusterEvent| {
             event.node == Some(node) && matches!(event.fact, Fact::Node(Event::Truncated { .. }))
         };
         let event = self.feed().newest_first().find(deletes)?;
@@ -64,7 +64,7 @@ impl Simulation {
             answer.reasons.push(Reason::plain(format!("{was}: {}", asked.join(", "))));
         }
         answer.reasons.extend(self.promises_of(event).map(Reason::plain));
-        let is_later = |other: &&Stamped| {
+        let is_later = |other: &&ClusterEvent| {
             other.node == Some(node)
                 && matches!(
                     other.fact,
@@ -116,7 +116,7 @@ impl Simulation {
 
     /// A request in words: `set x=5 (r2)`.
     fn asked(&self, request: RequestId) -> Option<String> {
-        let is_it = |event: &&Stamped| matches!(event.fact, Fact::Asked { request: asked, .. } if asked == request);
+        let is_it = |event: &&ClusterEvent| matches!(event.fact, Fact::Asked { request: asked, .. } if asked == request);
         match &self.feed().newest_first().find(is_it)?.fact {
             Fact::Asked { what, .. } => Some(format!("{} ({request})", event::asked_to(what))),
             _ => None,
@@ -125,7 +125,7 @@ impl Simulation {
 
     /// What clients had been told of the entries that an event deleted, in a sentence without its full stop; `None`
     /// where it deleted none.
-    pub fn promises_of(&self, event: &Stamped) -> Option<String> {
+    pub fn promises_of(&self, event: &ClusterEvent) -> Option<String> {
         let Fact::Node(Event::Truncated { from, last, .. }) = event.fact else { return None };
         // Server processes do not record their replies.
         if self.following.is_some() {
@@ -159,7 +159,7 @@ impl Simulation {
 
     /// The same for the entry that a server deleted at an index, with the tick.
     pub(super) fn promise_of_former(&self, node: NodeId, index: Index) -> Option<String> {
-        let deletes = |event: &&Stamped| {
+        let deletes = |event: &&ClusterEvent| {
             event.node == Some(node)
                 && matches!(event.fact, Fact::Node(Event::Truncated { from, last, .. })
                     if (from..=last).contains(&index))
@@ -189,7 +189,7 @@ impl Simulation {
     }
 
     /// The writes among the entries that an event deleted. Losing a read breaks no promise.
-    fn deleted(&self, event: &Stamped, from: Index, last: Index) -> Option<Vec<LogPosition>> {
+    fn deleted(&self, event: &ClusterEvent, from: Index, last: Index) -> Option<Vec<LogPosition>> {
         let before = self.run_before(event.id)?;
         let log = before.view().node(event.node?)?.log();
         let entries = log.iter_from(from).take_while(|entry| entry.index <= last);
@@ -203,7 +203,7 @@ impl Simulation {
 
     /// The requests that may have created an entry of this server.
     fn requests_for(&self, entry: LogPosition, on: NodeId) -> Vec<RequestId> {
-        let asked = |is_meant: &dyn Fn(&Stamped) -> bool| -> Vec<_> {
+        let asked = |is_meant: &dyn Fn(&ClusterEvent) -> bool| -> Vec<_> {
             let all = self.feed().newest_first().filter(|event| is_meant(event));
             let requests = all.filter_map(|event| match (&event.fact, event.cause) {
                 (Fact::Node(Event::Appended { first, last, term, .. }), Cause::Request(id)) => {

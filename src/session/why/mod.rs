@@ -10,14 +10,14 @@ use super::feed::Feed;
 use super::simulation::Simulation;
 use crate::cluster::action::{MessageAction, MessageChoice, Pick};
 use crate::cluster::event::{Cause, Fact};
-use crate::cluster::{Action, Happenings, Progress, Stamped};
+use crate::cluster::{Action, ClusterEvent, EventBuffer, PlanStatus};
 use crate::explain::explain;
 use crate::explain::facts::{Committed, Facts};
-use crate::explain::why::{Answer, Past, Question, Reason, answer};
+use crate::explain::why::{Answer, EventHistory, Reason, WhyQuestion, answer};
 use crate::ids::Index;
 use crate::node::Event;
 use crate::node::event::{CommitCause, words};
-use crate::play::mistake::Mistake;
+use crate::play::parse_error::ParseError;
 use crate::play::print::statement_text;
 use crate::play::run::Run;
 use crate::play::script::{Failure, Script};
@@ -31,8 +31,8 @@ pub const WHAT_IF_STEPS_MAX: usize = 100_000;
 /// The most of its events that are reported.
 pub const WHAT_IF_EVENTS_MAX: usize = 8;
 
-impl Past for Feed {
-    fn last_of(&self, wanted: &dyn Fn(&Stamped) -> bool) -> Option<&Stamped> {
+impl EventHistory for Feed {
+    fn last_of(&self, wanted: &dyn Fn(&ClusterEvent) -> bool) -> Option<&ClusterEvent> {
         self.newest_first().find(|event| wanted(event))
     }
 }
@@ -44,19 +44,19 @@ impl Simulation {
     }
 
     /// Answers a question about the present.
-    pub fn why(&self, question: Question) -> Answer {
+    pub fn why(&self, question: WhyQuestion) -> Answer {
         self.why_by(question, self.facts())
     }
 
     /// The same from these facts, whose claims a test can observe.
     #[doc(hidden)]
-    pub fn why_by(&self, question: Question, facts: Facts<'_>) -> Answer {
+    pub fn why_by(&self, question: WhyQuestion, facts: Facts<'_>) -> Answer {
         // A question about an index may mean the entry that was deleted there.
         let former = match question {
-            Question::NotCommitted(index, Some(node)) => {
+            WhyQuestion::NotCommitted(index, Some(node)) => {
                 self.promise_of_former(node, index).or_else(|| self.fate_of_conflict(node, index))
             }
-            Question::NotAnswered(request) => self.fate_of(&facts, request),
+            WhyQuestion::NotAnswered(request) => self.fate_of(&facts, request),
             _ => None,
         };
         let told = answer(question, facts, self.feed());
@@ -64,10 +64,10 @@ impl Simulation {
     }
 
     /// The receiver's events if a message arrived now, found on a copy.
-    pub fn if_delivered(&self, number: MessageNumber) -> Vec<Stamped> {
+    pub fn if_delivered(&self, number: MessageNumber) -> Vec<ClusterEvent> {
         let message = MessageChoice::Number(number);
         let deliver = Action::Message(message, Pick::First, MessageAction::Deliver);
-        let (mut fork, mut happened) = (self.history().present().clone(), Happenings::default());
+        let (mut fork, mut happened) = (self.history().present().clone(), EventBuffer::default());
         fork.stop();
         // A message that cannot be delivered causes no events.
         let _ = fork.carry_out(&Instruction::act(deliver), &mut happened);
@@ -78,7 +78,7 @@ impl Simulation {
     }
 
     /// [`Self::what_if`] for each statement of a line.
-    pub fn what_if_read(&self, line: &str) -> Result<Vec<Answer>, Mistake> {
+    pub fn what_if_read(&self, line: &str) -> Result<Vec<Answer>, ParseError> {
         let statements = self.parse(line)?;
         Ok(statements.iter().map(|statement| self.what_if(statement)).collect())
     }
@@ -87,7 +87,7 @@ impl Simulation {
     pub fn what_if(&self, statement: &Statement) -> Answer {
         let text = statement_text(statement);
         let mut told = Answer { question: format!("what if: {text}?"), ..Answer::default() };
-        let (mut fork, mut happened) = (self.trial_copy(), Happenings::default());
+        let (mut fork, mut happened) = (self.trial_copy(), EventBuffer::default());
         let ticks = Instruction::act(Action::Tick(WHAT_IF_TICKS));
         for statement in [statement, &ticks.into()] {
             if let Err(why) = carry_out(&mut fork, statement, &mut happened) {
@@ -120,7 +120,7 @@ impl Simulation {
 }
 
 /// An event in words, without its section, which the reason has.
-fn plain(event: &Stamped) -> String {
+fn plain(event: &ClusterEvent) -> String {
     let explained = explain(event);
     format!("{}: {}", explained.sentence(), explained.because)
 }
@@ -129,12 +129,12 @@ fn plain(event: &Stamped) -> String {
 fn carry_out(
     fork: &mut Run,
     statement: &Statement,
-    happened: &mut Happenings,
+    happened: &mut EventBuffer,
 ) -> Result<(), Failure> {
     let mut script = Script::default();
     script.begin(statement, fork);
     for _ in 0..WHAT_IF_STEPS_MAX {
-        if script.advance(fork, happened)? == Progress::Done {
+        if script.advance(fork, happened)? == PlanStatus::Done {
             break;
         }
         happened.events.retain(is_change);
@@ -143,7 +143,7 @@ fn carry_out(
 }
 
 /// Whether an event of a possible future is worth reporting.
-fn is_change(event: &Stamped) -> bool {
+fn is_change(event: &ClusterEvent) -> bool {
     matches!(
         event.fact,
         Fact::Node(

@@ -11,9 +11,9 @@ use super::clients::ClientLedger;
 use super::committed_log::CommittedLog;
 use super::disks::DiskModel;
 use super::invariants::Invariant;
-use super::violation::{Outside, Violation, entries};
+use super::violation::{DiskLosses, Violation, entries};
 use super::watched::{KnownHashes, NodeModel, last_agreed};
-use crate::cluster::event::{CrashKind, Fact, Stamped};
+use crate::cluster::event::{ClusterEvent, CrashKind, Fact};
 use crate::cluster::{ClusterView, NodeView};
 use crate::ids::{Index, NodeId, NodeMap, NodeSet, Term};
 use crate::log::{HardState, LogPosition, RaftLog};
@@ -39,13 +39,13 @@ pub struct Checker {
     pub(super) unread_commit: Option<(LogPosition, Term)>,
     violations: Arc<Vec<Violation>>,
     rules: Rules,
-    outside: Outside,
+    outside: DiskLosses,
 }
 
 /// An event, and the cluster after its step.
 #[derive(Clone, Copy)]
 pub(super) struct EventContext<'a> {
-    pub(super) event: &'a Stamped,
+    pub(super) event: &'a ClusterEvent,
     pub(super) view: ClusterView<'a>,
     /// The event's node; the placeholder `s0` for an event about the whole cluster.
     pub(super) node: NodeId,
@@ -71,21 +71,21 @@ impl Checker {
             unread_commit: None,
             violations: Arc::default(),
             rules: view.rules(),
-            outside: Outside::default(),
+            outside: DiskLosses::default(),
         };
         checker.presume_committed(view);
         checker
     }
 
     /// Checks the events of one step, given the cluster after it. Pass every event once, in order.
-    pub fn observe(&mut self, events: &[Stamped], view: ClusterView<'_>) {
+    pub fn observe(&mut self, events: &[ClusterEvent], view: ClusterView<'_>) {
         for event in events {
             self.observe_one(event, view);
         }
     }
 
     #[inline(always)]
-    pub(crate) fn observe_one(&mut self, event: &Stamped, view: ClusterView<'_>) {
+    pub(crate) fn observe_one(&mut self, event: &ClusterEvent, view: ClusterView<'_>) {
         match event.node {
             Some(node) => self.observe_node(EventContext { event, view, node }),
             None => self.observe_cluster(EventContext { event, view, node: NodeId(0) }),
@@ -171,7 +171,7 @@ impl Checker {
     }
 
     /// The disk faults so far that lie outside Raft's fault model.
-    pub fn outside(&self) -> Outside {
+    pub fn outside(&self) -> DiskLosses {
         self.outside
     }
 

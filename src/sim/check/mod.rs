@@ -27,4 +27,7 @@ mod watched;
 
 pub use checker::Checker;
 pub use invariants::{INVARIANTS, Invariant, InvariantRow};
-pub use violation::{Outside, Violation};
+pub use violation::{DiskLosses, Violation};
+
+#[doc(hidden)]
+pub use crate::sim::old_names::check::*;

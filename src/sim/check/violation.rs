@@ -22,12 +22,12 @@ pub struct Violation {
     /// The rules, with every one off that was ever off in the run so far.
     pub rules: Rules,
     /// The disk faults so far that lie outside Raft's fault model.
-    pub outside: Outside,
+    pub outside: DiskLosses,
 }
 
 /// Disk faults that lie outside Raft's fault model.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
-pub struct Outside {
+pub struct DiskLosses {
     /// Disks that were lost.
     pub wiped: NodeSet,
     /// Disks on which synced data was corrupted.

@@ -9,6 +9,9 @@ use crate::node::{Behaviour, MemberChange, RuleName};
 use crate::transport::{MessageKind, MessageNumber};
 use std::sync::Arc;
 
+#[doc(hidden)]
+pub use crate::sim::old_names::cluster_action::*;
+
 /// An operation on a cluster.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 pub enum Action {
@@ -20,14 +23,14 @@ pub enum Action {
     /// Flush, then do two rounds of a heartbeat from every leader and another flush.
     Settle,
     /// Act on each of these nodes, in node order.
-    Node(Nodes, NodeAction),
+    Node(NodeSelector, NodeAction),
     /// Act on messages in flight.
     Message(MessageChoice, Pick, MessageAction),
     Network(NetworkAction),
     /// Cut each of these nodes off from all others.
-    Isolate(Nodes),
+    Isolate(NodeSelector),
     /// A client's request.
-    Submit(Asked, Request),
+    Submit(RequestTarget, Request),
     /// Have a client submit every N ticks; `None` stops it.
     Load(Option<u64>),
     Set(Setting),
@@ -97,13 +100,13 @@ pub enum MessageAction {
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 pub enum NetworkAction {
     /// Keep current and future matching messages in flight.
-    Hold(Traffic),
+    Hold(MessageFilter),
     /// End this hold; `None` ends all holds.
-    Release(Option<Traffic>),
+    Release(Option<MessageFilter>),
     /// Drop matching messages that are sent from now on.
-    Lose(Traffic),
+    Lose(MessageFilter),
     /// Undo this `Lose`; `None` undoes all of them.
-    Keep(Option<Traffic>),
+    Keep(Option<MessageFilter>),
     Cut(Cut),
     /// Reset all links: cut between groups, connected within each. Unlisted nodes form one more group.
     Partition(Vec<Vec<NodeId>>),
@@ -114,7 +117,7 @@ pub enum NetworkAction {
 
 /// A node selector, resolved when the action runs; always in node order.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
-pub enum Nodes {
+pub enum NodeSelector {
     These(Vec<NodeId>),
     All,
     /// Every node that is up.
@@ -125,7 +128,7 @@ pub enum Nodes {
 
 /// The node that a request is sent to.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
-pub enum Asked {
+pub enum RequestTarget {
     Node(NodeId),
     /// The live leader with the highest term.
     Leader,
@@ -236,7 +239,7 @@ pub struct Link {
 
 /// Messages of one kind (`None`: any kind) on a link.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
-pub struct Traffic {
+pub struct MessageFilter {
     pub link: Link,
     pub kind: Option<MessageKind>,
 }
@@ -245,7 +248,7 @@ pub struct Traffic {
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub enum MessageChoice {
     /// By link and kind.
-    On(Traffic),
+    On(MessageFilter),
     Number(MessageNumber),
 }
 

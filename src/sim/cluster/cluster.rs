@@ -2,10 +2,10 @@
 //!
 //! Cloning forks the cluster, at a cost that does not depend on the length of the logs. It changes only through
 //! [`Cluster::perform`] (in `super::perform`), one [`super::Step`] at a time; [`super::plan`] breaks actions into steps.
-//! All events go to the caller's [`Happenings`].
+//! All events go to the caller's [`EventBuffer`].
 
-use super::action::{Asked, Request};
-use super::event::{Cause, Fact, Loss, MessageSummary, Outcome, Refusal, RequestId, Stamped};
+use super::action::{Request, RequestTarget};
+use super::event::{Cause, ClusterEvent, Fact, Loss, MessageSummary, Outcome, Refusal, RequestId};
 use super::member::{MemberEnv, Process, SharedMember, SimMember};
 use super::network::Network;
 use super::settings::{Preset, Setup};
@@ -21,6 +21,9 @@ use crate::storage::{MemDisk, Storage};
 use crate::transport::{InFlight, memory::Place};
 use std::mem::needs_drop;
 use std::sync::Arc;
+
+#[doc(hidden)]
+pub use crate::sim::old_names::cluster_cluster::*;
 
 #[derive(Clone, Debug)]
 pub struct Cluster {
@@ -45,18 +48,18 @@ pub struct Cluster {
 /// An event buffer: events in the order they occurred, plus reusable scratch space. The caller empties it with
 /// [`Self::clear`].
 #[derive(Clone, Debug, Default)]
-pub struct Happenings {
-    pub events: Vec<Stamped>,
+pub struct EventBuffer {
+    pub events: Vec<ClusterEvent>,
     /// Empty between two inputs to a node.
     effects: Effects,
 }
 
-impl Happenings {
+impl EventBuffer {
     /// Empties `events` faster than `Vec::clear`, which calls the drop glue for each event: 1% of an idle tick.
     #[inline]
     pub fn clear(&mut self) {
         const { assert!(!needs_drop::<(Event, MessageSummary, HardState)>(), "these would leak") };
-        for Stamped { fact, .. } in &mut self.events {
+        for ClusterEvent { fact, .. } in &mut self.events {
             // The frequent events own no memory. Any other is freed by overwriting it with one that owns none.
             if !matches!(
                 fact,
@@ -133,7 +136,7 @@ impl Cluster {
     }
 
     /// Starts a new, empty server, connected to all servers that are not isolated.
-    fn start_server(&mut self, node: NodeId, happenings: &mut Happenings) {
+    fn start_server(&mut self, node: NodeId, happenings: &mut EventBuffer) {
         let member = new_member(node, &self.setup, self.rules, Config::default());
         self.members.insert(node, SharedMember::new(member));
         self.network.join(node);
@@ -152,7 +155,12 @@ impl Cluster {
         leading.max().map(|(_, id)| id.0)
     }
 
-    pub(super) fn submit(&mut self, asked: Asked, request: &Request, happenings: &mut Happenings) {
+    pub(super) fn submit(
+        &mut self,
+        asked: RequestTarget,
+        request: &Request,
+        happenings: &mut EventBuffer,
+    ) {
         if let Request::Members(MemberChange { node, .. }) = request {
             self.changes_members = true;
             if !self.members.nodes().contains(*node) {
@@ -162,8 +170,8 @@ impl Cluster {
         let first = RequestId(self.last_request.0 + 1);
         self.last_request.0 += request.count();
         let node = match asked {
-            Asked::Node(node) => Some(node),
-            Asked::Leader => self.leader(),
+            RequestTarget::Node(node) => Some(node),
+            RequestTarget::Leader => self.leader(),
         };
         if let (Request::Members(change), Some(node)) = (request, node) {
             return self.change_members(node, first, *change, happenings);
@@ -194,9 +202,9 @@ impl Cluster {
     /// receives it, the server carries out the effects, and the network takes the reply. The path branches in
     /// `Server::carry_out` if something must be saved, and in `SimTransport::send` if a fault may affect the reply.
     // The `inline` marks on this path and on that of a tick save a fifth of the instructions of an idle cluster.
-    pub(super) fn deliver(&mut self, place: Place, happenings: &mut Happenings) {
+    pub(super) fn deliver(&mut self, place: Place, happenings: &mut EventBuffer) {
         self.work += 1;
-        let Happenings { events, effects } = happenings;
+        let EventBuffer { events, effects } = happenings;
         let InFlight { number, envelope, .. } = self.network.flights.at(place);
         let Some(member) = self.members.get_mut(envelope.to).map(SharedMember::change) else {
             return self.network.flights.remove(place);
@@ -219,7 +227,7 @@ impl Cluster {
     pub(super) fn with_context<T>(
         &mut self,
         cause: Cause,
-        happenings: &mut Happenings,
+        happenings: &mut EventBuffer,
         act: impl FnOnce(&mut StepContext<'_>) -> T,
     ) -> T {
         let (out, trace) = (&mut happenings.events, &mut self.trace);

@@ -7,7 +7,7 @@ use super::action::{Damage, Tear};
 use super::event::{ArmedCrash, Cause, CrashKind, Fact, Outcome, Refusal};
 use super::member::{MemberEnv, Process, Running, SimMember};
 use crate::ids::Index;
-use crate::node::{Correction, Effects, Identity, NodeSettings, RaftNode, RuleName, Rules};
+use crate::node::{Correction, Effects, NodeConfig, NodeSettings, RaftNode, RuleName, Rules};
 use crate::rng::{Purpose, SeededRng};
 use crate::server::Server;
 use crate::storage::{Recovered, RotKind, Storage, StorageError};
@@ -151,7 +151,7 @@ impl SimMember {
         let (id, config, forced_timeout) = (self.id, self.initial_config, self.forced_timeout);
         let rules = rules.with_behaviour(self.behaviour);
         let settings = self.with_own_flow(settings);
-        let identity = Identity { id, config, settings, rules, forced_timeout };
+        let identity = NodeConfig { id, config, settings, rules, forced_timeout };
         let store = recovered.snapshot.as_ref().map(|snapshot| snapshot.store.clone());
         let node = RaftNode::start(identity, recovered, &mut self.rng);
         let server = Server::new(node, store.unwrap_or_default());

@@ -27,11 +27,14 @@ pub mod view;
 
 pub use action::Action;
 pub use bounds::OutOfBounds;
-pub use cluster::{Cluster, Happenings};
-pub use event::{EventId, Fact, RequestId, Stamped};
-pub use plan::{Absence, ActionError, Plan, Progress};
+pub use cluster::{Cluster, EventBuffer};
+pub use event::{ClusterEvent, EventId, Fact, RequestId};
+pub use plan::{Absence, ActionError, Plan, PlanStatus};
 pub use settings::Setup;
-pub use state_hash::FutureHash;
-pub use step::{Idle, Performed, Step, StepError};
+pub use state_hash::StateHash;
+pub use step::{NoEffect, Step, StepError, StepOutcome};
 pub use trace::TraceHash;
 pub use view::{ClusterView, NodeView};
+
+#[doc(hidden)]
+pub use crate::sim::old_names::cluster::*;

@@ -2,7 +2,7 @@
 //!
 //! Every message that a node sends passes through here into the transport.
 
-use super::action::{Cut, Heal, Link, Traffic};
+use super::action::{Cut, Heal, Link, MessageFilter};
 use super::event::{Fact, Loss};
 use super::settings::NetworkSettings;
 use super::trace::EventRecorder;
@@ -25,8 +25,8 @@ pub struct Network {
     /// Paused nodes; messages to them wait.
     pub(super) paused: NodeSet,
     /// Sorted and without duplicates, like `losses`.
-    pub(super) holds: Vec<Traffic>,
-    pub(super) losses: Vec<Traffic>,
+    pub(super) holds: Vec<MessageFilter>,
+    pub(super) losses: Vec<MessageFilter>,
     /// The addresses of new servers; set only when replaying server processes.
     pub(super) addresses: Option<Arc<Addresses>>,
     pub(super) rng: SeededRng,
@@ -100,7 +100,7 @@ impl Network {
         self.isolated
     }
 
-    pub fn holds(&self) -> impl Iterator<Item = &Traffic> {
+    pub fn holds(&self) -> impl Iterator<Item = &MessageFilter> {
         self.holds.iter()
     }
 
@@ -110,7 +110,7 @@ impl Network {
     }
 
     /// The traffic that is being dropped on purpose.
-    pub fn losses(&self) -> impl Iterator<Item = &Traffic> {
+    pub fn losses(&self) -> impl Iterator<Item = &MessageFilter> {
         self.losses.iter()
     }
 
@@ -170,7 +170,7 @@ impl Network {
         recorder.note_global(Fact::Healed(heal));
     }
 
-    pub(super) fn hold(&mut self, traffic: Traffic, recorder: &mut EventRecorder<'_>) {
+    pub(super) fn hold(&mut self, traffic: MessageFilter, recorder: &mut EventRecorder<'_>) {
         insert_sorted(&mut self.holds, traffic);
         recorder.note_global(Fact::Held(traffic));
         self.refresh();
@@ -179,7 +179,7 @@ impl Network {
     /// Ends one hold, or all. Returns whether there was any to end.
     pub(super) fn release(
         &mut self,
-        traffic: Option<Traffic>,
+        traffic: Option<MessageFilter>,
         recorder: &mut EventRecorder<'_>,
     ) -> bool {
         let was_there = remove_matching(&mut self.holds, traffic);
@@ -190,7 +190,7 @@ impl Network {
         was_there
     }
 
-    pub(super) fn lose(&mut self, traffic: Traffic, recorder: &mut EventRecorder<'_>) {
+    pub(super) fn lose(&mut self, traffic: MessageFilter, recorder: &mut EventRecorder<'_>) {
         insert_sorted(&mut self.losses, traffic);
         recorder.note_global(Fact::Losing(traffic));
     }
@@ -198,7 +198,7 @@ impl Network {
     /// Stops dropping this traffic, or all traffic. Returns whether any was being dropped.
     pub(super) fn keep(
         &mut self,
-        traffic: Option<Traffic>,
+        traffic: Option<MessageFilter>,
         recorder: &mut EventRecorder<'_>,
     ) -> bool {
         let was_there = remove_matching(&mut self.losses, traffic);
@@ -424,7 +424,7 @@ impl Cut {
     }
 }
 
-impl Traffic {
+impl MessageFilter {
     /// The traffic with this message's link and kind.
     pub fn of(envelope: &Envelope) -> Self {
         Self {
@@ -440,18 +440,18 @@ impl Traffic {
     }
 }
 
-fn any_matches(traffic: &[Traffic], envelope: &Envelope) -> bool {
+fn any_matches(traffic: &[MessageFilter], envelope: &Envelope) -> bool {
     let (from, to) = (envelope.from, envelope.to);
     traffic.iter().any(|traffic| traffic.matches(from, to, envelope.message.kind()))
 }
 
-fn insert_sorted(sorted: &mut Vec<Traffic>, traffic: Traffic) {
+fn insert_sorted(sorted: &mut Vec<MessageFilter>, traffic: MessageFilter) {
     if let Err(place) = sorted.binary_search(&traffic) {
         sorted.insert(place, traffic);
     }
 }
 
-fn remove_matching(sorted: &mut Vec<Traffic>, traffic: Option<Traffic>) -> bool {
+fn remove_matching(sorted: &mut Vec<MessageFilter>, traffic: Option<MessageFilter>) -> bool {
     let before = sorted.len();
     sorted.retain(|other| traffic.is_some_and(|traffic| traffic != *other));
     sorted.len() < before

@@ -4,10 +4,10 @@
 
 use super::action::{Cut, Heal, MessageAction, NetworkAction, NodeAction, Request};
 use super::bounds::check_timers;
-use super::cluster::{Cluster, Happenings};
+use super::cluster::{Cluster, EventBuffer};
 use super::event::{Cause, CrashKind, Fact, Setting};
 use super::member::{MemberEnv, SimMember};
-use super::step::{Idle, Performed, Step, StepError};
+use super::step::{NoEffect, Step, StepError, StepOutcome};
 use super::tick::Load;
 use crate::ids::{Index, NODES_MAX, NodeId};
 use crate::node::{ChangeKind, Effects, MemberChange, RaftNode, Role, RuleName};
@@ -20,10 +20,10 @@ impl Cluster {
     pub fn perform(
         &mut self,
         step: &Step,
-        happenings: &mut Happenings,
-    ) -> Result<Performed, StepError> {
+        happenings: &mut EventBuffer,
+    ) -> Result<StepOutcome, StepError> {
         if matches!(step, Step::Part) {
-            return Ok(if self.part(happenings) { Performed::Event } else { Performed::Quiet });
+            return Ok(if self.part(happenings) { StepOutcome::Event } else { StepOutcome::Quiet });
         }
         let done = self.perform_other(step, happenings);
         if matches!(step, Step::Network(_) | Step::Isolate(_) | Step::Set(_)) {
@@ -36,8 +36,8 @@ impl Cluster {
     fn perform_other(
         &mut self,
         step: &Step,
-        happenings: &mut Happenings,
-    ) -> Result<Performed, StepError> {
+        happenings: &mut EventBuffer,
+    ) -> Result<StepOutcome, StepError> {
         step.check()?;
         match step {
             Step::Part => unreachable!("parts of a tick are performed above"),
@@ -58,7 +58,7 @@ impl Cluster {
             Step::Set(setting) => self.set(*setting, happenings)?,
             Step::SetRule(rule, in_force) => self.set_rule(*rule, *in_force, happenings),
         }
-        Ok(Performed::Done)
+        Ok(StepOutcome::Done)
     }
 
     /// A membership change must name an existing server, or the next new one.
@@ -72,13 +72,13 @@ impl Cluster {
         if is_one { Ok(()) } else { Err(StepError::NoSuchNode(*node)) }
     }
 
-    fn note(&mut self, fact: Fact, happenings: &mut Happenings) {
+    fn note(&mut self, fact: Fact, happenings: &mut EventBuffer) {
         self.with_context(Cause::Hand, happenings, |context| {
             context.env.recorder.note_global(fact);
         });
     }
 
-    fn set(&mut self, setting: Setting, happenings: &mut Happenings) -> Result<(), StepError> {
+    fn set(&mut self, setting: Setting, happenings: &mut EventBuffer) -> Result<(), StepError> {
         let mut settings = self.setup.node;
         setting.put_into(&mut settings, &mut self.network.settings, &mut self.sync_ticks);
         if settings != self.setup.node {
@@ -91,7 +91,7 @@ impl Cluster {
     }
 
     /// Switches a rule on or off on every node, including those that start later.
-    fn set_rule(&mut self, rule: RuleName, in_force: bool, happenings: &mut Happenings) {
+    fn set_rule(&mut self, rule: RuleName, in_force: bool, happenings: &mut EventBuffer) {
         self.rules = self.rules.with(rule, in_force);
         for member in self.members.values_mut() {
             member.change().set_rules(self.rules);
@@ -103,29 +103,29 @@ impl Cluster {
         &mut self,
         node: NodeId,
         action: &NodeAction,
-        happenings: &mut Happenings,
-    ) -> Result<Performed, StepError> {
+        happenings: &mut EventBuffer,
+    ) -> Result<StepOutcome, StepError> {
         let Some(member) = self.members.get(node) else {
             return Err(StepError::NoSuchNode(node));
         };
         if let Some(idle) = obstacle(member, action) {
-            return Ok(Performed::Nothing(idle));
+            return Ok(StepOutcome::Nothing(idle));
         }
         if *action == NodeAction::Restart {
             if self.is_used_name(node) {
-                return Ok(Performed::Nothing(Idle::UsedName(node)));
+                return Ok(StepOutcome::Nothing(NoEffect::UsedName(node)));
             }
             self.forget_founders(node);
         }
         self.work += 1;
         let (settings, rules, seed) = (self.setup.node, self.rules, self.setup.seed);
-        let mut done = Ok(Performed::Done);
+        let mut done = Ok(StepOutcome::Done);
         self.with_context(Cause::Hand, happenings, |context| {
             context.member(node, |member, env, effects| {
                 if *action == NodeAction::Restart {
                     member.restart(settings, rules, seed, env);
                     if !member.is_up() {
-                        done = Ok(Performed::Nothing(Idle::Damaged(node)));
+                        done = Ok(StepOutcome::Nothing(NoEffect::Damaged(node)));
                     }
                 } else {
                     done = member.perform(action, env, effects);
@@ -142,10 +142,10 @@ impl Cluster {
         &mut self,
         number: MessageNumber,
         action: MessageAction,
-        happenings: &mut Happenings,
-    ) -> Result<Performed, StepError> {
+        happenings: &mut EventBuffer,
+    ) -> Result<StepOutcome, StepError> {
         let Some(place) = self.network.flights.place(number) else {
-            return Ok(Performed::Nothing(Idle::MessageGone(number)));
+            return Ok(StepOutcome::Nothing(NoEffect::MessageGone(number)));
         };
         if action == MessageAction::Deliver {
             let flight = self.network.flights.at(place);
@@ -153,7 +153,7 @@ impl Cluster {
                 return Err(StepError::ReceiverPaused { number, to: flight.envelope.to });
             }
             self.deliver(place, happenings);
-            return Ok(Performed::Done);
+            return Ok(StepOutcome::Done);
         }
         self.with_context(Cause::Hand, happenings, |context| {
             let (network, recorder) = (&mut *context.env.network, &mut context.env.recorder);
@@ -164,13 +164,13 @@ impl Cluster {
                 MessageAction::Delay(ticks) => network.delay(number, ticks, recorder),
             }
         });
-        Ok(Performed::Done)
+        Ok(StepOutcome::Done)
     }
 
     fn on_network(
         &mut self,
         action: &NetworkAction,
-        happenings: &mut Happenings,
+        happenings: &mut EventBuffer,
     ) -> Result<(), StepError> {
         match action {
             NetworkAction::Cut(Cut::Between(one, other) | Cut::OneWay(one, other))
@@ -212,7 +212,7 @@ impl Cluster {
 }
 
 /// The reason that an action would have no effect on this member, if any.
-fn obstacle(member: &SimMember, action: &NodeAction) -> Option<Idle> {
+fn obstacle(member: &SimMember, action: &NodeAction) -> Option<NoEffect> {
     let id = member.id;
     let (up, awake) = (member.is_up(), member.is_awake());
     let leads = member.running().is_some_and(|running| running.server.node.role() == Role::Leader);
@@ -224,30 +224,30 @@ fn obstacle(member: &SimMember, action: &NodeAction) -> Option<Idle> {
         | NodeAction::Behave(_)
         | NodeAction::Flow(..)
         | NodeAction::Sync(_) => None,
-        NodeAction::Restart => up.then_some(Idle::Up(id)),
-        _ if !up => Some(Idle::Down(id)),
-        NodeAction::Resume => awake.then_some(Idle::NotPaused(id)),
+        NodeAction::Restart => up.then_some(NoEffect::Up(id)),
+        _ if !up => Some(NoEffect::Down(id)),
+        NodeAction::Resume => awake.then_some(NoEffect::NotPaused(id)),
         NodeAction::Crash | NodeAction::CrashAt(_) | NodeAction::Tear(_) => None,
-        _ if !awake => Some(Idle::Paused(id)),
-        NodeAction::SyncNow if !member.syncs => Some(Idle::DoesNotSync(id)),
-        NodeAction::SyncNow => (!member.has_pending_sync()).then_some(Idle::Synced(id)),
-        NodeAction::Heartbeat => (!leads).then_some(Idle::DoesNotLead(id)),
+        _ if !awake => Some(NoEffect::Paused(id)),
+        NodeAction::SyncNow if !member.syncs => Some(NoEffect::DoesNotSync(id)),
+        NodeAction::SyncNow => (!member.has_pending_sync()).then_some(NoEffect::Synced(id)),
+        NodeAction::Heartbeat => (!leads).then_some(NoEffect::DoesNotLead(id)),
         NodeAction::Snapshot(through) => no_snapshot(&member.running()?.server.node, *through),
         NodeAction::Tick(_) | NodeAction::Pause | NodeAction::Elect => None,
     }
 }
 
 /// The reason that a snapshot cannot be taken, if any.
-fn no_snapshot(node: &RaftNode, through: Option<Index>) -> Option<Idle> {
+fn no_snapshot(node: &RaftNode, through: Option<Index>) -> Option<NoEffect> {
     let (applied, covered) = (node.applied_index(), node.log().base().index);
     let index = through.unwrap_or(applied);
     if index > applied {
-        return Some(Idle::NotApplied { node: node.id(), index, applied });
+        return Some(NoEffect::NotApplied { node: node.id(), index, applied });
     }
     if index > covered && node.members_at(index).voters.is_empty() {
-        return Some(Idle::MembersUnknown(node.id(), index));
+        return Some(NoEffect::MembersUnknown(node.id(), index));
     }
-    node.may_cover(index).is_none().then_some(Idle::Covered(node.id(), covered))
+    node.may_cover(index).is_none().then_some(NoEffect::Covered(node.id(), covered))
 }
 
 impl SimMember {
@@ -257,7 +257,7 @@ impl SimMember {
         action: &NodeAction,
         env: &mut MemberEnv<'_>,
         effects: &mut Effects,
-    ) -> Result<Performed, StepError> {
+    ) -> Result<StepOutcome, StepError> {
         match action {
             NodeAction::Tick(ticks) => {
                 (0..*ticks).for_each(|_| _ = self.tick(env, effects));
@@ -268,8 +268,8 @@ impl SimMember {
                 if began == Some(false) {
                     let role = self.running().map(|running| running.server.node.role());
                     let leads = role == Some(Role::Leader);
-                    let idle = if leads { Idle::Leads } else { Idle::HasNoVote };
-                    return Ok(Performed::Nothing(idle(self.id)));
+                    let idle = if leads { NoEffect::Leads } else { NoEffect::HasNoVote };
+                    return Ok(StepOutcome::Nothing(idle(self.id)));
                 }
             }
             NodeAction::Heartbeat => {
@@ -297,6 +297,6 @@ impl SimMember {
             // Handled in `on_node`, because it depends on the other members.
             NodeAction::Restart => {}
         }
-        Ok(Performed::Done)
+        Ok(StepOutcome::Done)
     }
 }

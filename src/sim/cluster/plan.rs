@@ -3,14 +3,17 @@
 //! A plan runs one step at a time, so a long action can be time-sliced and every state between two steps can be inspected.
 //! Node and message selectors are resolved when the plan is created, in `super::targets`.
 
-use super::action::{Action, MessageAction, MessageChoice, NodeAction, Pick, Traffic};
-use super::cluster::{Cluster, Happenings};
+use super::action::{Action, MessageAction, MessageChoice, MessageFilter, NodeAction, Pick};
+use super::cluster::{Cluster, EventBuffer};
 use super::event::Loss;
-use super::step::{Idle, Performed, Step, StepError};
+use super::step::{NoEffect, Step, StepError, StepOutcome};
 use crate::ids::{NodeId, NodeSet};
 use crate::transport::{MessageKind, MessageNumber};
 use std::collections::VecDeque;
 use thiserror::Error;
+
+#[doc(hidden)]
+pub use crate::sim::old_names::cluster_plan::*;
 
 /// `step` stops with a remark after this many ticks without an event.
 pub const QUIET_TICKS_MAX: u64 = 1000;
@@ -21,8 +24,8 @@ pub const FLUSH_DELIVERIES_MAX: u64 = 100_000;
 #[derive(Clone, Debug, Default)]
 pub struct Plan {
     remaining: Remaining,
-    remarks: Vec<Idle>,
-    last: Option<(Step, Performed)>,
+    remarks: Vec<NoEffect>,
+    last: Option<(Step, StepOutcome)>,
 }
 
 #[derive(Clone, Debug, Default)]
@@ -47,7 +50,7 @@ enum Remaining {
 
 /// Whether a plan has finished.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub enum Progress {
+pub enum PlanStatus {
     More,
     Done,
 }
@@ -63,7 +66,7 @@ pub enum ActionError {
     NoSuchMessage(MessageChoice),
     /// No message in flight matches, for a known reason.
     #[error("{none}: {1}", none = none_in_flight(MessageChoice::On(*.0)))]
-    Absent(Traffic, Absence),
+    Absent(MessageFilter, Absence),
     /// Deliveries kept causing more deliveries.
     #[error("more than {FLUSH_DELIVERIES_MAX} deliveries, and still more to deliver")]
     FlushEndless,
@@ -121,12 +124,12 @@ impl Plan {
     }
 
     /// The reasons why parts of the action have had no effect so far.
-    pub fn remarks(&self) -> &[Idle] {
+    pub fn remarks(&self) -> &[NoEffect] {
         &self.remarks
     }
 
     /// The latest step and its result.
-    pub fn last(&self) -> Option<&(Step, Performed)> {
+    pub fn last(&self) -> Option<&(Step, StepOutcome)> {
         self.last.as_ref()
     }
 
@@ -145,14 +148,14 @@ impl Plan {
     pub fn advance(
         &mut self,
         cluster: &mut Cluster,
-        happenings: &mut Happenings,
-    ) -> Result<Progress, ActionError> {
+        happenings: &mut EventBuffer,
+    ) -> Result<PlanStatus, ActionError> {
         // Most steps are parts of a tick.
         let Remaining::Ticks { left } = &mut self.remaining else {
             return self.advance_otherwise(cluster, happenings);
         };
         if *left == 0 && !cluster.is_mid_tick() {
-            return Ok(Progress::Done);
+            return Ok(PlanStatus::Done);
         }
         let performed = cluster.perform(&Step::Part, happenings)?;
         if !cluster.is_mid_tick() {
@@ -162,23 +165,23 @@ impl Plan {
             Some((Step::Part, last)) => *last = performed,
             last => *last = Some((Step::Part, performed)),
         }
-        Ok(Progress::More)
+        Ok(PlanStatus::More)
     }
 
     fn advance_otherwise(
         &mut self,
         cluster: &mut Cluster,
-        happenings: &mut Happenings,
-    ) -> Result<Progress, ActionError> {
+        happenings: &mut EventBuffer,
+    ) -> Result<PlanStatus, ActionError> {
         let Some(step) = self.next(cluster)? else {
-            return Ok(Progress::Done);
+            return Ok(PlanStatus::Done);
         };
         let performed = cluster
             .perform(&step, happenings)
             .inspect_err(|_| self.remaining = Remaining::Nothing)?;
         self.note(performed, cluster);
         self.last = Some((step, performed));
-        Ok(Progress::More)
+        Ok(PlanStatus::More)
     }
 
     fn next(&mut self, cluster: &Cluster) -> Result<Option<Step>, ActionError> {
@@ -239,24 +242,24 @@ impl Plan {
             return;
         }
         let waiting = cluster.members.values().filter(|member| member.has_pending_sync());
-        self.remarks.extend(waiting.map(|member| Idle::SyncPending(member.id)));
+        self.remarks.extend(waiting.map(|member| NoEffect::SyncPending(member.id)));
         self.remaining = Remaining::Nothing;
     }
 
-    fn note(&mut self, performed: Performed, cluster: &Cluster) {
-        if let Performed::Nothing(why) = performed {
+    fn note(&mut self, performed: StepOutcome, cluster: &Cluster) {
+        if let StepOutcome::Nothing(why) = performed {
             self.remarks.push(why);
         }
         let tick_ended = !cluster.is_mid_tick();
         match &mut self.remaining {
-            Remaining::Events { left, quiet } if performed == Performed::Event => {
+            Remaining::Events { left, quiet } if performed == StepOutcome::Event => {
                 (*left, *quiet) = (*left - 1, 0);
             }
             Remaining::Events { quiet, left } if tick_ended => {
                 *quiet += 1;
                 if *quiet >= QUIET_TICKS_MAX {
                     *left = 0;
-                    self.remarks.push(Idle::QuietTicks(QUIET_TICKS_MAX));
+                    self.remarks.push(NoEffect::QuietTicks(QUIET_TICKS_MAX));
                 }
             }
             _ => {}
@@ -289,10 +292,10 @@ impl Cluster {
     pub fn act(
         &mut self,
         action: &Action,
-        happenings: &mut Happenings,
-    ) -> Result<Vec<Idle>, ActionError> {
+        happenings: &mut EventBuffer,
+    ) -> Result<Vec<NoEffect>, ActionError> {
         let mut plan = Plan::new(action, self)?;
-        while plan.advance(self, happenings)? == Progress::More {}
+        while plan.advance(self, happenings)? == PlanStatus::More {}
         Ok(plan.remarks)
     }
 
@@ -309,7 +312,7 @@ impl Cluster {
 
 /// `no append from s1 to s2 is in flight`
 fn none_in_flight(wanted: MessageChoice) -> String {
-    let Traffic { link, kind } = match wanted {
+    let MessageFilter { link, kind } = match wanted {
         MessageChoice::Number(number) => return format!("{number} is not in flight"),
         MessageChoice::On(traffic) => traffic,
     };

@@ -11,7 +11,7 @@
 //! since any of them may be delivered next. A search checks invariants about the past on each transition. It still finds a
 //! first violation, because that occurs on a transition from a visited state.
 
-use super::action::Traffic;
+use super::action::MessageFilter;
 use super::cluster::Cluster;
 use super::member::{Process, Running, SimMember};
 use super::network::Network;
@@ -23,9 +23,12 @@ use crate::storage::{MemDisk, Recovered, StorageError};
 use crate::transport::InFlight;
 use std::borrow::Cow;
 
+#[doc(hidden)]
+pub use crate::sim::old_names::cluster_state_hash::*;
+
 /// A state hash: equal for states that have the same future.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug, Default)]
-pub struct FutureHash(pub u64);
+pub struct StateHash(pub u64);
 
 /// A cluster as a graph: servers are vertices; messages, cuts and the like are edges, each reduced to a hash. It can be
 /// hashed under a renaming of the servers without reading the cluster again.
@@ -62,13 +65,13 @@ const ANY_NODE: NodeId = NodeId(0);
 
 impl Cluster {
     /// The state hash. With [`Clocks::Stand`], it covers only what matters if no more time passes.
-    pub fn state_hash(&self, clocks: Clocks) -> FutureHash {
+    pub fn state_hash(&self, clocks: Clocks) -> StateHash {
         self.graph(clocks).hash(&OWN_NAMES)
     }
 
     /// The state hash with symmetry reduction: states that differ only by a permutation of the nodes in `alike` nearly
     /// always hash the same. It assumes stopped clocks, since every node has its own rng.
-    pub fn state_hash_among(&self, alike: NodeSet) -> FutureHash {
+    pub fn state_hash_among(&self, alike: NodeSet) -> StateHash {
         let graph = self.graph(Clocks::Stand);
         // After a membership change, log entries name servers, which breaks the symmetry.
         let alike = if self.changes_members { NodeSet::EMPTY } else { alike };
@@ -153,14 +156,14 @@ impl Cluster {
 
 impl ClusterGraph<'_> {
     /// The hash of the graph under a renaming.
-    fn hash(&self, names: &Names) -> FutureHash {
+    fn hash(&self, names: &Names) -> StateHash {
         let name = |node| names[place(node)];
         let member = |(id, digest): &(NodeId, Cow<'_, Digest>)| {
             hash_with(digest.number(name), [name(*id), 0])
         };
         let edge = |Edge { from, to, label }: &Edge| hash_with(*label, [name(*from), name(*to)]);
         let all = self.members.iter().map(member).chain(self.edges.iter().map(edge));
-        FutureHash(all.fold(self.rest, u64::wrapping_add))
+        StateHash(all.fold(self.rest, u64::wrapping_add))
     }
 
     /// Computes each server's signature from its state and edges, with the other servers labelled by `names`.
@@ -286,7 +289,9 @@ impl Network {
             label: hash_of("isolated"),
         }));
         let held = holds.iter().map(|traffic| (traffic, "held"));
-        for (Traffic { link, kind }, what) in held.chain(losses.iter().map(|lost| (lost, "lost"))) {
+        for (MessageFilter { link, kind }, what) in
+            held.chain(losses.iter().map(|lost| (lost, "lost")))
+        {
             let (from, to) = (link.from.unwrap_or(ANY_NODE), link.to.unwrap_or(ANY_NODE));
             edges.push(Edge { from, to, label: hash_of((kind, what)) });
         }

@@ -4,7 +4,8 @@
 //! why it has no effect.
 
 use super::action::{
-    Action, Asked, MessageAction, MessageChoice, NetworkAction, NodeAction, Nodes, Pick, Request,
+    Action, MessageAction, MessageChoice, NetworkAction, NodeAction, NodeSelector, Pick, Request,
+    RequestTarget,
 };
 use super::bounds::OutOfBounds;
 use super::event::Setting;
@@ -12,6 +13,9 @@ use crate::ids::{Index, NodeId, NodeSet};
 use crate::node::RuleName;
 use crate::transport::MessageNumber;
 use thiserror::Error;
+
+#[doc(hidden)]
+pub use crate::sim::old_names::cluster_step::*;
 
 /// An action on one node or one message, or the next part of a tick.
 #[derive(Clone, PartialEq, Eq, Debug)]
@@ -25,7 +29,7 @@ pub enum Step {
     /// Cut all of these nodes off at once.
     Isolate(NodeSet),
     /// A client's request.
-    Submit(Asked, Request),
+    Submit(RequestTarget, Request),
     /// Have a client submit every N ticks; `None` stops it.
     Load(Option<u64>),
     Set(Setting),
@@ -38,12 +42,14 @@ impl Step {
     pub fn action(&self) -> Option<Action> {
         Some(match self {
             Self::Part => return None,
-            Self::Node(node, action) => Action::Node(Nodes::These(vec![*node]), action.clone()),
+            Self::Node(node, action) => {
+                Action::Node(NodeSelector::These(vec![*node]), action.clone())
+            }
             Self::Message(number, action) => {
                 Action::Message(MessageChoice::Number(*number), Pick::First, *action)
             }
             Self::Network(action) => Action::Network(action.clone()),
-            Self::Isolate(nodes) => Action::Isolate(Nodes::These(nodes.iter().collect())),
+            Self::Isolate(nodes) => Action::Isolate(NodeSelector::These(nodes.iter().collect())),
             Self::Submit(asked, request) => Action::Submit(*asked, request.clone()),
             Self::Load(every) => Action::Load(*every),
             Self::Set(setting) => Action::Set(*setting),
@@ -54,19 +60,19 @@ impl Step {
 
 /// The result of a step.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub enum Performed {
+pub enum StepOutcome {
     Done,
     /// A part of a tick in which something happened: a sync completed, a message was delivered, a timer made its node
     /// act, or the load sent a request.
     Event,
     /// A part of a tick in which nothing happened.
     Quiet,
-    Nothing(Idle),
+    Nothing(NoEffect),
 }
 
 /// The reason that a step or action had no effect.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Error)]
-pub enum Idle {
+pub enum NoEffect {
     #[error("{0} is down")]
     Down(NodeId),
     #[error("{0} is already up")]

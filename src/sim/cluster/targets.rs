@@ -1,9 +1,9 @@
 //! Selector resolution: the nodes and messages that an action targets in the current state.
 
-use super::action::{MessageChoice, Nodes, Pick, Traffic};
+use super::action::{MessageChoice, MessageFilter, NodeSelector, Pick};
 use super::cluster::Cluster;
 use super::plan::{Absence, ActionError};
-use super::step::{Idle, StepError};
+use super::step::{NoEffect, StepError};
 use crate::ids::{NodeId, NodeSet};
 use crate::transport::{Envelope, InFlight};
 
@@ -11,20 +11,20 @@ impl Cluster {
     /// The selected nodes. Adds a remark if there are none.
     pub(crate) fn nodes(
         &self,
-        nodes: &Nodes,
-        remarks: &mut Vec<Idle>,
+        nodes: &NodeSelector,
+        remarks: &mut Vec<NoEffect>,
     ) -> Result<NodeSet, ActionError> {
         let (found, remark) = match nodes {
-            Nodes::These(nodes) => {
+            NodeSelector::These(nodes) => {
                 self.check_nodes(nodes).map_err(ActionError::Step)?;
                 return Ok(nodes.iter().copied().collect());
             }
-            Nodes::All => (self.members.nodes(), Idle::NobodyLive),
-            Nodes::Live => {
+            NodeSelector::All => (self.members.nodes(), NoEffect::NobodyLive),
+            NodeSelector::Live => {
                 let live = self.members.values().filter(|member| member.is_up());
-                (live.map(|member| member.id).collect(), Idle::NobodyLive)
+                (live.map(|member| member.id).collect(), NoEffect::NobodyLive)
             }
-            Nodes::Leader => (self.leader().into_iter().collect(), Idle::NoLeader),
+            NodeSelector::Leader => (self.leader().into_iter().collect(), NoEffect::NoLeader),
         };
         if found.is_empty() {
             remarks.push(remark);
@@ -74,6 +74,6 @@ impl Cluster {
     }
 }
 
-fn traffic_matches(traffic: Traffic, envelope: &Envelope) -> bool {
+fn traffic_matches(traffic: MessageFilter, envelope: &Envelope) -> bool {
     traffic.matches(envelope.from, envelope.to, envelope.message.kind())
 }

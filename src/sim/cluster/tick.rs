@@ -1,8 +1,8 @@
 //! Tick execution. A tick runs in parts, each of which stops at the next event or at the end of the tick. Message
 //! delivery is in [`super::cluster`].
 
-use super::action::{Asked, Request};
-use super::cluster::{Cluster, Happenings};
+use super::action::{Request, RequestTarget};
+use super::cluster::{Cluster, EventBuffer};
 use super::event::Cause;
 use super::member::SimMember;
 use crate::ids::NodeId;
@@ -55,14 +55,14 @@ impl Cluster {
 
     /// Runs the tick up to the next event, or to its end. Returns whether there was an event.
     #[inline(always)]
-    pub(super) fn part(&mut self, happenings: &mut Happenings) -> bool {
+    pub(super) fn part(&mut self, happenings: &mut EventBuffer) -> bool {
         // Most parts deliver a message.
         matches!(self.phase, TickPhase::Deliveries) && self.deliver_next(happenings)
             || self.next_event(happenings)
     }
 
     /// Runs the phases, starting with the current one.
-    fn next_event(&mut self, happenings: &mut Happenings) -> bool {
+    fn next_event(&mut self, happenings: &mut EventBuffer) -> bool {
         if self.phase == TickPhase::BetweenTicks {
             self.now = self.now.plus(1);
             self.work += self.members.values().len() as u64;
@@ -95,7 +95,7 @@ impl Cluster {
         &mut self,
         from: NodeId,
         left: Option<u64>,
-        happenings: &mut Happenings,
+        happenings: &mut EventBuffer,
     ) -> bool {
         if left.is_some_and(|left| left > 0 && self.tick_clock(from, left, happenings)) {
             return true;
@@ -119,7 +119,7 @@ impl Cluster {
     }
 
     /// Advances one member's clock by up to `ticks` ticks, until its node acts. Returns whether it did.
-    fn tick_clock(&mut self, node: NodeId, ticks: u64, happenings: &mut Happenings) -> bool {
+    fn tick_clock(&mut self, node: NodeId, ticks: u64, happenings: &mut EventBuffer) -> bool {
         let mut acted = None;
         self.with_context(Cause::Tick, happenings, |context| {
             context.member(node, |member, env, effects| {
@@ -132,7 +132,7 @@ impl Cluster {
         acted.is_some()
     }
 
-    fn sync_next(&mut self, from: NodeId, happenings: &mut Happenings) -> bool {
+    fn sync_next(&mut self, from: NodeId, happenings: &mut EventBuffer) -> bool {
         let mut members = self.members.values().as_slice()[from.slot()..].iter();
         let Some(due) = members.find(|member| member.sync_is_due(self.now)).map(|member| member.id)
         else {
@@ -146,7 +146,7 @@ impl Cluster {
     }
 
     #[inline(always)]
-    fn deliver_next(&mut self, happenings: &mut Happenings) -> bool {
+    fn deliver_next(&mut self, happenings: &mut EventBuffer) -> bool {
         let due = self.network.flights.place_of_next(self.now);
         if let Some(place) = due {
             self.deliver(place, happenings);
@@ -154,7 +154,7 @@ impl Cluster {
         due.is_some()
     }
 
-    fn load_next(&mut self, happenings: &mut Happenings) -> bool {
+    fn load_next(&mut self, happenings: &mut EventBuffer) -> bool {
         let Some(load) = &mut self.load else {
             return false;
         };
@@ -163,7 +163,7 @@ impl Cluster {
             return false;
         }
         let request = load.next_writes(self.network.settings.burst);
-        self.submit(Asked::Leader, &request, happenings);
+        self.submit(RequestTarget::Leader, &request, happenings);
         true
     }
 }

@@ -3,7 +3,7 @@
 //! Saved sessions store the hash, so its algorithm is part of their format. It covers every field of an event except the
 //! disabled rule, which follows from the rest of the run.
 
-use super::event::{Cause, EventId, Fact, FactKind, Loss, MessageSummary, Stamped};
+use super::event::{Cause, ClusterEvent, EventId, Fact, FactKind, Loss, MessageSummary};
 use crate::hash::{Mixer, WordHasher};
 use crate::ids::{Index, NodeId, Tick};
 use crate::log::HardState;
@@ -28,7 +28,7 @@ pub(super) struct Trace {
 
 /// Records the events of one step, in order.
 pub(super) struct EventRecorder<'a> {
-    out: &'a mut Vec<Stamped>,
+    out: &'a mut Vec<ClusterEvent>,
     trace: &'a mut Trace,
     stamp: Stamp,
 }
@@ -64,7 +64,7 @@ impl<'a> EventRecorder<'a> {
     /// `about` is the current node and its life, if there is one.
     #[inline(always)]
     pub(super) fn new(
-        out: &'a mut Vec<Stamped>,
+        out: &'a mut Vec<ClusterEvent>,
         trace: &'a mut Trace,
         now: Tick,
         about: Option<(NodeId, u64)>,
@@ -196,7 +196,7 @@ impl<'a> EventRecorder<'a> {
     fn keep(&mut self, id: EventId, off: Option<RuleName>, fact: impl FnOnce() -> Fact) {
         let out = with_room(self.out);
         let Stamp { node, cause, tick, life, words: _ } = self.stamp;
-        out.push(Stamped { id, tick, node, life, cause, off, fact: fact() });
+        out.push(ClusterEvent { id, tick, node, life, cause, off, fact: fact() });
     }
 }
 

@@ -5,7 +5,7 @@
 //! never reused with an empty disk, and a wiped server is not given the initial configuration once that is out of date.
 
 use super::action::Request;
-use super::cluster::{Cluster, Happenings};
+use super::cluster::{Cluster, EventBuffer};
 use super::event::{Cause, Fact, Outcome, Refusal, RequestId};
 use super::view::NodeView;
 use crate::ids::NodeId;
@@ -20,7 +20,7 @@ impl Cluster {
         asked: NodeId,
         id: RequestId,
         change: MemberChange,
-        happenings: &mut Happenings,
+        happenings: &mut EventBuffer,
     ) {
         let is_refused = change.what != ChangeKind::Remove && self.is_used_name(change.node);
         let what = Request::Members(change);

@@ -1,10 +1,10 @@
 //! Causal chains of events: from a commit back to the acknowledgement that completed it, and on to the client's request.
 //!
 //! An event's stamp names the tick, message, request or save behind it; `links` adds more specific causes, nearest first.
-//! These are pure functions over a slice of the trace, oldest first, which `crate::simulation` supplies.
+//! These are pure functions over a slice of the trace, oldest first, which `crate::session` supplies.
 
 use crate::cluster::event::{
-    Cause, Fact, MessageSummary, Outcome, Refusal, Stamped, UnknownReason,
+    Cause, ClusterEvent, Fact, MessageSummary, Outcome, Refusal, UnknownReason,
 };
 use crate::ids::NodeId;
 use crate::node::Event;
@@ -12,7 +12,7 @@ use crate::node::event::{CampaignCause, CommitCause, StepDown};
 use crate::transport::AppendOutcome;
 
 /// Tests whether the first event can be the cause of the second, judging by those two alone.
-type CauseTest = fn(&Stamped, &Stamped) -> bool;
+type CauseTest = fn(&ClusterEvent, &ClusterEvent) -> bool;
 
 /// A test for an event's cause, and the range to search.
 #[derive(Clone, Copy)]
@@ -34,7 +34,7 @@ pub enum Origin {
 }
 
 /// Finds the cause of an event. `before` is the trace up to but excluding it, oldest first.
-pub fn origin(event: &Stamped, before: &[Stamped]) -> Origin {
+pub fn origin(event: &ClusterEvent, before: &[ClusterEvent]) -> Origin {
     let mut may_lie_further = false;
     for link in links(event) {
         let found = match link {
@@ -54,7 +54,7 @@ pub fn origin(event: &Stamped, before: &[Stamped]) -> Origin {
 }
 
 /// A quick filter: whether `earlier` could be the cause of `event`. [`origin`] has the last word.
-pub fn may_lead_to(earlier: &Stamped, event: &Stamped) -> bool {
+pub fn may_lead_to(earlier: &ClusterEvent, event: &ClusterEvent) -> bool {
     links(event).into_iter().any(|link| match link {
         CauseSearch::SameCause(test) => has_same_cause(earlier, event) && test(earlier, event),
         CauseSearch::Before(test) => test(earlier, event),
@@ -63,18 +63,18 @@ pub fn may_lead_to(earlier: &Stamped, event: &Stamped) -> bool {
 
 /// The indices of the directly preceding events with the same tick and cause, newest first.
 fn with_same_cause<'a>(
-    event: &'a Stamped,
-    before: &'a [Stamped],
+    event: &'a ClusterEvent,
+    before: &'a [ClusterEvent],
 ) -> impl Iterator<Item = usize> + 'a {
     (0..before.len()).rev().take_while(move |place| has_same_cause(&before[*place], event))
 }
 
-fn has_same_cause(earlier: &Stamped, event: &Stamped) -> bool {
+fn has_same_cause(earlier: &ClusterEvent, event: &ClusterEvent) -> bool {
     earlier.cause == event.cause && earlier.tick == event.tick
 }
 
 /// The searches for an event's cause, best first.
-fn links(event: &Stamped) -> Vec<CauseSearch> {
+fn links(event: &ClusterEvent) -> Vec<CauseSearch> {
     let mut links = match &event.fact {
         Fact::Sent { brief, .. } => of_message(brief),
         Fact::Copied { .. } | Fact::Delivered { .. } | Fact::Lost { .. } | Fact::Delayed { .. } => {
@@ -201,21 +201,21 @@ fn of_node(fact: &Event, me: Option<NodeId>) -> Vec<CauseSearch> {
 }
 
 /// Whether `earlier` is a decision of the same node, and passes the test.
-fn is_node(earlier: &Stamped, event: &Stamped, test: impl Fn(&Event) -> bool) -> bool {
+fn is_node(earlier: &ClusterEvent, event: &ClusterEvent, test: impl Fn(&Event) -> bool) -> bool {
     earlier.node == event.node && matches!(&earlier.fact, Fact::Node(fact) if test(fact))
 }
 
-fn is_applied(earlier: &Stamped, event: &Stamped) -> bool {
+fn is_applied(earlier: &ClusterEvent, event: &ClusterEvent) -> bool {
     is_node(earlier, event, |fact| matches!(fact, Event::Applied { .. }))
 }
 
 /// A node counts itself once its own disk has synced.
-fn is_own_disk(earlier: &Stamped, event: &Stamped) -> bool {
+fn is_own_disk(earlier: &ClusterEvent, event: &ClusterEvent) -> bool {
     earlier.node == event.node && matches!(earlier.fact, Fact::Durable { .. })
 }
 
 /// Whether `earlier` is a change that needs saving.
-fn is_its_content(earlier: &Stamped, event: &Stamped) -> bool {
+fn is_its_content(earlier: &ClusterEvent, event: &ClusterEvent) -> bool {
     is_node(earlier, event, |fact| {
         matches!(
             fact,
@@ -231,7 +231,7 @@ fn is_its_content(earlier: &Stamped, event: &Stamped) -> bool {
     })
 }
 
-fn is_its_send(earlier: &Stamped, event: &Stamped) -> bool {
+fn is_its_send(earlier: &ClusterEvent, event: &ClusterEvent) -> bool {
     let wanted = match event.fact {
         Fact::Copied { original, .. } => original,
         Fact::Delivered { number, .. }
@@ -242,27 +242,27 @@ fn is_its_send(earlier: &Stamped, event: &Stamped) -> bool {
     matches!(earlier.fact, Fact::Sent { number, .. } | Fact::Copied { number, .. } if number == wanted)
 }
 
-fn is_its_delivery(earlier: &Stamped, event: &Stamped) -> bool {
+fn is_its_delivery(earlier: &ClusterEvent, event: &ClusterEvent) -> bool {
     matches!(earlier.fact, Fact::Delivered { number, .. } if Cause::Message(number) == event.cause)
 }
 
-fn is_its_request(earlier: &Stamped, event: &Stamped) -> bool {
+fn is_its_request(earlier: &ClusterEvent, event: &ClusterEvent) -> bool {
     matches!(earlier.fact, Fact::Asked { request, .. } if Cause::Request(request) == event.cause)
 }
 
-fn is_the_answered_request(earlier: &Stamped, event: &Stamped) -> bool {
+fn is_the_answered_request(earlier: &ClusterEvent, event: &ClusterEvent) -> bool {
     match (&earlier.fact, &event.fact) {
         (Fact::Asked { request: asked, .. }, Fact::Answered { request, .. }) => asked == request,
         _ => false,
     }
 }
 
-fn is_its_write(earlier: &Stamped, event: &Stamped) -> bool {
+fn is_its_write(earlier: &ClusterEvent, event: &ClusterEvent) -> bool {
     let is_own = (earlier.node, earlier.life) == (event.node, event.life);
     is_own && matches!(earlier.fact, Fact::Written { save, .. } if Cause::Sync(save) == event.cause)
 }
 
-fn is_its_campaign(earlier: &Stamped, event: &Stamped) -> bool {
+fn is_its_campaign(earlier: &ClusterEvent, event: &ClusterEvent) -> bool {
     let Fact::Sent { term, .. } = event.fact else {
         return false;
     };
@@ -273,11 +273,11 @@ fn is_its_campaign(earlier: &Stamped, event: &Stamped) -> bool {
     )
 }
 
-fn is_its_precampaign(earlier: &Stamped, event: &Stamped) -> bool {
+fn is_its_precampaign(earlier: &ClusterEvent, event: &ClusterEvent) -> bool {
     is_node(earlier, event, |fact| matches!(fact, Event::Precampaign { .. }))
 }
 
-fn is_its_vote_decision(earlier: &Stamped, event: &Stamped) -> bool {
+fn is_its_vote_decision(earlier: &ClusterEvent, event: &ClusterEvent) -> bool {
     let Fact::Sent { to: asker, brief, .. } = &event.fact else {
         return false;
     };
@@ -292,11 +292,11 @@ fn is_its_vote_decision(earlier: &Stamped, event: &Stamped) -> bool {
     })
 }
 
-fn is_its_heartbeat(earlier: &Stamped, event: &Stamped) -> bool {
+fn is_its_heartbeat(earlier: &ClusterEvent, event: &ClusterEvent) -> bool {
     is_node(earlier, event, |fact| matches!(fact, Event::Heartbeat { .. }))
 }
 
-fn is_retry(earlier: &Stamped, event: &Stamped) -> bool {
+fn is_retry(earlier: &ClusterEvent, event: &ClusterEvent) -> bool {
     let Fact::Sent { to, .. } = event.fact else {
         return false;
     };
@@ -308,7 +308,7 @@ fn is_retry(earlier: &Stamped, event: &Stamped) -> bool {
     })
 }
 
-fn added_its_last_entry(earlier: &Stamped, event: &Stamped) -> bool {
+fn added_its_last_entry(earlier: &ClusterEvent, event: &ClusterEvent) -> bool {
     let Fact::Sent { brief: MessageSummary::Append { prev, count, .. }, .. } = event.fact else {
         return false;
     };
@@ -321,18 +321,18 @@ fn added_its_last_entry(earlier: &Stamped, event: &Stamped) -> bool {
     })
 }
 
-fn is_its_transfer(earlier: &Stamped, event: &Stamped) -> bool {
+fn is_its_transfer(earlier: &ClusterEvent, event: &ClusterEvent) -> bool {
     is_node(earlier, event, |fact| matches!(fact, Event::HandedOver { .. }))
 }
 
 /// Whether `earlier` installed or ignored a snapshot.
-fn is_its_snapshot_decision(earlier: &Stamped, event: &Stamped) -> bool {
+fn is_its_snapshot_decision(earlier: &ClusterEvent, event: &ClusterEvent) -> bool {
     is_node(earlier, event, |fact| {
         matches!(fact, Event::Installed { .. } | Event::SnapshotIgnored { .. })
     })
 }
 
-fn is_its_append_decision(earlier: &Stamped, event: &Stamped) -> bool {
+fn is_its_append_decision(earlier: &ClusterEvent, event: &ClusterEvent) -> bool {
     let Fact::Sent {
         to: leader,
         brief:

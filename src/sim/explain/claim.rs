@@ -7,7 +7,7 @@
 //! [`Facts`]: super::facts::Facts
 //! [`Facts::observed_by`]: super::facts::Facts::observed_by
 
-use super::standing::{Membership, Timer};
+use super::server_status::{MemberStatus, TimerStatus};
 use crate::ids::{Index, NodeId, NodeSet, Term};
 use crate::log::LogPosition;
 use crate::node::Tally;
@@ -65,13 +65,13 @@ pub enum Claim {
         voter: NodeId,
         index: Index,
     },
-    Membership(NodeId, Membership),
+    Membership(NodeId, MemberStatus),
     /// `server` believes it is a member, but is not one in the log of `by`: the leader, or the most up-to-date server.
     LeftOut {
         server: NodeId,
         by: NodeId,
     },
-    Timer(NodeId, Timer),
+    Timer(NodeId, TimerStatus),
     /// The number of requests that wait at a server.
     Waiting(NodeId, usize),
     /// The reference server, the servers whose stores differ from its, the first differing keys, and whether more differ.

@@ -13,6 +13,9 @@ use crate::node::event::words::{count, entries, nodes, ticks};
 use crate::node::{Role, RuleName};
 use crate::transport::{AppendOutcome, Envelope, Message};
 
+#[doc(hidden)]
+pub use crate::sim::old_names::explain_facts::*;
+
 /// The cluster's committed log: everything that any server ever knew to be committed.
 #[derive(Clone, PartialEq, Eq, Debug, Default)]
 pub struct Committed {
@@ -38,7 +41,7 @@ impl Phrase {
 
 /// The reason that an entry is not committed.
 #[derive(Clone, Copy, Debug)]
-pub enum Open<'a> {
+pub enum UncommittedReason<'a> {
     /// A different entry is committed at its index.
     OtherCommitted(Entry<'a>),
     /// A different entry is committed at its index, and survives only in snapshots.
@@ -318,34 +321,37 @@ impl<'a> Facts<'a> {
     }
 
     /// The reason that an entry is not committed. The entry must be uncommitted.
-    pub fn open(&self, entry: Entry<'a>) -> Open<'a> {
+    pub fn open(&self, entry: Entry<'a>) -> UncommittedReason<'a> {
         let index = entry.index;
         if let Some(other) = self.committed_entry(index) {
-            return Open::OtherCommitted(other);
+            return UncommittedReason::OtherCommitted(other);
         }
         if self.is_only_covered(index) {
-            return Open::OtherCovered;
+            return UncommittedReason::OtherCovered;
         }
         let Some(leader) = self.leader else {
-            return Open::NoLeader;
+            return UncommittedReason::NoLeader;
         };
         if let Some(counting) = self.last_chance(entry) {
             return counting;
         }
         self.claim(|| Claim::DependsOn(entry.position(), leader.id()));
         if self.is_left_behind(leader) && self.view.rules().holds(RuleName::StaleTermRefused) {
-            return Open::LeftBehind(leader);
+            return UncommittedReason::LeftBehind(leader);
         }
         let theirs = leader.log().entry(index);
         if theirs != Some(entry) {
-            return Open::NotOnLeader { leader, theirs };
+            return UncommittedReason::NotOnLeader { leader, theirs };
         }
         let with = self.counted_with(leader, entry);
-        with.map_or(Open::OldTerm(leader), |with| Open::Counting { leader, with })
+        with.map_or(UncommittedReason::OldTerm(leader), |with| UncommittedReason::Counting {
+            leader,
+            with,
+        })
     }
 
     /// A leader that has been overtaken can still commit an entry, with replies that were given before.
-    fn last_chance(&self, entry: Entry<'a>) -> Option<Open<'a>> {
+    fn last_chance(&self, entry: Entry<'a>) -> Option<UncommittedReason<'a>> {
         let mut overtaken = self.view.nodes().filter(|node| {
             node.role() == Some(Role::Leader)
                 && self.is_stale(*node)
@@ -363,7 +369,7 @@ impl<'a> Facts<'a> {
             });
             let copies = self.counted_soon(leader, with.index).or(may_reply);
             let is_enough = self.reach.tally(leader.id()).of(copies).is_enough();
-            is_enough.then_some(Open::Counting { leader, with })
+            is_enough.then_some(UncommittedReason::Counting { leader, with })
         })
     }
 
@@ -384,16 +390,18 @@ impl<'a> Facts<'a> {
     fn waits_for(&self, node: NodeView<'a>, entry: Entry<'a>) -> Phrase {
         let Entry { index, term, .. } = entry;
         match self.open(entry) {
-            Open::OtherCommitted(other) => Phrase::new(
+            UncommittedReason::OtherCommitted(other) => Phrase::new(
                 format!("a different #{index}, from term {}, is committed", other.term),
                 "another is committed",
             ),
-            Open::OtherCovered => Phrase::new(
+            UncommittedReason::OtherCovered => Phrase::new(
                 format!("a different #{index} is committed, and only snapshots have it"),
                 "another is committed",
             ),
-            Open::NoLeader => Phrase::new("there is no leader to commit it", "no leader"),
-            Open::LeftBehind(leader) => {
+            UncommittedReason::NoLeader => {
+                Phrase::new("there is no leader to commit it", "no leader")
+            }
+            UncommittedReason::LeftBehind(leader) => {
                 let (name, leads) = (leader.id(), leader.hard_state().term);
                 Phrase::new(
                     format!(
@@ -402,7 +410,7 @@ impl<'a> Facts<'a> {
                     format!("{name} is stale"),
                 )
             }
-            Open::NotOnLeader { leader, theirs } => {
+            UncommittedReason::NotOnLeader { leader, theirs } => {
                 let (name, leads) = (leader.id(), leader.hard_state().term);
                 let then = self.replaced(node, leader, theirs);
                 Phrase::new(
@@ -410,7 +418,7 @@ impl<'a> Facts<'a> {
                     format!("not on {name}"),
                 )
             }
-            Open::OldTerm(leader) => {
+            UncommittedReason::OldTerm(leader) => {
                 let current = leader.hard_state().term;
                 Phrase::new(
                     format!(
@@ -419,7 +427,7 @@ impl<'a> Facts<'a> {
                     format!("needs one from term {current} after it"),
                 )
             }
-            Open::Counting { leader, with } => self.counting(leader, with, entry),
+            UncommittedReason::Counting { leader, with } => self.counting(leader, with, entry),
         }
     }
 

@@ -4,14 +4,14 @@
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct NameRow {
     pub name: &'static str,
-    pub takes: Takes,
+    pub takes: JsonType,
     /// Its meaning, in a few words.
     pub meaning: &'static str,
 }
 
 /// The JSON type of a value.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub enum Takes {
+pub enum JsonType {
     Number,
     NumberOrNull,
     /// A string from a fixed set of keywords.
@@ -31,7 +31,7 @@ pub enum Takes {
     Cause,
 }
 
-impl Takes {
+impl JsonType {
     pub fn words(self) -> &'static str {
         match self {
             Self::Number => "number",
@@ -50,10 +50,13 @@ impl Takes {
     }
 }
 
-use Takes::{
+use JsonType::{
     Cause, Flag, Groups, Node, NodeOrNull, Nodes, Number, NumberOrNull, NumberOrWord, Text, Word,
     WordOrNull,
 };
+
+#[doc(hidden)]
+pub use crate::sim::old_names::explain_fields::*;
 
 /// The keys that every event line starts with, in order.
 #[rustfmt::skip]
@@ -156,6 +159,6 @@ pub const FIELD_NAMES: &[NameRow] = &[
     name("why", Text, "the reason"),
 ];
 
-const fn name(name: &'static str, takes: Takes, meaning: &'static str) -> NameRow {
+const fn name(name: &'static str, takes: JsonType, meaning: &'static str) -> NameRow {
     NameRow { name, takes, meaning }
 }

@@ -4,7 +4,7 @@
 //! `last_index` and `last_term`. A line never contains a line break or any other terminal control character. Fields are
 //! never removed within a version; [`SCHEMA_VERSION`] increases when a name or its meaning changes.
 
-use crate::cluster::event::{Cause, Stamped};
+use crate::cluster::event::{Cause, ClusterEvent};
 use crate::text::in_quotes;
 use serde_json::{Map, Value, json, to_value};
 use std::fmt::Write as _;
@@ -16,7 +16,7 @@ pub const SCHEMA_VERSION: u64 = 2;
 const TEXTS: [&str; 2] = ["key", "value"];
 
 /// An event's fields, apart from its keyword and detail.
-pub fn fields(event: &Stamped) -> Map<String, Value> {
+pub fn fields(event: &ClusterEvent) -> Map<String, Value> {
     let declared = to_value(&event.fact).expect("an event is made of numbers and words");
     let mut fields = Map::new();
     // An event without fields is null.
@@ -36,7 +36,7 @@ pub fn fields(event: &Stamped) -> Map<String, Value> {
 ///
 /// A missing value is `-` in the first five columns and `none` in a field. Node sets are in braces, as in plays, and
 /// external text is quoted.
-pub fn trace_line(event: &Stamped) -> String {
+pub fn trace_line(event: &ClusterEvent) -> String {
     let node = event.node.map_or("-".to_owned(), |node| node.to_string());
     let (word, detail) = (event.fact.word(), event.fact.detail_word().unwrap_or("-"));
     let mut line = format!("{} {node} {} {word} {detail}", event.tick, event.life);
@@ -54,7 +54,7 @@ pub fn trace_line(event: &Stamped) -> String {
 
 /// An event as one JSON object: the common keys, then its fields. `file` and `line` locate the statement of the play
 /// during which it happened.
-pub fn json_line(event: &Stamped, file: &str, line: u64) -> String {
+pub fn json_line(event: &ClusterEvent, file: &str, line: u64) -> String {
     let (kind, number) = match event.cause {
         Cause::Hand => ("hand", None),
         Cause::Tick => ("tick", None),

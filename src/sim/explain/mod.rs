@@ -13,21 +13,24 @@ mod counts;
 pub mod facts;
 pub mod fields;
 pub mod lines;
+pub mod mentions;
 pub mod reach;
-pub mod spoken;
-pub mod standing;
+pub mod server_status;
 pub mod stores;
 pub mod why;
 
-use crate::cluster::event::Stamped;
+use crate::cluster::event::ClusterEvent;
 use crate::ids::NodeId;
 use crate::node::event::words::{Sentence, Wording};
 use crate::node::rules::{Rule, RuleName};
 use std::fmt;
 
+#[doc(hidden)]
+pub use crate::sim::old_names::explain::*;
+
 /// The explanation of an event.
 #[derive(Clone, PartialEq, Eq, Debug)]
-pub struct Explained {
+pub struct Explanation {
     /// The subject; `None` if [`Self::what`] includes its own.
     pub who: Option<NodeId>,
     /// The predicate, or the whole sentence if there is no [`Self::who`]: `refuses to vote for s1`.
@@ -44,7 +47,7 @@ pub struct Explained {
     pub off: bool,
 }
 
-impl Explained {
+impl Explanation {
     /// The full sentence, with its subject: `s4 refuses to vote for s1`.
     pub fn sentence(&self) -> String {
         self.who.map_or(String::new(), |who| format!("{who} ")) + &self.what
@@ -61,7 +64,7 @@ impl Explained {
     }
 }
 
-impl fmt::Display for Explained {
+impl fmt::Display for Explanation {
     /// `SENTENCE: REASON (§5.4.1)`.
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         write!(f, "{}: {}", self.sentence(), self.because)?;
@@ -73,12 +76,12 @@ impl fmt::Display for Explained {
 }
 
 /// Explains an event. Client data is escaped and truncated.
-pub fn explain(event: &Stamped) -> Explained {
+pub fn explain(event: &ClusterEvent) -> Explanation {
     explain_as(event, Wording::ONE)
 }
 
 /// Like [`explain`], with a choice of wording: for several servers at once, or in full.
-pub fn explain_as(event: &Stamped, wording: Wording) -> Explained {
+pub fn explain_as(event: &ClusterEvent, wording: Wording) -> Explanation {
     let Sentence { what, brief, because } =
         event.fact.sentence_as(event.node, event.cause, wording);
     let (has_although, because) = match event.off.map(RuleName::row) {
@@ -96,5 +99,5 @@ pub fn explain_as(event: &Stamped, wording: Wording) -> Explained {
     };
     let rule = event.rule().map(RuleName::row);
     let off = event.off.is_some();
-    Explained { who: event.node, what, brief, because, has_although, rule, off }
+    Explanation { who: event.node, what, brief, because, has_although, rule, off }
 }

@@ -3,7 +3,7 @@
 //! A link counts as cut if all messages on it are dropped on purpose; held messages may still arrive. Messages in flight
 //! are ignored here: see [`super::facts`].
 
-use crate::cluster::action::{Link, Traffic};
+use crate::cluster::action::{Link, MessageFilter};
 use crate::cluster::{ClusterView, NodeView};
 use crate::ids::{NodeId, NodeSet};
 use crate::log::Members;
@@ -311,7 +311,7 @@ fn has(links: &[NodeSet], from: NodeId, to: NodeId) -> bool {
 
 fn is_lost(lost: &[Link], from: NodeId, to: NodeId) -> bool {
     lost.iter().any(|link| {
-        let all = Traffic { link: *link, kind: None };
+        let all = MessageFilter { link: *link, kind: None };
         all.matches(from, to, MessageKind::Append)
     })
 }

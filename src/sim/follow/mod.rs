@@ -20,18 +20,9 @@ mod takeover;
 
 pub use cluster_file::ClusterFile;
 pub use news::{News, because, is_unsynced};
-pub use record::{Arrival, Frame, Item, Start, read_frame};
+pub use record::{Arrival, Item, RecordFrame, Start, read_frame};
 pub use replayer::{Divergence, Replayer, Stall};
 pub use takeover::{detach, is_replay};
 
 #[doc(hidden)]
-pub use follower::{Follower, Misfit, Silence};
-
-/// Names from the first release.
-#[doc(hidden)]
-pub mod follower {
-    pub use super::replayer::{
-        Divergence as Misfit, Replayer as Follower, SILENCE_MS, Stall as Silence,
-    };
-    pub use super::takeover::{detach, is_replay};
-}
+pub use crate::sim::old_names::follow::*;

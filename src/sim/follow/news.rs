@@ -1,10 +1,10 @@
 //! News of server processes that a window follows: their actions, and which of them are silent.
 
 use super::replayer::Stall;
-use crate::cluster::action::Traffic;
+use crate::cluster::action::MessageFilter;
 use crate::cluster::bounds::NEVER;
 use crate::cluster::event::{Fact, Loss};
-use crate::cluster::{Action, Stamped};
+use crate::cluster::{Action, ClusterEvent};
 use crate::ids::NodeId;
 
 /// The actions of server processes since the last poll, and the servers that are silent.
@@ -22,19 +22,19 @@ pub struct News {
 }
 
 /// Whether an event is a server process's write that is not synced yet. The sync is an event of its own.
-pub fn is_unsynced(event: &Stamped) -> bool {
+pub fn is_unsynced(event: &ClusterEvent) -> bool {
     matches!(event.fact, Fact::Written { due, .. } if due.0 >= event.tick.0 + NEVER)
 }
 
 /// What a server process did, where the words for a simulated server would claim too much.
-pub(crate) fn what(event: &Stamped) -> Option<String> {
+pub(crate) fn what(event: &ClusterEvent) -> Option<String> {
     Some(match event.fact {
         Fact::Paused => "fell silent".to_owned(),
         Fact::Resumed => "came back".to_owned(),
-        Fact::Losing(Traffic { link, .. }) => {
+        Fact::Losing(MessageFilter { link, .. }) => {
             format!("{} has no connection to {}", link.from?, link.to?)
         }
-        Fact::Keeping(Some(Traffic { link, .. })) => {
+        Fact::Keeping(Some(MessageFilter { link, .. })) => {
             format!("{} connects to {}", link.from?, link.to?)
         }
         _ => return None,
@@ -42,7 +42,7 @@ pub(crate) fn what(event: &Stamped) -> Option<String> {
 }
 
 /// Why an event of server processes happened, where the reason for a simulated server would be wrong.
-pub fn because(event: &Stamped) -> Option<&'static str> {
+pub fn because(event: &ClusterEvent) -> Option<&'static str> {
     Some(match event.fact {
         Fact::Losing(_) => "it has not connected yet, or the connection has ended",
         Fact::Lost { why: Loss::Rule, .. } => "that link has no connection",

@@ -16,6 +16,9 @@ use crate::log::codec::{
 };
 use crate::log::wire::read_command;
 
+#[doc(hidden)]
+pub use crate::sim::old_names::follow_record::*;
+
 /// The start of every record: "GRIN", then the version.
 pub const HEADER: [u8; 8] = *b"GRIN\x01\0\0\0";
 
@@ -86,7 +89,7 @@ pub struct Arrival {
 
 /// The items of one write.
 #[derive(Clone, PartialEq, Eq, Debug)]
-pub struct Frame {
+pub struct RecordFrame {
     /// Milliseconds since the frame before it.
     pub since_ms: u64,
     /// The length of the server's log in bytes, after the effects of these items.
@@ -188,7 +191,7 @@ pub fn put_frame(bytes: &mut Vec<u8>, since_ms: u64, log_bytes: u64, items: &[u8
 }
 
 /// The frame at an offset, and the offset after it. `None`: there is no whole frame (yet).
-pub fn read_frame(bytes: &[u8], at: usize) -> Option<Result<(Frame, usize), DecodeError>> {
+pub fn read_frame(bytes: &[u8], at: usize) -> Option<Result<(RecordFrame, usize), DecodeError>> {
     let payload = frame_at(bytes, at, FRAME_BYTES_MIN)?;
     let end = at + FRAME_HEAD_BYTES + payload.len();
     let start = (end - payload.len()) as u64;
@@ -196,14 +199,14 @@ pub fn read_frame(bytes: &[u8], at: usize) -> Option<Result<(Frame, usize), Deco
     Some(frame(payload).map(|frame| (frame, end)).map_err(within))
 }
 
-fn frame(payload: &[u8]) -> Result<Frame, DecodeError> {
+fn frame(payload: &[u8]) -> Result<RecordFrame, DecodeError> {
     let reader = &mut Reader::new(payload);
     let (since_ms, log_bytes) = (read_number(reader)?, read_number(reader)?);
     let mut items = Vec::new();
     while reader.left() > 0 {
         items.push(item(reader)?);
     }
-    Ok(Frame { since_ms, log_bytes, items })
+    Ok(RecordFrame { since_ms, log_bytes, items })
 }
 
 fn item(reader: &mut Reader<'_>) -> Result<Item, DecodeError> {

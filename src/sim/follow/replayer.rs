@@ -10,13 +10,13 @@ use super::directive::Directive;
 use super::in_flight::Lanes;
 use super::record::{Arrival, Item, Start, read_commands};
 use crate::cluster::action::{
-    Asked, Link, MessageAction, MessageChoice, NetworkAction, NodeAction, Nodes, Pick, Request,
-    Tear, Traffic,
+    Link, MessageAction, MessageChoice, MessageFilter, NetworkAction, NodeAction, NodeSelector,
+    Pick, Request, RequestTarget, Tear,
 };
 use crate::cluster::bounds::NEVER;
 use crate::cluster::event::Fact;
 use crate::cluster::settings::{NetworkSettings, Preset};
-use crate::cluster::{Action, Cluster, Happenings, NodeView, Setup, Stamped};
+use crate::cluster::{Action, Cluster, ClusterEvent, EventBuffer, NodeView, Setup};
 use crate::command::Command;
 use crate::ids::{Index, NodeId, Tick};
 use crate::log::RaftLog;
@@ -86,7 +86,7 @@ struct Replayed {
 pub struct Replayer {
     run: Run,
     /// The events of the last item, and where those of each of its actions end.
-    happenings: Happenings,
+    happenings: EventBuffer,
     event_ends: Vec<usize>,
     servers: BTreeMap<NodeId, Replayed>,
     lanes: Lanes,
@@ -124,7 +124,7 @@ impl Replayer {
         let nodes: Vec<_> = run.view().nodes().map(NodeView::id).collect();
         let mut replayer = Self {
             run,
-            happenings: Happenings::default(),
+            happenings: EventBuffer::default(),
             event_ends: Vec::new(),
             servers: nodes.iter().map(|id| (*id, Replayed::default())).collect(),
             lanes: Lanes::default(),
@@ -134,9 +134,9 @@ impl Replayer {
             stalls: Vec::new(),
             ended: None,
         };
-        let everywhere = Traffic { link: Link { from: None, to: None }, kind: None };
+        let everywhere = MessageFilter { link: Link { from: None, to: None }, kind: None };
         replayer.act(Action::Network(NetworkAction::Hold(everywhere)));
-        replayer.act(Action::Node(Nodes::All, NodeAction::Clock(0)));
+        replayer.act(Action::Node(NodeSelector::All, NodeAction::Clock(0)));
         replayer.disconnect(|_, _| true);
         replayer
     }
@@ -167,7 +167,7 @@ impl Replayer {
     }
 
     /// The events of the last item, action by action.
-    pub(crate) fn events(&self) -> impl Iterator<Item = &[Stamped]> {
+    pub(crate) fn events(&self) -> impl Iterator<Item = &[ClusterEvent]> {
         let starts = std::iter::once(&0).chain(&self.event_ends);
         starts.zip(&self.event_ends).map(|(start, end)| &self.happenings.events[*start..*end])
     }
@@ -358,7 +358,7 @@ impl Replayer {
     }
 
     fn submit(&mut self, id: NodeId, request: Request) -> Result<(), String> {
-        let is_done = self.act(Action::Submit(Asked::Node(id), request));
+        let is_done = self.act(Action::Submit(RequestTarget::Node(id), request));
         if is_done { Ok(()) } else { Err("it has a request that no server takes".to_owned()) }
     }
 
@@ -469,7 +469,7 @@ impl Replayer {
     }
 
     fn on(&mut self, id: NodeId, action: NodeAction) {
-        self.act(Action::Node(Nodes::These(vec![id]), action));
+        self.act(Action::Node(NodeSelector::These(vec![id]), action));
     }
 
     /// Returns whether the action could be done. One that could not has changed nothing, and is left out.
@@ -523,8 +523,8 @@ pub(crate) fn first_state(cluster: &ClusterSpec, disks: Vec<Option<Recovered>>) 
     (Run::new(Setup { presets: presets.collect(), ..setup }), true)
 }
 
-fn traffic(from: NodeId, to: NodeId) -> Traffic {
-    Traffic { link: Link { from: Some(from), to: Some(to) }, kind: None }
+fn traffic(from: NodeId, to: NodeId) -> MessageFilter {
+    MessageFilter { link: Link { from: Some(from), to: Some(to) }, kind: None }
 }
 
 fn message_action(number: MessageNumber, action: MessageAction) -> Action {

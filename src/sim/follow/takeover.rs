@@ -1,7 +1,7 @@
 //! The takeover: from a replay, in which nothing happens by itself, to a simulation that goes on from there.
 
 use super::replayer::Stall;
-use crate::cluster::action::{NetworkAction, NodeAction, Nodes};
+use crate::cluster::action::{NetworkAction, NodeAction, NodeSelector};
 use crate::cluster::event::Setting;
 use crate::cluster::{Action, ClusterView, NodeView};
 
@@ -18,15 +18,15 @@ pub fn is_replay(view: ClusterView<'_>) -> bool {
 pub fn detach(view: ClusterView<'_>, stalls: &[Stall]) -> Vec<Action> {
     let is_writing = |node: &NodeView<'_>| !node.is_paused() && node.saves_pending() > 0;
     let writing: Vec<_> = view.nodes().filter(is_writing).map(NodeView::id).collect();
-    let sync =
-        (!writing.is_empty()).then_some(Action::Node(Nodes::These(writing), NodeAction::SyncNow));
+    let sync = (!writing.is_empty())
+        .then_some(Action::Node(NodeSelector::These(writing), NodeAction::SyncNow));
     let is_now = |stall: &&Stall| {
         (stall.after..stall.until).contains(&view.now()) && view.node(stall.server).is_some()
     };
     let silent: Vec<_> = stalls.iter().filter(is_now).map(|stall| stall.server).collect();
-    let pause =
-        (!silent.is_empty()).then_some(Action::Node(Nodes::These(silent), NodeAction::Pause));
-    let clocks = Action::Node(Nodes::All, NodeAction::Clock(USUAL_RATE));
+    let pause = (!silent.is_empty())
+        .then_some(Action::Node(NodeSelector::These(silent), NodeAction::Pause));
+    let clocks = Action::Node(NodeSelector::All, NodeAction::Clock(USUAL_RATE));
     let links = [NetworkAction::Keep(None), NetworkAction::Release(None)].map(Action::Network);
     let running = [clocks, Action::Set(Setting::Sync(0))];
     running.into_iter().chain(sync).chain(pause).chain(links).collect()

@@ -17,11 +17,13 @@
 //! The time limit restarts with each sign of progress: a leader is elected, an index commits, or a follower's
 //! `matchIndex` rises or its `nextIndex` falls. There is also an overall limit, for a core that elects leaders for ever.
 
-use super::goals::Goal;
+use super::goals::LivenessGoal;
 use super::trial::Trial;
-use crate::cluster::action::{Action, Asked, Cut, Heal, NetworkAction, NodeAction, Nodes, Request};
+use crate::cluster::action::{
+    Action, Cut, Heal, NetworkAction, NodeAction, NodeSelector, Request, RequestTarget,
+};
 use crate::cluster::event::{MessageSummary, Setting};
-use crate::cluster::{ClusterView, Fact, NodeView, Stamped};
+use crate::cluster::{ClusterEvent, ClusterView, Fact, NodeView};
 use crate::ids::{Index, NodeId, NodeSet, Tick};
 use crate::log::wire::MEMBERS;
 use crate::log::{Config, LogPosition, Payload};
@@ -73,7 +75,7 @@ impl Convergence {
             actions.extend(left_out(node, core, how));
             // Only check-quorum deposes a leader that gets no replies, so without it the node is restarted.
             if how > 4 && !settings.checkquorum {
-                let these = || Nodes::These(vec![node]);
+                let these = || NodeSelector::These(vec![node]);
                 actions.push(Action::Node(these(), NodeAction::Crash));
                 actions.push(Action::Node(these(), NodeAction::Restart));
             }
@@ -121,21 +123,22 @@ fn healed(view: ClusterView<'_>, core: NodeSet) -> Vec<Action> {
         Action::Network(NetworkAction::Release(None)),
         Action::Network(NetworkAction::Keep(None)),
         Action::Network(NetworkAction::Heal(Heal::Everything)),
-        Action::Node(Nodes::All, NodeAction::Clock(1000)),
+        Action::Node(NodeSelector::All, NodeAction::Clock(1000)),
     ];
     // An armed crash is a fault too, so trigger it now.
-    actions.extend(armed.map(|node| Action::Node(Nodes::These(vec![node]), NodeAction::Crash)));
+    actions
+        .extend(armed.map(|node| Action::Node(NodeSelector::These(vec![node]), NodeAction::Crash)));
     actions.extend([
-        Action::Node(Nodes::All, NodeAction::Restart),
-        Action::Node(Nodes::All, NodeAction::Resume),
-        Action::Node(Nodes::All, NodeAction::Sync(true)),
+        Action::Node(NodeSelector::All, NodeAction::Restart),
+        Action::Node(NodeSelector::All, NodeAction::Resume),
+        Action::Node(NodeSelector::All, NodeAction::Sync(true)),
     ]);
     actions
 }
 
 /// The actions that keep a node out of the core for ever.
 fn left_out(node: NodeId, core: NodeSet, how: u64) -> Vec<Action> {
-    let these = || Nodes::These(vec![node]);
+    let these = || NodeSelector::These(vec![node]);
     match how {
         0 => vec![Action::Node(these(), NodeAction::Crash)],
         1 => vec![Action::Isolate(these())],
@@ -202,7 +205,7 @@ struct LivenessWatch<'t, 'a> {
     most_ticks: u64,
     /// Consecutive ticks in which the core has agreed.
     quiet_ticks: u64,
-    disturbed_by: Option<Goal>,
+    disturbed_by: Option<LivenessGoal>,
     /// The value of `ticks` at the latest election.
     last_campaign: u64,
 }
@@ -210,7 +213,7 @@ struct LivenessWatch<'t, 'a> {
 enum LivenessVerdict {
     Wait,
     Submit(NodeId),
-    Missed(Goal),
+    Missed(LivenessGoal),
     Reached,
 }
 
@@ -244,7 +247,7 @@ impl<'t, 'a> LivenessWatch<'t, 'a> {
             let still_elects =
                 self.last_campaign > self.ticks - IDLE_TIMEOUTS_MAX * self.election_max;
             return LivenessVerdict::Missed(if still_elects {
-                Goal::Stays
+                LivenessGoal::Stays
             } else {
                 self.first_missed()
             });
@@ -346,22 +349,22 @@ impl<'t, 'a> LivenessWatch<'t, 'a> {
     }
 
     /// The goal to report for a core that is stuck.
-    fn first_missed(&self) -> Goal {
+    fn first_missed(&self) -> LivenessGoal {
         let leader = self.trial.leader_in(self.core);
         let Some(leader) = leader.and_then(|leader| self.node(leader)) else {
-            return Goal::Leader;
+            return LivenessGoal::Leader;
         };
         let last = leader.log().last();
         if self.nodes().any(|node| node.log().last() != last) {
-            Goal::Agrees
+            LivenessGoal::Agrees
         } else if self.command.is_none() {
-            Goal::Inherits
+            LivenessGoal::Inherits
         } else if self.nodes().any(|node| node.commit_index() < last.index) {
-            Goal::Commits
+            LivenessGoal::Commits
         } else if self.disturbed_by.is_none() && self.leaves_clients_waiting() {
-            Goal::Answers
+            LivenessGoal::Answers
         } else {
-            self.disturbed_by.unwrap_or(Goal::Stays)
+            self.disturbed_by.unwrap_or(LivenessGoal::Stays)
         }
     }
 
@@ -371,7 +374,7 @@ impl<'t, 'a> LivenessWatch<'t, 'a> {
         let before = last(self);
         let request =
             Request::Set { key: b"last".as_slice().into(), value: b"ok".as_slice().into() };
-        self.act(Action::Submit(Asked::Node(leader), request));
+        self.act(Action::Submit(RequestTarget::Node(leader), request));
         self.command = last(self).filter(|at| Some(*at) != before);
         self.tick();
     }
@@ -389,7 +392,7 @@ impl<'t, 'a> LivenessWatch<'t, 'a> {
         if heard.progress {
             self.idle_ticks = 0;
         }
-        if heard.disturbance == Some(Goal::Stays) {
+        if heard.disturbance == Some(LivenessGoal::Stays) {
             self.last_campaign = self.ticks;
         }
         self.held = heard.leader.or(self.held);
@@ -402,11 +405,11 @@ impl<'t, 'a> LivenessWatch<'t, 'a> {
 struct CoreActivity {
     progress: bool,
     leader: Option<(NodeId, Index)>,
-    disturbance: Option<Goal>,
+    disturbance: Option<LivenessGoal>,
 }
 
 impl CoreActivity {
-    fn hear(&mut self, event: &Stamped, core: NodeSet) {
+    fn hear(&mut self, event: &ClusterEvent, core: NodeSet) {
         let Some(node) = event.node.filter(|node| core.contains(*node)) else {
             return;
         };
@@ -423,11 +426,11 @@ impl CoreActivity {
             Fact::Node(Event::BackedOff { peer, from, to, .. }) => {
                 self.progress |= to < from && core.contains(*peer);
             }
-            Fact::Node(Event::Campaign { .. }) => self.disturbance = Some(Goal::Stays),
+            Fact::Node(Event::Campaign { .. }) => self.disturbance = Some(LivenessGoal::Stays),
             Fact::Sent { to, brief: MessageSummary::Append { count: 1.., .. }, .. }
                 if core.contains(*to) && self.disturbance.is_none() =>
             {
-                self.disturbance = Some(Goal::Rests);
+                self.disturbance = Some(LivenessGoal::Rests);
             }
             _ => {}
         }

@@ -2,12 +2,14 @@
 //!
 //! [`super::marks`] lists the situations.
 
-use super::marks::{Mark, Marks};
+use super::marks::{CoverageMark, Marks};
 use crate::cluster::ClusterView;
-use crate::cluster::event::{Cause, CrashKind, Fact, Loss, Outcome, Refusal, RequestId, Stamped};
+use crate::cluster::event::{
+    Cause, ClusterEvent, CrashKind, Fact, Loss, Outcome, Refusal, RequestId,
+};
 use crate::ids::{Index, NodeId, NodeSet, Term, Tick};
 use crate::log::LogPosition;
-use crate::node::event::{AppendDenial, CommitCause, CommitHold, VoteUseless};
+use crate::node::event::{AppendDenial, CommitCause, CommitHold, VoteIgnoreReason};
 use crate::node::{Event, Role};
 use crate::transport::MessageKind;
 use std::collections::BTreeMap;
@@ -63,11 +65,11 @@ impl Coverage {
 
     /// Pass every event once, in order.
     #[inline(always)]
-    pub(super) fn observe(&mut self, event: &Stamped) {
+    pub(super) fn observe(&mut self, event: &ClusterEvent) {
         match &event.fact {
             // By far the most frequent events.
             Fact::Sent { .. } | Fact::Delivered { .. } | Fact::Durable { .. } => return,
-            Fact::Lost { why: Loss::QueueFull, .. } => self.marks.hit(Mark::QueueOverflow),
+            Fact::Lost { why: Loss::QueueFull, .. } => self.marks.hit(CoverageMark::QueueOverflow),
             Fact::Answered { request, outcome } => self.answered(*request, outcome),
             _ => {}
         }
@@ -79,13 +81,13 @@ impl Coverage {
             Fact::Node(fact) => self.protocol(slot, fact, event.cause),
             Fact::Crashed { how } | Fact::Torn { how } => self.crashed(slot, *how, event.tick),
             Fact::Restarted { .. } => self.nodes[slot].restarted = Some(event.tick),
-            Fact::TailCut { .. } => self.marks.hit(Mark::TornTailCut),
-            Fact::DamageFound { .. } => self.marks.hit(Mark::DamageRefused),
+            Fact::TailCut { .. } => self.marks.hit(CoverageMark::TornTailCut),
+            Fact::DamageFound { .. } => self.marks.hit(CoverageMark::DamageRefused),
             Fact::Paused => self.nodes[slot].paused_at = Some(self.leaders_won),
             Fact::Resumed => {
                 let before = self.nodes[slot].paused_at.take();
                 if before.is_some_and(|before| self.leaders_won >= before + 2) {
-                    self.marks.hit(Mark::PausedAcrossElections);
+                    self.marks.hit(CoverageMark::PausedAcrossElections);
                 }
             }
             _ => {}
@@ -94,14 +96,14 @@ impl Coverage {
 
     fn crashed(&mut self, slot: usize, how: CrashKind, tick: Tick) {
         match how {
-            CrashKind::AtSync => self.marks.hit(Mark::CrashBeforeSync),
-            CrashKind::AtSend => self.marks.hit(Mark::CrashBeforeSend),
+            CrashKind::AtSync => self.marks.hit(CoverageMark::CrashBeforeSync),
+            CrashKind::AtSend => self.marks.hit(CoverageMark::CrashBeforeSend),
             _ => {}
         }
         let seen = &mut self.nodes[slot];
         (seen.leading, seen.paused_at) = (None, None);
         if seen.restarted == Some(tick) {
-            self.marks.hit(Mark::CrashInRecovery);
+            self.marks.hit(CoverageMark::CrashInRecovery);
         }
     }
 
@@ -110,28 +112,28 @@ impl Coverage {
         match *event {
             Event::Campaign { term, .. } => self.campaign(slot, term),
             Event::VoteGranted { to, term, .. } => self.granted(slot, to, term),
-            Event::VoteIgnored { why: VoteUseless::Repeated, .. } => {
-                self.marks.hit(Mark::RepeatedVoteIgnored);
+            Event::VoteIgnored { why: VoteIgnoreReason::Repeated, .. } => {
+                self.marks.hit(CoverageMark::RepeatedVoteIgnored);
             }
             Event::Leader { term, last, .. } => self.won(slot, term, last),
             Event::TermAdopted { kind, .. } => {
                 let is_reply = matches!(kind, MessageKind::VoteReply | MessageKind::AppendReply);
                 if is_reply && self.nodes[slot].leading.is_some() {
-                    self.marks.hit(Mark::LeaderStoppedByReply);
+                    self.marks.hit(CoverageMark::LeaderStoppedByReply);
                 }
             }
             Event::SteppedDown { was: Role::Leader, .. } => self.nodes[slot].leading = None,
             Event::Truncated { from, last, .. } if last > from => {
-                self.marks.hit(Mark::SeveralTruncated);
+                self.marks.hit(CoverageMark::SeveralTruncated);
             }
             Event::CommitHeld { why: CommitHold::OldTerm { .. }, .. } => {
-                self.marks.hit(Mark::OlderTermOnMajority);
+                self.marks.hit(CoverageMark::OlderTermOnMajority);
             }
             Event::Commit { from, to, by: CommitCause::Counted { .. } } if to.above(from) > 1 => {
-                self.marks.hit(Mark::SeveralCommitted);
+                self.marks.hit(CoverageMark::SeveralCommitted);
             }
             Event::AppendRefused { why: AppendDenial::StaleTerm { .. }, .. } => {
-                self.marks.hit(Mark::StaleAppendRefused);
+                self.marks.hit(CoverageMark::StaleAppendRefused);
             }
             Event::BackedOff { peer, .. } => self.backed_off(slot, peer),
             Event::MatchAdvanced { peer, .. } => {
@@ -156,10 +158,10 @@ impl Coverage {
             let halves = before.votes.iter().filter(|(_, votes)| votes.len() == half);
             let is_tie = self.nodes.len().is_multiple_of(2) && halves.count() == 2;
             if is_split {
-                self.marks.hit(Mark::SplitVote);
+                self.marks.hit(CoverageMark::SplitVote);
             }
             if is_split && is_tie {
-                self.marks.hit(Mark::EvenTie);
+                self.marks.hit(CoverageMark::EvenTie);
             }
         }
         // Older terms are no longer needed.
@@ -174,7 +176,7 @@ impl Coverage {
     fn granted(&mut self, slot: usize, to: NodeId, term: Term) {
         let seen = &mut self.nodes[slot];
         if seen.granted == Some((term, to)) && to.slot() != slot {
-            self.marks.hit(Mark::DuplicateVoteAnswered);
+            self.marks.hit(CoverageMark::DuplicateVoteAnswered);
         }
         seen.granted = Some((term, to));
         let grants = &mut self.elections.entry(term).or_default().votes;
@@ -191,10 +193,10 @@ impl Coverage {
         self.leaders_won += 1;
         self.elections.entry(term).or_default().is_won = true;
         if self.nodes.iter().any(|node| node.leading.is_some()) {
-            self.marks.hit(Mark::TwoLeaders);
+            self.marks.hit(CoverageMark::TwoLeaders);
         }
         if last.index == Index::ZERO {
-            self.marks.hit(Mark::EmptyLogElected);
+            self.marks.hit(CoverageMark::EmptyLogElected);
         }
         self.nodes[slot].leading = Some(term);
         self.nodes[slot].backtracks.fill(0);
@@ -206,7 +208,7 @@ impl Coverage {
         };
         *count += 1;
         if *count == BACKTRACKS_MANY + 1 {
-            self.marks.hit(Mark::ManyBacktracks);
+            self.marks.hit(CoverageMark::ManyBacktracks);
         }
     }
 
@@ -218,9 +220,9 @@ impl Coverage {
                 let leading = self.nodes.iter().map(|node| node.leading).max().flatten();
                 let theirs = self.nodes.get(hint.slot()).and_then(|node| node.leading);
                 self.marks.hit(if theirs.is_some() && theirs == leading {
-                    Mark::RightHint
+                    CoverageMark::RightHint
                 } else {
-                    Mark::WrongHint
+                    CoverageMark::WrongHint
                 });
             }
             _ => {}
@@ -237,9 +239,9 @@ impl Coverage {
                 continue;
             }
             self.marks.hit(if node.log().term_at(entry.index) == Some(entry.term) {
-                Mark::UnknownCommitted
+                CoverageMark::UnknownCommitted
             } else {
-                Mark::UnknownLost
+                CoverageMark::UnknownLost
             });
         }
     }

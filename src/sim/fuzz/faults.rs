@@ -5,9 +5,12 @@
 
 use crate::table::table;
 
+#[doc(hidden)]
+pub use crate::sim::old_names::fuzz_faults::*;
+
 table! {
     /// The name of a kind of fault.
-    enum Fault, FAULTS: [FaultRow] {
+    enum FaultKind, FAULTS: [FaultRow] {
         frequency: Frequency,
     }
 

@@ -4,8 +4,11 @@
 
 use crate::table::table;
 
+#[doc(hidden)]
+pub use crate::sim::old_names::fuzz_goals::*;
+
 table! {
-    enum Goal, GOALS: [GoalRow] {}
+    enum LivenessGoal, GOALS: [GoalRow] {}
 
     /// A majority that stays connected elects a leader.
     Leader("L1"),

@@ -3,8 +3,11 @@
 use crate::table::table;
 use std::ops::AddAssign;
 
+#[doc(hidden)]
+pub use crate::sim::old_names::fuzz_marks::*;
+
 table! {
-    enum Mark, MARKS: [MarkRow] {}
+    enum CoverageMark, MARKS: [MarkRow] {}
 
     /// Several candidates stood in one term, and none won.
     SplitVote("split-vote"),
@@ -59,17 +62,17 @@ table! {
 pub struct Marks([u64; MARKS.len()]);
 
 impl Marks {
-    pub(super) fn hit(&mut self, mark: Mark) {
+    pub(super) fn hit(&mut self, mark: CoverageMark) {
         self.0[mark as usize] += 1;
     }
 
     /// How often a mark was hit.
-    pub fn count(&self, mark: Mark) -> u64 {
+    pub fn count(&self, mark: CoverageMark) -> u64 {
         self.0[mark as usize]
     }
 
     /// The marks that were never hit.
-    pub fn missing(&self) -> impl Iterator<Item = Mark> {
+    pub fn missing(&self) -> impl Iterator<Item = CoverageMark> {
         let rows = MARKS.iter().filter(|row| self.count(row.name) == 0);
         rows.map(|row| row.name)
     }

@@ -6,7 +6,7 @@
 //! ```
 //!
 //! A run is a list of actions, so it is a play: a failing one can be shrunk, saved and viewed. A seed's outcome depends
-//! only on the seed and the [`Options`], so seeds can be divided among any number of workers. This module uses no
+//! only on the seed and the [`FuzzOptions`], so seeds can be divided among any number of workers. This module uses no
 //! threads, files or clocks. Read [`swarm`], then `schedule` and [`convergence`].
 
 pub mod convergence;
@@ -25,13 +25,16 @@ pub mod swarm;
 pub mod trial;
 
 pub use convergence::Convergence;
-pub use faults::{FAULTS, Fault};
-pub use goals::{GOALS, Goal};
-pub use marks::{MARKS, Mark, Marks};
-pub use options::{Options, PROFILES, Profile};
-pub use run::{Case, Ending, Outcome, run_case, run_seed, search_seed};
+pub use faults::{FAULTS, FaultKind};
+pub use goals::{GOALS, LivenessGoal};
+pub use marks::{CoverageMark, MARKS, Marks};
+pub use options::{FuzzOptions, PROFILES, Profile};
+pub use run::{Case, RunResult, SeedOutcome, run_case, run_seed, search_seed};
 pub use script::script;
 pub use shrink::{Shrunk, shrink};
 pub use summary::Summary;
 pub use swarm::Swarm;
-pub use trial::{Alarm, Sought};
+pub use trial::{Alarm, StopCondition};
+
+#[doc(hidden)]
+pub use crate::sim::old_names::fuzz::*;

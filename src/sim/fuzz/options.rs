@@ -4,6 +4,9 @@ use crate::node::Rules;
 use crate::storage::DiskFlaw;
 use crate::table::table;
 
+#[doc(hidden)]
+pub use crate::sim::old_names::fuzz_options::*;
+
 /// The most nodes of a random run.
 pub const FUZZED_NODES_MAX: u64 = 7;
 /// The most ticks of a random run.
@@ -11,7 +14,7 @@ pub const FUZZED_TICKS_MAX: u64 = 1_000_000;
 
 /// The options that all seeds of a search share.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub struct Options {
+pub struct FuzzOptions {
     /// How long runs are, and whether they must hit every mark between them.
     pub profile: Profile,
     /// How many nodes, 1 to [`FUZZED_NODES_MAX`]; `None`: each seed draws it.
@@ -25,14 +28,14 @@ pub struct Options {
     pub memory: u64,
 }
 
-impl Options {
+impl FuzzOptions {
     /// How many ticks the faults last.
     pub fn ticks(&self) -> u64 {
         self.ticks.unwrap_or(self.profile.row().ticks)
     }
 }
 
-impl Default for Options {
+impl Default for FuzzOptions {
     fn default() -> Self {
         Self {
             profile: Profile::Quick,

@@ -2,15 +2,18 @@
 
 use super::convergence::{self, Convergence};
 use super::marks::Marks;
-use super::options::Options;
+use super::options::FuzzOptions;
 use super::schedule::Schedule;
 use super::swarm::Swarm;
-use super::trial::{Alarm, Sought, Trial};
+use super::trial::{Alarm, StopCondition, Trial};
 use crate::check::Violation;
 use crate::cluster::{Action, NodeView, Setup};
 use crate::ids::{Index, NodeId, Term, Tick};
 use crate::node::Role;
 use crate::play::Condition;
+
+#[doc(hidden)]
+pub use crate::sim::old_names::fuzz_run::*;
 
 /// A reproducible run.
 #[derive(Clone, PartialEq, Eq, Debug)]
@@ -23,7 +26,7 @@ pub struct Case {
 }
 
 #[derive(Clone, PartialEq, Eq, Debug)]
-pub struct Ending {
+pub struct RunResult {
     /// The violated invariants, in order of occurrence, then any missed goal or reached condition.
     pub alarms: Vec<Alarm>,
     /// The condition that was searched for, if it came to hold.
@@ -35,7 +38,7 @@ pub struct Ending {
     /// How many of these belong to the fault phase.
     pub fault_count: usize,
     /// The nodes' final states.
-    pub standing: Vec<Standing>,
+    pub standing: Vec<NodeSummary>,
     /// The clock at the end.
     pub tick: Tick,
     pub events: u64,
@@ -46,7 +49,7 @@ pub struct Ending {
 
 /// A node's state at the end of a run.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub struct Standing {
+pub struct NodeSummary {
     pub node: NodeId,
     /// `None` if it is down.
     pub role: Option<Role>,
@@ -58,16 +61,16 @@ pub struct Standing {
 
 /// The result of running a seed.
 #[derive(Clone, PartialEq, Eq, Debug)]
-pub struct Outcome {
+pub struct SeedOutcome {
     pub swarm: Swarm,
     /// The run, for replaying.
     pub case: Case,
-    pub ending: Ending,
+    pub ending: RunResult,
 }
 
-impl Ending {
+impl RunResult {
     /// The first alarm of those sought.
-    pub fn alarm(&self, sought: &Sought) -> Option<Alarm> {
+    pub fn alarm(&self, sought: &StopCondition) -> Option<Alarm> {
         self.alarms.iter().copied().find(|alarm| sought.wants(*alarm))
     }
 
@@ -81,7 +84,7 @@ impl Ending {
             alarms: trial.alarms(),
             reached: trial.reached.clone(),
             violations: trial.checker.violations().to_vec(),
-            standing: trial.view().nodes().map(Standing::of).collect(),
+            standing: trial.view().nodes().map(NodeSummary::of).collect(),
             tick: trial.view().now(),
             events: trial.events,
             marks: trial.coverage.marks,
@@ -92,7 +95,7 @@ impl Ending {
     }
 }
 
-impl Standing {
+impl NodeSummary {
     pub fn of(node: NodeView<'_>) -> Self {
         Self {
             node: node.id(),
@@ -105,21 +108,26 @@ impl Standing {
 }
 
 /// Runs a seed until it ends, raises an alarm that is sought, or reaches the memory limit.
-pub fn run_seed(seed: u64, options: &Options, sought: &Sought) -> Outcome {
+pub fn run_seed(seed: u64, options: &FuzzOptions, sought: &StopCondition) -> SeedOutcome {
     let mut outcome = judge_seed(seed, options, sought, true);
     outcome.case.fault_actions = outcome.ending.fault_actions();
     outcome
 }
 
 /// Like [`run_seed`], but faster for many seeds: the actions are kept only if they led to an alarm that is sought.
-pub fn search_seed(seed: u64, options: &Options, sought: &Sought) -> Outcome {
+pub fn search_seed(seed: u64, options: &FuzzOptions, sought: &StopCondition) -> SeedOutcome {
     let outcome = judge_seed(seed, options, sought, false);
     // Few seeds find anything, so those are simply run again.
     if outcome.ending.alarm(sought).is_some() { run_seed(seed, options, sought) } else { outcome }
 }
 
 /// Runs a seed. The case has no actions yet; the ending has them if `keeps_done` is set.
-fn judge_seed(seed: u64, options: &Options, sought: &Sought, keeps_done: bool) -> Outcome {
+fn judge_seed(
+    seed: u64,
+    options: &FuzzOptions,
+    sought: &StopCondition,
+    keeps_done: bool,
+) -> SeedOutcome {
     let swarm = Swarm::of(seed, options);
     let mut trial = Trial::new(&swarm.setup, sought, keeps_done);
     trial.bytes_max = options.memory;
@@ -146,15 +154,15 @@ fn judge_seed(seed: u64, options: &Options, sought: &Sought, keeps_done: bool) -
             convergence::converge(&mut trial, convergence);
         }
     }
-    Outcome { swarm, case, ending: Ending::of(trial, fault_count) }
+    SeedOutcome { swarm, case, ending: RunResult::of(trial, fault_count) }
 }
 
-pub fn run_case(case: &Case, sought: &Sought) -> Ending {
+pub fn run_case(case: &Case, sought: &StopCondition) -> RunResult {
     let mut trial = Trial::new(&case.setup, sought, true);
     case.fault_actions.iter().for_each(|action| trial.act(action.clone()));
     let fault_count = trial.done.count;
     if let Some(convergence) = case.convergence.as_ref().filter(|_| !trial.is_over()) {
         convergence::converge(&mut trial, convergence);
     }
-    Ending::of(trial, fault_count)
+    RunResult::of(trial, fault_count)
 }

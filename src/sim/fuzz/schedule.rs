@@ -4,13 +4,13 @@
 //! play. They stay within what Raft promises to survive: only a minority of disks is corrupted, and only where a later
 //! mark proves that the bytes were synced, so that recovery detects it.
 
-use super::faults::Fault;
+use super::faults::FaultKind;
 use super::options::FUZZED_NODES_MAX;
 use super::shapes;
 use super::swarm::Swarm;
 use crate::cluster::action::{
-    Action, Asked, Cut, Damage, Heal, Link, MessageAction, MessageChoice, NetworkAction,
-    NodeAction, Nodes, Pick, Request, Tear, Traffic,
+    Action, Cut, Damage, Heal, Link, MessageAction, MessageChoice, MessageFilter, NetworkAction,
+    NodeAction, NodeSelector, Pick, Request, RequestTarget, Tear,
 };
 use crate::cluster::event::{ArmedCrash, Setting};
 use crate::cluster::{Cluster, NodeView, Setup};
@@ -50,7 +50,7 @@ pub(super) struct Schedule {
 
 #[derive(Debug)]
 struct FaultStream {
-    fault: Fault,
+    fault: FaultKind,
     /// Mean ticks between two faults.
     every: u64,
     due: u64,
@@ -120,33 +120,39 @@ struct Injector<'a> {
 }
 
 impl Injector<'_> {
-    fn inject(&mut self, fault: Fault) {
+    fn inject(&mut self, fault: FaultKind) {
         match fault {
-            Fault::Loss | Fault::Repetition | Fault::Delay | Fault::Queue | Fault::SlowDisk => {}
-            Fault::Settings => self.settings(),
-            Fault::LateMessage => self.late_message(false),
-            Fault::LateCopy => self.late_message(true),
-            Fault::Clog => self.clog(),
-            Fault::LossyLink => self.lossy_link(),
-            Fault::Partition => self.partition(),
-            Fault::OneWay => self.one_way(),
-            Fault::Crash
-            | Fault::CrashAtSync
-            | Fault::CrashAtSend
-            | Fault::WriteFails
-            | Fault::Tear
-            | Fault::CrashLoop => self.crash(fault),
-            Fault::Rot => self.rot(),
-            Fault::Clock | Fault::Pause | Fault::Stall | Fault::EarlyElection => self.slow(fault),
-            Fault::Transfer => {
-                let to = self.node();
-                self.act(Action::Submit(Asked::Leader, Request::Transfer { to }));
+            FaultKind::Loss
+            | FaultKind::Repetition
+            | FaultKind::Delay
+            | FaultKind::Queue
+            | FaultKind::SlowDisk => {}
+            FaultKind::Settings => self.settings(),
+            FaultKind::LateMessage => self.late_message(false),
+            FaultKind::LateCopy => self.late_message(true),
+            FaultKind::Clog => self.clog(),
+            FaultKind::LossyLink => self.lossy_link(),
+            FaultKind::Partition => self.partition(),
+            FaultKind::OneWay => self.one_way(),
+            FaultKind::Crash
+            | FaultKind::CrashAtSync
+            | FaultKind::CrashAtSend
+            | FaultKind::WriteFails
+            | FaultKind::Tear
+            | FaultKind::CrashLoop => self.crash(fault),
+            FaultKind::Rot => self.rot(),
+            FaultKind::Clock | FaultKind::Pause | FaultKind::Stall | FaultKind::EarlyElection => {
+                self.slow(fault)
             }
-            Fault::Load | Fault::Requests => self.clients(fault),
-            Fault::Reads => self.reads(),
-            Fault::Retries => self.retries(),
-            Fault::Snapshots => self.snapshot(),
-            Fault::Members => self.members(),
+            FaultKind::Transfer => {
+                let to = self.node();
+                self.act(Action::Submit(RequestTarget::Leader, Request::Transfer { to }));
+            }
+            FaultKind::Load | FaultKind::Requests => self.clients(fault),
+            FaultKind::Reads => self.reads(),
+            FaultKind::Retries => self.retries(),
+            FaultKind::Snapshots => self.snapshot(),
+            FaultKind::Members => self.members(),
         }
     }
 
@@ -213,7 +219,7 @@ impl Injector<'_> {
         let Some(flight) = view.flights().nth(place) else {
             return;
         };
-        let traffic = Traffic::of(&flight.envelope);
+        let traffic = MessageFilter::of(&flight.envelope);
         let is_meant = |other: &&InFlight| {
             let other = &other.envelope;
             traffic.matches(other.from, other.to, other.message.kind())
@@ -234,7 +240,7 @@ impl Injector<'_> {
     }
 
     /// A random message filter; `None` if it would be from a node to itself, which a play cannot express.
-    fn traffic(&mut self) -> Option<Traffic> {
+    fn traffic(&mut self) -> Option<MessageFilter> {
         let kinds = [
             MessageKind::Vote,
             MessageKind::VoteReply,
@@ -244,7 +250,7 @@ impl Injector<'_> {
         let (from, to, kind) = (self.target(), self.node(), self.rng.range(0..=7));
         let (whose, any) = (self.rng.range(0..=1) == 0, self.rng.range(0..=3) == 0);
         let (from, to) = if whose { (from, to) } else { (to, from) };
-        let traffic = Traffic {
+        let traffic = MessageFilter {
             link: Link { from: Some(from), to: (!any).then_some(to) },
             kind: kinds.get(usize::try_from(kind).unwrap_or_default()).copied(),
         };
@@ -286,20 +292,20 @@ impl Injector<'_> {
         self.act(Action::Network(NetworkAction::Cut(Cut::OneWay(from, to))));
     }
 
-    fn crash(&mut self, fault: Fault) {
+    fn crash(&mut self, fault: FaultKind) {
         let node = self.target();
         let (number, drawn) = (self.rng.range(1..=6), self.rng.bits());
         // An armed crash goes off at an unknown time, so all servers are restarted.
-        self.end(Action::Node(Nodes::All, NodeAction::Restart));
+        self.end(Action::Node(NodeSelector::All, NodeAction::Restart));
         let how = match fault {
-            Fault::CrashAtSync => NodeAction::CrashAt(ArmedCrash::AtSync),
-            Fault::CrashAtSend => NodeAction::CrashAt(ArmedCrash::AtSend(number)),
-            Fault::WriteFails => NodeAction::CrashAt(ArmedCrash::WriteFails),
-            Fault::Tear => NodeAction::Tear(tear(number, drawn)),
-            Fault::CrashLoop => return self.crash_loop(drawn),
+            FaultKind::CrashAtSync => NodeAction::CrashAt(ArmedCrash::AtSync),
+            FaultKind::CrashAtSend => NodeAction::CrashAt(ArmedCrash::AtSend(number)),
+            FaultKind::WriteFails => NodeAction::CrashAt(ArmedCrash::WriteFails),
+            FaultKind::Tear => NodeAction::Tear(tear(number, drawn)),
+            FaultKind::CrashLoop => return self.crash_loop(drawn),
             _ => NodeAction::Crash,
         };
-        self.act(Action::Node(Nodes::These(vec![node]), how));
+        self.act(Action::Node(NodeSelector::These(vec![node]), how));
     }
 
     /// Crashes several servers at once, restarts them, and crashes some again as they restart.
@@ -311,9 +317,9 @@ impl Injector<'_> {
         };
         let (first, second) = (some(drawn), some(drawn >> 16));
         let (soon, armed) = (self.rng.range(1..=10), self.rng.range(0..=1) == 0);
-        self.end_at(self.now + soon, Action::Node(Nodes::All, NodeAction::Restart));
+        self.end_at(self.now + soon, Action::Node(NodeSelector::All, NodeAction::Restart));
         if !second.is_empty() {
-            let again = Nodes::These(second);
+            let again = NodeSelector::These(second);
             let then = if armed {
                 Action::Node(again, NodeAction::CrashAt(ArmedCrash::AtSend(1)))
             } else {
@@ -323,7 +329,7 @@ impl Injector<'_> {
         }
         // A play cannot express an action on no nodes.
         if !first.is_empty() {
-            self.act(Action::Node(Nodes::These(first), NodeAction::Crash));
+            self.act(Action::Node(NodeSelector::These(first), NodeAction::Crash));
         }
     }
 
@@ -346,19 +352,19 @@ impl Injector<'_> {
         let index = Index(1 + drawn % durable.0);
         if self.cluster.view().node(node).is_some_and(|node| node.is_proven(index)) {
             self.schedule.rotted = after;
-            self.act(Action::Node(Nodes::These(vec![node]), NodeAction::Rot(index, damage)));
+            self.act(Action::Node(NodeSelector::These(vec![node]), NodeAction::Rot(index, damage)));
         }
     }
 
-    fn slow(&mut self, fault: Fault) {
+    fn slow(&mut self, fault: FaultKind) {
         let node = self.target();
-        let these = || Nodes::These(vec![node]);
+        let these = || NodeSelector::These(vec![node]);
         let rates = [0, 100, 300, 700, 1500, 3000, 10_000];
         let rate = usize::try_from(self.rng.range(0..=rates.len() as u64 - 1)).unwrap_or_default();
         let (now, then) = match fault {
-            Fault::Clock => (NodeAction::Clock(rates[rate]), Some(NodeAction::Clock(1000))),
-            Fault::Pause => (NodeAction::Pause, Some(NodeAction::Resume)),
-            Fault::Stall => (NodeAction::Sync(false), Some(NodeAction::Sync(true))),
+            FaultKind::Clock => (NodeAction::Clock(rates[rate]), Some(NodeAction::Clock(1000))),
+            FaultKind::Pause => (NodeAction::Pause, Some(NodeAction::Resume)),
+            FaultKind::Stall => (NodeAction::Sync(false), Some(NodeAction::Sync(true))),
             _ => (NodeAction::Elect, None),
         };
         if let Some(then) = then {
@@ -367,24 +373,27 @@ impl Injector<'_> {
         self.act(Action::Node(these(), now));
     }
 
-    fn clients(&mut self, fault: Fault) {
+    fn clients(&mut self, fault: FaultKind) {
         let (node, at_leader) = (self.node(), self.rng.range(0..=3) > 0);
         let (kind, key) = (self.rng.range(0..=5), self.rng.range(1..=KEYS));
         self.schedule.values += 1;
         let (key, value) = (self.key(key), self.schedule.values);
         let request = match (fault, kind) {
-            (Fault::Requests, 0 | 1) => Request::Get { key },
-            (Fault::Requests, 2) => Request::Delete { key },
+            (FaultKind::Requests, 0 | 1) => Request::Get { key },
+            (FaultKind::Requests, 2) => Request::Delete { key },
             // A batch.
-            (Fault::Requests, 3) => {
+            (FaultKind::Requests, 3) => {
                 let value = |nth: u64| word(b'v', &[value, nth]);
                 let set = |nth| Request::Set { key: Arc::clone(&key), value: value(nth) };
                 Request::Together((1..=3).map(set).collect())
             }
             _ => Request::Set { key, value: word(b'v', &[value]) },
         };
-        let asked =
-            if at_leader || fault == Fault::Load { Asked::Leader } else { Asked::Node(node) };
+        let asked = if at_leader || fault == FaultKind::Load {
+            RequestTarget::Leader
+        } else {
+            RequestTarget::Node(node)
+        };
         self.act(Action::Submit(asked, request));
     }
 }
@@ -396,9 +405,9 @@ impl Injector<'_> {
         Arc::clone(&self.schedule.keys[place])
     }
 
-    fn asked(&mut self) -> Asked {
+    fn asked(&mut self) -> RequestTarget {
         let (node, at_leader) = (self.node(), self.rng.range(0..=3) > 0);
-        if at_leader { Asked::Leader } else { Asked::Node(node) }
+        if at_leader { RequestTarget::Leader } else { RequestTarget::Node(node) }
     }
 
     fn reads(&mut self) {
@@ -413,7 +422,7 @@ impl Injector<'_> {
         let applied = self.cluster.view().node(node).map_or(0, |node| node.applied_index().0);
         let through = applied.checked_sub(back).filter(|index| back < 4 && *index > 0);
         let snapshot = NodeAction::Snapshot(through.map(Index));
-        self.act(Action::Node(Nodes::These(vec![node]), snapshot));
+        self.act(Action::Node(NodeSelector::These(vec![node]), snapshot));
     }
 
     /// Submits a session's next command, or retries its last one.

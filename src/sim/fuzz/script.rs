@@ -3,10 +3,10 @@
 //! A play cannot express a missed goal, so it states the servers' final state instead. It cannot express a disk flaw at
 //! all.
 
-use super::run::{Case, Ending, Standing};
+use super::run::{Case, NodeSummary, RunResult};
 use super::trial::Alarm;
-use crate::cluster::action::{Action, Nodes};
-use crate::cluster::{Cluster, Happenings};
+use crate::cluster::action::{Action, NodeSelector};
+use crate::cluster::{Cluster, EventBuffer};
 use crate::node::Clocks;
 use crate::play::condition::{Bound, Comparison, Condition, FieldTest, Operator, Value};
 use crate::play::field::Field;
@@ -15,7 +15,7 @@ use crate::play::statement::{Instruction, Play, Statement};
 use std::fmt::Write as _;
 
 /// The run as a play with this title; `None` if its disks have a flaw.
-pub fn script(case: &Case, ending: &Ending, title: &str) -> Option<Play> {
+pub fn script(case: &Case, ending: &RunResult, title: &str) -> Option<Play> {
     if case.setup.disk_flaw.is_some() {
         return None;
     }
@@ -60,7 +60,7 @@ fn effective(case: &Case, done: &[Action]) -> Vec<Action> {
         return done.to_vec();
     }
     let mut cluster = Cluster::new(case.setup.clone());
-    let mut happenings = Happenings::default();
+    let mut happenings = EventBuffer::default();
     let mut changes = |action: &&Action| {
         let is_always_told = matches!(action, Action::Tick(_) | Action::Submit(..));
         let before = (!is_always_told).then(|| cluster.state_hash(Clocks::Run));
@@ -72,7 +72,7 @@ fn effective(case: &Case, done: &[Action]) -> Vec<Action> {
     done.iter().filter(|action| changes(action)).cloned().collect()
 }
 
-fn stands(standing: &Standing) -> Instruction {
+fn stands(standing: &NodeSummary) -> Instruction {
     let number = |field, number| FieldTest {
         field,
         with: Comparison::Number(Bound { operator: Operator::Equal, number }),
@@ -87,7 +87,7 @@ fn stands(standing: &Standing) -> Instruction {
         number(Field::Len, standing.last.0),
         number(Field::Commit, standing.commit.0),
     ];
-    Instruction::Expect(Condition::At(Nodes::These(vec![standing.node]), tests))
+    Instruction::Expect(Condition::At(NodeSelector::These(vec![standing.node]), tests))
 }
 
 /// Merges consecutive ticks into one action.

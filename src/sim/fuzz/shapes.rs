@@ -1,6 +1,6 @@
 //! Shapes of network partitions.
 
-use crate::cluster::action::{Action, Cut, NetworkAction, Nodes};
+use crate::cluster::action::{Action, Cut, NetworkAction, NodeSelector};
 use crate::ids::NodeId;
 use crate::rng::SeededRng;
 
@@ -13,7 +13,7 @@ pub(super) fn apart(nodes: u64, rng: &mut SeededRng) -> Vec<Action> {
     let sides = rng.bits();
     match shape {
         0 => vec![Action::Network(NetworkAction::Partition(vec![side(nodes, sides)]))],
-        1 => vec![Action::Isolate(Nodes::These(vec![one]))],
+        1 => vec![Action::Isolate(NodeSelector::These(vec![one]))],
         2 => bridge(nodes, sides, one),
         3 => ring(nodes, 1),
         _ => ring(nodes, (nodes / 2).div_ceil(2)),

@@ -4,11 +4,11 @@
 //! the number of runs is bounded, so the result is short but not minimal.
 
 use super::convergence::Convergence;
-use super::run::{Case, Ending, run_case};
+use super::run::{Case, RunResult, run_case};
 use super::script::joined;
-use super::trial::{Alarm, Sought};
+use super::trial::{Alarm, StopCondition};
 use crate::cluster::Setup;
-use crate::cluster::action::{Action, NetworkAction, Nodes, Traffic};
+use crate::cluster::action::{Action, MessageFilter, NetworkAction, NodeSelector};
 use crate::ids::{NodeId, NodeSet};
 use crate::log::Config;
 use crate::play::parse_play;
@@ -19,12 +19,12 @@ use crate::play::print::header_text;
 pub struct Shrunk {
     pub case: Case,
     /// How it ends: with the same alarm.
-    pub ending: Ending,
+    pub ending: RunResult,
     pub runs: u64,
 }
 
 /// Shrinks a case in at most `runs_max` runs. Returns `None` if it raises no alarm that is sought.
-pub fn shrink(case: &Case, sought: &Sought, runs_max: u64) -> Option<Shrunk> {
+pub fn shrink(case: &Case, sought: &StopCondition, runs_max: u64) -> Option<Shrunk> {
     let mut shrinker = Shrinker::of(case, sought, runs_max)?;
     loop {
         let before = shrinker.best.case.clone();
@@ -42,13 +42,13 @@ pub fn shrink(case: &Case, sought: &Sought, runs_max: u64) -> Option<Shrunk> {
 }
 
 struct Shrinker<'a> {
-    sought: &'a Sought,
+    sought: &'a StopCondition,
     runs_max: u64,
     best: Shrunk,
 }
 
 impl<'a> Shrinker<'a> {
-    fn of(case: &Case, sought: &'a Sought, runs_max: u64) -> Option<Self> {
+    fn of(case: &Case, sought: &'a StopCondition, runs_max: u64) -> Option<Self> {
         let ending = run_case(case, sought);
         let best = Shrunk { case: case.clone(), ending: ending.clone(), runs: 1 };
         let mut shrinker = Self { sought, runs_max, best };
@@ -77,7 +77,7 @@ impl<'a> Shrinker<'a> {
     }
 
     /// Makes a failing case the best so far, without the actions that it did not reach or could not do.
-    fn take(&mut self, mut case: Case, ending: Ending) {
+    fn take(&mut self, mut case: Case, ending: RunResult) {
         case.fault_actions = ending.fault_actions();
         self.best.case = case;
         self.best.ending = ending;
@@ -149,9 +149,9 @@ impl<'a> Shrinker<'a> {
                 continue;
             };
             let mut nodes = match nodes {
-                Nodes::These(nodes) => nodes,
-                Nodes::All => NodeSet::first(self.best.case.setup.nodes).iter().collect(),
-                Nodes::Live | Nodes::Leader => continue,
+                NodeSelector::These(nodes) => nodes,
+                NodeSelector::All => NodeSet::first(self.best.case.setup.nodes).iter().collect(),
+                NodeSelector::Live | NodeSelector::Leader => continue,
             };
             for node in nodes.clone() {
                 let fewer: Vec<_> = nodes.iter().copied().filter(|other| *other != node).collect();
@@ -163,7 +163,7 @@ impl<'a> Shrinker<'a> {
                 if fewer.is_empty() || *same != action {
                     break;
                 }
-                *these = Nodes::These(fewer.clone());
+                *these = NodeSelector::These(fewer.clone());
                 if self.tries_faults(faults) {
                     nodes = fewer;
                 }
@@ -234,7 +234,7 @@ impl<'a> Shrinker<'a> {
 
 /// Whether an action's link filter names only the first `nodes` nodes. Other actions on a missing node fail by themselves.
 fn knows(action: &Action, nodes: u64) -> bool {
-    let known = |traffic: &Traffic| {
+    let known = |traffic: &MessageFilter| {
         let link = traffic.link;
         [link.from, link.to].into_iter().flatten().all(|node| node.0 <= nodes)
     };

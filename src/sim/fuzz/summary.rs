@@ -1,7 +1,7 @@
 //! Totals over many seeds, which do not depend on how the seeds were divided among workers.
 
 use super::marks::Marks;
-use super::run::Outcome;
+use super::run::SeedOutcome;
 use super::trial::Alarm;
 use std::collections::BTreeMap;
 use std::ops::AddAssign;
@@ -21,7 +21,7 @@ pub struct Summary {
 
 impl Summary {
     /// Adds the outcome of a seed.
-    pub fn add(&mut self, outcome: &Outcome) {
+    pub fn add(&mut self, outcome: &SeedOutcome) {
         let ending = &outcome.ending;
         self.seeds += 1;
         self.ticks += ending.tick.0;

@@ -3,8 +3,8 @@
 //! Most kinds are off with probability 1/2, because a run with every fault seldom gets far enough to find anything.
 //! Displaying a [`Swarm`] lists all the options of its run.
 
-use super::faults::{FAULTS, Fault, Frequency};
-use super::options::{FUZZED_NODES_MAX, Options};
+use super::faults::{FAULTS, FaultKind, Frequency};
+use super::options::{FUZZED_NODES_MAX, FuzzOptions};
 use crate::cluster::Setup;
 use crate::node::settings::{Backtrack, NodeSettings};
 use crate::play::print::header_text;
@@ -27,12 +27,12 @@ pub struct Swarm {
     /// How many ticks the faults last.
     pub ticks: u64,
     /// The kinds that recur, and the mean ticks between two faults of each.
-    pub recurring: Vec<(Fault, u64)>,
+    pub recurring: Vec<(FaultKind, u64)>,
 }
 
 impl Swarm {
     /// Expands a seed.
-    pub fn of(seed: u64, options: &Options) -> Self {
+    pub fn of(seed: u64, options: &FuzzOptions) -> Self {
         let mut rng = SeededRng::new(seed, Purpose::Faults, OF_SETUP, 0);
         let mut setup = Setup {
             nodes: nodes(&mut rng),
@@ -51,7 +51,7 @@ impl Swarm {
     }
 
     /// The generator that decides how, and how often, a kind recurs.
-    pub(super) fn rng(seed: u64, fault: Fault, use_of_it: u64) -> SeededRng {
+    pub(super) fn rng(seed: u64, fault: FaultKind, use_of_it: u64) -> SeededRng {
         SeededRng::new(seed, Purpose::Faults, fault as u64 + 1, use_of_it)
     }
 
@@ -60,7 +60,7 @@ impl Swarm {
         SeededRng::new(seed, Purpose::Faults, OF_SETUP, 1)
     }
 
-    fn draw(&mut self, fault: Fault, frequency: Frequency) {
+    fn draw(&mut self, fault: FaultKind, frequency: Frequency) {
         let mut rng = Self::rng(self.setup.seed, fault, 0);
         let (luck, strength) = (rng.range(0..=7), rng.bits());
         let every = match frequency {
@@ -77,15 +77,15 @@ impl Swarm {
         self.recurring.extend(every.map(|every| (fault, every)));
     }
 
-    fn set(&mut self, fault: Fault, strength: u64) {
+    fn set(&mut self, fault: FaultKind, strength: u64) {
         let network = &mut self.setup.network;
         match fault {
-            Fault::Loss => network.loss_percent = strength,
-            Fault::Repetition => network.duplicate_percent = strength,
-            Fault::Delay => network.delay_max = 1 + strength,
+            FaultKind::Loss => network.loss_percent = strength,
+            FaultKind::Repetition => network.duplicate_percent = strength,
+            FaultKind::Delay => network.delay_max = 1 + strength,
             // With a shorter queue, heartbeats alone can keep a link full for ever.
-            Fault::Queue => network.link_queue_max = 3 + strength,
-            Fault::SlowDisk => self.setup.sync_ticks = strength,
+            FaultKind::Queue => network.link_queue_max = 3 + strength,
+            FaultKind::SlowDisk => self.setup.sync_ticks = strength,
             _ => {}
         }
     }

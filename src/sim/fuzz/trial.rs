@@ -1,23 +1,27 @@
 //! A cluster under test: actions are carried out step by step, and each step is checked.
 
 use super::coverage::Coverage;
-use super::goals::Goal;
+use super::goals::LivenessGoal;
 use crate::check::{Checker, Invariant};
 use crate::cluster::action::NodeAction;
 use crate::cluster::{
-    Action, Cluster, ClusterView, Happenings, NodeView, Plan, Progress, Setup, Stamped, Step,
+    Action, Cluster, ClusterEvent, ClusterView, EventBuffer, NodeView, Plan, PlanStatus, Setup,
+    Step,
 };
 use crate::ids::{NodeId, NodeSet};
 use crate::node::Role;
 use crate::play::{Condition, Observations, holds};
 use std::fmt;
 
+#[doc(hidden)]
+pub use crate::sim::old_names::fuzz_trial::*;
+
 /// A finding of a run.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
 pub enum Alarm {
     Broken(Invariant),
     /// A liveness goal was not reached.
-    Missed(Goal),
+    Missed(LivenessGoal),
     /// The condition that was searched for holds.
     Reached,
 }
@@ -26,7 +30,7 @@ impl Alarm {
     /// Looks up an alarm by the name of its invariant or goal.
     pub fn named(word: &str) -> Option<Self> {
         let invariant = Invariant::named(word).map(Self::Broken);
-        invariant.or_else(|| Goal::named(word).map(Self::Missed))
+        invariant.or_else(|| LivenessGoal::named(word).map(Self::Missed))
     }
 }
 
@@ -42,7 +46,7 @@ impl fmt::Display for Alarm {
 
 /// The alarms that end a run.
 #[derive(Clone, PartialEq, Eq, Debug)]
-pub enum Sought {
+pub enum StopCondition {
     Any,
     /// One of these; others are noted and the run goes on.
     OneOf(Vec<Alarm>),
@@ -50,7 +54,7 @@ pub enum Sought {
     Holds(Condition),
 }
 
-impl Sought {
+impl StopCondition {
     /// Searches for a condition. A violation ends the run with the tick or the action in which it happens.
     pub fn that(condition: Condition) -> Self {
         match condition {
@@ -111,7 +115,7 @@ pub(super) struct Trial<'a> {
     pub(super) checker: Checker,
     pub(super) coverage: Coverage,
     pub(super) done: ActionLog,
-    pub(super) missed: Option<Goal>,
+    pub(super) missed: Option<LivenessGoal>,
     /// The condition that was searched for, once it holds.
     pub(super) reached: Option<Condition>,
     pub(super) events: u64,
@@ -119,8 +123,8 @@ pub(super) struct Trial<'a> {
     pub(super) bytes_max: u64,
     pub(super) is_full: bool,
     acted: u64,
-    happenings: Happenings,
-    sought: &'a Sought,
+    happenings: EventBuffer,
+    sought: &'a StopCondition,
     /// The condition that is searched for, and the history that it needs.
     awaited: Option<(&'a Condition, Observations)>,
     is_over: bool,
@@ -128,11 +132,11 @@ pub(super) struct Trial<'a> {
 
 impl<'a> Trial<'a> {
     /// `keeps_done` says whether to keep the list of actions.
-    pub(super) fn new(setup: &Setup, sought: &'a Sought, keeps_done: bool) -> Self {
+    pub(super) fn new(setup: &Setup, sought: &'a StopCondition, keeps_done: bool) -> Self {
         let cluster = Cluster::new(setup.clone()).without_trace_hash();
         let awaited = match sought {
-            Sought::Holds(condition) => Some(condition),
-            Sought::Any | Sought::OneOf(_) => None,
+            StopCondition::Holds(condition) => Some(condition),
+            StopCondition::Any | StopCondition::OneOf(_) => None,
         };
         let has_all = |condition: &&Condition| {
             condition.named().without(NodeSet::first(setup.nodes)).is_empty()
@@ -153,7 +157,7 @@ impl<'a> Trial<'a> {
             bytes_max: u64::MAX,
             is_full: false,
             acted: 0,
-            happenings: Happenings::default(),
+            happenings: EventBuffer::default(),
             sought,
             awaited: awaited.map(|condition| (condition, Observations::default())),
             is_over: false,
@@ -177,14 +181,14 @@ impl<'a> Trial<'a> {
         broken.chain(self.missed.map(Alarm::Missed)).chain(reached).collect()
     }
 
-    pub(super) fn miss(&mut self, goal: Goal) {
+    pub(super) fn miss(&mut self, goal: LivenessGoal) {
         self.missed = Some(goal);
         self.is_over |= self.sought.wants(Alarm::Missed(goal));
     }
 
     /// Performs an action, unless it is impossible or the run is over, and passes each event to `hear`. While searching
     /// for a condition, ticks pass one at a time.
-    pub(super) fn act_and_hear(&mut self, action: Action, hear: &mut impl FnMut(&Stamped)) {
+    pub(super) fn act_and_hear(&mut self, action: Action, hear: &mut impl FnMut(&ClusterEvent)) {
         match action {
             _ if self.is_over => {}
             Action::Tick(ticks) if self.awaited.is_some() => {
@@ -209,7 +213,7 @@ impl<'a> Trial<'a> {
 
     /// Lets ticks pass, and stops early if the run is over. No other action is interrupted, because a play could not
     /// reproduce that.
-    fn pass(&mut self, ticks: u64, hear: &mut impl FnMut(&Stamped)) {
+    fn pass(&mut self, ticks: u64, hear: &mut impl FnMut(&ClusterEvent)) {
         if self.is_over {
             return;
         }
@@ -224,20 +228,20 @@ impl<'a> Trial<'a> {
 
     /// Returns whether the step was possible.
     #[inline(always)]
-    fn perform(&mut self, step: &Step, hear: &mut impl FnMut(&Stamped)) -> bool {
+    fn perform(&mut self, step: &Step, hear: &mut impl FnMut(&ClusterEvent)) -> bool {
         let was_possible = self.cluster.perform(step, &mut self.happenings).is_ok();
         self.check(hear);
         was_possible
     }
 
-    fn follow_plan(&mut self, action: Action, hear: &mut impl FnMut(&Stamped)) {
+    fn follow_plan(&mut self, action: Action, hear: &mut impl FnMut(&ClusterEvent)) {
         let Ok(plan) = &mut Plan::new(&action, &self.cluster) else {
             return;
         };
         let was_possible = loop {
             let progress = plan.advance(&mut self.cluster, &mut self.happenings);
             self.check(hear);
-            if progress != Ok(Progress::More) || plan.is_done(&self.cluster) {
+            if progress != Ok(PlanStatus::More) || plan.is_done(&self.cluster) {
                 break progress.is_ok();
             }
         };
@@ -291,13 +295,13 @@ impl<'a> Trial<'a> {
     }
 
     #[inline(always)]
-    fn check(&mut self, hear: &mut impl FnMut(&Stamped)) {
+    fn check(&mut self, hear: &mut impl FnMut(&ClusterEvent)) {
         if !self.happenings.events.is_empty() {
             self.check_events(hear);
         }
     }
 
-    fn check_events(&mut self, hear: &mut impl FnMut(&Stamped)) {
+    fn check_events(&mut self, hear: &mut impl FnMut(&ClusterEvent)) {
         let view = self.cluster.view();
         let events = &self.happenings.events;
         let known = self.checker.violations().len();

@@ -5,14 +5,14 @@
 
 use super::history::History;
 use super::travel::{PathReplay, TravelError};
-use crate::cluster::Stamped;
+use crate::cluster::ClusterEvent;
 use crate::cluster::event::EventId;
 use crate::play::run::Run;
 
 impl History {
     /// The events of the current path from the last keyframe before `last` up to and including `last`. Fails if the
     /// path has no such event up to the present.
-    pub fn events_through(&self, last: EventId) -> Result<Vec<Stamped>, TravelError> {
+    pub fn events_through(&self, last: EventId) -> Result<Vec<ClusterEvent>, TravelError> {
         let mut found = self.events_of(self.replay_before(last)?, |newest| newest.id >= last)?;
         let end = found.partition_point(|event| event.id <= last);
         found.truncate(end);
@@ -20,7 +20,11 @@ impl History {
     }
 
     /// Up to `most` events of the current path, from `first` on and no further than the present.
-    pub fn events_from(&self, first: EventId, most: usize) -> Result<Vec<Stamped>, TravelError> {
+    pub fn events_from(
+        &self,
+        first: EventId,
+        most: usize,
+    ) -> Result<Vec<ClusterEvent>, TravelError> {
         let last = EventId(first.0.saturating_add(most as u64).saturating_sub(1));
         let last = last.min(self.view().last_event());
         if last < first {
@@ -35,9 +39,9 @@ impl History {
     fn events_of(
         &self,
         mut replay: PathReplay,
-        is_last: impl Fn(&Stamped) -> bool,
-    ) -> Result<Vec<Stamped>, TravelError> {
-        let mut found: Vec<Stamped> = Vec::new();
+        is_last: impl Fn(&ClusterEvent) -> bool,
+    ) -> Result<Vec<ClusterEvent>, TravelError> {
+        let mut found: Vec<ClusterEvent> = Vec::new();
         while !found.last().is_some_and(&is_last) {
             replay.advance(&self.tree)?.ok_or(TravelError::NoSuchMoment)?;
             found.extend_from_slice(replay.happened());

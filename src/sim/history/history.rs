@@ -7,8 +7,8 @@
 
 use super::keyframes::{KEYFRAME_WORK, KEYFRAMES_MIN, Keyframes};
 use super::travel::TravelError;
-use super::tree::{BranchId, Moment, Record, Stand, Tree};
-use crate::cluster::{Action, ClusterView, Happenings, Progress, Setup};
+use super::tree::{BranchId, HistoryRecord, Moment, RunSummary, Tree};
+use crate::cluster::{Action, ClusterView, EventBuffer, PlanStatus, Setup};
 use crate::ids::Tick;
 use crate::play::run::Run;
 use crate::play::script::Failure;
@@ -27,7 +27,7 @@ pub struct History {
     pub(super) present: Run,
     pub(super) here: Moment,
     /// The instruction in progress.
-    pub(super) under_way: Option<ActiveInstruction>,
+    pub(super) under_way: Option<RecordedInstruction>,
     /// Annotations of moments, oldest first.
     pub(super) remarks: Vec<(Moment, Remark)>,
     /// The moments from which the run was started over, oldest first.
@@ -49,7 +49,7 @@ pub enum Remark {
 
 /// An instruction in progress.
 #[derive(Clone, Copy, Debug)]
-pub(super) struct ActiveInstruction {
+pub(super) struct RecordedInstruction {
     /// The step count at which it began.
     pub(super) start: u64,
     /// It is being recorded; otherwise it is already on the path.
@@ -114,7 +114,7 @@ impl History {
 
     /// Its approximate memory use, in bytes: see [`super::memory`].
     pub fn bytes(&self) -> u64 {
-        self.keyframes.bytes() + (self.tree.record_count() * size_of::<Record>()) as u64
+        self.keyframes.bytes() + (self.tree.record_count() * size_of::<HistoryRecord>()) as u64
     }
 
     /// Its memory limit, in bytes.
@@ -207,7 +207,7 @@ impl History {
             self.tree.begin(self.here.branch, instruction, joined);
         }
         self.under_way =
-            Some(ActiveInstruction { start: self.here.steps, is_new: known.is_none() });
+            Some(RecordedInstruction { start: self.here.steps, is_new: known.is_none() });
         Ok(())
     }
 
@@ -219,20 +219,20 @@ impl History {
     }
 
     /// Does the next step of the instruction in progress, and appends its events to `happened`.
-    pub fn work(&mut self, happened: &mut Happenings) -> Result<Progress, Failure> {
-        let Some(ActiveInstruction { start, is_new }) = self.under_way else {
-            return Ok(Progress::Done);
+    pub fn work(&mut self, happened: &mut EventBuffer) -> Result<PlanStatus, Failure> {
+        let Some(RecordedInstruction { start, is_new }) = self.under_way else {
+            return Ok(PlanStatus::Done);
         };
         let progress = self.present.advance(happened).inspect_err(|_| _ = self.stop())?;
         // An instruction without steps still counts as one, so that it has a position on the path.
-        if progress == Progress::More || self.here.steps == start {
+        if progress == PlanStatus::More || self.here.steps == start {
             self.here.steps += 1;
             if is_new {
                 self.tree.go_on(self.here.branch, self.stand());
             }
             self.keep_keyframe();
         }
-        if progress == Progress::Done {
+        if progress == PlanStatus::Done {
             self.under_way = None;
             if is_new {
                 self.tree.end(self.here.branch);
@@ -307,11 +307,11 @@ impl History {
         std::iter::once(self.here.branch).chain(all).find(does_it)
     }
 
-    fn stand(&self) -> Stand {
+    fn stand(&self) -> RunSummary {
         let view = self.present.view();
         let (hash, tick, is_mid_tick) = (view.trace_hash(), view.now(), view.is_mid_tick());
         // Actions are counted by the tree.
-        Stand { hash, tick, actions: 0, is_mid_tick }
+        RunSummary { hash, tick, actions: 0, is_mid_tick }
     }
 
     /// Takes a keyframe if enough work was done since the last one.

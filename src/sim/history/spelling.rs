@@ -6,16 +6,19 @@
 
 use super::history::{History, Remark};
 use super::travel::{Stop, TravelError};
-use super::tree::{BranchId, Done, Moment};
+use super::tree::{BranchId, Moment, PathRecord};
 use crate::cluster::action::Action;
 use crate::ids::Tick;
 use crate::play::statement::Instruction;
 use std::collections::BTreeSet;
 use std::sync::Arc;
 
+#[doc(hidden)]
+pub use crate::sim::old_names::history_spelling::*;
+
 /// A complete instruction that can be replayed.
 #[derive(Clone, PartialEq, Eq, Debug)]
-pub struct Spelled {
+pub struct PathInstruction {
     pub instruction: Instruction,
     /// The clock after it.
     pub tick: Tick,
@@ -28,30 +31,34 @@ impl History {
     /// The instructions from step `from` to the present, in order, with the marks on the way and, if `with_notes` is
     /// set, the notes. Replaying them from step 0 in the same set-up leads here; a moment between two events of a tick
     /// becomes the one right after the earlier event.
-    pub fn spell_path(&self, from: u64, with_notes: bool) -> Result<Vec<Spelled>, TravelError> {
+    pub fn spell_path(
+        &self,
+        from: u64,
+        with_notes: bool,
+    ) -> Result<Vec<PathInstruction>, TravelError> {
         let (told, mut path) = (self.annotations_on_path(with_notes), Vec::new());
         let mut told = told.into_iter().filter(|(steps, _)| *steps >= from).peekable();
         for done in self.tree.path(self.here.branch, from, self.here.steps) {
             while let Some((_, instruction)) = told.next_if(|(steps, _)| *steps <= done.start) {
-                path.push(Spelled { instruction, tick: done.from.tick });
+                path.push(PathInstruction { instruction, tick: done.from.tick });
             }
             let whole = done.what().filter(|_| {
                 done.end <= self.here.steps && told.peek().is_none_or(|told| told.0 >= done.end)
             });
             if let Some(instruction) = whole {
-                path.push(Spelled { instruction, tick: done.to.tick });
+                path.push(PathInstruction { instruction, tick: done.to.tick });
                 continue;
             }
             let end = done.end.min(self.here.steps);
             let mut part = PartialRecord::new(self, self.here.branch, done);
             while let Some((steps, instruction)) = told.next_if(|told| told.0 < end) {
                 part.spell_to(steps, &mut path)?;
-                path.push(Spelled { instruction, tick: part.tick });
+                path.push(PathInstruction { instruction, tick: part.tick });
             }
             part.spell_to(end, &mut path)?;
         }
         let tick = path.last().map_or(Tick(0), |last| last.tick);
-        path.extend(told.map(|(_, instruction)| Spelled { instruction, tick }));
+        path.extend(told.map(|(_, instruction)| PathInstruction { instruction, tick }));
         Ok(path)
     }
 
@@ -59,7 +66,7 @@ impl History {
     pub fn spell(
         &self,
         branch: BranchId,
-        done: &Done<'_>,
+        done: &PathRecord<'_>,
     ) -> Result<Vec<Instruction>, TravelError> {
         if let Some(what) = done.what() {
             return Ok(vec![what]);
@@ -71,7 +78,7 @@ impl History {
 
     /// All instructions begun up to the present, including the whole of the one in progress. It only reads the records,
     /// so it works even when a replay cannot be trusted.
-    pub fn begun_path(&self) -> Vec<Spelled> {
+    pub fn begun_path(&self) -> Vec<PathInstruction> {
         let (told, mut path) = (self.annotations_on_path(false), Vec::new());
         let mut told = told.into_iter().peekable();
         let end = self.under_way.map_or(self.here.steps, |under_way| under_way.start);
@@ -81,7 +88,7 @@ impl History {
         let end = under_way.map_or(end, |done| done.start);
         for done in self.tree.path(self.here.branch, 0, end).chain(under_way) {
             while let Some((_, instruction)) = told.next_if(|(steps, _)| *steps <= done.start) {
-                path.push(Spelled { instruction, tick: done.from.tick });
+                path.push(PathInstruction { instruction, tick: done.from.tick });
             }
             let ticks = done.to.tick.0 - done.from.tick.0;
             let instruction = match (&**done.asked, done.what().filter(|_| done.start < end)) {
@@ -91,10 +98,10 @@ impl History {
                 }
                 (asked, _) => asked.clone(),
             };
-            path.push(Spelled { instruction, tick: done.to.tick });
+            path.push(PathInstruction { instruction, tick: done.to.tick });
         }
         let tick = path.last().map_or(Tick(0), |last| last.tick);
-        path.extend(told.map(|(_, instruction)| Spelled { instruction, tick }));
+        path.extend(told.map(|(_, instruction)| PathInstruction { instruction, tick }));
         path
     }
 
@@ -121,7 +128,7 @@ impl History {
 struct PartialRecord<'a> {
     history: &'a History,
     branch: BranchId,
-    done: Done<'a>,
+    done: PathRecord<'a>,
     /// The step up to which it has been exported.
     steps: u64,
     /// The clock at that step.
@@ -129,18 +136,18 @@ struct PartialRecord<'a> {
 }
 
 impl<'a> PartialRecord<'a> {
-    fn new(history: &'a History, branch: BranchId, done: Done<'a>) -> Self {
+    fn new(history: &'a History, branch: BranchId, done: PathRecord<'a>) -> Self {
         Self { history, branch, done, steps: done.start, tick: done.from.tick }
     }
 
     /// Exports the record up to step `end`.
-    fn spell_to(&mut self, end: u64, path: &mut Vec<Spelled>) -> Result<(), TravelError> {
+    fn spell_to(&mut self, end: u64, path: &mut Vec<PathInstruction>) -> Result<(), TravelError> {
         let moment = |steps| Moment { branch: self.branch, steps };
         if self.done.asked.passes_time() {
             let ended = self.history.last_stop(moment(end), Stop::TickEnd)?;
             if let Some((steps, tick)) = ended.filter(|(steps, _)| *steps > self.steps) {
                 let instruction = Instruction::act(Action::Tick(tick.0 - self.tick.0));
-                path.push(Spelled { instruction, tick });
+                path.push(PathInstruction { instruction, tick });
                 (self.steps, self.tick) = (steps, tick);
             }
         }
@@ -153,7 +160,7 @@ impl<'a> PartialRecord<'a> {
             if let Some(action) = seen.step.and_then(|(step, _)| step.action()) {
                 let name = self.done.asked.name().filter(|_| is_first).cloned();
                 self.tick = replay.run.view().now();
-                path.push(Spelled {
+                path.push(PathInstruction {
                     instruction: Instruction::Act { action, name },
                     tick: self.tick,
                 });
@@ -164,7 +171,7 @@ impl<'a> PartialRecord<'a> {
         if self.done.asked.passes_time() && events > 0 {
             self.tick = replay.run.view().now();
             let instruction = Instruction::act(Action::Step(events));
-            path.push(Spelled { instruction, tick: self.tick });
+            path.push(PathInstruction { instruction, tick: self.tick });
         }
         self.steps = end;
         Ok(())

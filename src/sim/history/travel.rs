@@ -4,9 +4,9 @@
 //! present, one keyframe interval at a time.
 
 use super::history::History;
-use super::tree::{BranchId, Moment, Stand, Tree};
-use crate::cluster::event::{EventId, Stamped};
-use crate::cluster::{Happenings, Performed, Progress, Step, TraceHash};
+use super::tree::{BranchId, Moment, RunSummary, Tree};
+use crate::cluster::event::{ClusterEvent, EventId};
+use crate::cluster::{EventBuffer, PlanStatus, Step, StepOutcome, TraceHash};
 use crate::ids::Tick;
 use crate::play::run::Run;
 use crate::play::script::Failure;
@@ -36,7 +36,7 @@ pub enum Stop {
 pub(super) struct PathReplay {
     pub(super) run: Run,
     pub(super) at: Moment,
-    happened: Happenings,
+    happened: EventBuffer,
     again: Option<CurrentRecord>,
 }
 
@@ -51,7 +51,7 @@ struct CurrentRecord {
 /// The result of one step of a replay.
 pub(super) struct ReplayStep<'a> {
     /// The step and its outcome; `None` for an instruction without steps.
-    pub(super) step: Option<&'a (Step, Performed)>,
+    pub(super) step: Option<&'a (Step, StepOutcome)>,
     pub(super) tick_ended: bool,
 }
 
@@ -60,7 +60,7 @@ impl ReplayStep<'_> {
         match stop {
             Stop::TickEnd => self.tick_ended,
             Stop::Event => self.step.is_some_and(|(_, performed)| {
-                matches!(performed, Performed::Event | Performed::Done)
+                matches!(performed, StepOutcome::Event | StepOutcome::Done)
             }),
         }
     }
@@ -103,7 +103,7 @@ impl PathReplay {
     }
 
     /// The events of the last step.
-    pub(super) fn happened(&self) -> &[Stamped] {
+    pub(super) fn happened(&self) -> &[ClusterEvent] {
         &self.happened.events
     }
 }
@@ -113,19 +113,19 @@ fn do_step(
     what: &Instruction,
     is_first: bool,
     run: &mut Run,
-    happened: &mut Happenings,
-) -> Option<Progress> {
+    happened: &mut EventBuffer,
+) -> Option<PlanStatus> {
     if is_first {
         run.begin(what).ok()?;
         return run.advance(happened).ok();
     }
     let progress = run.advance(happened).ok()?;
-    if progress == Progress::More {
+    if progress == PlanStatus::More {
         return Some(progress);
     }
     // The record was extended by further ticks, so its instruction starts again.
     run.begin(what).ok()?;
-    run.advance(happened).ok().filter(|progress| *progress == Progress::More)
+    run.advance(happened).ok().filter(|progress| *progress == PlanStatus::More)
 }
 
 impl History {
@@ -228,7 +228,7 @@ impl History {
         let is_blank = |branch: &BranchId| self.tree.len(*branch) == 0;
         let blank = (0..self.tree.branch_count()).map(BranchId).find(is_blank);
         let start = Moment { branch: self.here.branch, steps: 0 };
-        let branch = blank.unwrap_or_else(|| self.tree.fork_off(start, Stand::default()));
+        let branch = blank.unwrap_or_else(|| self.tree.fork_off(start, RunSummary::default()));
         // The start always has a keyframe, so nothing needs to be replayed.
         if let Ok(replay) = self.replay_from_keyframe(Moment { branch, ..start }) {
             self.adopt(replay);
@@ -339,7 +339,7 @@ impl History {
 
 impl From<(Moment, &Run)> for PathReplay {
     fn from((at, run): (Moment, &Run)) -> Self {
-        Self { run: run.clone(), at, happened: Happenings::default(), again: None }
+        Self { run: run.clone(), at, happened: EventBuffer::default(), again: None }
     }
 }
 

@@ -10,6 +10,9 @@ use crate::ids::Tick;
 use crate::play::statement::Instruction;
 use std::sync::Arc;
 
+#[doc(hidden)]
+pub use crate::sim::old_names::history_tree::*;
+
 /// A branch's number, in order of creation from 0.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug, Default)]
 pub struct BranchId(pub usize);
@@ -24,7 +27,7 @@ pub struct Moment {
 
 /// A summary of a run's state at a moment.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
-pub struct Stand {
+pub struct RunSummary {
     pub hash: TraceHash,
     pub tick: Tick,
     /// The number of actions that led there; actions that are undone together count as one.
@@ -36,12 +39,12 @@ pub struct Stand {
 /// An instruction, how far it went, and the run's state there.
 #[derive(Clone, Debug)]
 #[expect(clippy::struct_excessive_bools, reason = "there is one for each tick that is pressed")]
-pub struct Record {
+pub struct HistoryRecord {
     /// An action, or an instruction for observers only.
     instruction: Arc<Instruction>,
     /// The path's step count after its last step.
     end: u64,
-    /// This and the next three fields are a flattened [`Stand`].
+    /// This and the next three fields are a flattened [`RunSummary`].
     hash: TraceHash,
     tick: Tick,
     actions: u32,
@@ -56,23 +59,23 @@ pub struct Record {
     is_by_tick: bool,
 }
 
-impl Record {
-    fn after(&self, (start, from): (u64, Stand)) -> Done<'_> {
+impl HistoryRecord {
+    fn after(&self, (start, from): (u64, RunSummary)) -> PathRecord<'_> {
         let Self { end, joined, takes_over, is_whole, is_by_tick, .. } = *self;
         let (asked, to) = (&self.instruction, self.stand());
-        Done { asked, start, end, from, to, joined, takes_over, is_by_tick, is_whole }
+        PathRecord { asked, start, end, from, to, joined, takes_over, is_by_tick, is_whole }
     }
 
-    fn stand(&self) -> Stand {
+    fn stand(&self) -> RunSummary {
         let Self { hash, tick, actions, is_mid_tick, .. } = *self;
-        Stand { hash, tick, actions, is_mid_tick }
+        RunSummary { hash, tick, actions, is_mid_tick }
     }
 }
 
 /// A record as seen along one path, which may fork off in its middle.
 #[derive(Clone, Copy, Debug)]
 #[expect(clippy::struct_excessive_bools, reason = "it has those of its record")]
-pub struct Done<'a> {
+pub struct PathRecord<'a> {
     /// The instruction as it was requested. [`Self::what`] says how much time actually passed.
     pub asked: &'a Arc<Instruction>,
     /// The path's step count before its first step.
@@ -80,9 +83,9 @@ pub struct Done<'a> {
     /// The path's step count after its last step; at least `start + 1`.
     pub end: u64,
     /// The run's state before it.
-    pub from: Stand,
+    pub from: RunSummary,
     /// The run's state after it.
-    pub to: Stand,
+    pub to: RunSummary,
     /// It is undone together with the previous record.
     pub joined: bool,
     /// It was automatic: the servers act on their own from here on.
@@ -92,7 +95,7 @@ pub struct Done<'a> {
     is_whole: bool,
 }
 
-impl Done<'_> {
+impl PathRecord<'_> {
     /// The instruction that reproduces exactly this record; `None` if it was interrupted.
     pub fn what(&self) -> Option<Instruction> {
         let is_span = is_ticks(self.asked) || (!self.is_whole && self.asked.passes_time());
@@ -108,8 +111,8 @@ struct BranchRecords {
     /// Where it forks off; `None` for the first.
     fork: Option<Moment>,
     /// The run's state at the fork.
-    from: Stand,
-    own: Vec<Record>,
+    from: RunSummary,
+    own: Vec<HistoryRecord>,
 }
 
 #[derive(Clone, Debug)]
@@ -148,7 +151,7 @@ impl Tree {
     }
 
     /// The record of the step that follows `steps` on a path; `None` at its end.
-    pub fn after(&self, branch: BranchId, steps: u64) -> Option<Done<'_>> {
+    pub fn after(&self, branch: BranchId, steps: u64) -> Option<PathRecord<'_>> {
         if steps >= self.len(branch) {
             return None;
         }
@@ -161,25 +164,30 @@ impl Tree {
         let record = at.own.get(place)?;
         let whole = record.after(at.start(place));
         Some(match left.filter(|(end, _)| *end < record.end) {
-            Some((end, to)) => Done { end, to, is_whole: false, ..whole },
+            Some((end, to)) => PathRecord { end, to, is_whole: false, ..whole },
             None => whole,
         })
     }
 
     /// A branch's own last record, which may have no steps yet.
-    pub(super) fn newest(&self, branch: BranchId) -> Option<Done<'_>> {
+    pub(super) fn newest(&self, branch: BranchId) -> Option<PathRecord<'_>> {
         let branch = &self.branches[branch.0];
         let record = branch.own.last()?;
         Some(record.after(branch.start(branch.own.len() - 1)))
     }
 
     /// The record of the step that led to a moment; `None` at the start.
-    pub fn before(&self, moment: Moment) -> Option<Done<'_>> {
+    pub fn before(&self, moment: Moment) -> Option<PathRecord<'_>> {
         self.after(moment.branch, moment.steps.checked_sub(1)?)
     }
 
     /// A path's records between two step counts, in order. The first and the last may reach beyond them.
-    pub fn path(&self, branch: BranchId, from: u64, to: u64) -> impl Iterator<Item = Done<'_>> {
+    pub fn path(
+        &self,
+        branch: BranchId,
+        from: u64,
+        to: u64,
+    ) -> impl Iterator<Item = PathRecord<'_>> {
         let first = self.after(branch, from);
         let all = std::iter::successors(first, move |done| self.after(branch, done.end));
         all.take_while(move |done| done.start < to)
@@ -252,9 +260,9 @@ impl Tree {
     }
 
     /// Creates a branch at a moment, where the run's state is `from`.
-    pub(super) fn fork_off(&mut self, moment: Moment, from: Stand) -> BranchId {
+    pub(super) fn fork_off(&mut self, moment: Moment, from: RunSummary) -> BranchId {
         let actions = self.before(moment).map_or(0, |last| last.to.actions);
-        let (fork, from) = (Some(self.owner(moment)), Stand { actions, ..from });
+        let (fork, from) = (Some(self.owner(moment)), RunSummary { actions, ..from });
         self.branches.push(BranchRecords { fork, from, own: Vec::new() });
         BranchId(self.branches.len() - 1)
     }
@@ -279,7 +287,8 @@ impl Tree {
             && ticks.is_by_tick
             && newest.is_by_tick
         {
-            let merged = Record { instruction: Arc::clone(&ticks.instruction), ..newest.clone() };
+            let merged =
+                HistoryRecord { instruction: Arc::clone(&ticks.instruction), ..newest.clone() };
             *ticks = merged;
             own.pop();
         }
@@ -287,9 +296,9 @@ impl Tree {
         // A repeated instruction shares its allocation.
         let same = own.last().filter(|last| *last.instruction == what);
         let instruction = same.map_or_else(|| Arc::new(what), |last| Arc::clone(&last.instruction));
-        let Stand { hash, tick, is_mid_tick, .. } = stand;
+        let RunSummary { hash, tick, is_mid_tick, .. } = stand;
         let (actions, is_whole) = (stand.actions + u32::from(!joined), false);
-        own.push(Record {
+        own.push(HistoryRecord {
             instruction,
             end,
             hash,
@@ -311,7 +320,7 @@ impl Tree {
     }
 
     /// Records one more step of a branch's last instruction, and the state after it.
-    pub(super) fn go_on(&mut self, branch: BranchId, stand: Stand) {
+    pub(super) fn go_on(&mut self, branch: BranchId, stand: RunSummary) {
         if let Some(last) = self.branches[branch.0].own.last_mut() {
             last.end += 1;
             (last.hash, last.tick, last.is_mid_tick) = (stand.hash, stand.tick, stand.is_mid_tick);
@@ -346,7 +355,7 @@ impl Tree {
 
 impl BranchRecords {
     /// The step count and the state at which one of its own records begins.
-    fn start(&self, place: usize) -> (u64, Stand) {
+    fn start(&self, place: usize) -> (u64, RunSummary) {
         match place.checked_sub(1) {
             Some(before) => (self.own[before].end, self.own[before].stand()),
             None => (self.fork.map_or(0, |fork| fork.steps), self.from),

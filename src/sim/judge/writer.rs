@@ -2,7 +2,7 @@
 
 use super::recent::Recent;
 use crate::cluster::event::{Cause, CrashKind, MessageSummary};
-use crate::cluster::{ClusterView, Fact, Stamped};
+use crate::cluster::{ClusterEvent, ClusterView, Fact};
 use crate::ids::{Index, NodeId, NodeSet, Term};
 use crate::log::wire::decode_command;
 use crate::log::{Entry, Payload};
@@ -41,7 +41,7 @@ pub struct TraceWriter {
 
 impl TraceWriter {
     /// The lines for the events of one step; `view` is the cluster after that step.
-    pub fn lines(&mut self, events: &[Stamped], view: ClusterView<'_>) -> Vec<Value> {
+    pub fn lines(&mut self, events: &[ClusterEvent], view: ClusterView<'_>) -> Vec<Value> {
         let mut lines = Vec::new();
         if !std::mem::replace(&mut self.has_begun, true) {
             self.first_voters = NodeSet::first(view.setup().nodes);
@@ -69,7 +69,7 @@ impl TraceWriter {
     fn write(
         &mut self,
         node: NodeId,
-        event: &Stamped,
+        event: &ClusterEvent,
         view: ClusterView<'_>,
         lines: &mut Vec<Value>,
     ) {
@@ -189,7 +189,7 @@ fn answer_in(decision: &Event) -> Option<bool> {
             Some(false)
         }
         Event::SnapshotIgnored {
-            why: crate::node::event::SnapshotUseless::StaleTerm { .. },
+            why: crate::node::event::SnapshotIgnoreReason::StaleTerm { .. },
             ..
         } => Some(false),
         _ => None,

@@ -2,7 +2,7 @@
 
 use super::names::NamesInUse;
 use super::parse::scope::Scope;
-use super::parse::wanted::{Vocabulary, Wanted};
+use super::parse::wanted::{Expected, Vocabulary};
 use super::parse::wanted_after;
 use super::verbs::verb_named;
 use crate::cluster::settings::Setup;
@@ -42,7 +42,7 @@ pub fn complete(line: &str, cursor: usize, setup: &Setup, names: &NamesInUse) ->
     completions
 }
 
-fn is_for_header_only(wanted: Wanted, word: &str) -> bool {
-    wanted == Wanted::Of(Vocabulary::VERB)
+fn is_for_header_only(wanted: Expected, word: &str) -> bool {
+    wanted == Expected::Of(Vocabulary::VERB)
         && verb_named(word).is_some_and(|verb| !verb.is_statement())
 }

@@ -2,17 +2,20 @@
 //!
 //! `super::parse` parses conditions and [`super::evaluate`] evaluates them.
 
-use super::field::{Field, Takes};
+use super::field::{self, FieldType};
 use super::log_literal::LogLiteral;
 use super::names::Name;
 pub use super::parse::condition::{CONDITIONS, ConditionRow};
 use super::token::Symbol;
 use crate::check::Invariant;
-use crate::cluster::action::{Link, Nodes, Traffic};
+use crate::cluster::action::{Link, MessageFilter, NodeSelector};
 use crate::ids::{NodeId, NodeSet};
 use crate::node::Role;
 use std::collections::BTreeMap;
 use std::sync::Arc;
+
+#[doc(hidden)]
+pub use crate::sim::old_names::play_condition::*;
 
 /// A predicate on a run.
 #[derive(Clone, PartialEq, Eq, Debug)]
@@ -25,9 +28,9 @@ pub enum Condition {
     /// A conjunction of two or more conditions.
     Each(Vec<Condition>),
     /// At least one node is selected, and all tests hold on each.
-    At(Nodes, Vec<FieldTest>),
+    At(NodeSelector, Vec<FieldTest>),
     /// Logs or stores are equal on the nodes.
-    Same(Same, Nodes),
+    Same(Same, NodeSelector),
     Request {
         name: Name,
         /// `=` if true, `!=` if false.
@@ -35,14 +38,14 @@ pub enum Condition {
         outcome: ExpectedOutcome,
     },
     /// The number of messages in flight.
-    Inflight(Traffic, Bound),
+    Inflight(MessageFilter, Bound),
     /// Nothing in flight could be delivered.
     Quiet,
-    Sent(Traffic, Bound),
+    Sent(MessageFilter, Bound),
     /// The number of rejected appends on the link.
     Rejected(Link, Bound),
     /// A field of the first matching message in flight.
-    Message(Traffic, MessageField, Comparison),
+    Message(MessageFilter, MessageField, Comparison),
     /// An event has occurred since the last `expect event`.
     Event {
         /// A keyword from `EVENTS`.
@@ -223,7 +226,7 @@ pub struct MessageFieldRow {
     pub word: &'static str,
     /// Its names in `--json`, which depend on the kind of message.
     pub facts: &'static [&'static str],
-    pub takes: Takes,
+    pub takes: FieldType,
     pub sentence: &'static str,
 }
 
@@ -235,8 +238,8 @@ pub static MESSAGE_FIELDS: &[MessageFieldRow] = &[
     number("prev-term", &["prev_term", "last_term"], "The term of the entry at that index."),
     number("entries", &["entries"], "How many entries it carries."),
     number("commit", &["commit_index"], "The leader's commit index."),
-    MessageFieldRow { takes: Takes::YesNo, ..number("granted", &["granted"], "Whether the vote is given: yes or no.") },
-    MessageFieldRow { takes: Takes::YesNo, ..number("accepted", &["accepted"], "Whether the append is accepted: yes or no.") },
+    MessageFieldRow { takes: FieldType::YesNo, ..number("granted", &["granted"], "Whether the vote is given: yes or no.") },
+    MessageFieldRow { takes: FieldType::YesNo, ..number("accepted", &["accepted"], "Whether the append is accepted: yes or no.") },
     number("match", &["match_index"], "The index up to which the logs agree."),
     number("round", &["round"], "The round of a heartbeat that proves reads, or of its answer."),
     number("index", &["snapshot_index"], "The last index that a snapshot covers."),
@@ -247,5 +250,5 @@ const fn number(
     facts: &'static [&'static str],
     sentence: &'static str,
 ) -> MessageFieldRow {
-    MessageFieldRow { word, facts, takes: Takes::Number, sentence }
+    MessageFieldRow { word, facts, takes: FieldType::Number, sentence }
 }

@@ -10,7 +10,7 @@ use super::observations::Observations;
 use super::print::quoted;
 use super::unmet::{Counted, Unmet};
 use crate::check::{Checker, Violation};
-use crate::cluster::action::{Nodes, Traffic};
+use crate::cluster::action::{MessageFilter, NodeSelector};
 use crate::cluster::event::Outcome;
 use crate::cluster::{ClusterView, NodeView};
 use crate::ids::NodeId;
@@ -88,17 +88,20 @@ fn leader<'a>(wanted: Option<NodeId>, found: Option<NodeId>) -> Verdict<'a> {
 }
 
 /// The selected nodes, in node order. Fails if there are none, or if a named node does not exist.
-fn selected<'a>(nodes: &'a Nodes, view: ClusterView<'a>) -> Result<Vec<NodeView<'a>>, Unmet<'a>> {
+fn selected<'a>(
+    nodes: &'a NodeSelector,
+    view: ClusterView<'a>,
+) -> Result<Vec<NodeView<'a>>, Unmet<'a>> {
     let selected: Option<Vec<_>> = match nodes {
-        Nodes::These(nodes) => nodes.iter().map(|id| view.node(*id)).collect(),
-        Nodes::All => Some(view.nodes().collect()),
-        Nodes::Live => Some(view.nodes().filter(|node| node.is_up()).collect()),
-        Nodes::Leader => view.leader().map(|id| view.node(id).into_iter().collect()),
+        NodeSelector::These(nodes) => nodes.iter().map(|id| view.node(*id)).collect(),
+        NodeSelector::All => Some(view.nodes().collect()),
+        NodeSelector::Live => Some(view.nodes().filter(|node| node.is_up()).collect()),
+        NodeSelector::Leader => view.leader().map(|id| view.node(id).into_iter().collect()),
     };
     selected.filter(|selected| !selected.is_empty()).ok_or(Unmet::NoNode(nodes))
 }
 
-fn at<'a>(nodes: &'a Nodes, tests: &'a [FieldTest], view: ClusterView<'a>) -> Verdict<'a> {
+fn at<'a>(nodes: &'a NodeSelector, tests: &'a [FieldTest], view: ClusterView<'a>) -> Verdict<'a> {
     let selected = selected(nodes, view)?;
     for node in selected {
         for test in tests {
@@ -109,7 +112,7 @@ fn at<'a>(nodes: &'a Nodes, tests: &'a [FieldTest], view: ClusterView<'a>) -> Ve
     Ok(())
 }
 
-fn same<'a>(what: Same, nodes: &'a Nodes, view: ClusterView<'a>) -> Verdict<'a> {
+fn same<'a>(what: Same, nodes: &'a NodeSelector, view: ClusterView<'a>) -> Verdict<'a> {
     let selected = selected(nodes, view)?;
     // Compare with the least compacted log, so that no snapshot hides a difference between two others.
     let fullest =
@@ -154,7 +157,7 @@ fn counted<'a>(what: Counted, found: u64, bound: Bound) -> Verdict<'a> {
 }
 
 /// The matching messages in flight, in send order.
-fn flights(view: ClusterView<'_>, traffic: Traffic) -> impl Iterator<Item = &InFlight> {
+fn flights(view: ClusterView<'_>, traffic: MessageFilter) -> impl Iterator<Item = &InFlight> {
     view.flights().filter(move |flight| {
         let envelope = &flight.envelope;
         traffic.matches(envelope.from, envelope.to, envelope.message.kind())
@@ -162,7 +165,7 @@ fn flights(view: ClusterView<'_>, traffic: Traffic) -> impl Iterator<Item = &InF
 }
 
 fn message<'a>(
-    traffic: Traffic,
+    traffic: MessageFilter,
     field: MessageField,
     with: &'a Comparison,
     view: ClusterView<'a>,

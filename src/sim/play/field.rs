@@ -6,9 +6,12 @@ use crate::ids::NodeId;
 use std::fmt;
 use std::sync::Arc;
 
+#[doc(hidden)]
+pub use crate::sim::old_names::play_field::*;
+
 /// The type of a field's value.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub enum Takes {
+pub enum FieldType {
     Number,
     Role,
     /// A node or `none`.
@@ -46,7 +49,7 @@ pub struct FieldRow {
     pub word: &'static str,
     pub sentence: &'static str,
     pub shape: FieldShape,
-    pub takes: Takes,
+    pub takes: FieldType,
 }
 
 impl FieldRow {
@@ -67,7 +70,7 @@ macro_rules! fields {
             word: $word,
             sentence: $sentence.trim_ascii(),
             shape: fields!(@shape $name $($Of)?),
-            takes: Takes::$Takes,
+            takes: FieldType::$Takes,
         },)+];
 
         impl Field {

@@ -12,16 +12,19 @@
 //! nothing.
 
 use super::condition::Condition;
-use super::mistake::Mistake;
+use super::parse_error::ParseError;
 use super::print::action_text;
 use super::run::Run;
-use super::statement::{Allowed, Instruction, Place, Statement, Text};
+use super::statement::{Allowed, Instruction, SourcePosition, Statement, Text};
 use super::token::{TokenKind, tokens};
-use crate::cluster::action::{Action, Nodes};
+use crate::cluster::action::{Action, NodeSelector};
 use std::collections::BTreeSet;
 use std::ops::Range;
 use std::sync::Arc;
 use thiserror::Error;
+
+#[doc(hidden)]
+pub use crate::sim::old_names::play_lesson::*;
 
 /// The maximum number of marks that a play may go back to; a cluster is kept for each.
 pub const MARKS_GONE_BACK_TO_MAX: usize = 16;
@@ -111,7 +114,7 @@ pub(crate) fn missing<'p>(statements: &'p [Statement], goal: usize, run: &Run) -
 
 /// The reason that a goal does not allow an action.
 #[derive(Clone, PartialEq, Eq, Debug, Error)]
-pub enum Refusal {
+pub enum ActionNotAllowed {
     #[error("only this is allowed here: {}", .0.join(", "))]
     Only(Vec<Arc<str>>),
     /// This verb must be allowed explicitly, and is not.
@@ -169,7 +172,7 @@ impl Task<'_> {
 
     /// The reason that `next` is not allowed after the actions `done` since the goal, in a cluster of `nodes` nodes. An
     /// action on several nodes counts once for each.
-    pub fn refuses(&self, done: &[Action], next: &Action, nodes: u64) -> Option<Refusal> {
+    pub fn refuses(&self, done: &[Action], next: &Action, nodes: u64) -> Option<ActionNotAllowed> {
         let text = action_text(next);
         let begins_with = |verb: &&&str| begins(&text, verb);
         if ALWAYS_ALLOWED.iter().any(|verb| begins_with(&verb)) {
@@ -179,17 +182,17 @@ impl Task<'_> {
             return ALLOWED_BY_NAME
                 .iter()
                 .find(begins_with)
-                .map(|verb| Refusal::NotNamed((*verb).into()));
+                .map(|verb| ActionNotAllowed::NotNamed((*verb).into()));
         }
         let Some(allowed) = self.allowed.iter().find(|allowed| begins(&text, &allowed.beginning))
         else {
             let all = self.allowed.iter().map(|allowed| Arc::clone(&allowed.beginning));
-            return Some(Refusal::Only(all.collect()));
+            return Some(ActionNotAllowed::Only(all.collect()));
         };
         let most = allowed.times?;
         let same = done.iter().filter(|done| begins(&action_text(done), &allowed.beginning));
         let times: u64 = same.chain([next]).map(|action| times(action, nodes)).sum();
-        (times > most).then(|| Refusal::TooOften(Arc::clone(&allowed.beginning), most))
+        (times > most).then(|| ActionNotAllowed::TooOften(Arc::clone(&allowed.beginning), most))
     }
 }
 
@@ -197,9 +200,9 @@ impl Task<'_> {
 fn times(action: &Action, nodes: u64) -> u64 {
     match action {
         Action::Node(of, _) | Action::Isolate(of) => match of {
-            Nodes::These(these) => these.len() as u64,
-            Nodes::All | Nodes::Live => nodes,
-            Nodes::Leader => 1,
+            NodeSelector::These(these) => these.len() as u64,
+            NodeSelector::All | NodeSelector::Live => nodes,
+            NodeSelector::Leader => 1,
         },
         _ => 1,
     }
@@ -214,7 +217,7 @@ fn begins(statement: &str, words: &str) -> bool {
         .all(|kind| statement.next().is_some_and(|own| own == kind))
 }
 
-impl Refusal {
+impl ActionNotAllowed {
     /// Renames the statements in this refusal, for example to the keys that run them.
     #[must_use]
     pub fn named(&self, name: impl Fn(&str) -> String) -> Self {
@@ -231,7 +234,7 @@ impl Refusal {
 /// still runs, followed by an expectation that there is no such violation.
 pub(super) fn mended(statements: &[Statement]) -> Vec<Statement> {
     let mut mended = Vec::with_capacity(statements.len());
-    let mut unreachable: Option<(Place, Task<'_>)> = None;
+    let mut unreachable: Option<(SourcePosition, Task<'_>)> = None;
     for (at, Statement { place, what }) in statements.iter().enumerate() {
         if let Some(task) = task(statements, at).filter(Task::asks_for_violation) {
             mended.push(Statement { place: *place, what: Instruction::Note(task.text.clone()) });
@@ -254,10 +257,10 @@ pub(super) fn mended(statements: &[Statement]) -> Vec<Statement> {
 }
 
 /// Checks that questions, answers and the parts of goals are in a valid order, and limits the targets of `back`.
-pub(super) fn check(statements: &[Statement]) -> Result<(), Mistake> {
+pub(super) fn check(statements: &[Statement]) -> Result<(), ParseError> {
     let (mut open, mut gone_back_to) = (Vec::new(), BTreeSet::new());
     for (at, statement) in statements.iter().enumerate() {
-        let wrong = |why: &str| Err(Mistake::impossible(statement.place, why));
+        let wrong = |why: &str| Err(ParseError::impossible(statement.place, why));
         match &statement.what {
             Instruction::Ask(_) => open.push(statement.place),
             Instruction::Answer(_) if open.pop().is_none() => {
@@ -284,8 +287,9 @@ pub(super) fn check(statements: &[Statement]) -> Result<(), Mistake> {
             _ => {}
         }
     }
-    let unanswered =
-        |place: &Place| Mistake::impossible(*place, "an `ask` needs an `answer` below it");
+    let unanswered = |place: &SourcePosition| {
+        ParseError::impossible(*place, "an `ask` needs an `answer` below it")
+    };
     open.first().map_or(Ok(()), |place| Err(unanswered(place)))
 }
 
@@ -301,8 +305,8 @@ fn rank(what: &Instruction) -> Option<u8> {
     }
 }
 
-fn check_task(statements: &[Statement], goal: usize) -> Result<(), Mistake> {
-    let wrong = |why| Err(Mistake::impossible(statements[goal].place, why));
+fn check_task(statements: &[Statement], goal: usize) -> Result<(), ParseError> {
+    let wrong = |why| Err(ParseError::impossible(statements[goal].place, why));
     let Some(task) = task(statements, goal) else { return Ok(()) };
     if task.solution.is_empty() && task.solution.end < statements.len() {
         return wrong("a `goal` needs a `solve:` below it, unless the play ends there");

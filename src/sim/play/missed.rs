@@ -8,7 +8,7 @@ use super::condition::{Bound, Comparison, Condition, FieldTest, Operator, Value}
 use super::field::Field;
 use super::lesson::{ALWAYS_ALLOWED, Task};
 use super::run::Run;
-use crate::cluster::action::{Action, Nodes};
+use crate::cluster::action::{Action, NodeSelector};
 use crate::cluster::{ClusterView, NodeView};
 use crate::command::Command;
 use crate::ids::{Index, NodeId, Term};
@@ -85,13 +85,13 @@ impl GoalCheck<'_> {
                 unmet?;
                 self.no_more_leaders()
             }
-            Condition::At(Nodes::Leader, _) => {
+            Condition::At(NodeSelector::Leader, _) => {
                 unmet?;
                 self.no_more_leaders().filter(|_| self.view.leader().is_none())
             }
-            Condition::At(nodes @ (Nodes::All | Nodes::These(_)), tests) => {
+            Condition::At(nodes @ (NodeSelector::All | NodeSelector::These(_)), tests) => {
                 let meant = self.view.nodes().filter(|node| match nodes {
-                    Nodes::These(these) => these.contains(&node.id()),
+                    NodeSelector::These(these) => these.contains(&node.id()),
                     _ => true,
                 });
                 let mut meant = meant.flat_map(|node| tests.iter().map(move |test| (node, test)));
@@ -176,9 +176,9 @@ impl GoalCheck<'_> {
 
     /// The exact term that the goal requires of a server.
     fn wanted_term(&self, node: NodeId) -> Option<Term> {
-        let is_about = |nodes: &Nodes| match nodes {
-            Nodes::These(these) => these.contains(&node),
-            nodes => *nodes == Nodes::All,
+        let is_about = |nodes: &NodeSelector| match nodes {
+            NodeSelector::These(these) => these.contains(&node),
+            nodes => *nodes == NodeSelector::All,
         };
         self.task.condition.parts().iter().find_map(|part| match part {
             Condition::At(nodes, tests) if is_about(nodes) => {

@@ -2,7 +2,7 @@
 
 use super::condition::{Comparison, Condition, FieldTest, Value};
 use super::field::Field;
-use crate::cluster::action::{Link, Nodes};
+use crate::cluster::action::{Link, NodeSelector};
 use crate::ids::{NodeId, NodeSet};
 
 impl Condition {
@@ -32,10 +32,10 @@ impl Condition {
     }
 }
 
-fn in_nodes(nodes: &Nodes) -> impl Iterator<Item = NodeId> {
+fn in_nodes(nodes: &NodeSelector) -> impl Iterator<Item = NodeId> {
     let these = match nodes {
-        Nodes::These(nodes) => nodes.as_slice(),
-        Nodes::All | Nodes::Live | Nodes::Leader => &[],
+        NodeSelector::These(nodes) => nodes.as_slice(),
+        NodeSelector::All | NodeSelector::Live | NodeSelector::Leader => &[],
     };
     these.iter().copied()
 }

@@ -4,8 +4,8 @@
 //! copy-on-write.
 
 use super::names::Name;
-use crate::cluster::action::{Link, Traffic};
-use crate::cluster::event::{EVENTS, Fact, Loss, MessageSummary, Outcome, RequestId, Stamped};
+use crate::cluster::action::{Link, MessageFilter};
+use crate::cluster::event::{ClusterEvent, EVENTS, Fact, Loss, MessageSummary, Outcome, RequestId};
 use crate::ids::{NodeId, NodeSet};
 use crate::transport::{AppendOutcome, MessageKind};
 use std::collections::{BTreeMap, BTreeSet};
@@ -29,7 +29,7 @@ impl Observations {
     }
 
     /// Records events. Pass each event once, in order.
-    pub fn observe(&mut self, events: &[Stamped]) {
+    pub fn observe(&mut self, events: &[ClusterEvent]) {
         if events.is_empty() {
             return;
         }
@@ -74,7 +74,7 @@ impl Observations {
     }
 
     /// The number of matching messages sent since the counters were reset.
-    pub fn sent(&self, traffic: Traffic) -> u64 {
+    pub fn sent(&self, traffic: MessageFilter) -> u64 {
         let kinds = |cell: &LinkCounters| match traffic.kind {
             Some(kind) => cell.sent[kind as usize],
             None => cell.sent.iter().sum(),
@@ -84,7 +84,7 @@ impl Observations {
 
     /// The receiver of the last matching message, and why it was lost. `None` unless the latest message was lost for every
     /// matching link and kind.
-    pub fn last_lost(&self, traffic: Traffic) -> Option<(NodeId, Loss)> {
+    pub fn last_lost(&self, traffic: MessageFilter) -> Option<(NodeId, Loss)> {
         let mut last = None;
         for (from, to, cell) in self.counters.cells() {
             for (kind, _) in MessageKind::ALL {
@@ -226,7 +226,7 @@ struct SeenDetail {
 }
 
 impl SeenEvents {
-    fn take(&mut self, event: &Stamped) {
+    fn take(&mut self, event: &ClusterEvent) {
         let kind = event.fact.kind();
         if self.kinds.is_empty() {
             self.kinds.resize_with(EVENTS.len(), Vec::new);

@@ -3,7 +3,7 @@
 //! The checks work on runs of entries, so long logs cost little until they are accepted.
 
 use super::log_literal::{EntryKind, EntryRun, LogLiteral};
-use super::statement::Place;
+use super::statement::SourcePosition;
 use crate::cluster::settings::Preset;
 use crate::command::Command;
 use crate::ids::{Index, NodeId, NodeSet, Term};
@@ -18,7 +18,7 @@ pub const PRESET_ENTRIES_MAX: u64 = 10_000_000;
 /// One `preset` line.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub(super) struct PresetLine {
-    pub(super) place: Place,
+    pub(super) place: SourcePosition,
     pub(super) nodes: Vec<NodeId>,
     pub(super) term: Option<u64>,
     pub(super) vote: Option<Ballot>,

@@ -3,7 +3,7 @@
 //! It is built from events alone, without reading logs or stores.
 
 use crate::cluster::action::Request;
-use crate::cluster::event::{Cause, Fact, Outcome, RequestId, Stamped};
+use crate::cluster::event::{Cause, ClusterEvent, Fact, Outcome, RequestId};
 use crate::ids::{Index, NodeId, Term, Tick};
 use crate::log::LogPosition;
 use crate::node::Event;
@@ -47,7 +47,7 @@ impl RequestLog {
         Self { most: usize::MAX, ..Self::default() }
     }
 
-    pub fn observe(&mut self, events: &[Stamped]) {
+    pub fn observe(&mut self, events: &[ClusterEvent]) {
         for event in events {
             match &event.fact {
                 Fact::Asked { request, what } => self.ask(RequestRecord {

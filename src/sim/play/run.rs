@@ -13,8 +13,8 @@ use super::unmet::Unmet;
 use crate::check::Checker;
 use crate::cluster::action::MessageChoice;
 use crate::cluster::{
-    Absence, Action, ActionError, Cluster, ClusterView, Happenings, Idle, Performed, Plan,
-    Progress, Setup, Step,
+    Absence, Action, ActionError, Cluster, ClusterView, EventBuffer, NoEffect, Plan, PlanStatus,
+    Setup, Step, StepOutcome,
 };
 
 /// A cluster and its observers.
@@ -25,7 +25,7 @@ pub struct Run {
     requests: RequestLog,
     checker: Checker,
     active: Option<ActiveInstruction>,
-    remarks: Vec<Idle>,
+    remarks: Vec<NoEffect>,
 }
 
 /// An instruction in progress.
@@ -81,7 +81,7 @@ impl Run {
         evaluate::holds(condition, self.cluster.view(), &self.observations, &self.checker)
     }
 
-    /// Starts an instruction from [`super::script::Next::Do`], replacing any that is in progress. On error, nothing
+    /// Starts an instruction from [`super::script::ScriptStep::Do`], replacing any that is in progress. On error, nothing
     /// changes.
     pub fn begin(&mut self, instruction: &Instruction) -> Result<(), ActionError> {
         let (plan, name) = match instruction {
@@ -119,9 +119,9 @@ impl Run {
 
     /// Performs the next step of the current instruction, appending its events to `happened`. An error ends the
     /// instruction; earlier steps are not rolled back.
-    pub fn advance(&mut self, happened: &mut Happenings) -> Result<Progress, ActionError> {
+    pub fn advance(&mut self, happened: &mut EventBuffer) -> Result<PlanStatus, ActionError> {
         let Some(ActiveInstruction { plan, name }) = &mut self.active else {
-            return Ok(Progress::Done);
+            return Ok(PlanStatus::Done);
         };
         let from = happened.events.len();
         let progress = plan.advance(&mut self.cluster, happened);
@@ -133,7 +133,7 @@ impl Run {
         {
             self.observations.name(self.cluster.last_request(), name);
         }
-        if progress != Ok(Progress::More) {
+        if progress != Ok(PlanStatus::More) {
             self.remarks.extend_from_slice(plan.remarks());
             self.active = None;
         }
@@ -141,7 +141,7 @@ impl Run {
     }
 
     /// Previews the events of the next step, on a clone of the cluster.
-    pub fn look_ahead(&self, happened: &mut Happenings) {
+    pub fn look_ahead(&self, happened: &mut EventBuffer) {
         if let Some(ActiveInstruction { plan, .. }) = &self.active {
             // Any error is reported when the step really runs.
             let _ = plan.clone().advance(&mut self.cluster.clone(), happened);
@@ -152,15 +152,15 @@ impl Run {
     pub fn carry_out(
         &mut self,
         instruction: &Instruction,
-        happened: &mut Happenings,
+        happened: &mut EventBuffer,
     ) -> Result<(), ActionError> {
         self.begin(instruction)?;
-        while self.advance(happened)? == Progress::More {}
+        while self.advance(happened)? == PlanStatus::More {}
         Ok(())
     }
 
     /// Finishes the tick in progress, if any.
-    pub fn finish_tick(&mut self, happened: &mut Happenings) -> Result<(), ActionError> {
+    pub fn finish_tick(&mut self, happened: &mut EventBuffer) -> Result<(), ActionError> {
         self.carry_out(&Instruction::act(Action::Tick(0)), happened)
     }
 
@@ -176,12 +176,12 @@ impl Run {
     }
 
     /// The latest step of the current instruction, and its result.
-    pub fn last_step(&self) -> Option<&(Step, Performed)> {
+    pub fn last_step(&self) -> Option<&(Step, StepOutcome)> {
         self.active.as_ref()?.plan.last()
     }
 
     /// The reasons why parts of the last instruction had no effect.
-    pub fn remarks(&self) -> &[Idle] {
+    pub fn remarks(&self) -> &[NoEffect] {
         &self.remarks
     }
 }

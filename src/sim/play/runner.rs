@@ -3,12 +3,12 @@
 //! It prints nothing, but reports to an [`Observer`].
 
 use crate::check::Violation;
-use crate::cluster::{ClusterView, Happenings, Idle, Progress, Stamped};
+use crate::cluster::{ClusterEvent, ClusterView, EventBuffer, NoEffect, PlanStatus};
 use crate::play::condition::Condition;
 use crate::play::lesson::task;
 use crate::play::run::Run;
-use crate::play::script::{Failure, Next, Script};
-use crate::play::statement::{Instruction, Place, Play, Question, Statement};
+use crate::play::script::{Failure, Script, ScriptStep};
+use crate::play::statement::{Instruction, Play, Question, SourcePosition, Statement};
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
@@ -18,22 +18,22 @@ pub const BUDGET: u64 = 100_000_000;
 /// Callbacks for what happens while a play runs.
 pub trait Observer {
     /// The statement at this place begins.
-    fn begins(&mut self, _place: Place) {}
-    fn happened(&mut self, _events: &[Stamped]) {}
+    fn begins(&mut self, _place: SourcePosition) {}
+    fn happened(&mut self, _events: &[ClusterEvent]) {}
     /// The same events, with the cluster as they left it.
-    fn stepped(&mut self, _events: &[Stamped], _view: ClusterView<'_>) {}
+    fn stepped(&mut self, _events: &[ClusterEvent], _view: ClusterView<'_>) {}
     /// The events just reported caused a new violation.
     fn violated(&mut self, _violation: &Violation) {}
     /// The play has a text for the reader.
-    fn note(&mut self, _place: Place, _text: &str) {}
+    fn note(&mut self, _place: SourcePosition, _text: &str) {}
     /// The play asks a question; the run does not wait for an answer.
-    fn asked(&mut self, _place: Place, _question: &Question) {}
+    fn asked(&mut self, _place: SourcePosition, _question: &Question) {}
     /// The cluster is back at this mark, and the next event follows the last one before it.
-    fn went_back(&mut self, _place: Place, _mark: &str, _view: ClusterView<'_>) {}
+    fn went_back(&mut self, _place: SourcePosition, _mark: &str, _view: ClusterView<'_>) {}
     /// The open goal holds, for the first time.
     fn reached(&mut self) {}
     /// A statement had nothing to do.
-    fn remark(&mut self, _place: Place, _why: Idle) {}
+    fn remark(&mut self, _place: SourcePosition, _why: NoEffect) {}
     /// At the end: a violation that no expectation named.
     fn unexpected(&mut self, _violation: &Violation) {}
 }
@@ -47,12 +47,12 @@ impl Observer for NoObserver {}
 pub enum Verdict {
     Held,
     Failed {
-        place: Place,
+        place: SourcePosition,
         failure: Failure,
     },
     /// The budget of work was spent.
     OverBudget {
-        place: Place,
+        place: SourcePosition,
         /// The work allowed, in node ticks and deliveries.
         budget: u64,
     },
@@ -74,12 +74,12 @@ pub fn run_play(play: &Play, budget: u64, observer: &mut dyn Observer) -> (Run, 
         marks: gone_back_to.collect(),
         steps: steps.collect(),
         done: 0,
-        happened: Happenings::default(),
+        happened: EventBuffer::default(),
         broken_at: Vec::new(),
         left: Vec::new(),
         work_left: 0,
         goal: None,
-        place: Place::START,
+        place: SourcePosition::START,
         budget,
         observer,
     };
@@ -116,13 +116,13 @@ struct PlayRunner<'a> {
     /// The same for each number of steps that the play goes back to.
     steps: BTreeMap<u64, Option<Run>>,
     done: u64,
-    happened: Happenings,
+    happened: EventBuffer,
     /// The statement under way, or the last one.
-    place: Place,
+    place: SourcePosition,
     /// For each reported violation, the statement during which it happened.
-    broken_at: Vec<Place>,
+    broken_at: Vec<SourcePosition>,
     /// The violations on branches that the play went back from, with their statements.
-    left: Vec<(Place, Violation)>,
+    left: Vec<(SourcePosition, Violation)>,
     /// The work done on those branches.
     work_left: u64,
     goal: Option<OpenGoal>,
@@ -133,7 +133,7 @@ struct PlayRunner<'a> {
 /// A goal whose model solution is running.
 struct OpenGoal {
     condition: Condition,
-    place: Place,
+    place: SourcePosition,
     /// The place of the last statement of the solution.
     solved_at: usize,
     is_reached: bool,
@@ -180,27 +180,27 @@ impl PlayRunner<'_> {
         self.script.begin(statement, &self.run);
         loop {
             match self.script.next(&self.run)? {
-                Next::Do { instruction, .. } => self.carry_out(&instruction)?,
-                Next::Tell(text) => match &statement.what {
+                ScriptStep::Do { instruction, .. } => self.carry_out(&instruction)?,
+                ScriptStep::Tell(text) => match &statement.what {
                     Instruction::Ask(question) => self.observer.asked(self.place, question),
                     _ => self.observer.note(self.place, &text),
                 },
-                Next::Mark(name) => {
+                ScriptStep::Mark(name) => {
                     if let Some(mark) = self.marks.get_mut(&name) {
                         *mark = Some(self.run.clone());
                     }
                 }
-                Next::Back(name) => {
+                ScriptStep::Back(name) => {
                     let mark = self.marks.get(&name).cloned().flatten();
                     let mark = mark.expect("a play is refused that goes back to a mark below");
                     self.go_back(&name, mark);
                 }
-                Next::BackTo(steps) => {
+                ScriptStep::BackTo(steps) => {
                     let known = self.steps.get(&steps).cloned().flatten();
                     let why = || Failure::Unmet(format!("the play has not done {steps} steps"));
                     self.go_back(&format!("step {steps}"), known.ok_or_else(why)?);
                 }
-                Next::Done => return Ok(()),
+                ScriptStep::Done => return Ok(()),
             }
         }
     }
@@ -211,7 +211,7 @@ impl PlayRunner<'_> {
         loop {
             let progress = self.run.advance(&mut self.happened);
             // An instruction without steps still counts as one.
-            if progress == Ok(Progress::More) || self.done == before {
+            if progress == Ok(PlanStatus::More) || self.done == before {
                 self.done += 1;
                 self.keep_step();
             }
@@ -223,11 +223,11 @@ impl PlayRunner<'_> {
                 }
             }
             match progress? {
-                Progress::Done => break,
-                Progress::More if self.work_left + self.run.view().work() > self.budget => {
+                PlanStatus::Done => break,
+                PlanStatus::More if self.work_left + self.run.view().work() > self.budget => {
                     return Err(Stopped::OverBudget);
                 }
-                Progress::More => {}
+                PlanStatus::More => {}
             }
         }
         for why in self.run.remarks() {
@@ -258,7 +258,7 @@ impl PlayRunner<'_> {
     }
 
     /// The first violation that no expectation named, and its statement.
-    fn unexpected(&self) -> Option<(Place, Violation)> {
+    fn unexpected(&self) -> Option<(SourcePosition, Violation)> {
         let broken = self.run.checker().violations().iter().cloned();
         let mut all = self.left.iter().cloned().chain(self.broken_at.iter().copied().zip(broken));
         all.find(|(_, violation)| self.script.is_unexpected(violation))

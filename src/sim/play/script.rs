@@ -1,6 +1,6 @@
 //! Interpreter of the play language, shared by the window and headless runs.
 //!
-//! A [`Script`] is given a statement, and then yields what comes [`Next`] on each call: an instruction to execute, or a text
+//! A [`Script`] is given a statement, and then yields what comes [`ScriptStep`] on each call: an instruction to execute, or a text
 //! to show. It reads the run but never changes it, so the caller decides how to execute: the window records instructions
 //! in its history, while a plain [`crate::play::run::Run`] just executes them.
 //!
@@ -10,10 +10,13 @@ use super::condition::Condition;
 use super::run::Run;
 use super::statement::{Instruction, Statement};
 use crate::check::{Invariant, Violation};
-use crate::cluster::{Action, ActionError, Happenings, Progress};
+use crate::cluster::{Action, ActionError, EventBuffer, PlanStatus};
 use crate::node::event::words::ticks;
 use std::sync::Arc;
 use thiserror::Error;
+
+#[doc(hidden)]
+pub use crate::sim::old_names::play_script::*;
 
 /// The current statement, and the state carried over from earlier ones.
 #[derive(Clone, Debug, Default)]
@@ -41,7 +44,7 @@ enum StatementState {
 
 /// The next thing that a statement requires of the caller.
 #[derive(Clone, PartialEq, Eq, Debug)]
-pub enum Next {
+pub enum ScriptStep {
     /// Execute this on the run, to completion: an action, or an update of its observers.
     Do {
         instruction: Instruction,
@@ -83,20 +86,24 @@ impl Script {
     }
 
     /// The statement's next requirement. The caller must have completed the previous one.
-    pub fn next(&mut self, run: &Run) -> Result<Next, Failure> {
+    pub fn next(&mut self, run: &Run) -> Result<ScriptStep, Failure> {
         match std::mem::take(&mut self.state) {
             StatementState::NotStarted(instruction) => self.begin_instruction(instruction, run),
             StatementState::Until { condition, max, left } => self.wait(condition, max, left, run),
             StatementState::Goal(condition, _) if run.judge(&condition).is_ok() => {
                 Err(Failure::Unmet("the goal is reached before anything is done".to_owned()))
             }
-            StatementState::Goal(_, text) => Ok(Next::Tell(text)),
-            StatementState::Nothing => Ok(Next::Done),
+            StatementState::Goal(_, text) => Ok(ScriptStep::Tell(text)),
+            StatementState::Nothing => Ok(ScriptStep::Done),
         }
     }
 
-    fn begin_instruction(&mut self, instruction: Instruction, run: &Run) -> Result<Next, Failure> {
-        let this = |instruction| Ok(Next::Do { instruction, joined: false });
+    fn begin_instruction(
+        &mut self,
+        instruction: Instruction,
+        run: &Run,
+    ) -> Result<ScriptStep, Failure> {
+        let this = |instruction| Ok(ScriptStep::Do { instruction, joined: false });
         match instruction {
             Instruction::Act { .. } | Instruction::ResetCounters => this(instruction),
             Instruction::Expect(condition) => {
@@ -106,29 +113,29 @@ impl Script {
                 if condition.asks_for_event() {
                     return this(Instruction::Expect(condition));
                 }
-                Ok(Next::Done)
+                Ok(ScriptStep::Done)
             }
             Instruction::Until { condition, max } if run.view().is_mid_tick() => {
                 self.state = StatementState::Until { condition, max, left: max };
                 this(Instruction::act(Action::Tick(0)))
             }
             Instruction::Until { condition, max } => self.wait(condition, max, max, run),
-            Instruction::Note(text) | Instruction::Answer(text) => Ok(Next::Tell(text.words)),
-            Instruction::Ask(question) => Ok(Next::Tell(Arc::clone(&question.text))),
+            Instruction::Note(text) | Instruction::Answer(text) => Ok(ScriptStep::Tell(text.words)),
+            Instruction::Ask(question) => Ok(ScriptStep::Tell(Arc::clone(&question.text))),
             Instruction::Goal(ref condition, ref text) => {
                 self.state = StatementState::Goal(condition.clone(), Arc::clone(&text.words));
                 this(instruction)
             }
             Instruction::Solve(what) => self.begin_instruction(*what, run),
-            Instruction::Back(name) => Ok(Next::Back(name)),
-            Instruction::BackTo(steps) => Ok(Next::BackTo(steps)),
-            Instruction::Mark(name) => Ok(Next::Mark(name)),
+            Instruction::Back(name) => Ok(ScriptStep::Back(name)),
+            Instruction::BackTo(steps) => Ok(ScriptStep::BackTo(steps)),
+            Instruction::Mark(name) => Ok(ScriptStep::Mark(name)),
             Instruction::Only(..)
             | Instruction::Allow(_)
             | Instruction::Need(..)
             | Instruction::Hint(_)
             | Instruction::Be(_)
-            | Instruction::Chapter(..) => Ok(Next::Done),
+            | Instruction::Chapter(..) => Ok(ScriptStep::Done),
         }
     }
 
@@ -139,32 +146,35 @@ impl Script {
         max: u64,
         left: u64,
         run: &Run,
-    ) -> Result<Next, Failure> {
+    ) -> Result<ScriptStep, Failure> {
         let Err(unmet) = run.judge(&condition) else {
             self.name_violations(&condition);
-            return Ok(Next::Done);
+            return Ok(ScriptStep::Done);
         };
         if left == 0 {
             return Err(Failure::NotWithin { max, unmet: unmet.to_string() });
         }
         self.state = StatementState::Until { condition, max, left: left - 1 };
-        Ok(Next::Do { instruction: Instruction::act(Action::Tick(1)), joined: left < max })
+        Ok(ScriptStep::Do { instruction: Instruction::act(Action::Tick(1)), joined: left < max })
     }
 
     /// Performs the statement's next step on a run without history. Texts, marks and `back` are ignored.
     pub fn advance(
         &mut self,
         run: &mut Run,
-        happened: &mut Happenings,
-    ) -> Result<Progress, Failure> {
-        while run.advance(happened)? == Progress::Done {
+        happened: &mut EventBuffer,
+    ) -> Result<PlanStatus, Failure> {
+        while run.advance(happened)? == PlanStatus::Done {
             match self.next(run)? {
-                Next::Do { instruction, .. } => run.begin(&instruction)?,
-                Next::Tell(_) | Next::Mark(_) | Next::Back(_) | Next::BackTo(_) => {}
-                Next::Done => return Ok(Progress::Done),
+                ScriptStep::Do { instruction, .. } => run.begin(&instruction)?,
+                ScriptStep::Tell(_)
+                | ScriptStep::Mark(_)
+                | ScriptStep::Back(_)
+                | ScriptStep::BackTo(_) => {}
+                ScriptStep::Done => return Ok(PlanStatus::Done),
             }
         }
-        Ok(Progress::More)
+        Ok(PlanStatus::More)
     }
 
     /// Marks the violations in a condition as expected. Call it when an expectation has held or a goal is reached.

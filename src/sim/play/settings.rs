@@ -2,9 +2,9 @@
 //!
 //! The fields themselves are in [`crate::cluster::settings`] and [`crate::node::settings`].
 
-use super::mistake::Mistake;
 use super::parse::cursor::Cursor;
-use super::parse::wanted::{Vocabulary, Wanted};
+use super::parse::wanted::{Expected, Vocabulary};
+use super::parse_error::ParseError;
 use super::print::range_text;
 use super::statement::COUNT_MAX;
 use super::token::Symbol;
@@ -32,7 +32,7 @@ enum ValueSyntax {
     /// `on` or `off`.
     Switch(fn(&mut Setup) -> &mut bool),
     /// A custom parser and printer.
-    Other(fn(&mut Cursor<'_>, &mut Setup) -> Result<(), Mistake>, fn(&Setup) -> String),
+    Other(fn(&mut Cursor<'_>, &mut Setup) -> Result<(), ParseError>, fn(&Setup) -> String),
 }
 
 #[rustfmt::skip]
@@ -101,7 +101,7 @@ impl SettingRow {
         self.text(&mut Setup::default())
     }
 
-    fn read(&self, cursor: &mut Cursor<'_>, setup: &mut Setup) -> Result<(), Mistake> {
+    fn read(&self, cursor: &mut Cursor<'_>, setup: &mut Setup) -> Result<(), ParseError> {
         match self.value {
             ValueSyntax::Number(low, high, field) => {
                 *field(setup) = cursor.need_number(low..=high)?;
@@ -129,7 +129,7 @@ impl SettingRow {
 pub(super) fn read_in_header(
     cursor: &mut Cursor<'_>,
     setup: &mut Setup,
-) -> Result<&'static SettingRow, Mistake> {
+) -> Result<&'static SettingRow, ParseError> {
     let row = need_row(cursor, Vocabulary::SETTING)?;
     cursor.advance();
     row.read(cursor, setup)?;
@@ -137,11 +137,11 @@ pub(super) fn read_in_header(
 }
 
 /// Parses a setting that may change during the run.
-pub(super) fn read_during_run(cursor: &mut Cursor<'_>) -> Result<Setting, Mistake> {
+pub(super) fn read_during_run(cursor: &mut Cursor<'_>) -> Result<Setting, ParseError> {
     let row = need_row(cursor, Vocabulary::ACTION_SETTING)?;
     let Some(setting) = row.during_run else {
         let why = format!("`set {}` must be in the header, before the first statement", row.word);
-        return Err(Mistake::impossible(cursor.place(), why));
+        return Err(ParseError::impossible(cursor.place(), why));
     };
     cursor.advance();
     let mut setup = Setup::default();
@@ -153,8 +153,8 @@ pub(super) fn read_during_run(cursor: &mut Cursor<'_>) -> Result<Setting, Mistak
 fn need_row(
     cursor: &mut Cursor<'_>,
     vocabulary: Vocabulary,
-) -> Result<&'static SettingRow, Mistake> {
-    cursor.want(Wanted::Of(vocabulary));
+) -> Result<&'static SettingRow, ParseError> {
+    cursor.want(Expected::Of(vocabulary));
     let row = SETTINGS.iter().find(|row| Some(row.word) == cursor.word());
     row.ok_or_else(|| cursor.missing())
 }
@@ -177,7 +177,7 @@ pub(super) fn text_during_run(setting: Setting) -> String {
     row.text(&mut setup)
 }
 
-fn read_election(cursor: &mut Cursor<'_>, setup: &mut Setup) -> Result<(), Mistake> {
+fn read_election(cursor: &mut Cursor<'_>, setup: &mut Setup) -> Result<(), ParseError> {
     if cursor.take_word("off") {
         setup.node.election_ticks = None;
         return Ok(());
@@ -192,7 +192,7 @@ fn write_election(setup: &Setup) -> String {
     setup.node.election_ticks.map_or_else(|| "off".to_owned(), |(min, max)| format!("{min}..{max}"))
 }
 
-fn read_delay(cursor: &mut Cursor<'_>, setup: &mut Setup) -> Result<(), Mistake> {
+fn read_delay(cursor: &mut Cursor<'_>, setup: &mut Setup) -> Result<(), ParseError> {
     let min = cursor.need_count()?;
     let is_range = cursor.take_symbol(Symbol::Through);
     let max = if is_range { cursor.need_number(min..=COUNT_MAX)? } else { min };
@@ -204,7 +204,7 @@ fn write_delay(setup: &Setup) -> String {
     range_text(setup.network.delay_min, setup.network.delay_max)
 }
 
-fn read_snapshot(cursor: &mut Cursor<'_>, setup: &mut Setup) -> Result<(), Mistake> {
+fn read_snapshot(cursor: &mut Cursor<'_>, setup: &mut Setup) -> Result<(), ParseError> {
     setup.node.snapshot_entries =
         if cursor.take_word("off") { None } else { Some(cursor.need_count()?) };
     Ok(())
@@ -214,7 +214,7 @@ fn write_snapshot(setup: &Setup) -> String {
     setup.node.snapshot_entries.map_or_else(|| "off".to_owned(), |entries| entries.to_string())
 }
 
-fn read_backtrack(cursor: &mut Cursor<'_>, setup: &mut Setup) -> Result<(), Mistake> {
+fn read_backtrack(cursor: &mut Cursor<'_>, setup: &mut Setup) -> Result<(), ParseError> {
     setup.node.backtrack =
         cursor.need_choice(&[("term", Backtrack::Term), ("one", Backtrack::One)])?;
     Ok(())

@@ -12,6 +12,9 @@ use crate::node::Rules;
 use std::fmt;
 use std::sync::Arc;
 
+#[doc(hidden)]
+pub use crate::sim::old_names::play_statement::*;
+
 /// The maximum size of a play's text, in bytes.
 pub const TEXT_BYTES_MAX: usize = 1 << 20;
 /// The maximum number of statements in a play, after expanding `repeat`.
@@ -29,18 +32,18 @@ pub const UNTIL_TICKS: u64 = 1000;
 
 /// A source position.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
-pub struct Place {
+pub struct SourcePosition {
     /// From 1.
     pub line: u64,
     /// From 1, in characters; a byte-order mark does not count.
     pub column: u64,
 }
 
-impl Place {
+impl SourcePosition {
     pub const START: Self = Self { line: 1, column: 1 };
 }
 
-impl fmt::Display for Place {
+impl fmt::Display for SourcePosition {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         write!(f, "{}:{}", self.line, self.column)
     }
@@ -96,14 +99,14 @@ impl Play {
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct Statement {
     /// The position of its first word.
-    pub place: Place,
+    pub place: SourcePosition,
     pub what: Instruction,
 }
 
-/// For statements without source text; the position is [`Place::START`].
+/// For statements without source text; the position is [`SourcePosition::START`].
 impl From<Instruction> for Statement {
     fn from(what: Instruction) -> Self {
-        Self { place: Place::START, what }
+        Self { place: SourcePosition::START, what }
     }
 }
 

@@ -2,15 +2,18 @@
 //!
 //! A token records where `$i` occurred in it; `super::parse` substitutes the value.
 
-use super::mistake::{Mistake, shown};
-use super::statement::Place;
+use super::parse_error::{ParseError, shown};
+use super::statement::SourcePosition;
 use std::borrow::Cow;
+
+#[doc(hidden)]
+pub use crate::sim::old_names::play_token::*;
 
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct Token<'a> {
     pub kind: TokenKind<'a>,
     /// The position of its first character.
-    pub place: Place,
+    pub place: SourcePosition,
     /// The column after its last character.
     pub end_column: u64,
 }
@@ -19,22 +22,22 @@ pub struct Token<'a> {
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub enum TokenKind<'a> {
     /// Letters, digits, `_`, inner `.` and `-`, and `$i`.
-    Word(Box<Spelling<'a>>),
-    Quoted(Box<Spelling<'a>>),
+    Word(Box<TokenText<'a>>),
+    Quoted(Box<TokenText<'a>>),
     Symbol(Symbol),
     LineEnd,
 }
 
 /// The text of a word or string, with slots for `$i`.
 #[derive(Clone, PartialEq, Eq, Debug)]
-pub struct Spelling<'a> {
+pub struct TokenText<'a> {
     /// The text, with `$i` removed and escapes resolved.
     pub text: Cow<'a, str>,
     /// The byte offsets of `$i` in that text, ascending.
     pub slots: Vec<usize>,
 }
 
-impl Spelling<'_> {
+impl TokenText<'_> {
     /// The text with `with` in every slot.
     pub fn filled(&self, with: &str) -> String {
         let mut filled =
@@ -114,18 +117,18 @@ pub struct Tokens<'a> {
     /// before that line.
     pub list: Vec<Token<'a>>,
     /// The first lexical error.
-    pub mistake: Option<Mistake>,
-    pub end: Place,
+    pub mistake: Option<ParseError>,
+    pub end: SourcePosition,
 }
 
 pub fn tokens(text: &str) -> Tokens<'_> {
-    let (mut list, mut end) = (Vec::new(), Place::START);
+    let (mut list, mut end) = (Vec::new(), SourcePosition::START);
     for (line, number) in text.split('\n').zip(1..) {
         let known = list.len();
         let mut reader = LineReader {
             line: line.strip_suffix('\r').unwrap_or(line),
             at: 0,
-            place: Place { line: number, column: 1 },
+            place: SourcePosition { line: number, column: 1 },
         };
         if let Err(mistake) = reader.read(&mut list) {
             list.truncate(known);
@@ -140,11 +143,11 @@ pub fn tokens(text: &str) -> Tokens<'_> {
 struct LineReader<'a> {
     line: &'a str,
     at: usize,
-    place: Place,
+    place: SourcePosition,
 }
 
 impl<'a> LineReader<'a> {
-    fn read(&mut self, list: &mut Vec<Token<'a>>) -> Result<(), Mistake> {
+    fn read(&mut self, list: &mut Vec<Token<'a>>) -> Result<(), ParseError> {
         loop {
             let blanks = self.rest().bytes().take_while(|b| b" \t".contains(b));
             self.advance(blanks.count());
@@ -167,7 +170,7 @@ impl<'a> LineReader<'a> {
         }
     }
 
-    fn token(&mut self) -> Result<TokenKind<'a>, Mistake> {
+    fn token(&mut self) -> Result<TokenKind<'a>, ParseError> {
         if self.piece(0) > 0 {
             return Ok(TokenKind::Word(Box::new(self.word())));
         }
@@ -185,13 +188,13 @@ impl<'a> LineReader<'a> {
                 format!("`{shown}` (U+{number:04X})")
             };
             let expected = "a word, a string in double quotes or a symbol";
-            return Err(Mistake::unexpected(self.place, found, expected));
+            return Err(ParseError::unexpected(self.place, found, expected));
         };
         self.advance(spelling.len());
         Ok(TokenKind::Symbol(*symbol))
     }
 
-    fn word(&mut self) -> Spelling<'a> {
+    fn word(&mut self) -> TokenText<'a> {
         let (mut length, mut slots) = (0, Vec::new());
         loop {
             let piece = self.piece(length);
@@ -210,7 +213,7 @@ impl<'a> LineReader<'a> {
         self.advance(length);
         let text =
             if slots.is_empty() { Cow::Borrowed(text) } else { Cow::Owned(text.replace("$i", "")) };
-        Spelling { text, slots }
+        TokenText { text, slots }
     }
 
     /// The length of the word element at this offset: 2 for `$i`, 1 for a letter, digit or `_`, otherwise 0.
@@ -228,7 +231,7 @@ impl<'a> LineReader<'a> {
         matches!(mark, Some(b'.' | b'-')) && self.piece(ahead + 1) > 0
     }
 
-    fn string(&mut self) -> Result<Spelling<'a>, Mistake> {
+    fn string(&mut self) -> Result<TokenText<'a>, ParseError> {
         let open = self.place;
         self.advance(1);
         let (mut text, mut slots) = (String::new(), Vec::new());
@@ -250,9 +253,9 @@ impl<'a> LineReader<'a> {
             } else if rest.starts_with('"') {
                 self.advance(1);
                 let text = Cow::Owned(text);
-                return Ok(Spelling { text, slots });
+                return Ok(TokenText { text, slots });
             } else {
-                return Err(Mistake::impossible(
+                return Err(ParseError::impossible(
                     open,
                     "this string has no closing `\"` on its line",
                 ));
@@ -260,12 +263,12 @@ impl<'a> LineReader<'a> {
         }
     }
 
-    fn escaped(&self, behind: &str) -> Result<char, Mistake> {
+    fn escaped(&self, behind: &str) -> Result<char, ParseError> {
         match behind.chars().next() {
             Some(c @ ('"' | '\\' | '$')) => Ok(c),
             other => {
                 let other: String = other.into_iter().collect();
-                Err(Mistake::unexpected(
+                Err(ParseError::unexpected(
                     self.place,
                     format!("`\\{}`", shown(&other)),
                     r#"`\"`, `\\` or `\$`"#,

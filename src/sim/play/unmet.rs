@@ -10,11 +10,11 @@ use super::evaluate::{meets, outcome_text};
 use super::field::Field;
 use super::field_value::FieldValue;
 use super::log_literal::{EntryKind, EntryRun, LogLiteral};
-use super::mistake::shortened;
 use super::names::Name;
+use super::parse_error::shortened;
 use super::print::{comparison_text, event_text, expected_text, listed, traffic_text};
 use crate::check::{Invariant, Violation};
-use crate::cluster::action::{Link, Nodes, Traffic};
+use crate::cluster::action::{Link, MessageFilter, NodeSelector};
 use crate::cluster::event::Outcome;
 use crate::cluster::{ClusterView, NodeView};
 use crate::ids::{Index, NodeId};
@@ -32,7 +32,7 @@ pub enum Unmet<'a> {
     #[error("{0} leads")]
     SomeoneLeads(NodeId),
     #[error("{}", no_node(.0))]
-    NoNode(&'a Nodes),
+    NoNode(&'a NodeSelector),
     #[error("{}", field(*.0, .1))]
     Field(NodeView<'a>, &'a FieldTest),
     #[error("the {what}s of {one} and {other} differ", what = same_word(*.0), one = .1, other = .2)]
@@ -45,7 +45,7 @@ pub enum Unmet<'a> {
     #[error("{} could still be delivered", message(.0))]
     NotQuiet(&'a InFlight),
     #[error("no message {} is in flight", traffic_text(*.0))]
-    NoMessage(Traffic),
+    NoMessage(MessageFilter),
     /// The first matching message has a different value, or no such field.
     #[error("{}", message_field(.0, .1, .2))]
     Message(&'a InFlight, MessageField, &'a Comparison),
@@ -60,8 +60,8 @@ pub enum Unmet<'a> {
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Counted {
     Leaders,
-    InFlight(Traffic),
-    Sent(Traffic),
+    InFlight(MessageFilter),
+    Sent(MessageFilter),
     Rejected(Link),
 }
 
@@ -129,13 +129,13 @@ fn same_word(what: Same) -> &'static str {
     }
 }
 
-fn no_node(wanted: &Nodes) -> String {
+fn no_node(wanted: &NodeSelector) -> String {
     match wanted {
-        Nodes::Leader => "there is no leader".to_owned(),
-        Nodes::Live => "no server is up".to_owned(),
-        Nodes::All => "there is no server".to_owned(),
-        Nodes::These(nodes) if nodes.len() == 1 => format!("there is no {}", listed(nodes)),
-        Nodes::These(nodes) => format!("not all of {} exist", listed(nodes)),
+        NodeSelector::Leader => "there is no leader".to_owned(),
+        NodeSelector::Live => "no server is up".to_owned(),
+        NodeSelector::All => "there is no server".to_owned(),
+        NodeSelector::These(nodes) if nodes.len() == 1 => format!("there is no {}", listed(nodes)),
+        NodeSelector::These(nodes) => format!("not all of {} exist", listed(nodes)),
     }
 }
 
@@ -267,7 +267,7 @@ fn counted(what: Counted, count: u64) -> String {
         let to = link.to.map_or(String::new(), |node| format!(" to {node}"));
         format!("{number} {plural}{from}{to}")
     };
-    let of = |traffic: Traffic| {
+    let of = |traffic: MessageFilter| {
         let kind = traffic.kind.map_or("message".to_owned(), MessageKind::name);
         messages(&kind, traffic.link)
     };

@@ -1,6 +1,6 @@
 //! The `Goal` trait: what a search looks for, and what it must remember about a path to recognize it.
 
-use crate::cluster::{ClusterView, Stamped};
+use crate::cluster::{ClusterEvent, ClusterView};
 use crate::ids::NodeSet;
 
 pub trait Goal {
@@ -8,7 +8,7 @@ pub trait Goal {
     type Memory: Clone;
 
     /// Observes a step's events, and the cluster after it. A move may take many steps.
-    fn see(&self, memory: &mut Self::Memory, view: ClusterView<'_>, events: &[Stamped]);
+    fn see(&self, memory: &mut Self::Memory, view: ClusterView<'_>, events: &[ClusterEvent]);
 
     /// Whether the goal is reached, after a move.
     fn is_reached(&self, memory: &Self::Memory, view: ClusterView<'_>) -> bool;

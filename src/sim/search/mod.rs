@@ -15,4 +15,7 @@ pub mod wanted;
 
 pub use goal::Goal;
 pub use moves::{ANY, Bounds, MOVE_KINDS, Move, MoveKind, Moves};
-pub use walk::{CHANGES, Walk, WalkStatus};
+pub use walk::{BreadthFirstSearch, CHANGES, SearchStatus};
+
+#[doc(hidden)]
+pub use crate::sim::old_names::search::*;

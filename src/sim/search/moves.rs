@@ -4,10 +4,12 @@
 //! play. The set of moves is a value, so that tests, the window and the command line can each have their own.
 
 use crate::cluster::action::{
-    Action, Asked, Heal, MessageAction, MessageChoice, NetworkAction, NodeAction, Nodes, Pick,
-    Request, Traffic,
+    Action, Heal, MessageAction, MessageChoice, MessageFilter, NetworkAction, NodeAction,
+    NodeSelector, Pick, Request, RequestTarget,
 };
-use crate::cluster::{Cluster, ClusterView, Happenings, NodeView, Plan, Progress, Stamped, Step};
+use crate::cluster::{
+    Cluster, ClusterEvent, ClusterView, EventBuffer, NodeView, Plan, PlanStatus, Step,
+};
 use crate::ids::{Index, NodeId, NodeSet, Term};
 use crate::log::Payload;
 use crate::log::wire::decode_command;
@@ -278,15 +280,16 @@ fn different(view: ClusterView<'_>) -> impl Iterator<Item = &InFlight> {
 impl Move {
     /// The move as a person would write it: a message is named by its link and kind, if that identifies it.
     pub fn action(self, view: ClusterView<'_>) -> Action {
-        let node = || Nodes::These(vec![NodeId(self.what)]);
+        let node = || NodeSelector::These(vec![NodeId(self.what)]);
         match self.kind {
             MoveKind::Elect => Action::Node(node(), NodeAction::Elect),
             MoveKind::Flush => Action::Flush,
-            MoveKind::Submit => Action::Submit(Asked::Node(NodeId(self.what)), write(view)),
-            MoveKind::Read => Action::Submit(Asked::Node(NodeId(self.what)), read(view)),
-            MoveKind::ReadStore => {
-                Action::Submit(Asked::Node(NodeId(self.what)), Request::Read { key: KEY.into() })
-            }
+            MoveKind::Submit => Action::Submit(RequestTarget::Node(NodeId(self.what)), write(view)),
+            MoveKind::Read => Action::Submit(RequestTarget::Node(NodeId(self.what)), read(view)),
+            MoveKind::ReadStore => Action::Submit(
+                RequestTarget::Node(NodeId(self.what)),
+                Request::Read { key: KEY.into() },
+            ),
             MoveKind::Heartbeat => Action::Node(node(), NodeAction::Heartbeat),
             MoveKind::Snapshot => Action::Node(node(), NodeAction::Snapshot(None)),
             MoveKind::Isolate => Action::Isolate(node()),
@@ -307,7 +310,7 @@ impl Move {
 
     fn change(self, what: ChangeKind) -> Action {
         let change = MemberChange { what, node: NodeId(self.what) };
-        Action::Submit(Asked::Leader, Request::Members(change))
+        Action::Submit(RequestTarget::Leader, Request::Members(change))
     }
 
     fn on_message(self, action: MessageAction, view: ClusterView<'_>) -> Action {
@@ -319,8 +322,8 @@ impl Move {
     pub(super) fn make(
         self,
         cluster: &mut Cluster,
-        happened: &mut Happenings,
-        see: &mut dyn FnMut(ClusterView<'_>, &[Stamped]),
+        happened: &mut EventBuffer,
+        see: &mut dyn FnMut(ClusterView<'_>, &[ClusterEvent]),
     ) -> bool {
         let Some(step) = self.step() else {
             return self.make_in_steps(cluster, happened, see);
@@ -334,8 +337,8 @@ impl Move {
     fn make_in_steps(
         self,
         cluster: &mut Cluster,
-        happened: &mut Happenings,
-        see: &mut dyn FnMut(ClusterView<'_>, &[Stamped]),
+        happened: &mut EventBuffer,
+        see: &mut dyn FnMut(ClusterView<'_>, &[ClusterEvent]),
     ) -> bool {
         let Ok(mut plan) = Plan::new(&self.action(cluster.view()), cluster) else {
             return false;
@@ -343,8 +346,8 @@ impl Move {
         loop {
             happened.clear();
             match plan.advance(cluster, happened) {
-                Ok(Progress::More) => see(cluster.view(), &happened.events),
-                Ok(Progress::Done) => return true,
+                Ok(PlanStatus::More) => see(cluster.view(), &happened.events),
+                Ok(PlanStatus::Done) => return true,
                 Err(_) => return false,
             }
         }
@@ -397,7 +400,7 @@ fn chosen(number: MessageNumber, view: ClusterView<'_>) -> (MessageChoice, Pick)
     let Some(flight) = view.flight(number) else {
         return (MessageChoice::Number(number), Pick::First);
     };
-    let traffic = Traffic::of(&flight.envelope);
+    let traffic = MessageFilter::of(&flight.envelope);
     let is_meant = |flight: &&InFlight| {
         let envelope = &flight.envelope;
         traffic.matches(envelope.from, envelope.to, envelope.message.kind())

@@ -1,6 +1,6 @@
 //! Breadth-first search over cluster states, so that the first path found is a shortest one.
 //!
-//! It runs in slices: [`Walk::work`] makes some moves and returns. A state is stored as its parent and the move from
+//! It runs in slices: [`BreadthFirstSearch::work`] makes some moves and returns. A state is stored as its parent and the move from
 //! there. Only a limited number of queued states keep a clone of their cluster. The others are rebuilt from clones along
 //! their path, which neighbours in the queue usually share.
 
@@ -8,11 +8,14 @@ use super::goal::Goal;
 use super::moves::{Move, Moves, Spent};
 use super::order::{self, LastMove};
 use super::seen::VisitedSet;
-use crate::cluster::{Cluster, ClusterView, Happenings, NodeView, Stamped};
+use crate::cluster::{Cluster, ClusterEvent, ClusterView, EventBuffer, NodeView};
 use crate::hash::hash_of;
 use crate::ids::NodeSet;
 use crate::node::Clocks;
 use std::collections::VecDeque;
+
+#[doc(hidden)]
+pub use crate::sim::old_names::search_walk::*;
 
 /// The default number of cluster clones that a search keeps; each takes a few kilobytes.
 pub const COPIES: usize = 20_000;
@@ -23,7 +26,7 @@ pub const CHANGES: u64 = 2;
 const CHUNKS_PER_MOVE: usize = 8;
 
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub enum WalkStatus {
+pub enum SearchStatus {
     /// States remain to be explored.
     More,
     Found,
@@ -59,7 +62,7 @@ struct Expansion<M> {
 }
 
 #[derive(Clone, Debug)]
-pub struct Walk<G: Goal> {
+pub struct BreadthFirstSearch<G: Goal> {
     goal: G,
     moves: Moves,
     /// Interchangeable nodes, for symmetry reduction.
@@ -83,11 +86,11 @@ pub struct Walk<G: Goal> {
     trail: Vec<(u32, SearchState<G::Memory>)>,
     open: Option<Expansion<G::Memory>>,
     made: u64,
-    happened: Happenings,
-    status: WalkStatus,
+    happened: EventBuffer,
+    status: SearchStatus,
 }
 
-impl<G: Goal> Walk<G> {
+impl<G: Goal> BreadthFirstSearch<G> {
     /// A search from this cluster. It sees at most `budget` states, including the start, and at most 2^32.
     pub fn new(goal: G, cluster: Cluster, memory: G::Memory, moves: Moves, budget: usize) -> Self {
         let moves = if goal.is_about_reads() { moves.with_reads() } else { moves };
@@ -114,8 +117,8 @@ impl<G: Goal> Walk<G> {
             trail: Vec::new(),
             open: None,
             made: 0,
-            happened: Happenings::default(),
-            status: WalkStatus::More,
+            happened: EventBuffer::default(),
+            status: SearchStatus::More,
         };
         walk.begin();
         walk
@@ -139,7 +142,7 @@ impl<G: Goal> Walk<G> {
     fn begin(&mut self) {
         let start = &self.start;
         if self.goal.is_reached(&start.memory, start.cluster.view()) {
-            self.status = WalkStatus::Found;
+            self.status = SearchStatus::Found;
         }
         self.copies = VecDeque::from([Some(Box::new(self.start.clone()))]);
         self.copy_count = 1;
@@ -154,12 +157,12 @@ impl<G: Goal> Walk<G> {
         &self.start.cluster
     }
 
-    pub fn status(&self) -> WalkStatus {
+    pub fn status(&self) -> SearchStatus {
         self.status
     }
 
     #[deprecated = "`status`"]
-    pub fn outlook(&self) -> WalkStatus {
+    pub fn outlook(&self) -> SearchStatus {
         self.status
     }
 
@@ -188,17 +191,17 @@ impl<G: Goal> Walk<G> {
     }
 
     /// Makes at most this many moves.
-    pub fn work(&mut self, moves: usize) -> WalkStatus {
-        if self.made == 0 && self.next == 0 && self.status == WalkStatus::More {
+    pub fn work(&mut self, moves: usize) -> SearchStatus {
+        if self.made == 0 && self.next == 0 && self.status == SearchStatus::More {
             // Hashing long logs takes time, so that is done in slices too.
             if !self.start.cluster.hash_ahead(&mut moves.saturating_mul(CHUNKS_PER_MOVE)) {
-                return WalkStatus::More;
+                return SearchStatus::More;
             }
             let mark = self.mark(&self.start);
             self.seen.insert(mark);
         }
         for _ in 0..moves {
-            if self.status != WalkStatus::More {
+            if self.status != SearchStatus::More {
                 break;
             }
             let open = match self.open.take() {
@@ -207,7 +210,7 @@ impl<G: Goal> Walk<G> {
             };
             match open {
                 Some(open) => self.expand(open),
-                None => self.status = WalkStatus::Exhausted,
+                None => self.status = SearchStatus::Exhausted,
             }
         }
         self.status
@@ -215,7 +218,7 @@ impl<G: Goal> Walk<G> {
 
     /// The moves that lead to the goal; empty unless it was found.
     pub fn way(&self) -> Vec<Move> {
-        if self.status == WalkStatus::Found {
+        if self.status == SearchStatus::Found {
             self.path_to(place(self.reached.len()))
         } else {
             Vec::new()
@@ -279,9 +282,9 @@ impl<G: Goal> Walk<G> {
         }
         self.reached.push(reached);
         if is_there {
-            self.status = WalkStatus::Found;
+            self.status = SearchStatus::Found;
         } else if self.states() >= self.budget {
-            self.status = WalkStatus::OverBudget;
+            self.status = SearchStatus::OverBudget;
         } else {
             let keep = self.copy_count < self.copies_max;
             self.copy_count += usize::from(keep);
@@ -293,7 +296,8 @@ impl<G: Goal> Walk<G> {
     fn make(&mut self, world: &mut SearchState<G::Memory>, by: Move) -> Option<bool> {
         world.last = self.takes_one_order.then(|| LastMove::new(by, world.cluster.view()));
         let (goal, memory) = (&self.goal, &mut world.memory);
-        let mut see = |view: ClusterView<'_>, events: &[Stamped]| goal.see(memory, view, events);
+        let mut see =
+            |view: ClusterView<'_>, events: &[ClusterEvent]| goal.see(memory, view, events);
         if !by.make(&mut world.cluster, &mut self.happened, &mut see) {
             return None;
         }

@@ -7,8 +7,8 @@
 
 use super::goal::Goal;
 use crate::check::{Checker, Invariant};
-use crate::cluster::action::Traffic;
-use crate::cluster::{ClusterView, Stamped};
+use crate::cluster::action::MessageFilter;
+use crate::cluster::{ClusterEvent, ClusterView};
 use crate::hash::hash_of;
 use crate::ids::NodeSet;
 use crate::node::Role;
@@ -19,9 +19,12 @@ use crate::play::observations::Observations;
 use crate::transport::MessageKind;
 use std::sync::Arc;
 
+#[doc(hidden)]
+pub use crate::sim::old_names::search_wanted::*;
+
 /// A condition to search for.
 #[derive(Clone, Debug)]
-pub struct Wanted {
+pub struct ConditionGoal {
     condition: Condition,
     past: HistoryNeeds,
 }
@@ -33,7 +36,7 @@ struct HistoryNeeds {
     violations: bool,
 }
 
-impl Wanted {
+impl ConditionGoal {
     pub fn new(condition: Condition) -> Self {
         Self { past: history_needs(&condition), condition }
     }
@@ -43,10 +46,10 @@ impl Wanted {
     }
 
     /// The memory at the start of the search.
-    pub fn memory(&self, observations: &Observations, checker: &Checker) -> Remembered {
+    pub fn memory(&self, observations: &Observations, checker: &Checker) -> PathMemory {
         let (mut observations, checker) = (observations.clone(), checker.clone());
         observations.forget_events();
-        Remembered { observations, checker: Arc::new(checker) }
+        PathMemory { observations, checker: Arc::new(checker) }
     }
 
     /// The nodes, among the first `nodes`, that the condition does not name.
@@ -57,15 +60,15 @@ impl Wanted {
 
 /// The history kept for one path.
 #[derive(Clone, Debug)]
-pub struct Remembered {
+pub struct PathMemory {
     observations: Observations,
     checker: Arc<Checker>,
 }
 
-impl Goal for Wanted {
-    type Memory = Remembered;
+impl Goal for ConditionGoal {
+    type Memory = PathMemory;
 
-    fn see(&self, memory: &mut Remembered, view: ClusterView<'_>, events: &[Stamped]) {
+    fn see(&self, memory: &mut PathMemory, view: ClusterView<'_>, events: &[ClusterEvent]) {
         if self.past.observations {
             memory.observations.observe(events);
         }
@@ -74,7 +77,7 @@ impl Goal for Wanted {
         }
     }
 
-    fn is_reached(&self, memory: &Remembered, view: ClusterView<'_>) -> bool {
+    fn is_reached(&self, memory: &PathMemory, view: ClusterView<'_>) -> bool {
         evaluate::holds(&self.condition, view, &memory.observations, &memory.checker).is_ok()
     }
 
@@ -89,7 +92,7 @@ impl Goal for Wanted {
     }
 
     fn is_about_snapshots(&self) -> bool {
-        let is_theirs = |traffic: &Traffic| {
+        let is_theirs = |traffic: &MessageFilter| {
             matches!(traffic.kind, Some(MessageKind::Snapshot | MessageKind::SnapshotReply))
         };
         self.condition.parts().iter().any(|part| match part {
@@ -138,7 +141,7 @@ impl Goal for Wanted {
         self.past.violations || self.condition.parts().iter().any(minds)
     }
 
-    fn difference(&self, memory: &Remembered) -> u64 {
+    fn difference(&self, memory: &PathMemory) -> u64 {
         difference(&self.condition, &memory.observations)
     }
 }

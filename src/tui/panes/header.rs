@@ -4,9 +4,9 @@ use crate::cluster::NodeView;
 use crate::ids::{NodeSet, Term};
 use crate::tui::layout::SIZE_MIN;
 use crate::tui::pen::{Pen, cells, columns};
-use crate::tui::played_server::Stage;
+use crate::tui::played_server::RolePlayStage;
 use crate::tui::theme::Theme;
-use crate::tui::view::{Standing, View};
+use crate::tui::view::{ServerStatus, View};
 use crate::tui::words;
 use ratatui::buffer::Buffer;
 use ratatui::layout::Rect;
@@ -46,7 +46,9 @@ pub fn draw(view: &View<'_>, area: Rect, buffer: &mut Buffer) {
     if view.cluster.is_mid_tick() {
         pen.text("+", theme.loud().bold());
     }
-    if let Some(played) = view.ui.played.as_ref().filter(|played| played.stage != Stage::Over) {
+    if let Some(played) =
+        view.ui.played.as_ref().filter(|played| played.stage != RolePlayStage::Over)
+    {
         let score = match played.being.score() {
             (_, 0) => String::new(),
             (right, all) => format!(": {right} of {all} right"),
@@ -99,7 +101,7 @@ pub fn draw_too_small(view: &View<'_>, area: Rect, buffer: &mut Buffer) {
 /// The leader, or the state of the election.
 fn leads(view: &View<'_>, room: u16) -> Line<'static> {
     let theme = view.theme;
-    let leader = view.facts.leader.filter(|leader| view.standing(*leader) == Standing::Leader);
+    let leader = view.facts.leader.filter(|leader| view.standing(*leader) == ServerStatus::Leader);
     if let Some(leader) = leader {
         let term = leader.hard_state().term;
         let style = theme.solid(term).bold();
@@ -116,8 +118,8 @@ fn leads(view: &View<'_>, room: u16) -> Line<'static> {
     if let Some(leader) = view.facts.leader {
         let id = leader.id();
         let does = match view.standing(leader) {
-            Standing::Stale => format!("{id} stale, term {} ", leader.hard_state().term),
-            Standing::Paused => format!("{id} is {} ", view.cluster.paused_word()),
+            ServerStatus::Stale => format!("{id} stale, term {} ", leader.hard_state().term),
+            ServerStatus::Paused => format!("{id} is {} ", view.cluster.paused_word()),
             _ => format!("{id} reaches {} ", view.facts.reached(leader)),
         };
         return stale_badge(theme, leader.hard_state().term, does);
@@ -130,7 +132,7 @@ fn leads(view: &View<'_>, room: u16) -> Line<'static> {
 fn stale(view: &View<'_>) -> Option<Line<'static>> {
     let newest = view.facts.leader.map(NodeView::id);
     let mut nodes = view.cluster.nodes().filter(|node| Some(node.id()) != newest);
-    let node = nodes.find(|node| view.standing(*node) == Standing::Stale)?;
+    let node = nodes.find(|node| view.standing(*node) == ServerStatus::Stale)?;
     let does = format!("{}: stale leader of term {} ", node.id(), node.hard_state().term);
     Some(stale_badge(view.theme, node.hard_state().term, does))
 }

@@ -1,11 +1,11 @@
 //! Lanes of the Why pane, one per server. A message's sender has its role symbol, each server that acted on it an arrow,
 //! and each server that never got it a cross.
 
-use crate::cluster::Stamped;
+use crate::cluster::ClusterEvent;
 use crate::cluster::event::Fact;
-use crate::explain::spoken::sender;
+use crate::explain::mentions::sender;
 use crate::ids::{NodeId, Term};
-use crate::simulation::timeline::Lane;
+use crate::session::feed::timeline::LaneState;
 use crate::tui::feed_rows::FeedRow;
 use crate::tui::pen::{Pen, cells};
 use crate::tui::step_words::receivers;
@@ -27,10 +27,10 @@ pub(super) fn width(view: &View<'_>, pane: u16) -> Option<u16> {
 }
 
 /// Draws the lanes on the continuation lines of a wrapped row.
-pub(super) fn draw_plain(view: &View<'_>, event: &Stamped, lane: u16, pen: &mut Pen<'_>) {
+pub(super) fn draw_plain(view: &View<'_>, event: &ClusterEvent, lane: u16, pen: &mut Pen<'_>) {
     for node in view.cluster.nodes() {
         let (state, term) = state_at(view, node.id(), event);
-        if state != Lane::Down {
+        if state != LaneState::Down {
             pen.go_to(FROM + lane * cells(node.id().slot()))
                 .symbol(view.theme.signs.upright, view.theme.line(term));
         }
@@ -41,7 +41,7 @@ pub(super) fn draw_plain(view: &View<'_>, event: &Stamped, lane: u16, pen: &mut 
 pub(super) fn draw(
     view: &View<'_>,
     row: &FeedRow,
-    step: &[&Stamped],
+    step: &[&ClusterEvent],
     lane: u16,
     pen: &mut Pen<'_>,
 ) {
@@ -68,10 +68,10 @@ pub(super) fn draw(
             theme.line(from.map_or(term, |from| state_at(view, from, first).1))
         };
         let role = match is {
-            Lane::Leads => signs.leader,
-            Lane::Candidate => signs.candidate,
-            Lane::Follows => signs.follower,
-            Lane::Down => signs.down,
+            LaneState::Leads => signs.leader,
+            LaneState::Candidate => signs.candidate,
+            LaneState::Follows => signs.follower,
+            LaneState::Down => signs.down,
         };
         let is_inside = span.is_some_and(|(low, high)| low <= id && id <= high);
         let (sign, style) = match from {
@@ -81,7 +81,7 @@ pub(super) fn draw(
             }
             _ if from == Some(id) || actors.contains(&id) => (role, theme.line(term).bold()),
             _ if is_inside => (if theme.is_ascii() { '+' } else { '┼' }, line),
-            _ if is == Lane::Down => (' ', theme.text()),
+            _ if is == LaneState::Down => (' ', theme.text()),
             _ => (signs.upright, theme.line(term)),
         };
         pen.go_to(FROM + lane * u16::try_from(id.slot()).unwrap_or(0)).symbol(sign, style);
@@ -92,7 +92,7 @@ pub(super) fn draw(
 }
 
 /// A server's state and term right after an event.
-fn state_at(view: &View<'_>, server: NodeId, event: &Stamped) -> (Lane, Term) {
+fn state_at(view: &View<'_>, server: NodeId, event: &ClusterEvent) -> (LaneState, Term) {
     let turns = view.simulation.feed().timeline().turns();
     let mut own = turns.filter(|turn| turn.server == server).peekable();
     let mut later = None;
@@ -100,5 +100,6 @@ fn state_at(view: &View<'_>, server: NodeId, event: &Stamped) -> (Lane, Term) {
         later = Some(turn.term_before);
     }
     let now = || view.cluster.node(server).map(|node| node.hard_state().term).unwrap_or_default();
-    own.next().map_or((Lane::Follows, later.unwrap_or_else(now)), |turn| (turn.lane, turn.term))
+    own.next()
+        .map_or((LaneState::Follows, later.unwrap_or_else(now)), |turn| (turn.lane, turn.term))
 }

@@ -38,7 +38,7 @@ pub(in crate::tui) struct Head {
 }
 
 /// A message to be placed, in flight or lost.
-pub(in crate::tui) struct Course {
+pub(in crate::tui) struct FlightPath {
     pub(in crate::tui) number: MessageNumber,
     pub(in crate::tui) from: NodeId,
     pub(in crate::tui) to: NodeId,
@@ -51,7 +51,7 @@ pub(in crate::tui) struct Course {
     pub(in crate::tui) lost: bool,
 }
 
-impl Course {
+impl FlightPath {
     pub(in crate::tui) fn of(flight: &InFlight, now: Tick, width: u16) -> Self {
         let ticks = |from: Tick, to: Tick| to.0.saturating_sub(from.0) as f64;
         let age = ticks(flight.sent, now);
@@ -111,7 +111,7 @@ impl Ring {
     }
 
     /// Places the messages, most important first, so that the others give way.
-    pub(in crate::tui) fn place(&mut self, mut courses: Vec<Course>) {
+    pub(in crate::tui) fn place(&mut self, mut courses: Vec<FlightPath>) {
         courses.sort_by_key(|course| (course.rank, course.number));
         for course in courses {
             let (start, end) = self.between_badges(course.from, course.to);

@@ -3,7 +3,7 @@
 use crate::cluster::NodeView;
 use crate::tui::pen::Pen;
 use crate::tui::sheets::meter;
-use crate::tui::view::{Standing, View};
+use crate::tui::view::{ServerStatus, View};
 use ratatui::style::Style;
 
 const TIMER_CELLS: u16 = 5;
@@ -12,23 +12,23 @@ const TIMER_CELLS: u16 = 5;
 pub fn sign_and_word(view: &View<'_>, node: NodeView<'_>) -> (char, String) {
     let signs = view.theme.signs;
     let (sign, word) = match view.standing(node) {
-        Standing::Leader => match view.facts.transfer(node) {
+        ServerStatus::Leader => match view.facts.transfer(node) {
             Some((to, ..)) => return (signs.leader, format!("LEADER to {to}")),
             None => (signs.leader, "LEADER"),
         },
-        Standing::Stale => (signs.stale, "stale leader"),
-        Standing::Alone(_) => {
+        ServerStatus::Stale => (signs.stale, "stale leader"),
+        ServerStatus::Alone(_) => {
             return (signs.stale, format!("leader {:#}", view.facts.reached(node)));
         }
-        Standing::Candidate => (signs.candidate, "CANDIDATE"),
-        Standing::PreCandidate => (signs.timeout, "PRECANDIDATE"),
-        Standing::Follower => (signs.follower, "follower"),
-        Standing::Learner => (signs.outside, "learner"),
-        Standing::Removed => (signs.outside, "removed"),
-        Standing::New => (signs.outside, "new"),
-        Standing::Paused => (signs.held, view.cluster.paused_word()),
-        Standing::Down => (signs.down, "DOWN"),
-        Standing::Damaged => (signs.down, "DISK DAMAGED"),
+        ServerStatus::Candidate => (signs.candidate, "CANDIDATE"),
+        ServerStatus::PreCandidate => (signs.timeout, "PRECANDIDATE"),
+        ServerStatus::Follower => (signs.follower, "follower"),
+        ServerStatus::Learner => (signs.outside, "learner"),
+        ServerStatus::Removed => (signs.outside, "removed"),
+        ServerStatus::New => (signs.outside, "new"),
+        ServerStatus::Paused => (signs.held, view.cluster.paused_word()),
+        ServerStatus::Down => (signs.down, "DOWN"),
+        ServerStatus::Damaged => (signs.down, "DISK DAMAGED"),
     };
     (sign, word.to_owned())
 }
@@ -37,21 +37,24 @@ pub fn sign_and_word(view: &View<'_>, node: NodeView<'_>) -> (char, String) {
 pub fn style(view: &View<'_>, node: NodeView<'_>) -> Style {
     let (theme, term) = (view.theme, node.hard_state().term);
     match view.standing(node) {
-        Standing::Leader => theme.solid(term).bold(),
-        Standing::Stale | Standing::Alone(_) => theme.tint(term).bold(),
-        Standing::Candidate | Standing::PreCandidate => theme.ask(),
-        Standing::Follower => theme.tint(term),
-        Standing::Paused | Standing::Learner | Standing::Removed | Standing::New => {
-            theme.label().patch(theme.track())
-        }
-        Standing::Down | Standing::Damaged => theme.lost().patch(theme.track()).bold(),
+        ServerStatus::Leader => theme.solid(term).bold(),
+        ServerStatus::Stale | ServerStatus::Alone(_) => theme.tint(term).bold(),
+        ServerStatus::Candidate | ServerStatus::PreCandidate => theme.ask(),
+        ServerStatus::Follower => theme.tint(term),
+        ServerStatus::Paused
+        | ServerStatus::Learner
+        | ServerStatus::Removed
+        | ServerStatus::New => theme.label().patch(theme.track()),
+        ServerStatus::Down | ServerStatus::Damaged => theme.lost().patch(theme.track()).bold(),
     }
 }
 
 /// The style of the badge's symbol. For a leader that cannot commit, only this part is solid.
 pub fn sign_style(view: &View<'_>, node: NodeView<'_>) -> Style {
     match view.standing(node) {
-        Standing::Stale | Standing::Alone(_) => view.theme.solid(node.hard_state().term).bold(),
+        ServerStatus::Stale | ServerStatus::Alone(_) => {
+            view.theme.solid(node.hard_state().term).bold()
+        }
         _ => style(view, node),
     }
 }
@@ -61,7 +64,7 @@ pub fn draw_now(view: &View<'_>, node: NodeView<'_>, pen: &mut Pen<'_>) {
     let (theme, id) = (view.theme, node.id());
     // A removed server often never learns of its removal, and carries on as if it were a member.
     let is_out = view.facts.is_removed(id);
-    if is_out && view.playing_as.is_none() && view.standing(node) != Standing::Removed {
+    if is_out && view.playing_as.is_none() && view.standing(node) != ServerStatus::Removed {
         pen.text(&format!("{} out", theme.signs.outside), theme.loud());
         return;
     }

@@ -12,7 +12,7 @@ use crate::tui::keymap::{self, Mode};
 use crate::tui::panes::store_columns::newest_keys;
 use crate::tui::panes::{PLAIN, Pane, PaneRow};
 use crate::tui::prompt::PromptKind;
-use crate::tui::ui::Opened;
+use crate::tui::ui::OpenOverlay;
 use crate::tui::update::App;
 use crate::tui::view::View;
 use crate::tui::window::SERVERS_MAX;
@@ -222,7 +222,7 @@ impl Menu<'_> {
     fn key(&mut self, key: Key, name: &str) {
         let Some(Ok((row, _))) = keymap::meaning(key, self.view) else { return };
         // On a text, Enter advances instead of showing details.
-        let is_meant = key.code != KeyCode::Enter || row.group == keymap::Group::Moving;
+        let is_meant = key.code != KeyCode::Enter || row.group == keymap::KeyGroup::Moving;
         if is_meant && row.is_allowed(self.view) {
             self.push(name, &words::sentence(row.sentence), MenuAction::Press(key));
         }
@@ -279,7 +279,7 @@ impl App {
 
     /// Closes the menu or the help, and runs the action of one of its lines.
     pub(in crate::tui) fn run_item(&mut self, does: MenuAction) {
-        self.ui.opened = Opened::default();
+        self.ui.opened = OpenOverlay::default();
         match does {
             MenuAction::Press(key) => self.press(key),
             MenuAction::Run(statement) => self.run_for_user(&statement),

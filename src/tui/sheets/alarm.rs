@@ -2,13 +2,13 @@
 
 use super::{Sheet, SheetRow};
 use crate::check::Violation;
-use crate::simulation::Simulation;
+use crate::session::Simulation;
 use crate::tui::input::Key;
 use crate::tui::keymap::{Mode, name};
 use crate::tui::pace::SEEN_MIN;
 use crate::tui::panes::{PLAIN, Pane, PaneRow};
 use crate::tui::scroll::Scroll;
-use crate::tui::ui::{Alarm, Opened, Ui};
+use crate::tui::ui::{AlarmOverlay, OpenOverlay, Ui};
 use crate::tui::update::App;
 use crate::tui::view::View;
 
@@ -29,9 +29,9 @@ impl App {
         let was_running = std::mem::take(&mut self.ui.is_running);
         // The alarm has the details, so leave the footer to its keys.
         self.ui.status = None;
-        self.ui.opened = Opened::default();
+        self.ui.opened = OpenOverlay::default();
         *self.ui.scroll_of_mut(Pane::Alarm) = Scroll::default();
-        self.ui.alarm = Some(Alarm { broken, was_running });
+        self.ui.alarm = Some(AlarmOverlay { broken, was_running });
         self.ui.alarm_key =
             self.last_key().filter(|key| STEPPING.contains(key)).map(|key| (key, false));
     }
@@ -54,7 +54,7 @@ impl App {
 
     /// Closes the alarm or the text, and restarts the clock if it was running. After an alarm, the current text reappears.
     pub fn go_on_after_alarm(&mut self) {
-        self.ui.opened = Opened::default();
+        self.ui.opened = OpenOverlay::default();
         (self.ui.text.is_closed, self.ui.text.holds_up) = (self.ui.alarm.is_none(), false);
         if let Some(alarm) = self.ui.alarm.take() {
             self.ui.is_running = alarm.was_running;

@@ -4,19 +4,19 @@
 
 use super::{Sheet, SheetRow};
 use crate::cluster::NodeView;
-use crate::explain::why::{Answer, Question};
+use crate::explain::why::{Answer, WhyQuestion};
 use crate::ids::NodeId;
 use crate::node::Role;
-use crate::simulation::Simulation;
-use crate::simulation::promises::Deletion;
-use crate::tui::keymap::{BINDINGS, Binding, Mode};
+use crate::session::Simulation;
+use crate::session::why::lost_writes::Deletion;
+use crate::tui::keymap::{BINDINGS, KeyBinding, Mode};
 use crate::tui::view::View;
 
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub enum Subject {
     /// Everything about a server's state.
     About(NodeId),
-    Question(Question),
+    Question(WhyQuestion),
     /// The outcome of a line of statements.
     WhatIf(String),
     /// The causes of a past event, which do not change.
@@ -40,11 +40,12 @@ impl Subject {
 fn about(simulation: &Simulation, node: NodeId) -> Vec<Answer> {
     let why = |question| simulation.why(question);
     let role = simulation.view().node(node).and_then(NodeView::role);
-    let mut answers = vec![why(Question::Waits(node))];
+    let mut answers = vec![why(WhyQuestion::Waits(node))];
     if role.is_some() {
-        answers.insert(usize::from(role != Some(Role::Candidate)), why(Question::NotLeader(node)));
+        answers
+            .insert(usize::from(role != Some(Role::Candidate)), why(WhyQuestion::NotLeader(node)));
     }
-    let refusal = why(Question::Refused(node));
+    let refusal = why(WhyQuestion::Refused(node));
     answers.extend(
         Some(refusal).filter(|refusal| refusal.reasons.iter().any(|reason| reason.rule.is_some())),
     );
@@ -98,7 +99,8 @@ fn keys_for(statement: &str, view: &View<'_>) -> Option<String> {
         let is_same = verb.first() == words.first() && verb.len() == words.len();
         is_same && server(&verb).is_some() == server(&words).is_some()
     };
-    let does = |row: &&Binding| row.modes.contains(&Mode::Panes) && row.verb.split(", ").any(fits);
+    let does =
+        |row: &&KeyBinding| row.modes.contains(&Mode::Panes) && row.verb.split(", ").any(fits);
     let key = BINDINGS.iter().find(does)?.shown();
     let selected = view.selected();
     // A write goes to the selected server only if that is a stale leader.

@@ -1,7 +1,7 @@
 //! Membership change sheet: whose copies count towards committing the change. It fills the text area while one is pending.
 
 use super::{Sheet, SheetRow, meter};
-use crate::explain::facts::Open;
+use crate::explain::facts::UncommittedReason;
 use crate::ids::{NodeId, NodeSet};
 use crate::node::Tally;
 use crate::tui::view::View;
@@ -18,7 +18,7 @@ pub fn sheet(view: &View<'_>) -> Option<Sheet> {
         if facts.is_in_force(leader, index) { "counts already" } else { "does not count yet" };
     let said = match (!facts.is_committed(change)).then(|| facts.open(change)) {
         None => format!("#{index} is committed, but {id} does not know that yet."),
-        Some(Open::Counting { .. } | Open::OldTerm(_)) => {
+        Some(UncommittedReason::Counting { .. } | UncommittedReason::OldTerm(_)) => {
             match facts.counted_with(leader, change) {
                 Some(with) => {
                     let what = if with.index == index {

@@ -4,12 +4,12 @@
 use super::{Sheet, SheetRow};
 use crate::cluster::NodeView;
 use crate::cluster::event::ArmedCrash;
-use crate::explain::standing::{Membership, Timer};
+use crate::explain::server_status::{MemberStatus, TimerStatus};
 use crate::ids::{Index, NodeId};
 use crate::node::progress::Progress;
 use crate::node::{ElectionTimer, Role};
 use crate::tui::theme::Theme;
-use crate::tui::view::{Standing, View};
+use crate::tui::view::{ServerStatus, View};
 use crate::tui::words;
 use ratatui::text::{Line, Span};
 
@@ -40,21 +40,21 @@ pub fn sheet(view: &View<'_>) -> Sheet {
 pub fn word(view: &View<'_>, node: NodeView<'_>) -> String {
     let term = node.hard_state().term;
     match view.standing(node) {
-        Standing::Leader => format!("leader of term {term}"),
-        Standing::Stale => format!("stale leader of term {term}"),
-        Standing::Alone(_) => format!("leader, reaches {}", view.facts.reached(node)),
-        Standing::Candidate => format!("candidate in term {term}"),
-        Standing::PreCandidate => format!("asks who would vote for it in term {}", term.next()),
-        Standing::Follower => format!("follower in term {term}"),
-        Standing::Learner => format!("learner in term {term}, without a vote"),
-        Standing::Removed => "removed".to_owned(),
-        Standing::New if view.facts.membership(node) == Membership::Joining => {
+        ServerStatus::Leader => format!("leader of term {term}"),
+        ServerStatus::Stale => format!("stale leader of term {term}"),
+        ServerStatus::Alone(_) => format!("leader, reaches {}", view.facts.reached(node)),
+        ServerStatus::Candidate => format!("candidate in term {term}"),
+        ServerStatus::PreCandidate => format!("asks who would vote for it in term {}", term.next()),
+        ServerStatus::Follower => format!("follower in term {term}"),
+        ServerStatus::Learner => format!("learner in term {term}, without a vote"),
+        ServerStatus::Removed => "removed".to_owned(),
+        ServerStatus::New if view.facts.membership(node) == MemberStatus::Joining => {
             "new: its log does not name it yet".to_owned()
         }
-        Standing::New => "new: not a member".to_owned(),
-        Standing::Paused => view.cluster.paused_word().to_owned(),
-        Standing::Down => "down".to_owned(),
-        Standing::Damaged => "its disk is damaged".to_owned(),
+        ServerStatus::New => "new: not a member".to_owned(),
+        ServerStatus::Paused => view.cluster.paused_word().to_owned(),
+        ServerStatus::Down => "down".to_owned(),
+        ServerStatus::Damaged => "its disk is damaged".to_owned(),
     }
 }
 
@@ -232,7 +232,7 @@ fn election(view: &View<'_>, node: NodeView<'_>, sheet: &mut Sheet) {
             |it: ElectionTimer| format!("{}/{}", it.drawn.saturating_sub(it.left), it.drawn);
         let value = node.election_timer().map_or("none".to_owned(), elapsed);
         match view.facts.timer(node) {
-            Timer::RunsOut { after, exact } => {
+            TimerStatus::RunsOut { after, exact } => {
                 let (about, left) =
                     (if exact { "" } else { "about " }, words::count(after, "tick", "ticks"));
                 sheet.fact_with("timer", value, format!("runs out in {about}{left}"))

@@ -1,10 +1,10 @@
 //! Course progress file: `granary/course` in the user's data folder.
 //!
 //! It only helps the user find their place again, so read and write errors are not reported. The format is in
-//! `crate::simulation::progress`.
+//! `crate::session::course::progress`.
 
 use super::files;
-use crate::simulation::progress::{ASK_AGAIN_AFTER, CourseProgress, LessonProgress};
+use crate::session::course::progress::{ASK_AGAIN_AFTER, CourseProgress, LessonProgress};
 use std::fs::{self, DirBuilder};
 use std::io::{self, ErrorKind};
 use std::os::unix::fs::DirBuilderExt;

@@ -4,7 +4,7 @@
 //! place. A killed process leaves at most that temporary file, and touches no other.
 
 use crate::text::visible;
-use crate::tui::update::NotWritten;
+use crate::tui::update::ExportError;
 use std::env;
 use std::fs::{self, File, OpenOptions, Permissions};
 use std::io::{self, ErrorKind, Write};
@@ -22,10 +22,10 @@ const LINKS_MAX: usize = 40;
 static TEMP_FILES: AtomicU64 = AtomicU64::new(0);
 
 /// Writes a file. `over` allows overwriting an existing one.
-pub fn write(name: impl AsRef<Path>, text: &str, over: bool) -> Result<(), NotWritten> {
+pub fn write(name: impl AsRef<Path>, text: &str, over: bool) -> Result<(), ExportError> {
     write_atomically(name.as_ref(), text, over).map_err(|error| match error.kind() {
-        ErrorKind::AlreadyExists if !over => NotWritten::Exists,
-        _ => NotWritten::Failed(visible(&error.to_string()).into_owned()),
+        ErrorKind::AlreadyExists if !over => ExportError::Exists,
+        _ => ExportError::Failed(visible(&error.to_string()).into_owned()),
     })
 }
 

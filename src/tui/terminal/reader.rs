@@ -4,37 +4,40 @@
 //! the bytes.
 
 use super::panic_injection;
-use super::signals::{Ending, Notices, SIGHUP, spawn};
+use super::signals::{SIGHUP, SignalFlags, Termination, spawn};
 use std::fs::File;
 use std::io::{self, ErrorKind, Read};
 use std::os::fd::AsFd;
 use std::sync::Arc;
 use std::sync::mpsc::SyncSender;
 
+#[doc(hidden)]
+pub use crate::tui::old_names::terminal_reader::*;
+
 /// The most bytes per read.
 const CHUNK_MAX: usize = 4096;
 
 /// A message on the main loop's channel.
 #[derive(Debug)]
-pub enum Arrival {
+pub enum LoopMessage {
     /// A chunk of terminal input.
     Bytes(Vec<u8>),
-    /// A wake-up call: check [`Notices`].
+    /// A wake-up call: check [`SignalFlags`].
     Bell,
 }
 
 /// Starts the thread that reads standard input for the rest of the program's life.
-pub fn start(arrivals: SyncSender<Arrival>, notices: Arc<Notices>) -> io::Result<()> {
+pub fn start(arrivals: SyncSender<LoopMessage>, notices: Arc<SignalFlags>) -> io::Result<()> {
     let input = File::from(io::stdin().as_fd().try_clone_to_owned()?);
     spawn("reader", arrivals, notices, move |arrivals, notices| {
         if forward_input(input, arrivals).is_err() {
-            notices.end(Ending::Signal(SIGHUP), arrivals);
+            notices.end(Termination::Signal(SIGHUP), arrivals);
         }
     })
 }
 
 /// Forwards input until the terminal is gone, which shows as an error or as end of file.
-fn forward_input(mut input: File, arrivals: &SyncSender<Arrival>) -> io::Result<()> {
+fn forward_input(mut input: File, arrivals: &SyncSender<LoopMessage>) -> io::Result<()> {
     let mut chunk = [0; CHUNK_MAX];
     let mut is_reopened = false;
     loop {
@@ -42,7 +45,7 @@ fn forward_input(mut input: File, arrivals: &SyncSender<Arrival>) -> io::Result<
             Ok(0) => return Err(ErrorKind::UnexpectedEof.into()),
             Ok(count) => {
                 panic_injection::panic_if_typed("reader", &chunk[..count]);
-                if arrivals.send(Arrival::Bytes(chunk[..count].to_vec())).is_err() {
+                if arrivals.send(LoopMessage::Bytes(chunk[..count].to_vec())).is_err() {
                     return Ok(());
                 }
             }

@@ -1,10 +1,10 @@
 //! Event loop of the terminal window: sleeps until there is something to do, and saves the run when the window ends.
 
 use super::course::CourseFile;
-use super::{Clock, Ending, RunFiles, Screen, files};
+use super::{Clock, RunFiles, Screen, Termination, files};
 use crate::follow::News;
-use crate::simulation::{LessonProgress, Simulation};
-use crate::tui::update::{App, NotWritten};
+use crate::session::{LessonProgress, Simulation};
+use crate::tui::update::{App, ExportError};
 use crate::tui::window::{Device, Window};
 use ratatui::buffer::Buffer;
 use ratatui::layout::Rect;
@@ -13,7 +13,7 @@ use std::panic::{AssertUnwindSafe, catch_unwind};
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum ExitReason {
     Quit,
-    Ended(Ending),
+    Ended(Termination),
 }
 
 struct Terminal<'a> {
@@ -51,9 +51,9 @@ pub fn run(
     let reason = match catch_unwind(AssertUnwindSafe(|| event_loop(&mut window, servers))) {
         Ok(Ok(())) => ExitReason::Quit,
         Ok(Err(ending)) => ExitReason::Ended(ending),
-        Err(_) => ExitReason::Ended(Ending::Panic),
+        Err(_) => ExitReason::Ended(Termination::Panic),
     };
-    if reason != ExitReason::Ended(Ending::Panic) {
+    if reason != ExitReason::Ended(Termination::Panic) {
         window.device.files.run_files.write_now(&mut window.app.simulation);
     }
     (window.app, reason)
@@ -62,7 +62,7 @@ pub fn run(
 fn event_loop(
     window: &mut Window<Terminal<'_>>,
     mut servers: Option<FetchNews<'_>>,
-) -> Result<(), Ending> {
+) -> Result<(), Termination> {
     loop {
         window.draw_if_due()?;
         // This is reported only once, so wait until no pending key would clear it.
@@ -90,7 +90,7 @@ fn event_loop(
 }
 
 impl Device for Terminal<'_> {
-    type Ending = Ending;
+    type Ending = Termination;
 
     fn now(&self) -> u64 {
         self.clock.now()
@@ -114,7 +114,7 @@ impl Device for Terminal<'_> {
 
     /// Saves the run right before the frame's last bytes are written. So a state that the user has seen is never lost, and
     /// one that they have not seen is never restored.
-    fn show(&mut self, app: &mut App) -> Result<(), Ending> {
+    fn show(&mut self, app: &mut App) -> Result<(), Termination> {
         self.screen.show(|| self.files.run_files.write(&mut app.simulation))
     }
 
@@ -135,7 +135,7 @@ impl Device for Terminal<'_> {
         self.screen.copy(text).map_err(|error| error.to_string())
     }
 
-    fn write(&mut self, name: &str, text: &str, over: bool) -> Result<(), NotWritten> {
+    fn write(&mut self, name: &str, text: &str, over: bool) -> Result<(), ExportError> {
         files::write(name, text, over)
     }
 

@@ -5,8 +5,8 @@
 use super::clipboard;
 use super::guard::{self, Guard};
 use super::panic_injection;
-use super::reader::{self, Arrival};
-use super::signals::{self, Ending, Notices, SIGHUP, take};
+use super::reader::{self, LoopMessage};
+use super::signals::{self, SIGHUP, SignalFlags, Termination, take};
 use crate::tui::decode::{Decoder, KEY_TIMEOUT};
 use crate::tui::input::Input;
 use crate::tui::layout::SIZE_MAX;
@@ -63,8 +63,8 @@ pub struct Screen {
 
 /// Input and signals that the main loop has not taken yet.
 struct Inbox {
-    arrivals: Receiver<Arrival>,
-    notices: Arc<Notices>,
+    arrivals: Receiver<LoopMessage>,
+    notices: Arc<SignalFlags>,
     decoder: Decoder,
     last_bytes: Instant,
     /// When the incomplete sequence started waiting for more bytes.
@@ -84,7 +84,7 @@ impl Screen {
     /// Call [`super::check_terminal`] and install the panic hook first.
     pub fn open(mouse: bool) -> io::Result<Self> {
         let (sender, arrivals) = sync_channel(ARRIVALS_MAX);
-        let notices = Arc::new(Notices::default());
+        let notices = Arc::new(SignalFlags::default());
         signals::start(sender.clone(), Arc::clone(&notices))?;
         let guard = Guard::open(mouse)?;
         reader::start(sender, Arc::clone(&notices))?;
@@ -135,27 +135,27 @@ impl Screen {
 
     /// Writes the frame that was painted last. The terminal may be slow to take it, and shows it once its final bytes
     /// arrive; `before` runs right before those are written. A write error means that the terminal is gone.
-    pub fn show(&mut self, before: impl FnOnce()) -> Result<(), Ending> {
+    pub fn show(&mut self, before: impl FnOnce()) -> Result<(), Termination> {
         self.write(&self.frame_bytes)?;
         before();
         self.write(END_FRAME)
     }
 
-    fn write(&self, text: &str) -> Result<(), Ending> {
+    fn write(&self, text: &str) -> Result<(), Termination> {
         let notices = &self.inbox.notices;
         let must_end = || notices.ending().is_some();
         let written = guard::write_frame(&self.output, text.as_bytes(), must_end);
         written.map_err(|_| self.ending())
     }
 
-    fn ending(&self) -> Ending {
-        self.inbox.notices.ending().unwrap_or(Ending::Signal(SIGHUP))
+    fn ending(&self) -> Termination {
+        self.inbox.notices.ending().unwrap_or(Termination::Signal(SIGHUP))
     }
 
     /// Sleeps until input arrives or `timeout` microseconds have passed, then returns all pending input in order.
     ///
-    /// Returns an empty list on a timeout, and an [`Ending`] if a signal or a hang-up ends the program.
-    pub fn next_inputs(&mut self, timeout: Option<u64>) -> Result<Vec<Input>, Ending> {
+    /// Returns an empty list on a timeout, and an [`Termination`] if a signal or a hang-up ends the program.
+    pub fn next_inputs(&mut self, timeout: Option<u64>) -> Result<Vec<Input>, Termination> {
         let timeout = timeout.map(Duration::from_micros);
         let deadline = timeout.and_then(|timeout| Instant::now().checked_add(timeout));
         loop {
@@ -201,7 +201,7 @@ impl Screen {
         self.is_blank = true;
     }
 
-    fn handle_notices(&mut self) -> Result<(), Ending> {
+    fn handle_notices(&mut self) -> Result<(), Termination> {
         if let Some(ending) = self.inbox.notices.ending() {
             return Err(ending);
         }
@@ -234,7 +234,7 @@ impl Drop for Screen {
 }
 
 impl Inbox {
-    fn new(arrivals: Receiver<Arrival>, notices: Arc<Notices>) -> Self {
+    fn new(arrivals: Receiver<LoopMessage>, notices: Arc<SignalFlags>) -> Self {
         let (decoder, inputs, now) = (Decoder::default(), Vec::new(), Instant::now());
         let (last_bytes, waits_since, asked_at) = (now, now, now);
         Self { arrivals, notices, decoder, last_bytes, waits_since, asked_at, inputs }
@@ -269,7 +269,7 @@ impl Inbox {
         }
     }
 
-    fn wait(&mut self, deadline: Option<Instant>) -> Result<(), Ending> {
+    fn wait(&mut self, deadline: Option<Instant>) -> Result<(), Termination> {
         let until_due = deadline.map(|deadline| deadline.saturating_duration_since(Instant::now()));
         let arrival = match until_due.into_iter().chain(self.timeout()).min() {
             Some(most) => self.arrivals.recv_timeout(most),
@@ -279,7 +279,7 @@ impl Inbox {
             Ok(arrival) => self.take(&arrival),
             Err(RecvTimeoutError::Timeout) => {}
             // Both threads have ended, so no input can ever arrive.
-            Err(RecvTimeoutError::Disconnected) => return Err(Ending::Signal(SIGHUP)),
+            Err(RecvTimeoutError::Disconnected) => return Err(Termination::Signal(SIGHUP)),
         }
         Ok(())
     }
@@ -290,8 +290,8 @@ impl Inbox {
         Some(timeout.saturating_sub(self.waits_since.elapsed()))
     }
 
-    fn take(&mut self, arrival: &Arrival) {
-        let Arrival::Bytes(bytes) = arrival else {
+    fn take(&mut self, arrival: &LoopMessage) {
+        let LoopMessage::Bytes(bytes) = arrival else {
             return;
         };
         // Keys typed into a paste whose terminator was lost do not extend its timeout.

@@ -5,7 +5,7 @@
 use super::guard;
 use super::panic_injection;
 use super::panics;
-use super::reader::Arrival;
+use super::reader::LoopMessage;
 use rustix::process::{Signal, kill_current_process_group};
 use signal_hook::consts::{SIGCONT, SIGINT, SIGQUIT, SIGTERM, SIGTSTP, SIGWINCH};
 use signal_hook::iterator::Signals;
@@ -21,23 +21,26 @@ use std::time::Duration;
 
 pub use signal_hook::consts::SIGHUP;
 
+#[doc(hidden)]
+pub use crate::tui::old_names::terminal_signals::*;
+
 /// How long the main loop gets to exit after a signal.
 pub const GRACE: Duration = Duration::from_millis(200);
 
 /// How long it gets after a panic, when it also has to save the run.
 pub const GRACE_TO_SAVE: Duration = Duration::from_secs(3);
 
-/// The code for [`Ending::Panic`] among the signal numbers.
+/// The code for [`Termination::Panic`] among the signal numbers.
 const PANIC: i32 = -1;
 
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub enum Ending {
+pub enum Termination {
     /// Ended by this signal. SIGHUP if the terminal is gone.
     Signal(i32),
     Panic,
 }
 
-impl Ending {
+impl Termination {
     /// Re-raises the signal, so that the parent process sees it. If that does not end the process, or after a panic,
     /// returns the exit code by shell convention. The terminal must be restored first.
     pub fn end_program(self) -> u8 {
@@ -50,7 +53,7 @@ impl Ending {
 
 /// Flags set by signals, until the main loop takes them.
 #[derive(Debug, Default)]
-pub struct Notices {
+pub struct SignalFlags {
     ending: AtomicI32,
     /// Another process asked this one to suspend.
     pub(super) is_stopped: AtomicBool,
@@ -65,35 +68,35 @@ pub(super) fn take(notice: &AtomicBool) -> bool {
     notice.swap(false, Ordering::SeqCst)
 }
 
-impl Notices {
+impl SignalFlags {
     /// Why the program must end, if it must. This is never cleared.
-    pub fn ending(&self) -> Option<Ending> {
+    pub fn ending(&self) -> Option<Termination> {
         match self.ending.load(Ordering::SeqCst) {
             0 => None,
-            PANIC => Some(Ending::Panic),
-            signal => Some(Ending::Signal(signal)),
+            PANIC => Some(Termination::Panic),
+            signal => Some(Termination::Signal(signal)),
         }
     }
 
     /// Tells the main loop to exit. If the process is still alive after the grace period, restores the terminal and ends
     /// it.
-    pub fn end(&self, ending: Ending, arrivals: &SyncSender<Arrival>) {
+    pub fn end(&self, ending: Termination, arrivals: &SyncSender<LoopMessage>) {
         let (number, grace) = match ending {
-            Ending::Signal(signal) => (signal, GRACE),
-            Ending::Panic => (PANIC, GRACE_TO_SAVE),
+            Termination::Signal(signal) => (signal, GRACE),
+            Termination::Panic => (PANIC, GRACE_TO_SAVE),
         };
         self.ending.store(number, Ordering::SeqCst);
         wake_main_loop(arrivals);
         thread::sleep(grace);
         guard::restore_in_time();
-        if ending == Ending::Panic {
+        if ending == Termination::Panic {
             panics::speak();
         }
         // Skip the orderly exit, which would wait for locks that the main loop holds.
         signal_hook::low_level::exit(ending.end_program().into());
     }
 
-    fn note(&self, signal: i32, arrivals: &SyncSender<Arrival>) {
+    fn note(&self, signal: i32, arrivals: &SyncSender<LoopMessage>) {
         match signal {
             SIGTSTP => self.is_stopped.store(true, Ordering::SeqCst),
             // The flag is already set: see `start`.
@@ -102,19 +105,19 @@ impl Notices {
                 panic_injection::panic_if_asked("signals");
                 self.is_resized.store(true, Ordering::SeqCst);
             }
-            _ => return self.end(Ending::Signal(signal), arrivals),
+            _ => return self.end(Termination::Signal(signal), arrivals),
         }
         wake_main_loop(arrivals);
     }
 }
 
 /// Wakes the main loop. If the channel is full, the loop is already awake, and it checks the flags on every turn.
-fn wake_main_loop(arrivals: &SyncSender<Arrival>) {
-    let _ = arrivals.try_send(Arrival::Bell);
+fn wake_main_loop(arrivals: &SyncSender<LoopMessage>) {
+    let _ = arrivals.try_send(LoopMessage::Bell);
 }
 
 /// Starts the signal thread for the rest of the program's life. Call this before setting up the terminal.
-pub fn start(arrivals: SyncSender<Arrival>, notices: Arc<Notices>) -> io::Result<()> {
+pub fn start(arrivals: SyncSender<LoopMessage>, notices: Arc<SignalFlags>) -> io::Result<()> {
     // Set the flag in the signal handler itself. The main loop resumes at the same instant, and could otherwise run first
     // and count the stopped time.
     signal_hook::flag::register(SIGCONT, Arc::clone(&notices.is_continued))?;
@@ -129,13 +132,13 @@ pub fn start(arrivals: SyncSender<Arrival>, notices: Arc<Notices>) -> io::Result
 /// Spawns a thread for the rest of the program's life. If it panics, the main loop is told to exit.
 pub(super) fn spawn(
     name: &str,
-    arrivals: SyncSender<Arrival>,
-    notices: Arc<Notices>,
-    body: impl FnOnce(&SyncSender<Arrival>, &Notices) + Send + 'static,
+    arrivals: SyncSender<LoopMessage>,
+    notices: Arc<SignalFlags>,
+    body: impl FnOnce(&SyncSender<LoopMessage>, &SignalFlags) + Send + 'static,
 ) -> io::Result<()> {
     let body = move || {
         if catch_unwind(AssertUnwindSafe(|| body(&arrivals, &notices))).is_err() {
-            notices.end(Ending::Panic, &arrivals);
+            notices.end(Termination::Panic, &arrivals);
         }
     };
     thread::Builder::new().name(name.to_owned()).spawn(body)?;

@@ -1,9 +1,9 @@
 //! The loop of the trace window on a terminal. Nothing is written down: the trace's file is all there is to keep.
 
 use super::run::ExitReason;
-use super::{Clock, Ending, Screen};
-use crate::tui::pace::{FRAME_MIN, Pace};
-use crate::tui::trace::{LoopRequest, TraceWindow};
+use super::{Clock, Screen, Termination};
+use crate::tui::pace::{FRAME_MIN, TickPacer};
+use crate::tui::trace::{TraceLoopRequest, TraceWindow};
 use std::panic::{AssertUnwindSafe, catch_unwind};
 
 /// Shows a trace until the person quits, or the terminal or a panic ends it. Then the terminal is restored.
@@ -11,13 +11,13 @@ pub fn run(mut window: TraceWindow, mut screen: Screen) -> ExitReason {
     match catch_unwind(AssertUnwindSafe(|| until_left(&mut window, &mut screen))) {
         Ok(Ok(())) => ExitReason::Quit,
         Ok(Err(ending)) => ExitReason::Ended(ending),
-        Err(_) => ExitReason::Ended(Ending::Panic),
+        Err(_) => ExitReason::Ended(Termination::Panic),
     }
 }
 
-fn until_left(window: &mut TraceWindow, screen: &mut Screen) -> Result<(), Ending> {
+fn until_left(window: &mut TraceWindow, screen: &mut Screen) -> Result<(), Termination> {
     let clock = Clock::start();
-    let mut pace = Pace::start(clock.now());
+    let mut pace = TickPacer::start(clock.now());
     loop {
         let area = screen.area();
         screen.paint(|buffer| window.draw(area, buffer));
@@ -31,10 +31,10 @@ fn until_left(window: &mut TraceWindow, screen: &mut Screen) -> Result<(), Endin
         }
         for input in &inputs {
             match window.update(input, area) {
-                LoopRequest::Nothing => {}
-                LoopRequest::Redraw => screen.forget(),
-                LoopRequest::Suspend => screen.suspend().unwrap_or_else(|why| window.say(why)),
-                LoopRequest::Quit => return Ok(()),
+                TraceLoopRequest::Nothing => {}
+                TraceLoopRequest::Redraw => screen.forget(),
+                TraceLoopRequest::Suspend => screen.suspend().unwrap_or_else(|why| window.say(why)),
+                TraceLoopRequest::Quit => return Ok(()),
             }
         }
     }

@@ -24,7 +24,7 @@ const ACTING_KEYS: &str = "xrPtApiHdDo>ca:RO";
 
 /// What the loop is to do after an input.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub enum LoopRequest {
+pub enum TraceLoopRequest {
     Nothing,
     Redraw,
     Suspend,
@@ -118,7 +118,7 @@ impl TraceWindow {
     }
 
     /// `area`: the screen that a click means.
-    pub fn update(&mut self, input: &Input, area: Rect) -> LoopRequest {
+    pub fn update(&mut self, input: &Input, area: Rect) -> TraceLoopRequest {
         match *input {
             Input::Key(key) => {
                 self.said = None;
@@ -137,21 +137,21 @@ impl TraceWindow {
             Input::Background { is_light } => self.preferences.heed_background(is_light),
             Input::Click { .. } | Input::Paste(_) | Input::Resize | Input::Resumed => {}
         }
-        LoopRequest::Nothing
+        TraceLoopRequest::Nothing
     }
 
-    fn press(&mut self, key: Key, area: Rect) -> LoopRequest {
+    fn press(&mut self, key: Key, area: Rect) -> TraceLoopRequest {
         match key.code {
-            KeyCode::Char('c') if key.ctrl => return LoopRequest::Quit,
-            KeyCode::Char('z') if key.ctrl => return LoopRequest::Suspend,
-            KeyCode::Char('l') if key.ctrl => return LoopRequest::Redraw,
+            KeyCode::Char('c') if key.ctrl => return TraceLoopRequest::Quit,
+            KeyCode::Char('z') if key.ctrl => return TraceLoopRequest::Suspend,
+            KeyCode::Char('l') if key.ctrl => return TraceLoopRequest::Redraw,
             _ if key.ctrl || key.alt => {}
-            KeyCode::Char('q') => return LoopRequest::Quit,
+            KeyCode::Char('q') => return TraceLoopRequest::Quit,
             code if self.typed.is_some() => self.type_line(code),
             code if self.overlay.is_some() => self.read_on(code, area),
             code => self.command(code),
         }
-        LoopRequest::Nothing
+        TraceLoopRequest::Nothing
     }
 
     fn command(&mut self, code: KeyCode) {

@@ -5,7 +5,7 @@ use crate::ids::NodeId;
 use crate::judge::replay::{RequestKind, SentContent, StepKind};
 use crate::transport::MessageNumber;
 use crate::tui::dots::Dots;
-use crate::tui::panes::ring::{Course, Ring};
+use crate::tui::panes::ring::{FlightPath, Ring};
 use crate::tui::pen::{Pen, columns, wipe};
 use ratatui::buffer::Buffer;
 use ratatui::layout::Rect;
@@ -61,7 +61,7 @@ pub(super) fn draw(window: &TraceWindow, area: Rect, buffer: &mut Buffer) {
 
 /// The messages in flight, the newest first and numbered so, each with its sign. One that no step receives is shown
 /// only as it leaves.
-fn courses(window: &TraceWindow) -> Vec<(Course, (String, Style))> {
+fn courses(window: &TraceWindow) -> Vec<(FlightPath, (String, Style))> {
     let replay = &window.replay;
     let slot = |name| replay.servers.iter().position(|server| *server == name).map(NodeId::at_slot);
     let sent =
@@ -74,7 +74,7 @@ fn courses(window: &TraceWindow) -> Vec<(Course, (String, Style))> {
         });
     let numbered = sent.take(MESSAGES_MAX).zip(0..).map(|((from, to, way, sign), number)| {
         (
-            Course {
+            FlightPath {
                 number: MessageNumber(number),
                 from,
                 to,

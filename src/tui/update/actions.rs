@@ -3,12 +3,13 @@
 use super::App;
 use crate::cluster::Action;
 use crate::cluster::action::{
-    Heal, Link, MessageAction, MessageChoice, NetworkAction, NodeAction, Nodes, Pick, Traffic,
+    Heal, Link, MessageAction, MessageChoice, MessageFilter, NetworkAction, NodeAction,
+    NodeSelector, Pick,
 };
 use crate::cluster::event::{Fact, Outcome, Refusal};
 use crate::play::statement::Instruction;
 use crate::transport::MessageNumber;
-use crate::tui::ui::Opened;
+use crate::tui::ui::OpenOverlay;
 
 /// Ticks between the writes of the client that the load key starts.
 const LOAD_TICKS: u64 = 5;
@@ -34,7 +35,7 @@ impl App {
     pub fn on_node(&mut self, action: NodeAction) {
         // The user's next key is meant for the same server, even if the leader changes.
         self.ui.follows_leader = false;
-        self.act(Action::Node(Nodes::These(vec![self.ui.selected]), action));
+        self.act(Action::Node(NodeSelector::These(vec![self.ui.selected]), action));
     }
 
     pub fn pause_or_resume(&mut self) {
@@ -49,7 +50,7 @@ impl App {
         self.act(if is_isolated {
             Action::Network(NetworkAction::Heal(Heal::Node(node)))
         } else {
-            Action::Isolate(Nodes::These(vec![node]))
+            Action::Isolate(NodeSelector::These(vec![node]))
         });
     }
 
@@ -62,7 +63,7 @@ impl App {
     /// Delivers the message whose details are open, and closes them so that the effect is visible.
     pub fn deliver_opened(&mut self) {
         self.on_message(MessageAction::Deliver);
-        self.ui.opened = Opened::default();
+        self.ui.opened = OpenOverlay::default();
     }
 
     /// Holds messages like the selected one, or releases the hold on it.
@@ -71,9 +72,10 @@ impl App {
         let Some(flight) = view.selected_message() else { return };
         let envelope = &flight.envelope;
         let link = Link { from: Some(envelope.from), to: Some(envelope.to) };
-        let narrow = Traffic { link, kind: Some(envelope.message.kind()) };
-        let wide = Traffic { link, kind: None };
-        let held = |traffic: &Traffic| view.cluster.network().holds().any(|hold| hold == traffic);
+        let narrow = MessageFilter { link, kind: Some(envelope.message.kind()) };
+        let wide = MessageFilter { link, kind: None };
+        let held =
+            |traffic: &MessageFilter| view.cluster.network().holds().any(|hold| hold == traffic);
         let action = match [narrow, wide].into_iter().find(held) {
             Some(traffic) => NetworkAction::Release(Some(traffic)),
             None if flight.held => NetworkAction::Release(None),

@@ -1,7 +1,7 @@
 //! Esc key handling: each press closes the topmost overlay, or cancels pending work.
 
 use super::App;
-use crate::simulation::Page;
+use crate::session::Page;
 use crate::tui::panes::Pane;
 use crate::tui::played_server::PlayedServer;
 

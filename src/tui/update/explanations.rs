@@ -1,16 +1,16 @@
 //! Handlers for explanations: why-questions about the selection, cause walks, and the feed filter.
 
 use super::App;
-use crate::cluster::Stamped;
+use crate::cluster::ClusterEvent;
 use crate::cluster::event::EventId;
-use crate::explain::spoken::mentions;
-use crate::simulation::feed::is_notable;
+use crate::explain::mentions::mentions;
+use crate::session::feed::is_notable;
 use crate::tui::feed_rows::{FeedFilter, feed_rows, line_of};
 use crate::tui::panes::Pane;
 use crate::tui::panes::why::{about_violation, origin};
 use crate::tui::scroll::Extent;
 use crate::tui::sheets::answers::Subject;
-use crate::tui::ui::Walk;
+use crate::tui::ui::CauseWalk;
 use crate::tui::words;
 
 impl App {
@@ -66,21 +66,21 @@ impl App {
                 "nothing has followed from this yet".to_owned()
             };
             self.ui.say(why);
-            self.show_walk(Walk { event: from, trail });
+            self.show_walk(CauseWalk { event: from, trail });
             return;
         };
         self.ui.say(format!("{} {}", event.tick, self.simulation.explain(&event)));
-        self.show_walk(Walk { event, trail });
+        self.show_walk(CauseWalk { event, trail });
     }
 
     /// An event's first notable effect, or else its first effect.
-    fn first_effect(&self, event: &Stamped) -> Option<Stamped> {
+    fn first_effect(&self, event: &ClusterEvent) -> Option<ClusterEvent> {
         let effects = self.simulation.effects_of(event.id);
         let notable = effects.iter().find(|effect| is_notable(effect));
         notable.or(effects.first()).cloned()
     }
 
-    fn show_walk(&mut self, walk: Walk) {
+    fn show_walk(&mut self, walk: CauseWalk) {
         self.ui.follows_newest = false;
         let rows = feed_rows(&self.simulation, &self.ui.filter, Some(&walk.event));
         let line = line_of(walk.event.id, &rows, self.simulation.feed(), Some(&walk.event));

@@ -3,11 +3,11 @@
 //! This module only builds text and requests. Their results come back through [`App::saved`] and [`App::copied`].
 
 use super::{App, LoopRequest};
-use crate::simulation::TaskState;
-use crate::simulation::saving::{open_at_end, replay_line, replay_statements, saved_text};
+use crate::session::TaskState;
+use crate::session::saved::saving::{open_at_end, replay_line, replay_statements, saved_text};
 use crate::tui::prompt::{Candidate, Prompt, PromptKind};
 use crate::tui::recording::{cast, frames_so_far, picture};
-use crate::tui::svg::{Paper, svg};
+use crate::tui::svg::{DefaultColors, svg};
 use crate::tui::theme::Theme;
 use crate::tui::words;
 
@@ -26,7 +26,7 @@ const KINDS: [(&str, &str); 3] = [
 
 /// Why a file was not written.
 #[derive(Clone, PartialEq, Eq, Debug)]
-pub enum NotWritten {
+pub enum ExportError {
     /// A file of that name exists.
     Exists,
     Failed(String),
@@ -90,9 +90,9 @@ impl App {
         // Ignore this terminal's limits, because the file will be viewed elsewhere.
         app.ui.preferences.theme = Theme::new(palette, false);
         if name.ends_with(RECORDING) {
-            return Some(cast(&frames_so_far(&app, size), Paper::of(palette)));
+            return Some(cast(&frames_so_far(&app, size), DefaultColors::of(palette)));
         }
-        name.ends_with(PICTURE).then(|| svg(&[picture(&mut app, size)], Paper::of(palette)))
+        name.ends_with(PICTURE).then(|| svg(&[picture(&mut app, size)], DefaultColors::of(palette)))
     }
 
     /// Requests that this file be written. An existing file is overwritten only if its name is entered a second time.
@@ -145,7 +145,7 @@ impl App {
     }
 
     /// Reports the result of a save. On failure, reopens the prompt.
-    pub fn saved(&mut self, name: &str, outcome: Result<(), NotWritten>) {
+    pub fn saved(&mut self, name: &str, outcome: Result<(), ExportError>) {
         match outcome {
             Ok(()) if !name.ends_with(EXTENSION) => {
                 self.ui.say(format!("saved as {name}"));
@@ -167,7 +167,7 @@ impl App {
                 let here = self.simulation.history().here();
                 self.ui.saved_at = (!self.simulation.is_judged_task()).then_some(here);
             }
-            Err(NotWritten::Exists) => {
+            Err(ExportError::Exists) => {
                 let (kind, whose, next) = if self.simulation.is_judged_task() {
                     (PromptKind::Student, "your", String::new())
                 } else {
@@ -178,7 +178,7 @@ impl App {
                 prompt.may_write_over = Some(name.to_owned());
                 prompt.fail(why);
             }
-            Err(NotWritten::Failed(why)) => {
+            Err(ExportError::Failed(why)) => {
                 let why = format!("cannot write {name}: {why}");
                 let (kind, typed) = if self.simulation.is_judged_task() {
                     (PromptKind::Student, self.ui.preferences.student.clone())

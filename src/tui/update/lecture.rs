@@ -1,7 +1,7 @@
 //! Lectures: switching to the presenter view, and the lecture clock.
 
 use super::App;
-use crate::tui::presenter::{self, Room};
+use crate::tui::presenter::{self, LogSpace};
 
 /// In microseconds.
 const MINUTE: u64 = 60_000_000;
@@ -57,7 +57,7 @@ impl App {
     pub(super) fn reserve_log_space(&mut self) {
         let play = self.simulation.play().filter(|_| self.ui.presents).map(|(open, _)| open);
         if play.map(|open| &open.name) != self.ui.room_of.as_ref() {
-            self.ui.room = play.map(|open| Room::of(&open.play)).unwrap_or_default();
+            self.ui.room = play.map(|open| LogSpace::of(&open.play)).unwrap_or_default();
             self.ui.room_of = play.map(|open| open.name.clone());
         }
     }

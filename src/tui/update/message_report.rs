@@ -6,7 +6,7 @@ use super::App;
 use crate::cluster::action::{Action, MessageAction, MessageChoice, NetworkAction};
 use crate::cluster::event::{Cause, EventId};
 use crate::explain::explain;
-use crate::simulation::feed::Feed;
+use crate::session::feed::Feed;
 use crate::transport::MessageNumber;
 
 /// A pending report about one action on one message.

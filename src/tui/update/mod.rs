@@ -2,7 +2,7 @@
 //!
 //! A key's row in [`super::keymap`] gives its handler, or the reason why it is unavailable. The handlers are in the
 //! submodules, except that those of a list, the help or the alarm are in [`super::sheets`]. Two checks can swallow a key
-//! first, depending on the [`Kind`] of its row: `holds_back` in `lesson`, if it would skip or answer a question that has
+//! first, depending on the [`KeyKind`] of its row: `holds_back` in `lesson`, if it would skip or answer a question that has
 //! only just appeared, and `skip_to_text` in `plays`, while a play runs to its next text.
 //!
 //! Anything that only the event loop can do, such as quitting, is returned as a [`LoopRequest`].
@@ -22,24 +22,27 @@ mod time;
 mod window_commands;
 
 use super::input::{Input, Key, KeyCode};
-use super::keymap::{self, Kind, Meaning, needs_message};
-use super::layout::{Class, Layout};
+use super::keymap::{self, KeyKind, ResolvedKey, needs_message};
+use super::layout::{Layout, SizeClass};
 use super::pace::HELD_MAX;
 use super::panes::{PANES, Pane};
 use super::played_server::PlayedServer;
-use super::ui::{FarKey, Opened, Ui};
+use super::ui::{OpenOverlay, Ui, WarnedKey};
 use super::view::View;
 use crate::follow::News;
 use crate::history::Moment;
 use crate::ids::NodeId;
 use crate::play::print::statement_text;
-use crate::search::WalkStatus;
-use crate::simulation::moments::Full;
-use crate::simulation::{LessonProgress, Simulation, StatementOutcome, Unreached};
+use crate::search::SearchStatus;
+use crate::session::moments::MemoryFull;
+use crate::session::{LessonProgress, OpenError, Simulation, StatementOutcome};
 use message_report::MessageReport;
 use ratatui::layout::Position;
 
-pub use export::NotWritten;
+pub use export::ExportError;
+
+#[doc(hidden)]
+pub use crate::tui::old_names::update::*;
 
 /// A request to the window's event loop.
 #[derive(Clone, PartialEq, Eq, Debug, Default)]
@@ -142,7 +145,7 @@ impl App {
 
     /// Lays out a screen of this size in cells, and clamps the cursors.
     pub fn prepare_frame(&mut self, width: u16, height: u16) -> Layout {
-        self.ui.is_roomy = Class::of(width, height) >= Class::Wide;
+        self.ui.is_roomy = SizeClass::of(width, height) >= SizeClass::Wide;
         self.apply_be_statements();
         self.follow_leader();
         self.offer_completions();
@@ -153,7 +156,7 @@ impl App {
         let layout = self.view().layout((width, height));
         self.layout.clone_from(&layout);
         // If nothing is shown, leave the cursors alone.
-        if layout.class == Class::TooSmall {
+        if layout.class == SizeClass::TooSmall {
             return layout;
         }
         let (view, top) = (self.view(), self.ui.top());
@@ -198,7 +201,7 @@ impl App {
     pub fn work(&mut self, steps: usize) {
         if self.simulation.is_opening() {
             match self.simulation.open_on(steps) {
-                Some(Err(Unreached::Full(full))) => self.say_full(full),
+                Some(Err(OpenError::Full(full))) => self.say_full(full),
                 Some(Err(why)) => self.ui.warn(why.to_string()),
                 Some(Ok(())) => {
                     self.ui.restore_focus(&self.simulation.saved_focus, self.now);
@@ -254,7 +257,7 @@ impl App {
     }
 
     /// Reports that the run has stopped at its memory limit, and what to do about it.
-    fn say_full(&mut self, full: Full) {
+    fn say_full(&mut self, full: MemoryFull) {
         let helps = if self.ui.preferences.in_browser {
             "R starts over"
         } else {
@@ -300,7 +303,7 @@ impl App {
             StatementOutcome::Be(server) => self.be(server),
             StatementOutcome::SearchEnded(sought) => {
                 self.ui.is_running = false;
-                if sought.status == WalkStatus::Found {
+                if sought.status == SearchStatus::Found {
                     self.found = Some(sought.to_string());
                 } else {
                     self.ui.say(sought.to_string());
@@ -338,10 +341,9 @@ impl App {
                 self.ui.status = None;
                 self.ui.has_answered = false;
                 // A "press again" warning applies only to the very next key.
-                self.ui
-                    .text
-                    .warned_of
-                    .take_if(|far| *far == FarKey::PastTask && meaning.0.kind != Kind::GoesOn);
+                self.ui.text.warned_of.take_if(|far| {
+                    *far == WarnedKey::PastTask && meaning.0.kind != KeyKind::GoesOn
+                });
                 let before = (self.ui.selected, self.ui.focused());
                 self.carry_out(meaning);
                 self.report_hidden_effect(before);
@@ -367,8 +369,11 @@ impl App {
         (self.simulation.history().here(), self.simulation.has_requested_work(), self.ui.is_running)
     }
 
-    pub fn carry_out(&mut self, (row, does): Meaning) {
-        if !matches!(row.kind, Kind::KeepsWalk | Kind::OnlyFinishesWay | Kind::ChangesNothing) {
+    pub fn carry_out(&mut self, (row, does): ResolvedKey) {
+        if !matches!(
+            row.kind,
+            KeyKind::KeepsWalk | KeyKind::OnlyFinishesWay | KeyKind::ChangesNothing
+        ) {
             self.end_walk();
         }
         if !self.skip_to_text(row.kind) {
@@ -467,7 +472,7 @@ impl App {
     }
 
     pub(super) fn zoom(&mut self) {
-        (self.ui.zoom, self.ui.opened) = (!self.ui.zoom, Opened::default());
+        (self.ui.zoom, self.ui.opened) = (!self.ui.zoom, OpenOverlay::default());
     }
 
     pub fn give_mouse(&mut self) {

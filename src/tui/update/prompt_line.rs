@@ -10,7 +10,7 @@ use crate::play::completion::Completion;
 use crate::play::names::node_word;
 use crate::play::parse_play;
 use crate::play::verbs::{Verb, verb_called, verb_named};
-use crate::simulation::Simulation;
+use crate::session::Simulation;
 use crate::tui::groups::groups;
 use crate::tui::keymap::verb_of_key;
 use crate::tui::panes::Pane;
@@ -19,7 +19,7 @@ use crate::tui::played_server::PlayedServer;
 use crate::tui::prompt::{Candidate, Prompt, PromptKind};
 use crate::tui::scroll::Extent;
 use crate::tui::sheets::lessons;
-use crate::tui::ui::Opened;
+use crate::tui::ui::OpenOverlay;
 use crate::tui::window_verbs;
 use std::borrow::Cow;
 
@@ -179,7 +179,7 @@ impl App {
     /// Closes the alarm or the help below the prompt, unless the line has opened something else.
     fn leave(&mut self, read: Option<Pane>) {
         if self.ui.top() == read && read == Some(Pane::Help) {
-            self.ui.opened = Opened::default();
+            self.ui.opened = OpenOverlay::default();
         }
         if self.ui.opened.pane.is_none() {
             self.ui.alarm = None;

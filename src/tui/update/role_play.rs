@@ -1,15 +1,15 @@
 //! Role play as a server: the clock stops at each question, the real node decides, and then the run continues.
 //!
-//! The questions come from [`crate::simulation::be`].
+//! The questions come from [`crate::session::course::role_play`].
 
 use super::App;
 use super::window_commands::ANSWER_FIRST;
 use crate::follow::is_replay;
 use crate::ids::NodeId;
 use crate::play::statement::Instruction;
-use crate::simulation::{Simulation, StatementOutcome};
-use crate::tui::played_server::{PlayedServer, Stage};
-use crate::tui::ui::Opened;
+use crate::session::{Simulation, StatementOutcome};
+use crate::tui::played_server::{PlayedServer, RolePlayStage};
+use crate::tui::ui::OpenOverlay;
 
 /// How long the reason for a right answer is shown, in microseconds: a base time, and a time per character.
 const READ_TIME: (u64, u64) = (1_000_000, 30_000);
@@ -29,7 +29,7 @@ impl App {
             // Nothing happens by itself in a replay.
             Some(_) if is_replay(self.simulation.view()) => {
                 self.ui.warn(
-                    "real servers do not wait for answers: `be` works only in simulated runs",
+                    "server processes do not wait for answers: `be` works only in simulated runs",
                 );
             }
             Some(server) if self.simulation.view().node(server).is_none() => {
@@ -52,7 +52,7 @@ impl App {
 
     /// Switches to playing this server, or none.
     fn switch_role(&mut self, server: Option<NodeId>) {
-        let played = self.ui.played.as_ref().filter(|played| played.stage != Stage::Over);
+        let played = self.ui.played.as_ref().filter(|played| played.stage != RolePlayStage::Over);
         if played.map(|played| played.being.server) == server {
             return;
         }
@@ -70,8 +70,8 @@ impl App {
     pub(super) fn end_role_play(&mut self) -> bool {
         let Some(played) = &mut self.ui.played else { return false };
         played.was_running |= std::mem::take(&mut self.ui.is_running);
-        if played.stage != Stage::Over && played.being.score().1 > 0 {
-            played.stage = Stage::Over;
+        if played.stage != RolePlayStage::Over && played.being.score().1 > 0 {
+            played.stage = RolePlayStage::Over;
         } else {
             self.ui.is_running = played.was_running;
             self.ui.played = None;
@@ -107,9 +107,9 @@ impl App {
         if !history.is_busy() || played.being.look(history.present(), here, is_before).is_none() {
             return false;
         }
-        (played.stage, played.since) = (Stage::Asked, self.now);
+        (played.stage, played.since) = (RolePlayStage::Asked, self.now);
         played.was_running = std::mem::take(&mut self.ui.is_running);
-        (self.ui.opened, self.ui.status, self.ui.zoom) = (Opened::default(), None, false);
+        (self.ui.opened, self.ui.status, self.ui.zoom) = (OpenOverlay::default(), None, false);
         true
     }
 
@@ -133,7 +133,7 @@ impl App {
             let until = self.now + READ_TIME.0 + READ_TIME.1 * letters;
             // Continue automatically only if the clock was running before.
             let until = (goes_on && played.was_running).then_some(until);
-            played.stage = Stage::Told { until };
+            played.stage = RolePlayStage::Told { until };
         }
         if let Some(said) = self.simulation.work(1) {
             self.report(said);
@@ -144,13 +144,13 @@ impl App {
     pub(super) fn continue_role_play(&mut self) {
         let Some(played) = &mut self.ui.played else { return };
         match played.stage {
-            Stage::Asked => self.reveal_decision(true),
-            Stage::Told { .. } => {
-                played.stage = Stage::Free;
+            RolePlayStage::Asked => self.reveal_decision(true),
+            RolePlayStage::Told { .. } => {
+                played.stage = RolePlayStage::Free;
                 self.ui.is_running |= std::mem::take(&mut played.was_running);
             }
-            Stage::Over => _ = self.end_role_play(),
-            Stage::Free => {}
+            RolePlayStage::Over => _ = self.end_role_play(),
+            RolePlayStage::Free => {}
         }
     }
 
@@ -158,16 +158,16 @@ impl App {
     pub(super) fn leave_question(&mut self) {
         let at_question = |played: &&mut PlayedServer| played.is_played() && played.holds();
         if let Some(played) = self.ui.played.as_mut().filter(at_question) {
-            (played.stage, played.was_running) = (Stage::Free, false);
+            (played.stage, played.was_running) = (RolePlayStage::Free, false);
         } else {
-            self.ui.played.take_if(|played| played.stage == Stage::Over);
+            self.ui.played.take_if(|played| played.stage == RolePlayStage::Over);
         }
     }
 
     /// When the run will continue by itself after an answer, on the window's clock.
     pub fn reads_until(&self) -> Option<u64> {
         match self.ui.played.as_ref()?.stage {
-            Stage::Told { until } => until,
+            RolePlayStage::Told { until } => until,
             _ => None,
         }
     }

@@ -1,9 +1,9 @@
 //! Execution of the window commands, such as `why`, `find`, `save` and `open`.
 
 use super::{App, LoopRequest};
-use crate::explain::why::Question;
-use crate::simulation::Page;
-use crate::simulation::finding::STATES;
+use crate::explain::why::WhyQuestion;
+use crate::session::Page;
+use crate::session::finding::STATES;
 use crate::tui::keymap::ONLY_OWN;
 use crate::tui::sheets::answers::Subject;
 use crate::tui::window_verbs::WindowCommand;
@@ -38,7 +38,7 @@ impl App {
                     let named = named.unwrap_or(&write).trim_end_matches('?');
                     format!("no client has asked for {named}")
                 })?;
-                self.ask_for(Subject::Question(Question::NotAnswered(request)));
+                self.ask_for(Subject::Question(WhyQuestion::NotAnswered(request)));
             }
             WindowCommand::WhatIf(line) => {
                 self.simulation.parse(&line).map_err(|mistake| mistake.fault.to_string())?;

@@ -6,7 +6,7 @@ use granary::log::Config;
 use granary::log::wal::{self, Recovery, Strictness};
 use granary::log::wire::SaveMark;
 use granary::node::{
-    Decision, Effects, Identity, NodeSettings, RaftNode, Role, RuleName, Rules, SaveNumber,
+    Decision, Effects, NodeConfig, NodeSettings, RaftNode, Role, RuleName, Rules, SaveNumber,
 };
 use granary::rng::{Purpose, SeededRng};
 use granary::server::{Host, Outcome, RequestId, Server};
@@ -63,7 +63,7 @@ impl Machine {
                 let (disk, recovered) = FileDisk::open(&self.folder.path().join(id.to_string()));
                 let mut rng = SeededRng::new(1, Purpose::Timers, id.0, life);
                 let (settings, rules) = (NodeSettings::default(), self.rules);
-                let identity = Identity { id, config, settings, rules, forced_timeout: None };
+                let identity = NodeConfig { id, config, settings, rules, forced_timeout: None };
                 let node = RaftNode::start(identity, recovered, &mut rng);
                 (id, (Server::new(node, Store::default()), disk, rng))
             })

@@ -84,21 +84,21 @@ fn a_file_with_a_wrong_header_or_no_first_mark_is_refused() {
         file.mark_as(own, synced, SALT).entry(1, 1).0
     };
     let table = [
-        (b"X".to_vec(), damage(0, Flaw::WrongMagic)),
-        (b"GRAM".to_vec(), damage(0, Flaw::WrongMagic)),
-        (changed(0, b'g'), damage(0, Flaw::WrongMagic)),
-        (changed(3, 0), damage(0, Flaw::WrongMagic)),
-        (vec![0; NEW + 1], damage(0, Flaw::WrongMagic)),
-        (b"GRAN\x02".to_vec(), damage(4, Flaw::UnknownVersion)),
-        (changed(4, 2), damage(4, Flaw::UnknownVersion)),
-        (changed(7, 1), damage(4, Flaw::UnknownVersion)),
-        (changed(8, 42), damage(8, Flaw::NoFirstMark)),
-        (changed(12, 0), damage(8, Flaw::NoFirstMark)),
-        (changed(50, 0), damage(8, Flaw::NoFirstMark)),
-        (marked(9, 0), damage(8, Flaw::NoFirstMark)),
-        (marked(8, 9), damage(8, Flaw::NoFirstMark)),
-        (File(made[..8].to_vec()).entry(1, 1).mark().0, damage(8, Flaw::NoFirstMark)),
-        ([&made[..8], &[0; 49]].concat(), damage(8, Flaw::NoFirstMark)),
+        (b"X".to_vec(), damage(0, CorruptionKind::WrongMagic)),
+        (b"GRAM".to_vec(), damage(0, CorruptionKind::WrongMagic)),
+        (changed(0, b'g'), damage(0, CorruptionKind::WrongMagic)),
+        (changed(3, 0), damage(0, CorruptionKind::WrongMagic)),
+        (vec![0; NEW + 1], damage(0, CorruptionKind::WrongMagic)),
+        (b"GRAN\x02".to_vec(), damage(4, CorruptionKind::UnknownVersion)),
+        (changed(4, 2), damage(4, CorruptionKind::UnknownVersion)),
+        (changed(7, 1), damage(4, CorruptionKind::UnknownVersion)),
+        (changed(8, 42), damage(8, CorruptionKind::NoFirstMark)),
+        (changed(12, 0), damage(8, CorruptionKind::NoFirstMark)),
+        (changed(50, 0), damage(8, CorruptionKind::NoFirstMark)),
+        (marked(9, 0), damage(8, CorruptionKind::NoFirstMark)),
+        (marked(8, 9), damage(8, CorruptionKind::NoFirstMark)),
+        (File(made[..8].to_vec()).entry(1, 1).mark().0, damage(8, CorruptionKind::NoFirstMark)),
+        ([&made[..8], &[0; 49]].concat(), damage(8, CorruptionKind::NoFirstMark)),
     ];
     for (bytes, expected) in table {
         assert_eq!(recover(&bytes, Strictness::Strict), Err(expected), "{bytes:?}");

@@ -10,10 +10,10 @@ use granary::command::Command;
 use granary::ids::{Index, NodeId, TERM_MAX, Term};
 use granary::log::codec::{DecodeKind, Writer};
 use granary::log::wal::{
-    Breach, Damage, Finding, Flaw, NEW_FILE_BYTES, Reading, Recovery, SECTOR_BYTES, Strictness,
-    new_file, put_save, recover, save_bytes,
+    Breach, CorruptionKind, Finding, NEW_FILE_BYTES, Recovery, SECTOR_BYTES, Strictness,
+    WalContents, WalCorruption, new_file, put_save, recover, save_bytes,
 };
-use granary::log::wire::{Record, SaveMark, encode_command, encode_record};
+use granary::log::wire::{SaveMark, WalRecord, encode_command, encode_record};
 use granary::log::{Entries, Entry, HardState, Payload};
 
 const SALT: u64 = 0x0123_4567_89ab_cdef;
@@ -38,12 +38,12 @@ impl File {
         self
     }
 
-    fn record(self, record: &Record<'_>) -> Self {
+    fn record(self, record: &WalRecord<'_>) -> Self {
         self.payload(&encode_record(record))
     }
 
     fn mark_as(self, own_offset: u64, synced: u64, salt: u64) -> Self {
-        self.record(&Record::SaveMark(SaveMark { own_offset, synced, salt }))
+        self.record(&WalRecord::SaveMark(SaveMark { own_offset, synced, salt }))
     }
 
     /// A valid mark which says that everything before it is synced.
@@ -59,7 +59,7 @@ impl File {
     }
 
     fn hard(self, term: u64, vote: Option<u64>) -> Self {
-        self.record(&Record::HardState(hard(term, vote)))
+        self.record(&WalRecord::HardState(hard(term, vote)))
     }
 
     fn entry(self, index: u64, term: u64) -> Self {
@@ -68,7 +68,7 @@ impl File {
 
     fn value(self, index: u64, term: u64, value: &[u8]) -> Self {
         let payload = encode_command(&Command::Set { key: b"key", value });
-        self.record(&Record::Entry(Entry {
+        self.record(&WalRecord::Entry(Entry {
             index: Index(index),
             term: Term(term),
             payload: Payload::from_bytes(&payload),
@@ -85,22 +85,22 @@ impl File {
         self
     }
 
-    fn read(&self) -> Reading {
+    fn read(&self) -> WalContents {
         opened(&self.0)
     }
 
-    fn damage(&self) -> Damage {
+    fn damage(&self) -> WalCorruption {
         recover(&self.0, Strictness::Strict).expect_err("the file is damaged")
     }
 }
 
-fn opened(bytes: &[u8]) -> Reading {
+fn opened(bytes: &[u8]) -> WalContents {
     match recover(bytes, Strictness::Strict) {
         Ok(Recovery::Opened(reading)) => *reading,
         other => panic!("the file can be opened, but gave {other:?}"),
     }
 }
 
-fn damage(at: usize, flaw: Flaw) -> Damage {
-    Damage { at: at as u64, flaw }
+fn damage(at: usize, flaw: CorruptionKind) -> WalCorruption {
+    WalCorruption { at: at as u64, flaw }
 }

@@ -7,19 +7,19 @@ fn an_invalid_record_with_a_valid_checksum_is_always_damage() {
     let base = || File::new().mark().hard(5, Some(2)).entry(1, 3).entry(2, 4);
     let at = base().0.len();
     let end = at as u64;
-    let beyond = |index| Flaw::EntryBeyondLog { index: Index(index), last: Index(2) };
-    let synced_fell = Flaw::MarkSyncedFell { synced: 56, before: 57 };
+    let beyond = |index| CorruptionKind::EntryBeyondLog { index: Index(index), last: Index(2) };
+    let synced_fell = CorruptionKind::MarkSyncedFell { synced: 56, before: 57 };
     let table = [
-        (base().entry(0, 5), Flaw::EntryAtZero),
+        (base().entry(0, 5), CorruptionKind::EntryAtZero),
         (base().entry(4, 5), beyond(4)),
         (base().entry(u64::MAX, 5), beyond(u64::MAX)),
-        (base().entry(3, 0), Flaw::EntryOfTermZero),
-        (base().hard(0, None), Flaw::HardStateOfTermZero),
-        (base().hard(TERM_MAX + 1, None), Flaw::TermOutOfBounds(Term(TERM_MAX + 1))),
-        (base().mark_as(end + 1, end, SALT), Flaw::MarkElsewhere { own_offset: end + 1 }),
-        (base().mark_as(8, 0, SALT), Flaw::MarkElsewhere { own_offset: 8 }),
-        (base().mark_as(end, end, SALT + 1), Flaw::MarkOfAnotherFile),
-        (base().mark_as(end, end + 1, SALT), Flaw::MarkSyncedAhead { synced: end + 1 }),
+        (base().entry(3, 0), CorruptionKind::EntryOfTermZero),
+        (base().hard(0, None), CorruptionKind::HardStateOfTermZero),
+        (base().hard(TERM_MAX + 1, None), CorruptionKind::TermOutOfBounds(Term(TERM_MAX + 1))),
+        (base().mark_as(end + 1, end, SALT), CorruptionKind::MarkElsewhere { own_offset: end + 1 }),
+        (base().mark_as(8, 0, SALT), CorruptionKind::MarkElsewhere { own_offset: 8 }),
+        (base().mark_as(end, end, SALT + 1), CorruptionKind::MarkOfAnotherFile),
+        (base().mark_as(end, end + 1, SALT), CorruptionKind::MarkSyncedAhead { synced: end + 1 }),
         (base().mark_as(end, 56, SALT), synced_fell),
     ];
     for (file, flaw) in table {
@@ -36,15 +36,19 @@ fn an_invalid_record_with_a_valid_checksum_is_always_damage() {
 fn an_undecodable_record_with_a_valid_checksum_is_damage() {
     let base = || File::new().mark().hard(5, Some(2)).entry(1, 3).entry(2, 4);
     let end = base().0.len() as u64;
-    let control = |index: u64, term: u64, record: &Record<'_>| {
+    let control = |index: u64, term: u64, record: &WalRecord<'_>| {
         let mut payload = encode_record(record);
         payload[..8].copy_from_slice(&index.to_le_bytes());
         payload[8..16].copy_from_slice(&term.to_le_bytes());
         base().payload(&payload)
     };
-    let good_mark = Record::SaveMark(SaveMark { own_offset: end, synced: end, salt: SALT });
+    let good_mark = WalRecord::SaveMark(SaveMark { own_offset: end, synced: end, salt: SALT });
     let undecodable = [
-        (control(1, 5, &Record::HardState(hard(5, Some(2)))), DecodeKind::ControlWithIndex(1), 0),
+        (
+            control(1, 5, &WalRecord::HardState(hard(5, Some(2)))),
+            DecodeKind::ControlWithIndex(1),
+            0,
+        ),
         (control(1, 0, &good_mark), DecodeKind::ControlWithIndex(1), 0),
         (control(0, 1, &good_mark), DecodeKind::MarkWithTerm(1), 8),
         (base().payload(&[0; 17]), DecodeKind::TooShort, 17),
@@ -59,7 +63,7 @@ fn an_undecodable_record_with_a_valid_checksum_is_damage() {
     ];
     for (file, kind, within) in undecodable {
         let found = file.damage();
-        let Flaw::Undecodable(error) = found.flaw else {
+        let CorruptionKind::Undecodable(error) = found.flaw else {
             panic!("the payload does not decode, but: {found}");
         };
         assert_eq!((found.at, error.kind, error.at), (end, kind, within));
@@ -100,7 +104,7 @@ fn a_breach_of_raft_is_damage_unless_a_rule_is_known_to_have_been_off() {
         ),
     ];
     for (file, breach, (hard_state, log)) in table {
-        let strict = Damage { at, flaw: Flaw::Raft(breach) };
+        let strict = WalCorruption { at, flaw: CorruptionKind::Raft(breach) };
         assert_eq!(file.damage(), strict);
         let Ok(Recovery::Opened(lenient)) = recover(&file.0, Strictness::RaftRuleBroken) else {
             panic!("{breach} is told, not refused");

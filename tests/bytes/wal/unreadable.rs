@@ -18,7 +18,7 @@ fn rule_2_a_later_mark_that_covers_the_gap_proves_damage() {
     let at = synced.0.len();
     let torn = synced.bytes(&[0; 30]);
     let mark = torn.0.len() as u64;
-    let proof = damage(at, Flaw::SyncedBytesLost { mark });
+    let proof = damage(at, CorruptionKind::SyncedBytesLost { mark });
     assert_eq!(torn.clone().mark().damage(), proof);
     assert_eq!(torn.clone().mark_synced(at + 1).entry(9, 9).damage(), proof);
     // These prove nothing: a mark that covers only the bytes before the gap, has the wrong salt or offset, claims more
@@ -45,7 +45,7 @@ fn rule_2_names_the_first_mark_that_proves_the_damage() {
     let torn = synced.bytes(&[0; 30]).mark_synced(at);
     let mark = torn.0.len() as u64;
     let file = torn.mark().entry(2, 1).mark();
-    assert_eq!(file.damage(), damage(at, Flaw::SyncedBytesLost { mark }));
+    assert_eq!(file.damage(), damage(at, CorruptionKind::SyncedBytesLost { mark }));
 }
 
 #[test]
@@ -66,7 +66,10 @@ fn rule_2_a_clients_value_cannot_imitate_a_mark() {
     assert_eq!(tear(torn_with(SALT + 1)).read().length, at as u64);
     // With the right salt it would pass for a mark, which is why the salt exists.
     let mark = own_offset;
-    assert_eq!(tear(torn_with(SALT)).damage(), damage(at, Flaw::SyncedBytesLost { mark }));
+    assert_eq!(
+        tear(torn_with(SALT)).damage(),
+        damage(at, CorruptionKind::SyncedBytesLost { mark })
+    );
 }
 
 #[test]
@@ -78,18 +81,18 @@ fn rule_3_a_whole_record_with_a_bad_checksum_or_a_bad_length_is_damage() {
     for byte in 0..length {
         let mut file = whole.clone();
         file.0[at + byte] ^= 0x40;
-        let flaw = if byte < 4 { Flaw::BadLength } else { Flaw::BadChecksum };
+        let flaw = if byte < 4 { CorruptionKind::BadLength } else { CorruptionKind::BadChecksum };
         assert_eq!(file.damage(), damage(at, flaw), "byte {byte}");
     }
     // A wrong length, even zero, is detected from the body.
     for wrong in [0, 1, 16, 10_000, u32::MAX] {
         let mut file = whole.clone();
         file.0[at..at + 4].copy_from_slice(&wrong.to_le_bytes());
-        assert_eq!(file.damage(), damage(at, Flaw::BadLength), "length {wrong}");
+        assert_eq!(file.damage(), damage(at, CorruptionKind::BadLength), "length {wrong}");
     }
     let mut shorter = whole;
     shorter.0[at] -= 1;
-    assert_eq!(shorter.damage(), damage(at, Flaw::BadChecksum));
+    assert_eq!(shorter.damage(), damage(at, CorruptionKind::BadChecksum));
 }
 
 #[test]
@@ -116,14 +119,14 @@ fn rule_4_a_record_with_a_zeroed_sector_is_a_torn_tail() {
         let (from, to) = (512 * sector, 512 * (sector + 1));
         torn.0[from.max(at)..to.min(at + 1536)].fill(0);
         // The following mark proves that this was synced. Without the mark, it is a torn tail.
-        assert!(matches!(torn.damage().flaw, Flaw::SyncedBytesLost { .. }));
+        assert!(matches!(torn.damage().flaw, CorruptionKind::SyncedBytesLost { .. }));
         torn.0.truncate(at + 1536);
         let reading = torn.read();
         assert_eq!((reading.length, terms(&reading.log)), (at as u64, vec![]));
         // A sector with one nonzero byte does not look like a tear.
         torn.0[from.max(at)] = 1;
         if sector > 0 {
-            assert_eq!(torn.damage(), damage(at, Flaw::BadChecksum));
+            assert_eq!(torn.damage(), damage(at, CorruptionKind::BadChecksum));
         }
     }
 }

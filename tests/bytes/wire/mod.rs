@@ -8,8 +8,8 @@ use granary::command::{Command, KEY_BYTES_MAX, Serial, VALUE_BYTES_MAX};
 use granary::ids::{Index, NodeId, Term};
 use granary::log::codec::{DecodeError, DecodeKind, Writer};
 use granary::log::wire::{
-    Record, SaveMark, decode_command, decode_record, encode_command, encode_members, encode_record,
-    length_by_body, members_of, put_command, put_serial, serial_of,
+    SaveMark, WalRecord, decode_command, decode_record, encode_command, encode_members,
+    encode_record, length_by_body, members_of, put_command, put_serial, serial_of,
 };
 use granary::log::{Entries, Entry, LogPosition, Members, Payload};
 use granary::transport::wire::{decode, encode};
@@ -30,16 +30,16 @@ fn error(kind: DecodeKind, at: u64) -> DecodeError {
     DecodeError { kind, at }
 }
 
-fn entry(index: u64, term: u64, payload: &[u8]) -> Record<'_> {
-    Record::Entry(Entry {
+fn entry(index: u64, term: u64, payload: &[u8]) -> WalRecord<'_> {
+    WalRecord::Entry(Entry {
         index: Index(index),
         term: Term(term),
         payload: Payload::from_bytes(payload),
     })
 }
 
-fn hard_state(term: u64, vote: Option<u64>) -> Record<'static> {
-    Record::HardState(hard(term, vote))
+fn hard_state(term: u64, vote: Option<u64>) -> WalRecord<'static> {
+    WalRecord::HardState(hard(term, vote))
 }
 
 fn framed(payload: &[u8]) -> Vec<u8> {

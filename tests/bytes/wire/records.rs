@@ -123,8 +123,9 @@ fn the_longest_key_and_value_round_trip() {
 fn records_have_the_documented_bytes() {
     let hello = encode_command(&Command::Set { key: b"hello", value: b"world" });
     let foxtrot = encode_command(&Command::Delete { key: b"foxtrot" });
-    let mark =
-        |synced| Record::SaveMark(SaveMark { own_offset: 8, synced, salt: 0x0123_4567_89ab_cdef });
+    let mark = |synced| {
+        WalRecord::SaveMark(SaveMark { own_offset: 8, synced, salt: 0x0123_4567_89ab_cdef })
+    };
     let table = [
         (
             entry(1, 1, &hello),
@@ -165,15 +166,15 @@ fn a_malformed_record_is_refused_with_the_offset_of_the_error() {
         bytes[17] = present;
         bytes
     };
-    let placed = |index: u64, term: u64, record: &Record<'_>| {
+    let placed = |index: u64, term: u64, record: &WalRecord<'_>| {
         let mut bytes = encode_record(record);
         bytes[..8].copy_from_slice(&index.to_le_bytes());
         bytes[8..16].copy_from_slice(&term.to_le_bytes());
         bytes
     };
-    let mark = Record::SaveMark(SaveMark::default());
+    let mark = WalRecord::SaveMark(SaveMark::default());
     let tagged = |tag: u8| [&[1; 16][..], &[tag], &[0; 30]].concat();
-    let long = |record: &Record<'_>| [encode_record(record), vec![0]].concat();
+    let long = |record: &WalRecord<'_>| [encode_record(record), vec![0]].concat();
     let table = [
         (vec![], error(DecodeKind::TooShort, 0)),
         (vec![0; 15], error(DecodeKind::TooShort, 8)),
@@ -210,7 +211,7 @@ fn no_prefix_of_a_record_decodes_and_its_body_determines_its_length() {
         entry(4, 9, &[3]),
         hard_state(5, None),
         hard_state(5, Some(3)),
-        Record::SaveMark(SaveMark { own_offset: 8, synced: 0, salt: 77 }),
+        WalRecord::SaveMark(SaveMark { own_offset: 8, synced: 0, salt: 77 }),
     ];
     for record in records {
         let bytes = encode_record(&record);

@@ -1,25 +1,25 @@
 //! Regression tests for false answers. Each case has a play, a question, and phrases that must and must not appear.
 
 use granary::cluster::RequestId;
-use granary::explain::why::Question::{
+use granary::explain::why::WhyQuestion::{
     self, NotAnswered, NotCommitted, NotLeader, Nothing, Refused, UnderWay, Waits,
 };
 use granary::ids::{Index, NodeId};
 use granary::play::parse_play;
-use granary::simulation::simulation::OpenPlay;
-use granary::simulation::{Simulation, StatementOutcome};
+use granary::session::simulation::OpenPlay;
+use granary::session::{Simulation, StatementOutcome};
 use granary::transport::MessageNumber;
 
 struct Case {
     play: &'static str,
-    question: Question,
+    question: WhyQuestion,
     says: &'static [&'static str],
     never: &'static [&'static str],
 }
 
 const fn case(
     play: &'static str,
-    question: Question,
+    question: WhyQuestion,
     says: &'static [&'static str],
     never: &'static [&'static str],
 ) -> Case {

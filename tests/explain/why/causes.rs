@@ -1,22 +1,22 @@
 //! Causal chains: from an event back to the request or timeout that caused it, and forward to its effects.
 
 use super::{after, go_on};
-use granary::cluster::Stamped;
+use granary::cluster::ClusterEvent;
 use granary::cluster::event::{EventId, Fact};
 use granary::history::Moment;
 use granary::node::Event;
-use granary::simulation::Simulation;
+use granary::session::Simulation;
 
 /// The newest event of a kind.
-fn newest(simulation: &Simulation, word: &str) -> Stamped {
+fn newest(simulation: &Simulation, word: &str) -> ClusterEvent {
     let feed = simulation.feed();
     let mut places = (0..feed.len()).rev();
     let found = places.find_map(|place| feed.get(place).filter(|event| event.fact.word() == word));
     found.expect("such an event happened").clone()
 }
 
-fn words(chain: &[Stamped]) -> Vec<String> {
-    let word = |event: &Stamped| {
+fn words(chain: &[ClusterEvent]) -> Vec<String> {
+    let word = |event: &ClusterEvent| {
         let node = event.node.map_or(String::new(), |node| format!("{node} "));
         format!("{node}{}", event.fact.word())
     };

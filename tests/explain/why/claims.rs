@@ -3,15 +3,15 @@
 //!
 //! The checks parse the rendered text, so that a sentence cannot be right in the code and wrong on the screen.
 
-use granary::cluster::{ClusterView, Happenings, NodeView, Progress, Setup, Stamped};
+use granary::cluster::{ClusterEvent, ClusterView, EventBuffer, NodeView, PlanStatus, Setup};
 use granary::explain::explain;
 use granary::explain::facts::{Committed, Facts};
-use granary::fuzz::{Options, Sought, run_seed};
+use granary::fuzz::{FuzzOptions, StopCondition, run_seed};
 use granary::ids::{Index, NodeId, NodeSet};
 use granary::node::event::CommitCause;
 use granary::node::{Event, RULES, Role, RuleName, Rules};
 use granary::play::{Instruction, Run, parse_play};
-use granary::simulation::{BUDGET, Observer, run_play};
+use granary::session::{BUDGET, Observer, run_play};
 
 /// Ticks of faults per run.
 const TICKS: u64 = 250;
@@ -63,7 +63,7 @@ struct Despite {
 }
 
 impl Observer for Despite {
-    fn happened(&mut self, events: &[Stamped]) {
+    fn happened(&mut self, events: &[ClusterEvent]) {
         for event in events.iter().filter(|event| event.off == Some(self.rule)) {
             let said = explain(event).to_string();
             assert!(said.contains(" is off ("), "{said}");
@@ -75,8 +75,8 @@ impl Observer for Despite {
 
 /// Replays a random run, checking every event and the marks after every action.
 fn run(seed: u64, rules: Rules) {
-    let options = Options { ticks: Some(TICKS), rules, ..Options::default() };
-    let case = run_seed(seed, &options, &Sought::OneOf(Vec::new())).case;
+    let options = FuzzOptions { ticks: Some(TICKS), rules, ..FuzzOptions::default() };
+    let case = run_seed(seed, &options, &StopCondition::OneOf(Vec::new())).case;
     let place = format!("seed {seed}, off: {:?}", rules.off().collect::<Vec<_>>());
     let setup = Setup { rules, ..case.setup };
     let mut run = Run::new(setup);
@@ -84,12 +84,12 @@ fn run(seed: u64, rules: Rules) {
         if run.begin(&Instruction::act(action.clone())).is_err() {
             continue;
         }
-        let mut happened = Happenings::default();
+        let mut happened = EventBuffer::default();
         while let Ok(progress) = run.advance(&mut happened) {
             for event in happened.events.drain(..) {
                 check_sentence(&event, run.view(), rules, &place);
             }
-            if progress == Progress::Done {
+            if progress == PlanStatus::Done {
                 break;
             }
         }
@@ -112,7 +112,7 @@ fn has_durable(node: NodeView<'_>, index: Index, like: NodeView<'_>) -> bool {
 }
 
 /// Checks an event's sentence against the cluster right after it.
-fn check_sentence(event: &Stamped, view: ClusterView<'_>, rules: Rules, place: &str) {
+fn check_sentence(event: &ClusterEvent, view: ClusterView<'_>, rules: Rules, place: &str) {
     let text = explain(event).to_string();
     let told = format!("{place}, event {}: {text}", event.id.0);
     assert_eq!(event.off.is_some(), text.contains(" is off ("), "{told}");

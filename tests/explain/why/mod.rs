@@ -6,7 +6,7 @@ mod claims;
 mod questions;
 
 use granary::cluster::Setup;
-use granary::simulation::{Simulation, StatementOutcome};
+use granary::session::{Simulation, StatementOutcome};
 
 /// A simulation after these lines of the play language.
 pub fn after(lines: &[&str]) -> Simulation {

@@ -1,15 +1,15 @@
 //! Questions at key moments of the shipped plays. The expected answers were derived from the Raft paper.
 
 use granary::cluster::event::RequestId;
-use granary::explain::why::Question::{
+use granary::explain::why::WhyQuestion::{
     NotAnswered, NotCommitted, NotLeader, Nothing, Refused, UnderWay, Waits,
 };
-use granary::explain::why::{Answer, Question};
+use granary::explain::why::{Answer, WhyQuestion};
 use granary::ids::{Index, NodeId};
 use granary::play::parse_play;
 use granary::play::print::statement_text;
-use granary::simulation::simulation::OpenPlay;
-use granary::simulation::{Simulation, StatementOutcome, shipped_play};
+use granary::session::simulation::OpenPlay;
+use granary::session::{Simulation, StatementOutcome, shipped_play};
 
 /// Runs a shipped play up to and including the `nth` statement (from 1) that starts with `statement`.
 pub fn played(name: &str, statement: &str, nth: usize) -> Simulation {
@@ -31,7 +31,7 @@ struct Case {
     play: &'static str,
     statement: &'static str,
     nth: usize,
-    question: Question,
+    question: WhyQuestion,
     /// Phrases that the answer must contain, each within one line.
     says: &'static [&'static str],
 }
@@ -184,7 +184,7 @@ fn answers_at_key_moments_agree_with_the_paper() {
 }
 
 /// Every kind of question, about servers and indexes that exist and some that do not.
-fn questions() -> Vec<Question> {
+fn questions() -> Vec<WhyQuestion> {
     let nodes = [S1, S3, S5, NodeId(9)].into_iter();
     let of_nodes = nodes.flat_map(|node| [NotLeader(node), Refused(node), Waits(node)]);
     let indexes = (1..5).map(Index);
@@ -196,7 +196,7 @@ fn questions() -> Vec<Question> {
 
 #[test]
 fn every_question_has_an_answer_at_every_moment_of_every_play() {
-    for shipped in granary::simulation::SHIPPED {
+    for shipped in granary::session::SHIPPED {
         let mut simulation = played(shipped.name, "", 1);
         loop {
             for question in questions() {

@@ -8,7 +8,7 @@ mod state_hash;
 use granary::play::condition::Condition;
 use granary::play::parse_play;
 use granary::play::statement::Instruction;
-use granary::simulation::{BUDGET, NoObserver, run_play};
+use granary::session::{BUDGET, NoObserver, run_play};
 
 /// Runs a play to its end.
 fn played(text: &str) -> granary::play::Run {

@@ -3,25 +3,25 @@
 use super::{condition, played};
 use granary::cluster::event::Setting;
 use granary::cluster::settings::NetworkSettings;
-use granary::cluster::{Action, Cluster, ClusterView, FutureHash, Happenings, Setup, Stamped};
-use granary::fuzz::{Options, Sought, run_seed};
+use granary::cluster::{Action, Cluster, ClusterEvent, ClusterView, EventBuffer, Setup, StateHash};
+use granary::fuzz::{FuzzOptions, StopCondition, run_seed};
 use granary::ids::NodeSet;
 use granary::node::Clocks;
-use granary::search::wanted::{Remembered, Wanted};
-use granary::search::{Bounds, Goal, Move, MoveKind, Moves, Walk, WalkStatus};
+use granary::search::wanted::{ConditionGoal, PathMemory};
+use granary::search::{Bounds, BreadthFirstSearch, Goal, Move, MoveKind, Moves, SearchStatus};
 use std::cell::RefCell;
 use std::collections::BTreeSet;
 
 /// A goal that is never reached, and records every state.
 struct Everything {
     minds_order: bool,
-    states: RefCell<BTreeSet<FutureHash>>,
+    states: RefCell<BTreeSet<StateHash>>,
 }
 
 impl Goal for Everything {
     type Memory = ();
 
-    fn see(&self, (): &mut (), _: ClusterView<'_>, _: &[Stamped]) {}
+    fn see(&self, (): &mut (), _: ClusterView<'_>, _: &[ClusterEvent]) {}
 
     fn is_reached(&self, (): &(), view: ClusterView<'_>) -> bool {
         self.states.borrow_mut().insert(view.fork().state_hash(Clocks::Stand));
@@ -41,8 +41,8 @@ impl Goal for Everything {
 fn moves_made(start: &Cluster, moves: &Moves, what: &str) -> [u64; 2] {
     let [every, one] = [true, false].map(|minds_order| {
         let goal = Everything { minds_order, states: RefCell::default() };
-        let mut walk = Walk::new(goal, start.clone(), (), moves.clone(), 1500);
-        while walk.work(1000) == WalkStatus::More {}
+        let mut walk = BreadthFirstSearch::new(goal, start.clone(), (), moves.clone(), 1500);
+        while walk.work(1000) == SearchStatus::More {}
         walk
     });
     assert_eq!((one.states(), one.depth()), (every.states(), every.depth()), "{what}");
@@ -52,12 +52,16 @@ fn moves_made(start: &Cluster, moves: &Moves, what: &str) -> [u64; 2] {
 
 /// An early state of a random run, with these network settings applied.
 fn moment(seed: u64, settings: &[Setting]) -> Cluster {
-    let case =
-        run_seed(seed, &Options { ticks: Some(60), ..Options::default() }, &Sought::Any).case;
+    let case = run_seed(
+        seed,
+        &FuzzOptions { ticks: Some(60), ..FuzzOptions::default() },
+        &StopCondition::Any,
+    )
+    .case;
     let mut cluster = Cluster::new(case.setup);
     let settings = settings.iter().copied().map(Action::Set);
     for action in case.fault_actions.into_iter().chain(settings) {
-        cluster.act(&action, &mut Happenings::default()).expect("it was done before");
+        cluster.act(&action, &mut EventBuffer::default()).expect("it was done before");
     }
     cluster
 }
@@ -110,16 +114,16 @@ fn the_reduction_misses_no_state_from_a_start_outside_the_bounds() {
 }
 
 /// A condition with the reduction switched off.
-struct EveryOrder(Wanted);
+struct EveryOrder(ConditionGoal);
 
 impl Goal for EveryOrder {
-    type Memory = Remembered;
+    type Memory = PathMemory;
 
-    fn see(&self, memory: &mut Remembered, view: ClusterView<'_>, events: &[Stamped]) {
+    fn see(&self, memory: &mut PathMemory, view: ClusterView<'_>, events: &[ClusterEvent]) {
         self.0.see(memory, view, events);
     }
 
-    fn is_reached(&self, memory: &Remembered, view: ClusterView<'_>) -> bool {
+    fn is_reached(&self, memory: &PathMemory, view: ClusterView<'_>) -> bool {
         self.0.is_reached(memory, view)
     }
 
@@ -127,16 +131,16 @@ impl Goal for EveryOrder {
         self.0.is_about_members(servers)
     }
 
-    fn difference(&self, memory: &Remembered) -> u64 {
+    fn difference(&self, memory: &PathMemory) -> u64 {
         self.0.difference(memory)
     }
 }
 
 #[test]
 fn the_reduction_finds_the_same_path_to_a_condition() {
-    fn search<G: Goal>(mut walk: Walk<G>) -> (Vec<Move>, u64) {
-        while walk.work(1000) == WalkStatus::More {}
-        assert_eq!(walk.status(), WalkStatus::Found);
+    fn search<G: Goal>(mut walk: BreadthFirstSearch<G>) -> (Vec<Move>, u64) {
+        while walk.work(1000) == SearchStatus::More {}
+        assert_eq!(walk.status(), SearchStatus::Found);
         (walk.way(), walk.made())
     }
     // The last column says whether the reduction applies.
@@ -150,13 +154,19 @@ fn the_reduction_finds_the_same_path_to_a_condition() {
         ("cluster 3; break one-vote-per-term", "violation election-safety", false),
     ];
     for (play, text, is_one_enough) in table {
-        let (run, wanted) = (played(play), Wanted::new(condition(text)));
+        let (run, wanted) = (played(play), ConditionGoal::new(condition(text)));
         let memory = || wanted.memory(run.observations(), run.checker());
         let (start, alike) =
             (|| run.cluster().clone(), wanted.alike(run.cluster().view().setup().nodes));
-        let one = Walk::new(wanted.clone(), start(), memory(), Moves::by_hand(), 200_000);
-        let every =
-            Walk::new(EveryOrder(wanted.clone()), start(), memory(), Moves::by_hand(), 200_000);
+        let one =
+            BreadthFirstSearch::new(wanted.clone(), start(), memory(), Moves::by_hand(), 200_000);
+        let every = BreadthFirstSearch::new(
+            EveryOrder(wanted.clone()),
+            start(),
+            memory(),
+            Moves::by_hand(),
+            200_000,
+        );
         let (one, every) = (one.with_symmetric_nodes(alike), every.with_symmetric_nodes(alike));
         let ((way, made), (expected, all)) = (search(one), search(every));
         assert_eq!((way, made < all), (expected, is_one_enough), "{text}");

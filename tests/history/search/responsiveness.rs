@@ -2,8 +2,8 @@
 
 use crate::figures::cpu_seconds;
 use granary::play::parse_play;
-use granary::simulation::simulation::OpenPlay;
-use granary::simulation::{Simulation, StatementOutcome};
+use granary::session::simulation::OpenPlay;
+use granary::session::{Simulation, StatementOutcome};
 
 /// The limit for one slice, in seconds of CPU time.
 const SLICE_MAX: f64 = 0.1;

@@ -1,33 +1,38 @@
 //! Search for a condition: the path found is shortest and playable, and a failed search says how far it got.
 
 use super::{condition, played};
-use granary::cluster::Happenings;
+use granary::cluster::EventBuffer;
 use granary::ids::{NodeId, NodeSet};
 use granary::play::parse_play;
 use granary::play::print::action_text;
-use granary::search::wanted::Wanted;
-use granary::search::{ANY, Bounds, MoveKind, Moves, Walk, WalkStatus};
-use granary::simulation::opening::At;
-use granary::simulation::simulation::OpenPlay;
-use granary::simulation::{BUDGET, NoObserver, Simulation, StatementOutcome, Verdict, run_play};
+use granary::search::wanted::ConditionGoal;
+use granary::search::{ANY, Bounds, BreadthFirstSearch, MoveKind, Moves, SearchStatus};
+use granary::session::opening::At;
+use granary::session::simulation::OpenPlay;
+use granary::session::{BUDGET, NoObserver, Simulation, StatementOutcome, Verdict, run_play};
 
-fn walk(play: &str, wanted: &str, moves: Moves, states: usize) -> Walk<Wanted> {
+fn walk(
+    play: &str,
+    wanted: &str,
+    moves: Moves,
+    states: usize,
+) -> BreadthFirstSearch<ConditionGoal> {
     let run = played(play);
-    let wanted = Wanted::new(condition(wanted));
+    let wanted = ConditionGoal::new(condition(wanted));
     let memory = wanted.memory(run.observations(), run.checker());
     let cluster = run.cluster().clone();
-    Walk::new(wanted, cluster, memory, moves, states)
+    BreadthFirstSearch::new(wanted, cluster, memory, moves, states)
 }
 
-fn finished(mut walk: Walk<Wanted>) -> Walk<Wanted> {
-    while walk.work(1000) == WalkStatus::More {}
+fn finished(mut walk: BreadthFirstSearch<ConditionGoal>) -> BreadthFirstSearch<ConditionGoal> {
+    while walk.work(1000) == SearchStatus::More {}
     walk
 }
 
 /// The found path, as a line of statements.
-fn way(walk: &Walk<Wanted>) -> String {
+fn way(walk: &BreadthFirstSearch<ConditionGoal>) -> String {
     let mut cluster = walk.start().clone();
-    let mut happened = Happenings::default();
+    let mut happened = EventBuffer::default();
     let mut texts = Vec::new();
     for made in walk.way() {
         let action = made.action(cluster.view());
@@ -63,7 +68,7 @@ fn typical_conditions_get_their_known_shortest_paths() {
     for (play, wanted, expected) in table {
         let play = play.replace("; ", "\n");
         let walk = finished(walk(&play, wanted, Moves::by_hand(), 200_000));
-        assert_eq!(walk.status(), WalkStatus::Found, "{wanted}");
+        assert_eq!(walk.status(), SearchStatus::Found, "{wanted}");
         assert_eq!(way(&walk), expected, "{wanted}");
     }
 }
@@ -89,7 +94,7 @@ fn a_condition_may_name_a_server_that_joins_on_the_path() {
     let mut found = false;
     while simulation.is_busy() {
         let said = simulation.work(1000);
-        found |= matches!(said, Some(StatementOutcome::SearchEnded(way)) if way.status == WalkStatus::Found);
+        found |= matches!(said, Some(StatementOutcome::SearchEnded(way)) if way.status == SearchStatus::Found);
     }
     assert!(found);
     assert!(simulation.view().node(NodeId(4)).is_some_and(|it| it.commit_index().0 >= 3));
@@ -99,7 +104,7 @@ fn a_condition_may_name_a_server_that_joins_on_the_path() {
     while simulation.is_busy() {
         let said = simulation.work(1000);
         assert!(
-            !matches!(said, Some(StatementOutcome::SearchEnded(way)) if way.way.is_empty() && way.status == WalkStatus::Found)
+            !matches!(said, Some(StatementOutcome::SearchEnded(way)) if way.way.is_empty() && way.status == SearchStatus::Found)
         );
     }
 }
@@ -110,7 +115,7 @@ fn no_shorter_path_is_missed() {
     let found = finished(walk("cluster 3", "event truncated s3", Moves::by_hand(), 200_000));
     let before = found.states() - 1;
     let again = finished(walk("cluster 3", "event truncated s3", Moves::by_hand(), before));
-    assert_eq!(again.status(), WalkStatus::OverBudget);
+    assert_eq!(again.status(), SearchStatus::OverBudget);
     assert_eq!(again.depth() + 1, found.way().len());
     assert_eq!(again.deepest(), found.way().len());
 }
@@ -120,7 +125,7 @@ fn slicing_caching_and_symmetry_do_not_change_the_result() {
     let wanted = "event truncated s3";
     let whole = finished(walk("cluster 3", wanted, Moves::by_hand(), 200_000));
     let mut sliced = walk("cluster 3", wanted, Moves::by_hand(), 200_000);
-    while sliced.work(1) == WalkStatus::More {}
+    while sliced.work(1) == SearchStatus::More {}
     for copies in [0, 1, 50] {
         let few = finished(walk("cluster 3", wanted, Moves::by_hand(), 200_000).keeping(copies));
         assert_eq!(
@@ -132,7 +137,7 @@ fn slicing_caching_and_symmetry_do_not_change_the_result() {
         (sliced.states(), sliced.made(), sliced.way()),
         (whole.states(), whole.made(), whole.way())
     );
-    let alike = Wanted::new(condition(wanted)).alike(3);
+    let alike = ConditionGoal::new(condition(wanted)).alike(3);
     assert_eq!(alike, NodeSet::first(2));
     let renamed =
         finished(walk("cluster 3", wanted, Moves::by_hand(), 200_000).with_symmetric_nodes(alike));
@@ -143,7 +148,7 @@ fn slicing_caching_and_symmetry_do_not_change_the_result() {
 #[test]
 fn a_search_stops_at_its_budget_and_reports_its_depth() {
     let walk = finished(walk("cluster 5", "s1 term=9", Moves::by_hand(), 500));
-    assert_eq!(walk.status(), WalkStatus::OverBudget);
+    assert_eq!(walk.status(), SearchStatus::OverBudget);
     assert_eq!((walk.states(), walk.way().len()), (500, 0));
     assert_eq!((walk.depth(), walk.deepest()), (2, 3));
 }
@@ -154,7 +159,7 @@ fn a_bounded_search_exhausts_its_states() {
     let moves =
         Moves::none().with(MoveKind::Elect, ANY).with(MoveKind::Deliver, ANY).within(bounds);
     let walk = finished(walk("cluster 2", "s1 term=2", moves, 200_000));
-    assert_eq!(walk.status(), WalkStatus::Exhausted);
+    assert_eq!(walk.status(), SearchStatus::Exhausted);
     assert_eq!(walk.depth(), walk.deepest());
     assert!(walk.states() > 5);
 }
@@ -163,7 +168,7 @@ fn a_bounded_search_exhausts_its_states() {
 fn each_kind_of_move_is_limited_to_its_quota() {
     let moves = Moves::none().with(MoveKind::Crash, 1).with(MoveKind::Restart, ANY);
     let one = finished(walk("cluster 3", "s1 role=down and s2 role=down", moves.clone(), 1000));
-    assert_eq!(one.status(), WalkStatus::Exhausted);
+    assert_eq!(one.status(), SearchStatus::Exhausted);
     let two = moves.with(MoveKind::Crash, 2);
     let two = finished(walk("cluster 3", "s1 role=down and s2 role=down", two, 1000));
     assert_eq!(way(&two), "crash s1; crash s2");

@@ -1,18 +1,18 @@
 //! The state hash: states with equal hashes behave alike, and everything that affects the future changes the hash.
 
 use super::played;
-use granary::cluster::action::{MessageAction, MessageChoice, NodeAction, Nodes, Pick};
-use granary::cluster::{Action, Cluster, FutureHash, Happenings};
+use granary::cluster::action::{MessageAction, MessageChoice, NodeAction, NodeSelector, Pick};
+use granary::cluster::{Action, Cluster, EventBuffer, StateHash};
 use granary::ids::{NodeId, NodeSet};
 use granary::node::Clocks;
 use granary::rng::{Purpose, SeededRng};
 use std::collections::BTreeMap;
 
-fn hash(play: &str) -> FutureHash {
+fn hash(play: &str) -> StateHash {
     played(&play.replace("; ", "\n")).cluster().state_hash(Clocks::Stand)
 }
 
-fn hash_running(play: &str) -> FutureHash {
+fn hash_running(play: &str) -> StateHash {
     played(&play.replace("; ", "\n")).cluster().state_hash(Clocks::Run)
 }
 
@@ -61,7 +61,7 @@ const DIFFERENT: &[&str] = &[
 
 #[test]
 fn states_with_different_futures_have_different_hashes() {
-    let mut found: BTreeMap<FutureHash, &str> = BTreeMap::new();
+    let mut found: BTreeMap<StateHash, &str> = BTreeMap::new();
     found.insert(hash("cluster 3"), "nothing");
     for instructions in DIFFERENT {
         let before = found.insert(hash(&format!("cluster 3; {instructions}")), instructions);
@@ -163,7 +163,7 @@ fn timers_and_the_seed_change_the_hash_while_clocks_run() {
 
 fn random_move(cluster: &Cluster, rng: &mut SeededRng) -> Action {
     let flights: Vec<_> = cluster.view().flights().map(|flight| flight.number).collect();
-    let node = |rng: &mut SeededRng| Nodes::These(vec![NodeId(rng.range(1..=3))]);
+    let node = |rng: &mut SeededRng| NodeSelector::These(vec![NodeId(rng.range(1..=3))]);
     let one = |rng: &mut SeededRng| {
         let last = flights.len() as u64 - 1;
         MessageChoice::Number(flights[usize::try_from(rng.range(0..=last)).unwrap_or(0)])
@@ -181,13 +181,13 @@ fn random_move(cluster: &Cluster, rng: &mut SeededRng) -> Action {
 }
 
 /// The hashes of all states one delivery, election, crash or restart away.
-fn successors(cluster: &Cluster) -> Vec<FutureHash> {
+fn successors(cluster: &Cluster) -> Vec<StateHash> {
     let numbers = cluster.view().flights().map(|flight| flight.number);
     let deliveries = numbers.map(|number| {
         Action::Message(MessageChoice::Number(number), Pick::First, MessageAction::Deliver)
     });
     let on_nodes = (1..=3).flat_map(|node| {
-        let it = Nodes::These(vec![NodeId(node)]);
+        let it = NodeSelector::These(vec![NodeId(node)]);
         [
             Action::Node(it.clone(), NodeAction::Elect),
             Action::Node(it.clone(), NodeAction::Crash),
@@ -198,7 +198,7 @@ fn successors(cluster: &Cluster) -> Vec<FutureHash> {
         .chain(on_nodes)
         .map(|action| {
             let mut next = cluster.clone();
-            let _ = next.act(&action, &mut Happenings::default());
+            let _ = next.act(&action, &mut EventBuffer::default());
             next.state_hash(Clocks::Stand)
         })
         .collect();
@@ -209,14 +209,14 @@ fn successors(cluster: &Cluster) -> Vec<FutureHash> {
 
 /// Takes random paths from `start`, and asserts that states with equal hashes have equal successors.
 fn assert_alike(start: &Cluster) {
-    let mut seen: BTreeMap<FutureHash, (Vec<FutureHash>, u64)> = BTreeMap::new();
+    let mut seen: BTreeMap<StateHash, (Vec<StateHash>, u64)> = BTreeMap::new();
     let mut met = 0;
     for seed in 0..120 {
         let mut rng = SeededRng::new(seed, Purpose::Network, 0, 0);
         let mut cluster = start.clone();
         for _ in 0..12 {
             let action = random_move(&cluster, &mut rng);
-            let _ = cluster.act(&action, &mut Happenings::default());
+            let _ = cluster.act(&action, &mut EventBuffer::default());
             let next = successors(&cluster);
             let known = seen.entry(cluster.state_hash(Clocks::Stand));
             let (expected, first) = known.or_insert((next.clone(), seed));

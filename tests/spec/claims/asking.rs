@@ -8,13 +8,13 @@ use super::{Kinds, texts};
 use granary::cluster::ClusterView;
 use granary::cluster::event::RequestId;
 use granary::explain::claim::Claim;
-use granary::explain::why::Question;
+use granary::explain::why::WhyQuestion;
 use granary::ids::Index;
 use granary::play::Run;
-use granary::simulation::Simulation;
+use granary::session::Simulation;
 use granary::tui::draw::draw;
 use granary::tui::panes::{header, store};
-use granary::tui::sheets::{chosen, members, server};
+use granary::tui::sheets::{details, members, server};
 use granary::tui::ui::Ui;
 use granary::tui::view::View;
 use ratatui::buffer::Buffer;
@@ -55,7 +55,7 @@ pub fn everything(simulation: &Simulation, run: &Run, truth: &Truth, kinds: &mut
         ui.selected = node.id();
         let mut view = View::of(simulation, &ui);
         view.facts = simulation.facts().observed_by(&observer);
-        let sheets = format!("{:?}", (server::sheet(&view), chosen::entry(&view)));
+        let sheets = format!("{:?}", (server::sheet(&view), details::entry(&view)));
         judge(&sheets, &sheets)?;
         if node.id().0 == 1 {
             let sheet = format!("{:?}", members::sheet(&view));
@@ -78,19 +78,23 @@ fn drawn((width, height): (u16, u16), draw: impl Fn(Rect, &mut Buffer)) -> Strin
     rows.flat_map(|row| row.iter().map(ratatui::buffer::Cell::symbol).chain(["\n"])).collect()
 }
 
-fn questions(view: ClusterView<'_>) -> Vec<Question> {
-    let mut questions = vec![Question::Nothing, Question::NotCommitted(Index::ZERO, None)];
+fn questions(view: ClusterView<'_>) -> Vec<WhyQuestion> {
+    let mut questions = vec![WhyQuestion::Nothing, WhyQuestion::NotCommitted(Index::ZERO, None)];
     let mut entries = BTreeSet::new();
     for node in view.nodes() {
         let (id, log) = (node.id(), node.log());
-        questions.extend([Question::NotLeader(id), Question::Waits(id), Question::Refused(id)]);
+        questions.extend([
+            WhyQuestion::NotLeader(id),
+            WhyQuestion::Waits(id),
+            WhyQuestion::Refused(id),
+        ]);
         let indexes = (1..=log.last_index().0 + 1).map(Index);
         let new = indexes.filter(|index| entries.insert((*index, log.term_at(*index))));
-        questions.extend(new.map(|index| Question::NotCommitted(index, Some(id))));
-        questions.push(Question::NotCommitted(node.commit_index().next(), None));
+        questions.extend(new.map(|index| WhyQuestion::NotCommitted(index, Some(id))));
+        questions.push(WhyQuestion::NotCommitted(node.commit_index().next(), None));
     }
-    questions.extend((1..=view.last_request().0).map(RequestId).map(Question::NotAnswered));
-    questions.extend(view.flights().map(|flight| Question::UnderWay(flight.number)));
+    questions.extend((1..=view.last_request().0).map(RequestId).map(WhyQuestion::NotAnswered));
+    questions.extend(view.flights().map(|flight| WhyQuestion::UnderWay(flight.number)));
     questions
 }
 

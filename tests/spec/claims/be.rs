@@ -3,13 +3,13 @@
 use super::super::state::{Role, Server, Verdict};
 use super::truth::Truth;
 use super::{Kinds, texts};
-use granary::cluster::action::{Action, Asked};
+use granary::cluster::action::{Action, RequestTarget};
 use granary::cluster::event::Outcome;
-use granary::cluster::{Fact, Stamped};
+use granary::cluster::{ClusterEvent, Fact};
 use granary::history::Moment;
 use granary::ids::NodeId;
 use granary::play::Run;
-use granary::simulation::be::{Being, ServerQuestion};
+use granary::session::course::role_play::{RolePlay, ServerQuestion};
 use std::collections::BTreeSet;
 
 /// Phrases of right answers that predict something after the step.
@@ -32,18 +32,18 @@ impl Played {
     /// Plays the server that a client asks, or else each server in turn for one action.
     pub fn before(&mut self, run: &Run, truth: &Truth, action: &Action, turn: usize) {
         let asked = match action {
-            Action::Submit(Asked::Node(node), _) => Some(*node),
-            Action::Submit(Asked::Leader, _) => run.view().leader(),
+            Action::Submit(RequestTarget::Node(node), _) => Some(*node),
+            Action::Submit(RequestTarget::Leader, _) => run.view().leader(),
             _ => None,
         };
         let node = asked.unwrap_or(NodeId::at_slot(turn % run.view().nodes().len()));
-        let mut being = Being::new(node);
+        let mut being = RolePlay::new(node);
         let question =
             truth.follows.then(|| being.look(run, Moment::default(), |_| false)).flatten();
         self.asked = question.map(|question| (question.clone(), truth.server(node).clone()));
     }
 
-    pub fn after(&mut self, events: &[Stamped], truth: &Truth, kinds: &mut Kinds) -> Verdict {
+    pub fn after(&mut self, events: &[ClusterEvent], truth: &Truth, kinds: &mut Kinds) -> Verdict {
         if let Some((question, before)) = self.asked.take().filter(|_| truth.follows) {
             let after = truth.server(NodeId(before.id));
             if after.up {

@@ -6,7 +6,7 @@ use super::predictions;
 use super::truth::{Truth, ids, image, named};
 use granary::cluster::NodeView;
 use granary::explain::claim::Claim;
-use granary::explain::standing::{Membership, Timer};
+use granary::explain::server_status::{MemberStatus, TimerStatus};
 use granary::ids::{NodeId, NodeSet};
 use granary::log::LogPosition;
 use granary::node::{RuleName, Tally};
@@ -254,7 +254,7 @@ impl Judge<'_> {
         Ok(())
     }
 
-    fn membership(&self, s: &Server, membership: Membership) -> Verdict {
+    fn membership(&self, s: &Server, membership: MemberStatus) -> Verdict {
         let truth = self.truth;
         let is_named = |s_of: &Server| {
             let (voters, learners) = truth.members(s_of);
@@ -266,37 +266,37 @@ impl Judge<'_> {
         let was_removed = truth.removed.contains(&s.id);
         let is_told = truth.rules.holds(RuleName::ConfigWhenAppended);
         let is_true = match membership {
-            Membership::Voter => voters.contains(&s.id),
-            Membership::Learner => learners.contains(&s.id),
-            Membership::Joining => {
+            MemberStatus::Voter => voters.contains(&s.id),
+            MemberStatus::Learner => learners.contains(&s.id),
+            MemberStatus::Joining => {
                 !is_named(s) && leader.map_or(!truth.those(is_named).is_empty(), is_named)
             }
-            Membership::Removed => {
+            MemberStatus::Removed => {
                 !is_named(s) && (was_removed || !is_told) && !leader.is_some_and(is_named)
             }
-            Membership::Outside => !is_named(s) && !was_removed && !leader.is_some_and(is_named),
+            MemberStatus::Outside => !is_named(s) && !was_removed && !leader.is_some_and(is_named),
         };
         demand!(is_true, "its members are {voters:?} {learners:?}; removed: {was_removed}");
         Ok(())
     }
 
-    fn timer(&self, s: &Server, timer: Timer) -> Verdict {
+    fn timer(&self, s: &Server, timer: TimerStatus) -> Verdict {
         let rate = self.run.view().node(NodeId(s.id)).map_or(0, NodeView::clock_rate);
         let has_none = s.up && s.timer.is_none();
         let is_true = match timer {
-            Timer::RunsOut { after, exact } => {
+            TimerStatus::RunsOut { after, exact } => {
                 demand!(exact == (rate == 1000), "its clock runs at {rate}");
                 return predictions::runs_out(self.run, NodeId(s.id), after, exact);
             }
-            Timer::Paused => s.paused && s.timer.is_some(),
-            Timer::ClockStopped => rate == 0 && s.timer.is_some(),
-            Timer::Down => !s.up,
-            Timer::Leads => has_none && s.role == Role::Leader,
-            Timer::NoVote(membership) => {
+            TimerStatus::Paused => s.paused && s.timer.is_some(),
+            TimerStatus::ClockStopped => rate == 0 && s.timer.is_some(),
+            TimerStatus::Down => !s.up,
+            TimerStatus::Leads => has_none && s.role == Role::Leader,
+            TimerStatus::NoVote(membership) => {
                 self.membership(s, membership)?;
                 has_none && !s.is_voter()
             }
-            Timer::Off => has_none && s.settings.election_ticks.is_none(),
+            TimerStatus::Off => has_none && s.settings.election_ticks.is_none(),
         };
         demand!(is_true, "its timer is {:?}, and its voters are {:?}", s.timer, s.voters);
         Ok(())

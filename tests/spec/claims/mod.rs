@@ -11,14 +11,14 @@ mod predictions;
 mod texts;
 mod truth;
 
-use granary::cluster::{Action, Happenings, Progress, Setup};
+use granary::cluster::{Action, EventBuffer, PlanStatus, Setup};
 use granary::explain::claim::Claim;
-use granary::fuzz::{Options, Sought, run_seed};
+use granary::fuzz::{FuzzOptions, StopCondition, run_seed};
 use granary::node::{RULES, Rules};
 use granary::play::print::{action_text, header_text};
 use granary::play::{Instruction, Run, parse_play};
-use granary::simulation::Simulation;
-use granary::simulation::be::table::ROWS;
+use granary::session::Simulation;
+use granary::session::course::role_play::table::ROWS;
 use std::collections::BTreeSet;
 use std::ops::Range;
 use strum::VariantNames;
@@ -46,8 +46,8 @@ fn random_runs_claim_nothing_false() {
         let off = RULES.iter().cycle().nth(usize::try_from(seed / 3).expect("a small seed"));
         let rules =
             off.filter(|_| seed % 3 == 2).map_or(Rules::ALL, |it| Rules::ALL.with(it.name, false));
-        let options = Options { ticks: Some(TICKS), rules, ..Options::default() };
-        let outcome = run_seed(seed, &options, &Sought::OneOf(Vec::new()));
+        let options = FuzzOptions { ticks: Some(TICKS), rules, ..FuzzOptions::default() };
+        let outcome = run_seed(seed, &options, &StopCondition::OneOf(Vec::new()));
         let actions = &outcome.ending.done;
         let every = outcome.ending.fault_count.div_ceil(MOMENTS).max(1);
         // Also once after the faults, where the cluster is at rest.
@@ -101,7 +101,7 @@ fn follow(
     // The window needs a `Simulation`, which does not expose single steps, so both run in parallel.
     let (mut run, mut simulation) = (Run::new(setup.clone()), Simulation::new(setup));
     let (mut truth, mut played) = (Truth::new(run.view()), be::Played::default());
-    let mut happened = Happenings::default();
+    let mut happened = EventBuffer::default();
     for (done, action) in (1..).zip(actions) {
         if run.begin(&Instruction::act(action.clone())).is_err() {
             continue;
@@ -112,7 +112,7 @@ fn follow(
             truth.step(&happened.events, run.view())?;
             played.after(&happened.events, &truth, kinds)?;
             happened.clear();
-            if progress != Ok(Progress::More) {
+            if progress != Ok(PlanStatus::More) {
                 break;
             }
         }

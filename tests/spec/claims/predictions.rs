@@ -3,10 +3,10 @@
 use super::super::ids::Ids;
 use super::super::state::Verdict;
 use granary::cluster::action::{
-    Action, Asked, MessageAction, MessageChoice, NodeAction, Nodes, Pick, Request,
+    Action, MessageAction, MessageChoice, NodeAction, NodeSelector, Pick, Request, RequestTarget,
 };
 use granary::cluster::event::Setting;
-use granary::cluster::{Cluster, Fact, Happenings, NodeView, Stamped};
+use granary::cluster::{Cluster, ClusterEvent, EventBuffer, Fact, NodeView};
 use granary::explain::explain;
 use granary::explain::facts::{Committed, Facts};
 use granary::ids::NodeId;
@@ -17,14 +17,14 @@ use granary::play::names::NamesInUse;
 use granary::play::{Instruction, Run, parse_line};
 use granary::transport::{MessageKind, MessageNumber};
 
-fn done(cluster: &mut Cluster, action: &Action) -> Vec<Stamped> {
-    let mut happened = Happenings::default();
+fn done(cluster: &mut Cluster, action: &Action) -> Vec<ClusterEvent> {
+    let mut happened = EventBuffer::default();
     cluster.act(action, &mut happened).expect("it is possible");
     happened.events
 }
 
 fn on(node: NodeId, action: NodeAction) -> Action {
-    Action::Node(Nodes::These(vec![node]), action)
+    Action::Node(NodeSelector::These(vec![node]), action)
 }
 
 /// Runs the suggested statements as typed, and checks that the predicted event happens after `after` ticks.
@@ -40,7 +40,7 @@ pub fn happens(run: &Run, statements: &str, after: u64, sentence: &str) -> Verdi
         happened.extend(done(&mut copy, action));
     }
     happened.extend(done(&mut copy, &Action::Tick(after)));
-    let is_it = |event: &Stamped| {
+    let is_it = |event: &ClusterEvent| {
         event.tick.0 == view.now().0 + after && explain(event).sentence() == sentence
     };
     demand!(happened.iter().any(is_it), "it does not happen");
@@ -60,8 +60,7 @@ pub fn is_quiet(run: &Run, ticks: u64) -> Verdict {
 }
 
 pub fn arrives(run: &Run, message: MessageNumber, after: u64) -> Verdict {
-    let is_it =
-        |event: &Stamped| matches!(event.fact, Fact::Delivered { number, .. } if number == message);
+    let is_it = |event: &ClusterEvent| matches!(event.fact, Fact::Delivered { number, .. } if number == message);
     let happened = done(&mut run.view().fork(), &Action::Tick(after));
     demand!(happened.iter().any(is_it), "it does not arrive");
     Ok(())
@@ -70,9 +69,9 @@ pub fn arrives(run: &Run, message: MessageNumber, after: u64) -> Verdict {
 /// The ticks of its own clock, up to `most`, after which an isolated server produces a matching event or crashes.
 fn alone(run: &Run, node: NodeId, most: u64, is_it: fn(&Event) -> bool) -> Option<u64> {
     let mut copy = run.view().fork();
-    done(&mut copy, &Action::Isolate(Nodes::These(vec![node])));
+    done(&mut copy, &Action::Isolate(NodeSelector::These(vec![node])));
     done(&mut copy, &on(node, NodeAction::Resume));
-    let decides = |event: &Stamped| {
+    let decides = |event: &ClusterEvent| {
         matches!(&event.fact, Fact::Node(decided) if is_it(decided)) || event.fact.is_crash()
     };
     (1..=most).find(|_| done(&mut copy, &on(node, NodeAction::Tick(1))).iter().any(decides))
@@ -128,7 +127,7 @@ pub fn votes_for(run: &Run, tally: Tally) -> Ids {
         if is_request && can_reply {
             let deliver =
                 Action::Message(MessageChoice::Number(number), Pick::First, MessageAction::Deliver);
-            let grants = |event: &Stamped| {
+            let grants = |event: &ClusterEvent| {
                 matches!(
                     event.fact,
                     Fact::Node(Event::VoteGranted { .. } | Event::PrevoteGranted { .. })
@@ -143,7 +142,7 @@ pub fn votes_for(run: &Run, tally: Tally) -> Ids {
 }
 
 /// The index and the leader's term of a commit that a leader has counted.
-fn counted(event: &Stamped) -> Option<LogPosition> {
+fn counted(event: &ClusterEvent) -> Option<LogPosition> {
     match event.fact {
         Fact::Node(Event::Commit { to, by: CommitCause::Counted { current, .. }, .. }) => {
             Some(LogPosition { index: to, term: current })
@@ -163,7 +162,7 @@ pub fn commits_nothing_new(run: &Run) -> Verdict {
     let last = view.nodes().map(|node| node.log().last_index()).max().unwrap_or_default();
     let write = Request::Set { key: b"x"[..].into(), value: b"1"[..].into() };
     for _ in 0..4 {
-        done(&mut copy, &Action::Submit(Asked::Leader, write.clone()));
+        done(&mut copy, &Action::Submit(RequestTarget::Leader, write.clone()));
         let happened = done(&mut copy, &Action::Tick(20));
         let new = happened.iter().filter_map(counted).find(|commit| commit.index > last);
         demand!(new.is_none(), "{new:?} is committed");
@@ -211,7 +210,7 @@ pub fn depends_on(run: &Run, entry: LogPosition, leader: NodeId) -> Verdict {
             && node.log().term_at(entry.index) == Some(entry.term)
     };
     for older in view.nodes().filter(is_older).filter(|_| view.rules().all_hold()) {
-        let commits = |event: &Stamped| {
+        let commits = |event: &ClusterEvent| {
             let is_it =
                 |at: LogPosition| at.term == older.hard_state().term && at.index >= entry.index;
             counted(event).is_some_and(is_it)

@@ -2,7 +2,7 @@
 
 use super::super::state::Verdict;
 use granary::explain::claim::Claim;
-use granary::explain::standing::{Membership, Timer};
+use granary::explain::server_status::{MemberStatus, TimerStatus};
 use granary::explain::why::Answer;
 use granary::node::{RuleName, Rules, Tally};
 
@@ -10,10 +10,10 @@ use granary::node::{RuleName, Rules, Tally};
 type Backing = (&'static str, fn(&Claim) -> bool);
 
 const PHRASES: &[Backing] = &[
-    ("timers are off", |it| matches!(it, Claim::Timer(_, Timer::Off))),
-    ("timer runs out", |it| matches!(it, Claim::Timer(_, Timer::RunsOut { .. }))),
-    ("was removed", |it| matches!(it, Claim::Membership(_, Membership::Removed))),
-    ("\"removed\"", |it| matches!(it, Claim::Membership(_, Membership::Removed))),
+    ("timers are off", |it| matches!(it, Claim::Timer(_, TimerStatus::Off))),
+    ("timer runs out", |it| matches!(it, Claim::Timer(_, TimerStatus::RunsOut { .. }))),
+    ("was removed", |it| matches!(it, Claim::Membership(_, MemberStatus::Removed))),
+    ("\"removed\"", |it| matches!(it, Claim::Membership(_, MemberStatus::Removed))),
     ("waiting for clients", |it| matches!(it, Claim::Waiting(_, 0))),
     ("no client is waiting", |it| matches!(it, Claim::Waiting(_, 0))),
     ("\"steps down", |it| matches!(it, Claim::StepsDown(..))),

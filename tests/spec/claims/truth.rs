@@ -6,7 +6,7 @@
 use super::super::compare::image_of;
 use super::super::ids::Ids;
 use super::super::state::{Entry, Follower, Image, Role, Server, Spec};
-use granary::cluster::{ClusterView, Fact, NodeView, Stamped};
+use granary::cluster::{ClusterEvent, ClusterView, Fact, NodeView};
 use granary::ids::{NodeId, NodeSet};
 use granary::log::LogPosition;
 use granary::log::wire::members_of;
@@ -59,9 +59,9 @@ impl Truth {
         }
     }
 
-    pub fn step(&mut self, events: &[Stamped], view: ClusterView<'_>) -> Result<(), String> {
+    pub fn step(&mut self, events: &[ClusterEvent], view: ClusterView<'_>) -> Result<(), String> {
         self.rules = view.rules();
-        let is_rot = |event: &Stamped| matches!(event.fact, Fact::Rotted { .. });
+        let is_rot = |event: &ClusterEvent| matches!(event.fact, Fact::Rotted { .. });
         self.had_rule_off |= !self.rules.all_hold();
         self.follows &= !events.iter().any(is_rot);
         if self.follows

@@ -6,9 +6,9 @@ use crate::tui::frame_text::blank;
 use crate::tui::window::TestWindow;
 use crate::vt::{REPLACEMENT, having_read, steers};
 use granary::cluster::Setup;
-use granary::cluster::action::{Action, Asked, Request};
+use granary::cluster::action::{Action, Request, RequestTarget};
 use granary::play::{Instruction, Play, Statement};
-use granary::simulation::simulation::OpenPlay;
+use granary::session::simulation::OpenPlay;
 use granary::tui::draw::draw;
 use granary::tui::input::{Input, Key, KeyCode};
 use granary::tui::pen::columns;
@@ -22,7 +22,7 @@ fn play_of(bytes: &[u8]) -> OpenPlay {
     let text = String::from_utf8_lossy(bytes).into_owned();
     let set = |key: &[u8], value: &[u8]| {
         Statement::from(Instruction::act(Action::Submit(
-            Asked::Leader,
+            RequestTarget::Leader,
             Request::Set { key: key.into(), value: value.into() },
         )))
     };
@@ -39,7 +39,7 @@ fn play_of(bytes: &[u8]) -> OpenPlay {
             set(bytes, bytes),
             Statement::from(Instruction::Note(text.clone().into())),
             Statement::from(Instruction::act(Action::Submit(
-                Asked::Leader,
+                RequestTarget::Leader,
                 Request::Get { key: bytes.into() },
             ))),
         ],

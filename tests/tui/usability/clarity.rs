@@ -2,7 +2,7 @@
 
 use crate::tui::lessons::{first_task, reads};
 use crate::tui::window::TestWindow;
-use granary::simulation::TaskState;
+use granary::session::TaskState;
 use granary::tui::panes::Pane;
 
 fn has_time(window: &mut TestWindow) -> bool {

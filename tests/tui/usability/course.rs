@@ -2,14 +2,14 @@
 
 use crate::tui::lessons::{first_task, reads};
 use crate::tui::window::TestWindow;
-use granary::explain::why::{Answer, Question};
+use granary::explain::why::{Answer, WhyQuestion};
 use granary::ids::{Index, NodeId};
 use granary::play::parse_play;
-use granary::simulation::simulation::OpenPlay;
-use granary::simulation::{CHALLENGES, Page, ShippedPlay, Simulation};
+use granary::session::simulation::OpenPlay;
+use granary::session::{CHALLENGES, Page, ShippedPlay, Simulation};
 use granary::tui::input::{Key, KeyCode};
 use granary::tui::prompt::{Prompt, PromptKind};
-use granary::tui::update::{LoopRequest, NotWritten};
+use granary::tui::update::{ExportError, LoopRequest};
 
 #[test]
 fn a_task_says_why_a_server_keeps_the_entry_that_it_should_delete() {
@@ -539,7 +539,7 @@ fn why_on_a_conflicting_entry_says_what_will_happen_to_it() {
     window.line(
         "elect s1; settle; isolate s1; submit s1 x=5; elect s2; flush; submit s2 y=1; settle",
     );
-    let asked = Question::NotCommitted(Index(2), Some(NodeId(1)));
+    let asked = WhyQuestion::NotCommitted(Index(2), Some(NodeId(1)));
     let told = window.app.simulation.why(asked).lines().join(" ");
     let said =
         "s1 deletes it as soon as it gets the leader's entries; its client was never told ok";
@@ -588,7 +588,7 @@ fn the_suggested_file_name_describes_the_run_and_avoids_existing_files() {
     window.keys("s s s W").sees("save as: 5-servers-tick-3.play");
     let asked = window.press(Key::plain(KeyCode::Enter));
     assert!(matches!(&asked, LoopRequest::Save { over: false, .. }), "{asked:?}");
-    window.app.saved("5-servers-tick-3.play", Err(NotWritten::Exists));
+    window.app.saved("5-servers-tick-3.play", Err(ExportError::Exists));
     window.sees("already exists").sees("save as: 5-servers-tick-3_2.play");
     window.app.saved("5-servers-tick-3_2.play", Ok(()));
     window.keys("Esc W").sees("save as: 5-servers-tick-3_2.play").keys("Esc s W");

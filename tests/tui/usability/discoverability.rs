@@ -3,7 +3,7 @@
 use crate::tui::lessons::first_task;
 use crate::tui::window::TestWindow;
 use granary::ids::NodeId;
-use granary::simulation::TaskState;
+use granary::session::TaskState;
 
 fn with_a_key() -> TestWindow {
     let mut window = TestWindow::of(3);

@@ -4,7 +4,7 @@ use crate::tui::scenarios::after;
 use crate::tui::window::TestWindow;
 use granary::cluster::settings::Setup;
 use granary::ids::{NodeId, Term};
-use granary::simulation::Simulation;
+use granary::session::Simulation;
 use granary::tui::input::{Input, Key, KeyCode};
 use granary::tui::keymap::{HelpLine, help};
 use granary::tui::prompt::Prompt;

@@ -2,7 +2,7 @@
 
 use crate::tui::window::TestWindow;
 use granary::ids::Tick;
-use granary::simulation::SHIPPED;
+use granary::session::SHIPPED;
 
 const STORY: &str = "title \"A story\"
 cluster 3

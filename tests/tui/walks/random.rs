@@ -3,7 +3,7 @@
 
 use crate::tui::window::{SLICE, TestWindow};
 use granary::rng::{Purpose, SeededRng};
-use granary::simulation::SHIPPED;
+use granary::session::SHIPPED;
 use granary::tui::input::{Input, Key, KeyCode};
 use granary::tui::keymap::BINDINGS;
 use granary::tui::update::LoopRequest;

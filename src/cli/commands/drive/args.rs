@@ -5,10 +5,6 @@ use clap::{Args, ValueHint, value_parser};
 use std::ffi::OsString;
 use std::path::PathBuf;
 
-/// Which program is run, and what is done to it.
-///
-/// Each node gets Maelstrom's `init`, and then the writes of its workload lin-kv. Messages are delayed and links are
-/// cut. The run ends at the first broken rule. The exit code is that of `judge`, or 2 if a node ends by itself.
 #[derive(Args, Debug)]
 pub struct DriveArgs {
     /// Your node and its arguments, after --

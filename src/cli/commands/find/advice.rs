@@ -8,7 +8,7 @@ use super::search::{search, starting_state};
 use crate::cli::args::StartArgs;
 use crate::cli::sources::STDIN;
 use crate::cli::start::condition;
-use granary::cluster::{Happenings, Progress};
+use granary::cluster::{EventBuffer, PlanStatus};
 use granary::ids::NODES_MAX;
 use granary::play::condition::{Bound, Comparison, Condition, FieldTest, Operator};
 use granary::play::parse_play;
@@ -16,9 +16,9 @@ use granary::play::print::condition_text;
 use granary::play::run::Run;
 use granary::play::script::Script;
 use granary::play::statement::{Instruction, Play};
-use granary::search::WalkStatus;
-use granary::simulation::saving::{in_shell_quotes, replay_statements, shell_word};
-use granary::simulation::{SHIPPED, SearchResult, Simulation, shipped_play};
+use granary::search::SearchStatus;
+use granary::session::saved::saving::{in_shell_quotes, replay_statements, shell_word};
+use granary::session::{SHIPPED, SearchResult, Simulation, shipped_play};
 use std::iter;
 use std::path::Path;
 
@@ -75,14 +75,14 @@ fn from_shipped(args: &FindArgs, condition: &Condition) -> Option<String> {
 /// play fails first.
 fn lines_before(play: &Play, condition: &Condition) -> Option<Vec<u64>> {
     let (mut run, mut script) = (Run::new(play.setup.clone()), Script::default());
-    let mut happened = Happenings::default();
+    let mut happened = EventBuffer::default();
     let mut lines = Vec::new();
     for statement in &play.statements {
         if matches!(statement.what, Instruction::Act { .. }) {
             lines.push(statement.place.line);
         }
         script.begin(statement, &run);
-        while script.advance(&mut run, &mut happened).ok()? == Progress::More {}
+        while script.advance(&mut run, &mut happened).ok()? == PlanStatus::More {}
         happened.clear();
         if run.judge(condition).is_ok() {
             lines.dedup();
@@ -198,7 +198,7 @@ fn try_search(
     states: usize,
 ) -> Option<SearchResult> {
     let result = search(simulation, &condition_text(condition), states).ok()?.ok()?;
-    (result.status == WalkStatus::Found).then_some(result)
+    (result.status == SearchStatus::Found).then_some(result)
 }
 
 fn command_line(condition: &str, start: &str) -> String {

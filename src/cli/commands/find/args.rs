@@ -3,7 +3,7 @@
 use crate::cli::args::{MEMORY_DEFAULT, RulesOff, StartArgs};
 use crate::cli::values::{memory, up_to};
 use clap::Args;
-use granary::simulation::finding::{STATES, STATES_MAX};
+use granary::session::finding::{STATES, STATES_MAX};
 
 #[derive(Args, Debug, Clone)]
 pub struct FindArgs {

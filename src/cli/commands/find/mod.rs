@@ -1,4 +1,4 @@
-//! The `find` command: prints the shortest path to a condition as a play. The search is `granary::simulation::finding`.
+//! The `find` command: prints the shortest path to a condition as a play. The search is `granary::session::finding`.
 //!
 //! If nothing is found, it reports how far it looked, and [`advice`] suggests commands that would succeed.
 
@@ -11,9 +11,9 @@ use crate::cli::json::{Record, records};
 use crate::cli::output::{self, Output};
 use anyhow::Result;
 use args::FindArgs;
-use granary::search::WalkStatus;
-use granary::simulation::SearchResult;
-use granary::simulation::saving::found_text;
+use granary::search::SearchStatus;
+use granary::session::SearchResult;
+use granary::session::saved::saving::found_text;
 use granary::text::visible;
 use search::{search, starting_state};
 
@@ -45,7 +45,7 @@ pub fn run(args: &FindArgs) -> Result<u8> {
             return Ok(FAILED);
         }
     };
-    if result.status == WalkStatus::Found {
+    if result.status == SearchStatus::Found {
         let play = found_text(&simulation, &result)?;
         if args.json {
             print_json(args, "found", Some(&result), Some(&play), None, &[]);
@@ -62,7 +62,7 @@ pub fn run(args: &FindArgs) -> Result<u8> {
         advice.lines.iter().for_each(|line| output::print_error(line));
     }
     let lines = advice.map_or_else(Vec::new, |advice| advice.lines);
-    let is_exhausted = result.status == WalkStatus::Exhausted;
+    let is_exhausted = result.status == SearchStatus::Exhausted;
     let outcome = if is_exhausted { "exhausted" } else { "not-found" };
     print_json(args, outcome, Some(&result), None, Some(&why), &lines);
     Ok(FAILED)

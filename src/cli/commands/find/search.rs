@@ -3,7 +3,7 @@
 use super::args::FindArgs;
 use crate::cli::start::Launch;
 use anyhow::{Context, Result};
-use granary::simulation::{SearchResult, Simulation, StatementOutcome};
+use granary::session::{SearchResult, Simulation, StatementOutcome};
 
 /// Steps between two checks of the outcome.
 const SLICE_STEPS: usize = 100_000;

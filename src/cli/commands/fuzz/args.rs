@@ -4,7 +4,7 @@ use crate::cli::args::{MEMORY_DEFAULT, RulesOff};
 use crate::cli::values::{memory, one_of, seeds, up_to};
 use clap::{Args, ValueHint, value_parser};
 use granary::fuzz::options::{FUZZED_NODES_MAX, FUZZED_TICKS_MAX};
-use granary::fuzz::{Options, PROFILES, Profile};
+use granary::fuzz::{FuzzOptions, PROFILES, Profile};
 use granary::node::Rules;
 use granary::storage::{DISK_FLAWS, DiskFlaw};
 use std::num::NonZero;
@@ -73,8 +73,8 @@ impl FuzzArgs {
     }
 
     /// The options for each run. Memory is divided among the workers and the one run that is being shrunk.
-    pub fn options(&self) -> Options {
-        Options {
+    pub fn options(&self) -> FuzzOptions {
+        FuzzOptions {
             profile: self.profile,
             nodes: self.nodes,
             ticks: self.ticks,

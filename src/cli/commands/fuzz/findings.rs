@@ -6,11 +6,11 @@ use super::args::{FuzzArgs, OUT_DEFAULT};
 use super::records::FindingLine;
 use crate::cli::json::Record;
 use crate::cli::output::Output;
-use granary::fuzz::{Alarm, Options, Outcome, Profile, Sought, script, shrink};
+use granary::fuzz::{Alarm, FuzzOptions, Profile, SeedOutcome, StopCondition, script, shrink};
 use granary::play::print::{condition_text, play_text};
-use granary::simulation::saving::in_shell_quotes;
+use granary::session::saved::saving::in_shell_quotes;
 use granary::tui::terminal::files;
-use granary::tui::update::NotWritten;
+use granary::tui::update::ExportError;
 use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
 
@@ -22,8 +22,8 @@ const LONG_RUNS_MAX: u64 = 300;
 /// The findings reported so far.
 pub struct Findings<'a> {
     args: &'a FuzzArgs,
-    options: Options,
-    sought: &'a Sought,
+    options: FuzzOptions,
+    sought: &'a StopCondition,
     /// For each kind of alarm: the first seed that raised it, and whether its play was saved.
     first: BTreeMap<Alarm, (u64, Result<(), String>)>,
 }
@@ -35,12 +35,12 @@ struct Saved {
 }
 
 impl<'a> Findings<'a> {
-    pub fn new(args: &'a FuzzArgs, options: Options, sought: &'a Sought) -> Self {
+    pub fn new(args: &'a FuzzArgs, options: FuzzOptions, sought: &'a StopCondition) -> Self {
         Self { args, options, sought, first: BTreeMap::new() }
     }
 
     /// Reports a seed's finding, if it has one.
-    pub fn report(&mut self, outcome: &Outcome, out: &mut Output) {
+    pub fn report(&mut self, outcome: &SeedOutcome, out: &mut Output) {
         let Some(alarm) = outcome.ending.alarm(self.sought) else {
             return;
         };
@@ -78,7 +78,7 @@ impl<'a> Findings<'a> {
     }
 
     /// Shrinks a finding, and saves it as a play.
-    fn save(&self, alarm: Alarm, outcome: &Outcome) -> Result<Saved, String> {
+    fn save(&self, alarm: Alarm, outcome: &SeedOutcome) -> Result<Saved, String> {
         let seed = outcome.swarm.setup.seed;
         let runs = match alarm {
             Alarm::Broken(_) | Alarm::Reached => RUNS_MAX,
@@ -86,7 +86,7 @@ impl<'a> Findings<'a> {
         };
         let target = match alarm {
             Alarm::Reached => self.sought.clone(),
-            alarm => Sought::OneOf(vec![alarm]),
+            alarm => StopCondition::OneOf(vec![alarm]),
         };
         let Some(short) = shrink(&outcome.case, &target, runs) else {
             return Err("the same actions do not lead to it again, a bug of the search".to_owned());
@@ -99,8 +99,8 @@ impl<'a> Findings<'a> {
         let counts = (play.statements.len(), outcome.ending.done.len());
         match files::write(&path, &play_text(&play), false) {
             Ok(()) => Ok(Saved { path, counts }),
-            Err(NotWritten::Exists) => Err(format!("{} is there already", path.display())),
-            Err(NotWritten::Failed(why)) => Err(format!("{}: {why}", path.display())),
+            Err(ExportError::Exists) => Err(format!("{} is there already", path.display())),
+            Err(ExportError::Failed(why)) => Err(format!("{}: {why}", path.display())),
         }
     }
 
@@ -138,7 +138,7 @@ fn quoted(path: &Path) -> String {
     in_shell_quotes(&path.display().to_string())
 }
 
-fn describe(alarm: Alarm, outcome: &Outcome) -> String {
+fn describe(alarm: Alarm, outcome: &SeedOutcome) -> String {
     let ending = &outcome.ending;
     match alarm {
         Alarm::Broken(invariant) => {

@@ -15,9 +15,9 @@ use anyhow::{Context, Result};
 use args::FuzzArgs;
 use findings::Findings;
 use granary::fuzz::options::FUZZED_NODES_MAX;
-use granary::fuzz::{MARKS, Options, Outcome, Sought, Summary, search_seed};
+use granary::fuzz::{FuzzOptions, MARKS, SeedOutcome, StopCondition, Summary, search_seed};
 use granary::tui::terminal::panics;
-use progress::Progress;
+use progress::FuzzProgress;
 use records::SummaryLine;
 use signal_hook::consts::{SIGINT, SIGTERM};
 use std::collections::BTreeMap;
@@ -46,9 +46,9 @@ pub fn run(args: &FuzzArgs) -> Result<u8> {
     }
     let options = args.options();
     let sought = match &args.until {
-        None => Sought::Any,
+        None => StopCondition::Any,
         // Membership changes can grow any cluster to this size.
-        Some(text) => Sought::that(condition(text, FUZZED_NODES_MAX).context("--until")?),
+        Some(text) => StopCondition::that(condition(text, FUZZED_NODES_MAX).context("--until")?),
     };
     let mut out = Output::open();
     let mut reporter = Reporter {
@@ -57,7 +57,7 @@ pub fn run(args: &FuzzArgs) -> Result<u8> {
         ends_at_first: args.first,
         found: 0,
         summary: Summary::default(),
-        progress: Progress::new(args.seeds.clone()),
+        progress: FuzzProgress::new(args.seeds.clone()),
         out: &mut out,
         stop: &stop,
     };
@@ -115,8 +115,8 @@ pub fn run(args: &FuzzArgs) -> Result<u8> {
 /// The state that the workers share.
 struct Search<'a> {
     seeds: Range<u64>,
-    options: Options,
-    sought: &'a Sought,
+    options: FuzzOptions,
+    sought: &'a StopCondition,
     jobs: usize,
     /// The next seed to run.
     next: AtomicU64,
@@ -154,7 +154,7 @@ impl Search<'_> {
     }
 
     /// A worker's loop: takes and runs seeds until none is left.
-    fn work(&self, sender: &Sender<Outcome>) {
+    fn work(&self, sender: &Sender<SeedOutcome>) {
         while !self.should_stop() {
             let seed = self.next.fetch_add(1, Ordering::Relaxed);
             if !self.seeds.contains(&seed) {
@@ -190,12 +190,12 @@ impl Search<'_> {
 /// Reports outcomes in seed order.
 struct Reporter<'a> {
     findings: Findings<'a>,
-    sought: &'a Sought,
+    sought: &'a StopCondition,
     ends_at_first: bool,
     /// The number of seeds with a finding.
     found: u64,
     summary: Summary,
-    progress: Progress,
+    progress: FuzzProgress,
     out: &'a mut Output,
     stop: &'a AtomicBool,
 }
@@ -203,7 +203,7 @@ struct Reporter<'a> {
 impl Reporter<'_> {
     /// Receives until all workers have ended. A seed that panicked leaves a gap; the outcomes after it are reported at the
     /// end.
-    fn receive(&mut self, reported: &AtomicU64, receiver: &Receiver<Outcome>) {
+    fn receive(&mut self, reported: &AtomicU64, receiver: &Receiver<SeedOutcome>) {
         let mut next = reported.load(Ordering::Relaxed);
         // `Search::wait_for_others` bounds its size.
         let mut early = BTreeMap::new();
@@ -227,7 +227,7 @@ impl Reporter<'_> {
         }
     }
 
-    fn report(&mut self, outcome: &Outcome) {
+    fn report(&mut self, outcome: &SeedOutcome) {
         if self.ends_at_first && self.found > 0 {
             return;
         }

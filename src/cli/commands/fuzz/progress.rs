@@ -11,7 +11,7 @@ const REDRAW_INTERVAL: Duration = Duration::from_millis(100);
 /// Without a terminal, the number of lines for the whole search.
 const PLAIN_LINES: u64 = 10;
 
-pub struct Progress {
+pub struct FuzzProgress {
     seeds: u64,
     began: Instant,
     shown: Option<Instant>,
@@ -19,7 +19,7 @@ pub struct Progress {
     plain_lines: u64,
 }
 
-impl Progress {
+impl FuzzProgress {
     pub fn new(seeds: Range<u64>) -> Self {
         Self {
             seeds: seeds.end - seeds.start,

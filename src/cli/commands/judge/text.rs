@@ -6,7 +6,7 @@ use crate::cli::output::Output;
 use crate::cli::sources::STDIN;
 use crate::cli::wrap::wrapped;
 use granary::judge::{TraceLine, TraceOutcome, TraceVerdict};
-use granary::simulation::saving::shell_word;
+use granary::session::saved::saving::shell_word;
 
 /// The width of the paragraphs.
 const COLUMNS: usize = 100;

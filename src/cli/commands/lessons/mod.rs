@@ -12,12 +12,12 @@ use anyhow::{Result, anyhow, bail};
 use clap::Args;
 use granary::explain::explain;
 use granary::play::lesson::{Task, task};
-use granary::play::mistake::nearest;
+use granary::play::parse_error::nearest;
 use granary::play::statement::ANSWER_LETTERS;
 use granary::play::verbs::instruction_text;
 use granary::play::{Instruction, Play, Question, Statement, parse_play};
-use granary::simulation::simulation::OpenPlay;
-use granary::simulation::{CHALLENGES, LESSONS, ShippedPlay, Simulation};
+use granary::session::simulation::OpenPlay;
+use granary::session::{CHALLENGES, LESSONS, ShippedPlay, Simulation};
 use granary::text::visible;
 
 const LECTURE: &str = include_str!("../../../../assets/lecture.txt");

@@ -10,8 +10,8 @@ use granary::log::Entry;
 use granary::log::wire::decode_command;
 use granary::play::statement::ANSWER_LETTERS;
 use granary::play::{Instruction, Play, Question};
-use granary::simulation::Simulation;
-use granary::simulation::simulation::OpenPlay;
+use granary::session::Simulation;
+use granary::session::simulation::OpenPlay;
 use granary::text::visible_bytes;
 
 /// Column widths for the current logs, and for each continuation that students fill in.

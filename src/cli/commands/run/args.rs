@@ -2,7 +2,7 @@
 
 use crate::cli::args::RulesOff;
 use clap::{Args, value_parser};
-use granary::simulation::BUDGET;
+use granary::session::BUDGET;
 use std::ffi::OsString;
 
 #[derive(Args, Debug)]

@@ -14,7 +14,7 @@ use args::RunArgs;
 use granary::cluster::NodeView;
 use granary::ids::{NODES_MAX, NodeId};
 use granary::serve::{Checked, Recording};
-use granary::simulation::{Failure, Run, Verdict, run_play};
+use granary::session::{Failure, Run, Verdict, run_play};
 use report::Report;
 use std::ffi::OsStr;
 

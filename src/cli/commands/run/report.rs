@@ -13,14 +13,14 @@ use crate::cli::json::Record;
 use crate::cli::output::Output;
 use crate::cli::sources::LoadError;
 use granary::check::Violation;
-use granary::cluster::{ClusterView, Idle, NodeView, Stamped};
+use granary::cluster::{ClusterEvent, ClusterView, NoEffect, NodeView};
 use granary::explain::lines::{json_line, trace_line};
 use granary::judge::TraceWriter;
 use granary::play::field::Field;
 use granary::play::field_value::process_word;
 use granary::play::state_line;
-use granary::play::statement::{Place, Question};
-use granary::simulation::{Failure, Observer, RequestLog, Verdict};
+use granary::play::statement::{Question, SourcePosition};
+use granary::session::{Failure, Observer, RequestLog, Verdict};
 use granary::text::{visible, visible_bytes};
 use serde_json::Value;
 
@@ -38,9 +38,9 @@ pub struct Report<'a> {
     args: &'a RunArgs,
     out: &'a mut Output,
     /// The position of the current statement.
-    place: Place,
+    place: SourcePosition,
     /// The violations so far, each with the statement during which it occurred.
-    violations: Vec<(Place, Violation)>,
+    violations: Vec<(SourcePosition, Violation)>,
     /// A violation that the play did not expect.
     unexpected: Option<Violation>,
     requests: RequestLog,
@@ -50,7 +50,8 @@ pub struct Report<'a> {
 
 impl<'a> Report<'a> {
     pub fn new(name: &'a str, expects: bool, args: &'a RunArgs, out: &'a mut Output) -> Self {
-        let (place, violations, requests) = (Place::START, Vec::new(), RequestLog::whole());
+        let (place, violations, requests) =
+            (SourcePosition::START, Vec::new(), RequestLog::whole());
         let trace_writer = args.messages.then(TraceWriter::default);
         Self {
             name,
@@ -148,7 +149,7 @@ impl<'a> Report<'a> {
     fn verdict_object(
         &self,
         verdict: &Verdict,
-        failure: Option<(Place, String)>,
+        failure: Option<(SourcePosition, String)>,
         checked: Option<&str>,
     ) -> VerdictLine {
         let is_empty = *verdict == Verdict::Held && failure.is_none() && !self.expects;
@@ -168,7 +169,7 @@ impl<'a> Report<'a> {
     }
 
     /// Prints `record` with `--json`, and otherwise `texts` as notes.
-    fn print_note(&mut self, place: Place, record: &impl Record, texts: &[&str]) {
+    fn print_note(&mut self, place: SourcePosition, record: &impl Record, texts: &[&str]) {
         if self.args.quiet {
             return;
         }
@@ -192,11 +193,11 @@ pub fn mistake_line(unreadable: &LoadError) -> String {
 }
 
 impl Observer for Report<'_> {
-    fn begins(&mut self, place: Place) {
+    fn begins(&mut self, place: SourcePosition) {
         self.place = place;
     }
 
-    fn happened(&mut self, events: &[Stamped]) {
+    fn happened(&mut self, events: &[ClusterEvent]) {
         if self.args.requests {
             self.requests.observe(events);
         }
@@ -212,7 +213,7 @@ impl Observer for Report<'_> {
         }
     }
 
-    fn stepped(&mut self, events: &[Stamped], view: ClusterView<'_>) {
+    fn stepped(&mut self, events: &[ClusterEvent], view: ClusterView<'_>) {
         for line in self.trace_writer.iter_mut().flat_map(|writer| writer.lines(events, view)) {
             self.out.json(&line.to_string());
         }
@@ -228,11 +229,11 @@ impl Observer for Report<'_> {
         }
     }
 
-    fn note(&mut self, place: Place, text: &str) {
+    fn note(&mut self, place: SourcePosition, text: &str) {
         self.print_note(place, &NoteLine { line: place.line, text: &visible(text) }, &[text]);
     }
 
-    fn asked(&mut self, place: Place, question: &Question) {
+    fn asked(&mut self, place: SourcePosition, question: &Question) {
         let answers = question.choices.iter().map(|choice| visible(&choice.text)).collect();
         let text = &visible(&question.text);
         let record = QuestionLine { line: place.line, text, answers, right: question.right + 1 };
@@ -240,7 +241,7 @@ impl Observer for Report<'_> {
         self.print_note(place, &record, &[&question.text, &right]);
     }
 
-    fn went_back(&mut self, place: Place, mark: &str, view: ClusterView<'_>) {
+    fn went_back(&mut self, place: SourcePosition, mark: &str, view: ClusterView<'_>) {
         self.trace_writer = None;
         let record = BackLine { line: place.line, mark, id: view.last_event().0, tick: view.now() };
         self.print_note(
@@ -250,7 +251,7 @@ impl Observer for Report<'_> {
         );
     }
 
-    fn remark(&mut self, place: Place, why: Idle) {
+    fn remark(&mut self, place: SourcePosition, why: NoEffect) {
         let text = &remark_text(why);
         self.print_note(place, &RemarkLine { line: place.line, text }, &[text]);
     }
@@ -261,9 +262,11 @@ impl Observer for Report<'_> {
 }
 
 /// The remark on a statement without effect. Some reasons need no prefix, or describe a partial effect.
-fn remark_text(why: Idle) -> String {
+fn remark_text(why: NoEffect) -> String {
     match why {
-        Idle::Damaged(_) | Idle::QuietTicks(_) | Idle::SyncPending(_) => why.to_string(),
+        NoEffect::Damaged(_) | NoEffect::QuietTicks(_) | NoEffect::SyncPending(_) => {
+            why.to_string()
+        }
         _ => format!("no effect: {why}"),
     }
 }
@@ -290,7 +293,7 @@ fn store_object(node: NodeView<'_>) -> Value {
     pairs.map(|(key, binding)| (text(key), Value::from(text(&binding.value)))).collect()
 }
 
-fn violation_object(violation: &Violation, place: Place) -> ViolationLine {
+fn violation_object(violation: &Violation, place: SourcePosition) -> ViolationLine {
     ViolationLine {
         line: place.line,
         id: violation.event.0,

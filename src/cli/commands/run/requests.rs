@@ -7,7 +7,7 @@ use granary::cluster::event::Outcome;
 use granary::node::MemberChange;
 use granary::play::evaluate::outcome_text;
 use granary::play::verbs::request_text;
-use granary::simulation::{RequestLog, RequestRecord};
+use granary::session::{RequestLog, RequestRecord};
 use granary::text::visible_bytes;
 use serde_json::Value;
 

@@ -3,7 +3,7 @@
 use crate::cli::json::{Pairs, pairs};
 use granary::command::Command;
 use granary::log::codec::DecodeError;
-use granary::log::wire::{Record, SnapshotPoint, decode_command, members_of};
+use granary::log::wire::{SnapshotPoint, WalRecord, decode_command, members_of};
 use granary::log::{Entry, HardState, Members, Payload, RaftLog};
 use granary::node::event::words::{count, nodes};
 use granary::snapshot::Snapshot;
@@ -23,15 +23,15 @@ pub struct Description {
 }
 
 /// Describes a record whose checksum is correct.
-pub fn describe_record(record: &Result<Record<'_>, DecodeError>) -> Description {
+pub fn describe_record(record: &Result<WalRecord<'_>, DecodeError>) -> Description {
     match record {
-        Ok(Record::Entry(entry)) => describe_entry(entry),
-        Ok(Record::HardState(hard)) => Description {
+        Ok(WalRecord::Entry(entry)) => describe_entry(entry),
+        Ok(WalRecord::HardState(hard)) => Description {
             kind: "hard-state",
             words: hard_state_text(*hard),
             fields: vec![("term", hard.term.0.into()), ("vote", json!(hard.vote))],
         },
-        Ok(Record::SaveMark(mark)) => Description {
+        Ok(WalRecord::SaveMark(mark)) => Description {
             kind: "mark",
             words: format!(
                 "own offset {}, synced up to {}, salt {:#018x}",
@@ -43,7 +43,7 @@ pub fn describe_record(record: &Result<Record<'_>, DecodeError>) -> Description 
                 ("salt", format!("{:#018x}", mark.salt).into()),
             ],
         },
-        Ok(Record::Snapshot(SnapshotPoint { last, length, crc })) => Description {
+        Ok(WalRecord::Snapshot(SnapshotPoint { last, length, crc })) => Description {
             kind: "snapshot",
             words: format!(
                 "up to #{} of term {}; a file of {length} bytes, CRC-32 {crc:08x}",

@@ -14,7 +14,9 @@ use describe::{
     Description, LogJson, describe_record, dump, dump_value, hard_state_text, snapshot_summary,
 };
 use granary::ids::{Index, NodeId, Term};
-use granary::log::wal::{Damage, Finding, Flaw, Frame, HEADER, Reading, Recovery, Strictness};
+use granary::log::wal::{
+    CorruptionKind, Finding, HEADER, Recovery, Strictness, WalContents, WalCorruption, WalFrame,
+};
 use granary::log::wal::{frames, recover};
 use granary::log::wire::decode_record;
 use granary::play::LogLiteral;
@@ -39,7 +41,7 @@ records! {
 
     "wal-verdict", "The whole file: ok, torn, never-made or damaged. A restart keeps `kept` bytes and finds term, vote and \
         log; below `proven` a mark says that all was synced. For a damaged file, this describes the part before the damage.",
-    struct VerdictLine<'a> {
+    struct WalVerdictLine<'a> {
         verdict: &'a str, length: usize, kept: Option<u64>, proven: Option<u64>, term: Option<Term>, vote: Option<NodeId>,
         damage_at: Option<u64>, why: Option<Cow<'a, str>>,
         #[serde(skip_serializing_if = "Option::is_none")]
@@ -102,7 +104,7 @@ fn print_file(file: &OsStr, args: &WalArgs, out: &mut Output) -> u8 {
         Ok(recovery)
     });
     if let Err(damage) = &verdict
-        && matches!(damage.flaw, Flaw::WrongMagic | Flaw::UnknownVersion)
+        && matches!(damage.flaw, CorruptionKind::WrongMagic | CorruptionKind::UnknownVersion)
     {
         output::print_error(&format!(
             "{name}: this is no write-ahead log that can be read: {damage}"
@@ -110,7 +112,9 @@ fn print_file(file: &OsStr, args: &WalArgs, out: &mut Output) -> u8 {
         return USAGE_ERROR;
     }
     if image.is_changing {
-        output::print_error(&format!("{name}: somebody writes to this file; told is how it was"));
+        output::print_error(&format!(
+            "{name}: this file is being written; this is its state when it was read"
+        ));
     }
     let is_json = args.json;
     let mut printer = WalPrinter { name, bytes: &image.bytes, snapshot, strictness, is_json, out };
@@ -119,7 +123,7 @@ fn print_file(file: &OsStr, args: &WalArgs, out: &mut Output) -> u8 {
 
 /// Reads the snapshot that precedes the log from the file beside it. If it is missing or does not match, a restart refuses
 /// the log.
-fn read_snapshot(log: &OsStr, recovery: &Recovery) -> Result<Option<Snapshot>, Damage> {
+fn read_snapshot(log: &OsStr, recovery: &Recovery) -> Result<Option<Snapshot>, WalCorruption> {
     let Recovery::Opened(reading) = recovery else {
         return Ok(None);
     };
@@ -130,7 +134,7 @@ fn read_snapshot(log: &OsStr, recovery: &Recovery) -> Result<Option<Snapshot>, D
     let file = file::read(&file::snapshot_name(log, last)).ok();
     let found = file.and_then(|file| Snapshot::read(&file.bytes).ok());
     let found = found.filter(|snapshot| snapshot.point() == point);
-    found.map(Some).ok_or(Damage { at, flaw: Flaw::SnapshotLost { last } })
+    found.map(Some).ok_or(WalCorruption { at, flaw: CorruptionKind::SnapshotLost { last } })
 }
 
 /// Prints one file.
@@ -144,7 +148,7 @@ struct WalPrinter<'a> {
 }
 
 impl WalPrinter<'_> {
-    fn print(&mut self, verdict: &Result<Recovery, Damage>) -> u8 {
+    fn print(&mut self, verdict: &Result<Recovery, WalCorruption>) -> u8 {
         let code = match verdict {
             Ok(Recovery::NeverMade) => {
                 self.never_made();
@@ -174,7 +178,7 @@ impl WalPrinter<'_> {
     }
 
     /// Prints the records up to the first damage, and then the remaining bytes.
-    fn records(&mut self, damage: Option<Damage>, findings: &[Finding]) {
+    fn records(&mut self, damage: Option<WalCorruption>, findings: &[Finding]) {
         if !self.is_json {
             self.row(0, HEADER.len() as u64, "header", "GRAN, version 1");
         }
@@ -183,7 +187,10 @@ impl WalPrinter<'_> {
         for frame in walk.by_ref() {
             let mut flaw = damage.filter(|damage| damage.at == frame.at);
             while let Some(finding) = findings.next_if(|finding| finding.at <= frame.at) {
-                flaw = Some(Damage { at: finding.at, flaw: Flaw::Raft(finding.breach) });
+                flaw = Some(WalCorruption {
+                    at: finding.at,
+                    flaw: CorruptionKind::Raft(finding.breach),
+                });
             }
             self.record(frame, flaw);
             if damage.is_some_and(|damage| damage.at == frame.at) {
@@ -194,7 +201,7 @@ impl WalPrinter<'_> {
         self.rest(walk.at(), damage.is_some(), is_unread);
     }
 
-    fn record(&mut self, frame: Frame<'_>, flaw: Option<Damage>) {
+    fn record(&mut self, frame: WalFrame<'_>, flaw: Option<WalCorruption>) {
         let Description { kind, words, fields } = describe_record(&decode_record(frame.payload));
         let (at, length) = (frame.at, frame.length());
         if self.is_json {
@@ -238,7 +245,7 @@ impl WalPrinter<'_> {
         }
     }
 
-    fn opened(&mut self, reading: &Reading) {
+    fn opened(&mut self, reading: &WalContents) {
         let torn = reading.torn_bytes;
         if !self.is_json {
             self.found("a restart finds", reading);
@@ -257,7 +264,7 @@ impl WalPrinter<'_> {
         }
     }
 
-    fn damaged(&mut self, damage: Damage) {
+    fn damaged(&mut self, damage: WalCorruption) {
         let intact = usize::try_from(damage.at).unwrap_or(usize::MAX);
         let intact = self.bytes.get(..intact).unwrap_or(self.bytes);
         let before = match recover(intact, self.strictness) {
@@ -274,7 +281,7 @@ impl WalPrinter<'_> {
         self.verdict("damaged", before.as_ref(), Some(damage.at), &why);
     }
 
-    fn found(&mut self, lead: &str, reading: &Reading) {
+    fn found(&mut self, lead: &str, reading: &WalContents) {
         let (hard, log) = (hard_state_text(reading.hard_state), LogLiteral::of(&reading.log));
         let first = reading.log.first_index();
         let first = if first > Index::FIRST { format!(" first={first}") } else { String::new() };
@@ -290,12 +297,12 @@ impl WalPrinter<'_> {
     fn verdict(
         &mut self,
         word: &'static str,
-        reading: Option<&Reading>,
+        reading: Option<&WalContents>,
         damage_at: Option<u64>,
         why: &str,
     ) {
         if self.is_json {
-            return self.object(&VerdictLine {
+            return self.object(&WalVerdictLine {
                 verdict: word,
                 length: self.bytes.len(),
                 kept: reading.map(|reading| reading.length),

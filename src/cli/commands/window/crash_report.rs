@@ -1,10 +1,10 @@
 //! The report after a panic: its message, the saved run, and a command that reproduces it.
 //!
-//! It goes to standard error after the terminal is restored. `granary::simulation::saving` writes the play.
+//! It goes to standard error after the terminal is restored. `granary::session::saved::saving` writes the play.
 
 use crate::cli::output::print_error;
-use granary::simulation::Simulation;
-use granary::simulation::saving::{crash_report, open_at_end};
+use granary::session::Simulation;
+use granary::session::saved::saving::{crash_report, open_at_end};
 use granary::tui::terminal::{files, panics};
 
 /// The name of the saved play, unless it is taken.

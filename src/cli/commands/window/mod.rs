@@ -15,16 +15,16 @@ use anyhow::{Context, Error, Result, bail};
 use args::WindowArgs;
 use granary::ids::NODES_MAX;
 use granary::serve::Recording;
-use granary::simulation::journal::folder_of_servers;
-use granary::simulation::lecture::line_from;
-use granary::simulation::saving::{line_in_play, open_at_end, replay_lines, shell_word};
-use granary::simulation::{At, Simulation};
+use granary::session::course::lecture::line_from;
+use granary::session::saved::journal::folder_of_servers;
+use granary::session::saved::saving::{line_in_play, open_at_end, replay_lines, shell_word};
+use granary::session::{At, Simulation};
 use granary::tui::print::frame_lines;
 use granary::tui::recording;
-use granary::tui::svg::{self, Paper};
+use granary::tui::svg::{self, DefaultColors};
 use granary::tui::terminal::course::CourseFile;
 use granary::tui::terminal::run::{self as event_loop, ExitReason};
-use granary::tui::terminal::{self, Ending, RunFiles, files, run_files};
+use granary::tui::terminal::{self, RunFiles, Termination, files, session_files};
 use granary::tui::terminal_info::TerminalInfo;
 use granary::tui::theme::{Palette, Theme};
 use granary::tui::update::App;
@@ -116,7 +116,7 @@ fn show(
             SUCCESS
         }
         ExitReason::Ended(ending) => {
-            if ending == Ending::Panic {
+            if ending == Termination::Panic {
                 crash_report::save_and_print(&app.simulation);
             }
             ending.end_program()
@@ -210,7 +210,7 @@ fn picture(mut launch: Launch, args: &WindowArgs) -> Result<u8> {
     } else {
         vec![recording::picture(&mut app, args.size)]
     };
-    let paper = Paper::of(palette);
+    let paper = DefaultColors::of(palette);
     let as_svg = args.svg.iter().map(|file| (file, svg::svg(&pictures, paper)));
     let as_cast = args.cast.iter().map(|file| (file, recording::cast(&pictures, paper)));
     for (file, text) in as_svg.chain(as_cast) {
@@ -273,7 +273,7 @@ fn begin(start: &StartArgs, narrates: bool, memory: u64) -> Result<Launch> {
 
 /// Opens a file from within the window, in the same way as at startup.
 fn open_file(name: &str, memory: u64) -> Result<Simulation> {
-    let text = run_files::read(Path::new(name));
+    let text = session_files::read(Path::new(name));
     let mut simulation = match text.filter(|text| folder_of_servers(text).is_none()) {
         Some(text) => restore_session(&text)?,
         None if name == sources::STDIN => bail!("the window needs standard input for its keys"),
@@ -281,7 +281,7 @@ fn open_file(name: &str, memory: u64) -> Result<Simulation> {
             let start = StartArgs { file: Some(name.into()), ..StartArgs::default() };
             let launch = begin(&start, true, memory)?;
             if launch.servers.is_some() {
-                bail!("to follow real servers, start `granary-tui {}`", shell_word(name));
+                bail!("to follow server processes, start `granary-tui {}`", shell_word(name));
             }
             launch.simulation
         }
@@ -293,10 +293,10 @@ fn open_file(name: &str, memory: u64) -> Result<Simulation> {
 /// The text of the session to resume, if the options name one.
 fn session_text(args: &WindowArgs) -> Result<Option<String>> {
     Ok(match (args.last, &args.start.file) {
-        (Some(number), _) => Some(run_files::read_last(number.into()).context("--last")?.1),
+        (Some(number), _) => Some(session_files::read_last(number.into()).context("--last")?.1),
         // A session resumes where it was left, which is its end.
         (None, Some(file)) if args.start.at.as_deref().is_none_or(|at| at == "end") => {
-            run_files::read(Path::new(file))
+            session_files::read(Path::new(file))
         }
         _ => None,
     })

@@ -1,22 +1,25 @@
 //! Iterator over a WAL file's frames, from the first mark up to the first offset without a valid frame.
 //!
 //! Recovery and the tools that display a file both use it, so what is shown is what is read. [`crate::log::wire`] decodes
-//! the payloads, and [`super::reading`] judges whatever follows the last frame.
+//! the payloads, and [`super::recovery`] judges whatever follows the last frame.
 
 use super::super::codec::{FRAME_HEAD_BYTES, frame_at};
 use super::super::wire::PAYLOAD_MIN;
 use super::HEADER;
 
+#[doc(hidden)]
+pub use crate::raft::old_names::log_wal_frames::*;
+
 /// A frame with a good checksum.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub struct Frame<'a> {
+pub struct WalFrame<'a> {
     /// Where it begins, in bytes from the file's start.
     pub at: u64,
     /// From 17 bytes to 16 MiB.
     pub payload: &'a [u8],
 }
 
-impl Frame<'_> {
+impl WalFrame<'_> {
     /// Its size in the file, in bytes.
     pub fn length(&self) -> u64 {
         (FRAME_HEAD_BYTES + self.payload.len()) as u64
@@ -25,35 +28,35 @@ impl Frame<'_> {
 
 /// The frames of a file, one after the other.
 #[derive(Clone, Debug)]
-pub struct Frames<'a> {
+pub struct WalFrames<'a> {
     bytes: &'a [u8],
     at: usize,
 }
 
 /// Iterates over a file's frames. Skips the header without checking it.
-pub fn frames(bytes: &[u8]) -> Frames<'_> {
+pub fn frames(bytes: &[u8]) -> WalFrames<'_> {
     frames_from(bytes, HEADER.len())
 }
 
 /// Iterates from a frame boundary on.
-pub(super) fn frames_from(bytes: &[u8], at: usize) -> Frames<'_> {
-    Frames { bytes, at }
+pub(super) fn frames_from(bytes: &[u8], at: usize) -> WalFrames<'_> {
+    WalFrames { bytes, at }
 }
 
-impl Frames<'_> {
+impl WalFrames<'_> {
     /// The offset after the last frame returned.
     pub fn at(&self) -> usize {
         self.at
     }
 }
 
-impl<'a> Iterator for Frames<'a> {
-    type Item = Frame<'a>;
+impl<'a> Iterator for WalFrames<'a> {
+    type Item = WalFrame<'a>;
 
-    fn next(&mut self) -> Option<Frame<'a>> {
+    fn next(&mut self) -> Option<WalFrame<'a>> {
         let payload = frame_at(self.bytes, self.at, PAYLOAD_MIN)?;
         let at = self.at as u64;
         self.at += FRAME_HEAD_BYTES + payload.len();
-        Some(Frame { at, payload })
+        Some(WalFrame { at, payload })
     }
 }

@@ -7,23 +7,26 @@
 //!
 //! A save is one write: a mark, term and vote if they changed, a snapshot point if there is a new snapshot, entries.
 //! The mark says how much of the file was synced when it was written. So a later mark proves that bad bytes before it
-//! are corruption, and not a write torn by a crash. [`mod@frames`] iterates over a file, [`reading`] recovers it, and
+//! are corruption, and not a write torn by a crash. [`mod@frames`] iterates over a file, [`recovery`] recovers it, and
 //! [`replay`] checks each record.
 
 pub mod frames;
-pub mod reading;
+pub mod recovery;
 pub mod replay;
 
 use super::codec::{FRAME_HEAD_BYTES, Writer};
 use super::entry::{Entries, HardState};
 use super::wire::{
-    HARD_STATE_BYTES, PLACE_BYTES, Record, SAVE_MARK_BYTES, SNAPSHOT_POINT_BYTES, SaveMark,
-    SnapshotPoint, put_record,
+    HARD_STATE_BYTES, PLACE_BYTES, SAVE_MARK_BYTES, SNAPSHOT_POINT_BYTES, SaveMark, SnapshotPoint,
+    WalRecord, put_record,
 };
 
-pub use frames::{Frame, Frames, frames};
-pub use reading::{Reading, Recovery, Strictness, read_on, recover};
-pub use replay::{Breach, Damage, Finding, Flaw};
+pub use frames::{WalFrame, WalFrames, frames};
+pub use recovery::{Recovery, Strictness, WalContents, read_on, recover};
+pub use replay::{Breach, CorruptionKind, Finding, WalCorruption};
+
+#[doc(hidden)]
+pub use crate::raft::old_names::log_wal::*;
 
 /// The file header: "GRAN", then the version.
 pub const HEADER: [u8; 8] = *b"GRAN\x01\0\0\0";
@@ -44,7 +47,7 @@ pub const SECTOR_BYTES: u64 = 512;
 pub fn new_file(salt: u64) -> Vec<u8> {
     let mut bytes = HEADER.to_vec();
     let own_offset = bytes.len() as u64;
-    put_frame(&mut bytes, &Record::SaveMark(SaveMark { own_offset, synced: 0, salt }));
+    put_frame(&mut bytes, &WalRecord::SaveMark(SaveMark { own_offset, synced: 0, salt }));
     bytes
 }
 
@@ -66,15 +69,15 @@ pub fn put_save_behind(
     snapshot: Option<SnapshotPoint>,
     entries: &Entries,
 ) {
-    put_frame(out, &Record::SaveMark(mark));
+    put_frame(out, &WalRecord::SaveMark(mark));
     if let Some(hard) = hard_state {
-        put_frame(out, &Record::HardState(hard));
+        put_frame(out, &WalRecord::HardState(hard));
     }
     if let Some(point) = snapshot {
-        put_frame(out, &Record::Snapshot(point));
+        put_frame(out, &WalRecord::Snapshot(point));
     }
     for entry in entries.iter() {
-        put_frame(out, &Record::Entry(entry));
+        put_frame(out, &WalRecord::Entry(entry));
     }
 }
 
@@ -85,6 +88,6 @@ pub fn save_bytes(has_hard_state: bool, entries: u64, payload_bytes: u64) -> u64
 }
 
 /// Writes a record in its frame.
-pub fn put_frame(out: &mut Vec<u8>, record: &Record<'_>) {
+pub fn put_frame(out: &mut Vec<u8>, record: &WalRecord<'_>) {
     Writer::new(out).frame(|payload| put_record(payload, record));
 }

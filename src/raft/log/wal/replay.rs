@@ -2,28 +2,31 @@
 //!
 //! A record with a good checksum that fails a check is corruption. A few checks are Raft's own rules. If the caller says
 //! that a rule was off while the file was written, failing one of those is only a finding, and the record is applied.
-//! Frames and torn tails are handled in [`super::reading`].
+//! Frames and torn tails are handled in [`super::recovery`].
 
 use super::super::codec::DecodeError;
 use super::super::entry::{Entry, HardState};
 use super::super::raft_log::{LogPosition, RaftLog};
-use super::super::wire::{Record, SaveMark, SnapshotPoint, decode_record};
-use super::reading::{Reading, Strictness};
+use super::super::wire::{SaveMark, SnapshotPoint, WalRecord, decode_record};
+use super::recovery::{Strictness, WalContents};
 use crate::ids::{Index, NodeId, TERM_MAX, Term};
 use thiserror::Error;
+
+#[doc(hidden)]
+pub use crate::raft::old_names::log_wal_replay::*;
 
 /// Corruption in a file, which must not be opened.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug, Error)]
 #[error("damaged at byte {at}: {flaw}")]
-pub struct Damage {
+pub struct WalCorruption {
     /// In bytes from the file's start.
     pub at: u64,
-    pub flaw: Flaw,
+    pub flaw: CorruptionKind,
 }
 
 /// The kind of corruption.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug, Error)]
-pub enum Flaw {
+pub enum CorruptionKind {
     #[error("wrong magic, this is not a log of Granary")]
     WrongMagic,
     #[error("unknown version")]
@@ -118,8 +121,8 @@ pub(super) struct WalReplay {
 
 impl WalReplay {
     /// Continues from an earlier recovery.
-    pub(super) fn after(before: Reading, strictness: Strictness) -> Self {
-        let Reading {
+    pub(super) fn after(before: WalContents, strictness: Strictness) -> Self {
+        let WalContents {
             hard_state,
             log,
             salt,
@@ -134,30 +137,30 @@ impl WalReplay {
     }
 
     /// Applies the record whose frame is at offset `at`.
-    pub(super) fn take(&mut self, at: u64, payload: &[u8]) -> Result<(), Damage> {
+    pub(super) fn take(&mut self, at: u64, payload: &[u8]) -> Result<(), WalCorruption> {
         let outcome = match decode_record(payload) {
-            Ok(Record::Entry(entry)) => self.entry(at, entry),
-            Ok(Record::HardState(hard)) => self.term_and_vote(at, hard),
-            Ok(Record::SaveMark(mark)) => self.mark(at, mark),
-            Ok(Record::Snapshot(point)) => self.snapshot(at, point),
-            Err(error) => Err(Flaw::Undecodable(error)),
+            Ok(WalRecord::Entry(entry)) => self.entry(at, entry),
+            Ok(WalRecord::HardState(hard)) => self.term_and_vote(at, hard),
+            Ok(WalRecord::SaveMark(mark)) => self.mark(at, mark),
+            Ok(WalRecord::Snapshot(point)) => self.snapshot(at, point),
+            Err(error) => Err(CorruptionKind::Undecodable(error)),
         };
-        outcome.map_err(|flaw| Damage { at, flaw })
+        outcome.map_err(|flaw| WalCorruption { at, flaw })
     }
 
-    fn entry(&mut self, at: u64, entry: Entry<'_>) -> Result<(), Flaw> {
+    fn entry(&mut self, at: u64, entry: Entry<'_>) -> Result<(), CorruptionKind> {
         let (index, term, last) = (entry.index, entry.term, self.last.index);
         if index == Index::ZERO {
-            return Err(Flaw::EntryAtZero);
+            return Err(CorruptionKind::EntryAtZero);
         }
         if index > last.next() {
-            return Err(Flaw::EntryBeyondLog { index, last });
+            return Err(CorruptionKind::EntryBeyondLog { index, last });
         }
         if term == Term::ZERO {
-            return Err(Flaw::EntryOfTermZero);
+            return Err(CorruptionKind::EntryOfTermZero);
         }
         if index <= self.log.base().index {
-            return Err(Flaw::EntryInSnapshot { index, last: self.log.base().index });
+            return Err(CorruptionKind::EntryInSnapshot { index, last: self.log.base().index });
         }
         if index <= last {
             self.log.cut(index);
@@ -177,13 +180,13 @@ impl WalReplay {
         Ok(())
     }
 
-    fn term_and_vote(&mut self, at: u64, hard: HardState) -> Result<(), Flaw> {
+    fn term_and_vote(&mut self, at: u64, hard: HardState) -> Result<(), CorruptionKind> {
         let before = self.hard_state;
         if hard.term == Term::ZERO {
-            return Err(Flaw::HardStateOfTermZero);
+            return Err(CorruptionKind::HardStateOfTermZero);
         }
         if hard.term.0 > TERM_MAX {
-            return Err(Flaw::TermOutOfBounds(hard.term));
+            return Err(CorruptionKind::TermOutOfBounds(hard.term));
         }
         if hard.term < before.term {
             let (from, to) = (before.term, hard.term);
@@ -200,10 +203,10 @@ impl WalReplay {
         Ok(())
     }
 
-    fn snapshot(&mut self, at: u64, point: SnapshotPoint) -> Result<(), Flaw> {
+    fn snapshot(&mut self, at: u64, point: SnapshotPoint) -> Result<(), CorruptionKind> {
         let (from, to, current) = (self.log.base(), point.last, self.hard_state.term);
         if to.index == Index::ZERO || to.term == Term::ZERO {
-            return Err(Flaw::SnapshotOfNothing);
+            return Err(CorruptionKind::SnapshotOfNothing);
         }
         if to.index <= from.index || to.term < from.term {
             self.breach(at, Breach::SnapshotFell { from, to })?;
@@ -217,28 +220,28 @@ impl WalReplay {
         Ok(())
     }
 
-    fn mark(&mut self, at: u64, mark: SaveMark) -> Result<(), Flaw> {
+    fn mark(&mut self, at: u64, mark: SaveMark) -> Result<(), CorruptionKind> {
         let SaveMark { own_offset, synced, .. } = mark;
         if own_offset != at {
-            return Err(Flaw::MarkElsewhere { own_offset });
+            return Err(CorruptionKind::MarkElsewhere { own_offset });
         }
         if mark.salt != self.salt {
-            return Err(Flaw::MarkOfAnotherFile);
+            return Err(CorruptionKind::MarkOfAnotherFile);
         }
         if synced > own_offset {
-            return Err(Flaw::MarkSyncedAhead { synced });
+            return Err(CorruptionKind::MarkSyncedAhead { synced });
         }
         if synced < self.synced {
             let before = self.synced;
-            return Err(Flaw::MarkSyncedFell { synced, before });
+            return Err(CorruptionKind::MarkSyncedFell { synced, before });
         }
         self.synced = synced;
         Ok(())
     }
 
-    fn breach(&mut self, at: u64, breach: Breach) -> Result<(), Flaw> {
+    fn breach(&mut self, at: u64, breach: Breach) -> Result<(), CorruptionKind> {
         match self.strictness {
-            Strictness::Strict => Err(Flaw::Raft(breach)),
+            Strictness::Strict => Err(CorruptionKind::Raft(breach)),
             Strictness::RaftRuleBroken => {
                 self.findings.push(Finding { at, breach });
                 Ok(())

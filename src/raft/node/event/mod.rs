@@ -13,17 +13,20 @@ pub mod words;
 
 use super::role::Role;
 use super::rules::RuleName;
-use super::rules::prevote::Heard;
+use super::rules::prevote::LeaderContact;
 use crate::ids::{Index, NodeId, NodeSet, Term};
 use crate::log::LogPosition;
 use crate::transport::MessageKind;
 pub use reasons::{
-    AckUseless, AppendDenial, CampaignCause, CampaignDenial, ChangeDenial, CommitCause, CommitHold,
-    Implausible, MembersCause, PrevoteDenial, PrevoteUseless, ReadHold, SnapshotCause,
-    SnapshotUseless, StepDown, TransferEnd, VoteDenial, VoteUseless,
+    AckIgnoreReason, AppendDenial, CampaignCause, CampaignDenial, ChangeDenial, CommitCause,
+    CommitHold, Implausible, MembersCause, PrevoteDenial, PrevoteIgnoreReason, ReadHold,
+    SnapshotCause, SnapshotIgnoreReason, StepDown, TransferEnd, VoteDenial, VoteIgnoreReason,
 };
 use serde::{Serialize, Serializer};
 use strum::{EnumDiscriminants, EnumMessage, IntoStaticStr, VariantArray};
+
+#[doc(hidden)]
+pub use crate::raft::old_names::node_event::*;
 
 /// An event, and whether it would not have happened with all rules on.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
@@ -118,7 +121,7 @@ pub enum Event {
         from: NodeId,
         term: Term,
         #[serde(flatten)]
-        why: VoteUseless,
+        why: VoteIgnoreReason,
     },
     /// A candidate won its election.
     Leader {
@@ -214,7 +217,7 @@ pub enum Event {
         from: NodeId,
         term: Term,
         #[serde(flatten)]
-        why: AckUseless,
+        why: AckIgnoreReason,
     },
     /// A leader tries further back, for a follower whose log did not match.
     BackedOff {
@@ -327,14 +330,14 @@ pub enum Event {
         /// The term that it is about.
         term: Term,
         #[serde(flatten)]
-        why: PrevoteUseless,
+        why: PrevoteIgnoreReason,
     },
     /// A server that has heard from a leader lately ignored a vote request, and its term.
     RequestIgnored {
         from: NodeId,
         term: Term,
         #[serde(flatten)]
-        heard: Heard,
+        heard: LeaderContact,
     },
     /// A read that does not go through the log has to wait.
     ReadWaits {
@@ -388,7 +391,7 @@ pub enum Event {
         /// The last entry that it covers.
         last: LogPosition,
         #[serde(flatten)]
-        why: SnapshotUseless,
+        why: SnapshotIgnoreReason,
     },
     /// A server adopted a different configuration of members.
     Configured {
@@ -517,7 +520,7 @@ impl Event {
             Self::Campaign { .. } => R::CampaignRaisesTerm,
             Self::VoteDenied { why: VoteDenial::StaleTerm { .. }, .. }
             | Self::AppendRefused { why: AppendDenial::StaleTerm { .. }, .. }
-            | Self::SnapshotIgnored { why: SnapshotUseless::StaleTerm { .. }, .. } => {
+            | Self::SnapshotIgnored { why: SnapshotIgnoreReason::StaleTerm { .. }, .. } => {
                 R::StaleTermRefused
             }
             Self::VoteGranted { to, .. } if *to == me => R::OwnVoteIsAVote,
@@ -528,15 +531,15 @@ impl Event {
             | Self::PrevoteCounted { .. }
             | Self::Leader { .. }
             | Self::CommitHeld { why: CommitHold::Minority { .. }, .. } => R::Majority,
-            Self::VoteIgnored { why: VoteUseless::OldTerm, .. } => R::VotesOfThisTerm,
-            Self::VoteIgnored { why: VoteUseless::Repeated, .. } => R::VotesCountedOnce,
+            Self::VoteIgnored { why: VoteIgnoreReason::OldTerm, .. } => R::VotesOfThisTerm,
+            Self::VoteIgnored { why: VoteIgnoreReason::Repeated, .. } => R::VotesCountedOnce,
             Self::TermAdopted { .. }
             | Self::SteppedDown { why: StepDown::NewerTerm { .. }, .. } => R::NewerTermStepsDown,
             Self::SteppedDown { why: StepDown::NoQuorum { .. }, .. } => R::QuorumKeepsLeading,
             Self::SteppedDown { why: StepDown::Removed, .. } => R::RemovedUntilCommitted,
-            Self::VoteIgnored { why: VoteUseless::NoVote, .. }
-            | Self::PrevoteIgnored { why: PrevoteUseless::NoVote, .. }
-            | Self::AckIgnored { why: AckUseless::NoMember, .. } => R::OnlyVotersCount,
+            Self::VoteIgnored { why: VoteIgnoreReason::NoVote, .. }
+            | Self::PrevoteIgnored { why: PrevoteIgnoreReason::NoVote, .. }
+            | Self::AckIgnored { why: AckIgnoreReason::NoMember, .. } => R::OnlyVotersCount,
             Self::Configured { why: MembersCause::Deleted, .. } => R::ConfigGoesWithItsEntry,
             Self::Compacted { .. } | Self::Configured { why: MembersCause::Installed, .. } => {
                 R::SnapshotKeepsMembers
@@ -553,8 +556,8 @@ impl Event {
             Self::Acknowledged { .. } => R::AckWhatWasChecked,
             Self::MatchAdvanced { peer, .. } if *peer == me => R::OwnDiskCountsLikeAny,
             Self::MatchAdvanced { .. } => R::AckAfterSync,
-            Self::AckIgnored { why: AckUseless::OldTerm, .. } => R::AcksOfThisTerm,
-            Self::AckIgnored { why: AckUseless::Known, .. } => R::MatchNeverBack,
+            Self::AckIgnored { why: AckIgnoreReason::OldTerm, .. } => R::AcksOfThisTerm,
+            Self::AckIgnored { why: AckIgnoreReason::Known, .. } => R::MatchNeverBack,
             Self::BackedOff { .. } => R::NextBacksOff,
             Self::Retried { .. } => R::AppendsRetried,
             Self::Commit { by: CommitCause::Told { .. }, .. } => R::CommitWithinMatch,
@@ -569,10 +572,10 @@ impl Event {
             Self::ReadWaits { why: ReadHold::OwnTerm { .. } } => R::ReadsAfterOwnCommit,
             Self::ReadWaits { .. } | Self::ReadProved { .. } => R::ReadsAreCurrent,
             Self::Installed { .. } => R::SnapshotReplacesConflict,
-            Self::SnapshotIgnored { why: SnapshotUseless::Older { .. }, .. } => {
+            Self::SnapshotIgnored { why: SnapshotIgnoreReason::Older { .. }, .. } => {
                 R::OlderSnapshotIgnored
             }
-            Self::SnapshotIgnored { why: SnapshotUseless::Held, .. } => {
+            Self::SnapshotIgnored { why: SnapshotIgnoreReason::Held, .. } => {
                 R::SnapshotKeepsMatchingSuffix
             }
             Self::SnapshotSent { .. }

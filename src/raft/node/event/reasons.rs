@@ -8,11 +8,14 @@ use super::words::{Wording, against, copies, nodes, place};
 use crate::ids::{Index, NodeId, NodeSet, TERM_LEAP_MAX, Term};
 use crate::log::LogPosition;
 pub use elections::{
-    CampaignCause, CampaignDenial, PrevoteDenial, PrevoteUseless, StepDown, TransferEnd,
-    VoteDenial, VoteUseless,
+    CampaignCause, CampaignDenial, PrevoteDenial, PrevoteIgnoreReason, StepDown, TransferEnd,
+    VoteDenial, VoteIgnoreReason,
 };
 use serde::Serialize;
 use strum::IntoStaticStr;
+
+#[doc(hidden)]
+pub use crate::raft::old_names::node_event_reasons::*;
 
 /// Why a membership change is refused.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug, Serialize, IntoStaticStr)]
@@ -153,7 +156,7 @@ impl AppendDenial {
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug, Serialize, IntoStaticStr)]
 #[serde(untagged)]
 #[strum(serialize_all = "kebab-case")]
-pub enum AckUseless {
+pub enum AckIgnoreReason {
     /// It is from a lower term.
     OldTerm,
     /// It is from a higher term, and the rule to adopt that term is off.
@@ -170,7 +173,7 @@ pub enum AckUseless {
     NoMember,
 }
 
-impl AckUseless {
+impl AckIgnoreReason {
     pub(super) fn clause(self, from: NodeId, term: Term, wording: Wording) -> String {
         match self {
             Self::OldTerm => format!("the reply is from a lower term, {term}"),
@@ -335,7 +338,7 @@ impl SnapshotCause {
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug, Serialize, IntoStaticStr)]
 #[serde(untagged)]
 #[strum(serialize_all = "kebab-case")]
-pub enum SnapshotUseless {
+pub enum SnapshotIgnoreReason {
     /// It is from a lower term.
     StaleTerm {
         /// The node's own.
@@ -352,7 +355,7 @@ pub enum SnapshotUseless {
     Held,
 }
 
-impl SnapshotUseless {
+impl SnapshotIgnoreReason {
     pub(super) fn clause(self, last: LogPosition, wording: Wording) -> String {
         let Wording { s, it, its, has, .. } = wording;
         match self {

@@ -6,6 +6,9 @@ use crate::node::event::CommitHold;
 use crate::node::role::Role;
 use std::cmp::Ordering;
 
+#[doc(hidden)]
+pub use crate::raft::old_names::node_rules_commit::*;
+
 /// What a leader knows about the highest index that a quorum holds.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct CountFacts {
@@ -53,7 +56,7 @@ pub fn apply_through(rules: Rules, commit: Index, last: Index) -> Index {
 
 /// Whether the store has already seen a command from a client session.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub enum Novelty {
+pub enum SerialCheck {
     New,
     /// A retry of the last applied command.
     Repeated,
@@ -62,14 +65,14 @@ pub enum Novelty {
 }
 
 /// Classifies a command by its serial number and the last one applied for its client (`retry-applies-once`).
-pub fn novelty(rules: Rules, last: Option<u64>, number: u64) -> Novelty {
+pub fn novelty(rules: Rules, last: Option<u64>, number: u64) -> SerialCheck {
     match last {
         Some(last) if rules.holds(RuleName::RetryAppliesOnce) => match number.cmp(&last) {
-            Ordering::Greater => Novelty::New,
-            Ordering::Equal => Novelty::Repeated,
-            Ordering::Less => Novelty::Outdated,
+            Ordering::Greater => SerialCheck::New,
+            Ordering::Equal => SerialCheck::Repeated,
+            Ordering::Less => SerialCheck::Outdated,
         },
-        _ => Novelty::New,
+        _ => SerialCheck::New,
     }
 }
 

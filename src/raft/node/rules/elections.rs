@@ -4,7 +4,7 @@ use super::{RuleName, Rules};
 use crate::ids::{NodeId, NodeSet, Term};
 use crate::log::config::majority_of;
 use crate::log::{HardState, LogPosition, Members};
-use crate::node::event::{VoteDenial, VoteUseless};
+use crate::node::event::{VoteDenial, VoteIgnoreReason};
 use crate::node::role::Role;
 use crate::rng::SeededRng;
 use std::ops::RangeInclusive;
@@ -136,12 +136,12 @@ pub fn quorum(rules: Rules, members: Members, heard: impl FnOnce() -> usize) -> 
 }
 
 /// The votes after counting one from `from` (`votes-counted-once`).
-pub fn count_vote(rules: Rules, votes: NodeSet, from: NodeId) -> Result<NodeSet, VoteUseless> {
+pub fn count_vote(rules: Rules, votes: NodeSet, from: NodeId) -> Result<NodeSet, VoteIgnoreReason> {
     let mut counted = votes;
     if counted.insert(from) || !rules.holds(RuleName::VotesCountedOnce) {
         Ok(counted)
     } else {
-        Err(VoteUseless::Repeated)
+        Err(VoteIgnoreReason::Repeated)
     }
 }
 

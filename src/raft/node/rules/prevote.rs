@@ -7,9 +7,12 @@ use crate::log::LogPosition;
 use crate::node::event::PrevoteDenial;
 use serde::Serialize;
 
+#[doc(hidden)]
+pub use crate::raft::old_names::node_rules_prevote::*;
+
 /// A node's last contact with its leader.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug, Serialize)]
-pub struct Heard {
+pub struct LeaderContact {
     /// The leader, which may be the node itself.
     pub leader: NodeId,
     /// Ticks of the node's own clock since then.
@@ -25,7 +28,7 @@ pub struct PrevoteFacts {
     /// The server's own.
     pub current: Term,
     /// The leader that it hears.
-    pub heard: Option<Heard>,
+    pub heard: Option<LeaderContact>,
     pub mine: LogPosition,
     /// The end of the pre-candidate's log.
     pub theirs: LogPosition,

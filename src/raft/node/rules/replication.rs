@@ -2,12 +2,15 @@
 
 use super::{RuleName, Rules};
 use crate::ids::{Index, Term};
-use crate::log::{LogPosition, RaftLog, raft_log::Comparison};
+use crate::log::{LogPosition, RaftLog, raft_log::LogComparison};
 use crate::node::event::AppendDenial;
 use crate::node::role::Role;
 use crate::node::settings::Backtrack;
 use crate::transport::AppendOutcome;
 use std::cmp::Ordering;
+
+#[doc(hidden)]
+pub use crate::raft::old_names::node_rules_replication::*;
 
 /// Whether a node in this role takes a client's command into its log (`only-leader-appends`).
 pub fn may_append(rules: Rules, role: Role) -> bool {
@@ -48,7 +51,7 @@ pub struct Splice {
 
 /// How arriving entries change a log (`truncate-only-on-conflict`, `conflict-replaced`, `conflict-removes-suffix`).
 /// `last` is the log's last index, `arriving_last` that of the entries.
-pub fn splice(rules: Rules, compared: Comparison, last: Index, arriving_last: Index) -> Splice {
+pub fn splice(rules: Rules, compared: LogComparison, last: Index, arriving_last: Index) -> Splice {
     let next = compared.held_through.next();
     let brings_more = arriving_last > compared.held_through;
     let Some(conflict) = compared.conflict else {
@@ -82,7 +85,7 @@ pub fn refusal_hint(log: &RaftLog, prev: Index) -> AppendOutcome {
 
 /// A rejected append, as the leader sees it.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub struct Refusal {
+pub struct AppendRejection {
     /// The index that did not match.
     pub prev: Index,
     /// The follower's term there; 0 where its log is too short.
@@ -98,7 +101,7 @@ pub struct Refusal {
 pub fn back_off(
     rules: Rules,
     how: Backtrack,
-    refusal: Refusal,
+    refusal: AppendRejection,
     matched: Index,
     log: &RaftLog,
 ) -> Index {

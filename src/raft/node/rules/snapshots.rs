@@ -4,6 +4,9 @@ use super::{RuleName, Rules};
 use crate::ids::{Index, Term};
 use crate::log::{LogPosition, Members};
 
+#[doc(hidden)]
+pub use crate::raft::old_names::node_rules_snapshots::*;
+
 /// What a follower knows when a snapshot arrives.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct SnapshotFacts {
@@ -17,7 +20,7 @@ pub struct SnapshotFacts {
 
 /// What a follower does with a snapshot.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub enum Reception {
+pub enum SnapshotVerdict {
     /// Nothing: it has already committed everything that the snapshot covers.
     Older,
     /// It keeps its log, which has the snapshot's last entry, and commits up to there.
@@ -31,16 +34,16 @@ pub enum Reception {
 
 /// How a follower treats a snapshot (`older-snapshot-ignored`, `snapshot-keeps-matching-suffix`,
 /// `snapshot-replaces-conflict`).
-pub fn receive(rules: Rules, facts: SnapshotFacts) -> Reception {
+pub fn receive(rules: Rules, facts: SnapshotFacts) -> SnapshotVerdict {
     let SnapshotFacts { last, commit, term_there } = facts;
     let (is_older, matches) = (last.index <= commit, term_there == Some(last.term));
     if is_older && rules.holds(RuleName::OlderSnapshotIgnored) {
-        Reception::Older
+        SnapshotVerdict::Older
     } else if matches && !is_older && rules.holds(RuleName::SnapshotKeepsMatchingSuffix) {
-        Reception::Held
+        SnapshotVerdict::Held
     } else {
         let keeps_rest = !matches && !rules.holds(RuleName::SnapshotReplacesConflict);
-        Reception::Install { keeps_rest }
+        SnapshotVerdict::Install { keeps_rest }
     }
 }
 

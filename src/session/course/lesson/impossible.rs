@@ -2,12 +2,12 @@
 
 use crate::cluster::Action;
 use crate::history::TravelError;
-use crate::search::{Moves, WalkStatus};
+use crate::search::{Moves, SearchStatus};
 use crate::session::{SearchResult, Simulation};
 
 /// The verdict on "it cannot be done".
 #[derive(Clone, PartialEq, Eq, Debug)]
-pub enum Claim {
+pub enum ClaimVerdict {
     /// No solution comes with the task, so the person who grades it decides.
     Noted,
     /// It can be done, in this many actions.
@@ -32,11 +32,11 @@ impl Simulation {
         let actions = self.solution(&task).filter(|action| !action.passes_time()).count();
         if task.solution.is_empty() {
             self.back_to_play()?;
-            self.student.claim = Some((goal, Claim::Noted));
+            self.student.claim = Some((goal, ClaimVerdict::Noted));
             return Ok(None);
         }
         if !task.needs_break {
-            self.student.claim = Some((goal, Claim::Wrong(actions)));
+            self.student.claim = Some((goal, ClaimVerdict::Wrong(actions)));
             return Ok(Some(actions));
         }
         let condition = task.condition.clone();
@@ -51,8 +51,8 @@ impl Simulation {
         let (Some(goal), Some(task)) = (self.goal_place(), self.task()) else { return };
         let solution: Vec<_> = self.solution(&task).cloned().collect();
         let claim = match (sought.status, &solution[..]) {
-            (WalkStatus::Found, _) | (_, []) => Claim::Wrong(sought.way.len()),
-            (_, [first, rest @ ..]) => Claim::Right {
+            (SearchStatus::Found, _) | (_, []) => ClaimVerdict::Wrong(sought.way.len()),
+            (_, [first, rest @ ..]) => ClaimVerdict::Right {
                 sought: sought.clone(),
                 first: first.clone(),
                 then: rest.iter().filter(|action| !action.passes_time()).count(),
@@ -62,7 +62,7 @@ impl Simulation {
     }
 
     /// The verdict on "it cannot be done", until something else is done.
-    pub fn claim(&self) -> Option<&Claim> {
+    pub fn claim(&self) -> Option<&ClaimVerdict> {
         let (goal, claim) = self.student.claim.as_ref()?;
         (Some(*goal) == self.goal_place() && self.is_in_play()).then_some(claim)
     }
@@ -71,7 +71,7 @@ impl Simulation {
     pub fn claims_impossible(&self) -> bool {
         let claim = self.student.claim.as_ref();
         let was_right = claim.is_some_and(|(at, claim)| {
-            Some(*at) == self.goal_place() && matches!(claim, Claim::Right { .. })
+            Some(*at) == self.goal_place() && matches!(claim, ClaimVerdict::Right { .. })
         });
         was_right || self.claim().is_some()
     }

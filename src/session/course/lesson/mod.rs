@@ -7,12 +7,15 @@ mod impossible;
 mod questions;
 mod tasks;
 
-pub use impossible::Claim;
+pub use impossible::ClaimVerdict;
 pub use questions::last_sentence;
 pub use tasks::TaskState;
 
 use crate::history::Moment;
 use std::collections::BTreeMap;
+
+#[doc(hidden)]
+pub use crate::session::old_names::course_lesson::*;
 
 /// A student's guesses, hints and claims in the open play.
 #[derive(Clone, Debug, Default)]
@@ -27,7 +30,7 @@ pub struct Student {
     /// The place of the text after a task, if it is shown over the student's own solution, and the moment it was shown.
     pub(super) text_after_task: Option<(usize, Moment)>,
     /// The place of a goal that the student called impossible, and the verdict.
-    claim: Option<(usize, Claim)>,
+    claim: Option<(usize, ClaimVerdict)>,
 }
 
 impl Student {

@@ -1,7 +1,7 @@
 //! The questions of a lesson: the student's guesses, the replies to them, and going back to a question.
 
 use crate::cluster::ClusterView;
-use crate::cluster::event::{EventId, Stamped};
+use crate::cluster::event::{ClusterEvent, EventId};
 use crate::history::TravelError;
 use crate::play::condition::Condition;
 use crate::play::evaluate::holds;
@@ -104,7 +104,7 @@ impl Simulation {
     }
 
     /// The event that settles an answer: the one that the play expects after it, or else the newest notable one.
-    pub fn deciding_event(&self, answer: usize) -> Option<&Stamped> {
+    pub fn deciding_event(&self, answer: usize) -> Option<&ClusterEvent> {
         lesson::asked(self.statements(), answer)?;
         let behind = self.statements().get(answer + 1..)?.iter();
         let expected = behind.take_while(|statement| statement.what.words().is_none());
@@ -190,7 +190,7 @@ pub fn last_sentence(question: &str) -> &str {
 }
 
 /// Whether this event alone satisfies a condition about events.
-fn is_it(event: &Stamped, condition: &Condition, simulation: &Simulation) -> bool {
+fn is_it(event: &ClusterEvent, condition: &Condition, simulation: &Simulation) -> bool {
     let mut seen = Observations::new();
     seen.observe(std::slice::from_ref(event));
     let present = simulation.history().present();

@@ -3,11 +3,11 @@
 //! A task lasts as long as the current moment lies after its goal. The student's actions are ordinary ones, and each
 //! attempt is a branch.
 
-use super::Claim;
-use crate::cluster::action::{MessageChoice, Nodes, Pick, Request};
-use crate::cluster::{Action, Happenings};
+use super::ClaimVerdict;
+use crate::cluster::action::{MessageChoice, NodeSelector, Pick, Request};
+use crate::cluster::{Action, EventBuffer};
 use crate::history::Moment;
-use crate::play::lesson::{self, Refusal, Task};
+use crate::play::lesson::{self, ActionNotAllowed, Task};
 use crate::play::missed::{may_only_wait, missed};
 use crate::play::print::action_text;
 use crate::play::statement::{Instruction, Statement};
@@ -117,7 +117,7 @@ impl Simulation {
         }
         let (mut copy, tick) = (history.present().clone(), Instruction::act(Action::Tick(1)));
         (0..TRIED_TICKS).any(|_| {
-            copy.carry_out(&tick, &mut Happenings::default()).is_ok()
+            copy.carry_out(&tick, &mut EventBuffer::default()).is_ok()
                 && copy.judge(task.condition).is_ok()
         })
     }
@@ -142,14 +142,14 @@ impl Simulation {
     }
 
     /// Why the task does not allow `next`, after the actions `before` it on the same line.
-    pub fn refusal(&self, before: &[Action], next: &Action) -> Option<Refusal> {
+    pub fn refusal(&self, before: &[Action], next: &Action) -> Option<ActionNotAllowed> {
         // Once the text after the task has been shown, further actions are no part of the task.
         if self.student.text_after_task.is_some_and(|(_, at)| self.history().has_passed(at)) {
             return None;
         }
         let (goal, task) = (self.goal_place()?, self.task()?);
         let may_break =
-            matches!(&self.student.claim, Some((at, Claim::Right { .. })) if *at == goal);
+            matches!(&self.student.claim, Some((at, ClaimVerdict::Right { .. })) if *at == goal);
         if may_break && matches!(next, Action::SetRule(..)) {
             return None;
         }
@@ -171,11 +171,11 @@ impl Simulation {
         let run = self.history().run_at(from).ok();
         let leader = run.and_then(|run| run.view().leader());
         let named = |action| match (action, leader) {
-            (Action::Isolate(Nodes::Leader), Some(leader)) => {
-                Action::Isolate(Nodes::These(vec![leader]))
+            (Action::Isolate(NodeSelector::Leader), Some(leader)) => {
+                Action::Isolate(NodeSelector::These(vec![leader]))
             }
-            (Action::Node(Nodes::Leader, what), Some(leader)) => {
-                Action::Node(Nodes::These(vec![leader]), what)
+            (Action::Node(NodeSelector::Leader, what), Some(leader)) => {
+                Action::Node(NodeSelector::These(vec![leader]), what)
             }
             (action, _) => action,
         };
@@ -244,7 +244,7 @@ impl Simulation {
         let is_reached = self.reached().is_none() && self.task().is_some_and(holds);
         if is_reached {
             self.student.reached.push(self.history().here());
-            self.student.claim.take_if(|(_, claim)| matches!(claim, Claim::Wrong(_)));
+            self.student.claim.take_if(|(_, claim)| matches!(claim, ClaimVerdict::Wrong(_)));
         }
         is_reached
     }

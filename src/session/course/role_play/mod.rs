@@ -1,6 +1,6 @@
 //! Role play (`be`): the person says what a server does next, and the real node decides who is right.
 //!
-//! Before each step, [`Scene`] runs it on a copy. [`table`] says whether it offers a choice, and which answers match what
+//! Before each step, [`StepPreview`] runs it on a copy. [`table`] says whether it offers a choice, and which answers match what
 //! the node does. Nothing here changes the run.
 
 pub mod scene;
@@ -11,12 +11,15 @@ use crate::ids::NodeId;
 use crate::node::event::EventKind;
 use crate::play::Run;
 use crate::transport::MessageNumber;
-use scene::Scene;
-use table::{Often, ROWS, Row};
+use scene::StepPreview;
+use table::{AskLimit, QuestionRow, ROWS};
+
+#[doc(hidden)]
+pub use crate::session::old_names::course_role_play::*;
 
 /// The server that a person plays, and the questions so far.
 #[derive(Clone, PartialEq, Eq, Debug)]
-pub struct Being {
+pub struct RolePlay {
     pub server: NodeId,
     asked: Vec<AskedQuestion>,
     /// Where the last append was rejected, until one is accepted.
@@ -50,7 +53,7 @@ pub struct ServerQuestion {
     pub message: Option<MessageNumber>,
 }
 
-impl Being {
+impl RolePlay {
     pub fn new(server: NodeId) -> Self {
         Self { server, asked: Vec::new(), rejected: None, earlier: None }
     }
@@ -63,28 +66,30 @@ impl Being {
         is_before: impl Fn(Moment) -> bool,
     ) -> Option<&ServerQuestion> {
         let after_rejection = self.rejected.is_some_and(&is_before);
-        let scene = Scene::ahead(run, self.server, after_rejection)?;
+        let scene = StepPreview::ahead(run, self.server, after_rejection)?;
         if scene.does(EventKind::AppendRefused) {
             self.rejected = Some(here);
         } else if scene.does(EventKind::Acknowledged) {
             self.rejected = None;
         }
-        let question = ServerQuestion::of(Row::of(&scene)?, &scene);
+        let question = ServerQuestion::of(QuestionRow::of(&scene)?, &scene);
         // After going back, questions are asked again.
         self.asked.retain(|asked| is_before(asked.before));
         self.earlier.take_if(|(until, _)| *until != here && !is_before(*until));
         let mut of_kind = self.asked.iter().filter(|asked| asked.question.row == question.row);
         let often = (ROWS[question.row].often)(&scene);
         let is_due = match often {
-            Often::Never => false,
-            Often::AtMost(most) => of_kind.clone().filter(|asked| asked.is_counted).count() < most,
-            Often::Always => true,
+            AskLimit::Never => false,
+            AskLimit::AtMost(most) => {
+                of_kind.clone().filter(|asked| asked.is_counted).count() < most
+            }
+            AskLimit::Always => true,
         };
         // The same question is not asked twice in a row.
         if !is_due || of_kind.next_back().is_some_and(|last| last.question.text == question.text) {
             return None;
         }
-        let is_counted = often != Often::Always;
+        let is_counted = often != AskLimit::Always;
         self.asked.push(AskedQuestion { before: here, is_counted, question, answer: None });
         self.question()
     }
@@ -123,7 +128,7 @@ impl Being {
     }
 
     /// The kinds of question that were answered wrong.
-    pub fn missed(&self) -> Vec<&'static Row> {
+    pub fn missed(&self) -> Vec<&'static QuestionRow> {
         let wrong = self.asked.iter().filter(|asked| asked.is_right() == Some(false));
         let mut missed: Vec<_> = wrong.map(|asked| &ROWS[asked.question.row]).collect();
         missed.sort_by_key(|row| row.about);
@@ -139,7 +144,7 @@ impl AskedQuestion {
 }
 
 impl ServerQuestion {
-    fn of(place: usize, scene: &Scene<'_>) -> Self {
+    fn of(place: usize, scene: &StepPreview<'_>) -> Self {
         let row = &ROWS[place];
         let choices = row.choices.iter().map(|(words, is_right)| (words(scene), is_right(scene)));
         Self {

@@ -2,7 +2,7 @@
 
 use crate::cluster::action::Request;
 use crate::cluster::event::Fact;
-use crate::cluster::{ClusterView, Happenings, NodeView, Stamped};
+use crate::cluster::{ClusterEvent, ClusterView, EventBuffer, NodeView};
 use crate::command::Command;
 use crate::ids::{Index, NodeId, Term};
 use crate::log::LogPosition;
@@ -13,8 +13,11 @@ use crate::transport::{
     AppendEntries, AppendOutcome, Envelope, InFlight, Message, MessageKind, MessageNumber,
 };
 
+#[doc(hidden)]
+pub use crate::session::old_names::course_role_play_scene::*;
+
 /// A server before a step, and its events in that step.
-pub struct Scene<'a> {
+pub struct StepPreview<'a> {
     pub cluster: ClusterView<'a>,
     pub me: NodeView<'a>,
     pub raft: &'a RaftNode,
@@ -23,17 +26,17 @@ pub struct Scene<'a> {
     /// The last append that reached the server was rejected.
     pub after_rejection: bool,
     /// What the server does, in order.
-    events: Vec<Stamped>,
+    events: Vec<ClusterEvent>,
 }
 
-impl<'a> Scene<'a> {
+impl<'a> StepPreview<'a> {
     /// Previews the next step. `None` if the server is down, nothing happens to it, or a rule that is off makes it
     /// deviate from Raft.
     pub fn ahead(run: &'a Run, server: NodeId, after_rejection: bool) -> Option<Self> {
         let cluster = run.view();
         let me = cluster.node(server)?;
         let raft = me.raft()?;
-        let mut happened = Happenings::default();
+        let mut happened = EventBuffer::default();
         run.look_ahead(&mut happened);
         let mut events = happened.events;
         events.retain(|event| event.node == Some(server));
@@ -49,13 +52,13 @@ impl<'a> Scene<'a> {
     }
 
     /// The server's event of this kind.
-    pub fn event(&self, kind: EventKind) -> Option<&Stamped> {
-        let is_it = |event: &&Stamped| matches!(event.fact, Fact::Node(fact) if EventKind::from(fact) == kind);
+    pub fn event(&self, kind: EventKind) -> Option<&ClusterEvent> {
+        let is_it = |event: &&ClusterEvent| matches!(event.fact, Fact::Node(fact) if EventKind::from(fact) == kind);
         self.events.iter().find(is_it)
     }
 
     /// Its event of the first of these kinds that occurs.
-    pub fn first_of(&self, kinds: &[EventKind]) -> Option<&Stamped> {
+    pub fn first_of(&self, kinds: &[EventKind]) -> Option<&ClusterEvent> {
         kinds.iter().find_map(|kind| self.event(*kind))
     }
 
@@ -64,7 +67,7 @@ impl<'a> Scene<'a> {
     }
 
     /// Its answer to a client.
-    pub fn answer(&self) -> Option<&Stamped> {
+    pub fn answer(&self) -> Option<&ClusterEvent> {
         self.events.iter().find(|event| matches!(event.fact, Fact::Answered { .. }))
     }
 

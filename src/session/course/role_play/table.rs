@@ -3,8 +3,8 @@
 //! The first row that fits is asked. An answer is right if the real node does just that. A refusal must also give a true
 //! reason, so two refusals can both be right.
 
-use super::scene::Scene;
-use crate::cluster::Stamped;
+use super::scene::StepPreview;
+use crate::cluster::ClusterEvent;
 use crate::cluster::event::{Fact, asked_to};
 use crate::explain::explain;
 use crate::ids::Index;
@@ -16,40 +16,43 @@ use crate::node::event::EventKind::{
     VoteDenied, VoteGranted,
 };
 use crate::node::event::words::ticks;
-use crate::node::rules::prevote::Heard;
+use crate::node::rules::prevote::LeaderContact;
 use crate::node::{Event, Role, RuleName};
 use crate::transport::MessageKind;
 
 /// One kind of question.
-pub struct Row {
+pub struct QuestionRow {
     /// The topic to review after a wrong answer, and the lesson that teaches it.
     pub about: &'static str,
     pub lesson: &'static str,
     /// Whether this input arrives, and how often to ask about it. It must not depend on the right answer.
-    pub often: fn(&Scene<'_>) -> Often,
+    pub often: fn(&StepPreview<'_>) -> AskLimit,
     /// The event that decides it. Without one there is nothing to choose.
-    pub decided_by: for<'a> fn(&'a Scene<'_>) -> Option<&'a Stamped>,
+    pub decided_by: for<'a> fn(&'a StepPreview<'_>) -> Option<&'a ClusterEvent>,
     /// The input, in words.
-    pub said: fn(&Scene<'_>) -> String,
+    pub said: fn(&StepPreview<'_>) -> String,
     pub choices: &'static [Choice],
 }
 
 /// An answer's text, empty if it does not apply, and whether it is right.
-type Choice = (fn(&Scene<'_>) -> String, fn(&Scene<'_>) -> bool);
+type Choice = (fn(&StepPreview<'_>) -> String, fn(&StepPreview<'_>) -> bool);
 
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub enum Often {
+pub enum AskLimit {
     Never,
     AtMost(usize),
     Always,
 }
 
-use Often::{Always, AtMost};
+use AskLimit::{Always, AtMost};
+
+#[doc(hidden)]
+pub use crate::session::old_names::course_role_play_table::*;
 
 /// Every kind of question, in order of priority.
 #[rustfmt::skip]
-pub static ROWS: &[Row] = &[
-    Row {
+pub static ROWS: &[QuestionRow] = &[
+    QuestionRow {
         about: "whom to vote for", lesson: "lessons/who-may-win",
         often: |it| Always.when(it.gets(MessageKind::Vote)),
         decided_by: |it| it.first_of(&[VoteGranted, VoteDenied]),
@@ -61,7 +64,7 @@ pub static ROWS: &[Row] = &[
             (|_| "No: its term is lower than mine".into(), |it| it.does(VoteDenied) && it.is_older()),
         ],
     },
-    Row {
+    QuestionRow {
         about: "vote requests while there is a leader", lesson: "lessons/asking-first",
         often: |it| AtMost(2).when(it.gets(MessageKind::Vote) && it.is_newer()),
         decided_by: |it| it.first_of(&[RequestIgnored]),
@@ -72,7 +75,7 @@ pub static ROWS: &[Row] = &[
             (|_| "Ignore it: I know of a leader".into(), |_| true),
         ],
     },
-    Row {
+    QuestionRow {
         about: "pre-votes", lesson: "lessons/asking-first",
         often: |it| AtMost(3).when(it.gets(MessageKind::PreVote)),
         decided_by: |it| it.first_of(&[PrevoteGranted, PrevoteDenied]),
@@ -85,7 +88,7 @@ pub static ROWS: &[Row] = &[
                 |it| it.does(PrevoteDenied) && it.theirs().next() <= it.mine()),
         ],
     },
-    Row {
+    QuestionRow {
         about: "higher terms", lesson: "lessons/a-higher-term",
         often: |it| {
             let wants_to_lead = matches!(it.raft.role(), Role::Leader | Role::Candidate);
@@ -103,7 +106,7 @@ pub static ROWS: &[Row] = &[
             (|it| format!("Start an election for term {}", it.theirs().next()), |_| false),
         ],
     },
-    Row {
+    QuestionRow {
         about: "which heartbeats to reject", lesson: "lessons/log-conflict-repair",
         often: |it| Always.when(it.gets(MessageKind::Heartbeat) && is_news(it)),
         decided_by: |it| it.first_of(&[AppendRefused, Acknowledged]),
@@ -114,7 +117,7 @@ pub static ROWS: &[Row] = &[
             (|_| "Reject it: its term is lower than mine".into(), |it| it.does(AppendRefused) && it.is_older()),
         ],
     },
-    Row {
+    QuestionRow {
         about: "which entries to append, and which to delete", lesson: "lessons/log-conflict-repair",
         often: |it| if is_news(it) { Always } else { AtMost(2) }.when(it.gets(MessageKind::Append)),
         decided_by: |it| it.first_of(&[AppendRefused, Truncated, Taken, AlreadyHeld]),
@@ -126,7 +129,7 @@ pub static ROWS: &[Row] = &[
             (|_| "Reject: its term is lower than mine".into(), |it| it.does(AppendRefused) && it.is_older()),
         ],
     },
-    Row {
+    QuestionRow {
         about: "snapshots", lesson: "lessons/snapshots",
         often: |it| Always.when(it.gets(MessageKind::Snapshot)),
         decided_by: |it| it.first_of(&[Installed, SnapshotIgnored]),
@@ -138,7 +141,7 @@ pub static ROWS: &[Row] = &[
             (|_| "Reject it: its term is lower than mine".into(), |it| it.does(SnapshotIgnored) && it.is_older()),
         ],
     },
-    Row {
+    QuestionRow {
         about: "when to start an election", lesson: "lessons/first-election",
         often: |it| {
             let runs_out = it.message().is_none() || it.gets(MessageKind::TimeoutNow);
@@ -156,7 +159,7 @@ pub static ROWS: &[Row] = &[
             (|it| it.another().map_or(String::new(), |other| format!("Vote for {other}")), |_| false),
         ],
     },
-    Row {
+    QuestionRow {
         about: "when an election is won", lesson: "lessons/more-than-half-of-all",
         often: |it| AtMost(6).when(it.gets(MessageKind::VoteReply) && it.raft.role() == Role::Candidate),
         decided_by: |it| it.first_of(&[Leader, VoteCounted]),
@@ -166,7 +169,7 @@ pub static ROWS: &[Row] = &[
             (|_| "Wait for more votes".into(), |it| !it.does(Leader)),
         ],
     },
-    Row {
+    QuestionRow {
         about: "pre-votes", lesson: "lessons/asking-first",
         often: |it| AtMost(2).when(it.gets(MessageKind::PreVoteReply)),
         decided_by: |it| it.first_of(&[Campaign, PrevoteCounted]),
@@ -176,7 +179,7 @@ pub static ROWS: &[Row] = &[
             (|_| "Wait for more replies".into(), |it| !it.does(Campaign)),
         ],
     },
-    Row {
+    QuestionRow {
         about: "what a leader may commit", lesson: "lessons/figure-8",
         often: |it| AtMost(3).when(it.claimed().is_some()),
         decided_by: |it| it.first_of(&[Commit, CommitHeld]),
@@ -191,7 +194,7 @@ pub static ROWS: &[Row] = &[
             (|it| only_if(it.copies().0.index < it.me.log().last_index(), "Commit my whole log"), |_| false),
         ],
     },
-    Row {
+    QuestionRow {
         about: "what a leader does after a rejection", lesson: "lessons/log-conflict-repair",
         // Where the log has no earlier entries any more, a snapshot is sent in their place.
         often: |it| AtMost(2).when(!it.does(SnapshotSent)),
@@ -203,7 +206,7 @@ pub static ROWS: &[Row] = &[
             (|it| format!("Delete my entry {} too", it.rejected()), |_| false),
         ],
     },
-    Row {
+    QuestionRow {
         about: "when a client may hear ok", lesson: "lessons/when-is-a-write-done",
         often: |it| AtMost(2).when(it.is_asked_to_write()),
         decided_by: |it| it.event(Appended).or(it.answer()),
@@ -222,22 +225,22 @@ pub static ROWS: &[Row] = &[
 /// that is asked when the next one comes.
 const BESIDES: [EventKind; 2] = [SteppedDown, Truncated];
 
-impl Often {
+impl AskLimit {
     fn when(self, holds: bool) -> Self {
         if holds { self } else { Self::Never }
     }
 }
 
-impl Row {
+impl QuestionRow {
     /// The place in [`ROWS`] of the question for a step; `None` if the step offers no choice.
-    pub fn of(scene: &Scene<'_>) -> Option<usize> {
+    pub fn of(scene: &StepPreview<'_>) -> Option<usize> {
         let fits =
-            |row: &Self| (row.decided_by)(scene).is_some() && (row.often)(scene) != Often::Never;
+            |row: &Self| (row.decided_by)(scene).is_some() && (row.often)(scene) != AskLimit::Never;
         ROWS.iter().position(fits)
     }
 
     /// What the server does and why, in the words that the event has everywhere.
-    pub fn reason(&self, scene: &Scene<'_>) -> String {
+    pub fn reason(&self, scene: &StepPreview<'_>) -> String {
         let Some(decides) = (self.decided_by)(scene) else { return String::new() };
         let mut told = vec![format!("{}.", explain(decides))];
         if matches!(decides.fact, Fact::Node(Event::Appended { .. })) {
@@ -260,21 +263,21 @@ fn only_if(makes_sense: bool, words: &str) -> String {
 }
 
 /// Whether an append is more than routine: its sender or term is new, or the last one was rejected.
-fn is_news(it: &Scene<'_>) -> bool {
+fn is_news(it: &StepPreview<'_>) -> bool {
     it.raft.leader() != Some(it.from()) || it.theirs() != it.mine() || it.after_rejection
 }
 
 /// Whether its vote in the term of the request went to another server.
-fn has_voted(it: &Scene<'_>) -> bool {
+fn has_voted(it: &StepPreview<'_>) -> bool {
     let vote = it.me.hard_state().vote;
     it.theirs() == it.mine() && vote.is_some_and(|vote| vote != it.from())
 }
 
-fn is_numbered(it: &Scene<'_>) -> bool {
+fn is_numbered(it: &StepPreview<'_>) -> bool {
     it.wanted().is_some_and(|request| request.serial().is_some())
 }
 
-fn its_log(it: &Scene<'_>) -> String {
+fn its_log(it: &StepPreview<'_>) -> String {
     let last = it.asker_ends_at();
     if last.index == Index::ZERO {
         return "Its log is empty.".to_owned();
@@ -282,10 +285,10 @@ fn its_log(it: &Scene<'_>) -> String {
     format!("Its log ends at entry {} from term {}.", last.index, last.term)
 }
 
-fn hears(it: &Scene<'_>) -> String {
+fn hears(it: &StepPreview<'_>) -> String {
     match it.raft.hears_leader() {
-        Some(Heard { leader, .. }) if leader == it.me.id() => "You lead.".to_owned(),
-        Some(Heard { leader, ago }) => {
+        Some(LeaderContact { leader, .. }) if leader == it.me.id() => "You lead.".to_owned(),
+        Some(LeaderContact { leader, ago }) => {
             format!("You heard your leader {leader} {} ago.", ticks(ago))
         }
         None => String::new(),
@@ -293,7 +296,7 @@ fn hears(it: &Scene<'_>) -> String {
 }
 
 /// `entry 4 from term 2`
-fn entries(it: &Scene<'_>) -> String {
+fn entries(it: &StepPreview<'_>) -> String {
     let Some(append) = it.append() else { return String::new() };
     let (first, last) = (append.entries.first(), append.entries.last());
     match first.zip(last) {
@@ -311,7 +314,7 @@ fn entries(it: &Scene<'_>) -> String {
     }
 }
 
-fn follows(it: &Scene<'_>) -> String {
+fn follows(it: &StepPreview<'_>) -> String {
     let prev = it.prev();
     let several = it.append().is_some_and(|append| append.entries.len() > 1);
     let follows = if several { "They follow" } else { "It follows" };
@@ -322,7 +325,7 @@ fn follows(it: &Scene<'_>) -> String {
 }
 
 /// Why it is time for an election.
-fn runs_out(it: &Scene<'_>) -> String {
+fn runs_out(it: &StepPreview<'_>) -> String {
     if it.message().is_some() {
         return format!("{} hands its leadership to you.", it.from());
     }

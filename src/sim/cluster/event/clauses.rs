@@ -1,9 +1,9 @@
 //! Sentence fragments for cluster events: messages, links, processes, disks and clients.
 
 use super::{
-    ArmedCrash, Cause, CrashKind, Cut, Heal, Loss, Outcome, Refusal, TransferDoubt, UnknownReason,
+    ArmedCrash, Cause, CrashKind, Cut, Heal, Loss, Outcome, Refusal, TransferFailure, UnknownReason,
 };
-use super::{Request, Retry, Setting, Traffic};
+use super::{MessageFilter, Request, Retry, Setting};
 use crate::cluster::action::Link;
 use crate::command::{Command, Serial};
 use crate::ids::{Index, NodeId, NodeSet};
@@ -139,9 +139,11 @@ pub fn answered(id: &str, outcome: &Outcome) -> Sentence {
         Outcome::NotTransferred(why) => sentence(
             format!("cannot say that {id} is done"),
             match why {
-                TransferDoubt::Ended => "it has stopped waiting for the transfer".to_owned(),
-                TransferDoubt::OtherLeads(leader) => format!("it now knows {leader} as the leader"),
-                TransferDoubt::Crashed => "it crashed before it heard of a new leader".to_owned(),
+                TransferFailure::Ended => "it has stopped waiting for the transfer".to_owned(),
+                TransferFailure::OtherLeads(leader) => {
+                    format!("it now knows {leader} as the leader")
+                }
+                TransferFailure::Crashed => "it crashed before it heard of a new leader".to_owned(),
             },
         ),
         Outcome::Unknown(why) => {
@@ -293,7 +295,7 @@ pub(super) fn is_or_are(set: NodeSet) -> &'static str {
 }
 
 /// `every append from s1 to any server`.
-pub(super) fn messages(traffic: Traffic) -> String {
+pub(super) fn messages(traffic: MessageFilter) -> String {
     let Link { from, to } = traffic.link;
     let end = |node: Option<NodeId>| node.map_or("any server".to_owned(), |node| node.to_string());
     format!(
@@ -304,7 +306,7 @@ pub(super) fn messages(traffic: Traffic) -> String {
     )
 }
 
-pub(super) fn every_or(traffic: Option<Traffic>, all: &str, one: &str) -> String {
+pub(super) fn every_or(traffic: Option<MessageFilter>, all: &str, one: &str) -> String {
     traffic.map_or(all.to_owned(), |traffic| format!("{} {one}", messages(traffic)))
 }
 

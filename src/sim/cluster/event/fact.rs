@@ -8,8 +8,8 @@
 use super::clauses as say;
 use super::values::listed;
 use super::{
-    ArmedCrash, Cause, CrashKind, Cut, Damage, Heal, Loss, MessageSummary, Outcome, Refusal,
-    Request, RequestId, Retry, Setting, Traffic,
+    ArmedCrash, Cause, CrashKind, Cut, Damage, Heal, Loss, MessageFilter, MessageSummary, Outcome,
+    Refusal, Request, RequestId, Retry, Setting,
 };
 use crate::ids::{Index, NodeId, NodeSet, Tick};
 use crate::log::{HardState, LogPosition};
@@ -164,13 +164,13 @@ pub enum Fact {
     /// Links were healed.
     Healed(#[serde(serialize_with = "listed")] Heal),
     /// Messages on a link are held.
-    Held(#[serde(serialize_with = "listed")] Traffic),
+    Held(#[serde(serialize_with = "listed")] MessageFilter),
     /// A hold ended, or all holds.
-    Released(#[serde(serialize_with = "listed")] Option<Traffic>),
+    Released(#[serde(serialize_with = "listed")] Option<MessageFilter>),
     /// Messages sent on a link are dropped from now on.
-    Losing(#[serde(serialize_with = "listed")] Traffic),
+    Losing(#[serde(serialize_with = "listed")] MessageFilter),
     /// Messages are no longer dropped, on a link or anywhere.
-    Keeping(#[serde(serialize_with = "listed")] Option<Traffic>),
+    Keeping(#[serde(serialize_with = "listed")] Option<MessageFilter>),
     /// A setting changed.
     Set(#[serde(serialize_with = "listed")] Setting),
     /// The client's load changed.

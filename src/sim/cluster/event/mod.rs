@@ -8,11 +8,11 @@ pub mod fact;
 mod message;
 mod values;
 
-use super::action::{Cut, Damage, Heal, Request, Traffic};
+use super::action::{Cut, Damage, Heal, MessageFilter, Request};
 use crate::ids::{NodeId, Tick};
 use crate::node::event::EventKind;
 use crate::node::{RuleName, SaveNumber};
-pub use crate::server::{Outcome, Refusal, RequestId, Retry, TransferDoubt, UnknownReason};
+pub use crate::server::{Outcome, Refusal, RequestId, Retry, TransferFailure, UnknownReason};
 use crate::transport::MessageNumber;
 pub use clauses::{answered, asked_to, request, since};
 pub use fact::{Fact, FactKind};
@@ -21,12 +21,15 @@ use serde::Serialize;
 use std::sync::LazyLock;
 use strum::{EnumMessage, IntoStaticStr, VariantArray};
 
+#[doc(hidden)]
+pub use crate::sim::old_names::cluster_event::*;
+
 /// An event's number within a run, from 1. A replay assigns the same numbers.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug, Default)]
 pub struct EventId(pub u64);
 
 #[derive(Clone, PartialEq, Eq, Debug)]
-pub struct Stamped {
+pub struct ClusterEvent {
     pub id: EventId,
     pub tick: Tick,
     /// The node concerned; `None` for the whole cluster.
@@ -39,7 +42,7 @@ pub struct Stamped {
     pub fact: Fact,
 }
 
-impl Stamped {
+impl ClusterEvent {
     /// The Raft rule that governs this event, even if it is off; `None` if no rule does.
     pub fn rule(&self) -> Option<RuleName> {
         self.off.or_else(|| self.fact.rule(self.node))

@@ -2,8 +2,8 @@
 //!
 //! Client data is escaped, so that a line is safe to print anywhere.
 
-use super::{ArmedCrash, Outcome, Refusal, Retry, Setting, TransferDoubt, UnknownReason};
-use crate::cluster::action::{Cut, Damage, Heal, Link, Request, Traffic};
+use super::{ArmedCrash, Outcome, Refusal, Retry, Setting, TransferFailure, UnknownReason};
+use crate::cluster::action::{Cut, Damage, Heal, Link, MessageFilter, Request};
 use crate::command::Serial;
 use crate::ids::NodeId;
 use crate::node::MemberChange;
@@ -101,11 +101,11 @@ impl ToFields for Outcome {
                 value.chain([("index", applied.0.into())]).chain(proof).collect()
             }
             Self::NotTransferred(why) => match why {
-                TransferDoubt::Ended => vec![("why", "transfer-ended".into())],
-                TransferDoubt::OtherLeads(leader) => {
+                TransferFailure::Ended => vec![("why", "transfer-ended".into())],
+                TransferFailure::OtherLeads(leader) => {
                     vec![("why", "other-leads".into()), ("leader", json!(leader))]
                 }
-                TransferDoubt::Crashed => vec![("why", "crashed".into())],
+                TransferFailure::Crashed => vec![("why", "crashed".into())],
             },
             Self::Refused(Refusal::Down) => vec![("why", "down".into())],
             Self::Refused(Refusal::NoVote(to)) => {
@@ -166,7 +166,7 @@ impl ToFields for Heal {
     }
 }
 
-impl ToFields for Traffic {
+impl ToFields for MessageFilter {
     /// "Any node" and "any kind" are written as `*`, as in plays.
     fn list(&self) -> Vec<Field> {
         let Link { from, to } = self.link;
@@ -176,7 +176,7 @@ impl ToFields for Traffic {
     }
 }
 
-impl ToFields for Option<Traffic> {
+impl ToFields for Option<MessageFilter> {
     fn list(&self) -> Vec<Field> {
         self.map_or(vec![("all", true.into())], |traffic| traffic.list())
     }

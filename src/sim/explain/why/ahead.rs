@@ -4,10 +4,11 @@
 
 use super::AnswerContext;
 use crate::cluster::action::{
-    Asked, Heal, MessageAction, MessageChoice, NetworkAction, NodeAction, Nodes, Pick, Request,
+    Heal, MessageAction, MessageChoice, NetworkAction, NodeAction, NodeSelector, Pick, Request,
+    RequestTarget,
 };
 use crate::cluster::event::Fact;
-use crate::cluster::{Action, ClusterView, Happenings, NodeView, Stamped};
+use crate::cluster::{Action, ClusterEvent, ClusterView, EventBuffer, NodeView};
 use crate::explain::claim::Claim;
 use crate::explain::explain;
 use crate::ids::NodeId;
@@ -27,7 +28,7 @@ const WORK_MAX: u64 = 20_000;
 const ADVICE_MAX: usize = 3;
 
 /// Recognises the awaited event, given the cluster at the end of the tick or statements that produced it.
-pub(crate) type EventFilter<'w> = &'w dyn Fn(&Stamped, ClusterView<'_>) -> bool;
+pub(crate) type EventFilter<'w> = &'w dyn Fn(&ClusterEvent, ClusterView<'_>) -> bool;
 
 /// A statement that the user could run, and its action.
 #[derive(Clone, Debug)]
@@ -41,7 +42,7 @@ pub(crate) struct Suggestion {
 pub(crate) struct Prediction {
     /// Ticks from now.
     pub(crate) after: u64,
-    pub(crate) event: Stamped,
+    pub(crate) event: ClusterEvent,
 }
 
 /// A lookahead from one moment.
@@ -72,7 +73,7 @@ impl Suggestion {
     }
 
     fn on(node: NodeId, verb: &str, action: NodeAction) -> Self {
-        Self::new(format!("{verb} {node}"), Action::Node(Nodes::These(vec![node]), action))
+        Self::new(format!("{verb} {node}"), Action::Node(NodeSelector::These(vec![node]), action))
     }
 
     pub(crate) fn elect(node: NodeId) -> Self {
@@ -88,13 +89,13 @@ impl Suggestion {
     /// Submit a write to the leader.
     pub(crate) fn submit() -> Self {
         let request = Request::Set { key: b"x"[..].into(), value: b"1"[..].into() };
-        Self::new("submit set KEY VALUE", Action::Submit(Asked::Leader, request))
+        Self::new("submit set KEY VALUE", Action::Submit(RequestTarget::Leader, request))
     }
 
     /// Ask the leader for a membership change.
     pub(crate) fn change(change: MemberChange) -> Self {
         let statement = format!("{} {}", <&str>::from(change.what), change.node);
-        Self::new(statement, Action::Submit(Asked::Leader, Request::Members(change)))
+        Self::new(statement, Action::Submit(RequestTarget::Leader, Request::Members(change)))
     }
 
     /// The statements that end the current faults of processes, links, disks and clocks, and switch rules back on.
@@ -120,11 +121,11 @@ impl Suggestion {
             None => node.damage().is_none().then(|| Self::on(id, "restart", NodeAction::Restart)),
             Some(_) if node.is_paused() => Some(Self::on(id, "resume", NodeAction::Resume)),
             Some(_) if !node.syncs() => {
-                let action = Action::Node(Nodes::These(vec![id]), NodeAction::Sync(true));
+                let action = Action::Node(NodeSelector::These(vec![id]), NodeAction::Sync(true));
                 Some(Self::new(format!("sync {id} on"), action))
             }
             Some(_) if node.clock_rate() == 0 => {
-                let action = Action::Node(Nodes::These(vec![id]), NodeAction::Clock(1000));
+                let action = Action::Node(NodeSelector::These(vec![id]), NodeAction::Clock(1000));
                 Some(Self::new(format!("clock {id} 1"), action))
             }
             Some(_) => None,
@@ -202,7 +203,7 @@ impl<'a> Lookahead<'a> {
         suggestions: &[&Suggestion],
         wanted: EventFilter<'_>,
     ) -> Option<Prediction> {
-        let (mut copy, mut happened) = (self.view.fork(), Happenings::default());
+        let (mut copy, mut happened) = (self.view.fork(), EventBuffer::default());
         let (now, done) = (self.view.now(), self.view.work());
         for suggestion in suggestions {
             let idle = copy.act(&suggestion.action, &mut happened).ok()?;
@@ -245,7 +246,7 @@ fn next(suggestions: &[&Suggestion], prediction: Prediction) -> (String, Predict
 pub(crate) fn does(
     node: impl Into<Option<NodeId>>,
     kind: EventKind,
-) -> impl Fn(&Stamped, ClusterView<'_>) -> bool {
+) -> impl Fn(&ClusterEvent, ClusterView<'_>) -> bool {
     let node = node.into();
     move |event, _| {
         matches!(event.fact, Fact::Node(decided) if EventKind::from(decided) == kind)

@@ -6,11 +6,11 @@
 use super::ahead::{Suggestion, does, electable};
 use super::messages::in_flight;
 use super::{Answer, AnswerContext};
-use crate::cluster::event::{Fact, Stamped};
+use crate::cluster::event::{ClusterEvent, Fact};
 use crate::cluster::{ClusterView, NodeView};
 use crate::explain::claim::Claim;
 use crate::explain::explain;
-use crate::explain::facts::{Open, acknowledges};
+use crate::explain::facts::{UncommittedReason, acknowledges};
 use crate::ids::{Index, NodeId};
 use crate::log::Entry;
 use crate::node::Event;
@@ -35,24 +35,24 @@ pub(super) fn answer(cx: &AnswerContext<'_>, index: Index, of: Option<NodeId>) -
     }
     let own = format!("{}'s #{index} is from term {}", owner.id(), entry.term);
     match cx.facts.open(entry) {
-        Open::OtherCommitted(Entry { term, .. }) => {
+        UncommittedReason::OtherCommitted(Entry { term, .. }) => {
             let text = format!("{own}, but a different #{index}, from term {term}, is committed");
             answer.by_rule(RuleName::ConflictReplaced, text);
             return answer;
         }
-        Open::OtherCovered => {
+        UncommittedReason::OtherCovered => {
             let text =
                 format!("{own}, but a different #{index} is committed, and is in a snapshot");
             answer.by_rule(RuleName::SnapshotReplacesConflict, text);
             return answer;
         }
-        Open::NoLeader => {
+        UncommittedReason::NoLeader => {
             let copies = cx.facts.listed(cx.facts.copies(entry, None), "disks");
             let on = format!("#{index} from term {} is on {copies}", entry.term);
             answer.because(format!("{on}, but only a leader commits, and there is none"));
             no_majority(cx, answer.missing("a leader"));
         }
-        Open::LeftBehind(leader) => {
+        UncommittedReason::LeftBehind(leader) => {
             let (id, term) = (leader.id(), leader.hard_state().term);
             let higher = cx.facts.listed(cx.facts.in_higher_term(leader), "servers");
             let text = format!("{id} leads term {term}, but a higher term has reached {higher}");
@@ -61,7 +61,7 @@ pub(super) fn answer(cx: &AnswerContext<'_>, index: Index, of: Option<NodeId>) -
                 format!("{text}, which will reject its appends"),
             );
         }
-        Open::NotOnLeader { leader, theirs } => {
+        UncommittedReason::NotOnLeader { leader, theirs } => {
             let (name, leads) = (leader.id(), leader.hard_state().term);
             let has = match theirs {
                 Some(other) => format!("has #{index} from term {}", other.term),
@@ -71,8 +71,10 @@ pub(super) fn answer(cx: &AnswerContext<'_>, index: Index, of: Option<NodeId>) -
             let text = format!("{own}, but {name} leads term {leads} and {has}: {then}");
             answer.by_rule(RuleName::ConflictReplaced, text);
         }
-        Open::OldTerm(leader) => older_term(cx, leader, entry, &mut answer),
-        Open::Counting { leader, with } => counting(cx, leader, (entry, with), &mut answer),
+        UncommittedReason::OldTerm(leader) => older_term(cx, leader, entry, &mut answer),
+        UncommittedReason::Counting { leader, with } => {
+            counting(cx, leader, (entry, with), &mut answer)
+        }
     }
     advise(cx, entry, &mut answer);
     answer
@@ -95,14 +97,14 @@ fn advise(cx: &AnswerContext<'_>, entry: Entry<'_>, answer: &mut Answer) {
         Some(_) => vec![Suggestion::submit()],
         None => electable(cx.facts.view),
     };
-    let commits = |event: &Stamped, view: ClusterView<'_>| is_commit(event, view, entry);
+    let commits = |event: &ClusterEvent, view: ClusterView<'_>| is_commit(event, view, entry);
     if !answer.advise(cx, &proposed, &commits) && cx.facts.leader.is_none() {
         answer.advise(cx, &proposed, &does(None, EventKind::Leader));
     }
 }
 
 /// Whether the event commits this exact entry on some server.
-fn is_commit(event: &Stamped, view: ClusterView<'_>, entry: Entry<'_>) -> bool {
+fn is_commit(event: &ClusterEvent, view: ClusterView<'_>, entry: Entry<'_>) -> bool {
     let node = event.node.and_then(|node| view.node(node));
     matches!(event.fact, Fact::Node(Event::Commit { from, to, .. })
         if (from.next()..=to).contains(&entry.index))
@@ -158,7 +160,7 @@ fn no_entry(
         Index::ZERO => format!("there is no #{index}: {whose} is empty"),
         last => format!("there is no #{index}: {whose} ends at #{last}"),
     });
-    let appends = |event: &Stamped, _: ClusterView<'_>| {
+    let appends = |event: &ClusterEvent, _: ClusterView<'_>| {
         matches!(event.fact, Fact::Node(Event::Appended { last, .. } | Event::Taken { last, .. })
             if last >= index)
             && of.is_none_or(|node| event.node == Some(node.id()))
@@ -173,7 +175,7 @@ fn committed(cx: &AnswerContext<'_>, entry: Entry<'_>, answer: &mut Answer) {
     let copies = cx.facts.listed(cx.facts.copies(entry, None), "disks");
     answer.because(format!("#{index} from term {term} is committed, and is on {copies}"));
     // Cite the commit event if it is still known: a rule may have been off then.
-    let counted = |event: &Stamped| {
+    let counted = |event: &ClusterEvent| {
         matches!(event.fact, Fact::Node(Event::Commit { by: CommitCause::Counted { .. }, .. }))
             && is_commit(event, view, entry)
     };

@@ -11,7 +11,7 @@ use crate::cluster::NodeView;
 use crate::cluster::event::Fact;
 use crate::explain::claim::Claim;
 use crate::explain::explain;
-use crate::explain::standing::{Membership, Timer};
+use crate::explain::server_status::{MemberStatus, TimerStatus};
 use crate::ids::{NodeId, NodeSet, Term};
 use crate::log::HardState;
 use crate::node::event::words::{Wording, count};
@@ -65,7 +65,7 @@ fn has_no_vote(cx: &AnswerContext<'_>, node: NodeView<'_>, answer: &mut Answer) 
     let suggestions =
         [ChangeKind::Promote, ChangeKind::Add].map(|what| MemberChange { what, node: id });
     let suggestion =
-        Suggestion::change(suggestions[usize::from(membership != Membership::Learner)]);
+        Suggestion::change(suggestions[usize::from(membership != MemberStatus::Learner)]);
     answer.advise(cx, &[suggestion], &|event, _| {
         event.node == Some(id)
             && matches!(event.fact, Fact::Node(Event::Configured { voters, .. }) if voters.contains(id))
@@ -141,7 +141,9 @@ fn gathers_votes(cx: &AnswerContext<'_>, node: NodeView<'_>, votes: Tally, answe
         answer.because(without_vote(cx, node, voter));
     }
     match cx.facts.timer(node) {
-        timer @ Timer::RunsOut { .. } => answer.because(format!("{timer}; then it tries again")),
+        timer @ TimerStatus::RunsOut { .. } => {
+            answer.because(format!("{timer}; then it tries again"))
+        }
         timer => answer.because(timer.to_string()),
     };
     if !is_prevote && refusals.is_empty() {
@@ -272,7 +274,7 @@ fn follows(cx: &AnswerContext<'_>, node: NodeView<'_>, answer: &mut Answer) {
         None => format!("is a follower in term {term} and knows of no leader"),
     };
     match cx.facts.timer(node) {
-        timer @ Timer::RunsOut { .. } => answer.by_rule(
+        timer @ TimerStatus::RunsOut { .. } => answer.by_rule(
             RuleName::HeartbeatsKeepFollowers,
             format!("{id} {known}: {timer}, unless it hears from a leader or gives a vote"),
         ),

@@ -2,7 +2,7 @@
 
 use super::ahead::Suggestion;
 use super::{Answer, AnswerContext};
-use crate::cluster::event::{Cause, Fact, Loss, Stamped};
+use crate::cluster::event::{Cause, ClusterEvent, Fact, Loss};
 use crate::cluster::{ClusterView, NodeView};
 use crate::explain::claim::Claim;
 use crate::explain::explain;
@@ -16,7 +16,7 @@ pub(super) fn answer(cx: &AnswerContext<'_>, number: MessageNumber) -> Answer {
         return gone(cx, number);
     };
     answer.because(format!("{}; it was sent at tick {}", standing(cx, flight), flight.sent));
-    let leads_to = |event: &Stamped, _: ClusterView<'_>| {
+    let leads_to = |event: &ClusterEvent, _: ClusterView<'_>| {
         event.cause == Cause::Message(number) && matches!(event.fact, Fact::Node(_))
     };
     if let Some(prediction) = cx.ahead.after(&[&Suggestion::deliver(number)], &leads_to) {
@@ -24,14 +24,14 @@ pub(super) fn answer(cx: &AnswerContext<'_>, number: MessageNumber) -> Answer {
         let text = format!("if it arrived now: {}, {}", explained.sentence(), explained.reason());
         answer.by_event(cx, &explained, text);
     }
-    let arrives = |event: &Stamped, _: ClusterView<'_>| matches!(event.fact, Fact::Delivered { number: arrived, .. } if arrived == number);
+    let arrives = |event: &ClusterEvent, _: ClusterView<'_>| matches!(event.fact, Fact::Delivered { number: arrived, .. } if arrived == number);
     answer.advise(cx, &[Suggestion::deliver(number)], &arrives);
     answer
 }
 
 fn gone(cx: &AnswerContext<'_>, wanted: MessageNumber) -> Answer {
     let mut answer = Answer::to(format!("what became of {wanted}?"));
-    let is_it = |event: &Stamped| match event.fact {
+    let is_it = |event: &ClusterEvent| match event.fact {
         Fact::Lost { number, .. } | Fact::Delivered { number, .. } => number == wanted,
         _ => false,
     };

@@ -1,6 +1,6 @@
 //! Questions about the current state: why is s3 not leader, why is #4 not committed, why is nothing happening.
 //!
-//! An [`Answer`] draws on the current state ([`Facts`]), recent events ([`Past`]) and a lookahead on a fork ([`ahead`]), and
+//! An [`Answer`] draws on the current state ([`Facts`]), recent events ([`EventHistory`]) and a lookahead on a fork ([`ahead`]), and
 //! never guesses. Each sentence makes clear whether it states a server's knowledge, the global truth or a prediction.
 //! Every recommendation was tried on a fork. This module is independent of keys and screens. Each question has its own
 //! file: [`leading`], [`refusals`], [`commits`], [`waiting`], [`quiet`], [`messages`].
@@ -17,16 +17,19 @@ pub mod waiting;
 
 use super::facts::Facts;
 use crate::cluster::NodeView;
-use crate::cluster::event::{Fact, RequestId, Stamped};
-use crate::explain::Explained;
+use crate::cluster::event::{ClusterEvent, Fact, RequestId};
+use crate::explain::Explanation;
 use crate::ids::{Index, NodeId};
 use crate::node::rules::{Rule, RuleName};
 use crate::transport::MessageNumber;
 use ahead::{EventFilter, Lookahead, Suggestion};
 
+#[doc(hidden)]
+pub use crate::sim::old_names::explain_why::*;
+
 /// A question about the current state.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub enum Question {
+pub enum WhyQuestion {
     /// Why does this node not lead?
     NotLeader(NodeId),
     /// What did this node last refuse, and why?
@@ -44,14 +47,14 @@ pub enum Question {
 }
 
 /// A searchable history of events.
-pub trait Past {
+pub trait EventHistory {
     /// The newest matching event.
-    fn last_of(&self, wanted: &dyn Fn(&Stamped) -> bool) -> Option<&Stamped>;
+    fn last_of(&self, wanted: &dyn Fn(&ClusterEvent) -> bool) -> Option<&ClusterEvent>;
 }
 
 /// Events in chronological order.
-impl Past for Vec<Stamped> {
-    fn last_of(&self, wanted: &dyn Fn(&Stamped) -> bool) -> Option<&Stamped> {
+impl EventHistory for Vec<ClusterEvent> {
+    fn last_of(&self, wanted: &dyn Fn(&ClusterEvent) -> bool) -> Option<&ClusterEvent> {
         self.iter().rev().find(|event| wanted(event))
     }
 }
@@ -65,7 +68,7 @@ pub struct Answer {
     /// The unmet requirements, one sentence each.
     pub missing: Vec<String>,
     /// Suggested next steps.
-    pub next: Vec<Next>,
+    pub next: Vec<NextStep>,
 }
 
 #[derive(Clone, PartialEq, Eq, Debug)]
@@ -85,14 +88,14 @@ impl Reason {
     }
 
     /// A reason that cites the rule behind an event.
-    pub fn of_event(explained: &Explained, text: impl Into<String>) -> Self {
+    pub fn of_event(explained: &Explanation, text: impl Into<String>) -> Self {
         Self { text: text.into(), rule: explained.rule, says_off: explained.off }
     }
 }
 
 /// A suggested next step: statements of the play language, and their result.
 #[derive(Clone, PartialEq, Eq, Debug)]
-pub struct Next {
+pub struct NextStep {
     /// The statements: `restart s3`, `heal; elect s2`, or `tick` if waiting is enough.
     pub statement: String,
     /// The result and its time: `s1 commits #2 in 3 ticks`.
@@ -102,7 +105,7 @@ pub struct Next {
 /// The inputs of an answer: present, past and future.
 pub(crate) struct AnswerContext<'a> {
     pub(crate) facts: Facts<'a>,
-    pub(crate) past: &'a dyn Past,
+    pub(crate) past: &'a dyn EventHistory,
     pub(crate) ahead: Lookahead<'a>,
 }
 
@@ -115,7 +118,7 @@ impl AnswerContext<'_> {
     }
 
     /// The newest matching event at a server.
-    fn last_at(&self, node: NodeId, wanted: impl Fn(&Fact) -> bool) -> Option<&Stamped> {
+    fn last_at(&self, node: NodeId, wanted: impl Fn(&Fact) -> bool) -> Option<&ClusterEvent> {
         self.past.last_of(&|event| event.node == Some(node) && wanted(&event.fact))
     }
 
@@ -135,7 +138,7 @@ impl AnswerContext<'_> {
     }
 }
 
-pub fn answer(question: Question, facts: Facts<'_>, past: &dyn Past) -> Answer {
+pub fn answer(question: WhyQuestion, facts: Facts<'_>, past: &dyn EventHistory) -> Answer {
     let cx = AnswerContext { ahead: Lookahead::of(facts.view), facts, past };
     let about = |id: NodeId,
                  question: String,
@@ -148,13 +151,15 @@ pub fn answer(question: Question, facts: Facts<'_>, past: &dyn Past) -> Answer {
         answered
     };
     match question {
-        Question::NotLeader(id) => about(id, format!("why is {id} not leader?"), leading::answer),
-        Question::Refused(id) => about(id, format!("why did {id} refuse?"), refusals::answer),
-        Question::Waits(id) => about(id, format!("what is {id} waiting for?"), waiting::answer),
-        Question::NotCommitted(index, node) => commits::answer(&cx, index, node),
-        Question::NotAnswered(request) => waiting::answer_request(&cx, request),
-        Question::UnderWay(message) => messages::answer(&cx, message),
-        Question::Nothing => quiet::answer(&cx),
+        WhyQuestion::NotLeader(id) => {
+            about(id, format!("why is {id} not leader?"), leading::answer)
+        }
+        WhyQuestion::Refused(id) => about(id, format!("why did {id} refuse?"), refusals::answer),
+        WhyQuestion::Waits(id) => about(id, format!("what is {id} waiting for?"), waiting::answer),
+        WhyQuestion::NotCommitted(index, node) => commits::answer(&cx, index, node),
+        WhyQuestion::NotAnswered(request) => waiting::answer_request(&cx, request),
+        WhyQuestion::UnderWay(message) => messages::answer(&cx, message),
+        WhyQuestion::Nothing => quiet::answer(&cx),
     }
 }
 
@@ -189,7 +194,7 @@ impl Answer {
     pub(crate) fn by_event(
         &mut self,
         cx: &AnswerContext<'_>,
-        explained: &Explained,
+        explained: &Explanation,
         text: impl Into<String>,
     ) {
         let reason = Reason::of_event(explained, text);
@@ -212,7 +217,7 @@ impl Answer {
         let advice = cx.ahead.advice(proposed, wanted);
         let has_any = !advice.is_empty();
         for (statement, prediction) in advice {
-            self.next.push(Next { so: prediction.promised(cx, &statement), statement });
+            self.next.push(NextStep { so: prediction.promised(cx, &statement), statement });
         }
         has_any
     }

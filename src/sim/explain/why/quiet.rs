@@ -4,7 +4,7 @@ use super::ahead::{Suggestion, does, electable};
 use super::commits::{answer_for_leader, no_majority};
 use super::{Answer, AnswerContext, waiting};
 use crate::cluster::NodeView;
-use crate::cluster::event::{Fact, Stamped};
+use crate::cluster::event::{ClusterEvent, Fact};
 use crate::explain::claim::Claim;
 use crate::node::Event;
 use crate::node::event::EventKind;
@@ -40,7 +40,7 @@ pub(super) fn answer(cx: &AnswerContext<'_>) -> Answer {
 }
 
 /// Whether an event is more than routine traffic.
-fn is_news(event: &Stamped) -> bool {
+fn is_news(event: &ClusterEvent) -> bool {
     matches!(
         event.fact,
         Fact::Node(

@@ -3,7 +3,7 @@
 use super::ahead::{Suggestion, does};
 use super::leading::{is_granted, reason_of, reply_of};
 use super::{Answer, AnswerContext};
-use crate::cluster::event::{Fact, Outcome, Refusal, Stamped};
+use crate::cluster::event::{ClusterEvent, Fact, Outcome, Refusal};
 use crate::cluster::{ClusterView, NodeView};
 use crate::explain::explain;
 use crate::ids::NodeId;
@@ -68,7 +68,7 @@ fn of_vote(cx: &AnswerContext<'_>, voter: NodeView<'_>, candidate: NodeId, answe
     let verb = if is_granted(&reply) { "agree" } else { "refuse" };
     let because = reason_of(id, &reply, Wording::ONE);
     answer.because(format!("if {candidate} asked now, {id} would {verb}: {because}"));
-    let votes = |event: &Stamped, _: ClusterView<'_>| {
+    let votes = |event: &ClusterEvent, _: ClusterView<'_>| {
         event.node == Some(id)
             && matches!(event.fact, Fact::Node(Event::VoteGranted { to, .. }) if to == candidate)
     };

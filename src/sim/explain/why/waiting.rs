@@ -4,7 +4,7 @@ use super::ahead::Suggestion;
 use super::leading::standing_for;
 use super::messages::standing;
 use super::{Answer, AnswerContext, commits};
-use crate::cluster::event::{Fact, Outcome, Refusal, RequestId, Stamped};
+use crate::cluster::event::{ClusterEvent, Fact, Outcome, Refusal, RequestId};
 use crate::cluster::{ClusterView, NodeView};
 use crate::explain::explain;
 use crate::ids::{Index, NodeId, NodeSet};
@@ -20,7 +20,7 @@ const HELD_MAX: usize = 4;
 pub(super) fn answer(cx: &AnswerContext<'_>, node: NodeView<'_>, answer: &mut Answer) {
     let id = node.id();
     answer.reasons.extend(cx.is_left_out(node));
-    let begins = |event: &Stamped, _: ClusterView<'_>| {
+    let begins = |event: &ClusterEvent, _: ClusterView<'_>| {
         event.node == Some(id) && matches!(event.fact, Fact::Restarted { .. } | Fact::Resumed)
     };
     let (Some(raft), Some(votes)) = (node.raft(), cx.facts.votes(node)) else {
@@ -180,7 +180,7 @@ fn held(cx: &AnswerContext<'_>, id: NodeId, answer: &mut Answer) {
 
 /// For a request that waits for no entry: reports its answer, or the transfer that it waits for.
 fn report_last_event(cx: &AnswerContext<'_>, request: RequestId, answer: &mut Answer) {
-    let speaks_of_it = |event: &Stamped| match event.fact {
+    let speaks_of_it = |event: &ClusterEvent| match event.fact {
         Fact::Asked { request: asked, .. } | Fact::Answered { request: asked, .. } => {
             asked == request
         }

@@ -4,7 +4,7 @@ use super::gaps::Gap;
 use super::logs::Position;
 use super::losses::STRANGE_LOG;
 use super::sent_messages::{TracedReply, TracedRequest};
-use super::server::{Campaign, OpenRequest, TermAtLine, Vote};
+use super::server::{Campaign, TermAtLine, UnansweredRequest, Vote};
 use super::{CheckResult, JudgingEnd, TraceFacts};
 use crate::check::Invariant;
 use crate::judge::record::{Index, NameId, Term};
@@ -170,7 +170,7 @@ impl TraceFacts {
             .or((server.heard >= term).then_some(Rule::VoteKeptInTerm))
     }
 
-    pub(super) fn grant_vote(&mut self, name: NameId, call: &OpenRequest) -> CheckResult {
+    pub(super) fn grant_vote(&mut self, name: NameId, call: &UnansweredRequest) -> CheckResult {
         let TracedRequest { from: candidate, term, named: last, .. } = call.request;
         self.cast_vote(name, term, candidate)?;
         // A vote may be repeated after the winner has added to the voter's log.

@@ -2,7 +2,7 @@
 
 use super::logs::Position;
 use super::sent_messages::{TracedReply, TracedRequest};
-use super::server::{Floor, OpenRequest, Suspect, TermAtLine};
+use super::server::{Floor, Suspect, TermAtLine, UnansweredRequest};
 use super::{CheckResult, TraceFacts};
 use crate::check::Invariant;
 use crate::judge::record::{NameId, ReplyBody, RequestKind};
@@ -12,7 +12,7 @@ impl TraceFacts {
     pub(super) fn judge_reply(
         &mut self,
         name: NameId,
-        call: &OpenRequest,
+        call: &UnansweredRequest,
         reply: &TracedReply,
         body: &ReplyBody,
     ) -> CheckResult {
@@ -40,7 +40,7 @@ impl TraceFacts {
     fn check_term(
         &self,
         name: NameId,
-        call: &OpenRequest,
+        call: &UnansweredRequest,
         reply: &TracedReply,
         obeys: bool,
     ) -> CheckResult {
@@ -84,7 +84,7 @@ impl TraceFacts {
         .into())
     }
 
-    fn accept(&mut self, name: NameId, call: &OpenRequest, body: &ReplyBody) -> CheckResult {
+    fn accept(&mut self, name: NameId, call: &UnansweredRequest, body: &ReplyBody) -> CheckResult {
         let TracedRequest { kind, term, named: prev, least, most, commit, .. } = call.request;
         let now = TermAtLine { term, line: self.line };
         // A reply may confirm less than the append brought.
@@ -138,7 +138,7 @@ impl TraceFacts {
         Ok(())
     }
 
-    fn reject(&mut self, name: NameId, call: &OpenRequest, body: &ReplyBody) -> CheckResult {
+    fn reject(&mut self, name: NameId, call: &UnansweredRequest, body: &ReplyBody) -> CheckResult {
         let (TracedRequest { term, named: prev, last_index, .. }, line) = (call.request, self.line);
         let server = &self.servers[&name];
         // A server may reject whatever its snapshot covers, and any committed entry may be in one.

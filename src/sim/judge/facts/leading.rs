@@ -13,7 +13,7 @@ use crate::node::RuleName as Rule;
 
 /// A term in which a server has acted as leader.
 #[derive(Clone, Debug)]
-pub struct Leadership {
+pub struct ObservedLeader {
     pub leader: NameId,
     /// Its first and its latest request.
     pub first: TraceLine,
@@ -75,7 +75,7 @@ impl TraceFacts {
         let line = self.line;
         self.leaderships.insert(
             term,
-            Leadership {
+            ObservedLeader {
                 leader: name,
                 first: line,
                 last: line,

@@ -28,11 +28,11 @@ use super::report::{Note, Totals, TraceVerdict};
 use crate::ids::NODES_MAX;
 use commits::Commits;
 use gaps::{Gap, LinesSeen};
-use leading::Leadership;
+use leading::ObservedLeader;
 use logs::{Logs, Position};
 use numbering::Numbering;
 use sent_messages::{IN_FLIGHT_MAX, Sent, SentContent, SentMessages, TracedReply, TracedRequest};
-use server::{OpenRequest, TracedServer};
+use server::{TracedServer, UnansweredRequest};
 use stalls::Stalls;
 use std::collections::BTreeMap;
 
@@ -67,7 +67,7 @@ pub struct TraceFacts {
     pub message: Option<Sent>,
     /// The first server to win each term.
     winners: BTreeMap<Term, NameId>,
-    pub leaderships: BTreeMap<Term, Leadership>,
+    pub leaderships: BTreeMap<Term, ObservedLeader>,
     pub commits: Commits,
     pub coverage: LinesSeen,
     stalls: Stalls,
@@ -251,13 +251,13 @@ impl TraceFacts {
     fn unnamed_request(&mut self, message: &TracedMessage, body: &ReplyBody) -> Option<ValueHash> {
         let class =
             |kind: RequestKind| if kind.is_from_leader() { RequestKind::Append } else { kind };
-        let fits = |call: &OpenRequest| {
+        let fits = |call: &UnansweredRequest| {
             call.request.from == message.to
                 && body.kind.map(class) == Some(class(call.request.kind))
         };
         let server = self.servers.get_mut(&message.from)?;
         let (fitting, others) = server.calls.iter().copied().partition(fits);
-        let mut fitting: Vec<OpenRequest> = fitting;
+        let mut fitting: Vec<UnansweredRequest> = fitting;
         let last = fitting.pop()?;
         server.calls = others.into();
         server.calls.push_back(last);

@@ -41,7 +41,7 @@ pub struct Floor {
 
 /// A request that has arrived. It takes effect at some moment before its reply.
 #[derive(Clone, Copy, Debug)]
-pub struct OpenRequest {
+pub struct UnansweredRequest {
     pub key: ValueHash,
     pub request: TracedRequest,
     pub line: TraceLine,
@@ -112,7 +112,7 @@ pub struct TracedServer {
     pub narrowed: TermAtLine,
     /// Its commit index, and so its snapshot, reaches no further.
     pub commit_max: Index,
-    pub calls: VecDeque<OpenRequest>,
+    pub calls: VecDeque<UnansweredRequest>,
     pub suspects: VecDeque<(TraceLine, Suspect)>,
     /// It has rejected an append that fits, and was given the benefit of the doubt.
     pub was_spared: bool,
@@ -204,7 +204,7 @@ impl TracedServer {
                 self.may_hold(request.most, logs);
             }
         }
-        self.calls.push_back(OpenRequest {
+        self.calls.push_back(UnansweredRequest {
             key,
             request,
             line,
@@ -219,7 +219,7 @@ impl TracedServer {
     }
 
     /// Ends a call. Of several copies of a request, a reply may answer the earliest, and so may the next reply.
-    pub fn end_call(&mut self, key: ValueHash) -> Option<OpenRequest> {
+    pub fn end_call(&mut self, key: ValueHash) -> Option<UnansweredRequest> {
         let newest = self.calls.iter().rposition(|call| call.key == key)?;
         let sent = self.calls[newest].request.line;
         let earliest =

@@ -2,7 +2,7 @@
 
 use super::TraceFacts;
 use super::sent_messages::{TracedReply, TracedRequest};
-use super::server::OpenRequest;
+use super::server::UnansweredRequest;
 use crate::judge::record::{Index, NameId, RequestKind, Term, TraceLine};
 use crate::judge::report::{Evidence, Note, StallFacts};
 use crate::node::event::words::count;
@@ -99,7 +99,7 @@ impl TraceFacts {
     pub(super) fn watch_refused_vote(
         &mut self,
         name: NameId,
-        call: &OpenRequest,
+        call: &UnansweredRequest,
         reply: &TracedReply,
     ) {
         let (server, request) = (&self.servers[&name], call.request);
@@ -164,7 +164,7 @@ impl TraceFacts {
         let before = self.leaderships.iter().next_back().filter(|_| since.is_empty());
         let skipped = since.len().saturating_sub(LEADERS_MAX);
         let listed = since.into_iter().chain(before).skip(skipped).enumerate();
-        let leader = |(at, (term, leadership)): (usize, (&Term, &super::Leadership))| {
+        let leader = |(at, (term, leadership)): (usize, (&Term, &super::ObservedLeader))| {
             let who = self.names.of(leadership.leader);
             let more = if at == 0 && skipped > 0 {
                 format!(", after {skipped} more leaders")

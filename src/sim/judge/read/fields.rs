@@ -14,14 +14,14 @@ pub enum KeyScope {
     Entry,
 }
 
-/// Declares [`Field`] and its spellings. Of two spellings in one object the earlier counts; the first is its name.
+/// Declares [`TraceField`] and its spellings. Of two spellings in one object the earlier counts; the first is its name.
 macro_rules! fields {
     ($($field:ident in $($scope:ident)|+ = $spellings:literal;)*) => {
         /// What a key can mean.
         #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-        pub enum Field { $($field),* }
+        pub enum TraceField { $($field),* }
 
-        const FIELDS: &[(Field, &[KeyScope], &str)] = &[$((Field::$field, &[$(KeyScope::$scope),+], $spellings)),*];
+        const FIELDS: &[(TraceField, &[KeyScope], &str)] = &[$((TraceField::$field, &[$(KeyScope::$scope),+], $spellings)),*];
     };
 }
 
@@ -63,7 +63,7 @@ fields! {
 const WRAPPERS: [&str; 9] =
     ["args", "reply", "request", "response", "req", "resp", "payload", "params", "result"];
 
-impl Field {
+impl TraceField {
     /// Its name after `--field NAME=`.
     pub fn word(self) -> &'static str {
         self.spellings().next().unwrap_or_default()
@@ -153,9 +153,9 @@ pub struct FieldSpelling(SpellingKind);
 
 #[derive(Clone, Debug)]
 enum SpellingKind {
-    Field(KeyHash, Field),
+    Field(KeyHash, TraceField),
     /// The flag is true if the key has this value.
-    Flag(KeyHash, String, Field),
+    Flag(KeyHash, String, TraceField),
     Event(KeyHash, EventWord),
     Type(KeyHash, TypeWord),
 }
@@ -167,18 +167,20 @@ impl FromStr for FieldSpelling {
         let (name, meaning) = text.rsplit_once('=').ok_or("expected NAME=MEANING")?;
         let (name, value) = name.split_once(':').map_or((name, None), |it| (it.0, Some(it.1)));
         let (key, meaning) = (KeyHash::ROOT.and(name), plain(meaning));
-        let means = |field: &Field| field.spellings().any(|word| plain(word) == meaning);
+        let means = |field: &TraceField| field.spellings().any(|word| plain(word) == meaning);
         let field = FIELDS.iter().map(|row| row.0).find(means);
-        let is_named = |field: Field| field.spellings().any(|word| KeyHash::ROOT.and(word) == key);
+        let is_named =
+            |field: TraceField| field.spellings().any(|word| KeyHash::ROOT.and(word) == key);
         let taught = match (value, field) {
             _ if key == KeyHash::ROOT => Err("the name is missing".to_owned()),
-            (Some(value), _) if is_named(Field::Event) => word_of(&EVENT_WORDS, &meaning)
+            (Some(value), _) if is_named(TraceField::Event) => word_of(&EVENT_WORDS, &meaning)
                 .map(|word| SpellingKind::Event(KeyHash::ROOT.and(value), word)),
-            (Some(value), _) if is_named(Field::Type) => word_of(&TYPE_WORDS, &meaning)
+            (Some(value), _) if is_named(TraceField::Type) => word_of(&TYPE_WORDS, &meaning)
                 .map(|word| SpellingKind::Type(KeyHash::ROOT.and(value), word)),
-            (Some(value), Some(flag @ (Field::Success | Field::Reject | Field::PreVote))) => {
-                Ok(SpellingKind::Flag(key, value.to_owned(), flag))
-            }
+            (
+                Some(value),
+                Some(flag @ (TraceField::Success | TraceField::Reject | TraceField::PreVote)),
+            ) => Ok(SpellingKind::Flag(key, value.to_owned(), flag)),
             (Some(_), _) => Err("NAME:VALUE can mean success, reject or prevote".to_owned()),
             (None, Some(field)) => Ok(SpellingKind::Field(key, field)),
             (None, None) => Err(expected(FIELDS.iter().map(|row| row.2))),
@@ -201,7 +203,7 @@ fn expected(rows: impl Iterator<Item = &'static str>) -> String {
 #[derive(Clone, Debug)]
 pub struct FieldNames {
     /// For each scope and key: its rank among the spellings, and its meaning.
-    keys: [LookupMap<KeyHash, (u8, Field)>; 3],
+    keys: [LookupMap<KeyHash, (u8, TraceField)>; 3],
     events: Vec<(KeyHash, EventWord)>,
     taught: Vec<SpellingKind>,
 }
@@ -211,7 +213,7 @@ impl FieldNames {
         let taught: Vec<_> = spellings.iter().map(|spelling| spelling.0.clone()).collect();
         let mut keys: [LookupMap<_, _>; 3] = Default::default();
         let mut events = Vec::new();
-        let mut add = |key, rank, field: Field| {
+        let mut add = |key, rank, field: TraceField| {
             for scope in FIELDS[field as usize].1 {
                 keys[*scope as usize].insert(key, (rank, field));
             }
@@ -285,7 +287,7 @@ impl FieldNames {
                     };
                     fields
                         .unknown
-                        .extend(other.map(|other| other.2).filter(|_| field != Field::Ignore));
+                        .extend(other.map(|other| other.2).filter(|_| field != TraceField::Ignore));
                 }
                 _ if value.members().is_empty() => {
                     fields.unknown.push(Unknown { parent, member });
@@ -318,10 +320,10 @@ fn is_tag(word: Option<TypeWord>) -> bool {
 }
 
 /// Whether a field can have this value. An object under a name such as `last_log` has fields of its own.
-fn holds(field: Field, value: &Json<'_>) -> bool {
+fn holds(field: TraceField, value: &Json<'_>) -> bool {
     match (field, value) {
-        (Field::Body, value) => matches!(value, Json::Object(_)),
-        (Field::Command | Field::Ignore | Field::Entries, _) => true,
+        (TraceField::Body, value) => matches!(value, Json::Object(_)),
+        (TraceField::Command | TraceField::Ignore | TraceField::Entries, _) => true,
         (_, value) => !matches!(value, Json::Object(_)),
     }
 }
@@ -357,16 +359,16 @@ pub struct Fields<'j> {
 
 impl<'j> Fields<'j> {
     /// The field's value, even if that is `null`.
-    pub fn written(&self, field: Field) -> Option<&'j Json<'j>> {
+    pub fn written(&self, field: TraceField) -> Option<&'j Json<'j>> {
         self.known[field as usize].map(|found| found.1)
     }
 
-    pub fn get(&self, field: Field) -> Option<&'j Json<'j>> {
+    pub fn get(&self, field: TraceField) -> Option<&'j Json<'j>> {
         self.written(field).filter(|value| **value != Json::Null)
     }
 
     /// An error if the field is there and is not a whole number.
-    pub fn number(&self, field: Field) -> Result<Option<i64>, String> {
+    pub fn number(&self, field: TraceField) -> Result<Option<i64>, String> {
         let Some(value) = self.get(field) else { return Ok(None) };
         let found = || short(value.to_string().as_bytes());
         let wrong =
@@ -375,13 +377,13 @@ impl<'j> Fields<'j> {
     }
 
     /// Fails with advice unless all of these are there.
-    pub fn require(&self, what: &str, needed: &[Field]) -> Result<(), String> {
+    pub fn require(&self, what: &str, needed: &[TraceField]) -> Result<(), String> {
         let missing: Vec<_> = needed.iter().copied().filter(|it| self.get(*it).is_none()).collect();
         if missing.is_empty() { Ok(()) } else { Err(self.advice(what, &missing)) }
     }
 
     /// Says which fields are missing, which are unknown, and the `--field` options that would join the two.
-    pub fn advice(&self, what: &str, missing: &[Field]) -> String {
+    pub fn advice(&self, what: &str, missing: &[TraceField]) -> String {
         let words: Vec<_> = missing.iter().map(|field| field.word()).collect();
         let lack = format!("{what} has no field for {}", words.join(" or "));
         if self.unknown.is_empty() {
@@ -400,7 +402,7 @@ impl<'j> Fields<'j> {
                 .map(|at| left.remove(at));
             let name = unknown.map_or("NAME".to_owned(), |unknown| unknown.path());
             let is_code = unknown.is_some_and(|it| !matches!(it.value(), Json::Flag(_)));
-            let value = if *field == Field::Success && is_code { ":VALUE" } else { "" };
+            let value = if *field == TraceField::Success && is_code { ":VALUE" } else { "" };
             format!("--field {name}{value}={}", field.word())
         });
         let options = options.collect::<Vec<_>>().join(" ");
@@ -410,13 +412,23 @@ impl<'j> Fields<'j> {
 }
 
 /// How much an unknown field looks like a missing one; 0 if it cannot be that one.
-fn likeness(unknown: &Unknown<'_>, field: Field) -> usize {
+fn likeness(unknown: &Unknown<'_>, field: TraceField) -> usize {
     let is_number = unknown.value().number().is_some();
     let fit = match (field, unknown.value()) {
-        (Field::Success, Json::Flag(_)) | (Field::Entries | Field::Members, Json::List(_)) => 100,
-        (Field::Entries | Field::Members, _) | (_, Json::List(_) | Json::Null) => return 0,
-        (Field::Type, _) if is_number => return 0,
-        (Field::Success | Field::Type | Field::Src | Field::Dest | Field::Node, _) => 1,
+        (TraceField::Success, Json::Flag(_))
+        | (TraceField::Entries | TraceField::Members, Json::List(_)) => 100,
+        (TraceField::Entries | TraceField::Members, _) | (_, Json::List(_) | Json::Null) => {
+            return 0;
+        }
+        (TraceField::Type, _) if is_number => return 0,
+        (
+            TraceField::Success
+            | TraceField::Type
+            | TraceField::Src
+            | TraceField::Dest
+            | TraceField::Node,
+            _,
+        ) => 1,
         _ if is_number => 1,
         _ => return 0,
     };

@@ -1,7 +1,7 @@
 //! The body of a message: which kind it is, and Figure 2's fields. A field that is needed and missing is an error.
 
 use super::TraceReader;
-use super::fields::{Field, Fields, KeyScope, TypeWord, Unknown, plain};
+use super::fields::{Fields, KeyScope, TraceField, TypeWord, Unknown, plain};
 use super::json::Json;
 use crate::judge::record::{
     Body, EntryBody, NameId, ReplyBody, RequestBody, RequestKind, TracedMessage,
@@ -37,30 +37,30 @@ impl TraceReader {
                 .map(|it| Cow::from(&*it.0))
         };
         let word = fields
-            .get(Field::Type)
+            .get(TraceField::Type)
             .map(|word| word.text().map_or_else(|| word.to_string().into(), Cow::from));
         let word = word.or_else(tag);
         let (meaning, is_named_reply) =
             word.as_deref().map_or((None, false), |word| self.meaning_of(word));
-        let reply_to = fields.get(Field::ReplyTo);
-        let has_any = |some: &[Field]| some.iter().any(|field| fields.get(*field).is_some());
-        let only_answers = has_any(&[Field::Success, Field::Reject])
-            && !has_any(&[Field::PrevIndex, Field::LastIndex, Field::Commit]);
+        let reply_to = fields.get(TraceField::ReplyTo);
+        let has_any = |some: &[TraceField]| some.iter().any(|field| fields.get(*field).is_some());
+        let only_answers = has_any(&[TraceField::Success, TraceField::Reject])
+            && !has_any(&[TraceField::PrevIndex, TraceField::LastIndex, TraceField::Commit]);
         let is_reply = reply_to.is_some() || meaning.is_some() && (is_named_reply || only_answers);
         // A client's command may be called append too, but it has hardly any numbers.
         let numbers = || fields.unknown.iter().filter(|it| it.value().number().is_some()).count();
         let is_for_store = meaning == Some(TypeWord::Raft(RequestKind::Append))
-            && !has_any(&[Field::Term, Field::PrevIndex])
+            && !has_any(&[TraceField::Term, TraceField::PrevIndex])
             && numbers() < 3;
         let meaning = meaning.filter(|_| !is_for_store);
-        let id = if is_reply { reply_to } else { fields.get(Field::Id) }.map(Json::digest);
+        let id = if is_reply { reply_to } else { fields.get(TraceField::Id) }.map(Json::digest);
         let body = match meaning {
             Some(TypeWord::Raft(kind)) if is_reply => self.reply(Some(kind), &fields, is_sent),
             None if is_reply => self.reply(None, &fields, is_sent),
             Some(TypeWord::Raft(kind)) => self.request(kind, &fields).map(Body::Request),
             None if is_sent => self.unknown_type(word.as_deref(), &fields).map(|()| Body::Other),
             None if id.is_none() && word.is_none() => {
-                Err(fields.advice("this message", &[Field::Id]))
+                Err(fields.advice("this message", &[TraceField::Id]))
             }
             Some(TypeWord::Ignore) | None => Ok(Body::Other),
         };
@@ -84,23 +84,23 @@ impl TraceReader {
     fn unknown_type(&mut self, word: Option<&str>, fields: &Fields<'_>) -> Result<(), String> {
         let has = |field| fields.get(field).is_some();
         let Some(word) = word else {
-            let is_reply = has(Field::Success) || has(Field::Reject);
-            let missing = if is_reply { Field::ReplyTo } else { Field::Type };
-            return if has(Field::Term) {
+            let is_reply = has(TraceField::Success) || has(TraceField::Reject);
+            let missing = if is_reply { TraceField::ReplyTo } else { TraceField::Type };
+            return if has(TraceField::Term) {
                 Err(fields.advice("this message", &[missing]))
             } else {
                 Ok(())
             };
         };
         let word = short(word.as_bytes());
-        if has(Field::PrevIndex) || has(Field::LastIndex) {
-            let meaning = if has(Field::PrevIndex) { "append" } else { "vote" };
+        if has(TraceField::PrevIndex) || has(TraceField::LastIndex) {
+            let meaning = if has(TraceField::PrevIndex) { "append" } else { "vote" };
             return Err(format!(
                 "unknown message type {word}; say whether it is a vote, prevote, append, heartbeat or snapshot, \
                  as in --field type:{word}={meaning}"
             ));
         }
-        if has(Field::Term) {
+        if has(TraceField::Term) {
             self.skipped += 1;
             self.unclear(format!(
                 "messages of type {word} have a term and are not understood; name them with --field type:{word}=vote \
@@ -113,9 +113,11 @@ impl TraceReader {
     }
 
     fn request(&mut self, kind: RequestKind, fields: &Fields<'_>) -> Result<RequestBody, String> {
-        use Field::{Commit, LastIndex, LastTerm, PrevIndex, PrevTerm, Term};
+        use TraceField::{Commit, LastIndex, LastTerm, PrevIndex, PrevTerm, Term};
         let kind = match kind {
-            RequestKind::Vote if fields.get(Field::PreVote).and_then(Json::flag) == Some(true) => {
+            RequestKind::Vote
+                if fields.get(TraceField::PreVote).and_then(Json::flag) == Some(true) =>
+            {
                 RequestKind::PreVote
             }
             RequestKind::Heartbeat if fields.get(PrevIndex).and(fields.get(PrevTerm)).is_some() => {
@@ -130,10 +132,10 @@ impl TraceReader {
             RequestKind::Heartbeat => ("this heartbeat", &[Term]),
             RequestKind::Snapshot => ("this snapshot", &[Term]),
         };
-        let says_nothing = |field: &Field| fields.get(*field).is_none();
+        let says_nothing = |field: &TraceField| fields.get(*field).is_none();
         // Some programs have one type for both, and leave the log out of a heartbeat.
         if kind == RequestKind::Append
-            && [PrevIndex, PrevTerm, Field::Entries].iter().all(says_nothing)
+            && [PrevIndex, PrevTerm, TraceField::Entries].iter().all(says_nothing)
             && [PrevIndex, PrevTerm].iter().all(|field| fields.written(*field).is_some())
         {
             return self.request(RequestKind::Heartbeat, fields);
@@ -156,9 +158,9 @@ impl TraceReader {
     }
 
     fn entries(&mut self, fields: &Fields<'_>) -> Result<(Option<i64>, Vec<EntryBody>), String> {
-        let items = match fields.written(Field::Entries) {
+        let items = match fields.written(TraceField::Entries) {
             None if fields.unknown.iter().any(|unknown| !unknown.value().items().is_empty()) => {
-                return Err(fields.advice("this append", &[Field::Entries]));
+                return Err(fields.advice("this append", &[TraceField::Entries]));
             }
             None => return Ok((None, Vec::new())),
             Some(Json::Null) => &[],
@@ -173,9 +175,9 @@ impl TraceReader {
         for item in items {
             let fields = self.vocabulary.fields(KeyScope::Entry, item);
             entries.push(EntryBody {
-                term: fields.get(Field::Term).and_then(Json::number),
-                index: fields.get(Field::Index).and_then(Json::number),
-                command: fields.written(Field::Command).map(|command| self.command(command)),
+                term: fields.get(TraceField::Term).and_then(Json::number),
+                index: fields.get(TraceField::Index).and_then(Json::number),
+                command: fields.written(TraceField::Command).map(|command| self.command(command)),
             });
         }
         Ok((i64::try_from(items.len()).ok(), entries))
@@ -187,9 +189,9 @@ impl TraceReader {
         fields: &Fields<'_>,
         is_sent: bool,
     ) -> Result<Body, String> {
-        let term = fields.number(Field::Term)?;
-        let said = fields.get(Field::Success).map(|value| (value, true));
-        let said = said.or(fields.get(Field::Reject).map(|value| (value, false)));
+        let term = fields.number(TraceField::Term)?;
+        let said = fields.get(TraceField::Success).map(|value| (value, true));
+        let said = said.or(fields.get(TraceField::Reject).map(|value| (value, false)));
         if !is_sent && term.is_none() && said.is_none() {
             return Ok(Body::Other);
         }
@@ -201,18 +203,19 @@ impl TraceReader {
                     short(value.to_string().as_bytes())
                 )
             }),
-            None => Err(fields.advice("this reply", &[Field::Success])),
+            None => Err(fields.advice("this reply", &[TraceField::Success])),
         };
         if success == Ok(true) {
             self.watch_flags(fields, "replies that say yes", None);
         }
-        let positions = [Field::Match, Field::LastIndex, Field::PrevIndex, Field::Commit];
+        let positions =
+            [TraceField::Match, TraceField::LastIndex, TraceField::PrevIndex, TraceField::Commit];
         let others = fields.unknown.iter().map(Unknown::value);
         let others = others.chain(positions.iter().filter_map(|field| fields.get(*field)));
         let numbers = others.filter_map(Json::number).filter(|number| *number > 0);
         let hints =
             numbers.map(|number| (number, number)).reduce(|a, b| (a.0.min(b.0), a.1.max(b.1)));
-        let match_index = fields.get(Field::Match).and_then(Json::number);
+        let match_index = fields.get(TraceField::Match).and_then(Json::number);
         Ok(Body::Reply(ReplyBody { kind, term, success, match_index, hints, is_prompt: false }))
     }
 

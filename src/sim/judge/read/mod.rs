@@ -8,7 +8,7 @@ mod message;
 
 use super::record::{NameId, NameTable, TraceEvent, TraceLine, TraceRecord, ValueHash};
 use crate::text::{short, visible};
-use fields::{EventWord, Field, FieldNames, Fields, KeyScope, TypeWord};
+use fields::{EventWord, FieldNames, Fields, KeyScope, TraceField, TypeWord};
 use json::Json;
 use std::borrow::Cow;
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
@@ -151,16 +151,16 @@ impl TraceReader {
     /// Takes an object of a trace, or looks for one inside it: loggers wrap their lines in JSON of their own.
     fn take(&mut self, object: &Json<'_>, depth: usize) -> Result<bool, String> {
         let fields = self.vocabulary.fields(KeyScope::Envelope, object);
-        if let Some(word) = fields.get(Field::Event).and_then(Json::text)
+        if let Some(word) = fields.get(TraceField::Event).and_then(Json::text)
             && !word.contains('{')
         {
-            self.ms = fields.get(Field::Ms).and_then(|ms| ms.scaled(1.0));
+            self.ms = fields.get(TraceField::Ms).and_then(|ms| ms.scaled(1.0));
             return self.event(word, object, &fields).map(|()| false);
         }
         if fields
-            .written(Field::Event)
-            .and(fields.get(Field::Src))
-            .and(fields.get(Field::Dest))
+            .written(TraceField::Event)
+            .and(fields.get(TraceField::Src))
+            .and(fields.get(TraceField::Dest))
             .is_some()
         {
             return Err("expected `send` or `recv` as the value of `raft`".to_owned());
@@ -188,30 +188,33 @@ impl TraceReader {
             EventWord::Ignore => return Ok(()),
             EventWord::Send | EventWord::Receive => {
                 let is_sent = meaning == EventWord::Send;
-                fields.require("this message", &[Field::Src, Field::Dest])?;
-                let ends = (self.named(fields, Field::Src)?, self.named(fields, Field::Dest)?);
+                fields.require("this message", &[TraceField::Src, TraceField::Dest])?;
+                let ends =
+                    (self.named(fields, TraceField::Src)?, self.named(fields, TraceField::Dest)?);
                 let letter =
-                    self.letter(ends, fields.get(Field::Body).unwrap_or(object), is_sent)?;
+                    self.letter(ends, fields.get(TraceField::Body).unwrap_or(object), is_sent)?;
                 if is_sent { TraceEvent::Send(letter) } else { TraceEvent::Receive(letter) }
             }
             EventWord::Start => {
-                let wiped = fields.get(Field::Wiped).and_then(Json::flag) == Some(true);
-                TraceEvent::Start { server: self.named(fields, Field::Node)?, wiped }
+                let wiped = fields.get(TraceField::Wiped).and_then(Json::flag) == Some(true);
+                TraceEvent::Start { server: self.named(fields, TraceField::Node)?, wiped }
             }
-            EventWord::Crash => TraceEvent::Crash { server: self.named(fields, Field::Node)? },
+            EventWord::Crash => TraceEvent::Crash { server: self.named(fields, TraceField::Node)? },
             EventWord::Members => {
-                fields.require("this line", &[Field::Members])?;
-                let voters = fields.get(Field::Members).map(Json::items).unwrap_or_default();
+                fields.require("this line", &[TraceField::Members])?;
+                let voters = fields.get(TraceField::Members).map(Json::items).unwrap_or_default();
                 let voters =
                     voters.iter().map(|voter| self.name(voter)).collect::<Result<_, _>>()?;
-                TraceEvent::Members { server: self.named(fields, Field::Node)?, voters }
+                TraceEvent::Members { server: self.named(fields, TraceField::Node)?, voters }
             }
             EventWord::Apply => {
-                fields.require("this line", &[Field::Index])?;
+                fields.require("this line", &[TraceField::Index])?;
                 TraceEvent::Apply {
-                    server: self.named(fields, Field::Node)?,
-                    index: fields.number(Field::Index)?.unwrap_or_default(),
-                    command: fields.written(Field::Command).map(|command| self.command(command)),
+                    server: self.named(fields, TraceField::Node)?,
+                    index: fields.number(TraceField::Index)?.unwrap_or_default(),
+                    command: fields
+                        .written(TraceField::Command)
+                        .map(|command| self.command(command)),
                 }
             }
         };
@@ -226,17 +229,17 @@ impl TraceReader {
             "unknown event {word}; name it with --field raft:{word}=send (or recv, start, crash, apply, members), or \
              skip it with --field raft:{word}=ignore"
         );
-        if fields.get(Field::Src).and(fields.get(Field::Dest)).is_some() {
+        if fields.get(TraceField::Src).and(fields.get(TraceField::Dest)).is_some() {
             return Err(advice);
         }
-        if fields.get(Field::Node).is_some() {
+        if fields.get(TraceField::Node).is_some() {
             self.skipped += 1;
             self.unclear(advice);
         }
         Ok(())
     }
 
-    fn named(&mut self, fields: &Fields<'_>, field: Field) -> Result<NameId, String> {
+    fn named(&mut self, fields: &Fields<'_>, field: TraceField) -> Result<NameId, String> {
         fields
             .get(field)
             .map_or_else(|| Err(fields.advice("this line", &[field])), |name| self.name(name))

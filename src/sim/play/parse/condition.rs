@@ -2,16 +2,16 @@
 
 use super::cursor::Cursor;
 use super::fields::{self, need_bound};
-use super::wanted::{Vocabulary, Wanted};
+use super::wanted::{Expected, Vocabulary};
 use crate::check::Invariant;
-use crate::cluster::action::{Link, Nodes, Traffic};
+use crate::cluster::action::{Link, MessageFilter, NodeSelector};
 use crate::cluster::event::EVENTS;
 use crate::play::condition::{AND, Condition, ExpectedOutcome, MESSAGE_FIELDS, OUTCOMES, Same};
-use crate::play::mistake::{Mistake, nearest};
 use crate::play::names::{Name, node_word};
+use crate::play::parse_error::{ParseError, nearest};
 use crate::play::token::Symbol;
 
-type Read = Result<Condition, Mistake>;
+type Read = Result<Condition, ParseError>;
 
 pub struct ConditionRow {
     pub word: &'static str,
@@ -34,9 +34,9 @@ pub const CONDITIONS: &[ConditionRow] = &[
     row("leaders", &["leaders OP N"], "The number of live leaders, whatever their terms.",
         "elect s1; flush; isolate s1; elect s2; flush; expect leaders = 2", |cursor| Ok(Condition::Leaders(need_bound(cursor)?))),
     row("all", &["all FIELD OP VALUE .."], "Every server is like this.",
-        "elect s1; flush; expect all term=1 len=1", |cursor| at(cursor, Nodes::All)),
+        "elect s1; flush; expect all term=1 len=1", |cursor| at(cursor, NodeSelector::All)),
     row("live", &["live FIELD OP VALUE .."], "Every server that is up is like this.",
-        "crash s2; expect live role=follower", |cursor| at(cursor, Nodes::Live)),
+        "crash s2; expect live role=follower", |cursor| at(cursor, NodeSelector::Live)),
     row("same", &["same log [NODES]", "same kv [NODES]"], "These servers have equal logs, snapshots aside, or equal keys and values.",
         "elect s1; settle; expect same log; expect same kv s1 s2", same),
     row("inflight", &["inflight [LINK [KIND]] OP N"], "The number of messages in flight.",
@@ -68,7 +68,7 @@ const fn row(
 }
 
 const ANY_LINK: Link = Link { from: None, to: None };
-const ANY_TRAFFIC: Traffic = Traffic { link: ANY_LINK, kind: None };
+const ANY_TRAFFIC: MessageFilter = MessageFilter { link: ANY_LINK, kind: None };
 
 /// Parses one condition, or several joined by `and`, and stops after the last.
 pub fn condition(cursor: &mut Cursor<'_>) -> Read {
@@ -84,15 +84,15 @@ pub fn condition(cursor: &mut Cursor<'_>) -> Read {
 }
 
 fn single(cursor: &mut Cursor<'_>) -> Read {
-    cursor.want(Wanted::Of(Vocabulary::CONDITION));
-    cursor.want(Wanted::Of(Vocabulary::NODE));
-    cursor.want(Wanted::Of(Vocabulary::NAME));
+    cursor.want(Expected::Of(Vocabulary::CONDITION));
+    cursor.want(Expected::Of(Vocabulary::NODE));
+    cursor.want(Expected::Of(Vocabulary::NAME));
     let Some(word) = cursor.word() else {
         return Err(cursor.missing());
     };
     if node_word(word).is_some() {
         let node = cursor.need_node()?;
-        return at(cursor, Nodes::These(vec![node]));
+        return at(cursor, NodeSelector::These(vec![node]));
     }
     if let Some(row) = CONDITIONS.iter().find(|row| row.word == word) {
         cursor.advance();
@@ -108,15 +108,15 @@ fn leader(cursor: &mut Cursor<'_>) -> Read {
     if let Some(node) = cursor.take_node()? {
         return Ok(Condition::Leader(Some(node)));
     }
-    cursor.want(Wanted::Of(Vocabulary::FIELD));
-    cursor.want(Wanted::Word("max"));
-    cursor.want(Wanted::End);
+    cursor.want(Expected::Of(Vocabulary::FIELD));
+    cursor.want(Expected::Word("max"));
+    cursor.want(Expected::End);
     // In a `goal`, the condition is followed by the text.
     let ends = cursor.is_at_end() || cursor.is_quoted();
     if ends || matches!(cursor.word(), Some("max" | AND)) {
         return Ok(Condition::Leader(None));
     }
-    at(cursor, Nodes::Leader)
+    at(cursor, NodeSelector::Leader)
 }
 
 fn none(cursor: &mut Cursor<'_>) -> Read {
@@ -130,14 +130,14 @@ fn none(cursor: &mut Cursor<'_>) -> Read {
 }
 
 fn violation(cursor: &mut Cursor<'_>, is: bool) -> Read {
-    cursor.want(Wanted::Of(Vocabulary::INVARIANT));
+    cursor.want(Expected::Of(Vocabulary::INVARIANT));
     let invariant = cursor.word().and_then(Invariant::named);
     let invariant = invariant.ok_or_else(|| cursor.missing())?;
     cursor.advance();
     Ok(Condition::Violation { invariant, is })
 }
 
-fn at(cursor: &mut Cursor<'_>, nodes: Nodes) -> Read {
+fn at(cursor: &mut Cursor<'_>, nodes: NodeSelector) -> Read {
     let mut tests = vec![fields::need_test(cursor)?];
     while let Some(test) = fields::take_test(cursor)? {
         tests.push(test);
@@ -148,9 +148,9 @@ fn at(cursor: &mut Cursor<'_>, nodes: Nodes) -> Read {
 fn same(cursor: &mut Cursor<'_>) -> Read {
     let what = cursor.need_choice(&[("log", Same::Log), ("kv", Same::Kv)])?;
     let nodes = match cursor.take_node()? {
-        None => {
-            cursor.take_choice(&[("all", Nodes::All), ("live", Nodes::Live)]).unwrap_or(Nodes::All)
-        }
+        None => cursor
+            .take_choice(&[("all", NodeSelector::All), ("live", NodeSelector::Live)])
+            .unwrap_or(NodeSelector::All),
         Some(first) => cursor.nodes_after(first)?,
     };
     Ok(Condition::Same(what, nodes))
@@ -166,11 +166,11 @@ fn request(cursor: &mut Cursor<'_>) -> Read {
             None => format!("name it first: `submit ... as {}`", found.trim_matches('`')),
         };
         let why = format!("no request is called {found}; {what}");
-        return Err(Mistake::impossible(cursor.place(), why));
+        return Err(ParseError::impossible(cursor.place(), why));
     };
     cursor.advance();
     let is = fields::need_is(cursor)?;
-    cursor.want(Wanted::Described("a value in double quotes"));
+    cursor.want(Expected::Described("a value in double quotes"));
     let outcome = match cursor.take_quoted() {
         Some(value) => ExpectedOutcome::Value(value.as_bytes().into()),
         None => cursor.need_choice(OUTCOMES)?,
@@ -178,13 +178,13 @@ fn request(cursor: &mut Cursor<'_>) -> Read {
     Ok(Condition::Request { name, is, outcome })
 }
 
-fn any_traffic(cursor: &mut Cursor<'_>) -> Result<Traffic, Mistake> {
+fn any_traffic(cursor: &mut Cursor<'_>) -> Result<MessageFilter, ParseError> {
     Ok(cursor.take_traffic()?.unwrap_or(ANY_TRAFFIC))
 }
 
 fn message(cursor: &mut Cursor<'_>) -> Read {
     let traffic = cursor.need_traffic()?;
-    cursor.want(Wanted::Of(Vocabulary::MESSAGE_FIELD));
+    cursor.want(Expected::Of(Vocabulary::MESSAGE_FIELD));
     let word = cursor.word();
     let Some(field) = MESSAGE_FIELDS.iter().find(|field| Some(field.word) == word) else {
         return Err(cursor.missing());
@@ -195,14 +195,14 @@ fn message(cursor: &mut Cursor<'_>) -> Read {
 }
 
 fn event(cursor: &mut Cursor<'_>) -> Read {
-    cursor.want(Wanted::Of(Vocabulary::EVENT));
+    cursor.want(Expected::Of(Vocabulary::EVENT));
     let word = cursor.word();
     let Some(row) = EVENTS.iter().find(|row| Some(row.word) == word) else {
         return Err(cursor.missing());
     };
     cursor.advance();
     let node = cursor.take_node()?;
-    cursor.want(Wanted::Described("a reason or outcome"));
+    cursor.want(Expected::Described("a reason or outcome"));
     let detail = cursor.word().filter(|word| !["max", AND].contains(word));
     if detail.is_some() {
         cursor.advance();

@@ -4,11 +4,11 @@
 //! grammar. `take_*` methods advance if they match; `need_*` methods also fail if they do not.
 
 use super::scope::Scope;
-use super::wanted::{Vocabulary, Wanted, listed};
+use super::wanted::{Expected, Vocabulary, listed};
 use crate::ids::{NODES_MAX, NodeId};
-use crate::play::mistake::{Fault, Mistake, WHERE_LISTED, nearest, shown};
 use crate::play::names::{is_number, node_word};
-use crate::play::statement::Place;
+use crate::play::parse_error::{ParseError, ParseErrorKind, WHERE_LISTED, nearest, shown};
+use crate::play::statement::SourcePosition;
 use crate::play::token::{Symbol, Token, TokenKind};
 use crate::play::verbs::verb_called;
 use std::ops::RangeInclusive;
@@ -19,13 +19,13 @@ pub struct Cursor<'t> {
     words: &'t [Token<'t>],
     at: usize,
     /// The position reported for a missing word at the end.
-    end: Place,
+    end: SourcePosition,
     scope: &'t Scope,
-    wanted: Vec<Wanted>,
+    wanted: Vec<Expected>,
 }
 
 impl<'t> Cursor<'t> {
-    pub fn new(tokens: &'t [Token<'t>], end: Place, scope: &'t Scope) -> Self {
+    pub fn new(tokens: &'t [Token<'t>], end: SourcePosition, scope: &'t Scope) -> Self {
         Self { tokens, words: tokens, at: 0, end, scope, wanted: Vec::new() }
     }
 
@@ -39,12 +39,12 @@ impl<'t> Cursor<'t> {
     }
 
     /// The position of the next token, or of the statement's end.
-    pub fn place(&self) -> Place {
+    pub fn place(&self) -> SourcePosition {
         self.peek(0).map_or(self.end, |token| token.place)
     }
 
     /// The position of the statement's first token.
-    pub fn first_place(&self) -> Place {
+    pub fn first_place(&self) -> SourcePosition {
         self.tokens.first().map_or(self.end, |token| token.place)
     }
 
@@ -81,16 +81,16 @@ impl<'t> Cursor<'t> {
     }
 
     /// Records an alternative that would be accepted here.
-    pub fn want(&mut self, wanted: Wanted) {
+    pub fn want(&mut self, wanted: Expected) {
         self.wanted.push(wanted);
     }
 
-    pub fn wanted(&self) -> &[Wanted] {
+    pub fn wanted(&self) -> &[Expected] {
         &self.wanted
     }
 
     pub fn take_word(&mut self, word: &'static str) -> bool {
-        self.want(Wanted::Word(word));
+        self.want(Expected::Word(word));
         let found = self.word() == Some(word);
         if found {
             self.advance();
@@ -99,7 +99,7 @@ impl<'t> Cursor<'t> {
     }
 
     pub fn take_symbol(&mut self, symbol: Symbol) -> bool {
-        self.want(Wanted::Symbol(symbol));
+        self.want(Expected::Symbol(symbol));
         let found = self.is_symbol(0, symbol);
         if found {
             self.advance();
@@ -107,14 +107,14 @@ impl<'t> Cursor<'t> {
         found
     }
 
-    pub fn need_symbol(&mut self, symbol: Symbol) -> Result<(), Mistake> {
+    pub fn need_symbol(&mut self, symbol: Symbol) -> Result<(), ParseError> {
         if self.take_symbol(symbol) { Ok(()) } else { Err(self.missing()) }
     }
 
     /// Takes one of these keywords, and returns its value.
     pub fn take_choice<T: Clone>(&mut self, choices: &[(&'static str, T)]) -> Option<T> {
         for (word, _) in choices {
-            self.want(Wanted::Word(word));
+            self.want(Expected::Word(word));
         }
         let word = self.word()?;
         let (_, chosen) = choices.iter().find(|(choice, _)| *choice == word)?;
@@ -122,13 +122,16 @@ impl<'t> Cursor<'t> {
         Some(chosen.clone())
     }
 
-    pub fn need_choice<T: Clone>(&mut self, choices: &[(&'static str, T)]) -> Result<T, Mistake> {
+    pub fn need_choice<T: Clone>(
+        &mut self,
+        choices: &[(&'static str, T)],
+    ) -> Result<T, ParseError> {
         self.take_choice(choices).ok_or_else(|| self.missing())
     }
 
     /// Takes a node if the word looks like one. It is an error if the cluster has no such node.
-    pub fn take_node(&mut self) -> Result<Option<NodeId>, Mistake> {
-        self.want(Wanted::Of(Vocabulary::NODE));
+    pub fn take_node(&mut self) -> Result<Option<NodeId>, ParseError> {
+        self.want(Expected::Of(Vocabulary::NODE));
         let Some(node) = self.word().and_then(node_word) else {
             return Ok(None);
         };
@@ -137,13 +140,13 @@ impl<'t> Cursor<'t> {
         Ok(Some(node))
     }
 
-    pub fn need_node(&mut self) -> Result<NodeId, Mistake> {
+    pub fn need_node(&mut self) -> Result<NodeId, ParseError> {
         self.take_node()?.ok_or_else(|| self.missing())
     }
 
     /// Parses an existing node, or the next new one.
-    pub fn need_node_or_new(&mut self) -> Result<NodeId, Mistake> {
-        self.want(Wanted::Of(Vocabulary::NODE_OR_NEW));
+    pub fn need_node_or_new(&mut self) -> Result<NodeId, ParseError> {
+        self.want(Expected::Of(Vocabulary::NODE_OR_NEW));
         let (nodes, node) = (self.scope.nodes, self.word().and_then(node_word));
         if self.word().is_none() {
             return Err(self.missing());
@@ -155,14 +158,14 @@ impl<'t> Cursor<'t> {
                 String::new()
             };
             let expected = format!("a server up to `s{nodes}`{new}");
-            return Err(Mistake::unexpected(self.place(), self.found(), expected));
+            return Err(ParseError::unexpected(self.place(), self.found(), expected));
         };
         self.advance();
         Ok(node)
     }
 
     /// Checks that the cluster has this node.
-    pub fn check_node(&self, node: NodeId) -> Result<(), Mistake> {
+    pub fn check_node(&self, node: NodeId) -> Result<(), ParseError> {
         let nodes = self.scope.nodes;
         if node.0 <= nodes {
             return Ok(());
@@ -171,12 +174,12 @@ impl<'t> Cursor<'t> {
             1 => "`s1`, the only server of the cluster".to_owned(),
             _ => format!("a server of the cluster, `s1` to `s{nodes}`"),
         };
-        Err(Mistake::unexpected(self.place(), self.found(), expected))
+        Err(ParseError::unexpected(self.place(), self.found(), expected))
     }
 
     /// Takes a number if the word is one. It is an error if it is out of bounds.
-    pub fn take_number(&mut self, bounds: RangeInclusive<u64>) -> Result<Option<u64>, Mistake> {
-        self.want(Wanted::Number(*bounds.start(), *bounds.end()));
+    pub fn take_number(&mut self, bounds: RangeInclusive<u64>) -> Result<Option<u64>, ParseError> {
+        self.want(Expected::Number(*bounds.start(), *bounds.end()));
         let Some(word) = self.word().filter(|word| is_number(word)) else {
             return Ok(None);
         };
@@ -186,12 +189,12 @@ impl<'t> Cursor<'t> {
         Ok(Some(number))
     }
 
-    pub fn need_number(&mut self, bounds: RangeInclusive<u64>) -> Result<u64, Mistake> {
+    pub fn need_number(&mut self, bounds: RangeInclusive<u64>) -> Result<u64, ParseError> {
         self.take_number(bounds)?.ok_or_else(|| self.missing())
     }
 
-    pub fn need_text(&mut self, what: &'static str) -> Result<&'t str, Mistake> {
-        self.want(Wanted::Described(what));
+    pub fn need_text(&mut self, what: &'static str) -> Result<&'t str, ParseError> {
+        self.want(Expected::Described(what));
         match self.peek(0).map(|token| &token.kind) {
             Some(TokenKind::Word(spelling) | TokenKind::Quoted(spelling)) => {
                 self.advance();
@@ -201,8 +204,8 @@ impl<'t> Cursor<'t> {
         }
     }
 
-    pub fn need_quoted(&mut self, what: &'static str) -> Result<&'t str, Mistake> {
-        self.want(Wanted::Described(what));
+    pub fn need_quoted(&mut self, what: &'static str) -> Result<&'t str, ParseError> {
+        self.want(Expected::Described(what));
         self.take_quoted().ok_or_else(|| self.missing())
     }
 
@@ -216,34 +219,34 @@ impl<'t> Cursor<'t> {
         }
     }
 
-    pub fn need_end(&mut self) -> Result<(), Mistake> {
-        self.want(Wanted::End);
+    pub fn need_end(&mut self) -> Result<(), ParseError> {
+        self.want(Expected::End);
         if self.is_at_end() { Ok(()) } else { Err(self.missing()) }
     }
 
     /// The error for finding none of the expected alternatives here.
-    pub fn missing(&self) -> Mistake {
+    pub fn missing(&self) -> ParseError {
         let hint = self.word().and_then(|word| {
             let candidates: Vec<_> =
                 self.wanted.iter().flat_map(|wanted| wanted.words(self.scope)).collect();
             let near = nearest(word, candidates.iter().map(|(word, _)| &**word));
-            let wants_verb = self.wanted.contains(&Wanted::Of(Vocabulary::VERB));
+            let wants_verb = self.wanted.contains(&Expected::Of(Vocabulary::VERB));
             near.or_else(|| verb_called(word).filter(|_| wants_verb)).map(str::to_owned)
         });
         // At the end of the statement, do not list the end as expected.
-        let is_missed = |wanted: &&Wanted| !self.is_at_end() || **wanted != Wanted::End;
-        let missed: Vec<Wanted> = self.wanted.iter().filter(is_missed).copied().collect();
+        let is_missed = |wanted: &&Expected| !self.is_at_end() || **wanted != Expected::End;
+        let missed: Vec<Expected> = self.wanted.iter().filter(is_missed).copied().collect();
         let shows_words = hint.is_none() && self.word().is_some();
         let mut expected = listed(&missed, shows_words);
         if self.is_at_end() {
             let why = format!("the statement is not complete: expected {expected}");
-            return Mistake::impossible(self.place(), why);
+            return ParseError::impossible(self.place(), why);
         }
         if shows_words && missed.iter().any(|wanted| wanted.is_too_many()) {
             expected.push_str(WHERE_LISTED);
         }
-        let fault = Fault::Unexpected { found: self.found(), expected, hint };
-        Mistake { place: self.place(), fault }
+        let fault = ParseErrorKind::Unexpected { found: self.found(), expected, hint };
+        ParseError { place: self.place(), fault }
     }
 
     /// The next token, as an error quotes it.

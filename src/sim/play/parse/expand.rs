@@ -3,9 +3,11 @@
 use super::cursor::Cursor;
 use super::outline::{OutlineItem, TokenSpan};
 use super::scope::Scope;
-use crate::play::mistake::Mistake;
-use crate::play::statement::{Instruction, Place, REPEATED_BYTES_MAX, STATEMENTS_MAX, Statement};
-use crate::play::token::{Spelling, Token, TokenKind};
+use crate::play::parse_error::ParseError;
+use crate::play::statement::{
+    Instruction, REPEATED_BYTES_MAX, STATEMENTS_MAX, SourcePosition, Statement,
+};
+use crate::play::token::{Token, TokenKind, TokenText};
 use crate::play::verbs::{Form, verb_named};
 use std::borrow::Cow;
 
@@ -29,7 +31,7 @@ impl<'t> Expander<'t> {
         &mut self,
         items: &[OutlineItem],
         iteration: Option<u64>,
-    ) -> Result<(), Mistake> {
+    ) -> Result<(), ParseError> {
         for item in items {
             match item {
                 OutlineItem::Simple(span) => self.simple(span, iteration)?,
@@ -44,7 +46,7 @@ impl<'t> Expander<'t> {
         Ok(())
     }
 
-    fn iterations(&self, head: &TokenSpan, iteration: Option<u64>) -> Result<u64, Mistake> {
+    fn iterations(&self, head: &TokenSpan, iteration: Option<u64>) -> Result<u64, ParseError> {
         let tokens = filled(&self.tokens[head.tokens.clone()], iteration)?;
         let mut cursor = Cursor::new(&tokens, head.end, &self.scope);
         cursor.advance();
@@ -53,7 +55,7 @@ impl<'t> Expander<'t> {
         Ok(iterations)
     }
 
-    fn simple(&mut self, span: &TokenSpan, iteration: Option<u64>) -> Result<(), Mistake> {
+    fn simple(&mut self, span: &TokenSpan, iteration: Option<u64>) -> Result<(), ParseError> {
         let source = &self.tokens[span.tokens.clone()];
         let place = source.first().map_or(span.end, |token| token.place);
         let tokens = filled(source, iteration)?;
@@ -78,18 +80,18 @@ impl<'t> Expander<'t> {
         Ok(())
     }
 
-    fn count(&mut self, tokens: &[Token<'_>], place: Place) -> Result<(), Mistake> {
+    fn count(&mut self, tokens: &[Token<'_>], place: SourcePosition) -> Result<(), ParseError> {
         self.bytes += tokens.iter().map(|token| length(&token.kind)).sum::<usize>();
         if self.statements.len() >= STATEMENTS_MAX {
             let why =
                 format!("a play has at most {STATEMENTS_MAX} statements, repeated ones counted");
-            return Err(Mistake::impossible(place, why));
+            return Err(ParseError::impossible(place, why));
         }
         if self.bytes > REPEATED_BYTES_MAX {
             let most = REPEATED_BYTES_MAX >> 20;
             let why =
                 format!("the statements of a play, repeated ones counted, have at most {most} MiB");
-            return Err(Mistake::impossible(place, why));
+            return Err(ParseError::impossible(place, why));
         }
         Ok(())
     }
@@ -106,7 +108,7 @@ fn length(kind: &TokenKind<'_>) -> usize {
 pub(super) fn filled<'a>(
     tokens: &'a [Token<'a>],
     iteration: Option<u64>,
-) -> Result<Cow<'a, [Token<'a>]>, Mistake> {
+) -> Result<Cow<'a, [Token<'a>]>, ParseError> {
     let has_slots = |token: &Token<'_>| match &token.kind {
         TokenKind::Word(spelling) | TokenKind::Quoted(spelling) => !spelling.slots.is_empty(),
         TokenKind::Symbol(_) | TokenKind::LineEnd => false,
@@ -120,7 +122,7 @@ pub(super) fn filled<'a>(
         match &mut token.kind {
             TokenKind::Word(spelling) if iteration.is_none() && !spelling.slots.is_empty() => {
                 let why = "`$i` works only inside a `repeat`";
-                return Err(Mistake::impossible(token.place, why));
+                return Err(ParseError::impossible(token.place, why));
             }
             TokenKind::Word(spelling) | TokenKind::Quoted(spelling) => fill(spelling, &number),
             TokenKind::Symbol(_) | TokenKind::LineEnd => {}
@@ -130,7 +132,7 @@ pub(super) fn filled<'a>(
     tokens.iter().map(fill).collect::<Result<Vec<_>, _>>().map(Cow::Owned)
 }
 
-fn fill(spelling: &mut Spelling<'_>, number: &str) {
+fn fill(spelling: &mut TokenText<'_>, number: &str) {
     if !spelling.slots.is_empty() {
         spelling.text = Cow::Owned(spelling.filled(number));
         spelling.slots.clear();
@@ -138,7 +140,11 @@ fn fill(spelling: &mut Spelling<'_>, number: &str) {
 }
 
 /// Parses a statement as typed, or else with its keywords in lowercase, as for `ELECT S1`.
-fn in_any_case(tokens: &[Token<'_>], end: Place, scope: &Scope) -> Result<Instruction, Mistake> {
+fn in_any_case(
+    tokens: &[Token<'_>],
+    end: SourcePosition,
+    scope: &Scope,
+) -> Result<Instruction, ParseError> {
     statement(&mut Cursor::new(tokens, end, scope)).or_else(|mistake| {
         let lower = lowercased(tokens);
         let read = statement(&mut Cursor::new(tokens, end, scope).with_words(&lower));
@@ -155,16 +161,16 @@ pub(super) fn lowercased<'a>(tokens: &'a [Token<'a>]) -> Cow<'a, [Token<'a>]> {
             && spelling.text.contains(|letter: char| letter.is_ascii_uppercase())
         {
             let text = Cow::Owned(spelling.text.to_ascii_lowercase());
-            let spelling = Spelling { text, slots: spelling.slots.clone() };
+            let spelling = TokenText { text, slots: spelling.slots.clone() };
             lower.to_mut()[at].kind = TokenKind::Word(Box::new(spelling));
         }
     }
     lower
 }
 
-pub fn statement(cursor: &mut Cursor<'_>) -> Result<Instruction, Mistake> {
+pub fn statement(cursor: &mut Cursor<'_>) -> Result<Instruction, ParseError> {
     let (place, word) = (cursor.place(), cursor.word().unwrap_or(""));
-    cursor.want(super::wanted::Wanted::Of(super::wanted::Vocabulary::VERB));
+    cursor.want(super::wanted::Expected::Of(super::wanted::Vocabulary::VERB));
     let verb = verb_named(word).ok_or_else(|| cursor.missing())?;
     let why = match verb.form {
         Form::Statement(_) | Form::Script(_) | Form::Both(..) => None,
@@ -172,7 +178,7 @@ pub fn statement(cursor: &mut Cursor<'_>) -> Result<Instruction, Mistake> {
         Form::Text => Some("cannot begin a statement here"),
     };
     if let Some(why) = why {
-        return Err(Mistake::impossible(place, format!("`{word}` {why}")));
+        return Err(ParseError::impossible(place, format!("`{word}` {why}")));
     }
     cursor.advance();
     let instruction = verb.read(cursor).expect("this verb begins a statement")?;

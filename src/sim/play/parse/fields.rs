@@ -1,22 +1,22 @@
 //! Parser for field tests: `FIELD OP VALUE`.
 
 use super::cursor::Cursor;
-use super::wanted::{Vocabulary, Wanted};
+use super::wanted::{Expected, Vocabulary};
 use crate::ids::NodeSet;
 use crate::play::condition::{Bound, Comparison, FieldTest, OPERATORS, ROLES, Value};
-use crate::play::field::{FIELDS, Field, FieldRow, FieldShape, Takes};
-use crate::play::mistake::Mistake;
+use crate::play::field::{FIELDS, Field, FieldRow, FieldShape, FieldType};
 use crate::play::names::node_word;
+use crate::play::parse_error::ParseError;
 use crate::play::statement::COMPARED_MAX;
 use crate::play::token::Symbol;
 use std::collections::BTreeMap;
 
-pub(super) fn need_test(cursor: &mut Cursor<'_>) -> Result<FieldTest, Mistake> {
+pub(super) fn need_test(cursor: &mut Cursor<'_>) -> Result<FieldTest, ParseError> {
     take_test(cursor)?.ok_or_else(|| cursor.missing())
 }
 
 /// Parses a field test, if the next word is a field.
-pub(super) fn take_test(cursor: &mut Cursor<'_>) -> Result<Option<FieldTest>, Mistake> {
+pub(super) fn take_test(cursor: &mut Cursor<'_>) -> Result<Option<FieldTest>, ParseError> {
     let Some((field, takes)) = take_field(cursor)? else {
         return Ok(None);
     };
@@ -24,8 +24,8 @@ pub(super) fn take_test(cursor: &mut Cursor<'_>) -> Result<Option<FieldTest>, Mi
     Ok(Some(FieldTest { field, with }))
 }
 
-fn take_field(cursor: &mut Cursor<'_>) -> Result<Option<(Field, Takes)>, Mistake> {
-    cursor.want(Wanted::Of(Vocabulary::FIELD));
+fn take_field(cursor: &mut Cursor<'_>) -> Result<Option<(Field, FieldType)>, ParseError> {
+    cursor.want(Expected::Of(Vocabulary::FIELD));
     let Some(word) = cursor.word() else {
         return Ok(None);
     };
@@ -58,20 +58,20 @@ fn take_field(cursor: &mut Cursor<'_>) -> Result<Option<(Field, Takes)>, Mistake
 /// Parses an operator and a value of the given type.
 pub(super) fn need_comparison(
     cursor: &mut Cursor<'_>,
-    takes: Takes,
-) -> Result<Comparison, Mistake> {
-    if takes == Takes::Number {
+    takes: FieldType,
+) -> Result<Comparison, ParseError> {
+    if takes == FieldType::Number {
         return need_bound(cursor).map(Comparison::Number);
     }
     let is = need_is(cursor)?;
     let value = match takes {
-        Takes::Role => Value::Role(cursor.need_choice(ROLES)?),
-        Takes::Log => Value::Log(cursor.need_log()?),
-        Takes::Bindings => need_bindings(cursor)?,
-        Takes::Text => need_text(cursor)?,
-        Takes::Nodes => need_set(cursor)?,
-        Takes::YesNo => Value::YesNo(cursor.need_choice(&[("yes", true), ("no", false)])?),
-        Takes::Node | Takes::Number => match cursor.take_node()? {
+        FieldType::Role => Value::Role(cursor.need_choice(ROLES)?),
+        FieldType::Log => Value::Log(cursor.need_log()?),
+        FieldType::Bindings => need_bindings(cursor)?,
+        FieldType::Text => need_text(cursor)?,
+        FieldType::Nodes => need_set(cursor)?,
+        FieldType::YesNo => Value::YesNo(cursor.need_choice(&[("yes", true), ("no", false)])?),
+        FieldType::Node | FieldType::Number => match cursor.take_node()? {
             Some(node) => Value::Node(Some(node)),
             None => Value::Node(cursor.need_choice(&[("none", None)])?),
         },
@@ -80,7 +80,7 @@ pub(super) fn need_comparison(
 }
 
 /// Parses `=` (true) or `!=` (false).
-pub(super) fn need_is(cursor: &mut Cursor<'_>) -> Result<bool, Mistake> {
+pub(super) fn need_is(cursor: &mut Cursor<'_>) -> Result<bool, ParseError> {
     if cursor.take_symbol(Symbol::Equal) {
         return Ok(true);
     }
@@ -88,7 +88,7 @@ pub(super) fn need_is(cursor: &mut Cursor<'_>) -> Result<bool, Mistake> {
     Ok(false)
 }
 
-pub(super) fn need_bound(cursor: &mut Cursor<'_>) -> Result<Bound, Mistake> {
+pub(super) fn need_bound(cursor: &mut Cursor<'_>) -> Result<Bound, ParseError> {
     for (symbol, operator) in OPERATORS {
         if cursor.take_symbol(symbol) {
             let number = cursor.need_number(0..=COMPARED_MAX)?;
@@ -98,8 +98,8 @@ pub(super) fn need_bound(cursor: &mut Cursor<'_>) -> Result<Bound, Mistake> {
     Err(cursor.missing())
 }
 
-fn need_text(cursor: &mut Cursor<'_>) -> Result<Value, Mistake> {
-    cursor.want(Wanted::Word("none"));
+fn need_text(cursor: &mut Cursor<'_>) -> Result<Value, ParseError> {
+    cursor.want(Expected::Word("none"));
     if cursor.name() == Some("none") {
         cursor.advance();
         return Ok(Value::Text(None));
@@ -107,8 +107,8 @@ fn need_text(cursor: &mut Cursor<'_>) -> Result<Value, Mistake> {
     Ok(Value::Text(Some(cursor.need_bytes("a value")?)))
 }
 
-fn need_bindings(cursor: &mut Cursor<'_>) -> Result<Value, Mistake> {
-    cursor.want(Wanted::Described("keys and values such as `{x=5 y=7}`"));
+fn need_bindings(cursor: &mut Cursor<'_>) -> Result<Value, ParseError> {
+    cursor.want(Expected::Described("keys and values such as `{x=5 y=7}`"));
     if !cursor.is_symbol(0, Symbol::OpenSet) {
         return Err(cursor.missing());
     }
@@ -121,14 +121,14 @@ fn need_bindings(cursor: &mut Cursor<'_>) -> Result<Value, Mistake> {
         let value = cursor.need_bytes("a value")?;
         if bindings.insert(key, value).is_some() {
             let why = format!("the key {found} appears twice");
-            return Err(Mistake::impossible(place, why));
+            return Err(ParseError::impossible(place, why));
         }
     }
     Ok(Value::Bindings(bindings.into()))
 }
 
-fn need_set(cursor: &mut Cursor<'_>) -> Result<Value, Mistake> {
-    cursor.want(Wanted::Described("servers such as `{s1 s2}`"));
+fn need_set(cursor: &mut Cursor<'_>) -> Result<Value, ParseError> {
+    cursor.want(Expected::Described("servers such as `{s1 s2}`"));
     if !cursor.is_symbol(0, Symbol::OpenSet) {
         return Err(cursor.missing());
     }

@@ -4,16 +4,16 @@ use super::cursor::Cursor;
 use super::expand::{filled, lowercased};
 use super::outline::{OutlineItem, TokenSpan, is_word};
 use super::scope::Scope;
-use super::wanted::{Vocabulary, Wanted};
+use super::wanted::{Expected, Vocabulary};
 use crate::cluster::settings::Setup;
 use crate::ids::{NODES_MAX, NodeId};
 use crate::node::Behaviour;
-use crate::play::mistake::Mistake;
 use crate::play::names::NamesInUse;
+use crate::play::parse_error::ParseError;
 use crate::play::presets::{Ballot, PresetLine, presets};
 use crate::play::print::FOUND_BY_FUZZ;
 use crate::play::settings::{SETTINGS, read_in_header};
-use crate::play::statement::{COMPARED_MAX, Place};
+use crate::play::statement::{COMPARED_MAX, SourcePosition};
 use crate::play::token::{Symbol, Token};
 use crate::play::verbs::{Form, verb_named, verbs};
 use std::collections::{BTreeMap, BTreeSet};
@@ -26,18 +26,18 @@ pub struct HeaderDraft {
     pub setup: Setup,
     presets: Vec<PresetLine>,
     /// The position of the value of each setting given.
-    settings: BTreeMap<&'static str, Place>,
+    settings: BTreeMap<&'static str, SourcePosition>,
     /// The once-only verbs seen so far.
     given: BTreeSet<&'static str>,
 }
 
-type Read = Result<(), Mistake>;
+type Read = Result<(), ParseError>;
 
 /// Parses the header from the leading items, and returns it with the remaining items.
 pub(super) fn header<'i>(
     tokens: &[Token<'_>],
     items: &'i [OutlineItem],
-) -> Result<(HeaderDraft, &'i [OutlineItem]), Mistake> {
+) -> Result<(HeaderDraft, &'i [OutlineItem]), ParseError> {
     let mut scope = Scope::new(NODES_MAX, NamesInUse::default());
     let lines: Vec<&TokenSpan> = items
         .iter()
@@ -80,12 +80,12 @@ fn line(tokens: &[Token<'_>], span: &TokenSpan, scope: &Scope, draft: &mut Heade
     let Some((word, Form::Header(read) | Form::Both(read, ..))) =
         verb.map(|verb| (verb.word, &verb.form))
     else {
-        cursor.want(Wanted::Of(Vocabulary::HEADER_VERB));
+        cursor.want(Expected::Of(Vocabulary::HEADER_VERB));
         return Err(cursor.missing());
     };
     if !["set", "preset", "break"].contains(&word) && !draft.given.insert(word) {
         let why = format!("`{word}` appears twice in the header");
-        return Err(Mistake::impossible(place, why));
+        return Err(ParseError::impossible(place, why));
     }
     cursor.advance();
     read(&mut cursor, draft)?;
@@ -119,13 +119,15 @@ pub(in crate::sim::play) fn behaviour(cursor: &mut Cursor<'_>, draft: &mut Heade
     Ok(())
 }
 
-pub(in crate::sim::play) fn need_behaviour(cursor: &mut Cursor<'_>) -> Result<Behaviour, Mistake> {
+pub(in crate::sim::play) fn need_behaviour(
+    cursor: &mut Cursor<'_>,
+) -> Result<Behaviour, ParseError> {
     let (place, number) = (cursor.place(), cursor.need_count()?);
     Behaviour::numbered(number).ok_or_else(|| {
         let latest = Behaviour::LATEST;
         let why =
             format!("behaviour {number} needs a newer granary-tui: this one knows 1 to {latest}");
-        Mistake::impossible(place, why)
+        ParseError::impossible(place, why)
     })
 }
 
@@ -134,7 +136,7 @@ pub fn set(cursor: &mut Cursor<'_>, draft: &mut HeaderDraft) -> Read {
     let named = cursor.word().and_then(|word| SETTINGS.iter().find(|row| row.word == word));
     if let Some(row) = named.filter(|row| draft.settings.contains_key(row.word)) {
         let why = format!("`set {}` appears twice in the header", row.word);
-        return Err(Mistake::impossible(place, why));
+        return Err(ParseError::impossible(place, why));
     }
     let value = cursor.peek(1).map_or(place, |token| token.place);
     let row = read_in_header(cursor, &mut draft.setup)?;
@@ -155,7 +157,7 @@ pub fn preset(cursor: &mut Cursor<'_>, draft: &mut HeaderDraft) -> Read {
         preset_field(cursor, &mut line)?;
     }
     for field in PRESET_FIELDS {
-        cursor.want(Wanted::Word(field));
+        cursor.want(Expected::Word(field));
     }
     if line.is_empty() {
         return Err(cursor.missing());
@@ -164,7 +166,7 @@ pub fn preset(cursor: &mut Cursor<'_>, draft: &mut HeaderDraft) -> Read {
     Ok(())
 }
 
-fn preset_nodes(cursor: &mut Cursor<'_>) -> Result<Vec<NodeId>, Mistake> {
+fn preset_nodes(cursor: &mut Cursor<'_>) -> Result<Vec<NodeId>, ParseError> {
     let all = (1..=cursor.scope().nodes).map(NodeId).collect();
     if cursor.take_word("all") {
         return Ok(all);
@@ -182,7 +184,7 @@ fn preset_field(cursor: &mut Cursor<'_>, line: &mut PresetLine) -> Read {
     let field = cursor.need_choice(&fields)?;
     if line.has(field) {
         let why = format!("`{field}` appears twice in this preset");
-        return Err(Mistake::impossible(place, why));
+        return Err(ParseError::impossible(place, why));
     }
     cursor.need_symbol(Symbol::Equal)?;
     let place = cursor.place();
@@ -199,7 +201,7 @@ fn preset_field(cursor: &mut Cursor<'_>, line: &mut PresetLine) -> Read {
             let log = cursor.need_log()?;
             if log.falls() {
                 let why = "the terms in a log cannot fall";
-                return Err(Mistake::impossible(place, why));
+                return Err(ParseError::impossible(place, why));
             }
             line.log = Some(log);
         }
@@ -237,14 +239,14 @@ impl HeaderDraft {
                 "the heartbeat, {} ticks, must be below the election minimum, {min} ticks",
                 node.heartbeat_ticks
             );
-            return Err(Mistake::impossible(*place.unwrap_or(&Place::START), why));
+            return Err(ParseError::impossible(*place.unwrap_or(&SourcePosition::START), why));
         }
         let Some(last) = self.presets.last().map(|line| line.place) else {
             return Ok(());
         };
         let lines = std::mem::take(&mut self.presets);
         self.setup.presets =
-            presets(self.setup.nodes, &lines).map_err(|why| Mistake::impossible(last, why))?;
+            presets(self.setup.nodes, &lines).map_err(|why| ParseError::impossible(last, why))?;
         Ok(())
     }
 }

@@ -16,9 +16,9 @@ pub(super) mod wanted;
 mod words;
 
 use super::lesson;
-use super::mistake::Mistake;
 use super::names::NamesInUse;
-use super::statement::{Place, Play, Statement, TEXT_BYTES_MAX};
+use super::parse_error::ParseError;
+use super::statement::{Play, SourcePosition, Statement, TEXT_BYTES_MAX};
 use super::token::{Symbol, Token, TokenKind, Tokens, tokens};
 use super::verbs::{Verb, verb_named};
 use crate::cluster::settings::Setup;
@@ -29,9 +29,9 @@ use header::header;
 use outline::{OutlineItem, is_word, outline};
 use pasted::normalize;
 use scope::Scope;
-use wanted::Wanted;
+use wanted::Expected;
 
-pub fn parse_play(text: &str) -> Result<Play, Mistake> {
+pub fn parse_play(text: &str) -> Result<Play, ParseError> {
     check_size(text.len())?;
     let text = normalize(text);
     let (tokens, mut wrong) = (tokens(&text), Vec::new());
@@ -53,10 +53,10 @@ const OTHER_FORMATS: [(&[u8], &str); 2] = [
 ];
 
 /// Parses a play from the bytes of a file.
-pub fn parse_bytes(bytes: &[u8]) -> Result<Play, Mistake> {
+pub fn parse_bytes(bytes: &[u8]) -> Result<Play, ParseError> {
     check_size(bytes.len())?;
     if let Some((_, why)) = OTHER_FORMATS.iter().find(|(begin, _)| bytes.starts_with(begin)) {
-        return Err(Mistake::impossible(Place::START, *why));
+        return Err(ParseError::impossible(SourcePosition::START, *why));
     }
     match std::str::from_utf8(bytes) {
         // Classic Mac line endings. Otherwise a leading comment would swallow the whole file.
@@ -85,7 +85,7 @@ pub fn parse_line(
     text: &str,
     setup: &Setup,
     names: &NamesInUse,
-) -> Result<Vec<Statement>, Mistake> {
+) -> Result<Vec<Statement>, ParseError> {
     check_size(text.len())?;
     let text = normalize(text);
     let (tokens, mut wrong) = (tokens(&text), Vec::new());
@@ -110,7 +110,7 @@ fn statements(
     tokens: &Tokens<'_>,
     items: &[OutlineItem],
     scope: Scope,
-) -> Result<Vec<Statement>, Mistake> {
+) -> Result<Vec<Statement>, ParseError> {
     let mut expander = Expander::new(&tokens.list, scope);
     expander.items(items, None)?;
     lesson::check(&expander.statements)?;
@@ -120,9 +120,9 @@ fn statements(
 /// The parsed result, or the earliest error in the text.
 fn first_error<T>(
     tokens: Tokens<'_>,
-    mut wrong: Vec<Mistake>,
-    read: Result<T, Mistake>,
-) -> Result<T, Mistake> {
+    mut wrong: Vec<ParseError>,
+    read: Result<T, ParseError>,
+) -> Result<T, ParseError> {
     wrong.extend(tokens.mistake);
     let read = match read {
         Ok(read) => Some(read),
@@ -134,32 +134,32 @@ fn first_error<T>(
     match (wrong.into_iter().min_by_key(|mistake| mistake.place), read) {
         (None, Some(read)) => Ok(read),
         (Some(mistake), _) => Err(mistake),
-        (None, None) => Err(Mistake::impossible(Place::START, "this cannot be read")),
+        (None, None) => Err(ParseError::impossible(SourcePosition::START, "this cannot be read")),
     }
 }
 
-fn check_size(bytes: usize) -> Result<(), Mistake> {
+fn check_size(bytes: usize) -> Result<(), ParseError> {
     if bytes <= TEXT_BYTES_MAX {
         return Ok(());
     }
     let why = format!("a play has at most {TEXT_BYTES_MAX} bytes (1 MiB); this one has {bytes}");
-    Err(Mistake::impossible(Place::START, why))
+    Err(ParseError::impossible(SourcePosition::START, why))
 }
 
 /// The error for invalid UTF-8, positioned at the first bad byte.
-fn not_utf8(bytes: &[u8], valid: usize) -> Mistake {
+fn not_utf8(bytes: &[u8], valid: usize) -> ParseError {
     let before = String::from_utf8_lossy(&bytes[..valid]);
     let before = before.strip_prefix('\u{feff}').unwrap_or(&before);
     let line = before.rsplit('\n').next().unwrap_or("");
-    let place = Place {
+    let place = SourcePosition {
         line: before.matches('\n').count() as u64 + 1,
         column: line.chars().count() as u64 + 1,
     };
-    Mistake::impossible(place, "this is not UTF-8: save the file as UTF-8 text")
+    ParseError::impossible(place, "this is not UTF-8: save the file as UTF-8 text")
 }
 
 /// The alternatives expected at the end of an unfinished line; none if it has an earlier error.
-pub(super) fn wanted_after(text: &str, scope: &Scope) -> Vec<Wanted> {
+pub(super) fn wanted_after(text: &str, scope: &Scope) -> Vec<Expected> {
     let text = normalize(text);
     let tokens = tokens(&text);
     if tokens.mistake.is_some() || check_size(text.len()).is_err() {

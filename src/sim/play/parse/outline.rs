@@ -2,8 +2,8 @@
 //!
 //! [`super::expand`] walks the outline.
 
-use crate::play::mistake::Mistake;
-use crate::play::statement::{Place, REPEAT_DEPTH_MAX};
+use crate::play::parse_error::ParseError;
+use crate::play::statement::{REPEAT_DEPTH_MAX, SourcePosition};
 use crate::play::token::{Symbol, Token, TokenKind};
 use std::ops::Range;
 
@@ -23,11 +23,14 @@ pub(super) enum OutlineItem {
 pub(super) struct TokenSpan {
     pub(super) tokens: Range<usize>,
     /// The position reported for a missing word at the end.
-    pub(super) end: Place,
+    pub(super) end: SourcePosition,
 }
 
 /// The outline of a text up to its first structural error, and that error.
-pub(super) fn outline(tokens: &[Token<'_>], end: Place) -> (Vec<OutlineItem>, Option<Mistake>) {
+pub(super) fn outline(
+    tokens: &[Token<'_>],
+    end: SourcePosition,
+) -> (Vec<OutlineItem>, Option<ParseError>) {
     let mut outliner = Outliner { tokens, at: 0, end, mistake: None };
     let items = outliner.items(Until::TextEnd, 0);
     (items, outliner.mistake)
@@ -46,8 +49,8 @@ enum Until {
 struct Outliner<'t> {
     tokens: &'t [Token<'t>],
     at: usize,
-    end: Place,
-    mistake: Option<Mistake>,
+    end: SourcePosition,
+    mistake: Option<ParseError>,
 }
 
 impl Outliner<'_> {
@@ -57,7 +60,7 @@ impl Outliner<'_> {
             let Some(token) = self.tokens.get(self.at) else {
                 if until == Until::EndLine {
                     let why = "the lines below `repeat N:` need a closing `end`";
-                    self.mistake = Some(Mistake::impossible(self.end, why));
+                    self.mistake = Some(ParseError::impossible(self.end, why));
                 }
                 break;
             };
@@ -70,7 +73,7 @@ impl Outliner<'_> {
                         break;
                     }
                     let why = "`end` without a `repeat N:` above it";
-                    self.mistake = Some(Mistake::impossible(token.place, why));
+                    self.mistake = Some(ParseError::impossible(token.place, why));
                 }
                 _ if is_word(token, "repeat") => items.extend(self.repeat(depth)),
                 _ => items.push(OutlineItem::Simple(self.span(false))),
@@ -84,13 +87,13 @@ impl Outliner<'_> {
         let head = self.span(true);
         if !self.is_symbol(Symbol::Colon) {
             let why = "a colon is missing: `repeat N: STATEMENTS`";
-            self.mistake = Some(Mistake::impossible(head.end, why));
+            self.mistake = Some(ParseError::impossible(head.end, why));
             return None;
         }
         self.at += 1;
         if depth >= REPEAT_DEPTH_MAX {
             let why = format!("`repeat` can be nested at most {REPEAT_DEPTH_MAX} deep");
-            self.mistake = Some(Mistake::impossible(place, why));
+            self.mistake = Some(ParseError::impossible(place, why));
             return None;
         }
         let goes_on = self.tokens.get(self.at).map(|token| &token.kind);
@@ -102,7 +105,7 @@ impl Outliner<'_> {
         let body = self.items(until, depth + 1);
         if body.is_empty() && self.mistake.is_none() {
             let why = "this `repeat` repeats nothing";
-            self.mistake = Some(Mistake::impossible(place, why));
+            self.mistake = Some(ParseError::impossible(place, why));
         }
         (!body.is_empty()).then_some(OutlineItem::Repeat { head, body })
     }
@@ -121,12 +124,13 @@ impl Outliner<'_> {
     }
 
     /// The position of the `;` that ends a statement, or else the one just past its last character.
-    fn end_of(&self, first: usize) -> Place {
+    fn end_of(&self, first: usize) -> SourcePosition {
         match self.tokens.get(self.at) {
             Some(token) if token.kind == TokenKind::Symbol(Symbol::Semicolon) => token.place,
-            _ => self.tokens[first..self.at]
-                .last()
-                .map_or(self.end, |last| Place { line: last.place.line, column: last.end_column }),
+            _ => self.tokens[first..self.at].last().map_or(self.end, |last| SourcePosition {
+                line: last.place.line,
+                column: last.end_column,
+            }),
         }
     }
 

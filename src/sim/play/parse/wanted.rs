@@ -15,7 +15,7 @@ use crate::transport::MessageKind;
 use std::borrow::Cow;
 
 #[derive(Clone, Copy, PartialEq, Debug)]
-pub enum Wanted {
+pub enum Expected {
     Word(&'static str),
     Symbol(Symbol),
     /// A number in this inclusive range.
@@ -117,7 +117,7 @@ fn fields(row: &'static FieldRow, scope: &Scope) -> Vec<Offer> {
     }
 }
 
-impl Wanted {
+impl Expected {
     /// The acceptable words.
     pub fn words(self, scope: &Scope) -> Vec<Offer> {
         match self {
@@ -147,11 +147,11 @@ impl Wanted {
 }
 
 /// The alternatives as `a, b or c`, without duplicates. With `shows_words`, each vocabulary also lists its words.
-pub fn listed(wanted: &[Wanted], shows_words: bool) -> String {
+pub fn listed(wanted: &[Expected], shows_words: bool) -> String {
     let mut words: Vec<String> = Vec::new();
     for wanted in wanted {
         let mut word = wanted.description();
-        if let Wanted::Of(vocabulary) = wanted
+        if let Expected::Of(vocabulary) = wanted
             && shows_words
         {
             word.extend(vocabulary.allowed());

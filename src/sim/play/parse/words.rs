@@ -1,23 +1,23 @@
 //! Parsers for arguments that several verbs share: nodes, links, traffic, texts, names and logs.
 
 use super::cursor::Cursor;
-use super::wanted::{Vocabulary, Wanted};
-use crate::cluster::action::{Link, Nodes, Traffic};
+use super::wanted::{Expected, Vocabulary};
+use crate::cluster::action::{Link, MessageFilter, NodeSelector};
 use crate::ids::{NodeId, Term};
 use crate::play::log_literal::{ENTRIES_MAX, EntryKind, EntryRun, LogLiteral};
-use crate::play::mistake::Mistake;
 use crate::play::names::{Name, is_number, node_word};
+use crate::play::parse_error::ParseError;
 use crate::play::statement::{COMPARED_MAX, COUNT_MAX};
 use crate::play::token::Symbol;
 use crate::transport::MessageKind;
 use std::sync::Arc;
 
-const NODE_GROUPS: &[(&str, Nodes)] =
-    &[("all", Nodes::All), ("live", Nodes::Live), ("leader", Nodes::Leader)];
+const NODE_GROUPS: &[(&str, NodeSelector)] =
+    &[("all", NodeSelector::All), ("live", NodeSelector::Live), ("leader", NodeSelector::Leader)];
 
 impl Cursor<'_> {
     /// Takes `s1 [s2 ..]`, `all`, `live` or `leader`. Nodes are sorted and deduplicated.
-    pub fn take_nodes(&mut self) -> Result<Option<Nodes>, Mistake> {
+    pub fn take_nodes(&mut self) -> Result<Option<NodeSelector>, ParseError> {
         match self.take_node()? {
             Some(first) => self.nodes_after(first).map(Some),
             None => Ok(self.take_choice(NODE_GROUPS)),
@@ -25,19 +25,19 @@ impl Cursor<'_> {
     }
 
     /// `first` and the nodes that follow, sorted and deduplicated.
-    pub(super) fn nodes_after(&mut self, first: NodeId) -> Result<Nodes, Mistake> {
+    pub(super) fn nodes_after(&mut self, first: NodeId) -> Result<NodeSelector, ParseError> {
         let mut nodes = vec![first];
         nodes.extend(self.more_nodes()?);
         nodes.sort_unstable();
         nodes.dedup();
-        Ok(Nodes::These(nodes))
+        Ok(NodeSelector::These(nodes))
     }
 
-    pub fn need_nodes(&mut self) -> Result<Nodes, Mistake> {
+    pub fn need_nodes(&mut self) -> Result<NodeSelector, ParseError> {
         self.take_nodes()?.ok_or_else(|| self.missing())
     }
 
-    pub fn more_nodes(&mut self) -> Result<Vec<NodeId>, Mistake> {
+    pub fn more_nodes(&mut self) -> Result<Vec<NodeId>, ParseError> {
         let mut nodes = Vec::new();
         while let Some(node) = self.take_node()? {
             nodes.push(node);
@@ -46,8 +46,8 @@ impl Cursor<'_> {
     }
 
     /// Takes a link, `s1->s2`, with `*` for any node.
-    pub fn take_link(&mut self) -> Result<Option<Link>, Mistake> {
-        self.want(Wanted::Described("a link such as `s1->s2`"));
+    pub fn take_link(&mut self) -> Result<Option<Link>, ParseError> {
+        self.want(Expected::Described("a link such as `s1->s2`"));
         let begins = self.is_symbol(0, Symbol::Star)
             || (self.word().and_then(node_word).is_some() && self.is_symbol(1, Symbol::Arrow));
         if !begins {
@@ -58,12 +58,12 @@ impl Cursor<'_> {
         let place = self.place();
         let to = self.link_end()?;
         if from.is_some() && from == to {
-            return Err(Mistake::impossible(place, "a link needs two different servers"));
+            return Err(ParseError::impossible(place, "a link needs two different servers"));
         }
         Ok(Some(Link { from, to }))
     }
 
-    fn link_end(&mut self) -> Result<Option<NodeId>, Mistake> {
+    fn link_end(&mut self) -> Result<Option<NodeId>, ParseError> {
         if self.take_symbol(Symbol::Star) {
             return Ok(None);
         }
@@ -71,20 +71,20 @@ impl Cursor<'_> {
     }
 
     /// Takes `LINK [KIND]`.
-    pub fn take_traffic(&mut self) -> Result<Option<Traffic>, Mistake> {
+    pub fn take_traffic(&mut self) -> Result<Option<MessageFilter>, ParseError> {
         let Some(link) = self.take_link()? else {
             return Ok(None);
         };
         let kind = self.take_kind();
-        Ok(Some(Traffic { link, kind }))
+        Ok(Some(MessageFilter { link, kind }))
     }
 
-    pub fn need_traffic(&mut self) -> Result<Traffic, Mistake> {
+    pub fn need_traffic(&mut self) -> Result<MessageFilter, ParseError> {
         self.take_traffic()?.ok_or_else(|| self.missing())
     }
 
     fn take_kind(&mut self) -> Option<MessageKind> {
-        self.want(Wanted::Of(Vocabulary::KIND));
+        self.want(Expected::Of(Vocabulary::KIND));
         let kind = MessageKind::ALL
             .iter()
             .find(|(_, word)| self.word() == Some(word))
@@ -96,44 +96,44 @@ impl Cursor<'_> {
     }
 
     /// A count: 1 to 1 000 000.
-    pub fn need_count(&mut self) -> Result<u64, Mistake> {
+    pub fn need_count(&mut self) -> Result<u64, ParseError> {
         self.need_number(1..=COUNT_MAX)
     }
 
     /// An optional count, 1 by default.
-    pub fn count_or_one(&mut self) -> Result<u64, Mistake> {
+    pub fn count_or_one(&mut self) -> Result<u64, ParseError> {
         Ok(self.take_number(1..=COUNT_MAX)?.unwrap_or(1))
     }
 
     /// A word or string as bytes.
-    pub fn need_bytes(&mut self, what: &'static str) -> Result<Arc<[u8]>, Mistake> {
+    pub fn need_bytes(&mut self, what: &'static str) -> Result<Arc<[u8]>, ParseError> {
         Ok(self.need_text(what)?.as_bytes().into())
     }
 
     /// Takes `as NAME`; the name must be unused.
-    pub fn take_as_name(&mut self) -> Result<Option<Name>, Mistake> {
+    pub fn take_as_name(&mut self) -> Result<Option<Name>, ParseError> {
         if !self.take_word("as") {
             return Ok(None);
         }
-        self.want(Wanted::Described("a name"));
+        self.want(Expected::Described("a name"));
         let (place, found) = (self.place(), self.found());
         let word = self.name().ok_or_else(|| self.missing())?;
         if let Some(meaning) = Name::other_meaning(word) {
             let why = format!("{found} is {meaning}, and cannot be a name");
-            return Err(Mistake::impossible(place, why));
+            return Err(ParseError::impossible(place, why));
         }
         let name = Name::new(word).ok_or_else(|| self.missing())?;
         if self.scope().names.contains(&name) {
             let why = format!("the name {found} is already taken");
-            return Err(Mistake::impossible(place, why));
+            return Err(ParseError::impossible(place, why));
         }
         self.advance();
         Ok(Some(name))
     }
 
     /// A log literal, `[1x3 2n 4]`.
-    pub fn need_log(&mut self) -> Result<LogLiteral, Mistake> {
-        self.want(Wanted::Described("a log such as `[1 1 2n]`"));
+    pub fn need_log(&mut self) -> Result<LogLiteral, ParseError> {
+        self.want(Expected::Described("a log such as `[1 1 2n]`"));
         if !self.is_symbol(0, Symbol::OpenLog) {
             return Err(self.missing());
         }
@@ -144,7 +144,7 @@ impl Cursor<'_> {
             entries += run.count;
             if entries > ENTRIES_MAX {
                 let why = format!("a log holds at most {ENTRIES_MAX} entries");
-                return Err(Mistake::impossible(self.place(), why));
+                return Err(ParseError::impossible(self.place(), why));
             }
             self.advance();
             runs.push(run);
@@ -153,8 +153,8 @@ impl Cursor<'_> {
     }
 
     /// Parses a run of entries without consuming it: `4`, `4n`, `4x3`, `4nx3`.
-    fn need_run(&mut self) -> Result<EntryRun, Mistake> {
-        self.want(Wanted::Described("an entry's term such as `1`, `2n` or `3x5`"));
+    fn need_run(&mut self) -> Result<EntryRun, ParseError> {
+        self.want(Expected::Described("an entry's term such as `1`, `2n` or `3x5`"));
         let word = self.word().ok_or_else(|| self.missing())?;
         let (entry, count) = word.split_once('x').unwrap_or((word, "1"));
         let (term, kind) = EntryKind::split(entry);
@@ -166,11 +166,11 @@ impl Cursor<'_> {
         };
         let term = within(term, COMPARED_MAX).ok_or_else(|| {
             let expected = "a term from 1 to 2^63";
-            Mistake::unexpected(self.place(), self.found(), expected)
+            ParseError::unexpected(self.place(), self.found(), expected)
         })?;
         let count = within(count, ENTRIES_MAX).ok_or_else(|| {
             let expected = format!("a repetition from 1 to {ENTRIES_MAX}");
-            Mistake::unexpected(self.place(), self.found(), expected)
+            ParseError::unexpected(self.place(), self.found(), expected)
         })?;
         Ok(EntryRun { term: Term(term), kind, count })
     }

@@ -1,7 +1,7 @@
 //! Printer for conditions, with their fields and values.
 
 use super::words::{bindings_text, nodes_text, quoted, traffic_text, value_text_unless};
-use crate::cluster::action::{Nodes, Traffic};
+use crate::cluster::action::{MessageFilter, NodeSelector};
 use crate::play::condition::{
     AND, Bound, Comparison, Condition, ExpectedOutcome, FieldTest, OPERATORS, OUTCOMES, Same,
     Value, role_word,
@@ -26,7 +26,7 @@ pub fn condition_text(condition: &Condition) -> String {
                 Same::Kv => "kv",
             };
             match nodes {
-                Nodes::All => format!("same {what}"),
+                NodeSelector::All => format!("same {what}"),
                 _ => format!("same {what} {}", nodes_text(nodes)),
             }
         }
@@ -43,7 +43,7 @@ pub fn condition_text(condition: &Condition) -> String {
         Condition::Sent(traffic, bound) => counted("sent", *traffic, *bound),
         Condition::Rejected(link, bound) => {
             let kind = None;
-            counted("rejected", Traffic { link: *link, kind }, *bound)
+            counted("rejected", MessageFilter { link: *link, kind }, *bound)
         }
         Condition::Message(traffic, field, with) => {
             format!("message {} {}{}", traffic_text(*traffic), field.word, comparison_text(with))
@@ -61,7 +61,7 @@ pub(in crate::sim::play) fn event_text(condition: &Condition) -> String {
 }
 
 /// Omits the traffic if it matches everything.
-fn counted(word: &str, traffic: Traffic, bound: Bound) -> String {
+fn counted(word: &str, traffic: MessageFilter, bound: Bound) -> String {
     let (link, kind) = (traffic.link, traffic.kind);
     let anywhere = link.from.is_none() && link.to.is_none() && kind.is_none();
     if anywhere {

@@ -1,6 +1,6 @@
 //! Printers for arguments that several statements share: nodes, links, keys, values and strings.
 
-use crate::cluster::action::{Link, Nodes, Traffic};
+use crate::cluster::action::{Link, MessageFilter, NodeSelector};
 use crate::ids::NodeId;
 use crate::play::token::{TokenKind, tokens};
 
@@ -11,19 +11,19 @@ pub fn link_text(link: Link) -> String {
 }
 
 /// A link with its kind, `s1->* append`.
-pub fn traffic_text(traffic: Traffic) -> String {
+pub fn traffic_text(traffic: MessageFilter) -> String {
     match traffic.kind {
         None => link_text(traffic.link),
         Some(kind) => format!("{} {}", link_text(traffic.link), kind.word()),
     }
 }
 
-pub fn nodes_text(nodes: &Nodes) -> String {
+pub fn nodes_text(nodes: &NodeSelector) -> String {
     match nodes {
-        Nodes::These(nodes) => listed(nodes),
-        Nodes::All => "all".to_owned(),
-        Nodes::Live => "live".to_owned(),
-        Nodes::Leader => "leader".to_owned(),
+        NodeSelector::These(nodes) => listed(nodes),
+        NodeSelector::All => "all".to_owned(),
+        NodeSelector::Live => "live".to_owned(),
+        NodeSelector::Leader => "leader".to_owned(),
     }
 }
 

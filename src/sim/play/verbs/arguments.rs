@@ -2,21 +2,21 @@
 //!
 //! What the parser expects also drives completion and error messages. [`takes`] builds a verb's syntax from its arguments.
 
-use crate::cluster::action::{Nodes, Traffic};
+use crate::cluster::action::{MessageFilter, NodeSelector};
 use crate::ids::NodeId;
 use crate::node::Behaviour;
 use crate::play::condition::Condition;
-use crate::play::mistake::Mistake;
 use crate::play::names::Name;
 use crate::play::parse::condition::condition;
 use crate::play::parse::cursor::Cursor;
 use crate::play::parse::header::need_behaviour;
+use crate::play::parse_error::ParseError;
 use crate::play::print::{condition_text, nodes_text, quoted, traffic_text};
 use crate::play::statement::{Instruction, Text};
 use std::fmt::Display;
 
 pub(super) struct Argument<T> {
-    pub(super) read: fn(&mut Cursor<'_>) -> Result<T, Mistake>,
+    pub(super) read: fn(&mut Cursor<'_>) -> Result<T, ParseError>,
     /// Prints it with a leading space.
     pub(super) write: fn(&T) -> String,
 }
@@ -25,7 +25,7 @@ pub(super) struct Argument<T> {
 #[derive(Clone, Debug)]
 pub(in crate::sim::play) struct Syntax {
     /// Parses the rest of the statement.
-    pub(super) read: fn(&mut Cursor<'_>) -> Result<Instruction, Mistake>,
+    pub(super) read: fn(&mut Cursor<'_>) -> Result<Instruction, ParseError>,
     /// Prints the rest of the statement with a leading space; `None` if the statement has a different verb.
     pub(super) write: fn(&Instruction) -> Option<String>,
 }
@@ -73,7 +73,7 @@ pub(super) const NODE: Argument<NodeId> =
     Argument { read: |cursor| cursor.need_node(), write: |node| word(node) };
 
 /// `s1 [s2 ..]`, `all`, `live` or `leader`.
-pub(super) const NODES: Argument<Nodes> =
+pub(super) const NODES: Argument<NodeSelector> =
     Argument { read: |cursor| cursor.need_nodes(), write: |nodes| word(nodes_text(nodes)) };
 
 pub(super) const COUNT: Argument<u64> =
@@ -87,13 +87,13 @@ pub(super) const COUNT_OR_ONE: Argument<u64> =
     Argument { read: |cursor| cursor.count_or_one(), write: |count| unless_one(*count) };
 
 /// `LINK [KIND]`.
-pub(super) const TRAFFIC: Argument<Traffic> = Argument {
+pub(super) const TRAFFIC: Argument<MessageFilter> = Argument {
     read: |cursor| cursor.need_traffic(),
     write: |traffic| word(traffic_text(*traffic)),
 };
 
 /// `[LINK [KIND]]`; omitted, it means all traffic.
-pub(super) const ANY_TRAFFIC: Argument<Option<Traffic>> = Argument {
+pub(super) const ANY_TRAFFIC: Argument<Option<MessageFilter>> = Argument {
     read: |cursor| cursor.take_traffic(),
     write: |traffic| traffic.map_or_else(String::new, |traffic| word(traffic_text(traffic))),
 };

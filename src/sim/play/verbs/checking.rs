@@ -2,8 +2,8 @@
 
 use super::arguments::{CONDITION, takes};
 use super::{Form, Syntax, Verb, verb};
-use crate::play::mistake::Mistake;
 use crate::play::parse::cursor::Cursor;
+use crate::play::parse_error::ParseError;
 use crate::play::statement::Instruction;
 
 #[rustfmt::skip]
@@ -16,7 +16,7 @@ pub(super) const VERBS: &[Verb] = &[
         "elect s1; reset counters; expect sent = 0", Form::Script(Syntax { read: read_reset, write: write_reset })),
 ];
 
-fn read_reset(cursor: &mut Cursor<'_>) -> Result<Instruction, Mistake> {
+fn read_reset(cursor: &mut Cursor<'_>) -> Result<Instruction, ParseError> {
     if cursor.take_word("counters") {
         Ok(Instruction::ResetCounters)
     } else {

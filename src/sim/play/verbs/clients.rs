@@ -2,16 +2,16 @@
 
 use super::arguments::{AS_NAME, Argument, NODE, NODES, acts, takes, word};
 use super::{Form, Syntax, Verb, verb};
-use crate::cluster::action::{Action, Asked, NetworkAction, NodeAction, Request};
+use crate::cluster::action::{Action, NetworkAction, NodeAction, Request, RequestTarget};
 use crate::cluster::event::Setting;
 use crate::command::{KEY_BYTES_MAX, Serial, VALUE_BYTES_MAX};
 use crate::ids::Index;
 use crate::ids::NodeId;
 use crate::node::{ChangeKind, MemberChange};
-use crate::play::mistake::Mistake;
 use crate::play::names::{is_number, node_word};
 use crate::play::parse::cursor::Cursor;
-use crate::play::parse::wanted::Wanted;
+use crate::play::parse::wanted::Expected;
+use crate::play::parse_error::ParseError;
 use crate::play::print::{quoted, value_text, value_text_unless};
 use crate::play::settings;
 use crate::play::statement::{COMPARED_MAX, COUNT_MAX, Instruction};
@@ -68,22 +68,22 @@ const THROUGH: Argument<Option<Index>> = Argument {
     write: |through| through.map_or_else(String::new, word),
 };
 
-const ASKED: Argument<Asked> = Argument {
+const ASKED: Argument<RequestTarget> = Argument {
     read: |cursor| {
         if cursor.take_word("leader") {
-            Ok(Asked::Leader)
+            Ok(RequestTarget::Leader)
         } else {
-            cursor.need_node().map(Asked::Node)
+            cursor.need_node().map(RequestTarget::Node)
         }
     },
     write: |asked| match asked {
-        Asked::Leader => word("leader"),
-        Asked::Node(node) => word(node),
+        RequestTarget::Leader => word("leader"),
+        RequestTarget::Node(node) => word(node),
     },
 };
 
-fn read_submit(cursor: &mut Cursor<'_>) -> Result<Instruction, Mistake> {
-    let asked = take_asked(cursor)?.unwrap_or(Asked::Leader);
+fn read_submit(cursor: &mut Cursor<'_>) -> Result<Instruction, ParseError> {
+    let asked = take_asked(cursor)?.unwrap_or(RequestTarget::Leader);
     let request = if is_binding(cursor) { need_binding(cursor)? } else { need_request(cursor)? };
     if matches!(request, Request::Set { .. }) && is_binding(cursor) {
         let mut requests = vec![request];
@@ -102,12 +102,12 @@ fn read_submit(cursor: &mut Cursor<'_>) -> Result<Instruction, Mistake> {
 }
 
 /// Takes `from c7 3`, or `c7:3` as logs display it: command 3 of client 7.
-fn take_serial(cursor: &mut Cursor<'_>) -> Result<Option<Serial>, Mistake> {
+fn take_serial(cursor: &mut Cursor<'_>) -> Result<Option<Serial>, ParseError> {
     let is_as_shown = cursor.word().is_some() && cursor.is_symbol(1, Symbol::Colon);
     if !cursor.take_word("from") && !is_as_shown {
         return Ok(None);
     }
-    cursor.want(Wanted::Described("a client such as `c1`"));
+    cursor.want(Expected::Described("a client such as `c1`"));
     let digits = cursor.word().and_then(|word| word.strip_prefix('c'));
     let digits = digits.filter(|digits| is_number(digits) && !digits.starts_with('0'));
     let client = digits.and_then(|digits| digits.parse().ok());
@@ -121,7 +121,7 @@ fn take_serial(cursor: &mut Cursor<'_>) -> Result<Option<Serial>, Mistake> {
 
 /// A request as written after `submit`, or with its own verb if it has one.
 pub fn request_text(request: &Request) -> String {
-    let statement = Instruction::act(Action::Submit(Asked::Leader, request.clone()));
+    let statement = Instruction::act(Action::Submit(RequestTarget::Leader, request.clone()));
     write_submit(&statement)
         .map_or_else(|| super::instruction_text(&statement), |words| words.trim_start().to_owned())
 }
@@ -131,8 +131,8 @@ fn write_submit(instruction: &Instruction) -> Option<String> {
         return None;
     };
     let asked = match asked {
-        Asked::Leader => String::new(),
-        Asked::Node(node) => word(node),
+        RequestTarget::Leader => String::new(),
+        RequestTarget::Node(node) => word(node),
     };
     if let Request::Together(requests) = request {
         let bindings = requests.iter().map(|request| match request {
@@ -165,16 +165,16 @@ const COUNT_OR_OFF: Argument<Option<u64>> = Argument {
 };
 
 /// The node to ask; by default, the leader.
-const ASKED_OR_LEADER: Argument<Asked> = Argument {
-    read: |cursor| take_asked(cursor).map(|asked| asked.unwrap_or(Asked::Leader)),
+const ASKED_OR_LEADER: Argument<RequestTarget> = Argument {
+    read: |cursor| take_asked(cursor).map(|asked| asked.unwrap_or(RequestTarget::Leader)),
     write: |asked| match asked {
-        Asked::Leader => String::new(),
-        Asked::Node(node) => word(node),
+        RequestTarget::Leader => String::new(),
+        RequestTarget::Node(node) => word(node),
     },
 };
 
 /// Like [`ASKED_OR_LEADER`], before another node argument. A single node is the subject of the change.
-const ASKED_TO_CHANGE: Argument<Asked> = Argument {
+const ASKED_TO_CHANGE: Argument<RequestTarget> = Argument {
     read: |cursor| {
         let is_node = |token: &Token<'_>| match &token.kind {
             TokenKind::Word(spelling) => node_word(&spelling.text.to_ascii_lowercase()).is_some(),
@@ -183,7 +183,7 @@ const ASKED_TO_CHANGE: Argument<Asked> = Argument {
         if cursor.peek(1).is_some_and(is_node) {
             return (ASKED.read)(cursor);
         }
-        Ok(Asked::Leader)
+        Ok(RequestTarget::Leader)
     },
     write: ASKED_OR_LEADER.write,
 };
@@ -203,15 +203,15 @@ const KEY: Argument<Arc<[u8]>> = Argument {
 };
 
 /// A word before `=` is always a key. Otherwise, a leading node name is the node to ask.
-fn take_asked(cursor: &mut Cursor<'_>) -> Result<Option<Asked>, Mistake> {
+fn take_asked(cursor: &mut Cursor<'_>) -> Result<Option<RequestTarget>, ParseError> {
     if is_binding(cursor) {
         return Ok(None);
     }
     if cursor.word().and_then(node_word).is_some() {
-        return Ok(Some(Asked::Node(cursor.need_node()?)));
+        return Ok(Some(RequestTarget::Node(cursor.need_node()?)));
     }
     cursor.take_node()?;
-    Ok(cursor.take_word("leader").then_some(Asked::Leader))
+    Ok(cursor.take_word("leader").then_some(RequestTarget::Leader))
 }
 
 fn is_binding(cursor: &Cursor<'_>) -> bool {
@@ -220,14 +220,14 @@ fn is_binding(cursor: &Cursor<'_>) -> bool {
         && cursor.is_symbol(1, Symbol::Equal)
 }
 
-fn need_binding(cursor: &mut Cursor<'_>) -> Result<Request, Mistake> {
+fn need_binding(cursor: &mut Cursor<'_>) -> Result<Request, ParseError> {
     let key = need_key(cursor)?;
     cursor.need_symbol(Symbol::Equal)?;
     let value = need_value(cursor)?;
     Ok(Request::Set { key, value })
 }
 
-fn need_request(cursor: &mut Cursor<'_>) -> Result<Request, Mistake> {
+fn need_request(cursor: &mut Cursor<'_>) -> Result<Request, ParseError> {
     if cursor.take_word("set") {
         let key = need_key(cursor)?;
         if cursor.is_symbol(0, Symbol::Equal) {
@@ -244,28 +244,28 @@ fn need_request(cursor: &mut Cursor<'_>) -> Result<Request, Mistake> {
         let key = need_key(cursor)?;
         return Ok(Request::Get { key });
     }
-    cursor.want(Wanted::Described("`KEY=VALUE`"));
+    cursor.want(Expected::Described("`KEY=VALUE`"));
     Err(cursor.missing())
 }
 
-fn need_key(cursor: &mut Cursor<'_>) -> Result<Arc<[u8]>, Mistake> {
+fn need_key(cursor: &mut Cursor<'_>) -> Result<Arc<[u8]>, ParseError> {
     let place = cursor.place();
     let key = cursor.need_bytes("a key")?;
     if (1..=KEY_BYTES_MAX).contains(&key.len()) {
         return Ok(key);
     }
     let why = format!("a key has 1 to {KEY_BYTES_MAX} bytes, not {}", key.len());
-    Err(Mistake::impossible(place, why))
+    Err(ParseError::impossible(place, why))
 }
 
-fn need_value(cursor: &mut Cursor<'_>) -> Result<Arc<[u8]>, Mistake> {
+fn need_value(cursor: &mut Cursor<'_>) -> Result<Arc<[u8]>, ParseError> {
     let place = cursor.place();
     let value = cursor.need_bytes("a value")?;
     if value.len() <= VALUE_BYTES_MAX {
         return Ok(value);
     }
     let why = format!("a value has at most {VALUE_BYTES_MAX} bytes");
-    Err(Mistake::impossible(place, why))
+    Err(ParseError::impossible(place, why))
 }
 
 /// `SETTING VALUE`, for settings that may change during the run.

@@ -5,10 +5,10 @@ use super::{Form, Syntax, Verb, verb};
 use crate::cluster::action::{Action, Cut, Damage, Heal, NetworkAction, NodeAction, Tear};
 use crate::cluster::event::ArmedCrash;
 use crate::ids::{Index, NodeId, NodeSet};
-use crate::play::mistake::Mistake;
 use crate::play::names::is_number;
 use crate::play::parse::cursor::Cursor;
-use crate::play::parse::wanted::Wanted;
+use crate::play::parse::wanted::Expected;
+use crate::play::parse_error::ParseError;
 use crate::play::print::listed;
 use crate::play::statement::{COMPARED_MAX, COUNT_MAX, Instruction};
 use crate::play::token::Symbol;
@@ -105,12 +105,12 @@ const HEAL: Argument<Heal> = Argument {
     },
 };
 
-fn need_other(cursor: &mut Cursor<'_>, one: NodeId) -> Result<NodeId, Mistake> {
+fn need_other(cursor: &mut Cursor<'_>, one: NodeId) -> Result<NodeId, ParseError> {
     let place = cursor.place();
     let other = cursor.need_node()?;
     if other == one {
         let why = "a link needs two different servers";
-        return Err(Mistake::impossible(place, why));
+        return Err(ParseError::impossible(place, why));
     }
     Ok(other)
 }
@@ -132,7 +132,7 @@ const GROUPS: Argument<Vec<Vec<NodeId>>> = Argument {
     },
 };
 
-fn need_group(cursor: &mut Cursor<'_>, named: &mut NodeSet) -> Result<Vec<NodeId>, Mistake> {
+fn need_group(cursor: &mut Cursor<'_>, named: &mut NodeSet) -> Result<Vec<NodeId>, ParseError> {
     let mut group = Vec::new();
     loop {
         let place = cursor.place();
@@ -144,7 +144,7 @@ fn need_group(cursor: &mut Cursor<'_>, named: &mut NodeSet) -> Result<Vec<NodeId
             break;
         }
         if let Some(node) = nodes.iter().find(|node| !named.insert(**node)) {
-            return Err(Mistake::impossible(place, format!("`{node}` is already in a group")));
+            return Err(ParseError::impossible(place, format!("`{node}` is already in a group")));
         }
         group.extend(nodes);
     }
@@ -156,9 +156,9 @@ fn need_group(cursor: &mut Cursor<'_>, named: &mut NodeSet) -> Result<Vec<NodeId
 }
 
 /// Takes `345` as s3, s4 and s5; empty if the next word is not digits.
-fn take_digits(cursor: &mut Cursor<'_>) -> Result<Vec<NodeId>, Mistake> {
+fn take_digits(cursor: &mut Cursor<'_>) -> Result<Vec<NodeId>, ParseError> {
     let Some(digits) = cursor.word().filter(|word| is_number(word)) else { return Ok(Vec::new()) };
-    let wrong = |why: String| Err(Mistake::impossible(cursor.place(), why));
+    let wrong = |why: String| Err(ParseError::impossible(cursor.place(), why));
     let count = cursor.scope().nodes;
     if count > 9 {
         return wrong("with more than nine servers, write their names: s1 s2 | s3".to_owned());
@@ -176,7 +176,7 @@ fn take_digits(cursor: &mut Cursor<'_>) -> Result<Vec<NodeId>, Mistake> {
     Ok(nodes)
 }
 
-fn read_crash(cursor: &mut Cursor<'_>) -> Result<Instruction, Mistake> {
+fn read_crash(cursor: &mut Cursor<'_>) -> Result<Instruction, ParseError> {
     let nodes = cursor.need_nodes()?;
     let action = if !cursor.take_word("at") {
         NodeAction::Crash
@@ -225,12 +225,12 @@ const TEAR: Argument<Tear> = Argument {
 /// The maximum number of sectors in one `tear ... zero`.
 const SECTORS_MAX: usize = 100;
 
-fn need_sectors(cursor: &mut Cursor<'_>) -> Result<Vec<u64>, Mistake> {
+fn need_sectors(cursor: &mut Cursor<'_>) -> Result<Vec<u64>, ParseError> {
     let mut sectors = vec![cursor.need_number(0..=COUNT_MAX)?];
     while let Some(sector) = cursor.take_number(0..=COUNT_MAX)? {
         if sectors.len() >= SECTORS_MAX {
             let why = format!("at most {SECTORS_MAX} sectors can be torn at once");
-            return Err(Mistake::impossible(cursor.place(), why));
+            return Err(ParseError::impossible(cursor.place(), why));
         }
         sectors.push(sector);
     }
@@ -252,7 +252,8 @@ const DAMAGE: Argument<Damage> = Argument {
 /// A rate, stored in thousandths (0, or 100 to 10 000) and printed as a decimal without trailing zeros.
 const RATE: Argument<u64> = Argument {
     read: |cursor| {
-        cursor.want(Wanted::Described("a rate: 0, or from 0.1 to 10 with at most three decimals"));
+        cursor
+            .want(Expected::Described("a rate: 0, or from 0.1 to 10 with at most three decimals"));
         let rate = cursor.word().and_then(thousandths).ok_or_else(|| cursor.missing())?;
         cursor.advance();
         Ok(rate)
@@ -281,7 +282,7 @@ const SYNC: [(&str, NodeAction); 3] = [
     ("now", NodeAction::SyncNow),
 ];
 
-fn read_sync(cursor: &mut Cursor<'_>) -> Result<Instruction, Mistake> {
+fn read_sync(cursor: &mut Cursor<'_>) -> Result<Instruction, ParseError> {
     let nodes = cursor.need_nodes()?;
     Ok(Instruction::act(Action::Node(nodes, cursor.need_choice(&SYNC)?)))
 }

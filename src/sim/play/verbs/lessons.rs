@@ -6,11 +6,11 @@ use super::arguments::{Argument, CONDITION, TEXT, takes, word};
 use super::{Form, Syntax, Verb, instruction_text, verb, verb_named};
 use crate::ids::NodeId;
 use crate::play::lesson::ALWAYS_ALLOWED;
-use crate::play::mistake::Mistake;
 use crate::play::parse::condition::condition;
 use crate::play::parse::cursor::Cursor;
-use crate::play::parse::wanted::{Vocabulary, Wanted};
+use crate::play::parse::wanted::{Expected, Vocabulary};
 use crate::play::parse::{begins_action, statement};
+use crate::play::parse_error::ParseError;
 use crate::play::print::{condition_text, quoted};
 use crate::play::statement::{
     Allowed, COMPARED_MAX, COUNT_MAX, Choice, Instruction, Question, Text,
@@ -81,7 +81,7 @@ const QUESTION: Argument<Arc<Question>> = Argument {
     },
 };
 
-fn need_question(cursor: &mut Cursor<'_>) -> Result<Arc<Question>, Mistake> {
+fn need_question(cursor: &mut Cursor<'_>) -> Result<Arc<Question>, ParseError> {
     let place = cursor.first_place();
     let text = cursor.need_quoted("a question in double quotes")?.into();
     let (mut choices, mut right) = (Vec::new(), Vec::new());
@@ -90,7 +90,7 @@ fn need_question(cursor: &mut Cursor<'_>) -> Result<Arc<Question>, Mistake> {
             right.push(choices.len());
         }
         let text = cursor.need_quoted("an answer in double quotes")?.into();
-        cursor.want(Wanted::Described("a reply in double quotes"));
+        cursor.want(Expected::Described("a reply in double quotes"));
         let reply = cursor.take_quoted().map(Into::into);
         choices.push(Choice { text, reply });
     }
@@ -99,17 +99,17 @@ fn need_question(cursor: &mut Cursor<'_>) -> Result<Arc<Question>, Mistake> {
     match right[..] {
         _ if !CHOICES.contains(&choices.len()) => {
             let why = format!("a question has two to four answers; this one has {}", choices.len());
-            Err(Mistake::impossible(place, why))
+            Err(ParseError::impossible(place, why))
         }
         [right] => Ok(Arc::new(Question { text, choices, right })),
         _ => {
             let why = "one answer is right: `*` stands before it, and before no other";
-            Err(Mistake::impossible(place, why))
+            Err(ParseError::impossible(place, why))
         }
     }
 }
 
-fn read_goal(cursor: &mut Cursor<'_>) -> Result<Instruction, Mistake> {
+fn read_goal(cursor: &mut Cursor<'_>) -> Result<Instruction, ParseError> {
     let kv = cursor.take_word("kv");
     let condition = condition(cursor)?;
     let words = cursor.need_quoted("the task in double quotes")?.into();
@@ -143,16 +143,16 @@ const ALLOWED: Argument<Vec<Allowed>> = Argument {
     },
 };
 
-fn need_allowed(cursor: &mut Cursor<'_>) -> Result<Allowed, Mistake> {
-    cursor.want(Wanted::Of(Vocabulary::ACTION_VERB));
-    cursor.want(Wanted::Described("the beginning of a statement in double quotes"));
+fn need_allowed(cursor: &mut Cursor<'_>) -> Result<Allowed, ParseError> {
+    cursor.want(Expected::Of(Vocabulary::ACTION_VERB));
+    cursor.want(Expected::Described("the beginning of a statement in double quotes"));
     let place = cursor.place();
     let beginning = match cursor.word() {
         // Listing these is harmless, but they cannot be limited.
         Some(word) if ALWAYS_ALLOWED.contains(&word) => {
             cursor.advance();
             if cursor.take_number(1..=COUNT_MAX)?.is_some() {
-                return Err(Mistake::impossible(place, format!("`{word}` is always allowed")));
+                return Err(ParseError::impossible(place, format!("`{word}` is always allowed")));
             }
             return Ok(Allowed { beginning: word.into(), times: None });
         }
@@ -165,7 +165,7 @@ fn need_allowed(cursor: &mut Cursor<'_>) -> Result<Allowed, Mistake> {
             let text = cursor.take_quoted().ok_or_else(|| cursor.missing())?;
             if !begins_action(text, cursor.scope()) {
                 let why = "no statement that does something to the cluster begins like this";
-                return Err(Mistake::impossible(place, why));
+                return Err(ParseError::impossible(place, why));
             }
             text
         }
@@ -198,14 +198,14 @@ const SOLUTION: Argument<Box<Instruction>> = Argument {
         if verb_named(word).is_some_and(idle) {
             let why =
                 format!("a solution does something or waits with `until`; `{word}` does neither");
-            return Err(Mistake::impossible(place, why));
+            return Err(ParseError::impossible(place, why));
         }
         statement(cursor).map(Box::new)
     },
     write: |what| format!(": {}", instruction_text(what)),
 };
 
-fn read_back(cursor: &mut Cursor<'_>) -> Result<Instruction, Mistake> {
+fn read_back(cursor: &mut Cursor<'_>) -> Result<Instruction, ParseError> {
     if cursor.take_word("step") {
         let mark = cursor.scope().marks.get("step").filter(|_| cursor.is_at_end()).cloned();
         return match mark {
@@ -213,7 +213,7 @@ fn read_back(cursor: &mut Cursor<'_>) -> Result<Instruction, Mistake> {
             None => cursor.need_number(0..=COMPARED_MAX).map(Instruction::BackTo),
         };
     }
-    cursor.want(Wanted::Of(Vocabulary::MARK));
+    cursor.want(Expected::Of(Vocabulary::MARK));
     let name = cursor.name().and_then(|word| cursor.scope().marks.get(word));
     let name = name.ok_or_else(|| cursor.missing())?.clone();
     cursor.advance();

@@ -4,7 +4,7 @@ use super::arguments::{ANY_TRAFFIC, Argument, COUNT, TRAFFIC, acts, takes, word}
 use super::{Form, Syntax, Verb, verb};
 use crate::cluster::action::{Action, MessageAction, MessageChoice, NetworkAction, Pick};
 use crate::play::names::message_word;
-use crate::play::parse::wanted::Wanted;
+use crate::play::parse::wanted::Expected;
 use crate::play::print::traffic_text;
 use crate::play::statement::Instruction;
 
@@ -47,7 +47,7 @@ pub(super) const VERBS: &[Verb] = &[
 /// `LINK [KIND]` or `mN`.
 const MESSAGE: Argument<MessageChoice> = Argument {
     read: |cursor| {
-        cursor.want(Wanted::Described("a message's number such as `m17`"));
+        cursor.want(Expected::Described("a message's number such as `m17`"));
         if let Some(number) = cursor.word().and_then(message_word) {
             cursor.advance();
             return Ok(MessageChoice::Number(number));

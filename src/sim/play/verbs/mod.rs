@@ -16,9 +16,9 @@ mod time;
 
 pub use clients::request_text;
 
-use super::mistake::Mistake;
 use super::parse::cursor::Cursor;
 use super::parse::header::HeaderDraft;
+use super::parse_error::ParseError;
 use super::statement::Instruction;
 use arguments::Syntax;
 
@@ -81,7 +81,7 @@ pub fn verb_called(word: &str) -> Option<&'static str> {
 }
 
 /// Parses the rest of a header line.
-type ReadHeader = fn(&mut Cursor<'_>, &mut HeaderDraft) -> Result<(), Mistake>;
+type ReadHeader = fn(&mut Cursor<'_>, &mut HeaderDraft) -> Result<(), ParseError>;
 
 /// A verb's place in a play, and its syntax.
 #[derive(Clone, Debug)]
@@ -113,7 +113,7 @@ impl Verb {
     }
 
     /// Parses the rest of a statement; `None` if this verb cannot start one.
-    pub(super) fn read(&self, cursor: &mut Cursor<'_>) -> Option<Result<Instruction, Mistake>> {
+    pub(super) fn read(&self, cursor: &mut Cursor<'_>) -> Option<Result<Instruction, ParseError>> {
         self.syntax().map(|syntax| (syntax.read)(cursor))
     }
 

@@ -6,10 +6,10 @@ use super::arguments::{Argument, acts, takes, word};
 use super::{Form, Syntax, Verb, instruction_text, verb, verb_named};
 use crate::cluster::action::Action;
 use crate::node::RuleName;
-use crate::play::mistake::Mistake;
 use crate::play::parse::cursor::Cursor;
 use crate::play::parse::header::HeaderDraft;
-use crate::play::parse::wanted::{Vocabulary, Wanted};
+use crate::play::parse::wanted::{Expected, Vocabulary};
+use crate::play::parse_error::ParseError;
 use crate::play::statement::{Half, Instruction};
 use crate::play::token::Symbol;
 
@@ -34,7 +34,7 @@ pub(super) const VERBS: &[Verb] = &[
         Form::Script(takes!(|what: EXPECT_OR_NOTE| Instruction::Only(Half::Whole, what)))),
 ];
 
-fn break_at_start(cursor: &mut Cursor<'_>, draft: &mut HeaderDraft) -> Result<(), Mistake> {
+fn break_at_start(cursor: &mut Cursor<'_>, draft: &mut HeaderDraft) -> Result<(), ParseError> {
     let rule = (RULE.read)(cursor)?;
     draft.setup.rules = draft.setup.rules.with(rule, false);
     Ok(())
@@ -42,7 +42,7 @@ fn break_at_start(cursor: &mut Cursor<'_>, draft: &mut HeaderDraft) -> Result<()
 
 const RULE: Argument<RuleName> = Argument {
     read: |cursor| {
-        cursor.want(Wanted::Of(Vocabulary::RULE));
+        cursor.want(Expected::Of(Vocabulary::RULE));
         let rule = cursor.word().and_then(RuleName::named).ok_or_else(|| cursor.missing())?;
         cursor.advance();
         Ok(rule)

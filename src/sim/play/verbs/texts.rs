@@ -2,9 +2,9 @@
 
 use super::arguments::{Argument, TEXT, takes, word};
 use super::{Form, Syntax, Verb, verb};
-use crate::play::mistake::Mistake;
 use crate::play::names::is_mark;
-use crate::play::parse::wanted::Wanted;
+use crate::play::parse::wanted::Expected;
+use crate::play::parse_error::ParseError;
 use crate::play::print::quoted;
 use crate::play::statement::{COUNT_MAX, Instruction};
 use std::sync::Arc;
@@ -39,11 +39,11 @@ const TITLE: Argument<Arc<str>> = Argument {
 
 const MARK: Argument<Arc<str>> = Argument {
     read: |cursor| {
-        cursor.want(Wanted::Described("a name for this moment"));
+        cursor.want(Expected::Described("a name for this moment"));
         let name = cursor.name().ok_or_else(|| cursor.missing())?;
         if !is_mark(name) {
             let why = format!("`{name}` is a moment of every run already: no mark has this name");
-            return Err(Mistake::impossible(cursor.place(), why));
+            return Err(ParseError::impossible(cursor.place(), why));
         }
         cursor.advance();
         Ok(name.into())

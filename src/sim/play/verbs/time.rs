@@ -3,8 +3,8 @@
 use super::arguments::{Argument, CONDITION, COUNT_OR_ONE, NODES, acts, takes, unless_one, word};
 use super::{Form, Syntax, Verb, verb};
 use crate::cluster::action::{Action, NodeAction};
-use crate::play::mistake::Mistake;
 use crate::play::parse::cursor::Cursor;
+use crate::play::parse_error::ParseError;
 use crate::play::statement::{COUNT_MAX, Instruction, UNTIL_TICKS};
 
 #[rustfmt::skip]
@@ -50,7 +50,7 @@ const TICKS_OR_RANDOM: Argument<Option<u64>> = Argument {
     write: |ticks| ticks.map_or_else(|| word("random"), word),
 };
 
-fn read_tick(cursor: &mut Cursor<'_>) -> Result<Instruction, Mistake> {
+fn read_tick(cursor: &mut Cursor<'_>) -> Result<Instruction, ParseError> {
     if let Some(ticks) = cursor.take_number(1..=COUNT_MAX)? {
         return Ok(Instruction::act(Action::Tick(ticks)));
     }

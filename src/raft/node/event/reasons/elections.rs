@@ -3,7 +3,7 @@
 use crate::ids::{NodeId, NodeSet, Term};
 use crate::log::LogPosition;
 use crate::node::event::words::{Wording, against, compared_as, nodes, ticks};
-use crate::node::rules::prevote::Heard;
+use crate::node::rules::prevote::LeaderContact;
 use serde::Serialize;
 use strum::IntoStaticStr;
 
@@ -157,7 +157,7 @@ impl VoteDenial {
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug, Serialize, IntoStaticStr)]
 #[serde(untagged)]
 #[strum(serialize_all = "kebab-case")]
-pub enum VoteUseless {
+pub enum VoteIgnoreReason {
     /// It is from a lower term.
     OldTerm,
     /// It is from a higher term, and the rule to adopt that term is off.
@@ -170,7 +170,7 @@ pub enum VoteUseless {
     NoVote,
 }
 
-impl VoteUseless {
+impl VoteIgnoreReason {
     pub(in crate::raft::node::event) fn clause(
         self,
         from: NodeId,
@@ -197,7 +197,7 @@ pub enum PrevoteDenial {
     /// It is in that term already, or in a later one.
     OldTerm { mine: Term },
     /// It hears a leader.
-    HearsLeader(Heard),
+    HearsLeader(LeaderContact),
     /// The pre-candidate's log is behind.
     LogBehind {
         /// The end of its own log.
@@ -227,7 +227,7 @@ impl PrevoteDenial {
     }
 }
 
-impl Heard {
+impl LeaderContact {
     pub(in crate::raft::node::event) fn clause(
         self,
         me: NodeId,
@@ -249,7 +249,7 @@ impl Heard {
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug, Serialize, IntoStaticStr)]
 #[serde(untagged)]
 #[strum(serialize_all = "kebab-case")]
-pub enum PrevoteUseless {
+pub enum PrevoteIgnoreReason {
     /// The node is no longer a pre-candidate.
     NotAsking,
     /// This server has been counted.
@@ -265,7 +265,7 @@ pub enum PrevoteUseless {
     NoVote,
 }
 
-impl PrevoteUseless {
+impl PrevoteIgnoreReason {
     pub(in crate::raft::node::event) fn clause(
         self,
         from: NodeId,

@@ -12,7 +12,7 @@ use strum::IntoStaticStr;
 
 /// A server's membership according to its own log. If that log does not name it, the cluster's state gives the reason.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, IntoStaticStr)]
-pub enum Membership {
+pub enum MemberStatus {
     Voter,
     Learner,
     /// It has been added, but its log does not show that yet.
@@ -24,7 +24,7 @@ pub enum Membership {
 
 /// The state of an election timer: when it runs out unless it is reset, or why it will not. Displays as a clause.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, IntoStaticStr)]
-pub enum Timer {
+pub enum TimerStatus {
     /// After this many ticks; `exact` unless its clock runs fast or slow.
     RunsOut {
         after: u64,
@@ -35,12 +35,12 @@ pub enum Timer {
     Down,
     Leads,
     /// Its membership does not let it start elections.
-    NoVote(Membership),
+    NoVote(MemberStatus),
     /// The setting `election` is off.
     Off,
 }
 
-impl fmt::Display for Membership {
+impl fmt::Display for MemberStatus {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         f.write_str(match self {
             Self::Voter => "is a voter, as far as it knows",
@@ -52,7 +52,7 @@ impl fmt::Display for Membership {
     }
 }
 
-impl fmt::Display for Timer {
+impl fmt::Display for TimerStatus {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
             Self::RunsOut { after, exact } => {
@@ -70,18 +70,18 @@ impl fmt::Display for Timer {
 }
 
 impl Facts<'_> {
-    pub fn membership(&self, node: NodeView<'_>) -> Membership {
+    pub fn membership(&self, node: NodeView<'_>) -> MemberStatus {
         let (id, own) = (node.id(), node.members());
         let membership = if own.voters.contains(id) {
-            Membership::Voter
+            MemberStatus::Voter
         } else if own.learners.contains(id) {
-            Membership::Learner
+            MemberStatus::Learner
         } else if self.reach.members().all().contains(id) {
-            Membership::Joining
+            MemberStatus::Joining
         } else if self.view.was_removed(id) {
-            Membership::Removed
+            MemberStatus::Removed
         } else {
-            Membership::Outside
+            MemberStatus::Outside
         };
         self.claimed(membership, |membership| Claim::Membership(id, membership))
     }
@@ -113,23 +113,23 @@ impl Facts<'_> {
         Some(self.claimed(other, |by| Claim::LeftOut { server: id, by }))
     }
 
-    pub fn timer(&self, node: NodeView<'_>) -> Timer {
+    pub fn timer(&self, node: NodeView<'_>) -> TimerStatus {
         let rate = node.clock_rate();
         let timer = match (node.raft(), node.election_timer()) {
-            (None, _) => Timer::Down,
-            (_, Some(_)) if node.is_paused() => Timer::Paused,
-            (_, Some(_)) if rate == 0 => Timer::ClockStopped,
+            (None, _) => TimerStatus::Down,
+            (_, Some(_)) if node.is_paused() => TimerStatus::Paused,
+            (_, Some(_)) if rate == 0 => TimerStatus::ClockStopped,
             (_, Some(timer)) => {
                 let after = timer.left.saturating_mul(1000).div_ceil(rate);
-                Timer::RunsOut { after, exact: rate == 1000 }
+                TimerStatus::RunsOut { after, exact: rate == 1000 }
             }
-            (Some(raft), None) if raft.role() == Role::Leader => Timer::Leads,
+            (Some(raft), None) if raft.role() == Role::Leader => TimerStatus::Leads,
             (Some(raft), None) => match self.membership(node) {
-                Membership::Voter => Timer::Off,
+                MemberStatus::Voter => TimerStatus::Off,
                 _ if raft.may_campaign().is_ok() && raft.settings().election_ticks.is_none() => {
-                    Timer::Off
+                    TimerStatus::Off
                 }
-                membership => Timer::NoVote(membership),
+                membership => TimerStatus::NoVote(membership),
             },
         };
         self.claimed(timer, |timer| Claim::Timer(node.id(), timer))
@@ -138,7 +138,7 @@ impl Facts<'_> {
     /// Ticks until a server's election timer runs out; `None` if it will not.
     pub fn runs_out_in(&self, node: NodeView<'_>) -> Option<u64> {
         match self.timer(node) {
-            Timer::RunsOut { after, .. } => Some(after),
+            TimerStatus::RunsOut { after, .. } => Some(after),
             _ => None,
         }
     }

@@ -2,21 +2,24 @@
 //!
 //! This module only words the errors; `super::parse` knows what is expected where.
 
-use super::statement::Place;
+use super::statement::SourcePosition;
 use crate::text::visible;
 use std::fmt;
 
+#[doc(hidden)]
+pub use crate::sim::old_names::play_parse_error::*;
+
 /// A parse error. If a text has one, none of it runs.
 #[derive(Clone, PartialEq, Eq, Debug)]
-pub struct Mistake {
+pub struct ParseError {
     /// The position of the wrong or missing word.
-    pub place: Place,
-    pub fault: Fault,
+    pub place: SourcePosition,
+    pub fault: ParseErrorKind,
 }
 
 /// The kind of a parse error.
 #[derive(Clone, PartialEq, Eq, Debug)]
-pub enum Fault {
+pub enum ParseErrorKind {
     Unexpected {
         /// The token found, in backticks or quotes.
         found: String,
@@ -30,15 +33,19 @@ pub enum Fault {
     Impossible(String),
 }
 
-impl Mistake {
-    pub(super) fn impossible(place: Place, sentence: impl Into<String>) -> Self {
-        let fault = Fault::Impossible(sentence.into());
+impl ParseError {
+    pub(super) fn impossible(place: SourcePosition, sentence: impl Into<String>) -> Self {
+        let fault = ParseErrorKind::Impossible(sentence.into());
         Self { place, fault }
     }
 
-    pub(super) fn unexpected(place: Place, found: String, expected: impl Into<String>) -> Self {
+    pub(super) fn unexpected(
+        place: SourcePosition,
+        found: String,
+        expected: impl Into<String>,
+    ) -> Self {
         let (expected, hint) = (expected.into(), None);
-        let fault = Fault::Unexpected { found, expected, hint };
+        let fault = ParseErrorKind::Unexpected { found, expected, hint };
         Self { place, fault }
     }
 }
@@ -46,7 +53,7 @@ impl Mistake {
 /// Appended to `expected` if the valid words are too many to list.
 pub(super) const WHERE_LISTED: &str = " (`granary-tui help language` lists them)";
 
-impl Fault {
+impl ParseErrorKind {
     /// Removes the pointer to `granary-tui help`, for users who have no shell at hand.
     #[must_use]
     pub fn without_help(mut self) -> Self {
@@ -57,7 +64,7 @@ impl Fault {
     }
 }
 
-impl fmt::Display for Fault {
+impl fmt::Display for ParseErrorKind {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
             Self::Unexpected { found, expected, hint } => {
@@ -70,14 +77,14 @@ impl fmt::Display for Fault {
     }
 }
 
-impl fmt::Display for Mistake {
+impl fmt::Display for ParseError {
     /// `LINE:COLUMN: MESSAGE`.
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         write!(f, "{}: {}", self.place, self.fault)
     }
 }
 
-impl std::error::Error for Mistake {}
+impl std::error::Error for ParseError {}
 
 /// The maximum number of characters of a word that an error quotes.
 const SHOWN_CHARS_MAX: usize = 40;

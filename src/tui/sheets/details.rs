@@ -6,10 +6,10 @@ use crate::cluster::event::MessageSummary;
 use crate::ids::Index;
 use crate::log::{Entries, LogPosition, Payload};
 use crate::node::event::words::nodes;
-use crate::simulation::feed::{LostMessage, is_notable};
+use crate::session::feed::{LostMessage, is_notable};
 use crate::transport::{Envelope, InFlight, Message, MessageKind};
 use crate::tui::feed_rows::FeedRow;
-use crate::tui::panes::store::{Holding, Keys, holding};
+use crate::tui::panes::store::{Keys, StoreValue, holding};
 use crate::tui::panes::{PLAIN, Pane, PaneRow};
 use crate::tui::step_words::StepWords;
 use crate::tui::view::View;
@@ -246,10 +246,10 @@ pub fn binding(view: &View<'_>) -> Option<Sheet> {
     for node in view.cluster.nodes() {
         let applied = format!("has applied up to #{}", node.applied_index());
         let (value, remark) = match holding(node, key, bound) {
-            Holding::Same => ("the same".to_owned(), applied),
-            Holding::Other(value) => (format!("={value}"), applied),
-            Holding::Absent => ("no such key".to_owned(), applied),
-            Holding::Down => {
+            StoreValue::Same => ("the same".to_owned(), applied),
+            StoreValue::Other(value) => (format!("={value}"), applied),
+            StoreValue::Absent => ("no such key".to_owned(), applied),
+            StoreValue::Down => {
                 ("down".to_owned(), "its store is rebuilt from the log after a restart".to_owned())
             }
         };

@@ -8,7 +8,7 @@ use crate::play::statement::ANSWER_LETTERS;
 use crate::tui::input::{Key, KeyCode};
 use crate::tui::keymap::Mode;
 use crate::tui::panes::{PLAIN, Pane, PaneRow};
-use crate::tui::played_server::{PlayedServer, Stage};
+use crate::tui::played_server::{PlayedServer, RolePlayStage};
 use crate::tui::sheets::lessons;
 use crate::tui::view::View;
 use crate::tui::words;
@@ -58,7 +58,7 @@ fn name_of(server: NodeId) -> String {
 fn sheet(view: &View<'_>) -> Sheet {
     let Some(PlayedServer { being, stage, .. }) = &view.ui.played else { return Sheet::default() };
     let name = name_of(being.server);
-    let Some(question) = being.question().filter(|_| *stage != Stage::Over) else {
+    let Some(question) = being.question().filter(|_| *stage != RolePlayStage::Over) else {
         let (right, all) = being.score();
         let mut rows = vec![SheetRow::Strong(match (right, all) {
             (0, 1) => "Your answer was wrong.".to_owned(),
@@ -78,11 +78,11 @@ fn sheet(view: &View<'_>) -> Sheet {
         }));
         return Sheet { name, rows, has_bar: true, ..Sheet::default() };
     };
-    let what = if *stage == Stage::Asked { "question" } else { "answer" };
+    let what = if *stage == RolePlayStage::Asked { "question" } else { "answer" };
     let counts = format!("{what} {}", being.count());
     let blank = || SheetRow::Text(String::new());
     let mut rows = vec![SheetRow::Loud(words::shown(&question.text)), blank()];
-    if *stage == Stage::Asked {
+    if *stage == RolePlayStage::Asked {
         let choices = ANSWER_LETTERS.into_iter().zip(&question.choices);
         rows.extend(
             choices.map(|(letter, (text, _))| SheetRow::Choice { letter, text: text.clone() }),

@@ -2,12 +2,15 @@
 //!
 //! Each kind of event declares its own, in [`Fact::mentions`].
 
-use crate::cluster::event::{Cause, Fact, Stamped};
+use crate::cluster::event::{Cause, ClusterEvent, Fact};
 use crate::ids::{Index, NodeId};
 use crate::transport::MessageNumber;
 
+#[doc(hidden)]
+pub use crate::sim::old_names::explain_mentions::*;
+
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
-pub struct Spoken {
+pub struct Mentions {
     pub node: Option<NodeId>,
     pub message: Option<MessageNumber>,
     /// The entry; of several, the last.
@@ -15,22 +18,22 @@ pub struct Spoken {
 }
 
 #[deprecated = "`mentions`"]
-pub fn spoken(event: &Stamped) -> Spoken {
+pub fn spoken(event: &ClusterEvent) -> Mentions {
     mentions(event)
 }
 
-pub fn mentions(event: &Stamped) -> Spoken {
+pub fn mentions(event: &ClusterEvent) -> Mentions {
     let arrived = match event.cause {
         Cause::Message(number) => Some(number),
         _ => None,
     };
     let (message, entry) = event.fact.mentions();
     let entry = entry.filter(|index| *index > Index::ZERO);
-    Spoken { node: event.node, message: message.or(arrived), entry }
+    Mentions { node: event.node, message: message.or(arrived), entry }
 }
 
 /// The server whose message led to an event.
-pub fn sender(event: &Stamped) -> Option<NodeId> {
+pub fn sender(event: &ClusterEvent) -> Option<NodeId> {
     match (event.cause, &event.fact) {
         (Cause::Message(_), Fact::Node(event)) => event.mentions().0,
         _ => None,

@@ -3,9 +3,9 @@
 use crate::play::lesson::Task;
 use crate::play::print::statement_text;
 use crate::play::statement::ANSWER_LETTERS;
-use crate::simulation::{Page, TaskState};
+use crate::session::{Page, TaskState};
 use crate::tui::input::{Key, KeyCode};
-use crate::tui::keymap::{BINDINGS, Binding, Group, footer, name};
+use crate::tui::keymap::{BINDINGS, KeyBinding, KeyGroup, footer, name};
 use crate::tui::layout::Layout;
 use crate::tui::panes::{Pane, prompt};
 use crate::tui::pen::{Pen, columns};
@@ -21,7 +21,7 @@ const NEXT_CHARS_MAX: usize = 28;
 
 /// A footer hint for one key, or for a group of related keys.
 struct KeyHint {
-    row: &'static Binding,
+    row: &'static KeyBinding,
     /// The keys as they are written: `x`, `1-4`, `Up Down`.
     shown: String,
     label: String,
@@ -110,12 +110,12 @@ fn keys(view: &View<'_>, layout: &Layout) -> Vec<KeyHint> {
     let mut rows = footer(view);
     if view.playing_as.is_some() {
         // Which of these are available would reveal what the server cannot know.
-        rows.retain(|row| !matches!(row.group, Group::Network | Group::Messages));
+        rows.retain(|row| !matches!(row.group, KeyGroup::Network | KeyGroup::Messages));
     }
     if view.top() == Some(Pane::Alarm) {
         // Point to the keys that explain the violation, and the rule that would have prevented it.
         rows.retain(|row| row.rank <= 1 || is_pinned(row));
-        rows.extend(BINDINGS.iter().filter(|row| is(row, "wS!") && row.group != Group::Lesson));
+        rows.extend(BINDINGS.iter().filter(|row| is(row, "wS!") && row.group != KeyGroup::Lesson));
     }
     let is_told = matches!(view.simulation.page(), Some(Page::Text(_)));
     if let Some(task) = view.simulation.task().filter(|_| !is_told) {
@@ -127,8 +127,8 @@ fn keys(view: &View<'_>, layout: &Layout) -> Vec<KeyHint> {
         let is_missed = matches!(state, Some(TaskState::Missed(_)));
         rows.sort_by_key(|row| match row.group {
             _ if is_done && row.keys[0].0.code == KeyCode::PageDown => -1,
-            Group::Lesson if is_missed && is(row, "R") => -1,
-            Group::Lesson | Group::Play if row.rank == 1 => 0,
+            KeyGroup::Lesson if is_missed && is(row, "R") => -1,
+            KeyGroup::Lesson | KeyGroup::Play if row.rank == 1 => 0,
             _ if !task.allowed.is_empty() && acts(row, &task) => 1,
             _ => 2,
         });
@@ -154,7 +154,7 @@ fn keys(view: &View<'_>, layout: &Layout) -> Vec<KeyHint> {
         rows.retain(|row| !is(row, "O"));
     }
     let (last, first): (Vec<_>, Vec<_>) = rows.into_iter().partition(|row| is_pinned(row));
-    let shown = |rows: Vec<&'static Binding>| -> Vec<_> {
+    let shown = |rows: Vec<&'static KeyBinding>| -> Vec<_> {
         rows.into_iter().map(|row| hint(view, row, next.as_deref(), repeats.as_deref())).collect()
     };
     let (mut first, last) = (shown(first), shown(last));
@@ -176,18 +176,18 @@ fn keys(view: &View<'_>, layout: &Layout) -> Vec<KeyHint> {
 
 /// Whether a key acts on the cluster other than by advancing time. The menu key counts if the task allows a verb that only
 /// the menu offers.
-fn acts(row: &Binding, task: &Task<'_>) -> bool {
+fn acts(row: &KeyBinding, task: &Task<'_>) -> bool {
     let needs_menu = || task.allowed.iter().any(|allowed| actions::offers(&allowed.beginning));
-    row.group != Group::Time && row.verbs().next().is_some() || is(row, "A") && needs_menu()
+    row.group != KeyGroup::Time && row.verbs().next().is_some() || is(row, "A") && needs_menu()
 }
 
 /// Whether a hint is shown however narrow the footer is.
-fn is_pinned(row: &Binding) -> bool {
-    is(row, "?") && row.group == Group::Window
+fn is_pinned(row: &KeyBinding) -> bool {
+    is(row, "?") && row.group == KeyGroup::Window
 }
 
 /// Whether the first key of a row is one of these letters.
-fn is(row: &Binding, letters: &str) -> bool {
+fn is(row: &KeyBinding, letters: &str) -> bool {
     matches!(row.keys[0].0.code, KeyCode::Char(letter) if letters.contains(letter))
 }
 
@@ -202,11 +202,11 @@ fn cut(statements: &str) -> String {
 /// A row's hint. The key for the play's next statement shows that statement, and the tick key shows what it would repeat.
 fn hint(
     view: &View<'_>,
-    row: &'static Binding,
+    row: &'static KeyBinding,
     next: Option<&str>,
     repeats: Option<&str>,
 ) -> KeyHint {
-    if let (Group::Lesson, true, Some(all)) = (row.group, is(row, "a"), view.open_choices()) {
+    if let (KeyGroup::Lesson, true, Some(all)) = (row.group, is(row, "a"), view.open_choices()) {
         let last = ANSWER_LETTERS[all.saturating_sub(1)];
         let label = row.label.at(view).to_owned();
         return KeyHint { row, shown: format!("A-{last}"), label, is_next: false };

@@ -8,11 +8,14 @@ use super::super::codec::{FRAME_HEAD_BYTES, FRAME_PAYLOAD_MAX, frame_at, frame_h
 use super::super::entry::HardState;
 use super::super::raft_log::RaftLog;
 use super::super::wire::{
-    PAYLOAD_MIN, Record, SAVE_MARK_BYTES, SnapshotPoint, decode_record, length_by_body,
+    PAYLOAD_MIN, SAVE_MARK_BYTES, SnapshotPoint, WalRecord, decode_record, length_by_body,
 };
 use super::frames::frames_from;
-use super::replay::{Damage, Finding, Flaw, WalReplay};
+use super::replay::{CorruptionKind, Finding, WalCorruption, WalReplay};
 use super::{HEADER, NEW_FILE_BYTES, SECTOR_BYTES};
+
+#[doc(hidden)]
+pub use crate::raft::old_names::log_wal_recovery::*;
 
 /// How records that violate Raft's own rules are treated.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug, Default)]
@@ -28,12 +31,12 @@ pub enum Strictness {
 pub enum Recovery {
     /// Its creation never completed. It holds nothing, and must be created again with a new salt.
     NeverMade,
-    Opened(Box<Reading>),
+    Opened(Box<WalContents>),
 }
 
 /// The recovered contents of a file.
 #[derive(Clone, PartialEq, Eq, Debug)]
-pub struct Reading {
+pub struct WalContents {
     pub hard_state: HardState,
     pub log: RaftLog,
     /// The file's salt, for future marks.
@@ -52,12 +55,12 @@ pub struct Reading {
 }
 
 /// Recovers a file in linear time. Only the entries are copied.
-pub fn recover(bytes: &[u8], strictness: Strictness) -> Result<Recovery, Damage> {
+pub fn recover(bytes: &[u8], strictness: Strictness) -> Result<Recovery, WalCorruption> {
     if was_never_made(bytes) {
         return Ok(Recovery::NeverMade);
     }
     check_header(bytes)?;
-    let header = Reading {
+    let header = WalContents {
         hard_state: HardState::default(),
         log: RaftLog::default(),
         salt: first_salt(bytes)?,
@@ -72,7 +75,11 @@ pub fn recover(bytes: &[u8], strictness: Strictness) -> Result<Recovery, Damage>
 }
 
 /// Continues a recovery after the file was cut to `before.length` and has grown by `rest`.
-pub fn read_on(before: Reading, rest: &[u8], strictness: Strictness) -> Result<Reading, Damage> {
+pub fn read_on(
+    before: WalContents,
+    rest: &[u8],
+    strictness: Strictness,
+) -> Result<WalContents, WalCorruption> {
     let known = before.length;
     let mut walk = frames_from(rest, 0);
     let mut replay = WalReplay::after(before, strictness);
@@ -81,7 +88,7 @@ pub fn read_on(before: Reading, rest: &[u8], strictness: Strictness) -> Result<R
     }
     let end = Tail { bytes: &rest[walk.at()..], at: known + walk.at() as u64 };
     let torn = end.judge(replay.salt)?;
-    Ok(Reading {
+    Ok(WalContents {
         hard_state: replay.hard_state,
         log: replay.log,
         salt: replay.salt,
@@ -101,28 +108,28 @@ fn was_never_made(bytes: &[u8]) -> bool {
         || (length <= made && is_zero(bytes))
 }
 
-fn check_header(bytes: &[u8]) -> Result<(), Damage> {
+fn check_header(bytes: &[u8]) -> Result<(), WalCorruption> {
     let (magic, version) = HEADER.split_at(4);
     if !bytes.starts_with(magic) {
-        return Err(damage(0, Flaw::WrongMagic));
+        return Err(damage(0, CorruptionKind::WrongMagic));
     }
     if bytes[magic.len()..].starts_with(version) {
         Ok(())
     } else {
-        Err(damage(magic.len(), Flaw::UnknownVersion))
+        Err(damage(magic.len(), CorruptionKind::UnknownVersion))
     }
 }
 
 /// The salt of the first mark, which every other mark must have too.
-fn first_salt(bytes: &[u8]) -> Result<u64, Damage> {
+fn first_salt(bytes: &[u8]) -> Result<u64, WalCorruption> {
     let at = HEADER.len();
     match frame_at(bytes, at, PAYLOAD_MIN).map(decode_record) {
-        Some(Ok(Record::SaveMark(mark)))
+        Some(Ok(WalRecord::SaveMark(mark)))
             if mark.own_offset == at as u64 && mark.synced <= mark.own_offset =>
         {
             Ok(mark.salt)
         }
-        _ => Err(damage(at, Flaw::NoFirstMark)),
+        _ => Err(damage(at, CorruptionKind::NoFirstMark)),
     }
 }
 
@@ -134,12 +141,12 @@ struct Tail<'a> {
 
 impl Tail<'_> {
     /// Returns whether these bytes are a torn write; false if they are empty or all zeros.
-    fn judge(&self, salt: u64) -> Result<bool, Damage> {
-        let damage = |flaw| Err(Damage { at: self.at, flaw });
+    fn judge(&self, salt: u64) -> Result<bool, WalCorruption> {
+        let damage = |flaw| Err(WalCorruption { at: self.at, flaw });
         if is_zero(self.bytes) {
             Ok(false)
         } else if let Some(mark) = self.proof_of_sync(salt) {
-            damage(Flaw::SyncedBytesLost { mark })
+            damage(CorruptionKind::SyncedBytesLost { mark })
         } else if let Some(flaw) = self.complete_but_invalid() {
             damage(flaw)
         } else {
@@ -159,7 +166,7 @@ impl Tail<'_> {
             }
             if let Some(payload) = frame_at(self.bytes, place, SAVE_MARK_BYTES)
                 && payload.len() == SAVE_MARK_BYTES
-                && let Ok(Record::SaveMark(mark)) = decode_record(payload)
+                && let Ok(WalRecord::SaveMark(mark)) = decode_record(payload)
                 && mark.salt == salt
                 && mark.synced <= mark.own_offset
                 && mark.synced > self.at
@@ -172,7 +179,7 @@ impl Tail<'_> {
 
     /// Detects a first record that is complete, has no zeroed sector, and is still invalid. No torn write can look like
     /// this, because no proper prefix of a payload decodes.
-    fn complete_but_invalid(&self) -> Option<Flaw> {
+    fn complete_but_invalid(&self) -> Option<CorruptionKind> {
         let (length, crc, rest) = frame_head_at(self.bytes, 0)?;
         let at = usize::try_from(self.at).unwrap_or(usize::MAX);
         let is_intact = |length: usize| {
@@ -183,11 +190,11 @@ impl Tail<'_> {
             && length <= rest.len()
             && is_intact(length)
         {
-            return Some(Flaw::BadChecksum);
+            return Some(CorruptionKind::BadChecksum);
         }
         let by_body = length_by_body(rest).filter(|by_body| *by_body <= FRAME_PAYLOAD_MAX)?;
         let payload = rest.get(..by_body)?;
-        (crc32fast::hash(payload) == crc && is_intact(by_body)).then_some(Flaw::BadLength)
+        (crc32fast::hash(payload) == crc && is_intact(by_body)).then_some(CorruptionKind::BadLength)
     }
 }
 
@@ -206,6 +213,6 @@ fn is_zero(bytes: &[u8]) -> bool {
     bytes.iter().all(|byte| *byte == 0)
 }
 
-fn damage(at: usize, flaw: Flaw) -> Damage {
-    Damage { at: at as u64, flaw }
+fn damage(at: usize, flaw: CorruptionKind) -> WalCorruption {
+    WalCorruption { at: at as u64, flaw }
 }

@@ -4,16 +4,19 @@
 //! The files are in the user's state folder, readable only by the user, and only the newest are kept. A write is a few
 //! bytes without a sync, so no key waits for the disk. If writing fails, the window keeps working, [`RunFiles::failure`]
 //! says why, and the write is retried later, because a disk may be full only temporarily. The format is in
-//! [`crate::simulation::journal`].
+//! [`crate::session::saved::journal`].
 
 use super::files;
-use crate::simulation::Simulation;
-use crate::simulation::journal::{Change, MAGIC};
+use crate::session::Simulation;
+use crate::session::saved::journal::{FileChange, MAGIC};
 use std::fs::{self, DirBuilder, File, OpenOptions};
 use std::io::{self, ErrorKind, Read, Write};
 use std::os::unix::fs::{DirBuilderExt, FileExt, MetadataExt, OpenOptionsExt};
 use std::path::{Path, PathBuf};
 use std::time::{Duration, Instant, SystemTime};
+
+#[doc(hidden)]
+pub use crate::tui::old_names::terminal_session_files::*;
 
 /// The number of runs that are kept.
 const KEPT: usize = 20;
@@ -76,10 +79,10 @@ impl RunFiles {
         self.failure.is_none().then_some(&written.path)
     }
 
-    fn put(&mut self, simulation: &mut Simulation, change: Change) -> io::Result<()> {
+    fn put(&mut self, simulation: &mut Simulation, change: FileChange) -> io::Result<()> {
         let text = match change {
-            Change::Whole(text) => text,
-            Change::Tail { from, text } => {
+            FileChange::Whole(text) => text,
+            FileChange::Tail { from, text } => {
                 let written = simulation.journal.file.and_then(|number| self.files.get_mut(number));
                 if let Some(written) = written
                     && written.write_from(from, &text)?
@@ -89,7 +92,7 @@ impl RunFiles {
                 // The file has been deleted in the meantime.
                 simulation.journal.forget();
                 match simulation.write_down() {
-                    Some(Change::Whole(text)) => text,
+                    Some(FileChange::Whole(text)) => text,
                     _ => return Ok(()),
                 }
             }

@@ -1,0 +1,82 @@
+//! Names that earlier releases gave to public items of the session. Each module below is re-exported, hidden, by the
+//! module that it is named after. New code must not use them.
+
+pub mod top {
+    pub use crate::play::runner;
+    pub use crate::session::ClaimVerdict as Claim;
+    pub use crate::session::OpenError as Unreached;
+    pub use crate::session::course::{
+        grading, lecture, lesson, progress, role_play as be, shipped,
+    };
+    pub use crate::session::feed::{branches, timeline};
+    pub use crate::session::saved::{folding, journal, repeating, saving};
+    pub use crate::session::story::{
+        auto_narration as retelling, leaving, narration as telling, surprises,
+    };
+    pub use crate::session::why::{causes, lost_writes as promises};
+    pub use crate::session::{
+        CourseProgress as Progress, SearchResult as Sought, StatementOutcome as Said,
+    };
+}
+
+pub mod course_lesson {
+    pub use crate::session::course::lesson::ClaimVerdict as Claim;
+}
+
+pub mod course_progress {
+    pub use crate::session::CourseProgress as Progress;
+}
+
+pub mod course_role_play {
+    pub use crate::session::course::role_play::RolePlay as Being;
+}
+
+pub mod course_role_play_scene {
+    pub use crate::session::course::role_play::scene::StepPreview as Scene;
+}
+
+pub mod course_role_play_table {
+    pub use crate::session::course::role_play::table::AskLimit as Often;
+    pub use crate::session::course::role_play::table::QuestionRow as Row;
+}
+
+pub mod feed_timeline {
+    pub use crate::session::feed::timeline::LaneState as Lane;
+    pub use crate::session::feed::timeline::MarkKind as Marked;
+    pub use crate::session::feed::timeline::RoleChange as Turn;
+}
+
+pub mod finding {
+    pub use crate::session::finding::{PathSearch as Finding, SearchResult as Sought};
+}
+
+pub mod moments {
+    pub use crate::session::moments::MemoryFull as Full;
+}
+
+pub mod opening {
+    pub use crate::session::opening::OpenError as Unreached;
+}
+
+pub mod saved_journal {
+    pub use crate::session::saved::journal::FileChange as Change;
+    pub use crate::session::saved::journal::MAGIC as BEGIN;
+}
+
+pub mod saved_saving {
+    pub use crate::session::saved::saving::SaveError as Unsaved;
+}
+
+pub mod simulation {
+    pub use crate::session::StatementOutcome as Said;
+}
+
+pub mod story {
+    pub use crate::session::{NextText, Page, Texts};
+}
+
+#[doc(hidden)]
+#[allow(non_upper_case_globals, reason = "it was a variant")]
+impl crate::session::Page {
+    pub const Left: Self = Self::LeftStory;
+}
