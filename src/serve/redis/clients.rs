@@ -346,7 +346,10 @@ impl Clients {
         let mut idlers = Vec::new();
         for (id, connection) in &mut self.all {
             let client = &mut connection.client;
-            client.idle = if client.has_unanswered() { 0 } else { client.idle.saturating_add(1) };
+            // A client that only waits for its turn to be written to is not idle.
+            let step = u32::from(!(connection.needs_flush && client.socket.is_writable));
+            client.idle =
+                if client.has_unanswered() { 0 } else { client.idle.saturating_add(step) };
             if client.idle == IDLE_MAX {
                 client.shrink();
             }
