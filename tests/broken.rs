@@ -2,6 +2,7 @@
 //!
 //! `tests/score` and `tests/spec` check which violations follow, and how soon they are detected.
 
+use crate::effort::short_or_long;
 use granary::cluster::action::{Action, NodeAction, NodeSelector};
 use granary::cluster::{Cluster, EventBuffer, Setup};
 use granary::explain::explain;
@@ -13,7 +14,7 @@ use granary::play::parse_play;
 use granary::rng::{Purpose, SeededRng};
 use granary::session::{BUDGET, NoObserver, Verdict, run_play, shipped_play};
 
-/// Random runs by default, each with different rules off.
+/// Random runs in the long form, each with different rules off.
 const SEEDS: u64 = 500;
 /// Random runs in the ignored, longer test.
 const MANY_SEEDS: u64 = 2000;
@@ -24,7 +25,7 @@ const TOLD_EVERY: u64 = 10;
 
 #[test]
 fn no_set_of_broken_rules_makes_a_cluster_panic() {
-    for (case, seed) in cases(SEEDS).iter().zip(0..) {
+    for (case, seed) in cases(short_or_long(100, SEEDS)).iter().zip(0..) {
         run(case, some_rules(seed));
     }
 }

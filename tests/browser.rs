@@ -2,6 +2,7 @@
 //!
 //! `tests/browser/same.js` repeats the first test in WebAssembly, and `tests/browser/student.js` uses the real page.
 
+use crate::effort::short_or_long;
 use granary::session::all_shipped;
 use granary::tui::browser::{Browser, PageOptions, WebPage, open};
 use granary::tui::svg::DefaultColors;
@@ -169,7 +170,7 @@ const KEYS: [&str; 16] =
 #[test]
 fn every_play_opens_on_a_page() {
     let mut plays = Vec::new();
-    for play in all_shipped() {
+    for play in all_shipped().step_by(short_or_long(5, 1)) {
         let page = TestPage::default();
         let window = open(&PageOptions { address: play.name, run: "", size: SIZE }, page.clone());
         Tab { window, page: page.clone() }.press(&KEYS);

@@ -5,6 +5,7 @@
 //! take minutes to hours and up to several gigabytes: `cargo test exhaustive:: -- --ignored --nocapture` searches each up
 //! to 3 million states, or as many as `GRANARY_STATES` says.
 
+use crate::effort::short_or_long;
 use granary::check::{Checker, Invariant};
 use granary::cluster::{Cluster, ClusterEvent, ClusterView, Setup};
 use granary::ids::NodeSet;
@@ -108,8 +109,14 @@ fn invariants_hold_with_two_terms_two_entries_four_messages_and_heartbeats() {
     assert_eq!(end(&walk), (SearchStatus::Exhausted, 877_429, 56));
 }
 
-/// The state limit for the spaces of optional features.
-const SOME: usize = 200_000;
+/// Visits the first states of a space that is too large to exhaust.
+fn assert_safe_near_the_start(setup: Setup, moves: Moves) {
+    let (states, depth) = short_or_long((20_000, 6), (200_000, 10));
+    let alike = NodeSet::first(setup.nodes);
+    let walk = walk(setup, moves, alike, states);
+    assert_ne!(walk.status(), SearchStatus::Found, "{:?}", walk.way());
+    assert!(walk.deepest() >= depth, "{} moves", walk.deepest());
+}
 
 /// A crash makes a server forget its leader, so that a new one can be elected although clocks are stopped.
 #[test]
@@ -117,17 +124,13 @@ fn invariants_hold_with_pre_vote_and_check_quorum() {
     let mut setup = setup(3, Rules::ALL);
     (setup.node.prevote, setup.node.checkquorum) = (true, true);
     let moves = moves(2, 2, 4).with(MoveKind::Crash, 1).with(MoveKind::Restart, ANY);
-    let walk = walk(setup, moves, NodeSet::first(3), SOME);
-    assert_ne!(walk.status(), SearchStatus::Found, "{:?}", walk.way());
-    assert!(walk.deepest() >= 10, "{} moves", walk.deepest());
+    assert_safe_near_the_start(setup, moves);
 }
 
 #[test]
 fn reads_confirmed_by_heartbeat_rounds_are_never_stale() {
     let moves = moves(2, 2, 4).with(MoveKind::Heartbeat, 0).with(MoveKind::ReadStore, 2);
-    let walk = walk(setup(3, Rules::ALL), moves, NodeSet::first(3), SOME);
-    assert_ne!(walk.status(), SearchStatus::Found, "{:?}", walk.way());
-    assert!(walk.deepest() >= 10, "{} moves", walk.deepest());
+    assert_safe_near_the_start(setup(3, Rules::ALL), moves);
 }
 
 /// Servers compact their applied entries at any time, and send each other snapshots.
@@ -135,9 +138,7 @@ fn reads_confirmed_by_heartbeat_rounds_are_never_stale() {
 fn invariants_hold_with_snapshots() {
     let moves = moves(2, 2, 4).with(MoveKind::Heartbeat, 2).with(MoveKind::Snapshot, 2);
     let moves = moves.with(MoveKind::Crash, 1).with(MoveKind::Restart, ANY);
-    let walk = walk(setup(3, Rules::ALL), moves, NodeSet::first(3), SOME);
-    assert_ne!(walk.status(), SearchStatus::Found, "{:?}", walk.way());
-    assert!(walk.deepest() >= 10, "{} moves", walk.deepest());
+    assert_safe_near_the_start(setup(3, Rules::ALL), moves);
 }
 
 /// One server joins and one leaves, before, after or during elections. With two servers at the start, every vote matters.
@@ -145,9 +146,7 @@ fn invariants_hold_with_snapshots() {
 fn invariants_hold_with_single_server_membership_changes() {
     let moves = moves(2, 4, 4).with(MoveKind::Heartbeat, 0).with(MoveKind::Submit, 1);
     let moves = moves.with(MoveKind::Add, 1).with(MoveKind::Remove, 1);
-    let walk = walk(setup(2, Rules::ALL), moves, NodeSet::first(2), SOME);
-    assert_ne!(walk.status(), SearchStatus::Found, "{:?}", walk.way());
-    assert!(walk.deepest() >= 10, "{} moves", walk.deepest());
+    assert_safe_near_the_start(setup(2, Rules::ALL), moves);
 }
 
 #[test]

@@ -6,6 +6,7 @@
 #[path = "corpus/mod.rs"]
 mod bad_input;
 mod choices;
+mod effort;
 #[path = "bench/figures.rs"]
 #[allow(dead_code, reason = "benches need more of it")]
 mod figures;

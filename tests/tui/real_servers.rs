@@ -57,7 +57,7 @@ fn end_returns_to_the_live_view_from_the_past_and_from_a_branch() {
 #[test]
 fn role_play_is_refused_on_real_servers_but_works_on_a_simulated_branch() {
     let mut window = following();
-    hear(&mut window, 5, News::default()).line("be s2").sees("real servers do not wait");
+    hear(&mut window, 5, News::default()).line("be s2").sees("server processes do not wait");
     window.misses("you are").keys("x").line("be s2").sees("you are s2");
     window.keys("End").misses("you are");
 }

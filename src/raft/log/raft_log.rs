@@ -4,7 +4,7 @@
 //! The log asserts only that its indexes are contiguous: with a rule off, terms may decrease. `crate::node::rules`
 //! decides what to keep, truncate and append.
 
-use super::entry::{Chunk, Piece, Entries, Entry};
+use super::entry::{Chunk, Entries, Entry, Piece};
 use super::shared_list::SharedList;
 use super::wire::PLACE_BYTES;
 use crate::ids::{Index, Term};

@@ -7,7 +7,7 @@
 //! Large saves share their entries' memory. `faults` injects faults, and `pieces` has the representation.
 
 use super::flaw::{self, DiskFlaw};
-use super::pieces::{OpenRun, DiskPiece, PlacedSave};
+use super::pieces::{DiskPiece, OpenRun, PlacedSave};
 use super::{Recovered, Save, Storage, StorageError, TornTail};
 use crate::log::wal::{
     self, CorruptionKind, NEW_FILE_BYTES, Recovery, Strictness, WalContents, WalCorruption,

@@ -166,7 +166,7 @@ pub struct Bound {
 /// A test of one field of a node.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct FieldTest {
-    pub field: Field,
+    pub field: field::Field,
     pub with: Comparison,
 }
 

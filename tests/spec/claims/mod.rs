@@ -11,6 +11,7 @@ mod predictions;
 mod texts;
 mod truth;
 
+use crate::effort::short_or_long;
 use granary::cluster::{Action, EventBuffer, PlanStatus, Setup};
 use granary::explain::claim::Claim;
 use granary::fuzz::{FuzzOptions, StopCondition, run_seed};
@@ -24,7 +25,7 @@ use std::ops::Range;
 use strum::VariantNames;
 use truth::Truth;
 
-/// The seeds of an ordinary test run.
+/// Enough seeds for every kind of claim to be made.
 const SEEDS: Range<u64> = 0..200;
 /// Ticks of faults per run.
 const TICKS: u64 = 300;
@@ -36,7 +37,7 @@ type Kinds = BTreeSet<String>;
 
 #[test]
 fn random_runs_claim_nothing_false() {
-    let seeds = std::env::var("GRANARY_CLAIMS").map_or(SEEDS, |seeds| {
+    let seeds = std::env::var("GRANARY_CLAIMS").map_or(short_or_long(0..30, SEEDS), |seeds| {
         let (first, end) = seeds.split_once("..").expect("a range such as 0..1000");
         first.parse().expect("a seed")..end.parse().expect("a seed")
     });

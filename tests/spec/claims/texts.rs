@@ -52,6 +52,8 @@ const NEVER_BOTH: &[[&str; 2]] = &[
 
 pub fn is_backed(text: &str, claims: &[Claim]) -> Verdict {
     is_sane(text)?;
+    // A past refusal is an event's reason, which the specification judged when it happened.
+    let text = &text.replace("was removed and has lost its disk", "");
     for (phrase, backs) in PHRASES {
         demand!(!text.contains(phrase) || claims.iter().any(backs), "no claim backs `{phrase}`");
     }

@@ -1,0 +1,7 @@
+//! Short and long forms of the random and exhaustive tests. `cargo test` runs the short ones; `.ci/run` sets
+//! `GRANARY_LONG=1`.
+
+/// The size of a test: its number of seeds, runs or states.
+pub fn short_or_long<T>(short: T, long: T) -> T {
+    if std::env::var_os("GRANARY_LONG").is_some() { long } else { short }
+}
