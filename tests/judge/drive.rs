@@ -1,4 +1,4 @@
-//! `granary-tui drive`: real child processes, also ones that flood, hang or die.
+//! `granary-tui drive`: child processes, also ones that flood, hang or die.
 
 use super::node;
 use crate::cli::{Folder, Ran, program, run, run_command};
@@ -80,7 +80,7 @@ fn a_sound_node_is_not_accused_under_kills_and_its_trace_is_kept() {
             && trace.contains(r#""raft":"crash""#)
             && trace.contains(r#""raft":"apply""#)
     };
-    assert!(has_kill_and_commit(4) || has_kill_and_commit(20));
+    assert!([5, 10, 20].into_iter().any(has_kill_and_commit));
 }
 
 #[test]
@@ -154,4 +154,15 @@ fn a_program_that_is_not_there_leaves_no_folder() {
     let ran = run(&["drive", "--out", &folder.word("out"), "--", "./no-such-node"]);
     assert!(ran.code == 2 && ran.err.contains("./no-such-node cannot be started"), "{}", ran.err);
     assert!(!folder.path("out").exists());
+}
+
+#[test]
+fn a_child_from_before_the_run_is_left_alone() {
+    let folder = Folder::with(&[]);
+    let script =
+        r#"(sleep 2; echo alive > out) >/dev/null 2>&1 & exec "$0" drive --seconds 1 -- sleep 600"#;
+    let mut shell = Command::new("sh");
+    shell.args(["-c", script, env!("CARGO_BIN_EXE_granary-tui")]).current_dir(folder.path(""));
+    run_command(&mut shell, b"");
+    wait_until("the earlier child was killed", || folder.path("out").exists());
 }

@@ -44,6 +44,16 @@ fn a_trace_is_found_inside_any_log() {
     is_read(each_line(|line| format!("level=INFO msg={} node=1\n", json!(line))), &[], 19);
     is_read(|script| format!("\u{feff}{}", script.text()), &[], 19);
     is_read(each_line(|line| format!("{line}\r")), &[], 1);
+    is_read(each_line(|line| format!("log=[{}] {line}\n", "{1 0} ".repeat(40))), &[], 19);
+    let settings = "config: {'raft': {'timeout': 150}}\n  \"raft\": \"v3\",\n";
+    is_read(|script| format!("{settings}{}", script.text()), &[], 21);
+}
+
+#[test]
+fn a_line_with_too_much_broken_json_is_refused_and_not_skipped() {
+    let text = each_line(|line| format!("{} {line}\n", "{\"a\" ".repeat(40)))(&truncating());
+    let outcome = taught(&text, &[]).outcome;
+    assert!(format!("{outcome:?}").contains("too much broken JSON"), "{outcome:?}");
 }
 
 #[test]

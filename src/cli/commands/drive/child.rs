@@ -3,7 +3,10 @@
 use granary::judge::LINE_BYTES_MAX;
 use rustix::event::{PollFd, PollFlags};
 use rustix::io::ioctl_fionbio;
-use rustix::process::{Pid, Signal, WaitId, WaitIdOptions, kill_process_group, waitid};
+use rustix::process::{
+    Pid, Signal, WaitId, WaitIdOptions, WaitOptions, kill_process, kill_process_group, waitid,
+    waitpid,
+};
 use std::collections::VecDeque;
 use std::ffi::OsString;
 use std::io::{self, ErrorKind, Read, Write};
@@ -16,6 +19,8 @@ use std::process::{self, ChildStderr, ChildStdin, ChildStdout, Command, ExitStat
 pub const MESSAGE_BYTES_MAX: usize = LINE_BYTES_MAX - 1024;
 /// How much may wait for a child that does not read; further messages are lost.
 const INPUT_BYTES_MAX: usize = 1 << 20;
+/// How many generations of descendants are killed at the end, so that one that keeps forking cannot hold it up.
+const GENERATIONS_MAX: usize = 100;
 
 /// A running node, in a process group of its own.
 pub struct NodeProcess {
@@ -161,10 +166,15 @@ fn is_temporary(error: &io::Error) -> bool {
 
 /// Sees to it that no process outlives the run, even if this program is killed: a shell waits for the end of a pipe
 /// from here, and then kills the process groups that it was last told of.
-pub struct Watchdog(process::Child);
+pub struct Watchdog {
+    shell: process::Child,
+    /// Children from before the run, such as the `tee` of `> >(tee out)`.
+    inherited: Vec<Pid>,
+}
 
 impl Watchdog {
     pub fn start() -> io::Result<Self> {
+        let inherited = children().collect();
         // A process that leaves its group and loses its parent then becomes a child of this program.
         #[cfg(target_os = "linux")]
         let _ = rustix::process::set_child_subreaper(Some(rustix::process::getpid()));
@@ -175,13 +185,13 @@ impl Watchdog {
             .stdin(Stdio::piped())
             .stdout(Stdio::null())
             .stderr(Stdio::null());
-        shell.process_group(0).spawn().map(Self)
+        shell.process_group(0).spawn().map(|shell| Self { shell, inherited })
     }
 
     pub fn watch(&mut self, groups: impl Iterator<Item = u32>) {
         let line: String =
             groups.map(|group| group.to_string() + " ").chain(["\n".to_owned()]).collect();
-        if let Some(input) = &mut self.0.stdin {
+        if let Some(input) = &mut self.shell.stdin {
             // Without it the children are still killed at every other end.
             let _ = input.write_all(line.as_bytes());
         }
@@ -191,33 +201,30 @@ impl Watchdog {
 impl Drop for Watchdog {
     /// All children must have been killed before.
     fn drop(&mut self) {
-        let _ = self.0.kill();
-        let _ = self.0.wait();
-        #[cfg(target_os = "linux")]
-        end_orphans();
+        let _ = self.shell.kill();
+        let _ = self.shell.wait();
+        // The nodes' descendants have become this program's children, and after each round theirs do.
+        for _ in 0..GENERATIONS_MAX {
+            let orphans = children().filter(|pid| !self.inherited.contains(pid));
+            let killed: Vec<_> =
+                orphans.filter(|pid| kill_process(*pid, Signal::KILL).is_ok()).collect();
+            if killed.is_empty() {
+                return;
+            }
+            for pid in killed {
+                let _ = waitpid(Some(pid), WaitOptions::empty());
+            }
+        }
     }
 }
 
-/// Kills the descendants of nodes that have fallen to this program, and then theirs.
-#[cfg(target_os = "linux")]
-fn end_orphans() {
-    use rustix::process::{WaitOptions, kill_process, waitpid};
+/// This program's child processes; none on a system without `/proc`.
+fn children() -> impl Iterator<Item = Pid> {
     let own = process::id().to_string();
-    let orphan = |entry: io::Result<std::fs::DirEntry>| {
+    std::fs::read_dir("/proc").into_iter().flatten().filter_map(move |entry| {
         let stat = std::fs::read_to_string(entry.ok()?.path().join("stat")).ok()?;
         // The id, the name in brackets, the state, and the parent.
         let parent = stat.rsplit_once(')')?.1.split_whitespace().nth(1)?;
         Pid::from_raw(stat.split(' ').next().filter(|_| parent == own)?.parse().ok()?)
-    };
-    for _generation in 0..100 {
-        let orphans = std::fs::read_dir("/proc").into_iter().flatten().filter_map(orphan);
-        let killed: Vec<_> =
-            orphans.filter(|pid| kill_process(*pid, Signal::KILL).is_ok()).collect();
-        if killed.is_empty() {
-            return;
-        }
-        for pid in killed {
-            let _ = waitpid(Some(pid), WaitOptions::empty());
-        }
-    }
+    })
 }

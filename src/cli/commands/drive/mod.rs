@@ -32,25 +32,32 @@ pub fn run(args: &DriveArgs) -> Result<u8> {
             Arc::clone(&signal),
             number.unsigned_abs() as usize,
         )
-        .context("signals cannot be heard")?;
+        .context("cannot install the signal handlers")?;
     }
+    let had_folder = args.out.as_ref().is_some_and(|folder| folder.exists());
     let folder = new_folder(args.out.as_ref())?;
     let trace = folder.join("run.log");
     let mut driver = Driver::start(args, &folder, &trace).inspect_err(|_| {
         // The program has never run, so the folder has only what was just put there.
-        let _ = fs::remove_dir_all(&folder);
+        if had_folder {
+            for entry in fs::read_dir(&folder).into_iter().flatten().flatten() {
+                let _ = fs::remove_dir_all(entry.path()).or_else(|_| fs::remove_file(entry.path()));
+            }
+        } else {
+            let _ = fs::remove_dir_all(&folder);
+        }
     })?;
     let ran = driver.run(|| signal.load(Ordering::Relaxed) != 0);
     let ending = driver.finish();
     for remark in &ending.remarks {
         print_error(remark);
     }
-    ran?;
     let code = report(
         &[JudgedTrace { names: vec![shown(trace.as_os_str())], report: ending.report }],
         &args.reading,
         &args.reporting,
     );
+    ran?;
     Ok(match u8::try_from(signal.load(Ordering::Relaxed)) {
         _ if code == FAILED => code,
         Ok(number @ 1..) => 128 + number,

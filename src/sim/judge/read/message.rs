@@ -9,11 +9,15 @@ use crate::judge::record::{
 use crate::text::short;
 use std::borrow::Cow;
 
+const CACHED_TYPES_MAX: usize = 32;
+/// How many unknown boolean fields are watched for a change of value.
+const WATCHED_FLAGS_MAX: usize = 100;
+
 /// Whether a type is that of a reply. The short endings count only as words: `AppendEntires` is a request.
 fn names_reply(word: &str) -> bool {
+    let last_lowercase = word.rfind(char::is_lowercase);
     let is_boundary = |(at, letter): &(usize, char)| {
-        !letter.is_alphabetic()
-            || letter.is_uppercase() && word[at + letter.len_utf8()..].contains(char::is_lowercase)
+        !letter.is_alphabetic() || letter.is_uppercase() && Some(*at) < last_lowercase
     };
     let last = plain(&word[word.char_indices().rfind(is_boundary).map_or(0, |it| it.0)..]);
     ["res", "rsp", "ack", "ok"].contains(&&*last)
@@ -74,7 +78,7 @@ impl TraceReader {
             return known.1;
         }
         let meaning = (self.vocabulary.message_type(word), names_reply(word));
-        if self.types.len() < 32 {
+        if self.types.len() < CACHED_TYPES_MAX {
             self.types.push((word.to_owned(), meaning));
         }
         meaning
@@ -225,7 +229,7 @@ impl TraceReader {
         for unknown in &fields.unknown {
             let Json::Flag(flag) = *unknown.value() else { continue };
             let name = unknown.path();
-            if self.flags.len() < 100
+            if self.flags.len() < WATCHED_FLAGS_MAX
                 && *self.flags.entry((what, name.clone())).or_insert(usual.unwrap_or(flag)) != flag
             {
                 let meaning = if usual.is_some() { "prevote" } else { "success" };

@@ -16,7 +16,7 @@ use std::collections::{BTreeMap, BTreeSet, VecDeque};
 /// The longest line of a trace, in bytes.
 pub const LINE_BYTES_MAX: usize = 4 << 20;
 
-/// How many braces of a line may turn out not to begin JSON. Each attempt can take the whole line.
+/// How many braces of a line may look like JSON and turn out not to be. Each attempt can take the whole line.
 const FALSE_STARTS_MAX: usize = 16;
 /// How many different things that are not understood are named.
 const UNCLEAR_MAX: usize = 8;
@@ -112,7 +112,9 @@ impl TraceReader {
 
     /// Takes every object of a trace in a text. Tells whether the rest looks like a piece of one.
     fn scan(&mut self, text: &str, depth: usize) -> Result<bool, String> {
-        if depth == 0 && text.trim_start().starts_with("\"raft\": \"") {
+        if depth == 0
+            && text.trim_start().strip_prefix("\"raft\": ").is_some_and(|it| self.names_event(it))
+        {
             return Err(
                 "this JSON is spread over several lines; write each object on one, as `jq -c` does"
                     .to_owned(),
@@ -126,26 +128,38 @@ impl TraceReader {
                 rest = &rest[length..];
                 continue;
             }
+            if rest[1..].trim_start().starts_with(['"', '\\']) {
+                false_starts += 1;
+            }
+            if false_starts > FALSE_STARTS_MAX {
+                let why = "this line has too much broken JSON; write the trace's objects on lines of their own";
+                return if is_piece_of_trace(rest) { Err(why.to_owned()) } else { Ok(is_torn) };
+            }
             if depth == 0
                 && let Some((quoted, length)) = unquoted(rest)
             {
                 is_torn |= self.scan(&quoted, depth + 1)?;
-                false_starts += 1;
-                rest = if false_starts < FALSE_STARTS_MAX { &rest[length..] } else { "" };
+                rest = &rest[length..];
                 continue;
             }
-            if rest.contains("'raft':") {
+            let piece = &rest[..rest[1..].find('{').map_or(rest.len(), |next| next + 1)];
+            if piece.split_once("'raft':").is_some_and(|(_, value)| self.names_event(value)) {
                 return Err(
                     "expected JSON, found single quotes; in Python, print json.dumps(line)"
                         .to_owned(),
                 );
             }
-            is_torn |=
-                is_piece_of_trace(&rest[..rest[1..].find('{').map_or(rest.len(), |next| next + 1)]);
-            false_starts += 1;
-            rest = if false_starts < FALSE_STARTS_MAX { &rest[1..] } else { "" };
+            is_torn |= is_piece_of_trace(piece);
+            rest = &rest[1..];
         }
         Ok(is_torn)
+    }
+
+    /// Whether a text begins with an event's word in quotes. Ordinary logs may have a key `raft` with other values.
+    fn names_event(&self, text: &str) -> bool {
+        let word =
+            text.trim_start().strip_prefix(['"', '\'']).and_then(|it| it.split(['"', '\'']).next());
+        word.is_some_and(|word| self.vocabulary.event(word).is_some())
     }
 
     /// Takes an object of a trace, or looks for one inside it: loggers wrap their lines in JSON of their own.
