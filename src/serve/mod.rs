@@ -27,8 +27,8 @@
 //!              └──▶ admin ──┘  (a Server)     └──▶ messages and replies
 //! ```
 //!
-//! Begin with `event_loop`, which has the order of effects. It never blocks on anything but the log's sync: handshakes
-//! and snapshots run in threads, and report to its `mailbox`.
+//! Begin with `event_loop`, which has the order of effects. It blocks only on syncs, and briefly when writes outrun a
+//! snapshot. Handshakes and snapshots run in threads, and report to its `mailbox`.
 
 mod admin;
 mod disk;

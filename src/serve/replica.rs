@@ -1,4 +1,4 @@
-//! The replica: a [`Server`] on a real log, with every input recorded. It knows no sockets.
+//! The replica: a [`Server`] on a log file, with every input recorded. It knows no sockets.
 //!
 //! Inputs only buffer their effects. The event loop then calls [`Replica::record`] before anything leaves, and
 //! [`Replica::sync`] once for all saves.

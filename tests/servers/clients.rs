@@ -175,6 +175,21 @@ fn scan_lists_every_key_once() {
 }
 
 #[test]
+fn a_costly_pattern_is_refused_by_keys_and_shortens_the_pages_of_scan() {
+    let cluster = Cluster::start(1);
+    for number in 0..20 {
+        cluster.set(&format!("{}{number}", "a".repeat(4000)), "v");
+    }
+    let pattern = format!("*{}b", "a".repeat(500));
+    let refusal = cluster.ask(&["KEYS", &pattern]);
+    assert!(format!("{refusal:?}").contains("takes too long"), "{refusal:?}");
+    let Answer::List(page) = cluster.ask(&["SCAN", "0", "MATCH", &pattern, "COUNT", "100"]) else {
+        panic!()
+    };
+    assert_ne!(page[0], Answer::Bulk("0".to_owned()), "the scan must go on");
+}
+
+#[test]
 fn a_long_pipeline_may_be_written_whole_before_any_reply_is_read() {
     let cluster = Cluster::start(1);
     let value = "v".repeat(100);

@@ -39,6 +39,9 @@ struct ServerFile {
     run: u64,
     #[serde(default)]
     is_removed: bool,
+    /// The folder was made by the first release with server processes, so its peers may still run that.
+    #[serde(default)]
+    is_upgraded: bool,
     /// Set while the server runs, and so after a crash.
     running: Option<FolderFingerprint>,
     /// Why a peer has refused this folder.
@@ -192,7 +195,10 @@ impl Folder {
 
     /// Whether a peer may still speak the first version of the handshake, which proves less.
     pub fn may_be_legacy(&self, peer: NodeId) -> bool {
-        self.file.peers.get(&peer.0).is_none_or(|known| known.is_legacy)
+        let is_founder =
+            self.file.cluster.as_ref().is_some_and(|(_, founders)| peer.slot() < founders.len());
+        let has_not_signed = self.file.peers.get(&peer.0).is_none_or(|known| known.is_legacy);
+        self.file.is_upgraded && is_founder && has_not_signed
     }
 
     /// Checks a peer. Its new life is durable here before this returns.
@@ -311,7 +317,10 @@ fn read_server_file(folder: &Path, id: NodeId) -> Result<ServerFile> {
     let file = if bytes.starts_with(b"{") {
         serde_json::from_slice(&bytes).ok()
     } else {
-        str::from_utf8(&bytes).ok().and_then(read_first_version)
+        str::from_utf8(&bytes)
+            .ok()
+            .and_then(read_first_version)
+            .map(|file| ServerFile { is_upgraded: true, ..file })
     };
     file.with_context(|| format!("{} is damaged: {A_DISK_DIED}", path.display()))
 }

@@ -1,4 +1,4 @@
-//! The write-ahead log in a real file. Its bytes are those of a simulated disk, even after a snapshot has shortened it.
+//! The write-ahead log in a file. Its bytes are those of a simulated disk, even after a snapshot has shortened it.
 //!
 //! Saves are buffered, and go out in one write. A save that names a snapshot may instead replace the file with a
 //! [`NewLog`] that begins after it. The snapshot's file is durable first, and the old one is deleted last, so a crash
@@ -78,6 +78,8 @@ impl LogFile {
     /// end.
     pub fn open(folder: &Folder, setup: &Setup) -> Result<(Self, Recovered, u64)> {
         let path = folder.path.join("log");
+        // First, because they may be what has filled the disk.
+        files::remove_all(&folder.path, |name| name.ends_with(TempFile::SUFFIX))?;
         let file = files::open(&path)?;
         let mut found = file.metadata().with_context(cannot("read", &path))?.len();
         let mut salts = SeededRng::new(setup.seed, Purpose::Disk, folder.id().0, 0);
@@ -105,7 +107,7 @@ impl LogFile {
         let (hard_state, base) = (recovered.hard_state, recovered.log.base().index);
         let current = format!("log.snapshot-{base}");
         files::remove_all(&folder.path, |name| {
-            name.ends_with(TempFile::SUFFIX) || name.starts_with("log.snapshot-") && name != current
+            name.starts_with("log.snapshot-") && name != current
         })?;
         let (file, buffered) = (open_for_saves(&path)?, Vec::new());
         let log = Self {

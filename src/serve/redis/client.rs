@@ -21,6 +21,9 @@ use std::time::{Duration, Instant};
 const INPUT_BYTES: usize = 16 << 10;
 /// With this much unread output, a client's further requests wait.
 const OUTPUT_BYTES_MAX: usize = 256 << 10;
+/// The most output of one client that counts against the shared memory. A longer reply is mostly values that the store
+/// holds anyway, and must not stop other clients for as long as it takes to read.
+const OUTPUT_SHARE_MAX: usize = 16 << 20;
 const UNANSWERED_MAX: usize = 1024;
 /// A client gets this many requests and reads in one turn, so that others are served too.
 const STEPS_PER_TURN: usize = 1024;
@@ -99,7 +102,7 @@ impl Client {
 
     /// Its share of the memory that all clients have in common.
     pub fn held(&self) -> usize {
-        self.input.capacity().saturating_sub(INPUT_BYTES) + self.output.len()
+        self.input.capacity().saturating_sub(INPUT_BYTES) + self.output.len().min(OUTPUT_SHARE_MAX)
     }
 
     pub fn is_ending(&self) -> bool {
@@ -262,6 +265,7 @@ impl Client {
                 self.reads += 1;
             }
             _ if self.has_unanswered() => return Err(Wait::Itself),
+            _ if self.output.len() > INPUT_BYTES && load.room() == 0 => return Err(Wait::Memory),
             RedisCommand::Report(StatusReport::Info)
                 if !self.has_hashed(backend.replica.store()) =>
             {

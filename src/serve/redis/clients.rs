@@ -1,4 +1,4 @@
-//! All clients of a server, and the limits that they share: connections, commands in flight, memory and the store's
+//! The clients of a server, and the limits that they share: connections, commands in flight, memory and the store's
 //! size.
 //!
 //! At a limit on commands or memory, clients wait. Only one that holds memory and does nothing with it is disconnected.

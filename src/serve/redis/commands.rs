@@ -133,8 +133,9 @@ fn unknown_subcommand(command: &str, words: &Words<'_>, known: &[&str]) -> Strin
     )
 }
 
+/// A key that is too long is kept as the empty one, which cannot exist either.
 fn owned(words: &Words<'_>) -> Vec<Arc<[u8]>> {
-    words.iter().map(|word| Arc::from(*word)).collect()
+    words.iter().map(|word| key(word).unwrap_or_default().into()).collect()
 }
 
 fn key(word: &[u8]) -> Result<&[u8], String> {

@@ -9,6 +9,10 @@ use std::sync::Arc;
 
 /// One `SCAN` looks at this many keys at most, whatever its `COUNT`.
 pub const SCAN_KEYS_MAX: usize = 100_000;
+/// The work that one query may spend on trying a star again, in bytes compared: some tens of milliseconds.
+const BACKTRACKING_MAX: usize = 10_000_000;
+/// Retries that fail within this many bytes are ordinary, and are not counted.
+const SHORT_RETRY: usize = 8;
 const CURSORS_MAX: usize = 4096;
 
 /// A read. It is answered from the store once the leader has proved that the store is current.
@@ -79,16 +83,19 @@ impl Query {
                 RedisReply::count(keys.iter().filter(|key| store.get(key).is_some()).count())
             }
             Self::Size => RedisReply::count(store.iter().len()),
-            Self::Keys(pattern) => RedisReply::keys(all().filter(|key| matches(pattern, key))),
+            Self::Keys(pattern) => match matching(all(), pattern) {
+                (found, seen) if seen == store.iter().len() => RedisReply::keys(found.into_iter()),
+                _ => RedisReply::error("ERR this pattern takes too long to match: use SCAN"),
+            },
             Self::Scan { cursor, pattern, count } => {
                 let from = cursors.last_key(*cursor).map_or(0, |last| place_after(store, last));
                 let page = store.iter().skip(from).take(*count).map(|(key, _)| key);
-                let keys = RedisReply::keys(
-                    page.filter(|key| pattern.as_ref().is_some_and(|it| matches(it, key))),
-                );
+                let (found, count) =
+                    pattern.as_ref().map_or((Vec::new(), *count), |it| matching(page, it));
+                let keys = RedisReply::keys(found.into_iter());
                 let last = store
                     .iter()
-                    .nth(from + count - 1)
+                    .nth((from + count).saturating_sub(1))
                     .filter(|_| from + count < store.iter().len());
                 let next = last.map_or(0, |(key, _)| cursors.remember(key));
                 RedisReply::Array(vec![RedisReply::bulk(next.to_string()), keys])
@@ -128,8 +135,27 @@ fn place_after(store: &Store, last: &[u8]) -> usize {
     low
 }
 
+/// The keys that match, and how many were looked at before the budget ran out: at least one, if there are any.
+fn matching<'a>(keys: impl Iterator<Item = &'a [u8]>, pattern: &[u8]) -> (Vec<&'a [u8]>, usize) {
+    let (mut found, mut seen, mut work) = (Vec::new(), 0, 0);
+    for key in keys {
+        if work > BACKTRACKING_MAX {
+            break;
+        }
+        seen += 1;
+        if match_counting(pattern, key, &mut work) {
+            found.push(key);
+        }
+    }
+    (found, seen)
+}
+
+pub fn matches(pattern: &[u8], key: &[u8]) -> bool {
+    match_counting(pattern, key, &mut 0)
+}
+
 /// Redis' patterns: `*`, `?`, `[a-z]`, `[^a]` and `\`. Only the last star is ever tried again, so no pattern explodes.
-pub fn matches(mut pattern: &[u8], mut key: &[u8]) -> bool {
+fn match_counting(mut pattern: &[u8], mut key: &[u8], work: &mut usize) -> bool {
     let mut retry = None;
     loop {
         if let Some(rest) = pattern.strip_prefix(b"*") {
@@ -143,6 +169,8 @@ pub fn matches(mut pattern: &[u8], mut key: &[u8]) -> bool {
         if let Some(rest) = match_one(pattern, *byte) {
             (pattern, key) = (rest, behind);
         } else if let Some((rest, [_, later @ ..])) = retry {
+            let class = if pattern.starts_with(b"[") { pattern.len() } else { 0 };
+            *work += (rest.len() - pattern.len() + class).saturating_sub(SHORT_RETRY);
             (pattern, key, retry) = (rest, later, Some((rest, later)));
         } else {
             return false;
