@@ -52,18 +52,18 @@ fn elections_work_while_votes_or_terms_are_not_saved() {
                 sync_ticks,
                 ..Setup::default()
             });
-            let mut happenings = EventBuffer::default();
+            let mut buffer = EventBuffer::default();
             for round in 0..5 {
-                act(&mut cluster, &Action::Tick(200), &mut happenings);
+                act(&mut cluster, &Action::Tick(200), &mut buffer);
                 let leader = cluster.leader().expect("someone leads without the rule");
                 let crash = Action::Node(NodeSelector::These(vec![leader]), NodeAction::Crash);
-                act(&mut cluster, &crash, &mut happenings);
-                act(&mut cluster, &Action::Tick(200), &mut happenings);
+                act(&mut cluster, &crash, &mut buffer);
+                act(&mut cluster, &Action::Tick(200), &mut buffer);
                 assert!(cluster.leader().is_some(), "{rule}, round {round}");
                 act(
                     &mut cluster,
                     &Action::Node(NodeSelector::All, NodeAction::Restart),
-                    &mut happenings,
+                    &mut buffer,
                 );
             }
         }
@@ -73,20 +73,20 @@ fn elections_work_while_votes_or_terms_are_not_saved() {
 #[test]
 fn a_mended_rule_applies_again_on_every_server() {
     let mut cluster = Cluster::new(Setup::default());
-    let mut happenings = EventBuffer::default();
+    let mut buffer = EventBuffer::default();
     for in_force in [false, true] {
         let set = Action::SetRule(RuleName::Majority, in_force);
-        act(&mut cluster, &set, &mut happenings);
+        act(&mut cluster, &set, &mut buffer);
         let all = NodeSelector::All;
-        act(&mut cluster, &Action::Node(all.clone(), NodeAction::Crash), &mut happenings);
-        act(&mut cluster, &Action::Node(all, NodeAction::Restart), &mut happenings);
+        act(&mut cluster, &Action::Node(all.clone(), NodeAction::Crash), &mut buffer);
+        act(&mut cluster, &Action::Node(all, NodeAction::Restart), &mut buffer);
         let holds = cluster.view().rules().holds(RuleName::Majority);
         assert_eq!(holds, in_force);
         let two = NodeSelector::These(vec![NodeId(3), NodeId(4), NodeId(5)]);
-        act(&mut cluster, &Action::Node(two, NodeAction::Crash), &mut happenings);
-        act(&mut cluster, &Action::Tick(300), &mut happenings);
+        act(&mut cluster, &Action::Node(two, NodeAction::Crash), &mut buffer);
+        act(&mut cluster, &Action::Tick(300), &mut buffer);
         assert_eq!(cluster.leader().is_some(), !in_force, "two of five lead");
-        act(&mut cluster, &Action::Node(NodeSelector::All, NodeAction::Restart), &mut happenings);
+        act(&mut cluster, &Action::Node(NodeSelector::All, NodeAction::Restart), &mut buffer);
     }
 }
 
@@ -125,10 +125,10 @@ fn run(case: &Case, rules: Rules) -> RunResult {
     let case = Case { setup: Setup { rules, ..case.setup.clone() }, ..case.clone() };
     if case.setup.seed.is_multiple_of(TOLD_EVERY) {
         let mut cluster = Cluster::new(case.setup.clone());
-        let mut happenings = EventBuffer::default();
+        let mut buffer = EventBuffer::default();
         for action in &case.fault_actions {
-            act(&mut cluster, action, &mut happenings);
-            for stamped in happenings.events.drain(..) {
+            act(&mut cluster, action, &mut buffer);
+            for stamped in buffer.events.drain(..) {
                 assert!(!explain(&stamped).what.is_empty(), "{stamped:?}");
                 let line: serde_json::Value =
                     serde_json::from_str(&json_line(&stamped, "-", 1)).expect("it is JSON");
@@ -140,6 +140,6 @@ fn run(case: &Case, rules: Rules) -> RunResult {
 }
 
 /// Runs an action, and ignores it if it is impossible.
-fn act(cluster: &mut Cluster, action: &Action, happenings: &mut EventBuffer) {
-    let _ = cluster.act(action, happenings);
+fn act(cluster: &mut Cluster, action: &Action, buffer: &mut EventBuffer) {
+    let _ = cluster.act(action, buffer);
 }

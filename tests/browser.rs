@@ -1,6 +1,6 @@
 //! The browser front end, tested without a browser: keys go in, and calls to the page come out.
 //!
-//! `tests/browser/same.js` repeats the first test in WebAssembly, and `tests/browser/student.js` uses the real page.
+//! `tests/browser/same.js` repeats the first test in WebAssembly, and `tests/browser/student.js` uses the built page.
 
 use crate::effort::short_or_long;
 use granary::session::all_shipped;

@@ -17,11 +17,11 @@ use std::hash::{Hash, Hasher};
 use std::sync::Arc;
 
 fn run(cluster: &mut Cluster, actions: &[Action]) -> Vec<ClusterEvent> {
-    let mut happenings = EventBuffer::default();
+    let mut buffer = EventBuffer::default();
     for action in actions {
-        cluster.act(action, &mut happenings).expect("the action can be carried out");
+        cluster.act(action, &mut buffer).expect("the action can be carried out");
     }
-    happenings.events
+    buffer.events
 }
 
 fn set(key: &str, value: &str) -> Action {
@@ -312,14 +312,14 @@ fn batched_requests_are_answered_singly_and_sent_in_one_append_per_follower() {
 #[test]
 fn clearing_events_frees_what_they_own() {
     let key: Arc<[u8]> = b"x".as_slice().into();
-    let (mut cluster, mut happenings) = (Cluster::new(Setup::default()), EventBuffer::default());
+    let (mut cluster, mut buffer) = (Cluster::new(Setup::default()), EventBuffer::default());
     let read = Action::Submit(RequestTarget::Leader, Request::Get { key: Arc::clone(&key) });
     for action in [read, Action::Tick(40)] {
-        cluster.act(&action, &mut happenings).expect("the action can be carried out");
+        cluster.act(&action, &mut buffer).expect("the action can be carried out");
     }
     assert_eq!(Arc::strong_count(&key), 2, "the event of the request holds the key");
-    happenings.clear();
-    assert_eq!((Arc::strong_count(&key), happenings.events.len()), (1, 0));
+    buffer.clear();
+    assert_eq!((Arc::strong_count(&key), buffer.events.len()), (1, 0));
 }
 
 #[test]

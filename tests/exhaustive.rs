@@ -153,7 +153,7 @@ fn invariants_hold_with_single_server_membership_changes() {
 fn two_changes_at_once_can_give_two_majorities() {
     let moves = moves(1, 3, 12).with(MoveKind::Heartbeat, 0).with(MoveKind::Submit, 0);
     let rules = Rules::ALL.with(RuleName::OneChangeAtATime, false);
-    let walk = walk(setup(3, rules), moves.with(MoveKind::Add, 2), NodeSet::first(3), SOME);
+    let walk = walk(setup(3, rules), moves.with(MoveKind::Add, 2), NodeSet::first(3), 200_000);
     assert_eq!(walk.status(), SearchStatus::Found);
     assert_eq!((first_broken(&walk), walk.way().len()), (Invariant::QuorumsOverlap, 7));
 }

@@ -7,7 +7,7 @@ const BYTES_MIN: usize = 256;
 /// the stack and then copies it, and the processor stalls on wide loads of what it has just stored in narrow pieces.
 /// This saves about a tenth of the instructions of an idle tick.
 #[inline(always)]
-pub fn with_room<T>(list: &mut Vec<T>) -> &mut Vec<T> {
+pub fn with_spare<T>(list: &mut Vec<T>) -> &mut Vec<T> {
     // A loop, so that the compiler can prove that there is capacity afterwards.
     while list.len() == list.capacity() {
         grow(list);

@@ -1,6 +1,7 @@
 //! Raft: the protocol, its log, messages and disks, and the key-value store that it replicates. The crate's root
 //! exports each of these modules.
 
+pub(crate) mod capacity;
 pub mod command;
 pub mod hash;
 pub mod ids;
@@ -8,7 +9,6 @@ pub mod log;
 pub mod node;
 mod old_names;
 pub mod rng;
-pub(crate) mod room;
 pub mod server;
 pub mod snapshot;
 pub mod state;

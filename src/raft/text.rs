@@ -2,7 +2,7 @@
 //!
 //! Keys, values, titles, notes, file names and error texts are data, never instructions to a terminal. They are escaped
 //! when they enter the display, and again when they are printed outside the window. Escaping is idempotent, because an
-//! escape consists of printable characters. The price is that a backslash is not escaped, so the text `\n` and a real
+//! escape consists of printable characters. The price is that a backslash is not escaped, so the text `\n` and an actual
 //! line feed look alike.
 //!
 //! Sentences use [`short`]. Machine-readable output uses [`exact`], which does tell the two apart.

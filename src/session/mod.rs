@@ -27,7 +27,8 @@
 //! | `course/` | lessons, lectures, role play, grading | `Student` |
 //! | `following/` | keeping up with server processes | `Following` |
 //!
-//! The fields of each state are private to its folder. A new topic that only reads is a function over `&Simulation`.
+//! Each folder keeps its state's fields to itself, except `Reports::feed` and the released `Journal::file`. A new topic
+//! that only reads is a function over `&Simulation`.
 
 #[doc(hidden)]
 pub mod alarms;

@@ -105,7 +105,7 @@ fn resident_bytes() -> f64 {
 struct Bench {
     cluster: Cluster,
     checker: Option<Checker>,
-    happenings: EventBuffer,
+    buffer: EventBuffer,
     leader: NodeId,
     /// The index of the last entry before the commands.
     base: Index,
@@ -125,7 +125,7 @@ impl Bench {
         let mut bench = Self {
             cluster,
             checker: None,
-            happenings: EventBuffer::default(),
+            buffer: EventBuffer::default(),
             leader: NodeId(1),
             base: Index(1),
             sent: 0,
@@ -134,9 +134,9 @@ impl Bench {
         for action in
             [Action::Node(NodeSelector::These(vec![NodeId(1)]), NodeAction::Elect), Action::Settle]
         {
-            bench.cluster.act(&action, &mut bench.happenings).expect("an election");
+            bench.cluster.act(&action, &mut bench.buffer).expect("an election");
         }
-        bench.happenings.events.clear();
+        bench.buffer.events.clear();
         assert_eq!(bench.done(), 0, "every node has applied the leader's no-op");
         bench
     }
@@ -158,15 +158,15 @@ impl Bench {
         while self.cluster.is_mid_tick() {
             self.step(&Step::Part);
         }
-        self.happenings.clear();
+        self.buffer.clear();
     }
 
     #[inline(always)]
     fn step(&mut self, step: &Step) {
-        let before = self.happenings.events.len();
-        self.cluster.perform(step, &mut self.happenings).expect("the step can be done");
+        let before = self.buffer.events.len();
+        self.cluster.perform(step, &mut self.buffer).expect("the step can be done");
         if let Some(checker) = &mut self.checker {
-            checker.observe(&self.happenings.events[before..], self.cluster.view());
+            checker.observe(&self.buffer.events[before..], self.cluster.view());
         }
     }
 

@@ -1,7 +1,7 @@
 //! Key latency benchmark: from the key's byte to the last byte of the frame that shows it. Prints one metric per line,
 //! `name value unit  min= max= n=`, where the value is the 99th percentile.
 //!
-//! `cargo bench --bench keys` types into the real program's prompt at several intervals, both paused and at full speed.
+//! `cargo bench --bench keys` types into the built program's prompt at several intervals, both paused and at full speed.
 
 #[path = "../pty/mod.rs"]
 #[allow(dead_code, unused_imports, reason = "tests need more of it")]

@@ -147,7 +147,7 @@ fn losses_of_real_servers_are_not_attributed_to_the_user() {
     assert_eq!(because(&on_s3(lost(Loss::Down))), None);
     let (event, wording) =
         (on_s3(Fact::LoadSet { every: None }), Wording::ONE.by(Actor::RealServers));
-    assert_eq!(explain_as(&event, wording).because, "the records of real servers say so");
+    assert_eq!(explain_as(&event, wording).because, "the records of server processes say so");
 }
 
 /// The window needs the sender to draw an arrow.

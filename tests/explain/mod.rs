@@ -1,6 +1,6 @@
 //! Explanations of events: sentences, machine-readable lines, and answers to why.
 //!
-//! `assets/events.txt` lists each kind of event with its fields and one real sentence per reason. The help reads it. It
+//! `assets/events.txt` lists each kind of event with its fields and one sample sentence per reason. The help reads it. It
 //! is generated from the runs of all plays: `GOLDEN=write cargo test explain` rewrites it.
 
 mod catalogue;

@@ -1,4 +1,4 @@
-//! Pseudo-terminal driver: runs the real binary, sends it keys, and emulates its screen.
+//! Pseudo-terminal driver: runs the binary, sends it keys, and emulates its screen.
 //!
 //! Waits end as soon as their condition holds, or fail at [`TIMEOUT`] and show the screen. `end` has the checks at exit,
 //! and `pulse` inspects the running process.

@@ -33,7 +33,7 @@ const DRAWS_MIN: usize = 12;
 pub struct CheckedCluster {
     pub cluster: Cluster,
     pub spec: Spec,
-    happenings: EventBuffer,
+    buffer: EventBuffer,
     trail: Vec<TraceHash>,
     kinds: Vec<&'static str>,
 }
@@ -42,13 +42,7 @@ impl CheckedCluster {
     pub fn new(setup: &Setup) -> Self {
         let cluster = Cluster::new(setup.clone());
         let spec = Spec::new(setup, cluster.view());
-        Self {
-            cluster,
-            spec,
-            happenings: EventBuffer::default(),
-            trail: Vec::new(),
-            kinds: Vec::new(),
-        }
+        Self { cluster, spec, buffer: EventBuffer::default(), trail: Vec::new(), kinds: Vec::new() }
     }
 
     /// Runs an action, which may be impossible, and checks every step of it.
@@ -56,8 +50,8 @@ impl CheckedCluster {
         let Ok(mut plan) = Plan::new(action, &self.cluster) else {
             return Ok(());
         };
-        while let Ok(PlanStatus::More) = plan.advance(&mut self.cluster, &mut self.happenings) {
-            let events = &self.happenings.events;
+        while let Ok(PlanStatus::More) = plan.advance(&mut self.cluster, &mut self.buffer) {
+            let events = &self.buffer.events;
             self.trail.push(self.cluster.trace_hash());
             for word in events.iter().map(|it| it.fact.word()) {
                 if !self.kinds.contains(&word) {
@@ -65,7 +59,7 @@ impl CheckedCluster {
                 }
             }
             let verdict = self.spec.step(events, self.cluster.view());
-            self.happenings.events.clear();
+            self.buffer.events.clear();
             verdict?;
         }
         Ok(())

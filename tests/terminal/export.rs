@@ -1,4 +1,4 @@
-//! Exporting a run from a real terminal: the replay command printed on exit, the clipboard, and saved plays.
+//! Exporting a run from a terminal: the replay command printed on exit, the clipboard, and saved plays.
 
 use crate::pty::{PROGRAM, Pty};
 use std::process::Command;

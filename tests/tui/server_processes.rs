@@ -1,4 +1,4 @@
-//! The window attached to real servers: their status in the header, and returning to the live view.
+//! The window attached to server processes: their status in the header, and returning to the live view.
 
 use crate::tui::detours::told_again;
 use crate::tui::window::TestWindow;

@@ -27,7 +27,7 @@ pub(crate) enum Correction {
     ElectionKeepsItsVoters,
     /// An append from a lower term is rejected, not discarded, where it conflicts with the end of a snapshot.
     StaleLeadersAreTold,
-    /// A snapshot also shortens a simulated log that was once torn within a save, as it does a real one.
+    /// A snapshot also shortens a simulated log that was once torn within a save, as it does a log in a file.
     TornLogsAreRewritten,
 }
 

@@ -6,7 +6,7 @@
 
 use super::event::{Decision, Event};
 use super::rules::RuleName;
-use crate::room::with_room;
+use crate::capacity::with_spare;
 use crate::snapshot::Snapshot;
 use crate::storage::Save;
 use crate::transport::Envelope;
@@ -78,6 +78,6 @@ impl Effects {
     #[inline(always)]
     pub(super) fn decided_without(&mut self, off: Option<RuleName>, event: Event) {
         let off = off.or(self.rule_off);
-        with_room(&mut self.events).push(Decision { event, off });
+        with_spare(&mut self.events).push(Decision { event, off });
     }
 }

@@ -17,12 +17,12 @@ use super::rules::{RuleName, Rules, commit, membership, replication};
 use super::saves::Saves;
 use super::settings::NodeSettings;
 use super::transfer::Transfer;
+use crate::capacity::with_spare;
 use crate::ids::{Index, NodeId, NodeSet};
 use crate::log::entry::NOOP;
 use crate::log::wire::{decode_command, members_of};
 use crate::log::{Config, Entries, HardState, LogPosition, RaftLog};
 use crate::rng::SeededRng;
-use crate::room::with_room;
 use crate::snapshot::Snapshot;
 use crate::storage::Recovered;
 use crate::transport::{Envelope, Message};
@@ -107,20 +107,20 @@ pub struct NodeConfig {
 
 impl RaftNode {
     /// Starts a node from the state recovered from its disk. With a blank disk it starts in term 0.
-    pub fn start(identity: NodeConfig, recovered: Recovered, rng: &mut SeededRng) -> Self {
-        let log = replication::log_after_crash(identity.rules, recovered.log);
+    pub fn start(setup: NodeConfig, recovered: Recovered, rng: &mut SeededRng) -> Self {
+        let log = replication::log_after_crash(setup.rules, recovered.log);
         let hard = recovered.hard_state;
         let saves = Saves::recovered(hard, log.last_index());
         // Entries in the snapshot are committed and applied; nothing is known about the rest yet.
         let covered = log.base().index;
         let members = recovered.snapshot.as_ref().map(|snapshot| snapshot.members);
-        let before = members.unwrap_or(identity.config.into());
+        let before = members.unwrap_or(setup.config.into());
         let mut node = Self {
-            id: identity.id,
-            membership: Membership::of(identity.rules, before, &log),
-            settings: identity.settings,
-            rules: identity.rules,
-            had_rule_off: !identity.rules.all_hold(),
+            id: setup.id,
+            membership: Membership::of(setup.rules, before, &log),
+            settings: setup.settings,
+            rules: setup.rules,
+            had_rule_off: !setup.rules.all_hold(),
             hard,
             log,
             snapshot: recovered.snapshot,
@@ -131,7 +131,7 @@ impl RaftNode {
             commit_index: covered,
             applied_index: covered,
             timer: None,
-            forced_timeout: identity.forced_timeout,
+            forced_timeout: setup.forced_timeout,
             recent_peers: RecentPeers::default(),
             saves,
         };
@@ -416,7 +416,7 @@ impl RaftNode {
         effects: &mut Effects,
     ) {
         let departure = self.departure(waits_for);
-        let messages = with_room(&mut effects.messages);
+        let messages = with_spare(&mut effects.messages);
         let envelope = Envelope { from: self.id, to, term: self.hard.term, message: message() };
         messages.push(Outgoing { envelope, departure });
     }

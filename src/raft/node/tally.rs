@@ -58,7 +58,7 @@ impl Tally {
     }
 
     /// The voters that are not counted.
-    pub fn uncounted(self) -> NodeSet {
+    pub(crate) fn uncounted(self) -> NodeSet {
         self.voters.without(self.counted)
     }
 
@@ -104,7 +104,7 @@ impl RaftNode {
     }
 
     /// The voters that confirm its leadership for a round of reads, itself included.
-    pub fn round_tally(&self, round: u64) -> Tally {
+    pub(crate) fn round_tally(&self, round: u64) -> Tally {
         self.tally(self.answered_round(round).or(NodeSet::from_iter([self.id])))
     }
 }

@@ -129,6 +129,7 @@ impl Store {
 
     /// The first `most` keys, in order, that have different values or are in only one store. Once the hashes are known,
     /// the cost grows with the keys found and the logarithm of the stores' size.
+    #[doc(hidden)]
     pub fn differing_keys<'a>(&'a self, other: &'a Self, most: usize) -> Vec<&'a [u8]> {
         let mut found = Vec::new();
         self.tree.differences(&other.tree, most, &mut found);

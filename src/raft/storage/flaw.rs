@@ -1,4 +1,4 @@
-//! Deliberate storage bugs. Each is a mistake that real programs have made, injected to show that the checks find it.
+//! Deliberate storage bugs. Each is a mistake that other programs have made, injected to show that the checks find it.
 
 use super::Save;
 use crate::log::HardState;

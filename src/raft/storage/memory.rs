@@ -1,7 +1,7 @@
 //! Simulated disk: a server's write-ahead log in memory, how much of it is synced, and what survives a crash.
 //!
 //! A disk is a plain value that is cheap to clone however long its log is. It keeps saves as values, and encodes the
-//! real bytes of [`crate::log::wal`] when they are read; recovery always runs over those bytes. Small saves are copied
+//! bytes of [`crate::log::wal`] when they are read; recovery always runs over those bytes. Small saves are copied
 //! into an open run, which is sealed at 256 entries, 32 KiB or 1024 saves. So a disk with many one-entry saves takes as
 //! much memory as the log plus about a byte per save, and almost none if [`MemDisk::share`] is called now and then.
 //! Large saves share their entries' memory. `faults` injects faults, and `pieces` has the representation.
@@ -276,7 +276,7 @@ impl MemDisk {
         (self.strictness, self.flaw) = (strictness, flaw);
     }
 
-    /// Recovers the file. The `WalContents` is `None` if the file must be created again.
+    /// Recovers the file. The contents are `None` if the file must be created again.
     fn read(&self) -> Result<(Recovered, Option<Arc<WalContents>>), StorageError> {
         let (mut bytes, reading) = match &self.known {
             Some(known) if self.is_as_read() => (Vec::new(), Arc::clone(known)),

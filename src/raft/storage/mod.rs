@@ -1,6 +1,6 @@
 //! Stable storage for a server's term, vote and log, which must be durable before it reports them (Figure 2).
 //!
-//! [`memory`] is a simulated disk that holds the bytes of a real write-ahead log.
+//! [`memory`] is a simulated disk that holds the same bytes as the log file of a server process.
 
 mod faults;
 mod flaw;
@@ -66,6 +66,7 @@ impl From<WalCorruption> for StorageError {
     }
 }
 
+/// A simulated disk. To give a [`Server`](crate::server::Server) a disk of your own, implement [`Host`](crate::server::Host).
 pub trait Storage {
     /// Appends a save, and returns the file's new length in bytes. Nothing is durable yet. A save that changes nothing
     /// writes nothing.

@@ -4,6 +4,7 @@
 //! the same: one entry, with everything before it synced. Bytes are encoded only when the file is read. This module
 //! knows the layout of [`crate::log::wal`]; [`super::memory`] tracks what is durable.
 
+use crate::capacity::trim;
 use crate::ids::Index;
 use crate::log::codec::{FRAME_HEAD_BYTES, frame_head_at};
 use crate::log::wal::{ENTRY_EXTRA_BYTES, put_save_behind, save_bytes};
@@ -12,7 +13,6 @@ use crate::log::wal::{
 };
 use crate::log::wire::{CONTROL, PAYLOAD_MIN, PLACE_BYTES, SaveMark, WalRecord};
 use crate::log::{Chunk, Entries, HardState, RaftLog};
-use crate::room::trim;
 use crate::snapshot::Snapshot;
 use std::ops::Range;
 use std::sync::Arc;

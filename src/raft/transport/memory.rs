@@ -4,9 +4,9 @@
 //! delayed or held.
 
 use super::message::Envelope;
+use crate::capacity::with_spare;
 use crate::hash::{CachedHash, hash_of};
 use crate::ids::Tick;
-use crate::room::with_room;
 use serde::Serialize;
 use std::collections::VecDeque;
 use std::fmt;
@@ -110,7 +110,7 @@ impl MemTransport {
         due: Tick,
     ) {
         self.admit(number, Some(due));
-        let slots = with_room(&mut self.slots);
+        let slots = with_spare(&mut self.slots);
         let flight = InFlight { number, envelope, sent, due, held: false, waiting: false };
         slots.push(Slot { number, flight: Some(flight), hash: CachedHash::default() });
     }

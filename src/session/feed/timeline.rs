@@ -134,12 +134,12 @@ impl Timeline {
     }
 
     pub(super) fn observe(&mut self, branch: BranchId, events: &[ClusterEvent]) {
-        for stamped in events {
-            if let Some(turn) = turn(stamped) {
+        for event in events {
+            if let Some(turn) = turn(event) {
                 self.turns.push(branch, turn);
             }
-            if let Some(what) = mark(stamped) {
-                let mark = Mark { event: stamped.id, tick: stamped.tick, what };
+            if let Some(what) = mark(event) {
+                let mark = Mark { event: event.id, tick: event.tick, what };
                 self.marks.push(branch, mark);
             }
         }
@@ -156,8 +156,8 @@ impl Timeline {
     }
 }
 
-fn turn(stamped: &ClusterEvent) -> Option<RoleChange> {
-    let (lane, term, term_before) = match &stamped.fact {
+fn turn(event: &ClusterEvent) -> Option<RoleChange> {
+    let (lane, term, term_before) = match &event.fact {
         Fact::Node(Event::Campaign { term, .. }) => {
             (LaneState::Candidate, *term, Term(term.0.saturating_sub(1)))
         }
@@ -170,24 +170,24 @@ fn turn(stamped: &ClusterEvent) -> Option<RoleChange> {
         }
         _ => return None,
     };
-    let (event, tick, server) = (stamped.id, stamped.tick, stamped.node?);
-    Some(RoleChange { event, tick, server, lane, term, term_before })
+    let (tick, server) = (event.tick, event.node?);
+    Some(RoleChange { event: event.id, tick, server, lane, term, term_before })
 }
 
-fn mark(stamped: &ClusterEvent) -> Option<MarkKind> {
-    let is_by_hand = stamped.cause == Cause::Hand;
-    Some(match &stamped.fact {
+fn mark(event: &ClusterEvent) -> Option<MarkKind> {
+    let is_by_hand = event.cause == Cause::Hand;
+    Some(match &event.fact {
         Fact::Node(Event::Commit { by: CommitCause::Counted { .. }, .. }) => {
-            MarkKind::Commit(stamped.node?)
+            MarkKind::Commit(event.node?)
         }
-        Fact::Restarted { .. } => MarkKind::Restart(stamped.node?),
+        Fact::Restarted { .. } => MarkKind::Restart(event.node?),
         Fact::Sent { number, to, term, brief } if !brief.kind().is_routine() => {
-            MarkKind::Sent { number: *number, from: stamped.node?, to: *to, term: *term }
+            MarkKind::Sent { number: *number, from: event.node?, to: *to, term: *term }
         }
         Fact::Delivered { number, kind, .. } if !kind.is_routine() => MarkKind::Arrived(*number),
         Fact::Lost { number, kind, .. } if !kind.is_routine() => MarkKind::Lost(*number),
         Fact::Crashed { .. } | Fact::Torn { .. } if is_by_hand => {
-            MarkKind::Done(Intervention::Crash(stamped.node?))
+            MarkKind::Done(Intervention::Crash(event.node?))
         }
         Fact::Partitioned { .. } => MarkKind::Done(Intervention::Partition),
         Fact::WasCut(_) => MarkKind::Done(Intervention::Cut),

@@ -87,6 +87,7 @@ impl Simulation {
     }
 
     /// A sentence that says from which tick on the run is kept, if older steps were dropped.
+    #[doc(hidden)]
     pub fn dropped_steps(&self) -> Option<String> {
         let (_, first) =
             self.history.keyframes().nearest(Moment::default(), self.history.tree())?;

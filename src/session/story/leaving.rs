@@ -1,6 +1,6 @@
 //! Leaving the story of a play, after which its servers act on their own.
 //!
-//! A play can have what no real cluster has, such as leaders without a no-op and messages that are lost on purpose. The
+//! A play can have what no cluster in production has, such as leaders without a no-op and messages that are lost on purpose. The
 //! person's first action ends all that, by ordinary statements. [`super::surprises`] explains what follows.
 
 use super::chance::Chance;

@@ -136,11 +136,11 @@ impl Cluster {
     }
 
     /// Starts a new, empty server, connected to all servers that are not isolated.
-    fn start_server(&mut self, node: NodeId, happenings: &mut EventBuffer) {
+    fn start_server(&mut self, node: NodeId, buffer: &mut EventBuffer) {
         let member = new_member(node, &self.setup, self.rules, Config::default());
         self.members.insert(node, SharedMember::new(member));
         self.network.join(node);
-        self.with_context(Cause::Hand, happenings, |context| {
+        self.with_context(Cause::Hand, buffer, |context| {
             context.member(node, |_, env, _| env.recorder.note(Fact::ServerStarted));
         });
     }
@@ -159,12 +159,12 @@ impl Cluster {
         &mut self,
         asked: RequestTarget,
         request: &Request,
-        happenings: &mut EventBuffer,
+        buffer: &mut EventBuffer,
     ) {
         if let Request::Members(MemberChange { node, .. }) = request {
             self.changes_members = true;
             if !self.members.nodes().contains(*node) {
-                self.start_server(*node, happenings);
+                self.start_server(*node, buffer);
             }
         }
         let first = RequestId(self.last_request.0 + 1);
@@ -174,9 +174,9 @@ impl Cluster {
             RequestTarget::Leader => self.leader(),
         };
         if let (Request::Members(change), Some(node)) = (request, node) {
-            return self.change_members(node, first, *change, happenings);
+            return self.change_members(node, first, *change, buffer);
         }
-        self.with_context(Cause::Request(first), happenings, |context| {
+        self.with_context(Cause::Request(first), buffer, |context| {
             let Some(node) = node else {
                 for (request, what) in request.numbered_from(first) {
                     let recorder = &mut context.env.recorder;
@@ -202,9 +202,9 @@ impl Cluster {
     /// receives it, the server carries out the effects, and the network takes the reply. The path branches in
     /// `Server::carry_out` if something must be saved, and in `SimTransport::send` if a fault may affect the reply.
     // The `inline` marks on this path and on that of a tick save a fifth of the instructions of an idle cluster.
-    pub(super) fn deliver(&mut self, place: Place, happenings: &mut EventBuffer) {
+    pub(super) fn deliver(&mut self, place: Place, buffer: &mut EventBuffer) {
         self.work += 1;
-        let EventBuffer { events, effects } = happenings;
+        let EventBuffer { events, effects } = buffer;
         let InFlight { number, envelope, .. } = self.network.flights.at(place);
         let Some(member) = self.members.get_mut(envelope.to).map(SharedMember::change) else {
             return self.network.flights.remove(place);
@@ -227,16 +227,16 @@ impl Cluster {
     pub(super) fn with_context<T>(
         &mut self,
         cause: Cause,
-        happenings: &mut EventBuffer,
+        buffer: &mut EventBuffer,
         act: impl FnOnce(&mut StepContext<'_>) -> T,
     ) -> T {
-        let (out, trace) = (&mut happenings.events, &mut self.trace);
+        let (out, trace) = (&mut buffer.events, &mut self.trace);
         let env = MemberEnv {
             network: &mut self.network,
             recorder: EventRecorder::new(out, trace, self.now, None, cause),
             sync_ticks: self.sync_ticks,
         };
-        act(&mut StepContext { members: &mut self.members, effects: &mut happenings.effects, env })
+        act(&mut StepContext { members: &mut self.members, effects: &mut buffer.effects, env })
     }
 }
 

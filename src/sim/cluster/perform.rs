@@ -20,12 +20,12 @@ impl Cluster {
     pub fn perform(
         &mut self,
         step: &Step,
-        happenings: &mut EventBuffer,
+        buffer: &mut EventBuffer,
     ) -> Result<StepOutcome, StepError> {
         if matches!(step, Step::Part) {
-            return Ok(if self.part(happenings) { StepOutcome::Event } else { StepOutcome::Quiet });
+            return Ok(if self.part(buffer) { StepOutcome::Event } else { StepOutcome::Quiet });
         }
-        let done = self.perform_other(step, happenings);
+        let done = self.perform_other(step, buffer);
         if matches!(step, Step::Network(_) | Step::Isolate(_) | Step::Set(_)) {
             self.network.update_is_fault_free();
         }
@@ -36,27 +36,27 @@ impl Cluster {
     fn perform_other(
         &mut self,
         step: &Step,
-        happenings: &mut EventBuffer,
+        buffer: &mut EventBuffer,
     ) -> Result<StepOutcome, StepError> {
         step.check()?;
         match step {
             Step::Part => unreachable!("parts of a tick are performed above"),
-            Step::Node(node, action) => return self.on_node(*node, action, happenings),
-            Step::Message(number, action) => return self.on_message(*number, *action, happenings),
-            Step::Network(action) => self.on_network(action, happenings)?,
-            Step::Isolate(nodes) => self.with_context(Cause::Hand, happenings, |context| {
+            Step::Node(node, action) => return self.on_node(*node, action, buffer),
+            Step::Message(number, action) => return self.on_message(*number, *action, buffer),
+            Step::Network(action) => self.on_network(action, buffer)?,
+            Step::Isolate(nodes) => self.with_context(Cause::Hand, buffer, |context| {
                 context.env.network.isolate(*nodes, &mut context.env.recorder);
             }),
             Step::Submit(asked, request) => {
                 self.check_change(request)?;
-                self.submit(*asked, request, happenings);
+                self.submit(*asked, request, buffer);
             }
             Step::Load(every) => {
                 self.load = every.map(Load::new);
-                self.note(Fact::LoadSet { every: *every }, happenings);
+                self.note(Fact::LoadSet { every: *every }, buffer);
             }
-            Step::Set(setting) => self.set(*setting, happenings)?,
-            Step::SetRule(rule, in_force) => self.set_rule(*rule, *in_force, happenings),
+            Step::Set(setting) => self.set(*setting, buffer)?,
+            Step::SetRule(rule, in_force) => self.set_rule(*rule, *in_force, buffer),
         }
         Ok(StepOutcome::Done)
     }
@@ -72,13 +72,13 @@ impl Cluster {
         if is_one { Ok(()) } else { Err(StepError::NoSuchNode(*node)) }
     }
 
-    fn note(&mut self, fact: Fact, happenings: &mut EventBuffer) {
-        self.with_context(Cause::Hand, happenings, |context| {
+    fn note(&mut self, fact: Fact, buffer: &mut EventBuffer) {
+        self.with_context(Cause::Hand, buffer, |context| {
             context.env.recorder.note_global(fact);
         });
     }
 
-    fn set(&mut self, setting: Setting, happenings: &mut EventBuffer) -> Result<(), StepError> {
+    fn set(&mut self, setting: Setting, buffer: &mut EventBuffer) -> Result<(), StepError> {
         let mut settings = self.setup.node;
         setting.put_into(&mut settings, &mut self.network.settings, &mut self.sync_ticks);
         if settings != self.setup.node {
@@ -86,24 +86,24 @@ impl Cluster {
             Arc::make_mut(&mut self.setup).node = settings;
             self.members.values_mut().for_each(|member| member.change().set(settings));
         }
-        self.note(Fact::Set(setting), happenings);
+        self.note(Fact::Set(setting), buffer);
         Ok(())
     }
 
     /// Switches a rule on or off on every node, including those that start later.
-    fn set_rule(&mut self, rule: RuleName, in_force: bool, happenings: &mut EventBuffer) {
+    fn set_rule(&mut self, rule: RuleName, in_force: bool, buffer: &mut EventBuffer) {
         self.rules = self.rules.with(rule, in_force);
         for member in self.members.values_mut() {
             member.change().set_rules(self.rules);
         }
-        self.note(Fact::RuleSet { rule, in_force }, happenings);
+        self.note(Fact::RuleSet { rule, in_force }, buffer);
     }
 
     fn on_node(
         &mut self,
         node: NodeId,
         action: &NodeAction,
-        happenings: &mut EventBuffer,
+        buffer: &mut EventBuffer,
     ) -> Result<StepOutcome, StepError> {
         let Some(member) = self.members.get(node) else {
             return Err(StepError::NoSuchNode(node));
@@ -120,7 +120,7 @@ impl Cluster {
         self.work += 1;
         let (settings, rules, seed) = (self.setup.node, self.rules, self.setup.seed);
         let mut done = Ok(StepOutcome::Done);
-        self.with_context(Cause::Hand, happenings, |context| {
+        self.with_context(Cause::Hand, buffer, |context| {
             context.member(node, |member, env, effects| {
                 if *action == NodeAction::Restart {
                     member.restart(settings, rules, seed, env);
@@ -142,7 +142,7 @@ impl Cluster {
         &mut self,
         number: MessageNumber,
         action: MessageAction,
-        happenings: &mut EventBuffer,
+        buffer: &mut EventBuffer,
     ) -> Result<StepOutcome, StepError> {
         let Some(place) = self.network.flights.place(number) else {
             return Ok(StepOutcome::Nothing(NoEffect::MessageGone(number)));
@@ -152,10 +152,10 @@ impl Cluster {
             if flight.waiting {
                 return Err(StepError::ReceiverPaused { number, to: flight.envelope.to });
             }
-            self.deliver(place, happenings);
+            self.deliver(place, buffer);
             return Ok(StepOutcome::Done);
         }
-        self.with_context(Cause::Hand, happenings, |context| {
+        self.with_context(Cause::Hand, buffer, |context| {
             let (network, recorder) = (&mut *context.env.network, &mut context.env.recorder);
             match action {
                 MessageAction::Deliver => {}
@@ -170,7 +170,7 @@ impl Cluster {
     fn on_network(
         &mut self,
         action: &NetworkAction,
-        happenings: &mut EventBuffer,
+        buffer: &mut EventBuffer,
     ) -> Result<(), StepError> {
         match action {
             NetworkAction::Cut(Cut::Between(one, other) | Cut::OneWay(one, other))
@@ -183,7 +183,7 @@ impl Cluster {
             }
             _ => {}
         }
-        self.with_context(Cause::Hand, happenings, |context| {
+        self.with_context(Cause::Hand, buffer, |context| {
             let (network, recorder) = (&mut *context.env.network, &mut context.env.recorder);
             match action {
                 NetworkAction::Hold(traffic) => network.hold(*traffic, recorder),

@@ -148,16 +148,16 @@ impl Plan {
     pub fn advance(
         &mut self,
         cluster: &mut Cluster,
-        happenings: &mut EventBuffer,
+        buffer: &mut EventBuffer,
     ) -> Result<PlanStatus, ActionError> {
         // Most steps are parts of a tick.
         let Remaining::Ticks { left } = &mut self.remaining else {
-            return self.advance_otherwise(cluster, happenings);
+            return self.advance_otherwise(cluster, buffer);
         };
         if *left == 0 && !cluster.is_mid_tick() {
             return Ok(PlanStatus::Done);
         }
-        let performed = cluster.perform(&Step::Part, happenings)?;
+        let performed = cluster.perform(&Step::Part, buffer)?;
         if !cluster.is_mid_tick() {
             *left = left.saturating_sub(1);
         }
@@ -171,14 +171,13 @@ impl Plan {
     fn advance_otherwise(
         &mut self,
         cluster: &mut Cluster,
-        happenings: &mut EventBuffer,
+        buffer: &mut EventBuffer,
     ) -> Result<PlanStatus, ActionError> {
         let Some(step) = self.next(cluster)? else {
             return Ok(PlanStatus::Done);
         };
-        let performed = cluster
-            .perform(&step, happenings)
-            .inspect_err(|_| self.remaining = Remaining::Nothing)?;
+        let performed =
+            cluster.perform(&step, buffer).inspect_err(|_| self.remaining = Remaining::Nothing)?;
         self.note(performed, cluster);
         self.last = Some((step, performed));
         Ok(PlanStatus::More)
@@ -292,10 +291,10 @@ impl Cluster {
     pub fn act(
         &mut self,
         action: &Action,
-        happenings: &mut EventBuffer,
+        buffer: &mut EventBuffer,
     ) -> Result<Vec<NoEffect>, ActionError> {
         let mut plan = Plan::new(action, self)?;
-        while plan.advance(self, happenings)? == PlanStatus::More {}
+        while plan.advance(self, buffer)? == PlanStatus::More {}
         Ok(plan.remarks)
     }
 

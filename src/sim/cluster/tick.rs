@@ -55,49 +55,44 @@ impl Cluster {
 
     /// Runs the tick up to the next event, or to its end. Returns whether there was an event.
     #[inline(always)]
-    pub(super) fn part(&mut self, happenings: &mut EventBuffer) -> bool {
+    pub(super) fn part(&mut self, buffer: &mut EventBuffer) -> bool {
         // Most parts deliver a message.
-        matches!(self.phase, TickPhase::Deliveries) && self.deliver_next(happenings)
-            || self.next_event(happenings)
+        matches!(self.phase, TickPhase::Deliveries) && self.deliver_next(buffer)
+            || self.next_event(buffer)
     }
 
     /// Runs the phases, starting with the current one.
-    fn next_event(&mut self, happenings: &mut EventBuffer) -> bool {
+    fn next_event(&mut self, buffer: &mut EventBuffer) -> bool {
         if self.phase == TickPhase::BetweenTicks {
             self.now = self.now.plus(1);
             self.work += self.members.values().len() as u64;
             self.phase = TickPhase::Syncs { from: NodeId(1) };
         }
         if let TickPhase::Syncs { from } = self.phase {
-            if self.sync_next(from, happenings) {
+            if self.sync_next(from, buffer) {
                 return true;
             }
             self.phase = TickPhase::Deliveries;
         }
         if self.phase == TickPhase::Deliveries {
-            if self.deliver_next(happenings) {
+            if self.deliver_next(buffer) {
                 return true;
             }
             self.phase = TickPhase::Clocks { from: NodeId(1), left: None };
         }
         if let TickPhase::Clocks { from, left } = self.phase
-            && self.clocks_next(from, left, happenings)
+            && self.clocks_next(from, left, buffer)
         {
             return true;
         }
         self.phase = TickPhase::BetweenTicks;
-        self.load_next(happenings)
+        self.load_next(buffer)
     }
 
     /// Advances the local clocks in node order until a node acts, and returns whether one did. `left` is the number of
     /// ticks that remain for `from`, if its turn has begun.
-    fn clocks_next(
-        &mut self,
-        from: NodeId,
-        left: Option<u64>,
-        happenings: &mut EventBuffer,
-    ) -> bool {
-        if left.is_some_and(|left| left > 0 && self.tick_clock(from, left, happenings)) {
+    fn clocks_next(&mut self, from: NodeId, left: Option<u64>, buffer: &mut EventBuffer) -> bool {
+        if left.is_some_and(|left| left > 0 && self.tick_clock(from, left, buffer)) {
             return true;
         }
         let mut next = from.slot() + usize::from(left.is_some());
@@ -111,7 +106,7 @@ impl Cluster {
             while ticks > 0 && member.pass_quiet_tick() {
                 ticks -= 1;
             }
-            if ticks > 0 && self.tick_clock(node, ticks, happenings) {
+            if ticks > 0 && self.tick_clock(node, ticks, buffer) {
                 return true;
             }
         }
@@ -119,9 +114,9 @@ impl Cluster {
     }
 
     /// Advances one member's clock by up to `ticks` ticks, until its node acts. Returns whether it did.
-    fn tick_clock(&mut self, node: NodeId, ticks: u64, happenings: &mut EventBuffer) -> bool {
+    fn tick_clock(&mut self, node: NodeId, ticks: u64, buffer: &mut EventBuffer) -> bool {
         let mut acted = None;
-        self.with_context(Cause::Tick, happenings, |context| {
+        self.with_context(Cause::Tick, buffer, |context| {
             context.member(node, |member, env, effects| {
                 acted = (0..ticks).rev().find(|_| member.tick(env, effects));
             });
@@ -132,29 +127,29 @@ impl Cluster {
         acted.is_some()
     }
 
-    fn sync_next(&mut self, from: NodeId, happenings: &mut EventBuffer) -> bool {
+    fn sync_next(&mut self, from: NodeId, buffer: &mut EventBuffer) -> bool {
         let mut members = self.members.values().as_slice()[from.slot()..].iter();
         let Some(due) = members.find(|member| member.sync_is_due(self.now)).map(|member| member.id)
         else {
             return false;
         };
         self.phase = TickPhase::Syncs { from: due };
-        self.with_context(Cause::Tick, happenings, |context| {
+        self.with_context(Cause::Tick, buffer, |context| {
             context.member(due, SimMember::sync_oldest);
         });
         true
     }
 
     #[inline(always)]
-    fn deliver_next(&mut self, happenings: &mut EventBuffer) -> bool {
+    fn deliver_next(&mut self, buffer: &mut EventBuffer) -> bool {
         let due = self.network.flights.place_of_next(self.now);
         if let Some(place) = due {
-            self.deliver(place, happenings);
+            self.deliver(place, buffer);
         }
         due.is_some()
     }
 
-    fn load_next(&mut self, happenings: &mut EventBuffer) -> bool {
+    fn load_next(&mut self, buffer: &mut EventBuffer) -> bool {
         let Some(load) = &mut self.load else {
             return false;
         };
@@ -163,7 +158,7 @@ impl Cluster {
             return false;
         }
         let request = load.next_writes(self.network.settings.burst);
-        self.submit(RequestTarget::Leader, &request, happenings);
+        self.submit(RequestTarget::Leader, &request, buffer);
         true
     }
 }

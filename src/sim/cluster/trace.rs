@@ -4,11 +4,11 @@
 //! disabled rule, which follows from the rest of the run.
 
 use super::event::{Cause, ClusterEvent, EventId, Fact, FactKind, Loss, MessageSummary};
+use crate::capacity::with_spare;
 use crate::hash::{Mixer, WordHasher};
 use crate::ids::{Index, NodeId, Tick};
 use crate::log::HardState;
 use crate::node::{Decision, RuleName, SaveNumber};
-use crate::room::with_room;
 use crate::transport::{AppendEntriesReply, Envelope, Message, MessageNumber};
 use std::hash::{Hash, Hasher};
 use std::mem::discriminant;
@@ -194,7 +194,7 @@ impl<'a> EventRecorder<'a> {
 
     #[inline(always)]
     fn keep(&mut self, id: EventId, off: Option<RuleName>, fact: impl FnOnce() -> Fact) {
-        let out = with_room(self.out);
+        let out = with_spare(self.out);
         let Stamp { node, cause, tick, life, words: _ } = self.stamp;
         out.push(ClusterEvent { id, tick, node, life, cause, off, fact: fact() });
     }

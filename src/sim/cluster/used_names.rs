@@ -20,11 +20,11 @@ impl Cluster {
         asked: NodeId,
         id: RequestId,
         change: MemberChange,
-        happenings: &mut EventBuffer,
+        buffer: &mut EventBuffer,
     ) {
         let is_refused = change.what != ChangeKind::Remove && self.is_used_name(change.node);
         let what = Request::Members(change);
-        self.with_context(Cause::Request(id), happenings, |context| {
+        self.with_context(Cause::Request(id), buffer, |context| {
             context.member(asked, |member, env, effects| {
                 if is_refused && member.is_up() {
                     env.recorder.note(Fact::Asked { request: id, what });

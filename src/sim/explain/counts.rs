@@ -20,7 +20,7 @@ impl<'a> Facts<'a> {
     }
 
     /// The disks that hold a membership change, among the voters that the leader had before it.
-    pub fn earlier_copies(&self, change: Entry<'_>, leader: NodeView<'_>) -> Tally {
+    pub(crate) fn earlier_copies(&self, change: Entry<'_>, leader: NodeView<'_>) -> Tally {
         let before = leader.members_at(change.index.prev());
         let tally = Tally::under(leader.id(), before, self.view.rules()).of(self.held(change));
         self.claimed(tally, |tally| Claim::EarlierCopies(change.position(), tally))
@@ -57,13 +57,13 @@ impl<'a> Facts<'a> {
     }
 
     /// A server's voters that are in a higher term than it is.
-    pub fn in_higher_term(&self, node: NodeView<'_>) -> Tally {
+    pub(crate) fn in_higher_term(&self, node: NodeView<'_>) -> Tally {
         let tally = self.tally(node, |other| other.hard_state().term > node.hard_state().term);
         self.claimed(tally, Claim::InHigherTerm)
     }
 
     /// Whether every server is a voter in this tally, so that "2 of 3" needs no qualifier.
-    pub fn is_everyone(&self, tally: Tally) -> bool {
+    pub(crate) fn is_everyone(&self, tally: Tally) -> bool {
         self.view.nodes().all(|node| tally.voters().contains(node.id()))
     }
 

@@ -85,6 +85,7 @@ impl<'a> Facts<'a> {
 
     /// Reports every claim made from these facts to `observer`.
     #[must_use]
+    #[doc(hidden)]
     pub fn observed_by(self, observer: &'a (dyn Fn(Claim) + Sync)) -> Self {
         Self { observer: Some(observer), ..self }
     }

@@ -8,6 +8,7 @@
 //! [`claim`], which the tests check.
 
 pub mod causes;
+#[doc(hidden)]
 pub mod claim;
 mod counts;
 pub mod facts;
@@ -15,7 +16,9 @@ pub mod fields;
 pub mod lines;
 pub mod mentions;
 pub mod reach;
+#[doc(hidden)]
 pub mod server_status;
+#[doc(hidden)]
 pub mod stores;
 pub mod why;
 

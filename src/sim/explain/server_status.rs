@@ -105,7 +105,7 @@ impl Facts<'_> {
     }
 
     /// If `node` is up and wrongly believes it is a member: the server whose later configuration omits it.
-    pub fn left_out_by(&self, node: NodeView<'_>) -> Option<NodeId> {
+    pub(crate) fn left_out_by(&self, node: NodeView<'_>) -> Option<NodeId> {
         let id = node.id();
         let is_unaware =
             node.raft()?.members().all().contains(id) && !self.reach.members().all().contains(id);
@@ -170,7 +170,7 @@ impl Facts<'_> {
     }
 
     /// The number of requests of any kind that wait at a server.
-    pub fn requests_at(&self, node: NodeView<'_>) -> usize {
+    pub(crate) fn requests_at(&self, node: NodeView<'_>) -> usize {
         let count = node.waiting().count() + node.transfers_waiting() + node.reads().count();
         self.claimed(count, |count| Claim::Waiting(node.id(), count))
     }

@@ -64,7 +64,7 @@ struct Queued {
     /// Milliseconds since 1970.
     at_ms: u64,
     item: Item,
-    /// The length of the real log after it, where that is known.
+    /// The length of the log file after it, where that is known.
     log_bytes: Option<u64>,
 }
 
@@ -77,7 +77,7 @@ struct Replayed {
     settings: Vec<NodeAction>,
     /// When it last recorded something.
     heard_ms: Option<u64>,
-    /// How many bytes its real log is longer than the one here, which may have begun with all entries in one save.
+    /// How many bytes its log file is longer than the one here, which may have begun with all entries in one save.
     extra_bytes: i64,
 }
 
@@ -86,7 +86,7 @@ struct Replayed {
 pub struct Replayer {
     run: Run,
     /// The events of the last item, and where those of each of its actions end.
-    happenings: EventBuffer,
+    buffer: EventBuffer,
     event_ends: Vec<usize>,
     servers: BTreeMap<NodeId, Replayed>,
     lanes: Lanes,
@@ -124,7 +124,7 @@ impl Replayer {
         let nodes: Vec<_> = run.view().nodes().map(NodeView::id).collect();
         let mut replayer = Self {
             run,
-            happenings: EventBuffer::default(),
+            buffer: EventBuffer::default(),
             event_ends: Vec::new(),
             servers: nodes.iter().map(|id| (*id, Replayed::default())).collect(),
             lanes: Lanes::default(),
@@ -169,7 +169,7 @@ impl Replayer {
     /// The events of the last item, action by action.
     pub(crate) fn events(&self) -> impl Iterator<Item = &[ClusterEvent]> {
         let starts = std::iter::once(&0).chain(&self.event_ends);
-        starts.zip(&self.event_ends).map(|(start, end)| &self.happenings.events[*start..*end])
+        starts.zip(&self.event_ends).map(|(start, end)| &self.buffer.events[*start..*end])
     }
 
     /// The server whose record has ended, and why. The run ends there for all.
@@ -205,7 +205,7 @@ impl Replayer {
 
     /// Replays the next item that is ready, if it happened before a time; returns whether there was one.
     pub fn next(&mut self, before_ms: u64) -> Result<bool, Divergence> {
-        self.happenings.clear();
+        self.buffer.clear();
         self.event_ends.clear();
         let ready = self.servers.iter().filter_map(|(id, server)| {
             let next = server.items.front().filter(|next| self.is_ready(*id, &next.item))?;
@@ -474,14 +474,14 @@ impl Replayer {
 
     /// Returns whether the action could be done. One that could not has changed nothing, and is left out.
     fn act(&mut self, action: Action) -> bool {
-        let from = self.happenings.events.len();
+        let from = self.buffer.events.len();
         let instruction = Instruction::act(action.clone());
-        if self.run.carry_out(&instruction, &mut self.happenings).is_err() {
+        if self.run.carry_out(&instruction, &mut self.buffer).is_err() {
             return false;
         }
         self.actions.push(action);
-        self.event_ends.push(self.happenings.events.len());
-        for event in &self.happenings.events[from..] {
+        self.event_ends.push(self.buffer.events.len());
+        for event in &self.buffer.events[from..] {
             match (&event.fact, event.node) {
                 (Fact::Sent { number, to, brief, .. }, Some(from)) => {
                     let life = self.servers.get(&from).map_or(0, |server| server.life);

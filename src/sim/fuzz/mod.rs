@@ -1,7 +1,7 @@
 //! Simulation testing: a seed becomes a cluster with faults and clients, and every step is checked.
 //!
 //! ```text
-//!   seed ──▶ Swarm ──▶ faults: anything may fail     ──▶ convergence: a core must work  ──▶ Outcome
+//!   seed ──▶ Swarm ──▶ faults: anything may fail     ──▶ convergence: a core must work  ──▶ SeedOutcome
 //!            set-up    safety is checked at each step    liveness is required               alarms, marks
 //! ```
 //!

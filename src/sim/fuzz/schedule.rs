@@ -142,7 +142,7 @@ impl Injector<'_> {
             | FaultKind::CrashLoop => self.crash(fault),
             FaultKind::Rot => self.rot(),
             FaultKind::Clock | FaultKind::Pause | FaultKind::Stall | FaultKind::EarlyElection => {
-                self.slow(fault)
+                self.slow(fault);
             }
             FaultKind::Transfer => {
                 let to = self.node();

@@ -60,13 +60,13 @@ fn effective(case: &Case, done: &[Action]) -> Vec<Action> {
         return done.to_vec();
     }
     let mut cluster = Cluster::new(case.setup.clone());
-    let mut happenings = EventBuffer::default();
+    let mut buffer = EventBuffer::default();
     let mut changes = |action: &&Action| {
         let is_always_told = matches!(action, Action::Tick(_) | Action::Submit(..));
         let before = (!is_always_told).then(|| cluster.state_hash(Clocks::Run));
         // Impossible actions are not in `done`, so this does not fail.
-        let _ = cluster.act(action, &mut happenings);
-        happenings.clear();
+        let _ = cluster.act(action, &mut buffer);
+        buffer.clear();
         before.is_none_or(|before| cluster.state_hash(Clocks::Run) != before)
     };
     done.iter().filter(|action| changes(action)).cloned().collect()

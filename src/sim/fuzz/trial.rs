@@ -123,7 +123,7 @@ pub(super) struct Trial<'a> {
     pub(super) bytes_max: u64,
     pub(super) is_full: bool,
     acted: u64,
-    happenings: EventBuffer,
+    buffer: EventBuffer,
     sought: &'a StopCondition,
     /// The condition that is searched for, and the history that it needs.
     awaited: Option<(&'a Condition, Observations)>,
@@ -157,7 +157,7 @@ impl<'a> Trial<'a> {
             bytes_max: u64::MAX,
             is_full: false,
             acted: 0,
-            happenings: EventBuffer::default(),
+            buffer: EventBuffer::default(),
             sought,
             awaited: awaited.map(|condition| (condition, Observations::default())),
             is_over: false,
@@ -229,7 +229,7 @@ impl<'a> Trial<'a> {
     /// Returns whether the step was possible.
     #[inline(always)]
     fn perform(&mut self, step: &Step, hear: &mut impl FnMut(&ClusterEvent)) -> bool {
-        let was_possible = self.cluster.perform(step, &mut self.happenings).is_ok();
+        let was_possible = self.cluster.perform(step, &mut self.buffer).is_ok();
         self.check(hear);
         was_possible
     }
@@ -239,7 +239,7 @@ impl<'a> Trial<'a> {
             return;
         };
         let was_possible = loop {
-            let progress = plan.advance(&mut self.cluster, &mut self.happenings);
+            let progress = plan.advance(&mut self.cluster, &mut self.buffer);
             self.check(hear);
             if progress != Ok(PlanStatus::More) || plan.is_done(&self.cluster) {
                 break progress.is_ok();
@@ -296,14 +296,14 @@ impl<'a> Trial<'a> {
 
     #[inline(always)]
     fn check(&mut self, hear: &mut impl FnMut(&ClusterEvent)) {
-        if !self.happenings.events.is_empty() {
+        if !self.buffer.events.is_empty() {
             self.check_events(hear);
         }
     }
 
     fn check_events(&mut self, hear: &mut impl FnMut(&ClusterEvent)) {
         let view = self.cluster.view();
-        let events = &self.happenings.events;
+        let events = &self.buffer.events;
         let known = self.checker.violations().len();
         for event in events {
             self.checker.observe_one(event, view);
@@ -318,7 +318,7 @@ impl<'a> Trial<'a> {
             observations.observe(events);
         }
         self.events += events.len() as u64;
-        self.happenings.clear();
+        self.buffer.clear();
     }
 
     /// The live leader among `core` in the highest term of any of its nodes, if there is one.

@@ -1,8 +1,8 @@
 //! Interpreter of the play language, shared by the window and headless runs.
 //!
-//! A [`Script`] is given a statement, and then yields what comes [`ScriptStep`] on each call: an instruction to execute, or a text
-//! to show. It reads the run but never changes it, so the caller decides how to execute: the window records instructions
-//! in its history, while a plain [`crate::play::run::Run`] just executes them.
+//! A [`Script`] is given a statement, and then yields a [`ScriptStep`] on each call: an instruction to execute, or a
+//! text to show. It reads the run but never changes it, so the caller decides how to execute: the window records
+//! instructions in its history, while a plain [`crate::play::run::Run`] just executes them.
 //!
 //! To implement a new statement, add its intermediate state to `StatementState` and handle that in [`Script::next`].
 

@@ -103,7 +103,7 @@ pub struct Statement {
     pub what: Instruction,
 }
 
-/// For statements without source text; the position is [`SourcePosition::START`].
+/// For statements without source text; their position is [`SourcePosition::START`].
 impl From<Instruction> for Statement {
     fn from(what: Instruction) -> Self {
         Self { place: SourcePosition::START, what }

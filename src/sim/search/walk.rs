@@ -1,8 +1,8 @@
 //! Breadth-first search over cluster states, so that the first path found is a shortest one.
 //!
-//! It runs in slices: [`BreadthFirstSearch::work`] makes some moves and returns. A state is stored as its parent and the move from
-//! there. Only a limited number of queued states keep a clone of their cluster. The others are rebuilt from clones along
-//! their path, which neighbours in the queue usually share.
+//! It runs in slices: [`BreadthFirstSearch::work`] makes some moves and returns. A state is stored as its parent and
+//! the move from there. Only a limited number of queued states keep a clone of their cluster. The others are rebuilt from
+//! clones along their path, which neighbours in the queue usually share.
 
 use super::goal::Goal;
 use super::moves::{Move, Moves, Spent};

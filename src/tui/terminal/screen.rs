@@ -154,7 +154,7 @@ impl Screen {
 
     /// Sleeps until input arrives or `timeout` microseconds have passed, then returns all pending input in order.
     ///
-    /// Returns an empty list on a timeout, and an [`Termination`] if a signal or a hang-up ends the program.
+    /// Returns an empty list on a timeout, and a [`Termination`] if a signal or a hang-up ends the program.
     pub fn next_inputs(&mut self, timeout: Option<u64>) -> Result<Vec<Input>, Termination> {
         let timeout = timeout.map(Duration::from_micros);
         let deadline = timeout.and_then(|timeout| Instant::now().checked_add(timeout));

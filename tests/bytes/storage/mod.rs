@@ -1,4 +1,4 @@
-//! The simulated disk, `MemDisk`: it has the bytes of a real log file, and a crash keeps what was synced.
+//! The simulated disk, `MemDisk`: it has the bytes of a log file, and a crash keeps what was synced.
 
 mod faults;
 mod model;

@@ -1,4 +1,4 @@
-//! Power cuts with real files: the simulator's order of effects also keeps writes durable on the operating system's disks.
+//! Power cuts with files: the simulator's order of effects also keeps writes durable on the operating system's disks.
 
 use granary::command::Command;
 use granary::ids::{NodeId, NodeSet};
@@ -168,7 +168,7 @@ impl Host for FileHost<'_> {
     }
 }
 
-/// A write-ahead log in a real file.
+/// A write-ahead log in a file.
 struct FileDisk {
     file: File,
     salt: u64,

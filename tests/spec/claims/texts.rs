@@ -95,7 +95,7 @@ fn tally_of(claim: &Claim) -> Option<Tally> {
     }
 }
 
-/// The paper is cited only for a real majority, and a rule that is off now is not blamed for what happened before.
+/// The paper is cited only for a true majority, and a rule that is off now is not blamed for what happened before.
 pub fn cites_rightly(answer: &Answer, claims: &[Claim], rules: Rules) -> Verdict {
     for reason in answer.reasons.iter().filter(|reason| !reason.says_off) {
         let (Some(rule), text) = (reason.rule, &reason.text) else { continue };

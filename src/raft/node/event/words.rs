@@ -53,7 +53,7 @@ impl Actor {
             Self::Person => "you or the play",
             Self::You => "you",
             Self::SavedRun => "the saved run",
-            Self::RealServers => "the records of real servers",
+            Self::RealServers => "the records of server processes",
         }
     }
 }

@@ -171,6 +171,7 @@ impl Rules {
     pub const ALL: Self = Self { broken: 0, behaviour: Behaviour::LATEST };
 
     /// Whether no rule is off, whatever the behaviour.
+    #[doc(hidden)]
     pub fn all_hold(self) -> bool {
         self.broken == 0
     }

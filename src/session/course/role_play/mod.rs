@@ -1,7 +1,7 @@
 //! Role play (`be`): the person says what a server does next, and the real node decides who is right.
 //!
-//! Before each step, [`StepPreview`] runs it on a copy. [`table`] says whether it offers a choice, and which answers match what
-//! the node does. Nothing here changes the run.
+//! Before each step, [`StepPreview`] runs it on a copy. [`table`] says whether it offers a choice, and which answers
+//! match what the node does. Nothing here changes the run.
 
 pub mod scene;
 pub mod table;

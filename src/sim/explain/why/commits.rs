@@ -73,7 +73,7 @@ pub(super) fn answer(cx: &AnswerContext<'_>, index: Index, of: Option<NodeId>) -
         }
         UncommittedReason::OldTerm(leader) => older_term(cx, leader, entry, &mut answer),
         UncommittedReason::Counting { leader, with } => {
-            counting(cx, leader, (entry, with), &mut answer)
+            counting(cx, leader, (entry, with), &mut answer);
         }
     }
     advise(cx, entry, &mut answer);

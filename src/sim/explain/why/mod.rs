@@ -1,9 +1,9 @@
 //! Questions about the current state: why is s3 not leader, why is #4 not committed, why is nothing happening.
 //!
-//! An [`Answer`] draws on the current state ([`Facts`]), recent events ([`EventHistory`]) and a lookahead on a fork ([`ahead`]), and
-//! never guesses. Each sentence makes clear whether it states a server's knowledge, the global truth or a prediction.
-//! Every recommendation was tried on a fork. This module is independent of keys and screens. Each question has its own
-//! file: [`leading`], [`refusals`], [`commits`], [`waiting`], [`quiet`], [`messages`].
+//! An [`Answer`] draws on the current state ([`Facts`]), recent events ([`EventHistory`]) and a lookahead on a fork
+//! ([`ahead`]), and never guesses. Each sentence makes clear whether it states a server's knowledge, the global truth or a
+//! prediction. Every recommendation was tried on a fork. This module is independent of keys and screens. Each question has
+//! its own file: [`leading`], [`refusals`], [`commits`], [`waiting`], [`quiet`], [`messages`].
 
 mod ahead;
 pub mod commits;
