@@ -1,7 +1,7 @@
 //! The window on a trace: where it opens, what it shows and leaves out, and its keys.
 
 use super::mistakes::truncating;
-use super::script::Script;
+use super::script::{Script, append, granted, vote, yes};
 use crate::cli::{Folder, run};
 use crate::pty::Pty;
 use granary::judge::replay::TraceReplay;
@@ -50,6 +50,30 @@ fn an_entry_is_only_possible_until_it_is_confirmed() {
     assert!(!row(after(&mut window, "'10\n")).contains("1.1"));
     assert!(row(after(&mut window, "s")).contains("(1 1"));
     assert!(row(after(&mut window, "s")).contains(" 1 1.1  1 2.1"));
+}
+
+/// n3, whose log ends with #3 of term 2, votes for a log that ends with #30 of term 1.
+fn vote_for_a_long_log() -> Script {
+    let mut script = Script::replicated();
+    script.elect(2, 2, (2, 1), &[3]);
+    script.call(2, 3, append(2, (0, 0), &[1, 1, 2], 0), yes(2));
+    script.call(1, 3, vote(3, (30, 1)), granted(3));
+    script
+}
+
+#[test]
+fn a_vote_is_shown_where_the_shorter_log_ends() {
+    let frame = after(&mut window(&vote_for_a_long_log()), "");
+    assert!(frame.lines().nth(5).expect("n3 has a row").contains("2 3.2"), "{frame}");
+}
+
+#[test]
+fn scrolling_stops_at_both_ends_of_the_logs() {
+    let mut window = window(&vote_for_a_long_log());
+    let (opened, second) = (after(&mut window, ""), after(&mut window, "l"));
+    assert_ne!(opened, second);
+    assert_eq!(after(&mut window, "hhhhl"), second);
+    assert_ne!(after(&mut window, &"l".repeat(50)), after(&mut window, "h"));
 }
 
 #[test]

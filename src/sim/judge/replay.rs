@@ -49,6 +49,11 @@ pub struct ProvedState {
 }
 
 impl ProvedState {
+    /// The highest index at which it must have an entry.
+    pub fn must_have_index(&self) -> Index {
+        self.floor.index
+    }
+
     /// The highest index at which it may have an entry.
     pub fn last_index(&self) -> Index {
         self.ceiling.iter().map(|log| log.index).fold(self.floor.index, Index::max)

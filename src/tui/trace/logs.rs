@@ -2,7 +2,9 @@
 
 use super::TraceWindow;
 use crate::ids::Term;
-use crate::judge::replay::{Certainty, LogCell, ProvedState, SeenRole, SentContent, StepKind};
+use crate::judge::replay::{
+    Certainty, LogCell, ProvedState, RequestKind, SeenRole, SentContent, StepKind,
+};
 use crate::tui::panes::heading::Heading;
 use crate::tui::pen::{Pen, columns};
 use crate::tui::theme::Theme;
@@ -53,19 +55,52 @@ pub(super) fn heading(theme: &Theme, width: u16) -> Heading {
     Heading { says, ..Heading::default() }
 }
 
+/// The widths of the table's columns, and the indexes that it can show.
+struct Grid {
+    name: u16,
+    vote: u16,
+    applied: u16,
+    cell: u16,
+    /// How many indexes fit.
+    shown: i64,
+    /// The first index without scrolling, and when scrolled to the end.
+    home: i64,
+    first_max: i64,
+}
+
+impl Grid {
+    fn of(window: &TraceWindow, width: u16) -> Self {
+        let replay = &window.replay;
+        let name = name_columns(window);
+        let vote = name.max(4) + 1;
+        let (applied, cell) = if width >= 100 { (8, 9) } else { (0, 7) };
+        let left = 1 + name + 1 + ROLE_COLUMNS + 6 + vote + applied;
+        let shown = i64::from(width.saturating_sub(left) / cell).max(1);
+        let ends = replay.servers.iter().map(|it| replay.known(*it, window.done).last_index());
+        let last = ends.max().unwrap_or(0);
+        let end = focus(window).map_or(last, |focus| last.min(focus + shown / 3));
+        let (home, first_max) = ((end + 2 - shown).max(1), (last + 2 - shown).max(1));
+        Self { name, vote, applied, cell, shown, home, first_max }
+    }
+
+    fn first(&self, scroll: i64) -> i64 {
+        (self.home + scroll).clamp(1, self.first_max)
+    }
+}
+
+/// The window's `scroll` after a move by some columns, which stops at both ends of the logs.
+pub(super) fn scrolled(window: &TraceWindow, by: i64, width: u16) -> i64 {
+    let grid = Grid::of(window, width);
+    (grid.first(window.scroll) + by).clamp(1, grid.first_max) - grid.home
+}
+
 pub(super) fn draw(window: &TraceWindow, area: Rect, buffer: &mut Buffer) {
     let (theme, replay) = (&window.preferences.theme, &window.replay);
     let servers: Vec<_> =
         replay.servers.iter().map(|server| (*server, replay.known(*server, window.done))).collect();
-    let name = name_columns(window);
-    let is_wide = area.width >= 100;
-    let (vote, applied) = (name.max(4) + 1, if is_wide { 8 } else { 0 });
-    let left = 1 + name + 1 + ROLE_COLUMNS + 6 + vote + applied;
-    let cell = if is_wide { 9 } else { 7 };
-    let shown = i64::from(area.width.saturating_sub(left) / cell).max(1);
-    let last = servers.iter().map(|(_, known)| known.last_index()).max().unwrap_or(0);
-    let end = focus(window).map_or(last, |focus| last.min(focus + shown / 3));
-    let first = (end + 2 - shown + window.scroll).min(last + 2 - shown).max(1);
+    let grid = Grid::of(window, area.width);
+    let Grid { name, vote, applied, cell, shown, .. } = grid;
+    let first = grid.first(window.scroll);
     let mut pen = Pen::on(buffer, area, 0, theme);
     pen.skip(name + 2).left("last role", ROLE_COLUMNS + 1, theme.label()).left(
         "term",
@@ -128,6 +163,15 @@ fn draw_cell(cell: LogCell<'_>, width: u16, theme: &Theme, pen: &mut Pen<'_>) {
 fn focus(window: &TraceWindow) -> Option<i64> {
     let next = window.replay.steps.get(window.done);
     next.into_iter().chain(window.last_step()).find_map(|step| match step.act {
+        // A vote compares two logs, and both are in sight where the shorter one ends.
+        StepKind::Send { content: SentContent::Reply(reply), .. }
+            if reply.kind == RequestKind::Vote =>
+        {
+            [reply.named.index, step.known.must_have_index()]
+                .into_iter()
+                .filter(|index| *index > 0)
+                .min()
+        }
         StepKind::Send { content, .. } | StepKind::Receive { content, .. } => match content {
             SentContent::Request(request) => Some(request.named.index),
             SentContent::Reply(reply) => Some(reply.named.index),

@@ -149,12 +149,12 @@ impl TraceWindow {
             KeyCode::Char('q') => return TraceLoopRequest::Quit,
             code if self.typed.is_some() => self.type_line(code),
             code if self.overlay.is_some() => self.read_on(code, area),
-            code => self.command(code),
+            code => self.command(code, area),
         }
         TraceLoopRequest::Nothing
     }
 
-    fn command(&mut self, code: KeyCode) {
+    fn command(&mut self, code: KeyCode, area: Rect) {
         use KeyCode::{Char, Down, End, Enter, Function, Home, Left, PageDown, PageUp, Right, Up};
         let (steps, done) = (&self.replay.steps, self.done);
         match code {
@@ -187,8 +187,8 @@ impl TraceWindow {
             Char('G') | End => self.move_to(steps.len()),
             Char(bracket @ ('[' | ']')) => self.go_to_cited(bracket == ']'),
             Char('\'') => self.typed = Some(String::new()),
-            Char('h') | Left => self.scroll -= 1,
-            Char('l') | Right => self.scroll += 1,
+            Char('h') | Left => self.scroll = logs::scrolled(self, -1, area.width),
+            Char('l') | Right => self.scroll = logs::scrolled(self, 1, area.width),
             Char('+' | '=') => self.speed = (self.speed + 1).min(SPEEDS.len() - 1),
             Char('-') => self.speed = self.speed.saturating_sub(1),
             Char('v') => self.prefers_time = !self.prefers_time,
