@@ -92,6 +92,16 @@ fn a_server_may_reject_what_a_snapshot_may_cover() {
 }
 
 #[test]
+fn rejecting_a_committed_entry_after_a_restart_gets_a_note() {
+    let mut script = Script::replicated();
+    script.call(1, 2, append(1, (2, 1), &[], 2), yes(1));
+    script.restart(2);
+    script.call(1, 2, append(1, (2, 1), &[], 2), no(1));
+    let notes = passes(&script).notes;
+    assert!(notes.iter().any(|note| !note.is_hint && note.text.contains("log-survives-crash")));
+}
+
+#[test]
 fn rejecting_an_outdated_append_is_only_a_note() {
     let mut script = Script::replicated();
     script.call(1, 2, append(1, (1, 1), &[], 0), no(1));

@@ -145,10 +145,9 @@ impl TraceFacts {
         let committed =
             server.calls.iter().map(|other| other.request.commit).fold(server.commit_max, i64::max);
         let is_about_log = body.term == Some(term) && server.shown.term <= term;
-        if is_about_log
-            && prev.index > committed
-            && self.logs.holds(call.floor.log, prev) == Some(true)
-        {
+        let fits = is_about_log && self.logs.holds(call.floor.log, prev) == Some(true);
+        let has_restarted = server.restart_after(call.floor.line).is_some();
+        if fits && prev.index > committed {
             // Figure 2 has no other reason to reject an append, but one such no harms nobody. It is taken for a lost
             // entry if a hint points back, if a step can have lost it, or if the server insists.
             let points_back =
@@ -177,6 +176,15 @@ impl TraceFacts {
             });
         } else if body.term <= Some(term) {
             self.server(name).suspect(line, Suspect::Rejection(prev.index));
+            if fits && has_restarted && prev.index > 0 {
+                self.note("rejects after a restart", false, |facts| {
+                    let (who, entry) = (facts.names.of(name), facts.numbering.entry(prev));
+                    format!(
+                        "{who} rejects an append that follows {entry}, which it had confirmed before it restarted. \
+                         Unless it has a snapshot that covers this entry, check log-survives-crash"
+                    )
+                });
+            }
         }
         Ok(())
     }
