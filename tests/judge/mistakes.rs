@@ -163,6 +163,19 @@ fn a_leader_without_a_committed_entry_is_named_although_threads_hide_the_vote() 
 }
 
 #[test]
+fn a_vote_for_a_shorter_log_after_a_restart_is_blamed_on_the_restart() {
+    for voter in [1, 2] {
+        let mut script = Script::replicated();
+        script.send(1, 2, append(1, (2, 1), &[], 2));
+        script.restart(voter);
+        let restart = script.lines.len();
+        script.elect(3, 2, (0, 0), &[voter]);
+        script.send(3, voter, append(2, (0, 0), &[], 0));
+        assert_eq!(blamed(&script, "log-survives-crash").suspect_line().number as usize, restart);
+    }
+}
+
+#[test]
 fn a_candidate_that_applies_may_have_taken_too_few_votes_for_a_majority() {
     let mut script = Script::replicated();
     script.elect(2, 2, (2, 1), &[]);

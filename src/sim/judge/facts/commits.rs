@@ -353,6 +353,20 @@ impl TraceFacts {
                 format!("the leader of term {} announces {entry} as committed", by.term),
             )
             .violating(Invariant::LeaderCompleteness);
+        // A follower that loses the entry is caught when it votes. A leader is not, as it may send before it saves.
+        if let Some(voter) =
+            self.leaderships.get(&by.term).map(|it| it.leader).filter(|it| *it != name)
+            && let Some(restart) = self.servers[&voter].restart_after(by.line)
+            && let Some(vote) = self.servers[&voter].votes.get(&term)
+            && vote.candidate == name
+            && vote.line > restart
+        {
+            let (voter, who) = (self.names.of(voter), self.names.of(name));
+            verdict = verdict
+                .suspecting(restart, format!("{voter}, which led term {}, restarts", by.term))
+                .citing(vote.line, format!("{voter} votes for {who} in term {term}"))
+                .or([Rule::LogSurvivesCrash]);
+        }
         if let Some(campaign) = self.servers[&name].campaigns.get(&term) {
             let text = format!(
                 "{} asks for votes with {}, and wins",

@@ -180,8 +180,14 @@ impl TraceFacts {
         let candidate = self.names.of(candidate);
         let proved = "votes for a candidate whose log is behind the one that it must have";
         let is_longer = last.index >= call.floor.log.index;
-        let verdict = self
-            .verdict(name, proved, &format!("votes for {candidate} in term {term}"))
+        let mut verdict =
+            self.verdict(name, proved, &format!("votes for {candidate} in term {term}"));
+        if let Some(restart) = self.servers[&name].restart_after(call.floor.line) {
+            verdict = verdict
+                .suspecting(restart, format!("{} restarts", self.names.of(name)))
+                .or([Rule::LogSurvivesCrash]);
+        }
+        let verdict = verdict
             .citing(
                 call.request.line,
                 format!("{candidate} asks for votes with {}", self.numbering.log(last)),
