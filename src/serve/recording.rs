@@ -202,9 +202,11 @@ impl Recording {
         thread::sleep(Duration::from_millis(LATE_MS));
         self.look_again()?;
         if self.replay(u64::MAX, go_on)? && self.replayer.missing() == Some(missing) {
+            // The cause and the advice fit into one line of a narrow window.
+            let tick = self.replayer.run().view().now();
             bail!(
-                "others heard more from {server} than its record says: it is missing, or lacks its end. \
-                 `granary-tui new-run` begins a new run"
+                "{server}'s record is missing or incomplete: use `granary-tui new-run`. \
+                 The replay stops at tick {tick}, but the servers got further"
             );
         }
         Ok(())

@@ -80,7 +80,8 @@ fn a_run_without_one_of_its_records_is_refused() {
     cluster.stop();
     fs::remove_file(cluster.folder(2).join("record")).expect("the record can be deleted");
     let said = cluster.run_records(1, &[]);
-    assert!(said.contains("others heard more from s2 than its record says"), "{said}");
+    let line = "granary: s2's record is missing or incomplete: use `granary-tui new-run`";
+    assert!(said.contains(line), "{said}");
 }
 
 #[test]

@@ -133,6 +133,8 @@ impl<'a> Report<'a> {
                 None if self.expects => format!("ok {}", self.name),
                 None if self.args.strict => format!("FAILED {}: {EXPECTS_NOTHING}", self.name),
                 None => format!("ok {}: {EXPECTS_NOTHING}", self.name),
+                // Records have no lines to point at.
+                Some((_, why)) if of_records.is_some() => format!("FAILED {}: {why}", self.name),
                 Some((place, why)) => {
                     let is_by_invariant = self.expects
                         && of_records.is_none()
