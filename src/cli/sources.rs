@@ -9,6 +9,7 @@ use granary::play::statement::{SourcePosition, TEXT_BYTES_MAX};
 use granary::play::{Play, parse_bytes};
 use granary::serve::Recording;
 use granary::session::saved::journal::folder_of_servers;
+use granary::session::saved::saving::shell_word;
 use granary::session::story::auto_narration::is_saved_run;
 use granary::session::{all_shipped, shipped_play};
 use granary::text::visible_bytes;
@@ -112,9 +113,11 @@ fn parse(name: String, bytes: &[u8]) -> Result<NamedPlay, LoadError> {
             let is_saved_run = is_saved_run(bytes);
             Ok(NamedPlay { name, play, is_saved_run })
         }
-        Err(ParseError { place, fault }) => {
-            Err(LoadError { name, place: Some(place), why: fault.to_string() })
-        }
+        Err(ParseError { place, fault }) => Err(LoadError {
+            name,
+            place: Some(place),
+            why: format!("{fault}{}", trace_advice(bytes)),
+        }),
     }
 }
 
@@ -126,6 +129,11 @@ pub fn bytes_of(word: &OsStr) -> Result<Vec<u8>> {
     let path = Path::new(word);
     match File::open(path) {
         Ok(file) => {
+            if let Some(trace) = trace_in(path) {
+                bail!(
+                    "this is a directory; `granary-tui {trace}` shows its trace, and `granary-tui judge {trace}` judges it"
+                );
+            }
             if path.is_dir() {
                 bail!(
                     "this is a directory; name the files in it, as in `granary-tui run DIRECTORY/*.play`"
@@ -142,6 +150,21 @@ pub fn bytes_of(word: &OsStr) -> Result<Vec<u8>> {
             }
         }
         Err(error) => Err(error).context("cannot be opened"),
+    }
+}
+
+/// The trace that `drive` has left in a folder, as a word for the shell.
+pub fn trace_in(folder: &Path) -> Option<String> {
+    let trace = folder.join("run.log");
+    trace.is_file().then(|| shell_word(&visible_bytes(trace.as_os_str().as_encoded_bytes())))
+}
+
+/// What to add to the error for a text that is not a play, if it looks like a trace.
+fn trace_advice(bytes: &[u8]) -> &'static str {
+    if String::from_utf8_lossy(bytes).contains(r#""raft":"#) {
+        "; this looks like a trace, so try `granary-tui judge FILE`"
+    } else {
+        ""
     }
 }
 
@@ -171,7 +194,10 @@ fn read_all(source: impl Read) -> Result<Vec<u8>> {
     let mut bytes = Vec::new();
     source.take(most + 1).read_to_end(&mut bytes).context("cannot be read")?;
     if bytes.len() as u64 > most {
-        bail!("this is more than the {TEXT_BYTES_MAX} bytes (1 MiB) that a play may have");
+        bail!(
+            "this is more than the {TEXT_BYTES_MAX} bytes (1 MiB) that a play may have{}",
+            trace_advice(&bytes)
+        );
     }
     Ok(bytes)
 }

@@ -63,6 +63,15 @@ fn a_trace_that_cannot_be_judged_gives_exit_code_2() {
 }
 
 #[test]
+fn a_wrong_command_for_a_trace_or_its_folder_names_the_right_one() {
+    let folder = traces();
+    let error = |words: &[&str]| run_command(program(words).current_dir(folder.path("")), b"").err;
+    assert!(judge_in(&folder, &["."]).1.contains("`granary-tui judge ./run.log`"));
+    assert!(error(&["--print", "."]).contains("`granary-tui ./run.log`"));
+    assert!(error(&["run", "run.log"]).contains("`granary-tui judge FILE`"));
+}
+
+#[test]
 fn json_has_one_line_for_each_trace() {
     let (_, out) = judge_in(&traces(), &["--json", "run.log", "stalled.log", "empty.log"]);
     let lines: Vec<Value> =

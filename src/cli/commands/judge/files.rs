@@ -1,6 +1,6 @@
 //! Trace files: how they are opened, and how a report names them and their lines.
 
-use crate::cli::sources::STDIN;
+use crate::cli::sources::{STDIN, trace_in};
 use granary::judge::{TraceLine, TraceReport};
 use granary::text::visible_bytes;
 use std::ffi::OsStr;
@@ -34,6 +34,11 @@ impl JudgedTrace {
 pub fn open(file: &OsStr) -> Result<Box<dyn BufRead>, String> {
     if file == STDIN {
         return Ok(Box::new(io::stdin().lock()));
+    }
+    if let Some(trace) = trace_in(Path::new(file)) {
+        return Err(format!(
+            "this is a directory; name its trace, as in `granary-tui judge {trace}`"
+        ));
     }
     if Path::new(file).is_dir() {
         return Err(
