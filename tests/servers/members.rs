@@ -107,6 +107,17 @@ fn three_become_five_and_the_founders_may_all_leave() {
 }
 
 #[test]
+fn no_message_stays_in_flight_to_a_new_server_that_never_ran() {
+    let mut cluster = Cluster::start(1);
+    cluster.set("x", "5");
+    cluster.change(&format!("add 2 {}", free_address()));
+    cluster.stop();
+    let trace = cluster.run_records(0, &["--trace"]);
+    let [sent, lost] = [" sent ", " lost "].map(|word| trace.matches(word).count());
+    assert!(sent > 0 && sent == lost, "{trace}");
+}
+
+#[test]
 fn a_server_that_was_removed_while_it_was_down_learns_it_from_any_peer() {
     let mut cluster = Cluster::start(3);
     cluster.wait_until_all_agree_on_something();

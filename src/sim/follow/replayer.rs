@@ -266,6 +266,15 @@ impl Replayer {
         }
     }
 
+    /// Drops the messages in flight to a server that can never receive them.
+    fn drop_messages_to(&mut self, id: NodeId) {
+        let flights = self.run.view().flights().filter(|flight| flight.envelope.to == id);
+        let messages: Vec<_> = flights.map(|flight| flight.number).collect();
+        for message in messages {
+            self.act(message_action(message, MessageAction::Drop));
+        }
+    }
+
     fn pass_time(&mut self, at_ms: u64) {
         let tick = at_ms.saturating_sub(self.begin_ms) / self.tick_ms;
         let now = self.run.view().now().0;
@@ -339,6 +348,8 @@ impl Replayer {
                     self.server(change.node).heard_ms = self.server(id).heard_ms;
                     self.on(change.node, NodeAction::Clock(0));
                     self.disconnect(|from, to| from == change.node || to == change.node);
+                    // The leader's first append left before any connection existed.
+                    self.drop_messages_to(change.node);
                 }
             }
             Directive::Unsent { to, number } => {
