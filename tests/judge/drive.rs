@@ -71,6 +71,7 @@ fn a_sound_node_is_not_accused_under_kills_and_its_trace_is_kept() {
             ran.out,
             ran.err
         );
+        assert!(ran.err.contains("the run had "), "{}", ran.err);
         let again =
             run_command(program(&["judge", "drive-1/run.log"]).current_dir(folder.path("")), b"");
         assert_eq!((again.code, &again.out), (ran.code, &ran.out));

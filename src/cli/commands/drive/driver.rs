@@ -7,6 +7,7 @@ use crate::cli::commands::judge::files::shown;
 use crate::cli::status_line::{columns, fitted, write};
 use anyhow::{Context, Result};
 use granary::judge::{Judge, TraceReport};
+use granary::node::event::words::count;
 use granary::text::{short, visible_bytes};
 use rand::RngExt;
 use rustix::event::{Timespec, poll};
@@ -58,7 +59,7 @@ impl DrivenNode {
 /// What is left when all processes have ended.
 pub struct DriveResult {
     pub report: TraceReport,
-    /// What the nodes did that a node should not.
+    /// What the nodes did that a node should not, and how often they were killed.
     pub remarks: Vec<String>,
     /// A node has ended by itself, or has never answered.
     pub has_deaths: bool,
@@ -77,6 +78,7 @@ pub struct Driver<'a> {
     now: u64,
     /// The node that last sent an append.
     leader: usize,
+    kills: u64,
     writes: u64,
     next_write: u64,
     next_progress: u64,
@@ -119,6 +121,7 @@ impl<'a> Driver<'a> {
             began: Instant::now(),
             now: 0,
             leader: 0,
+            kills: 0,
             writes: 0,
             next_write: 0,
             next_progress: 0,
@@ -171,9 +174,10 @@ impl<'a> Driver<'a> {
             write(&format!("\r{}\r", fitted("", columns())));
         }
         let has_deaths = self.remarks.keys().any(|(_, kind)| *kind == "ends");
+        let kills = self.kill_count().map(|kills| format!("the run had {kills}"));
         DriveResult {
             report: self.judge.finish(),
-            remarks: self.remarks.into_values().flatten().collect(),
+            remarks: self.remarks.into_values().flatten().chain(kills).collect(),
             has_deaths,
         }
     }
@@ -412,8 +416,14 @@ impl<'a> Driver<'a> {
         {
             let pause = if self.network.rng.random() { 100 } else { 1500 };
             self.stop(victim, Some(self.now + pause))?;
+            self.kills += 1;
         }
         Ok(())
+    }
+
+    /// `3 kills`, if the run may kill nodes.
+    fn kill_count(&self) -> Option<String> {
+        self.args.kill.then(|| count(self.kills, "kill", "kills"))
     }
 
     /// One line that is written over on a terminal; elsewhere a line for each tenth of the run. The trace is on disk
@@ -430,9 +440,10 @@ impl<'a> Driver<'a> {
             self.now + if is_terminal { 200 } else { (self.args.seconds * 100).max(1000) };
         let line = match elapsed {
             Some(elapsed) => format!(
-                "{} of {} s: {}; {}",
+                "{} of {} s: {}{}; {}",
                 elapsed / 1000,
                 self.args.seconds,
+                self.kill_count().map_or(String::new(), |kills| kills + ", "),
                 self.judge.totals(),
                 self.network.conditions()
             ),
