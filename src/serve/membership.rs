@@ -70,10 +70,10 @@ fn add(
     let owner = members.iter().find(|member| links.directory.address(*member) == Some(&address));
     AdminStatus::Refused(if has_begun && owner == Some(id) {
         return AdminStatus::Done;
-    } else if members.contains(id) {
-        format!("{id} is a member already")
     } else if next.0 > NODES_MAX {
         format!("this cluster has used all {NODES_MAX} numbers")
+    } else if members.contains(id) {
+        format!("{id} is a member already: the next free number is {}", next.0)
     } else if id < next {
         format!(
             "{id} was a member before, and a number is never used again: the next one is {}",

@@ -154,7 +154,8 @@ fn unsafe_and_impossible_changes_of_members_are_refused() {
     let mut cluster = Cluster::start(3);
     cluster.wait_until_all_agree_on_something();
     let (free, taken) = (free_address(), cluster.address(1));
-    assert_refused(&cluster, &format!("add 2 {free}"), "s2 is a member already");
+    let is_member = "s2 is a member already: the next free number is 4";
+    assert_refused(&cluster, &format!("add 2 {free}"), is_member);
     assert_refused(&cluster, &format!("add 5 {free}"), "the next one is 4");
     assert_refused(&cluster, &format!("add 4 {taken}"), "s1 has the address");
     assert_refused(&cluster, &format!("add 4 localhost:{}", taken.port()), "s1 has the address");
