@@ -42,6 +42,8 @@ impl LikelyCause {
     /// What it demands, in a few words.
     pub fn brief(self) -> &'static str {
         match self {
+            // A trace shows appends, not the commands of clients.
+            Self::Rule(RuleName::OnlyLeaderAppends) => "Only the winner of a term appends in it",
             Self::Rule(rule) => rule.row().brief,
             Self::Invariant(Invariant::CommitQuorum) => "Only what a majority has is committed",
             Self::Invariant(Invariant::LogMatching) => "One index and term, one command",

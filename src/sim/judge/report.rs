@@ -95,11 +95,11 @@ pub struct StallFacts {
     pub refusals: Vec<(Option<TraceLine>, String)>,
 }
 
-/// `53 requests, 1 leader, 2 entries committed`.
+/// `53 RPCs, 1 leader, 2 entries committed`.
 impl fmt::Display for Totals {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let (requests, leaders) =
-            (count(self.requests, "request", "requests"), count(self.leaders, "leader", "leaders"));
+            (count(self.requests, "RPC", "RPCs"), count(self.leaders, "leader", "leaders"));
         write!(f, "{requests}, {leaders}, {} committed", count(self.committed, "entry", "entries"))
     }
 }

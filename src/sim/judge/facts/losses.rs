@@ -131,7 +131,15 @@ impl TraceFacts {
                 format!("{who} accepts its last append; it has at most {most}"),
             ),
             Some((start, _)) => {
-                verdict.citing(start, format!("{who} starts, and accepts no append after that"))
+                let led = if best.is_endless() {
+                    format!("; it has at most {most}")
+                } else {
+                    String::new()
+                };
+                verdict.citing(
+                    start,
+                    format!("{who} starts, and accepts no append before the last line below{led}"),
+                )
             }
             None => verdict,
         }

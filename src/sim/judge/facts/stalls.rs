@@ -131,8 +131,7 @@ impl TraceFacts {
 
     pub fn progress(&self) -> StallFacts {
         let Stalls { shown, shown_at, requests, campaigning, offering, .. } = self.stalls;
-        let (requests, written) =
-            (count(requests, "request", "requests"), self.numbering.written(shown));
+        let (requests, written) = (count(requests, "RPC", "RPCs"), self.numbering.written(shown));
         let summary = match shown_at {
             Some(_) => format!(
                 "#{written} is the last entry that a server announces as committed or applies; {requests} after that"
