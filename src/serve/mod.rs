@@ -150,6 +150,9 @@ impl ServerProcess {
         let top = std::path::absolute(&options.data).unwrap_or_else(|_| options.data.clone());
         let cluster = open_cluster(&top, options)?;
         let address = address_of(id, &top, &cluster, options)?;
+        if !top.join(id.to_string()).join("server").exists() {
+            check_port_before_first_start(id, &address, &top)?;
+        }
         let mut folder = Folder::open(&top, id, &cluster, options.moved)?;
         let socket = listen(id, &address)?;
         if id.0 > cluster.setup.nodes {
@@ -239,6 +242,15 @@ fn address_of(id: NodeId, top: &Path, cluster: &ClusterSpec, options: &Options) 
     let add = format!("`granary-tui members add {} ADDRESS` adds a server", id.0);
     let asked = asked.with_context(|| format!("{id} is not a founder, and must ask a member for its address ({add}; --join names one to ask)"))?;
     asked.with_context(|| format!("there is no {id} in this cluster: {add}"))
+}
+
+/// No folder is created unless the port is free. If it is taken, a replacement of this server may have it.
+fn check_port_before_first_start(id: NodeId, address: &str, top: &Path) -> Result<()> {
+    let Err(error) = listen(id, address) else { return Ok(()) };
+    let list = Admin::open(top).and_then(|mut admin| admin.members());
+    let is_removed = list.is_ok_and(|list| list.members.iter().all(|it| it.number != id.0));
+    ensure!(!is_removed, "{id} was removed from the cluster, and cannot come back: {A_DISK_DIED}");
+    Err(error)
 }
 
 fn listen(id: NodeId, address: &str) -> Result<mio::net::TcpListener> {

@@ -29,6 +29,9 @@ fn a_server_whose_disk_died_is_replaced_at_its_address() {
     cluster.start_again(new);
     cluster.wait_until_it_votes(new);
     cluster.wait_until_all_agree();
+    fs::remove_dir_all(cluster.folder(2)).expect("a folder can be deleted");
+    cluster.assert_refused(2, "s2 was removed from the cluster");
+    assert!(!cluster.folder(2).exists());
     cluster.kill(1);
     cluster.set("after", "1");
     assert_eq!(cluster.ask(&["DBSIZE"]), Answer::Number(6));
