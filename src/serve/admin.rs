@@ -37,7 +37,8 @@ pub struct Member {
     pub address: String,
     /// Whether the reporting server has a connection with it.
     pub is_reachable: bool,
-    /// How many of the leader's entries it is not known to have. Only the leader knows.
+    /// How many of the leader's entries it is not known to have. Only the leader knows, once the member has
+    /// accepted an append from it.
     pub lag: Option<u64>,
 }
 

@@ -6,7 +6,7 @@ use super::admin::{AdminReply, AdminRequest, AdminStatus, Change, Member, Member
 use super::peers::links::Links;
 use super::replica::Replica;
 use crate::follow::cluster_file::read_address;
-use crate::ids::{NODES_MAX, NodeId};
+use crate::ids::{Index, NODES_MAX, NodeId};
 use crate::log::config::majority_of;
 use crate::node::{ChangeKind, MemberChange, RaftNode, Role};
 
@@ -151,9 +151,11 @@ pub fn list(node: &RaftNode, links: &Links) -> MemberList {
         is_voter: members.voters.contains(id),
         address: links.directory.address(id).map(ToString::to_string).unwrap_or_default(),
         is_reachable: alive.contains(id),
-        lag: node
-            .progress(id)
-            .map(|it| if id == node.id() { 0 } else { last.above(it.match_index) }),
+        lag: node.progress(id).and_then(|it| match it.match_index {
+            _ if id == node.id() => Some(0),
+            Index::ZERO => None,
+            held => Some(last.above(held)),
+        }),
     };
     MemberList {
         reported_by: node.id().0,

@@ -78,7 +78,7 @@ fn three_become_five_and_the_founders_may_all_leave() {
     cluster.change(&format!("add 4 {name}"));
     let (_, table) = cluster.admin("members");
     assert!(table.contains(&format!("s4      learner   {name}  ")), "{table}");
-    assert!(table.starts_with("server  role      address") && table.contains("(unreachable)"));
+    assert!(table.starts_with("server  role      address") && table.contains("? (unreachable)"));
     cluster.start_again(named);
     cluster.wait_until_it_votes(named);
     let fifth = cluster.add();
@@ -150,6 +150,16 @@ fn a_new_server_on_another_machine_needs_only_the_file_cluster_and_one_address()
     cluster.run(third, command);
     cluster.wait_until_it_votes(third);
     cluster.wait_until_all_agree();
+}
+
+#[test]
+fn listing_the_members_fails_without_a_leader() {
+    let mut cluster = Cluster::stopped(3);
+    cluster.start_again(1);
+    cluster.wait_until_it_listens(1);
+    let is_listed = |(_, said): &(i32, String)| said.contains("No leader answers");
+    let (code, said) = within_patience(|| Some(cluster.admin("members")).filter(is_listed));
+    assert_eq!(code, 1, "{said}");
 }
 
 #[test]

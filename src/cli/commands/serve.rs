@@ -73,9 +73,14 @@ fn say(text: &str) {
 }
 
 pub fn members(args: &MembersArgs) -> u8 {
-    administer(&args.folder, |admin| {
+    let mut is_leaderless = false;
+    let code = administer(&args.folder, |admin| {
         Ok(match args.verb {
-            None => table(&admin.members()?),
+            None => {
+                let list = admin.members()?;
+                is_leaderless = !is_from_leader(&list);
+                table(&list)
+            }
             Some(MembersVerb::Add { server, ref address }) => {
                 admin.add(NodeId(server), address)?;
                 vec![format!(
@@ -91,7 +96,12 @@ pub fn members(args: &MembersArgs) -> u8 {
                 vec![format!("s{server} leads.")]
             }
         })
-    })
+    });
+    if is_leaderless { FAILED } else { code }
+}
+
+fn is_from_leader(list: &MemberList) -> bool {
+    list.leader == Some(list.reported_by)
 }
 
 pub fn new_run(args: &DataArgs) -> u8 {
@@ -130,7 +140,7 @@ fn table(list: &MemberList) -> Vec<String> {
     let row = |[server, role, address, lag]: [&str; 4]| {
         format!("{server:6}  {role:8}  {address:width$}  {lag}")
     };
-    let has_leader = list.leader == Some(list.reported_by);
+    let has_leader = is_from_leader(list);
     let mut lines = vec![row(["server", "role", "address", "lag"])];
     for member in &list.members {
         let role = match (list.leader == Some(member.number), member.is_voter) {
