@@ -137,7 +137,10 @@ impl EventLoop {
                     self.replica = self.replica.restart(&mut self.folder, &self.env)?;
                     self.links.restart(&self.folder);
                     self.upkeeps.next = Instant::now();
-                    self.env.notifier.info(format!("{} begins a new run", self.folder.id()));
+                    // A new server only joins the run that the others are in.
+                    if self.replica.node().log().last_index().0 > 0 {
+                        self.env.notifier.info(format!("{} begins a new run", self.folder.id()));
+                    }
                 }
             }
         }

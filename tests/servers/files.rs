@@ -11,12 +11,18 @@ use std::process::Command;
 fn a_second_process_on_a_folder_and_changed_options_are_refused() {
     let cluster = Cluster::start(1);
     let (code, said) = outcome(&mut cluster.command(1));
-    assert!(code == 2 && said.contains("another process has"), "{said}");
+    assert!(code == 2 && said.contains("s1 is already running"), "{said}");
     let (code, said) = outcome(cluster.command(1).args(["--seed", "9"]));
     assert!(
         code == 2 && said.contains("--seed: this cluster was created with a different value"),
         "{said}"
     );
+}
+
+#[test]
+fn a_folder_that_does_not_exist_is_named_as_such() {
+    let (code, said) = Cluster::stopped(1).admin("members");
+    assert!(code == 2 && said.contains("granary does not exist"), "{said}");
 }
 
 #[test]

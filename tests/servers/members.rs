@@ -132,6 +132,16 @@ fn a_server_that_was_removed_while_it_was_down_learns_it_from_any_peer() {
 }
 
 #[test]
+fn a_new_server_joins_a_later_run_without_announcing_a_new_one() {
+    let mut cluster = Cluster::start(1);
+    cluster.set("x", "5");
+    assert_eq!(cluster.admin("new-run").0, 0);
+    cluster.wait_for_output(1, "s1 begins a new run");
+    let second = cluster.add();
+    assert!(!cluster.said(second).contains("begins a new run"));
+}
+
+#[test]
 fn a_new_server_on_another_machine_needs_only_the_file_cluster_and_one_address() {
     let mut cluster = Cluster::start(1);
     cluster.set("x", "5");

@@ -25,7 +25,8 @@ pub fn read(top: &Path) -> Result<Option<ClusterSpec>> {
 }
 
 pub fn require(top: &Path) -> Result<ClusterSpec> {
-    read(top)?.with_context(|| format!("{} has no file `cluster`", top.display()))
+    let lacks = if top.exists() { "has no file `cluster`" } else { "does not exist" };
+    read(top)?.with_context(|| format!("the folder {} {lacks}", top.display()))
 }
 
 /// The cluster that the options describe.

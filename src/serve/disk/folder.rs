@@ -90,7 +90,7 @@ impl Folder {
         files::create_directory(&path)?;
         let had_lock = path.join("lock").exists();
         let Some(lock) = files::lock(&path.join("lock"))? else {
-            bail!("another process has {}", path.display());
+            bail!("{id} is already running: another process has locked {}", path.display());
         };
         let mut file = read_server_file(&path, id)?;
         let shown = path.display();
