@@ -12,8 +12,8 @@ use ratatui::text::{Line, Span};
 const HELP: [(&str, &str); 14] = [
     ("s Down", "go to the next step"),
     ("b Up", "go back one step"),
-    ("PgDn PgUp", "go to the next or the last change of a role or a term, or refusal"),
-    ("[ ]", "go to the last or the next line that the report cites"),
+    ("PgDn PgUp", "go to the next or previous refusal, or change of role or term"),
+    ("[ ]", "go to the previous or next line that the report cites"),
     ("Home End", "go to the first or the last step"),
     ("'", "go to a line by its number"),
     ("space", "run or pause the steps"),

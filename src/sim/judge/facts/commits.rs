@@ -174,9 +174,7 @@ impl TraceFacts {
             let (from, index) = (self.names.of(from), self.numbering.written(index));
             verdict = verdict.citing(
                 line,
-                format!(
-                    "the best reply from {from} arrives: it shows the log up to #{index} at most"
-                ),
+                format!("{who} hears that {from} has confirmed up to #{index}, and no further"),
             );
         }
         let has_led = server.campaigns.range(..term).any(|(_, earlier)| earlier.has_won);

@@ -178,7 +178,7 @@ impl TraceFacts {
             return Ok(());
         }
         let candidate = self.names.of(candidate);
-        let proved = "votes for a candidate whose log is behind the one that it must have";
+        let proved = "votes for a candidate whose log is less up to date than its own should be";
         let is_longer = last.index >= call.floor.log.index;
         let mut verdict =
             self.verdict(name, proved, &format!("votes for {candidate} in term {term}"));
