@@ -164,6 +164,6 @@ fn a_child_from_before_the_run_is_left_alone() {
         r#"(sleep 2; echo alive > out) >/dev/null 2>&1 & exec "$0" drive --seconds 1 -- sleep 600"#;
     let mut shell = Command::new("sh");
     shell.args(["-c", script, env!("CARGO_BIN_EXE_granary-tui")]).current_dir(folder.path(""));
-    run_command(&mut shell, b"");
+    shell.output().expect("the shell starts");
     wait_until("the earlier child was killed", || folder.path("out").exists());
 }

@@ -29,9 +29,9 @@ fn the_header_names_silent_servers_and_missing_records() {
     let mut window = following();
     hear(&mut window, 5, News::default()).sees(" LIVE ").sees("   25 ").misses("silent for");
     let silent = vec![(NodeId(3), 3)];
-    hear(&mut window, 1, News { silent, ..News::default() }).sees("‖ s3 is silent for 3 s");
+    hear(&mut window, 1, News { silent, ..News::default() }).sees("‖ s3 silent for 3 s");
     let silent = vec![(NodeId(3), 400), (NodeId(1), 130)];
-    hear(&mut window, 1, News { silent, ..News::default() }).sees("‖ s1 s3 are silent for 2 min");
+    hear(&mut window, 1, News { silent, ..News::default() }).sees("‖ s1 s3 silent for 2 min");
     let missing = Some((NodeId(2), 4));
     hear(&mut window, 1, News { missing, ..News::default() }).sees("‖ no record of s2 for 4 s");
     hear(&mut window, 1, News { is_over: true, ..News::default() }).misses(" LIVE ");

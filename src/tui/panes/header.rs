@@ -159,8 +159,7 @@ fn process_status(view: &View<'_>) -> Vec<String> {
     });
     let silent: NodeSet = news.silent.iter().map(|(server, _)| *server).collect();
     let silent = news.silent.last().map(|(_, seconds)| {
-        let is = if silent.len() > 1 { "are" } else { "is" };
-        format!("{held} {} {is} silent for {}", silent.listed(), words::long_time(*seconds))
+        format!("{held} {} silent for {}", silent.listed(), words::long_time(*seconds))
     });
     missing.into_iter().chain(silent).collect()
 }

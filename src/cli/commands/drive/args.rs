@@ -20,7 +20,7 @@ pub struct DriveArgs {
     pub kill: bool,
     /// Seed of the faults [default: by the clock]
     ///
-    /// Your nodes have their own clocks and their own chance, so a seed does not repeat a run.
+    /// Your nodes have their own clocks and their own randomness, so a seed does not repeat a run.
     #[arg(long, value_name = "N")]
     pub seed: Option<u64>,
     /// New folder for the trace [default: drive-1, drive-2, ...]
