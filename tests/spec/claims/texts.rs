@@ -73,7 +73,9 @@ pub fn is_backed(text: &str, claims: &[Claim]) -> Verdict {
 }
 
 pub fn is_sane(text: &str) -> Verdict {
-    let found = NEVER.iter().find(|phrase| text.contains(**phrase));
+    // A frame pads its lines with spaces.
+    let has = |phrase: &str| text.lines().any(|line| line.trim_end().contains(phrase));
+    let found = NEVER.iter().find(|phrase| has(phrase));
     demand!(found.is_none(), "it says {found:?}");
     let found = NEVER_BOTH.iter().find(|both| both.iter().all(|phrase| text.contains(phrase)));
     demand!(found.is_none(), "it says {found:?}");
