@@ -186,6 +186,14 @@ impl<'a> Report<'a> {
     fn object(&mut self, record: &impl Record) {
         self.out.json(&record.line(Some(self.name)));
     }
+
+    // Out of line, because its setup would cost every step of every run: 2% of an idle tick.
+    #[cold]
+    fn print_messages(&mut self, events: &[ClusterEvent], view: ClusterView<'_>) {
+        for line in self.trace_writer.iter_mut().flat_map(|writer| writer.lines(events, view)) {
+            self.out.json(&line.to_string());
+        }
+    }
 }
 
 /// The JSON line for an unreadable play.
@@ -216,8 +224,8 @@ impl Observer for Report<'_> {
     }
 
     fn stepped(&mut self, events: &[ClusterEvent], view: ClusterView<'_>) {
-        for line in self.trace_writer.iter_mut().flat_map(|writer| writer.lines(events, view)) {
-            self.out.json(&line.to_string());
+        if self.trace_writer.is_some() {
+            self.print_messages(events, view);
         }
     }
 
