@@ -97,8 +97,8 @@ pub fn feed_rows(
 ) -> Vec<FeedRow> {
     let feed = simulation.feed();
     let mut rows: Vec<FeedRow> = Vec::new();
-    // Rows that the next similar event can still be folded into.
-    let mut open: Vec<(Fold, usize)> = Vec::new();
+    // Rows that the next similar event can still be folded into, by line and by the place of their first event.
+    let mut open: Vec<(Fold, usize, usize)> = Vec::new();
     for place in 0..feed.len() {
         let Some(event) = feed.get(place).filter(|event| filter.shows(event, simulation)) else {
             continue;
@@ -127,12 +127,16 @@ pub fn feed_rows(
             rows.extend(first.into_iter().chain(alarms));
             continue;
         };
-        open.retain(|(_, line)| rows.len() - line <= FOLD_LINES_MAX);
-        if let Some((_, line)) = open.iter().find(|(known, _)| *known == fold) {
+        // A row that was merged into the one before it is gone, and another may have its line.
+        open.retain(|(_, line, first)| {
+            rows.get(*line).is_some_and(|row| row.place == Some(*first))
+                && rows.len() - line <= FOLD_LINES_MAX
+        });
+        if let Some((_, line, _)) = open.iter().find(|(known, ..)| *known == fold) {
             rows[*line].newest = place;
             rows[*line].count += 1;
         } else if !rows.last_mut().is_some_and(|last| last.absorb_lost(place, feed)) {
-            open.push((fold, rows.len()));
+            open.push((fold, rows.len(), place));
             rows.push(row);
         }
     }

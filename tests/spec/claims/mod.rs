@@ -27,6 +27,8 @@ use truth::Truth;
 
 /// Enough seeds for every kind of claim to be made.
 const SEEDS: Range<u64> = 0..200;
+/// Seeds that are always run. In 15152, an event repeats one whose row in the feed was merged into another.
+const RARE_SEEDS: [u64; 1] = [15152];
 /// Ticks of faults per run.
 const TICKS: u64 = 300;
 /// How often per run everything is checked.
@@ -42,7 +44,7 @@ fn random_runs_claim_nothing_false() {
         first.parse().expect("a seed")..end.parse().expect("a seed")
     });
     let (mut kinds, mut wrong) = (Kinds::new(), Vec::new());
-    for seed in seeds.clone() {
+    for seed in seeds.clone().chain(RARE_SEEDS) {
         // Every third run has one rule off, each in turn.
         let off = RULES.iter().cycle().nth(usize::try_from(seed / 3).expect("a small seed"));
         let rules =
