@@ -191,11 +191,10 @@ impl Replica {
         // The replay counts lives from the beginning of the record.
         let recorded_lives = recorder.checkpoint().starts;
         let mut rng = SeededRng::new(setup.seed, Purpose::Timers, id.0, recorded_lives);
-        let store = recovered.snapshot.as_ref().map(|snapshot| snapshot.store.clone());
-        let node = RaftNode::start(node_config, recovered, &mut rng);
-        folder.save_progress(&node, log.durable_end(), recorder.checkpoint());
+        let server = Server::start(node_config, recovered, &mut rng);
+        folder.save_progress(&server.node, log.durable_end(), recorder.checkpoint());
         Ok(Self {
-            server: Server::new(node, store.unwrap_or_default()),
+            server,
             rng,
             effects: Effects::default(),
             host: ProcessHost::new(log),

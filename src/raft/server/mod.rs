@@ -1,5 +1,6 @@
 //! One server: the Raft node, the key-value store, and the order in which effects are carried out. Use it to run the
 //! replicated store on your own disk and network: implement [`Host`], and pass each input to a [`Server`].
+//! `assets/examples/three_servers.rs` does that for a whole cluster.
 //!
 //! ```text
 //!               ┌─────────────── Server ───────────────┐

@@ -21,10 +21,13 @@ use crate::raft::ids::{Index, NodeId, Term};
 use crate::raft::log::{Entry, LogPosition, Payload, wire};
 use crate::raft::node::rules::commit::{self, SerialCheck};
 use crate::raft::node::rules::{Rules, snapshots};
-use crate::raft::node::{Digest, Effects, Outgoing, RaftNode, RuleName, SaveNumber, SendAfter};
+use crate::raft::node::{
+    Digest, Effects, NodeConfig, Outgoing, RaftNode, RuleName, SaveNumber, SendAfter,
+};
+use crate::raft::rng::SeededRng;
 use crate::raft::snapshot::Snapshot;
 use crate::raft::state::Store;
-use crate::raft::storage::Save;
+use crate::raft::storage::{Recovered, Save};
 use std::collections::VecDeque;
 use std::sync::Arc;
 
@@ -63,6 +66,15 @@ pub struct WaitingRequest {
 }
 
 impl Server {
+    /// Starts a server from what its disk holds. The store is that of the recovered snapshot; later entries are applied
+    /// again once the server learns that they are committed.
+    pub fn start(config: NodeConfig, recovered: Recovered, rng: &mut SeededRng) -> Self {
+        let store = recovered.snapshot.as_ref().map(|snapshot| snapshot.store.clone());
+        Self::new(RaftNode::start(config, recovered, rng), store.unwrap_or_default())
+    }
+
+    /// Joins a node and a store, which must hold all that the node has applied. If the node has recovered a snapshot,
+    /// an empty store loses its keys: use [`Self::start`].
     pub fn new(node: RaftNode, store: Store) -> Self {
         Self {
             node,

@@ -1,13 +1,12 @@
 //! Messages and their transport. Use it to inspect what nodes send, or to encode messages for a network of your own.
 //!
-//! [`message`] defines them and [`wire`] encodes them. [`memory`] is a transport in which every message in flight can be
+//! An [`Envelope`] holds a [`Message`], and [`wire`] encodes it. In a [`MemTransport`], every message in flight can be
 //! inspected and controlled. A transport does not interpret messages.
 
 #[doc(hidden)]
 pub mod memory;
 #[doc(hidden)]
 pub mod message;
-#[doc(hidden)]
 pub mod wire;
 
 pub use memory::{InFlight, MemTransport, MessageNumber};

@@ -1,4 +1,19 @@
-//! Wire format of messages: a frame like the WAL's, with the payload `kind u8 | from u64 | to u64 | term u64 | body`.
+//! Messages as bytes, for a network of your own: [`encode`] what a host is to send, and [`decode`] what arrives.
+//!
+//! A message is one frame, `length u32 | CRC-32 u32 | payload`, and its payload is `kind u8 | from u64 | to u64 | term u64 |
+//! body`. Numbers are little-endian. From a stream, read the first eight bytes, and then `length` more.
+//! `granary-tui help formats` has the bodies.
+//!
+//! ```
+//! use granary::ids::{NodeId, Term};
+//! use granary::transport::{Envelope, Message, wire};
+//!
+//! let sent = Envelope { from: NodeId(1), to: NodeId(2), term: Term(3), message: Message::TimeoutNow };
+//! let bytes = wire::encode(&sent);
+//! let length = u32::from_le_bytes([bytes[0], bytes[1], bytes[2], bytes[3]]);
+//! assert_eq!(bytes.len(), 8 + length as usize);
+//! assert_eq!(wire::decode(&bytes), Ok(sent));
+//! ```
 //!
 //! Decoding never panics: any input gives an envelope or a [`DecodeError`]. It allocates nothing based on an unchecked
 //! length, and must use up the whole input. The receiver decides whether a message is plausible.
@@ -49,6 +64,7 @@ pub fn fits_a_frame(message: &Message) -> bool {
     snapshot.point().length <= (FRAME_PAYLOAD_MAX - SNAPSHOT_EXTRA_BYTES) as u64
 }
 
+/// Encodes a message as one frame. For a snapshot, ask [`fits_a_frame`] first.
 pub fn encode(envelope: &Envelope) -> Vec<u8> {
     let mut bytes = Vec::new();
     put(&mut bytes, envelope);

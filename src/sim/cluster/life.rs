@@ -8,7 +8,7 @@ use super::event::{ArmedCrash, Cause, CrashKind, Fact, Outcome, Refusal};
 use super::member::{MemberEnv, Process, Running, SimMember};
 use super::step::StepError;
 use crate::raft::ids::Index;
-use crate::raft::node::{Correction, Effects, NodeConfig, NodeSettings, RaftNode, RuleName, Rules};
+use crate::raft::node::{Correction, Effects, NodeConfig, NodeSettings, RuleName, Rules};
 use crate::raft::rng::{Purpose, SeededRng};
 use crate::raft::server::Server;
 use crate::raft::storage::{Recovered, RotKind, Storage, StorageError};
@@ -159,9 +159,7 @@ impl SimMember {
             rules: rules.with_behaviour(self.behaviour),
             forced_timeout: self.forced_timeout,
         };
-        let store = recovered.snapshot.as_ref().map(|snapshot| snapshot.store.clone());
-        let node = RaftNode::start(node_config, recovered, &mut self.rng);
-        let server = Server::new(node, store.unwrap_or_default());
+        let server = Server::start(node_config, recovered, &mut self.rng);
         self.process = Process::Up(Running::new(server));
     }
 
