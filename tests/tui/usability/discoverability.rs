@@ -35,7 +35,7 @@ fn the_help_opens_with_the_most_important_keys() {
         .filter_map(|line| line.trim_start_matches('▌').split_whitespace().next());
     let keys = keys.collect::<Vec<_>>().join(" ");
     assert_eq!(keys, "space s b 1-9 x r t i p H c w L PgDn More A W q", "{shown}");
-    TestWindow::of(5).keys("?").sees(" more: PgDn").keys("PgDn").misses("do nothing");
+    TestWindow::of(5).keys("?").sees(" more: PgDn").keys("PgDn").misses("these keys wait");
 }
 
 #[test]

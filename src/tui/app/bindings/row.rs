@@ -56,7 +56,7 @@ impl KeyBinding {
 
     /// Disables the binding in a web page.
     pub(super) const fn not_in_browser(self) -> Self {
-        self.in_browser("")
+        self.in_browser(Self::NOT_IN_BROWSER)
     }
 
     pub(super) const fn verb(self, verb: &'static str) -> Self {

@@ -142,11 +142,11 @@ pub static BINDINGS: &[KeyBinding] = &[
         ],
         Always("faster"),
     )
-    .help("run the clock faster: the next speed")
+    .help("run the clock faster")
     .refusal(|view| refuse_if(!view.ui.preferences.has_speed(FASTER), "this is the highest speed"))
     .footer(15),
     row(KeyGroup::Time, &[char_key('-', |app| app.change_speed(SLOWER))], Always("slower"))
-        .help("run the clock slower: the speed before")
+        .help("run the clock slower")
         .refusal(|view| {
             refuse_if(!view.ui.preferences.has_speed(SLOWER), "this is the lowest speed")
         })
@@ -189,7 +189,7 @@ pub static BINDINGS: &[KeyBinding] = &[
         .footer(1),
     row(KeyGroup::Lesson, ANSWERS, Always("not now"))
         .spelled("A-D")
-        .help("between two questions, also while you are a server: do nothing")
+        .help("between two questions: these keys wait for the next one")
         .within(&[Mode::Answered])
         .refusal(|view| Some(no_question_open(view))),
     row(KeyGroup::Lesson, &[named_key(KeyCode::PageDown, App::next_text)], Always("skip"))
@@ -600,7 +600,7 @@ pub static BINDINGS: &[KeyBinding] = &[
         })
         .footer(3),
     row(KeyGroup::Help, &[char_key('/', App::search_anew)], Always("search"))
-        .help("begin a search; letters search by themselves")
+        .help("begin a new search; you can also just start typing")
         .within(&[Mode::Of(Pane::Help)])
         .footer(2),
     row(KeyGroup::Help, &[ctrl_key('u', App::search_anew)], Always("clear"))

@@ -134,6 +134,9 @@ impl KeyGroup {
 }
 
 impl KeyBinding {
+    /// The value of `in_browser` for keys that a web page lacks. That field is released, so it cannot become an enum.
+    pub(crate) const NOT_IN_BROWSER: &'static str = "";
+
     /// The keys as they are written: `x`, `space`, `1-9`, `g G`.
     pub fn shown(&self) -> String {
         match self.keys.first() {
@@ -144,11 +147,14 @@ impl KeyBinding {
 
     /// The description for the current platform, or `None` if the keys do nothing on it.
     fn description(&self, view: &View<'_>) -> Option<&'static str> {
-        let sentence = match self.in_browser {
-            Some(sentence) if view.ui.preferences.in_browser => sentence,
-            _ => self.sentence,
-        };
-        if sentence.is_empty() { None } else { Some(sentence) }
+        if !view.ui.preferences.in_browser {
+            return Some(self.sentence);
+        }
+        match self.in_browser {
+            Some(Self::NOT_IN_BROWSER) => None,
+            Some(sentence) => Some(sentence),
+            None => Some(self.sentence),
+        }
     }
 
     /// The handler of this key, if it belongs to the row.
