@@ -2,8 +2,10 @@
 //! module that it is named after. New code must not use them.
 
 use crate::raft::command::{Command, Serial};
-use crate::raft::ids::{Index, NodeSet};
-use crate::raft::log::{LogPosition, RaftLog};
+use crate::raft::ids::{Index, NodeId, NodeSet};
+use crate::raft::log::{Config, LogPosition, RaftLog};
+use crate::raft::node::event::Event;
+use crate::raft::node::event::words::{Sentence, Wording};
 use crate::raft::node::{Effects, ProposeError, RaftNode, RuleName, Rules, Tally};
 use crate::raft::server::{Host, Outcome, RequestId, Server};
 use crate::raft::state::Store;
@@ -70,6 +72,10 @@ pub mod node_event_reasons {
     pub use crate::raft::node::event::reasons::PrevoteIgnoreReason as PrevoteUseless;
     pub use crate::raft::node::event::reasons::SnapshotIgnoreReason as SnapshotUseless;
     pub use crate::raft::node::event::reasons::VoteIgnoreReason as VoteUseless;
+}
+
+pub mod node_event_words {
+    pub use crate::raft::node::event::words::sentence as told;
 }
 
 pub mod node_raft_node {
@@ -187,6 +193,12 @@ impl RaftNode {
     pub fn election(&self) -> Tally {
         self.vote_tally()
     }
+
+    /// The voters in its configuration.
+    #[deprecated = "`members` knows the learners too"]
+    pub fn config(&self) -> Config {
+        Config { voters: self.members().voters }
+    }
 }
 
 #[doc(hidden)]
@@ -222,5 +234,13 @@ impl Store {
 
     pub fn note_done(&mut self, serial: Serial, index: Index) {
         self.record_applied(serial, index);
+    }
+}
+
+#[doc(hidden)]
+impl Event {
+    #[deprecated = "`sentence_as`"]
+    pub fn sentence(&self, me: NodeId) -> Sentence {
+        self.sentence_as(me, Wording::ONE)
     }
 }

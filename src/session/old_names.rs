@@ -1,9 +1,12 @@
 //! Names that earlier releases gave to public items of the session. Each module below is re-exported, hidden, by the
 //! module that it is named after. New code must not use them.
 
+use crate::raft::ids::{Index, Term};
+use crate::session::course::role_play::scene::StepPreview;
 use crate::session::{OpenError, Simulation, StatementOutcome};
 use crate::sim::history::TravelError;
-use crate::sim::play::ParseError;
+use crate::sim::play::observations::Observations;
+use crate::sim::play::{ParseError, Statement};
 
 pub mod top {
     pub use crate::session::ClaimVerdict as Claim;
@@ -105,5 +108,51 @@ impl Simulation {
 
     pub fn work_off(&mut self) -> Option<StatementOutcome> {
         self.run_until_idle()
+    }
+
+    /// The counters and the outcomes of requests.
+    #[deprecated = "`history().present().observations()`"]
+    pub fn observations(&self) -> &Observations {
+        self.history.current_run().observations()
+    }
+
+    /// The statement under way.
+    #[deprecated = "`has_requested_work` tells whether there is one"]
+    pub fn under_way(&self) -> Option<&Statement> {
+        self.player.current()
+    }
+
+    #[deprecated = "`has_requested_work`"]
+    pub fn is_asked(&self) -> bool {
+        self.has_requested_work()
+    }
+
+    #[deprecated = "`restore_guesses`"]
+    pub fn recall_guesses(&mut self, guesses: &[Option<usize>]) {
+        self.restore_guesses(guesses);
+    }
+
+    #[deprecated = "`back_to_question`"]
+    pub fn repeat(&mut self) -> Result<bool, TravelError> {
+        self.back_to_question()
+    }
+
+    #[deprecated = "`from_session`"]
+    pub fn recall(text: &str) -> Option<Self> {
+        Self::from_session(text)
+    }
+}
+
+#[doc(hidden)]
+impl StepPreview<'_> {
+    #[deprecated = "`votes` and `copies` count them"]
+    pub fn voters(&self) -> usize {
+        self.me.members().voters.len()
+    }
+
+    #[deprecated = "`copies`"]
+    pub fn counted(&self) -> (Index, Term, usize) {
+        let (entry, copies) = self.copies();
+        (entry.index, entry.term, copies.counted().len())
     }
 }

@@ -18,7 +18,6 @@ use crate::sim::cluster::{Action, ClusterView, NoEffect, PlanStatus, Setup};
 use crate::sim::history::{History, Moment, Remark, TravelError};
 use crate::sim::play::completion::{self, Completion};
 use crate::sim::play::names::NamesInUse;
-use crate::sim::play::observations::Observations;
 use crate::sim::play::parse_error::ParseError;
 use crate::sim::play::parse_line;
 use crate::sim::play::requests::RequestLog;
@@ -130,19 +129,6 @@ impl Simulation {
         &self.history
     }
 
-    /// The counters and the outcomes of requests.
-    #[deprecated = "`history().present().observations()`"]
-    pub fn observations(&self) -> &Observations {
-        self.history.current_run().observations()
-    }
-
-    /// The statement under way.
-    #[deprecated = "`has_requested_work` tells whether there is one"]
-    #[doc(hidden)]
-    pub fn under_way(&self) -> Option<&Statement> {
-        self.player.current()
-    }
-
     #[doc(hidden)]
     pub fn feed(&self) -> &Feed {
         &self.reports.feed
@@ -172,12 +158,6 @@ impl Simulation {
     #[doc(hidden)]
     pub fn has_requested_work(&self) -> bool {
         self.player.has_requested_work()
-    }
-
-    #[deprecated = "`has_requested_work`"]
-    #[doc(hidden)]
-    pub fn is_asked(&self) -> bool {
-        self.has_requested_work()
     }
 
     /// Whether the pending work is only the rest of one tick.

@@ -1,13 +1,19 @@
 //! Names that earlier releases gave to public items of the simulator. Each module below is re-exported, hidden, by the
 //! module that it is named after. New code must not use them.
 
+use crate::raft::ids::NodeId;
+use crate::raft::node::event::words::{Sentence, Wording, ticks};
 use crate::raft::transport::memory::{InFlight, MessageNumber};
 use crate::sim::check::{Checker, DiskLosses};
-use crate::sim::cluster::event::ArmedCrash;
+use crate::sim::cluster::event::{ArmedCrash, Cause, Fact};
 use crate::sim::cluster::{ActionError, ClusterView, EventBuffer, NoEffect, NodeView};
+use crate::sim::explain::Facts;
 use crate::sim::history::travel::Stop;
 use crate::sim::history::{History, TravelError};
+use crate::sim::play::statement::Half;
 use crate::sim::play::{Condition, Instruction, Play, Run, Unmet};
+use crate::sim::search::goal::Goal;
+use crate::sim::search::walk::{BreadthFirstSearch, SearchStatus};
 
 pub mod check {
     pub use crate::sim::check::DiskLosses as Outside;
@@ -65,6 +71,7 @@ pub mod explain_fields {
 
 pub mod explain_mentions {
     pub use crate::sim::explain::mentions::Mentions as Spoken;
+    pub use crate::sim::explain::mentions::mentions as spoken;
 }
 
 pub mod explain_why {
@@ -207,6 +214,11 @@ impl<'a> ClusterView<'a> {
     pub fn flight(self, number: MessageNumber) -> Option<&'a InFlight> {
         self.message_in_flight(number)
     }
+
+    #[deprecated = "servers can disagree about that: count with a `Tally`"]
+    pub fn voter_count(self) -> usize {
+        self.members().voters.len()
+    }
 }
 
 #[doc(hidden)]
@@ -259,5 +271,49 @@ impl Play {
     #[must_use]
     pub fn mended(self) -> Self {
         self.with_all_rules_on()
+    }
+}
+
+#[doc(hidden)]
+impl<G: Goal> BreadthFirstSearch<G> {
+    #[deprecated = "`status`"]
+    pub fn outlook(&self) -> SearchStatus {
+        self.status()
+    }
+}
+
+#[doc(hidden)]
+impl Facts<'_> {
+    #[deprecated = "`timer` also says why there is none"]
+    pub fn timeout(&self, node: NodeView<'_>) -> Option<String> {
+        node.election_timer()?;
+        Some(match self.runs_out_in(node) {
+            Some(ticks_left) => format!("in {}", ticks(ticks_left)),
+            None => "never".to_owned(),
+        })
+    }
+}
+
+#[doc(hidden)]
+impl Half {
+    /// Both, in the order of [`Half`].
+    #[deprecated = "`under` tells which one is played"]
+    pub const ALL: [Self; 2] = [Self::Broken, Self::Whole];
+
+    /// The verb that assigns a statement to this half.
+    #[deprecated = "`verbs::instruction_text` writes the whole statement"]
+    pub fn word(self) -> &'static str {
+        match self {
+            Self::Broken => "broken",
+            Self::Whole => "whole",
+        }
+    }
+}
+
+#[doc(hidden)]
+impl Fact {
+    #[deprecated = "`sentence_as`"]
+    pub fn sentence(&self, node: Option<NodeId>, cause: Cause) -> Sentence {
+        self.sentence_as(node, cause, Wording::ONE)
     }
 }

@@ -1,376 +1,145 @@
-//! Every public path of the window, in the tree that the releases have. Code in the window must not use these.
-//!
-//! A name after `as` is one that an earlier release had. Names are listed one by one, because a glob would publish
-//! whatever is added to a module.
+//! Names that earlier releases gave to public items of the window. Each module below is re-exported by the module of
+//! `interface.rs` that it is named after. New code must not use them.
 
-pub use crate::tui::frontends::printed_help::search_help;
-pub use logo as letters;
+use crate::raft::log::Entry;
+use crate::sim::explain::why::quorum;
+use crate::tui::context::View;
 
-pub mod browser {
-    pub use crate::tui::frontends::browser::{
-        Browser, PageOptions, PageOptions as Opening, WebPage, WebPage as Page, open,
-    };
+pub(super) mod top {
+    pub use crate::tui::logo as letters;
 
-    pub mod trace {
-        pub use crate::tui::frontends::browser::trace::{
-            DroppedTrace, TracePage, TraceSummary, is_play,
-        };
+    pub mod intent {
+        pub use crate::tui::toolkit::scroll::Motion;
+    }
+
+    pub mod scene {
+        pub use crate::tui::context::keymap::help::HelpLine;
+        pub use crate::tui::state::StatusLine;
     }
 }
 
-pub mod decode {
-    pub use crate::tui::toolkit::input::decode::{
-        ANSWER_TIMEOUT, Decoder, KEY_TIMEOUT, PASTE_TIMEOUT, REST_TIMEOUT,
-    };
+pub(super) mod browser {
+    pub use crate::tui::frontends::browser::{PageOptions as Opening, WebPage as Page};
 }
 
-pub mod dots {
-    pub use crate::tui::toolkit::dots::{Dots, Point};
-}
-
-pub mod draw {
-    pub use crate::tui::screen::draw::draw;
-}
-
-pub mod feed_rows {
-    pub use crate::tui::feed::filter::FeedFilter;
-    pub use crate::tui::feed::rows::{FOLD_LINES_MAX, FeedRow, feed_rows, leaves_client, line_of};
-}
-
-pub mod groups {
-    pub use crate::tui::state::groups::groups;
-}
-
-pub mod input {
-    pub use crate::tui::toolkit::input::{Input, Key, KeyCode, PASTE_MAX};
-}
-
-pub mod intent {
-    pub use crate::tui::toolkit::scroll::Motion;
-}
-
-pub mod keymap {
-    pub use crate::tui::app::bindings::conditions::{AT_END, ONLY_OWN};
-    pub use crate::tui::app::bindings::table::BINDINGS;
-    pub use crate::tui::app::bindings::verb_of_key;
-    pub use crate::tui::context::keymap::help::{HelpLine, HelpRow, ON_HEADING, help};
+pub(super) mod keymap {
     pub use crate::tui::context::keymap::{
-        KeyBinding, KeyBinding as Binding, KeyGroup, KeyGroup as Group, KeyHandler,
-        KeyHandler as Does, KeyKind, KeyKind as Kind, Label, ResolvedKey, ResolvedKey as Meaning,
-        chords, footer, meaning, needs_message,
+        KeyBinding as Binding, KeyGroup as Group, KeyHandler as Does, KeyKind as Kind,
+        ResolvedKey as Meaning,
     };
-    pub use crate::tui::state::Mode;
-    pub use crate::tui::toolkit::input::name;
-
-    pub fn key_for(statement: &str, with_label: bool) -> String {
-        crate::tui::app::bindings::KEYMAP.key_for(statement, with_label)
-    }
-
-    pub mod help {
-        pub use crate::tui::context::keymap::help::{HelpLine, HelpRow, ON_HEADING, help};
-    }
-
-    pub mod legend {
-        pub use crate::tui::context::keymap::legend::{LEGEND, LEGEND_TITLE};
-    }
 
     pub mod moment {
         pub use crate::tui::state::Mode;
     }
 }
 
-pub mod layout {
+pub(super) mod layout {
     pub use crate::tui::state::layout::{
-        Layout, LayoutNeeds, LayoutNeeds as Facts, PanePlace, PanePlace as Place, ReadingSpace,
-        ReadingSpace as Reading, SIZE_MAX, SIZE_MIN, SizeClass, SizeClass as Class, below_heading,
-        split_left, split_top,
+        LayoutNeeds as Facts, PanePlace as Place, ReadingSpace as Reading, SizeClass as Class,
     };
 }
 
-pub mod logo {
-    pub use crate::tui::toolkit::logo::{HEIGHT, draw_name};
-}
-
-pub mod pace {
+pub(super) mod pace {
     pub use crate::tui::toolkit::pace::{
-        ANSWER_TIME, AnimationPacer, AnimationPacer as Show, AnimationPacer as WayPace, BATCH_TIME,
-        BatchSizer, BatchSizer as Batch, CATCH_UP_MAX, DONE_FIRST_TIME, FRAME_MIN, FrameLimiter,
-        FrameLimiter as Frames, HELD_MAX, SEEN_MIN, SHOW_MAX, SPEED_DEFAULT, SPEEDS, Speed,
-        TickPacer, TickPacer as Pace,
+        AnimationPacer as Show, AnimationPacer as WayPace, BatchSizer as Batch,
+        FrameLimiter as Frames, TickPacer as Pace,
     };
 }
 
-pub mod panes {
-    pub use crate::tui::context::{PLAIN, PaneRow, Target, newest_or};
-    pub use crate::tui::screen::panes::{PANES, draw, hit, key_at};
-    pub use crate::tui::state::Pane;
-    pub use crate::tui::toolkit::heading::Heading;
-    pub use footer as keys;
-
-    pub mod footer {
-        pub use crate::tui::screen::bars::footer::{draw, hit};
-    }
-
-    pub mod header {
-        pub use crate::tui::context::words::{split_in_short, stale_badge};
-        pub use crate::tui::screen::bars::header::{draw, draw_too_small};
-    }
-
-    pub mod heading {
-        pub use crate::tui::toolkit::heading::Heading;
-    }
-
-    pub mod logs {
-        pub use crate::tui::screen::logs::{PANE, draw_server, entries_from};
-    }
-
-    pub mod network {
-        pub use crate::tui::screen::network::PANE;
-    }
-
-    pub mod prompt {
-        pub use crate::tui::screen::bars::prompt::{draw, hit};
-    }
-
-    pub mod server {
-        pub use crate::tui::screen::server::PANE;
-    }
-
-    pub mod store {
-        pub use crate::tui::context::store_keys::{
-            Keys, StoreValue, StoreValue as Holding, holding,
-        };
-        pub use crate::tui::screen::store::PANE;
-    }
-
-    pub mod time {
-        pub use crate::tui::screen::time::PANE;
-    }
-
-    pub mod why {
-        pub use crate::tui::context::step_words::words_of;
-        pub use crate::tui::screen::why::{PANE, about_violation, has, origin};
-    }
+pub(super) mod panes {
+    pub use crate::tui::panes::footer as keys;
 }
 
-pub mod pen {
-    pub use crate::tui::toolkit::pen::{Pen, cells, columns, digits, wipe};
+pub(super) mod panes_store {
+    pub use crate::tui::context::store_keys::StoreValue as Holding;
 }
 
-pub mod played_server {
-    pub use crate::tui::state::played_server::{
-        PlayedServer, RolePlayStage, RolePlayStage as Stage,
-    };
+pub(super) mod played_server {
+    pub use crate::tui::state::played_server::RolePlayStage as Stage;
 }
 
-pub mod preferences {
-    pub use crate::tui::state::preferences::{CourseState, CourseState as Course, Preferences};
+pub(super) mod preferences {
+    pub use crate::tui::state::preferences::CourseState as Course;
 }
 
-pub mod presenter {
-    pub use crate::tui::screen::presenter::{draw, fits, is_shown};
-    pub use crate::tui::state::{LogSpace, LogSpace as Room};
+pub(super) mod presenter {
+    pub use crate::tui::state::LogSpace as Room;
 }
 
-pub mod print {
-    pub use crate::tui::app::frame::{frame, frame_lines};
-    pub use crate::tui::toolkit::print::write_changes;
+pub(super) mod prompt {
+    pub use crate::tui::state::prompt::{CursorMove as Place, TypedLines as History};
 }
 
-pub mod prompt {
-    pub use crate::tui::state::prompt::{
-        Candidate, CursorMove, CursorMove as Place, EDITS, Edit, HISTORY_MAX, LINE_MAX, Prompt,
-        PromptKind, TypedLines, TypedLines as History,
-    };
+pub(super) mod sheets {
+    pub use crate::tui::sheets::details as chosen;
+    pub use crate::tui::sheets::role_play as be;
 }
 
-pub mod recording {
-    pub use crate::tui::app::recording::{FRAMES_MAX, cast, frames_so_far, frames_to_end, picture};
+pub(super) mod sheets_lessons {
+    pub use crate::tui::overlays::lists::lessons::LessonSelection as Chosen;
 }
 
-pub mod scene {
-    pub use crate::tui::context::keymap::help::HelpLine;
-    pub use crate::tui::state::StatusLine;
-}
-
-pub mod scroll {
-    pub use crate::tui::toolkit::scroll::{Extent, Motion, Scroll};
-}
-
-pub mod sequence {
-    pub use crate::tui::toolkit::input::sequence::{console_function, control_string, csi, ss3};
-}
-
-pub mod sheets {
-    pub use crate::tui::context::sheet::{Sheet, draw, lines, wrap};
-    pub use crate::tui::overlays::{height, page_lines, screen_reader_text, unasked};
-    pub use details as chosen;
-    pub use role_play as be;
-
-    pub mod alarm {
-        pub use crate::tui::overlays::texts::alarm::PANE;
-    }
-
-    pub mod answers {
-        pub use crate::tui::state::Subject;
-    }
-
-    pub mod branches {
-        pub use crate::tui::overlays::lists::branches::{PANE, is_at_its_end};
-    }
-
-    pub mod details {
-        pub use crate::tui::overlays::details::{DETAILS, binding, entry, event, message};
-    }
-
-    pub mod help {
-        pub use crate::tui::overlays::help::PANE;
-    }
-
-    pub mod lessons {
-        pub use crate::tui::context::play_titles::title_of;
-        pub use crate::tui::overlays::lists::lessons::{
-            LessonSelection, LessonSelection as Chosen, PANE, chosen, line_called, line_of,
-            numbered,
-        };
-    }
-
-    pub mod members {
-        pub use crate::tui::overlays::texts::members::sheet;
-    }
-
-    pub mod role_play {
-        pub use crate::tui::overlays::texts::role_play::PANE;
-    }
-
-    pub mod rules {
-        pub use crate::tui::overlays::lists::rules::{PANE, guarded, is_off};
-    }
-
-    pub mod safety {
-        pub use crate::tui::overlays::lists::safety::{PANE, is_broken};
-    }
-
-    pub mod server {
-        pub use crate::tui::overlays::details::server::{sheet, word};
-    }
-
-    pub mod text {
-        pub use crate::tui::overlays::texts::text::{PANE, introduction, welcome};
-    }
-}
-
-pub mod step_words {
-    pub use crate::tui::context::step_words::{StepWords, is_turning_point, receivers};
-}
-
-pub mod svg {
-    pub use crate::tui::toolkit::svg::{
-        DARK, DefaultColors, DefaultColors as Paper, LIGHT, Picture, indexed_colors, svg,
-    };
+pub(super) mod svg {
+    pub use crate::tui::toolkit::svg::DefaultColors as Paper;
 }
 
 #[cfg(not(target_family = "wasm"))]
-pub mod terminal {
-    pub use crate::tui::frontends::terminal::clock::Clock;
-    pub use crate::tui::frontends::terminal::panics::install_panic_hook;
-    pub use crate::tui::frontends::terminal::screen::{Screen, columns};
-    pub use crate::tui::frontends::terminal::session_files::{RunFiles, RunFiles as Journal};
-    pub use crate::tui::frontends::terminal::signals::{Termination, Termination as Ending};
-    pub use crate::tui::frontends::terminal::{check_terminal, read_surroundings};
-    pub use session_files as journal;
-    pub use session_files as run_files;
-
-    pub mod clock {
-        pub use crate::tui::frontends::terminal::clock::Clock;
-    }
-
-    pub mod course {
-        pub use crate::tui::frontends::terminal::course::CourseFile;
-    }
-
-    pub mod files {
-        pub use crate::tui::frontends::terminal::files::{replace, write, write_beside_others};
-    }
-
-    pub mod guard {
-        pub use crate::tui::frontends::terminal::guard::{Guard, restore, restore_in_time};
-    }
-
-    pub mod panics {
-        pub use crate::tui::frontends::terminal::panics::{EXIT_CODE, install_panic_hook, speak};
-    }
-
-    pub mod reader {
-        pub use crate::tui::frontends::terminal::reader::{
-            LoopMessage, LoopMessage as Arrival, start,
-        };
-    }
-
-    pub mod run {
-        pub use crate::tui::frontends::terminal::run::{ExitReason, FetchNews, WindowFiles, run};
-    }
-
-    pub mod screen {
-        pub use crate::tui::frontends::terminal::screen::{NO_SHELL_WAITS, Screen, columns};
-    }
-
-    pub mod session_files {
-        pub use crate::tui::frontends::terminal::session_files::{
-            RunFiles, RunFiles as Journal, read, read_last,
-        };
-    }
-
-    pub mod signals {
-        pub use crate::tui::frontends::terminal::signals::{
-            GRACE, GRACE_TO_SAVE, SIGHUP, SignalFlags, SignalFlags as Notices, Termination,
-            Termination as Ending, has_a_shell_that_waits, start, stop_the_job,
-        };
-    }
-
-    pub mod trace {
-        pub use crate::tui::frontends::terminal::trace::run;
-    }
+pub(super) mod terminal {
+    pub use crate::tui::frontends::terminal::session_files::RunFiles as Journal;
+    pub use crate::tui::frontends::terminal::signals::Termination as Ending;
+    pub use crate::tui::terminal::session_files as run_files;
+    pub use crate::tui::terminal::session_files as journal;
 }
 
-pub mod terminal_info {
-    pub use crate::tui::toolkit::terminal_info::{ColorChoice, ColorDepth, TerminalInfo};
+#[cfg(not(target_family = "wasm"))]
+pub(super) mod terminal_reader {
+    pub use crate::tui::frontends::terminal::reader::LoopMessage as Arrival;
 }
 
-pub mod theme {
-    pub use crate::tui::toolkit::theme::{ASCII, PLAIN, Palette, Signs, Theme, UNICODE};
+#[cfg(not(target_family = "wasm"))]
+pub(super) mod terminal_session_files {
+    pub use crate::tui::frontends::terminal::session_files::RunFiles as Journal;
 }
 
-pub mod trace {
-    pub use crate::tui::frontends::trace::{TraceLoopRequest, TraceWindow};
+#[cfg(not(target_family = "wasm"))]
+pub(super) mod terminal_signals {
+    pub use crate::tui::frontends::terminal::signals::{
+        SignalFlags as Notices, Termination as Ending,
+    };
 }
 
-pub mod ui {
+pub(super) mod ui {
     pub use crate::tui::state::preferences::CourseState as Course;
     pub use crate::tui::state::{
-        AlarmOverlay, AlarmOverlay as Alarm, BranchEnd, CauseWalk, CauseWalk as Walk, OpenOverlay,
-        OpenOverlay as Opened, StatusLine, TextState, TextState as Text, Ui, WarnedKey,
+        AlarmOverlay as Alarm, CauseWalk as Walk, OpenOverlay as Opened, TextState as Text,
         WarnedKey as FarKey,
     };
 }
 
-pub mod update {
-    pub use crate::tui::app::handlers::export::{ExportError, ExportError as NotWritten};
-    pub use crate::tui::state::{App, LoopRequest};
+pub(super) mod update {
+    pub use crate::tui::app::handlers::export::ExportError as NotWritten;
 }
 
-pub mod view {
-    pub use crate::tui::context::{ServerStatus, ServerStatus as Standing, View};
+pub(super) mod view {
+    pub use crate::tui::context::ServerStatus as Standing;
 }
 
-pub mod window {
-    pub use crate::tui::frontends::window::{Device, Window};
-    pub use crate::tui::state::SERVERS_MAX;
+pub(super) mod window_verbs {
+    #[deprecated(note = "use `why_no_verb`, which knows how many servers there are")]
+    pub fn not_a_verb(line: &str) -> Option<String> {
+        let assumed_node_count = 5;
+        crate::tui::context::window_verbs::why_no_verb(line, assumed_node_count)
+    }
 }
 
-pub mod window_verbs {
+#[doc(hidden)]
+impl View<'_> {
+    #[deprecated = "`Facts::copies`"]
     #[allow(deprecated)]
-    pub use crate::tui::context::window_verbs::{
-        WINDOW_VERBS, WindowCommand, complete, not_a_verb, read, why_no_verb,
-    };
+    pub fn gathering(&self, entry: Entry<'_>) -> Option<quorum::Quorum> {
+        if !self.facts.is_open(entry) {
+            return None;
+        }
+        Some(quorum::Quorum::of(self.facts.copies(entry, None)))
+    }
 }

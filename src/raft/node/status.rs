@@ -5,7 +5,7 @@ use super::raft_node::{ElectionTimer, RaftNode};
 use super::role::{Role, RoleState};
 use super::settings::NodeSettings;
 use crate::raft::ids::{Index, NodeId, NodeSet};
-use crate::raft::log::{Config, HardState, RaftLog};
+use crate::raft::log::{HardState, RaftLog};
 
 impl RaftNode {
     pub fn id(&self) -> NodeId {
@@ -80,12 +80,6 @@ impl RaftNode {
     /// A member's replication progress, if this node leads. Its own entry tracks its disk.
     pub fn progress(&self, member: NodeId) -> Option<&Progress> {
         self.progress_of(member)
-    }
-
-    /// The voters in its configuration.
-    #[deprecated = "`members` knows the learners too"]
-    pub fn config(&self) -> Config {
-        Config { voters: self.members().voters }
     }
 
     pub fn settings(&self) -> &NodeSettings {

@@ -39,11 +39,6 @@ pub(in crate::session) struct SessionReplay {
 
 #[doc(hidden)]
 impl Simulation {
-    #[deprecated = "`from_session`"]
-    pub fn recall(text: &str) -> Option<Self> {
-        Self::from_session(text)
-    }
-
     /// Reads a session; [`Simulation::continue_opening`] then replays it. `None` if the text is not a session.
     pub fn from_session(text: &str) -> Option<Self> {
         if OLD_LINE_PREFIXES.iter().any(|prefix| text.contains(prefix)) {

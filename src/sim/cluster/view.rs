@@ -125,12 +125,6 @@ impl<'a> ClusterView<'a> {
         self.cluster.removed.contains(node)
     }
 
-    #[doc(hidden)]
-    #[deprecated = "servers can disagree about that: count with a `Tally`"]
-    pub fn voter_count(self) -> usize {
-        self.members().voters.len()
-    }
-
     /// The voters of [`Self::members`].
     pub fn config(self) -> Config {
         Config { voters: self.members().voters }

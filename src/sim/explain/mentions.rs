@@ -18,11 +18,6 @@ pub struct Mentions {
     pub entry: Option<Index>,
 }
 
-#[deprecated = "`mentions`"]
-pub fn spoken(event: &ClusterEvent) -> Mentions {
-    mentions(event)
-}
-
 /// What an event refers to. If it names no message, the one that caused it counts.
 pub fn mentions(event: &ClusterEvent) -> Mentions {
     let causing_message = match event.cause {

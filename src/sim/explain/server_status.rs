@@ -162,16 +162,6 @@ impl Facts<'_> {
         }
     }
 
-    #[doc(hidden)]
-    #[deprecated = "`timer` also says why there is none"]
-    pub fn timeout(&self, node: NodeView<'_>) -> Option<String> {
-        node.election_timer()?;
-        Some(match self.runs_out_in(node) {
-            Some(ticks_left) => format!("in {}", ticks(ticks_left)),
-            None => "never".to_owned(),
-        })
-    }
-
     /// Local ticks until check-quorum makes a leader step down if no more replies arrive, and the voters whose replies
     /// could postpone that. `None` if check-quorum cannot make it step down.
     pub fn steps_down(&self, leader: NodeView<'_>) -> Option<(u64, NodeSet)> {

@@ -206,19 +206,6 @@ pub enum Half {
 }
 
 impl Half {
-    /// Both, in the order of [`Half`].
-    #[deprecated = "`under` tells which one is played"]
-    pub const ALL: [Self; 2] = [Self::Broken, Self::Whole];
-
-    /// The verb that assigns a statement to this half.
-    #[deprecated = "`verbs::instruction_text` writes the whole statement"]
-    pub fn word(self) -> &'static str {
-        match self {
-            Self::Broken => "broken",
-            Self::Whole => "whole",
-        }
-    }
-
     /// The half that runs under these rules.
     pub fn under(rules: Rules) -> Self {
         if rules.all_hold() { Self::Whole } else { Self::Broken }

@@ -190,11 +190,6 @@ impl<G: Goal> BreadthFirstSearch<G> {
         self.status
     }
 
-    #[deprecated = "`status`"]
-    pub fn outlook(&self) -> SearchStatus {
-        self.status
-    }
-
     /// How many states were seen, the start included.
     pub fn states(&self) -> usize {
         self.parent_links.len() + 1

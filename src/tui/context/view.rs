@@ -8,7 +8,6 @@ use super::log_check::LogChecks;
 use super::timers::TimerRace;
 use super::{PaneRow, words};
 use crate::raft::ids::{Index, NodeId, Term};
-use crate::raft::log::Entry;
 use crate::raft::node::Role;
 use crate::raft::transport::InFlight;
 use crate::session::course::role_play::RolePlay;
@@ -333,16 +332,6 @@ impl<'a> View<'a> {
     pub fn selected_loss(&self) -> Option<&'a LostMessage> {
         let cursor = self.ui.cursor(Pane::Network, self.message_count());
         self.simulation.feed().lost().nth(cursor.checked_sub(self.cluster.flight_count())?)
-    }
-
-    #[doc(hidden)]
-    #[deprecated = "`Facts::copies`"]
-    #[allow(deprecated)]
-    pub fn gathering(&self, entry: Entry<'_>) -> Option<crate::sim::explain::why::quorum::Quorum> {
-        if !self.facts.is_open(entry) {
-            return None;
-        }
-        Some(crate::sim::explain::why::quorum::Quorum::of(self.facts.copies(entry, None)))
     }
 
     /// The server that keys act on. Falls back to the last server if the selected one does not exist.

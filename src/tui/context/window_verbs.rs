@@ -124,12 +124,6 @@ pub fn read(line: &str) -> Option<Result<WindowCommand, String>> {
     }
 }
 
-#[deprecated(note = "use `why_no_verb`, which knows how many servers there are")]
-pub fn not_a_verb(line: &str) -> Option<String> {
-    let assumed_node_count = 5;
-    why_no_verb(line, assumed_node_count)
-}
-
 /// The error for a line whose first word the play language does not know. Call it after [`read`] has declined the line.
 /// `cluster` is an error too, because this one has begun.
 pub fn why_no_verb(line: &str, node_count: usize) -> Option<String> {

@@ -10,11 +10,6 @@ use crate::raft::node::Role;
 use crate::raft::node::quorum::Quorum;
 
 impl Event {
-    #[deprecated = "`sentence_as`"]
-    pub fn sentence(&self, me: NodeId) -> Sentence {
-        self.sentence_as(me, Wording::ONE)
-    }
-
     /// Says what the node did, and why. Claims about other servers go no further than what this node knows.
     #[expect(clippy::too_many_lines, reason = "one arm per event")]
     pub fn sentence_as(&self, me: NodeId, wording: Wording) -> Sentence {

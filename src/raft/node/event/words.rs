@@ -3,6 +3,9 @@
 use crate::raft::ids::{Index, NodeId, NodeSet, Term};
 use crate::raft::log::LogPosition;
 
+#[doc(hidden)]
+pub use crate::raft::old_names::node_event_words::*;
+
 /// What happened, and why. The subject is the server that it happened on, unless `what` names one.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct Sentence {
@@ -12,11 +15,6 @@ pub struct Sentence {
     pub brief: String,
     /// The fact that decided it, with the values that were compared.
     pub because: String,
-}
-
-#[deprecated = "`sentence`"]
-pub fn told(what: impl Into<String>, because: impl Into<String>) -> Sentence {
-    sentence(what, because)
 }
 
 /// A sentence whose brief form is the same as its full form.

@@ -70,11 +70,6 @@ impl Simulation {
         Some(texts_between + 1)
     }
 
-    #[deprecated = "`restore_guesses`"]
-    pub fn recall_guesses(&mut self, guesses: &[Option<usize>]) {
-        self.restore_guesses(guesses);
-    }
-
     /// Restores the guesses of an earlier day, in the order of the questions so far.
     pub fn restore_guesses(&mut self, guesses: &[Option<usize>]) {
         let mut questions = self.story.text_indexes().to_vec();
@@ -174,11 +169,6 @@ impl Simulation {
     /// Whether the statement at this index is a question or a task.
     fn is_question_or_task(&self, index: usize) -> bool {
         matches!(self.statements()[index].what, Instruction::Ask(_) | Instruction::Goal(..))
-    }
-
-    #[deprecated = "`back_to_question`"]
-    pub fn repeat(&mut self) -> Result<bool, TravelError> {
-        self.back_to_question()
     }
 
     /// Goes back to the start of the last question or task, or from there to the one before. Returns whether there is

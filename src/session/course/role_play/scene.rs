@@ -128,12 +128,6 @@ impl<'a> StepPreview<'a> {
         self.raft.vote_tally().to_string()
     }
 
-    #[doc(hidden)]
-    #[deprecated = "`votes` and `copies` count them"]
-    pub fn voters(&self) -> usize {
-        self.me.members().voters.len()
-    }
-
     /// Whether the log of the server that asks for a vote is behind the server's own (§5.4.1).
     pub fn is_behind(&self) -> bool {
         let own_last = self.me.log().last();
@@ -214,13 +208,6 @@ impl<'a> StepPreview<'a> {
         });
         let (entry, holders) = counted.unwrap_or_default();
         (entry, self.raft.tally(holders))
-    }
-
-    #[doc(hidden)]
-    #[deprecated = "`copies`"]
-    pub fn counted(&self) -> (Index, Term, usize) {
-        let (entry, copies) = self.copies();
-        (entry.index, entry.term, copies.counted().len())
     }
 
     /// How long the election timer had run when it expired.

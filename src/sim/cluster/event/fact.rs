@@ -299,11 +299,6 @@ impl Fact {
         matches!(self, Self::Crashed { .. } | Self::Torn { .. })
     }
 
-    #[deprecated = "`sentence_as`"]
-    pub fn sentence(&self, node: Option<NodeId>, cause: Cause) -> Sentence {
-        self.sentence_as(node, cause, Wording::ONE)
-    }
-
     /// Describes what happened and why. If the event has no reason of its own, `cause` is given as the reason.
     #[expect(clippy::too_many_lines, reason = "one arm per event")]
     pub fn sentence_as(&self, node: Option<NodeId>, cause: Cause, wording: Wording) -> Sentence {

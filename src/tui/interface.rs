@@ -1,0 +1,357 @@
+//! The window's public paths, for the command line, the page and the tests. Code in the window must not use these.
+//!
+//! Names are listed one by one, because a glob would publish whatever is added to a module. Only `old_names` is taken whole.
+
+pub use crate::tui::frontends::printed_help::search_help;
+pub use crate::tui::old_names::top::*;
+
+pub mod browser {
+    pub use crate::tui::frontends::browser::{Browser, PageOptions, WebPage, open};
+    pub use crate::tui::old_names::browser::*;
+
+    pub mod trace {
+        pub use crate::tui::frontends::browser::trace::{
+            DroppedTrace, TracePage, TraceSummary, is_play,
+        };
+    }
+}
+
+pub mod decode {
+    pub use crate::tui::toolkit::input::decode::{
+        ANSWER_TIMEOUT, Decoder, KEY_TIMEOUT, PASTE_TIMEOUT, REST_TIMEOUT,
+    };
+}
+
+pub mod dots {
+    pub use crate::tui::toolkit::dots::{Dots, Point};
+}
+
+pub mod draw {
+    pub use crate::tui::screen::draw::draw;
+}
+
+pub mod feed_rows {
+    pub use crate::tui::feed::filter::FeedFilter;
+    pub use crate::tui::feed::rows::{FOLD_LINES_MAX, FeedRow, feed_rows, leaves_client, line_of};
+}
+
+pub mod groups {
+    pub use crate::tui::state::groups::groups;
+}
+
+pub mod input {
+    pub use crate::tui::toolkit::input::{Input, Key, KeyCode, PASTE_MAX};
+}
+
+pub mod keymap {
+    pub use crate::tui::app::bindings::conditions::{AT_END, ONLY_OWN};
+    pub use crate::tui::app::bindings::table::BINDINGS;
+    pub use crate::tui::app::bindings::verb_of_key;
+    pub use crate::tui::context::keymap::help::{HelpLine, HelpRow, ON_HEADING, help};
+    pub use crate::tui::context::keymap::{
+        KeyBinding, KeyGroup, KeyHandler, KeyKind, Label, ResolvedKey, chords, footer, meaning,
+        needs_message,
+    };
+    pub use crate::tui::old_names::keymap::*;
+    pub use crate::tui::state::Mode;
+    pub use crate::tui::toolkit::input::name;
+
+    pub fn key_for(statement: &str, with_label: bool) -> String {
+        crate::tui::app::bindings::KEYMAP.key_for(statement, with_label)
+    }
+
+    pub mod help {
+        pub use crate::tui::context::keymap::help::{HelpLine, HelpRow, ON_HEADING, help};
+    }
+
+    pub mod legend {
+        pub use crate::tui::context::keymap::legend::{LEGEND, LEGEND_TITLE};
+    }
+}
+
+pub mod layout {
+    pub use crate::tui::old_names::layout::*;
+    pub use crate::tui::state::layout::{
+        Layout, LayoutNeeds, PanePlace, ReadingSpace, SIZE_MAX, SIZE_MIN, SizeClass, below_heading,
+        split_left, split_top,
+    };
+}
+
+pub mod logo {
+    pub use crate::tui::toolkit::logo::{HEIGHT, draw_name};
+}
+
+pub mod pace {
+    pub use crate::tui::old_names::pace::*;
+    pub use crate::tui::toolkit::pace::{
+        ANSWER_TIME, AnimationPacer, BATCH_TIME, BatchSizer, CATCH_UP_MAX, DONE_FIRST_TIME,
+        FRAME_MIN, FrameLimiter, HELD_MAX, SEEN_MIN, SHOW_MAX, SPEED_DEFAULT, SPEEDS, Speed,
+        TickPacer,
+    };
+}
+
+pub mod panes {
+    pub use crate::tui::context::{PLAIN, PaneRow, Target, newest_or};
+    pub use crate::tui::old_names::panes::*;
+    pub use crate::tui::screen::panes::{PANES, draw, hit, key_at};
+    pub use crate::tui::state::Pane;
+    pub use crate::tui::toolkit::heading::Heading;
+
+    pub mod footer {
+        pub use crate::tui::screen::bars::footer::{draw, hit};
+    }
+
+    pub mod header {
+        pub use crate::tui::context::words::{split_in_short, stale_badge};
+        pub use crate::tui::screen::bars::header::{draw, draw_too_small};
+    }
+
+    pub mod heading {
+        pub use crate::tui::toolkit::heading::Heading;
+    }
+
+    pub mod logs {
+        pub use crate::tui::screen::logs::{PANE, draw_server, entries_from};
+    }
+
+    pub mod network {
+        pub use crate::tui::screen::network::PANE;
+    }
+
+    pub mod prompt {
+        pub use crate::tui::screen::bars::prompt::{draw, hit};
+    }
+
+    pub mod server {
+        pub use crate::tui::screen::server::PANE;
+    }
+
+    pub mod store {
+        pub use crate::tui::context::store_keys::{Keys, StoreValue, holding};
+        pub use crate::tui::old_names::panes_store::*;
+        pub use crate::tui::screen::store::PANE;
+    }
+
+    pub mod time {
+        pub use crate::tui::screen::time::PANE;
+    }
+
+    pub mod why {
+        pub use crate::tui::context::step_words::words_of;
+        pub use crate::tui::screen::why::{PANE, about_violation, has, origin};
+    }
+}
+
+pub mod pen {
+    pub use crate::tui::toolkit::pen::{Pen, cells, columns, digits, wipe};
+}
+
+pub mod played_server {
+    pub use crate::tui::old_names::played_server::*;
+    pub use crate::tui::state::played_server::{PlayedServer, RolePlayStage};
+}
+
+pub mod preferences {
+    pub use crate::tui::old_names::preferences::*;
+    pub use crate::tui::state::preferences::{CourseState, Preferences};
+}
+
+pub mod presenter {
+    pub use crate::tui::old_names::presenter::*;
+    pub use crate::tui::screen::presenter::{draw, fits, is_shown};
+    pub use crate::tui::state::LogSpace;
+}
+
+pub mod print {
+    pub use crate::tui::app::frame::{frame, frame_lines};
+    pub use crate::tui::toolkit::print::write_changes;
+}
+
+pub mod prompt {
+    pub use crate::tui::old_names::prompt::*;
+    pub use crate::tui::state::prompt::{
+        Candidate, CursorMove, EDITS, Edit, HISTORY_MAX, LINE_MAX, Prompt, PromptKind, TypedLines,
+    };
+}
+
+pub mod recording {
+    pub use crate::tui::app::recording::{FRAMES_MAX, cast, frames_so_far, frames_to_end, picture};
+}
+
+pub mod scroll {
+    pub use crate::tui::toolkit::scroll::{Extent, Motion, Scroll};
+}
+
+pub mod sequence {
+    pub use crate::tui::toolkit::input::sequence::{console_function, control_string, csi, ss3};
+}
+
+pub mod sheets {
+    pub use crate::tui::context::sheet::{Sheet, draw, lines, wrap};
+    pub use crate::tui::old_names::sheets::*;
+    pub use crate::tui::overlays::{height, page_lines, screen_reader_text, unasked};
+
+    pub mod alarm {
+        pub use crate::tui::overlays::texts::alarm::PANE;
+    }
+
+    pub mod answers {
+        pub use crate::tui::state::Subject;
+    }
+
+    pub mod branches {
+        pub use crate::tui::overlays::lists::branches::{PANE, is_at_its_end};
+    }
+
+    pub mod details {
+        pub use crate::tui::overlays::details::{DETAILS, binding, entry, event, message};
+    }
+
+    pub mod help {
+        pub use crate::tui::overlays::help::PANE;
+    }
+
+    pub mod lessons {
+        pub use crate::tui::context::play_titles::title_of;
+        pub use crate::tui::old_names::sheets_lessons::*;
+        pub use crate::tui::overlays::lists::lessons::{
+            LessonSelection, PANE, chosen, line_called, line_of, numbered,
+        };
+    }
+
+    pub mod members {
+        pub use crate::tui::overlays::texts::members::sheet;
+    }
+
+    pub mod role_play {
+        pub use crate::tui::overlays::texts::role_play::PANE;
+    }
+
+    pub mod rules {
+        pub use crate::tui::overlays::lists::rules::{PANE, guarded, is_off};
+    }
+
+    pub mod safety {
+        pub use crate::tui::overlays::lists::safety::{PANE, is_broken};
+    }
+
+    pub mod server {
+        pub use crate::tui::overlays::details::server::{sheet, word};
+    }
+
+    pub mod text {
+        pub use crate::tui::overlays::texts::text::{PANE, introduction, welcome};
+    }
+}
+
+pub mod step_words {
+    pub use crate::tui::context::step_words::{StepWords, is_turning_point, receivers};
+}
+
+pub mod svg {
+    pub use crate::tui::old_names::svg::*;
+    pub use crate::tui::toolkit::svg::{DARK, DefaultColors, LIGHT, Picture, indexed_colors, svg};
+}
+
+#[cfg(not(target_family = "wasm"))]
+pub mod terminal {
+    pub use crate::tui::frontends::terminal::clock::Clock;
+    pub use crate::tui::frontends::terminal::panics::install_panic_hook;
+    pub use crate::tui::frontends::terminal::screen::{Screen, columns};
+    pub use crate::tui::frontends::terminal::session_files::RunFiles;
+    pub use crate::tui::frontends::terminal::signals::Termination;
+    pub use crate::tui::frontends::terminal::{check_terminal, read_surroundings};
+    pub use crate::tui::old_names::terminal::*;
+
+    pub mod clock {
+        pub use crate::tui::frontends::terminal::clock::Clock;
+    }
+
+    pub mod course {
+        pub use crate::tui::frontends::terminal::course::CourseFile;
+    }
+
+    pub mod files {
+        pub use crate::tui::frontends::terminal::files::{replace, write, write_beside_others};
+    }
+
+    pub mod guard {
+        pub use crate::tui::frontends::terminal::guard::{Guard, restore, restore_in_time};
+    }
+
+    pub mod panics {
+        pub use crate::tui::frontends::terminal::panics::{EXIT_CODE, install_panic_hook, speak};
+    }
+
+    pub mod reader {
+        pub use crate::tui::frontends::terminal::reader::{LoopMessage, start};
+        pub use crate::tui::old_names::terminal_reader::*;
+    }
+
+    pub mod run {
+        pub use crate::tui::frontends::terminal::run::{ExitReason, FetchNews, WindowFiles, run};
+    }
+
+    pub mod screen {
+        pub use crate::tui::frontends::terminal::screen::{NO_SHELL_WAITS, Screen, columns};
+    }
+
+    pub mod session_files {
+        pub use crate::tui::frontends::terminal::session_files::{RunFiles, read, read_last};
+        pub use crate::tui::old_names::terminal_session_files::*;
+    }
+
+    pub mod signals {
+        pub use crate::tui::frontends::terminal::signals::{
+            GRACE, GRACE_TO_SAVE, SIGHUP, SignalFlags, Termination, has_a_shell_that_waits, start,
+            stop_the_job,
+        };
+        pub use crate::tui::old_names::terminal_signals::*;
+    }
+
+    pub mod trace {
+        pub use crate::tui::frontends::terminal::trace::run;
+    }
+}
+
+pub mod terminal_info {
+    pub use crate::tui::toolkit::terminal_info::{ColorChoice, ColorDepth, TerminalInfo};
+}
+
+pub mod theme {
+    pub use crate::tui::toolkit::theme::{ASCII, PLAIN, Palette, Signs, Theme, UNICODE};
+}
+
+pub mod trace {
+    pub use crate::tui::frontends::trace::{TraceLoopRequest, TraceWindow};
+}
+
+pub mod ui {
+    pub use crate::tui::old_names::ui::*;
+    pub use crate::tui::state::{
+        AlarmOverlay, BranchEnd, CauseWalk, OpenOverlay, StatusLine, TextState, Ui, WarnedKey,
+    };
+}
+
+pub mod update {
+    pub use crate::tui::app::handlers::export::ExportError;
+    pub use crate::tui::old_names::update::*;
+    pub use crate::tui::state::{App, LoopRequest};
+}
+
+pub mod view {
+    pub use crate::tui::context::{ServerStatus, View};
+    pub use crate::tui::old_names::view::*;
+}
+
+pub mod window {
+    pub use crate::tui::frontends::window::{Device, Window};
+    pub use crate::tui::state::SERVERS_MAX;
+}
+
+pub mod window_verbs {
+    pub use crate::tui::context::window_verbs::{
+        WINDOW_VERBS, WindowCommand, complete, read, why_no_verb,
+    };
+    pub use crate::tui::old_names::window_verbs::*;
+}
