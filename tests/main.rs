@@ -16,6 +16,7 @@ mod golden;
 mod left_out;
 mod lines;
 mod play_files;
+#[cfg(unix)]
 mod pty;
 #[path = "corpus/terminal.rs"]
 mod vt;
@@ -41,8 +42,10 @@ mod old_names;
 mod plays;
 mod rules;
 mod score;
+#[cfg(unix)]
 mod servers;
 mod spec;
+#[cfg(unix)]
 mod terminal;
 mod texts;
 mod tui;

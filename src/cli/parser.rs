@@ -1,6 +1,6 @@
 //! The command-line parser. Clap prints the doc comments of the commands as help.
 
-use super::commands::drive::DriveArgs;
+use super::commands::drive_args::DriveArgs;
 use super::commands::find::args::FindArgs;
 use super::commands::fuzz::args::FuzzArgs;
 use super::commands::grade::GradeArgs;
@@ -13,6 +13,7 @@ use super::commands::wal::WalArgs;
 use super::commands::window::args::WindowArgs;
 use super::exit::{SUCCESS, USAGE_ERROR};
 use super::help;
+use super::os;
 use super::output::{self, Output};
 use super::wrap::HELP_COLUMNS;
 use clap::error::ErrorKind;
@@ -171,6 +172,11 @@ fn is_help(error: &clap::Error) -> bool {
 /// arguments; the only line breaks left are then clap's own.
 fn print_response(error: &clap::Error, args: &[OsString]) -> u8 {
     let is_error = error.use_stderr();
+    // There is no point in correcting the arguments of a command that cannot run here.
+    if is_error && let Some(refusal) = args.get(1).and_then(|command| os::refusal_of(command)) {
+        output::print_error(&format!("granary-tui: {refusal}"));
+        return USAGE_ERROR;
+    }
     let text = match try_parse(&sanitized(args)) {
         Err(sanitized_error) if sanitized_error.use_stderr() == is_error => {
             sanitized_error.to_string()

@@ -2,11 +2,14 @@
 //! `name value unit  min= max= n=`, where the value is the 99th percentile.
 //!
 //! `cargo bench --bench keys` types into the built program's prompt at several intervals, both paused and at full speed.
+#![cfg_attr(windows, allow(dead_code, unused_imports))]
 
+#[cfg(unix)]
 #[path = "../pty/mod.rs"]
 #[allow(dead_code, unused_imports, reason = "tests need more of it")]
 mod pty;
 
+#[cfg(unix)]
 use pty::Pty;
 use std::thread;
 use std::time::{Duration, Instant};
@@ -18,6 +21,12 @@ const LETTERS_MAX: usize = 40;
 /// Milliseconds between keys, both shorter and longer than a frame of a running cluster.
 const DISTANCES: [u64; 6] = [0, 5, 10, 15, 33, 50];
 
+#[cfg(windows)]
+fn main() {
+    eprintln!("This benchmark needs a Unix terminal.");
+}
+
+#[cfg(unix)]
 fn main() {
     for (name, words, start) in [("paused", &[][..], ""), ("max", &["--speed", "max"][..], " ")] {
         for distance in DISTANCES {
@@ -36,6 +45,7 @@ fn main() {
 }
 
 /// Milliseconds from each key to the end of the frame that shows it.
+#[cfg(unix)]
 fn typed(pty: &mut Pty, distance: Duration) -> Vec<f64> {
     let mut line = String::from(":");
     let mut waited = Vec::new();

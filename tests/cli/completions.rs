@@ -2,7 +2,6 @@
 
 use crate::cli::{Folder, commands_below, long_options, run};
 use crate::left_out::is_installed;
-use crate::pty::Pty;
 use std::process::Command;
 
 /// The words after the program's name, and what the last one becomes. The folder has the files of [`folder`].
@@ -93,11 +92,12 @@ fn folder(shell: &str) -> Folder {
 }
 
 /// Types each case into an interactive shell, in which a function in place of the program prints its last argument.
+#[cfg(unix)]
 fn assert_completes(shell: &[&str], set_up: &str) {
     let folder = folder(shell[0]);
     let home = folder.word("");
     let env = [("HOME", home.as_str()), ("INPUTRC", "/dev/null"), ("PS1", "ready> ")];
-    let mut pty = Pty::open_with(200, 50, shell, &env);
+    let mut pty = crate::pty::Pty::open_with(200, 50, shell, &env);
     let mut enter = |keys: &str, end: &str| {
         pty.wait_until("the prompt", |screen| screen.contents().trim_end().ends_with("ready>"));
         pty.wipe();
@@ -116,11 +116,13 @@ fn assert_completes(shell: &[&str], set_up: &str) {
     pty.kill();
 }
 
+#[cfg(unix)]
 #[test]
 fn bash_completes_each_word_by_its_place() {
     assert_completes(&["bash", "--norc", "--noprofile"], r#"eval "$(cat _granary-tui)""#);
 }
 
+#[cfg(unix)]
 #[test]
 fn zsh_completes_each_word_by_its_place() {
     if is_installed("zsh") {
@@ -129,6 +131,7 @@ fn zsh_completes_each_word_by_its_place() {
     }
 }
 
+#[cfg(unix)]
 #[test]
 fn zsh_finds_the_completions_in_its_function_path() {
     if is_installed("zsh") {
@@ -136,6 +139,7 @@ fn zsh_finds_the_completions_in_its_function_path() {
     }
 }
 
+#[cfg(unix)]
 #[test]
 fn fish_completes_each_word_by_its_place() {
     if !is_installed("fish") {

@@ -112,6 +112,7 @@ fn a_disk_flaw_is_found_but_not_saved_as_a_play() {
     assert!(ran.out.contains(" --flaw sync-lies --out='"), "{}", ran.out);
 }
 
+#[cfg(unix)]
 #[test]
 fn an_interrupted_search_prints_its_results_so_far() {
     let mut child = program(&["fuzz", "--seeds", "0..100000", "--jobs", "1"])

@@ -19,7 +19,9 @@ mod actions;
 mod engine;
 mod keys;
 mod play;
+#[cfg(unix)]
 mod records;
+#[cfg(unix)]
 mod servers;
 mod trace;
 mod wal;

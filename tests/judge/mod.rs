@@ -1,6 +1,7 @@
 //! The judge of other people's traces. All traces here are made by Granary's own servers, or line by line.
 
 mod command;
+#[cfg(unix)]
 mod drive;
 mod legal;
 mod mistakes;

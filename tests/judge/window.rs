@@ -3,7 +3,6 @@
 use super::mistakes::truncating;
 use super::script::{Script, append, granted, no, vote, yes};
 use crate::cli::{Folder, run};
-use crate::pty::Pty;
 use granary::judge::replay::TraceReplay;
 use granary::tui::input::{Input, Key, KeyCode};
 use granary::tui::trace::TraceWindow;
@@ -172,10 +171,12 @@ fn a_trace_may_have_more_servers_than_the_main_window() {
     assert!(frame.contains("n10 ? not shown") && frame.contains("n10 restarts"), "{frame}");
 }
 
+#[cfg(unix)]
 #[test]
 fn the_window_runs_in_a_terminal_and_restores_it() {
     let folder = Folder::with(&[("run.log", truncating().text().as_bytes())]);
-    let mut pty = Pty::open_with(80, 24, &[crate::cli::PROGRAM, &folder.word("run.log")], &[]);
+    let mut pty =
+        crate::pty::Pty::open_with(80, 24, &[crate::cli::PROGRAM, &folder.word("run.log")], &[]);
     pty.wait_for("the next line proves it");
     pty.press("g++++ ");
     pty.wait_for("a rule is broken");

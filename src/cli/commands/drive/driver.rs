@@ -2,11 +2,11 @@
 //!
 //! A node is identified by its index. Times are milliseconds since the start of the run.
 
-use super::args::DriveArgs;
 use super::child::{MESSAGE_BYTES_MAX, NodeProcess, Watchdog};
 use super::client::Client;
 use super::faults::{DelayedMessage, FaultyNetwork};
 use super::node::{DrivenNode, ProcessState, Unanswered};
+use crate::cli::commands::drive_args::DriveArgs;
 use crate::cli::commands::judge::files::visible_name;
 use crate::cli::status_line;
 use anyhow::{Context, Result};

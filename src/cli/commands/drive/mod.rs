@@ -4,15 +4,13 @@
 //! One thread does all of it and never blocks on a child. [`child`] has the processes and their pipes, [`node`] each node's
 //! state, [`faults`] the network and its faults, [`client`] the requests, and [`driver`] the loop between them.
 
-mod args;
 mod child;
 mod client;
 mod driver;
 mod faults;
 mod node;
 
-pub use args::DriveArgs;
-
+use super::drive_args::DriveArgs;
 use super::judge::files::{JudgedTrace, visible_name};
 use super::judge::print_reports;
 use super::serve::should_catch_hangup;

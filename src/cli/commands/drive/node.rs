@@ -2,6 +2,7 @@
 //! of the run.
 
 use super::child::NodeProcess;
+use crate::cli::commands::drive_args::DriveArgs;
 use anyhow::{Context, Result};
 use granary::text::visible_bytes;
 use std::collections::VecDeque;
@@ -108,5 +109,12 @@ impl DrivenNode {
             self.stderr_tail.push_back(visible_bytes(beginning).into_owned());
         }
         Ok(())
+    }
+}
+
+impl DriveArgs {
+    pub fn node_names(&self) -> Vec<String> {
+        let numbers = if self.from_n0 { 0..self.nodes } else { 1..self.nodes + 1 };
+        numbers.map(|number| format!("n{number}")).collect()
     }
 }

@@ -10,6 +10,7 @@ pub mod records;
 
 use crate::cli::exit::{FAILED, SUCCESS};
 use crate::cli::json::Record;
+use crate::cli::os;
 use crate::cli::output::{Output, print_error};
 use crate::cli::start::parse_condition;
 use anyhow::{Context, Result};
@@ -20,7 +21,6 @@ use granary::fuzz::{FuzzOptions, MARKS, SeedOutcome, StopCondition, Summary, sea
 use granary::tui::terminal::panics;
 use progress::FuzzProgress;
 use records::SummaryLine;
-use signal_hook::consts::{SIGINT, SIGTERM};
 use std::collections::BTreeMap;
 use std::ops::Range;
 use std::panic::{self, AssertUnwindSafe};
@@ -41,10 +41,7 @@ pub fn run(args: &FuzzArgs) -> Result<u8> {
     std::fs::create_dir_all(&args.out)
         .with_context(|| format!("--out {}: cannot make this folder", args.out.display()))?;
     let stop = Arc::new(AtomicBool::new(false));
-    for signal in [SIGINT, SIGTERM] {
-        signal_hook::flag::register(signal, Arc::clone(&stop))
-            .context("signals cannot be heard")?;
-    }
+    os::catch_interrupts(Arc::clone(&stop)).context("signals cannot be heard")?;
     let options = args.options();
     let stop_condition = match &args.until {
         None => StopCondition::Any,

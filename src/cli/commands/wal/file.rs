@@ -1,10 +1,11 @@
 //! Reading and creating write-ahead log files. An existing file is never modified.
 
+use crate::cli::os;
 use crate::cli::sources::{STDIN, display_name};
 use anyhow::{Context, Result, bail};
 use granary::ids::Index;
 use std::ffi::{OsStr, OsString};
-use std::fs::{File, OpenOptions};
+use std::fs::File;
 use std::io::{self, Read, Write};
 use std::path::Path;
 
@@ -94,11 +95,7 @@ pub fn check_can_create(name: &OsStr) -> Result<()> {
 
 /// Creates a file that only its owner can read. If writing fails, the file is removed.
 pub fn write_new(name: &OsStr, bytes: &[u8]) -> Result<()> {
-    let mut options = OpenOptions::new();
-    options.write(true).create_new(true);
-    #[cfg(unix)]
-    std::os::unix::fs::OpenOptionsExt::mode(&mut options, 0o600);
-    let mut file = options.open(name).context("cannot be made")?;
+    let mut file = os::create_private_file(name).context("cannot be made")?;
     let result = file.write_all(bytes).and_then(|()| file.sync_all());
     if result.is_err() {
         // `create_new` ensures that the file is ours. The write error is the one worth reporting.

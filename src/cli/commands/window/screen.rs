@@ -1,6 +1,7 @@
 //! Terminal setup and colour theme, for the windows on both plays and traces.
 
 use super::args::WindowArgs;
+use crate::cli::os;
 use anyhow::{Context, Result};
 use granary::tui::preferences::Preferences;
 use granary::tui::terminal::Screen;
@@ -30,8 +31,9 @@ pub fn open_screen(
 
 /// The theme for `--print`.
 pub fn printing_theme(args: &WindowArgs, terminal_info: &TerminalInfo) -> Theme {
+    let shows_colors = io::stdout().is_terminal() && os::enable_colors();
     let palette = match args.color {
-        ColorChoice::Auto if !io::stdout().is_terminal() => Palette::Never,
+        ColorChoice::Auto if !shows_colors => Palette::Never,
         choice => terminal_info.palette(choice, args.theme),
     };
     let mut theme = theme(palette, args, terminal_info);

@@ -34,10 +34,3 @@ pub struct DriveArgs {
     #[command(flatten)]
     pub report_args: ReportArgs,
 }
-
-impl DriveArgs {
-    pub fn node_names(&self) -> Vec<String> {
-        let numbers = if self.from_n0 { 0..self.nodes } else { 1..self.nodes + 1 };
-        numbers.map(|number| format!("n{number}")).collect()
-    }
-}

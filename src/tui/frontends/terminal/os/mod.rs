@@ -1,0 +1,31 @@
+//! All that the window needs of the operating system. `unix.rs` and `windows.rs` each define the names listed here.
+
+#[cfg_attr(unix, path = "unix.rs")]
+#[cfg_attr(windows, path = "windows.rs")]
+mod system;
+
+// The terminal.
+pub(super) use system::{
+    Input, Output, check_terminal, complete_info, disable_raw_mode, discard_output,
+    enable_raw_mode, input, interrupt_main_thread, make_sane_if_raw, output, reopen_input,
+    set_selection, size,
+};
+
+// Signals and other programs.
+pub(super) use system::{
+    CANNOT_SUSPEND, background_command, copy_to_desktop, exit_now, notices, reraise,
+};
+pub use system::{SIGHUP, has_a_shell_that_waits, stop_the_job};
+
+// Files.
+pub(super) use system::{HOME, below_home, create_private_file, create_private_folder, is_deleted};
+
+/// What the system tells a window apart from its input.
+#[derive(Clone, Copy, Debug)]
+pub(crate) enum Notice {
+    Suspend,
+    Continued,
+    Resized,
+    /// The program must end, because of this signal.
+    End(i32),
+}

@@ -1,0 +1,213 @@
+//! Unix: the tty, signals, job control and file modes.
+
+use super::Notice;
+use crate::tui::frontends::terminal::clipboard::pipe_into;
+use crate::tui::toolkit::terminal_info::TerminalInfo;
+use rustix::process::{Signal, getpid, getsid, kill_current_process_group, kill_process};
+use rustix::termios::{
+    Action, InputModes, LocalModes, OptionalActions, OutputModes, QueueSelector, tcflow, tcflush,
+    tcgetattr, tcsetattr,
+};
+use signal_hook::consts::{SIGCONT, SIGINT, SIGQUIT, SIGTERM, SIGTSTP, SIGWINCH};
+use signal_hook::iterator::Signals;
+use std::fmt::Display;
+use std::fs::{self, DirBuilder, File, OpenOptions};
+use std::io;
+use std::os::fd::AsFd;
+use std::os::unix::fs::{DirBuilderExt, MetadataExt, OpenOptionsExt};
+use std::os::unix::process::CommandExt;
+use std::path::{Path, PathBuf};
+use std::process::{Command, Stdio};
+use std::sync::Arc;
+use std::sync::atomic::AtomicBool;
+
+pub(crate) use crossterm::terminal::{disable_raw_mode, enable_raw_mode};
+pub use signal_hook::consts::SIGHUP;
+pub(crate) use signal_hook::low_level::exit as exit_now;
+
+pub(crate) type Input = File;
+pub(crate) type Output = File;
+
+/// The variable that names the user's own folder.
+pub(crate) const HOME: &str = "HOME";
+
+pub(crate) const CANNOT_SUSPEND: &str =
+    "no shell waits for this program, so nothing could continue it";
+
+/// The programs that put their input on a desktop's clipboard. Each fails at once where its desktop does not run.
+const DESKTOP_PROGRAMS: [(&str, &[&str]); 4] = [
+    ("pbcopy", &[]),
+    ("wl-copy", &[]),
+    ("xclip", &["-selection", "clipboard"]),
+    ("xsel", &["--clipboard", "--input"]),
+];
+
+/// Local modes of a sane tty: echo, line editing and signals.
+const SANE_LOCAL: LocalModes = LocalModes::ICANON
+    .union(LocalModes::ECHO)
+    .union(LocalModes::ISIG)
+    .union(LocalModes::IEXTEN)
+    .union(LocalModes::ECHOE)
+    .union(LocalModes::ECHOK);
+
+/// Every tty passes escape sequences on.
+#[expect(clippy::unnecessary_wraps, reason = "it can fail on Windows")]
+pub(crate) fn check_terminal() -> Result<(), &'static str> {
+    Ok(())
+}
+
+/// A terminal selects text by itself whenever it does not report the mouse.
+pub(crate) fn set_selection(_is_allowed: bool) {}
+
+/// Does `stty sane` if a killed program left the tty in raw mode. Returns whether it did.
+///
+/// Raw means no line editing, no echo, no signals and no output processing. Any other setting is assumed to be deliberate.
+pub(crate) fn make_sane_if_raw() -> bool {
+    let stdin = io::stdin();
+    let Ok(mut modes) = tcgetattr(stdin.as_fd()) else {
+        return false;
+    };
+    let is_raw =
+        !modes.local_modes.intersects(LocalModes::ICANON | LocalModes::ECHO | LocalModes::ISIG)
+            && !modes.output_modes.contains(OutputModes::OPOST);
+    if !is_raw {
+        return false;
+    }
+    modes.local_modes |= SANE_LOCAL;
+    modes.input_modes |= InputModes::ICRNL | InputModes::IXON;
+    modes.output_modes |= OutputModes::OPOST | OutputModes::ONLCR;
+    tcsetattr(stdin.as_fd(), OptionalActions::Now, &modes).is_ok()
+}
+
+/// Discards unread output, and lets blocked writes go on. If nothing reads the terminal, this is the only way to free its
+/// buffer.
+pub(crate) fn discard_output() {
+    // A tty that refuses any of this is gone.
+    let stdout = io::stdout();
+    let _ = tcflush(&stdout, QueueSelector::OFlush);
+    // Linux does not wake blocked writers after a flush, but it does when output is resumed.
+    let _ = tcflow(&stdout, Action::OOff);
+    let _ = tcflow(&stdout, Action::OOn);
+}
+
+/// Makes the main thread return from a blocked write, by a harmless signal. Other threads do not notice it.
+pub(crate) fn interrupt_main_thread() {
+    let _ = kill_process(getpid(), Signal::WINCH);
+}
+
+/// A separate handle for standard output.
+pub(crate) fn output() -> io::Result<File> {
+    Ok(File::from(io::stdout().as_fd().try_clone_to_owned()?))
+}
+
+pub(crate) fn input() -> io::Result<Input> {
+    Ok(File::from(io::stdin().as_fd().try_clone_to_owned()?))
+}
+
+pub(crate) fn reopen_input() -> io::Result<Input> {
+    File::open("/dev/tty")
+}
+
+/// Columns and rows according to the kernel. Unlike `crossterm::terminal::size`, this never spawns a process.
+pub(crate) fn size() -> io::Result<(u16, u16)> {
+    crossterm::terminal::window_size().map(|window| (window.columns, window.rows))
+}
+
+/// Adds what the environment does not say about the terminal.
+pub(crate) fn complete_info(info: &mut TerminalInfo) {
+    if info.hides_charset() {
+        let output = Command::new("locale").arg("charmap").stderr(Stdio::null()).output();
+        info.charmap = output.ok().and_then(|output| String::from_utf8(output.stdout).ok());
+    }
+}
+
+pub(crate) fn below_home(home: &Path, subfolder: &str) -> PathBuf {
+    home.join(subfolder)
+}
+
+/// Creates a file that only its owner can read.
+pub(crate) fn create_private_file(path: &Path, options: &mut OpenOptions) -> io::Result<File> {
+    options.mode(0o600).open(path)
+}
+
+pub(crate) fn create_private_folder(path: &Path) -> io::Result<()> {
+    DirBuilder::new().recursive(true).mode(0o700).create(path)
+}
+
+pub(crate) fn is_deleted(file: &File, _: &Path) -> io::Result<bool> {
+    Ok(file.metadata()?.nlink() == 0)
+}
+
+/// Returns whether the desktop's clipboard has taken the text.
+pub(crate) fn copy_to_desktop(text: &str) -> bool {
+    DESKTOP_PROGRAMS.iter().any(|(program, arguments)| {
+        pipe_into(program, arguments, text).is_ok_and(|status| status.success())
+    })
+}
+
+/// A command that is not stopped together with this program.
+pub(crate) fn background_command(program: &str) -> Command {
+    let mut command = Command::new(program);
+    command.process_group(0);
+    command
+}
+
+/// Does what the signal would have done if it had not been caught.
+pub(crate) fn reraise(signal: i32) {
+    let _ = signal_hook::low_level::emulate_default_handler(signal);
+}
+
+/// Catches signals from now on. The iterator blocks until the next one.
+pub(crate) fn notices(
+    is_continued: &Arc<AtomicBool>,
+) -> io::Result<impl Iterator<Item = Notice> + use<>> {
+    // Set the flag in the signal handler itself. The main loop resumes at the same instant, and could otherwise run first
+    // and count the stopped time.
+    signal_hook::flag::register(SIGCONT, Arc::clone(is_continued))?;
+    let mut signals = Signals::new([SIGTERM, SIGINT, SIGHUP, SIGQUIT, SIGTSTP, SIGCONT, SIGWINCH])?;
+    Ok(std::iter::repeat_with(move || signals.wait()).flatten().map(|signal| match signal {
+        SIGTSTP => Notice::Suspend,
+        SIGCONT => Notice::Continued,
+        SIGWINCH => Notice::Resized,
+        _ => Notice::End(signal),
+    }))
+}
+
+/// Stops the whole process group until it is continued. If a script started the program, the shell regains control only
+/// once the script has stopped too. Returns at once if the group cannot be stopped.
+pub fn stop_the_job() {
+    // SIGSTOP, because this program catches SIGTSTP.
+    let _ = kill_current_process_group(Signal::STOP);
+}
+
+/// Whether a shell with job control is waiting for this program, and so could continue it after a stop.
+///
+/// This is the kernel's test for an orphaned process group: is there a parent in the same session, but in another group? If
+/// that cannot be determined, the answer is yes.
+pub fn has_a_shell_that_waits() -> bool {
+    let Some(this_process) = ProcessIds::read(&"self") else {
+        // Without `/proc`, as on macOS, only one case is certain: a session's leader has no parent in its session.
+        return getsid(None) != Ok(getpid());
+    };
+    let read_parent = |process: &ProcessIds| ProcessIds::read(&process.parent);
+    std::iter::successors(read_parent(&this_process), read_parent)
+        .take_while(|ancestor| ancestor.session == this_process.session)
+        .any(|ancestor| ancestor.group != this_process.group)
+}
+
+struct ProcessIds {
+    parent: u32,
+    group: u32,
+    session: u32,
+}
+
+impl ProcessIds {
+    /// Reads Linux's `/proc/PID/stat`, where the ids come after the name in parentheses and the state.
+    fn read(process: &dyn Display) -> Option<Self> {
+        let stat = fs::read_to_string(format!("/proc/{process}/stat")).ok()?;
+        let (_, after_name) = stat.rsplit_once(')')?;
+        let mut fields = after_name.split_whitespace().skip(1);
+        let mut next_id = || fields.next()?.parse().ok();
+        Some(Self { parent: next_id()?, group: next_id()?, session: next_id()? })
+    }
+}
