@@ -52,7 +52,8 @@ enum PrevEntry {
     SameTerm,
     /// The index is 0, where all logs match.
     LogStart,
-    /// Its snapshot covers the index. That entry is committed, so every leader has the same one.
+    /// Its snapshot covers the index. That entry is committed, so every leader has the same one. The snapshot may be
+    /// newer than the check, so a verdict does not name it.
     Compacted,
 }
 
@@ -140,7 +141,7 @@ impl LogChecks {
             }
             PrevEntry::SameTerm => (", and", format!("{follower} has term {term}")),
             PrevEntry::LogStart => (", so", "any log matches".to_owned()),
-            PrevEntry::Compacted => (", and", format!("{follower}'s snapshot has it")),
+            PrevEntry::Compacted => (", and", format!("{follower} found a match")),
         };
         let link = format!("{}{}{follower}", self.leader, theme.signs.next);
         let fields = format!("prevLogIndex {index}, prevLogTerm {term}");
@@ -167,7 +168,7 @@ impl LogChecks {
             PrevEntry::OtherTerm(other_term) => format!(" {other_term}, not {term}"),
             PrevEntry::SameTerm => format!(" {term} = {term}"),
             PrevEntry::LogStart => " log start".to_owned(),
-            PrevEntry::Compacted => " snapshot".to_owned(),
+            PrevEntry::Compacted => " match".to_owned(),
         };
         if check.prev_entry.is_match() {
             pen.symbol(theme.signs.yes, theme.loud().bold());

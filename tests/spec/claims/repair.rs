@@ -181,7 +181,7 @@ impl<'a> Judge<'a> {
         let ending = match log.term_at(index) {
             _ if self.verdict(id) == "?" => format!("; s{id} will check"),
             _ if index == 0 => ", so any log matches".to_owned(),
-            _ if index < log.covered => format!(", and s{id}'s snapshot has it"),
+            _ if index < log.covered => format!(", and s{id} found a match"),
             None => format!(", but s{id} has no #{index}"),
             Some(own) if own == term => format!(", and s{id} has term {own}"),
             Some(own) => format!(", but s{id} has term {own}"),
