@@ -189,6 +189,13 @@ impl Ring {
         self.badges.get(node.slot()).map_or(Rect::ZERO, |(_, badge)| *badge)
     }
 
+    /// Whether no later badge covers part of a server's name, which would turn s12 into s1.
+    pub(crate) fn is_legible(&self, node: NodeId) -> bool {
+        let name = self.badge(node).inner(Margin::new(1, 0));
+        let mut later = self.badges.iter().skip(node.slot() + 1);
+        !later.any(|(_, badge)| badge.intersects(name))
+    }
+
     /// The centre of a server's badge.
     fn centre(&self, node: NodeId) -> Point {
         let badge = self.badge(node);
@@ -272,13 +279,13 @@ impl Ring {
     }
 
     /// Whether these cells lie inside the area, and on no badge.
-    pub(crate) fn is_beside_badges(&self, cells: Rect) -> bool {
+    fn is_beside_badges(&self, cells: Rect) -> bool {
         self.area.intersection(cells) == cells
             && !self.badges.iter().any(|(_, badge)| badge.intersects(cells))
     }
 
     /// Whether a symbol is clear of the badges, and has a column between it and every other symbol.
-    fn is_free(&self, symbol: Rect) -> bool {
+    pub(crate) fn is_free(&self, symbol: Rect) -> bool {
         let with_gaps = symbol.outer(Margin::new(1, 0));
         self.is_beside_badges(symbol)
             && !self.symbols.iter().any(|other| other.intersects(with_gaps))

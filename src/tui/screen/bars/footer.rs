@@ -6,8 +6,8 @@ use crate::session::{Page, TaskState};
 use crate::sim::cluster::event::MessageSummary;
 use crate::sim::play::lesson::Task;
 use crate::sim::play::statement::ANSWER_LETTERS;
-use crate::tui::context::View;
 use crate::tui::context::keymap::{self, KeyBinding, KeyGroup, footer};
+use crate::tui::context::{View, words};
 use crate::tui::screen::network::inbox;
 use crate::tui::screen::presenter;
 use crate::tui::state::layout::Layout;
@@ -201,7 +201,7 @@ fn repeat_label(view: &View<'_>) -> Option<String> {
     if !matches!(view.top(), None | Some(Pane::Text)) {
         return None;
     }
-    let actions = shorten(&actions);
+    let actions = words::clipped(actions.as_bytes(), STATEMENT_CHARS_MAX);
     Some(match view.simulation.tick_of_next_action() {
         Some(tick) if tick > view.cluster.now() => format!("tick (at {tick}: {actions})"),
         _ => format!("repeat: {actions}"),
@@ -333,14 +333,6 @@ fn has_first_key_in(binding: &KeyBinding, characters: &str) -> bool {
 fn first_key(binding: &KeyBinding) -> Key {
     let (key, _handler) = binding.keys[0];
     key
-}
-
-/// Truncates statements to [`STATEMENT_CHARS_MAX`] characters.
-fn shorten(statements: &str) -> String {
-    if statements.chars().count() <= STATEMENT_CHARS_MAX {
-        return statements.to_owned();
-    }
-    statements.chars().take(STATEMENT_CHARS_MAX).chain(['.', '.']).collect()
 }
 
 /// A binding's hint. The tick key shows what it would repeat, and the crash key warns if a task allows no restart.

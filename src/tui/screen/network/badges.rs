@@ -86,8 +86,9 @@ fn draw_large(view: &View<'_>, node: NodeView<'_>, badge: Rect, buffer: &mut Buf
     let term = format!("term {}", node.hard_state().term);
     let status = if view.gathers_votes(node) {
         let votes = view.votes(node);
-        let without_noun = votes.split(' ').next().unwrap_or_default().to_owned();
-        words::first_that_fits([votes, without_noun], badge.width)
+        let as_fraction = votes.replace(" of ", "/");
+        let without_noun = as_fraction.split(' ').next().unwrap_or_default().to_owned();
+        words::first_that_fits([votes, as_fraction, without_noun], badge.width)
     } else {
         term
     };

@@ -200,8 +200,11 @@ fn draw(view: &View<'_>, area: Rect, buffer: &mut Buffer) {
         Pen::on(buffer, symbol, 0, view.theme).clear_ahead(symbol.width).text(&text, style);
     }
     for (node, (_, badge)) in view.cluster.nodes().zip(&ring.badges) {
-        badges::draw(view, node, *badge, buffer);
+        if ring.is_legible(node.id()) {
+            badges::draw(view, node, *badge, buffer);
+        }
     }
+    timer_shape.draw_numbers(view, &ring, buffer);
 }
 
 /// The messages on the ring, in the order of their paths: those in flight, then those that the last action lost.

@@ -5,9 +5,9 @@ use crate::tui::context::View;
 use crate::tui::context::timers::{Timer, TimerState};
 use crate::tui::toolkit::pen::{Pen, cells, columns};
 use crate::tui::toolkit::ring::Ring;
+use crate::tui::toolkit::theme::Theme;
 use ratatui::buffer::Buffer;
 use ratatui::layout::{Margin, Position, Rect};
-use ratatui::style::Style;
 
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub(super) enum TimerShape {
@@ -52,7 +52,7 @@ impl TimerShape {
         }
     }
 
-    /// Draws a server's timer, if it has one.
+    /// Draws the ring or the line of a server's timer, if it has one.
     pub(super) fn draw(
         self,
         view: &View<'_>,
@@ -61,18 +61,88 @@ impl TimerShape {
         buffer: &mut Buffer,
     ) {
         let Some(timer) = view.timers().timer(node.id()) else { return };
-        let style = match timer.state {
-            TimerState::Running if self != Self::Number => view.theme.timer(node.hard_state().term),
+        let badge = ring.badge(node.id());
+        let segments = match self {
+            Self::Ring => ring_segments(badge.outer(Margin::new(1, 1))),
+            Self::Line => line_segments(badge, view.theme),
+            Self::Number => return,
+        };
+        let unburnt_style = match timer.state {
+            TimerState::Running => view.theme.timer(node.hard_state().term),
             _ => timer.number_style(view.theme),
         };
-        let mut canvas = Canvas { view, timer, style, area: ring.area, buffer };
-        let badge = ring.badge(node.id());
-        match self {
-            Self::Ring => canvas.draw_ring(badge),
-            Self::Line => canvas.draw_line(badge),
-            Self::Number => canvas.draw_beside(badge, ring),
+        let halves = unburnt_halves(view, timer, cells(segments.len()));
+        for (halves_before, (position, segment)) in (0..).step_by(2).zip(segments) {
+            let (symbol, style) = match halves.saturating_sub(halves_before) {
+                0 => (segment.burnt, view.theme.link()),
+                1 => (segment.half, unburnt_style),
+                _ => (segment.whole, unburnt_style),
+            };
+            if symbol != ' ' && ring.area.contains(position) {
+                buffer[position].reset();
+                buffer[position].set_char(symbol).set_style(style);
+            }
         }
     }
+
+    /// Draws the ticks left, on top of all else. A number that is covered in part, or that touches another, reads as a
+    /// different one, so it is left out where it has no room of its own.
+    pub(super) fn draw_numbers(self, view: &View<'_>, ring: &Ring, buffer: &mut Buffer) {
+        let mut taken: Vec<Rect> = Vec::new();
+        for &(server, badge) in &ring.badges {
+            let Some(timer) = view.timers().timer(server) else { continue };
+            let has_number = self == Self::Number || timer.state == TimerState::First;
+            if !has_number || !ring.is_legible(server) {
+                continue;
+            }
+            let (text, places) = self.number(view, timer, badge, ring.area);
+            let is_free = |place: &Rect| {
+                ring.is_free(*place) && !taken.iter().any(|other| other.intersects(*place))
+            };
+            let Some(place) = places.into_iter().find(is_free) else { continue };
+            let style = timer.number_style(view.theme);
+            Pen::on(buffer, place, 0, view.theme).clear_ahead(place.width).text(&text, style);
+            taken.push(place.outer(Margin::new(1, 0)));
+        }
+    }
+
+    /// A timer's number, and the cells where it may stand, best first.
+    fn number(self, view: &View<'_>, timer: Timer, badge: Rect, area: Rect) -> (String, Vec<Rect>) {
+        let text = match self {
+            Self::Ring => format!("{:>2} ", timer.ticks_left),
+            Self::Line => format!(" {}", timer.ticks_left),
+            Self::Number => timer.ticks_left.to_string(),
+        };
+        let width = columns(&text);
+        let at = |x, y| Rect::new(x, y, width, 1);
+        let places = match self {
+            Self::Ring => {
+                // The top left of the ring is the first part to burn.
+                let top = badge.y.saturating_sub(1);
+                let right = badge.right().saturating_sub(width);
+                vec![at(badge.x, top), at(right, top), at(badge.x, badge.bottom())]
+            }
+            Self::Line => {
+                let line_end = badge.x + unburnt_halves(view, timer, badge.width).div_ceil(2);
+                vec![at(line_end.min(area.right().saturating_sub(width)), badge.bottom())]
+            }
+            Self::Number => {
+                vec![at(badge.right(), badge.y), at(badge.x.saturating_sub(width), badge.y)]
+            }
+        };
+        (text, places)
+    }
+}
+
+/// How many half cells a timer still fills, on a ring or a line of this many cells.
+fn unburnt_halves(view: &View<'_>, timer: Timer, length: u16) -> u16 {
+    view.timers().filled_steps(timer, view.clock.elapsed.unwrap_or(0.0), 2 * length)
+}
+
+/// The cells below a badge, from the left.
+fn line_segments(badge: Rect, theme: &Theme) -> Vec<(Position, Segment)> {
+    let segment = if theme.is_ascii() { ASCII_LINE } else { LINE };
+    (badge.left()..badge.right()).map(|x| (Position::new(x, badge.bottom()), segment)).collect()
 }
 
 /// The cells on the edge of a rectangle, clockwise from the middle of its top, like the face of a clock.
@@ -91,76 +161,4 @@ fn ring_segments(ring: Rect) -> Vec<(Position, Segment)> {
     cells.push(((left, top), TOP_LEFT));
     cells.extend((left + 1..middle).map(|x| ((x, top), TOP)));
     cells.into_iter().map(|(cell, segment)| (cell.into(), segment)).collect()
-}
-
-struct Canvas<'a> {
-    view: &'a View<'a>,
-    timer: Timer,
-    /// The style of the part that has not burnt.
-    style: Style,
-    area: Rect,
-    buffer: &'a mut Buffer,
-}
-
-impl Canvas<'_> {
-    fn draw_ring(&mut self, badge: Rect) {
-        let outline = badge.outer(Margin::new(1, 1));
-        self.draw_segments(&ring_segments(outline));
-        if self.timer.state == TimerState::First {
-            // This part of the ring is the first to burn.
-            let number = format!("{:>2} ", self.timer.ticks_left);
-            self.draw_number(&number, Position::new(outline.x + 1, outline.y));
-        }
-    }
-
-    fn draw_line(&mut self, badge: Rect) {
-        let segment = if self.view.theme.is_ascii() { ASCII_LINE } else { LINE };
-        let y = badge.bottom();
-        let segments: Vec<_> =
-            (badge.left()..badge.right()).map(|x| (Position::new(x, y), segment)).collect();
-        let length = self.draw_segments(&segments);
-        if self.timer.state == TimerState::First {
-            let number = format!(" {}", self.timer.ticks_left);
-            let x = (badge.x + length).min(self.area.right().saturating_sub(columns(&number)));
-            self.draw_number(&number, Position::new(x, y));
-        }
-    }
-
-    /// Draws the number to the right of a badge, or else to its left. Part of a number would be a wrong one, so it is left
-    /// out if neither side has room.
-    fn draw_beside(&mut self, badge: Rect, ring: &Ring) {
-        let number = self.timer.ticks_left.to_string();
-        let width = columns(&number);
-        let sides = [badge.right(), badge.x.saturating_sub(width)];
-        let mut places = sides.into_iter().map(|x| Rect::new(x, badge.y, width, 1));
-        if let Some(place) = places.find(|place| ring.is_beside_badges(*place)) {
-            self.draw_number(&number, place.as_position());
-        }
-    }
-
-    /// Draws the timer along these cells. Returns how many of them it still reaches.
-    fn draw_segments(&mut self, segments: &[(Position, Segment)]) -> u16 {
-        let steps = cells(2 * segments.len());
-        let elapsed = self.view.clock.elapsed.unwrap_or(0.0);
-        let halves = self.view.timers().filled_steps(self.timer, elapsed, steps);
-        for (halves_before, &(position, segment)) in (0..).step_by(2).zip(segments) {
-            let (symbol, style) = match halves.saturating_sub(halves_before) {
-                0 => (segment.burnt, self.view.theme.link()),
-                1 => (segment.half, self.style),
-                _ => (segment.whole, self.style),
-            };
-            if symbol != ' ' && self.area.contains(position) {
-                self.buffer[position].reset();
-                self.buffer[position].set_char(symbol).set_style(style);
-            }
-        }
-        halves.div_ceil(2)
-    }
-
-    fn draw_number(&mut self, number: &str, position: Position) {
-        let place = Rect::new(position.x, position.y, columns(number), 1).intersection(self.area);
-        Pen::on(self.buffer, place, 0, self.view.theme)
-            .clear_ahead(place.width)
-            .text(number, self.style);
-    }
 }
