@@ -1,13 +1,17 @@
 //! The race of the election timers: how many ticks each has left, on one scale for all, and which runs out first.
 
 use super::{ServerStatus, View};
-use crate::raft::ids::NodeId;
-use crate::raft::node::RuleName;
-use crate::raft::transport::MessageKind;
-use crate::sim::cluster::{NORMAL_CLOCK_RATE, NodeView};
-use crate::tui::state::tick_clock::is_moving_vote;
+use crate::raft::ids::{NodeId, NodeSet};
+use crate::raft::node::{Event, Role};
+use crate::raft::transport::InFlight;
+use crate::sim::cluster::event::Fact;
+use crate::sim::cluster::{Action, EventBuffer, NORMAL_CLOCK_RATE, NodeView};
+use crate::sim::play::statement::Instruction;
 use crate::tui::toolkit::theme::Theme;
 use ratatui::style::Style;
+
+/// The most server ticks and deliveries that one frame spends on looking for the next timeout.
+const LOOK_AHEAD_WORK_MAX: u64 = 500;
 
 /// The timers that are shown at one moment.
 pub(crate) struct TimerRace {
@@ -28,7 +32,7 @@ pub(crate) struct Timer {
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(crate) enum TimerState {
     Running,
-    /// The cluster is waiting for an election, and this is the shortest timer that no leader keeps resetting.
+    /// The cluster is waiting for an election, and this timer is the next to run out.
     First,
     /// Its server is paused, or its clock stands still.
     Stopped,
@@ -49,15 +53,9 @@ impl TimerRace {
             timers.push(Timer { server: node.id(), ticks_left, state });
         }
         if waits_for_election(view) {
-            let is_racing = |timer: &Timer| {
-                timer.state == TimerState::Running && !gets_heartbeats(view, timer.server)
-            };
-            let racing = timers.iter().copied().filter(is_racing);
-            let shortest = racing.map(|timer| timer.ticks_left).min();
-            for timer in &mut timers {
-                if is_racing(timer) && Some(timer.ticks_left) == shortest {
-                    timer.state = TimerState::First;
-                }
+            let first = first_to_run_out(view, &timers);
+            for timer in timers.iter_mut().filter(|timer| first.contains(timer.server)) {
+                timer.state = TimerState::First;
             }
         }
         Self { timers, scale }
@@ -106,27 +104,53 @@ fn longest_wait(node: NodeView<'_>, timeout: u64) -> u64 {
     longest.saturating_mul(NORMAL_CLOCK_RATE).div_ceil(node.clock_rate())
 }
 
-/// Whether a server follows a leader whose heartbeats still reach it, as on the smaller side of a split. Its replies need
-/// not get back.
-fn gets_heartbeats(view: &View<'_>, server: NodeId) -> bool {
-    let Some(follower) = view.cluster.node(server) else { return false };
-    let Some(leader) = follower.leader().and_then(|id| view.cluster.node(id)) else { return false };
-    let sends_heartbeats = leader.progress(server).is_some()
-        && leader.hard_state().term == follower.hard_state().term
-        && !leader.is_paused()
-        && leader.clock_rate() > 0
-        && view.cluster.rules().is_on(RuleName::HeartbeatsKeepFollowers);
-    let network = view.cluster.network();
-    let mut filters = network.losses().chain(network.holds());
-    sends_heartbeats
-        && !network.is_cut(leader.id(), server)
-        && !filters.any(|filter| filter.matches(leader.id(), server, MessageKind::Heartbeat))
+/// Whether the next thing to happen is a timeout: no server leads a majority, and no message that could restart a timer is
+/// on its way. The messages of a leader without a majority never end, so [`first_to_run_out`] takes them into account.
+fn waits_for_election(view: &View<'_>) -> bool {
+    let cluster = view.cluster;
+    let has_leader = cluster.nodes().any(|node| view.standing(node) == ServerStatus::Leader);
+    let may_restart_timer = |flight: &InFlight| {
+        let role = |id| cluster.node(id).filter(|node| !node.is_paused())?.role();
+        flight.is_deliverable()
+            && role(flight.envelope.from) != Some(Role::Leader)
+            && role(flight.envelope.to).is_some_and(|role| role != Role::Leader)
+    };
+    // While only some clocks have had their turn in a tick, the numbers cannot be compared.
+    let can_tell = !view.hides_answers && !cluster.is_advancing_clocks();
+    can_tell && !has_leader && !cluster.messages_in_flight().any(may_restart_timer)
 }
 
-/// Whether the next thing to happen is a timeout: no server leads a majority, and no vote is in flight.
-fn waits_for_election(view: &View<'_>) -> bool {
-    let has_leader = view.cluster.nodes().any(|node| view.standing(node) == ServerStatus::Leader);
-    // While only some clocks have had their turn in a tick, the numbers cannot be compared.
-    let can_tell = !view.hides_answers && !view.cluster.is_advancing_clocks();
-    can_tell && !has_leader && !view.cluster.messages_in_flight().any(is_moving_vote)
+/// The servers whose timers are the next to run out, after just the ticks that they show.
+fn first_to_run_out(view: &View<'_>, timers: &[Timer]) -> NodeSet {
+    let running = || timers.iter().filter(|timer| timer.state == TimerState::Running);
+    let due_in = |ticks: u64| -> NodeSet {
+        running().filter(|timer| timer.ticks_left == ticks).map(|timer| timer.server).collect()
+    };
+    let may_send = |node: NodeView<'_>| {
+        !node.is_paused() && (node.role() == Some(Role::Leader) || node.saves_pending() > 0)
+    };
+    if !view.cluster.nodes().any(may_send) {
+        return running().map(|timer| timer.ticks_left).min().map(due_in).unwrap_or_default();
+    }
+
+    // Whose timers those messages restart depends on every fault of the network, so a copy of the run finds it out.
+    let longest = running().map(|timer| timer.ticks_left).max().unwrap_or(0);
+    let mut copy = view.simulation.history().current_run().clone();
+    copy.stop();
+    let tick = Instruction::act(Action::Tick(1));
+    let work_max = view.cluster.work() + LOOK_AHEAD_WORK_MAX;
+    let mut ticks = 0;
+    while ticks < longest && copy.view().work() < work_max {
+        let mut buffer = EventBuffer::default();
+        let Ok(_) = copy.execute(&tick, &mut buffer) else { break };
+        ticks = copy.view().now().0 - view.cluster.now().0;
+        let campaigns = buffer.events.iter().filter(|event| {
+            matches!(event.fact, Fact::Node(Event::Campaign { .. } | Event::Precampaign { .. }))
+        });
+        let timed_out: NodeSet = campaigns.filter_map(|event| event.node).collect();
+        if !timed_out.is_empty() {
+            return timed_out.intersection(due_in(ticks));
+        }
+    }
+    NodeSet::default()
 }

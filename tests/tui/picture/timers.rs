@@ -2,6 +2,7 @@
 
 use crate::tui::scenarios::after;
 use crate::tui::window::TestWindow;
+use granary::ids::NodeId;
 use granary::tui::theme::{Palette, Theme};
 
 /// The ticks left in the table, for each server that has a number there.
@@ -57,11 +58,11 @@ fn a_stopped_timer_is_grey_and_never_first() {
 }
 
 /// Whether the ring around this badge has its number.
-fn is_first(window: &mut TestWindow, badge: &str) -> bool {
-    let (column, row) = window.place_of(badge);
-    let frame = window.frame();
-    let top: String = (column - 1..column + 5).map(|x| frame[(x, row - 1)].symbol()).collect();
-    top.contains(|sign: char| sign.is_ascii_digit())
+fn is_first(shown: &str, badge: &str) -> bool {
+    shown.lines().zip(shown.lines().skip(1)).any(|(above, line)| {
+        let Some((before, _)) = line.split_once(badge) else { return false };
+        above.chars().skip(before.chars().count() - 1).take(6).any(|sign| sign.is_ascii_digit())
+    })
 }
 
 #[test]
@@ -78,7 +79,7 @@ fn a_ring_is_never_first_while_heartbeats_reach_its_server() {
         let mut window = after(5, &format!("{cut_off}; {fault}"));
         for _ in 0..5 {
             window.pass(1);
-            assert_eq!(is_first(&mut window, "● s2"), runs_out, "{fault}:\n{}", window.shown());
+            assert_eq!(is_first(&window.shown(), "● s2"), runs_out, "{fault}:\n{}", window.shown());
         }
     }
 }
@@ -107,4 +108,39 @@ fn with_less_room_a_timer_is_a_line_or_a_number() {
 #[test]
 fn a_tick_of_many_digits_keeps_its_distance() {
     after(1, "tick 20030").sees("tick 20030  ★ s1").line("tick 100000").sees("tick 120030 ★ s1");
+}
+
+#[test]
+fn the_ring_that_is_marked_is_the_next_to_run_out() {
+    let faults = [
+        "crash leader",
+        "submit x=1; crash leader",
+        "set sync 2; submit x=1; tick; crash leader",
+        "isolate leader",
+        "partition s1 s2 | s3 s4 | s5",
+        "isolate leader; tick 7; partition s1 s2 | s3 s4 | s5",
+    ];
+    let mut marked_count = 0;
+    for (fault, start) in faults.iter().flat_map(|fault| (22..28).map(move |tick| (fault, tick))) {
+        let mut window = after(5, &format!("tick {start}; {fault}"));
+        let term = window.app.view().last_term();
+        let mut promises = Vec::new();
+        while window.app.view().last_term() == term {
+            let shown = window.shown();
+            for id in 1..=5 {
+                if is_first(&shown, &format!("● s{id}")) {
+                    let node = window.view().node(NodeId(id)).expect("it exists");
+                    let left = node.election_timer().expect("it has a ring").left;
+                    promises.push((NodeId(id), window.view().now().0 + left));
+                }
+            }
+            window.pass(1);
+        }
+        for &(id, tick) in &promises {
+            let has_run_out = window.view().node(id).expect("it exists").hard_state().term > term;
+            assert!(has_run_out && tick == window.view().now().0, "{fault} at {start}: {id}");
+        }
+        marked_count += promises.len();
+    }
+    assert!(marked_count > 200, "{marked_count}");
 }
