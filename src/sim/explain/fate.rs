@@ -230,7 +230,9 @@ impl<'a> Facts<'a> {
         if counted_entry.index == entry.index {
             return Phrase::new(long, short);
         }
-        Phrase::new(format!("it waits for #{}: {long}", counted_entry.index), short)
+        // The counts are those of the later entry. Beside this one's copies, they would seem to be about it.
+        let waits = format!("waits for #{}", counted_entry.index);
+        Phrase::new(format!("it {waits}: {long}"), waits)
     }
 
     /// Describes why a leader has not counted a majority for an entry yet.
