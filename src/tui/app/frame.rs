@@ -36,6 +36,7 @@ impl App {
         self.ui.minute = self.minute_at(self.now).map(|(minute, _)| minute);
         let layout = self.view().layout((width, height));
         self.layout.clone_from(&layout);
+        self.remove_outdated_status();
         // If nothing is shown, leave the cursors alone.
         if layout.class != SizeClass::TooSmall {
             self.clamp_cursors(&layout);

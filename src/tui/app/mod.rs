@@ -14,6 +14,7 @@ mod keys;
 mod overlays;
 pub(crate) mod recording;
 mod saved_focus;
+mod status;
 
 use crate::session::moments::MemoryFull;
 use crate::session::{OpenError, Simulation, StatementOutcome};
@@ -154,6 +155,9 @@ impl App {
 
     /// Replays some of the backlog from server processes. Returns whether anything changed.
     pub fn follow_servers(&mut self) -> bool {
+        if self.simulation.is_live() {
+            self.let_status_expire();
+        }
         let moment_before = self.simulation.history().here();
         let notice_before = self.simulation.dropped_steps();
         for alarm in self.simulation.follow_servers(REPLAY_BATCH) {
@@ -225,6 +229,12 @@ impl App {
                 } else {
                     self.ui.say(result.to_string());
                 }
+            }
+            StatementOutcome::Holds(statement)
+                if self.ui.is_running || self.simulation.is_live() =>
+            {
+                let tick = self.simulation.view().now();
+                self.ui.say(format!("held at tick {tick}: {}", statement_text(&statement)));
             }
             StatementOutcome::Holds(statement) => {
                 self.ui.say(format!("holds: {}", statement_text(&statement)));

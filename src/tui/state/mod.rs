@@ -20,6 +20,7 @@ pub(crate) use app::{MessageReport, Run};
 pub use log_space::LogSpace;
 pub use mode::Mode;
 pub use pane::Pane;
+pub(crate) use ui::StatusExpiry;
 pub use ui::{
     AlarmOverlay, BranchEnd, CauseWalk, OpenOverlay, SERVERS_MAX, StatusLine, Subject, TextState,
     Ui, WarnedKey,

@@ -118,6 +118,15 @@ pub struct StatusLine {
     pub is_alarm: bool,
 }
 
+/// When a status line is out of date.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub(crate) struct StatusExpiry {
+    /// The time by which it has been read, on the window's clock.
+    pub(crate) read_at: u64,
+    /// The leader when it was written. Most of what it can say about the cluster depends on that.
+    pub(crate) leader: Option<NodeId>,
+}
+
 /// The window's state, apart from the simulation.
 ///
 /// Logs, Network, Time and Why are the names of panes. A text is a page of the open play, such as a note or a question.
@@ -188,6 +197,8 @@ pub struct Ui {
     pub walk: Option<CauseWalk>,
     pub filter: FeedFilter,
     pub status: Option<StatusLine>,
+    /// Set once the run has gone on by itself under the status line.
+    pub(crate) status_expiry: Option<StatusExpiry>,
 }
 
 impl Default for Ui {
@@ -229,6 +240,7 @@ impl Default for Ui {
             walk: None,
             filter: FeedFilter::Off,
             status: None,
+            status_expiry: None,
         }
     }
 }
@@ -318,7 +330,9 @@ impl Ui {
     pub fn seen(&self, pane: Pane, extent: Extent) -> Scroll {
         let mut scroll = self.scroll_of(pane);
         let stays_at_end = match pane {
-            Pane::Logs => self.follows_newest && !self.on_entry,
+            Pane::Logs if self.on_entry => false,
+            // An answer moves Why to the event that decided it, which is no reason for the logs to stay behind.
+            Pane::Logs => self.follows_newest || (self.text.reason.is_some() && self.is_on_text()),
             Pane::Why => self.follows_newest,
             _ => false,
         };
@@ -419,6 +433,7 @@ impl Ui {
     /// Sets the status line.
     pub fn say(&mut self, text: impl Into<String>) {
         self.status = Some(StatusLine { text: text.into(), is_alarm: false });
+        self.status_expiry = None;
     }
 
     /// Sets the status line to a warning.

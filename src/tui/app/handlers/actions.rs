@@ -20,7 +20,8 @@ const NO_TIMERS: &str = "election timers are off: only t starts an election";
 
 pub(super) const NEW_BRANCH: &str = "a new branch begins here: B shows the other one";
 
-pub(super) const STILL_RUNNING: &str = "the last command is still running: Esc stops it";
+pub(in crate::tui::app) const STILL_RUNNING: &str =
+    "the last command is still running: Esc stops it";
 
 impl App {
     /// Performs an action on the cluster. For an action on the selected message, also reports the outcome.

@@ -4,13 +4,14 @@ use crate::tui::screen::presenter;
 use crate::tui::state::{App, LogSpace};
 
 const MICROS_PER_MINUTE: u64 = 60_000_000;
+pub(in crate::tui::app) const TOO_SMALL_TO_PRESENT: &str = "this window is too small to present";
 
 impl App {
     /// Toggles the presenter view.
     pub fn present(&mut self) {
         if !presenter::fits(&self.view(), &self.layout) {
             self.ui.presents = false;
-            self.ui.say("this window is too small to present");
+            self.ui.say(TOO_SMALL_TO_PRESENT);
             return;
         }
         self.ui.presents = !self.ui.presents;

@@ -1,12 +1,12 @@
 //! Handlers for the keys of the panes and for the prompt, one file per topic. [`actions`] has the simplest.
 
-mod actions;
+pub(super) mod actions;
 pub(super) mod delivery;
 pub(super) mod diagrams;
 mod escape;
 mod explanations;
 pub(crate) mod export;
-mod lecture;
+pub(super) mod lecture;
 mod lesson;
 mod message_report;
 mod navigation;
