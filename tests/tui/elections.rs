@@ -62,7 +62,7 @@ fn the_key_lists_the_messages_to_a_server_and_a_digit_delivers_one() {
     window.keys("3").misses("hear next?");
     assert_eq!(window.app.ui.selected, NodeId(2));
     assert!(window.row("s2").contains("● follower  ▸s3"), "{}", window.shown());
-    assert!(window.row("s1").contains("◆ CANDIDATE     1"));
+    assert!(window.row("s1").contains("◆ CANDIDATE ▮▯▯ 1"));
     window.sees("s4 will hear s1 first, and the vote will be split").misses("split vote in");
     let line = replay_lines(&window.app.simulation, usize::MAX).expect("the run is short");
     assert!(line.contains("deliver s3->s2"), "{line}");

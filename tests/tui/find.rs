@@ -52,8 +52,8 @@ fn a_broken_rule_leads_to_its_violation() {
     let mut window = TestWindow::playing("cluster 3\nset election off\nbreak one-vote-per-term\n");
     window.line("find violation election-safety");
     // Alarms on the path are raised as usual; the path is reported after they are closed.
-    window.sees("VIOLATED vote-once").keys("Enter");
-    window.sees("VIOLATED election-safety").keys("Enter");
+    window.sees("✗ VIOLATED vote-once").keys("Enter");
+    window.sees("✗ VIOLATED election-safety").keys("Enter");
     assert_eq!(window.answer(), "found in 3 actions: elect s1; elect s2; flush");
 }
 

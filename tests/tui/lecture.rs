@@ -85,7 +85,7 @@ fn after_a_poll_the_audience_sees_why_each_other_answer_is_wrong() {
     window.keys("PgDn").sees("Who?").misses("It is").keys("c").sees("Who?").sees("It is slow.");
     window.misses("It was s2.").keys("PgDn").sees("Who?").sees("B  ✓ It was s2.");
     window.sees("A  s1").sees("It is down.").sees("C  s3").sees("It is slow.");
-    window.keys("V").sees("It was s2.").sees("A. It is down.");
+    window.keys("V").sees("It was s2.").sees("Not A, \"s1\". It is down.");
 }
 
 #[test]
@@ -221,7 +221,7 @@ fn the_texts_of_the_lecture_leave_the_last_column_free() {
 
 #[test]
 fn a_detour_explains_that_the_lecture_omits_no_ops() {
-    for text in ["All commands go to", "s3's timer ran out", "This is (c)"] {
+    for text in ["All commands go to", "s3's timer ran out", "and yet s1"] {
         let mut window = TestWindow::shipped("lecture");
         window.app.present_lecture();
         go_to(text, &mut window);
@@ -236,7 +236,7 @@ fn a_detour_explains_that_the_lecture_omits_no_ops() {
 fn at_figure_8_three_keys_show_how_the_entry_is_lost() {
     let mut window = TestWindow::shipped("lecture");
     window.app.present_lecture();
-    go_to("This is (c)", &mut window);
+    go_to("and yet s1", &mut window);
     window.sees("33 of 44").sees("C  ✓ Yes.").keys("x 5 r").pass(60);
     window.sees("s5 leads").sees("x=2 is lost");
     assert!(!window.row("s2").contains("x=2"), "{}", window.shown());
@@ -271,4 +271,11 @@ fn the_first_line_of_the_lecture_is_never_cut() {
         has_both |= first.contains("votes") && first.contains("s3 reaches 2 of 5");
     }
     assert!(has_both, "an election runs while s3 still leads");
+}
+
+#[test]
+fn the_audience_sees_the_title_and_the_chapter() {
+    let mut window = TestWindow::playing(&LECTURE.replacen('\n', "\nabout \"Raft.\"\n", 1));
+    window.app.present_lecture();
+    window.sees("A lecture").keys("PgDn").sees("A lecture: One").keys("PgDn").sees(": Two");
 }

@@ -152,7 +152,8 @@ fn the_tags_of_shipped_texts_fit_beside_the_logs_and_push_nothing_out() {
     const WITHOUT_ROOM: &str = "figure-6";
     for play in all_shipped().filter(|play| !Phrase::all_in(play.text).is_empty()) {
         let mut window = TestWindow::playing(play.text);
-        let mut plain = TestWindow::playing(&without_pointing(play.text));
+        let plain_lines: Vec<_> = play.text.lines().map(without_pointing).collect();
+        let mut plain = TestWindow::playing(&plain_lines.join("\n"));
         let mut texts_that_point = 0;
         for _ in 0..play.text.lines().count() {
             if let Some(Page::Text(place) | Page::Question(place) | Page::Task(place)) =
@@ -345,7 +346,7 @@ fn an_alarm_that_the_play_expects_and_explains_needs_no_key() {
     let expected = "title \"Two leaders\"\ncluster 3\nset election off\nset noop off\nnote \"one\"\n\
         break one-vote-per-term\nelect s1 s2\nflush\nnote \"two\"\n\
         expect violation election-safety\nexpect violation vote-once\n";
-    TestWindow::playing(expected).keys("PgDn PgDn").sees("▌ two").sees("✗ BROKEN vote-once");
+    TestWindow::playing(expected).keys("PgDn PgDn").sees("▌ two").sees("VIOLATED vote-once");
     // The alarm opens if no text follows it, or if the play does not expect it.
     let at_end = expected.replace("note \"two\"\n", "");
     TestWindow::playing(&at_end).keys("PgDn PgDn").sees("All votes that a server casts");

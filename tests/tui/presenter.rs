@@ -150,7 +150,7 @@ fn a_text_that_does_not_fit_drops_its_blank_lines() {
         break question.choices.iter().filter_map(|one| one.reply.clone()).collect::<Vec<_>>();
     };
     window.app.ui.status = None;
-    let begin = format!("B. {}", &window.app.simulation.note().expect("an answer")[..12]);
+    let begin = format!("A  ✓ {}", &window.app.simulation.note().expect("an answer")[..12]);
     let column = usize::from(window.place_of(&begin).0);
     let shown = window.shown();
     let below = shown.lines().skip(9).flat_map(|line| {

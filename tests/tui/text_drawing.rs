@@ -78,7 +78,7 @@ fn numbers_too_wide_for_their_column_get_a_unit_suffix() {
         (999, 3, "999"),
         (1000, 3, " 1k"),
         (123_456, 4, "123k"),
-        (123_456, 3, " 0M"),
+        (123_456, 3, "…  "),
         (u64::MAX, 5, "  18E"),
     ];
     for (number, width, expected) in table {

@@ -27,7 +27,7 @@ fn a_leader_is_elected_one_message_at_a_time() {
     let mut window = TestWindow::of(5);
     window.sees("PAUSED").sees("There is no leader yet").sees("its timer runs out in 12 ticks");
     window.keys("t").sees("s1 has 1 of 5 votes");
-    assert!(window.row("s1").contains("◆ CANDIDATE     1  ▮▯▯··"), "{}", window.row("s1"));
+    assert!(window.row("s1").contains("◆ CANDIDATE ▮▯▯ 1"), "{}", window.row("s1"));
     let mut had = 1;
     for _ in 0..20 {
         window.keys("e");

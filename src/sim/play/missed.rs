@@ -195,7 +195,12 @@ impl GoalCheck<'_> {
         if voted_for == candidate || state.term != term {
             return None;
         }
-        Some(format!("{voter} has already voted for {voted_for} in term {term}"))
+        let name = |id: NodeId| if id == voter { "itself".to_owned() } else { id.to_string() };
+        Some(format!(
+            "{voter} has already voted for {} in term {term}, but the task needs it to vote for {}",
+            name(voted_for),
+            name(candidate)
+        ))
     }
 
     /// The exact term that the goal requires of a server.

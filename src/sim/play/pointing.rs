@@ -4,8 +4,9 @@
 //! note "In term T, [s1, s2 and s3 stored x=1]. Later, [s7's #4-11 must go]."
 //! ```
 //!
-//! Brackets point only if they begin with a server's name. The markup stays in the words of a text, so a play is printed
-//! as it was written.
+//! Brackets point only if they begin with a server's name, and stand by themselves in a sentence. All others are the
+//! author's own notation, such as `nextIndex[s2]` or `[s1 s2] [s3]`, and are shown. The markup stays in the words of a text,
+//! so a play is printed as it was written.
 
 use super::names::node_word;
 use crate::raft::ids::{Index, NODES_MAX, NodeId, NodeSet};
@@ -38,34 +39,69 @@ pub(crate) struct Pointer {
 
 /// A text as it is read aloud: without the square brackets that point at servers.
 pub fn without_pointing(text: &str) -> Cow<'_, str> {
-    if text.contains('[') { PointingText::read(text).plain.into() } else { text.into() }
+    if text.contains('[') { PointingText::read(text, NODES_MAX).plain.into() } else { text.into() }
 }
 
 impl PointingText {
-    pub(crate) fn read(text: &str) -> Self {
+    /// Reads a text about a cluster of `node_count` servers.
+    pub(crate) fn read(text: &str, node_count: u64) -> Self {
         let mut read = Self::default();
-        let mut pieces = text.split('[');
-        read.plain.push_str(pieces.next().unwrap_or_default());
-        for piece in pieces {
-            if let Some((phrase, rest)) = piece.split_once(']')
-                && let Some(pointer) = Pointer::read(phrase, read.plain.len())
+        let mut copied_to = 0;
+        for (open, close) in outer_brackets(text) {
+            let lead = &text[copied_to..open];
+            let phrase = &text[open + 1..close];
+            if read.pointers.len() < POINTERS_MAX
+                && let Some(pointer) = Pointer::read(phrase, read.plain.len() + lead.len())
+                && pointer.servers.iter().all(|server| server.0 <= node_count)
+                && !pointer.is_notation(&text[..open], &text[close + 1..])
             {
-                if read.pointers.len() < POINTERS_MAX {
-                    read.pointers.push(pointer);
-                }
-                read.plain.extend([phrase, rest]);
-            } else {
-                read.plain.extend(["[", piece]);
+                read.pointers.push(pointer);
+                read.plain.extend([lead, phrase]);
+                copied_to = close + 1;
             }
         }
+        read.plain.push_str(&text[copied_to..]);
         read
     }
 }
 
+/// The offsets of the pairs of brackets that stand neither inside another pair nor in backticks.
+fn outer_brackets(text: &str) -> Vec<(usize, usize)> {
+    let mut pairs = Vec::new();
+    let mut unclosed = Vec::new();
+    let mut is_in_code = false;
+    for (offset, character) in text.char_indices() {
+        match character {
+            '`' => is_in_code = !is_in_code && text[offset + 1..].contains('`'),
+            '[' if !is_in_code => unclosed.push(offset),
+            ']' if !is_in_code => {
+                let Some(open) = unclosed.pop() else { continue };
+                pairs.truncate(pairs.partition_point(|(earlier, _)| *earlier < open));
+                pairs.push((open, offset));
+            }
+            _ => {}
+        }
+    }
+    pairs
+}
+
 impl Pointer {
+    /// Whether its brackets belong to a word or to a row of pairs, given the text before and after them.
+    fn is_notation(&self, before: &str, after: &str) -> bool {
+        let is_in_word = |character: char| character.is_alphanumeric() || "_=".contains(character);
+        // A comma may join two clauses that point, but between bare names it makes a list of groups.
+        let has_only_names = self.tag.is_empty() && self.indexes.is_none();
+        let separators: &[char] = if has_only_names { &[' ', '|', '/', ','] } else { &[' ', '|'] };
+        before.ends_with(is_in_word)
+            || before.ends_with([')', '`'])
+            || after.starts_with(is_in_word)
+            || before.trim_end_matches(separators).ends_with(']')
+            || after.trim_start_matches(separators).starts_with('[')
+    }
+
     /// `None` unless the phrase begins with a name. `start` is its offset in the plain text.
     fn read(phrase: &str, start: usize) -> Option<Self> {
-        if phrase.contains('\n') {
+        if phrase.contains(['\n', '[']) {
             return None;
         }
         let (first, mut rest) = split_name(phrase)?;

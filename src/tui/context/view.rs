@@ -190,6 +190,11 @@ impl<'a> View<'a> {
         }
     }
 
+    /// Whether to leave out how many votes or copies are needed, because a question about this moment may ask for that.
+    pub(crate) fn hides_majority(&self) -> bool {
+        self.hides_answers || self.simulation.is_question_next()
+    }
+
     /// Whether a server may be shown.
     pub fn sees(&self, node: NodeId) -> bool {
         self.playing_as.is_none_or(|role_play| role_play.server == node)
@@ -287,7 +292,7 @@ impl<'a> View<'a> {
 
     /// What that text points at.
     pub(crate) fn pointers(&self) -> &[Pointer] {
-        let read = |text| PointingText::read(text).pointers;
+        let read = |text| PointingText::read(text, self.cluster.node_count() as u64).pointers;
         self.pointers.get_or_init(|| self.pointing_text().map(read).unwrap_or_default())
     }
 

@@ -19,7 +19,7 @@ use crate::sim::cluster::event::{
 use crate::sim::cluster::{ClusterEvent, NodeView};
 use crate::sim::explain::{Explanation, explain_as};
 use crate::sim::play::names::node_word;
-use crate::tui::toolkit::pen::{cells, columns};
+use crate::tui::toolkit::pen::{cells, columns, cut_outside_numbers};
 use crate::tui::toolkit::theme::Theme;
 use ratatui::text::{Line, Span};
 
@@ -32,12 +32,11 @@ const CHAR_BYTES_MAX: usize = 4;
 pub(crate) fn clipped(bytes: &[u8], chars_max: usize) -> String {
     let head = &bytes[..bytes.len().min(chars_max.saturating_mul(CHAR_BYTES_MAX))];
     let escaped = visible_bytes(head);
-    let mut characters = escaped.chars();
-    let mut text: String = characters.by_ref().take(chars_max).collect();
-    if characters.next().is_some() || head.len() < bytes.len() {
-        text.push_str("..");
+    match escaped.char_indices().nth(chars_max) {
+        Some((len, _)) => format!("{}..", cut_outside_numbers(&escaped, len)),
+        None if head.len() < bytes.len() => format!("{escaped}.."),
+        None => escaped.into_owned(),
     }
-    text
 }
 
 /// A store value. An empty one is shown as `""`.
@@ -275,7 +274,7 @@ pub(crate) fn request_status(view: &View<'_>, record: &RequestRecord) -> Span<'s
     let mut text = outcome_text(record.node, outcome);
     let ticks_taken = tick.0.saturating_sub(record.asked.0);
     if *outcome == Outcome::Ok && ticks_taken > 0 {
-        text = format!("{text} in {}", count(ticks_taken, "tick", "ticks"));
+        text = format!("{text} after {}", count(ticks_taken, "tick", "ticks"));
     }
     let has_failed =
         matches!(outcome, Outcome::Refused(_) | Outcome::NotTransferred(_) | Outcome::Unknown(_));
@@ -392,7 +391,7 @@ fn pending_read_text(view: &View<'_>, node: NodeView<'_>, position: usize) -> St
         return "waits for a commit".to_owned();
     };
     let received = count(replies.counted().len() as u64, "reply", "replies");
-    format!("waits: has {received}, needs {}", replies.needed())
+    format!("waits: has {received}{}", needs_text(view, replies))
 }
 
 /// `waits: on 1 disk, needs 3`: counts the disks that hold the entry. `owner` is the server that took the request.
@@ -413,7 +412,11 @@ fn pending_entry_text(view: &View<'_>, owner: NodeView<'_>, position: LogPositio
         0 => "no disk yet".to_owned(),
         disk_count => count(disk_count as u64, "disk", "disks"),
     };
-    format!("waits: on {disks}, needs {}", copies.needed())
+    format!("waits: on {disks}{}", needs_text(view, copies))
+}
+
+fn needs_text(view: &View<'_>, tally: Tally) -> String {
+    if view.hides_majority() { String::new() } else { format!(", needs {}", tally.needed()) }
 }
 
 /// The badge of a leader that cannot commit: its symbol on its term's solid colour, and the rest on the tint.

@@ -12,9 +12,10 @@ pub(crate) mod help_search;
 pub(crate) mod lists;
 pub(crate) mod texts;
 
+use crate::session::Page;
 use crate::sim::explain::explain;
-use crate::tui::context::View;
-use crate::tui::context::sheet::{MARGINS, Sheet, all_lines, lines};
+use crate::tui::context::sheet::{MARGINS, Sheet, SheetRow, all_lines, lines};
+use crate::tui::context::{View, words};
 use crate::tui::state::Pane;
 use crate::tui::toolkit::pen::cells;
 use crate::tui::toolkit::scroll::Scroll;
@@ -34,7 +35,16 @@ pub fn page_lines(view: &View<'_>, area: Rect) -> Vec<Line<'static>> {
             return lines;
         }
     }
-    to_lines(text::page_rows(view))
+    let mut rows = Vec::new();
+    // This view has no heading that would name the play.
+    if view.simulation.page() == Some(Page::Introduction)
+        && let Some((play, _)) = view.simulation.play()
+        && play.play.title.as_ref() == Some(&play.name)
+    {
+        rows.extend([SheetRow::Bold(words::escaped(&play.name)), SheetRow::blank()]);
+    }
+    rows.extend(text::page_rows(view));
+    to_lines(rows)
 }
 
 /// The height that a text needs at this width, including its heading. During the animation to a text, that text's height.

@@ -5,7 +5,7 @@
 use super::bars::footer;
 use super::logs::entries::Columns;
 use super::logs::store_columns::{self, StoreColumns};
-use super::logs::table_layout::{RowFormat, TableLayout};
+use super::logs::table_layout::{RowFormat, TableLayout, start_for_pointers};
 use super::logs::{self, clients, log_heading};
 use crate::raft::ids::Index;
 use crate::raft::node::Event;
@@ -88,22 +88,56 @@ pub fn draw(view: &View<'_>, layout: &Layout, buffer: &mut Buffer) {
         (Pane::Network, network_width)
     };
     let (left, right) = split_left(below, width);
-    (pane.row().draw)(view, left, buffer);
     // Completions replace the text.
-    if view.ui.prompt.is_none() {
-        // Leave a margin of one column on the right, and two on the left if there is room.
-        let (_, text) = split_left(right, if area.width < WIDTH_FOR_MARGIN { 1 } else { 2 });
-        // This view has no hints for keys, so a long text may use their line.
-        let spare_lines = u16::from(!footer::has_message(view, area.width));
-        let text =
-            Rect { width: text.width.saturating_sub(1), height: text.height + spare_lines, ..text };
-        let lines = fit_lines(text_lines(view, text), text.height);
-        // A blank line sets the text off from the client's, if there is one to spare.
-        let top = u16::from(cells(lines.len()) < text.height);
-        for (row, line) in (top..text.height).zip(lines) {
-            Pen::on(buffer, text, row, view.theme).line(&line);
-        }
+    if view.ui.prompt.is_some() {
+        (pane.row().draw)(view, left, buffer);
+        return;
     }
+
+    // This view has no hints for keys, so a long text may use their line.
+    let spare_lines = u16::from(!footer::has_message(view, area.width));
+    let inside_margins = |column: Rect| {
+        // One column on the right, and two on the left if there is room.
+        let (_, text) = split_left(column, if area.width < WIDTH_FOR_MARGIN { 1 } else { 2 });
+        Rect { width: text.width.saturating_sub(1), height: text.height + spare_lines, ..text }
+    };
+    let mut text = inside_margins(right);
+    if is_answer_too_long(view, text) {
+        text = inside_margins(below);
+    } else {
+        (pane.row().draw)(view, left, buffer);
+    }
+    let lines = fit_lines(text_lines(view, text), text.height);
+    // A blank line sets the text off from the client's, if there is one to spare.
+    let top = u16::from(cells(lines.len()) < text.height);
+    if spare_lines > 0 {
+        let shares_line = top + cells(lines.len()) >= text.height;
+        let width = if shares_line { text.x - area.x - 1 } else { area.width };
+        draw_chapter(view, Rect { width, ..layout.keys }, buffer);
+    }
+    for (row, line) in (top..text.height).zip(lines) {
+        Pen::on(buffer, text, row, view.theme).line(&line);
+    }
+}
+
+/// Whether the answer to a question, with the replies to the wrong ones, needs the network's place too.
+fn is_answer_too_long(view: &View<'_>, area: Rect) -> bool {
+    let Some(Page::Text(position)) = view.simulation.page() else { return false };
+    let line_count = || page_lines(view, area).iter().filter(|line| line.width() > 0).count();
+    view.simulation.question_of(position).is_some() && line_count() > usize::from(area.height)
+}
+
+/// Draws a lecture's title and its chapter, as at the foot of a slide.
+fn draw_chapter(view: &View<'_>, area: Rect, buffer: &mut Buffer) {
+    let Some((play, _)) = view.simulation.play() else { return };
+    let Some(chapter) = view.simulation.chapter() else { return };
+    let wordings = [
+        format!(" {}: {}", play.name, chapter.title),
+        format!(" {}", chapter.title),
+        String::new(),
+    ];
+    let text = words::first_that_fits(wordings, area.width);
+    Pen::on(buffer, area, 0, view.theme).text(&text, view.theme.label());
 }
 
 /// Draws the headline: current and stale leaders or the state of the election, and the position in the story.
@@ -191,6 +225,9 @@ fn headlines(view: &View<'_>, length: Length) -> Vec<(String, Style)> {
                 let leads = format!("{} {id} leads term {}", signs.stale, term(node));
                 format!("{leads}, but it reaches only {}", view.facts.reached(node))
             }
+            ServerStatus::Paused if view.cluster.leader() == Some(id) => {
+                format!("{} {id} is {}", signs.stale, view.cluster.paused_word())
+            }
             _ => continue,
         };
         headlines.push((text, theme.tint(term(node)).bold()));
@@ -254,7 +291,8 @@ fn fit_logs(view: &View<'_>, width: u16) -> (RowFormat, Columns) {
     // The logs fit none of these layouts, so they scroll, and end in an empty slot.
     let format = without_timers(0, values_width);
     let mut entries = format.entries(view, width);
-    entries.start = Index((current_len + 1).saturating_sub(u64::from(entries.count)) + 1);
+    let start = Index((current_len + 1).saturating_sub(u64::from(entries.count)) + 1);
+    entries.start = start_for_pointers(view, start, entries.count);
     (format, entries)
 }
 

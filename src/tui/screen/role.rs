@@ -15,8 +15,10 @@ use ratatui::style::Style;
 const LABEL_WIDTH: u16 = 12;
 /// The width of the timer column.
 const TIMER_WIDTH: u16 = 5;
-/// The width of the longest label that a vote can follow.
-const LABEL_WIDTH_BEFORE_VOTE: u16 = 9;
+/// The usual width of what follows a role: `▸s3`, `▮▮▯` or `2/7`.
+const VOTES_WIDTH: u16 = 3;
+/// With more voters, votes are counted in numbers.
+const METER_VOTERS_MAX: usize = 5;
 
 /// The symbol and label of a server's status.
 pub(super) fn symbol_and_label(view: &View<'_>, node: NodeView<'_>) -> (char, String) {
@@ -71,21 +73,38 @@ pub(super) fn symbol_style(view: &View<'_>, node: NodeView<'_>) -> Style {
     }
 }
 
-/// Draws the role column of a server's row.
-pub(super) fn draw_role(view: &View<'_>, node: NodeView<'_>, pen: &mut Pen<'_>) {
+/// Draws the role column of a server's row, which ends before `end_column`. If the server has no second line for them, a
+/// candidate's votes stand here too.
+pub(super) fn draw_role(
+    view: &View<'_>,
+    node: NodeView<'_>,
+    end_column: u16,
+    has_second_line: bool,
+    pen: &mut Pen<'_>,
+) {
     let status = view.standing(node);
     let label_style = style_in_table(style(view, node), status, view.theme);
     let symbol_style = style_in_table(symbol_style(view, node), status, view.theme);
-    let (symbol, label) = symbol_and_label(view, node);
+    let (symbol, mut label) = symbol_and_label(view, node);
     pen.repeat(' ', 1, symbol_style).symbol(symbol, symbol_style).repeat(' ', 1, symbol_style);
-    let Some(vote) = shown_vote(view, node) else {
-        pen.left(&label, LABEL_WIDTH, label_style);
-        return;
+    let votes = if view.gathers_votes(node) && !has_second_line {
+        if status == ServerStatus::PreCandidate {
+            "PRE-VOTE".clone_into(&mut label);
+        }
+        votes_in_short(view, node)
+    } else {
+        shown_vote(view, node).map(|vote| format!("{}{vote}", view.theme.signs.next))
     };
+    let width = end_column.saturating_sub(pen.column());
     // The votes stand in one column, so that they can be counted at a glance.
-    let vote_text = format!("{}{vote}", view.theme.signs.next);
-    pen.left(&label, LABEL_WIDTH_BEFORE_VOTE + 1, label_style);
-    pen.text(&vote_text, view.theme.loud());
+    if let Some(votes) = votes
+        && let Some(label_width) = width.checked_sub(columns(&votes).max(VOTES_WIDTH))
+        && label_width > columns(&label)
+    {
+        pen.left(&label, label_width, label_style).text(&votes, view.theme.loud());
+    } else {
+        pen.left(&label, LABEL_WIDTH.max(columns(&label)).min(width), label_style);
+    }
 }
 
 /// In the table, only leaders and candidates keep their badge's background, so that they stand out.
@@ -115,8 +134,7 @@ fn shown_vote(view: &View<'_>, node: NodeView<'_>) -> Option<NodeId> {
         view.seen_nodes()
             .any(|other| other.role() == Some(Role::Candidate) && other.hard_state().term == term)
     };
-    let (_, label) = symbol_and_label(view, node);
-    if is_election_open && columns(&label) <= LABEL_WIDTH_BEFORE_VOTE { vote } else { None }
+    if is_election_open { vote } else { None }
 }
 
 /// The heading of the timer column.
@@ -147,7 +165,7 @@ pub(super) fn draw_timer_column(view: &View<'_>, node: NodeView<'_>, pen: &mut P
 }
 
 /// A removed server often never learns of its removal, and carries on as if it were a member.
-pub(super) fn is_removed_unaware(view: &View<'_>, node: NodeView<'_>) -> bool {
+fn is_removed_unaware(view: &View<'_>, node: NodeView<'_>) -> bool {
     view.playing_as.is_none()
         && view.facts.is_removed(node.id())
         && view.standing(node) != ServerStatus::Removed
@@ -167,18 +185,18 @@ fn shown_next_index<'a>(view: &View<'a>, follower: NodeView<'_>) -> Option<&'a P
     if is_shown { Some(progress) } else { None }
 }
 
-/// Draws `▮▮▯··` (received, still needed, the rest), or `2/7` with more than five voters.
-pub(super) fn draw_votes(view: &View<'_>, node: NodeView<'_>, style: Style, pen: &mut Pen<'_>) {
-    let Some(votes) = view.facts.votes(node) else { return };
-    let received = votes.counted().len();
-    if votes.voters().len() > usize::from(TIMER_WIDTH) {
-        let text = if view.hides_answers { received.to_string() } else { format!("{votes:#}") };
-        pen.text(&text, style.bold());
-        return;
-    }
-    // At a question, the rest of the meter would reveal how many votes are needed.
-    let symbols_max = if view.hides_answers { received } else { usize::MAX };
-    for symbol in meter(view.theme, votes).chars().take(symbols_max) {
-        pen.symbol(symbol, style);
+/// `▮▮▯··`: the votes received, those still needed, and the rest. `None` if there are too many voters.
+pub(super) fn vote_meter(view: &View<'_>, node: NodeView<'_>) -> Option<String> {
+    let votes = view.facts.votes(node).filter(|votes| votes.voters().len() <= METER_VOTERS_MAX)?;
+    let symbols_max = if view.hides_majority() { votes.counted().len() } else { usize::MAX };
+    Some(meter(view.theme, votes).chars().take(symbols_max).collect())
+}
+
+/// The start of the meter, `▮▮▯`, which holds a majority; or else `2/7`.
+fn votes_in_short(view: &View<'_>, node: NodeView<'_>) -> Option<String> {
+    match vote_meter(view, node) {
+        Some(meter) => Some(meter.chars().take(VOTES_WIDTH.into()).collect()),
+        None if view.hides_answers => None,
+        None => view.facts.votes(node).map(|votes| format!("{votes:#}")),
     }
 }

@@ -70,23 +70,15 @@ impl<'b> Pen<'b> {
             return self;
         }
         let text = visible(text);
-        if fits(&text, width) {
+        if fitting_len(&text, width) == text.len() {
             for character in text.chars() {
                 self.symbol(character, style);
             }
         } else if width > 0 {
             // Keep the last column free for the cut mark.
-            let row_end = self.end;
-            self.end = self.cursor + usize::from(width) - 1;
-            for character in text.chars() {
-                let before = self.cursor;
+            for character in cut_outside_numbers(&text, fitting_len(&text, width - 1)).chars() {
                 self.symbol(character, style);
-                let did_not_fit = self.cursor == before && char_width(character) > 0;
-                if did_not_fit {
-                    break;
-                }
             }
-            self.end = row_end;
             self.symbol(self.cut_mark, style);
         }
         self
@@ -104,7 +96,7 @@ impl<'b> Pen<'b> {
     pub fn right(&mut self, text: &str, width: u16, style: Style) -> &mut Self {
         let used = columns(text).min(width);
         self.repeat(' ', width - used, style);
-        self.cut(text, used, style)
+        self.left(text, used, style)
     }
 
     /// Writes a number right-aligned into exactly `width` columns, with a suffix (k, M, ...) if it is too long.
@@ -234,21 +226,37 @@ pub(crate) fn char_width(character: char) -> usize {
     }
 }
 
-/// Whether a text fits into `width` columns. Stops at the first character that does not fit.
-fn fits(text: &str, width: u16) -> bool {
+/// How many bytes of a text fit into `width` columns.
+fn fitting_len(text: &str, width: u16) -> usize {
     let width = usize::from(width);
     // No character is wider than its length in bytes.
     if text.len() <= width {
-        return true;
+        return text.len();
     }
     let mut used = 0;
-    for character in text.chars() {
+    for (offset, character) in text.char_indices() {
         used += char_width(character);
         if used > width {
-            return false;
+            return offset;
         }
     }
-    true
+    text.len()
+}
+
+/// The first `len` bytes of a text, or fewer if they end inside a number such as `120`, `1.5` or `4-11`: its beginning would
+/// read as a different one. A run of digits that is too long for a number is cut like a word.
+pub(crate) fn cut_outside_numbers(text: &str, len: usize) -> &str {
+    const JOINERS: [char; 3] = ['.', '-', '/'];
+    let is_digit = |character: char| character.is_ascii_digit();
+    let (kept, dropped) = text.split_at(len);
+    let before_number =
+        kept.trim_end_matches(|character| is_digit(character) || JOINERS.contains(&character));
+    let number_goes_on = dropped.strip_prefix(JOINERS).unwrap_or(dropped).starts_with(is_digit);
+    if number_goes_on && len - before_number.len() < NUMBER_BYTES_MAX {
+        before_number
+    } else {
+        kept
+    }
 }
 
 /// The number of decimal digits.
@@ -256,14 +264,12 @@ pub fn digits(number: u64) -> u16 {
     cells(number.checked_ilog10().unwrap_or(0) + 1)
 }
 
-/// Formats a number in at most `width` columns, if possible: `12345`, `12k`, `1M`.
+/// Formats a number in at most `width` columns, if possible: `12345`, `12k`, `1M`, but never `0M`.
 fn abbreviated(number: u64, width: u16, bytes: &mut [u8; NUMBER_BYTES_MAX]) -> &str {
     const UNITS: [&str; 7] = ["", "k", "M", "G", "T", "P", "E"];
     let mut rest = number;
     let mut unit = 0;
-    while unit + 1 < UNITS.len()
-        && usize::from(digits(rest)) + UNITS[unit].len() > usize::from(width)
-    {
+    while rest >= 1000 && usize::from(digits(rest)) + UNITS[unit].len() > usize::from(width) {
         rest /= 1000;
         unit += 1;
     }

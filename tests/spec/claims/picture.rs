@@ -47,7 +47,6 @@ pub fn check(
     let ui = Ui::default();
     let view = View::of(simulation, &ui);
     let servers = u16::try_from(run.view().node_count()).expect("a small cluster");
-    // With two lines per server, a candidate's timer has its number too.
     let table = drawn(&logs::PANE, &view, 2 * servers + 1);
     let heading = (logs::PANE.title)(&view, WIDTH).says.to_string();
     let network = drawn(&network::PANE, &view, NETWORK_HEIGHT);

@@ -2,5 +2,6 @@
 
 mod entries;
 mod motion;
+mod numbers;
 mod pointing;
 mod timers;

@@ -2,6 +2,8 @@
 
 use crate::tui::window::TestWindow;
 use granary::play::pointing::without_pointing;
+use granary::session::Page;
+use granary::session::shipped::all_shipped;
 use ratatui::style::Modifier;
 
 fn at_text(text: &str) -> TestWindow {
@@ -86,12 +88,16 @@ fn other_brackets_are_literal() {
         "[see s1]",
         "[s999 x]",
         "[s1\nx]",
+        "nextIndex[s2] = 3, log[s1 s2], voters=[s1 s2], f(x)[s1]",
+        "Groups [[s1, s2], [s3]], [s1 [s2] s3], [see [s1] there]",
+        "Split [s1 s2] [s3], or [s1 s2] | [s3], or [s1, s2], [s3], or [s1][2]",
+        "Type `show [s1] now`.",
     ] {
         assert_eq!(without_pointing(text), text);
     }
     assert_eq!(
-        without_pointing("[[s1 é]] [s2] [s3: #99999999999999999999999]"),
-        "[s1 é] s2 s3: #99999999999999999999999"
+        without_pointing("`a` ([s1 é]), [s3: #99999999999999999999999] and [s2]"),
+        "`a` (s1 é), s3: #99999999999999999999999 and [s2]"
     );
 }
 
@@ -113,4 +119,34 @@ fn a_long_log_scrolls_back_to_what_a_text_points_at() {
     let mut window = TestWindow::playing(&play);
     window.keys("PgDn");
     assert_eq!(underlined(&mut window), ["1✓", "s2's #2"]);
+}
+
+#[test]
+fn brackets_stay_around_a_server_that_does_not_exist() {
+    at_text("[s6 is new], and [s1] leads.").sees("[s6 is new], and s1 leads.");
+}
+
+#[test]
+fn every_entry_that_a_built_in_text_points_at_is_on_the_screen() {
+    let mut checked_count = 0;
+    for shipped in all_shipped().filter(|shipped| shipped.text.contains("[s")) {
+        let mut window = TestWindow::shipped(shipped.name);
+        while window.app.simulation.next_of_play().is_some() {
+            window.keys(if window.app.ui.alarm.is_some() { "Enter" } else { "PgDn" });
+            let simulation = &window.app.simulation;
+            let Some(Page::Text(index) | Page::Question(index)) = simulation.page() else {
+                continue;
+            };
+            let text = simulation.text_at(index).expect("a text").to_owned();
+            assert!(!without_pointing(&text).contains("[s"), "{text}");
+            for phrase in text.split('[').filter_map(|rest| Some(rest.split_once(']')?.0)) {
+                let Some((_, indexes)) = phrase.split_once('#') else { continue };
+                let first: String = indexes.chars().take_while(char::is_ascii_digit).collect();
+                let is_shown = window.row("role").split(' ').any(|word| word == first);
+                assert!(is_shown, "{phrase}:\n{}", window.shown());
+                checked_count += 1;
+            }
+        }
+    }
+    assert!(checked_count > 100);
 }

@@ -130,7 +130,7 @@ fn a_dismissed_task_reappears_when_it_is_solved() {
 fn ticks_in_quick_succession_do_not_close_an_alarm() {
     let mut window = TestWindow::of(3);
     window.line("break one-vote-per-term").line("elect s1; elect s2").hold("s", 6, 300);
-    window.sees("VIOLATED").keys("s").misses("VIOLATED");
+    window.sees("✗ VIOLATED").keys("s").misses("✗ VIOLATED");
 }
 
 #[test]
@@ -179,7 +179,7 @@ fn the_header_says_that_an_invariant_is_broken_and_still_names_the_leaders() {
         assert!(window.app.simulation.next_of_play().is_some(), "{}", window.shown());
         window.keys("PgDn");
     }
-    window.sees("1 rule off  ✗ BROKEN quorums-overlap");
+    window.sees("1 rule off  VIOLATED quorums-overlap");
 }
 
 #[test]

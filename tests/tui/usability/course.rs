@@ -295,7 +295,7 @@ fn a_later_alarm_names_the_first_violation_of_the_run() {
     window.line("break one-vote-per-term; elect s1 s2; deliver s1->s3 vote; deliver s2->s3 vote");
     window.sees("vote-once was violated").misses("The first violation").keys("Enter");
     window.line("deliver s3->s1 vote-reply; deliver s3->s2 vote-reply");
-    window.sees("VIOLATED election-safety");
+    window.sees("✗ VIOLATED election-safety");
     window.sees("The first violation of this run: vote-once was violated");
 }
 
@@ -505,9 +505,9 @@ fn returning_to_a_play_does_not_repeat_the_users_actions() {
 fn after_an_alarm_the_tick_key_finishes_the_tick() {
     let mut window = TestWindow::of(3);
     window.line("break one-vote-per-term").line("elect s1; elect s2").keys("s");
-    window.sees("VIOLATED");
+    window.sees("✗ VIOLATED");
     let tick = window.view().now();
-    window.keys("s").sees("VIOLATED").keys("s").misses("VIOLATED");
+    window.keys("s").sees("✗ VIOLATED").keys("s").misses("✗ VIOLATED");
     assert!(!window.answer().contains("still running"), "{}", window.answer());
     assert_eq!(window.view().now(), tick);
     window.keys("s");
@@ -622,7 +622,7 @@ fn hint_off_hides_what_an_exercise_still_needs() {
 fn after_an_alarm_the_statement_key_finishes_the_statement() {
     let mut window =
         TestWindow::playing("cluster 3\nbreak one-vote-per-term\nelect s1 s2\nflush\n");
-    while !window.shown().contains("VIOLATED") {
+    while !window.shown().contains("✗ VIOLATED") {
         assert!(window.app.simulation.next_of_play().is_some(), "{}", window.shown());
         window.keys(".");
     }

@@ -11,7 +11,7 @@ use granary::tui::update::LoopRequest;
 fn an_action_key_takes_effect_at_once_after_an_alarm() {
     let mut window = TestWindow::of(5);
     window.line("break one-vote-per-term").line("isolate s5").line("elect s1; elect s2");
-    window.keys("s").sees("VIOLATED").keys("H");
+    window.keys("s").sees("✗ VIOLATED").keys("H");
     assert!(!window.answer().contains("still running"), "{}", window.answer());
     assert!(!window.view().network().has_cuts());
 }

@@ -166,6 +166,14 @@ impl Simulation {
         self.story.text_indexes().iter().any(|index| self.question(*index).is_some())
     }
 
+    /// Whether the play goes from the current text to a question without anything happening in between.
+    pub(crate) fn is_question_next(&self) -> bool {
+        let Some(Page::Text(index) | Page::Reply(index)) = self.page_ahead() else { return false };
+        let ahead = self.statements()[index..].iter().map(|statement| &statement.what);
+        let mut at_this_moment = ahead.take_while(|instruction| instruction.action().is_none());
+        at_this_moment.any(|instruction| matches!(instruction, Instruction::Ask(_)))
+    }
+
     /// Whether the statement at this index is a question or a task.
     fn is_question_or_task(&self, index: usize) -> bool {
         matches!(self.statements()[index].what, Instruction::Ask(_) | Instruction::Goal(..))

@@ -26,7 +26,10 @@ pub const LEGEND: [(&str, &str); 26] = [
     ("· ≠ =", "no such entry or key; a store that lags or differs; one that agrees"),
     ("+s4 -s3 ○s5", "in a log: s4 gets a vote, s3 is removed, s5 becomes a learner"),
     ("▸#7", "nextIndex: the leader looks for the place where the logs match, and tries #7 next"),
-    ("▮▮▯··", "a candidate has two votes and needs one more; two servers have not voted"),
+    (
+        "▮▮▯··",
+        "a candidate has two votes and needs one more; dots are votes that it can do without",
+    ),
     ("▸s3", "after a role: this server has voted for s3 in its current term"),
     ("»4«", "the entry at prevLogIndex, which the follower compares with the leader's"),
     (

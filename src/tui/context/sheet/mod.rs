@@ -63,6 +63,8 @@ pub(crate) enum SheetRow {
     Pointing { letter: Option<char>, text: PointingText },
     /// The main point.
     Bold(String),
+    /// The news that a task is done, which stands out from all other text.
+    Success(String),
     /// An answer that can be chosen by its letter.
     Choice { letter: char, text: String },
     /// A wrong answer, and why it is wrong.
@@ -100,7 +102,11 @@ impl SheetRow {
 
     fn into_screen_reader_text(self) -> String {
         match self {
-            Self::Group(text) | Self::Text(text) | Self::Bright(text) | Self::Bold(text) => text,
+            Self::Group(text)
+            | Self::Text(text)
+            | Self::Bright(text)
+            | Self::Bold(text)
+            | Self::Success(text) => text,
             Self::Pointing { letter: Some(letter), text } => format!("{letter}: {}", text.plain),
             Self::Pointing { letter: None, text } => text.plain,
             Self::Fact { name, value, remark } => format!("{name} {value} {remark}"),

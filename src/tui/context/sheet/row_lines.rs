@@ -83,6 +83,9 @@ impl<'a> RowFormatter<'a> {
             SheetRow::Text(text) => paragraph(text, self.text_width, theme.text()),
             SheetRow::Bright(text) => paragraph(text, self.text_width, theme.loud()),
             SheetRow::Bold(text) => paragraph(text, self.text_width, theme.loud().bold()),
+            SheetRow::Success(text) => {
+                paragraph(&format!("{} {text}", theme.signs.yes), self.text_width, theme.ask())
+            }
             SheetRow::Pointing { letter: None, text } => {
                 pointing_paragraph(text, self.text_width, theme.loud())
             }

@@ -21,7 +21,7 @@ pub(super) fn rows(view: &View<'_>) -> Vec<SheetRow> {
     // With many servers, there is no space for both the allowed keys and a hint.
     let shows_options = is_still_trying && hint.is_none();
 
-    let mut rows = vec![SheetRow::Bold(status)];
+    let mut rows = vec![if is_done { SheetRow::Success(status) } else { SheetRow::Bold(status) }];
     if let Some(refusal) = &view.ui.text.refusal
         && view.ui.status.is_none()
     {

@@ -99,7 +99,7 @@ pub(in crate::tui::overlays) fn vote_rows(view: &View<'_>) -> Option<Vec<SheetRo
         SheetRow::Text(words::escaped(last_sentence(&without_pointing(&question.text)))),
         SheetRow::Pointing {
             letter: Some(ANSWER_LETTERS[question.right]),
-            text: pointing_line(view, &answer),
+            text: pointing_text(view, &answer),
         },
     ];
     for (letter, choice) in ANSWER_LETTERS.into_iter().zip(&question.choices) {
@@ -267,8 +267,11 @@ fn reply_rows(simulation: &Simulation, position: usize, guess: Option<usize>) ->
         if let Some(reply) = &choice.reply
             && Some(index) != guess
         {
-            rows.push(SheetRow::blank());
-            rows.push(SheetRow::Text(format!("{letter}. {}", words::escaped(reply))));
+            if rows.is_empty() {
+                rows.push(SheetRow::blank());
+            }
+            let text = format!("Not {letter}, \"{}\". {reply}", choice.text);
+            rows.push(SheetRow::Text(words::escaped(&text)));
         }
     }
     rows
@@ -280,16 +283,13 @@ fn paragraphs(text: &str) -> Vec<SheetRow> {
 
 /// The paragraphs of a text that may point into the logs.
 fn pointing_paragraphs(view: &View<'_>, text: &str) -> Vec<SheetRow> {
-    let row = |line: &str| match line {
-        "" => SheetRow::blank(),
-        _ => SheetRow::Pointing { letter: None, text: pointing_line(view, line) },
-    };
-    text.lines().map(row).collect()
+    vec![SheetRow::Pointing { letter: None, text: pointing_text(view, text) }]
 }
 
 /// Only the phrases that the logs show at this moment are underlined.
-fn pointing_line(view: &View<'_>, line: &str) -> PointingText {
-    let mut text = PointingText::read(&words::escaped(line));
+fn pointing_text(view: &View<'_>, text: &str) -> PointingText {
+    let lines: Vec<_> = text.lines().map(words::escaped).collect();
+    let mut text = PointingText::read(&lines.join("\n"), view.cluster.node_count() as u64);
     text.pointers
         .retain(|pointer| view.pointers().iter().any(|shown| shown.servers == pointer.servers));
     text

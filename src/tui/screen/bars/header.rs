@@ -244,10 +244,13 @@ fn safety_field(view: &View<'_>, width: u16) -> Line<'static> {
         spans.push(Span::styled(format!("{rules} off"), theme.lost()));
     }
     if let Some(violation) = view.simulation.violations().first() {
-        let text =
-            if is_wide { format!("BROKEN {}", violation.invariant) } else { "BROKEN".to_owned() };
+        let text = if is_wide {
+            format!("VIOLATED {}", violation.invariant)
+        } else {
+            "VIOLATED".to_owned()
+        };
         spans.push(Span::raw(" "));
-        spans.push(Span::styled(format!(" {} {text} ", theme.signs.no), theme.alarm()));
+        spans.push(Span::styled(format!(" {text} "), theme.alarm()));
     }
     if spans.is_empty() && is_wide {
         spans.push(Span::styled(format!("{} safe", theme.signs.yes), theme.label()));

@@ -1,7 +1,8 @@
 //! Client line below the servers: pending requests, and the one that was just answered.
 
-use crate::session::RequestRecord;
+use crate::session::{Page, RequestRecord};
 use crate::sim::cluster::action::Request;
+use crate::sim::cluster::event::Outcome;
 use crate::tui::context::{View, words};
 use crate::tui::toolkit::pen::{Pen, columns};
 use ratatui::buffer::Buffer;
@@ -53,7 +54,11 @@ fn is_recently_answered(view: &View<'_>, record: &RequestRecord) -> bool {
 
 pub(in crate::tui::screen) fn draw(view: &View<'_>, area: Rect, buffer: &mut Buffer) {
     let theme = view.theme;
-    let records = visible_requests(view);
+    let mut records = visible_requests(view);
+    // What an earlier client heard would be taken for the answer to the question.
+    if matches!(view.simulation.page(), Some(Page::Question(_))) {
+        records.retain(|record| matches!(record.outcome, None | Some((Outcome::Unknown(_), _))));
+    }
     if records.is_empty() {
         return;
     }

@@ -115,7 +115,12 @@ pub(super) fn draw_indexes(view: &View<'_>, grid: &Columns, pen: &mut Pen<'_>) {
         // A number stands above the term, not above the hairline.
         let column = grid.column(slot) + u16::from(fits_with_gap);
         let is_milestone = index.0.is_multiple_of(INDEX_LABEL_INTERVAL) && column > previous_end;
-        if fits_with_gap || is_milestone || has_cursor {
+        // The cursor's index has priority. If it fills its cell, it needs the cells on both sides too.
+        let touches_cursor = cursor.is_some_and(|cursor| {
+            let distance = cells(cursor.0.abs_diff(index.0)).saturating_mul(grid.cell_width);
+            distance <= digits(cursor.max(index).0)
+        });
+        if has_cursor || ((fits_with_gap || is_milestone) && !touches_cursor) {
             pen.go_to(column).text(&number, style);
             previous_end = column + width;
         }
@@ -208,6 +213,10 @@ impl LogRow<'_> {
         let marked = self.view.log_checks().and_then(|checks| checks.marked_index(self.node.id()));
         if marked == Some(self.node.log().base().index) {
             snapshot.clear_end();
+        } else if marked
+            .is_some_and(|index| (self.grid.start..self.node.log().base().index).contains(&index))
+        {
+            snapshot.clear_text();
         }
         if self.line == 0 {
             snapshot.draw_text(theme, pen);

@@ -117,8 +117,9 @@ fn command_text(command: &Command<'_>, full_text: String, width: u16, theme: &Th
     match *command {
         Command::Set { value, .. } => {
             let value = escaped(value);
-            // Numbered values differ in their trailing digits.
-            let digits = value.trim_start_matches(|character: char| !character.is_ascii_digit());
+            // Numbered values differ in their trailing digits. A sign or a decimal point is part of the number.
+            let digits =
+                value.trim_start_matches(|character| !matches!(character, '0'..='9' | '-' | '.'));
             for suffix in [&format!("={value}"), &value, digits] {
                 let fits_after_ellipsis = columns(suffix) < width;
                 if !suffix.is_empty() && fits_after_ellipsis {

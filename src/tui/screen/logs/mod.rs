@@ -265,19 +265,15 @@ fn draw_status(
         pen.text(&format!("{} cannot see this log", role_play.server), theme.faint());
         return;
     }
-    role::draw_role(view, node, pen);
     let term = node.hard_state().term;
     let style = if node.is_up() { theme.line(term).bold() } else { theme.label() };
     let term_width = digits(term.0).min(TERM_WIDTH_MAX);
-    pen.go_to(TERM_COLUMN + 1 - left_shift(has_timers)).number(term.0, term_width, style);
+    // The widest term begins one column earlier, so that it too has a gap on each side.
+    let term_column = TERM_COLUMN + u16::from(term_width < TERM_WIDTH_MAX) - left_shift(has_timers);
+    role::draw_role(view, node, term_column - 1, lines > 1, pen);
+    pen.go_to(term_column).number(term.0, term_width, style);
     if has_timers {
-        pen.go_to(TIMER_COLUMN);
-        // On a single line, a candidate's votes take the place of its timer. Its ring still shows that.
-        if lines == 1 && view.gathers_votes(node) && !role::is_removed_unaware(view, node) {
-            role::draw_votes(view, node, theme.loud(), pen);
-        } else {
-            role::draw_timer_column(view, node, pen);
-        }
+        role::draw_timer_column(view, node, pen.go_to(TIMER_COLUMN));
     }
 }
 
@@ -299,8 +295,8 @@ fn draw_second_line(view: &View<'_>, node: NodeView<'_>, pen: &mut Pen<'_>) {
     let theme = view.theme;
     pen.go_to(ROLE_TEXT_COLUMN);
     if view.gathers_votes(node) {
-        pen.text(&format!("{} ", view.votes(node)), theme.loud());
-        role::draw_votes(view, node, theme.loud(), pen);
+        let meter = role::vote_meter(view, node).unwrap_or_default();
+        pen.text(&format!("{} {meter}", view.votes(node)), theme.loud());
         return;
     }
     let text = match node.hard_state().vote {

@@ -57,6 +57,12 @@ impl SnapshotBox {
         self.end = " ".repeat(columns(&self.end).into());
     }
 
+    /// Makes room for that mark inside the box, where it could cover part of a number.
+    pub(super) fn clear_text(&mut self) {
+        self.body.0.clear();
+        self.clear_end();
+    }
+
     pub(super) fn draw_text(&self, theme: &Theme, pen: &mut Pen<'_>) {
         let (body, body_width) = &self.body;
         draw_hairline(self.body_fill, theme, pen);

@@ -112,7 +112,7 @@ fn richest_format(view: &View<'_>, width: u16) -> RowFormat {
     format(0, preferred_store)
 }
 
-/// Where the person has scrolled to, or further back if a repair, or all that a text points at, is past the left edge.
+/// Where the person has scrolled to, unless a repair, or what a text points at, would be out of sight.
 fn first_visible_index(view: &View<'_>, entries: &Columns) -> Index {
     let scroll = view.ui.seen(Pane::Logs, extent(view, entries));
     let index = Index(scroll.top as u64 + 1);
@@ -125,9 +125,22 @@ fn first_visible_index(view: &View<'_>, entries: &Columns) -> Index {
     {
         return checks.described_index().prev().max(Index::FIRST);
     }
-    let pointed_at = view.pointers().iter().filter_map(|pointer| pointer.indexes.as_ref());
-    let last_pointed_at = pointed_at.map(|indexes| *indexes.end()).max();
-    last_pointed_at.map_or(index, |last| last.max(Index::FIRST).min(index))
+    start_for_pointers(view, index, entries.count)
+}
+
+/// The first of `count` visible entries, moved from `start` just far enough to show what a text points at. If not all of
+/// that fits, the text's first phrase wins, and within a phrase its first entry.
+pub(in crate::tui::screen) fn start_for_pointers(
+    view: &View<'_>,
+    mut start: Index,
+    count: u16,
+) -> Index {
+    for indexes in view.pointers().iter().rev().filter_map(|pointer| pointer.indexes.as_ref()) {
+        let last = view.last_index().min(*indexes.end());
+        let start_min = Index(last.next().0.saturating_sub(count.into()));
+        start = start.max(start_min).min(*indexes.start());
+    }
+    start.max(Index::FIRST)
 }
 
 /// The extent of the logs, for scrolling sideways.

@@ -1,0 +1,46 @@
+//! A notice in the bottom line does not outlive what it says.
+
+use crate::tui::live::SECOND;
+use crate::tui::scenarios::after;
+use crate::tui::window::TestWindow;
+use granary::tui::input::Input;
+
+#[test]
+fn the_lack_of_a_leader_is_reported_only_until_there_is_one() {
+    let mut window = after(5, "tick 30");
+    window.keys("space x c Enter");
+    while window.view().leader().is_none() {
+        assert_eq!(window.row("refused"), " refused: there is no leader");
+        window.pass(1);
+    }
+    assert_eq!(window.sees("? help").answer(), "");
+}
+
+#[test]
+fn a_notice_gives_way_to_the_keys_only_while_the_clock_runs() {
+    let mut window = after(5, "tick 30");
+    window.keys("9").app.now += 60 * SECOND;
+    window.sees("there is no s9").keys("space 9").pass(1);
+    window.sees("there is no s9").app.now += 10 * SECOND;
+    window.misses("there is no s9").sees("? help");
+}
+
+#[test]
+fn under_a_running_clock_an_expectation_is_reported_with_its_tick() {
+    after(5, "tick 30").keys("space").line("expect safe").sees("held at tick 30: expect safe");
+}
+
+#[test]
+fn work_that_is_done_is_not_still_running() {
+    let mut window = TestWindow::of(3);
+    window.keys(": tick 500").begin("Enter", 1).begin("s", 1).sees("still running").work_off();
+    window.misses("still running");
+}
+
+#[test]
+fn a_window_that_has_grown_is_no_longer_too_small() {
+    let mut window = TestWindow::of(5).sized(50, 14);
+    window.keys("V").sees("too small").size = (80, 24);
+    window.give(&Input::Resize);
+    window.misses("too small");
+}
