@@ -43,7 +43,7 @@ pub struct Admin {
     contacts: Vec<String>,
     /// The address at which a server of another cluster has answered.
     foreign_address: Option<String>,
-    /// An address at which the last round of questions was hung up on, as release fed25d9 does.
+    /// An address at which the last round of questions was hung up on, as a server with handshake 1 does.
     legacy_address: Option<String>,
 }
 

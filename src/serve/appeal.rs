@@ -35,7 +35,7 @@ pub fn explain(id: NodeId, peer: NodeId, amnesia: Amnesia) -> String {
 
 /// Asks the peer that has refused this folder, if one has. Returns the reasons why no refusal stands any more.
 ///
-/// Release 84c4d82 did not note which peer that was, so then all members must accept it. With `moved` (the option
+/// If the file `server` does not say which peer that was, all members must accept it. With `moved` (the option
 /// `--moved`), those that answer are enough.
 pub fn ask_refusing_peers(
     inspection: &Inspection,

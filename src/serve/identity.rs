@@ -115,7 +115,7 @@ impl Credentials {
 
     /// How many lives ago a known life was.
     ///
-    /// Release 84c4d82 kept `folder`, `life` and `draw` without a checksum, so any one of them may be damaged, on
+    /// In a file `server` without a checksum, any one of `folder`, `life` and `draw` may be damaged, on
     /// either side. A `draw` that is in the lineage proves the descent by itself, whatever the other two say.
     fn age_of(&self, known_life: KnownLife) -> Result<u64, Amnesia> {
         if let Some(age) = self.lineage.iter().position(|draw| is_same_draw(*draw, known_life.draw))

@@ -224,7 +224,7 @@ fn a_backup_replaces_no_file_of_a_cluster_and_no_device() {
 }
 
 #[test]
-fn a_server_that_hangs_up_like_release_fed25d9_leads_to_the_option_from() {
+fn a_server_that_hangs_up_as_with_handshake_1_leads_to_the_option_from() {
     let mut cluster = Cluster::start(1);
     cluster.stop();
     let listener = TcpListener::bind(cluster.address(1)).expect("the port is free");

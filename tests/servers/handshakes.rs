@@ -1,7 +1,7 @@
 //! The handshake between servers. The tests speak for s2: as each earlier release does, and as a stranger.
 
 use super::cluster::{Cluster, within_patience};
-use super::upgrade::release_fed25d9;
+use super::upgrade::handshake_1_cluster;
 use granary::follow::ClusterFile;
 use serde_json::{Value, json};
 use std::fs;
@@ -101,14 +101,14 @@ fn hello_in_version_2(checksum: u32) -> Value {
     json!({"from": 2, "to": 1, "cluster": checksum, "credentials": credentials, "address": "", "run": 0})
 }
 
-/// The reply to `members`, as release 84c4d82 gave it.
+/// The reply to `members`, as a server with handshake 2 gives it.
 fn members_reported_by(server: u64) -> Value {
     json!({"admin": {"status": "done", "list": {"reported_by": server, "leader": null, "members": []}}})
 }
 
-/// The hello of the s2 whose folder is in `release-fed25d9`.
+/// The hello of the s2 whose folder is in `handshake-1`.
 fn hello_in_version_1(checksum: u32) -> Vec<u8> {
-    let file = include_str!("release-fed25d9/s2/server");
+    let file = include_str!("handshake-1/s2/server");
     let words: Vec<_> = file.split_whitespace().collect();
     let hex = |word| u64::from_str_radix(word, 16).expect("it is a number");
     let numbers = [2, 1, hex(words[1]), words[2].parse().expect("it is a number"), hex(words[3])];
@@ -199,7 +199,7 @@ fn a_peer_that_speaks_version_2_is_called_and_accepted() {
 
 #[test]
 fn the_unsigned_handshake_is_spoken_with_a_founder_until_it_has_signed() {
-    let mut cluster = release_fed25d9();
+    let mut cluster = handshake_1_cluster();
     let listener = listen_as_s2(&mut cluster);
     let secret = Secret::of(&cluster);
     take_calls(&listener, |stream, opening| {

@@ -39,7 +39,7 @@ fn start_moved(cluster: &mut Cluster, server: usize) {
     cluster.run(server, command);
 }
 
-/// Changes a file `server`, and leaves it as release 84c4d82 wrote it, without a checksum.
+/// Changes a file `server`, and leaves it in its old form, without a checksum.
 pub fn edit_as_earlier_release(cluster: &Cluster, server: usize, change: impl FnOnce(&mut Value)) {
     edit(&cluster.folder(server).join("server"), |bytes| {
         let mut file: Value = serde_json::from_slice(bytes).expect("it is JSON");

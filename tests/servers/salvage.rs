@@ -4,7 +4,7 @@ use super::backup::restored;
 use super::cluster::{Cluster, within_patience};
 use super::folder_copy::{FolderCopy, edit};
 use super::redis::{Answer, Connection};
-use super::upgrade::release_fed25d9;
+use super::upgrade::handshake_1_cluster;
 use std::fs;
 
 const MAJORITY: &str = "no acknowledged write is missing";
@@ -122,8 +122,8 @@ fn a_majority_counts_each_voter_once_and_neither_old_copies_nor_former_members()
 }
 
 #[test]
-fn folders_of_release_fed25d9_are_read_even_without_the_file_cluster() {
-    let cluster = release_fed25d9();
+fn folders_from_handshake_1_are_read_even_without_the_file_cluster() {
+    let cluster = handshake_1_cluster();
     fs::remove_file(cluster.top().join("cluster")).expect("it can be deleted");
     let (said, new) = salvage(&cluster, &from_options(&[1, 2]));
     assert!(said.contains(MAJORITY), "{said}");
@@ -148,7 +148,7 @@ fn running_servers_other_clusters_and_other_folders_are_refused() {
     let mut cluster = Cluster::start(1);
     assert_refused(&cluster, "--from granary/s1", "the server of granary/s1 is running");
     cluster.stop();
-    let other = release_fed25d9();
+    let other = handshake_1_cluster();
     let both = format!("--from granary/s1 --from {}", other.folder(2).display());
     assert_refused(&cluster, &both, "are from different clusters");
     assert_refused(&cluster, "--from granary", "Name its servers: --from granary/s1");

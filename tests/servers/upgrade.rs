@@ -1,4 +1,4 @@
-//! Folders of release fed25d9. `release-fed25d9` was written by it: three servers that set `before`, were stopped, lost
+//! Folders of servers that spoke handshake 1. `handshake-1` holds three servers that set `before`, were stopped, lost
 //! their records, set `during`, and were killed.
 
 use super::cluster::{Cluster, within_patience};
@@ -15,9 +15,9 @@ use std::path::Path;
 use std::process::Command;
 
 /// A copy of the folder, with ports that are free.
-pub fn release_fed25d9() -> Cluster {
+pub fn handshake_1_cluster() -> Cluster {
     let cluster = Cluster::stopped(3);
-    let folder = Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/servers/release-fed25d9");
+    let folder = Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/servers/handshake-1");
     let copied = Command::new("cp").arg("-R").arg(folder).arg(cluster.top()).status();
     assert!(copied.expect("`cp` is there").success());
     let path = cluster.top().join("cluster");
@@ -32,7 +32,7 @@ pub fn release_fed25d9() -> Cluster {
 
 #[test]
 fn old_folders_start_and_their_records_continue() {
-    let mut cluster = release_fed25d9();
+    let mut cluster = handshake_1_cluster();
     let printed = cluster.run_records(0, &["--state"]);
     assert_eq!(printed.matches("kv={before=1 during=2}").count(), 3, "{printed}");
     (1..=3).for_each(|server| cluster.start_again(server));
@@ -46,7 +46,7 @@ fn old_folders_start_and_their_records_continue() {
 
 #[test]
 fn old_logs_are_compacted_and_their_records_keep_the_state_that_they_began_with() {
-    let mut cluster = release_fed25d9().start_with("--max-log 16K");
+    let mut cluster = handshake_1_cluster().start_with("--max-log 16K");
     cluster.fill(100, 2);
     cluster.wait_until_all_agree();
     for server in 1..=3 {
@@ -59,7 +59,7 @@ fn old_logs_are_compacted_and_their_records_keep_the_state_that_they_began_with(
 
 #[test]
 fn an_old_folder_refuses_edited_members_too() {
-    let mut cluster = release_fed25d9();
+    let mut cluster = handshake_1_cluster();
     let text = format!("word 1\ntick 20\ns1 {}\n\ncluster 1\n", cluster.address(1));
     fs::write(cluster.top().join("cluster"), text).expect("it can be written");
     cluster.assert_refused(1, "cluster were edited");

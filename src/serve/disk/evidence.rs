@@ -144,7 +144,7 @@ impl Evidence<'_> {
             (Some(saved_end), FoundRecord::Whole(record)) if saved_end.salt == actual_end.salt => {
                 Some(LogEnd { length: saved_end.length.max(record.synced_log_bytes), ..saved_end })
             }
-            // Releases up to 84c4d82 noted no end, but their record has the log's length at a clean stop. If a
+            // These files note no end, but the record has the log's length at a clean stop. If a
             // power cut has taken that frame, an earlier one may be about a longer log that was replaced since.
             (None, FoundRecord::Whole(record))
                 if is_from_earlier_release

@@ -15,7 +15,7 @@ use std::path::Path;
 pub struct ProgressFile {
     /// The random number of the folder that it belongs to.
     pub folder: u64,
-    /// The life that wrote it. Release 84c4d82 did not note this, nor the end of the log.
+    /// The life that wrote it. An old file may lack this, and the end of the log.
     #[serde(default)]
     pub life: u64,
     #[serde(default)]

@@ -129,7 +129,7 @@ impl Recorder {
     /// Opens the record to go on with it, and cuts off a torn end.
     fn resume(&mut self, record: &WholeRecord, life: &NewLife<'_>) -> Result<()> {
         self.checkpoint = record.checkpoint.clone();
-        // The last life may have ended before its copy did, and release fed25d9 made none.
+        // The last life may have ended before its copy did, or run a release that made none.
         if has_earlier_state(&record.first) && life.base == record.first_base {
             self.first_log.add_missing(life.folder, life.base)?;
         }

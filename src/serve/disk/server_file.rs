@@ -33,17 +33,17 @@ pub struct ServerFile {
     pub run: u64,
     #[serde(default)]
     pub is_removed: bool,
-    /// The folder was made by release fed25d9, so its peers may still run that.
+    /// The folder was made by a server that spoke handshake 1, so its peers may still speak that.
     #[serde(default)]
     pub is_upgraded: bool,
     /// Set while the server runs, and so after a crash.
     pub running: Option<FolderFingerprint>,
-    /// Where the log ended at a clean stop. Releases up to 84c4d82 did not note it.
+    /// Where the log ended at a clean stop. A file without a checksum lacks it.
     #[serde(default)]
     pub stopped_at: Option<LogEnd>,
     /// Why a peer has refused this folder.
     pub refused: Option<Amnesia>,
-    /// Which peer that was. Release 84c4d82 did not note it.
+    /// Which peer that was. A file without a checksum lacks it.
     #[serde(default)]
     pub refused_by: Option<RefusedBy>,
     pub peers: BTreeMap<u64, KnownLife>,
@@ -123,7 +123,7 @@ impl ServerFile {
         }
     }
 
-    /// What can be checked in a file from release 84c4d82 or earlier, which has no checksum. Unknown field names are
+    /// What can be checked in a file that has no checksum. Unknown field names are
     /// refused, so a newer file whose key `checksum` is damaged does not pass for an old one.
     fn is_plausible(&self, fields: &Map<String, Value>, bytes: &[u8]) -> bool {
         let known_fields = self.fields();

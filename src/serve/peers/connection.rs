@@ -36,7 +36,7 @@ pub struct Endpoint {
     pub socket: Socket,
     /// The number of the peer's life, which is different after each of its starts.
     pub life: u64,
-    /// The peer runs release fed25d9, which neither sends nor expects keepalives.
+    /// The peer speaks handshake 1, so it neither sends nor expects keepalives.
     pub is_legacy: bool,
     /// Periods of upkeep since the peer was heard.
     pub silent_upkeeps: u32,

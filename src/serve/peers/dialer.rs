@@ -20,7 +20,7 @@ pub struct Dialer {
     pub connect_timeout: Duration,
     /// How long a read or a write may take.
     pub timeout: Duration,
-    /// The peer may still run release fed25d9, which cannot prove anything.
+    /// The peer may still speak handshake 1, which cannot prove anything.
     pub may_be_legacy: bool,
 }
 

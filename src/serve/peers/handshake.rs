@@ -31,9 +31,9 @@ const LEGACY_REFUSED: u8 = 1;
 
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Version {
-    /// Release fed25d9: one unsigned hello each way.
+    /// One unsigned hello each way.
     Legacy = 1,
-    /// Release 84c4d82: signed, but a hello's checksum covers the secret, and so gives half of it away.
+    /// Signed, but a hello's checksum covers the secret, and so gives half of it away.
     Second = 2,
     Current = 3,
 }
@@ -187,7 +187,7 @@ pub fn call(
     Ok(reply)
 }
 
-/// An administrator's call has no checksum, so it uses version 2, which release 84c4d82 speaks too.
+/// An administrator's call has no checksum, so it uses version 2, which every server that signs can read.
 pub fn call_admin(
     stream: &mut (impl Read + Write),
     key: ClusterKey,

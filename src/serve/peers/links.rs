@@ -179,7 +179,7 @@ impl Links {
         alive
     }
 
-    /// The reachable peers that run release fed25d9.
+    /// The reachable peers that speak handshake 1.
     pub fn legacy(&self) -> NodeSet {
         self.peers_where(|peer| {
             peer.outbound.as_ref().is_some_and(|outbound| outbound.endpoint.is_legacy)

@@ -196,7 +196,7 @@ impl OpenRecord {
             .map_err(|error| with_advice(&error))
     }
 
-    /// Until a file is copied, the live one has the same bytes. Release fed25d9 made no copy, but never shortened a log.
+    /// Until a file is copied, the live one has the same bytes. Servers that made no copy never shortened a log.
     fn read_first_disk(&self, setup: &Setup, loaded: &[Arc<Snapshot>]) -> Result<Recovered> {
         let copy = self.folder.join(FIRST_LOG);
         let live = self.folder.join("log");
