@@ -235,7 +235,7 @@ fn clients_that_hoard_memory_are_disconnected_and_others_are_served() {
     let _hoarders: Vec<_> = hoards.iter().cycle().take(180).map(|bytes| connect(bytes)).collect();
     assert_eq!(cluster.ask(&["GET", "x"]), Answer::bulk("5"));
     cluster.set("other", &"w".repeat(1 << 20));
-    assert!(cluster.peak_memory(1) < 150 << 20, "{}", cluster.peak_memory(1));
+    cluster.assert_peak_memory_below(1, 150 << 20);
 }
 
 /// A server that served all ready clients in one turn would send no heartbeat meanwhile, and lose its leadership.
@@ -274,7 +274,9 @@ fn a_client_that_keeps_writing_finds_real_zeros_ahead_in_the_log() {
         let length = std::fs::metadata(cluster.folder(1).join("log")).ok()?.len();
         (length > cluster.number(1, "log_bytes")).then_some(length)
     });
-    assert!(cluster.figure(1, "io", "wchar:") > length);
+    if let Some(written) = cluster.figure(1, "io", "wchar:") {
+        assert!(written > length);
+    }
 }
 
 #[test]

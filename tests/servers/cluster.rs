@@ -1,7 +1,9 @@
 //! A cluster of processes in a folder of its own.
 
 use super::redis::{self, Answer};
+use crate::left_out::left_out;
 use rustix::net::{self, AddressFamily, SocketType};
+use rustix::process::{Resource, Rlimit, getrlimit, setrlimit};
 use std::fs::{self, File};
 use std::net::SocketAddr;
 use std::path::{Path, PathBuf};
@@ -45,9 +47,21 @@ pub fn free_address() -> SocketAddr {
     }
 }
 
+/// Some tests hold hundreds of connections, and all share one limit on open files, which is 256 by default on macOS.
+fn allow_many_connections() {
+    const OPEN_FILES: u64 = 4096;
+    let Rlimit { current, maximum } = getrlimit(Resource::Nofile);
+    let wanted = maximum.unwrap_or(OPEN_FILES).min(OPEN_FILES);
+    if current.is_some_and(|current| current < wanted) {
+        let raised = Rlimit { current: Some(wanted), maximum };
+        setrlimit(Resource::Nofile, raised).expect("the hard limit allows it");
+    }
+}
+
 impl Cluster {
     /// A cluster with this many founders, none of them started.
     pub fn stopped(founders: usize) -> Self {
+        allow_many_connections();
         Self {
             folder: TempDir::new().expect("a folder can be made"),
             founders,
@@ -328,16 +342,24 @@ impl Cluster {
         }
     }
 
-    /// The most memory that a server's process ever had, in bytes; 0 where the system does not tell.
-    pub fn peak_memory(&self, server: usize) -> u64 {
-        self.figure(server, "status", "VmHWM:") << 10
+    /// Checks the most memory that a server's process ever had.
+    #[track_caller]
+    pub fn assert_peak_memory_below(&self, server: usize, bytes: u64) {
+        if let Some(peak_kib) = self.figure(server, "status", "VmHWM:") {
+            assert!(peak_kib << 10 < bytes, "the peak was {peak_kib} KiB");
+        }
     }
 
-    /// A number from a file about a server's process; 0 where the system has no such files.
-    pub fn figure(&self, server: usize, file: &str, name: &str) -> u64 {
+    /// A number from a file about a server's process. Where the system has no such files, the check is reported as left
+    /// out.
+    pub fn figure(&self, server: usize, file: &str, name: &str) -> Option<u64> {
+        if !Path::new("/proc/self").join(file).exists() {
+            left_out(&format!("/proc/PID/{file}"));
+            return None;
+        }
         let text = fs::read_to_string(format!("/proc/{}/{file}", self.process(server)));
         let number = |line: &str| line.strip_prefix(name)?.split_whitespace().next()?.parse().ok();
-        text.unwrap_or_default().lines().find_map(number).unwrap_or_default()
+        Some(text.expect("the server runs").lines().find_map(number).expect("the file has it"))
     }
 
     /// Writes once, and waits until all servers have applied that.

@@ -104,7 +104,7 @@ fn no_reply_is_built_for_a_client_that_is_gone_but_one_that_still_reads_gets_it(
         let heavy = [&["KEYS", "*"][..], &["SCAN", "0", "COUNT", "1000"]];
         let mut last = connect(&cluster, 1);
         let mut gone: Vec<_> = (0..20).map(|_| connect(&cluster, 1)).collect();
-        let written_before = cluster.figure(1, "io", "wchar:");
+        let Some(written_before) = cluster.figure(1, "io", "wchar:") else { return };
         let mut half_closed = while_paused(&cluster, || {
             for (connection, words) in gone.iter_mut().zip(heavy.iter().cycle()) {
                 connection.send(&[words]).expect("it fits into the socket");
@@ -119,7 +119,7 @@ fn no_reply_is_built_for_a_client_that_is_gone_but_one_that_still_reads_gets_it(
         half_closed.read_to_end(&mut reply).expect("it answers");
         assert!(reply.starts_with(b"*50\r\n$4000\r\n") && reply.len() == reply_bytes);
         ask(&mut last, &["KEYS", "none"]);
-        let written = cluster.figure(1, "io", "wchar:") - written_before;
+        let written = cluster.figure(1, "io", "wchar:").expect("it was there") - written_before;
         assert!(written < 3 * reply_bytes as u64, "{written}");
     });
 }
@@ -186,7 +186,7 @@ fn reads_that_wait_do_not_keep_keys_that_are_too_long_to_exist() {
     let mut connection = connect(&cluster, leader);
     let mget = redis::encode(&[["MGET", &"k".repeat(1_500_000)]]);
     (0..100).for_each(|_| connection.send_bytes(&mget).expect("it reads"));
-    assert!(cluster.peak_memory(leader) < 75 << 20, "{}", cluster.peak_memory(leader));
+    cluster.assert_peak_memory_below(leader, 75 << 20);
 }
 
 #[test]
@@ -206,6 +206,6 @@ fn unread_replies_that_need_no_other_server_count_against_the_shared_memory() {
         };
         let _hoarders: Vec<_> = (0..700).map(hoard).collect();
         within_patience(|| cluster.info(1, "role"));
-        assert!(cluster.peak_memory(1) < 150 << 20, "{}", cluster.peak_memory(1));
+        cluster.assert_peak_memory_below(1, 150 << 20);
     });
 }

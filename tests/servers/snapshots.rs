@@ -17,7 +17,8 @@ fn log_and_memory_are_bounded_by_the_store_and_a_snapshot_survives_kill_9() {
     for number in 0..300 {
         cluster.set(&format!("k{}", number % 2), &value(number));
     }
-    assert!(cluster.peak_memory(1) < 75 << 20, "it holds half of all that was written");
+    // That is half of all that was written.
+    cluster.assert_peak_memory_below(1, 75 << 20);
     within_patience(|| {
         let others = files_of(&cluster, 1).into_iter().filter(|name| name.starts_with("log."));
         (cluster.number(1, "log_bytes") < 1 << 20 && others.count() == 1).then_some(())
