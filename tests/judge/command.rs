@@ -20,7 +20,7 @@ fn traces() -> Folder {
     ])
 }
 
-fn judge_in(folder: &Folder, words: &[&str]) -> (i32, String) {
+pub fn judge_in(folder: &Folder, words: &[&str]) -> (i32, String) {
     let ran = run_command(program(&[&["judge"], words].concat()).current_dir(folder.path("")), b"");
     (ran.code, ran.out)
 }
@@ -120,4 +120,14 @@ fn the_steps_for_the_course_are_those_in_the_go_file() {
         let block = format!("```text\n{}\n```\n", lines.join("\n"));
         crate::cli::readme::assert_block("your-raft", name, &block);
     }
+}
+
+#[test]
+fn the_manuals_sample_passes_and_without_its_append_is_told_what_is_missing() {
+    let manual = include_str!("../../assets/manual/your-raft.md");
+    let sample = manual.split("trace lines -->").nth(1).expect("the manual has it");
+    let ran = run_with(&["judge", "-"], sample.as_bytes());
+    assert!(ran.code == 0 && ran.out.ends_with("1 entry committed\n"), "{}", ran.out);
+    let without_append: Vec<_> = sample.lines().filter(|line| !line.contains(":8")).collect();
+    assert!(super::doubt(&without_append.join("\n")).contains("no line shows an append"));
 }

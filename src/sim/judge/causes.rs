@@ -180,7 +180,7 @@ const ADVICE: [(&str, &str); 26] = [
     ),
     (
         "state-machine-safety",
-        "Let one thread apply every index in order, and stop it once the server is killed. After a snapshot or a restart, go on right after the snapshot's last index, and keep the snapshot whenever you save the state. If a command comes twice, store each entry at the index that prevLogIndex gives it, so that an append which arrives again adds nothing.",
+        "Let one thread apply every index once and in order, also after a snapshot or a restart.",
     ),
     (
         "snapshot-exact",

@@ -72,8 +72,8 @@ impl Judge {
             }
         }
         notes.sort_by_key(|note| (note.line.file, note.line.number));
-        let missing_line = match (&outcome, self.final_accusation()) {
-            (TraceOutcome::Broken(_), Some(accusation)) => accusation.missing_line.clone(),
+        let accusation = match outcome {
+            TraceOutcome::Broken(_) => self.final_accusation(),
             _ => None,
         };
         TraceJudgement {
@@ -81,7 +81,8 @@ impl Judge {
             totals: self.totals(),
             notes,
             progress: self.facts.progress(),
-            missing_line,
+            missing_line: accusation.and_then(|accusation| accusation.missing_line.clone()),
+            mistake: accusation.and_then(|accusation| accusation.mistake),
             reading: Vec::new(),
         }
     }

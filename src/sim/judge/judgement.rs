@@ -1,5 +1,6 @@
 //! The judgement: the report on a trace, with what its verdict rests on and how its fields were read.
 
+use super::mistakes::Mistake;
 use super::report::{Doubt, Note, StallFacts, Totals, TraceOutcome, TraceReport};
 
 /// The judge's whole result for a trace. A [`TraceReport`] is its first four fields.
@@ -17,6 +18,7 @@ pub struct TraceJudgement {
     pub missing_line: Option<String>,
     /// How the fields without a known spelling were read: one phrase for each type of message.
     pub reading: Vec<String>,
+    pub(super) mistake: Option<Mistake>,
 }
 
 impl TraceJudgement {
@@ -29,6 +31,17 @@ impl TraceJudgement {
             progress: StallFacts::default(),
             missing_line: None,
             reading: Vec::new(),
+            mistake: None,
+        }
+    }
+
+    /// What to look for in one's own code; `None` if there is no verdict. Where the trace tells apart several mistakes
+    /// with the same likely cause, this is more exact than [`super::LikelyCause::advice`].
+    pub fn advice(&self) -> Option<&'static str> {
+        let TraceOutcome::Broken(verdict) = &self.outcome else { return None };
+        match self.mistake {
+            Some(mistake) => Some(mistake.advice()),
+            None => verdict.causes.first().map(|cause| cause.advice()),
         }
     }
 

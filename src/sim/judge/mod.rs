@@ -27,6 +27,7 @@ mod causes;
 mod conclusion;
 mod facts;
 mod judgement;
+mod mistakes;
 mod read;
 mod recent;
 mod record;
@@ -148,6 +149,12 @@ impl Judge {
         let has_verdict = matches!(judgement.outcome, TraceOutcome::Broken(_));
         let Some(doubt) = self.reader.misreading(has_verdict) else { return judgement };
         let outcome = TraceOutcome::CannotJudge(doubt);
-        TraceJudgement { outcome, notes: Vec::new(), missing_line: None, ..judgement }
+        TraceJudgement {
+            outcome,
+            notes: Vec::new(),
+            missing_line: None,
+            mistake: None,
+            ..judgement
+        }
     }
 }

@@ -1,9 +1,11 @@
 //! "Apply out of order": each of its causes, with the lines about state machines and without them.
 
+use super::super::command::judge_in;
 use super::super::judged;
 use super::super::script::{Script, append, snapshot, yes};
 use super::applying::{apply_all, committed};
 use super::blamed;
+use crate::cli::Folder;
 use granary::judge::replay::TraceReplay;
 use granary::judge::{Note, TraceOutcome};
 use serde_json::json;
@@ -142,4 +144,86 @@ fn an_instance_that_applies_after_the_restart_is_accused_only_if_the_run_ends_th
     still_down.event("crash", 2, &json!({}));
     still_down.event("apply", 2, &late);
     assert_eq!(notes(&still_down), []);
+}
+
+#[test]
+fn a_late_apply_of_a_crashed_instance_is_harmless_if_the_restarted_one_goes_on() {
+    let late = |index: i64| json!({"index": index, "crashed": true});
+    let mut script = restarted(Some(1));
+    script.event("apply", 2, &late(3));
+    apply_all(&mut script, 2, &[1]);
+    assert!(!notes(&script)[0].is_hint);
+    script.event("apply", 2, &late(4));
+    assert_eq!(notes(&script).len(), 1);
+}
+
+/// n2 has restarted, and applied #1 and then a snapshot up to `index`.
+fn after_snapshot(index: i64) -> Script {
+    let mut script = restarted(Some(1));
+    apply_all(&mut script, 2, &[1]);
+    script.call(1, 2, snapshot(1, (index, 1)), json!({"term": 1}));
+    script.event("apply", 2, &json!({"index": index, "snapshot": true}));
+    script
+}
+
+fn applying(mut script: Script, indexes: &[i64]) -> Script {
+    apply_all(&mut script, 2, indexes);
+    script
+}
+
+#[test]
+fn a_step_back_gets_its_own_cause_and_is_cited_where_it_first_happens() {
+    let mut old_snapshot = applying(restarted(Some(1)), &[1, 2, 3]);
+    old_snapshot.event("apply", 2, &json!({"index": 2, "snapshot": true}));
+    for (script, cause) in [
+        (applying(after_snapshot(3), &[2]), "collected before the snapshot"),
+        (applying(after_snapshot(3), &[3]), "placeholder"),
+        (applying(restarted(Some(1)), &[1, 2, 2]), "two threads"),
+        (applying(old_snapshot, &[4]), "Ignore a snapshot"),
+    ] {
+        let first_line = script.lines.len();
+        let note = &notes(&applying(script, &[1]))[0];
+        assert!(note.text.contains("In your code") && note.text.contains(cause), "{note:?}");
+        assert_eq!((note.line.number as usize, note.times), (first_line, 2));
+    }
+}
+
+#[test]
+fn a_placeholder_after_a_snapshot_is_a_wrong_index_and_no_conflict_of_commands() {
+    let mut script = after_snapshot(2);
+    script.event("apply", 2, &json!({"index": 2, "command": null}));
+    let verdict = blamed(&script, "state-machine-safety");
+    assert_eq!(verdict.proved, "n2 applies #2 after a snapshot, but its state machine expects #3");
+    for text in ["n2 applies a snapshot up to #2", "n2 applies an empty command as #2"] {
+        assert!(verdict.evidence.iter().any(|evidence| evidence.text == text), "{verdict:?}");
+    }
+}
+
+#[test]
+fn each_mistake_of_applying_has_its_own_advice_and_its_own_group() {
+    let mut unapplied = restarted(Some(1));
+    unapplied.call(1, 2, snapshot(1, (2, 1)), json!({"term": 1}));
+    let ending_with = |line| {
+        let mut script = applying(restarted(Some(1)), &[1]);
+        script.event("apply", 2, &line);
+        script
+    };
+    let mistakes = [
+        ("lost", applying(restarted(Some(1)), &[3]), "saves none erases it"),
+        ("restart", applying(restarted(Some(3)), &[1]), "At a restart, set lastApplied"),
+        ("unapplied", applying(unapplied, &[3]), "Hand a snapshot from the leader"),
+        ("after", applying(after_snapshot(2), &[4]), "After a snapshot, set lastApplied"),
+        ("skip", applying(restarted(Some(1)), &[1, 3]), "one thread"),
+        ("crashed", ending_with(json!({"index": 4, "crashed": true})), "killed"),
+        ("twice", ending_with(json!({"index": 2, "command": "1.1"})), "arrives again"),
+    ];
+    let texts = mistakes.each_ref().map(|(name, script, _)| (*name, script.text()));
+    let folder = Folder::with(&texts.each_ref().map(|(name, text)| (*name, text.as_bytes())));
+    let (_, out) = judge_in(&folder, &texts.each_ref().map(|(name, _)| *name));
+    assert_eq!(out.matches("In your code").count(), mistakes.len(), "{out}");
+    for (name, _, advice) in mistakes {
+        let (_, out) = judge_in(&folder, &["--json", name]);
+        let line: serde_json::Value = serde_json::from_str(&out).expect("it is JSON");
+        assert!(line["advice"].to_string().contains(advice), "{out}");
+    }
 }

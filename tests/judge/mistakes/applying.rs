@@ -127,3 +127,34 @@ fn an_earlier_append_whose_entries_have_other_indexes_is_the_suspect() {
     let verdict = blamed(&script, "log-matching");
     assert_eq!(verdict.suspect_line().number as usize, script.lines.len() - 1);
 }
+
+/// n2 has two entries, since it stores them by their own indexes. The second append has repeated the first entry.
+fn overlapping() -> Script {
+    let entry = |index: i64| json!({"term": 1, "index": index, "command": format!("{index}.1")});
+    let mut script = Script::of(3);
+    script.elect(1, 1, (0, 0), &[2]);
+    for (prev, entries) in [((0, 0), json!([entry(1)])), ((1, 1), json!([entry(1), entry(2)]))] {
+        let mut request = append(1, prev, &[], 0);
+        request["entries"] = entries;
+        script.call(1, 2, request, yes(1));
+    }
+    script
+}
+
+#[test]
+fn entries_that_overlap_prove_only_that_they_do_not_follow_the_previous_index() {
+    let mut script = overlapping();
+    script.send(1, 2, append(1, (2, 1), &[1], 0));
+    let verdict = blamed(&script, "log-matching");
+    assert_eq!(verdict.proved, "n1 sends entries that do not follow prevLogIndex");
+    assert_eq!(verdict.invariant, None);
+}
+
+#[test]
+fn entries_that_overlap_do_not_prove_a_longer_log() {
+    for (candidate, voter) in [(1, 2), (2, 1)] {
+        let mut script = overlapping();
+        script.elect(candidate, 2, (2, 1), &[voter]);
+        assert_eq!(judged(&script.text()).outcome, TraceOutcome::NothingProved);
+    }
+}

@@ -65,7 +65,7 @@ fn add_proof<'a>(record: &mut JudgementLine<'a>, trace: &JudgedTrace, verdict: &
     record.causes = verdict.causes.iter().map(|cause| cause.word()).collect();
     if let Some(likely_cause) = verdict.causes.first() {
         record.rule = Some(likely_cause.word());
-        record.advice = Some(likely_cause.advice());
+        record.advice = trace.judgement.advice();
         record.play = Some(likely_cause.play());
     }
     let suspect_line = verdict.suspect_line();

@@ -17,6 +17,14 @@ struct Proof<'a> {
     verdict: &'a TraceVerdict,
 }
 
+impl Proof<'_> {
+    /// Different mistakes can break the same rule. Their advice tells them apart.
+    fn has_same_cause(&self, other: &Self) -> bool {
+        self.verdict.causes[0] == other.verdict.causes[0]
+            && self.trace.judgement.advice() == other.trace.judgement.advice()
+    }
+}
+
 pub fn print(traces: &[JudgedTrace], field_args: &FieldArgs, shows_stalls: bool, out: &mut Output) {
     let mut proofs_by_cause: Vec<Vec<Proof<'_>>> = Vec::new();
     let mut broken_count = 0;
@@ -42,11 +50,9 @@ pub fn print(traces: &[JudgedTrace], field_args: &FieldArgs, shows_stalls: bool,
             }
             TraceOutcome::Broken(verdict) => {
                 broken_count += 1;
-                let likely_cause = verdict.causes[0];
                 let proof = Proof { trace, verdict };
-                let same_cause = proofs_by_cause
-                    .iter_mut()
-                    .find(|proofs| proofs[0].verdict.causes[0] == likely_cause);
+                let same_cause =
+                    proofs_by_cause.iter_mut().find(|proofs| proofs[0].has_same_cause(&proof));
                 match same_cause {
                     Some(proofs) => proofs.push(proof),
                     None => proofs_by_cause.push(vec![proof]),
@@ -118,7 +124,9 @@ fn print_proof(
             out,
         );
     }
-    print_paragraph(&format!("In your code: {}", cause.advice()), out);
+    if let Some(advice) = judgement.advice() {
+        print_paragraph(&format!("In your code: {advice}"), out);
+    }
     let other_causes = verdict.runners_up();
     if !other_causes.is_empty() {
         print_paragraph(&format!("Less likely: {}", other_causes.join(", ")), out);

@@ -2,6 +2,7 @@
 
 use super::gaps::Gap;
 use super::{JudgingEnd, TraceFacts};
+use crate::sim::judge::mistakes::Mistake;
 use crate::sim::judge::record::{NameId, TraceLine};
 use crate::sim::judge::report::TraceVerdict;
 
@@ -12,12 +13,19 @@ pub struct Accusation {
     pub missing_line: Option<String>,
     /// The verdict holds once all of these are closed.
     pub gaps: Vec<Gap>,
+    /// Set if the trace shows more than the likeliest cause says.
+    pub mistake: Option<Mistake>,
 }
 
 impl Accusation {
     /// No message that the trace has left out could clear the server.
     pub(super) fn certain(verdict: TraceVerdict) -> Self {
-        Self { verdict, missing_line: None, gaps: Vec::new() }
+        Self { verdict, missing_line: None, gaps: Vec::new(), mistake: None }
+    }
+
+    #[must_use]
+    pub(super) fn caused_by(self, mistake: Mistake) -> Self {
+        Self { mistake: Some(mistake), ..self }
     }
 
     #[must_use]
@@ -45,6 +53,7 @@ impl TraceFacts {
             verdict,
             missing_line: Some(self.missing_line_text(id, event)),
             gaps: Vec::new(),
+            mistake: None,
         }
     }
 

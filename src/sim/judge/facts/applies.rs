@@ -7,6 +7,7 @@ use super::logs::Position;
 use super::{CheckResult, TraceFacts};
 use crate::raft::node::RuleName as Rule;
 use crate::sim::check::Invariant;
+use crate::sim::judge::mistakes::Mistake;
 use crate::sim::judge::record::{Applied, Index, NameId, Term, TraceLine, ValueHash};
 use crate::sim::judge::report::TraceVerdict;
 use std::collections::BTreeMap;
@@ -41,11 +42,12 @@ impl TraceFacts {
         has_crashed: bool,
     ) -> CheckResult {
         self.add_server(id)?;
+        if has_crashed {
+            self.watch_crashed_apply(id, written_index, content);
+            return Ok(());
+        }
+        self.excuse_crashed_applies(id);
         match content {
-            _ if has_crashed => {
-                self.watch_crashed_apply(id, written_index, content);
-                Ok(())
-            }
             Applied::Snapshot { covers } => self.apply_snapshot(id, written_index, covers),
             Applied::Command(command) => self.apply_command(id, written_index, command),
         }
@@ -95,8 +97,7 @@ impl TraceFacts {
             return Err(Accusation::certain(self.blame_wrong_command(verdict)).into());
         }
         if !agrees_with_first {
-            let verdict = self.two_commands_verdict(first, applied, is_committed_command);
-            return Err(Accusation::certain(verdict).into());
+            return Err(self.accuse_of_two_commands(first, applied, is_committed_command).into());
         }
         if committed.is_some() {
             let agreed_so_far = self.applies.indexes_agree != Some(false);
@@ -129,12 +130,12 @@ impl TraceFacts {
     }
 
     /// The verdict on two lines with one index. `is_second_right`: its command is the committed one.
-    fn two_commands_verdict(
+    fn accuse_of_two_commands(
         &self,
         first: ApplyLine,
         second: ApplyLine,
         is_second_right: bool,
-    ) -> TraceVerdict {
+    ) -> Accusation {
         let index = self.numbering.applied(second.index);
         let was_sent = |applied: ApplyLine| {
             applied.command.is_some_and(|command| self.commits.entry_with(index, command).is_some())
@@ -165,19 +166,34 @@ impl TraceFacts {
             verdict = self.cite_second_copy(verdict, wrong, source);
         }
         let committed = self.logs.entry(self.commits.announced, index);
-        let verdict = verdict
+        verdict = verdict
             .suspecting(wrong.line, self.apply_text(wrong))
             .citing(other.line, self.apply_text(other))
             .blaming(self.stale_entry_rule(wrong.server, committed))
             .blaming([Invariant::StateMachineSafety]);
         if was_sent(other) && !was_sent(wrong) && source.is_some() {
             // The leaders agree about this index, so this one server has stored the entry at the wrong index.
-            let mut verdict =
-                verdict.blaming([Rule::ConflictReplaced]).blaming([Invariant::SnapshotExact]);
+            verdict = verdict.blaming([Rule::ConflictReplaced]).blaming([Invariant::SnapshotExact]);
             verdict.causes.truncate(MISPLACED_ENTRY_CAUSES_MAX);
-            return verdict;
+        } else {
+            verdict = self.blame_wrong_command(verdict);
         }
-        self.blame_wrong_command(verdict)
+        let has_likelier_rule = verdict.causes[0] != Invariant::StateMachineSafety.into();
+        let accusation = Accusation::certain(verdict);
+        match source {
+            _ if has_likelier_rule => accusation,
+            Some(_) => accusation.caused_by(Mistake::CommandOfOtherIndex),
+            None => accusation.caused_by(Mistake::OtherCommand),
+        }
+    }
+
+    /// An earlier line with a different command at the index of this one, whose command no append has had there.
+    pub(super) fn line_with_other_command(&self, applied: ApplyLine) -> Option<ApplyLine> {
+        let command = applied.command?;
+        let first = *self.applies.first_lines.get(&applied.index)?;
+        let was_sent =
+            self.commits.entry_with(self.numbering.applied(applied.index), command).is_some();
+        if was_sent || first.command? == command { None } else { Some(first) }
     }
 
     /// The first later term whose leader lacks an entry.
@@ -233,7 +249,7 @@ impl TraceFacts {
     }
 
     /// `n1 applies x=5 as #3`.
-    fn apply_text(&self, applied: ApplyLine) -> String {
+    pub(super) fn apply_text(&self, applied: ApplyLine) -> String {
         let name = self.names.of(applied.server);
         format!("{name} applies {} as #{}", self.command_text(applied), applied.index)
     }
@@ -241,6 +257,7 @@ impl TraceFacts {
     fn command_text(&self, applied: ApplyLine) -> String {
         let text = applied.command.and_then(|command| self.names.command(command));
         match text {
+            Some("") => "an empty command".to_owned(),
             Some(text) => format!("`{text}`"),
             None => "a command".to_owned(),
         }

@@ -5,16 +5,15 @@
 
 use super::accusation::Accusation;
 use super::applies::ApplyLine;
+use super::apply_oddities::{Oddity, OddityKind};
 use super::commits::SentEntry;
 use super::logs::Position;
 use super::{CheckResult, TraceFacts};
 use crate::sim::check::Invariant;
+use crate::sim::judge::mistakes::Mistake;
 use crate::sim::judge::record::{Applied, Index, NameId, TraceLine};
-use crate::sim::judge::report::{Note, TraceVerdict};
+use crate::sim::judge::report::TraceVerdict;
 use std::collections::BTreeMap;
-
-/// Most testers stop at an apply that they object to, but that of 2026 goes on for a few entries.
-const ENTRIES_AFTER_OBJECTION_MAX: Index = 20;
 
 /// A line that leaves a state machine at an index. All indexes in this file are as the trace writes them in such lines.
 #[derive(Clone, Copy, Debug)]
@@ -32,7 +31,7 @@ enum MarkKind {
     Command,
 }
 
-/// An `apply` line that jumps ahead.
+/// An `apply` line that does not have the next index.
 #[derive(Clone, Copy, Debug)]
 struct Jump {
     from: Mark,
@@ -55,26 +54,8 @@ struct Progress {
     received_snapshot: Option<(Index, TraceLine)>,
     /// The last snapshot that it has applied with an index that is off by one.
     odd_snapshot: Option<Mark>,
-}
-
-/// An apply that a correct server may make too, but that may also be why a test has failed.
-#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
-enum OddityKind {
-    AfterCrash,
-    FirstSkips,
-    GoesBack,
-    SnapshotOffByOne,
-    /// Only a snapshot that no line shows can explain it.
-    Jumps,
-}
-
-#[derive(Debug)]
-struct Oddity {
-    note: Note,
-    /// The highest index that was announced or applied by then.
-    commit_index: Index,
-    /// The verdict if the run ends without another commit, as it does if a tester objects.
-    accusation: Option<Accusation>,
+    /// Its crashed instance has applied an index that is ahead of this one.
+    was_overtaken: bool,
 }
 
 #[derive(Debug, Default)]
@@ -84,8 +65,10 @@ pub struct ApplyOrder {
     jumps: BTreeMap<Index, Jump>,
     /// A server has passed over an entry in mid-run, so this program does not write a line for each.
     leaves_out_entries: bool,
-    /// The latest of each kind.
-    oddities: BTreeMap<OddityKind, Oddity>,
+    /// A server has gone on applying after a crashed instance of it had jumped ahead, so no tester objects to that.
+    tolerates_crashed_applies: bool,
+    /// One of each kind.
+    pub(super) oddities: BTreeMap<OddityKind, Oddity>,
 }
 
 impl TraceFacts {
@@ -102,6 +85,7 @@ impl TraceFacts {
             committed_at_start: self.commits.committable,
             received_snapshot: None,
             odd_snapshot: None,
+            was_overtaken: false,
         };
     }
 
@@ -175,25 +159,38 @@ impl TraceFacts {
         let applied = if is_command { "" } else { "a snapshot up to " };
         let action = format!("applies {applied}#{index} in the instance that has crashed");
         let mut accusation = None;
-        if progress.is_complete && is_command && index > highest.index + 1 {
+        let is_ahead = progress.is_complete && is_command && index > highest.index + 1;
+        if is_ahead && !self.apply_order.tolerates_crashed_applies {
+            self.apply_order.progress.entry(id).or_default().was_overtaken = true;
             let proved = format!(
                 "goes on applying in an instance that has crashed: #{index}, where the restarted one is to apply #{}",
                 highest.index + 1
             );
             let mut verdict = self
-                .verdict(id, &proved, &format!("{action}; stop applying once it is killed"))
+                .verdict(id, &proved, &action)
                 .citing(highest.line, self.mark_text(id, highest, true))
                 .blaming([Invariant::StateMachineSafety]);
             if let Some(start) = self.servers[&id].start {
                 verdict = verdict.citing(start.line, format!("{name} restarts"));
             }
-            accusation = Some(Accusation::certain(verdict));
+            accusation = Some(Accusation::certain(verdict).caused_by(Mistake::AppliesAfterCrash));
         }
         let text = format!(
             "{name} has restarted, but {action}. If a test says \"apply out of order\", stop applying once the server \
              is killed"
         );
         self.record_oddity(OddityKind::AfterCrash, text, accusation);
+    }
+
+    /// A restarted server applies. So what its crashed instance has applied meanwhile did not stop the state machine.
+    pub(super) fn excuse_crashed_applies(&mut self, id: NameId) {
+        let order = &mut self.apply_order;
+        if order.progress.get(&id).is_some_and(|progress| progress.was_overtaken)
+            && let Some(oddity) = order.oddities.get_mut(&OddityKind::AfterCrash)
+        {
+            oddity.accusation = None;
+            order.tolerates_crashed_applies = true;
+        }
     }
 
     pub(super) fn check_order(&mut self, applied: ApplyLine) -> CheckResult {
@@ -227,14 +224,38 @@ impl TraceFacts {
             return self.check_jump(jump, &before);
         }
         if before.is_complete || latest.kind == MarkKind::Snapshot {
-            let text = format!(
-                "{}, and then applies #{}. A tester that expects #{} calls that \"apply out of order\"",
-                self.mark_text(applied.server, latest, before.is_complete),
-                applied.index,
-                latest.index + 1
-            );
-            self.record_oddity(OddityKind::GoesBack, text, None);
+            return self.check_step_back(Jump { from: latest, to: applied }, before.is_complete);
         }
+        Ok(())
+    }
+
+    /// A state machine may ignore an index that it already has, so this is a verdict only if the command is wrong too.
+    fn check_step_back(&mut self, jump: Jump, is_complete: bool) -> CheckResult {
+        let Jump { from, to } = jump;
+        let goes_back = to.index <= from.index;
+        if goes_back && let Some(other) = self.line_with_other_command(to) {
+            let mut accusation = self.accuse_of_wrong_next(jump);
+            accusation
+                .verdict
+                .evidence
+                .retain(|evidence| ![to.line, other.line].contains(&evidence.line));
+            accusation.verdict = accusation
+                .verdict
+                .citing(other.line, self.apply_text(other))
+                .suspecting(to.line, self.apply_text(to))
+                .violating(Invariant::StateMachineSafety);
+            return Err(accusation.into());
+        }
+        // If this line goes forwards, it was a snapshot that went back.
+        let mistake = if goes_back { self.mistake_behind(jump) } else { Mistake::OldSnapshot };
+        let text = format!(
+            "{}, and then applies #{}. A tester that expects #{} calls that \"apply out of order\". In your code: {}",
+            self.mark_text(to.server, from, is_complete),
+            to.index,
+            from.index + 1,
+            mistake.advice().trim_end_matches('.')
+        );
+        self.record_oddity(OddityKind::GoesBack, text, None);
         Ok(())
     }
 
@@ -335,7 +356,8 @@ impl TraceFacts {
             verdict.proved
         );
         let event = format!("it applies #{skipped}, or a snapshot, before #{}", to.index);
-        let accusation = self.unless_missing(verdict, id, &event);
+        let accusation =
+            self.unless_missing(verdict, id, &event).caused_by(Mistake::WrongFirstIndex);
         self.record_oddity(OddityKind::FirstSkips, text, Some(accusation));
     }
 
@@ -355,7 +377,7 @@ impl TraceFacts {
             .citing(skipped.line, format!("{} applies #{index}", self.names.of(skipped.server)));
         let event =
             format!("it applies #{index}, gets a snapshot or restarts before it applies #{next}");
-        self.unless_missing(verdict, id, &event)
+        self.unless_missing(verdict, id, &event).caused_by(self.mistake_behind(jump))
     }
 
     /// The verdict on a server whose lines are complete, and that does not apply the next index.
@@ -377,10 +399,31 @@ impl TraceFacts {
             verdict = self.cite_received_snapshot(verdict, id);
         }
         if to.index < expected {
-            return Accusation::certain(verdict);
+            return Accusation::certain(verdict).caused_by(self.mistake_behind(jump));
         }
         let event = format!("it applies #{expected}, or a snapshot, before #{}", to.index);
-        self.unless_missing(verdict, id, &event)
+        self.unless_missing(verdict, id, &event).caused_by(self.mistake_behind(jump))
+    }
+
+    fn mistake_behind(&self, Jump { from, to }: Jump) -> Mistake {
+        let goes_back = to.index <= from.index;
+        let received = self.apply_order.progress[&to.server].received_snapshot;
+        let snapshot_fills_gap = received.is_some_and(|(index, line)| {
+            let index = self.as_applied(index);
+            line < to.line && index > from.index && index + 1 >= to.index
+        });
+        match from.kind {
+            _ if snapshot_fills_gap && !goes_back => Mistake::SnapshotNotApplied,
+            MarkKind::Command if goes_back => Mistake::Repeats,
+            MarkKind::Command => Mistake::Skips,
+            MarkKind::Snapshot if to.index == from.index => Mistake::AppliesPlaceholder,
+            MarkKind::Snapshot if goes_back => Mistake::OldBatchAfterSnapshot,
+            MarkKind::Snapshot => Mistake::SkipsAfterSnapshot,
+            _ if from.index > 0 && goes_back => Mistake::RestartIgnoresSnapshot,
+            _ if from.index > 0 => Mistake::RestartSkips,
+            MarkKind::Restart if !goes_back => Mistake::RestartLosesSnapshot,
+            MarkKind::Start | MarkKind::Restart => Mistake::WrongFirstIndex,
+        }
     }
 
     fn jump_verdict(&self, jump: Jump, offence: &str, is_complete: bool) -> TraceVerdict {
@@ -418,39 +461,6 @@ impl TraceFacts {
     /// Converts an index that counts from 1 to the numbering of `apply` lines.
     fn as_applied(&self, index: Index) -> Index {
         index - self.numbering.applied(0)
-    }
-
-    fn record_oddity(&mut self, kind: OddityKind, text: String, accusation: Option<Accusation>) {
-        let commit_index = self.stalls.commit_index;
-        let keeps_earlier = self.apply_order.oddities.get(&kind).is_some_and(|earlier| {
-            earlier.accusation.is_some() && earlier.commit_index == commit_index
-        });
-        if !keeps_earlier {
-            let oddity = Oddity { note: Note::new(self.line, text), commit_index, accusation };
-            self.apply_order.oddities.insert(kind, oddity);
-        }
-    }
-
-    /// The accusation that stands if the trace ends here.
-    pub fn accusation_at_end(&self) -> Option<&Accusation> {
-        let oddities = self.apply_order.oddities.values();
-        let mut last = oddities.filter(|oddity| oddity.commit_index == self.stalls.commit_index);
-        last.find_map(|oddity| oddity.accusation.as_ref())
-    }
-
-    /// An oddity is only a hint if the run has gone on after it.
-    pub(super) fn apply_notes(&self) -> impl Iterator<Item = Note> {
-        self.apply_order.oddities.iter().map(|(kind, oddity)| {
-            let entries_max = match kind {
-                OddityKind::FirstSkips | OddityKind::GoesBack | OddityKind::SnapshotOffByOne => {
-                    ENTRIES_AFTER_OBJECTION_MAX
-                }
-                // With the tester of 2026, neither can occur.
-                OddityKind::AfterCrash | OddityKind::Jumps => 0,
-            };
-            let is_hint = self.stalls.commit_index - oddity.commit_index > entries_max;
-            Note { is_hint, ..oddity.note.clone() }
-        })
     }
 }
 

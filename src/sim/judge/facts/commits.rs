@@ -1,6 +1,7 @@
 //! Commits: what a leader may announce, and what a server may apply (§5.3, §5.4.2, §5.4.3).
 
 use super::accusation::Accusation;
+use super::entry_indexes::MisplacedEntry;
 use super::gaps::Gap;
 use super::leading::{KnownCopy, ObservedLeader};
 use super::logs::Position;
@@ -38,8 +39,8 @@ pub struct Commits {
     announced_by: TermAtLine,
     /// The command of each entry, by index and term, and the first line that sent it.
     commands: BTreeMap<(Index, Term), (ValueHash, TraceLine)>,
-    /// The entries that carried another index when they were first sent, with that index.
-    pub(super) misplaced: BTreeMap<(Index, Term), Index>,
+    /// The entries that carried another index when they were first sent.
+    pub(super) misplaced: BTreeMap<(Index, Term), MisplacedEntry>,
 }
 
 impl Commits {

@@ -39,6 +39,8 @@ pub struct Coverage {
     pub(super) has_replies_to_leaders: bool,
     pub(super) has_appends: bool,
     has_entries: bool,
+    /// An entry has carried the index that its place in the append gives it, so that field means what it says.
+    pub(super) has_entry_indexes: bool,
     pub(super) has_members: bool,
     pub(super) has_replies_without_id: bool,
     /// How many requests have arrived.
@@ -117,11 +119,12 @@ impl TraceFacts {
             Gap::RepliesToCandidates => Some(replies_advice("a vote request")),
             Gap::Appends if self.coverage.has_appends => None,
             Gap::Appends => {
-                let advice = "this line shows a log with entries, but no line shows an append; write `send` and `recv` \
+                let advice = "a server has entries, but no line shows an append; write `send` and `recv` \
                               lines for appends too";
                 Some(advice.to_owned())
             }
             Gap::Entries if self.coverage.has_entries => None,
+            Gap::Entries if !self.coverage.has_appends => self.advice_for_open_gap(&Gap::Appends),
             Gap::Entries => {
                 let advice =
                     "no append has a field for its entries; name it with --field NAME=entries";

@@ -1,6 +1,7 @@
 //! Leaders: each must have been elected, and all its messages of a term must come from one log (§5.3).
 
 use super::accusation::Accusation;
+use super::entry_indexes::MisplacedEntry;
 use super::logs::Position;
 use super::losses::STRANGE_LOG_RULES;
 use super::sent_messages::TracedRequest;
@@ -81,7 +82,8 @@ impl TraceFacts {
                 request.named_entry = Position::new(index, index_term);
                 request.first_index = last_index + 1 - count;
                 request.last_index = last_index;
-                request.min_log = last_entry.unwrap_or(request.named_entry);
+                request.min_log =
+                    self.earlier_end(body).or(last_entry).unwrap_or(request.named_entry);
                 request.max_log =
                     last_entry.unwrap_or_else(|| self.logs.prefix_through(log, last_index));
             }
@@ -306,6 +308,7 @@ impl TraceFacts {
             let (first_command, first_line) =
                 self.commits.record_command(position, command, self.line);
             if first_command != command {
+                self.check_was_in_place(id, position, first_line)?;
                 let verdict = self.changed_command_verdict(id, term, position, first_line);
                 return Err(Accusation::certain(self.blame_strange_log(verdict, id, term)).into());
             }
@@ -316,7 +319,9 @@ impl TraceFacts {
                 && own_index > 0
                 && own_index != expected_index
             {
-                self.commits.misplaced.insert((position.index, position.term), own_index);
+                let misplaced =
+                    MisplacedEntry { sender: id, own_index, prev_index: written_first_index - 1 };
+                self.commits.misplaced.insert((position.index, position.term), misplaced);
             }
         }
         Ok(())
@@ -335,36 +340,10 @@ impl TraceFacts {
         let verdict = self
             .verdict(id, &proved, &format!("sends {entry} with a different command"))
             .violating(Invariant::LogMatching);
-        let verdict = self
-            .blame_restart_as_leader(verdict, id, term)
+        self.blame_restart_as_leader(verdict, id, term)
             .blaming([Invariant::LogMatching])
-            .blaming([Rule::LeaderKeepsItsLog]);
-        match self.commits.misplaced.get(&(position.index, position.term)) {
-            Some(own_index) => {
-                let text =
-                    format!("an entry with index {own_index} is sent in the place of {entry}");
-                verdict.suspecting(first_line, text)
-            }
-            None => verdict.citing(first_line, format!("{entry} is sent for the first time")),
-        }
-    }
-
-    /// Entries that carry other indexes than their positions in the append may be meant to go somewhere else.
-    fn doubt_entry_indexes(&mut self, body: &RequestBody) {
-        let prev = body.index.unwrap_or(0);
-        for (entry, expected_index) in body.entries.iter().zip(prev + 1..) {
-            if let Some(index) = entry.index
-                && index > 0
-                && index != expected_index
-            {
-                let why = format!(
-                    "an entry of this append has index {index}, which does not follow from prev_index {prev}; if that \
-                     field of an entry means something else, skip it with --field index=ignore"
-                );
-                self.coverage.record_unclear(self.line, why);
-                return;
-            }
-        }
+            .blaming([Rule::LeaderKeepsItsLog])
+            .citing(first_line, format!("{entry} is sent for the first time"))
     }
 
     /// The verdict on a leader that names an entry which is not in its log.

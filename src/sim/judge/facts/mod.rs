@@ -10,9 +10,11 @@
 
 pub mod accusation;
 mod applies;
+mod apply_oddities;
 mod apply_order;
 mod commits;
 mod elections;
+mod entry_indexes;
 mod following;
 pub mod gaps;
 mod leading;

@@ -104,7 +104,9 @@ fn add_proof(window: &TraceWindow, verdict: &TraceVerdict, rows: &mut Rows) {
     let theme = &window.preferences.theme;
     let cause = verdict.causes[0];
     rows.paragraph(&format!("Likely cause: {} ({})", cause.word(), cause.source()), theme.lost());
-    rows.paragraph(&format!("In your code: {}", cause.advice()), theme.text());
+    if let Some(advice) = window.replay.judgement.advice() {
+        rows.paragraph(&format!("In your code: {advice}"), theme.text());
+    }
     rows.cite(window, &verdict.marked_evidence(" (look here)"));
     if let Some(missing_line) = &window.replay.judgement.missing_line {
         rows.paragraph(&format!("{missing_line}."), theme.text());
