@@ -101,14 +101,18 @@ impl Credentials {
         if has_shrunk { Err(Amnesia::OldCopy) } else { Ok(()) }
     }
 
-    /// Whether this life is from the current folder, and the `met` one, from which it does not descend, from an old copy.
-    /// That takes a longer log: a copy has no more entries than the folder had when it went on without it.
+    /// Whether this life is from the current folder, and the `met` one, from which it does not descend, from an old copy
+    /// or an empty folder. That takes a longer log: a copy has no more entries than the folder had when it went on
+    /// without it.
     pub fn supersedes(&self, met: KnownLife, unheard: UnheardLives, watermark: Watermark) -> bool {
         let Some(start) = self.began_with else { return false };
-        let has_more =
-            start.index > unheard.began_with.index && !start.is_below(unheard.began_with);
-        self.folder == met.folder
-            && has_more
+        let has_more = start.index > unheard.began_with.index;
+        if self.folder != met.folder {
+            // The terms that another folder has heard of say nothing about this one.
+            return has_more && unheard.before.is_none();
+        }
+        has_more
+            && !start.is_below(unheard.began_with)
             && !start.is_below(watermark)
             && unheard.before.is_none_or(|before| self.age_of(before).is_ok())
     }
@@ -135,7 +139,14 @@ impl Credentials {
 
 /// Whether a message tells of a vote or of entries that its sender must remember.
 pub fn is_promise(message: &Message) -> bool {
-    !matches!(message, Message::PreVote(_) | Message::PreVoteReply(_))
+    match message {
+        Message::PreVote(_) | Message::PreVoteReply(_) => false,
+        Message::RequestVoteReply(reply) => reply.granted,
+        Message::AppendEntriesReply(reply) => {
+            matches!(reply.outcome, AppendOutcome::Accepted { .. })
+        }
+        _ => true,
+    }
 }
 
 /// Whether two random numbers differ in one digit at most, in decimal or in hexadecimal, as files have them. Chance

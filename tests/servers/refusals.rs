@@ -125,6 +125,37 @@ fn a_peer_that_has_only_met_an_old_copy_accepts_the_current_folder() {
 }
 
 #[test]
+fn a_new_member_that_has_only_met_an_empty_folder_accepts_the_current_one() {
+    let mut cluster = stopped_cluster(3);
+    let current = FolderCopy::of(&cluster.folder(2));
+    for server in [1, 3] {
+        cluster.start_again(server);
+    }
+    cluster.leader();
+    let added = cluster.add();
+    cluster.wait_until_all_agree_on_something();
+    cluster.stop();
+    fs::remove_dir_all(cluster.folder(2)).expect("a folder can be deleted");
+    cluster.start_again(added);
+    cluster.start_again(2);
+    within_patience(|| {
+        let file = fs::read_to_string(cluster.folder(added).join("server")).ok()?;
+        file.contains("\"2\":").then_some(())
+    });
+    cluster.stop_one(2);
+    current.restore(&cluster.folder(2));
+    for server in [1, 2] {
+        cluster.start_again(server);
+    }
+    // Three of four are a majority only if all of them accept each other.
+    within_patience(|| {
+        assert!(!cluster.has_ended(2));
+        (cluster.admin("members lead 2").0 == 0).then_some(())
+    });
+    cluster.wait_until_all_agree_on_something();
+}
+
+#[test]
 fn a_peer_that_has_relied_on_an_old_copy_asks_for_a_replacement() {
     let (mut cluster, current) = with_old_copy_of_s2(3);
     for server in [2, 3] {

@@ -185,11 +185,16 @@ impl Folder {
 
     /// Whether a peer may still speak the first version of the handshake, which proves less.
     pub fn may_be_legacy(&self, peer: NodeId) -> bool {
-        let Some((_, founders)) = &self.server_file.cluster else { return false };
-        let is_founder = peer.slot() < founders.len();
         let was_never_seen_upgraded =
             self.server_file.peers.get(&peer.0).is_none_or(|life| life.is_legacy);
-        self.server_file.is_upgraded && is_founder && was_never_seen_upgraded
+        self.server_file.is_upgraded && self.is_founder(peer) && was_never_seen_upgraded
+    }
+
+    fn is_founder(&self, server: NodeId) -> bool {
+        self.server_file
+            .cluster
+            .as_ref()
+            .is_some_and(|(_, founders)| server.slot() < founders.len())
     }
 
     /// Checks a peer's credentials. Its new life is durable here before this returns. The outer error is a failed
@@ -207,10 +212,19 @@ impl Folder {
         let unheard = self.server_file.unheard.get(&peer.0).copied();
         if let Some(met) = met {
             let verdict = credentials.check(met, watermark);
-            let was_old_copy =
-                unheard.is_some_and(|unheard| credentials.supersedes(met, unheard, watermark));
-            if (verdict.is_err() && !was_old_copy) || met == credentials.known_life() {
+            let is_other_folder = verdict == Err(Amnesia::LostFolder);
+            // Founders begin together, so the empty folder that one has met first was the right one.
+            if is_other_folder && self.is_founder(peer) && self.is_founder(self.id()) {
                 return Ok(verdict);
+            }
+            let was_wrong_folder =
+                unheard.is_some_and(|unheard| credentials.supersedes(met, unheard, watermark));
+            if (verdict.is_err() && !was_wrong_folder) || met == credentials.known_life() {
+                return Ok(verdict);
+            }
+            if is_other_folder {
+                // The watermark is that of the wrong folder.
+                self.progress.peers.remove(&peer.0);
             }
         }
         let before = unheard.map_or(met, |unheard| unheard.before);
