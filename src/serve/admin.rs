@@ -73,6 +73,15 @@ impl Admin {
         Ok(admin)
     }
 
+    /// Names a member to ask first, as `HOST:PORT`. That is needed once all founders have been replaced.
+    pub fn join(&mut self, address: &str) -> Result<(), AdminError> {
+        let address = read_address(address)
+            .map_err(|reason| AdminError::Refused(format!("--join: {reason}")))?;
+        self.contacts.retain(|contact| **contact != *address);
+        self.contacts.insert(0, address.to_string());
+        Ok(())
+    }
+
     /// The members as the leader knows them; without a leader, as another server does.
     pub fn members(&mut self) -> Result<MemberList, AdminError> {
         Ok(self.fetch_members()?.reply.list)
@@ -124,9 +133,9 @@ impl Admin {
         }
         let must_ask =
             format!("{server} is not a founder, and must ask the cluster for its address");
-        let MembersReport { reply, .. } = self.fetch_members().map_err(|error| {
-            AdminError::Unavailable(format!("{must_ask} (--join names a member to ask): {error}"))
-        })?;
+        let MembersReport { reply, .. } = self
+            .fetch_members()
+            .map_err(|error| AdminError::Unavailable(format!("{must_ask}: {error}")))?;
         if let Some(member) = reply.member(server) {
             return Ok(member.address.clone());
         }
@@ -273,7 +282,7 @@ impl Admin {
             return earlier_release_error(&format!("the server at {address} seems to run"));
         }
         AdminError::Unavailable(format!(
-            "no leader could send a backup: {reason}. With --from, a backup is made from the folders of stopped servers"
+            "no leader could send a backup: {reason}. With --from, a backup is made from the folders that stopped servers ran from"
         ))
     }
 
@@ -337,12 +346,13 @@ impl Admin {
     }
 
     fn no_answer_error(&self) -> AdminError {
+        let advice = "If the founders have been replaced, name a member with --join";
         match &self.foreign_address {
             Some(address) => AdminError::Refused(format!(
-                "the server at {address} has a different file `cluster`"
+                "the server at {address} has a different file `cluster`. {advice}"
             )),
             None => AdminError::Unavailable(format!(
-                "no server answers at {}",
+                "no server answers at {}. {advice}",
                 self.contacts.join(", ")
             )),
         }

@@ -4,6 +4,7 @@ use crate::raft::ids::NodeId;
 use anyhow::{Error, anyhow};
 use rustix::io::Errno;
 use std::io;
+use std::path::Path;
 
 /// For a server whose folder cannot be put right.
 pub const REPLACE_SERVER: &str = "replace this server: see \"A disk died\" in `granary-tui help servers`. Without a \
@@ -12,6 +13,17 @@ pub const REPLACE_SERVER: &str = "replace this server: see \"A disk died\" in `g
 pub const NEW_CLUSTER: &str = "use `granary-tui backup` and `granary-tui restore`";
 pub const LOST_MAJORITY: &str = "If a majority is lost for good, `granary-tui backup --from` gets the store out of the folders that are left";
 pub const SEE_BACKUP: &str = "see \"Backup and restore\" in `granary-tui help servers`";
+/// For a restored cluster. A new restore would drop the writes that it has taken since.
+pub const RESTORE_AGAIN: &str = "If `granary-tui restore` was interrupted, or was run on each machine, restore again, \
+    once, into an empty folder, and copy the result to every machine. If the cluster has taken writes since, use a new backup";
+
+pub fn never_ran_message(folder: &Path) -> String {
+    format!(
+        "no server has run from {}, so it holds only what was restored. With --from, name the folders that the servers \
+         ran from, which may be on other machines",
+        folder.display()
+    )
+}
 
 pub fn removed_message(id: NodeId) -> String {
     format!(

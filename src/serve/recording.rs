@@ -161,6 +161,18 @@ impl Recording {
         Checked { run: self.replayer.run().clone(), verdict, summary }
     }
 
+    /// The state after all inputs that can be replayed, or once `should_continue` returns false.
+    pub(super) fn last_state(mut self, mut should_continue: impl FnMut() -> bool) -> Run {
+        self.initial_state = None;
+        // Damaged records still give the state before the damage.
+        let _ = self.replay_all(|replayer| {
+            replayer.take_actions();
+            replayer.take_silences();
+            should_continue()
+        });
+        self.replayer.run().clone()
+    }
+
     /// The run so far, for a window, as a play of this name. Steps that do not fit into `memory` bytes are dropped: the
     /// oldest, but not those around the tick `wanted`. Call it once, and then [`Self::news`].
     pub fn simulation(&mut self, name: &str, memory: u64, wanted: Option<Tick>) -> Simulation {

@@ -35,7 +35,7 @@ pub fn restored(file: &Path, servers: usize) -> Cluster {
 }
 
 /// One server with `x=5`, and its backup.
-fn small_backup() -> (Cluster, PathBuf) {
+pub fn small_backup() -> (Cluster, PathBuf) {
     let cluster = Cluster::start(1);
     cluster.set("x", "5");
     let file = back_up(&cluster);
@@ -43,7 +43,7 @@ fn small_backup() -> (Cluster, PathBuf) {
 }
 
 /// Sets 24 keys to values of 1 MB, which is more than the buffers of a connection hold.
-fn fill_with_large_values(cluster: &Cluster) {
+pub fn fill_with_large_values(cluster: &Cluster) {
     let value = "v".repeat(1_000_000);
     (0..24).for_each(|key| cluster.set(&format!("large{key}"), &value));
 }
@@ -214,7 +214,6 @@ fn a_backup_replaces_no_file_of_a_cluster_and_no_device() {
         ("granary/cluster", "is a cluster's own file"),
         ("granary", "is a folder"),
         ("pipe", "is not a regular file"),
-        ("-", "cannot go to standard output"),
         ("missing/file", "cannot write missing/file"),
     ];
     for (file, why) in refusals {

@@ -137,6 +137,12 @@ impl Cluster {
         outcome(&mut self.command_beside(words))
     }
 
+    /// Like [`Self::beside`], for a shell script that finds `granary-tui` on its path.
+    pub fn shell(&self, script: &str) -> (i32, String) {
+        let script = format!("PATH=${{0%/*}}:$PATH; {script}");
+        outcome(Command::new("sh").args(["-c", &script, PROGRAM]).current_dir(self.folder.path()))
+    }
+
     /// The value of `--at`.
     pub fn founders_option(&self) -> String {
         let addresses: Vec<_> =

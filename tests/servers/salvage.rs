@@ -187,7 +187,7 @@ fn a_log_that_cannot_be_read_counts_as_damaged() {
 }
 
 /// One stopped server with a snapshot, and its index. Each entry after the first has set a key of its own.
-fn stopped_with_snapshot() -> (Cluster, u64) {
+pub fn stopped_with_snapshot() -> (Cluster, u64) {
     let mut cluster = Cluster::stopped(1).start_with("--max-log 16K");
     cluster.fill(20, 20);
     let base = within_patience(|| Some(cluster.number(1, "snapshot_index")).filter(|it| *it > 0));
@@ -203,9 +203,9 @@ fn a_log_that_has_lost_the_name_of_its_snapshot_neither_starts_nor_costs_the_sna
     edit(&log, |bytes| bytes[100] ^= 1);
     cluster.assert_refused(1, "`granary-tui backup --from ");
     let assert_salvaged = |cluster: &Cluster| {
-        assert_refused(cluster, "--from granary/s1", "would be lost");
+        assert_refused(cluster, "--from granary/s1", "would be left out");
         let (said, new) = salvage(cluster, "--salvage --from granary/s1");
-        assert!(said.contains(&format!("All its writes after #{base} are lost")), "{said}");
+        assert!(said.contains(&format!("All its writes after #{base} are left out")), "{said}");
         assert_eq!(new.number(1, "keys"), base - 1);
     };
     assert_salvaged(&cluster);

@@ -3,7 +3,7 @@
 use super::serve::{print_notice, report_failure, should_catch_hangup};
 use super::serve_args::{BackupArgs, RestoreArgs};
 use crate::cli::exit::SUCCESS;
-use crate::cli::status_line;
+use crate::cli::{output, status_line};
 use anyhow::{Context, Result};
 use granary::serve::{AdminError, Backup, Notice};
 use granary::text::visible;
@@ -20,7 +20,10 @@ use std::time::{Duration, Instant};
 const REDRAW_INTERVAL: Duration = Duration::from_millis(100);
 
 pub fn backup(args: &BackupArgs) -> Result<u8> {
-    run(&args.file, |backup| {
+    run(&args.file, Backup::is_stdout(&args.file), |mut backup| {
+        if let Some(address) = &args.folder.join {
+            backup.join(address);
+        }
         if args.from.is_empty() {
             backup.save_cluster(&args.folder.data)
         } else {
@@ -30,15 +33,17 @@ pub fn backup(args: &BackupArgs) -> Result<u8> {
 }
 
 pub fn restore(args: &RestoreArgs) -> Result<u8> {
-    run(&args.file, |backup| backup.restore(&args.data, &args.at))
+    let writes_to_stdout = false;
+    run(&args.file, writes_to_stdout, |backup| backup.restore(&args.data, &args.at))
 }
 
 /// Runs an operation with its progress on a terminal, prints its outcome, and returns the exit code.
 fn run(
     file: &Path,
+    writes_to_stdout: bool,
     operation: impl FnOnce(Backup<'_>) -> Result<Vec<Notice>, AdminError>,
 ) -> Result<u8> {
-    let signal = catch_signals().context("cannot wait for signals")?;
+    let signal = catch_signals(writes_to_stdout).context("cannot wait for signals")?;
     let is_terminal = io::stderr().is_terminal();
     let mut drawn_at: Option<Instant> = None;
     let result = operation(Backup::new(file, |line| {
@@ -56,7 +61,13 @@ fn run(
     }
     match result {
         Ok(notices) => {
-            notices.into_iter().for_each(print_notice);
+            for notice in notices {
+                if writes_to_stdout {
+                    output::print_error(&notice.to_string());
+                } else {
+                    print_notice(notice);
+                }
+            }
             Ok(SUCCESS)
         }
         Err(error) => {
@@ -70,16 +81,17 @@ fn run(
 
 /// Lets the operation delete its unfinished files before a signal ends the program. A second signal ends it at once.
 /// Returns where the first one's number is stored.
-fn catch_signals() -> io::Result<Arc<AtomicUsize>> {
+fn catch_signals(writes_to_stdout: bool) -> io::Result<Arc<AtomicUsize>> {
     let number = Arc::new(AtomicUsize::new(0));
-    let has_signal = Arc::new(AtomicBool::new(false));
+    // A stream leaves nothing to delete, and its write may block for good.
+    let ends_at_once = Arc::new(AtomicBool::new(writes_to_stdout));
     let mut signals = vec![SIGINT, SIGTERM];
     if should_catch_hangup() {
         signals.push(SIGHUP);
     }
     for signal in signals {
-        flag::register_conditional_default(signal, Arc::clone(&has_signal))?;
-        flag::register(signal, Arc::clone(&has_signal))?;
+        flag::register_conditional_default(signal, Arc::clone(&ends_at_once))?;
+        flag::register(signal, Arc::clone(&ends_at_once))?;
         flag::register_usize(signal, Arc::clone(&number), signal.unsigned_abs() as usize)?;
     }
     // This one is ignored, so that a write beyond `ulimit -f` fails with an error.

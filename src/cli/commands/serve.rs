@@ -55,7 +55,7 @@ pub fn serve(args: &ServeArgs) -> Result<u8> {
 fn options(args: &ServeArgs) -> Options {
     let mut options = Options::new(&args.folder.data, NodeId(args.server));
     options.addresses.clone_from(&args.at);
-    options.join.clone_from(&args.join);
+    options.join.clone_from(&args.folder.join);
     options.tick_ms = args.tick;
     options.seed = args.seed;
     options.moved = args.moved;
@@ -142,7 +142,13 @@ fn administer(
     args: &DataArgs,
     request: impl FnOnce(&mut Admin) -> Result<Vec<String>, AdminError>,
 ) -> u8 {
-    match Admin::open(&args.data).and_then(|mut admin| request(&mut admin)) {
+    let result = Admin::open(&args.data).and_then(|mut admin| {
+        if let Some(address) = &args.join {
+            admin.join(address)?;
+        }
+        request(&mut admin)
+    });
+    match result {
         Ok(lines) => {
             let mut out = Output::open();
             for line in lines {

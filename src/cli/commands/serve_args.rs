@@ -28,9 +28,6 @@ pub struct ServeArgs {
     /// not run since it was copied. With an old copy, writes can be lost.
     #[arg(long)]
     pub moved: bool,
-    /// At a new server's first start, ask this member if no founder is left
-    #[arg(long, value_name = "HOST:PORT")]
-    pub join: Option<String>,
     /// Refuse writes that make the store larger than this [default: 1G]
     #[arg(long, value_name = "SIZE", value_parser = bytes)]
     pub max_store: Option<u64>,
@@ -47,6 +44,9 @@ pub struct DataArgs {
     /// Folder of the cluster
     #[arg(long, value_name = "DIR", default_value = "granary", global = true, value_hint = ValueHint::DirPath)]
     pub data: PathBuf,
+    /// Ask this member if no founder is left
+    #[arg(long, value_name = "HOST:PORT", global = true)]
+    pub join: Option<String>,
 }
 
 #[derive(Args, Debug)]
@@ -85,7 +85,7 @@ pub enum MembersVerb {
 
 #[derive(Args, Debug)]
 pub struct BackupArgs {
-    /// File to write or replace
+    /// File to write or replace; `-` is standard output
     #[arg(value_name = "FILE", value_hint = ValueHint::FilePath)]
     pub file: PathBuf,
     #[command(flatten)]
@@ -94,7 +94,7 @@ pub struct BackupArgs {
     ///
     /// The folders are not changed. Of several logs, the most up-to-date is taken whole. Without the intact folders of a
     /// majority, acknowledged writes may be missing.
-    #[arg(long, value_name = "DIR", conflicts_with = "data", value_hint = ValueHint::DirPath)]
+    #[arg(long, value_name = "DIR", conflicts_with_all = ["data", "join"], value_hint = ValueHint::DirPath)]
     pub from: Vec<PathBuf>,
     /// Use a damaged log up to the damage
     #[arg(long, requires = "from")]
@@ -103,7 +103,7 @@ pub struct BackupArgs {
 
 #[derive(Args, Debug)]
 pub struct RestoreArgs {
-    /// The backup
+    /// The backup; `-` is standard input
     #[arg(value_name = "FILE", value_hint = ValueHint::FilePath)]
     pub file: PathBuf,
     /// New or empty folder

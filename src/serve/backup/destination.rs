@@ -1,45 +1,69 @@
-//! The file that a backup is written to. It gets its name only once it is whole and durable.
+//! Where a backup is written: to standard output, or to a file that gets its name only once it is whole and durable.
 
 use super::progress::{Progress, size_text};
+use super::streams;
 use crate::raft::log::wal;
 use crate::raft::node::event::words::count;
 use crate::serve::disk::backup_file::{Encoder, Head};
 use crate::serve::disk::cluster_file;
-use crate::serve::disk::files::{TempFile, cannot};
+use crate::serve::disk::files::{self, TempFile, cannot};
 use crate::serve::disk::server_file::ServerFile;
-use anyhow::{Context, Result, ensure};
+use anyhow::{Context, Result, bail, ensure};
 use std::fs::File;
-use std::io::Read;
+use std::io::{Read, Write};
 use std::path::{Path, PathBuf};
+
+/// As on Linux.
+const LINKS_MAX: usize = 40;
 
 #[derive(Debug)]
 pub struct Destination {
-    /// As the user gave it.
+    /// What messages call it.
     name: PathBuf,
-    /// Absolute, and without links.
-    path: PathBuf,
+    /// Absolute, and without links; `None` for standard output.
+    path: Option<PathBuf>,
 }
 
-/// A backup that is being written. Dropping it deletes what was written.
+/// A backup that is being written. Dropping it deletes an unfinished file.
 pub struct Draft<'a> {
     destination: &'a Destination,
     head: Head,
-    file: TempFile,
+    sink: Sink<'a>,
     encoder: Encoder,
-    /// The length of the parts so far.
-    part_bytes: u64,
+    /// The bytes so far.
+    length: u64,
+}
+
+enum Sink<'a> {
+    /// A file, and the name that it is to get.
+    File(TempFile, &'a Path),
+    Stream(File),
 }
 
 impl Destination {
     /// Checks that a backup can have this name, and would destroy no file of a cluster. `sources`: the folders that it
     /// is taken from.
     pub fn new(file: &Path, sources: &[PathBuf]) -> Result<Self> {
+        let destination = if is_stdout(file) {
+            Self { name: "standard output".into(), path: None }
+        } else {
+            Self { name: file.to_owned(), path: Some(Self::checked_path(file, sources)?) }
+        };
+        // Find out now, and not after a long read.
+        drop(destination.open()?);
+        Ok(destination)
+    }
+
+    fn checked_path(file: &Path, sources: &[PathBuf]) -> Result<PathBuf> {
         let name = file.display();
-        ensure!(file != Path::new("-"), "a backup needs a file, and cannot go to standard output");
         let is_folder = file.is_dir() || file.as_os_str().as_encoded_bytes().ends_with(b"/");
         ensure!(!is_folder, "{name} is a folder: name a file in it");
         ensure!(file.is_file() || !file.exists(), "{name} is not a regular file");
-        let path = resolve(file)?;
+        let path = resolve(file).with_context(cannot("write", file))?;
+        ensure!(
+            !is_descriptor(&path),
+            "{name} stands for an open file: name a file, or `-` for standard output"
+        );
         let folder = path.parent().unwrap_or(&path);
         let is_source =
             |source: &PathBuf| source.canonicalize().is_ok_and(|source| source == folder);
@@ -51,21 +75,30 @@ impl Destination {
         let is_cluster_file =
             path.ends_with("cluster") && matches!(cluster_file::read(folder), Ok(Some(_)));
         ensure!(!is_cluster_file, "{name} is a cluster's own file: choose a different name");
-        let destination = Self { name: file.to_owned(), path };
-        // Find out now, and not after a long read.
-        drop(destination.create_temp_file()?);
-        Ok(destination)
+        Ok(path)
+    }
+
+    /// Whether what is written cannot be taken back.
+    pub fn is_stream(&self) -> bool {
+        self.path.is_none()
+    }
+
+    pub fn replaces_file(&self) -> bool {
+        self.path.as_deref().is_some_and(Path::exists)
     }
 
     pub fn begin(&self, head: Head) -> Result<Draft<'_>> {
-        let mut file = self.create_temp_file()?;
+        let mut sink = self.open()?;
         let mut encoder = Encoder::default();
-        self.explain(file.append(&encoder.head(&head)))?;
-        Ok(Draft { destination: self, head, file, encoder, part_bytes: 0 })
+        let length = self.explain(sink.append(&encoder.head(&head)))?;
+        Ok(Draft { destination: self, head, sink, encoder, length })
     }
 
-    fn create_temp_file(&self) -> Result<TempFile> {
-        self.explain(TempFile::beside(&self.path))
+    fn open(&self) -> Result<Sink<'_>> {
+        Ok(match &self.path {
+            Some(path) => Sink::File(self.explain(TempFile::beside(path))?, path),
+            None => Sink::Stream(streams::open_stdout()?),
+        })
     }
 
     /// The name of the temporary file would mean nothing to the user.
@@ -77,26 +110,50 @@ impl Destination {
 
 impl Draft<'_> {
     pub fn append(&mut self, part: &[u8], progress: &mut Progress<'_>) -> Result<()> {
-        self.destination.explain(self.file.append(self.encoder.part(part)))?;
-        self.part_bytes += part.len() as u64;
+        self.length += self.destination.explain(self.sink.append(self.encoder.part(part)))?;
         let activity = format!("writing {}", self.destination.name.display());
-        progress.show_bytes(&activity, self.part_bytes, self.head.bytes)
+        progress.show_bytes(&activity, self.length, self.head.bytes)
     }
 
     /// Gives the file its name. Returns the beginning of a sentence that says what it holds.
     pub fn finish(mut self) -> Result<String> {
         let destination = self.destination;
-        destination.explain(self.file.append(self.encoder.end()))?;
-        destination.explain(self.file.sync())?;
-        let length = self.file.file.metadata()?.len();
-        destination.explain(self.file.keep_as(&destination.path))?;
+        self.length += destination.explain(self.sink.append(self.encoder.end()))?;
+        destination.explain(self.sink.finish())?;
+        if let Some(path) = &destination.path {
+            let name = destination.name.display();
+            files::sync_name(path)
+                .with_context(|| format!("{name} is written, but may not survive a power cut"))?;
+        }
         let Head { keys, index, term, .. } = self.head;
         Ok(format!(
             "{} ({}) has {}, up to #{index} of term {term}",
             destination.name.display(),
-            size_text(length),
+            size_text(self.length),
             count(keys, "key", "keys")
         ))
+    }
+}
+
+impl Sink<'_> {
+    /// Returns the number of bytes.
+    fn append(&mut self, bytes: &[u8]) -> Result<u64> {
+        match self {
+            Self::File(file, _) => file.append(bytes)?,
+            Self::Stream(stream) => stream.write_all(bytes)?,
+        }
+        Ok(bytes.len() as u64)
+    }
+
+    fn finish(self) -> Result<()> {
+        match self {
+            Self::File(mut file, path) => {
+                file.sync()?;
+                file.rename_to(path)
+            }
+            Self::Stream(stream) if stream.metadata()?.is_file() => Ok(files::sync(&stream)?),
+            Self::Stream(_) => Ok(()),
+        }
     }
 }
 
@@ -107,13 +164,27 @@ fn is_log(path: &Path) -> bool {
     read.is_ok() && header == wal::HEADER
 }
 
-/// The absolute path of a file that need not exist. If it is a link, the file that it leads to is replaced.
+/// Whether a name is `-`, or leads to descriptor 1, as `/dev/stdout` does.
+pub fn is_stdout(file: &Path) -> bool {
+    file.as_os_str() == streams::NAME
+        || resolve(file).is_ok_and(|path| is_descriptor(&path) && path.ends_with("1"))
+}
+
+/// Whether a resolved path names an open file of this process.
+fn is_descriptor(path: &Path) -> bool {
+    Path::new("/dev/fd").canonicalize().is_ok_and(|folder| path.parent() == Some(&folder))
+}
+
+/// The absolute path of a file that need not exist. Links are followed, but not those of descriptors.
 fn resolve(file: &Path) -> Result<PathBuf> {
-    if let Ok(path) = file.canonicalize() {
-        return Ok(path);
+    let mut path = std::path::absolute(file)?;
+    for _ in 0..LINKS_MAX {
+        let folder = path.parent().unwrap_or(&path).canonicalize()?;
+        path = folder.join(path.file_name().unwrap_or_default());
+        match path.read_link() {
+            Ok(target) if !is_descriptor(&path) => path = folder.join(target),
+            _ => return Ok(path),
+        }
     }
-    let path = std::path::absolute(file).with_context(cannot("write", file))?;
-    let folder = path.parent().unwrap_or(&path).canonicalize();
-    let folder = folder.with_context(cannot("write", file))?;
-    Ok(folder.join(path.file_name().unwrap_or_default()))
+    bail!("it leads through too many links")
 }

@@ -5,7 +5,8 @@ use super::progress::Progress;
 use crate::serve::Notice;
 use crate::serve::admin::{Admin, AdminError, to_failure, to_refusal};
 use crate::serve::disk::backup_file::Decoder;
-use anyhow::{Error, Result};
+use crate::serve::peers::admin_call::BACKUP_TIMEOUT;
+use anyhow::{Error, Result, bail};
 use std::net::TcpStream;
 use std::path::Path;
 
@@ -20,11 +21,10 @@ enum Download {
 }
 
 pub fn run(
-    data: &Path,
+    mut admin: Admin,
     file: &Path,
     progress: &mut Progress<'_>,
 ) -> Result<Vec<Notice>, AdminError> {
-    let mut admin = Admin::open(data)?;
     let destination = Destination::new(file, &[]).map_err(to_refusal)?;
     let mut attempts = 0;
     loop {
@@ -45,7 +45,7 @@ pub fn run(
     }
 }
 
-/// An error is one of this machine, which another attempt would meet again.
+/// An error is one that another attempt cannot cure.
 fn download(
     stream: TcpStream,
     destination: &Destination,
@@ -60,6 +60,11 @@ fn download(
         match decoder.next_part() {
             Ok(Some(part)) => draft.append(part, progress)?,
             Ok(None) => return draft.finish().map(Download::Whole),
+            Err(error) if destination.is_stream() => bail!(
+                "the leader's backup {error:#}, so the output is incomplete. Try again. A leader waits only {} seconds for \
+                 a pipe that is not read",
+                BACKUP_TIMEOUT.as_secs()
+            ),
             Err(error) => return Ok(Download::BrokenOff(error)),
         }
     }

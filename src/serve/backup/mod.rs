@@ -11,22 +11,28 @@
 mod destination;
 mod download;
 mod progress;
+mod rebuild;
 mod restore;
 mod salvage;
 pub(super) mod sender;
+mod streams;
 
 use super::Notice;
-use super::admin::AdminError;
+use super::admin::{Admin, AdminError};
 use progress::Progress;
 use std::ops::ControlFlow;
 use std::path::{Path, PathBuf};
 
-/// A file that holds the store of a cluster, or is to hold it.
+/// A file that holds the store of a cluster, or is to hold it. `-` is standard output, and in a restore standard input,
+/// unless a file has that name.
 ///
-/// Each operation returns what a person should know of its outcome. If it fails, it has changed nothing.
+/// Each operation returns what a person should know of its outcome. If it fails, it has changed nothing, unless the
+/// error says so.
 #[derive(Debug)]
 pub struct Backup<'a> {
     file: PathBuf,
+    /// A member to ask before the founders.
+    contact: Option<String>,
     progress: Progress<'a>,
 }
 
@@ -36,13 +42,27 @@ impl<'a> Backup<'a> {
         file: impl Into<PathBuf>,
         on_progress: impl FnMut(&str) -> ControlFlow<()> + 'a,
     ) -> Self {
-        Self { file: file.into(), progress: Progress::new(on_progress) }
+        Self { file: file.into(), contact: None, progress: Progress::new(on_progress) }
+    }
+
+    /// Names a member for [`Self::save_cluster`] to ask: see [`Admin::join`].
+    pub fn join(&mut self, address: &str) {
+        self.contact = Some(address.to_owned());
+    }
+
+    /// Whether a backup of this name goes to standard output, so that nothing else may be printed there.
+    pub fn is_stdout(file: &Path) -> bool {
+        destination::is_stdout(file)
     }
 
     /// Writes the store of the running cluster whose file `cluster` is in `data`, with every write that was acknowledged
     /// before this call.
     pub fn save_cluster(mut self, data: &Path) -> Result<Vec<Notice>, AdminError> {
-        download::run(data, &self.file, &mut self.progress)
+        let mut admin = Admin::open(data)?;
+        if let Some(address) = &self.contact {
+            admin.join(address)?;
+        }
+        download::run(admin, &self.file, &mut self.progress)
     }
 
     /// Writes the store from the most up-to-date log in these folders of stopped servers, which stay as they are. With

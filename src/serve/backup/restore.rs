@@ -4,6 +4,7 @@
 //! it has not finished are refused, and none of them begins with an empty store.
 
 use super::progress::Progress;
+use super::streams::{self, Interruptible};
 use crate::raft::ids::{NodeId, NodeSet};
 use crate::raft::log::{Config, HardState};
 use crate::raft::node::event::words::count;
@@ -19,7 +20,9 @@ use crate::session::saved::saving::shell_word;
 use crate::sim::follow::cluster_file::{ClusterSpec, FirstSnapshot, TICK_MS};
 use crate::sim::play::parse_play;
 use anyhow::{Context, Result, anyhow, ensure};
+use std::cell::RefCell;
 use std::fs::{self, File};
+use std::io::{self, IsTerminal};
 use std::path::Path;
 
 pub fn run(
@@ -35,7 +38,12 @@ pub fn run(
         let _ = fs::remove_dir(data);
     }
     result.map_err(to_failure)?;
-    Ok(report(data, &cluster, &snapshot))
+    let mut notices = report(data, &cluster, &snapshot);
+    if file.as_os_str() == streams::NAME && file.is_file() {
+        let warning = "The file named `-` was read, not standard input. For that, name /dev/stdin.";
+        notices.push(Notice::Warning(warning.to_owned()));
+    }
+    Ok(notices)
 }
 
 /// Writes all files. If that fails, it deletes them again, the file `cluster` last.
@@ -94,22 +102,34 @@ fn check_is_empty(data: &Path) -> Result<()> {
     Ok(())
 }
 
-fn read(path: &Path, progress: &mut Progress<'_>) -> Result<Contents> {
+/// The backup, and what messages call it.
+fn open(path: &Path) -> Result<(File, String)> {
+    if path.as_os_str() == streams::NAME && !path.is_file() {
+        return Ok((streams::unbuffered(io::stdin())?, "standard input".to_owned()));
+    }
     let name = path.display();
     ensure!(
         !path.is_dir(),
         "{name} is a folder, not a backup; `granary-tui backup --from` makes one from a server's folder"
     );
-    let file = File::open(path).with_context(cannot("open", path))?;
+    Ok((File::open(path).with_context(cannot("open", path))?, name.to_string()))
+}
+
+fn read(path: &Path, progress: &mut Progress<'_>) -> Result<Contents> {
+    let (source, name) = open(path)?;
+    ensure!(!source.is_terminal(), "{name} is a terminal: name a file, or use a pipe");
+    let progress = RefCell::new(progress);
+    let on_wait = || progress.borrow_mut().show(&format!("waiting for {name}"));
     let about_file = |error| anyhow!("{name} {error:#}");
-    let (mut decoder, head) = Decoder::open(file).map_err(about_file)?;
+    let (mut decoder, head) =
+        Decoder::open(Interruptible { source, on_wait }).map_err(about_file)?;
     let activity = format!("reading {name}");
     let mut reader = SnapshotReader::default();
     let mut done = 0;
     while let Some(part) = decoder.next_part().map_err(about_file)? {
         reader.push(part).with_context(|| format!("{name} is damaged"))?;
         done += part.len() as u64;
-        progress.show_bytes(&activity, done, head.bytes)?;
+        progress.borrow_mut().show_bytes(&activity, done, head.bytes)?;
     }
     let snapshot = reader.finish().with_context(|| format!("{name} is damaged"))?;
     Ok(Contents { head, snapshot })
@@ -169,7 +189,7 @@ fn write_folder(
 fn report(data: &Path, cluster: &ClusterSpec, snapshot: &Snapshot) -> Vec<Notice> {
     let name = data.to_string_lossy();
     let mut lines = vec![format!(
-        "{name} is a new cluster of {} with {}. Each machine needs the file `cluster` and its server's folder. To start:",
+        "{name} is a new cluster of {} with {}. Each machine needs a copy of this file `cluster` and of its server's folder. To start:",
         count(cluster.setup.nodes, "server", "servers"),
         count(snapshot.store.iter().len() as u64, "key", "keys")
     )];

@@ -6,14 +6,16 @@
 
 use super::destination::Destination;
 use super::progress::Progress;
+use super::rebuild;
 use crate::raft::ids::NodeSet;
 use crate::raft::log::config::majority_of;
 use crate::raft::node::event::words::count;
 use crate::serve::Notice;
 use crate::serve::admin::{AdminError, to_failure, to_refusal};
+use crate::serve::advice::never_ran_message;
 use crate::serve::disk::backup_file::Contents;
 use crate::serve::disk::stopped_folder::{LoadedStore, Source, StoppedFolder, Survey};
-use anyhow::{Context, Result, bail, ensure};
+use anyhow::{Context, Result, ensure};
 use std::path::{Path, PathBuf};
 
 const UNCOMMITTED_NOTE: &str = "The last writes in a log may never have taken effect. They are included, since they \
@@ -32,6 +34,7 @@ struct Salvaged<'a> {
     folder: &'a StoppedFolder,
     contents: Contents,
     notices: Vec<Notice>,
+    has_majority: bool,
 }
 
 pub fn run(
@@ -42,12 +45,42 @@ pub fn run(
 ) -> Result<Vec<Notice>, AdminError> {
     let folders = open_all(paths).map_err(to_refusal)?;
     let destination = Destination::new(file, paths).map_err(to_refusal)?;
-    let Salvaged { folder, contents, mut notices } =
-        salvage(&folders, accept_damage, progress).map_err(to_refusal)?;
+    let candidates = survey_all(&folders, progress).map_err(to_refusal)?;
+    let Some(salvaged) = salvage(&candidates, accept_damage, progress).map_err(to_refusal)? else {
+        let mut sentences = vec![damage_refusal(&candidates)];
+        sentences.extend(record_advice(&candidates, None, progress));
+        return Err(AdminError::Refused(sentences.join(". ")));
+    };
+    let Salvaged { folder, contents, mut notices, has_majority } = salvaged;
+    if folder.is_unused() && destination.replaces_file() {
+        return Err(AdminError::Refused(format!(
+            "{}. {} may hold more, so it is kept; to save this store anyway, name a new file",
+            never_ran_message(&folder.path),
+            file.display()
+        )));
+    }
     let summary = write(&contents, &destination, progress).map_err(to_failure)?;
     notices
         .insert(0, Notice::Info(format!("{summary}, from the log in {}", folder.path.display())));
+    if !has_majority {
+        // A replay takes much time and memory, so it comes after the backup is safe.
+        let keys = contents.head.keys;
+        drop(contents);
+        notices.extend(record_advice(&candidates, Some(keys), progress).map(Notice::Warning));
+    }
     Ok(notices)
+}
+
+/// How to get more from the records than `--salvage` gives, if a folder is damaged.
+fn record_advice(
+    candidates: &[Candidate<'_>],
+    taken_keys: Option<u64>,
+    progress: &mut Progress<'_>,
+) -> Option<String> {
+    let accept_damage = true;
+    let taken = elect(candidates, accept_damage).map(|(_, source)| source);
+    let mut damaged = candidates.iter().filter(|candidate| candidate.survey.damage.is_some());
+    damaged.find_map(|candidate| rebuild::advice(candidate.folder, taken, taken_keys, progress))
 }
 
 fn open_all(paths: &[PathBuf]) -> Result<Vec<StoppedFolder>> {
@@ -70,20 +103,26 @@ fn open_all(paths: &[PathBuf]) -> Result<Vec<StoppedFolder>> {
     Ok(folders)
 }
 
-fn salvage<'a>(
+fn survey_all<'a>(
     folders: &'a [StoppedFolder],
-    accept_damage: bool,
     progress: &mut Progress<'_>,
-) -> Result<Salvaged<'a>> {
+) -> Result<Vec<Candidate<'a>>> {
     let mut candidates = Vec::new();
     for folder in folders {
         progress.show(&format!("checking {}", folder.path.display()))?;
         let survey = folder.survey()?;
         candidates.push(Candidate { folder, doubt: folder.doubt(&survey, folders), survey });
     }
-    let Some((winner, source)) = elect(&candidates, accept_damage) else {
-        bail!(damage_refusal(&candidates));
-    };
+    Ok(candidates)
+}
+
+/// `None` if damage stands in the way.
+fn salvage<'a>(
+    candidates: &[Candidate<'a>],
+    accept_damage: bool,
+    progress: &mut Progress<'_>,
+) -> Result<Option<Salvaged<'a>>> {
+    let Some((winner, source)) = elect(candidates, accept_damage) else { return Ok(None) };
     let folder = winner.folder;
     let activity = format!("reading {}", folder.path.display());
     progress.show(&activity)?;
@@ -96,13 +135,21 @@ fn salvage<'a>(
     let has_majority = intact_voters.len() >= majority_of(voters.len());
     // Without a majority, a damaged log may be the only one with some acknowledged writes.
     let has_damage = candidates.iter().any(|candidate| candidate.survey.damage.is_some());
-    ensure!(has_majority || accept_damage || !has_damage, damage_refusal(&candidates));
+    if has_damage && !has_majority && !accept_damage {
+        return Ok(None);
+    }
 
     let mut notices = vec![Notice::Info(UNCOMMITTED_NOTE.to_owned())];
-    for candidate in &candidates {
+    for candidate in candidates {
         let is_taken = std::ptr::eq(candidate, winner);
         notices.extend(candidate.warning(is_taken).map(Notice::Warning));
         notices.extend(candidate.alternative_to(source).map(Notice::Warning));
+    }
+    if source.uses_copy {
+        notices.push(Notice::Warning(format!(
+            "The snapshot in {} is damaged or missing, so its copy beside `record.log` is used.",
+            folder.path.display()
+        )));
     }
     if source.lacks_keys {
         let keys = count(snapshot_keys, "key", "keys");
@@ -112,7 +159,7 @@ fn salvage<'a>(
     }
     notices.push(majority_notice(intact_voters, voters, has_majority));
     let contents = Contents::new(source.last, store, folder.cluster.as_ref());
-    Ok(Salvaged { folder, contents, notices })
+    Ok(Some(Salvaged { folder, contents, notices, has_majority }))
 }
 
 /// The most up-to-date log that gives a whole store, if any does. Among equals, the first that is intact.
@@ -152,7 +199,7 @@ impl Candidate<'_> {
         (lacks_keys && is_ahead).then(|| {
             format!(
                 "The log in {} goes further, up to #{}, but its snapshot is not whole. To take that store instead, \
-                 name only that folder, with --salvage.",
+                 name only that folder, with --salvage and a new file.",
                 self.folder.path.display(),
                 last.index
             )
@@ -174,7 +221,7 @@ impl Candidate<'_> {
         } else {
             "All"
         };
-        Some(format!("{keys} its writes after #{last} {verb} lost{extent}"))
+        Some(format!("{keys} its writes after #{last} {verb} left out{extent}"))
     }
 }
 
@@ -190,13 +237,13 @@ fn damage_refusal(candidates: &[Candidate<'_>]) -> String {
     let has_undamaged = candidates.iter().any(|other| other.survey.damage.is_none());
     match candidate.loss("would be") {
         Some(_) if has_undamaged => format!(
-            "{damage}, and the intact folders are not a majority. Add --salvage to go on anyway, or leave that folder out"
+            "{damage}, and the intact folders are not a majority. Add --salvage to go on anyway"
         ),
         Some(loss) => {
             format!("{damage}. Add --salvage to take what comes before the damage. {loss}")
         }
         None => format!(
-            "{damage}, so {} has no store to give. Put the file back, or use only other servers' folders",
+            "{damage}, so the log in {} has no store to give. Put the file back, or add other servers' folders",
             candidate.folder.path.display()
         ),
     }

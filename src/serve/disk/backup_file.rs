@@ -131,6 +131,8 @@ impl<R: Read> Decoder<R> {
         let mut decoder =
             Self { source, frame: Vec::new(), offset: 0, crc: crc32fast::Hasher::new() };
         decoder.read_up_to(MAGIC.len() + size_of_val(&VERSION))?;
+        ensure!(!decoder.frame.is_empty(), "is empty, so it is not a backup");
+        ensure!(!MAGIC.starts_with(&decoder.frame), "is cut short");
         let Some(version) = decoder.frame.strip_prefix(&MAGIC) else { bail!("is not a backup") };
         let version = u32::from_le_bytes(version.try_into().ok().context("is cut short")?);
         ensure!(

@@ -46,6 +46,18 @@ pub fn length(path: &Path) -> Result<Option<u64>> {
     }
 }
 
+/// How many bytes of a file come before the first that cannot be read.
+pub fn readable_length(path: &Path) -> u64 {
+    let Ok(mut file) = File::open(path) else { return 0 };
+    // A longer read may fail as a whole for one bad sector.
+    let mut sector = [0; 4096];
+    let mut length = 0;
+    while let Ok(count @ 1..) = file.read(&mut sector) {
+        length += count as u64;
+    }
+    length
+}
+
 /// Makes a file's data durable. On macOS, some file systems lack the full sync and only have the plain one.
 pub fn sync(file: &File) -> io::Result<()> {
     file.sync_data().or_else(|error| match Errno::from_io_error(&error) {
@@ -58,7 +70,14 @@ pub fn sync(file: &File) -> io::Result<()> {
 /// say so with `EINVAL`. Nothing more can be done there.
 pub fn sync_name(path: &Path) -> Result<()> {
     let directory = path.parent().unwrap_or(path);
-    let handle = File::open(directory).with_context(cannot("sync", directory))?;
+    let handle = match File::open(directory) {
+        // A directory that may be written but not listed cannot be opened, so only a sync of everything reaches it.
+        Err(error) if error.kind() == ErrorKind::PermissionDenied => {
+            rustix::fs::sync();
+            return Ok(());
+        }
+        handle => handle.with_context(cannot("sync", directory))?,
+    };
     match sync(&handle) {
         Err(error) if Errno::from_io_error(&error) == Some(Errno::INVAL) => Ok(()),
         result => result.with_context(cannot("sync", directory)),
@@ -237,8 +256,14 @@ impl TempFile {
     }
 
     /// Renames it to its final name, durably. It must have been synced.
-    pub fn keep_as(mut self, path: &Path) -> Result<()> {
-        rename(self.path(), path)?;
+    pub fn keep_as(self, path: &Path) -> Result<()> {
+        self.rename_to(path)?;
+        sync_name(path)
+    }
+
+    /// Like [`Self::keep_as`], but the name is not durable yet.
+    pub fn rename_to(mut self, path: &Path) -> Result<()> {
+        fs::rename(self.path(), path).with_context(cannot("replace", path))?;
         self.path = None;
         Ok(())
     }

@@ -18,7 +18,9 @@ use super::server_file::ServerFile;
 use crate::raft::ids::{NodeId, NodeSet};
 use crate::raft::log::wal::{NEW_FILE_BYTES, WalContents};
 use crate::raft::storage::Recovered;
-use crate::serve::advice::{NEW_CLUSTER, REPLACE_SERVER, SEE_BACKUP, removed_message};
+use crate::serve::advice::{
+    NEW_CLUSTER, REPLACE_SERVER, RESTORE_AGAIN, SEE_BACKUP, removed_message,
+};
 use crate::session::saved::saving::shell_word;
 use crate::sim::follow::cluster_file::ClusterSpec;
 use anyhow::{Error, Result, anyhow, bail, ensure};
@@ -55,6 +57,10 @@ impl Inspection {
     pub fn of(data_dir: &Path, id: NodeId, cluster: &ClusterSpec, moved: bool) -> Result<Self> {
         let path = data_dir.join(id.to_string());
         Self::read(path.clone(), id, cluster, moved).map_err(|error| match error.downcast() {
+            Ok(WrongFile(_)) if is_unfinished_restore(&path, cluster) => anyhow!(
+                "{} is incomplete: it lacks the file `server`. {RESTORE_AGAIN}",
+                path.display()
+            ),
             Ok(WrongFile(problem)) => anyhow!(
                 "{problem}. Nothing was changed. Put the current file back; if there is none, {}",
                 way_out(&path, id, cluster)
@@ -131,12 +137,18 @@ impl Inspection {
 
     /// Whether the server has never started from this folder.
     pub fn is_new(&self) -> bool {
-        self.server.credentials.life == 0
+        self.server.is_unused()
     }
 }
 
 pub(super) fn already_running_error(id: NodeId, folder: &Path) -> Error {
     anyhow!("{id} is already running: another process has locked {}", folder.display())
+}
+
+/// A restore writes `server` last, and only a start writes the other two.
+fn is_unfinished_restore(folder: &Path, cluster: &ClusterSpec) -> bool {
+    let has_file = |name: &&str| folder.join(name).exists();
+    cluster.restored.is_some() && !["server", "progress", "record"].iter().any(has_file)
 }
 
 /// What to do about a folder whose right file is gone.
@@ -242,8 +254,9 @@ fn check_has_first_snapshot(
     let snapshot = log.and_then(|log| log.snapshot);
     ensure!(
         !is_founder || snapshot.is_some_and(|(_, point)| first.is_covered_by(point)),
-        "this cluster was restored from a backup, but {} lacks its snapshot up to #{}. Copy the folder {id} that \
-         `granary-tui restore` wrote; if {id} has run before, {REPLACE_SERVER}",
+        "this cluster was restored from a backup, but {} lacks its snapshot up to #{}. If {id} has never run, copy \
+         its folder from where the restore wrote it. {RESTORE_AGAIN}. If {id} has run before, put its current folder back, \
+         or {REPLACE_SERVER}",
         folder.display(),
         first.index
     );
@@ -304,6 +317,12 @@ fn pin_cluster(
         );
     }
     if let Some((secret, original_addresses)) = &original {
+        ensure!(
+            *secret == cluster.secret || cluster.restored.is_none(),
+            "{file_name} belongs to a different cluster from {}, or its line `word` is damaged. Put back the file and the \
+             folder that belong together. {RESTORE_AGAIN}",
+            folder.display()
+        );
         ensure!(
             *secret == cluster.secret,
             "{file_name} belongs to a different cluster from {}, or its line `word` is damaged. Put the file back, or copy \

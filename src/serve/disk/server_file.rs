@@ -111,6 +111,11 @@ impl ServerFile {
         format!("{}\n", Value::from(fields)).into_bytes()
     }
 
+    /// Whether the server has never started from this folder, as after a restore.
+    pub fn is_unused(&self) -> bool {
+        self.credentials.life == 0
+    }
+
     /// False for a file of the first version, which has no `began_with` and did not note how a life ended.
     pub fn has_stopped_cleanly(&self) -> bool {
         self.running.is_none() && self.credentials.began_with.is_some()

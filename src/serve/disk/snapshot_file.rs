@@ -84,6 +84,9 @@ pub fn find_damage(log: &Path, point: SnapshotPoint) -> Result<Option<String>> {
         Err(error) if error.kind() == ErrorKind::NotFound => {
             return Ok(Some(missing_message(&path)));
         }
+        Err(error) if error.kind() != ErrorKind::PermissionDenied => {
+            return Ok(Some(format!("{} cannot be opened: {error}", path.display())));
+        }
         file => file.with_context(cannot("open", &path))?,
     };
     let mut crc = crc32fast::Hasher::new();
@@ -100,7 +103,8 @@ pub fn find_damage(log: &Path, point: SnapshotPoint) -> Result<Option<String>> {
 
 /// The keys before the damage in the snapshot that a log names; `None` if its beginning is lost too.
 pub fn load_intact_part(log: &Path, point: SnapshotPoint) -> Option<Snapshot> {
-    let file = File::open(path(log, point.last.index)).ok()?;
+    let path = path(log, point.last.index);
+    let file = File::open(&path).ok()?.take(files::readable_length(&path));
     let mut reader = SnapshotReader::default();
     // The damage is known already.
     let _ = for_each_chunk(file, |chunk| Ok(reader.push(chunk)?));

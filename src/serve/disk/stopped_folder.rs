@@ -8,6 +8,7 @@ use super::found_record::FoundRecord;
 use super::log_reader::{self, DamagedLog};
 use super::progress_file::ProgressFile;
 use super::record_reader::RecordReader;
+use super::record_space::FIRST_LOG;
 use super::server_file::ServerFile;
 use super::{cluster_file, folder, snapshot_file};
 use crate::raft::ids::{Index, NodeId, NodeSet};
@@ -16,6 +17,7 @@ use crate::raft::log::wire::{SnapshotPoint, members_of};
 use crate::raft::log::{LogPosition, RaftLog};
 use crate::raft::server::server::replay;
 use crate::raft::state::Store;
+use crate::serve::advice::never_ran_message;
 use crate::serve::identity::Watermark;
 use crate::sim::cluster::Setup;
 use crate::sim::follow::cluster_file::ClusterSpec;
@@ -52,6 +54,8 @@ pub struct Source {
     snapshot: Option<SnapshotPoint>,
     /// The snapshot is damaged or missing, so the store lacks keys.
     pub lacks_keys: bool,
+    /// The snapshot is damaged or missing, but the record began with an intact copy of it.
+    pub uses_copy: bool,
     /// How much of the log is intact.
     log_bytes: u64,
 }
@@ -89,6 +93,11 @@ impl StoppedFolder {
         self.server.as_ref().map(|server| NodeId(server.server))
     }
 
+    /// Whether it is as a restore has written it. Its server may have run from a copy, on another machine.
+    pub fn is_unused(&self) -> bool {
+        is_unused(&self.path)
+    }
+
     /// The secret of its cluster, and the number of founders.
     pub fn cluster_identity(&self) -> Option<(u64, u64)> {
         match self.server.as_ref().and_then(|server| server.cluster.as_ref()) {
@@ -107,6 +116,9 @@ impl StoppedFolder {
         let Some(server) = &self.server else {
             return Some("its file `server` is missing or damaged".to_owned());
         };
+        if self.is_unused() {
+            return Some("no server has run from it".to_owned());
+        }
         if server.refused.is_some() {
             return Some("a peer has refused it".to_owned());
         }
@@ -130,6 +142,7 @@ impl StoppedFolder {
             last: LogPosition::default(),
             snapshot: None,
             lacks_keys: false,
+            uses_copy: false,
             log_bytes: 0,
         };
         let mut log = RaftLog::default();
@@ -144,8 +157,12 @@ impl StoppedFolder {
         if let Some(point) = source.snapshot
             && let Some(problem) = snapshot_file::find_damage(&log_path, point)?
         {
-            damage.get_or_insert(problem);
-            source.lacks_keys = true;
+            if let Ok(None) = snapshot_file::find_damage(&self.path.join(FIRST_LOG), point) {
+                source.uses_copy = true;
+            } else {
+                damage.get_or_insert(problem);
+                source.lacks_keys = true;
+            }
         }
         let has_store = source.log_bytes > 0 && !source.lacks_keys;
         // The log may have lost the frame that names the latest snapshot.
@@ -155,6 +172,7 @@ impl StoppedFolder {
             log.compact_through(point.last);
             source.snapshot = Some(point);
             source.lacks_keys = false;
+            source.uses_copy = false;
         }
         source.last = log.last();
         let is_empty = source.log_bytes == 0 && source.snapshot.is_none();
@@ -164,23 +182,35 @@ impl StoppedFolder {
     /// The log up to its first damage, and that damage.
     fn read_intact_part(&self) -> Result<(Option<WalContents>, Option<String>)> {
         let path = self.log_path();
-        let Some(length) = files::length(&path)? else {
-            return Ok((None, Some(format!("{} is missing", path.display()))));
-        };
+        let result = files::length(&path).and_then(|length| match length {
+            Some(length) => self.read_up_to_damage(length),
+            None => Ok((None, Some(format!("{} is missing", path.display())))),
+        });
+        match result {
+            // A bad sector is damage like any other.
+            Err(error) if !files::is_forbidden(&error) => {
+                let length = files::readable_length(&path);
+                let (contents, _) = self.read_up_to_damage(length).unwrap_or_default();
+                let cause = error.root_cause();
+                Ok((
+                    contents,
+                    Some(format!("{} cannot be read at byte {length}: {cause}", path.display())),
+                ))
+            }
+            result => result,
+        }
+    }
+
+    /// Like [`Self::read_intact_part`] for the first `length` bytes, but it fails if they cannot be read.
+    fn read_up_to_damage(&self, length: u64) -> Result<(Option<WalContents>, Option<String>)> {
+        let path = self.log_path();
         match self.read_log(length) {
             Ok(Some(contents)) => Ok((Some(contents), None)),
             Ok(None) => Ok((None, Some(format!("{} is cut short", path.display())))),
-            Err(error) if files::is_forbidden(&error) => Err(error),
-            Err(error) => match error.downcast() {
-                Ok(DamagedLog { damage, .. }) => {
-                    Ok((self.read_log(damage.at)?, Some(format!("{} is {damage}", path.display()))))
-                }
-                // A bad sector must not keep the snapshot, or the other folders, from being used.
-                Err(error) if error.root_cause().is::<std::io::Error>() => {
-                    Ok((None, Some(format!("{error:#}"))))
-                }
-                Err(error) => Err(error),
-            },
+            Err(error) => {
+                let DamagedLog { damage, .. } = error.downcast()?;
+                Ok((self.read_log(damage.at)?, Some(format!("{} is {damage}", path.display()))))
+            }
         }
     }
 
@@ -205,6 +235,9 @@ impl StoppedFolder {
         let snapshot = match source.snapshot {
             Some(point) if source.lacks_keys => {
                 snapshot_file::load_intact_part(&self.log_path(), point)
+            }
+            Some(point) if source.uses_copy => {
+                Some(snapshot_file::load_watched(&self.path.join(FIRST_LOG), point, on_read)?)
             }
             Some(point) => Some(snapshot_file::load_watched(&self.log_path(), point, on_read)?),
             None => None,
@@ -240,9 +273,15 @@ impl StoppedFolder {
         self.path.join("log")
     }
 
-    fn setup(&self) -> Setup {
+    pub fn setup(&self) -> Setup {
         self.cluster.as_ref().map(|cluster| cluster.setup.clone()).unwrap_or_default()
     }
+}
+
+fn is_unused(folder: &Path) -> bool {
+    // A start creates `progress`, so an old file `server` alone proves nothing.
+    ServerFile::peek(folder).is_some_and(|server| server.is_unused())
+        && !folder.join("progress").exists()
 }
 
 fn check_is_server_folder(path: &Path) -> Result<()> {
@@ -253,10 +292,13 @@ fn check_is_server_folder(path: &Path) -> Result<()> {
     if !files::find_all(path, is_log)?.is_empty() || path.join("server").is_file() {
         return Ok(());
     }
-    let options: Vec<_> = folder::local_servers(path)
-        .map(|id| format!("--from {}", path.join(id.to_string()).display()))
-        .collect();
-    ensure!(!options.is_empty(), "{name} is not a server's folder: it has no log");
+    let mut folders: Vec<_> =
+        folder::local_servers(path).map(|id| path.join(id.to_string())).collect();
+    ensure!(!folders.is_empty(), "{name} is not a server's folder: it has no log");
+    folders.retain(|folder| !is_unused(folder));
+    ensure!(!folders.is_empty(), never_ran_message(path));
+    let options: Vec<_> =
+        folders.iter().map(|folder| format!("--from {}", folder.display())).collect();
     bail!("{name} is a cluster's folder. Name its servers: {}", options.join(" "))
 }
 

@@ -46,6 +46,8 @@ pub struct ClusterKey {
     pub checksum: u32,
     /// The same with the secret, which earlier versions send instead.
     secret_checksum: u32,
+    /// The cluster began with a backup, so its folders were made along with the secret.
+    pub is_restored: bool,
 }
 
 /// How a server introduces itself, as caller or as listener.
@@ -133,6 +135,7 @@ impl ClusterKey {
             secret: cluster.secret,
             checksum: checksum(&ClusterSpec { secret: 0, ..cluster.clone() }),
             secret_checksum: checksum(cluster),
+            is_restored: cluster.restored.is_some(),
         }
     }
 

@@ -9,7 +9,7 @@ use super::super::mail::PeerMail;
 use super::super::transfer::{self, TransferGuard};
 use super::{Direction, LastArrival, Links, token};
 use crate::raft::ids::{NODES_MAX, NodeId};
-use crate::serve::advice::REPLACE_SERVER;
+use crate::serve::advice::{REPLACE_SERVER, RESTORE_AGAIN};
 use crate::serve::disk::folder::Folder;
 use crate::serve::identity::Amnesia;
 use crate::serve::replica::Replica;
@@ -200,6 +200,9 @@ impl Links {
 
     fn report_refusal(&mut self, id: NodeId, refusal: CallRefusal) {
         let reason = match refusal {
+            CallRefusal::OtherCluster if self.key.is_restored => {
+                format!("has a different file `cluster`. If it is from the old cluster, stop it. {RESTORE_AGAIN}")
+            }
             CallRefusal::OtherCluster => {
                 "has a different file `cluster`. If it is from another cluster, stop it; otherwise copy one of the files to \
                  all servers before they start for the first time"

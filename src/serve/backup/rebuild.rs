@@ -1,0 +1,86 @@
+//! What the records hold of a damaged folder. Their replay rebuilds its log and its snapshot.
+//!
+//! The replay is tried here, so that the commands for it are offered only if they give more.
+
+use super::progress::Progress;
+use crate::raft::ids::NodeId;
+use crate::raft::node::event::words::count;
+use crate::raft::server::server::replay;
+use crate::serve::Recording;
+use crate::serve::disk::folder::local_servers;
+use crate::serve::disk::stopped_folder::{Source, StoppedFolder};
+use crate::session::saved::saving::shell_word;
+use crate::sim::play::BUDGET;
+use std::path::{Path, PathBuf};
+
+/// How to get more than the folders give by themselves. That is `taken`, with `taken_keys` if it has been loaded.
+pub fn advice(
+    damaged: &StoppedFolder,
+    taken: Option<Source>,
+    taken_keys: Option<u64>,
+    progress: &mut Progress<'_>,
+) -> Option<String> {
+    let record = damaged.path.join("record");
+    if !record.metadata().is_ok_and(|metadata| metadata.len() > 0) {
+        return None;
+    }
+    let gather_folders = format!(
+        "{} may hold more. To find out, put the folders of all servers (s1, s2, ...) beside the file `cluster`, and try again",
+        record.display()
+    );
+    let Some(data) = cluster_folder(&damaged.path) else { return Some(gather_folders) };
+    let recording = Recording::open(&data, |rules| rules).ok()?;
+    let run = recording.last_state(|| progress.show("replaying the records").is_ok());
+    // An interrupted replay has not seen all that there is.
+    progress.show("counting the keys in the records").ok()?;
+    let server = run
+        .view()
+        .nodes()
+        .max_by_key(|server| (server.log().last().term, server.log().last_index()))?;
+    let mut store = server.snapshot().map(|snapshot| snapshot.store.clone()).unwrap_or_default();
+    let rules = damaged.setup().rules;
+    for entry in server.log().iter() {
+        replay(&mut store, rules, entry);
+    }
+    let keys = store.iter().len() as u64;
+    let last = server.log().last();
+    let has_more = taken.map_or(keys > 0, |taken| {
+        let is_ahead = (last.term, last.index) > (taken.last.term, taken.last.index);
+        let is_fuller = taken_keys.map_or(last == taken.last, |taken_keys| keys > taken_keys);
+        is_ahead || (taken.lacks_keys && is_fuller)
+    });
+    if has_more {
+        let keys = count(keys, "key", "keys");
+        let commands = commands(&data, server.id(), run.view().work());
+        return Some(format!(
+            "The records hold more: {keys}, up to #{}. To save that store, run `{commands}`",
+            last.index
+        ));
+    }
+    let lacks_folder =
+        run.view().nodes().any(|server| !data.join(server.id().to_string()).is_dir());
+    if lacks_folder { Some(gather_folders) } else { None }
+}
+
+/// The cluster's folder in which a replay finds this server's folder, if there is one.
+fn cluster_folder(folder: &Path) -> Option<PathBuf> {
+    let real_path = folder.canonicalize().ok()?;
+    let has_it = |data: &PathBuf| {
+        let mut paths =
+            local_servers(data).filter_map(|id| data.join(id.to_string()).canonicalize().ok());
+        data.is_dir() && Recording::exists(data) && paths.any(|path| path == real_path)
+    };
+    [folder.parent()?.to_owned(), folder.join("..")].into_iter().find(has_it)
+}
+
+/// The copy of `cluster` gives the backup its settings. `run` fails on a record that is cut short, but writes the log all
+/// the same. `work`: the ticks and deliveries of the replay.
+fn commands(data: &Path, id: NodeId, work: u64) -> String {
+    let name = data.to_string_lossy();
+    let data = shell_word(&name);
+    let budget = if work > BUDGET { format!(" --budget {work}") } else { String::new() };
+    format!(
+        "mkdir rebuilt rebuilt/{id} && cp {data}/cluster rebuilt && (granary-tui run {data}{budget} --wal {id} \
+         rebuilt/{id}/log; granary-tui backup --from rebuilt/{id} rebuilt.backup)"
+    )
+}

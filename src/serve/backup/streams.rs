@@ -1,0 +1,55 @@
+//! Standard output and standard input as the two ends of a backup.
+
+use anyhow::{Result, ensure};
+use rustix::event::{PollFd, PollFlags, Timespec, poll};
+use rustix::io::Errno;
+use std::fs::File;
+use std::io::{self, IsTerminal, Read};
+use std::os::fd::AsFd;
+use std::os::unix::fs::{FileTypeExt, MetadataExt};
+
+/// The name of a file that stands for either stream.
+pub const NAME: &str = "-";
+const WAIT: Timespec = Timespec { tv_sec: 0, tv_nsec: 100_000_000 };
+
+/// A stream without the standard library's buffer.
+pub fn unbuffered(stream: impl AsFd) -> io::Result<File> {
+    stream.as_fd().try_clone_to_owned().map(File::from)
+}
+
+/// Standard output, if the backup will be all that it holds: with anything else, it could not be restored.
+pub fn open_stdout() -> Result<File> {
+    let stdout = unbuffered(io::stdout())?;
+    ensure!(!stdout.is_terminal(), "standard output is a terminal: name a file, or use a pipe");
+    let output = stdout.metadata()?;
+    let errors = unbuffered(io::stderr())?.metadata()?;
+    ensure!(
+        !output.is_file() || output.len() == 0,
+        "standard output is a file that is not empty, but a backup needs a file of its own"
+    );
+    // Some systems give every socket the inode 0, and /dev/null may well be shared.
+    let is_shared = (output.dev(), output.ino()) == (errors.dev(), errors.ino())
+        && (output.is_file() || output.file_type().is_fifo());
+    ensure!(
+        !is_shared,
+        "standard error goes to standard output, where messages would damage the backup"
+    );
+    Ok(stdout)
+}
+
+/// Reads a file or a pipe. While no bytes come, it keeps calling `on_wait`, which may end the read by failing.
+pub struct Interruptible<F> {
+    pub source: File,
+    pub on_wait: F,
+}
+
+impl<F: FnMut() -> Result<()>> Read for Interruptible<F> {
+    fn read(&mut self, buffer: &mut [u8]) -> io::Result<usize> {
+        while let Ok(0) | Err(Errno::INTR) =
+            poll(&mut [PollFd::new(&self.source, PollFlags::IN)], Some(&WAIT))
+        {
+            (self.on_wait)().map_err(io::Error::other)?;
+        }
+        self.source.read(buffer)
+    }
+}

@@ -1,0 +1,140 @@
+//! Where a backup goes and comes from: links, odd folders and pipes.
+
+use super::backup::{fill_with_large_values, restored, small_backup};
+use super::cluster::{Cluster, signal, within_patience};
+use super::redis::Answer;
+use crate::left_out::is_installed;
+use std::fs;
+use std::io::{Read, Write};
+use std::process::Stdio;
+
+#[track_caller]
+fn assert_says(cluster: &Cluster, script: &str, expected_code: i32, words: &str) {
+    let (code, said) = cluster.shell(script);
+    assert!(code == expected_code && said.contains(words), "{script}: {code}: {said}");
+}
+
+#[test]
+fn a_link_is_followed_even_if_its_file_does_not_exist_yet() {
+    let (cluster, _) = small_backup();
+    let script =
+        "mkdir disk; ln -s today disk/latest; ln -s disk/latest link; granary-tui backup link";
+    assert_says(&cluster, &format!("{script} && test -L link && test -f disk/today"), 0, "1 key");
+    for (target, why) in [
+        ("unmounted/file", "cannot write bad"),
+        ("bad", "links"),
+        ("granary/s1/new", "a server's folder"),
+    ] {
+        assert_says(
+            &cluster,
+            &format!("rm -f bad; ln -s {target} bad; granary-tui backup bad"),
+            2,
+            why,
+        );
+    }
+}
+
+#[test]
+fn a_backup_succeeds_in_a_folder_that_cannot_be_listed() {
+    let is_root = rustix::process::geteuid().is_root();
+    if is_root && !is_installed("setpriv") {
+        return;
+    }
+    let as_user =
+        if is_root { "setpriv --bounding-set=-dac_override,-dac_read_search" } else { "" };
+    let (cluster, _) = small_backup();
+    let script = format!(
+        "mkdir -m 300 box; trap 'chmod 700 box' EXIT; {as_user} granary-tui backup box/file"
+    );
+    assert_says(&cluster, &script, 0, "has 1 key");
+}
+
+#[test]
+fn a_log_behind_standard_output_is_neither_replaced_nor_filled_with_a_backup() {
+    let (cluster, file) = small_backup();
+    for words in ["/dev/stdout >> out", "- >> out", "/dev/stderr 2>> out", "/dev/fd/3 3>> out"] {
+        assert_says(&cluster, &format!("echo earlier > out; granary-tui backup {words}"), 2, "");
+        let log = fs::read_to_string(file.with_file_name("out")).expect("it is text");
+        assert!(log.starts_with("earlier\n"), "{words}: {log}");
+    }
+    assert_says(&cluster, "granary-tui backup - 2>&1", 2, "standard error");
+}
+
+#[test]
+fn a_backup_and_a_restore_work_in_a_pipe() {
+    let (mut cluster, file) = small_backup();
+    for name in ["-", "/dev/stdout"] {
+        assert_says(&cluster, &format!("granary-tui backup {name} > store.backup"), 0, "has 1 key");
+        assert_eq!(restored(&file, 1).start_with("").ask(&["GET", "x"]), Answer::bulk("5"));
+    }
+    cluster.stop();
+    let script = "granary-tui backup --from granary/s1 - | granary-tui restore - --data new";
+    assert_says(&cluster, script, 0, "3 servers with 1 key");
+    assert_says(
+        &cluster,
+        "cp store.backup ./-; granary-tui restore - --data other",
+        0,
+        "not standard input",
+    );
+}
+
+#[test]
+fn a_stream_that_is_cut_short_is_refused_and_nothing_is_written() {
+    let (cluster, file) = small_backup();
+    let whole = fs::read(&file).expect("the file is there");
+    let end_frame_bytes = 13;
+    for length in [0, 2, 100, whole.len() - end_frame_bytes, whole.len() - 1] {
+        fs::write(&file, &whole[..length]).expect("it can be written");
+        let why =
+            if length == 0 { "standard input is empty" } else { "standard input is cut short" };
+        assert_says(&cluster, "cat store.backup | granary-tui restore - --data new", 2, why);
+        assert!(!file.with_file_name("new").exists());
+    }
+}
+
+#[test]
+fn a_stream_that_breaks_off_fails_and_does_not_begin_again() {
+    let mut cluster = Cluster::start(3);
+    fill_with_large_values(&cluster);
+    assert_says(&cluster, "(granary-tui backup -; echo code $? >&2) | true", 0, "code 1");
+    let mut command = cluster.command_beside("backup -");
+    let mut child = command.stdout(Stdio::piped()).stderr(Stdio::piped()).spawn().expect("it runs");
+    child.stdout.as_mut().expect("it is piped").read_exact(&mut [0; 8]).expect("it has begun");
+    cluster.running().into_iter().for_each(|server| cluster.kill(server));
+    let output = child.wait_with_output().expect("it ends");
+    let said = String::from_utf8_lossy(&output.stderr);
+    assert!(output.status.code() == Some(1) && said.contains("is incomplete"), "{said}");
+}
+
+#[test]
+fn one_signal_ends_a_command_that_waits_for_its_pipe() {
+    let cluster = Cluster::start(1);
+    fill_with_large_values(&cluster);
+    let mut backup =
+        cluster.command_beside("backup -").stdout(Stdio::piped()).spawn().expect("it runs");
+    let mut restore = cluster
+        .command_beside("restore - --data new")
+        .stdin(Stdio::piped())
+        .spawn()
+        .expect("it runs");
+    let mut beginning = vec![0; 500_000];
+    backup.stdout.as_mut().expect("it is piped").read_exact(&mut beginning).expect("it writes");
+    restore.stdin.as_mut().expect("it is piped").write_all(&beginning).expect("it reads");
+    for mut child in [backup, restore] {
+        signal(child.id(), "TERM");
+        assert_eq!(
+            within_patience(|| child.try_wait().expect("it can be waited for")).code(),
+            None
+        );
+    }
+}
+
+#[test]
+fn a_terminal_is_neither_written_nor_read() {
+    let (cluster, _) = small_backup();
+    let script = r#""$0" backup - --data "$DATA"; "$0" restore - --data "$DATA/new"; echo "ended with $?"; read line"#;
+    let mut terminal =
+        crate::pty::Pty::in_a_shell(script, &[("DATA", &cluster.top().to_string_lossy())]);
+    terminal.wait_for("ended with 2");
+    assert_eq!(terminal.shown().matches("put is a terminal").count(), 2, "{}", terminal.shown());
+}
