@@ -142,7 +142,7 @@ fn first_to_run_out(view: &View<'_>, timers: &[Timer]) -> NodeSet {
     let mut ticks = 0;
     while ticks < longest && copy.view().work() < work_max {
         let mut buffer = EventBuffer::default();
-        let Ok(_) = copy.execute(&tick, &mut buffer) else { break };
+        let Ok(()) = copy.execute(&tick, &mut buffer) else { break };
         ticks = copy.view().now().0 - view.cluster.now().0;
         let campaigns = buffer.events.iter().filter(|event| {
             matches!(event.fact, Fact::Node(Event::Campaign { .. } | Event::Precampaign { .. }))

@@ -1,17 +1,15 @@
 //! What the picture claims without words, read from drawn panes: terms and check marks, the ruler, snapshots, the number of
 //! keys, and the election timers.
 
-use super::super::state::{Role, Server, Verdict};
+use super::super::state::{Server, Verdict};
 use super::coverage::Coverage;
 use super::pane_text::{WIDTH, drawn, index_over, numbers};
 use super::predictions;
 use super::truth::{Truth, image};
 use granary::ids::{Index, NodeId, Term};
 use granary::log::LogPosition;
-use granary::node::RuleName;
 use granary::play::Run;
 use granary::session::Simulation;
-use granary::transport::MessageKind;
 use granary::tui::panes::{logs, network};
 use granary::tui::ui::Ui;
 use granary::tui::view::View;
@@ -164,27 +162,6 @@ impl<'a> Judge<'a> {
         Ok(Some(ticks))
     }
 
-    /// Whether a server follows a running leader whose heartbeats reach it.
-    fn gets_heartbeats(&self, server: u64) -> bool {
-        let servers = &self.truth.spec.servers;
-        let Some(leader) = servers[&server].leader.map(|leader| &servers[&leader]) else {
-            return false;
-        };
-        let (from, to) = (NodeId(leader.id), NodeId(server));
-        let view = self.run.view();
-        let network = view.network();
-        let mut filters = network.losses().chain(network.holds());
-        leader.up
-            && !leader.paused
-            && leader.role == Role::Leader
-            && leader.memory.term == servers[&server].memory.term
-            && leader.followers.contains_key(&server)
-            && view.node(from).is_some_and(|node| node.clock_rate() > 0)
-            && view.rules().is_on(RuleName::HeartbeatsKeepFollowers)
-            && !network.is_cut(from, to)
-            && !filters.any(|filter| filter.matches(from, to, MessageKind::Heartbeat))
-    }
-
     /// A server has a ring exactly while it has a timer, and of two rings the one with more ticks is never shorter.
     fn rings(&mut self, network: &Rows, ticks_left: &BTreeMap<u64, u64>) -> Verdict {
         let mut lengths = Vec::new();
@@ -209,9 +186,8 @@ impl<'a> Judge<'a> {
                 && let Ok(number) = top_left.trim().parse::<u64>()
             {
                 demand!(number == ticks, "s{}'s ring says {number}", s.id);
-                demand!(!self.gets_heartbeats(s.id), "a leader resets s{}'s timer", s.id);
-                let mut earlier = ticks_left.iter().filter(|(_, other)| **other < ticks);
-                demand!(earlier.all(|(id, _)| self.gets_heartbeats(*id)), "s{} is not first", s.id);
+                let is_first = predictions::times_out_first(self.run, NodeId(s.id), ticks);
+                demand!(is_first, "s{} is not first", s.id);
                 self.coverage.judged(FIRST_RING);
             }
         }

@@ -120,6 +120,17 @@ pub fn runs_out(run: &Run, node: NodeId, after: u64) -> Judgement {
     Ok(Judged)
 }
 
+/// Whether, if only time passes, this server starts an election after so many ticks, and none does so earlier.
+pub fn times_out_first(run: &Run, node: NodeId, after: u64) -> bool {
+    let due = run.view().now().0 + after;
+    let mut events = done(&mut run.view().fork(), &Action::Tick(after + 1));
+    events.retain(|event| {
+        matches!(event.fact, Fact::Node(Event::Campaign { .. } | Event::Precampaign { .. }))
+    });
+    events.iter().all(|event| event.tick.0 >= due)
+        && events.iter().any(|event| event.tick.0 == due && event.node == Some(node))
+}
+
 /// The servers that would vote for a candidate if it asked now and its requests arrived first; or why that cannot be
 /// tried.
 pub fn votes_for(run: &Run, tally: Tally) -> Result<Ids, &'static str> {
