@@ -145,6 +145,13 @@ pub(super) fn draw_entries(
     buffer: &mut Buffer,
 ) {
     let theme = view.theme;
+    // Right after a number, the mark for earlier entries would make that number look cut off.
+    let mark_column = grid.first_column - 1;
+    let cell_before = buffer.cell((rows.x + mark_column - 1, rows.y));
+    let follows_digit = cell_before.is_some_and(|cell| cell.symbol().parse::<u8>().is_ok());
+    if grid.start > Index::FIRST && node.log().last_index() > Index::ZERO && !follows_digit {
+        Pen::on(buffer, rows, 0, theme).go_to(mark_column).symbol(theme.signs.more, theme.label());
+    }
     // If a server has several lines, the last one parts its log from the next.
     let lines = rows.height.saturating_sub(1).max(1);
     for line in 0..lines {
@@ -192,11 +199,8 @@ struct LogRow<'a> {
 
 impl LogRow<'_> {
     fn draw(&self, pen: &mut Pen<'_>) {
-        let Self { view, node, grid, .. } = *self;
+        let Self { node, grid, .. } = *self;
         let log = node.log();
-        if self.line == 0 && grid.start > Index::FIRST && log.last_index() > Index::ZERO {
-            pen.go_to(grid.first_column - 1).symbol(view.theme.signs.more, view.theme.label());
-        }
         let compacted_slots = grid.slots_through(log.base().index);
         if compacted_slots > 0 {
             self.draw_snapshot(compacted_slots * grid.cell_width, pen.go_to(grid.first_column));
