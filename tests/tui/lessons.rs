@@ -188,7 +188,10 @@ fn assert_only_tags_are_added(window: &mut TestWindow, plain: &mut TestWindow, p
         for phrase in phrases.iter().filter(|phrase| phrase.servers.contains(&server)) {
             let start = row.rfind(phrase.tag);
             let start = start.unwrap_or_else(|| panic!("no `{}`:\n{}", phrase.tag, window.shown()));
-            row.replace_range(start..start + phrase.tag.len(), "");
+            if !phrase.tag.is_empty() {
+                let arrow = row[..start].rfind('←').expect("a tag begins with an arrow");
+                row.replace_range(arrow..start + phrase.tag.len(), "");
+            }
         }
         assert_eq!(in_one_line(&row), in_one_line(&plain.row(&name)), "\n{}", window.shown());
     }

@@ -18,6 +18,12 @@ const POINTERS_MAX: usize = 2;
 /// What may stand between two names, longest first.
 const NAME_SEPARATORS: [&str; 4] = [", and ", " and ", ", ", " "];
 
+/// Verbs that are the same for one server as for several, besides those that end in "ed".
+const INVARIABLE_VERBS: [&str; 14] = [
+    "can", "cannot", "did", "gave", "got", "had", "heard", "kept", "lost", "must", "said", "sent",
+    "will", "won",
+];
+
 /// A text without its markup, and what it points at.
 #[derive(Clone, PartialEq, Eq, Debug, Default)]
 pub(crate) struct PointingText {
@@ -35,6 +41,9 @@ pub(crate) struct Pointer {
     pub(crate) indexes: Option<RangeInclusive<Index>>,
     /// The words that follow the names and their indexes. May be empty.
     pub(crate) tag: String,
+    /// The phrase, and its part after the names.
+    whole: String,
+    pub(crate) after_names: String,
 }
 
 /// A text as it is read aloud: without the square brackets that point at servers.
@@ -86,6 +95,21 @@ fn outer_brackets(text: &str) -> Vec<(usize, usize)> {
 }
 
 impl Pointer {
+    /// What the phrase says of one of its servers, or the whole phrase if its verb may need them all.
+    pub(crate) fn about(&self, server: NodeId) -> String {
+        let words = &self.after_names;
+        let verb = words.trim_start_matches("already ").split(' ').next().unwrap_or_default();
+        let is_invariable =
+            verb.ends_with("ed") && verb != "need" || INVARIABLE_VERBS.contains(&verb);
+        if words.starts_with('#') {
+            format!("{server}'s {words}")
+        } else if self.servers.len() > 1 && is_invariable {
+            format!("{server} {words}")
+        } else {
+            self.whole.clone()
+        }
+    }
+
     /// Whether its brackets belong to a word or to a row of pairs, given the text before and after them.
     fn is_notation(&self, before: &str, after: &str) -> bool {
         let is_in_word = |character: char| character.is_alphanumeric() || "_=".contains(character);
@@ -119,6 +143,8 @@ impl Pointer {
             servers,
             indexes: indexes.map(|(indexes, _)| indexes),
             tag: tag.to_owned(),
+            whole: phrase.to_owned(),
+            after_names: words.to_owned(),
         })
     }
 }

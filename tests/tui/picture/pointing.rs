@@ -41,8 +41,8 @@ fn a_phrase_is_underlined_and_its_words_stand_beside_each_named_log() {
 fn indexes_underline_those_entries_of_the_named_servers() {
     let mut window = at_text("[s2's #2-3 must stay], and [s4 has #1].");
     assert_eq!(underlined(&mut window)[..2], ["1✓x=11✓y=2", "1✓nop"]);
-    assert!(window.row("s2").contains("y=2  must stay"), "{}", window.shown());
-    assert!(window.row("s4").contains("y=2  has #1"));
+    assert!(window.row("s2").contains("y=2 ← s2's #2-3 must stay"), "{}", window.shown());
+    assert!(window.row("s4").contains("y=2 ← s4 has #1"));
 }
 
 #[test]
