@@ -12,16 +12,11 @@ use std::num::NonZeroU16;
 use std::process::Command;
 
 /// The README's picture: keys, each with the tenths of a second that follow it. An election, a write, a split network with a
-/// write on each side, and the repair.
-const TOUR: [(&str, u64); 7] = [
-    ("", 10),
-    (" ", 60),
-    ("cx=5\r", 15),
-    ("p12|345\r", 3),
-    ("cx=6\r", 62),
-    ("cy=7\r", 15),
-    ("H", 20),
-];
+/// write in the minority, and the repair.
+const TOUR: [(&str, u64); 6] =
+    [("", 10), (" ", 74), ("cx=5\r", 32), ("p12|345\r", 8), ("cx=6\r", 80), ("H", 76)];
+/// The tenths of a second from one frame to the next. More frames would make the file too large.
+const FRAME_TENTHS: u16 = 2;
 /// How long the last frame stays before the picture begins again.
 const LAST_FRAME_TENTHS: u32 = 30;
 
@@ -44,12 +39,13 @@ fn the_picture_in_the_readme_is_a_recording_of_the_running_window() {
         let mut pictures = Vec::new();
         for (keys, tenths) in TOUR {
             window.press(keys);
-            for _ in 0..tenths {
-                let (_, frame) = window.watch(SECOND / 10).0.device.frames.last().expect("a frame");
-                pictures.push(Picture { frame: frame.clone(), tenths: 1 });
+            for _ in (0..tenths).step_by(FRAME_TENTHS.into()) {
+                window.watch(u64::from(FRAME_TENTHS) * SECOND / 10);
+                let (_, frame) = window.0.device.frames.last().expect("a frame");
+                pictures.push(Picture { frame: frame.clone(), tenths: FRAME_TENTHS.into() });
             }
         }
-        assert!(window.shown().contains("s1 and s2 replace #3"), "{}", window.shown());
+        assert!(window.shown().contains("s1 and s2 delete x=6 (#3, term 1)"), "{}", window.shown());
         pictures.last_mut().expect("a frame").tenths = LAST_FRAME_TENTHS;
         let name = format!("window-{}.svg", palette.name());
         check_picture(&name, &svg(&pictures, DefaultColors::of(palette)));

@@ -309,3 +309,19 @@ fn a_window_paused_after_running_neither_writes_nor_wakes_up() {
     pty.wait_for("Help");
     sleeps_and_ends(pty);
 }
+
+/// A slower machine only writes less.
+#[test]
+fn over_ssh_or_without_motion_the_window_writes_under_25_kb_a_second() {
+    for (option, variable) in [("--no-motion", "UNUSED"), ("--no-mouse", "SSH_CONNECTION")] {
+        let command = [pty::PROGRAM, "--do", "tick 20; load 3", "--speed", "x16", option];
+        let mut pty = Pty::open_with(120, 40, &command, &[(variable, "1")]);
+        pty.wait_for_frame("PAUSED");
+        let size_before = pty.written.len();
+        let start = std::time::Instant::now();
+        pty.press(" ");
+        pty.read_for(Duration::from_secs(3));
+        let size = (pty.written.len() - size_before) as u128;
+        assert!(pty.tick() > 20 && size < 25 * start.elapsed().as_millis(), "{option}: {size}");
+    }
+}

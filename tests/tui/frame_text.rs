@@ -20,3 +20,14 @@ pub fn text(buffer: &Buffer) -> String {
     }
     out
 }
+
+/// The lines of Now below its heading. The last one has the keys. Empty if the frame has no Now.
+pub fn now_lines(buffer: &Buffer) -> Vec<String> {
+    let shown = text(buffer);
+    let mut rows = shown.lines();
+    let Some((before, _)) = rows.find_map(|row| row.split_once("─ Now ─")) else {
+        return Vec::new();
+    };
+    let lines = rows.map(|row| row.chars().skip(before.chars().count()).collect::<String>());
+    lines.take_while(|line| !line.starts_with(['─', '━'])).map(|it| it.trim().to_owned()).collect()
+}

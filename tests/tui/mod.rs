@@ -4,7 +4,7 @@ mod auto_narration;
 mod detours;
 mod elections;
 mod find;
-mod frame_text;
+pub mod frame_text;
 mod giveaways;
 mod hostile;
 mod input;

@@ -15,6 +15,10 @@ pub const TWO_LEADERS: &str = "tick 17; submit set x 5; tick 3; submit set y 1; 
      partition s1 s2 | s3 s4 s5; submit set x 6; submit set y 7; tick 22; submit set x 8; tick 4; \
      submit set y 9";
 
+/// s1 and s2 have `x=5` at #2, where the other side of the split has committed a different entry.
+pub const CONFLICT: &str =
+    "tick 20; partition s1 s2 | s3 s4 s5; submit set x 5; tick 30; submit set x 6; tick 10";
+
 /// A window on a new cluster, after the statements in `line`.
 pub fn after(servers: u64, line: &str) -> TestWindow {
     let mut window = TestWindow::of(servers);

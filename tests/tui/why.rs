@@ -140,7 +140,7 @@ fn repeated_events_fold_into_one_line_with_a_count() {
     focus(&mut window, Pane::Why);
     let (events, shown) = (window.app.simulation.feed().len(), window.shown());
     assert_eq!(shown.matches("s3 rejects").count(), 1, "{shown}");
-    assert!(shown.contains("s3 rejects a 10th append from s1: it has no #3"), "{shown}");
+    assert!(shown.contains("s3 rejects 10 appends from s1; the last: it has no #3"), "{shown}");
     let rows = rows_of_why(&mut window);
     assert!(rows + 20 < events, "{rows} of {events}");
 }

@@ -56,10 +56,10 @@ fn the_rows_of_lost_messages_add_up_for_each_receiver() {
 #[test]
 fn a_rejection_has_no_number_once_the_first_ones_are_forgotten() {
     let mut window = after(3, "elect s1; settle; lose s1->s3 append; submit s1 y=2; tick 60");
-    window.keys("Tab Tab").sees("s3 rejects a 10th append");
+    window.keys("Tab Tab").sees("s3 rejects 10 appends");
     window.line(&format!("tick {}", 3 * FEED_MAX));
     assert!(window.app.simulation.feed().gone() > 0);
-    window.sees("s3 rejects another append");
+    window.sees("s3 rejects more appends");
 }
 
 #[test]

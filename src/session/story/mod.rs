@@ -10,6 +10,7 @@ pub mod auto_narration;
 mod chance;
 pub mod leaving;
 pub mod narration;
+pub(crate) mod scenes;
 pub mod surprises;
 
 use super::simulation::OpenPlay;

@@ -335,7 +335,7 @@ impl Simulation {
     }
 
     /// The moment of the last `mark` of this name before `position`, if the play got there.
-    fn moment_of_mark(&self, name: &str, position: usize) -> Option<Moment> {
+    pub(super) fn moment_of_mark(&self, name: &str, position: usize) -> Option<Moment> {
         let index = self.story.marks(name).rfind(|index| *index < position)?;
         self.story.moment(index + 1)
     }

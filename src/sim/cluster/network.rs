@@ -107,6 +107,19 @@ impl Network {
         !self.settings.has_random_faults() && self.is_below_link_limit()
     }
 
+    /// Whether every message arrives, unless its link is cut or its receiver does not run.
+    pub(crate) fn is_reliable(&self) -> bool {
+        self.holds.is_empty()
+            && self.losses.is_empty()
+            && self.settings.loss_percent == 0
+            && self.settings.link_queue_max >= NetworkSettings::default().link_queue_max
+            && self.is_below_link_limit()
+    }
+
+    pub(crate) fn delay_max(&self) -> u64 {
+        self.settings.delay_max
+    }
+
     /// Whether all messages in flight would fit on one link with room to spare, so that no link can be full.
     #[inline(always)]
     fn is_below_link_limit(&self) -> bool {

@@ -28,8 +28,10 @@ pub mod mentions;
 pub mod reach;
 #[doc(hidden)]
 pub mod server_status;
+pub(crate) mod situation;
 #[doc(hidden)]
 pub mod stores;
+pub(crate) mod topics;
 #[doc(hidden)]
 pub mod why;
 

@@ -7,18 +7,14 @@ use super::{View, words};
 use crate::raft::ids::{Index, NodeId, Term};
 use crate::raft::log::LogPosition;
 use crate::raft::node::event::words::entries;
-use crate::raft::node::{Event, Role, RuleName};
-use crate::raft::transport::{
-    AppendEntries, AppendEntriesReply, AppendOutcome, InFlight, Message, MessageNumber,
-};
+use crate::raft::node::{Event, Role};
+use crate::raft::transport::{AppendEntriesReply, AppendOutcome, InFlight, Message, MessageNumber};
 use crate::sim::cluster::NodeView;
 use crate::sim::cluster::event::Fact;
+use crate::sim::explain::topics::Topic;
 use crate::tui::toolkit::pen::{Pen, columns};
 use crate::tui::toolkit::theme::Theme;
 use std::collections::BTreeMap;
-
-/// With more messages in flight, no check is shown: each frame would have to read them all.
-const FLIGHTS_MAX: usize = 1000;
 
 /// The checks that are under way between one leader and its followers. There is at least one.
 pub(crate) struct LogChecks {
@@ -40,7 +36,7 @@ struct LogCheck {
     reply: Option<MessageNumber>,
     /// The append is a heartbeat.
     is_heartbeat: bool,
-    /// The check fails, or the leader has gone back to this index after one that failed.
+    /// Otherwise it is shown only for contrast.
     is_repair: bool,
 }
 
@@ -83,7 +79,7 @@ impl LogChecks {
         if view.playing_as.is_some() || view.ui.room.is_lecture {
             return None;
         }
-        if view.cluster.flight_count() > FLIGHTS_MAX {
+        if !view.topics().iter().any(|(_, topic)| matches!(topic, Topic::Repair { .. })) {
             return None;
         }
         let selected = view.selected();
@@ -233,7 +229,7 @@ fn describe_attempt(next_index: Index) -> String {
 fn checks_in_flight(view: &View<'_>, leader: NodeView<'_>) -> Vec<LogCheck> {
     let term = leader.hard_state().term;
     let mut checks: BTreeMap<NodeId, LogCheck> = BTreeMap::new();
-    let mut next_arrivals: BTreeMap<NodeId, &Message> = BTreeMap::new();
+    let mut next_arrivals: BTreeMap<NodeId, &InFlight> = BTreeMap::new();
     let skip_count = 0;
     let flights = view.cluster.flights_by_arrival(skip_count);
     for flight in flights.filter(|flight| flight.envelope.term == term) {
@@ -252,17 +248,15 @@ fn checks_in_flight(view: &View<'_>, leader: NodeView<'_>) -> Vec<LogCheck> {
             | Message::InstallSnapshot(_)
                 if envelope.from == leader.id() =>
             {
-                next_arrivals.entry(envelope.to).or_insert(&envelope.message);
+                next_arrivals.entry(envelope.to).or_insert(flight);
             }
             _ => {}
         }
     }
     // A mark that appears only before a rejection would give away the answer to a question.
     if !view.hides_answers {
-        for (follower, message) in next_arrivals {
-            if let Message::AppendEntries(append) | Message::RoundHeartbeat { append, .. } = message
-                && let Some(check) = check_of_append(view, leader, follower, append)
-            {
+        for (follower, flight) in next_arrivals {
+            if let Some(check) = check_of_append(view, leader, flight) {
                 checks.entry(follower).or_insert(check);
             }
         }
@@ -270,12 +264,13 @@ fn checks_in_flight(view: &View<'_>, leader: NodeView<'_>) -> Vec<LogCheck> {
     checks.into_values().collect()
 }
 
-fn check_of_append(
-    view: &View<'_>,
-    leader: NodeView<'_>,
-    follower: NodeId,
-    append: &AppendEntries,
-) -> Option<LogCheck> {
+fn check_of_append(view: &View<'_>, leader: NodeView<'_>, flight: &InFlight) -> Option<LogCheck> {
+    let (Message::AppendEntries(append) | Message::RoundHeartbeat { append, .. }) =
+        &flight.envelope.message
+    else {
+        return None;
+    };
+    let follower = flight.envelope.to;
     let node = view.cluster.node(follower).filter(|node| node.is_up() && !node.is_paused())?;
     // An append from a lower term is rejected without a look at the log.
     if node.hard_state().term > leader.hard_state().term {
@@ -283,12 +278,7 @@ fn check_of_append(
     }
     let prev = append.prev;
     let prev_entry = PrevEntry::in_log_of(node, prev);
-    let will_fail = match prev_entry {
-        PrevEntry::OtherTerm(_) => view.cluster.rules().is_on(RuleName::EntriesFollowMatch),
-        PrevEntry::Missing => true,
-        PrevEntry::SameTerm | PrevEntry::LogStart | PrevEntry::Compacted => false,
-    };
-    let is_repair = will_fail || is_probed(leader, follower, prev.index);
+    let is_repair = view.topics().is_repair(flight.number);
     let is_heartbeat = append.entries.is_empty();
     Some(LogCheck { follower, prev, prev_entry, reply: None, is_heartbeat, is_repair })
 }
@@ -306,15 +296,11 @@ fn check_of_reply(
     let index = reply.prev_index;
     let prev = LogPosition { index, term: leader.log().term_at(index)? };
     let prev_entry = PrevEntry::in_log_of(node, prev);
-    let is_repair = match reply.outcome {
+    let is_repair = view.topics().is_repair(flight.number);
+    let is_current = match reply.outcome {
         AppendOutcome::Accepted { match_index } => {
-            let answers_probe = is_probed(leader, follower, index);
             let acknowledges_new_entries = match_index > progress.match_index.max(index);
-            let is_current = answers_probe || acknowledges_new_entries;
-            if !is_current || !prev_entry.is_match() {
-                return None;
-            }
-            answers_probe
+            (is_repair || acknowledges_new_entries) && prev_entry.is_match()
         }
         AppendOutcome::Refused { conflict_term, conflict_first } => {
             // Term zero means that the reply names no conflicting term.
@@ -324,19 +310,12 @@ fn check_of_reply(
                 Term::ZERO => return None,
                 term => PrevEntry::OtherTerm(term),
             };
-            if prev_entry != reported_entry || !progress.is_news(index) {
-                return None;
-            }
-            true
+            is_repair && prev_entry == reported_entry
         }
     };
+    if !is_current {
+        return None;
+    }
     let reply = Some(flight.number);
     Some(LogCheck { follower, prev, prev_entry, reply, is_heartbeat: false, is_repair })
-}
-
-/// Whether the leader has gone back to try this `prevLogIndex` on a follower.
-fn is_probed(leader: NodeView<'_>, follower: NodeId, prev_index: Index) -> bool {
-    let progress = leader.progress(follower);
-    progress
-        .is_some_and(|progress| progress.is_probing() && progress.next_index.prev() == prev_index)
 }

@@ -8,6 +8,7 @@
 //! - [`words`] and [`step_words`] put values and events into words.
 //! - The other files compute what several panes show.
 
+mod deletion_words;
 pub(crate) mod keymap;
 mod log_check;
 mod pane_row;

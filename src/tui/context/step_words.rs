@@ -4,11 +4,13 @@
 //! clauses use their brief forms, and the pane wraps the result.
 
 use super::View;
+use super::deletion_words::deleted_entries;
 use super::log_check::describe_back_off;
 use super::words::explain_with_request_names;
 use crate::raft::ids::{NodeId, NodeSet};
+use crate::raft::log::LogPosition;
 use crate::raft::node::Event;
-use crate::raft::node::event::words::{Actor, Wording, entries, nodes};
+use crate::raft::node::event::words::{Actor, nodes};
 use crate::raft::node::event::{AppendDenial, CampaignCause};
 use crate::sim::cluster::ClusterEvent;
 use crate::sim::cluster::event::{Cause, EventId, Fact, since};
@@ -116,6 +118,11 @@ impl<'a> StepWords<'a> {
                 Some(next_try + &section_suffix(&self.view.simulation.explain(event)))
             }
             _ if main.refusal.as_ref().is_some_and(|reason| reason.is_complete) => None,
+            Fact::Node(Event::Leader { votes, members, .. })
+                if were_all_rules_on(self.view, event) =>
+            {
+                Some(format!("because {} of {members} votes is a majority (§5.2)", votes.len()))
+            }
             Fact::Asked { .. } | Fact::Node(Event::Leader { .. }) => None,
             // With a rule off, a reply may not wait for the disk.
             Fact::Written { .. } if were_all_rules_on(self.view, event) => {
@@ -252,7 +259,6 @@ fn step_clauses<'a>(view: &View<'_>, row: &FeedRow, step: &[&'a ClusterEvent]) -
         _ => true,
     });
     clauses.dedup_by(|next, previous| next.text == previous.text);
-    join_replacement(&mut clauses, row.wording());
     clauses
 }
 
@@ -266,9 +272,16 @@ fn predicates(view: &View<'_>, row: &FeedRow, event: &ClusterEvent) -> (String, 
     match event.fact {
         // The reason that follows is that of the newest rejection alone.
         Fact::Node(Event::AppendRefused { from, .. }) if is_series(view, row, event) => {
-            let which = common_rejection_number(view, row).map_or("another".to_owned(), ordinal);
-            let brief = format!("reject{verb_ending} {which} append");
-            (format!("{brief} from {from}"), brief)
+            let count = common_rejection_number(view, row);
+            let count = count.map_or("more".to_owned(), |count| count.to_string());
+            let rejects = format!("reject{verb_ending} {count} appends");
+            (format!("{rejects} from {from}; the last"), format!("{rejects}; last"))
+        }
+        Fact::Node(Event::Truncated { from, last, mine, .. }) => {
+            let first = LogPosition { index: from, term: mine };
+            let text =
+                format!("delete{verb_ending} {}", deleted_entries(view.simulation, first, last));
+            (text.clone(), text)
         }
         Fact::Node(Event::VoteDenied { to, .. }) => (text, format!("refuse{verb_ending} {to}")),
         Fact::Node(Event::Leader { votes, members, .. }) => {
@@ -295,7 +308,7 @@ fn predicates(view: &View<'_>, row: &FeedRow, event: &ClusterEvent) -> (String, 
     }
 }
 
-/// Whether a row stands for a series of rejections. It has the count in its own clause: `rejects a 2nd append`.
+/// Whether a row stands for a series of rejections. It has the count in its own clause: `rejects 2 appends`.
 fn is_series(view: &View<'_>, row: &FeedRow, first: &ClusterEvent) -> bool {
     row.count > 1 && is_rejection(first) && view.ui.filter == FeedFilter::Off
 }
@@ -323,49 +336,6 @@ fn were_all_rules_on(view: &View<'_>, event: &ClusterEvent) -> bool {
 
 fn disk_write(view: &View<'_>, row: &FeedRow) -> Option<DiskWrite> {
     DiskWrite::at(view.simulation.feed(), row.place?, row.wording())
-}
-
-/// Turns a deletion and the entries that take its place into one clause: `replaces #6-7 with #6-11`.
-fn join_replacement(clauses: &mut Vec<Clause<'_>>, wording: Wording) {
-    let mut deletion = None;
-    let mut append = None;
-    for (index, clause) in clauses.iter().enumerate() {
-        match clause.event.fact {
-            _ if clause.event.off.is_some() => {}
-            Fact::Node(Event::Truncated { from, last, .. }) if deletion.is_none() => {
-                deletion = Some((index, entries(from, last)));
-            }
-            Fact::Node(Event::Taken { first, last, .. }) if append.is_none() => {
-                append = Some((index, entries(first, last)));
-            }
-            _ => {}
-        }
-    }
-    let Some((deletion_index, old)) = deletion else { return };
-    let Some((append_index, new)) = append else { return };
-    let verb_ending = wording.s;
-    let clause = &mut clauses[deletion_index];
-    clause.text = if old == new {
-        format!("replace{verb_ending} {old}")
-    } else {
-        format!("replace{verb_ending} {old} with {new}")
-    };
-    clause.brief.clone_from(&clause.text);
-    clauses.remove(append_index);
-}
-
-/// `a 2nd`, `an 11th`.
-fn ordinal(number: usize) -> String {
-    // When spoken: eleventh, eighteenth, eighth, eightieth.
-    let starts_with_vowel = matches!(number, 11 | 18) || number.to_string().starts_with('8');
-    let suffix = match (number % 100, number % 10) {
-        (11..=13, _) => "th",
-        (_, 1) => "st",
-        (_, 2) => "nd",
-        (_, 3) => "rd",
-        _ => "th",
-    };
-    format!("{} {number}{suffix}", if starts_with_vowel { "an" } else { "a" })
 }
 
 /// `a, b and c`.

@@ -17,9 +17,11 @@ use crate::sim::cluster::event::EventId;
 use crate::sim::cluster::{ClusterEvent, ClusterView, NodeView};
 use crate::sim::explain::facts::Facts;
 use crate::sim::explain::server_status::MemberStatus;
+use crate::sim::explain::topics::Topics;
 use crate::sim::follow;
 use crate::sim::play::pointing::{Pointer, PointingText};
 use crate::tui::feed::rows::{FeedRow, feed_rows_with_pinned};
+use crate::tui::state::glide::Glide;
 use crate::tui::state::layout::SizeClass;
 use crate::tui::state::played_server::RolePlayStage;
 use crate::tui::state::tick_clock::ClockReading;
@@ -43,11 +45,14 @@ pub struct View<'a> {
     pub playing_as: Option<&'a RolePlay>,
     /// How far the running clock is between two ticks.
     pub(crate) clock: ClockReading,
+    /// The messages that move while the clock stands still, and the time of this frame.
+    pub(crate) glide: Option<(&'a Glide, u64)>,
     pub(crate) keymap: &'static Keymap,
     /// In the order of [`Pane`].
     panes: &'static [PaneRow],
     rows: OnceCell<Vec<FeedRow>>,
     timers: OnceCell<TimerRace>,
+    topics: OnceCell<Topics>,
     pointers: OnceCell<Vec<Pointer>>,
     log_checks: OnceCell<Option<LogChecks>>,
     modes: OnceCell<Vec<Mode>>,
@@ -102,10 +107,12 @@ impl<'a> View<'a> {
             hides_answers: playing_as.is_some() || is_question_ahead,
             playing_as,
             clock: ClockReading::default(),
+            glide: None,
             keymap,
             panes,
             rows: OnceCell::new(),
             timers: OnceCell::new(),
+            topics: OnceCell::new(),
             pointers: OnceCell::new(),
             log_checks: OnceCell::new(),
             modes: OnceCell::new(),
@@ -280,13 +287,18 @@ impl<'a> View<'a> {
         self.log_checks.get_or_init(|| LogChecks::of(self)).as_ref()
     }
 
+    /// The messages in flight that matter.
+    pub(crate) fn topics(&self) -> &Topics {
+        self.topics.get_or_init(|| Topics::of(self.cluster))
+    }
+
     /// The election timers.
     pub(crate) fn timers(&self) -> &TimerRace {
         self.timers.get_or_init(|| TimerRace::of(self))
     }
 
     /// The text that points into the logs: one that is on the screen, while the cluster is still as it describes.
-    fn pointing_text(&self) -> Option<&'a str> {
+    pub(crate) fn pointing_text(&self) -> Option<&'a str> {
         if self.ui.top() == Some(Pane::Text) { self.simulation.text_about_now() } else { None }
     }
 

@@ -92,7 +92,7 @@ pub(crate) fn has_event(row: &FeedRow, feed: &Feed, id: EventId) -> bool {
 }
 
 /// Whether an event is bookkeeping, or a state that passes by itself.
-fn is_routine(event: &ClusterEvent) -> bool {
+pub(crate) fn is_routine(event: &ClusterEvent) -> bool {
     event.off.is_none()
         && matches!(
             event.fact,

@@ -10,12 +10,13 @@ use crate::session::{LessonProgress, Simulation};
 use crate::sim::follow::News;
 use crate::tui::app::handlers::export::ExportError;
 use crate::tui::screen::draw;
+use crate::tui::state::glide::{Glide, WayPacer, newest_message};
 use crate::tui::state::tick_clock::TickClock;
 use crate::tui::state::{App, LoopRequest};
 use crate::tui::toolkit::input::Input;
 use crate::tui::toolkit::pace::{
-    ANSWER_TIME, AnimationPacer, BATCH_TIME, BatchSizer, CATCH_UP_MAX, DONE_FIRST_TIME, FRAME_MIN,
-    FrameLimiter,
+    ANSWER_TIME, BATCH_TIME, BatchSizer, CATCH_UP_MAX, DONE_FIRST_TIME, FRAME_MIN, FrameLimiter,
+    HELD_MAX,
 };
 use ratatui::buffer::Buffer;
 use ratatui::layout::Rect;
@@ -74,7 +75,9 @@ pub struct Window<D> {
     /// Cluster steps between two clock checks.
     step_batch: BatchSizer,
     /// Pacing of the animation to a play's next text, while one is running.
-    animation: Option<AnimationPacer>,
+    way: Option<WayPacer>,
+    /// The latest motion of messages while the clock stands still. It may be over.
+    glide: Option<Glide>,
     /// When the user requested the current or most recent work, in microseconds.
     work_requested_at: u64,
     redraw: Redraw,
@@ -103,7 +106,8 @@ impl<D: Device> Window<D> {
             frame_limiter: FrameLimiter::default(),
             tick_batch: BatchSizer::default(),
             step_batch: BatchSizer::default(),
-            animation: None,
+            way: None,
+            glide: None,
             work_requested_at: now,
             redraw: Redraw::AfterInput { since: now },
         }
@@ -157,7 +161,6 @@ impl<D: Device> Window<D> {
         self.app.now = start;
         if inputs.is_empty() {
             self.advance_time(start);
-            return false;
         }
         for input in inputs {
             let request = self.handle_input(input);
@@ -166,6 +169,9 @@ impl<D: Device> Window<D> {
             }
         }
         self.work_until(start + ANSWER_TIME);
+        if self.app.ui.is_running && !self.app.has_work() {
+            self.tick_clock.observe(start, &self.app);
+        }
         false
     }
 
@@ -198,7 +204,7 @@ impl<D: Device> Window<D> {
         let was_running = self.app.ui.is_running;
         let had_requested_work = self.app.simulation.has_requested_work();
         self.app.now = now;
-        let request = self.app.update(input);
+        let request = self.update_app(input, now);
         if !had_requested_work {
             self.work_requested_at = now;
         }
@@ -208,6 +214,36 @@ impl<D: Device> Window<D> {
         self.handle_request(&request);
         self.work();
         request
+    }
+
+    /// Hands an input to the app. That ends the last glide, and begins one if it makes the run go on.
+    fn update_app(&mut self, input: &Input, now: u64) -> LoopRequest {
+        let steps_before = self.app.simulation.history().here().steps;
+        let last_shown = newest_message(self.app.simulation.view());
+        let was_on_way = self.way.is_some();
+        let is_held = self
+            .app
+            .last_key
+            .is_some_and(|(key, at)| *input == Input::Key(key) && now < at + HELD_MAX);
+        let request = self.app.update(input);
+        let simulation = &self.app.simulation;
+        if was_on_way && simulation.shows_way() {
+            return request;
+        }
+        self.way = None;
+        self.glide = None;
+        let goes_on =
+            simulation.has_requested_work() || simulation.history().here().steps > steps_before;
+        if goes_on && !is_held && !was_on_way {
+            self.glide = Some(Glide::to_rest(now, last_shown));
+        }
+        request
+    }
+
+    /// Puts off the next frame by this many microseconds, unless an input causes it.
+    #[cfg(not(target_family = "wasm"))]
+    pub(super) fn delay_next_frame(&mut self, delay: u64) {
+        self.frame_limiter.delay_until(self.device.now() + delay);
     }
 
     /// Whether to draw now. The response to a key waits only for other pending keys, and not for long.
@@ -229,13 +265,9 @@ impl<D: Device> Window<D> {
             Redraw::AfterInput { .. } => Some(0),
         };
         let next_work = if self.app.has_work() {
-            Some(self.animation.map_or(0, |animation| animation.until_next(now)))
+            Some(self.way.as_ref().map_or(0, |way| way.wait(now)))
         } else if self.app.ui.is_running {
-            self.tick_clock.until_next(
-                now,
-                self.app.simulation.view(),
-                self.app.ui.preferences.speed(),
-            )
+            self.tick_clock.until_next(now, self.app.ui.preferences.speed())
         } else {
             None
         };
@@ -284,11 +316,7 @@ impl<D: Device> Window<D> {
         if self.device.stood_still() {
             return;
         }
-        let due = self.tick_clock.take_due(
-            start,
-            self.app.simulation.view(),
-            self.app.ui.preferences.speed(),
-        );
+        let due = self.tick_clock.take_due(start, self.app.ui.preferences.speed());
         if due == 0 || self.app.simulation.is_busy() {
             return;
         }
@@ -313,42 +341,37 @@ impl<D: Device> Window<D> {
     /// Does one slice of work. Returns whether there was any.
     fn work(&mut self) -> bool {
         let start = self.device.now();
-        let steps_due = self.steps_due(start).min(SLICE_STEPS_MAX);
-        let steps = self.step_batch.of(steps_due);
-        if steps == 0 {
+        if !self.app.has_work() {
             return false;
         }
+        if self.app.simulation.shows_way() {
+            return self.go_on_to_text(start);
+        }
         self.mark_changed();
-        let steps_before = self.app.simulation.history().here().steps;
+        let steps = self.step_batch.of(SLICE_STEPS_MAX);
         self.app.work(usize::try_from(steps).unwrap_or(usize::MAX));
         self.step_batch.took(steps, self.device.now().saturating_sub(start));
-        if let Some(animation) = &mut self.animation {
-            // Only steps that change the cluster are visible, so an expectation that holds uses no animation time.
-            let steps_after = self.app.simulation.history().here().steps;
-            animation.did(steps_after.saturating_sub(steps_before));
-        }
-        // The next animation gets its own time, however soon it starts.
-        if self.animation.is_some() && !self.app.simulation.shows_way() {
-            self.animation = None;
-        }
         true
     }
 
-    /// The number of steps to run now: unlimited, unless a play is animating.
-    fn steps_due(&mut self, now: u64) -> u64 {
-        if !self.app.has_work() {
-            // After a pause for reading, the rest of the animation gets its own time.
-            self.animation = None;
-            return 0;
+    /// Does one step of the way to a play's next text, unless a scene is being shown. Returns whether anything changed.
+    fn go_on_to_text(&mut self, now: u64) -> bool {
+        let app = &mut self.app;
+        let way =
+            self.way.get_or_insert_with(|| WayPacer::start(now, &app.simulation, app.ui.presents));
+        if way.wait(now) > 0 {
+            return false;
         }
-        if !self.app.simulation.shows_way() {
-            self.animation = None;
-            return u64::MAX;
+        match way.begin_scene(now, &app.simulation) {
+            Some(glide) => self.glide = Some(glide),
+            None => app.work(1),
         }
-        let animation = self.animation.get_or_insert_with(|| {
-            AnimationPacer::start(now, self.app.simulation.steps_to_text(), self.app.ui.presents)
-        });
-        animation.due(now)
+        // After a pause for reading, the rest of the way gets its own time.
+        if !app.has_work() || !app.simulation.shows_way() {
+            self.glide = self.way.take().map(|way| way.finish(now));
+        }
+        self.mark_changed();
+        true
     }
 
     /// Composes the next frame. Returns a copy of it if something in it moves between ticks.
@@ -362,7 +385,9 @@ impl<D: Device> Window<D> {
         let layout = &self.app.layout;
         let mut view = self.app.view();
         if view.ui.is_running {
-            view.clock = self.tick_clock.reading(self.app.now, view.cluster, &view.ui.preferences);
+            view.clock = self.tick_clock.reading(self.app.now, &view.ui.preferences);
+        } else if view.ui.preferences.has_motion() {
+            view.glide = self.glide.as_ref().map(|glide| (glide, self.app.now));
         }
         let has_motion = draw::has_motion(&view, layout);
         self.device.paint(|buffer| {

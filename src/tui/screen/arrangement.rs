@@ -1,6 +1,7 @@
 //! Chooses the layout for what a view shows, and measures the lists in it.
 
 use super::logs::clients;
+use super::now;
 use crate::tui::context::View;
 use crate::tui::overlays;
 use crate::tui::overlays::texts::members;
@@ -40,7 +41,7 @@ impl View<'_> {
                 Some(Pane::Lessons | Pane::Invariants | Pane::Rules)
             ),
         };
-        let layout = Layout::with_extras((width, height), &needs, extras);
+        let mut layout = Layout::with_extras((width, height), &needs, extras);
         if has_text && let Some(area) = layout.reading {
             let reading = ReadingSpace::Text(overlays::height(self, area.width));
             return Layout::with_extras(
@@ -48,6 +49,9 @@ impl View<'_> {
                 &layout::LayoutNeeds { reading, ..needs },
                 extras,
             );
+        }
+        if reading == ReadingSpace::Nothing && !is_zoomed && now::is_wanted(self) {
+            layout.make_room_for_now(now::height(layout.offers.width));
         }
         layout
     }

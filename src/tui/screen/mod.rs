@@ -2,7 +2,7 @@
 //!
 //! Begin with [`draw`]. It draws the [`bars`] and the [`panes`], or the [`presenter`] view for lectures, where
 //! [`arrangement`] has put them. Six panes have a fixed place: [`logs`], [`network`], [`time`], [`why`], [`server`] and
-//! [`store`]. The others are [overlays](crate::tui::overlays).
+//! [`store`]; [`now`] borrows the top of Why. The others are [overlays](crate::tui::overlays).
 //!
 //! # Adding a pane
 //!
@@ -30,6 +30,7 @@ pub(crate) mod bars;
 pub(crate) mod draw;
 pub(crate) mod logs;
 pub(crate) mod network;
+pub(crate) mod now;
 pub(crate) mod panes;
 pub(crate) mod presenter;
 mod role;

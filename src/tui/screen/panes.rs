@@ -6,7 +6,7 @@
 use super::bars::footer;
 use super::logs::{self, clients};
 use super::network::{self, messages};
-use super::{presenter, server, store, time, why};
+use super::{now, presenter, server, store, time, why};
 use crate::tui::context::{PaneRow, Target, View, sheet};
 use crate::tui::overlays::lists::{actions, branches, lessons, rules, safety};
 use crate::tui::overlays::texts::{alarm, role_play, text};
@@ -89,6 +89,9 @@ pub fn draw(view: &View<'_>, layout: &Layout, buffer: &mut Buffer) {
     }
     if let Some(area) = layout.client_line() {
         clients::draw(view, area, buffer);
+    }
+    if let Some(area) = layout.now() {
+        now::draw(view, area, buffer);
     }
     if let Some(area) = layout.reading {
         draw_reading_column(view, area, buffer);

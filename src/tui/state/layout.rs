@@ -1,7 +1,7 @@
 //! Screen layout: computes the rectangles of the panes from the size, the number of servers and what there is to read.
 //!
 //! The servers span the full width at the top, with a line for clients below them. Under that, Network is on the left and
-//! the reading column on the right: Text, Time and Why, from the top. Drawing, clicks and scrolling all use this layout.
+//! the reading column on the right: Text, Time, Now and Why, from the top. Drawing, clicks and scrolling all use this layout.
 
 use super::Pane;
 use crate::tui::toolkit::pen::cells;
@@ -29,6 +29,8 @@ const TIME_EXTRA_HEIGHT: u16 = 2;
 /// The first screen column that the third column of panes may use, and that column's maximum width.
 const THIRD_COLUMN_X: u16 = 141;
 const THIRD_COLUMN_WIDTH_MAX: u16 = 59;
+/// The rows of the selected server, at the top of the third column.
+const SERVER_HEIGHT: u16 = 18;
 /// Blank columns to the left of the third column.
 const THIRD_COLUMN_GAP: u16 = 3;
 /// Rows of the logs that belong to no server: the heading and the indexes.
@@ -55,7 +57,7 @@ pub enum SizeClass {
     Normal,
     /// From 120x36: servers have two lines, and Time is shown from the start.
     Wide,
-    /// From 180x50: Time takes the full width, and the selected server, clients and store get their own panes.
+    /// From 180x50: Time has the messages, and the selected server, clients and store get their own panes.
     Full,
 }
 
@@ -153,7 +155,7 @@ pub struct Layout {
     pub places: Vec<PanePlace>,
     /// The area for reading matter, including its heading.
     pub reading: Option<Rect>,
-    /// The area for completions, including their heading. They replace Why.
+    /// The area for completions, including their heading. They replace Now and Why.
     pub offers: Rect,
     /// The footer: key hints, or the prompt.
     pub keys: Rect,
@@ -217,6 +219,21 @@ impl Layout {
         if is_free { Some(line) } else { None }
     }
 
+    /// Gives the first rows of Why to Now, unless Why would be left with too few.
+    pub(crate) fn make_room_for_now(&mut self, height: u16) {
+        if let Some(why) = self.places.iter_mut().find(|placed| placed.pane == Pane::Why)
+            && why.area.height >= height + WHY_HEIGHT_MIN
+        {
+            (_, why.area) = split_top(why.area, height);
+        }
+    }
+
+    /// The area of Now, including its heading.
+    pub(crate) fn now(&self) -> Option<Rect> {
+        let height = self.place(Pane::Why)?.area.y.checked_sub(self.offers.y)?;
+        if height > 0 { Some(Rect { height, ..self.offers }) } else { None }
+    }
+
     fn add_pane(&mut self, pane: Pane, area: Rect) {
         if !area.is_empty() {
             self.places.push(PanePlace { pane, area });
@@ -227,7 +244,7 @@ impl Layout {
     fn arrange(&mut self, body: Rect, needs: &LayoutNeeds, extras: Extras) {
         let servers = cells(needs.servers).clamp(1, SIZE_MAX.1);
         let has_third_column = self.class == SizeClass::Full && extras.time;
-        // With a third column, Time takes the full width at the bottom.
+        // With a third column, Time is at the bottom, and takes the width of both columns.
         let bottom_height = if !has_third_column {
             0
         } else if extras.states {
@@ -243,7 +260,7 @@ impl Layout {
             (body, None)
         };
 
-        let server_height = lines_per_server(self.class, servers, body.height - bottom_height);
+        let server_height = lines_per_server(self.class, servers);
         let logs_height = LOGS_HEADER_HEIGHT + servers.saturating_mul(server_height);
         let (logs, below_logs) =
             split_top(left, logs_height.min(left.height - NEWEST_EVENT_HEIGHT));
@@ -258,23 +275,24 @@ impl Layout {
         let clients_fit = below_logs.height > SPARE_HEIGHT_FOR_CLIENTS
             || (extras.request && below_logs.height > reading_height);
         let has_client_line = clients_fit && !list_hides_network;
-        let (clients, below_clients) = split_top(below_logs, u16::from(has_client_line));
-        let bottom_height_max = below_clients.height.saturating_sub(WHY_HEIGHT_RESERVED);
-        let (middle, bottom) = split_bottom(below_clients, bottom_height.min(bottom_height_max));
+        let (_, below_clients) = split_top(below_logs, u16::from(has_client_line));
 
         let (network_width, gap) =
             if list_hides_network { (0, 0) } else { self.class.network_width_and_gap() };
-        let (network, beside_network) = split_left(middle, network_width);
+        let (network, beside_network) = split_left(below_clients, network_width);
         self.add_pane(Pane::Network, network);
         let (_, column) = split_left(beside_network, gap);
         if let Some(third_column) = third_column {
+            let bottom_height_max = column.height.saturating_sub(WHY_HEIGHT_RESERVED);
+            let (column, bottom) = split_bottom(column, bottom_height.min(bottom_height_max));
+            let (third_column, _) = split_bottom(third_column, bottom.height);
             // Time and the stores have their own panes.
             let needs = LayoutNeeds { stores: false, ..*needs };
             self.arrange_column(column, servers, &needs, Extras { time: false, ..extras });
-            let (server, store) = split_top(third_column, logs.height + clients.height);
+            let (server, store) = split_top(third_column, SERVER_HEIGHT);
             self.add_pane(Pane::Server, server);
-            self.add_pane(Pane::Store, Rect { height: middle.height, ..store });
-            self.add_pane(Pane::Time, Rect { width: body.width, ..bottom });
+            self.add_pane(Pane::Store, store);
+            self.add_pane(Pane::Time, Rect { width: body.width - bottom.x, ..bottom });
         } else {
             self.arrange_column(column, servers, needs, extras);
         }
@@ -376,18 +394,10 @@ fn time_height(servers: u16) -> u16 {
     if spaced_height <= TIME_HEIGHT_MAX { spaced_height } else { servers.saturating_add(3) }
 }
 
-/// Rows per server in the logs: as many as leave enough room below.
-fn lines_per_server(class: SizeClass, servers: u16, height: u16) -> u16 {
-    const HEIGHT_BELOW_LOGS_MIN: u16 = 14;
+/// Rows per server in the logs. More would come out of Network.
+fn lines_per_server(class: SizeClass, servers: u16) -> u16 {
     const SERVERS_FOR_ONE_LINE: u16 = 8;
-    let lines_max = match class {
-        _ if servers >= SERVERS_FOR_ONE_LINE => 1,
-        SizeClass::Full => 3,
-        SizeClass::Wide => 2,
-        _ => 1,
-    };
-    let fits = |lines: &u16| LOGS_HEADER_HEIGHT + servers * lines + HEIGHT_BELOW_LOGS_MIN <= height;
-    (2..=lines_max).rev().find(fits).unwrap_or(1)
+    if class >= SizeClass::Wide && servers < SERVERS_FOR_ONE_LINE { 2 } else { 1 }
 }
 
 /// Splits an area into its first rows and the rest.

@@ -4,6 +4,7 @@
 //! are in [`crate::tui::app`]. [`layout`] computes the rectangle of each [`Pane`], and [`prompt`] is the line editor.
 
 mod app;
+pub(crate) mod glide;
 pub(crate) mod groups;
 pub(crate) mod layout;
 mod log_space;

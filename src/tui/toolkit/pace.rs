@@ -139,6 +139,11 @@ impl FrameLimiter {
         self.next_frame_at.saturating_sub(now)
     }
 
+    #[cfg(not(target_family = "wasm"))]
+    pub(crate) fn delay_until(&mut self, time: u64) {
+        self.next_frame_at = self.next_frame_at.max(time);
+    }
+
     /// Records that a frame was drawn at `now`.
     pub fn drawn(&mut self, now: u64) {
         self.next_frame_at = now.saturating_add(FRAME_MIN);
@@ -152,7 +157,7 @@ pub const SEEN_MIN: u64 = 700_000;
 /// The same key within this many microseconds counts as held down.
 pub const HELD_MAX: u64 = 200_000;
 
-/// Maximum duration of the animation to a play's next text, in microseconds.
+/// Maximum duration of an [`AnimationPacer`]'s animation, in microseconds.
 pub const SHOW_MAX: u64 = 2_000_000;
 
 /// Slow-down factor in a lecture, where a whole audience has to follow.
@@ -161,7 +166,7 @@ const LECTURE_SLOWDOWN: u64 = 4;
 /// Duration of one step of a short animation, in microseconds.
 const ANIMATION_STEP_TIME: u64 = 60_000;
 
-/// Paces the animation to a play's next text, with equal time for each step.
+/// Paces an animation with equal time for each step. The window itself goes from scene to scene instead.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct AnimationPacer {
     started_at: u64,

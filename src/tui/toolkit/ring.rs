@@ -153,6 +153,11 @@ impl Ring {
         })
     }
 
+    /// Lets a server's badge take its margins too.
+    pub(crate) fn enlarge(&mut self, node: NodeId) {
+        self.badges[node.slot()] = (node, self.slots[node.slot()]);
+    }
+
     /// The share of the area that the badges and their margins cover.
     pub(crate) fn covered_percent(&self) -> u32 {
         100 * self.slots.iter().map(|slot| slot.area()).sum::<u32>() / self.area.area().max(1)
@@ -175,11 +180,16 @@ impl Ring {
         let (from, _) = self.between_badges(path.from, path.to);
         let (start, end) =
             self.clear_of_badges(path.from, path.to, Size::new(path.symbol_width, 1));
-        for dodge in DODGES {
-            let head = along(start, end, (path.progress + dodge).clamp(0.0, 1.0));
-            let symbol = self.symbol_around(head, path.symbol_width);
-            if self.is_free(symbol) {
-                return Trail { path: index, from, to: head, symbol: Some(symbol) };
+        // A message that matters leaves its link by a row rather than go unnamed.
+        let row_shifts: &[f64] = if path.rank <= 1 { &[0.0, -1.0, 1.0] } else { &[0.0] };
+        for shift in row_shifts {
+            for dodge in DODGES {
+                let (x, y) = along(start, end, (path.progress + dodge).clamp(0.0, 1.0));
+                let head = (x, y + shift * f64::from(CELL_HEIGHT));
+                let symbol = self.symbol_around(head, path.symbol_width);
+                if self.is_free(symbol) {
+                    return Trail { path: index, from, to: head, symbol: Some(symbol) };
+                }
             }
         }
         Trail { path: index, from, to: along(start, end, path.progress), symbol: None }
@@ -213,12 +223,16 @@ impl Ring {
     /// The first and the last point of a link at which something of this size overlaps neither badge.
     fn clear_of_badges(&self, from: NodeId, to: NodeId, size: Size) -> (Point, Point) {
         let (start, end) = (self.centre(from), self.centre(to));
-        let badge = self.badge(from);
-        let clear_x = f64::from((badge.width + size.width) * CELL_WIDTH) / 2.0;
-        let clear_y = f64::from((badge.height + size.height) * CELL_HEIGHT) / 2.0;
         let (dx, dy) = ((end.0 - start.0).abs().max(EPSILON), (end.1 - start.1).abs().max(EPSILON));
-        let fraction = (clear_x / dx).min(clear_y / dy).min(0.5);
-        (along(start, end, fraction), along(end, start, fraction))
+        let covered_by = |badge: Rect| {
+            let clear_x = f64::from((badge.width + size.width) * CELL_WIDTH) / 2.0;
+            let clear_y = f64::from((badge.height + size.height) * CELL_HEIGHT) / 2.0;
+            (clear_x / dx).min(clear_y / dy).min(0.5)
+        };
+        (
+            along(start, end, covered_by(self.badge(from))),
+            along(end, start, covered_by(self.badge(to))),
+        )
     }
 
     /// The cells of a symbol with this centre, moved inside the area if need be.

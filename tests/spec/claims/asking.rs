@@ -81,12 +81,14 @@ pub fn everything(
 }
 
 /// The whole window, and the same without Why: its sentences speak of the past, and were checked with their events.
+/// Now, above it, has a judge of its own.
 fn frame(view: &View<'_>, (width, height): (u16, u16)) -> (String, String) {
     let layout = view.layout((width, height));
     let mut buffer = Buffer::empty(Rect::new(0, 0, width, height));
     draw(view, &layout, &mut buffer);
     let whole = text_of(&buffer);
-    layout.inner(Pane::Why).positions().for_each(|cell| buffer[cell].reset());
+    let why_and_now = layout.place(Pane::Why).map_or(Rect::ZERO, |_| layout.offers);
+    why_and_now.positions().for_each(|cell| buffer[cell].reset());
     (whole, text_of(&buffer))
 }
 

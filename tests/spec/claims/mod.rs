@@ -12,6 +12,7 @@ mod be;
 mod coverage;
 mod elections;
 mod judge;
+mod now;
 mod pane_text;
 mod picture;
 mod predictions;
@@ -52,16 +53,23 @@ type PictureJudge = fn(&Simulation, &Run, &Truth, &mut Coverage) -> Verdict;
 const PICTURES: &[(&[&str], PictureJudge)] = &[
     (judge::REASONS, asking::everything),
     (elections::KINDS, elections::check),
+    // Now is too rare in these runs for all of its sentences to come up, so it has runs of its own too.
+    (&[], now::check),
     (picture::KINDS, picture::check),
     (repair::KINDS, repair::check),
 ];
 
-#[test]
-fn random_runs_claim_nothing_false() {
-    let seeds = std::env::var("GRANARY_CLAIMS").map_or(short_or_long(0..6, SEEDS), |seeds| {
+/// The seeds that `GRANARY_CLAIMS` asks for, or else these.
+fn seeds_or(usual: Range<u64>) -> Range<u64> {
+    std::env::var("GRANARY_CLAIMS").map_or(usual, |seeds| {
         let (first, end) = seeds.split_once("..").expect("a range such as 0..1000");
         first.parse().expect("a seed")..end.parse().expect("a seed")
-    });
+    })
+}
+
+#[test]
+fn random_runs_claim_nothing_false() {
+    let seeds = seeds_or(short_or_long(0..6, SEEDS));
     let mut coverage = Coverage::default();
     let mut wrong = Vec::new();
     for seed in seeds.clone().chain(RARE_SEEDS) {

@@ -263,7 +263,7 @@ impl<'a> Judge<'a> {
         let Some((subject, predicate)) = rejection else { return Ok(()) };
         let follower = *numbers(subject).last().expect("a subject");
         let (count, leader) = match numbers(predicate)[..] {
-            [count, leader, ..] if predicate.contains("append from") => (count, leader),
+            [count, leader, ..] if predicate.contains("appends from") => (count, leader),
             [leader, ..] => (1, leader),
             [] => return Err("the rejection names no leader".to_owned()),
         };
@@ -368,7 +368,7 @@ fn tick_by_tick(action: &Action) -> Vec<Action> {
     }
 }
 
-fn finish(run: &mut Run, truth: &mut Truth) -> Verdict {
+pub fn finish(run: &mut Run, truth: &mut Truth) -> Verdict {
     loop {
         let mut happened = EventBuffer::default();
         let progress = run.advance(&mut happened);

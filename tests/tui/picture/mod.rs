@@ -1,7 +1,10 @@
 //! What a person sees without reading: entries, timers, moving messages, and what a text points at.
 
 mod entries;
+mod focus;
 mod motion;
+mod now;
 mod numbers;
+mod pace;
 mod pointing;
 mod timers;

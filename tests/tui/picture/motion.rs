@@ -7,7 +7,7 @@ use crate::tui::window::TestWindow;
 use granary::tui::input::Input;
 use std::collections::BTreeMap;
 
-fn running(line: &str, keys: &str) -> LiveWindow {
+pub fn running(line: &str, keys: &str) -> LiveWindow {
     let app = after(5, line).app;
     assert!(app.ui.prompt.is_none(), "`{line}` cannot be read");
     let mut window = LiveWindow::of(app);
@@ -16,7 +16,7 @@ fn running(line: &str, keys: &str) -> LiveWindow {
 }
 
 /// The ticks that have passed by the time that the header stops saying SLOW for the first time.
-fn slow_ticks(window: &mut LiveWindow) -> u64 {
+pub fn slow_ticks(window: &mut LiveWindow) -> u64 {
     let start = window.tick();
     while window.shown().contains("SLOW") {
         window.watch(SECOND / 10);
@@ -130,7 +130,7 @@ fn a_paused_window_sleeps_and_shows_the_still_frame() {
 #[test]
 fn heartbeats_are_named_while_nothing_else_is_in_flight() {
     let mut window = after(5, "tick 31");
-    window.sees("─ 4 heartbeats ─").line("submit set x 5").sees("─ 8 in flight ─");
+    window.sees("─ 4 heartbeats ─").line("submit set x 5").misses("4 heartbeats");
 }
 
 #[test]

@@ -262,7 +262,12 @@ fn acting_in_the_past_announces_a_new_branch() {
 fn counts_say_when_they_depend_on_majority_being_off() {
     let mut window = TestWindow::of(5).sized(120, 40);
     window.line("break majority; elect s1; deliver s1->s2 vote; deliver s2->s1 vote-reply");
-    window.keys("Enter").sees("while majority is off").misses("so many are no majority");
+    window.keys("Enter").sees("but needs 3");
+    window
+        .keys("BackTab")
+        .sees("while majority is off")
+        .misses("so many are no majority")
+        .keys("Tab");
     window.keys("1 w").sees("and needed 2; majority was off");
 }
 

@@ -70,12 +70,12 @@ fn the_sixth_round_of_figure_7_tells_the_whole_story_at_80x24() {
     }
     assert_eq!(mark(&mut window, "s2"), None);
     for line in [
-        "s2 rejects s1's append: it has no #10",
-        "s3 rejects a 6th append from s1: it has no #5",
-        "s6 rejects a 5th append: #6 has term 4, not 5",
-        "s6 replaces #6-7 with #6-11",
+        "s1 looks for the last entry that they share",
+        "s3 rejects 6 appends; last: it has no #5",
+        "s6 rejects 5 appends; last: #6 has term 4, not 5",
+        "s6 deletes #6-7, appends #6-11",
         "its #6 was from term 4, not 5 (§5.3)",
-        "s7 rejects a 6th append: #5 has term 2, not 4",
+        "s7 rejects 6 appends; last: #5 has term 2, not 4",
         "s1 will check #4 when it hears this (§5.3)",
     ] {
         window.sees(line);
@@ -127,9 +127,9 @@ fn a_repair_made_with_keys_explains_the_skip_and_the_late_rejection() {
     let mut window = TestWindow::of(5);
     window.keys("1 t sssss i c Enter c Enter 2 t sssss c Enter ssss 3 t sssss H sss");
     window.sees("without an answer s1 rejects s3's append: it has no #4");
-    window.keys("ss").sees("s1 rejects a 2nd append: #3 has term 1, not 2");
+    window.keys("ss").sees("s1 rejects 2 appends; last: #3 has term 1, not 2");
     window.sees("s3 will check #1 when it hears this; a hint in the reply lets it skip #2");
-    window.keys("s").sees("a 3rd append").sees("s3 has already gone back to check #1");
+    window.keys("s").sees("3 appends").sees("s3 has already gone back to check #1");
 }
 
 #[test]
@@ -198,7 +198,7 @@ fn elections_of_one_tick_are_one_line_and_a_win_names_its_votes() {
     let mut window = TestWindow::of(5);
     window.keys("1 t 3 t 5 t").sees("s1 s3 s5 start elections for term 1");
     window.line("flush").sees("s1 becomes leader of term 1 with the votes of s1, s2 and s4");
-    window.misses("of 5 votes").line("set delay 2").misses("because");
+    window.misses("s1 has 3 of 5 votes").line("set delay 2").misses("because");
 }
 
 #[test]

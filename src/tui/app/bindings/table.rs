@@ -295,15 +295,11 @@ pub static BINDINGS: &[KeyBinding] = &[
         .help("list what can be done to the selected server, message or entry")
         .refusal(hidden_in_role_play)
         .footer(6),
-    row(
-        KeyGroup::Network,
-        &[char_key('p', |app| app.open_line(PromptKind::Groups, ""))],
-        Always("split"),
-    )
-    .help("split the network: type the groups, such as 12|345")
-    .keeps_walk()
-    .verb("partition s1 s2 | s3 s4 s5")
-    .footer(11),
+    row(KeyGroup::Network, &[char_key('p', App::begin_split)], Always("split"))
+        .help("split the network: type the groups, such as 12|345")
+        .keeps_walk()
+        .verb("partition s1 s2 | s3 s4 s5")
+        .footer(11),
     row(
         KeyGroup::Network,
         &[char_key('i', App::isolate_or_heal)],

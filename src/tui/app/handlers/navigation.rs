@@ -4,7 +4,7 @@ use crate::raft::ids::{Index, NodeId};
 use crate::raft::transport::{InFlight, MessageKind};
 use crate::sim::cluster::NodeView;
 use crate::tui::context::{Target, keymap};
-use crate::tui::screen::panes;
+use crate::tui::screen::{now, panes};
 use crate::tui::state::{App, Pane, Ui};
 use crate::tui::toolkit::input::{self, Key, KeyCode};
 use crate::tui::toolkit::scroll::{Extent, Motion};
@@ -169,10 +169,15 @@ impl App {
 
     /// Presses the key that is shown at this position, or else selects what is there.
     pub fn click(&mut self, position: Position) {
-        let key = panes::key_at(&self.view(), &self.layout, position);
+        let keys = match panes::key_at(&self.view(), &self.layout, position) {
+            Some(key) => Some(vec![key]),
+            None => now::keys_at(&self.view(), &self.layout, position),
+        };
         self.ui.status = None;
-        if let Some(key) = key {
-            self.press(key);
+        if let Some(keys) = keys {
+            for key in keys {
+                self.press(key);
+            }
             return;
         }
         // A click anywhere else cancels the choice of a sender.

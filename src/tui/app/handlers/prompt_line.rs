@@ -12,6 +12,7 @@ use crate::sim::play::verbs::{Verb, verb_called, verb_named};
 use crate::sim::play::{ParseError, parse_play};
 use crate::tui::app::bindings::verb_of_key;
 use crate::tui::context::window_verbs;
+use crate::tui::screen::now::offers::minority_split;
 use crate::tui::state::groups::groups;
 use crate::tui::state::played_server::PlayedServer;
 use crate::tui::state::prompt::{Candidate, Prompt, PromptKind};
@@ -83,6 +84,17 @@ impl App {
         let value = self.simulation.view().last_request().0 + FIRST_SUGGESTED_VALUE;
         if let Some(prompt) = &mut self.ui.prompt {
             prompt.suggest(&format!("x={value}"));
+        }
+    }
+
+    /// Opens the prompt for groups, with those that Now offers as a suggestion.
+    pub(in crate::tui::app) fn begin_split(&mut self) {
+        self.open_line(PromptKind::Groups, "");
+        if self.layout.now().is_some()
+            && let Some(groups) = minority_split(&self.view())
+            && let Some(prompt) = &mut self.ui.prompt
+        {
+            prompt.suggest(&groups);
         }
     }
 

@@ -40,7 +40,7 @@ pub const LEGEND: [(&str, &str); 26] = [
         "• ·",
         "a heartbeat, which is an append without entries and shows that the leader is there; its acceptance",
     ),
-    ("#7 ?", "on a link: an append with entry 7 (with a + after it, and more); a vote request"),
+    ("#7 #6? ?", "on a link: entry 7 (with a +, and more); a check of entry 6; a vote request"),
     ("◇ 3?", "a pre-candidate; on a link: it asks who would vote for it in term 3"),
     ("✓ ✓7 ✗", "on a link: yes; yes, up to entry 7; no. A red cross means lost, down or violated"),
     ("★ ▸ ✗", "in the lanes of Why (z): who sent it, who acts on it, who never got it"),
@@ -53,7 +53,7 @@ pub const LEGEND: [(&str, &str); 26] = [
     ("rule off", "a rule that decides on this is off: ! lists the rules"),
     (
         "tick 8+ SLOW",
-        "the tick has begun and is not over; at x1, a tick with a vote in flight lasts a second",
+        "the tick has begun and is not over; at x1, an election, a write or a repair is slowed down",
     ),
     ("m26 r1", "the 26th message of the run; a client's first request; #4 is the entry at index 4"),
 ];

@@ -42,6 +42,9 @@ pub type FetchNews<'a> = &'a mut dyn FnMut() -> Result<News, String>;
 /// Polling interval for server processes, in microseconds.
 const POLL_INTERVAL: u64 = 100_000;
 
+/// The bytes per second that a link which may be slow gets. More would queue up there, ahead of the answer to a key.
+const SLOW_LINK_RATE: u64 = 22_000;
+
 /// Runs an app until the user quits, or a signal, a hang-up or a panic ends it. Saves the run as it goes. Restores the
 /// terminal, and returns the app in its final state.
 pub fn run(
@@ -68,8 +71,13 @@ fn event_loop(
     window: &mut Window<Terminal<'_>>,
     mut fetch_news: Option<FetchNews<'_>>,
 ) -> Result<(), Termination> {
+    let is_remote = std::env::var_os("SSH_CONNECTION").is_some();
     loop {
         window.draw_if_due()?;
+        let written = window.device.screen.take_written_bytes();
+        if is_remote || !window.app.ui.preferences.has_motion() {
+            window.delay_next_frame(written * 1_000_000 / SLOW_LINK_RATE);
+        }
         // A failure to save is reported only once, so wait until no pending key would clear the warning.
         if !window.device.has_input()
             && let Some(reason) = window.device.files.run_files.first_failure()

@@ -23,6 +23,8 @@ const STATEMENT_CHARS_MAX: usize = 28;
 const FLIGHTS_SEARCHED_MAX: usize = 1000;
 /// The rank of the most important hints.
 const TOP_RANK: u8 = 1;
+/// The rank of the keys that pass time.
+const CLOCK_RANK: u8 = 2;
 /// The blank columns between two hints.
 const HINT_GAP: u16 = 2;
 
@@ -211,6 +213,9 @@ fn repeat_label(view: &View<'_>) -> Option<String> {
 /// The keys that deserve a hint, most important first. The sorts are stable, so each refines the order before it.
 fn ranked_bindings(view: &View<'_>, is_repeating: bool) -> Vec<&'static KeyBinding> {
     let mut bindings = footer(view);
+    if view.top().is_none() && view.message_at_hand().is_none() {
+        rank_basic_keys(view, &mut bindings);
+    }
     rank_election_keys(view, &mut bindings);
     if view.playing_as.is_some() {
         // Which of these are available would reveal what the server cannot know.
@@ -249,6 +254,16 @@ fn ranked_bindings(view: &View<'_>, is_repeating: bool) -> Vec<&'static KeyBindi
     bindings
 }
 
+/// In free play, the keys that write, crash and split, or undo that, come right after those that pass time.
+fn rank_basic_keys(view: &View<'_>, bindings: &mut [&KeyBinding]) {
+    let split_or_heal = if view.cluster.network().has_cuts() { "H" } else { "p" };
+    let order = [".", "c", "xr", split_or_heal];
+    bindings.sort_by_key(|binding| {
+        let position = order.iter().position(|keys| has_first_key_in(binding, keys));
+        if binding.rank <= CLOCK_RANK { 0 } else { position.unwrap_or(order.len()) }
+    });
+}
+
 /// Moves the bindings of a key to the front.
 fn put_first(bindings: &mut [&KeyBinding], code: KeyCode) {
     // `false` sorts before `true`.
@@ -283,7 +298,8 @@ fn rank_election_keys(view: &View<'_>, bindings: &mut Vec<&'static KeyBinding>) 
         && let Some(write_index) = index_of_label(bindings, "write")
         && let Some(elect_index) = index_of_label(bindings, "elect")
     {
-        bindings.swap(write_index, elect_index);
+        let elect = bindings.remove(elect_index);
+        bindings.insert(write_index, elect);
     }
     if selected_awaits_notable_message(view)
         && let Some(tick_index) = index_of_label(bindings, "tick")

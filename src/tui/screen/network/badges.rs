@@ -3,7 +3,7 @@
 use super::timer_shapes::TimerShape;
 use crate::raft::ids::NodeId;
 use crate::sim::cluster::NodeView;
-use crate::tui::context::{View, words};
+use crate::tui::context::{ServerStatus, View, words};
 use crate::tui::screen::role;
 use crate::tui::toolkit::pen::{Pen, columns, wipe};
 use crate::tui::toolkit::ring::Ring;
@@ -21,9 +21,21 @@ const UNSPACED_BADGE_WIDTH: u16 = 5;
 /// The most of the area that large badges or rings may cover, in percent. Messages need the rest.
 const COVERED_PERCENT_MAX: u32 = 40;
 
+/// Places the servers. A leader has no timer, and fills that room too, which makes it the largest shape.
+pub(super) fn arrange(view: &View<'_>, area: Rect) -> (Ring, TimerShape) {
+    let (mut ring, shape) = arrange_evenly(view.cluster.node_count(), area, view.theme);
+    if ring.is_disjoint() {
+        for leader in view.seen_nodes().filter(|node| view.standing(*node) == ServerStatus::Leader)
+        {
+            ring.enlarge(leader.id());
+        }
+    }
+    (ring, shape)
+}
+
 /// Places the servers with the largest badges and timers that leave room for messages. Timers get their room even if they
 /// are off, so that no badge moves when they start.
-pub(super) fn arrange(node_count: usize, area: Rect, theme: &Theme) -> (Ring, TimerShape) {
+fn arrange_evenly(node_count: usize, area: Rect, theme: &Theme) -> (Ring, TimerShape) {
     // A small badge has the symbol, the name, and a column at each end.
     let longest_name = NodeId::at_slot(node_count.saturating_sub(1)).to_string();
     let narrow = Size::new(columns(&longest_name) + 3, 1);
@@ -54,7 +66,7 @@ pub(super) fn draw(view: &View<'_>, node: NodeView<'_>, badge: Rect, buffer: &mu
         // In role play, another server is only a name.
         let mut pen = Pen::on(buffer, badge, badge.height / 2, theme);
         draw_centred(&node.id().to_string(), theme.text(), &mut pen);
-    } else if badge.height < LARGE_BADGE.height {
+    } else if badge.height == 1 {
         draw_small(view, node, &mut Pen::on(buffer, badge, 0, theme));
     } else {
         draw_large(view, node, badge, buffer);
@@ -77,12 +89,14 @@ fn draw_small(view: &View<'_>, node: NodeView<'_>, pen: &mut Pen<'_>) {
     pen.left(&node.id().to_string(), name_width, style).symbol(close, style);
 }
 
+/// Draws as many of the three lines as the badge has rows, in its middle.
 fn draw_large(view: &View<'_>, node: NodeView<'_>, badge: Rect, buffer: &mut Buffer) {
     let theme = view.theme;
     let (symbol, label) = role::symbol_and_label(view, node);
     let style = role::style(view, node);
     let (open, close) = ends(theme);
-    let name = format!("{open}{symbol} {}{close}", node.id());
+    let gap = if badge.width > UNSPACED_BADGE_WIDTH { " " } else { "" };
+    let name = format!("{open}{symbol}{gap}{}{close}", node.id());
     let term = format!("term {}", node.hard_state().term);
     let status = if view.gathers_votes(node) {
         let votes = view.votes(node);
@@ -94,8 +108,14 @@ fn draw_large(view: &View<'_>, node: NodeView<'_>, badge: Rect, buffer: &mut Buf
     };
     let lines =
         [(name, role::symbol_style(view, node).bold()), (label, style), (status, style.not_bold())];
-    for (row, (text, style)) in (0..).zip(lines) {
-        draw_centred(&text, style, &mut Pen::on(buffer, badge, row, theme));
+    for row in 0..badge.height {
+        draw_centred("", style, &mut Pen::on(buffer, badge, row, theme));
+    }
+    let first_row = badge.height.saturating_sub(LARGE_BADGE.height) / 2;
+    for (row, (text, style)) in (first_row..badge.height).zip(lines) {
+        if columns(&text) <= badge.width {
+            draw_centred(&text, style, &mut Pen::on(buffer, badge, row, theme));
+        }
     }
 }
 

@@ -1,16 +1,19 @@
-//! The sign of a message in Network. Votes, entries and their replies are filled chips. A heartbeat and its acceptance
-//! are dots, so that they cannot be taken for news.
+//! The sign of a message in Network. Votes, entries and their replies are filled chips, with a word where there is room. A
+//! routine heartbeat and its acceptance are dots, so that they cannot be taken for news.
 
 use crate::raft::ids::Term;
-use crate::raft::transport::{AppendOutcome, InFlight, Message, MessageKind};
+use crate::raft::transport::{AppendEntries, AppendOutcome, InFlight, Message, MessageKind};
 use crate::sim::cluster::event::MessageSummary;
-use crate::tui::context::View;
+use crate::sim::explain::topics::Topic;
+use crate::tui::context::{View, words};
 use crate::tui::toolkit::pen::columns;
 use crate::tui::toolkit::theme::Theme;
 use ratatui::style::Style;
 
 /// With more chips than this, they would cover each other, so all are plain symbols.
-const CHIPS_MAX: usize = 6;
+pub(super) const CHIPS_MAX: usize = 6;
+/// The most columns of an index with its command.
+const ENTRY_WIDTH_MAX: u16 = 10;
 
 pub(crate) struct MessageSign {
     pub(crate) text: String,
@@ -27,46 +30,101 @@ pub(crate) enum SignLook {
     Dot,
 }
 
+/// Whether a message is a heartbeat, or the acceptance of one, that does not matter.
+pub(super) fn is_routine(view: &View<'_>, flight: &InFlight) -> bool {
+    let topic = view.topics().get(flight.number);
+    match &flight.envelope.message {
+        Message::AppendEntriesReply(reply) | Message::RoundReply { reply, .. } => {
+            let is_plain =
+                reply.outcome == AppendOutcome::Accepted { match_index: reply.prev_index };
+            is_plain && topic.is_none()
+        }
+        // At a question, a heartbeat that stands out would give away that it will be rejected.
+        message => {
+            message.kind() == MessageKind::Heartbeat && (topic.is_none() || view.hides_answers)
+        }
+    }
+}
+
+/// A message's sign, and its word.
+fn sign_and_word(view: &View<'_>, flight: &InFlight) -> (String, String) {
+    let signs = view.theme.signs;
+    let envelope = &flight.envelope;
+    let labelled = |sign: char, word: &str| (sign.to_string(), word.to_owned());
+    if MessageSummary::of(envelope).is_yes() == Some(false) {
+        return labelled(signs.no, " no ");
+    }
+    match &envelope.message {
+        Message::RequestVote(_) | Message::RequestVoteInTransfer(_) => labelled('?', "vote?"),
+        Message::PreVote(_) => (format!("{}?", envelope.term.next()), "pre-vote?".to_owned()),
+        Message::TimeoutNow => labelled(signs.candidate, "take over"),
+        Message::AppendEntries(append) if !append.entries.is_empty() => name_entries(append),
+        Message::AppendEntries(append) | Message::RoundHeartbeat { append, .. } => {
+            let index = append.prev.index;
+            match view.topics().get(flight.number) {
+                Some(Topic::Repair { .. }) if !view.hides_answers => {
+                    (format!("#{index}?"), format!("after #{index}?"))
+                }
+                _ => ("beat".to_owned(), "heartbeat".to_owned()),
+            }
+        }
+        Message::AppendEntriesReply(reply) | Message::RoundReply { reply, .. } => {
+            match reply.outcome {
+                AppendOutcome::Accepted { match_index } if match_index > reply.prev_index => {
+                    (format!("{}{match_index}", signs.yes), format!("has #{match_index}"))
+                }
+                _ => labelled(signs.yes, " yes "),
+            }
+        }
+        Message::InstallSnapshot(snapshot) => {
+            (format!("{}{}", signs.snapshot, snapshot.last.index), "snapshot".to_owned())
+        }
+        Message::RequestVoteReply(_)
+        | Message::PreVoteReply(_)
+        | Message::InstallSnapshotReply { .. } => labelled(signs.yes, " yes "),
+    }
+}
+
+fn name_entries(append: &AppendEntries) -> (String, String) {
+    let first = append.prev.index.next();
+    let last = append.prev.index.plus(append.entries.len() as u64);
+    match append.entries.first() {
+        Some(entry) if first == last => {
+            let sign = format!("#{first}");
+            let word = format!("{sign} {}", words::payload_in_brief(entry.payload));
+            (sign.clone(), words::first_that_fits([word, sign], ENTRY_WIDTH_MAX))
+        }
+        _ => (format!("#{first}+"), words::entries(first, last)),
+    }
+}
+
 impl MessageSign {
-    pub(super) fn of(view: &View<'_>, flight: &InFlight) -> Self {
+    pub(super) fn of(view: &View<'_>, flight: &InFlight, has_room_for_word: bool) -> Self {
         let signs = view.theme.signs;
-        let envelope = &flight.envelope;
-        let kind = envelope.message.kind();
+        let kind = flight.envelope.message.kind();
         // A pre-vote belongs to no term yet.
         let is_pre_vote = matches!(kind, MessageKind::PreVote | MessageKind::PreVoteReply);
-        let term = if is_pre_vote { Term::ZERO } else { envelope.term };
+        let term = if is_pre_vote { Term::ZERO } else { flight.envelope.term };
+        let label = || {
+            let (sign, word) = sign_and_word(view, flight);
+            if has_room_for_word { word } else { sign }
+        };
         // In a replay, every message is held until the records show that it arrived, so that is not marked.
         if !flight.is_deliverable() && !view.is_replay() {
-            return Self { text: signs.held.to_string(), look: SignLook::Symbol(term) };
+            let text = format!("{}{}", signs.held, label().trim());
+            return Self { text, look: SignLook::Symbol(term) };
         }
-        let text = match (&envelope.message, kind) {
-            (_, MessageKind::Heartbeat) => return Self::dot(signs.heartbeat),
-            (_, MessageKind::PreVote) => format!("{}?", envelope.term.next()),
-            (_, MessageKind::TimeoutNow) => signs.candidate.to_string(),
-            (Message::AppendEntries(append), _) => {
-                let plus = if append.entries.len() > 1 { "+" } else { "" };
-                format!("#{}{plus}", append.prev.index.next())
-            }
-            (Message::AppendEntriesReply(reply) | Message::RoundReply { reply, .. }, _) => {
-                match reply.outcome {
-                    AppendOutcome::Accepted { match_index } if match_index > reply.prev_index => {
-                        format!("{}{match_index}", signs.yes)
-                    }
-                    AppendOutcome::Accepted { .. } => return Self::dot(signs.free),
-                    AppendOutcome::Refused { .. } => signs.no.to_string(),
-                }
-            }
-            (Message::InstallSnapshot(snapshot), _) => {
-                format!("{}{}", signs.snapshot, snapshot.last.index)
-            }
-            (Message::InstallSnapshotReply { .. }, _) => signs.yes.to_string(),
-            _ => match MessageSummary::of(envelope).is_yes() {
-                Some(true) => signs.yes.to_string(),
-                Some(false) => signs.no.to_string(),
-                None => "?".to_owned(),
-            },
-        };
-        Self { text, look: SignLook::Chip(term) }
+        // Role play shows only the message that its question is about.
+        let is_taught = view.playing_as.is_some()
+            || view.pointing_text().is_some_and(|text| text.contains("heartbeat"));
+        if is_routine(view, flight) && !is_taught {
+            return Self::dot(if kind == MessageKind::Heartbeat {
+                signs.heartbeat
+            } else {
+                signs.free
+            });
+        }
+        Self { text: label(), look: SignLook::Chip(term) }
     }
 
     pub(crate) fn dot(symbol: char) -> Self {

@@ -6,6 +6,7 @@
 
 mod badges;
 pub(crate) mod inbox;
+mod message_names;
 pub(crate) mod message_signs;
 pub(super) mod messages;
 mod timer_shapes;
@@ -25,7 +26,8 @@ use crate::tui::toolkit::heading::Heading;
 use crate::tui::toolkit::pen::{Pen, columns};
 use crate::tui::toolkit::ring::{Border, FlightPath, Ring, along};
 use crate::tui::toolkit::theme::Theme;
-use message_signs::{MessageSign, finish_chips};
+use message_names::MessageNames;
+use message_signs::{CHIPS_MAX, MessageSign, SignLook, finish_chips};
 use ratatui::buffer::Buffer;
 use ratatui::layout::{Margin, Position, Rect, Size};
 use ratatui::style::Style;
@@ -49,9 +51,13 @@ pub const PANE: PaneRow = PaneRow {
 
 /// In a smaller area, no ring is drawn.
 const RING_AREA_MIN: Size = Size::new(12, 4);
+/// From this size on, a chip has a word.
+const AREA_FOR_WORDS: Size = Size::new(44, 12);
+/// The columns around a name that has the heading to itself.
+const NAME_PADDING: u16 = 4;
 /// The columns of the heading that the groups of a partition must leave to the name and the counter.
 const HEADING_RESERVED: u16 = 30;
-/// The columns that a cut must leave to the name. It may push out the counter.
+/// The columns that a cut or a counter must leave to the name.
 const NAME_RESERVED: u16 = 14;
 /// The fraction of a cut link that is drawn from the blocked sender.
 const CUT_FRACTION: f64 = 0.22;
@@ -114,23 +120,21 @@ fn title(view: &View<'_>, width: u16) -> Heading {
         let count = view.seen_flights().count();
         return Heading::counting(theme, format!("{count} to {}", role_play.server));
     }
-    let mut heading = Heading::counting(theme, describe_flights(view.cluster));
+    let names = MessageNames::of(view);
+    let counter = names.text(width.saturating_sub(NAME_PADDING), theme.signs.more);
+    let free_width = width.checked_sub(NAME_RESERVED + columns(&counter));
+    // Messages that matter push out the cuts, which the ring shows too, and then the pane's name.
+    if free_width.is_none() && !names.is_routine {
+        return Heading { name: Some(counter), ..Heading::default() };
+    }
+    let style = if names.is_routine { theme.label() } else { theme.loud() };
+    let mut heading = Heading { counts: Line::styled(counter, style), ..Heading::default() };
     let cuts = describe_cuts(view, width);
-    if !cuts.is_empty() {
-        heading.says = Line::styled(format!(" {cuts} "), theme.lost().bold());
+    let caption = format!(" {cuts} ");
+    if !cuts.is_empty() && (names.is_routine || free_width > Some(columns(&caption))) {
+        heading.says = Line::styled(caption, theme.lost().bold());
     }
     heading
-}
-
-/// Heartbeats are named here, because Why leaves them out and on a link they are only dots.
-fn describe_flights(cluster: ClusterView<'_>) -> String {
-    let count = cluster.flight_count();
-    let mut kinds = cluster.messages_in_flight().map(|flight| flight.envelope.message.kind());
-    if count > 0 && kinds.all(|kind| kind == MessageKind::Heartbeat) {
-        words::count(count as u64, "heartbeat", "heartbeats")
-    } else {
-        format!("{count} in flight")
-    }
 }
 
 /// The cuts as they can be typed, `12│345` or `cut s1->s4`, or their number if they do not fit.
@@ -159,7 +163,7 @@ fn hit(view: &View<'_>, area: Rect, position: Position) -> Option<Target> {
     if areas.list.contains(position) {
         return messages::hit(view, areas.list, position).map(Target::Row);
     }
-    let (mut ring, _) = badges::arrange(view.cluster.node_count(), areas.ring, view.theme);
+    let (mut ring, _) = badges::arrange(view, areas.ring);
     if let Some((node, _)) = ring.badges.iter().find(|(_, badge)| badge.contains(position)) {
         return Some(Target::Server(*node));
     }
@@ -182,7 +186,7 @@ fn draw(view: &View<'_>, area: Rect, buffer: &mut Buffer) {
         return;
     }
     let area = areas.ring;
-    let (mut ring, timer_shape) = badges::arrange(view.cluster.node_count(), area, view.theme);
+    let (mut ring, timer_shape) = badges::arrange(view, area);
     let messages = Messages::add_to(&mut ring, view);
     let cut_marks = draw_dots(view, &ring, &messages, area, buffer);
     for node in view.cluster.nodes() {
@@ -218,15 +222,30 @@ struct Messages {
 
 impl Messages {
     fn add_to(ring: &mut Ring, view: &View<'_>) -> Self {
-        let mut signs: Vec<_> =
-            view.seen_flights().map(|flight| MessageSign::of(view, flight)).collect();
+        let signs_of = |has_words| -> Vec<_> {
+            view.seen_flights().map(|flight| MessageSign::of(view, flight, has_words)).collect()
+        };
+        let mut signs = signs_of(false);
+        if ring.area.width >= AREA_FOR_WORDS.width
+            && ring.area.height >= AREA_FOR_WORDS.height
+            && signs.iter().filter(|sign| sign.look != SignLook::Dot).count() <= CHIPS_MAX
+        {
+            signs = signs_of(true);
+        }
         finish_chips(&mut signs);
         let mut numbers = Vec::new();
         let mut paths = Vec::new();
         for (flight, sign) in view.seen_flights().zip(&signs) {
             let elapsed = if flight.is_deliverable() { view.clock.elapsed } else { None };
             numbers.push(flight.number);
-            paths.push(FlightPath::of(flight, view.cluster.now(), elapsed, columns(&sign.text)));
+            let mut path = FlightPath::of(flight, view.cluster.now(), elapsed, columns(&sign.text));
+            if let Some((glide, now)) = view.glide {
+                path.progress = glide.progress(now, flight.number, path.progress);
+            }
+            if !message_signs::is_routine(view, flight) {
+                path.rank = 1;
+            }
+            paths.push(path);
         }
         let selected_number = selected_number(view);
         let selected = numbers.iter().position(|number| Some(*number) == selected_number);

@@ -1,9 +1,10 @@
 //! The Why pane: the event feed, one row per step, newest last. The row under the cursor and the newest deletion of
-//! entries have their reason below them, if it adds a fact.
+//! entries have their reason below them, if it adds a fact. Until the user takes it, the cursor is on the [`main_row`].
 //!
 //! Rows wrap, and are truncated only if one is too large for the whole pane. Optional [`lanes`] are drawn to their left.
 
 mod lanes;
+mod main_row;
 
 use crate::raft::ids::NodeId;
 use crate::session::Simulation;
@@ -14,6 +15,8 @@ use crate::sim::explain::why::{Answer, Reason, WhyQuestion};
 use crate::tui::context::sheet::wrap;
 use crate::tui::context::step_words::{StepWords, events_of, is_deletion, is_turning_point};
 use crate::tui::context::{PLAIN, PaneRow, Target, View};
+use crate::tui::feed::digest::is_routine;
+use crate::tui::feed::filter::FeedFilter;
 use crate::tui::feed::rows::{FeedRow, leaves_client};
 use crate::tui::overlays::details;
 use crate::tui::state::{Pane, Subject, Ui};
@@ -24,7 +27,6 @@ use ratatui::buffer::Buffer;
 use ratatui::layout::{Position, Rect};
 use ratatui::style::Style;
 use ratatui::text::Line;
-use std::collections::VecDeque;
 
 pub const PANE: PaneRow = PaneRow {
     pane: Pane::Why,
@@ -110,6 +112,8 @@ pub fn origin(simulation: &Simulation, event: &ClusterEvent) -> String {
 const RULE_OFF_WIDTH: u16 = 10;
 /// Indent of a reason, and of a row's continuation lines.
 const INDENT: u16 = 2;
+/// In a narrower pane, a reason needs the columns of its indent.
+const WIDTH_FOR_INDENT: u16 = 40;
 
 /// Width of the tick column. Zero while the clock has never advanced, as in many lessons.
 fn tick_column_width(view: &View<'_>, pane_width: u16) -> u16 {
@@ -229,7 +233,8 @@ fn has_rule_off(step: &[&ClusterEvent]) -> bool {
 
 /// The column where a reason starts. It also uses the width of the lanes.
 fn reason_column(view: &View<'_>, pane_width: u16) -> u16 {
-    let indent = if lanes::width(view, pane_width).is_some() { 0 } else { INDENT };
+    let is_indented = pane_width >= WIDTH_FOR_INDENT && lanes::width(view, pane_width).is_none();
+    let indent = if is_indented { INDENT } else { 0 };
     tick_column_width(view, pane_width) + 2 + indent
 }
 
@@ -266,7 +271,8 @@ fn truncate(view: &View<'_>, lines: &mut Vec<String>, lines_max: u16, width: u16
 
 /// The rows that fit around the cursor.
 struct Page<'a> {
-    rows: VecDeque<WrappedRow<'a>>,
+    rows: Vec<WrappedRow<'a>>,
+    cursor: usize,
     /// The lines that are left over. They go above the rows.
     blank_lines: usize,
 }
@@ -277,32 +283,37 @@ impl<'a> Page<'a> {
         let extent = rows(view, area);
         let first = first_row(view);
         let scroll = view.ui.seen(Pane::Why, extent);
-        let mut rows = VecDeque::new();
-        if scroll.cursor < first {
-            return Self { rows, blank_lines: usize::from(area.height) };
+        let main_row = main_row::main_row(view, first);
+        let cursor = main_row.unwrap_or(scroll.cursor);
+        let mut rows = Vec::new();
+        if cursor < first {
+            return Self { rows, cursor, blank_lines: usize::from(area.height) };
         }
         let mut fitter = RowFitter {
             view,
             area,
-            cursor: scroll.cursor,
+            cursor,
             free_lines: usize::from(area.height),
             explains_next_deletion: view.ui.follows_newest,
         };
-        let page_end = (scroll.top + extent.page).min(extent.count);
-        for index in scroll.cursor..page_end {
-            let Some(row) = fitter.take(index) else { break };
-            rows.push_back(row);
+        if main_row.is_some() {
+            // Routine, such as a late vote, would only distract from the main row.
+            let is_notable = |index: &usize| {
+                let step = events_of(view, &view.rows()[*index]);
+                view.ui.filter != FeedFilter::Off || !step.into_iter().all(is_routine)
+            };
+            let later = (cursor + 1..extent.count).rev().filter(is_notable);
+            let order = std::iter::once(cursor).chain(later).chain((first..cursor).rev());
+            rows.extend(order.map_while(|index| fitter.take(index)));
+        } else {
+            let page_end = (scroll.top + extent.page).min(extent.count);
+            rows.extend((cursor..page_end).map_while(|index| fitter.take(index)));
+            let next_index = cursor + rows.len();
+            rows.extend((first..cursor).rev().map_while(|index| fitter.take(index)));
+            rows.extend((next_index..extent.count).map_while(|index| fitter.take(index)));
         }
-        let next_index = scroll.cursor + rows.len();
-        for index in (first..scroll.cursor).rev() {
-            let Some(row) = fitter.take(index) else { break };
-            rows.push_front(row);
-        }
-        for index in next_index..extent.count {
-            let Some(row) = fitter.take(index) else { break };
-            rows.push_back(row);
-        }
-        Self { rows, blank_lines: fitter.free_lines }
+        rows.sort_by_key(|row| row.index);
+        Self { rows, cursor, blank_lines: fitter.free_lines }
     }
 }
 
@@ -342,12 +353,11 @@ impl<'a> RowFitter<'a> {
 fn draw(view: &View<'_>, area: Rect, buffer: &mut Buffer) {
     let theme = view.theme;
     let page = Page::of(view, area);
-    let cursor = view.ui.cursor(Pane::Why, view.rows().len());
     let tick_column_width = tick_column_width(view, area.width);
     let mut line = cells(page.blank_lines);
     let mut previous_tick = None;
     for row in &page.rows {
-        let has_cursor = row.index == cursor;
+        let has_cursor = row.index == page.cursor;
         let style = text_style(view, row);
         let tick = row.step[0].tick;
         for line_in_row in 0..row.lines.len() {

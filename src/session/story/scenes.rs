@@ -1,0 +1,172 @@
+//! The way to a play's next text, divided into the scenes that are worth a look. It is worked out on a copy of the run.
+
+use crate::raft::ids::Tick;
+use crate::raft::transport::MessageNumber;
+use crate::session::simulation::Simulation;
+use crate::sim::cluster::event::{EventId, Fact};
+use crate::sim::cluster::{ClusterEvent, ClusterView, EventBuffer, PlanStatus};
+use crate::sim::explain::topics::Topics;
+use crate::sim::play::script::Script;
+use crate::sim::play::statement::Instruction;
+
+/// The most steps, and messages in flight at them, that are looked at: a key is waiting. The rest of the way has no scenes.
+const EFFORT_MAX: usize = 2000;
+
+/// How far a play has come. It never decreases, not even at a `back`.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
+pub(crate) struct PlayPoint {
+    statements_done: usize,
+    tick: Tick,
+    /// Sorts the end of a tick after its last event.
+    is_tick_over: bool,
+    last_event: EventId,
+}
+
+impl PlayPoint {
+    pub(crate) fn of(simulation: &Simulation) -> Self {
+        Self::new(simulation.story.position(), simulation.view())
+    }
+
+    fn new(statements_done: usize, view: ClusterView<'_>) -> Self {
+        let is_tick_over = !view.is_mid_tick();
+        Self { statements_done, tick: view.now(), is_tick_over, last_event: view.last_event() }
+    }
+}
+
+/// A point at which the play waits for the viewer.
+#[derive(Clone, Debug)]
+pub(crate) struct Scene {
+    pub(crate) at: PlayPoint,
+    pub(crate) kind: SceneKind,
+}
+
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub(crate) enum SceneKind {
+    /// These messages matter, and are about to be delivered one after another.
+    Wave(Vec<MessageNumber>),
+    /// A server has just crashed or restarted, or links were cut or healed.
+    Fault,
+    /// A tick without such messages comes next.
+    Tick,
+}
+
+/// The scenes up to the play's next text, in order.
+pub(crate) fn scenes_to_text(simulation: &Simulation) -> Vec<Scene> {
+    let mut run = simulation.history().current_run().clone();
+    let mut buffer = EventBuffer::default();
+    let mut script = Script::default();
+    let mut finder = SceneFinder::new(PlayPoint::of(simulation));
+    let mut statements_done = simulation.story.position();
+    let mut effort = 0;
+    for (index, statement) in simulation.statements().iter().enumerate().skip(statements_done) {
+        match statement.what.under(run.view().rules()) {
+            None => continue,
+            Some(instruction) if instruction.describes_goal() => continue,
+            Some(instruction) if instruction.words().is_some() => break,
+            Some(Instruction::Back(name)) => {
+                let moment = simulation.moment_of_mark(name, index);
+                match moment.map(|moment| simulation.history().run_at(moment)) {
+                    Some(Ok(earlier)) => run = earlier,
+                    _ => break,
+                }
+            }
+            Some(_) => script.begin(statement, &run),
+        }
+        let mut is_first_step = true;
+        loop {
+            let view = run.view();
+            effort += 1;
+            if is_first_step || !view.is_mid_tick() {
+                effort += view.flight_count();
+                finder.pass(PlayPoint::new(statements_done, view), Topics::of(view));
+            }
+            is_first_step = false;
+            if effort > EFFORT_MAX {
+                return finder.scenes;
+            }
+            let tick_before = view.now();
+            buffer.clear();
+            let status = script.advance(&mut run, &mut buffer);
+            finder.observe(&buffer.events, run.view().now() > tick_before);
+            if !matches!(status, Ok(PlanStatus::More)) {
+                break;
+            }
+        }
+        statements_done = index + 1;
+    }
+    finder.scenes
+}
+
+struct SceneFinder {
+    scenes: Vec<Scene>,
+    /// The latest point at which a scene can begin, and the messages that matter there.
+    point: PlayPoint,
+    topics: Topics,
+    /// The messages that can still join the newest wave.
+    wave_topics: Topics,
+    /// A fault has happened, and nothing else since. Several in a row are one scene, and the text shows the last.
+    has_new_fault: bool,
+}
+
+impl SceneFinder {
+    fn new(point: PlayPoint) -> Self {
+        Self {
+            scenes: Vec::new(),
+            point,
+            topics: Topics::default(),
+            wave_topics: Topics::default(),
+            has_new_fault: false,
+        }
+    }
+
+    fn pass(&mut self, point: PlayPoint, topics: Topics) {
+        self.point = point;
+        self.topics = topics;
+    }
+
+    fn observe(&mut self, events: &[ClusterEvent], has_begun_tick: bool) {
+        let has_fault = events.iter().any(|event| is_fault(&event.fact));
+        let goes_on = has_begun_tick || events.iter().any(|it| matches!(it.fact, Fact::Node(_)));
+        if self.has_new_fault && goes_on && !has_fault {
+            self.has_new_fault = false;
+            self.add(SceneKind::Fault);
+        }
+        if has_begun_tick {
+            self.add(SceneKind::Tick);
+        }
+        for event in events {
+            if let Fact::Delivered { number, .. } = event.fact {
+                self.deliver(number);
+            }
+        }
+        self.has_new_fault |= has_fault;
+    }
+
+    fn deliver(&mut self, message: MessageNumber) {
+        if self.wave_topics.get(message).is_some()
+            && let Some(Scene { kind: SceneKind::Wave(wave), .. }) = self.scenes.last_mut()
+        {
+            wave.push(message);
+        } else if self.topics.get(message).is_some() {
+            self.scenes.pop_if(|last| last.at == self.point && last.kind == SceneKind::Tick);
+            self.add(SceneKind::Wave(vec![message]));
+            self.wave_topics.clone_from(&self.topics);
+        }
+    }
+
+    fn add(&mut self, kind: SceneKind) {
+        self.scenes.push(Scene { at: self.point, kind });
+    }
+}
+
+fn is_fault(fact: &Fact) -> bool {
+    fact.is_crash()
+        || matches!(
+            fact,
+            Fact::Restarted { .. }
+                | Fact::WasCut { .. }
+                | Fact::Isolated { .. }
+                | Fact::Partitioned { .. }
+                | Fact::Healed { .. }
+        )
+}

@@ -1,0 +1,103 @@
+//! Now: a few lines above Why that say what the cluster is doing, and which keys are worth pressing. Why tells what
+//! happened; Now tells what it amounts to.
+//!
+//! [`crate::sim::explain::situation`] decides what is the case. [`sentences`] words it, and [`offers`] has the keys.
+
+pub(crate) mod offers;
+mod sentences;
+
+use crate::sim::explain::situation::Situation;
+use crate::tui::context::View;
+use crate::tui::context::sheet::wrap;
+use crate::tui::state::SERVERS_MAX;
+use crate::tui::state::layout::Layout;
+use crate::tui::state::tick_clock::is_readable;
+use crate::tui::toolkit::heading::Heading;
+use crate::tui::toolkit::input::Key;
+use crate::tui::toolkit::pen::{Pen, columns};
+use offers::Offer;
+use ratatui::buffer::Buffer;
+use ratatui::layout::{Position, Rect};
+use std::ops::Range;
+
+/// From this width on, the sentences fit into two lines.
+const WIDTH_FOR_TWO_LINES: u16 = 50;
+/// The lines of the heading and the keys.
+const EXTRA_HEIGHT: u16 = 2;
+const OFFER_GAP: u16 = 2;
+
+/// Whether Now has a place. That does not change from tick to tick, so Why does not jump.
+pub(super) fn is_wanted(view: &View<'_>) -> bool {
+    let is_in_lesson =
+        view.hides_majority() || view.simulation.task().is_some() || view.ui.has_answered;
+    !is_in_lesson
+        && is_readable(view.ui.preferences.speed())
+        && (2..=SERVERS_MAX).contains(&(view.cluster.node_count() as u64))
+        && view.simulation.violations().is_empty()
+        && view.facts.is_ordinary()
+}
+
+/// Its height in a column of this width.
+pub(super) fn height(width: u16) -> u16 {
+    EXTRA_HEIGHT + if width < WIDTH_FOR_TWO_LINES { 3 } else { 2 }
+}
+
+fn situation<'a>(view: &View<'a>) -> Option<Situation<'a>> {
+    view.facts.situation(view.topics(), view.split_vote())
+}
+
+pub(super) fn draw(view: &View<'_>, area: Rect, buffer: &mut Buffer) {
+    let theme = view.theme;
+    let is_focused = false;
+    Heading::default().draw("Now", is_focused, theme, area, buffer);
+    let Some(situation) = situation(view) else { return };
+    for (row, line) in (1..).zip(lines(&sentences::of(view, situation), area)) {
+        Pen::on(buffer, area, row, theme).skip(1).text(&line, theme.loud());
+    }
+    let mut pen = Pen::on(buffer, area, area.height - 1, theme);
+    for (offer, span) in placed_offers(view, situation, area.width) {
+        pen.go_to(span.start).text(&offer.spelled(), theme.ask());
+        pen.skip(1).text(&offer.label, theme.text());
+    }
+}
+
+/// As many whole sentences as fit, since part of one could say something else.
+fn lines(sentences: &[String], area: Rect) -> Vec<String> {
+    let wrapped = |count: usize| wrap(&sentences[..count].join(" "), area.width - 1);
+    let fits = |lines: &Vec<String>| lines.len() <= usize::from(area.height - EXTRA_HEIGHT);
+    (1..=sentences.len()).rev().map(wrapped).find(fits).unwrap_or_default()
+}
+
+/// The offers that fit into the line, each with its columns.
+fn placed_offers<'a>(
+    view: &View<'a>,
+    situation: Situation<'a>,
+    width: u16,
+) -> Vec<(Offer, Range<u16>)> {
+    let mut placed = Vec::new();
+    // The keys mean something else while the footer waits for an answer.
+    if view.is_typing() || view.ui.receiver.is_some() {
+        return placed;
+    }
+    let mut start = 1;
+    for offer in offers::of(view, situation) {
+        let end = start + columns(&offer.spelled()) + 1 + columns(&offer.label);
+        if end <= width {
+            placed.push((offer, start..end));
+            start = end + OFFER_GAP;
+        }
+    }
+    placed
+}
+
+/// The keys that a click presses, in their order.
+pub(crate) fn keys_at(view: &View<'_>, layout: &Layout, position: Position) -> Option<Vec<Key>> {
+    let area = layout.now()?;
+    if position.y + 1 != area.bottom() || super::presenter::is_shown(view, layout) {
+        return None;
+    }
+    let column = position.x.checked_sub(area.x)?;
+    let placed = placed_offers(view, situation(view)?, area.width);
+    let (offer, _) = placed.into_iter().find(|(_, span)| span.contains(&column))?;
+    Some(offer.keys)
+}

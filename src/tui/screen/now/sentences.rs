@@ -1,0 +1,103 @@
+//! The sentences of Now. Each is true without those after it, which are left out if there is no room.
+
+use crate::raft::ids::NodeSet;
+use crate::raft::node::Tally;
+use crate::sim::cluster::NodeView;
+use crate::sim::explain::situation::Situation;
+use crate::tui::context::View;
+use crate::tui::context::step_words::join_with_and;
+use crate::tui::context::words::{count, payload_in_brief};
+
+pub(super) fn of(view: &View<'_>, situation: Situation<'_>) -> Vec<String> {
+    match situation {
+        Situation::NoMajority { largest } => vec![
+            describe_largest_group(view, largest),
+            "Without a majority, a new write cannot be committed.".to_owned(),
+        ],
+        Situation::Conflict { leader, follower, entry, is_searching } => {
+            let write = format!("{} (#{})", payload_in_brief(entry.payload), entry.index);
+            let cure = if is_searching {
+                format!("{leader} looks for the last entry that they share.")
+            } else {
+                format!("It conflicts with the log of the leader, {leader}.")
+            };
+            vec![format!("{follower}'s {write} was never committed, and must go."), cure]
+        }
+        Situation::CatchingUp(follower) => {
+            vec![format!("{follower} is catching up with the leader's log.")]
+        }
+        Situation::Repaired(follower) => {
+            vec![format!("{follower}'s log now matches the leader's.")]
+        }
+        Situation::SplitVote(term) => vec![
+            format!("The vote is split: no server can win term {term}."),
+            "A new election needs a timer to run out.".to_owned(),
+        ],
+        Situation::Candidate { votes, is_asking } => {
+            let activity = if is_asking { "asks for votes" } else { "is a candidate" };
+            let received = count(votes.counted().len() as u64, "vote", "votes");
+            vec![
+                format!("{} {activity}.", votes.server()),
+                format!("It has {received} and needs {}: a majority.", needed(votes)),
+            ]
+        }
+        Situation::Rivals { candidates, voters } => vec![
+            format!("{} compete for votes.", names(candidates)),
+            format!("The winner needs {}: a majority.", needed(voters)),
+        ],
+        Situation::Outdated { leader, higher_term } => vec![
+            format!("{leader} still acts as leader, but term {higher_term} has begun."),
+            "It steps down as soon as it hears of that term.".to_owned(),
+        ],
+        Situation::Write { reached, entry } => {
+            let write = entry.map_or("each write".to_owned(), |it| payload_in_brief(it.payload));
+            vec![
+                format!("{} copies {write} to the others.", reached.server()),
+                format!("It commits the entry once it knows that {} have it.", needed(reached)),
+            ]
+        }
+        Situation::MinorityLeader { reached, .. } => vec![
+            format!("{} still acts as leader, but reaches only {reached}.", reached.server()),
+            "It takes new writes, but cannot commit them.".to_owned(),
+        ],
+        Situation::NoLeader { are_timers_undisturbed, .. } => {
+            let mut sentences = vec!["There is no leader to send heartbeats.".to_owned()];
+            if are_timers_undisturbed {
+                sentences.push("So the election timers run down.".to_owned());
+            }
+            sentences
+        }
+        Situation::MinorityCutOff { reached, minority } => vec![
+            format!("{} leads, and reaches {reached}: a majority.", reached.server()),
+            format!("{} cannot win a new election while cut off.", names(minority)),
+        ],
+        Situation::Led { leader, is_secure } => {
+            let mut sentences = vec![format!("{leader} won a majority and leads.")];
+            if is_secure {
+                let reason = "Its heartbeats restart the timers, so no election starts.";
+                sentences.push(reason.to_owned());
+            }
+            sentences
+        }
+    }
+}
+
+fn describe_largest_group(view: &View<'_>, largest: Tally) -> String {
+    let is_everyone = largest.counted() == view.facts.servers_where(NodeView::is_up);
+    match largest.counted().len() {
+        0 => "All servers are down.".to_owned(),
+        1 if is_everyone => format!("Only {largest} servers is up."),
+        1 => "No server can reach another.".to_owned(),
+        _ if is_everyone => format!("Only {largest} servers are up."),
+        _ => format!("At most {largest} servers can talk."),
+    }
+}
+
+/// `3 of 5`.
+fn needed(tally: Tally) -> String {
+    format!("{} of {}", tally.needed(), tally.voters().len())
+}
+
+fn names(servers: NodeSet) -> String {
+    join_with_and(&servers.iter().map(|server| server.to_string()).collect::<Vec<_>>())
+}

@@ -1,0 +1,126 @@
+//! Messages have names, and a frame has one focus.
+
+use crate::tui::scenarios::{CONFLICT, after};
+use crate::tui::window::TestWindow;
+use granary::tui::layout::{Layout, LayoutNeeds, ReadingSpace};
+use granary::tui::panes::Pane;
+
+#[test]
+fn the_heading_of_network_names_what_is_in_flight() {
+    let table = [
+        ("elect s1", "4 RequestVote"),
+        ("split s1 s2 s3 | s4 s5; elect s1", "2 RequestVote"),
+        ("elect s5; drop s5->* all; elect s1; tick", "3 votes, 1 refusal"),
+        ("tick 31; submit set x 5", "4 AppendEntries"),
+        ("crash s1; elect s2; settle; snapshot s2; restart s1; tick 5", "InstallSnapshot"),
+    ];
+    for (line, name) in table {
+        for (width, height) in [(60, 20), (80, 24), (120, 40)] {
+            after(5, line).sized(width, height).sees(&format!("─ {name} ─"));
+        }
+    }
+}
+
+#[test]
+fn a_chip_has_a_word_where_there_is_room() {
+    let count = |line, chip| after(5, line).sized(120, 40).shown().matches(chip).count();
+    assert_eq!(count("elect s1", "vote?"), 4);
+    assert_eq!(count("hold s1->*; elect s1", "‖vote?"), 4);
+    assert_eq!(count("elect s1; tick", " yes"), 4);
+    assert_eq!(count("tick 31; submit set x 5", "#2 x=5"), 4);
+}
+
+#[test]
+fn a_heartbeat_that_will_be_rejected_is_a_chip_except_at_a_question() {
+    let line = format!("{CONFLICT}; flush; heal; heartbeat leader");
+    assert_eq!(after(5, &line).sized(120, 40).shown().matches("after #3?").count(), 2);
+    assert_eq!(after(5, &line).sees("2 AppendEntries").shown().matches("#3?").count(), 2);
+    let play = format!("{line}\nask \"And now?\" | *\"a\" | \"b\" \"No.\"\nanswer \"a\"");
+    TestWindow::playing(&play).keys("PgDn").sees("And now?").sees("4 heartbeats").misses("#3?");
+}
+
+#[test]
+fn why_explains_the_win_and_leaves_a_late_vote_to_its_own_step() {
+    let mut window = after(5, "");
+    window.keys("t s s").sees("because 3 of 5 votes is a majority").misses("late vote");
+    after(5, "").keys("t s e e").sees("is a majority").keys("e").sees("late vote");
+}
+
+#[test]
+fn a_deletion_names_the_writes() {
+    after(5, &format!("{CONFLICT}; heal; tick 9")).sees("s1 and s2 delete x=5 (#2, term 1)");
+    after(5, &format!("{CONFLICT}; submit s2 set y 1; tick; heal; tick 9"))
+        .sees("s1 and s2 delete x=5 and y=1 (#2-3, term 1)");
+}
+
+/// s2 has #2 from term 1, but its #3 is its own no-op, not the `y=2` that only s1 has.
+#[test]
+fn a_deletion_does_not_name_a_write_that_the_server_never_had() {
+    let line = "elect s1; settle; split s1 s2 | s3 s4 s5; submit set x 1; settle; isolate s1; \
+                submit set y 2; crash s1; heal; lose s2->* append; elect s2; flush; crash s2; \
+                keep; elect s3; settle; restart s2; settle";
+    after(5, line).sees("s2 deletes #2-3 (including x=1)");
+}
+
+#[test]
+fn the_leader_is_the_largest_shape_in_network() {
+    for (width, height) in [(60, 20), (80, 24), (120, 40), (190, 50)] {
+        let mut window = after(5, "elect s1; settle").sized(width, height);
+        let network = window.layout().inner(Pane::Network);
+        let frame = window.frame();
+        let cells = || network.positions().map(|position| &frame[position]);
+        let filled_like = |symbol| {
+            let fill = cells().find(|cell| cell.symbol() == symbol).expect("a badge").bg;
+            cells().filter(|cell| cell.bg == fill).count()
+        };
+        let follower = filled_like("●") / 4;
+        assert!(2 * filled_like("★") > 3 * follower, "{width}x{height}");
+    }
+}
+
+#[test]
+fn a_larger_terminal_never_gets_a_smaller_network() {
+    for servers in 1..=9 {
+        let needs =
+            LayoutNeeds { servers, reading: ReadingSpace::Nothing, zoom: None, stores: false };
+        let network = |width, height| Layout::of(width, height, &needs).inner(Pane::Network);
+        for (width, height) in (60..200).flat_map(|width| (20..60).map(move |it| (width, it))) {
+            let own = network(width, height);
+            for larger in [network(width + 1, height), network(width, height + 1)] {
+                // At 120x36, servers get a second line, and Network almost twice the width.
+                let keeps_lines = larger.height >= own.height || width < 120 || height < 36;
+                assert!(
+                    larger.area() >= own.area() && keeps_lines,
+                    "{servers} at {width}x{height}"
+                );
+            }
+        }
+    }
+}
+
+#[test]
+fn a_tag_is_an_arrow_and_a_sentence_about_its_own_row() {
+    let tagged = |phrase: &str| {
+        let mut window = TestWindow::playing(&format!("elect s1; settle; note \"[{phrase}]\""));
+        window.keys("PgDn").row("s2")
+    };
+    assert!(tagged("s2 and s3 refused").contains("← s2 refused"));
+    assert!(tagged("s2 and s3, #1 is a no-op").contains("← s2's #1 is a no-op"));
+    assert!(tagged("s2 and s3 have it").contains("← s2 and s3 have it"));
+}
+
+#[test]
+fn the_key_bar_offers_the_basic_keys_in_free_play() {
+    let table = [
+        ("", ["x crash", "p split"]),
+        ("t s", ["x crash", "p split"]),
+        ("t s s s s space", ["x crash", "p split"]),
+        ("t s s x i", ["r start", "H heal"]),
+    ];
+    for (keys, hints) in table {
+        let bar = after(5, "").keys(keys).shown().lines().last().expect("a bar").to_owned();
+        for hint in hints.into_iter().chain(["s tick", "c write"]) {
+            assert!(bar.contains(hint), "after `{keys}`: {bar}");
+        }
+    }
+}

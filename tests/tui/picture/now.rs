@@ -1,0 +1,82 @@
+//! Now: where it stands, and where its keys lead. Its sentences are judged in `spec::claims::now`.
+
+use crate::tui::frame_text::now_lines;
+use crate::tui::scenarios::after;
+use crate::tui::window::TestWindow;
+use granary::cluster::Setup;
+use granary::session::Simulation;
+use granary::tui::panes::Pane;
+
+/// Takes the first offer of Now, or waits, until a write is deleted. Returns the last key of each offer taken.
+fn follow(window: &mut TestWindow) -> String {
+    let mut taken = String::new();
+    window.keys("space");
+    for _ in 0..300 {
+        let lines = now_lines(&window.frame());
+        let offers = lines.last().cloned().unwrap_or_default();
+        let keys: Vec<_> = offers.split(' ').take_while(|word| word.len() == 1).collect();
+        if let Some(key) = keys.last() {
+            taken.push_str(key);
+            window.keys(&keys.join(" "));
+            if window.app.ui.prompt.is_some() {
+                window.keys("Enter");
+            }
+            assert_eq!(window.answer(), "", "after {taken}");
+        }
+        window.pass(1);
+        let column = window.column();
+        if column.contains("delete x=") || column.contains("deletes x=") {
+            return taken;
+        }
+    }
+    panic!("no repair after {taken}:\n{}", window.shown());
+}
+
+#[test]
+fn its_first_keys_lead_through_a_write_a_crash_a_restart_a_split_and_a_repair() {
+    for seed in 1..=12 {
+        let mut setup = Setup { nodes: 3 + seed % 3, seed, ..Setup::default() };
+        setup.node.noop = seed % 4 > 0;
+        let mut window = TestWindow::at(Simulation::new(setup));
+        window.size = if seed % 2 == 0 { (80, 24) } else { (60, 20) };
+        let taken = follow(&mut window).replace('t', "");
+        assert_eq!(taken, if seed % 4 > 0 { "cxrpcH" } else { "cxrpccH" }, "seed {seed}");
+    }
+}
+
+#[test]
+fn it_says_what_a_leader_needs_and_why_it_stays_at_every_size() {
+    for (width, height) in [(60, 20), (80, 24), (120, 40), (190, 50)] {
+        let mut window = after(5, "tick 12").sized(width, height);
+        window.sees("s2 asks for votes. It has 1 vote and needs 3 of 5: a majority.");
+        let why = window.layout().inner(Pane::Why);
+        window.pass(2);
+        for _ in 0..30 {
+            window.sees("Its heartbeats restart the timers").pass(1);
+            assert_eq!(window.layout().inner(Pane::Why), why);
+        }
+        window.line("submit set x 5").sees("once it knows that 3 of 5 have it.");
+        window.line("tick 5; split s1 s2 | s3 s4 s5; submit set x 6").sees("cannot commit them.");
+        window.line("tick 30; heal").sees("term 2 has begun. It steps down");
+        window.line("tick 3").sees("s1's x=6 (#3) was never committed, and must go.");
+    }
+}
+
+#[test]
+fn it_is_absent_where_it_is_not_sure_or_would_be_in_the_way() {
+    let faults = ["break majority", "cut s1->s2", "hold s2->*", "set loss 5", "add s6", "be s1"];
+    for fault in faults {
+        after(5, "tick 20").sees("─ Now ─").line(fault).misses("─ Now ─");
+    }
+    after(5, "tick 20").keys("+").sees("─ Now ─").keys("+").misses("─ Now ─");
+    after(9, "tick 20").sized(60, 20).misses("─ Now ─");
+    let mut lesson = TestWindow::shipped("lessons/first-election");
+    for _ in 0..15 {
+        lesson.keys("PgDn").misses("─ Now ─");
+    }
+}
+
+#[test]
+fn a_click_on_an_offer_presses_its_keys() {
+    after(5, "tick 20").keys("4").click_on("2 x crash").sees("s2 crashes");
+}

@@ -1,0 +1,123 @@
+//! What matters is slow: under the running clock, after a step by hand, and on the way to a play's next text.
+
+use super::motion::{running, slow_ticks};
+use crate::effort::short_or_long;
+use crate::tui::frame_text::text;
+use crate::tui::live::{LiveWindow, SECOND};
+use crate::tui::scenarios::{CONFLICT, after};
+use crate::tui::window::TestWindow;
+use granary::session::LESSONS;
+
+const PGDN: &str = "\x1b[6~";
+
+/// The tenths of a second until these words are on the screen.
+fn tenths_until(window: &mut LiveWindow, words: &str) -> u64 {
+    let shows_them = |_: &u64| window.watch(SECOND / 10).shown().contains(words);
+    (1..200).find(shows_them).unwrap_or_else(|| panic!("no `{words}`"))
+}
+
+/// The columns at which the frames have a sign in the row of s5's badge, without repeats.
+fn columns_beside_s5(window: &LiveWindow, sign: char) -> Vec<usize> {
+    let column = |(_, frame): &(u64, _)| {
+        let shown = text(frame);
+        shown.lines().find(|line| line.contains("● s5"))?.chars().position(|it| it == sign)
+    };
+    let mut columns: Vec<_> = window.0.device.frames.iter().filter_map(column).collect();
+    columns.dedup();
+    columns
+}
+
+#[test]
+fn a_repair_takes_four_to_twelve_seconds() {
+    for ticks in 1..=3 {
+        let mut window = running(&format!("{CONFLICT}; tick {ticks}"), "H");
+        let tenths = tenths_until(&mut window, "delete x=5");
+        assert!((40..=120).contains(&tenths), "{tenths}");
+    }
+}
+
+#[test]
+fn each_write_takes_two_seconds_however_late_in_a_tick_it_comes() {
+    let mut window = running("tick 20", "");
+    for value in 5..12 {
+        window.watch(SECOND / 5).press("c\r");
+        let tenths = tenths_until(&mut window, &format!("x={value} with ok"));
+        assert!((20..=21).contains(&tenths), "{tenths}");
+    }
+}
+
+#[test]
+fn routine_and_what_leads_nowhere_are_not_slowed() {
+    let lines = [
+        "tick 14",
+        "tick 20; load 2",
+        "tick 20; crash s3; crash s4; crash s5; submit set x 1",
+        "tick 20; split s1 s2 s3 | s4 s5; tick 8",
+        "crash s1; tick 20; cut s1->s2; restart s1",
+    ];
+    for line in lines {
+        let mut window = running(line, "Z");
+        let start = window.tick();
+        assert_eq!(window.watch(5 * SECOND + SECOND / 10).tick() - start, 20, "{line}");
+    }
+}
+
+#[test]
+fn a_repair_that_never_ends_is_slowed_for_ten_ticks_and_a_write_after_it_still_is() {
+    let mut window = running("crash s1; tick 20; lose s2->s1 append; restart s1", "Z");
+    assert_eq!(window.watch(20 * SECOND + SECOND / 10).tick(), 20 + 10 + 40);
+    assert_eq!(slow_ticks(window.press("c\r")), 2);
+}
+
+#[test]
+fn after_a_step_by_hand_new_messages_glide_to_the_still_frame_and_the_window_sleeps() {
+    let mut window = LiveWindow::of(after(5, "").app);
+    assert!(window.press("2t").shown().contains("CANDIDATE"));
+    window.watch(SECOND * 4 / 10);
+    let columns = columns_beside_s5(&window, '?');
+    assert!(columns.len() >= 4 && columns.is_sorted_by(|a, b| a > b), "{columns:?}");
+    assert_eq!(window.0.wait(), None);
+    assert_eq!(window.shown(), after(5, "").keys("2 t").shown());
+}
+
+#[test]
+fn nothing_glides_after_the_next_key_a_held_key_a_step_back_or_with_motion_off() {
+    for keys in ["t3", "tss", "tsb", "Zt"] {
+        let mut window = LiveWindow::of(after(5, "").app);
+        for key in keys.chars() {
+            window.watch(SECOND / 20).press(&key.to_string());
+        }
+        assert_eq!(window.0.wait(), None, "{keys}");
+        assert_eq!(window.shown(), after(5, "").keys(keys).shown(), "{keys}");
+    }
+}
+
+#[test]
+fn on_the_way_to_a_text_messages_travel_in_waves() {
+    for way in ["elect s2; flush", "tick 15", "crash s1; back here; elect s2; settle"] {
+        let play = format!("tick; mark here; note \"Before.\"; {way}; note \"After.\"");
+        let mut window = LiveWindow::of(TestWindow::playing(&play).app);
+        let tenths = tenths_until(window.press(PGDN).watch(SECOND).press(PGDN), "After.");
+        assert!((12..=22).contains(&tenths), "{way}: {tenths}");
+        let requests = columns_beside_s5(&window, '?');
+        assert!(requests.len() >= 10 && requests.is_sorted_by(|a, b| a > b), "{way}: {requests:?}");
+        let votes = columns_beside_s5(&window, '✓');
+        assert!(votes.len() >= 10 && votes[..10].is_sorted(), "{way}: {votes:?}");
+    }
+}
+
+#[test]
+fn the_way_to_a_text_takes_at_most_four_seconds_and_ends_at_the_same_moment() {
+    let lessons = LESSONS.iter().map(|lesson| lesson.name).step_by(short_or_long(9, 1));
+    for name in lessons.chain(["figure-7", "figure-8"]) {
+        let mut window = LiveWindow::of(TestWindow::shipped(name).app);
+        let mut at_once = TestWindow::shipped(name);
+        while at_once.app.simulation.next_of_play().is_some() && at_once.app.ui.played.is_none() {
+            at_once.keys("PgDn");
+            window.watch(SECOND).press(PGDN).watch(4 * SECOND).0.device.frames.clear();
+            let simulation = &window.0.app.simulation;
+            assert_eq!(simulation.page(), at_once.app.simulation.page(), "{name}");
+            assert_eq!(simulation.view().trace_hash(), at_once.view().trace_hash(), "{name}");
+        }
+    }
+}
