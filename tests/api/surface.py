@@ -3,7 +3,7 @@
 A line says how a program writes a name. It does not say where the item is defined, or whether the documentation shows
 it. So moving an item behind a re-export, or hiding it, changes no line.
 
-Not read: signatures, trait impls, and the members of a type that has no public path.
+The members of a type that has no public path are not read. Signatures and trait impls are in `signatures.py`.
 """
 
 from collections.abc import Iterator
@@ -38,19 +38,30 @@ class Surface:
         self.paths: set[str] = set()
         # Each is `PATH FORM PART ...`, for something that a program can match, build or implement whole.
         self.shapes: set[str] = set()
-        root = self._item(crate["root"])
+        # Each path but a module's, with what it names. An owner comes before its members.
+        self.items: list[tuple[str, Json]] = []
+        root = self.item(crate["root"])
         self._add_module(root["name"], root, ancestors=[])
 
-    def _item(self, item_id: int) -> Json:
+    def item(self, item_id: int) -> Json:
         """Of another crate's item, only the kind is known."""
         if str(item_id) in self._crate["index"]:
             item: Json = self._crate["index"][str(item_id)]
             return item
         return {"id": item_id, "inner": {self._crate["paths"][str(item_id)]["kind"]: None}}
 
+    def foreign_path(self, item_id: int) -> list[str]:
+        """Where another crate defines an item; empty for one of this crate."""
+        summary = self._crate["paths"].get(str(item_id))
+        return list(summary["path"]) if summary and summary["crate_id"] != 0 else []
+
+    def impl_blocks(self) -> list[Json]:
+        own_items = [item for item in self._crate["index"].values() if item["crate_id"] == 0]
+        return [item["inner"]["impl"] for item in own_items if "impl" in item["inner"]]
+
     def _public(self, item_ids: list[int]) -> list[Json]:
         """Variants, their fields and the members of traits have the visibility "default"."""
-        items = [self._item(item_id) for item_id in item_ids]
+        items = [self.item(item_id) for item_id in item_ids]
         return [item for item in items if item["visibility"] in ("public", "default")]
 
     def _exports(self, scope: Json, globbed: list[int]) -> dict[tuple[str, str], Json]:
@@ -65,9 +76,9 @@ class Surface:
             if use is None:
                 by_name[item["name"], kind_word(item)] = item
             elif use["is_glob"]:
-                from_globs |= self._exports(self._item(use["id"]), [*globbed, scope["id"]])
+                from_globs |= self._exports(self.item(use["id"]), [*globbed, scope["id"]])
             else:
-                target = self._item(use["id"])
+                target = self.item(use["id"])
                 by_name[use["name"], kind_word(target)] = target
         return from_globs | by_name
 
@@ -84,14 +95,16 @@ class Surface:
 
     def _add(self, path: str, item: Json) -> None:
         self.paths.add(f"{path} {kind_word(item)}")
-        item = self._without_aliases(item)
-        kind, inner = kind_of(item)
+        target = self._without_aliases(item)
+        kind, inner = kind_of(target)
+        # An alias of another crate's type is kept, because its arguments matter.
+        self.items.append((path, item if inner is None else target))
         if inner is None:
             return
         for member in self._members(kind, inner):
             separator = "." if kind_word(member) == "field" else "::"
             self._add(f"{path}{separator}{member['name']}", member)
-        shape = self._shape(item)
+        shape = self._shape(target)
         if shape is not None:
             form, parts = shape
             self.shapes.add(" ".join([path, form, *sorted(part["name"] for part in parts)]))
@@ -99,7 +112,7 @@ class Surface:
     def _without_aliases(self, item: Json) -> Json:
         kind, inner = kind_of(item)
         if kind == "type_alias" and inner is not None and "resolved_path" in inner["type"]:
-            return self._without_aliases(self._item(inner["type"]["resolved_path"]["id"]))
+            return self._without_aliases(self.item(inner["type"]["resolved_path"]["id"]))
         return item
 
     def _members(self, kind: str, inner: Json) -> Iterator[Json]:

@@ -8,7 +8,7 @@ import tempfile
 import unittest
 from pathlib import Path
 
-from check import check, main
+from check import check, lists_of, main, write_lists
 from surface import KNOWN_FORMATS, Surface
 
 RUSTDOC = Path(__file__).resolve().parent / "rustdoc"
@@ -17,7 +17,9 @@ RELEASE = """
 pub mod log {
     pub struct Entry { pub term: u64 }
     impl Entry { pub fn term(&self) {} }
-    pub struct Index(pub u64);
+    #[derive(Clone)] pub struct Index(pub u64);
+    impl Index { pub const fn plus<N: Copy>(self, count: N) -> Option<Self> { None } }
+    impl Iterator for Index { type Item = u8; fn next(&mut self) -> Option<Self::Item> { None } }
     pub struct Log { pub base: u64, entries: Vec<Entry> }
     impl Log { pub fn cut(&mut self) {} }
     pub enum Role { Follower, Leader { since: u64 } }
@@ -34,22 +36,23 @@ class CheckTest(unittest.TestCase):
         temporary = tempfile.TemporaryDirectory()
         self.addCleanup(temporary.cleanup)
         self.folder = Path(temporary.name)
-        (self.folder / "paths.txt").touch()
-        (self.folder / "shapes.txt").touch()
-        self.assertTrue(self.run_check(RELEASE, may_add=True)[0])
+        write_lists(self.folder, lists_of(self.surface_of(RELEASE), set()))
 
     def lists(self) -> str:
-        return (self.folder / "paths.txt").read_text() + (self.folder / "shapes.txt").read_text()
+        return "".join(file.read_text() for file in sorted(self.folder.glob("*.txt")))
 
-    def run_check(self, source: str, may_add: bool) -> tuple[bool, str]:
-        """Whether the check passes, and what it prints."""
+    def surface_of(self, source: str) -> Surface:
         (self.folder / "raft.rs").write_text(source)
         subprocess.run([RUSTDOC, "--edition=2024", "--out-dir=.", "raft.rs"], cwd=self.folder, check=True)
         crate = json.loads((self.folder / "raft.json").read_bytes())
         if crate["format_version"] not in KNOWN_FORMATS:
             self.skipTest("the format of rustdoc's JSON is unknown")
+        return Surface(crate)
+
+    def run_check(self, source: str, may_add: bool) -> tuple[bool, str]:
+        """Whether the check passes, and what it prints."""
         with contextlib.redirect_stdout(io.StringIO()) as printed:
-            passes = check(Surface(crate), self.folder, may_add)
+            passes = check(self.surface_of(source), self.folder, may_add)
         return passes, printed.getvalue()
 
     def changed(self, old: str, new: str) -> str:
@@ -59,7 +62,7 @@ class CheckTest(unittest.TestCase):
     def test_a_break_fails_and_cannot_be_written(self) -> None:
         breaks = [
             ("pub fn cut", "pub fn truncate", "raft::log::Log::cut fn"),
-            ("pub const", "pub(crate) const", "raft::log::LIMIT const"),
+            ("pub const LIMIT", "const LIMIT", "raft::log::LIMIT const"),
             ("pub use std::sync::Arc;", "", "raft::log::Arc type"),
             ("pub base", "base", "raft::log::Log.base field"),
             ("pub fn term", "fn term", "raft::log::Entry::term fn"),
@@ -72,6 +75,21 @@ class CheckTest(unittest.TestCase):
             ("since: u64", "since: u64, #[doc(hidden)] term: u64", "raft::log::Role::Leader: +term"),
             ("Voted(u8)", "Voted(u8, u8)", "raft::log::Event::Voted: +1"),
             ("fn flush(&self) {}", "fn flush(&self);", "raft::log::Host: +flush"),
+            ("cut(&mut self)", "cut(&mut self, at: u64)", "now: method(&mut raft::log::Log, u64)"),
+            ("term(&self)", "term(&mut self)", "now: method(&mut raft::log::Entry)"),
+            ("send(&self)", "send(&self) -> bool", "now: method(&Self) -> bool"),
+            ("Option<Self>", "Option<Entry>", "-> option::Option<raft::log::Entry>"),
+            ("N: Copy", "N: Copy + Send", "T0: marker::Copy + marker::Send"),
+            ("const fn", "fn", "raft::log::Index::plus const"),
+            ("since: u64", "since: u32", "raft::log::Role::Leader.since u64"),
+            ("LIMIT: u8", "LIMIT: u16", "raft::log::LIMIT u8"),
+            ("std::sync::Arc", "std::rc::Rc as Arc", "now: is rc::Rc"),
+            ("#[derive(Clone)]", "", "raft::log::Index implements clone::Clone"),
+            ("Vec<Entry>", "std::rc::Rc<Entry>", "raft::log::Log implements marker::Send"),
+            ("type Item = u8", "type Item = u16", "iter::Iterator; Item = u8"),
+            ("pub trait", "pub enum Vote { Yes } pub trait", "#[non_exhaustive]:\n  raft::log::Vote"),
+            ("pub trait", "pub struct Vote(pub u8); pub trait", "#[non_exhaustive]:\n  raft::log::Vote"),
+            ("#[non_exhaustive]", "", "#[non_exhaustive]:\n  raft::log::Event"),
         ]
         lists = self.lists()
         for old, new, line in breaks:
@@ -91,6 +109,12 @@ class CheckTest(unittest.TestCase):
         self.assertTrue(self.run_check(source, may_add=False)[0])
         self.assertFalse(self.run_check(RELEASE, may_add=False)[0])
 
+    def test_a_type_that_can_grow_or_a_shorter_path_can_be_added(self) -> None:
+        source = RELEASE + "#[non_exhaustive] pub enum Vote { Yes } pub struct Lease(u8); pub use log::Index;"
+        for may_add in (True, False):
+            passes, printed = self.run_check(source, may_add)
+            self.assertTrue(passes, printed)
+
     def test_a_move_or_a_forwarder_changes_no_line(self) -> None:
         moved = self.changed("pub mod log", "mod room")
         names = "Arc, Entry, Event, Host, Index, LIMIT, Role"
@@ -101,6 +125,7 @@ class CheckTest(unittest.TestCase):
             renamed + f"pub mod log {{ pub use crate::room::{{{names}, RaftLog as Log}}; }}",
             renamed + f"pub mod log {{ pub use crate::room::{{{names}}}; pub type Log = crate::room::RaftLog; }}",
             self.changed("pub fn cut(&mut self) {}", forwarder),
+            self.changed("<N: Copy>(self, count: N) -> Option<Self>", "<M>(self, n: M) -> Option<Index> where M: Copy"),
         ]
         for source in sources:
             with self.subTest(source):
