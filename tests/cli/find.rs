@@ -185,3 +185,10 @@ fn the_reported_depth_is_the_length_of_the_path_and_run_do_replays_it() {
     let ran = run(&["run", "--do", "elect s1; flush; expect leader s1"]);
     assert_eq!((ran.code, ran.out.as_str()), (0, "ok --do\n"));
 }
+
+#[test]
+fn advice_copes_with_the_largest_number() {
+    let ran =
+        run(&["find", "--do", "cluster 1", "--budget", "10", "s1 commit>=9223372036854775808"]);
+    assert_eq!(ran.code, 1, "{}", ran.err);
+}

@@ -201,7 +201,7 @@ fn with_smaller_bound(
     make_condition: impl Fn(Bound) -> Condition,
     from: &Simulation,
 ) -> Option<Condition> {
-    let mut number = bound.number * 2 / 3;
+    let mut number = bound.number - bound.number.div_ceil(3);
     let is_lower_bound =
         matches!(bound.operator, Operator::Equal | Operator::AtLeast | Operator::More);
     if !is_lower_bound {
