@@ -17,46 +17,74 @@ use std::sync::Arc;
 
 #[rustfmt::skip]
 pub(super) const VERBS: &[Verb] = &[
-    verb("submit", &["submit [s1] set KEY VALUE [as NAME]", "submit [s1] KEY=VALUE [as NAME]", "submit [s1] KEY=VALUE KEY=VALUE ..", "submit [s1] del KEY [as NAME]", "submit [s1] get KEY [as NAME]", "submit .. from c1 N [as NAME]"],
+    verb("submit", &["submit [s1] set KEY VALUE [as NAME]", "submit [s1] KEY=VALUE [as NAME]",
+            "submit [s1] KEY=VALUE KEY=VALUE ..", "submit [s1] del KEY [as NAME]", "submit [s1] get KEY [as NAME]",
+            "submit .. from c1 N [as NAME]"],
         "Sends a client's request to a server, or to the leader; or several that arrive together.",
-        "elect s1; settle; submit x=5 as write; submit s1 get x; submit x=6 from c1 1", Form::Action(Syntax { read: read_submit, write: write_submit })),
+        "elect s1; settle; submit x=5 as write; submit s1 get x; submit x=6 from c1 1",
+        Form::Action(Syntax { read: read_submit, write: write_submit })),
     verb("load", &["load N", "load off"],
         "Makes a client write every N ticks, or stop.",
         "load 10", action_form!(|interval: COUNT_OR_OFF| Action::Load(interval))),
     verb("transfer", &["transfer s1|leader s2 [as NAME]"],
         "Asks a leader to transfer its leadership to another server.",
         "elect s1; settle; transfer s1 s2 as handover; settle; expect leader s2", Form::Action(syntax!(
-            |target: TARGET, to: NODE, name: AS_NAME| Instruction::Act { action: Action::Submit(target, Request::Transfer { to }), name }))),
+            |target: TARGET, to: NODE, name: AS_NAME| Instruction::Act {
+                action: Action::Submit(target, Request::Transfer { to }),
+                name,
+            }))),
     verb("learner", &["learner [s1] s6 [as NAME]"],
         "Asks the leader to add a member that copies the log, but has no vote.",
-        "elect s1; settle; learner s6 as copies; settle; expect copies = ok; expect s1 learners={s6}", Form::Action(syntax!(
-            |target: TARGET_BEFORE_NODE, node: NODE_OR_NEW, name: AS_NAME| Instruction::Act { action: Action::Submit(target, Request::Members(MemberChange { what: ChangeKind::Learner, node })), name }))),
+        "elect s1; settle; learner s6 as copies; settle; expect copies = ok; expect s1 learners={s6}",
+        Form::Action(syntax!(
+            |target: TARGET_BEFORE_NODE, node: NODE_OR_NEW, name: AS_NAME| Instruction::Act {
+                action: Action::Submit(target, Request::Members(MemberChange { what: ChangeKind::Learner, node })),
+                name,
+            }))),
     verb("promote", &["promote [s1] s6 [as NAME]"],
         "Asks the leader to give a learner a vote; refused until it has caught up.",
-        "elect s1; settle; learner s6; settle; promote s6; settle; expect s6 voters={s1 s2 s3 s4 s5 s6}", Form::Action(syntax!(
-            |target: TARGET_BEFORE_NODE, node: NODE, name: AS_NAME| Instruction::Act { action: Action::Submit(target, Request::Members(MemberChange { what: ChangeKind::Promote, node })), name }))),
+        "elect s1; settle; learner s6; settle; promote s6; settle; expect s6 voters={s1 s2 s3 s4 s5 s6}",
+        Form::Action(syntax!(
+            |target: TARGET_BEFORE_NODE, node: NODE, name: AS_NAME| Instruction::Act {
+                action: Action::Submit(target, Request::Members(MemberChange { what: ChangeKind::Promote, node })),
+                name,
+            }))),
     verb("add", &["add [s1] s6 [as NAME]"],
         "Asks the leader to add a member that votes at once, caught up or not.",
         "elect s1; settle; add s6; settle; expect s6 voters={s1 s2 s3 s4 s5 s6}", Form::Action(syntax!(
-            |target: TARGET_BEFORE_NODE, node: NODE_OR_NEW, name: AS_NAME| Instruction::Act { action: Action::Submit(target, Request::Members(MemberChange { what: ChangeKind::Add, node })), name }))),
+            |target: TARGET_BEFORE_NODE, node: NODE_OR_NEW, name: AS_NAME| Instruction::Act {
+                action: Action::Submit(target, Request::Members(MemberChange { what: ChangeKind::Add, node })),
+                name,
+            }))),
     verb("remove", &["remove [s1] s5 [as NAME]"],
         "Asks the leader to remove a member.",
         "elect s1; settle; remove s5; settle; expect s1 voters={s1 s2 s3 s4}", Form::Action(syntax!(
-            |target: TARGET_BEFORE_NODE, node: NODE, name: AS_NAME| Instruction::Act { action: Action::Submit(target, Request::Members(MemberChange { what: ChangeKind::Remove, node })), name }))),
+            |target: TARGET_BEFORE_NODE, node: NODE, name: AS_NAME| Instruction::Act {
+                action: Action::Submit(target, Request::Members(MemberChange { what: ChangeKind::Remove, node })),
+                name,
+            }))),
     verb("address", &["address s6 \"HOST:PORT\""],
         "Puts an address into the entry that will add a server, as server processes do.",
-        "elect s1; settle; address s6 \"db6:7006\"; learner s6", action_form!(|node: NODE_OR_NEW, address: ADDRESS| Action::Network(NetworkAction::Address(node, address)))),
+        "elect s1; settle; address s6 \"db6:7006\"; learner s6",
+        action_form!(|node: NODE_OR_NEW, address: ADDRESS| Action::Network(NetworkAction::Address(node, address)))),
     verb("snapshot", &["snapshot NODES [INDEX]"],
         "Replaces the entries up to INDEX, or all applied ones, with a snapshot.",
-        "elect s1; settle; submit x=5; settle; snapshot s1; expect s1 first=3 kv.x=5", action_form!(|nodes: NODES, last_index: LAST_INDEX| Action::Node(nodes, NodeAction::Snapshot(last_index)))),
+        "elect s1; settle; submit x=5; settle; snapshot s1; expect s1 first=3 kv.x=5",
+        action_form!(|nodes: NODES, last_index: LAST_INDEX| Action::Node(nodes, NodeAction::Snapshot(last_index)))),
     verb("read", &["read [s1] KEY [as NAME]"],
         "Reads from the leader's store, once a majority has confirmed that it still leads.",
         "elect s1; settle; submit x=5; settle; read x as seen; settle; expect seen = \"5\"", Form::Action(syntax!(
-            |target: OPTIONAL_TARGET, key: KEY, name: AS_NAME| Instruction::Act { action: Action::Submit(target, Request::Read { key }), name }))),
+            |target: OPTIONAL_TARGET, key: KEY, name: AS_NAME| Instruction::Act {
+                action: Action::Submit(target, Request::Read { key }),
+                name,
+            }))),
     verb("peek", &["peek s1 KEY [as NAME]"],
         "Reads from a server's store at once, whether it is up to date or not.",
         "elect s1; settle; submit x=5; settle; peek s2 x as seen; expect seen = \"5\"", Form::Action(syntax!(
-            |target: TARGET, key: KEY, name: AS_NAME| Instruction::Act { action: Action::Submit(target, Request::Peek { key }), name }))),
+            |target: TARGET, key: KEY, name: AS_NAME| Instruction::Act {
+                action: Action::Submit(target, Request::Peek { key }),
+                name,
+            }))),
 ];
 
 /// The last entry that a snapshot covers; by default, the last applied one.

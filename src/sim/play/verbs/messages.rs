@@ -25,7 +25,8 @@ pub(super) const VERBS: &[Verb] = &[
     verb("delay", &["delay MESSAGE N [all|last]"],
         "Makes a message arrive N ticks later.",
         "elect s1; delay s1->s2 10",
-        action_form!(|message: MESSAGE, ticks: COUNT, pick: ALL_OR_LAST| Action::Message(message, pick, MessageAction::Delay(ticks)))),
+        action_form!(|message: MESSAGE, ticks: COUNT, pick: ALL_OR_LAST|
+            Action::Message(message, pick, MessageAction::Delay(ticks)))),
     verb("hold", &["hold LINK [KIND]"],
         "Holds the messages on a link until they are released.",
         "hold s1->* append",
