@@ -7,8 +7,21 @@ use granary::tui::input::{Input, Key, KeyCode};
 const ANSWERS: &str = include_str!("../../assets/answers.txt");
 
 /// Questions that `assets/answers.txt` does not have in these words, each with a part of the title of its answer.
-const QUESTIONS: [(&str, &str); 36] = [
+const QUESTIONS: [(&str, &str); 49] = [
     ("odd number of nodes", "Why an odd number"),
+    ("how is the leader chosen", "How is a leader elected"),
+    ("run with 3 nodes", "change the number of servers"),
+    ("how do i make logs conflict", "make logs conflict"),
+    ("homework for my students", "grade it"),
+    ("see whats inside a message", "inside a message"),
+    ("follower hears the others but has lost the leader", "only some links fail"),
+    ("screen is garbled", "screen is garbled"),
+    ("how to install", "install it"),
+    ("is there a library", "as a library"),
+    ("what if a message is delayed", "messages are lost, late"),
+    ("delay this message", "How do I drop, delay"),
+    ("what happens after the network heals", "when a partition heals"),
+    ("make node 4 time out", "election by hand"),
     ("large term", "term keep growing"),
     ("uncommitted", "uncommitted entries"),
     ("why does the leader step down", "Why does a leader step down"),
@@ -149,5 +162,8 @@ fn a_web_page_leaves_out_what_only_a_terminal_has() {
     }
     let mut window = asking("how do I quit");
     window.sees("granary-tui --last").app.ui.preferences.in_browser = true;
-    window.sees("W saves the run").misses("granary-tui --last");
+    window.sees("Esc closes the help").misses("granary-tui --last");
+    let mut window = asking("install");
+    window.sees("cargo install").app.ui.preferences.in_browser = true;
+    window.sees("needs the program for terminals").misses("cargo install");
 }

@@ -142,11 +142,11 @@ pub static BINDINGS: &[KeyBinding] = &[
         ],
         Always("faster"),
     )
-    .help("run the clock faster")
+    .help("raise the speed: run the clock faster")
     .refusal(|view| refuse_if(!view.ui.preferences.has_speed(FASTER), "this is the highest speed"))
     .footer(15),
     row(KeyGroup::Time, &[char_key('-', |app| app.change_speed(SLOWER))], Always("slower"))
-        .help("run the clock slower")
+        .help("lower the speed: run the clock slower")
         .refusal(|view| {
             refuse_if(!view.ui.preferences.has_speed(SLOWER), "this is the lowest speed")
         })
@@ -249,7 +249,7 @@ pub static BINDINGS: &[KeyBinding] = &[
         .within(&[Mode::Play])
         .footer(1),
     row(KeyGroup::Play, &[named_key(KeyCode::Enter, App::next_text)], Always("next"))
-        .help("on a text: go on")
+        .help("on a text: go on to the next one")
         .advances_play()
         .within(&[Mode::Text, Mode::Of(Pane::Be)])
         .footer(25),

@@ -1,15 +1,18 @@
 //! What the help can explain: the answers of `assets/answers.txt` and the terms of the paper, ranked for a search.
 
 use super::index::Index;
+use super::intent::{Intent, without_examples};
 use super::paper_terms::{Fit, PaperTerm, TERMS, TermSearch};
 use std::sync::LazyLock;
 
 /// The most answers to one search.
-const FOUND_MAX: usize = 5;
+const FOUND_MAX: usize = 6;
 /// An answer is left out if it has less than this share of the best score.
 const SHARE_OF_BEST_MIN: f32 = 0.55;
 /// What a term's one line counts, compared with a full answer.
 const TERM_SHARE: f32 = 0.8;
+/// What an answer counts if it serves the other intent.
+const OTHER_INTENT_SHARE: f32 = 0.6;
 /// The score of a term whose very name was typed, however it was spelled.
 const NAMED_TERM_SCORE: f32 = 1.3;
 /// Below this score, an answer is probably about something else.
@@ -21,11 +24,12 @@ pub(super) struct Answer {
     /// The question or the term, then other ways to ask for it.
     phrasings: Vec<&'static str>,
     text: String,
-    /// A last sentence that does not apply in a web page.
-    in_terminal: Option<&'static str>,
+    /// The start of `text`, without what does not apply in a web page.
+    text_in_browser: String,
     /// The built-in play that shows it. Empty if there is none.
     pub(super) play: &'static str,
     term: Option<&'static PaperTerm>,
+    serves: Intent,
 }
 
 /// An answer to a search.
@@ -43,9 +47,10 @@ static ANSWERS: LazyLock<Vec<Answer>> = LazyLock::new(|| {
     answers.extend(TERMS.iter().map(|term| Answer {
         phrasings: term.names().collect(),
         text: format!("{}.", term.meaning),
-        in_terminal: None,
+        text_in_browser: format!("{}.", term.meaning),
         play: term.play,
         term: Some(term),
+        serves: Intent::UnderstandRaft,
     }));
     answers
 });
@@ -57,29 +62,45 @@ static INDEX: LazyLock<Index> = LazyLock::new(|| {
 /// The file describes its own format.
 fn parse(file: &'static str) -> Vec<Answer> {
     let mut answers = Vec::new();
-    for block in file.split("\n\n").filter(|block| !block.starts_with('#')) {
+    let mut is_about_program = false;
+    for block in file.split("\n\n") {
+        if block.starts_with('#') {
+            is_about_program |= block == "# The window";
+            continue;
+        }
         let mut lines = block.lines();
         let mut phrasings = Vec::from_iter(lines.next());
         let mut text_lines = Vec::new();
-        let mut in_terminal = None;
+        let mut terminal_lines = Vec::new();
         let mut play = "";
         for line in lines {
             if let Some(others) = line.strip_prefix("also: ") {
                 phrasings.extend(others.split(" | "));
             } else if let Some(sentence) = line.strip_prefix("terminal: ") {
-                in_terminal = Some(sentence);
+                terminal_lines.push(sentence);
             } else if let Some(name) = line.strip_prefix("play: ") {
                 play = name;
             } else {
                 text_lines.push(line);
             }
         }
+        let speaks_of_user = |phrasing: &&str| {
+            ["Can I ", "how do I "].iter().any(|start| phrasing.starts_with(start))
+        };
+        let serves = if block.starts_with("How do I ") {
+            Intent::UseProgram
+        } else if is_about_program || phrasings.iter().any(speaks_of_user) {
+            Intent::Unclear
+        } else {
+            Intent::UnderstandRaft
+        };
         answers.push(Answer {
             phrasings,
-            text: text_lines.join(" "),
-            in_terminal,
+            text_in_browser: text_lines.join(" "),
+            text: [text_lines, terminal_lines].concat().join(" "),
             play,
             term: None,
+            serves,
         });
     }
     answers
@@ -88,9 +109,21 @@ fn parse(file: &'static str) -> Vec<Answer> {
 /// The best answers to a search in lower case, the best first.
 pub(super) fn find(search: &str) -> Vec<Found> {
     let term_search = TermSearch::new(search);
+    let intent = Intent::of(search);
+    let scores = match intent {
+        Intent::UseProgram => INDEX.scores(&without_examples(search)),
+        _ => INDEX.scores(search),
+    };
     let mut found = Vec::new();
-    for (answer, score) in ANSWERS.iter().zip(INDEX.scores(search)) {
+    for (answer, score) in ANSWERS.iter().zip(scores) {
         let mut candidate = Found { score, ..Found::of(answer) };
+        if matches!(
+            (intent, answer.serves),
+            (Intent::UseProgram, Intent::UnderstandRaft)
+                | (Intent::UnderstandRaft, Intent::UseProgram)
+        ) {
+            candidate.score *= OTHER_INTENT_SHARE;
+        }
         if let Some(term) = answer.term {
             candidate.score *= TERM_SHARE;
             if let Some(term_match) = term_search.best_match(term) {
@@ -119,9 +152,12 @@ pub(super) fn basics() -> Vec<Found> {
 
 impl Answer {
     pub(super) fn text(&self, in_browser: bool) -> String {
-        match self.in_terminal {
-            Some(sentence) if !in_browser => format!("{} {sentence}", self.text),
-            _ => self.text.clone(),
+        if !in_browser {
+            self.text.clone()
+        } else if self.text_in_browser.is_empty() {
+            "That needs the program for terminals: ask its help the same question.".to_owned()
+        } else {
+            self.text_in_browser.clone()
         }
     }
 }

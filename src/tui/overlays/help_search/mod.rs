@@ -1,12 +1,13 @@
 //! Help contents and search. The help starts with the essential keys. A search lists what explains, and then what acts.
 //!
-//! [`answers`] has what explains, ranked by [`index`] over the [`words`] of a question. [`controls`] has what acts: keys,
-//! actions, statements, settings and plays. [`printed_help`](crate::tui::frontends::printed_help) writes the same lines for
-//! the command line.
+//! [`answers`] has what explains, ranked by [`index`] over the [`words`] of a question, and by its [`intent`].
+//! [`controls`] has what acts: keys, actions, statements, settings and plays.
+//! [`printed_help`](crate::tui::frontends::printed_help) writes the same lines for the command line.
 
 mod answers;
 mod controls;
 mod index;
+mod intent;
 mod paper_terms;
 mod words;
 

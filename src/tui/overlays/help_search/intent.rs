@@ -1,0 +1,84 @@
+//! Tells from its form whether a search asks how to do something, or how Raft works. Both kinds use the same nouns:
+//! `delay a message`, and `what if a message is delayed`.
+
+/// Verbs that begin a wish, and hardly ever a term of Raft.
+const VERBS: &str = "add adjust advance block break bring change check compare connect copy create cut delay deliver demo \
+    demonstrate disable disconnect display drop dump enable export find fix force freeze generate get give go heal hide increase \
+    inject inspect isolate jump keep kill launch let list load look lose make move open pause print put record reduce remove \
+    run save see send set show simulate skip start stop store switch take test trigger try turn undo use view watch";
+/// Any first word that comes before one of these is a verb too.
+const AFTER_VERBS: &str =
+    "a an the my this it all every everything some one two out off up through";
+const QUESTION_WORDS: &str = "what whats what's why when who how which where can could is are do does must should will would if explain";
+const WISHES: [&str; 9] = [
+    "how do i",
+    "how can i",
+    "how to",
+    "can i",
+    "i want",
+    "like to",
+    "a way to",
+    "which key",
+    "what key",
+];
+const ABOUT_RAFT: [&str; 8] =
+    ["why", "when", "what if", "what happens", "what causes", "how does", "how are", "should"];
+const ABOUT_PROGRAM: &str =
+    "granary program simulator simulation window screen terminal press option flag file";
+
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(super) enum Intent {
+    UseProgram,
+    UnderstandRaft,
+    Unclear,
+}
+
+impl Intent {
+    /// `search` is in lower case.
+    pub(super) fn of(search: &str) -> Self {
+        let words: Vec<_> = search.trim_end_matches('?').split_whitespace().collect();
+        let spaced = format!(" {} ", words.join(" "));
+        let has_any =
+            |phrases: &[&str]| phrases.iter().any(|phrase| spaced.contains(&format!(" {phrase} ")));
+        let is_imperative = match words[..] {
+            [first, "node" | "server", number] if number.parse::<u8>().is_ok() => {
+                !is_in(QUESTION_WORDS, first)
+            }
+            [first, second, ..] => {
+                is_in(VERBS, first) || (is_in(AFTER_VERBS, second) && !is_in(QUESTION_WORDS, first))
+            }
+            _ => false,
+        };
+        if is_imperative || has_any(&WISHES) || words.iter().any(|word| is_in(ABOUT_PROGRAM, word))
+        {
+            Self::UseProgram
+        } else if has_any(&ABOUT_RAFT) {
+            Self::UnderstandRaft
+        } else {
+            Self::Unclear
+        }
+    }
+}
+
+/// Replaces the examples in a wish by what they stand for: the way to get `7 nodes` or to write `x=5` is the same for all.
+pub(super) fn without_examples(wish: &str) -> String {
+    let words: Vec<_> = wish.split_whitespace().collect();
+    let mut general = Vec::new();
+    for (position, word) in words.iter().enumerate() {
+        if word.contains('=') {
+            general.push("key value");
+        } else if word.parse::<u64>().is_err() || words[..position].ends_with(&["figure"]) {
+            general.push(word);
+        } else if words
+            .get(position + 1)
+            .is_some_and(|next| is_in("node nodes server servers", next))
+        {
+            general.push("number of");
+        }
+    }
+    general.join(" ")
+}
+
+fn is_in(list: &str, word: &str) -> bool {
+    list.split(' ').any(|listed| listed == word)
+}
