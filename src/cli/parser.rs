@@ -15,12 +15,14 @@ use super::exit::{SUCCESS, USAGE_ERROR};
 use super::help;
 use super::os;
 use super::output::{self, Output};
+use super::sources;
 use super::wrap::HELP_COLUMNS;
 use clap::error::ErrorKind;
 use clap::{Command, CommandFactory, FromArgMatches, Parser, Subcommand};
 use clap_complete::Shell;
+use granary::play::parse_error::nearest;
 use granary::session::course::figures;
-use granary::text::visible_bytes;
+use granary::text::{visible, visible_bytes};
 use std::ffi::OsString;
 use std::path::Path;
 
@@ -37,28 +39,48 @@ pub struct Cli {
     pub command: Option<CliCommand>,
 }
 
+// The help lists them in this order, the most needed first.
 #[derive(Subcommand, Debug)]
 pub enum CliCommand {
+    /// Answer a question, or print a page of the manual: try `learn`
+    Help {
+        /// A page such as `learn`, a command such as `run`, or a question in your own words
+        #[arg(allow_hyphen_values = true)]
+        topic: Vec<String>,
+    },
+    /// List the lessons and challenges
+    Lessons(LessonsArgs),
+    /// List the plays that come with the program, or print one
+    Plays(PlaysArgs),
     /// Run plays without a window
     Run(RunArgs),
-    /// Show what a write-ahead log file holds, and verify it
-    Wal(WalArgs),
+    /// Find the first broken rule in a trace of your own Raft
+    ///
+    /// A trace has one JSON object per line for each message that leaves or arrives, and may be mixed into any log.
+    /// `granary-tui help your-raft` shows how to write one. The exit code is 1 if a rule is proved broken, 2 if a trace
+    /// cannot be judged, and 0 otherwise.
+    Judge(JudgeArgs),
+    /// Judge what students hand in for an exercise
+    Grade(GradeArgs),
     /// Find the shortest path to a condition, as a play
     Find(FindArgs),
-    /// Search random runs for violated invariants
-    Fuzz(FuzzArgs),
     /// Run a server process of a cluster, for Redis clients
     ///
     /// It accepts clients from this machine only, and every user of it can be one. The record holds all keys and
     /// values. Anyone who has the file `cluster` can speak for any server.
     Serve(ServeArgs),
+    /// Search random runs for violated invariants
+    Fuzz(FuzzArgs),
+    /// Run your Maelstrom nodes under faults, and judge them
+    ///
+    /// Each node gets Maelstrom's `init`, and then the writes of its workload lin-kv. Messages are delayed and links are
+    /// cut. The run ends at the first broken rule. The exit code is that of `judge`, or 2 if a node ends by itself.
+    Drive(DriveArgs),
     /// List or change the members of a running cluster
     ///
     /// Without a command, it lists every member with its role, its address, and how many entries it lags behind the leader.
     /// You must be able to read the file `cluster`.
     Members(MembersArgs),
-    /// Delete a cluster's records, and record a new run
-    NewRun(DataArgs),
     /// Write a cluster's store to a file
     ///
     /// The file has every write that was acknowledged before the command began, and no secret. It appears whole or not at
@@ -68,23 +90,10 @@ pub enum CliCommand {
     ///
     /// It has a new secret, so the old servers cannot join it. Each machine needs the file `cluster` and its server's folder.
     Restore(RestoreArgs),
-    /// Find the first broken rule in a trace of your own Raft
-    ///
-    /// A trace has one JSON object per line for each message that leaves or arrives, and may be mixed into any log.
-    /// `granary-tui help your-raft` shows how to write one. The exit code is 1 if a rule is proved broken, 2 if a trace
-    /// cannot be judged, and 0 otherwise.
-    Judge(JudgeArgs),
-    /// Run your Maelstrom nodes under faults, and judge them
-    ///
-    /// Each node gets Maelstrom's `init`, and then the writes of its workload lin-kv. Messages are delayed and links are
-    /// cut. The run ends at the first broken rule. The exit code is that of `judge`, or 2 if a node ends by itself.
-    Drive(DriveArgs),
-    /// List the lessons and challenges
-    Lessons(LessonsArgs),
-    /// Judge what students hand in for an exercise
-    Grade(GradeArgs),
-    /// List the plays that come with the program, or print one
-    Plays(PlaysArgs),
+    /// Delete a cluster's records, and record a new run
+    NewRun(DataArgs),
+    /// Show what a write-ahead log file holds, and verify it
+    Wal(WalArgs),
     /// Print the completions for a shell
     Completions {
         /// The shell
@@ -92,19 +101,11 @@ pub enum CliCommand {
     },
     /// Print the man page
     Man,
-    /// Answer a question, or print a page of the manual or the help on a command
-    Help {
-        /// A page such as `learn`, a command such as `run`, or a question about Raft in your own words
-        topic: Vec<String>,
-    },
 }
 
 /// The definition of the command line with all its help texts.
 pub fn command() -> Command {
-    // With all commands listed, the short help has no line to spare on a screen of 24.
     help::with_full_help(Cli::command())
-        .help_template("{about}\n{usage-heading} {usage}\n{all-args}{after-help}")
-        .mut_arg("statements", |statements| statements.hide_short_help(true))
 }
 
 /// Parses a command line, including the program's name. If it asks for help or is invalid, prints the response and returns
@@ -113,13 +114,19 @@ pub fn parse(args: impl Iterator<Item = OsString>) -> Result<Cli, u8> {
     let mut args: Vec<_> = args.collect();
     join_figure(&mut args);
     prefer_existing_play(&mut args);
+    if let Some(message) = misspelled_command(&args) {
+        output::print_error(&message);
+        return Err(USAGE_ERROR);
+    }
     try_parse(&args).map_err(|error| print_response(&error, &args))
 }
 
 fn try_parse(args: &[OsString]) -> Result<Cli, clap::Error> {
     // Building the full help takes longer than most commands take to run, so do it only on demand.
     let matches = match Cli::command().try_get_matches_from(args) {
-        Err(error) if is_help(&error) => command().try_get_matches_from(args)?,
+        Err(error) if is_help(&error) => {
+            help::with_window_first(command()).try_get_matches_from(args)?
+        }
         result => result?,
     };
     Cli::from_arg_matches(&matches)
@@ -159,6 +166,20 @@ fn prefer_existing_play(args: &mut Vec<OsString>) {
     if is_for_window {
         *args = for_window;
     }
+}
+
+/// The error for a first word that resembles a command and names nothing to open. Clap would take it for a play.
+fn misspelled_command(args: &[OsString]) -> Option<String> {
+    let word = args.get(1)?.to_str()?;
+    if word.starts_with('-') || CliCommand::has_subcommand(word) || sources::exists(word.as_ref()) {
+        return None;
+    }
+    let program = Cli::command();
+    let name = nearest(word, program.get_subcommands().map(Command::get_name))?;
+    Some(format!(
+        "{}: there is no command, file or built-in play of that name; did you mean the command `{name}`?",
+        visible(word)
+    ))
 }
 
 fn is_help(error: &clap::Error) -> bool {

@@ -102,7 +102,7 @@ fn piped_output_has_colours_only_on_request() {
 
 #[test]
 fn the_help_lists_exactly_the_json_records_and_fields_that_are_written() {
-    let help = run(&["run", "--help"]).out;
+    let help = run(&["help", "json"]).out;
     let (_, documented) = help.split_once("`record`:\n").expect("the help lists the records");
     let mut rows: Vec<(String, String)> = Vec::new();
     for line in documented.lines() {

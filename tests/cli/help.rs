@@ -1,12 +1,14 @@
 //! Help, version and list of plays: each is complete, fits the screen, and matches the tables.
 
-use crate::cli::{run, text_of};
+use crate::cli::{commands_below, help_of, long_options, run, text_of};
 use granary::cluster::event::EVENTS;
 use granary::fuzz::LivenessGoal;
 use granary::node::RULES;
 use granary::play::parse_play;
 use granary::session::{BUDGET, NoObserver, SHIPPED, Verdict, run_play};
 use granary::tui::keymap::BINDINGS;
+use granary::tui::search_help;
+use std::collections::BTreeSet;
 
 const COLUMNS_MAX: usize = 80;
 const SCREEN_LINES: usize = 24;
@@ -42,8 +44,16 @@ fn the_short_help_fits_on_one_screen() {
     assert_eq!((ran.code, ran.err.as_str()), (0, ""));
     assert!(ran.out.lines().count() <= SCREEN_LINES, "{}", ran.out);
     assert_fits(&ran.out);
+    let (window, commands) = ran.out.split_once("Commands:").expect("it lists them");
+    for text in ["opens the window", "--nodes <N>", "--seed <N>"] {
+        assert!(window.contains(text), "{text}");
+    }
+    assert_eq!(window.matches("\n  granary-tui ").count(), 3);
+    let (common, rare) = commands.split_once("More: ").expect("rare ones share a line");
+    assert!(common.starts_with("\n  help ") && rare.contains("wal"), "{commands}");
     for verb in VERBS {
-        assert!(ran.out.contains(&format!("\n  {verb} ")), "{verb}");
+        let is_rare = rare.trim().split(", ").any(|name| name == verb);
+        assert!(is_rare || common.contains(&format!("\n  {verb} ")), "{verb}");
         let of_verb = run(&[verb, "-h"]);
         assert_eq!(of_verb.code, 0);
         assert_fits(&of_verb.out);
@@ -52,10 +62,78 @@ fn the_short_help_fits_on_one_screen() {
 }
 
 #[test]
-fn the_long_help_has_examples_and_every_key() {
-    let ran = run(&["--help"]);
+fn no_long_help_has_over_160_lines() {
+    assert_eq!(run(&["help"]).out, run(&["--help"]).out);
+    for command in commands_below(&[]).into_iter().chain([Vec::new()]) {
+        let help = help_of(&command, "--help");
+        assert!((5..=160).contains(&help.lines().count()), "{help}");
+        assert_fits(&help);
+    }
+}
+
+#[test]
+fn a_misspelled_command_is_named() {
+    for (line, command) in [
+        ("rnu", "run"),
+        ("rnu --json figure-7", "run"),
+        ("lesson", "lessons"),
+        ("server 1", "serve"),
+    ] {
+        let ran = run(&line.split(' ').collect::<Vec<_>>());
+        assert!(
+            ran.code == 2 && ran.err.contains(&format!("the command `{command}`?")),
+            "{}",
+            ran.err
+        );
+    }
+}
+
+#[test]
+fn a_question_gets_three_answers_and_the_titles_of_more() {
+    let printed = run(&["help", "what is a term"]).out;
+    assert!(printed.lines().count() <= 30, "{printed}");
+    let (answers, titles) = printed.split_once("See also\n").expect("there are more");
+    let is_title = |line: &&str| line.starts_with("  ") && !line.starts_with("   ");
+    assert_eq!(answers.lines().filter(is_title).count(), 3, "{printed}");
+    assert!(titles.lines().any(|line| is_title(&line)), "{printed}");
+    assert!(run(&["help", "snapshot"]).out.contains("snapshot NODES"));
+}
+
+/// If this fails for something new, give it an answer in `assets/answers.txt`.
+#[test]
+fn every_command_and_option_is_found_by_what_it_does() {
+    let mut wanted = BTreeSet::new();
+    for command in commands_below(&[]).into_iter().chain([Vec::new()]) {
+        let help = help_of(&command, "--help");
+        wanted.insert((command.join(" "), help.lines().next().unwrap_or_default().to_owned()));
+        for name in long_options(&command).iter().filter(|name| *name != "help") {
+            let option = format!("--{name}");
+            let is_own = |line: &str| {
+                line.get(6..).and_then(|rest| rest.split([' ', '[']).next()) == Some(&option)
+            };
+            let mut lines = help.lines().skip_while(|line| !is_own(line));
+            let beside = lines.next().and_then(|line| Some(line.trim().split_once("  ")?.1));
+            let purpose = beside.or(lines.next()).and_then(|text| text.split(['[', '(']).next());
+            wanted.insert((option, purpose.expect("it is described").trim().to_owned()));
+        }
+    }
+    assert!(wanted.len() > 80, "{wanted:?}");
+    wanted.retain(|(name, purpose)| !search_help(purpose, 1000).concat().contains(name));
+    assert!(wanted.is_empty(), "{wanted:?}");
+}
+
+#[test]
+fn every_key_is_found_by_what_it_does() {
+    let mut missed: Vec<_> =
+        BINDINGS.iter().filter(|row| row.is_listed()).map(|row| row.sentence).collect();
+    missed.retain(|purpose| !search_help(purpose, 1000).concat().contains(purpose));
+    assert!(missed.is_empty(), "{missed:?}");
+}
+
+#[test]
+fn help_lists_every_key() {
+    let ran = run(&["help", "keys"]);
     assert_eq!(ran.code, 0);
-    assert_eq!(run(&["help"]).out, ran.out);
     assert_fits(&ran.out);
     let flowing = ran.out.split_whitespace().collect::<Vec<_>>().join(" ");
     for row in BINDINGS.iter().filter(|row| row.is_listed()) {
@@ -72,9 +150,9 @@ fn every_example_in_the_help_is_a_valid_command_line() {
     assert!(examples.len() >= 5, "{help}");
     for example in examples {
         let words = example.split("  ").next().unwrap_or_default();
-        let words: Vec<_> = match words.split_once('\'') {
+        let words: Vec<_> = match words.split_once('"') {
             Some((front, quoted)) => {
-                front.split_whitespace().chain([quoted.trim_end_matches('\'')]).collect()
+                front.split_whitespace().chain([quoted.trim_end_matches('"')]).collect()
             }
             None => words.split_whitespace().collect(),
         };

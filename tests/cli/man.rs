@@ -66,9 +66,11 @@ fn it_has_every_key_the_language_and_the_manuals_exit_codes() {
     for row in BINDINGS.iter().filter(|row| row.is_listed()) {
         assert!(page.contains(&flowing(row.sentence)), "{}", row.sentence);
     }
-    assert!(page.contains(&flowing(&run(&["help", "language"]).out)));
+    for topic in ["language", "json", "faults"] {
+        assert!(page.contains(&flowing(&run(&["help", topic]).out)), "{topic}");
+    }
     // The sections that the options refer to.
-    for text in ["New in version 2", "wal-verdict", "The profiles:"] {
+    for text in ["1 if it finds nothing", "wal-verdict", "The profiles:"] {
         assert!(page.contains(text), "{text}");
     }
     let manual = text_of("assets/manual/commands.md");

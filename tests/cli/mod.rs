@@ -80,7 +80,7 @@ pub fn program<W: AsRef<OsStr>>(words: &[W]) -> Command {
 
 /// Every command below `parent`, in the order of the help, each followed by its own subcommands.
 pub fn commands_below(parent: &[String]) -> Vec<Vec<String>> {
-    let help = help_of(parent, "-h");
+    let help = help_of(parent, "--help");
     let rows = help.lines().skip_while(|line| *line != "Commands:").skip(1);
     let rows = rows.take_while(|line| !line.is_empty());
     let names = rows.filter_map(|row| row.strip_prefix("  ")?.split(' ').next());

@@ -7,7 +7,7 @@ from dataclasses import dataclass
 from pathlib import Path
 from typing import Any
 
-# A line of `granary-tui run --json`. `granary-tui run --help` lists their fields.
+# A line of `granary-tui run --json`. `granary-tui help json` lists their fields.
 Record = dict[str, Any]
 
 HEADER_VERBS = {"title", "about", "cluster", "seed", "behaviour", "set", "preset", "break"}

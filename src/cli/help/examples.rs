@@ -4,15 +4,13 @@
 pub const EXAMPLES: &[(&str, &str)] = &[
     ("granary-tui", "five servers, paused at tick 0"),
     ("granary-tui --nodes 3 --seed 7", "three servers, and a different seed"),
-    ("granary-tui figure-7", "a play that comes with the program"),
+    ("granary-tui figure-7", "a log repair from the Raft paper"),
     ("granary-tui my.play", "a play of your own"),
-    ("granary-tui --do 'cluster 3; elect s1'", "a play on the line"),
+    ("granary-tui --do \"cluster 3; elect s1\"", "a play on the line"),
     ("granary-tui --print figure-7 --at end", "the last frame of a play as text"),
     ("granary-tui run --state figure-7", "a play without a window"),
     ("granary-tui run --quiet --json my.play", "its verdict, for a program"),
-    ("granary-tui run --wal s1 s1.wal my.play", "the disk of s1, to a file"),
-    ("granary-tui wal s1.wal", "what such a file holds"),
-    ("granary-tui find 'leaders >= 2'", "the shortest path to two leaders"),
+    ("granary-tui find \"leaders >= 2\"", "the shortest path to two leaders"),
     ("granary-tui fuzz --seeds 0..10", "ten random runs, judged step by step"),
     ("granary-tui help language", "all that a play can say"),
 ];

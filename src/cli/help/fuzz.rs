@@ -1,4 +1,4 @@
-//! The long help of `fuzz`: its profiles, faults, liveness goals and coverage counters, from the tables of `granary::fuzz`.
+//! Help on `fuzz`: its profiles, faults, liveness goals and coverage counters, from the tables of `granary::fuzz`.
 
 use super::schema;
 use crate::cli::wrap::{HELP_COLUMNS, definition, wrapped};
@@ -20,6 +20,17 @@ pub fn page() -> String {
         (row.word, sentence)
     });
     push_table("The profiles:", profiles, &mut lines);
+    lines.push(String::new());
+    lines.push(
+        "`granary-tui help faults` lists the faults, goals, counters and flaws of disks.\n"
+            .to_owned(),
+    );
+    lines.push(schema::fuzz_page());
+    lines.join("\n")
+}
+
+pub fn faults_page() -> String {
+    let mut lines = vec!["What happens in the random runs of `granary-tui fuzz`.".to_owned()];
     let faults = FAULTS.iter().map(|row| (row.word, row.sentence.to_owned()));
     push_table("The faults and clients:", faults, &mut lines);
     let goals = GOALS.iter().map(|row| (row.word, row.sentence.to_owned()));
@@ -28,9 +39,7 @@ pub fn page() -> String {
     push_table("What is counted:", marks, &mut lines);
     let flaws = DISK_FLAWS.iter().map(|row| (row.word, row.sentence.to_owned()));
     push_table("The flaws of disks:", flaws, &mut lines);
-    lines.push(String::new());
-    lines.push(schema::fuzz_page());
-    lines.join("\n")
+    lines.join("\n") + "\n"
 }
 
 fn push_table<'a>(

@@ -1,7 +1,7 @@
 //! The man page, in roff: all commands and options, the language, the keys and the exit codes.
 
 use super::examples::EXAMPLES;
-use super::{all_commands, keys, language, manual};
+use super::{all_commands, fuzz, keys, language, manual, schema};
 use crate::cli::exit::SUCCESS;
 use crate::cli::output::Output;
 use anyhow::{Context, Result};
@@ -23,7 +23,9 @@ fn page(program: Command) -> Result<String> {
     for command in all_commands(&program).into_iter().skip(1) {
         page.push_str(&command_section(command)?);
     }
-    page.push_str(&language_section());
+    page.push_str(&text_section("THE JSON LINES OF RUN", &schema::run_page()));
+    page.push_str(&text_section("THE FAULTS OF FUZZ", &fuzz::faults_page()));
+    page.push_str(&text_section("THE LANGUAGE OF PLAYS", &language::page()));
     page.push_str(&keys_section());
     page.push_str(&exit_section()?);
     page.push_str(&examples_section());
@@ -87,8 +89,8 @@ fn options(command: &Command) -> Result<String> {
     Ok(roff.split_once(".SH OPTIONS\n").map_or("", |(_, options)| options).to_owned())
 }
 
-fn language_section() -> String {
-    format!(".SH \"THE LANGUAGE OF PLAYS\"\n{}", preformatted(&language::page()))
+fn text_section(title: &str, text: &str) -> String {
+    format!(".SH \"{title}\"\n{}", preformatted(text))
 }
 
 /// A block that roff does not reflow.
@@ -123,6 +125,11 @@ fn exit_section() -> Result<String> {
     let mut section = String::from(".SH \"EXIT STATUS\"\n");
     for row in rows {
         let _ = write!(section, ".TP\n\\fB{}\\fR\n{}\n", escape(&row[0]), escape(&row[1]));
+    }
+    for row in
+        manual::table("commands", "### Failures by command").context("no failures are listed")?
+    {
+        let _ = write!(section, ".TP\n\\fB{}\\fR\n1 if {}\n", escape(&row[0]), escape(&row[1]));
     }
     Ok(section)
 }

@@ -33,6 +33,11 @@ const COLUMN_GAP: usize = 2;
 /// The minimum width of a table's last column. If the other columns leave less, the table is wider than the page.
 const LAST_COLUMN_MIN: usize = 16;
 
+/// The pages of the manual, and those that are made from tables.
+pub fn pages() -> Vec<&'static str> {
+    TOPICS.iter().map(|(name, _)| *name).chain(["keys", "language", "json", "faults"]).collect()
+}
+
 /// The page on `topic`. Everything but code blocks is wrapped at [`HELP_COLUMNS`].
 pub fn page(topic: &str) -> Option<String> {
     let (_, markdown) = TOPICS.iter().find(|(name, _)| *name == topic)?;

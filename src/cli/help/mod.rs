@@ -4,6 +4,7 @@
 
 pub mod completions;
 mod examples;
+mod front;
 mod fuzz;
 mod keys;
 mod language;
@@ -14,14 +15,14 @@ mod schema;
 use super::commands::lessons;
 use super::exit::SUCCESS;
 use super::output::Output;
-use super::wrap::{HELP_COLUMNS, wrapped};
+use super::wrap::HELP_COLUMNS;
 use anyhow::{Result, bail};
 use clap::{Arg, ArgAction, Command};
-use examples::EXAMPLES;
 use granary::text::visible;
 use granary::tui::search_help;
-use manual::TOPICS;
 use std::iter;
+
+pub use front::with_window_first;
 
 const COMPLETIONS_HELP: &str = r#"To use them, put granary-tui on your PATH, and add a line to your shell's
 start-up file:
@@ -34,28 +35,12 @@ const MAN_HELP: &str = "To read it:\n  granary-tui man > granary-tui.1\n  man ./
 
 /// Adds the help texts that are built at run time to the derived definition.
 pub fn with_full_help(program: Command) -> Command {
-    let example_lines: Vec<_> = EXAMPLES
-        .iter()
-        .map(|(command_line, description)| format!("  {command_line:40}{description}"))
-        .collect();
-    let examples = example_lines.join("\n");
-    let pages = TOPICS.map(|(name, _)| name).join(" ");
-    let help_about = "Answer a question, or print a page of the manual: try `learn`";
     let version = Arg::new("version").short('V').long("version").action(ArgAction::Version);
     program
-        .after_long_help(format!(
-            "Pages, for `help`:\n  {pages} language\n\nExamples:\n{examples}\n\n{}",
-            keys::list()
-        ))
-        // No blank line after the first, so that the short help fits a screen of 24 lines.
-        .help_template("{about}\n{usage-heading} {usage}\n\n{all-args}{after-help}")
         .disable_version_flag(true)
-        .arg(version.help("Print version").hide_short_help(true))
-        .mut_arg("fields", |fields| fields.hide_short_help(true))
-        .mut_subcommand("help", |command| command.about(help_about))
+        .arg(version.help("Print version"))
         .mut_subcommand("completions", |command| command.after_long_help(COMPLETIONS_HELP))
         .mut_subcommand("man", |man| man.after_long_help(MAN_HELP))
-        .mut_subcommand("run", |run| run.after_long_help(schema::run_page()))
         .mut_subcommand("wal", |wal| wal.after_long_help(schema::wal_page()))
         .mut_subcommand("find", |find| find.after_long_help(schema::find_page()))
         .mut_subcommand("grade", |grade| grade.after_long_help(schema::grade_page()))
@@ -67,10 +52,12 @@ pub fn with_full_help(program: Command) -> Command {
 /// The `help` command: prints a page of the manual, the help on a command, the language or the whole program, or else what
 /// the window's search finds for these words.
 pub fn print(mut program: Command, words: &[String]) -> Result<u8> {
-    program.build();
     let text = match words.join(" ").as_str() {
-        _ if words.is_empty() => program.render_long_help().to_string(),
+        _ if words.is_empty() => with_window_first(program).render_long_help().to_string(),
         "language" => language::page(),
+        "keys" => keys::list(),
+        "json" => schema::run_page() + "\n",
+        "faults" => fuzz::faults_page(),
         "lecture" => return lessons::print_guide(lessons::PLAN),
         topic => topic_help(&mut program, topic)?,
     };
@@ -83,13 +70,14 @@ fn topic_help(program: &mut Command, topic: &str) -> Result<String> {
     if let Some(page) = manual::page(topic) {
         return Ok(page);
     }
+    program.build();
     let named = topic.split(' ').try_fold(&mut *program, Command::find_subcommand_mut);
     if let Some(command) = named {
         return Ok(command.render_long_help().to_string());
     }
-    let topics = topics(program).join(", ");
     let mut lines = search_help(topic, HELP_COLUMNS.try_into()?);
     if lines.is_empty() {
+        let topics = topics(program).join(", ");
         bail!(
             "there is no help on `{}`, but on {topics}, and on questions such as `what is a term`",
             visible(topic)
@@ -97,17 +85,15 @@ fn topic_help(program: &mut Command, topic: &str) -> Result<String> {
     }
     lines.push(String::new());
     lines.dedup_by(|line, previous| line.is_empty() && previous.is_empty());
-    lines.extend(wrapped(
-        &format!("Keys are those of the window. `help` also has pages on: {topics}."),
-        HELP_COLUMNS,
-    ));
+    lines.push(
+        "Keys are those of the window. `granary-tui --help` lists the manual's pages.".to_owned(),
+    );
     Ok(lines.join("\n") + "\n")
 }
 
 /// The pages and commands that `help` prints.
 fn topics(program: &Command) -> Vec<&str> {
-    let mut topics: Vec<_> = TOPICS.iter().map(|(name, _)| *name).collect();
-    topics.push("language");
+    let mut topics = manual::pages();
     topics.extend(program.get_subcommands().map(Command::get_name).filter(|name| *name != "help"));
     topics
 }

@@ -10,23 +10,18 @@ use granary::explain::lines::SCHEMA_VERSION;
 /// Each event's fields and details. A test generates this file from the events that the plays cause.
 const EVENT_FIELDS: &str = include_str!("../../../assets/events.txt");
 
-/// The changes since the previous version of the schema.
-const CHANGES: &str = "New in version 2: events and violations have `file` and `line`; `log` is an array of entries and stands last; a \
-                       file that cannot be read is a line too, `mistake`.";
-
 const NAME_COLUMNS: usize = 18;
 
 pub fn run_page() -> String {
     let mut lines = Vec::new();
     push_paragraph(
         &format!(
-            "JSON lines: with --json every line is one object, in version {SCHEMA_VERSION} of this schema. Within a \
+            "JSON lines: with `run --json` every line is one object, in version {SCHEMA_VERSION} of this schema. Within a \
              version names and meanings stay; fields, events and kinds of lines may be added. A server is written \"s1\"; \
              what clients and files say is made visible, so that no line holds a control character."
         ),
         &mut lines,
     );
-    push_heading(CHANGES, &mut lines);
     push_heading("Every event has, in this order:", &mut lines);
     for row in &KEY_NAMES {
         push_field(row, &mut lines);
@@ -83,7 +78,7 @@ pub fn wal_page() -> String {
         &format!(
             "JSON lines: with --json every line is one object, in version {SCHEMA_VERSION} of this schema. It has `v`, \
              `record`, the file's name as `file`, and by its `record`, with those in brackets only where they mean \
-             something. New in version 2: `log` is an array of entries and stands last. The kinds of lines:"
+             something. `log` is an array of entries. The kinds of lines:"
         ),
         &mut lines,
     );

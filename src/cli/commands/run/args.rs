@@ -44,7 +44,7 @@ pub struct RunArgs {
     pub requests: bool,
     /// Print all of this as JSON lines, and every event
     ///
-    /// Their fields are listed below.
+    /// `granary-tui help json` lists their fields.
     #[arg(long)]
     pub json: bool,
     /// Keep all rules on: `break` does nothing

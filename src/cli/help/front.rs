@@ -1,0 +1,60 @@
+//! The layout of the program's own `-h` and `--help`: first the window, then the commands.
+
+use super::examples::EXAMPLES;
+use super::manual::pages;
+use crate::cli::wrap::{HELP_COLUMNS, definition, wrapped};
+use clap::Command;
+
+/// The examples that stand at the top.
+const FIRST_EXAMPLES: usize = 3;
+/// The commands that have a line of their own in `-h`, which must fit a screen of 24 lines.
+const COMMON_COMMANDS: usize = 8;
+const EXAMPLE_COLUMNS: usize = 40;
+const COMMAND_COLUMNS: usize = 13;
+
+/// Clap would list all commands before the options, so they are hidden from it and listed here.
+pub fn with_window_first(program: Command) -> Command {
+    let mut commands: Vec<_> = program.get_subcommands().collect();
+    commands.sort_by_key(|command| command.get_display_order());
+    let (common, rare) = commands.split_at(COMMON_COMMANDS);
+    let rare: Vec<_> = rare.iter().map(|command| command.get_name()).collect();
+    let (first_examples, more_examples) = EXAMPLES.split_at(FIRST_EXAMPLES);
+    let top = format!(
+        "Without a command, it opens the window. Press ? there for the keys.\n{}",
+        example_list(first_examples)
+    );
+    let short = format!("{}\n  More: {}", command_list(common), rare.join(", "));
+    let long = format!(
+        "{}\n\n{}\n\nMore examples:\n{}",
+        command_list(&commands),
+        wrapped(&format!("Pages for `help`: {}", pages().join(", ")), HELP_COLUMNS).join("\n"),
+        example_list(more_examples)
+    );
+    program
+        .help_template("{about}\n{usage-heading} {usage}\n\n{before-help}{all-args}{after-help}")
+        .before_help(top)
+        .after_help(short)
+        .after_long_help(long)
+        .mut_subcommands(|command| command.hide(true))
+        .mut_args(|arg| {
+            let is_common = ["nodes", "seed", "last"].contains(&arg.get_id().as_str());
+            arg.hide_short_help(!is_common)
+        })
+}
+
+fn command_list(commands: &[&Command]) -> String {
+    let mut lines = vec!["Commands:".to_owned()];
+    for command in commands {
+        let about = command.get_about().unwrap_or_default().to_string();
+        definition(command.get_name(), COMMAND_COLUMNS, &about, &mut lines);
+    }
+    lines.join("\n")
+}
+
+fn example_list(examples: &[(&str, &str)]) -> String {
+    let mut lines = Vec::new();
+    for (command_line, description) in examples {
+        definition(command_line, EXAMPLE_COLUMNS, description, &mut lines);
+    }
+    lines.join("\n")
+}
