@@ -35,16 +35,22 @@ fn completions_match_their_golden_file() {
     lines::check("language/completions.txt", |text| lines::each(text, offered));
 }
 
+/// Whether the word stands in the text by itself, not as a part of a longer one.
+fn has_word(text: &str, word: &str) -> bool {
+    text.split(|letter: char| !letter.is_alphanumeric() && letter != '-').any(|own| own == word)
+}
+
 #[test]
 fn every_verb_condition_and_field_has_an_example() {
     let examples = fs::read_to_string(lines::path("language/lines.txt"))
         .expect("the file is there")
         + &fs::read_to_string(lines::path("language/conditions.txt")).expect("the file is there");
+    assert!(!has_word("address s6", "add"));
     let words = verbs().map(|row| row.word).chain(CONDITIONS.iter().map(|row| row.word));
-    for word in words.chain(FIELDS.iter().map(|row| row.word)) {
-        let is_shown = |line: &str| !line.starts_with(lines::INDENT) && line.contains(word);
-        assert!(examples.lines().any(is_shown), "`{word}` has no example");
-    }
+    let mut missing: Vec<_> = words.chain(FIELDS.iter().map(|row| row.word)).collect();
+    let inputs: Vec<_> = examples.lines().filter(|line| !line.starts_with(lines::INDENT)).collect();
+    missing.retain(|word| !inputs.iter().any(|line| has_word(line, word)));
+    assert!(missing.is_empty(), "these have no example: {missing:?}");
 }
 
 #[test]
@@ -52,7 +58,7 @@ fn the_example_of_every_verb_runs() {
     for verb in verbs() {
         let (_, verdict) = run_play(&play(verb.example), BUDGET, &mut NoObserver);
         assert_eq!(verdict, Verdict::Held, "{}", verb.example);
-        assert!(verb.example.contains(verb.word), "{}", verb.example);
+        assert!(has_word(verb.example, verb.word), "{}", verb.example);
     }
 }
 
