@@ -1,6 +1,7 @@
 //! Questions in the help: each finds its answer, and no key acts while one is typed.
 
 use crate::tui::window::TestWindow;
+use granary::ids::{Index, Term};
 use granary::session::shipped_play;
 use granary::tui::input::{Input, Key, KeyCode};
 
@@ -166,4 +167,19 @@ fn a_web_page_leaves_out_what_only_a_terminal_has() {
     let mut window = asking("install");
     window.sees("cargo install").app.ui.preferences.in_browser = true;
     window.sees("needs the program for terminals").misses("cargo install");
+}
+
+#[test]
+fn the_steps_in_the_answers_work() {
+    let mut window = TestWindow::of(5);
+    window.line("new seed 7; set heartbeat 5");
+    let setup = window.app.view().cluster.setup().clone();
+    assert_eq!((setup.seed, setup.node.heartbeat_ticks), (7, 5));
+
+    let mut window = TestWindow::of(5);
+    window.keys("1 t s s s s i c x=1 Enter").line("until leader term>=2 max 99");
+    window.keys("F c x=2 Enter H").line("tick 20");
+    for node in window.app.view().cluster.nodes() {
+        assert!(node.log().term_at(Index(2)) > Some(Term(1)));
+    }
 }
