@@ -132,11 +132,13 @@ fn the_manuals_state_example_matches_the_real_output() {
 
 #[test]
 fn the_plays_in_the_readme_and_the_manual_pass() {
-    for page in ["README.md", &manual("testing")] {
-        let play = code_in(page, "play");
-        assert!(play.lines().count() >= 5, "{play}");
+    let in_manual = code_in(&manual("testing"), "play");
+    assert!(in_manual.lines().count() >= 5, "{in_manual}");
+    let readme = text_of("README.md");
+    let in_readme = readme.split('`').find(|code| code.contains("; expect "));
+    for play in [in_readme.expect("the README has a play"), &in_manual] {
         let ran = run_with(&["run", "--strict", "-"], play.as_bytes());
-        assert_eq!(ran.code, 0, "{page}: {}{}", ran.out, ran.err);
+        assert_eq!(ran.code, 0, "{play}: {}{}", ran.out, ran.err);
     }
 }
 
@@ -188,7 +190,7 @@ fn every_play_that_the_manual_opens_exists() {
 fn ci_runs_the_test_command_that_the_readme_gives() {
     let (readme, script) = (text_of("README.md"), text_of(".ci/run"));
     assert!(readme.lines().any(|line| line == "cargo run --release"));
-    assert!(readme.lines().any(|line| line == "cargo test"));
+    assert!(readme.lines().any(|line| line == "cargo test --release"));
     assert!(
         script.lines().any(|line| line == "cargo test" || line.starts_with("cargo test --locked"))
     );

@@ -21,6 +21,7 @@ mod picture;
 mod presenter;
 mod prompt;
 mod questions;
+mod readme;
 mod role_play;
 mod role_play_window;
 mod scenarios;

@@ -1,0 +1,59 @@
+//! The README's three uses. The keys are read from it, and pressed in a new window.
+
+use crate::tui::window::TestWindow;
+use granary::ids::{Index, NodeId, Term};
+
+const README: &str = include_str!("../../README.md");
+
+/// The keys in bold in the paragraph with this title.
+fn keys_of<const COUNT: usize>(title: &str) -> [&'static str; COUNT] {
+    let paragraph = README.split("\n\n").find(|text| text.starts_with(&format!("**{title}")));
+    let pieces = paragraph.expect("the README has this use").split("**`").skip(1);
+    let keys: Vec<_> = pieces.filter_map(|piece| piece.split("`**").next()).collect();
+    keys.try_into().expect("the test presses all its keys")
+}
+
+#[test]
+fn it_is_short() {
+    assert!(README.lines().count() <= 85);
+}
+
+#[test]
+fn its_keys_open_a_lesson_and_go_on_in_it() {
+    let [list, open, go_on] = keys_of("Learn or teach");
+    let mut window = TestWindow::of(5);
+    window.keys(list).sees("What a log is for").keys(open);
+    assert!(window.app.simulation.play().is_some());
+    let first_text = window.column();
+    assert_ne!(window.keys(go_on).column(), first_text);
+}
+
+#[test]
+fn its_keys_step_through_an_election_and_split_a_vote() {
+    let [time_out, step, split] = keys_of("Step through an election");
+    let mut window = TestWindow::of(5);
+    window.keys(time_out).sees("CANDIDATE");
+    // Four requests and the first vote.
+    for _ in 0..5 {
+        window.keys(step).misses("s1 leads");
+    }
+    window.keys(step).sees("s1 leads term 1");
+    TestWindow::of(5).keys(split).sees("split vote in term 1");
+}
+
+#[test]
+fn its_keys_make_logs_conflict_and_repair_them() {
+    let [elect, isolate, write, elect_another, heal, tick] = keys_of("Watch a log conflict");
+    let terms_at_index_2 = |window: &TestWindow| {
+        let cluster = window.app.view().cluster;
+        [1, 2].map(|id| cluster.node(NodeId(id)).and_then(|node| node.log().term_at(Index(2))))
+    };
+    let mut window = TestWindow::of(5);
+    window.keys(elect).keys(isolate).keys(write).keys(elect_another);
+    assert_eq!(terms_at_index_2(&window), [Some(Term(1)), Some(Term(2))]);
+    window.keys(heal);
+    for _ in 0..8 {
+        window.keys(tick);
+    }
+    assert_eq!(terms_at_index_2(&window), [Some(Term(2)); 2]);
+}
