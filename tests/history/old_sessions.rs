@@ -1,4 +1,4 @@
-//! Sessions of release 895a9c5 open as they were left.
+//! Sessions from before `back step N` open as they were left.
 //!
 //! That release wrote each `NAME.play` in `old_sessions` after random actions, and its state at that time as `NAME.txt`,
 //! partly with `Debug`. The text is read into values, so it does not depend on how today's types print.

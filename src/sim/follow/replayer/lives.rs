@@ -89,7 +89,7 @@ impl Replayer {
         }
     }
 
-    /// The behaviour and the limits that a start names. A record from release fed25d9 names neither.
+    /// The behaviour and the limits that a start names. A record from before there were behaviours names neither.
     fn settings_of_life(&self, id: NodeId) -> Result<Vec<NodeAction>, String> {
         // The behaviour comes first, and is replaced if the start names one.
         let mut settings = vec![NodeAction::Behave(Behaviour::FIRST)];
