@@ -1,4 +1,4 @@
-# What the scripts in this folder share. It must work with the bash 3.2 and the BSD tools of macOS.
+# What the scripts in this folder share. It must work with the bash 3.2 and the BSD tools of macOS, and in Git Bash.
 # shellcheck shell=bash disable=SC2034
 
 cd "$(dirname "${BASH_SOURCE[0]}")/.." || exit
@@ -64,15 +64,35 @@ with_time_limit() {
   if has timeout; then timeout --foreground 600 "$@"; else "$@"; fi
 }
 
+# one_at_a_time COMMAND...: first waits until no other script is running a command in this way. macOS has no `flock`.
+one_at_a_time() {
+  local lock=$target/tools.lock owner status=0
+  until (set -o noclobber && echo "$$" > "$lock") 2> /dev/null; do
+    # A script that was killed leaves its lock behind.
+    if read -r owner 2> /dev/null < "$lock" && ! kill -0 "$owner" 2> /dev/null; then rm -f "$lock"; else sleep 1; fi
+  done
+  "$@" || status=$?
+  rm -f "$lock"
+  return "$status"
+}
+
+folder_of_tools() { echo "$target/tools/$(echo "$*" | tr ' =' '+-')"; }
+
+install_tools() {
+  local conda tools
+  tools=$(folder_of_tools "$@")
+  # Another script may have installed them while this one waited.
+  [ ! -e "$tools/installed" ] || return 0
+  conda=$(command -v micromamba || command -v conda) || return
+  with_time_limit "$conda" create -y -q -p "$tools" --override-channels -c conda-forge "$@" && touch "$tools/installed"
+}
+
 # use_tools PACKAGE...: puts these packages of conda-forge first on the path. They are installed in the target folder.
 use_tools() {
-  local conda tools
-  tools=$target/tools/$(echo "$*" | tr ' =' '+-')
-  if [ ! -e "$tools/installed" ]; then
-    conda=$(command -v micromamba || command -v conda) || return
-    with_time_limit "$conda" create -y -q -p "$tools" --override-channels -c conda-forge "$@" || return
-    touch "$tools/installed"
-  fi
+  local tools
+  tools=$(folder_of_tools "$@")
+  # Two installations at once can damage conda's cache.
+  [ -e "$tools/installed" ] || one_at_a_time install_tools "$@" || return
   PATH=$tools/bin:$PATH
 }
 
