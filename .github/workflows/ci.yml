@@ -8,10 +8,15 @@ on:
 permissions:
   contents: read
 
+defaults:
+  run:
+    shell: bash
+
 jobs:
   linux:
-    runs-on: ubuntu-latest
-    timeout-minutes: 60
+    # This image has conda, which installs the linters.
+    runs-on: ubuntu-24.04
+    timeout-minutes: 90
     steps:
       - uses: actions/checkout@v6
         with:
@@ -19,8 +24,12 @@ jobs:
       - run: .ci/prepare-runner
       - run: .ci/run
 
-  macos:
-    runs-on: macos-latest
+  tests:
+    strategy:
+      fail-fast: false
+      matrix:
+        os: [macos-latest, windows-latest]
+    runs-on: ${{ matrix.os }}
     timeout-minutes: 60
     steps:
       - uses: actions/checkout@v6

@@ -1,5 +1,6 @@
 # The tag is `v` and the version in Cargo.toml. For the page, two settings of the repository are needed once: the source of
 # Pages must be "GitHub Actions", and the environment `github-pages` must allow the tags `v*`.
+# HANDING-OUT.txt, one of the attached files, says which sources must be offered with the archive for Linux.
 name: Release
 
 on:
@@ -8,14 +9,19 @@ on:
 
 permissions: {}
 
+defaults:
+  run:
+    shell: bash
+
 jobs:
   build:
     strategy:
       matrix:
         include:
-          - { os: ubuntu-latest, script: .ci/dist }
+          - { os: ubuntu-24.04, script: .ci/dist }
           # The page is the same for all systems.
           - { os: macos-latest, script: .ci/dist --no-page }
+          - { os: windows-latest, script: .ci/dist --no-page }
     runs-on: ${{ matrix.os }}
     timeout-minutes: 60
     permissions:
@@ -50,7 +56,7 @@ jobs:
       - run: .ci/publish "$GITHUB_REF_NAME"
         env:
           GH_TOKEN: ${{ github.token }}
-      - uses: actions/upload-pages-artifact@v4
+      - uses: actions/upload-pages-artifact@v5
         with:
           path: target/site
 
@@ -66,4 +72,4 @@ jobs:
       url: ${{ steps.deploy.outputs.page_url }}
     steps:
       - id: deploy
-        uses: actions/deploy-pages@v4
+        uses: actions/deploy-pages@v5
