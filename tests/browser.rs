@@ -243,6 +243,23 @@ fn the_steps_to_each_text_are_animated() {
     }
 }
 
+#[test]
+fn the_animation_to_a_text_shows_the_ticks_on_the_way_and_is_brief() {
+    let mut tab = Tab::open("first-election");
+    tab.press(&[PGDN, PGDN]).sees("Timeouts are random");
+    let began_at = tab.page.0.borrow().now;
+    let mut frames = Vec::new();
+    let mut wait = tab.window.take_turn(PGDN.as_bytes());
+    while let Some(micros) = wait {
+        frames.push(tab.page.0.borrow().screen.screen().contents());
+        tab.page.0.borrow_mut().now += micros;
+        assert!(tab.page.0.borrow().now - began_at < 4_000_000);
+        wait = tab.window.take_turn(b"");
+    }
+    assert!(frames.iter().any(|frame| frame.contains("tick    2")));
+    tab.sees("tick    5");
+}
+
 /// No key is needed for the frames to update.
 #[test]
 fn a_clock_running_in_the_past_is_drawn() {

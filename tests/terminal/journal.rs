@@ -38,8 +38,9 @@ const KEYS: [&str; 26] = [
 ];
 /// A screen on which every pane has room.
 const SIZE: (u16, u16) = (160, 50);
+const COLUMNS_BEFORE_LOG: usize = 29;
 /// The default number of sessions; `GRANARY_SESSIONS` overrides it.
-const SESSIONS: u64 = 5;
+const SESSIONS: u64 = 10;
 
 fn open(state: &Path, words: &[&str]) -> Pty {
     let command: Vec<&str> = [PROGRAM].iter().chain(words).copied().collect();
@@ -63,6 +64,27 @@ fn run_dependent_lines(frame: &str) -> Vec<String> {
     lines
 }
 
+/// Whether a restored window shows the same run as a frame of the killed one.
+///
+/// It opens paused, and several panes look different while the clock runs. So of such a frame, the header and each server's
+/// role, term and timer are compared.
+fn shows_same_run(killed: &str, restored: &str) -> bool {
+    let header = killed.lines().next().unwrap_or_default();
+    if header.contains("RUN") || header.contains("SLOW") {
+        header_and_servers(killed) == header_and_servers(restored)
+    } else {
+        run_dependent_lines(killed) == run_dependent_lines(restored)
+    }
+}
+
+fn header_and_servers(frame: &str) -> Vec<String> {
+    let lines = run_dependent_lines(frame);
+    let table = lines.iter().take_while(|line| !line.contains(" Network "));
+    let rows = table.filter(|line| line.chars().nth(1) == Some('s'));
+    let servers = rows.map(|row| row.chars().take(COLUMNS_BEFORE_LOG).collect());
+    lines.iter().take(1).cloned().chain(servers).collect()
+}
+
 /// Presses random keys, kills the program, and checks that `--last` restores the last frame.
 fn a_killed_session_comes_back(seed: u64) {
     let state = tempfile::tempdir().expect("there is room for a folder");
@@ -75,19 +97,21 @@ fn a_killed_session_comes_back(seed: u64) {
         pty.read_for(Duration::from_millis(rng.range(0..=30)));
     }
     // If it was killed while finishing a frame, the journal already covers that frame.
-    let shown = pty.kill().map(|frame| run_dependent_lines(&frame));
+    let shown = pty.kill();
     let files = fs::read_dir(state.path().join("granary")).into_iter().flatten().flatten();
     if !files.into_iter().any(|file| file.path().extension().is_some_and(|end| end == "play")) {
-        assert!(shown[0].join(" ").contains("See Raft think."), "seed {seed}: {shown:#?}");
+        assert!(shown[0].contains("See Raft think."), "seed {seed}: {shown:#?}");
         return;
     }
     let mut again = open(state.path(), &["--last"]);
-    again.wait_until("it is there", |screen| !screen.contents().contains("on the way there"));
-    let found = run_dependent_lines(&again.shown());
+    again.wait_until("it is there", |screen| !screen.contents().contains("Esc stops here"));
+    again.redraw();
+    let found = again.shown();
     again.press("q");
     again.end();
-    let text = |frame: &[String]| frame.join("\n");
-    assert!(shown.contains(&found), "seed {seed}:\n{}\n\n{}", text(&shown[0]), text(&found));
+    assert_eq!(header_and_servers(&found).len(), 1 + 5, "{found}");
+    let is_restored = shown.iter().any(|frame| shows_same_run(frame, &found));
+    assert!(is_restored, "seed {seed}:\n{}\n\n{found}", shown[0]);
 }
 
 #[test]

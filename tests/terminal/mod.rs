@@ -265,20 +265,18 @@ fn esc_stops_a_long_statement_and_q_quits_during_one() {
     assert_eq!(pty.end().code, 0);
 }
 
+/// A busy machine skips frames, so `tests/browser.rs` checks the animation, with a clock of its own.
 #[test]
-fn a_play_opens_paused_and_animates_briefly_from_text_to_text() {
+fn a_play_opens_paused_and_goes_from_text_to_text() {
     let mut pty = Pty::opened(&["first-election"]);
     pty.wait_for("Five servers start with");
     pty.press("\x1b[6~");
     pty.wait_for("There is no leader");
     pty.press("\x1b[6~");
     pty.wait_for("Timeouts are random");
-    let begin = std::time::Instant::now();
     pty.press("\x1b[6~");
-    pty.wait_until("the clock moves on the way", |screen| screen.contents().contains("tick    2"));
     pty.wait_for("tick    5");
     pty.wait_for("s3's election timer");
-    assert!(begin.elapsed() < Duration::from_secs(4));
     pty.press("\x1b[5~");
     pty.wait_for("Timeouts are random");
     pty.wait_for("tick    0");
