@@ -12,3 +12,4 @@ pub mod repeating;
 pub(super) mod restore;
 pub mod saving;
 pub(super) mod session_line;
+mod shell;

@@ -23,6 +23,7 @@ use crate::sim::play::statement::{Instruction, STATEMENTS_MAX, TEXT_BYTES_MAX};
 use crate::sim::play::verbs::{Verb, instruction_text, verb_named};
 use thiserror::Error;
 
+pub use super::shell::{in_shell_quotes, shell_word};
 #[doc(hidden)]
 pub use crate::session::old_names::saved_saving::*;
 
@@ -39,7 +40,7 @@ const TOO_LONG_ADVICE: &str = "save an earlier moment; `granary-tui --last` can 
 /// The longest log or store that an expectation spells out, in bytes; beyond, only the log's length is expected.
 pub const EXPECTED_BYTES_MAX: usize = 1000;
 
-/// The command line that brings back this very moment, quoted for a POSIX shell. `None` where it would be longer than
+/// The command line that brings back this very moment, quoted for the shell. `None` where it would be longer than
 /// [`LINE_BYTES_MAX`], or would hold characters that a terminal does not show.
 pub fn replay_line(simulation: &Simulation) -> Option<String> {
     replay_lines(simulation, usize::MAX)
@@ -275,11 +276,6 @@ pub(super) fn as_statement(instruction: Instruction) -> Option<String> {
     }
 }
 
-/// Quotes any text as one word of a POSIX shell.
-pub fn in_shell_quotes(text: &str) -> String {
-    format!("'{}'", text.replace('\'', r"'\''"))
-}
-
 /// The command line that opens a saved play at the moment at which it was saved.
 pub fn open_at_end(file: &str) -> String {
     format!("granary-tui {} --at end", shell_word(file))
@@ -302,15 +298,7 @@ pub fn line_in_play(simulation: &Simulation) -> Option<String> {
     if is_within_line {
         return None;
     }
-    Some(format!("granary-tui {name} --at 'line {line}'"))
-}
-
-/// A file name as a shell word that no program mistakes for an option, quoted only if necessary.
-pub fn shell_word(file: &str) -> String {
-    let is_plain =
-        |character: char| character.is_alphanumeric() || "._-/+,:@%=".contains(character);
-    let file = if file.starts_with('-') { format!("./{file}") } else { file.to_owned() };
-    if file.chars().all(is_plain) { file } else { in_shell_quotes(&file) }
+    Some(format!("granary-tui {name} --at {}", in_shell_quotes(&format!("line {line}"))))
 }
 
 /// Conditions that describe the screen: who leads, and one for each node.

@@ -1,6 +1,7 @@
 //! Trace files: how they are opened, and how reports and commands name them.
 
 use super::options::FieldArgs;
+use crate::cli::os;
 use crate::cli::sources::{STDIN, trace_in};
 use granary::judge::{TraceJudgement, TraceLine};
 use granary::session::saved::saving::shell_word;
@@ -8,7 +9,7 @@ use granary::text::visible_bytes;
 use std::ffi::OsStr;
 use std::fs::File;
 use std::io::{self, BufRead, BufReader};
-use std::path::Path;
+use std::path::{Path, is_separator};
 
 const READ_BUFFER_BYTES: usize = 64 << 10;
 
@@ -45,9 +46,9 @@ pub fn open(file: &OsStr) -> Result<Box<dyn BufRead>, String> {
         ));
     }
     if Path::new(file).is_dir() {
-        let folder = shell_word(visible_name(file).trim_end_matches('/'));
+        let files = os::all_files_in(visible_name(file).trim_end_matches(is_separator));
         return Err(format!(
-            "this is a directory; name the files in it, as in `granary-tui judge {folder}/*`"
+            "this is a directory; name the files in it, as in `granary-tui judge {files}`"
         ));
     }
     let file = File::open(file).map_err(|error| format!("it cannot be opened: {error}"))?;
@@ -72,7 +73,7 @@ pub fn command_line(
     }
     for name in names {
         // A bare word may be the name of a command or of a built-in play.
-        let folder = if name.contains(['.', '/']) { "" } else { "./" };
+        let folder = if name.contains('.') || name.contains(is_separator) { "" } else { "./" };
         parts.push(shell_word(&format!("{folder}{name}")));
     }
     Some(parts.join(" "))

@@ -18,7 +18,7 @@ pub struct WindowArgs {
     /// Pick up where you left off
     ///
     /// This works after quitting, a closed terminal or a crash. `--last=2` is the run before, and so on:
-    /// the newest 20 are kept, in ~/.local/state/granary.
+    /// the newest 20 are kept, in ~/.local/state/granary or %LOCALAPPDATA%\granary.
     #[arg(long, value_name = "N", num_args = 0..=1, require_equals = true, default_missing_value = "1",
         value_parser = value_parser!(u16).range(1..), conflicts_with_all = ["file", "statements", "at", "nodes", "seed"])]
     pub last: Option<u16>,

@@ -10,6 +10,7 @@ use crate::tui::state::prompt::{Candidate, Prompt, PromptKind};
 use crate::tui::state::{App, LoopRequest};
 use crate::tui::toolkit::svg::{DefaultColors, svg};
 use crate::tui::toolkit::theme::Theme;
+use std::path::is_separator;
 
 /// The separator before the tick in a file name.
 const TICK_SEPARATOR: &str = "-tick-";
@@ -104,14 +105,14 @@ impl App {
     /// Requests that this file be written. An existing file is overwritten only if its name is entered a second time.
     pub fn save_as(&mut self, input: &str) -> Result<(), String> {
         let input = input.trim();
-        if input.is_empty() || input.ends_with('/') {
+        if input.is_empty() || input.ends_with(is_separator) {
             return Err("a file needs a name, such as run.play".to_owned());
         }
         let (name, text) = if let Some(text) = self.render_for_extension(input) {
             (input.to_owned(), text)
         } else {
             let stem = input.strip_suffix(PLAY_EXTENSION).unwrap_or(input);
-            let title = stem.rsplit('/').next().unwrap_or(stem);
+            let title = stem.rsplit(is_separator).next().unwrap_or(stem);
             let text = saved_text(&self.simulation, title).map_err(|error| error.to_string())?;
             (format!("{stem}{PLAY_EXTENSION}"), text)
         };

@@ -395,7 +395,7 @@ impl TraceWindow {
     fn file_of(&self, line: TraceLine) -> &str {
         self.files
             .get(line.file as usize)
-            .and_then(|file| file.rsplit('/').next())
+            .and_then(|file| file.rsplit(std::path::is_separator).next())
             .unwrap_or_default()
     }
 

@@ -1,0 +1,51 @@
+//! Quotes for the commands that are printed or copied: for a POSIX shell or, on Windows, for PowerShell and cmd.
+
+const IS_WINDOWS: bool = cfg!(windows);
+
+/// The punctuation that needs no quotes.
+const PLAIN: &str = if IS_WINDOWS { r"._-/+:=\" } else { "._-/+,:@%=" };
+
+/// PowerShell reads these specially between double quotes, and cmd cannot quote a line break.
+const SPECIAL_IN_DOUBLE_QUOTES: [char; 7] = ['$', '`', '"', '“', '”', '„', '\n'];
+const POWERSHELL_SINGLE_QUOTES: [char; 5] = ['\'', '‘', '’', '‚', '‛'];
+
+/// The PowerShell that comes with Windows passes a double quote on only if it is escaped. From 7.3 on, PowerShell does that
+/// itself. No literal suits both, so this asks which one is running.
+const ESCAPE_DOUBLE_QUOTES: &str = r#"-replace '(\\*)"',('$1$1\"','$0')[$PSNativeCommandArgumentPassing -in 'Windows','Standard']"#;
+
+/// Quotes any text as one word of this system's shell.
+pub fn in_shell_quotes(text: &str) -> String {
+    if IS_WINDOWS { in_windows_quotes(text) } else { format!("'{}'", text.replace('\'', r"'\''")) }
+}
+
+/// A file name as a shell word that no program mistakes for an option, quoted only if necessary.
+pub fn shell_word(file: &str) -> String {
+    let is_plain = |character: char| character.is_alphanumeric() || PLAIN.contains(character);
+    let file = if file.starts_with('-') { format!("./{file}") } else { file.to_owned() };
+    if file.chars().all(is_plain) { file } else { in_shell_quotes(&file) }
+}
+
+/// Double quotes where both shells read them alike, and otherwise the single quotes of PowerShell.
+fn in_windows_quotes(text: &str) -> String {
+    // A folder's final backslash would escape the closing quote.
+    let text =
+        text.strip_suffix('\\').map_or_else(|| text.to_owned(), |folder| format!("{folder}/"));
+    if !text.contains(SPECIAL_IN_DOUBLE_QUOTES) && !has_cmd_variable(&text) {
+        return format!("\"{text}\"");
+    }
+    let mut literal = String::from("'");
+    for character in text.chars() {
+        if POWERSHELL_SINGLE_QUOTES.contains(&character) {
+            literal.push(character);
+        }
+        literal.push(character);
+    }
+    literal.push('\'');
+    if text.contains('"') { format!("({literal} {ESCAPE_DOUBLE_QUOTES})") } else { literal }
+}
+
+/// Whether the text has something like `%PATH%`, which cmd replaces even between quotes.
+fn has_cmd_variable(text: &str) -> bool {
+    let Some((before_last, _)) = text.rsplit_once('%') else { return false };
+    before_last.split('%').skip(1).any(|name| !name.is_empty() && !name.contains(' '))
+}
