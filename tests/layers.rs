@@ -206,7 +206,7 @@ fn sources_below(folder: &str) -> Vec<(String, String)> {
     for path in crate::play_files::files_below(&[folder], "rs") {
         let text = fs::read_to_string(&path).expect("source is text");
         let relative = path.strip_prefix(root().join(folder)).expect("it is below the folder");
-        sources.push((relative.display().to_string(), text));
+        sources.push((relative.to_string_lossy().replace('\\', "/"), text));
     }
     sources
 }

@@ -2,7 +2,6 @@
 
 use std::fs::OpenOptions;
 use std::io::Write;
-use std::process::Command;
 
 /// Reports that the calling test, or a part of it, does not run "because there is no" `missing`.
 pub fn left_out(missing: &str) {
@@ -19,8 +18,9 @@ pub fn left_out(missing: &str) {
 
 /// Whether `program` is on the path. If not, the calling test is reported as left out.
 pub fn is_installed(program: &str) -> bool {
-    let found = Command::new("sh").args(["-c", "command -v \"$0\"", program]).output();
-    let is_found = found.expect("there is a shell").status.success();
+    let name = format!("{program}{}", std::env::consts::EXE_SUFFIX);
+    let path = std::env::var_os("PATH").unwrap_or_default();
+    let is_found = std::env::split_paths(&path).any(|folder| folder.join(&name).is_file());
     if !is_found {
         left_out(&format!("`{program}`"));
     }

@@ -18,6 +18,7 @@ mod lines;
 mod play_files;
 #[cfg(unix)]
 mod pty;
+mod shell;
 #[path = "corpus/terminal.rs"]
 mod vt;
 

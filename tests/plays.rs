@@ -150,7 +150,7 @@ pub fn root() -> &'static Path {
 }
 
 pub fn shown(path: &Path) -> String {
-    path.strip_prefix(root()).unwrap_or(path).display().to_string()
+    path.strip_prefix(root()).unwrap_or(path).to_string_lossy().replace('\\', "/")
 }
 
 /// All files of the plays' folders with this extension, in the order of their names.

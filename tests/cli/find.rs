@@ -1,8 +1,8 @@
 //! The `find` command: it prints a play that reaches the condition, or else reports how far it searched.
 
-use crate::cli::{Folder, PROGRAM, program, run, run_command, run_with};
+use crate::cli::{Folder, program, run, run_command, run_with};
+use crate::shell::{shell, with_native_quotes};
 use serde_json::Value;
-use std::process::Command;
 
 #[test]
 fn a_found_path_is_printed_as_a_passing_play() {
@@ -97,7 +97,7 @@ fn suggested_commands_overwrite_no_file() {
 fn no_intermediate_goal_is_suggested_that_already_holds() {
     let folder = Folder::with(&[("led.play", b"cluster 3\nrepeat 9: elect s1\n")]);
     let advice = follow_advice(&folder, &["s1 term>=11", "led.play", "--budget", "3"], "");
-    assert_eq!(advice, ["granary-tui find 's1 term>=11' led.play"]);
+    assert_eq!(advice, [with_native_quotes("granary-tui find 's1 term>=11' led.play")]);
 }
 
 #[test]
@@ -119,12 +119,9 @@ fn follow_advice(folder: &Folder, words: &[&str], input: &str) -> Vec<String> {
     assert!(!lines.is_empty(), "{}", ran.err);
     let mut found = String::new();
     for line in &lines {
-        let shell = line.replacen("granary-tui", PROGRAM, 1);
-        let mut shell =
-            Command::new("sh").args(["-c", &shell]).current_dir(folder.path("")).output();
-        let shell = shell.as_mut().expect("a shell is there");
-        assert_eq!(shell.status.code(), Some(0), "{line}");
-        found = String::from_utf8_lossy(&shell.stdout).into_owned();
+        let ran = shell(folder, line);
+        assert_eq!(ran.code, 0, "{line}");
+        found = ran.out;
         if let Some((_, file)) = line.rsplit_once(" > ") {
             found = std::fs::read_to_string(folder.path(file)).expect("it was written");
         }

@@ -1,6 +1,7 @@
 //! The `fuzz` command: findings are reported, saved and reproducible, and seed ranges can be split.
 
 use crate::cli::{Folder, program, run, run_with};
+use crate::shell::with_native_quotes;
 use serde_json::Value;
 use std::io::Read;
 
@@ -109,7 +110,7 @@ fn a_disk_flaw_is_found_but_not_saved_as_a_play() {
     assert_eq!(ran.code, 1, "{}", ran.out);
     assert!(ran.out.contains("recovery-exact"), "{}", ran.out);
     assert!(ran.out.contains("not saved: no play"), "{}", ran.out);
-    assert!(ran.out.contains(" --flaw sync-lies --out='"), "{}", ran.out);
+    assert!(ran.out.contains(&with_native_quotes(" --flaw sync-lies --out='")), "{}", ran.out);
 }
 
 #[cfg(unix)]

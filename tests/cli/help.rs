@@ -174,7 +174,11 @@ fn the_version_matches_the_package() {
 
 #[test]
 fn the_package_has_no_tests_but_portable_file_names_and_complete_metadata() {
-    let cargo = std::env::var_os("CARGO").unwrap_or_else(|| "cargo".into());
+    let cargo = match std::env::var_os("CARGO") {
+        Some(cargo) => cargo,
+        None if crate::left_out::is_installed("cargo") => "cargo".into(),
+        None => return,
+    };
     let listed = std::process::Command::new(cargo)
         .args(["package", "--list", "--allow-dirty", "--offline"])
         .current_dir(env!("CARGO_MANIFEST_DIR"))
@@ -182,7 +186,7 @@ fn the_package_has_no_tests_but_portable_file_names_and_complete_metadata() {
         .expect("Cargo is there");
     let warned = String::from_utf8_lossy(&listed.stderr);
     assert!(listed.status.success() && !warned.contains("reserved"), "{warned}");
-    let files = String::from_utf8_lossy(&listed.stdout);
+    let files = String::from_utf8_lossy(&listed.stdout).replace('\\', "/");
     assert!(files.contains("assets/plays/figure-7.play\n") && files.contains("Cargo.lock\n"));
     for unwanted in ["tests/", ".ci/", ".github/", ".events"] {
         assert!(!files.contains(unwanted), "{unwanted}");

@@ -19,6 +19,8 @@ mod refusals;
 mod run_output;
 mod unusual_arguments;
 mod wal;
+#[cfg(windows)]
+mod windows;
 
 use std::ffi::OsStr;
 use std::io::Write;

@@ -7,7 +7,22 @@ use granary::tui::pace::SPEEDS;
 
 #[test]
 fn invalid_arguments_are_refused_with_a_reason_and_no_output() {
-    lines::check("cli/refused.txt", |text| lines::each(text, refusal));
+    if cfg!(unix) {
+        lines::check("cli/refused.txt", |text| lines::each(text, refusal));
+        return;
+    }
+    // The file quotes the errors of Unix, and names its devices. Elsewhere, only the start of those lines is the same.
+    let text = crate::cli::text_of("tests/cli/refused.txt");
+    for (line, next) in text.lines().zip(text.lines().skip(1)) {
+        let Some(expected) = next.strip_prefix(lines::INDENT) else { continue };
+        let found = refusal(line);
+        if expected.contains("(os error") || line.contains("/dev/") {
+            let (start, _) = expected.rsplit_once(": ").expect("a reason follows the name");
+            assert!(found.starts_with(start), "{line}: {found}");
+        } else {
+            assert_eq!(found, expected, "{line}");
+        }
+    }
 }
 
 /// The exit code, and the first paragraph on standard error.

@@ -5,6 +5,8 @@ use crate::left_out::left_out;
 use std::fs::File;
 use std::process::Stdio;
 
+/// Windows limits a command line to 32,767 characters.
+#[cfg(unix)]
 #[test]
 fn huge_command_lines_are_accepted_or_refused_briefly() {
     let many = |word: &str| vec![word.to_owned(); 10_000];

@@ -217,7 +217,10 @@ fn a_file_that_is_not_a_log_exits_with_2_and_prints_nothing() {
         (folder.word("play.wal"), "this file is not a write-ahead log"),
         (folder.word("version.wal"), "damaged at byte 4: "),
         (folder.word("zeros.wal"), "this file is not a write-ahead log"),
-        (folder.word("none.wal"), "cannot be read: No such file"),
+        (
+            folder.word("none.wal"),
+            if cfg!(unix) { "cannot be read: No such file" } else { "cannot be read: " },
+        ),
         (folder.word(""), "this is a directory"),
         (String::new(), "'': cannot be read"),
     ] {
@@ -239,7 +242,8 @@ fn several_inputs_are_reported_in_turn_and_the_worst_decides_the_exit_code() {
     let verdicts = |words: &[&str]| {
         let ran = run_with(&[&["wal"], words].concat(), &bytes);
         let lines = ran.out.lines().filter(|line| line.starts_with(['o', 'D']));
-        let words = lines.filter_map(|line| line.split([' ', ':']).nth(1).map(str::to_owned));
+        let words =
+            lines.filter_map(|line| Some(line.split_once(' ')?.1.split(": ").next()?.to_owned()));
         (ran.code, words.collect::<Vec<_>>())
     };
     assert_eq!(verdicts(&["-"]), (0, vec!["-".to_owned()]));
@@ -256,6 +260,7 @@ fn run_refuses_to_start_unless_the_wal_target_is_a_valid_new_file() {
     let nowhere = folder.word("no/such/folder.wal");
     for (words, why) in [
         (&["run", "--trace", "--wal", "s1", &old, &play][..], "this exists already"),
+        #[cfg(unix)]
         (&["run", "--trace", "--wal", "s1", "/dev/null", &play], "this exists already"),
         (&["run", "--trace", "--wal", "s1", &nowhere, &play], "there is no folder"),
         (

@@ -74,8 +74,9 @@ fn a_trace_that_cannot_be_judged_gives_exit_code_2() {
 fn a_wrong_command_for_a_trace_or_its_folder_names_the_right_one() {
     let folder = traces();
     let error = |words: &[&str]| run_command(program(words).current_dir(folder.path("")), b"").err;
-    assert!(judge_in(&folder, &["."]).1.contains("`granary-tui judge ./run.log`"));
-    assert!(error(&["--print", "."]).contains("`granary-tui ./run.log`"));
+    let trace = format!(".{}run.log", std::path::MAIN_SEPARATOR);
+    assert!(judge_in(&folder, &["."]).1.contains(&format!("`granary-tui judge {trace}`")));
+    assert!(error(&["--print", "."]).contains(&format!("`granary-tui {trace}`")));
     assert!(error(&["run", "run.log"]).contains("`granary-tui judge run.log`"));
 }
 

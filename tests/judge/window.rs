@@ -4,6 +4,7 @@ use super::mistakes::truncating;
 use super::script::{Script, append, granted, no, vote, yes};
 use crate::cli::{Folder, run};
 use granary::judge::replay::TraceReplay;
+use granary::session::saved::saving::shell_word;
 use granary::tui::input::{Input, Key, KeyCode};
 use granary::tui::trace::TraceWindow;
 use ratatui::layout::Rect;
@@ -158,7 +159,7 @@ fn the_program_tells_a_trace_from_a_play() {
             .contains("proof at line 19")
     );
     assert!(run(&["--print", &folder.word("bad.play")]).err.contains("did you mean `elect`"));
-    assert!(run(&[&file]).err.contains(&format!("`granary-tui judge {file}`")));
+    assert!(run(&[&file]).err.contains(&format!("`granary-tui judge {}`", shell_word(&file))));
 }
 
 #[test]

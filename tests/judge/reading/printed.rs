@@ -1,25 +1,10 @@
 //! The commands that the judge prints run as printed: each is given to a shell.
-#![cfg(unix)]
 
 use super::renamed;
-use crate::cli::{Folder, PROGRAM, Ran, run_command};
+use crate::cli::Folder;
 use crate::judge::mistakes::truncating;
 use crate::judge::random::{author, text};
-use std::path::Path;
-use std::process::{Command, Stdio};
-
-fn shell(folder: &Folder, line: &str) -> Ran {
-    let programs = Path::new(PROGRAM).parent().expect("it is in a folder");
-    let mut command = Command::new("sh");
-    command
-        .args(["-c", line])
-        .current_dir(folder.path(""))
-        .env("PATH", format!("{}:/usr/bin:/bin", programs.display()))
-        .stdin(Stdio::piped())
-        .stdout(Stdio::piped())
-        .stderr(Stdio::piped());
-    run_command(&mut command, b"")
-}
+use crate::shell::shell;
 
 #[track_caller]
 fn after<'t>(text: &'t str, label: &str) -> &'t str {
@@ -47,9 +32,11 @@ fn follow(folder: &Folder, words: &str) {
 #[test]
 fn a_file_of_any_name_can_be_seen() {
     let trace = truncating().text();
-    let names = ["my run's $HOME.log", "-x.log", "judge", "figure-8", "~"];
+    // On Windows, only PowerShell reads the quotes for a dollar sign.
+    let odd_name = if cfg!(windows) { "my run's é & co.log" } else { "my run's $HOME.log" };
+    let names = [odd_name, "-x.log", "judge", "figure-8", "~"];
     let folder = Folder::with(&names.map(|name| (name, trace.as_bytes())));
-    for word in ["my*", "-- -x.log", "judge", "figure-8", "'~'"] {
+    for word in ["my*", "-- -x.log", "judge", "figure-8", r#""~""#] {
         follow(&folder, word);
     }
     let report = shell(&folder, "granary-tui judge judge");
@@ -75,10 +62,13 @@ fn the_options_are_repeated() {
         ("-n2", own("n2").as_bytes()),
         ("n3", own("n3").as_bytes()),
     ]);
-    follow(&folder, r#"--field='-p i=prev_index' --field "Err:it's \$ok=success" odd.log"#);
-    follow(&folder, "--field pli=prev_index --merge -- 'n 1' -n2 n3");
+    if cfg!(unix) {
+        follow(&folder, r#"--field='-p i=prev_index' --field "Err:it's \$ok=success" odd.log"#);
+    }
+    follow(&folder, r#"--field pli=prev_index --merge -- "n 1" -n2 n3"#);
 }
 
+#[cfg(unix)]
 #[test]
 fn what_cannot_be_opened_again_gets_no_command() {
     let trace = truncating().text();

@@ -1,0 +1,44 @@
+//! The system's shell, for tests of the commands that the program prints: `sh`, or cmd on Windows.
+
+use crate::cli::{Folder, PROGRAM, Ran, run_command};
+use std::path::Path;
+use std::process::{Command, Stdio};
+use std::{env, iter};
+
+/// Runs a line in a folder, with the program on the path.
+pub fn shell(folder: &Folder, line: &str) -> Ran {
+    run_in(folder, &mut command(line))
+}
+
+pub fn run_in(folder: &Folder, command: &mut Command) -> Ran {
+    let programs = Path::new(PROGRAM).parent().expect("it is in a folder");
+    let others = env::var_os("PATH").unwrap_or_default();
+    let path = env::join_paths(iter::once(programs.to_owned()).chain(env::split_paths(&others)));
+    command
+        .current_dir(folder.path(""))
+        .env("PATH", path.expect("no folder has a separator in its name"))
+        .stdin(Stdio::piped())
+        .stdout(Stdio::piped())
+        .stderr(Stdio::piped());
+    run_command(command, b"")
+}
+
+#[cfg(unix)]
+fn command(line: &str) -> Command {
+    let mut command = Command::new("sh");
+    command.args(["-c", line]);
+    command
+}
+
+#[cfg(windows)]
+fn command(line: &str) -> Command {
+    use std::os::windows::process::CommandExt;
+    let mut command = Command::new("cmd");
+    command.args(["/d", "/c"]).raw_arg(line);
+    command
+}
+
+/// A command with single quotes, as the program prints it on this system.
+pub fn with_native_quotes(line: &str) -> String {
+    if cfg!(windows) { line.replace('\'', "\"") } else { line.to_owned() }
+}
