@@ -131,4 +131,7 @@ fn the_manuals_sample_passes_and_without_its_append_is_told_what_is_missing() {
     assert!(ran.code == 0 && ran.out.ends_with("1 entry committed\n"), "{}", ran.out);
     let without_append: Vec<_> = sample.lines().filter(|line| !line.contains(":8")).collect();
     assert!(super::doubt(&without_append.join("\n")).contains("no line shows an append"));
+    let election: Vec<_> = sample.lines().take_while(|line| !line.contains(":8")).collect();
+    let ran = run_with(&["judge", "-"], election.join("\n").as_bytes());
+    assert!(ran.code == 0 && ran.out.contains("1 leader"), "{}", ran.out);
 }

@@ -46,7 +46,7 @@ impl LikelyCause {
             Self::Rule(RuleName::OnlyLeaderAppends) => "Only the winner of a term appends in it",
             Self::Rule(rule) => rule.row().brief,
             Self::Invariant(Invariant::CommitQuorum) => "Only what a majority has is committed",
-            Self::Invariant(Invariant::LogMatching) => "One index and term, one command",
+            Self::Invariant(Invariant::LogMatching) => "An entry keeps its index and its command",
             Self::Invariant(Invariant::StateMachineSafety) => "All servers apply the same commands",
             Self::Invariant(Invariant::SnapshotExact) => "A snapshot stands for a part of the log",
             Self::Invariant(invariant) => invariant.row().sentence.trim_end_matches('.'),

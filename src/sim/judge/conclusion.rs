@@ -37,17 +37,9 @@ impl Judge {
         self.pending.as_deref().or_else(|| self.facts.open_rejection())
     }
 
-    /// Like [`Self::accusation`], if the trace ends here.
-    fn final_accusation(&self) -> Option<&Accusation> {
-        self.accusation().or_else(|| self.facts.accusation_at_end())
-    }
-
+    /// The outcome of the accusation if no more lines follow; `None` if there is none, or a gap is open.
     fn settled_outcome(&self) -> Option<TraceOutcome> {
-        self.outcome_of(self.accusation()?)
-    }
-
-    /// The outcome of an accusation if no more lines follow; `None` if a gap is open.
-    fn outcome_of(&self, accusation: &Accusation) -> Option<TraceOutcome> {
+        let accusation = self.accusation()?;
         let mut unclear = self.facts.coverage.unclear.iter();
         if let Some((line, why)) = unclear.find(|(line, _)| *line <= accusation.verdict.line) {
             return Some(TraceOutcome::CannotJudge(Doubt { line: Some(*line), why: why.clone() }));
@@ -73,7 +65,7 @@ impl Judge {
         }
         notes.sort_by_key(|note| (note.line.file, note.line.number));
         let accusation = match outcome {
-            TraceOutcome::Broken(_) => self.final_accusation(),
+            TraceOutcome::Broken(_) => self.accusation(),
             _ => None,
         };
         TraceJudgement {
@@ -91,7 +83,7 @@ impl Judge {
         if let Some(outcome) = &self.outcome {
             return outcome.clone();
         }
-        if let Some(outcome) = self.final_accusation().and_then(|it| self.outcome_of(it)) {
+        if let Some(outcome) = self.settled_outcome() {
             return outcome;
         }
         match self.doubt() {

@@ -1,11 +1,10 @@
 //! Mistakes that share a likely cause, but need different changes to the code.
 
-#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
 pub enum Mistake {
     WrongFirstIndex,
     Skips,
     Repeats,
-    AppliesAfterCrash,
     RestartLosesSnapshot,
     RestartIgnoresSnapshot,
     RestartSkips,
@@ -33,9 +32,6 @@ impl Mistake {
             }
             Self::Repeats => {
                 "Look for two threads that apply the same entries, and for code that lowers lastApplied."
-            }
-            Self::AppliesAfterCrash => {
-                "Stop applying once the server is killed. Check that before each entry, not once per batch."
             }
             Self::RestartLosesSnapshot => {
                 "Save the current snapshot whenever you save the state, also after a restart: a call that saves none \

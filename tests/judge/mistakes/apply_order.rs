@@ -87,14 +87,15 @@ fn a_snapshot_explains_only_the_gap_that_it_covers() {
 }
 
 #[test]
-fn the_first_apply_of_a_new_server_may_skip_no_command() {
+fn a_first_apply_that_skips_a_command_is_accused_once_a_server_applies_that_command() {
     let mut script = committed();
     let mut after_empty_entry = script.clone();
     apply_all(&mut after_empty_entry, 1, &[2]);
     assert_eq!(notes(&after_empty_entry), []);
     apply_all(&mut script, 1, &[4]);
-    assert_eq!(proved(&script), "n1 applies #4 first, and no snapshot can cover #1");
-    // If no tester objects, the entries may be such as no server applies.
+    // The entries may be such as no server applies.
+    assert!(notes(&script)[0].text.contains("n1 applies #4 first, and no snapshot can cover #1"));
+    assert_eq!(proved(&applying(script.clone(), &[1])), "n1 skips #1, which n2 applies");
     go_on(&mut script, 1);
     assert_eq!(notes(&script).len(), 1);
 }
@@ -132,11 +133,12 @@ fn a_snapshot_that_is_off_by_one_is_blamed_for_a_log_that_seems_longer() {
 }
 
 #[test]
-fn an_instance_that_applies_after_the_restart_is_accused_only_if_the_run_ends_there() {
+fn an_instance_that_applies_after_the_restart_gets_a_note_wherever_the_trace_ends() {
     let late = json!({"index": 4, "command": "4.1", "crashed": true});
     let mut script = restarted(Some(1));
     script.event("apply", 2, &late);
-    assert!(proved(&script).contains("an instance that has crashed: #4"));
+    let note = &notes(&script)[0];
+    assert!(!note.is_hint && note.text.contains("#4 in the instance that has crashed"), "{note:?}");
     go_on(&mut script, 1);
     apply_all(&mut script, 2, &[1, 2]);
     assert!(notes(&script)[0].text.contains("stop applying once the server is killed"));
@@ -184,8 +186,28 @@ fn a_step_back_gets_its_own_cause_and_is_cited_where_it_first_happens() {
         let first_line = script.lines.len();
         let note = &notes(&applying(script, &[1]))[0];
         assert!(note.text.contains("In your code") && note.text.contains(cause), "{note:?}");
-        assert_eq!((note.line.number as usize, note.times), (first_line, 2));
+        assert_eq!(note.line.number as usize, first_line);
     }
+}
+
+#[test]
+fn an_earlier_repeat_does_not_hide_a_different_step_back() {
+    let mut script = applying(restarted(Some(1)), &[1, 1, 1]);
+    script.event("apply", 2, &json!({"index": 3, "snapshot": true}));
+    let old_batch_line = script.lines.len() + 1;
+    let found = notes(&applying(script, &[2, 4]));
+    let [repeat, old_batch] = &found[..] else { panic!("{found:?}") };
+    assert!(repeat.text.contains("two threads") && repeat.times == 2, "{repeat:?}");
+    assert!(old_batch.text.contains("collected before the snapshot"), "{old_batch:?}");
+    assert_eq!(old_batch.line.number as usize, old_batch_line);
+}
+
+#[test]
+fn a_repeat_that_the_run_has_long_survived_is_not_cited_for_a_later_one() {
+    let mut script = applying(restarted(Some(1)), &[1, 1]);
+    go_on(&mut script, 30);
+    apply_all(&mut script, 2, &[2, 2]);
+    assert_eq!(notes(&script)[0].line.number as usize, script.lines.len());
 }
 
 #[test]
@@ -214,7 +236,6 @@ fn each_mistake_of_applying_has_its_own_advice_and_its_own_group() {
         ("unapplied", applying(unapplied, &[3]), "Hand a snapshot from the leader"),
         ("after", applying(after_snapshot(2), &[4]), "After a snapshot, set lastApplied"),
         ("skip", applying(restarted(Some(1)), &[1, 3]), "one thread"),
-        ("crashed", ending_with(json!({"index": 4, "crashed": true})), "killed"),
         ("twice", ending_with(json!({"index": 2, "command": "1.1"})), "arrives again"),
     ];
     let texts = mistakes.each_ref().map(|(name, script, _)| (*name, script.text()));

@@ -148,6 +148,7 @@ fn entries_that_overlap_prove_only_that_they_do_not_follow_the_previous_index() 
     let verdict = blamed(&script, "log-matching");
     assert_eq!(verdict.proved, "n1 sends entries that do not follow prevLogIndex");
     assert_eq!(verdict.invariant, None);
+    assert!(verdict.causes[0].brief().contains("keeps its index"));
 }
 
 #[test]

@@ -46,7 +46,6 @@ impl TraceFacts {
             self.watch_crashed_apply(id, written_index, content);
             return Ok(());
         }
-        self.excuse_crashed_applies(id);
         match content {
             Applied::Snapshot { covers } => self.apply_snapshot(id, written_index, covers),
             Applied::Command(command) => self.apply_command(id, written_index, command),

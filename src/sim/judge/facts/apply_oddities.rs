@@ -1,7 +1,7 @@
-//! Odd applies: whether one is a verdict, a note or a hint depends on how far the run goes on after it.
+//! Odd applies: a note, or only a hint if the run goes on after it. None is a verdict, since a trace may end anywhere.
 
 use super::TraceFacts;
-use super::accusation::Accusation;
+use crate::sim::judge::mistakes::Mistake;
 use crate::sim::judge::record::Index;
 use crate::sim::judge::report::Note;
 
@@ -13,7 +13,7 @@ const ENTRIES_AFTER_OBJECTION_MAX: Index = 20;
 pub(super) enum OddityKind {
     AfterCrash,
     FirstSkips,
-    GoesBack,
+    GoesBack(Mistake),
     SnapshotOffByOne,
     /// Only a snapshot that no line shows can explain it.
     Jumps,
@@ -24,53 +24,45 @@ pub(super) struct Oddity {
     note: Note,
     /// The highest index that was announced or applied when it last happened.
     commit_index: Index,
-    /// The verdict if the run ends without another commit, as it does if a tester objects.
-    pub accusation: Option<Accusation>,
+}
+
+impl Oddity {
+    /// Whether the run has gone on too far for a tester to have objected.
+    fn was_tolerated(&self, kind: OddityKind, commit_index: Index) -> bool {
+        let entries_max = match kind {
+            OddityKind::FirstSkips | OddityKind::GoesBack(_) | OddityKind::SnapshotOffByOne => {
+                ENTRIES_AFTER_OBJECTION_MAX
+            }
+            // With the tester of 2026, neither can occur.
+            OddityKind::AfterCrash | OddityKind::Jumps => 0,
+        };
+        commit_index - self.commit_index > entries_max
+    }
 }
 
 impl TraceFacts {
-    pub(super) fn record_oddity(
-        &mut self,
-        kind: OddityKind,
-        text: String,
-        accusation: Option<Accusation>,
-    ) {
+    pub(super) fn record_oddity(&mut self, kind: OddityKind, text: String) {
         let commit_index = self.stalls.commit_index;
-        // A tester that objects to these at all names the first.
-        if matches!(kind, OddityKind::GoesBack | OddityKind::SnapshotOffByOne)
-            && let Some(first) = self.apply_order.oddities.get_mut(&kind)
-        {
-            first.note.times += 1;
-            first.commit_index = commit_index;
-            return;
-        }
-        let keeps_earlier = self.apply_order.oddities.get(&kind).is_some_and(|earlier| {
-            earlier.accusation.is_some() && earlier.commit_index == commit_index
-        });
-        if !keeps_earlier {
-            let oddity = Oddity { note: Note::new(self.line, text), commit_index, accusation };
-            self.apply_order.oddities.insert(kind, oddity);
+        match self.apply_order.oddities.get_mut(&kind) {
+            // A tester that objects names the first.
+            Some(first) if !first.was_tolerated(kind, commit_index) => {
+                first.note.times += 1;
+                first.commit_index = commit_index;
+            }
+            _ => {
+                let oddity = Oddity { note: Note::new(self.line, text), commit_index };
+                self.apply_order.oddities.insert(kind, oddity);
+            }
         }
     }
 
-    /// The accusation that stands if the trace ends here.
-    pub fn accusation_at_end(&self) -> Option<&Accusation> {
-        let oddities = self.apply_order.oddities.values();
-        let mut last = oddities.filter(|oddity| oddity.commit_index == self.stalls.commit_index);
-        last.find_map(|oddity| oddity.accusation.as_ref())
+    pub(super) fn has_noted_step_back(&self) -> bool {
+        self.apply_order.oddities.keys().any(|kind| matches!(kind, OddityKind::GoesBack(_)))
     }
 
-    /// An oddity is only a hint if the run has gone on after it.
     pub(super) fn apply_notes(&self) -> impl Iterator<Item = Note> {
         self.apply_order.oddities.iter().map(|(kind, oddity)| {
-            let entries_max = match kind {
-                OddityKind::FirstSkips | OddityKind::GoesBack | OddityKind::SnapshotOffByOne => {
-                    ENTRIES_AFTER_OBJECTION_MAX
-                }
-                // With the tester of 2026, neither can occur.
-                OddityKind::AfterCrash | OddityKind::Jumps => 0,
-            };
-            let is_hint = self.stalls.commit_index - oddity.commit_index > entries_max;
+            let is_hint = oddity.was_tolerated(*kind, self.stalls.commit_index);
             Note { is_hint, ..oddity.note.clone() }
         })
     }

@@ -54,8 +54,6 @@ struct Progress {
     received_snapshot: Option<(Index, TraceLine)>,
     /// The last snapshot that it has applied with an index that is off by one.
     odd_snapshot: Option<Mark>,
-    /// Its crashed instance has applied an index that is ahead of this one.
-    was_overtaken: bool,
 }
 
 #[derive(Debug, Default)]
@@ -65,8 +63,6 @@ pub struct ApplyOrder {
     jumps: BTreeMap<Index, Jump>,
     /// A server has passed over an entry in mid-run, so this program does not write a line for each.
     leaves_out_entries: bool,
-    /// A server has gone on applying after a crashed instance of it had jumped ahead, so no tester objects to that.
-    tolerates_crashed_applies: bool,
     /// One of each kind.
     pub(super) oddities: BTreeMap<OddityKind, Oddity>,
 }
@@ -85,7 +81,6 @@ impl TraceFacts {
             committed_at_start: self.commits.committable,
             received_snapshot: None,
             odd_snapshot: None,
-            was_overtaken: false,
         };
     }
 
@@ -129,7 +124,7 @@ impl TraceFacts {
                 self.names.of(id),
                 mark.index
             );
-            self.record_oddity(OddityKind::SnapshotOffByOne, text, None);
+            self.record_oddity(OddityKind::SnapshotOffByOne, text);
         }
     }
 
@@ -149,48 +144,21 @@ impl TraceFacts {
             .blaming([Invariant::SnapshotExact])
     }
 
-    /// A process applies after its crash. That does harm only if it shares the state machine with its successor.
+    /// A process applies after its crash. That does harm only if it shares the state machine with its successor, which
+    /// no trace shows.
     pub(super) fn watch_crashed_apply(&mut self, id: NameId, index: Index, content: Applied) {
-        let Some(progress) = self.apply_order.progress.get(&id).copied() else { return };
-        let has_successor = !self.servers[&id].is_down;
-        let Some(highest) = progress.highest.filter(|_| has_successor) else { return };
+        let has_started =
+            self.apply_order.progress.get(&id).is_some_and(|progress| progress.highest.is_some());
+        if !has_started || self.servers[&id].is_down {
+            return;
+        }
         let name = self.names.of(id);
-        let is_command = matches!(content, Applied::Command(_));
-        let applied = if is_command { "" } else { "a snapshot up to " };
-        let action = format!("applies {applied}#{index} in the instance that has crashed");
-        let mut accusation = None;
-        let is_ahead = progress.is_complete && is_command && index > highest.index + 1;
-        if is_ahead && !self.apply_order.tolerates_crashed_applies {
-            self.apply_order.progress.entry(id).or_default().was_overtaken = true;
-            let proved = format!(
-                "goes on applying in an instance that has crashed: #{index}, where the restarted one is to apply #{}",
-                highest.index + 1
-            );
-            let mut verdict = self
-                .verdict(id, &proved, &action)
-                .citing(highest.line, self.mark_text(id, highest, true))
-                .blaming([Invariant::StateMachineSafety]);
-            if let Some(start) = self.servers[&id].start {
-                verdict = verdict.citing(start.line, format!("{name} restarts"));
-            }
-            accusation = Some(Accusation::certain(verdict).caused_by(Mistake::AppliesAfterCrash));
-        }
+        let applied = if matches!(content, Applied::Command(_)) { "" } else { "a snapshot up to " };
         let text = format!(
-            "{name} has restarted, but {action}. If a test says \"apply out of order\", stop applying once the server \
-             is killed"
+            "{name} has restarted, but applies {applied}#{index} in the instance that has crashed. If a test says \"apply \
+             out of order\", stop applying once the server is killed. Check that before each entry, not once per batch"
         );
-        self.record_oddity(OddityKind::AfterCrash, text, accusation);
-    }
-
-    /// A restarted server applies. So what its crashed instance has applied meanwhile did not stop the state machine.
-    pub(super) fn excuse_crashed_applies(&mut self, id: NameId) {
-        let order = &mut self.apply_order;
-        if order.progress.get(&id).is_some_and(|progress| progress.was_overtaken)
-            && let Some(oddity) = order.oddities.get_mut(&OddityKind::AfterCrash)
-        {
-            oddity.accusation = None;
-            order.tolerates_crashed_applies = true;
-        }
+        self.record_oddity(OddityKind::AfterCrash, text);
     }
 
     pub(super) fn check_order(&mut self, applied: ApplyLine) -> CheckResult {
@@ -246,6 +214,11 @@ impl TraceFacts {
                 .violating(Invariant::StateMachineSafety);
             return Err(accusation.into());
         }
+        let ends_step_back =
+            !goes_back && from.kind == MarkKind::Command && self.has_noted_step_back();
+        if ends_step_back {
+            return Ok(());
+        }
         // If this line goes forwards, it was a snapshot that went back.
         let mistake = if goes_back { self.mistake_behind(jump) } else { Mistake::OldSnapshot };
         let text = format!(
@@ -255,7 +228,7 @@ impl TraceFacts {
             from.index + 1,
             mistake.advice().trim_end_matches('.')
         );
-        self.record_oddity(OddityKind::GoesBack, text, None);
+        self.record_oddity(OddityKind::GoesBack(mistake), text);
         Ok(())
     }
 
@@ -277,7 +250,7 @@ impl TraceFacts {
             }
             self.apply_order.jumps.entry(first_unexplained).or_insert(jump);
             if is_first {
-                self.watch_first_apply(jump, first_unexplained);
+                self.watch_first_apply(to, first_unexplained);
             } else {
                 self.apply_order.leaves_out_entries = true;
             }
@@ -295,7 +268,7 @@ impl TraceFacts {
                 to.index,
                 to.index - 1
             );
-            self.record_oddity(OddityKind::Jumps, text, None);
+            self.record_oddity(OddityKind::Jumps, text);
         }
         Ok(())
     }
@@ -327,38 +300,32 @@ impl TraceFacts {
         Some(SentEntry { position, command, line })
     }
 
-    /// `None` if the entry may have no command. The first one of a term may be a leader's empty entry.
-    fn line_sending_command(&self, index: Index) -> Option<TraceLine> {
-        let SentEntry { position, command, line } = self.sent_entry(index)?;
-        let is_first_of_term = self.logs.base(position.term)?.index + 1 == position.index;
-        if is_first_of_term || command == 0 { None } else { Some(line) }
+    /// Whether the appends show that an entry has a command. The first one of a term may be a leader's empty entry.
+    fn has_command(&self, index: Index) -> bool {
+        let Some(SentEntry { position, command, .. }) = self.sent_entry(index) else {
+            return false;
+        };
+        command != 0
+            && self.logs.base(position.term).is_some_and(|base| base.index + 1 != position.index)
     }
 
     /// No server has applied what a first apply skips, so only the appends can show that it skips a command.
-    fn watch_first_apply(&mut self, jump: Jump, first_skipped: Index) {
-        let Jump { from, to } = jump;
-        let skipped = to.index - 1;
-        let Some(sent) = self.line_sending_command(skipped) else { return };
+    fn watch_first_apply(&mut self, to: ApplyLine, first_skipped: Index) {
+        if !self.has_command(to.index - 1) {
+            return;
+        }
         // Only then do the appends and the `apply` lines speak of the same things.
         if self.sent_entry(to.index).is_none_or(|entry| Some(entry.command) != to.command) {
             return;
         }
-        let id = to.server;
-        let proved =
-            format!("applies #{} first, and no snapshot can cover #{first_skipped}", to.index);
-        let verdict = self
-            .verdict(id, &proved, &format!("applies #{}, and nothing before it", to.index))
-            .citing(from.line, self.mark_text(id, from, false))
-            .citing(sent, format!("#{skipped} is sent with a command"))
-            .blaming([Invariant::StateMachineSafety]);
         let text = format!(
-            "{}. Unless the entries before it are not for the state machine, that is \"apply out of order\"",
-            verdict.proved
+            "{} applies #{} first, and no snapshot can cover #{first_skipped}. Unless the entries before it are not for \
+             the state machine, that is \"apply out of order\". In your code: {}",
+            self.names.of(to.server),
+            to.index,
+            Mistake::WrongFirstIndex.advice().trim_end_matches('.')
         );
-        let event = format!("it applies #{skipped}, or a snapshot, before #{}", to.index);
-        let accusation =
-            self.unless_missing(verdict, id, &event).caused_by(Mistake::WrongFirstIndex);
-        self.record_oddity(OddityKind::FirstSkips, text, Some(accusation));
+        self.record_oddity(OddityKind::FirstSkips, text);
     }
 
     fn accuse_of_skip(&self, jump: Jump, skipped: ApplyLine) -> Accusation {
