@@ -137,7 +137,8 @@ impl Credentials {
     }
 }
 
-/// Whether a message tells of a vote or of entries that its sender must remember.
+/// Whether a message tells of a vote or of entries that its sender must remember. No election and no commit rests on a
+/// refusal. A read may rest on any `RoundReply`.
 pub fn is_promise(message: &Message) -> bool {
     match message {
         Message::PreVote(_) | Message::PreVoteReply(_) => false,

@@ -3,6 +3,10 @@
 use super::cluster::{Cluster, within_patience};
 use super::upgrade::handshake_1_cluster;
 use granary::follow::ClusterFile;
+use granary::ids::{Index, NodeId, Term};
+use granary::transport::{
+    AppendEntriesReply, AppendOutcome, Envelope, Message, RequestVoteReply, wire,
+};
 use serde_json::{Value, json};
 use std::fs;
 use std::hash::Hasher;
@@ -83,6 +87,10 @@ fn write_json(stream: &mut TcpStream, value: &Value, word: u64, nonce: [u8; 8]) 
 }
 
 fn call_in_version_2(cluster: &Cluster, word: u64, call: &Value) -> Value {
+    connect_in_version_2(cluster, word, call).1
+}
+
+fn connect_in_version_2(cluster: &Cluster, word: u64, call: &Value) -> (TcpStream, Value) {
     let attempt = || {
         let mut stream = TcpStream::connect(cluster.address(1))?;
         let mut opening = b"\0GRAN\x02".to_vec();
@@ -90,7 +98,7 @@ fn call_in_version_2(cluster: &Cluster, word: u64, call: &Value) -> Value {
         stream.write_all(&opening)?;
         let nonce = read(&mut stream)?;
         write_json(&mut stream, call, word, nonce)?;
-        read_json(&mut stream)
+        read_json(&mut stream).map(|reply| (stream, reply))
     };
     within_patience(|| attempt().ok())
 }
@@ -222,4 +230,39 @@ fn the_unsigned_handshake_is_spoken_with_a_founder_until_it_has_signed() {
     let listener = listen_as_s2(&mut cluster);
     assert_learns_nothing(&listener, secret, 0, 0, &Value::Null);
     assert_eq!(call_in_version_1(&cluster, secret.checksum)[VERDICT], 1);
+}
+
+/// Whether s1 accepts the current folder of s2, after an old copy has sent it this message.
+fn accepts_current_folder_after(message: Message) -> bool {
+    let mut cluster = Cluster::stopped(2);
+    let _listener = listen_as_s2(&mut cluster);
+    let secret = Secret::of(&cluster);
+    let mut call = json!({"link": hello_in_version_2(secret.checksum)});
+    let frame = wire::encode(&Envelope { from: NodeId(2), to: NodeId(1), term: Term(5), message });
+    within_patience(|| {
+        let (mut link, _) = connect_in_version_2(&cluster, secret.word, &call);
+        link.write_all(&[&1_u64.to_le_bytes()[..], &frame].concat()).ok()?;
+        (cluster.number(1, "term") == 5).then_some(())
+    });
+    call["link"]["credentials"]["lineage"] = json!([123_456]);
+    call["link"]["credentials"]["began_with"] = json!({"term": 5, "index": 3});
+    call_in_version_2(&cluster, secret.word, &call).get("peer").is_some()
+}
+
+#[test]
+fn an_old_copy_shuts_out_the_current_folder_only_if_something_may_rest_on_its_reply() {
+    let reply = |outcome| AppendEntriesReply { prev_index: Index(1), outcome };
+    let accepted = reply(AppendOutcome::Accepted { match_index: Index(1) });
+    let rejected =
+        reply(AppendOutcome::Refused { conflict_term: Term(0), conflict_first: Index(1) });
+    for (message, is_promise) in [
+        (Message::RequestVoteReply(RequestVoteReply { granted: true }), true),
+        (Message::AppendEntriesReply(accepted), true),
+        // Even a rejection confirms the leader for a read.
+        (Message::RoundReply { reply: rejected, round: 1 }, true),
+        (Message::RequestVoteReply(RequestVoteReply { granted: false }), false),
+        (Message::AppendEntriesReply(rejected), false),
+    ] {
+        assert_eq!(accepts_current_folder_after(message.clone()), !is_promise, "{message:?}");
+    }
 }
