@@ -61,6 +61,25 @@ fn a_log_behind_standard_output_is_neither_replaced_nor_filled_with_a_backup() {
 }
 
 #[test]
+#[cfg(target_os = "linux")]
+fn a_descriptor_may_stand_for_an_empty_file_or_an_earlier_backup() {
+    let (cluster, _) = small_backup();
+    cluster.set("y", "6");
+    for words in [
+        "/dev/fd/3 3> out",
+        "/proc/self/fd/3 3>> out",
+        "/dev/stderr 2> out",
+        "/dev/stdout > out 2>&1",
+        "/dev/stdout 1<> out",
+    ] {
+        assert_says(&cluster, &format!("cp store.backup out; granary-tui backup {words}"), 0, "");
+        assert_says(&cluster, "rm -rf new; granary-tui restore out --data new", 0, "2 keys");
+    }
+    assert_says(&cluster, "granary-tui backup /dev/fd/3 3> granary/s1/out", 2, "a server's folder");
+    assert_says(&cluster, "mkfifo pipe; granary-tui backup pipe", 2, "`-`");
+}
+
+#[test]
 fn a_backup_and_a_restore_work_in_a_pipe() {
     let (mut cluster, file) = small_backup();
     for name in ["-", "/dev/stdout"] {

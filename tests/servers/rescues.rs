@@ -146,6 +146,81 @@ fn folders_that_never_ran_are_no_majority_and_replace_no_backup() {
     }
 }
 
+#[track_caller]
+fn assert_backup_is_kept(cluster: &Cluster, options: &str) {
+    let file = cluster.top().with_file_name("store.backup");
+    let good = fs::read(&file).expect("the file is there");
+    let (code, said) = cluster.beside(&format!("backup {options} store.backup"));
+    assert!(code == 2 && said.contains("a new file"), "{said}");
+    assert!(fs::read(&file).expect("the file is there") == good);
+}
+
+#[test]
+fn a_damaged_log_replaces_an_older_or_broken_backup_but_not_a_later_one() {
+    let (mut cluster, file) = small_backup();
+    fs::rename(&file, file.with_file_name("rescued.backup")).expect("it can be renamed");
+    cluster.set("y", "6");
+    cluster.set("x", "damaged");
+    back_up(&cluster);
+    cluster.stop();
+    damage_value(&cluster, 1, "damaged");
+    assert_backup_is_kept(&cluster, "--salvage --from granary/s1");
+    assert_backup_is_kept(&cluster, "--from granary/s1");
+    let (_, said) = cluster.beside("backup --salvage --from granary/s1 store.backup");
+    assert!(said.contains("The records hold more"), "{said}");
+    assert_eq!(cluster.beside(SALVAGE).0, 0);
+    edit(&file, |bytes| bytes.truncate(bytes.len() - 1));
+    assert_eq!(cluster.beside("backup --salvage --from granary/s1 store.backup").0, 0);
+}
+
+#[test]
+fn a_store_that_lacks_keys_does_not_replace_even_an_older_backup() {
+    let (mut cluster, base) = stopped_with_snapshot();
+    assert_eq!(cluster.beside("backup --from granary/s1 store.backup").0, 0);
+    let damage = |cluster: &Cluster| {
+        edit(&cluster.folder(1).join(format!("log.snapshot-{base}")), |bytes| bytes[2000] ^= 1);
+    };
+    let intact = FolderCopy::of(&cluster.folder(1));
+    damage(&cluster);
+    assert_backup_is_kept(&cluster, "--salvage --from granary/s1");
+    intact.restore(&cluster.folder(1));
+    cluster.start_again(1);
+    (0..25).for_each(|key| cluster.set(&key.to_string(), "1"));
+    cluster.stop();
+    damage(&cluster);
+    assert_backup_is_kept(&cluster, "--salvage --from granary/s1");
+}
+
+#[test]
+fn restored_folders_that_were_started_by_mistake_replace_no_later_backup() {
+    let (_old, file) = small_backup();
+    let mut new = restored(&file, 2);
+    assert_eq!(new.shell("cp -R granary left").0, 0);
+    new = new.start_with("");
+    new.fill(50, 50);
+    back_up(&new);
+    let term = new.number(new.leader(), "term");
+    new.stop();
+    assert_eq!(new.shell("rm -r granary; mv left granary").0, 0);
+    for server in 1..=2 {
+        new.start_again(server);
+        new.number(server, "term");
+        new.stop_one(server);
+    }
+    let both = "--from granary/s1 --from granary/s2";
+    assert_backup_is_kept(&new, both);
+    let (code, said) = new.beside(&format!("backup {both} new.backup"));
+    assert!(code == 0 && said.contains("writes may be missing"), "{said}");
+
+    // Together they elect leaders, so their logs end in a higher term than the backup.
+    for _ in 0..term {
+        (1..=2).for_each(|server| new.start_again(server));
+        new.wait_until_all_agree_on_something();
+        new.stop();
+    }
+    assert_backup_is_kept(&new, both);
+}
+
 #[test]
 fn a_member_can_be_named_once_all_founders_are_replaced() {
     let mut cluster = Cluster::start(1);

@@ -81,6 +81,7 @@ fn the_log_with_the_highest_last_term_is_taken_whole_even_if_another_is_longer()
     cluster.set("later", "1");
     cluster.wait_until_all_agree();
     cluster.running().into_iter().for_each(|server| cluster.kill(server));
+    fs::remove_file(cluster.top().with_file_name("store.backup")).expect("it can be deleted");
     for order in [[stranded, other], [other, stranded]] {
         let (said, new) = salvage(&cluster, &from_options(&order));
         assert!(
@@ -281,6 +282,7 @@ fn a_damaged_snapshot_with_later_writes_is_offered_when_a_whole_store_is_taken()
     let (said, new) = salvage(&cluster, &format!("--salvage {}", from_options(&[1, 2])));
     assert!(said.contains("granary/s1 goes further") && said.contains("name only"), "{said}");
     assert_eq!(new.ask(&["DBSIZE"]), Answer::Number(1));
+    fs::remove_file(cluster.top().with_file_name("store.backup")).expect("it can be deleted");
     let (said, new) = salvage(&cluster, "--salvage --from granary/s1");
     assert!(!said.contains("goes further"), "{said}");
     // Of 21 keys, the cut has cost the snapshot's last.

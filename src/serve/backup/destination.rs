@@ -3,8 +3,7 @@
 use super::progress::{Progress, size_text};
 use super::streams;
 use crate::raft::log::wal;
-use crate::raft::node::event::words::count;
-use crate::serve::disk::backup_file::{Encoder, Head};
+use crate::serve::disk::backup_file::{Decoder, Encoder, Head};
 use crate::serve::disk::cluster_file;
 use crate::serve::disk::files::{self, TempFile, cannot};
 use crate::serve::disk::server_file::ServerFile;
@@ -58,12 +57,16 @@ impl Destination {
         let name = file.display();
         let is_folder = file.is_dir() || file.as_os_str().as_encoded_bytes().ends_with(b"/");
         ensure!(!is_folder, "{name} is a folder: name a file in it");
-        ensure!(file.is_file() || !file.exists(), "{name} is not a regular file");
-        let path = resolve(file).with_context(cannot("write", file))?;
         ensure!(
-            !is_descriptor(&path),
-            "{name} stands for an open file: name a file, or `-` for standard output"
+            file.is_file() || !file.exists(),
+            "{name} is not a regular file; for a pipe, use `-` and standard output"
         );
+        let mut path = resolve(file).with_context(cannot("write", file))?;
+        if is_descriptor(&path) {
+            path = replaceable_file(&path).with_context(|| {
+                format!("{name} stands for neither an empty file nor a backup: name a file, or `-` for standard output")
+            })?;
+        }
         let folder = path.parent().unwrap_or(&path);
         let is_source =
             |source: &PathBuf| source.canonicalize().is_ok_and(|source| source == folder);
@@ -83,8 +86,9 @@ impl Destination {
         self.path.is_none()
     }
 
-    pub fn replaces_file(&self) -> bool {
-        self.path.as_deref().is_some_and(Path::exists)
+    /// The backup that would be replaced, read up to its head.
+    pub fn earlier_backup(&self) -> Option<(Decoder<File>, Head)> {
+        open_backup(self.path.as_deref()?)
     }
 
     pub fn begin(&self, head: Head) -> Result<Draft<'_>> {
@@ -125,13 +129,8 @@ impl Draft<'_> {
             files::sync_name(path)
                 .with_context(|| format!("{name} is written, but may not survive a power cut"))?;
         }
-        let Head { keys, index, term, .. } = self.head;
-        Ok(format!(
-            "{} ({}) has {}, up to #{index} of term {term}",
-            destination.name.display(),
-            size_text(self.length),
-            count(keys, "key", "keys")
-        ))
+        let size = size_text(self.length);
+        Ok(format!("{} ({size}) has {}", destination.name.display(), self.head.summary()))
     }
 }
 
@@ -164,10 +163,27 @@ fn is_log(path: &Path) -> bool {
     read.is_ok() && header == wal::HEADER
 }
 
-/// Whether a name is `-`, or leads to descriptor 1, as `/dev/stdout` does.
+fn open_backup(path: &Path) -> Option<(Decoder<File>, Head)> {
+    Decoder::open(File::open(path).ok()?).ok()
+}
+
+/// Whether a name is `-`, or leads to descriptor 1, as `/dev/stdout` does. If no backup can be streamed into the file
+/// behind that descriptor, it may still be replaced like that of any other.
 pub fn is_stdout(file: &Path) -> bool {
-    file.as_os_str() == streams::NAME
-        || resolve(file).is_ok_and(|path| is_descriptor(&path) && path.ends_with("1"))
+    if file.as_os_str() == streams::NAME {
+        return true;
+    }
+    resolve(file).is_ok_and(|path| is_descriptor(&path) && path.ends_with("1"))
+        && (streams::open_stdout().is_ok() || replaceable_file(file).is_none())
+}
+
+/// The file behind a descriptor, if it is empty or a backup. Any other may be a log that the shell appends to.
+fn replaceable_file(descriptor: &Path) -> Option<PathBuf> {
+    let path = descriptor.canonicalize().ok()?;
+    let metadata = path.metadata().ok()?;
+    let is_replaceable =
+        metadata.is_file() && (metadata.len() == 0 || open_backup(&path).is_some());
+    is_replaceable.then_some(path)
 }
 
 /// Whether a resolved path names an open file of this process.

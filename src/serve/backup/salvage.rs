@@ -13,9 +13,9 @@ use crate::raft::node::event::words::count;
 use crate::serve::Notice;
 use crate::serve::admin::{AdminError, to_failure, to_refusal};
 use crate::serve::advice::never_ran_message;
-use crate::serve::disk::backup_file::Contents;
+use crate::serve::disk::backup_file::{Contents, Head};
 use crate::serve::disk::stopped_folder::{LoadedStore, Source, StoppedFolder, Survey};
-use anyhow::{Context, Result, ensure};
+use anyhow::{Context, Result, bail, ensure};
 use std::path::{Path, PathBuf};
 
 const UNCOMMITTED_NOTE: &str = "The last writes in a log may never have taken effect. They are included, since they \
@@ -35,6 +35,7 @@ struct Salvaged<'a> {
     contents: Contents,
     notices: Vec<Notice>,
     has_majority: bool,
+    lacks_keys: bool,
 }
 
 pub fn run(
@@ -48,23 +49,25 @@ pub fn run(
     let candidates = survey_all(&folders, progress).map_err(to_refusal)?;
     let Some(salvaged) = salvage(&candidates, accept_damage, progress).map_err(to_refusal)? else {
         let mut sentences = vec![damage_refusal(&candidates)];
+        if destination.earlier_backup().is_some() {
+            sentences.push(format!("Name a new file, since {} may hold more", file.display()));
+        }
         sentences.extend(record_advice(&candidates, None, progress));
         return Err(AdminError::Refused(sentences.join(". ")));
     };
-    let Salvaged { folder, contents, mut notices, has_majority } = salvaged;
-    if folder.is_unused() && destination.replaces_file() {
-        return Err(AdminError::Refused(format!(
-            "{}. {} may hold more, so it is kept; to save this store anyway, name a new file",
-            never_ran_message(&folder.path),
-            file.display()
-        )));
+    let keys = salvaged.contents.head.keys;
+    if let Err(error) = salvaged.check_may_replace(&destination, file, progress) {
+        drop(salvaged);
+        let mut sentences = vec![format!("{error:#}")];
+        sentences.extend(record_advice(&candidates, Some(keys), progress));
+        return Err(AdminError::Refused(sentences.join(". ")));
     }
+    let Salvaged { folder, contents, mut notices, has_majority, .. } = salvaged;
     let summary = write(&contents, &destination, progress).map_err(to_failure)?;
     notices
         .insert(0, Notice::Info(format!("{summary}, from the log in {}", folder.path.display())));
     if !has_majority {
         // A replay takes much time and memory, so it comes after the backup is safe.
-        let keys = contents.head.keys;
         drop(contents);
         notices.extend(record_advice(&candidates, Some(keys), progress).map(Notice::Warning));
     }
@@ -159,7 +162,7 @@ fn salvage<'a>(
     }
     notices.push(majority_notice(intact_voters, voters, has_majority));
     let contents = Contents::new(source.last, store, folder.cluster.as_ref());
-    Ok(Some(Salvaged { folder, contents, notices, has_majority }))
+    Ok(Some(Salvaged { folder, contents, notices, has_majority, lacks_keys: source.lacks_keys }))
 }
 
 /// The most up-to-date log that gives a whole store, if any does. Among equals, the first that is intact.
@@ -174,6 +177,52 @@ fn elect<'a, 'f>(
     sources.rev().max_by_key(|(candidate, source)| {
         (!source.lacks_keys, source.last.term, source.last.index, candidate.is_intact())
     })
+}
+
+impl Salvaged<'_> {
+    /// Fails if the destination is an intact backup that may hold more than this store.
+    fn check_may_replace(
+        &self,
+        destination: &Destination,
+        file: &Path,
+        progress: &mut Progress<'_>,
+    ) -> Result<()> {
+        let Some((mut decoder, earlier)) = destination.earlier_backup() else { return Ok(()) };
+        if self.supersedes(&earlier) {
+            return Ok(());
+        }
+        let name = file.display();
+        loop {
+            match decoder.next_part() {
+                Ok(Some(_)) => progress.show(&format!("checking {name}"))?,
+                Ok(None) => break,
+                // Nothing can be restored from it.
+                Err(_) => return Ok(()),
+            }
+        }
+        let source = if self.folder.is_unused() {
+            never_ran_message(&self.folder.path)
+        } else {
+            let part = if self.lacks_keys { "an incomplete store of " } else { "" };
+            format!("{} gives {part}{}", self.folder.path.display(), self.contents.head.summary())
+        };
+        bail!(
+            "{source}. The backup {name} may hold more, so it is kept: it has {}. To save this store too, name a new file",
+            earlier.summary()
+        )
+    }
+
+    /// A backup does not say which cluster it is from, so it is taken to be from this one.
+    fn supersedes(&self, earlier: &Head) -> bool {
+        let head = &self.contents.head;
+        if self.lacks_keys {
+            return head.term == earlier.term
+                && head.index == earlier.index
+                && head.keys >= earlier.keys;
+        }
+        // A higher term is not enough: old copies can elect leaders of their own.
+        head.term >= earlier.term && head.index >= earlier.index
+    }
 }
 
 impl Candidate<'_> {

@@ -11,6 +11,7 @@ use crate::raft::log::codec::{
     FRAME_HEAD_BYTES, FRAME_PAYLOAD_MAX, Writer, frame_at, frame_head_at,
 };
 use crate::raft::log::{Config, LogPosition};
+use crate::raft::node::event::words::count;
 use crate::raft::snapshot::Snapshot;
 use crate::raft::state::Store;
 use crate::sim::cluster::Setup;
@@ -39,6 +40,12 @@ pub struct Head {
     pub bytes: u64,
     /// `None` if the backup is from a folder that did not show them.
     pub settings: Option<Settings>,
+}
+
+impl Head {
+    pub fn summary(&self) -> String {
+        format!("{}, up to #{} of term {}", count(self.keys, "key", "keys"), self.index, self.term)
+    }
 }
 
 /// The part of the file `cluster` that a restored cluster keeps.

@@ -123,6 +123,13 @@ impl StoppedFolder {
             return Some("a peer has refused it".to_owned());
         }
         let index = survey.source.map_or(0, |source| source.last.index.0);
+        let restored = self.cluster.as_ref().and_then(|cluster| cluster.restored);
+        if restored.is_some_and(|snapshot| snapshot.index.0 == index) {
+            return Some(
+                "it holds only what was restored, so its server may have run from a copy"
+                    .to_owned(),
+            );
+        }
         let state = Watermark { term: survey.term, index };
         let has_seen_more = |other: &&Self| {
             let life = other.server.as_ref().and_then(|file| file.peers.get(&server.server));
