@@ -131,7 +131,7 @@ install_what_tests_use() {
 # Lists what `cargo test` has skipped. The ignored test in judge::node is a program for other tests.
 leave_out_slow_tests() {
   local name names
-  names=$(cargo test --locked --quiet --test all -- --list --ignored | sed -n '/^judge::node::/d; s/: test$//p')
+  names=$(cargo test --release --locked --quiet --test all -- --list --ignored | sed -n '/^judge::node::/d; s/: test$//p')
   for name in $names; do
     left_out "it takes too long" "the test $name"
   done

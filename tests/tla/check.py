@@ -107,7 +107,7 @@ def parse_arguments() -> argparse.Namespace:
     parser.add_argument("--random", type=int, default=0, metavar="N", help="check N random plays with faults")
     parser.add_argument("--translate-only", action="store_true", help="do all but run TLC; needs no Java")
     parser.add_argument("--jobs", type=int, default=1, metavar="N", help="use N processes at a time")
-    parser.add_argument("--granary", type=Path, default=TARGET / "debug/granary-tui", metavar="PROGRAM")
+    parser.add_argument("--granary", type=Path, default=TARGET / "release/granary-tui", metavar="PROGRAM")
     parser.add_argument("--raft", type=Path, default=TARGET / "tla/raft.tla", metavar="RAFT.tla")
     parser.add_argument("--tlc", type=Path, default=TARGET / "tla/tla2tools.jar", metavar="TOOLS.jar")
     options = parser.parse_args()
