@@ -4,9 +4,11 @@
 use crate::raft::ids::{Index, Term};
 use crate::session::course::role_play::scene::StepPreview;
 use crate::session::{OpenError, Simulation, StatementOutcome};
+use crate::sim::cluster::{EventBuffer, PlanStatus};
 use crate::sim::history::TravelError;
 use crate::sim::play::observations::Observations;
-use crate::sim::play::{ParseError, Statement};
+use crate::sim::play::script::Script;
+use crate::sim::play::{Instruction, ParseError, Statement};
 
 pub mod top {
     pub use crate::session::ClaimVerdict as Claim;
@@ -90,6 +92,32 @@ impl crate::session::Page {
 
 #[doc(hidden)]
 impl Simulation {
+    /// How many steps lead to the play's next text, counted on a copy.
+    pub fn steps_to_text(&self) -> u64 {
+        const STEPS_AHEAD_MAX: u64 = 100_000;
+        let mut copy = self.history().current_run().clone();
+        let mut buffer = EventBuffer::default();
+        let mut script = Script::default();
+        let mut steps = 0;
+        for statement in self.statements().iter().skip(self.story.position()) {
+            script.begin(statement, &copy);
+            while steps < STEPS_AHEAD_MAX {
+                let status = script.advance(&mut copy, &mut buffer);
+                if !matches!(status, Ok(PlanStatus::More)) {
+                    break;
+                }
+                buffer.clear();
+                steps += 1;
+            }
+            let instruction = statement.what.under(copy.view().rules());
+            let is_text = instruction.and_then(Instruction::words).is_some();
+            if steps >= STEPS_AHEAD_MAX || is_text {
+                break;
+            }
+        }
+        steps
+    }
+
     pub fn step_on(&mut self) -> Result<(), TravelError> {
         self.step_forward()
     }

@@ -188,11 +188,10 @@ fn every_play_that_the_manual_opens_exists() {
 
 #[test]
 fn ci_runs_the_test_command_that_the_readme_gives() {
-    let (readme, script) = (text_of("README.md"), text_of(".ci/run"));
-    assert!(readme.lines().any(|line| line == "cargo run --release"));
-    assert!(readme.lines().any(|line| line == "cargo test --release"));
+    let mut readme = include_str!("../../README.md").lines();
+    let command = readme.find(|line| line.starts_with("cargo test")).expect("a test command");
     assert!(
-        script.lines().any(|line| line == "cargo test" || line.starts_with("cargo test --locked"))
+        include_str!("../../.ci/run").lines().any(|line| line == format!("{command} --locked"))
     );
 }
 
@@ -274,12 +273,11 @@ fn no_shell_command_has_a_comment() {
 fn the_first_minute_goes_as_the_manual_says() {
     let page = text_of(&manual("window")).split_whitespace().collect::<Vec<_>>().join(" ");
     for told in [
-        "At tick 12 the election timer of s2 runs out",
-        "At tick 14 it has them",
-        "to its log as entry 2",
-        "it gets entry 3 to s1",
+        "At tick 12 the timer of s2 runs out",
+        "At tick 14 it leads term 1",
         "two disks of five",
-        "within about twenty ticks one of the other three leads term 2",
+        "entry 3 gets no",
+        "commits a different entry 3",
     ] {
         assert!(
             page.contains(told),
@@ -304,6 +302,7 @@ tick
 expect s2 role=leader len=3 commit=2
 expect s1 len=3 commit=2
 until leader term=2 max 25
+until leader commit=3 max 5
 expect s2 role=leader term=1
 heal
 until s2 role=follower term=2 max 10

@@ -160,7 +160,7 @@ fn a_window_that_cannot_write_its_journal_works_and_says_so_on_exit() {
 /// A window whose files cannot grow beyond half a KiB, as on a full disk.
 #[cfg(target_os = "linux")]
 fn open_on_a_full_disk(state: &Path) -> Pty {
-    let script = r#"trap "" XFSZ; ulimit -S -f 1; exec "$0""#;
+    let script = r#"trap "" XFSZ; ulimit -S -f 1; exec "$0" --no-motion"#;
     let state = state.to_str().expect("a temporary name is text");
     let shell = ["sh", "-c", script, PROGRAM];
     let mut pty = Pty::open_with(SIZE.0, SIZE.1, &shell, &[("XDG_STATE_HOME", state)]);

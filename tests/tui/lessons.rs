@@ -193,7 +193,9 @@ fn assert_only_tags_are_added(window: &mut TestWindow, plain: &mut TestWindow, p
                 row.replace_range(arrow..start + phrase.tag.len(), "");
             }
         }
-        assert_eq!(in_one_line(&row), in_one_line(&plain.row(&name)), "\n{}", window.shown());
+        // An empty store may shrink to its sign.
+        let cells = |row: &str| in_one_line(&row.replace("empty", "·"));
+        assert_eq!(cells(&row), cells(&plain.row(&name)), "\n{}", window.shown());
     }
 }
 

@@ -7,14 +7,11 @@
 use crate::raft::node::Rules;
 use crate::session::player::PlaybackLimit;
 use crate::session::simulation::Simulation;
+use crate::sim::cluster::ClusterEvent;
 use crate::sim::cluster::event::EventId;
-use crate::sim::cluster::{ClusterEvent, EventBuffer, PlanStatus};
 use crate::sim::history::{Moment, Remark, TravelError};
-use crate::sim::play::script::{Failure, Script};
+use crate::sim::play::script::Failure;
 use crate::sim::play::statement::{Instruction, Statement};
-
-/// The most steps that are counted ahead to the next text.
-const STEPS_AHEAD_MAX: u64 = 100_000;
 
 /// The result of asking for the next text.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
@@ -403,30 +400,5 @@ impl Simulation {
     /// The text at this index of the open play.
     pub fn text_at(&self, index: usize) -> Option<&str> {
         self.story.text_at(index, self.rules())
-    }
-
-    /// How many steps lead to the play's next text, counted on a copy.
-    pub fn steps_to_text(&self) -> u64 {
-        let mut copy = self.history().current_run().clone();
-        let mut buffer = EventBuffer::default();
-        let mut script = Script::default();
-        let mut steps = 0;
-        for statement in self.statements().iter().skip(self.story.position()) {
-            script.begin(statement, &copy);
-            while steps < STEPS_AHEAD_MAX {
-                let status = script.advance(&mut copy, &mut buffer);
-                if !matches!(status, Ok(PlanStatus::More)) {
-                    break;
-                }
-                buffer.clear();
-                steps += 1;
-            }
-            let instruction = statement.what.under(copy.view().rules());
-            let is_text = instruction.and_then(Instruction::words).is_some();
-            if steps >= STEPS_AHEAD_MAX || is_text {
-                break;
-            }
-        }
-        steps
     }
 }

@@ -29,7 +29,7 @@ pub(crate) enum Situation<'a> {
         entry: Entry<'a>,
         is_searching: bool,
     },
-    CatchingUp(NodeId),
+    CatchingUp(NodeSet),
     /// The last reply of a repair is in flight.
     Repaired(NodeId),
     SplitVote(Term),
@@ -56,9 +56,9 @@ pub(crate) enum Situation<'a> {
         reached: Tally,
         successor: Option<NodeView<'a>>,
     },
-    /// `favourite` has the best log in the majority.
+    /// `favourite` has the best log in the majority. There is none while a pre-vote is in flight.
     NoLeader {
-        favourite: NodeId,
+        favourite: Option<NodeId>,
         are_timers_undisturbed: bool,
     },
     MinorityCutOff {
@@ -67,7 +67,7 @@ pub(crate) enum Situation<'a> {
     },
     /// `is_secure`: its heartbeats will reach every server before a timer runs out.
     Led {
-        leader: NodeId,
+        votes: Tally,
         is_secure: bool,
     },
 }
@@ -129,7 +129,7 @@ impl<'a> Facts<'a> {
             return None;
         }
         match majority.leader() {
-            Some(leader) => Some(majority.led_by(leader)),
+            Some(leader) => majority.led_by(leader),
             None => split_vote.map(Situation::SplitVote).or_else(|| majority.without_leader()),
         }
     }
@@ -184,13 +184,13 @@ impl<'a> Majority<'a, '_> {
             || self.envelopes().any(|envelope| envelope.message.kind() == MessageKind::TimeoutNow)
     }
 
-    fn led_by(&self, leader: NodeView<'a>) -> Situation<'a> {
+    fn led_by(&self, leader: NodeView<'a>) -> Option<Situation<'a>> {
         self.outdated_leader()
             .or_else(|| self.conflict(leader))
             .or_else(|| self.repair(leader))
             .or_else(|| self.single_write(leader))
             .or_else(|| self.minority_leader(Some(leader)))
-            .unwrap_or_else(|| self.routine(leader))
+            .or_else(|| self.routine(leader))
     }
 
     fn without_leader(&self) -> Option<Situation<'a>> {
@@ -200,17 +200,15 @@ impl<'a> Majority<'a, '_> {
             .or_else(|| self.timers())
     }
 
-    /// The messages of a follower's repair by this leader.
-    fn repair_messages(
-        &self,
-        leader: NodeView<'a>,
-        server: NodeId,
-    ) -> impl Iterator<Item = &'a Envelope> {
-        let of_server = self.topics.iter().filter(
-            move |(_, topic)| matches!(topic, Topic::Repair { follower, .. } if *follower == server),
-        );
-        let flights = of_server.filter_map(|(number, _)| self.facts.view.message_in_flight(number));
-        flights.map(|flight| &flight.envelope).filter(move |it| it.term == leader.hard_state().term)
+    /// The followers with a message of a repair by this leader in flight.
+    fn in_repair(&self, leader: NodeView<'a>) -> impl Iterator<Item = NodeView<'a>> {
+        let view = self.facts.view;
+        self.topics.iter().filter_map(move |(number, topic)| {
+            let Topic::Repair { follower, .. } = topic else { return None };
+            let is_current =
+                view.message_in_flight(number)?.envelope.term == leader.hard_state().term;
+            if is_current && self.servers.contains(follower) { view.node(follower) } else { None }
+        })
     }
 
     fn conflict(&self, leader: NodeView<'a>) -> Option<Situation<'a>> {
@@ -221,17 +219,15 @@ impl<'a> Majority<'a, '_> {
     }
 
     fn repair(&self, leader: NodeView<'a>) -> Option<Situation<'a>> {
-        let is_level = |node: &NodeView<'_>| node.log().last() == leader.log().last();
-        let in_repair =
-            self.nodes().filter(|node| self.repair_messages(leader, node.id()).next().is_some());
-        let follower = in_repair.min_by_key(is_level)?;
-        if is_level(&follower) {
-            return Some(Situation::Repaired(follower.id()));
+        let last = leader.log().last();
+        let lacks_last = |node: &NodeView<'_>| node.log().term_at(last.index) != Some(last.term);
+        let behind: NodeSet = self.in_repair(leader).filter(lacks_last).map(NodeView::id).collect();
+        if !behind.is_empty() {
+            return Some(Situation::CatchingUp(behind));
         }
         // Without a no-op, a follower's log can be the leader's and more.
-        let last = leader.log().last();
-        let lacks_entries = follower.log().term_at(last.index) != Some(last.term);
-        if lacks_entries { Some(Situation::CatchingUp(follower.id())) } else { None }
+        let level = self.in_repair(leader).find(|node| node.log().last() == last)?;
+        Some(Situation::Repaired(level.id()))
     }
 
     fn election(&self) -> Option<Situation<'a>> {
@@ -279,22 +275,23 @@ impl<'a> Majority<'a, '_> {
             let last = node.log().last();
             (last.term, last.index, node.hard_state().term, Reverse(node.id()))
         };
-        let favourite = self.nodes().max_by_key(rank)?.id();
+        let is_voting = self.topics.iter().any(|(_, topic)| topic == Topic::Election);
+        let favourite = if is_voting { None } else { Some(self.nodes().max_by_key(rank)?.id()) };
         let are_timers_undisturbed = self.facts.view.flight_count() == 0
             && self.facts.view.nodes().all(|node| node.messages_waiting() == 0);
         Some(Situation::NoLeader { favourite, are_timers_undisturbed })
     }
 
-    fn routine(&self, leader: NodeView<'a>) -> Situation<'a> {
+    fn routine(&self, leader: NodeView<'a>) -> Option<Situation<'a>> {
         let reached = self.facts.reached(leader);
         let minority = self.facts.servers_where(NodeView::is_up).difference(self.servers);
-        if !minority.is_empty() {
+        Some(if !minority.is_empty() {
             Situation::MinorityCutOff { reached, minority }
         } else if self.facts.view.load().is_some() {
             Situation::Write { reached, entry: None }
         } else {
-            Situation::Led { leader: leader.id(), is_secure: self.is_secure(leader) }
-        }
+            Situation::Led { votes: self.facts.votes(leader)?, is_secure: self.is_secure(leader) }
+        })
     }
 
     /// Right after a heal, a timer can run out before the next heartbeat arrives, or check-quorum can depose the leader.

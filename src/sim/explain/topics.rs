@@ -47,6 +47,9 @@ impl Topics {
         for flight in view.flights_by_arrival(0) {
             let Some(exchange) = Exchange::of(view, &flight.envelope) else { continue };
             let receiver = flight.envelope.to;
+            if !view.node(receiver).is_some_and(NodeView::is_up) {
+                continue;
+            }
             let is_log_settled = !changing_logs.contains(&receiver);
             if let Some(topic) = exchange.topic(is_log_settled) {
                 topics.insert(flight.number, topic);

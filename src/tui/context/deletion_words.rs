@@ -1,7 +1,8 @@
 //! Names what a server has deleted from its log. The event has only indexes, so the writes come from the clients' requests.
 
 use super::step_words::join_with_and;
-use super::words::{entries, request_in_brief};
+use super::words::{as_noun, entries, request_in_brief};
+use crate::raft::command::Command;
 use crate::raft::ids::Index;
 use crate::raft::log::LogPosition;
 use crate::raft::node::Event;
@@ -28,7 +29,11 @@ pub(super) fn deleted_entries(simulation: &Simulation, first: LogPosition, last:
 }
 
 /// The first few writes that were surely among those entries.
-fn deleted_writes(simulation: &Simulation, first: LogPosition, last: Index) -> Vec<String> {
+pub(super) fn deleted_writes(
+    simulation: &Simulation,
+    first: LogPosition,
+    last: Index,
+) -> Vec<String> {
     let mut violated = simulation.violations().iter().map(|violation| violation.invariant);
     // Otherwise, an index and a term stand for one entry.
     if violated.any(|it| matches!(it, Invariant::ElectionSafety | Invariant::LogMatching)) {
@@ -39,11 +44,14 @@ fn deleted_writes(simulation: &Simulation, first: LogPosition, last: Index) -> V
         if let Some(LogPosition { index, term }) = record.entry
             && term == first.term
             && (first.index..=last).contains(&index)
-            && record.what.as_command().is_some()
+            && matches!(
+                record.what.as_command(),
+                Some(Command::Set { .. } | Command::Delete { .. })
+            )
             && writes.len() < WRITES_NAMED_MAX
             && (index == first.index || is_same_term(simulation, first, index))
         {
-            writes.push(request_in_brief(&record.what));
+            writes.push(as_noun(request_in_brief(&record.what)));
         }
     }
     writes

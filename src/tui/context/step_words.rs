@@ -4,13 +4,13 @@
 //! clauses use their brief forms, and the pane wraps the result.
 
 use super::View;
-use super::deletion_words::deleted_entries;
+use super::deletion_words::{deleted_entries, deleted_writes};
 use super::log_check::describe_back_off;
 use super::words::explain_with_request_names;
 use crate::raft::ids::{NodeId, NodeSet};
 use crate::raft::log::LogPosition;
 use crate::raft::node::Event;
-use crate::raft::node::event::words::{Actor, nodes};
+use crate::raft::node::event::words::{Actor, entries, nodes};
 use crate::raft::node::event::{AppendDenial, CampaignCause};
 use crate::sim::cluster::ClusterEvent;
 use crate::sim::cluster::event::{Cause, EventId, Fact, since};
@@ -123,6 +123,18 @@ impl<'a> StepWords<'a> {
             {
                 Some(format!("because {} of {members} votes is a majority (§5.2)", votes.len()))
             }
+            Fact::Node(Event::Truncated { from, last, mine, .. }) => {
+                let simulation = self.view.simulation;
+                let first = LogPosition { index: from, term: mine };
+                let is_harmless = simulation.violations().is_empty()
+                    && self.view.facts.was_never_committed(first);
+                if !is_harmless || deleted_writes(simulation, first, last).is_empty() {
+                    return Some(self.reason());
+                }
+                let explanation = simulation.explain_as(event, self.row.wording());
+                let section = section_suffix(&explanation);
+                Some(format!("{}, and was never committed{section}", explanation.because))
+            }
             Fact::Asked { .. } | Fact::Node(Event::Leader { .. }) => None,
             // With a rule off, a reply may not wait for the disk.
             Fact::Written { .. } if were_all_rules_on(self.view, event) => {
@@ -230,12 +242,18 @@ fn step_clauses<'a>(view: &View<'_>, row: &FeedRow, step: &[&'a ClusterEvent]) -
     };
     let adopts_term = step_has(|event| matches!(event, Event::TermAdopted { .. }));
     let is_campaign = step_has(|event| matches!(event, Event::Campaign { .. }));
+    let deletes = step_has(|event| matches!(event, Event::Truncated { .. }));
     let mut clauses = Vec::with_capacity(step.len());
     for (index, &event) in step.iter().enumerate() {
-        let (mut text, brief) = predicates(view, row, event);
+        let (mut text, mut brief) = predicates(view, row, event);
         // Another clause names the term already.
         if adopts_term && matches!(event.fact, Fact::Node(Event::VoteGranted { .. })) {
             text.clone_from(&brief);
+        }
+        // Without its sender, the new entry could be taken for the deleted one.
+        if deletes && let Fact::Node(Event::Taken { from, first, last, .. }) = event.fact {
+            text = format!("append{} {from}'s {}", row.wording().s, entries(first, last));
+            brief.clone_from(&text);
         }
         let refusal = short_reason(event, row.wording());
         clauses.push(Clause { event, index, text, brief, importance: importance(event), refusal });
@@ -410,6 +428,12 @@ pub fn is_turning_point(event: &ClusterEvent) -> bool {
                     | Event::Truncated { .. }
             ) | Fact::Partitioned { .. }
         )
+}
+
+/// Whether the audience needs to see an event. Routine events are left out, and so are lost messages, which follow from an
+/// earlier action.
+pub(crate) fn is_worth_showing(event: &ClusterEvent) -> bool {
+    event.row().notable && !matches!(event.fact, Fact::Lost { .. } | Fact::Written { .. })
 }
 
 /// The intended recipients of a row's lost messages.

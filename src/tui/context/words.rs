@@ -155,6 +155,11 @@ pub(crate) fn request_in_brief(request: &Request) -> String {
     text.strip_prefix("set ").unwrap_or(&text).to_owned()
 }
 
+/// A command as a noun. One of several words, such as `del x`, gets quotes, or it would read as part of the sentence.
+pub(crate) fn as_noun(command: String) -> String {
+    if command.contains(' ') { format!("\"{command}\"") } else { command }
+}
+
 /// A key or a value, clipped for use within a line.
 fn clipped_for_line(bytes: &[u8]) -> String {
     clipped(bytes, TEXT_CHARS_MAX)

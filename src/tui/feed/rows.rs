@@ -430,8 +430,8 @@ fn is_same_decision(a: &ClusterEvent, b: &ClusterEvent) -> bool {
         (Event::Taken { first, last, .. }, Event::Taken { first: first_b, last: last_b, .. }) => {
             first == first_b && last == last_b
         }
-        (Event::Commit { to, by, .. }, Event::Commit { to: to_b, by: by_b, .. }) => {
-            to == to_b && discriminant(by) == discriminant(by_b)
+        (Event::Commit { from, to, by }, Event::Commit { from: from_b, to: to_b, by: by_b }) => {
+            from == from_b && to == to_b && discriminant(by) == discriminant(by_b)
         }
         (
             Event::VoteGranted { to, term, .. },

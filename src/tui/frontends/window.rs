@@ -10,7 +10,7 @@ use crate::session::{LessonProgress, Simulation};
 use crate::sim::follow::News;
 use crate::tui::app::handlers::export::ExportError;
 use crate::tui::screen::draw;
-use crate::tui::state::glide::{Glide, WayPacer, newest_message};
+use crate::tui::state::glide::{Glide, ScenePacer, newest_message};
 use crate::tui::state::tick_clock::TickClock;
 use crate::tui::state::{App, LoopRequest};
 use crate::tui::toolkit::input::Input;
@@ -75,7 +75,7 @@ pub struct Window<D> {
     /// Cluster steps between two clock checks.
     step_batch: BatchSizer,
     /// Pacing of the animation to a play's next text, while one is running.
-    way: Option<WayPacer>,
+    animation: Option<ScenePacer>,
     /// The latest motion of messages while the clock stands still. It may be over.
     glide: Option<Glide>,
     /// When the user requested the current or most recent work, in microseconds.
@@ -106,7 +106,7 @@ impl<D: Device> Window<D> {
             frame_limiter: FrameLimiter::default(),
             tick_batch: BatchSizer::default(),
             step_batch: BatchSizer::default(),
-            way: None,
+            animation: None,
             glide: None,
             work_requested_at: now,
             redraw: Redraw::AfterInput { since: now },
@@ -220,21 +220,21 @@ impl<D: Device> Window<D> {
     fn update_app(&mut self, input: &Input, now: u64) -> LoopRequest {
         let steps_before = self.app.simulation.history().here().steps;
         let last_shown = newest_message(self.app.simulation.view());
-        let was_on_way = self.way.is_some();
+        let was_animating = self.animation.is_some();
         let is_held = self
             .app
             .last_key
             .is_some_and(|(key, at)| *input == Input::Key(key) && now < at + HELD_MAX);
         let request = self.app.update(input);
         let simulation = &self.app.simulation;
-        if was_on_way && simulation.shows_way() {
+        if was_animating && simulation.shows_way() {
             return request;
         }
-        self.way = None;
+        self.animation = None;
         self.glide = None;
         let goes_on =
             simulation.has_requested_work() || simulation.history().here().steps > steps_before;
-        if goes_on && !is_held && !was_on_way {
+        if goes_on && !is_held && !was_animating {
             self.glide = Some(Glide::to_rest(now, last_shown));
         }
         request
@@ -265,7 +265,7 @@ impl<D: Device> Window<D> {
             Redraw::AfterInput { .. } => Some(0),
         };
         let next_work = if self.app.has_work() {
-            Some(self.way.as_ref().map_or(0, |way| way.wait(now)))
+            Some(self.animation.as_ref().map_or(0, |pacer| pacer.wait(now)))
         } else if self.app.ui.is_running {
             self.tick_clock.until_next(now, self.app.ui.preferences.speed())
         } else {
@@ -357,18 +357,19 @@ impl<D: Device> Window<D> {
     /// Does one step of the way to a play's next text, unless a scene is being shown. Returns whether anything changed.
     fn go_on_to_text(&mut self, now: u64) -> bool {
         let app = &mut self.app;
-        let way =
-            self.way.get_or_insert_with(|| WayPacer::start(now, &app.simulation, app.ui.presents));
-        if way.wait(now) > 0 {
+        let pacer = self
+            .animation
+            .get_or_insert_with(|| ScenePacer::start(now, &app.simulation, app.ui.presents));
+        if pacer.wait(now) > 0 {
             return false;
         }
-        match way.begin_scene(now, &app.simulation) {
+        match pacer.begin_scene(now, &app.simulation) {
             Some(glide) => self.glide = Some(glide),
             None => app.work(1),
         }
         // After a pause for reading, the rest of the way gets its own time.
         if !app.has_work() || !app.simulation.shows_way() {
-            self.glide = self.way.take().map(|way| way.finish(now));
+            self.glide = self.animation.take().map(|pacer| pacer.finish(now));
         }
         self.mark_changed();
         true

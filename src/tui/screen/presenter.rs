@@ -15,7 +15,7 @@ use crate::session::Page;
 use crate::sim::cluster::event::Fact;
 use crate::sim::cluster::{ClusterEvent, NodeView};
 use crate::tui::context::sheet::wrap;
-use crate::tui::context::step_words::is_turning_point;
+use crate::tui::context::step_words::{is_turning_point, is_worth_showing};
 use crate::tui::context::{ServerStatus, View, words};
 use crate::tui::overlays::page_lines;
 use crate::tui::state::layout::{Layout, split_left, split_top};
@@ -110,10 +110,8 @@ pub fn draw(view: &View<'_>, layout: &Layout, buffer: &mut Buffer) {
     let lines = fit_lines(text_lines(view, text), text.height);
     // A blank line sets the text off from the client's, if there is one to spare.
     let top = u16::from(cells(lines.len()) < text.height);
-    if spare_lines > 0 {
-        let shares_line = top + cells(lines.len()) >= text.height;
-        let width = if shares_line { text.x - area.x - 1 } else { area.width };
-        draw_chapter(view, Rect { width, ..layout.keys }, buffer);
+    if spare_lines > 0 && top + cells(lines.len()) < text.height {
+        draw_chapter(view, layout.keys, buffer);
     }
     for (row, line) in (top..text.height).zip(lines) {
         Pen::on(buffer, text, row, view.theme).line(&line);
@@ -358,12 +356,6 @@ fn is_decisive(event: &ClusterEvent) -> bool {
         matches!(event.fact, Fact::Node(Event::VoteGranted { .. } | Event::VoteDenied { .. }));
     let is_commit = matches!(event.fact, Fact::Node(Event::Commit { .. }));
     is_vote || (is_turning_point(event) && !is_commit)
-}
-
-/// Whether the audience needs to see an event. Routine events are left out, and so are lost messages, which follow from an
-/// earlier action.
-fn is_worth_showing(event: &ClusterEvent) -> bool {
-    event.row().notable && !matches!(event.fact, Fact::Lost { .. } | Fact::Written { .. })
 }
 
 /// Fits the lines into `height` rows. Drops blank lines first, then joins the overflow into the last row, where the pen

@@ -13,7 +13,7 @@ const FAULT_TIME: u64 = 500_000;
 const TICK_TIME: u64 = 60_000;
 /// The most time for all quiet ticks on the way to a text, and for the whole way.
 const TICKS_TIME_MAX: u64 = 1_000_000;
-const WAY_TIME_MAX: u64 = 3_900_000;
+const TOTAL_TIME_MAX: u64 = 3_900_000;
 /// In a lecture, a whole audience has to follow.
 const LECTURE_SLOWDOWN: u64 = 2;
 
@@ -53,7 +53,7 @@ impl Glide {
 }
 
 /// Paces the way to a play's next text.
-pub(crate) struct WayPacer {
+pub(crate) struct ScenePacer {
     /// The scenes to come, each with the time at which it ends.
     scenes: VecDeque<(Scene, u64)>,
     /// The end of the current scene.
@@ -61,7 +61,7 @@ pub(crate) struct WayPacer {
     last_shown: Option<MessageNumber>,
 }
 
-impl WayPacer {
+impl ScenePacer {
     pub(crate) fn start(now: u64, simulation: &Simulation, is_lecture: bool) -> Self {
         let scenes = scenes_to_text(simulation);
         let tick_count = scenes.iter().filter(|scene| scene.kind == SceneKind::Tick).count() as u64;
@@ -71,7 +71,7 @@ impl WayPacer {
             SceneKind::Tick => TICK_TIME.min(TICKS_TIME_MAX / tick_count),
         };
         let wanted: u64 = scenes.iter().map(duration).sum();
-        let granted = wanted.min(WAY_TIME_MAX) * if is_lecture { LECTURE_SLOWDOWN } else { 1 };
+        let granted = wanted.min(TOTAL_TIME_MAX) * if is_lecture { LECTURE_SLOWDOWN } else { 1 };
         let mut end = now;
         let timed = scenes.into_iter().map(|scene| {
             end += duration(&scene) * granted / wanted;

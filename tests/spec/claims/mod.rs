@@ -54,7 +54,7 @@ const PICTURES: &[(&[&str], PictureJudge)] = &[
     (judge::REASONS, asking::everything),
     (elections::KINDS, elections::check),
     // Now is too rare in these runs for all of its sentences to come up, so it has runs of its own too.
-    (&[], now::check),
+    (&[now::NOW], now::check),
     (picture::KINDS, picture::check),
     (repair::KINDS, repair::check),
 ];

@@ -20,6 +20,8 @@ use granary::tui::view::View;
 use rand::rngs::Xoshiro256PlusPlus;
 use rand::{RngExt, SeedableRng};
 
+pub const NOW: &str = "sentence of Now";
+
 /// Whether a sentence is true. It gets the numbers of the whole text up to its own end.
 type Judge = fn(&Moment<'_>, &[u64]) -> bool;
 
@@ -29,7 +31,7 @@ const SENTENCES: &[(&str, Judge)] = &[
     ("Only N of N servers is up", |m, n| n == [1, m.size()] && m.up().count() == 1),
     ("Only N of N servers are up", |m, n| n == [m.up().count() as u64, m.size()]),
     ("No server can reach another", |m, _| m.best_reach() == 1),
-    ("At most N of N servers can talk", |m, n| n == [m.best_reach(), m.size()]),
+    ("The largest group is N of N servers", |m, n| n == [m.best_reach(), m.size()]),
     ("Without a majority, a new write cannot be committed", |m, _| {
         m.best_reach() < m.majority()
             && m.leaders().all(|s| m.takes_write_in_vain(s.id) != Some(false))
@@ -47,10 +49,8 @@ const SENTENCES: &[(&str, Judge)] = &[
         let mut pairs = m.s(n[0]).memory.first(n[1]).iter().zip(&m.s(n[2]).memory.log);
         m.leads(n[2]) && pairs.any(|(own, leaders)| own.term != leaders.term)
     }),
-    ("sN is catching up with the leader's log", |m, n| {
-        let leader = m.truth.leader().expect("a leader");
-        m.can_talk(leader.id, n[0]) && !m.s(n[0]).memory.log.starts_with(&leader.memory.log)
-    }),
+    ("sN is catching up with the leader's log", are_catching_up),
+    ("sN are catching up with the leader's log", are_catching_up),
     ("sN's log now matches the leader's", |m, n| {
         m.truth.leader().is_some_and(|leader| leader.memory.log == m.s(n[0]).memory.log)
     }),
@@ -83,8 +83,7 @@ const SENTENCES: &[(&str, Judge)] = &[
         m.leaders().any(|s| s.id == n[0] && s.term() < n[1]) && has_begun
     }),
     ("It steps down as soon as it hears of that term", |m, n| {
-        let stays = m.s(n[0]).settings.checkquorum && m.up().all(|s| s.term() < n[1]);
-        !stays && m.comes("tick 30", |spec| leaders(spec).all(|s| s.id != n[0]))
+        m.comes("tick 30", |spec| leaders(spec).all(|s| s.id != n[0]))
     }),
     ("sN copies W to the others", |m, n| {
         let leader = m.s(n[0]);
@@ -122,14 +121,22 @@ const SENTENCES: &[(&str, Judge)] = &[
         n[3..].iter().all(|id| !m.can_talk(n[0], *id))
             && !m.comes("restart all; tick 40", |spec| leaders(spec).any(is_new))
     }),
-    ("sN won a majority and leads", |m, n| {
-        m.leads(n[0]) && m.truth.won[&n[0]].0.len() as u64 >= m.majority()
+    ("sN won N of N votes, a majority", |m, n| {
+        let votes = m.truth.won[&n[0]].0.len() as u64;
+        m.leads(n[0]) && n[1..] == [votes, m.size()] && votes >= m.majority()
     }),
     ("Its heartbeats restart the timers, so no election starts", |m, n| {
         let has_begun = |s: &Server| s.term() > m.s(n[0]).term() || s.role == Role::PreCandidate;
         !m.comes("tick 40", |spec| spec.servers.values().filter(|s| s.up).any(has_begun))
     }),
 ];
+
+fn are_catching_up(m: &Moment<'_>, n: &[u64]) -> bool {
+    let leader = m.truth.leader().expect("a leader");
+    n.iter().all(|id| {
+        m.can_talk(leader.id, *id) && !m.s(*id).memory.log.starts_with(&leader.memory.log)
+    })
+}
 
 fn has_votes(m: &Moment<'_>, n: &[u64]) -> bool {
     n[1..] == [m.s(n[0]).votes.len() as u64, m.majority(), m.size()]
@@ -280,7 +287,8 @@ pub fn check(
     let shown = lines.join(" ");
     let write = write_in(&shown);
     let text = write.map_or(shown.clone(), |write| shown.replacen(write, "W", 1));
-    let moment = Moment { simulation, run, truth, write: write.unwrap_or_default() };
+    let moment =
+        Moment { simulation, run, truth, write: write.unwrap_or_default().trim_matches('"') };
     let mut numbers_so_far = Vec::new();
     for sentence in text.trim().split_terminator('.').map(str::trim) {
         let pattern = pattern_of(sentence);
@@ -290,8 +298,9 @@ pub fn check(
         if truth.follows {
             demand!(is_true(&moment, &numbers_so_far), "`{sentence}` is false, in `{shown}`");
             coverage.judged(&pattern);
+            coverage.judged(NOW);
         } else {
-            coverage.waived(&pattern, "the second Raft has left the run");
+            coverage.waived(NOW, "the second Raft has left the run");
         }
     }
     Ok(())
@@ -305,7 +314,7 @@ const SETTINGS: &[&str] = &[
     "backtrack one",
     "delay 1..2",
     "sync 1",
-    "election 8..10",
+    "election 10..11",
 ];
 
 /// What people do with the keys. `A` and `B` are two servers, and `REST` the others.

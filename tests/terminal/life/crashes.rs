@@ -57,6 +57,8 @@ fn a_panic_in_any_thread_restores_the_terminal_reports_the_bug_and_saves_the_run
 fn a_panic_restores_a_terminal_whose_buffer_is_full() {
     let folder = tempfile::tempdir().expect("there is room for a folder");
     let mut pty = opened_to_panic(folder.path(), "loop", false);
+    // This ends the glide of the last step, whose frames would wait for the full terminal.
+    pty.redraw();
     fill_terminal_of(pty.pid);
     pty.press("X");
     assert_eq!(pty.ended_unread().code, 101);

@@ -47,8 +47,25 @@ fn why_explains_the_win_and_leaves_a_late_vote_to_its_own_step() {
 }
 
 #[test]
+fn at_a_text_why_explains_the_main_event_since_the_text_before() {
+    let mut window = TestWindow::shipped("figure-7");
+    window.keys(&"PgDn ".repeat(6)).sees("s5 deletes #11-12").misses("is a majority");
+    window.keys(&"PgDn ".repeat(3)).sees("because it counts 4 copies");
+    let mut window = TestWindow::shipped("figure-8");
+    window.keys(&"PgDn ".repeat(6)).sees("s1 cannot commit #2");
+    window.keys(&"PgDn ".repeat(4)).sees("s2 s3 s4 commit #2-3");
+}
+
+#[test]
+fn a_heartbeat_to_a_crashed_server_is_routine() {
+    after(5, "crash s5; elect s1; settle; heartbeat s1").sees("─ 4 heartbeats ─").misses("#1?");
+}
+
+#[test]
 fn a_deletion_names_the_writes() {
-    after(5, &format!("{CONFLICT}; heal; tick 9")).sees("s1 and s2 delete x=5 (#2, term 1)");
+    after(5, &format!("{CONFLICT}; heal; tick 9"))
+        .sees("s1 and s2 delete x=5 (#2, term 1), append s3's #2-3")
+        .sees("not 2, and was never committed");
     after(5, &format!("{CONFLICT}; submit s2 set y 1; tick; heal; tick 9"))
         .sees("s1 and s2 delete x=5 and y=1 (#2-3, term 1)");
 }

@@ -58,7 +58,7 @@ fn it_says_what_a_leader_needs_and_why_it_stays_at_every_size() {
         window.line("submit set x 5").sees("once it knows that 3 of 5 have it.");
         window.line("tick 5; split s1 s2 | s3 s4 s5; submit set x 6").sees("cannot commit them.");
         window.line("tick 30; heal").sees("term 2 has begun. It steps down");
-        window.line("tick 3").sees("s1's x=6 (#3) was never committed, and must go.");
+        window.line("tick 4").sees("s1's x=6 (#3) was never committed, and must go.");
     }
 }
 
@@ -68,7 +68,7 @@ fn it_is_absent_where_it_is_not_sure_or_would_be_in_the_way() {
     for fault in faults {
         after(5, "tick 20").sees("─ Now ─").line(fault).misses("─ Now ─");
     }
-    after(5, "tick 20").keys("+").sees("─ Now ─").keys("+").misses("─ Now ─");
+    after(5, "tick 20").keys("space +").sees("─ Now ─").keys("+").misses("─ Now ─");
     after(9, "tick 20").sized(60, 20).misses("─ Now ─");
     let mut lesson = TestWindow::shipped("lessons/first-election");
     for _ in 0..15 {

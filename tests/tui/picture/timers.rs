@@ -59,9 +59,11 @@ fn a_stopped_timer_is_grey_and_never_first() {
 
 /// Whether the ring around this badge has its number.
 fn is_first(shown: &str, badge: &str) -> bool {
-    shown.lines().zip(shown.lines().skip(1)).any(|(above, line)| {
-        let Some((before, _)) = line.split_once(badge) else { return false };
-        above.chars().skip(before.chars().count() - 1).take(6).any(|sign| sign.is_ascii_digit())
+    shown.lines().collect::<Vec<_>>().windows(3).any(|lines| {
+        let Some((before, _)) = lines[1].split_once(badge) else { return false };
+        let edges =
+            [lines[0], lines[2]].map(|it| it.chars().skip(before.chars().count() - 1).take(6));
+        edges.into_iter().flatten().any(|sign| sign.is_ascii_digit())
     })
 }
 

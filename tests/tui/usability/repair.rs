@@ -73,7 +73,7 @@ fn the_sixth_round_of_figure_7_tells_the_whole_story_at_80x24() {
         "s1 looks for the last entry that they share",
         "s3 rejects 6 appends; last: it has no #5",
         "s6 rejects 5 appends; last: #6 has term 4, not 5",
-        "s6 deletes #6-7, appends #6-11",
+        "s6 deletes #6-7, appends s1's #6-11",
         "its #6 was from term 4, not 5 (§5.3)",
         "s7 rejects 6 appends; last: #5 has term 2, not 4",
         "s1 will check #4 when it hears this (§5.3)",

@@ -138,9 +138,11 @@ impl Simulation {
 
     /// The last event that only set the scene for a lesson's current text. Outside lessons, every event counts.
     pub(crate) fn last_setup_event(&self) -> EventId {
-        if !self.is_lesson() {
-            return EventId::default();
-        }
+        if self.is_lesson() { self.last_event_of_previous_text() } else { EventId::default() }
+    }
+
+    /// The last event before those that the current text, or the coming one, is about.
+    pub(crate) fn last_event_of_previous_text(&self) -> EventId {
         let mut texts = self.texts_before(self.story.position());
         let Some(current_text) = texts.next() else { return EventId::default() };
         let is_on_path = |text: &usize| self.history().has_passed(self.story.moment_after(*text));

@@ -13,8 +13,9 @@ use crate::sim::cluster::event::ClusterEvent;
 use crate::sim::play::pointing::{PointingText, without_pointing};
 use crate::sim::play::statement::{ANSWER_LETTERS, Choice};
 use crate::tui::context::sheet::{Sheet, SheetRow};
-use crate::tui::context::step_words::{self, join_with_and};
+use crate::tui::context::step_words::{self, is_deletion, is_worth_showing, join_with_and};
 use crate::tui::context::{PLAIN, PaneRow, View, words};
+use crate::tui::feed::digest::is_routine;
 use crate::tui::state::Pane;
 use crate::tui::toolkit::input::Key;
 
@@ -233,12 +234,16 @@ fn text_rows(view: &View<'_>, position: usize) -> Vec<SheetRow> {
     rows
 }
 
-/// The latest event during the animation to a text.
+/// The latest event during the animation to a text. There is no time to read of routine.
 fn animation_text(view: &View<'_>) -> String {
-    let is_visible = |event: &ClusterEvent| event.row().notable && view.may_show(event);
-    let Some(event) = view.simulation.newest_on_way(is_visible) else {
+    let is_visible =
+        |it: &ClusterEvent| is_worth_showing(it) && !is_routine(it) && view.may_show(it);
+    let Some(newest) = view.simulation.newest_on_way(is_visible) else {
         return "Watch what happens.".to_owned();
     };
+    // A deletion is never the last event of its step, but always the main one.
+    let deletion = view.simulation.newest_on_way(|it| is_deletion(it) && it.cause == newest.cause);
+    let event = deletion.unwrap_or(newest);
     words::sentence(&words::event_sentence(view.simulation, event, Wording::IN_FULL))
 }
 

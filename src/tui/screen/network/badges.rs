@@ -113,7 +113,9 @@ fn draw_large(view: &View<'_>, node: NodeView<'_>, badge: Rect, buffer: &mut Buf
     }
     let first_row = badge.height.saturating_sub(LARGE_BADGE.height) / 2;
     for (row, (text, style)) in (first_row..badge.height).zip(lines) {
-        if columns(&text) <= badge.width {
+        // On a small ring chips touch the badge, and a line without margins would run into them.
+        let margins = if row > first_row && badge.width < LARGE_BADGE.width { 2 } else { 0 };
+        if columns(&text) + margins <= badge.width {
             draw_centred(&text, style, &mut Pen::on(buffer, badge, row, theme));
         }
     }

@@ -64,36 +64,35 @@ impl Name {
     }
 }
 
-/// The kinds of message in flight, each with its count, most important first.
+/// The messages in flight, in words.
 pub(super) struct MessageNames {
-    pub(super) parts: Vec<String>,
+    pub(super) text: String,
     /// There is nothing but heartbeats and their replies, which are named only then.
     pub(super) is_routine: bool,
 }
 
 impl MessageNames {
-    pub(super) fn of(view: &View<'_>) -> Self {
+    /// Names as many kinds as fit into `width` columns, and counts the rest: `2 rejections +3`.
+    pub(super) fn of(view: &View<'_>, width: u16) -> Self {
         let flight_count = view.cluster.flight_count();
         if !(1..=NAMED_MAX).contains(&flight_count) {
-            return Self { parts: vec![format!("{flight_count} in flight")], is_routine: true };
+            return Self { text: format!("{flight_count} in flight"), is_routine: true };
         }
-        let mut counts = BTreeMap::new();
+        let mut counts: BTreeMap<Name, u64> = BTreeMap::new();
         for flight in view.cluster.messages_in_flight() {
             *counts.entry(Name::of(view, flight)).or_default() += 1;
         }
         let routine = counts.split_off(&Name::Heartbeat);
         let is_routine = counts.is_empty();
         let shown = if is_routine { routine } else { counts };
-        Self {
-            parts: shown.into_iter().map(|(name, count)| name.counted(count)).collect(),
-            is_routine,
-        }
-    }
-
-    /// As many kinds as fit, and at least one.
-    pub(super) fn text(&self, width: u16, more: char) -> String {
-        let fewer = (1..self.parts.len()).rev();
-        let shortened = fewer.map(|count| format!("{}{more}", self.parts[..count].join(", ")));
-        words::first_that_fits(std::iter::once(self.parts.join(", ")).chain(shortened), width)
+        let names: Vec<_> = shown.iter().map(|(name, count)| name.counted(*count)).collect();
+        let wordings = (1..=names.len()).rev().map(|named| {
+            let text = names[..named].join(", ");
+            match shown.values().skip(named).sum::<u64>() {
+                0 => text,
+                rest => format!("{text} +{rest}"),
+            }
+        });
+        Self { text: words::first_that_fits(wordings, width), is_routine }
     }
 }

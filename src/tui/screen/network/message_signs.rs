@@ -114,9 +114,9 @@ impl MessageSign {
             let text = format!("{}{}", signs.held, label().trim());
             return Self { text, look: SignLook::Symbol(term) };
         }
-        // Role play shows only the message that its question is about.
+        // Role play shows only the message that its question is about, and a text may be about heartbeats.
         let is_taught = view.playing_as.is_some()
-            || view.pointing_text().is_some_and(|text| text.contains("heartbeat"));
+            || view.pointing_text().is_some_and(|text| text.to_lowercase().contains("heartbeat"));
         if is_routine(view, flight) && !is_taught {
             return Self::dot(if kind == MessageKind::Heartbeat {
                 signs.heartbeat

@@ -120,18 +120,18 @@ fn title(view: &View<'_>, width: u16) -> Heading {
         let count = view.seen_flights().count();
         return Heading::counting(theme, format!("{count} to {}", role_play.server));
     }
-    let names = MessageNames::of(view);
-    let counter = names.text(width.saturating_sub(NAME_PADDING), theme.signs.more);
+    let MessageNames { text: counter, is_routine } =
+        MessageNames::of(view, width.saturating_sub(NAME_PADDING));
     let free_width = width.checked_sub(NAME_RESERVED + columns(&counter));
     // Messages that matter push out the cuts, which the ring shows too, and then the pane's name.
-    if free_width.is_none() && !names.is_routine {
+    if free_width.is_none() && !is_routine {
         return Heading { name: Some(counter), ..Heading::default() };
     }
-    let style = if names.is_routine { theme.label() } else { theme.loud() };
+    let style = if is_routine { theme.label() } else { theme.loud() };
     let mut heading = Heading { counts: Line::styled(counter, style), ..Heading::default() };
     let cuts = describe_cuts(view, width);
     let caption = format!(" {cuts} ");
-    if !cuts.is_empty() && (names.is_routine || free_width > Some(columns(&caption))) {
+    if !cuts.is_empty() && (is_routine || free_width > Some(columns(&caption))) {
         heading.says = Line::styled(caption, theme.lost().bold());
     }
     heading

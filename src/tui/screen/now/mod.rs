@@ -31,7 +31,7 @@ pub(super) fn is_wanted(view: &View<'_>) -> bool {
     let is_in_lesson =
         view.hides_majority() || view.simulation.task().is_some() || view.ui.has_answered;
     !is_in_lesson
-        && is_readable(view.ui.preferences.speed())
+        && (is_readable(view.ui.preferences.speed()) || !view.ui.is_running)
         && (2..=SERVERS_MAX).contains(&(view.cluster.node_count() as u64))
         && view.simulation.violations().is_empty()
         && view.facts.is_ordinary()

@@ -37,12 +37,12 @@ pub(super) fn of<'a>(view: &View<'a>, situation: Situation<'a>) -> Vec<Offer> {
         Situation::MinorityLeader { reached, successor } => {
             Vec::from_iter(towards_conflict(view, reached, successor))
         }
-        Situation::NoLeader { favourite, .. } => {
+        Situation::NoLeader { favourite: Some(favourite), .. } => {
             vec![Offer::on(favourite, 't', "start an election")]
         }
         Situation::MinorityCutOff { .. } => Vec::from_iter(heal(view)),
         Situation::Write { entry: None, .. } => vec![Offer::new('a', "stop writing")],
-        Situation::Led { leader, .. } => disturbances(view, leader),
+        Situation::Led { votes, .. } => disturbances(view, votes.server()),
         _ => Vec::new(),
     };
     if !view.ui.is_running {
@@ -67,7 +67,7 @@ fn heal(view: &View<'_>) -> Option<Offer> {
 fn disturbances(view: &View<'_>, leader: NodeId) -> Vec<Offer> {
     let mut offers = Vec::from_iter(restart(view));
     if offers.is_empty() {
-        offers.push(Offer::on(leader, 'x', "crash"));
+        offers.push(Offer::on(leader, 'x', &format!("crash {leader}")));
         offers
             .extend(minority_split(view).map(|groups| Offer::new('p', &format!("split {groups}"))));
         let has_restarted = view.cluster.nodes().any(|node| node.incarnation() > 1);

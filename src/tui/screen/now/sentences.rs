@@ -6,7 +6,7 @@ use crate::sim::cluster::NodeView;
 use crate::sim::explain::situation::Situation;
 use crate::tui::context::View;
 use crate::tui::context::step_words::join_with_and;
-use crate::tui::context::words::{count, payload_in_brief};
+use crate::tui::context::words::{as_noun, count, payload_in_brief};
 
 pub(super) fn of(view: &View<'_>, situation: Situation<'_>) -> Vec<String> {
     match situation {
@@ -15,7 +15,7 @@ pub(super) fn of(view: &View<'_>, situation: Situation<'_>) -> Vec<String> {
             "Without a majority, a new write cannot be committed.".to_owned(),
         ],
         Situation::Conflict { leader, follower, entry, is_searching } => {
-            let write = format!("{} (#{})", payload_in_brief(entry.payload), entry.index);
+            let write = format!("{} (#{})", as_noun(payload_in_brief(entry.payload)), entry.index);
             let cure = if is_searching {
                 format!("{leader} looks for the last entry that they share.")
             } else {
@@ -23,8 +23,9 @@ pub(super) fn of(view: &View<'_>, situation: Situation<'_>) -> Vec<String> {
             };
             vec![format!("{follower}'s {write} was never committed, and must go."), cure]
         }
-        Situation::CatchingUp(follower) => {
-            vec![format!("{follower} is catching up with the leader's log.")]
+        Situation::CatchingUp(followers) => {
+            let verb = if followers.len() == 1 { "is" } else { "are" };
+            vec![format!("{} {verb} catching up with the leader's log.", names(followers))]
         }
         Situation::Repaired(follower) => {
             vec![format!("{follower}'s log now matches the leader's.")]
@@ -50,7 +51,8 @@ pub(super) fn of(view: &View<'_>, situation: Situation<'_>) -> Vec<String> {
             "It steps down as soon as it hears of that term.".to_owned(),
         ],
         Situation::Write { reached, entry } => {
-            let write = entry.map_or("each write".to_owned(), |it| payload_in_brief(it.payload));
+            let write =
+                entry.map_or("each write".to_owned(), |it| as_noun(payload_in_brief(it.payload)));
             vec![
                 format!("{} copies {write} to the others.", reached.server()),
                 format!("It commits the entry once it knows that {} have it.", needed(reached)),
@@ -71,8 +73,8 @@ pub(super) fn of(view: &View<'_>, situation: Situation<'_>) -> Vec<String> {
             format!("{} leads, and reaches {reached}: a majority.", reached.server()),
             format!("{} cannot win a new election while cut off.", names(minority)),
         ],
-        Situation::Led { leader, is_secure } => {
-            let mut sentences = vec![format!("{leader} won a majority and leads.")];
+        Situation::Led { votes, is_secure } => {
+            let mut sentences = vec![format!("{} won {votes} votes, a majority.", votes.server())];
             if is_secure {
                 let reason = "Its heartbeats restart the timers, so no election starts.";
                 sentences.push(reason.to_owned());
@@ -89,7 +91,7 @@ fn describe_largest_group(view: &View<'_>, largest: Tally) -> String {
         1 if is_everyone => format!("Only {largest} servers is up."),
         1 => "No server can reach another.".to_owned(),
         _ if is_everyone => format!("Only {largest} servers are up."),
-        _ => format!("At most {largest} servers can talk."),
+        _ => format!("The largest group is {largest} servers."),
     }
 }
 

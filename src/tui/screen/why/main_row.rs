@@ -2,8 +2,8 @@
 
 use crate::raft::node::Event;
 use crate::raft::node::event::words::Wording;
-use crate::raft::node::event::{CommitCause, CommitHold};
-use crate::sim::cluster::event::{Cause, Fact};
+use crate::raft::node::event::{CommitCause, CommitHold, SnapshotCause};
+use crate::sim::cluster::event::{Cause, EventId, Fact};
 use crate::sim::cluster::{Action, ClusterEvent};
 use crate::sim::play::statement::Instruction;
 use crate::tui::context::View;
@@ -12,7 +12,7 @@ use crate::tui::feed::refusals::short_reason;
 use crate::tui::state::Pane;
 
 /// The most rows that one step is taken to have.
-const STEP_ROWS_MAX: usize = 8;
+const STEP_ROWS_MAX: usize = 12;
 
 /// Lowest first.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
@@ -31,7 +31,9 @@ enum Rank {
 fn rank(event: &ClusterEvent) -> Rank {
     match event.fact {
         Fact::Node(Event::Leader { .. }) => Rank::NewLeader,
-        Fact::Node(Event::Truncated { .. }) => Rank::Deletion,
+        Fact::Node(
+            Event::Truncated { .. } | Event::Installed { why: SnapshotCause::Conflict { .. }, .. },
+        ) => Rank::Deletion,
         Fact::Node(
             Event::Commit { by: CommitCause::Told { .. }, .. }
             | Event::CommitHeld { why: CommitHold::Minority { .. }, .. },
@@ -43,46 +45,69 @@ fn rank(event: &ClusterEvent) -> Rank {
     }
 }
 
+/// What the user has done last, which decides how far back its events go. None goes beyond a tick.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Step {
+    /// `PgDn`: everything after this event.
+    ToText(EventId),
+    /// One event or one delivery. Earlier events of the tick have had their turn.
+    Single,
+    Action,
+}
+
+impl Step {
+    fn of(view: &View<'_>) -> Self {
+        let simulation = view.simulation;
+        let is_at_text =
+            simulation.has_text() && simulation.is_in_play() && !simulation.is_retold();
+        if is_at_text || simulation.shows_way() {
+            return Self::ToText(simulation.last_event_of_previous_text());
+        }
+        let here = simulation.history().here();
+        let Some(record) = simulation.history().tree().before(here) else { return Self::Action };
+        match **record.asked {
+            Instruction::Act { action: Action::Step(_) | Action::Message(..), .. } => Self::Single,
+            _ if here.steps < record.end && view.cluster.is_mid_tick() => Self::Single,
+            _ => Self::Action,
+        }
+    }
+
+    /// Whether a row that begins with `event` belongs to this step, given that the next row does.
+    fn includes(self, event: &ClusterEvent, next: &ClusterEvent) -> bool {
+        let is_included = match self {
+            Self::ToText(last_before) => event.id > last_before,
+            Self::Single => event.cause == next.cause,
+            Self::Action => !matches!(next.cause, Cause::Hand | Cause::Request(_)),
+        };
+        is_included && event.tick == next.tick
+    }
+}
+
 /// The main row among those from `first_row` on. `None` if there are none, or if the user has the cursor.
 pub(super) fn main_row(view: &View<'_>, first_row: usize) -> Option<usize> {
     if !view.ui.follows_newest || view.ui.focused() == Pane::Why {
         return None;
     }
-    let rows = view.rows();
-    let newest = *events_of(view, rows.last()?).first()?;
-    let is_single_step = is_after_single_step(view);
-    let mut ranked = Vec::new();
-    for index in (first_row..rows.len()).rev().take(STEP_ROWS_MAX) {
-        let step = events_of(view, &rows[index]);
-        let first = step.first()?;
-        if first.tick != newest.tick || (is_single_step && first.cause != newest.cause) {
+    let step = Step::of(view);
+    let mut main = None;
+    let mut next = None;
+    for (index, row) in view.rows().iter().enumerate().skip(first_row).rev().take(STEP_ROWS_MAX) {
+        let events = events_of(view, row);
+        let first = *events.first()?;
+        if next.is_some_and(|next| !step.includes(first, next)) {
             break;
         }
-        let highest = step.iter().map(|event| rank(event)).max()?;
-        // Where several rounds of messages pass in one tick, a commit makes the win before it old news.
-        if highest == Rank::NewLeader && ranked.iter().any(|(later, _)| *later == Rank::Commit) {
-            break;
-        }
-        ranked.push((if rows[index].alarm.is_some() { Rank::Violation } else { highest }, index));
-        // Whatever came before an action of the user belongs to an earlier step.
-        let is_action = matches!(first.cause, Cause::Hand | Cause::Request(_));
-        if is_action && !matches!(first.fact, Fact::Lost { .. }) {
-            break;
+        next = Some(first);
+        let rank = match row.alarm {
+            Some(_) => Rank::Violation,
+            None => events.into_iter().map(rank).max()?,
+        };
+        // Where several rounds of messages pass in one tick, what a leader has done since makes its win old news.
+        let is_old_news =
+            rank == Rank::NewLeader && matches!(main, Some((Rank::Commit | Rank::Deletion, _)));
+        if !is_old_news {
+            main = main.max(Some((rank, index)));
         }
     }
-    ranked.into_iter().max().map(|(_, index)| index)
-}
-
-/// Whether the user goes from event to event, so that earlier events of this tick have had their turn.
-fn is_after_single_step(view: &View<'_>) -> bool {
-    let history = view.simulation.history();
-    let is_single = history.tree().before(history.here()).is_some_and(|record| {
-        let is_unfinished = history.here().steps < record.end && view.cluster.is_mid_tick();
-        is_unfinished
-            || matches!(
-                **record.asked,
-                Instruction::Act { action: Action::Step(_) | Action::Message(..), .. }
-            )
-    });
-    is_single && !view.simulation.has_text()
+    main.map(|(_, index)| index)
 }
