@@ -1,7 +1,7 @@
 //! The `fuzz` command: findings are reported, saved and reproducible, and seed ranges can be split.
 
 use crate::cli::{Folder, program, run, run_with};
-use crate::shell::with_native_quotes;
+use crate::shell::{shell, with_native_quotes};
 use serde_json::Value;
 use std::io::Read;
 
@@ -65,15 +65,11 @@ fn a_finding_is_reported_and_saved_as_a_short_play() {
     assert_eq!(ran.out.matches("again:").count(), 1, "{}", ran.out);
     assert!(ran.out.contains(" in 3\n"), "{}", ran.out);
     assert!(ran.out.contains("made shorter than the run"), "{}", ran.out);
-    let look = line("look:").trim().replace('\'', "");
-    let look: Vec<_> = look.split(' ').skip(1).collect();
-    let frame = run(&[&look[..], &["--print"]].concat());
+    let frame = shell(&folder, &format!("{} --print", line("look:").trim()));
     assert_eq!(frame.code, 0, "{}", frame.err);
 
     // The printed command reproduces the finding, and does not overwrite the saved play.
-    let again = line("again:").trim().replace('\'', "");
-    let again: Vec<_> = again.split(' ').skip(1).collect();
-    let second = run(&again);
+    let second = shell(&folder, line("again:").trim());
     assert_eq!(second.code, 1);
     assert!(second.out.contains("already exists"), "{}", second.out);
     let found = |out: &str| out.lines().next().map(str::to_owned);
