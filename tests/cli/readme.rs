@@ -188,11 +188,10 @@ fn every_play_that_the_manual_opens_exists() {
 
 #[test]
 fn ci_runs_the_test_command_that_the_readme_gives() {
-    let mut readme = include_str!("../../README.md").lines();
-    let command = readme.find(|line| line.starts_with("cargo test")).expect("a test command");
-    assert!(
-        include_str!("../../.ci/run").lines().any(|line| line == format!("{command} --locked"))
-    );
+    let (readme, script) = (text_of("README.md"), text_of(".ci/run"));
+    assert!(readme.lines().any(|line| line == "cargo run --release"));
+    assert!(readme.lines().any(|line| line == "cargo test --release"));
+    assert!(script.lines().any(|line| line == "cargo test --release --locked"));
 }
 
 /// The lines of a page's code blocks that a reader might paste into a shell: all but plays and the output in transcripts.

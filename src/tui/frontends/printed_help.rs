@@ -46,7 +46,7 @@ pub fn search_help(search: &str, width: u16) -> Vec<String> {
             HelpLine::Key { label, .. }
                 if is_control(item) && control_count > CONTROLS_MAX && label != search =>
             {
-                left_out += 1
+                left_out += 1;
             }
             HelpLine::Key { .. } => {
                 if let Some(heading) = heading.take() {
