@@ -121,11 +121,11 @@ const SENTENCES: &[(&str, Judge)] = &[
         n[3..].iter().all(|id| !m.can_talk(n[0], *id))
             && !m.comes("restart all; tick 40", |spec| leaders(spec).any(is_new))
     }),
-    ("sN won N of N votes, a majority", |m, n| {
+    ("sN won with a majority, N of N votes", |m, n| {
         let votes = m.truth.won[&n[0]].0.len() as u64;
         m.leads(n[0]) && n[1..] == [votes, m.size()] && votes >= m.majority()
     }),
-    ("Its heartbeats restart the timers, so no election starts", |m, n| {
+    ("Heartbeats restart the timers, so no election starts", |m, n| {
         let has_begun = |s: &Server| s.term() > m.s(n[0]).term() || s.role == Role::PreCandidate;
         !m.comes("tick 40", |spec| spec.servers.values().filter(|s| s.up).any(has_begun))
     }),

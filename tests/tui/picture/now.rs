@@ -52,7 +52,7 @@ fn it_says_what_a_leader_needs_and_why_it_stays_at_every_size() {
         let why = window.layout().inner(Pane::Why);
         window.pass(2);
         for _ in 0..30 {
-            window.sees("Its heartbeats restart the timers").pass(1);
+            window.sees("Heartbeats restart the timers").pass(1);
             assert_eq!(window.layout().inner(Pane::Why), why);
         }
         window.line("submit set x 5").sees("once it knows that 3 of 5 have it.");

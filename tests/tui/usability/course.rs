@@ -428,7 +428,7 @@ fn an_entry_that_is_held_back_repeatedly_takes_one_line() {
     while window.app.simulation.texts().is_some_and(|texts| texts.told < 9) {
         window.keys("PgDn");
     }
-    window.size = (80, 30);
+    window.size = (80, 28);
     let held = "s5 cannot commit #2 yet";
     assert_eq!(window.sees(held).shown().matches(held).count(), 1, "{}", window.shown());
 }

@@ -74,9 +74,10 @@ pub(super) fn of(view: &View<'_>, situation: Situation<'_>) -> Vec<String> {
             format!("{} cannot win a new election while cut off.", names(minority)),
         ],
         Situation::Led { votes, is_secure } => {
-            let mut sentences = vec![format!("{} won {votes} votes, a majority.", votes.server())];
+            let mut sentences =
+                vec![format!("{} won with a majority, {votes} votes.", votes.server())];
             if is_secure {
-                let reason = "Its heartbeats restart the timers, so no election starts.";
+                let reason = "Heartbeats restart the timers, so no election starts.";
                 sentences.push(reason.to_owned());
             }
             sentences
