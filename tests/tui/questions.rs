@@ -161,12 +161,12 @@ fn a_web_page_leaves_out_what_only_a_terminal_has() {
         let for_both = block.lines().filter(|line| !line.starts_with("terminal: "));
         assert!(!for_both.collect::<String>().contains("granary-tui"), "{block}");
     }
-    let mut window = asking("how do I quit");
-    window.sees("granary-tui --last").app.ui.preferences.in_browser = true;
-    window.sees("Esc closes the help").misses("granary-tui --last");
+    let mut window = asking("how do I change the seed");
+    window.sees("--seed").app.ui.preferences.in_browser = true;
+    window.sees("All chance comes").misses("--seed");
     let mut window = asking("install");
     window.sees("cargo install").app.ui.preferences.in_browser = true;
-    window.sees("needs the program for terminals").misses("cargo install");
+    window.misses("How do I install it").misses("cargo install");
 }
 
 #[test]

@@ -107,7 +107,7 @@ fn parse(file: &'static str) -> Vec<Answer> {
 }
 
 /// The best answers to a search in lower case, the best first.
-pub(super) fn find(search: &str) -> Vec<Found> {
+pub(super) fn find(search: &str, in_browser: bool) -> Vec<Found> {
     let term_search = TermSearch::new(search);
     let intent = Intent::of(search);
     let scores = match intent {
@@ -134,7 +134,7 @@ pub(super) fn find(search: &str) -> Vec<Found> {
         if candidate.is_named {
             candidate.score = candidate.score.max(NAMED_TERM_SCORE);
         }
-        if candidate.score > 0.0 {
+        if candidate.score > 0.0 && !answer.text(in_browser).is_empty() {
             found.push(candidate);
         }
     }
@@ -151,14 +151,8 @@ pub(super) fn basics() -> Vec<Found> {
 }
 
 impl Answer {
-    pub(super) fn text(&self, in_browser: bool) -> String {
-        if !in_browser {
-            self.text.clone()
-        } else if self.text_in_browser.is_empty() {
-            "That needs the program for terminals: ask its help the same question.".to_owned()
-        } else {
-            self.text_in_browser.clone()
-        }
+    pub(super) fn text(&self, in_browser: bool) -> &str {
+        if in_browser { &self.text_in_browser } else { &self.text }
     }
 }
 

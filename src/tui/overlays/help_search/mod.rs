@@ -68,7 +68,7 @@ pub(crate) fn matching_lines(search: &str, beneath: &View<'_>) -> Vec<HelpItem> 
         return controls::figure_lines(number);
     }
     let mut lines = section_lines(&search);
-    let mut answers = answers::find(&search);
+    let mut answers = answers::find(&search, beneath.ui.preferences.in_browser);
     let controls = controls::matching(&search, beneath);
     // A word or two may well be the name of a key or a statement, which has to be in sight too.
     let mut later_answers = Vec::new();
@@ -152,7 +152,7 @@ fn section_lines(search: &str) -> Vec<HelpItem> {
 
 fn answer_lines(answers: &[Found], view: &View<'_>) -> Vec<HelpItem> {
     let line = |&Found { answer, title, .. }: &Found| {
-        HelpItem::answer(title, answer.text(view.ui.preferences.in_browser), answer.play)
+        HelpItem::answer(title, answer.text(view.ui.preferences.in_browser).to_owned(), answer.play)
     };
     answers.iter().map(line).collect()
 }
