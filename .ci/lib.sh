@@ -66,8 +66,13 @@ with_time_limit() {
 
 # one_at_a_time COMMAND...: first waits until no other script is running a command in this way. macOS has no `flock`.
 one_at_a_time() {
-  local lock=$target/tools.lock owner status=0
+  local lock=$target/tools.lock owner status=0 deadline=$((SECONDS + 1260))
   until (set -o noclobber && echo "$$" > "$lock") 2> /dev/null; do
+    # An empty lock, or one whose process number is in use again, would never go. This is enough time for two downloads.
+    if [ "$SECONDS" -ge "$deadline" ]; then
+      echo "gave up waiting for $lock: delete it if no other script is running" >&2
+      return 1
+    fi
     # A script that was killed leaves its lock behind.
     if read -r owner 2> /dev/null < "$lock" && ! kill -0 "$owner" 2> /dev/null; then rm -f "$lock"; else sleep 1; fi
   done
