@@ -55,6 +55,18 @@ fn a_wildcard_in_statements_is_not_expanded() {
 }
 
 #[test]
+fn a_wildcard_in_a_question_is_not_expanded() {
+    let ask = |folder: &Folder| shell(folder, "granary-tui help what does * mean").out;
+    assert_eq!(ask(&Folder::with(&[("snapshot", b"")])), ask(&Folder::with(&[])));
+}
+
+#[test]
+fn only_a_folder_loses_its_final_backslash() {
+    assert_eq!(shell_word(r"a b\"), r#""a b/""#);
+    assert_eq!(in_shell_quotes(r"x=a\"), r"'x=a\'");
+}
+
+#[test]
 fn sessions_are_looked_for_in_the_local_application_data() {
     let folder = Folder::with(&[]);
     let mut command = program(&["--last", "--print"]);

@@ -22,15 +22,23 @@ pub fn in_shell_quotes(text: &str) -> String {
 pub fn shell_word(file: &str) -> String {
     let is_plain = |character: char| character.is_alphanumeric() || PLAIN.contains(character);
     let file = if file.starts_with('-') { format!("./{file}") } else { file.to_owned() };
-    if file.chars().all(is_plain) { file } else { in_shell_quotes(&file) }
+    if file.chars().all(is_plain) {
+        return file;
+    }
+    match file.strip_suffix('\\') {
+        // A folder's final backslash would escape the closing quote.
+        Some(folder) if IS_WINDOWS => in_shell_quotes(&format!("{folder}/")),
+        _ => in_shell_quotes(&file),
+    }
 }
 
 /// Double quotes where both shells read them alike, and otherwise the single quotes of PowerShell.
+///
+/// PowerShell 5.1 gets two kinds of text wrong: it splits one whose spaces are all between double quotes, such as `k="a b"`,
+/// and garbles the final backslash of one with spaces.
 fn in_windows_quotes(text: &str) -> String {
-    // A folder's final backslash would escape the closing quote.
-    let text =
-        text.strip_suffix('\\').map_or_else(|| text.to_owned(), |folder| format!("{folder}/"));
-    if !text.contains(SPECIAL_IN_DOUBLE_QUOTES) && !has_cmd_variable(&text) {
+    if !text.contains(SPECIAL_IN_DOUBLE_QUOTES) && !text.ends_with('\\') && !has_cmd_variable(text)
+    {
         return format!("\"{text}\"");
     }
     let mut literal = String::from("'");
