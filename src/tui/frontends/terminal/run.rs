@@ -5,7 +5,7 @@ use super::course::CourseFile;
 use super::screen::Screen;
 use super::session_files::RunFiles;
 use super::signals::Termination;
-use super::{clipboard, files};
+use super::{clipboard, environment, files};
 use crate::session::{LessonProgress, Simulation};
 use crate::sim::follow::News;
 use crate::tui::app::handlers::export::ExportError;
@@ -71,7 +71,7 @@ fn event_loop(
     window: &mut Window<Terminal<'_>>,
     mut fetch_news: Option<FetchNews<'_>>,
 ) -> Result<(), Termination> {
-    let is_remote = std::env::var_os("SSH_CONNECTION").is_some();
+    let is_remote = environment::is_remote();
     loop {
         window.draw_if_due()?;
         let written = window.device.screen.take_written_bytes();

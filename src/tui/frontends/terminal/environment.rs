@@ -1,0 +1,10 @@
+//! What the environment variables say about where the window runs.
+
+/// Whether the user is connected through SSH.
+pub(super) fn is_remote() -> bool {
+    ["SSH_CONNECTION", "SSH_CLIENT", "SSH_TTY"].into_iter().any(is_set)
+}
+
+pub(super) fn is_set(variable: &str) -> bool {
+    std::env::var_os(variable).is_some_and(|value| !value.is_empty())
+}
