@@ -8,7 +8,7 @@ use crate::cli::json::Record;
 use crate::cli::output::Output;
 use granary::fuzz::{Alarm, FuzzOptions, Profile, SeedOutcome, StopCondition, script, shrink};
 use granary::play::print::{condition_text, play_text};
-use granary::session::saved::saving::in_shell_quotes;
+use granary::session::saved::saving::{in_shell_quotes, shell_word};
 use granary::tui::terminal::files;
 use granary::tui::update::ExportError;
 use std::collections::BTreeMap;
@@ -161,7 +161,9 @@ fn print_saved(saved: &SavedPlay, out: &mut Output) {
 
 /// A path quoted for a shell.
 fn quoted(path: &Path) -> String {
-    in_shell_quotes(&path.display().to_string())
+    let name = path.display().to_string();
+    // On Windows, a folder's final backslash needs the care that file names get.
+    if name.ends_with('\\') { shell_word(&name) } else { in_shell_quotes(&name) }
 }
 
 fn describe(alarm: Alarm, outcome: &SeedOutcome) -> String {
