@@ -56,3 +56,14 @@ fn the_default_pager_is_less() {
     let shown = shown_after(line, &[("PATH", &path)]);
     assert!(shown.starts_with("less has ") && shown.contains("lines and FRX"), "{shown}");
 }
+
+#[test]
+fn paging_does_not_ask_for_the_character_set() {
+    let folder = tempfile::tempdir().expect("there is room for a folder");
+    let locale = folder.path().join("locale");
+    std::fs::write(&locale, "#!/bin/sh\n: > \"$0.ran\"\n").expect("it is written");
+    std::fs::set_permissions(&locale, std::fs::Permissions::from_mode(0o755)).expect("it is ours");
+    let path = format!("{}:{}", folder.path().display(), std::env::var("PATH").unwrap_or_default());
+    let shown = shown_after("env LC_ALL=en_IN \"$0\" help window", &[FIRST_LINE, ("PATH", &path)]);
+    assert!(shown.contains("PAGED ") && !locale.with_extension("ran").exists(), "{shown}");
+}
