@@ -113,6 +113,7 @@ pub fn command() -> Command {
 pub fn parse(args: impl Iterator<Item = OsString>) -> Result<Cli, u8> {
     let mut args: Vec<_> = args.collect();
     join_figure(&mut args);
+    drop_topic_before_help_option(&mut args);
     prefer_existing_play(&mut args);
     if let Some(message) = misspelled_command(&args) {
         output::print_error(&message);
@@ -141,6 +142,17 @@ fn join_figure(args: &mut Vec<OsString>) {
     {
         args[1] = format!("figure-{number}").into();
         args.remove(2);
+    }
+}
+
+/// Reads `help run --help` as `help --help`. A question may name options, so clap would take this one for a word of it.
+fn drop_topic_before_help_option(args: &mut Vec<OsString>) {
+    let [_, command, words @ ..] = &args[..] else { return };
+    let mut words = words.iter().take_while(|word| *word != "--");
+    if command == "help"
+        && let Some(count) = words.position(|word| word == "-h" || word == "--help")
+    {
+        args.drain(2..2 + count);
     }
 }
 

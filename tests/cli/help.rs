@@ -329,3 +329,28 @@ fn help_answers_a_question_in_one_argument_or_several() {
     let ran = run(&["help", "sourdough"]);
     assert!(ran.code == 2 && ran.err.contains("learn, window"), "{}", ran.err);
 }
+
+#[test]
+fn an_option_is_found_by_its_name() {
+    for (line, title) in [
+        ("help --nodes", "number of servers"),
+        ("help how do I use --nodes", "number of servers"),
+        ("help how do I use --ascii", "garbled"),
+        ("help what is `--last`?", "where I left off"),
+        ("help what does --nodes=3 do in fuzz", "fuzzer"),
+        ("help backup --from", "back up"),
+        ("help --json", "output for a program"),
+    ] {
+        let ran = run(&line.split(' ').collect::<Vec<_>>());
+        let first = ran.out.lines().nth(1).unwrap_or_default();
+        assert!(first.contains(title), "{line}: {}{}", ran.out, ran.err);
+    }
+}
+
+#[test]
+fn the_help_option_after_a_topic_is_no_question() {
+    for option in ["-h", "--help"] {
+        let help = run(&["help", "run", option]).out;
+        assert!(help.contains("Usage: granary-tui help"), "{help}");
+    }
+}

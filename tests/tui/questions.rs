@@ -8,7 +8,9 @@ use granary::tui::input::{Input, Key, KeyCode};
 const ANSWERS: &str = include_str!("../../assets/answers.txt");
 
 /// Questions that `assets/answers.txt` does not have in these words, each with a part of the title of its answer.
-const QUESTIONS: [(&str, &str); 49] = [
+const QUESTIONS: [(&str, &str); 51] = [
+    ("reset my lesson progress", "my progress"),
+    ("where is my progress stored", "my progress"),
     ("odd number of nodes", "Why an odd number"),
     ("how is the leader chosen", "How is a leader elected"),
     ("run with 3 nodes", "change the number of servers"),

@@ -13,8 +13,8 @@ const SHARE_OF_BEST_MIN: f32 = 0.55;
 const TERM_SHARE: f32 = 0.8;
 /// What an answer counts if it serves the other intent.
 const OTHER_INTENT_SHARE: f32 = 0.6;
-/// The score of a term whose very name was typed, however it was spelled.
-const NAMED_TERM_SCORE: f32 = 1.3;
+/// The score of a term or an option whose very name was typed.
+const NAMED_SCORE: f32 = 1.3;
 /// Below this score, an answer is probably about something else.
 const GOOD_SCORE: f32 = 0.7;
 /// How many answers at the top of the file are for a beginner who has found nothing.
@@ -39,6 +39,8 @@ pub(super) struct Found {
     pub(super) title: &'static str,
     /// The search is the name of this term.
     pub(super) is_named: bool,
+    /// If the answer has an option that the search names: how many words of the search its commands have.
+    literal_words: usize,
     score: f32,
 }
 
@@ -132,17 +134,36 @@ pub(super) fn find(search: &str, in_browser: bool) -> Vec<Found> {
             }
         }
         if candidate.is_named {
-            candidate.score = candidate.score.max(NAMED_TERM_SCORE);
+            candidate.score = candidate.score.max(NAMED_SCORE);
+        }
+        candidate.literal_words = count_literal_words(search, answer.text(in_browser));
+        if candidate.literal_words > 0 {
+            // With equal scores the order of the file decides, so the window's option comes before a command's.
+            candidate.score = NAMED_SCORE;
         }
         if candidate.score > 0.0 && !answer.text(in_browser).is_empty() {
             found.push(candidate);
         }
     }
-    found.sort_by(|a, b| b.score.total_cmp(&a.score));
+    found.sort_by(|a, b| b.literal_words.cmp(&a.literal_words).then(b.score.total_cmp(&a.score)));
     found.truncate(FOUND_MAX);
     let score_min = found.first().map_or(0.0, |best| best.score * SHARE_OF_BEST_MIN);
     found.retain(|candidate| candidate.score >= score_min);
     found
+}
+
+/// How many words of a search a text has between backticks, or 0 if no option is among them.
+fn count_literal_words(search: &str, text: &str) -> usize {
+    if !search.contains("--") {
+        return 0;
+    }
+    let code = text.split('`').skip(1).step_by(2).flat_map(str::split_whitespace);
+    let shared: Vec<_> = search
+        .split(|character: char| !character.is_alphanumeric() && character != '-')
+        .filter(|word| word.contains(char::is_alphabetic) && *word != "granary-tui")
+        .filter(|word| code.clone().any(|written| written == *word))
+        .collect();
+    if shared.iter().any(|word| word.starts_with("--")) { shared.len() } else { 0 }
 }
 
 /// Where a beginner can start.
@@ -158,7 +179,7 @@ impl Answer {
 
 impl Found {
     fn of(answer: &'static Answer) -> Self {
-        Self { answer, title: answer.phrasings[0], is_named: false, score: 0.0 }
+        Self { answer, title: answer.phrasings[0], is_named: false, literal_words: 0, score: 0.0 }
     }
 
     pub(super) fn is_good(&self) -> bool {
