@@ -8,7 +8,15 @@ use granary::tui::input::{Input, Key, KeyCode};
 const ANSWERS: &str = include_str!("../../assets/answers.txt");
 
 /// Questions that `assets/answers.txt` does not have in these words, each with a part of the title of its answer.
-const QUESTIONS: [(&str, &str); 51] = [
+const QUESTIONS: [(&str, &str); 59] = [
+    ("how do I get out of this", "How do I quit"),
+    ("how can I reconnect everything", "and heal it"),
+    ("uninstalling granary", "uninstall it"),
+    ("hand leadership to s3", "hand over leadership"),
+    ("does it work in PowerShell", "on Windows"),
+    ("Windows?", "on Windows"),
+    ("WSL", "on Windows"),
+    ("where does it save my sessions", "sessions saved"),
     ("reset my lesson progress", "my progress"),
     ("where is my progress stored", "my progress"),
     ("odd number of nodes", "Why an odd number"),

@@ -52,6 +52,10 @@ pub(super) fn stems(text: &str) -> Vec<String> {
 
 /// Removes the regular endings of English, so that `vote`, `votes`, `voted` and `voting` are all `vot`.
 fn stem(word: &str) -> String {
+    // The system has nothing to do with the window.
+    if word == "windows" {
+        return word.to_owned();
+    }
     let without = |word: &'_ str, ending: &str| {
         word.strip_suffix(ending).filter(|rest| rest.len() >= STEM_LEN_MIN).map(str::to_owned)
     };
