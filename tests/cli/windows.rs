@@ -4,6 +4,7 @@ use crate::cli::{FAILS, Folder, HOLDS, program, run, run_command};
 use crate::left_out::left_out;
 use crate::shell::{run_in, shell};
 use granary::session::saved::saving::{in_shell_quotes, shell_word};
+use granary::tui::terminal::files;
 use std::fs;
 use std::process::Command;
 
@@ -64,6 +65,13 @@ fn a_wildcard_in_a_question_is_not_expanded() {
 fn only_a_folder_loses_its_final_backslash() {
     assert_eq!(shell_word(r"a b\"), r#""a b/""#);
     assert_eq!(in_shell_quotes(r"x=a\"), r"'x=a\'");
+}
+
+#[test]
+fn a_run_is_not_saved_into_a_hidden_stream() {
+    let folder = Folder::with(&[]);
+    let result = files::write(folder.path("run 12:30.play"), "tick", false);
+    assert!(format!("{result:?}").contains("cannot contain `:`"), "{result:?}");
 }
 
 #[test]

@@ -243,3 +243,18 @@ fn quitting_after_starting_over_or_opening_a_rules_play_prints_the_earlier_run()
     pty.press("q");
     assert_eq!(printed(&pty.end().written), "granary-tui --do 'tick 3'");
 }
+
+#[test]
+fn a_path_may_be_in_double_quotes() {
+    let folder = tempfile::tempdir().expect("there is room for a folder");
+    let path = folder.path().join("a b.play");
+    let mut pty = Pty::open(160, 40);
+    pty.wait_for("PAUSED");
+    pty.press("sss");
+    pty.wait_for("tick    3");
+    pty.press(&format!(":save \"{}\"\r", path.display()));
+    pty.wait_for("saved as");
+    assert!(path.is_file());
+    pty.press(&format!(":open \"{}\"\r", path.display()));
+    pty.wait_for("A saved run.");
+}

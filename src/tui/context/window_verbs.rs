@@ -103,6 +103,12 @@ impl WindowCommand {
     }
 }
 
+/// A typed file name, without the double quotes that a file manager puts around a copied path.
+pub(crate) fn file_name(typed: &str) -> &str {
+    let typed = typed.trim();
+    typed.strip_prefix('"').and_then(|rest| rest.strip_suffix('"')).unwrap_or(typed)
+}
+
 /// Parses a line that starts with a window verb. `None` if it starts with another word.
 pub fn read(line: &str) -> Option<Result<WindowCommand, String>> {
     let line = line.trim();
@@ -115,7 +121,7 @@ pub fn read(line: &str) -> Option<Result<WindowCommand, String>> {
         "load" if rest.trim().is_empty() => Some(Ok(WindowCommand::Load)),
         "new" => Some(without_argument(word, rest, WindowCommand::New)),
         "save" => Some(Ok(WindowCommand::Save(rest.trim().to_owned()))),
-        "open" => Some(Ok(WindowCommand::Open(rest.trim().to_owned()))),
+        "open" => Some(Ok(WindowCommand::Open(file_name(rest).to_owned()))),
         "rules" => Some(without_argument(word, rest, WindowCommand::Rules)),
         "safety" => Some(without_argument(word, rest, WindowCommand::Safety)),
         "find" => Some(Ok(WindowCommand::Find(rest.trim().to_owned()))),

@@ -5,7 +5,7 @@
 use crate::session::TaskState;
 use crate::session::saved::saving::{open_at_end, replay_line, replay_statements, saved_text};
 use crate::tui::app::recording::{cast, frames_so_far, picture};
-use crate::tui::context::words;
+use crate::tui::context::{window_verbs, words};
 use crate::tui::state::prompt::{Candidate, Prompt, PromptKind};
 use crate::tui::state::{App, LoopRequest};
 use crate::tui::toolkit::svg::{DefaultColors, svg};
@@ -104,7 +104,7 @@ impl App {
 
     /// Requests that this file be written. An existing file is overwritten only if its name is entered a second time.
     pub fn save_as(&mut self, input: &str) -> Result<(), String> {
-        let input = input.trim();
+        let input = window_verbs::file_name(input);
         if input.is_empty() || input.ends_with(is_separator) {
             return Err("a file needs a name, such as run.play".to_owned());
         }

@@ -31,6 +31,9 @@ pub(crate) type Output = File;
 /// The variable that names the user's own folder.
 pub(crate) const HOME: &str = "HOME";
 
+/// The characters that a file name cannot have, besides separators.
+pub(crate) const FORBIDDEN_IN_NAMES: &[char] = &[];
+
 pub(crate) const CANNOT_SUSPEND: &str =
     "no shell waits for this program, so nothing could continue it";
 

@@ -25,6 +25,9 @@ const SIGINT: i32 = 2;
 
 pub(crate) const HOME: &str = "LOCALAPPDATA";
 
+/// With a colon, the write would succeed, but into a hidden stream of a file that looks empty.
+pub(crate) const FORBIDDEN_IN_NAMES: &[char] = &['<', '>', ':', '"', '|', '?', '*'];
+
 pub(crate) const CANNOT_SUSPEND: &str =
     "Windows cannot suspend a program; open another terminal instead";
 
