@@ -17,7 +17,7 @@ use super::os;
 use super::output::{self, Output};
 use super::sources;
 use super::wrap::HELP_COLUMNS;
-use clap::error::ErrorKind;
+use clap::error::{ContextKind, ErrorKind};
 use clap::{Command, CommandFactory, FromArgMatches, Parser, Subcommand};
 use clap_complete::Shell;
 use granary::play::parse_error::nearest;
@@ -67,7 +67,7 @@ pub enum CliCommand {
     /// Run a server process of a cluster, for Redis clients
     ///
     /// It accepts clients from this machine only, and every user of it can be one. The record holds all keys and
-    /// values. Anyone who has the file `cluster` can speak for any server.
+    /// values. Anyone who has the file `cluster` can speak for any server. On Windows, it needs WSL.
     Serve(ServeArgs),
     /// Search random runs for violated invariants
     Fuzz(FuzzArgs),
@@ -210,6 +210,12 @@ fn print_response(error: &clap::Error, args: &[OsString]) -> u8 {
         output::print_error(&format!("granary-tui: {refusal}"));
         return USAGE_ERROR;
     }
+    if is_second_file(error, args) {
+        output::print_error(
+            "error: the window opens one file; to run several without it, use `granary-tui run`",
+        );
+        return USAGE_ERROR;
+    }
     let text = match try_parse(&sanitized(args)) {
         Err(sanitized_error) if sanitized_error.use_stderr() == is_error => {
             sanitized_error.to_string()
@@ -224,6 +230,13 @@ fn print_response(error: &clap::Error, args: &[OsString]) -> u8 {
     text.lines().for_each(|line| out.line(line));
     out.flush();
     SUCCESS
+}
+
+/// Whether clap has taken a second file for a misplaced command.
+fn is_second_file(error: &clap::Error, args: &[OsString]) -> bool {
+    error.kind() == ErrorKind::ArgumentConflict
+        && error.get(ContextKind::InvalidSubcommand).is_some()
+        && !args.iter().filter_map(|arg| arg.to_str()).any(CliCommand::has_subcommand)
 }
 
 fn sanitized(args: &[OsString]) -> Vec<OsString> {
