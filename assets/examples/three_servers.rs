@@ -28,14 +28,17 @@ struct Machine {
 impl Host for Machine {
     type End = StorageError;
 
+    /// The node's events, such as a vote. A host may log them, but need not act on them.
     fn decided(&mut self, _: &[Decision]) {}
 
+    /// Appends a save, which need not be durable yet.
     fn write(&mut self, number: SaveNumber, save: &Save, _: &RaftNode) -> Result<(), StorageError> {
         self.disk.write(save)?;
         self.unsynced = Some(number);
         Ok(())
     }
 
+    /// Returns the last save that has become durable. The node relies on it to survive a crash.
     fn sync(&mut self, _: &RaftNode) -> Result<Option<SaveNumber>, StorageError> {
         self.disk.sync(self.disk.written())?;
         Ok(self.unsynced.take())
@@ -53,6 +56,7 @@ impl Host for Machine {
 
 impl Machine {
     fn new(id: NodeId) -> Self {
+        // The 0 tells the starts of a server apart. These generators outlast a crash, so they need no other number.
         let disk = MemDisk::new(SeededRng::new(SEED, Purpose::Disk, id.0, 0));
         let rng = SeededRng::new(SEED, Purpose::Timers, id.0, 0);
         Self { id, disk, unsynced: None, outgoing: Vec::new(), answers: Vec::new(), rng }
@@ -65,6 +69,7 @@ impl Machine {
             config: Config { voters: NodeSet::first(3) },
             settings: NodeSettings { snapshot_entries: Some(2), ..NodeSettings::default() },
             rules: Rules::ALL,
+            // Election timeouts are random. A test can fix them here.
             forced_timeout: None,
         };
         Ok(Server::start(config, self.disk.recover()?, &mut self.rng))
