@@ -80,3 +80,10 @@ fn it_is_absent_where_it_is_not_sure_or_would_be_in_the_way() {
 fn a_click_on_an_offer_presses_its_keys() {
     after(5, "tick 20").keys("4").click_on("2 x crash").sees("s2 crashes");
 }
+
+#[test]
+fn within_a_play_it_offers_only_the_next_line() {
+    let mut window = TestWindow::playing("elect s3; settle");
+    window.misses("start an election").click_on("the play's next line").sees("s3 asks for votes");
+    window.keys(".").sees("3 x crash s3");
+}

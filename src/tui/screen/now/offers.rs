@@ -32,6 +32,10 @@ impl Offer {
 
 /// The offers, best first.
 pub(super) fn of<'a>(view: &View<'a>, situation: Situation<'a>) -> Vec<Offer> {
+    // Any other key would leave the play.
+    if view.simulation.is_in_play() && view.simulation.next_of_play().is_some() {
+        return vec![Offer::new('.', "run the play's next line")];
+    }
     let mut offers = match situation {
         Situation::NoMajority { .. } => restart(view).into_iter().chain(heal(view)).collect(),
         Situation::MinorityLeader { reached, successor } => {
