@@ -156,7 +156,7 @@ fn assert_backup_is_kept(cluster: &Cluster, options: &str) {
 }
 
 #[test]
-fn a_damaged_log_replaces_an_older_or_broken_backup_but_not_a_later_one() {
+fn a_damaged_log_replaces_an_older_backup_but_not_a_later_one() {
     let (mut cluster, file) = small_backup();
     fs::rename(&file, file.with_file_name("rescued.backup")).expect("it can be renamed");
     cluster.set("y", "6");
@@ -169,8 +169,38 @@ fn a_damaged_log_replaces_an_older_or_broken_backup_but_not_a_later_one() {
     let (_, said) = cluster.beside("backup --salvage --from granary/s1 store.backup");
     assert!(said.contains("The records hold more"), "{said}");
     assert_eq!(cluster.beside(SALVAGE).0, 0);
-    edit(&file, |bytes| bytes.truncate(bytes.len() - 1));
-    assert_eq!(cluster.beside("backup --salvage --from granary/s1 store.backup").0, 0);
+}
+
+#[test]
+fn a_backup_that_cannot_be_checked_is_kept() {
+    let (mut old, file) = small_backup();
+    old.stop();
+    let later = Cluster::start(1);
+    later.fill(20, 20);
+    let good = fs::read(back_up(&later)).expect("the file is there");
+    let with_line_break = [&good[..], b"\n"].concat();
+    let of_later_version = [&good[..4], &[2], &good[5..]].concat();
+    for bytes in [with_line_break, of_later_version] {
+        fs::write(&file, bytes).expect("it can be written");
+        assert_backup_is_kept(&old, "--from granary/s1");
+    }
+    for no_backup in ["", "notes"] {
+        fs::write(&file, no_backup).expect("it can be written");
+        assert_eq!(old.beside("backup --from granary/s1 store.backup").0, 0);
+    }
+}
+
+#[test]
+fn a_folder_that_never_ran_replaces_only_its_own_backup_however_long_its_log() {
+    let (_small, small) = small_backup();
+    let long = Cluster::start(1);
+    (0..5).for_each(|_| long.set("y", "6"));
+    let new = restored(&back_up(&long), 1);
+    for _ in 0..2 {
+        assert_eq!(new.beside("backup --from granary/s1 store.backup").0, 0);
+    }
+    fs::copy(small, new.top().with_file_name("store.backup")).expect("it can be copied");
+    assert_backup_is_kept(&new, "--from granary/s1");
 }
 
 #[test]

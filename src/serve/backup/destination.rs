@@ -3,13 +3,13 @@
 use super::progress::{Progress, size_text};
 use super::streams;
 use crate::raft::log::wal;
-use crate::serve::disk::backup_file::{Decoder, Encoder, Head};
+use crate::serve::disk::backup_file::{Decoder, Encoder, Head, MAGIC};
 use crate::serve::disk::cluster_file;
 use crate::serve::disk::files::{self, TempFile, cannot};
 use crate::serve::disk::server_file::ServerFile;
 use anyhow::{Context, Result, bail, ensure};
 use std::fs::File;
-use std::io::{Read, Write};
+use std::io::{self, Read, Write};
 use std::path::{Path, PathBuf};
 
 /// As on Linux.
@@ -64,7 +64,7 @@ impl Destination {
         let mut path = resolve(file).with_context(cannot("write", file))?;
         if is_descriptor(&path) {
             path = replaceable_file(&path).with_context(|| {
-                format!("{name} stands for neither an empty file nor a backup: name a file, or `-` for standard output")
+                format!("{name} refers to a file that is neither empty nor a backup: name a file, or `-` for standard output")
             })?;
         }
         let folder = path.parent().unwrap_or(&path);
@@ -86,9 +86,14 @@ impl Destination {
         self.path.is_none()
     }
 
-    /// The backup that would be replaced, read up to its head.
-    pub fn earlier_backup(&self) -> Option<(Decoder<File>, Head)> {
-        open_backup(self.path.as_deref()?)
+    /// The head of the backup that would be replaced. An error is the rest of a sentence about a file that may be one.
+    pub fn earlier_backup(&self) -> Result<Option<Head>> {
+        let Some(path) = self.path.as_deref().filter(|path| path.exists()) else { return Ok(None) };
+        let file = File::open(path).context("cannot be read")?;
+        if !begins_with(path, &MAGIC).context("cannot be read")? {
+            return Ok(None);
+        }
+        Decoder::open(file).map(|(_, head)| Some(head))
     }
 
     pub fn begin(&self, head: Head) -> Result<Draft<'_>> {
@@ -158,13 +163,13 @@ impl Sink<'_> {
 
 /// Whether a file begins like a write-ahead log. A damaged folder may have nothing else to show that it is a server's.
 fn is_log(path: &Path) -> bool {
-    let mut header = [0; wal::HEADER.len()];
-    let read = File::open(path).and_then(|mut file| file.read_exact(&mut header));
-    read.is_ok() && header == wal::HEADER
+    begins_with(path, &wal::HEADER).unwrap_or(false)
 }
 
-fn open_backup(path: &Path) -> Option<(Decoder<File>, Head)> {
-    Decoder::open(File::open(path).ok()?).ok()
+fn begins_with(path: &Path, prefix: &[u8]) -> io::Result<bool> {
+    let mut start = Vec::new();
+    File::open(path)?.take(prefix.len() as u64).read_to_end(&mut start)?;
+    Ok(start == prefix)
 }
 
 /// Whether a name is `-`, or leads to descriptor 1, as `/dev/stdout` does. If no backup can be streamed into the file
@@ -182,7 +187,7 @@ fn replaceable_file(descriptor: &Path) -> Option<PathBuf> {
     let path = descriptor.canonicalize().ok()?;
     let metadata = path.metadata().ok()?;
     let is_replaceable =
-        metadata.is_file() && (metadata.len() == 0 || open_backup(&path).is_some());
+        metadata.is_file() && (metadata.len() == 0 || begins_with(&path, &MAGIC).ok()?);
     is_replaceable.then_some(path)
 }
 

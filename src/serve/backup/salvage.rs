@@ -36,6 +36,7 @@ struct Salvaged<'a> {
     notices: Vec<Notice>,
     has_majority: bool,
     lacks_keys: bool,
+    may_be_old_copy: bool,
 }
 
 pub fn run(
@@ -49,14 +50,14 @@ pub fn run(
     let candidates = survey_all(&folders, progress).map_err(to_refusal)?;
     let Some(salvaged) = salvage(&candidates, accept_damage, progress).map_err(to_refusal)? else {
         let mut sentences = vec![damage_refusal(&candidates)];
-        if destination.earlier_backup().is_some() {
+        if !matches!(destination.earlier_backup(), Ok(None)) {
             sentences.push(format!("Name a new file, since {} may hold more", file.display()));
         }
         sentences.extend(record_advice(&candidates, None, progress));
         return Err(AdminError::Refused(sentences.join(". ")));
     };
     let keys = salvaged.contents.head.keys;
-    if let Err(error) = salvaged.check_may_replace(&destination, file, progress) {
+    if let Err(error) = salvaged.check_may_replace(&destination, file) {
         drop(salvaged);
         let mut sentences = vec![format!("{error:#}")];
         sentences.extend(record_advice(&candidates, Some(keys), progress));
@@ -162,7 +163,14 @@ fn salvage<'a>(
     }
     notices.push(majority_notice(intact_voters, voters, has_majority));
     let contents = Contents::new(source.last, store, folder.cluster.as_ref());
-    Ok(Some(Salvaged { folder, contents, notices, has_majority, lacks_keys: source.lacks_keys }))
+    Ok(Some(Salvaged {
+        folder,
+        contents,
+        notices,
+        has_majority,
+        lacks_keys: source.lacks_keys,
+        may_be_old_copy: winner.doubt.is_some(),
+    }))
 }
 
 /// The most up-to-date log that gives a whole store, if any does. Among equals, the first that is intact.
@@ -180,26 +188,13 @@ fn elect<'a, 'f>(
 }
 
 impl Salvaged<'_> {
-    /// Fails if the destination is an intact backup that may hold more than this store.
-    fn check_may_replace(
-        &self,
-        destination: &Destination,
-        file: &Path,
-        progress: &mut Progress<'_>,
-    ) -> Result<()> {
-        let Some((mut decoder, earlier)) = destination.earlier_backup() else { return Ok(()) };
-        if self.supersedes(&earlier) {
-            return Ok(());
-        }
-        let name = file.display();
-        loop {
-            match decoder.next_part() {
-                Ok(Some(_)) => progress.show(&format!("checking {name}"))?,
-                Ok(None) => break,
-                // Nothing can be restored from it.
-                Err(_) => return Ok(()),
-            }
-        }
+    /// Fails if the destination is a backup that may hold more than this store. A damaged one may still be repaired.
+    fn check_may_replace(&self, destination: &Destination, file: &Path) -> Result<()> {
+        let reason = match destination.earlier_backup() {
+            Ok(Some(earlier)) if !self.supersedes(&earlier) => format!("has {}", earlier.summary()),
+            Ok(_) => return Ok(()),
+            Err(error) => format!("{error:#}"),
+        };
         let source = if self.folder.is_unused() {
             never_ran_message(&self.folder.path)
         } else {
@@ -207,15 +202,16 @@ impl Salvaged<'_> {
             format!("{} gives {part}{}", self.folder.path.display(), self.contents.head.summary())
         };
         bail!(
-            "{source}. The backup {name} may hold more, so it is kept: it has {}. To save this store too, name a new file",
-            earlier.summary()
+            "{source}. The backup {} may hold more, so it is kept: it {reason}. To save this store too, name a new file",
+            file.display()
         )
     }
 
     /// A backup does not say which cluster it is from, so it is taken to be from this one.
     fn supersedes(&self, earlier: &Head) -> bool {
         let head = &self.contents.head;
-        if self.lacks_keys {
+        // An old copy can have the longer log, if the cluster has since gone back to an earlier backup.
+        if self.lacks_keys || self.may_be_old_copy {
             return head.term == earlier.term
                 && head.index == earlier.index
                 && head.keys >= earlier.keys;

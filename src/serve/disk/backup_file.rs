@@ -21,7 +21,7 @@ use anyhow::{Context, Result, bail, ensure};
 use serde::{Deserialize, Serialize};
 use std::io::Read;
 
-const MAGIC: [u8; 4] = *b"GRBK";
+pub const MAGIC: [u8; 4] = *b"GRBK";
 const VERSION: u32 = 1;
 
 // The first byte of each kind of frame.
