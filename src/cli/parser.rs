@@ -210,10 +210,8 @@ fn print_response(error: &clap::Error, args: &[OsString]) -> u8 {
         output::print_error(&format!("granary-tui: {refusal}"));
         return USAGE_ERROR;
     }
-    if is_second_file(error, args) {
-        output::print_error(
-            "error: the window opens one file; to run several without it, use `granary-tui run`",
-        );
+    if let Some(message) = stray_word(error, args) {
+        output::print_error(&message);
         return USAGE_ERROR;
     }
     let text = match try_parse(&sanitized(args)) {
@@ -232,11 +230,21 @@ fn print_response(error: &clap::Error, args: &[OsString]) -> u8 {
     SUCCESS
 }
 
-/// Whether clap has taken a second file for a misplaced command.
-fn is_second_file(error: &clap::Error, args: &[OsString]) -> bool {
-    error.kind() == ErrorKind::ArgumentConflict
-        && error.get(ContextKind::InvalidSubcommand).is_some()
-        && !args.iter().filter_map(|arg| arg.to_str()).any(CliCommand::has_subcommand)
+/// The error for a word after the window's file. Clap would call it a subcommand.
+fn stray_word(error: &clap::Error, args: &[OsString]) -> Option<String> {
+    if error.kind() != ErrorKind::ArgumentConflict {
+        return None;
+    }
+    let word = error.get(ContextKind::InvalidSubcommand)?.to_string();
+    let mut words = args.iter().skip(1).filter_map(|arg| arg.to_str());
+    let hint = match words.find(|word| CliCommand::has_subcommand(word)) {
+        Some(command) => &format!("a command such as `{command}` must come first"),
+        None if sources::exists(word.as_ref()) => {
+            "the window opens one file, and `granary-tui run` runs several"
+        }
+        None => "a value with spaces needs quotes",
+    };
+    Some(format!("error: unexpected argument '{word}'; {hint}"))
 }
 
 fn sanitized(args: &[OsString]) -> Vec<OsString> {
