@@ -234,7 +234,7 @@ fn text_rows(view: &View<'_>, position: usize) -> Vec<SheetRow> {
     rows
 }
 
-/// The latest event during the animation to a text. There is no time to read of routine.
+/// The latest event during the animation to a text. Routine events pass too quickly to read.
 fn animation_text(view: &View<'_>) -> String {
     let is_visible =
         |it: &ClusterEvent| is_worth_showing(it) && !is_routine(it) && view.may_show(it);
