@@ -414,7 +414,8 @@ fn acknowledged(s: &Server, from: u64) -> Result<u64, String> {
 fn is_news(follower: &Follower, prev: u64) -> bool {
     let tried = follower.next - 1;
     let open = if follower.probing { tried..tried } else { follower.matched + 1..tried };
-    prev == tried || open.contains(&prev)
+    // Every log matches at index 0, so that append was rejected for its term, and is from an earlier leadership.
+    prev > 0 && (prev == tried || open.contains(&prev))
 }
 
 /// The follower has everything up to `held`. The next append starts after that, and after the entries in flight.

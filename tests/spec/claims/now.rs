@@ -5,7 +5,7 @@ use super::super::state::{Body, Role, Server, Spec, Verdict};
 use super::coverage::Coverage;
 use super::pane_text::numbers;
 use super::repair::finish;
-use super::truth::Truth;
+use super::truth::{Truth, image};
 use crate::effort::short_or_long;
 use crate::tui::frame_text::{blank, now_lines};
 use granary::cluster::{Action, EventBuffer, PlanStatus};
@@ -79,7 +79,7 @@ const SENTENCES: &[(&str, Judge)] = &[
     }),
     ("The winner needs N of N: a majority", |m, n| n.ends_with(&[m.majority(), m.size()])),
     ("sN still acts as leader, but term N has begun", |m, n| {
-        let has_begun = m.truth.spec.servers.values().any(|s| s.term() >= n[1]);
+        let has_begun = m.truth.spec.servers.values().any(|s| image(s).term >= n[1]);
         m.leaders().any(|s| s.id == n[0] && s.term() < n[1]) && has_begun
     }),
     ("It steps down as soon as it hears of that term", |m, n| {
@@ -110,7 +110,12 @@ const SENTENCES: &[(&str, Judge)] = &[
     ("So the election timers run down", |m, _| {
         let left = |s: &Server| s.timer.expect("a timer").0;
         let ticks = m.up().map(left).min().expect("a server") - 1;
-        let has_run = |spec: &Spec| m.up().all(|s| left(&spec.servers[&s.id]) + ticks == left(s));
+        // Within a tick, some servers have had theirs already.
+        let expected = ticks.saturating_sub(m.run.view().is_mid_tick().into())..=ticks;
+        let has_run = |spec: &Spec| {
+            let passed = |s: &Server| left(s).checked_sub(left(&spec.servers[&s.id]));
+            m.up().all(|s| passed(s).is_some_and(|passed| expected.contains(&passed)))
+        };
         ticks == 0 || m.comes(&format!("tick {ticks}"), has_run)
     }),
     ("sN leads, and reaches N of N: a majority", |m, n| {
@@ -419,4 +424,12 @@ fn each_sentence_of_now_is_true_in_random_runs() {
     let patterns = SENTENCES.iter().map(|(pattern, _)| pattern);
     let missing: Vec<_> = patterns.filter(|pattern| !coverage.has_judged(pattern)).collect();
     assert!(missing.is_empty(), "never judged: {missing:?}");
+}
+
+/// A frame within a tick, a term that only a crashed server has, and a rejection at index 0.
+#[test]
+fn rare_runs_are_judged_too() {
+    for seed in [459, 733, 2424] {
+        assert_eq!(judge_run(seed, &mut Coverage::default()), Ok(()));
+    }
 }
