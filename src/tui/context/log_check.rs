@@ -125,7 +125,7 @@ impl LogChecks {
         self.of_follower(node).map(|check| check.prev.index)
     }
 
-    /// The check in the words of Figure 2: `s1▸s7: prevLogIndex 5, prevLogTerm 4, but s7 has term 2`.
+    /// The check in the words of Figure 2: `s1▸s7: prevLogIndex 5, prevLogTerm 4, but s7's #5 has term 2`.
     pub(crate) fn caption(&self, theme: &Theme, width: u16) -> String {
         let LogCheck { follower, prev, prev_entry, reply, .. } = self.described;
         let LogPosition { index, term } = prev;
@@ -133,18 +133,25 @@ impl LogChecks {
             _ if reply.is_none() => (";", format!("{follower} will check")),
             PrevEntry::Missing => (", but", format!("{follower} has no #{index}")),
             PrevEntry::OtherTerm(other_term) => {
-                (", but", format!("{follower} has term {other_term}"))
+                (", but", format!("{follower}'s #{index} has term {other_term}"))
             }
-            PrevEntry::SameTerm => (", and", format!("{follower} has term {term}")),
+            PrevEntry::SameTerm => (", and", format!("{follower}'s #{index} has term {term}")),
             PrevEntry::LogStart => (", so", "any log matches".to_owned()),
             PrevEntry::Compacted => (", and", format!("{follower} found a match")),
+        };
+        let short_verdict = match prev_entry {
+            PrevEntry::OtherTerm(other_term) if reply.is_some() => {
+                format!("{follower}'s is {other_term}")
+            }
+            PrevEntry::SameTerm if reply.is_some() => format!("{follower}'s is {term}"),
+            _ => verdict.clone(),
         };
         let link = format!("{}{}{follower}", self.leader, theme.signs.next);
         let fields = format!("prevLogIndex {index}, prevLogTerm {term}");
         let wordings = [
             format!("{link}: {fields}{connective} {verdict}"),
             format!("{fields}{connective} {verdict}"),
-            format!("{fields}; {verdict}"),
+            format!("{fields}; {short_verdict}"),
             format!("#{index}, term {term}{connective} {verdict}"),
             verdict,
         ];

@@ -183,8 +183,8 @@ impl<'a> Judge<'a> {
             _ if index == 0 => ", so any log matches".to_owned(),
             _ if index < log.covered => format!(", and s{id} found a match"),
             None => format!(", but s{id} has no #{index}"),
-            Some(own) if own == term => format!(", and s{id} has term {own}"),
-            Some(own) => format!(", but s{id} has term {own}"),
+            Some(own) if own == term => format!(", and s{id}'s #{index} has term {own}"),
+            Some(own) => format!(", but s{id}'s #{index} has term {own}"),
         };
         demand!(caption.trim_end().ends_with(&ending), "it should end with `{ending}`");
         self.coverage.judged(CAPTION);

@@ -61,7 +61,7 @@ fn the_mark_walks_left_with_each_rejection_in_both_logs() {
 #[test]
 fn the_sixth_round_of_figure_7_tells_the_whole_story_at_80x24() {
     let mut window = after_rounds(6);
-    window.keys("7").sees("s1▸s7: prevLogIndex 5, prevLogTerm 4, but s7 has term 2");
+    window.keys("7").sees("s1▸s7: prevLogIndex 5, prevLogTerm 4, but s7's #5 has term 2");
     for (server, cell, verdict) in
         [("s3", "»·«", "✗ no #5"), ("s6", "»4«", "✓ 4 = 4"), ("s7", "»2«", "✗ 2, not 4")]
     {
@@ -86,10 +86,13 @@ fn the_sixth_round_of_figure_7_tells_the_whole_story_at_80x24() {
 #[test]
 fn the_check_is_readable_in_a_small_window_in_ascii_and_in_the_presenter() {
     let mut window = after_rounds(6).sized(60, 20);
-    window.keys("7").sees("prevLogIndex 5, prevLogTerm 4; s7 has term 2");
+    window.keys("7").sees("prevLogIndex 5, prevLogTerm 4; s7's is 2");
     assert!(window.row("s7").contains("»2«") && window.row("s7").ends_with('✗'));
     let mut window = window.sized(80, 24);
-    window.keys("V").sees("prevLogIndex 5, prevLogTerm 4, but s7 has term 2").sees("✗ 2, not 4");
+    window
+        .keys("V")
+        .sees("prevLogIndex 5, prevLogTerm 4, but s7's #5 has term 2")
+        .sees("✗ 2, not 4");
     window.keys("V").app.ui.preferences.theme = Theme::new(Palette::Never, true);
     window.sees(">2<").sees("x 2, not 4").sees("s1>s7: prevLogIndex 5").misses("»");
 }
