@@ -1,7 +1,7 @@
 //! The `fuzz` command: findings are reported, saved and reproducible, and seed ranges can be split.
 
 use crate::cli::{Folder, program, run, run_with};
-use crate::shell::{shell, with_native_quotes};
+use crate::shell::shell;
 use serde_json::Value;
 use std::io::Read;
 
@@ -106,7 +106,9 @@ fn a_disk_flaw_is_found_but_not_saved_as_a_play() {
     assert_eq!(ran.code, 1, "{}", ran.out);
     assert!(ran.out.contains("recovery-exact"), "{}", ran.out);
     assert!(ran.out.contains("not saved: no play"), "{}", ran.out);
-    assert!(ran.out.contains(&with_native_quotes(" --flaw sync-lies --out='")), "{}", ran.out);
+    // On Windows, the folder ends in a backslash, and has quotes only if it needs them.
+    let quote = if cfg!(unix) { "'" } else { "" };
+    assert!(ran.out.contains(&format!(" --flaw sync-lies --out={quote}")), "{}", ran.out);
 }
 
 #[cfg(unix)]
