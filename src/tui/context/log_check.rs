@@ -108,6 +108,10 @@ impl LogChecks {
         Some(Self { leader: leader.id(), checks, described })
     }
 
+    pub(crate) fn leader(&self) -> NodeId {
+        self.leader
+    }
+
     fn of_follower(&self, node: NodeId) -> Option<&LogCheck> {
         self.checks.iter().find(|check| check.follower == node)
     }

@@ -139,15 +139,17 @@ fn shown_vote(view: &View<'_>, node: NodeView<'_>) -> Option<NodeId> {
 
 /// The heading of the timer column.
 pub(super) fn timer_column_heading(view: &View<'_>) -> &'static str {
-    let has_next_index = |node: NodeView<'_>| shown_next_index(view, node).is_some();
-    let shows_timers = view.has_timers() || !view.timers().is_empty();
-    if (view.log_checks().is_some() || !shows_timers) && view.seen_nodes().any(has_next_index) {
+    if view.seen_nodes().any(|node| shown_next_index(view, node).is_some()) {
         "next"
-    } else if shows_timers {
+    } else if shows_timers(view) {
         "timer"
     } else {
         ""
     }
+}
+
+fn shows_timers(view: &View<'_>) -> bool {
+    view.has_timers() || !view.timers().is_empty()
 }
 
 /// Draws the timer column: the ticks until the election timer runs out, or the leader's nextIndex for this server.
@@ -172,16 +174,18 @@ fn is_removed_unaware(view: &View<'_>, node: NodeView<'_>) -> bool {
 }
 
 /// What the leader knows of a follower, if the timer column shows its nextIndex. During a repair, the column shows that of
-/// every follower. Otherwise it shows it while the leader probes a follower that has no timer.
+/// every follower. Otherwise it shows it while the leader probes a follower, unless the column has timers.
 fn shown_next_index<'a>(view: &View<'a>, follower: NodeView<'_>) -> Option<&'a Progress> {
     // A lecture does not cover the leader's nextIndex.
     if view.ui.room.is_lecture {
         return None;
     }
-    let leader = view.bookkeeper().filter(|leader| leader.id() != follower.id())?;
-    let progress = leader.progress(follower.id())?;
-    let is_free = view.timers().timer(follower.id()).is_none();
-    let is_shown = view.log_checks().is_some() || (progress.is_probing() && is_free);
+    let leader = match view.log_checks() {
+        Some(checks) => view.cluster.node(checks.leader()),
+        None => view.bookkeeper(),
+    };
+    let progress = leader.filter(|leader| leader.id() != follower.id())?.progress(follower.id())?;
+    let is_shown = view.log_checks().is_some() || (progress.is_probing() && !shows_timers(view));
     if is_shown { Some(progress) } else { None }
 }
 

@@ -123,6 +123,14 @@ fn the_check_is_shown_while_the_stale_leader_under_repair_is_selected() {
     let mut window = led();
     window.line("isolate s1; submit s1 x=2; elect s2; settle; heal; heartbeat s2").keys("1");
     window.sees("stale leader").sees("s2▸s1: prevLogIndex 3, prevLogTerm 2; s1 will check");
+    assert!(window.row("s1").contains("▸#") && !window.row("s2").contains("▸#"));
+}
+
+#[test]
+fn a_next_index_is_never_shown_as_a_timer() {
+    let line = "elect s1; settle; crash s3; submit set x 1; settle; restart s3; heartbeat s1; \
+                deliver s1->s3; deliver s3->s1; crash s3; tick 2";
+    crate::tui::scenarios::after(3, line).sees("term timer").misses("▸#");
 }
 
 #[test]
