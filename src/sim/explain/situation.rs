@@ -194,8 +194,13 @@ impl<'a> Majority<'a, '_> {
     }
 
     fn without_leader(&self) -> Option<Situation<'a>> {
-        self.election()
+        let is_waiting =
+            |it: &Situation<'_>| matches!(it, Situation::Candidate { is_asking: false, .. });
+        let election = self.election();
+        election
+            .filter(|election| !is_waiting(election))
             .or_else(|| self.outdated_leader())
+            .or(election)
             .or_else(|| self.minority_leader(None))
             .or_else(|| self.timers())
     }

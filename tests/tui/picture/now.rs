@@ -87,3 +87,9 @@ fn within_a_play_it_offers_only_the_next_line() {
     window.misses("start an election").click_on("the play's next line").sees("s3 asks for votes");
     window.keys(".").sees("3 x crash s3");
 }
+
+#[test]
+fn a_leader_that_is_about_to_step_down_matters_more_than_a_candidate_that_asks_nobody() {
+    after(5, "elect s1; settle; isolate s2; elect s2; heal")
+        .sees("s1 still acts as leader, but term 2 has begun.");
+}
