@@ -62,11 +62,21 @@ fn is_same_term(simulation: &Simulation, first: LogPosition, index: Index) -> bo
     let feed = simulation.feed();
     let mut term_starts = BTreeMap::new();
     for event in feed.newest_first().take(feed.len() - feed.unbroken_from()) {
-        let Fact::Node(Event::Appended { first: start, term, .. }) = event.fact else { continue };
-        if term > first.term {
-            term_starts.insert(term, start);
-        } else if term == first.term && start <= first.index {
-            return term_starts.values().all(|start| *start <= first.index || *start > index);
+        match event.fact {
+            Fact::Node(Event::Appended { first: start, term, .. }) => {
+                // No leader that was elected before this can have the entry.
+                if term == first.term && start <= first.index {
+                    return true;
+                }
+                term_starts.insert(term, start);
+            }
+            Fact::Node(Event::Leader { term, .. }) if term > first.term => {
+                let start = term_starts.get(&term);
+                if start.is_some_and(|start| (first.index.next()..=index).contains(start)) {
+                    return false;
+                }
+            }
+            _ => {}
         }
     }
     false

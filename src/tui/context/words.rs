@@ -368,7 +368,14 @@ fn pending_status(view: &View<'_>, record: &RequestRecord) -> Span<'static> {
             return Span::styled(text, view.theme.lost());
         }
         if !view.facts.can_count(node, entry.index) {
-            return Span::styled("stuck: no majority", view.theme.lost());
+            // A later leader may have committed it.
+            let text =
+                if node.log().entry(entry.index).is_some_and(|it| view.facts.is_committed(it)) {
+                    format!("committed, but {} does not know", node.id())
+                } else {
+                    "stuck: no majority".to_owned()
+                };
+            return Span::styled(text, view.theme.lost());
         }
     }
     let text = if let Some(entry) = record.entry {

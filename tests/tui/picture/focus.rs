@@ -70,6 +70,20 @@ fn a_deletion_names_the_writes() {
         .sees("s1 and s2 delete x=5 and y=1 (#2-3, term 1)");
 }
 
+#[test]
+fn a_deletion_names_writes_that_came_after_the_next_election() {
+    let line = "elect s1; settle; isolate s1; elect s2; settle; submit s1 set x 1; submit s1 set x 2; \
+                submit s2 set y 1; settle; heal; settle";
+    after(5, line).sees("s1 deletes x=1 and x=2 (#2-3, term 1)");
+}
+
+#[test]
+fn a_write_that_the_next_leader_has_committed_does_not_lack_a_majority() {
+    let mut window = after(5, "elect s1; settle; submit set x 1; tick; isolate s1");
+    window.sees("stuck: no majority").line("elect s2; settle");
+    window.sees("committed, but s1 does not know");
+}
+
 /// s2 has #2 from term 1, but its #3 is its own no-op, not the `y=2` that only s1 has.
 #[test]
 fn a_deletion_does_not_name_a_write_that_the_server_never_had() {
