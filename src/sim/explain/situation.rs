@@ -41,10 +41,11 @@ pub(crate) enum Situation<'a> {
         candidates: NodeSet,
         voters: Tally,
     },
-    /// A leader in the majority has yet to hear of a higher term.
+    /// A leader in the majority has yet to adopt a higher term.
     Outdated {
         leader: NodeId,
         higher_term: Term,
+        yields_to_any_message: bool,
     },
     /// A client waits for this entry or, without one, writes all the time.
     Write {
@@ -257,7 +258,10 @@ impl<'a> Majority<'a, '_> {
         let higher_term = self.term();
         let leader =
             self.with_role(Role::Leader).find(|node| node.hard_state().term < higher_term)?;
-        Some(Situation::Outdated { leader: leader.id(), higher_term })
+        // A leader ignores the term of a pre-vote request and, with check-quorum, of a vote request.
+        let settings = leader.raft()?.settings();
+        let yields_to_any_message = !settings.prevote && !settings.checkquorum;
+        Some(Situation::Outdated { leader: leader.id(), higher_term, yields_to_any_message })
     }
 
     fn single_write(&self, leader: NodeView<'a>) -> Option<Situation<'a>> {

@@ -82,9 +82,7 @@ const SENTENCES: &[(&str, Judge)] = &[
         let has_begun = m.truth.spec.servers.values().any(|s| image(s).term >= n[1]);
         m.leaders().any(|s| s.id == n[0] && s.term() < n[1]) && has_begun
     }),
-    ("It steps down as soon as it hears of that term", |m, n| {
-        m.comes("tick 30", |spec| leaders(spec).all(|s| s.id != n[0]))
-    }),
+    ("It steps down as soon as it hears of that term", steps_down_at_first_message),
     ("sN copies W to the others", |m, n| {
         let leader = m.s(n[0]);
         let mut open = leader.commit + 1..=leader.memory.last_index();
@@ -141,6 +139,22 @@ fn are_catching_up(m: &Moment<'_>, n: &[u64]) -> bool {
     n.iter().all(|id| {
         m.can_talk(leader.id, *id) && !m.s(*id).memory.log.starts_with(&leader.memory.log)
     })
+}
+
+fn steps_down_at_first_message(m: &Moment<'_>, n: &[u64]) -> bool {
+    let still_leads =
+        |spec: &Spec| leaders(spec).any(|s| s.id == n[0] && s.term() == m.s(n[0]).term());
+    let news_in_flight = |spec: &Spec| {
+        let incoming = spec.messages.values().filter(|packet| packet.to == n[0]);
+        incoming.filter(|it| it.term >= n[1] && !spec.cut.contains(&(it.from, it.to))).count()
+    };
+    let mut in_flight = news_in_flight(&m.truth.spec);
+    let ignores_news = |spec: &Spec| {
+        let before = in_flight;
+        in_flight = news_in_flight(spec);
+        in_flight < before && still_leads(spec)
+    };
+    !m.comes("tick 30", ignores_news) && m.comes("tick 30", |spec| !still_leads(spec))
 }
 
 fn has_votes(m: &Moment<'_>, n: &[u64]) -> bool {
@@ -228,7 +242,7 @@ impl Moment<'_> {
     }
 
     /// Whether the second Raft meets a condition at some step of these statements.
-    fn comes(&self, line: &str, condition: impl Fn(&Spec) -> bool) -> bool {
+    fn comes(&self, line: &str, mut condition: impl FnMut(&Spec) -> bool) -> bool {
         let mut run = self.run.clone();
         let mut spec = self.truth.spec.clone();
         for action in actions(self.simulation, line) {
@@ -426,10 +440,10 @@ fn each_sentence_of_now_is_true_in_random_runs() {
     assert!(missing.is_empty(), "never judged: {missing:?}");
 }
 
-/// A frame within a tick, a term that only a crashed server has, and a rejection at index 0.
+/// A frame within a tick, a term that only a crashed server has, a rejection at index 0, and a term that all ignore.
 #[test]
 fn rare_runs_are_judged_too() {
-    for seed in [459, 733, 2424] {
+    for seed in [459, 733, 2424, 2567] {
         assert_eq!(judge_run(seed, &mut Coverage::default()), Ok(()));
     }
 }

@@ -93,3 +93,11 @@ fn a_leader_that_is_about_to_step_down_matters_more_than_a_candidate_that_asks_n
     after(5, "elect s1; settle; isolate s2; elect s2; heal")
         .sees("s1 still acts as leader, but term 2 has begun.");
 }
+
+#[test]
+fn it_promises_no_step_down_of_a_leader_that_ignores_vote_requests() {
+    TestWindow::playing("set checkquorum on\nelect s1; settle; elect s2; crash s2")
+        .keys(". . . .")
+        .sees("s1 still acts as leader, but term 2 has begun.")
+        .misses("It steps down");
+}

@@ -46,10 +46,14 @@ pub(super) fn of(view: &View<'_>, situation: Situation<'_>) -> Vec<String> {
             format!("{} compete for votes.", names(candidates)),
             format!("The winner needs {}: a majority.", needed(voters)),
         ],
-        Situation::Outdated { leader, higher_term } => vec![
-            format!("{leader} still acts as leader, but term {higher_term} has begun."),
-            "It steps down as soon as it hears of that term.".to_owned(),
-        ],
+        Situation::Outdated { leader, higher_term, yields_to_any_message } => {
+            let mut sentences =
+                vec![format!("{leader} still acts as leader, but term {higher_term} has begun.")];
+            if yields_to_any_message {
+                sentences.push("It steps down as soon as it hears of that term.".to_owned());
+            }
+            sentences
+        }
         Situation::Write { reached, entry } => {
             let write =
                 entry.map_or("each write".to_owned(), |it| as_noun(payload_in_brief(it.payload)));
