@@ -239,12 +239,23 @@ fn stray_word(error: &clap::Error, args: &[OsString]) -> Option<String> {
     let mut words = args.iter().skip(1).filter_map(|arg| arg.to_str());
     let hint = match words.find(|word| CliCommand::has_subcommand(word)) {
         Some(command) => &format!("a command such as `{command}` must come first"),
-        None if sources::exists(word.as_ref()) => {
+        None if sources::exists(word.as_ref()) || !has_option_with_value(args) => {
             "the window opens one file, and `granary-tui run` runs several"
         }
         None => "a value with spaces needs quotes",
     };
     Some(format!("error: unexpected argument '{word}'; {hint}"))
+}
+
+fn has_option_with_value(args: &[OsString]) -> bool {
+    let program = Cli::command();
+    let takes_value = |name: &str| {
+        program
+            .get_arguments()
+            .any(|it| it.get_long() == Some(name) && it.get_action().takes_values())
+    };
+    let options = args.iter().filter_map(|arg| arg.to_str()?.strip_prefix("--"));
+    options.filter_map(|option| option.split('=').next()).any(takes_value)
 }
 
 fn sanitized(args: &[OsString]) -> Vec<OsString> {
