@@ -168,7 +168,7 @@ pub enum AckIgnoreReason {
     NotLeading,
     /// It acknowledges nothing new.
     Known,
-    /// It rejects an earlier append: `nextIndex` has changed since, or the append was of an earlier term.
+    /// It rejects an earlier append: `nextIndex` has changed since, or the append was from an earlier term.
     Overtaken,
     /// It is a rejection while a snapshot is in flight.
     Installing,
@@ -184,7 +184,7 @@ impl AckIgnoreReason {
             Self::NotLeading => wording.of("it does not lead", "they do not lead").to_owned(),
             Self::Known => format!("{from} acknowledges nothing new"),
             Self::Overtaken => {
-                format!("{from} rejects an earlier append, and that rejection is out of date")
+                format!("{from} rejects an append that is out of date")
             }
             Self::Installing => {
                 format!("it has sent {from} a snapshot, and is still waiting for the reply to that")
