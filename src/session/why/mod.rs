@@ -8,7 +8,7 @@ pub mod lost_writes;
 
 use super::feed::Feed;
 use super::simulation::Simulation;
-use crate::raft::ids::Index;
+use crate::raft::ids::{Index, Term};
 use crate::raft::node::Event;
 use crate::raft::node::event::{CommitCause, words};
 use crate::raft::transport::MessageNumber;
@@ -46,8 +46,11 @@ impl Simulation {
 
     /// The election of the highest term, while it has a candidate and has had no leader.
     pub(crate) fn open_election(&self) -> Option<Election<'_>> {
-        let run = self.history().current_run();
-        Election::open(run.view(), run.checker().last_won_term())
+        Election::open(self.history().current_run().view(), self.last_won_term())
+    }
+
+    pub(crate) fn last_won_term(&self) -> Term {
+        self.history().current_run().checker().last_won_term()
     }
 
     /// Answers a question about the present.

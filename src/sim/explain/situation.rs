@@ -118,6 +118,7 @@ impl<'a> Facts<'a> {
         &self,
         topics: &Topics,
         split_vote: Option<Term>,
+        last_won_term: Term,
     ) -> Option<Situation<'a>> {
         let best_connected =
             self.view.nodes().max_by_key(|node| self.reach.around(node.id()).len())?;
@@ -131,7 +132,9 @@ impl<'a> Facts<'a> {
         }
         match majority.leader() {
             Some(leader) => majority.led_by(leader),
-            None => split_vote.map(Situation::SplitVote).or_else(|| majority.without_leader()),
+            None => split_vote
+                .map(Situation::SplitVote)
+                .or_else(|| majority.without_leader(last_won_term)),
         }
     }
 
@@ -194,16 +197,19 @@ impl<'a> Majority<'a, '_> {
             .or_else(|| self.routine(leader))
     }
 
-    fn without_leader(&self) -> Option<Situation<'a>> {
-        let is_waiting =
-            |it: &Situation<'_>| matches!(it, Situation::Candidate { is_asking: false, .. });
-        let election = self.election();
-        election
-            .filter(|election| !is_waiting(election))
-            .or_else(|| self.outdated_leader())
-            .or(election)
-            .or_else(|| self.minority_leader(None))
-            .or_else(|| self.timers())
+    fn without_leader(&self, last_won_term: Term) -> Option<Situation<'a>> {
+        // The losers of an election stay candidates if they never hear from its winner.
+        let election = if self.term() > last_won_term { self.election() } else { None };
+        match election {
+            Some(Situation::Candidate { is_asking: false, .. }) => {
+                self.outdated_leader().or(election)
+            }
+            Some(_) => election,
+            None => self
+                .outdated_leader()
+                .or_else(|| self.minority_leader(None))
+                .or_else(|| self.timers()),
+        }
     }
 
     /// The followers with a message of a repair by this leader in flight.
@@ -251,7 +257,8 @@ impl<'a> Majority<'a, '_> {
             MessageKind::VoteReply => envelope.to == first.id(),
             _ => false,
         };
-        Some(Situation::Candidate { votes, is_asking: self.envelopes().any(is_its_vote) })
+        let is_asking = self.envelopes().filter(|envelope| envelope.term == term).any(is_its_vote);
+        Some(Situation::Candidate { votes, is_asking })
     }
 
     fn outdated_leader(&self) -> Option<Situation<'a>> {

@@ -360,23 +360,8 @@ fn pending_status(view: &View<'_>, record: &RequestRecord) -> Span<'static> {
     let Some(node) = record.node.and_then(|node| view.cluster.node(node)) else {
         return Span::styled("waits", waiting_style);
     };
-    if let Some(entry) = record.entry
-        && node.role() == Some(Role::Leader)
-    {
-        if node.is_paused() {
-            let text = format!("stuck: {}", view.cluster.paused_word());
-            return Span::styled(text, view.theme.lost());
-        }
-        if !view.facts.can_count(node, entry.index) {
-            // A later leader may have committed it.
-            let text =
-                if node.log().entry(entry.index).is_some_and(|it| view.facts.is_committed(it)) {
-                    format!("committed, but {} does not know", node.id())
-                } else {
-                    "stuck: no majority".to_owned()
-                };
-            return Span::styled(text, view.theme.lost());
-        }
+    if let Some(text) = record.entry.and_then(|entry| stuck_entry_text(view, node, entry)) {
+        return Span::styled(text, view.theme.lost());
     }
     let text = if let Some(entry) = record.entry {
         pending_entry_text(view, node, entry)
@@ -390,6 +375,27 @@ fn pending_status(view: &View<'_>, record: &RequestRecord) -> Span<'static> {
         "waits".to_owned()
     };
     Span::styled(text, waiting_style)
+}
+
+/// Why `owner`, the server that took a request, cannot answer it yet, unless it only waits for copies.
+fn stuck_entry_text(view: &View<'_>, owner: NodeView<'_>, position: LogPosition) -> Option<String> {
+    let facts = &view.facts;
+    let is_leader = owner.role() == Some(Role::Leader);
+    if is_leader && owner.is_paused() {
+        return Some(format!("stuck: {}", view.cluster.paused_word()));
+    }
+    let entry = owner.log().entry(position.index).filter(|entry| entry.term == position.term)?;
+    if entry.index <= owner.commit_index() {
+        None
+    } else if facts.is_committed(entry) {
+        Some(format!("committed, but {} does not know", owner.id()))
+    } else if is_leader && !facts.can_count(owner, entry.index) {
+        Some("stuck: no majority".to_owned())
+    } else if facts.conflicts(entry) || facts.conflict_before(owner, entry).is_some() {
+        Some("stuck: log conflict".to_owned())
+    } else {
+        None
+    }
 }
 
 /// `waits: has 1 reply, needs 2`: counts the other voters that have confirmed the leadership. `position` is that of the

@@ -58,12 +58,11 @@ const SENTENCES: &[(&str, Judge)] = &[
         !m.comes("heal; restart all; tick 30", |spec| leaders(spec).any(|s| s.term() == n[0]))
     }),
     ("A new election needs a timer to run out", |m, n| {
-        // A pre-candidate's timer has run out already.
         let has_begun = |spec: &Spec| spec.servers.values().any(|s| s.term() > n[0]);
-        m.up().any(|s| s.role == Role::PreCandidate) || !m.comes("clock all 0; tick 30", has_begun)
+        !m.comes("clock all 0; tick 30", has_begun)
     }),
     ("sN asks for votes", |m, n| {
-        let mut packets = m.truth.spec.messages.values();
+        let mut packets = m.truth.spec.messages.values().filter(|it| it.term >= m.s(n[0]).term());
         m.is_candidate(n[0])
             && packets.any(|packet| match packet.body {
                 Body::Ask { .. } => packet.from == n[0],
@@ -77,7 +76,15 @@ const SENTENCES: &[(&str, Judge)] = &[
     ("sN compete for votes", |m, n| {
         n.len() > 1 && n.iter().all(|id| m.is_candidate(*id) && m.s(*id).term() == m.s(n[0]).term())
     }),
-    ("The winner needs N of N: a majority", |m, n| n.ends_with(&[m.majority(), m.size()])),
+    ("The winner needs N of N: a majority", |m, n| {
+        let is_won = m
+            .truth
+            .spec
+            .servers
+            .values()
+            .any(|s| s.role == Role::Leader && s.term() == m.s(n[0]).term());
+        !is_won && n.ends_with(&[m.majority(), m.size()])
+    }),
     ("sN still acts as leader, but term N has begun", |m, n| {
         let has_begun = m.truth.spec.servers.values().any(|s| image(s).term >= n[1]);
         m.leaders().any(|s| s.id == n[0] && s.term() < n[1]) && has_begun

@@ -82,6 +82,16 @@ fn a_write_that_the_next_leader_has_committed_does_not_lack_a_majority() {
     let mut window = after(5, "elect s1; settle; submit set x 1; tick; isolate s1");
     window.sees("stuck: no majority").line("elect s2; settle");
     window.sees("committed, but s1 does not know");
+    window.line("heal").sees("committed, but s1 does not know");
+}
+
+#[test]
+fn a_write_that_can_never_be_committed_does_not_wait_for_copies() {
+    for writes in ["submit s1 x=1", "submit s1 x=1; submit s1 y=2"] {
+        after(5, &format!("elect s1; settle; isolate s1; {writes}; elect s2; settle; heal"))
+            .sees("stuck: log conflict")
+            .misses("waits: on");
+    }
 }
 
 /// s2 has #2 from term 1, but its #3 is its own no-op, not the `y=2` that only s1 has.

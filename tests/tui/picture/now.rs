@@ -89,7 +89,7 @@ fn within_a_play_it_offers_only_the_next_line() {
 }
 
 #[test]
-fn a_leader_that_is_about_to_step_down_matters_more_than_a_candidate_that_asks_nobody() {
+fn a_leader_that_is_about_to_step_down_matters_more_than_a_candidate_that_only_waits() {
     after(5, "elect s1; settle; isolate s2; elect s2; heal")
         .sees("s1 still acts as leader, but term 2 has begun.");
 }
@@ -100,4 +100,25 @@ fn it_promises_no_step_down_of_a_leader_that_ignores_vote_requests() {
         .keys(". . . .")
         .sees("s1 still acts as leader, but term 2 has begun.")
         .misses("It steps down");
+}
+
+#[test]
+fn a_term_that_has_been_won_has_no_second_winner() {
+    let rivals = "elect s1; elect s2; elect s3";
+    after(5, rivals).sees("The winner needs").line("tick 2; crash s1").misses("The winner needs");
+    after(5, rivals).line("tick 2; isolate s1").sees("s1 still acts as leader");
+}
+
+#[test]
+fn replies_from_an_earlier_term_are_no_sign_that_a_candidate_asks() {
+    after(5, "elect s1; tick; elect s1; drop s1->* all").sees("s1 is a candidate.");
+}
+
+#[test]
+fn after_a_split_vote_a_pre_candidate_needs_no_timer() {
+    let mut setup = Setup { nodes: 2, ..Setup::default() };
+    setup.node.prevote = true;
+    let mut window = TestWindow::at(Simulation::new(setup));
+    window.line("elect s1; elect s2; flush").sees("needs a timer");
+    window.line("elect s1").sees("The vote is split").misses("needs a timer");
 }

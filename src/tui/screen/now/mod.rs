@@ -43,7 +43,7 @@ pub(super) fn height(width: u16) -> u16 {
 }
 
 fn situation<'a>(view: &View<'a>) -> Option<Situation<'a>> {
-    view.facts.situation(view.topics(), view.split_vote())
+    view.facts.situation(view.topics(), view.split_vote(), view.simulation.last_won_term())
 }
 
 pub(super) fn draw(view: &View<'_>, area: Rect, buffer: &mut Buffer) {

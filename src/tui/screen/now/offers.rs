@@ -32,7 +32,7 @@ impl Offer {
 
 /// The offers, best first.
 pub(super) fn of<'a>(view: &View<'a>, situation: Situation<'a>) -> Vec<Offer> {
-    // Any other key would leave the play.
+    // Most other offers would leave the play.
     if view.simulation.is_in_play() && view.simulation.next_of_play().is_some() {
         return vec![Offer::new('.', "run the play's next line")];
     }

@@ -1,7 +1,7 @@
 //! The sentences of Now. Each is true without those after it, which are left out if there is no room.
 
 use crate::raft::ids::NodeSet;
-use crate::raft::node::Tally;
+use crate::raft::node::{Role, Tally};
 use crate::sim::cluster::NodeView;
 use crate::sim::explain::situation::Situation;
 use crate::tui::context::View;
@@ -30,10 +30,12 @@ pub(super) fn of(view: &View<'_>, situation: Situation<'_>) -> Vec<String> {
         Situation::Repaired(follower) => {
             vec![format!("{follower}'s log now matches the leader's.")]
         }
-        Situation::SplitVote(term) => vec![
+        Situation::SplitVote(term) => with_second_if(
+            // A pre-candidate's timer has run out already.
+            view.cluster.nodes().all(|node| node.role() != Some(Role::PreCandidate)),
             format!("The vote is split: no server can win term {term}."),
-            "A new election needs a timer to run out.".to_owned(),
-        ],
+            "A new election needs a timer to run out.",
+        ),
         Situation::Candidate { votes, is_asking } => {
             let activity = if is_asking { "asks for votes" } else { "is a candidate" };
             let received = count(votes.counted().len() as u64, "vote", "votes");
@@ -46,14 +48,11 @@ pub(super) fn of(view: &View<'_>, situation: Situation<'_>) -> Vec<String> {
             format!("{} compete for votes.", names(candidates)),
             format!("The winner needs {}: a majority.", needed(voters)),
         ],
-        Situation::Outdated { leader, higher_term, yields_to_any_message } => {
-            let mut sentences =
-                vec![format!("{leader} still acts as leader, but term {higher_term} has begun.")];
-            if yields_to_any_message {
-                sentences.push("It steps down as soon as it hears of that term.".to_owned());
-            }
-            sentences
-        }
+        Situation::Outdated { leader, higher_term, yields_to_any_message } => with_second_if(
+            yields_to_any_message,
+            format!("{leader} still acts as leader, but term {higher_term} has begun."),
+            "It steps down as soon as it hears of that term.",
+        ),
         Situation::Write { reached, entry } => {
             let write =
                 entry.map_or("each write".to_owned(), |it| as_noun(payload_in_brief(it.payload)));
@@ -66,27 +65,25 @@ pub(super) fn of(view: &View<'_>, situation: Situation<'_>) -> Vec<String> {
             format!("{} still acts as leader, but reaches only {reached}.", reached.server()),
             "It takes new writes, but cannot commit them.".to_owned(),
         ],
-        Situation::NoLeader { are_timers_undisturbed, .. } => {
-            let mut sentences = vec!["There is no leader to send heartbeats.".to_owned()];
-            if are_timers_undisturbed {
-                sentences.push("So the election timers run down.".to_owned());
-            }
-            sentences
-        }
+        Situation::NoLeader { are_timers_undisturbed, .. } => with_second_if(
+            are_timers_undisturbed,
+            "There is no leader to send heartbeats.".to_owned(),
+            "So the election timers run down.",
+        ),
         Situation::MinorityCutOff { reached, minority } => vec![
             format!("{} leads, and reaches {reached}: a majority.", reached.server()),
             format!("{} cannot win a new election while cut off.", names(minority)),
         ],
-        Situation::Led { votes, is_secure } => {
-            let mut sentences =
-                vec![format!("{} won with a majority, {votes} votes.", votes.server())];
-            if is_secure {
-                let reason = "Heartbeats restart the timers, so no election starts.";
-                sentences.push(reason.to_owned());
-            }
-            sentences
-        }
+        Situation::Led { votes, is_secure } => with_second_if(
+            is_secure,
+            format!("{} won with a majority, {votes} votes.", votes.server()),
+            "Heartbeats restart the timers, so no election starts.",
+        ),
     }
+}
+
+fn with_second_if(is_certain: bool, first: String, second: &str) -> Vec<String> {
+    if is_certain { vec![first, second.to_owned()] } else { vec![first] }
 }
 
 fn describe_largest_group(view: &View<'_>, largest: Tally) -> String {
