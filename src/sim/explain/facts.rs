@@ -209,6 +209,11 @@ impl<'a> Facts<'a> {
         }
     }
 
+    /// Whether a server's log conflicts with the committed one at this entry, or before it.
+    pub(crate) fn conflicts_up_to(&self, node: NodeView<'_>, entry: Entry<'_>) -> bool {
+        self.conflicts(entry) || self.conflict_before(node, entry).is_some()
+    }
+
     /// Whether an entry is uncommitted, but can still be committed.
     pub fn is_open(&self, entry: Entry<'_>) -> bool {
         self.committed_entry(entry.index).is_none() && !self.conflicts(entry)

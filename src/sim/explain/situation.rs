@@ -32,7 +32,10 @@ pub(crate) enum Situation<'a> {
     CatchingUp(NodeSet),
     /// The last reply of a repair is in flight.
     Repaired(NodeId),
-    SplitVote(Term),
+    SplitVote {
+        term: Term,
+        needs_timeout: bool,
+    },
     Candidate {
         votes: Tally,
         is_asking: bool,
@@ -133,9 +136,15 @@ impl<'a> Facts<'a> {
         match majority.leader() {
             Some(leader) => majority.led_by(leader),
             None => split_vote
-                .map(Situation::SplitVote)
+                .map(|term| self.after_split_vote(term))
                 .or_else(|| majority.without_leader(last_won_term)),
         }
+    }
+
+    fn after_split_vote(&self, term: Term) -> Situation<'a> {
+        // A pre-candidate's timer has run out already.
+        let needs_timeout = self.view.nodes().all(|node| node.role() != Some(Role::PreCandidate));
+        Situation::SplitVote { term, needs_timeout }
     }
 
     /// An entry that a server must delete: the first of its conflicting entries that a client wrote, or else the first.

@@ -391,7 +391,7 @@ fn stuck_entry_text(view: &View<'_>, owner: NodeView<'_>, position: LogPosition)
         Some(format!("committed, but {} does not know", owner.id()))
     } else if is_leader && !facts.can_count(owner, entry.index) {
         Some("stuck: no majority".to_owned())
-    } else if facts.conflicts(entry) || facts.conflict_before(owner, entry).is_some() {
+    } else if facts.conflicts_up_to(owner, entry) {
         Some("stuck: log conflict".to_owned())
     } else {
         None

@@ -103,6 +103,16 @@ fn it_promises_no_step_down_of_a_leader_that_ignores_vote_requests() {
 }
 
 #[test]
+fn it_promises_no_step_down_of_a_leader_that_ignores_pre_vote_requests() {
+    let mut setup = Setup::default();
+    setup.node.prevote = true;
+    let mut window = TestWindow::at(Simulation::new(setup));
+    window.line("elect s1; settle; isolate s1; tick 40; crash leader; heal; elect s2");
+    window.line("deliver s2->s1").sees("s1 would not vote for s2");
+    window.sees("s1 still acts as leader, but term").misses("It steps down");
+}
+
+#[test]
 fn a_term_that_has_been_won_has_no_second_winner() {
     let rivals = "elect s1; elect s2; elect s3";
     after(5, rivals).sees("The winner needs").line("tick 2; crash s1").misses("The winner needs");

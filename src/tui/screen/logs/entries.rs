@@ -254,8 +254,7 @@ impl LogRow<'_> {
         let Self { view, node, grid, .. } = *self;
         let knows_commit = node.is_up() && entry.index <= node.commit_index();
         // In role play, only what the server itself knows is shown.
-        let is_conflict = view.playing_as.is_none()
-            && (view.facts.conflicts(entry) || view.facts.conflict_before(node, entry).is_some());
+        let is_conflict = view.playing_as.is_none() && view.facts.conflicts_up_to(node, entry);
         CellHead {
             term: entry.term.0,
             term_width: grid.term_width,

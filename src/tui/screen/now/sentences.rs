@@ -1,7 +1,7 @@
 //! The sentences of Now. Each is true without those after it, which are left out if there is no room.
 
 use crate::raft::ids::NodeSet;
-use crate::raft::node::{Role, Tally};
+use crate::raft::node::Tally;
 use crate::sim::cluster::NodeView;
 use crate::sim::explain::situation::Situation;
 use crate::tui::context::View;
@@ -30,9 +30,8 @@ pub(super) fn of(view: &View<'_>, situation: Situation<'_>) -> Vec<String> {
         Situation::Repaired(follower) => {
             vec![format!("{follower}'s log now matches the leader's.")]
         }
-        Situation::SplitVote(term) => with_second_if(
-            // A pre-candidate's timer has run out already.
-            view.cluster.nodes().all(|node| node.role() != Some(Role::PreCandidate)),
+        Situation::SplitVote { term, needs_timeout } => with_second_if(
+            needs_timeout,
             format!("The vote is split: no server can win term {term}."),
             "A new election needs a timer to run out.",
         ),
