@@ -166,7 +166,7 @@ fn the_verdict_on_every_corpus_file_agrees_with_recovery() {
             }
             Ok(_) => (0, String::new()),
             Err(damage) if damage.at < 8 => (2, String::new()),
-            Err(damage) => (1, format!("byte {}: {}\n", damage.at, damage.flaw)),
+            Err(damage) => (1, format!("byte {}: {}\n", damage.at, damage.flaw.reason())),
         };
         assert_eq!(ran.code, code, "{}: {}{}", case.name, ran.out, ran.err);
         assert!(ran.out.ends_with(&last), "{}: {}", case.name, ran.out);

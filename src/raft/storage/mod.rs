@@ -9,7 +9,6 @@ mod flaw;
 pub mod memory;
 mod pieces;
 
-use crate::raft::log::wal::replay::CorruptionKind;
 use crate::raft::log::wal::{Finding, WalCorruption};
 use crate::raft::log::{Entries, HardState, RaftLog};
 use crate::raft::snapshot::Snapshot;
@@ -64,22 +63,8 @@ pub enum StorageError {
 }
 
 impl From<WalCorruption> for StorageError {
-    /// The reason becomes part of an event, whose hash is stored in saved sessions. So its wording must never change.
     fn from(corruption: WalCorruption) -> Self {
-        let why = match corruption.flaw {
-            CorruptionKind::WrongMagic => "wrong magic, this is not a log of Granary".to_owned(),
-            CorruptionKind::SyncedBytesLost { mark } => {
-                format!("no record stands here, yet the mark at byte {mark} says it was synced")
-            }
-            CorruptionKind::EntryBeyondLog { index, last } => {
-                format!("entry {index} stands beyond the log, whose last index is {last}")
-            }
-            CorruptionKind::EntryInSnapshot { index, last } => {
-                format!("entry {index} stands after a snapshot that covers all up to {last}")
-            }
-            flaw => flaw.to_string(),
-        };
-        Self::Damaged { at: corruption.at, why }
+        Self::Damaged { at: corruption.at, why: corruption.flaw.to_string() }
     }
 }
 

@@ -116,7 +116,8 @@ fn a_disk_error_says_where_and_why() {
     assert!(words.contains("says it was synced"), "{words}");
 }
 
-/// These texts go into the hash of a session's events, so with other words a saved session would not open.
+/// These texts go into the hash of a session's events, so with other words a saved session would not open. Programs
+/// print them too.
 #[test]
 fn the_reasons_for_damage_keep_their_released_wording_in_events() {
     use granary::log::wal::replay::{CorruptionKind, WalCorruption};
@@ -141,5 +142,6 @@ fn the_reasons_for_damage_keep_their_released_wording_in_events() {
     ] {
         let error = granary::storage::StorageError::from(WalCorruption { at: 0, flaw });
         assert_eq!(error.to_string(), format!("damaged at byte 0: {why}"));
+        assert_eq!(flaw.to_string(), why);
     }
 }

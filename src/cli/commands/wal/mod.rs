@@ -351,7 +351,7 @@ impl WalPrinter<'_> {
     fn damage_text(&self, damage: WalCorruption) -> String {
         match (damage.flaw, &self.snapshot_error) {
             (CorruptionKind::SnapshotLost { .. }, Some(reason)) => reason.clone(),
-            (flaw, _) => flaw.to_string(),
+            (flaw, _) => flaw.reason(),
         }
     }
 

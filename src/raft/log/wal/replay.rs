@@ -17,7 +17,7 @@ pub use crate::raft::old_names::log_wal_replay::*;
 
 /// Corruption in a file, which must not be opened.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug, Error)]
-#[error("damaged at byte {at}: {flaw}")]
+#[error("damaged at byte {at}: {}", .flaw.reason())]
 pub struct WalCorruption {
     /// In bytes from the file's start.
     pub at: u64,
@@ -26,16 +26,16 @@ pub struct WalCorruption {
 }
 
 /// The kind of corruption.
-// Before you reword a message, keep its old text in the conversion to `StorageError`: saved sessions depend on it.
+// These messages must not change, because saved sessions store their hash. To reword one for users, add it to `reason`.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug, Error)]
 pub enum CorruptionKind {
-    #[error("wrong magic number: this is not a Granary log")]
+    #[error("wrong magic, this is not a log of Granary")]
     WrongMagic,
     #[error("unknown version")]
     UnknownVersion,
     #[error("the first record must be a valid save mark")]
     NoFirstMark,
-    #[error("no record can be read here, but the mark at byte {mark} says it was synced")]
+    #[error("no record stands here, yet the mark at byte {mark} says it was synced")]
     SyncedBytesLost { mark: u64 },
     #[error("a whole record with a bad checksum")]
     BadChecksum,
@@ -46,9 +46,9 @@ pub enum CorruptionKind {
     Undecodable(DecodeError),
     #[error("an entry at index 0")]
     EntryAtZero,
-    #[error("found entry {index}, but the log ends at index {last}")]
+    #[error("entry {index} stands beyond the log, whose last index is {last}")]
     EntryBeyondLog { index: Index, last: Index },
-    #[error("found entry {index}, but an earlier snapshot covers the log up to index {last}")]
+    #[error("entry {index} stands after a snapshot that covers all up to {last}")]
     EntryInSnapshot { index: Index, last: Index },
     #[error("an entry of term 0")]
     EntryOfTermZero,
@@ -72,6 +72,30 @@ pub enum CorruptionKind {
     /// A violation of Raft's rules, under [`Strictness::Strict`].
     #[error("{0}")]
     Raft(Breach),
+}
+
+impl CorruptionKind {
+    /// Describes the corruption for an error message.
+    #[doc(hidden)]
+    pub fn reason(self) -> String {
+        match self {
+            Self::WrongMagic => "wrong magic number: this is not a Granary log".to_owned(),
+            Self::SyncedBytesLost { mark } => {
+                format!(
+                    "no record can be read here, but the mark at byte {mark} says it was synced"
+                )
+            }
+            Self::EntryBeyondLog { index, last } => {
+                format!("found entry {index}, but the log ends at index {last}")
+            }
+            Self::EntryInSnapshot { index, last } => {
+                format!(
+                    "found entry {index}, but an earlier snapshot covers the log up to index {last}"
+                )
+            }
+            _ => self.to_string(),
+        }
+    }
 }
 
 /// A rule of Raft that the writer of a record broke.
