@@ -31,6 +31,16 @@ fn each_row_says_whom_the_server_voted_for_and_whom_it_refused() {
 }
 
 #[test]
+fn a_server_has_not_voted_only_in_a_term_that_began_during_the_run() {
+    let mut window = after(3, "").sized(120, 40);
+    window.line("new cluster 3; preset s1 log=[1 2]; preset s2 log=[1 2]; preset s3 log=[1]");
+    window.misses("has not voted");
+    // s1 and s2 have a newer log, so they refuse s3.
+    window.line("elect s3; flush; elect s3; flush");
+    assert_eq!(window.shown().matches("has not voted").count(), 2, "{}", window.shown());
+}
+
+#[test]
 fn a_line_joins_each_voter_to_its_candidate_until_the_term_is_decided() {
     let mut window = after(5, SPLIT_VOTE).sized(120, 40);
     window.app.ui.preferences.theme = Theme::new(Palette::Never, true);

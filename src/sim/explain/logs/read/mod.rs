@@ -111,7 +111,7 @@ fn first_column_counts(rows: &[&Row]) -> bool {
     rows.len() > 1 && start_of_count(column).is_some_and(|first| first <= 1)
 }
 
-/// Whether the first line has no label, counts from 1, and is as long as every other line.
+/// Whether the first line has no label, counts from 1, and is at least as long as every other line.
 fn may_be_header(rows: &[Row]) -> bool {
     let [first, second, ..] = rows else { return false };
     let digits = first.cells.iter().map(|cell| cell.digits.as_str());
