@@ -77,7 +77,7 @@ fn entries_after_a_snapshot_survive_only_if_the_log_has_its_last_entry() {
     let read = |bytes: &[u8]| match recover(bytes, Strictness::Strict) {
         Ok(Recovery::Opened(reading)) => Ok((reading.log.base(), reading.log.last())),
         Ok(Recovery::NeverMade) => panic!("it was made"),
-        Err(damage) => Err(damage.flaw.to_string()),
+        Err(damage) => Err(damage.flaw.reason()),
     };
     assert_eq!(read(&log_with((2, 1), 4)), Ok((position(2, 1), position(4, 3))));
     assert_eq!(read(&log_with((2, 2), 3)), Ok((position(2, 2), position(3, 3))));
