@@ -70,7 +70,7 @@ fn the_log_with_the_highest_last_term_is_taken_whole_even_if_another_is_longer()
     cluster.wait_until_all_agree_on_something();
     let stranded = strand_leader_with(&mut cluster, &["a", "b", "c", "d", "e", "f", "g", "h"]);
     let (said, new) = salvage(&cluster, &from_options(&[stranded]));
-    assert!(said.contains("has 9 keys") && said.contains("may never have taken effect"), "{said}");
+    assert!(said.contains("has 9 keys") && said.contains("may or may not be committed"), "{said}");
     assert!(said.contains(NO_MAJORITY) && said.contains("1 of 3 voters"), "{said}");
     assert_eq!(new.ask(&["GET", "h"]), Answer::bulk("1"));
 
@@ -169,6 +169,7 @@ fn a_damaged_log_is_passed_over_only_if_the_intact_ones_are_a_majority() {
     damage_value(&cluster, 1, "damaged");
     let (said, _) = salvage(&cluster, &from_options(&[1, 2, 3]));
     assert!(said.contains("Nothing is taken from granary/s1") && said.contains(MAJORITY), "{said}");
+    assert!(said.contains("2 of 3 voters (s2 s3) are intact"), "{said}");
     assert_refused(&cluster, &from_options(&[1, 2]), "Add --salvage");
     let (said, new) = salvage(&cluster, &format!("--salvage {}", from_options(&[1, 2])));
     assert!(said.contains("in granary/s2") && said.contains(NO_MAJORITY), "{said}");
@@ -206,7 +207,7 @@ fn a_log_that_has_lost_the_name_of_its_snapshot_neither_starts_nor_costs_the_sna
     let assert_salvaged = |cluster: &Cluster| {
         assert_refused(cluster, "--from granary/s1", "would be left out");
         let (said, new) = salvage(cluster, "--salvage --from granary/s1");
-        assert!(said.contains(&format!("All its writes after #{base} are left out")), "{said}");
+        assert!(said.contains(&format!("All writes after #{base} are left out")), "{said}");
         assert_eq!(new.number(1, "keys"), base - 1);
     };
     assert_salvaged(&cluster);

@@ -36,6 +36,13 @@ pub struct LogPosition {
     pub term: Term,
 }
 
+impl LogPosition {
+    /// A key that orders logs by how up-to-date they are, given their last entries (§5.4.1).
+    pub(crate) fn recency(self) -> (Term, Index) {
+        (self.term, self.index)
+    }
+}
+
 /// The entries of one server, after a base.
 #[derive(Clone, Debug)]
 pub struct RaftLog {

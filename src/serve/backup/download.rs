@@ -61,8 +61,8 @@ fn download(
             Ok(Some(part)) => draft.append(part, progress)?,
             Ok(None) => return draft.finish().map(Download::Whole),
             Err(error) if destination.is_stream() => bail!(
-                "the leader's backup {error:#}, so the output is incomplete. Try again. A leader waits only {} seconds for \
-                 a pipe that is not read",
+                "the leader's backup {error:#}, so the output is incomplete. Try again. The leader gives up if the \
+                 pipe is not read for {} seconds",
                 BACKUP_TIMEOUT.as_secs()
             ),
             Err(error) => return Ok(Download::BrokenOff(error)),

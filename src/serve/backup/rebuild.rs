@@ -34,10 +34,7 @@ pub fn advice(
     let run = recording.last_state(|| progress.show("replaying the records").is_ok());
     // An interrupted replay is incomplete, so give no advice.
     progress.show("counting the keys in the records").ok()?;
-    let server = run
-        .view()
-        .nodes()
-        .max_by_key(|server| (server.log().last().term, server.log().last_index()))?;
+    let server = run.view().nodes().max_by_key(|server| server.log().last().recency())?;
     let mut store = server.snapshot().map(|snapshot| snapshot.store.clone()).unwrap_or_default();
     let rules = damaged.setup().rules;
     for entry in server.log().iter() {
@@ -46,7 +43,7 @@ pub fn advice(
     let keys = store.iter().len() as u64;
     let last = server.log().last();
     let has_more = taken.map_or(keys > 0, |taken| {
-        let is_ahead = (last.term, last.index) > (taken.last.term, taken.last.index);
+        let is_ahead = last.recency() > taken.last.recency();
         let is_fuller = taken_keys.map_or(last == taken.last, |taken_keys| keys > taken_keys);
         is_ahead || (taken.lacks_keys && is_fuller)
     });

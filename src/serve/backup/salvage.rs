@@ -18,8 +18,8 @@ use crate::serve::disk::stopped_folder::{LoadedStore, Source, StoppedFolder, Sur
 use anyhow::{Context, Result, bail, ensure};
 use std::path::{Path, PathBuf};
 
-const UNCOMMITTED_NOTE: &str = "The last writes in a log may never have taken effect. They are included, since they \
-    may have been acknowledged.";
+const UNCOMMITTED_NOTE: &str = "The last writes in a log may or may not be committed. They are included, in case they \
+    were acknowledged.";
 
 /// A folder, and what was found in it.
 struct Candidate<'a> {
@@ -183,7 +183,7 @@ fn elect<'a, 'f>(
     let sources = eligible.filter_map(|candidate| Some((candidate, candidate.survey.source?)));
     // Of several maxima, `max_by_key` returns the last.
     sources.rev().max_by_key(|(candidate, source)| {
-        (!source.lacks_keys, source.last.term, source.last.index, candidate.is_intact())
+        (!source.lacks_keys, source.last.recency(), candidate.is_intact())
     })
 }
 
@@ -241,15 +241,16 @@ impl Candidate<'_> {
     /// hold far more than the store that was `taken`.
     fn alternative_to(&self, taken: Source) -> Option<String> {
         let Source { last, lacks_keys, .. } = self.survey.source?;
-        let is_ahead = (last.term, last.index) > (taken.last.term, taken.last.index);
-        (lacks_keys && is_ahead).then(|| {
-            format!(
-                "The log in {} goes further, up to #{}, but its snapshot is incomplete. To use that store instead, \
+        let is_ahead = last.recency() > taken.last.recency();
+        if !lacks_keys || !is_ahead {
+            return None;
+        }
+        Some(format!(
+            "The log in {} goes further, up to #{}, but its snapshot is incomplete. To use that store instead, \
                  name only that folder, with --salvage and a new file.",
-                self.folder.path.display(),
-                last.index
-            )
-        })
+            self.folder.path.display(),
+            last.index
+        ))
     }
 
     /// Describes the writes that cannot be recovered from a damaged folder. Returns `None` if it yields no store at
@@ -268,14 +269,14 @@ impl Candidate<'_> {
         } else {
             "All"
         };
-        Some(format!("{keys} its writes after #{last} {verb} left out{extent}"))
+        Some(format!("{keys} writes after #{last} {verb} left out{extent}"))
     }
 }
 
 /// Returns the error for damaged folders that cannot be skipped. It names the one from which the most can be recovered.
 fn damage_refusal(candidates: &[Candidate<'_>]) -> String {
     let damaged = candidates.iter().filter_map(|candidate| {
-        let last = candidate.survey.source.map(|source| (source.last.term, source.last.index));
+        let last = candidate.survey.source.map(|source| source.last.recency());
         Some((last, candidate, candidate.survey.damage.as_ref()?))
     });
     let Some((_, candidate, damage)) = damaged.max_by_key(|(last, ..)| *last) else {
@@ -298,7 +299,10 @@ fn damage_refusal(candidates: &[Candidate<'_>]) -> String {
 
 fn majority_notice(intact_voters: NodeSet, voters: NodeSet, has_majority: bool) -> Notice {
     let voter_count = count(voters.len() as u64, "voter", "voters");
-    let share = format!("{} of {voter_count} ({})", intact_voters.len(), voters.listed());
+    let share = match intact_voters.len() {
+        0 => format!("0 of {voter_count}"),
+        intact => format!("{intact} of {voter_count} ({})", intact_voters.listed()),
+    };
     if has_majority {
         Notice::Info(format!(
             "The folders of {share} are intact, which is a majority. Unless one is an old copy, no acknowledged write is missing."

@@ -230,7 +230,7 @@ fn read_progress(
     let progress = ProgressFile::decode(&bytes);
     if progress.is_none() && !bytes.is_empty() {
         warnings.push(format!(
-            "{} was damaged and will be rewritten. No write is lost, but s{} has forgotten how far its peers had got",
+            "{} was damaged and will be rewritten. No write is lost, but s{} has forgotten its peers' progress",
             path.display(),
             server.server
         ));

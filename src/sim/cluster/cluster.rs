@@ -115,7 +115,7 @@ impl Cluster {
         let freshest = self
             .live_nodes()
             .filter(|node| !node.members().voters.is_empty())
-            .max_by_key(|node| (node.log().last().term, node.log().last_index()));
+            .max_by_key(|node| node.log().last().recency());
         match freshest {
             Some(node) => node.members(),
             None => Config { voters: NodeSet::first(self.setup.nodes) }.into(),

@@ -57,8 +57,7 @@ fn is_outdated(view: ClusterView<'_>, node: NodeView<'_>) -> bool {
     view.nodes().any(|other| {
         let commit = other.commit_index();
         let commit_term = other.log().term_at(commit);
-        let has_committed_more =
-            commit_term.is_some_and(|term| (term, commit) > (last.term, last.index));
+        let has_committed_more = commit_term.is_some_and(|term| (term, commit) > last.recency());
         has_committed_more && other.members_at(commit) != node.members()
     })
 }
@@ -76,7 +75,7 @@ fn latest_config(view: ClusterView<'_>) -> (Members, Tally) {
     let leader =
         view.leader().and_then(|id| view.node(id)).filter(|leader| !is_outdated(view, *leader));
     let mut newest_first: Vec<_> = view.nodes().collect();
-    newest_first.sort_by_key(|node| Reverse((node.log().last().term, node.log().last_index())));
+    newest_first.sort_by_key(|node| Reverse(node.log().last().recency()));
     for node in leader.into_iter().chain(newest_first) {
         // Finding the members of a server that is down scans its whole log, so avoid it if they never changed.
         let members = if view.has_changed_members() { node.members() } else { view.members() };

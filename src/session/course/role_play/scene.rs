@@ -132,7 +132,7 @@ impl<'a> StepPreview<'a> {
     pub fn is_behind(&self) -> bool {
         let own_last = self.me.log().last();
         let candidate_last = self.asker_ends_at();
-        (candidate_last.term, candidate_last.index) < (own_last.term, own_last.index)
+        candidate_last.recency() < own_last.recency()
     }
 
     /// The end of the log of the server that asks for a vote.

@@ -308,7 +308,7 @@ pub(crate) fn election_suggestions(view: ClusterView<'_>) -> Vec<Suggestion> {
     let mut nodes: Vec<_> = view.nodes().filter(can_campaign).collect();
     nodes.sort_by_key(|node| {
         let last = node.log().last();
-        (Reverse((last.term, last.index)), node.id())
+        (Reverse(last.recency()), node.id())
     });
     nodes.into_iter().map(|node| Suggestion::elect(node.id())).collect()
 }
