@@ -185,6 +185,11 @@ impl Theme {
         self.signs.leader == ASCII.leader
     }
 
+    /// The arrows that point left and right from a label to what it describes.
+    pub(crate) fn arrows(&self) -> [char; 2] {
+        if self.is_ascii() { ['<', '>'] } else { ['←', '→'] }
+    }
+
     /// The symbol for a store that differs.
     pub(crate) fn differs_sign(&self) -> char {
         if self.is_ascii() { '!' } else { '≠' }

@@ -30,14 +30,23 @@ fn each_row_says_whom_the_server_voted_for_and_whom_it_refused() {
     }
 }
 
+/// A server may have voted although it has no vote on record: a preset can omit the vote, and a disk can lose it.
 #[test]
-fn a_server_has_not_voted_only_in_a_term_that_began_during_the_run() {
-    let mut window = after(3, "").sized(120, 40);
-    window.line("new cluster 3; preset s1 log=[1 2]; preset s2 log=[1 2]; preset s3 log=[1]");
-    window.misses("has not voted");
-    // s1 and s2 have a newer log, so they refuse s3.
-    window.line("elect s3; flush; elect s3; flush");
-    assert_eq!(window.shown().matches("has not voted").count(), 2, "{}", window.shown());
+fn a_missing_vote_is_not_called_a_vote_that_was_never_cast() {
+    for statements in [
+        "new cluster 3; preset s1 log=[1 2]; preset s2 log=[1 2]; preset s3 log=[1]",
+        "elect s1; settle; crash s2; wipe s2; restart s2; tick 4",
+    ] {
+        let mut window = after(3, "").sized(120, 40);
+        window.line(statements).sees("no vote recorded").misses("has not voted");
+    }
+}
+
+#[test]
+fn a_refusal_of_an_earlier_term_is_not_shown_for_this_election() {
+    let mut window = after(3, "elect s1; elect s1; deliver m3; deliver m1").sized(80, 24);
+    let row = window.row("s2");
+    assert!(row.contains("voted for s1") && !row.contains("refused"), "{}", window.shown());
 }
 
 #[test]

@@ -9,7 +9,8 @@ use ratatui::buffer::Buffer;
 use ratatui::layout::Rect;
 
 /// Draws the entries and their label into `line`, which has the width of the table. The label is beside the entries if there
-/// is room, and otherwise begins at `fallback_column`, below the server's role. Returns whether it went there.
+/// is room, and otherwise begins at `fallback_column`, below the server's role. Returns whether it used
+/// `fallback_column`.
 pub(super) fn draw_below(
     view: &View<'_>,
     deletion: Deletion<'_>,
@@ -36,7 +37,7 @@ pub(super) fn draw_below(
     };
     let label = format!("{} {} {object}", deletion.server, deletion.verb());
     let style = theme.lost().bold();
-    let [left_arrow, right_arrow] = if theme.is_ascii() { ['<', '>'] } else { ['←', '→'] };
+    let [left_arrow, right_arrow] = theme.arrows();
     let width_with_arrow = columns(&label) + 2;
     let column_after = grid.visible_end(deletion.last);
     if is_all_visible && column_after + width_with_arrow <= line.width {

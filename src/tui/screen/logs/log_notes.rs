@@ -174,7 +174,7 @@ impl LogNotes {
         }
         for tag in self.tags.iter().filter(|tag| tag.pointer.servers.contains(server)) {
             pen.go_to(tag.column + self.note_width + 1);
-            let arrow = if view.theme.is_ascii() { '<' } else { '←' };
+            let [arrow, _] = view.theme.arrows();
             pen.text(&format!("{arrow} {}", tag.words()), view.theme.loud().bold());
         }
     }

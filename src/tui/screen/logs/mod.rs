@@ -324,15 +324,8 @@ fn draw_second_line(view: &View<'_>, node: NodeView<'_>, pen: &mut Pen<'_>) {
         _ if node.damage().is_some() => "it cannot start".to_owned(),
         _ if !node.is_up() => view.facts.left_behind(node).to_owned(),
         Some(vote) => format!("voted for {vote}"),
-        // A preset usually leaves out the vote, although the server may have led this very term.
-        None if is_in_preset_term(view, node) => return,
-        None => "has not voted".to_owned(),
+        // The server may still have voted: a preset can omit the vote, and a disk can lose it.
+        None => "no vote recorded".to_owned(),
     };
     pen.text(&text, theme.label());
-}
-
-/// Whether a server is still in the term that a preset gave it.
-fn is_in_preset_term(view: &View<'_>, node: NodeView<'_>) -> bool {
-    let presets = &view.cluster.setup().presets;
-    presets.iter().any(|preset| preset.node == node.id() && preset.term == node.hard_state().term)
 }

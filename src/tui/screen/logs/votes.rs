@@ -1,6 +1,7 @@
 //! Notes on an open election beside the logs: whom each server voted for, and whom it refused.
 
 use crate::raft::ids::{NodeId, NodeSet};
+use crate::raft::node::event::VoteDenial;
 use crate::raft::node::{Event, Role};
 use crate::raft::text::join_with;
 use crate::sim::cluster::NodeView;
@@ -16,6 +17,8 @@ pub(super) fn note_wordings(view: &View<'_>) -> Vec<(NodeId, Vec<String>)> {
     let newest_first = view.simulation.feed().newest_first().take(EVENTS_SEARCHED_MAX);
     let refusals: Vec<_> = newest_first
         .filter_map(|event| match event.fact {
+            // The refused request belongs to an earlier election.
+            Fact::Node(Event::VoteDenied { why: VoteDenial::StaleTerm { .. }, .. }) => None,
             Fact::Node(Event::VoteDenied { to, term, .. }) if term == election.term => {
                 Some((event.node?, to))
             }
