@@ -61,7 +61,7 @@ pub enum OpenError {
     Failed { place: SourcePosition, why: String },
     /// The replay of a session diverged from what it recorded.
     #[error(
-        "the same steps now lead to a different run: it was saved by another version of Granary"
+        "this session was saved by another version of Granary, and its steps now lead to a different run"
     )]
     Otherwise,
     /// Going back to an earlier moment failed.

@@ -4,7 +4,7 @@ use super::window::TestWindow;
 use granary::explain::logs::Logs;
 use granary::ids::NodeId;
 use granary::session::Simulation;
-use granary::session::saved::journal::whole_text;
+use granary::session::saved::journal::{FileChange, whole_text};
 use granary::tui::input::{Input, Key, KeyCode};
 use granary::tui::sheets::screen_reader_text;
 use granary::tui::update::LoopRequest;
@@ -192,7 +192,9 @@ fn logs_that_were_only_entered_are_kept_for_the_next_start_and_stay_hidden() {
     let mut window = with_logs(SLIDE);
     window.keys("Tab");
     window.app.simulation.saved_focus = window.app.ui.focus_words();
-    let session = whole_text(&window.app.simulation);
+    let Some(FileChange::Whole(session)) = window.app.simulation.write_down() else {
+        panic!("nothing is saved");
+    };
     let mut window = TestWindow::at(Simulation::from_session(&session).expect("it is a session"));
     window.work_off();
     assert_eq!(logs(&window), SLIDE);
@@ -213,9 +215,11 @@ fn a_picture_for_a_slide_has_no_answers() {
 #[test]
 fn w_does_not_deny_that_a_given_entry_was_committed() {
     let mut window = with_logs("1 2 4 / 1 2 4 / 1 2 4 / 1 / 1 3");
-    window.sees("#2 (term 3)  can be lost, and will be").keys("End w");
+    window.sees("#2 (term 3)  will be lost").keys("End w");
     window.sees("why is #3 not known to be committed?").sees("#3 can no longer be lost");
     window.keys("Esc").sees("These logs can occur");
+    // Only s5 ever had this entry, so no leader can have committed it.
+    window.keys("End Up w").sees("why is #2 not committed?").misses("earlier leader");
 }
 
 #[test]

@@ -205,7 +205,7 @@ impl<'a> Majority<'a, '_> {
         if !behind.is_empty() {
             return Some(Situation::CatchingUp(behind));
         }
-        // If the leader has appended no no-op, a follower can have all of its entries and further ones after them.
+        // Without the leader's no-op, a follower's log can extend beyond the leader's.
         let repaired = self.in_repair(leader).find(|node| node.log().last() == last)?;
         Some(Situation::Repaired(repaired.id()))
     }

@@ -55,7 +55,7 @@ const SENTENCES: &[(&str, Judge)] = &[
         let [own, leaders] = [n[0], n[2]].map(|id| m.s(id).memory.term_at(follower.next - 1));
         m.leads(n[2]) && follower.probing && own != leaders
     }),
-    ("The log of the leader, sN, is different", |m, n| {
+    ("The leader, sN, has a different log", |m, n| {
         let mut pairs = m.s(n[0]).memory.first(n[1]).iter().zip(&m.s(n[2]).memory.log);
         m.leads(n[2]) && pairs.any(|(own, leaders)| own.term != leaders.term)
     }),

@@ -267,7 +267,7 @@ fn entry_rows(tree: &LogTree) -> Vec<Row> {
         let text = if is_safe {
             format!("safe: every future leader will have {them}")
         } else if !tree.has(entry, safe) {
-            format!("can be lost, and will be: no future leader can have {them}")
+            format!("will be lost: no future leader can have {them}")
         } else {
             let winners = tree.winners_without(entry);
             match tree.late_winner_without(entry) {

@@ -160,7 +160,7 @@ impl Decision {
             }
         };
         format!(
-            "the leader of term {term} must have won with {log}, but a server with that log cannot have got {} of {} \
+            "the leader of term {term} must have won with {log}, but a server with that log could not have received {} of {} \
              votes",
             self.tree.votes(NodeId(1)).needed(),
             self.tree.logs.len()

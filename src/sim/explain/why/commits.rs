@@ -59,14 +59,16 @@ pub(super) fn answer(cx: &AnswerContext<'_>, index: Index, named_node: Option<No
             return answer;
         }
         UncommittedReason::NoLeader => {
-            let copies = cx.facts.describe_tally(cx.facts.copies(entry, None), "disks");
-            let location = format!("#{index} from term {} is on {copies}", entry.term);
+            let copies = cx.facts.copies(entry, None);
+            let disks = cx.facts.describe_tally(copies, "disks");
+            let location = format!("#{index} from term {} is on {disks}", entry.term);
             answer.add_reason(format!("{location}, but only a leader commits, and there is none"));
-            let mut presets = cx.facts.view.setup().presets.iter();
-            if presets.any(|preset| preset.log.term_at(index) == Some(entry.term)) {
+            let presets = cx.facts.view.setup().presets.iter();
+            let holders = presets.filter(|preset| preset.log.term_at(index) == Some(entry.term));
+            if copies.of(holders.map(|preset| preset.node).collect()).is_enough() {
                 answer.question = format!("why is #{index} not known to be committed?");
                 answer.add_reason(format!(
-                    "the run began with #{index} in a log, and no server knows whether an earlier leader committed it"
+                    "the run began with #{index} in enough logs, so an earlier leader may have committed it, but no server knows"
                 ));
             }
             answer.add_missing("a leader");

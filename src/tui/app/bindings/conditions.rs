@@ -118,7 +118,10 @@ pub(super) fn no_answers_to_show(view: &View<'_>) -> Option<&'static str> {
         return Some("these are the answers: Enter plays the selected one");
     }
     let has_answers = view.ui.own_logs.is_some() || view.ui.plays_answer;
-    refuse_if(!has_answers, "there are no answers yet: press I, which suggests the current logs")
+    refuse_if(
+        !has_answers,
+        "there are no answers yet: press I to enter logs, or to use the current ones",
+    )
 }
 
 pub(super) fn nothing_to_play(view: &View<'_>) -> Option<&'static str> {

@@ -92,7 +92,7 @@ impl App {
         if !has_moved {
             let can_move_sideways = pane.has_place() && self.ui.on_entry;
             let reason = if extent.count == 0 {
-                "this pane is empty"
+                "there is nothing to scroll here"
             } else if motion.is_sideways() && !can_move_sideways {
                 "only Up and Down work here"
             } else {

@@ -95,10 +95,9 @@ impl App {
             }
             _ => None,
         };
-        if let Some(own_logs) = &mut self.ui.own_logs
-            && std::mem::replace(&mut own_logs.server_at_cursor, server) != server
-            && let Some(server) = server
-        {
+        let Some(own_logs) = &mut self.ui.own_logs else { return };
+        let previous = std::mem::replace(&mut own_logs.server_at_cursor, server);
+        if let Some(server) = server.filter(|_| server != previous) {
             self.ui.select(server, self.simulation.view().node_count());
         }
     }

@@ -23,7 +23,7 @@ pub(super) fn of(view: &View<'_>, situation: Situation<'_>) -> Vec<String> {
             let repair = if is_searching {
                 format!("{leader} looks for the last entry that they share.")
             } else {
-                format!("The log of the leader, {leader}, is different.")
+                format!("The leader, {leader}, has a different log.")
             };
             describe_doomed(view, follower, entry.index).into_iter().chain([repair]).collect()
         }

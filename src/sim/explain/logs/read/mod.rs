@@ -8,7 +8,7 @@ mod tokens;
 
 use super::given::{ENTRIES_MAX, GivenEntry, GivenLog, Logs, SERVERS_MAX, TERM_MAX};
 use crate::raft::ids::{Index, Term};
-use crate::raft::node::event::words::entries;
+use crate::raft::node::event::words::{count, entries};
 use rows::{Row, quote};
 use thiserror::Error;
 
@@ -252,9 +252,9 @@ fn in_server_order(rows: &[Row]) -> Result<Vec<&Row>, LogsError> {
         let Some(number) = number_of(row) else { continue };
         let Some(slot) = slots.get_mut(number - lowest) else {
             return Err(row.error(format!(
-                "there is a log for {}, but the number of logs is only {}; list every server, with `-` for an empty log",
+                "there is a log for {}, but you gave only {}; list every server, with `-` for an empty log",
                 quote(label),
-                rows.len()
+                count(rows.len() as u64, "log", "logs")
             )));
         };
         *slot = Some(row);
