@@ -58,22 +58,7 @@ pub(super) fn answer(cx: &AnswerContext<'_>, index: Index, named_node: Option<No
             answer.add_rule_reason(RuleName::SnapshotReplacesConflict, text);
             return answer;
         }
-        UncommittedReason::NoLeader => {
-            let copies = cx.facts.copies(entry, None);
-            let disks = cx.facts.describe_tally(copies, "disks");
-            let location = format!("#{index} from term {} is on {disks}", entry.term);
-            answer.add_reason(format!("{location}, but only a leader commits, and there is none"));
-            let presets = cx.facts.view.setup().presets.iter();
-            let holders = presets.filter(|preset| preset.log.term_at(index) == Some(entry.term));
-            if copies.of(holders.map(|preset| preset.node).collect()).is_enough() {
-                answer.question = format!("why is #{index} not known to be committed?");
-                answer.add_reason(format!(
-                    "the run began with #{index} in enough logs, so an earlier leader may have committed it, but no server knows"
-                ));
-            }
-            answer.add_missing("a leader");
-            add_no_majority(cx, &mut answer);
-        }
+        UncommittedReason::NoLeader => explain_no_leader(cx, entry, &mut answer),
         UncommittedReason::LeftBehind(leader) => {
             let id = leader.id();
             let term = leader.hard_state().term;
@@ -104,6 +89,24 @@ pub(super) fn answer(cx: &AnswerContext<'_>, index: Index, named_node: Option<No
     loss::add_reason(cx, entry, &mut answer);
     advise_commit(cx, entry, &mut answer);
     answer
+}
+
+fn explain_no_leader(cx: &AnswerContext<'_>, entry: Entry<'_>, answer: &mut Answer) {
+    let index = entry.index;
+    let copies = cx.facts.copies(entry, None);
+    let disks = cx.facts.describe_tally(copies, "disks");
+    let location = format!("#{index} from term {} is on {disks}", entry.term);
+    answer.add_reason(format!("{location}, but only a leader commits, and there is none"));
+    let presets = cx.facts.view.setup().presets.iter();
+    let holders = presets.filter(|preset| preset.log.term_at(index) == Some(entry.term));
+    if copies.of(holders.map(|preset| preset.node).collect()).is_enough() {
+        answer.question = format!("why is #{index} not known to be committed?");
+        answer.add_reason(format!(
+                    "the run began with #{index} in enough logs, so an earlier leader may have committed it, but no server knows"
+                ));
+    }
+    answer.add_missing("a leader");
+    add_no_majority(cx, answer);
 }
 
 /// What a leader lacks to commit its next entry itself, whatever other servers know of that entry.
