@@ -63,7 +63,7 @@ pub fn server(text: &str) -> Result<u64, String> {
 /// Accepts a width and a height, such as `120x40`.
 pub fn size(text: &str) -> Result<(u16, u16), String> {
     let (width_max, height_max) = SIZE_MAX;
-    if let Some((width, height)) = parse_pair(text, "x")
+    if let Some((width, height)) = parse_pair(&text.to_ascii_lowercase(), "x")
         && (1..=width_max).contains(&width)
         && (1..=height_max).contains(&height)
     {

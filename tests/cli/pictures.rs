@@ -1,6 +1,6 @@
 //! SVG pictures and asciicast recordings. `GOLDEN=write cargo test cli::pictures` redraws the README's pictures.
 
-use crate::cli::{Folder, PROGRAM, program, run};
+use crate::cli::{Folder, PROGRAM, program, run, run_command};
 use crate::tui::live::{LiveWindow, SECOND};
 use granary::cluster::Setup;
 use granary::session::Simulation;
@@ -205,4 +205,37 @@ fn a_picture_can_be_written_to_dev_stdout() {
     let ran = run(&["figure-8", "--at", "end", "--svg", "/dev/stdout"]);
     assert_eq!((ran.code, ran.err.as_str()), (0, ""));
     assert!(ran.out.starts_with("<svg") && ran.out.ends_with("</svg>\n"));
+}
+
+/// `--svg mine.play` is an easy mistake for `mine.play --svg mine.svg`.
+#[test]
+fn a_picture_neither_replaces_nor_hides_a_play() {
+    let folder = Folder::with(&[("mine.play", b"elect s1"), ("LOUD.PLAY", b"elect s1")]);
+    for (option, name, advice) in [
+        ("--svg", "mine.play", "granary-tui mine.play --svg mine.svg"),
+        ("--cast", "LOUD.PLAY", "granary-tui LOUD.PLAY --cast LOUD.cast"),
+        ("--svg", "mine", "granary-tui mine --svg mine.svg"),
+        ("--svg", "figure-7", "granary-tui figure-7 --svg figure-7.svg"),
+    ] {
+        let ran = run_command(program(&[option, name]).current_dir(folder.path("")), b"");
+        assert!(ran.code == 2 && ran.err.contains(advice), "{}", ran.err);
+    }
+    assert_eq!(fs::read(folder.path("mine.play")).expect("it is there"), b"elect s1");
+    assert_eq!(fs::read_dir(folder.path("")).expect("it is there").count(), 2);
+}
+
+#[test]
+fn a_picture_with_another_extension_is_written_with_a_warning() {
+    let folder = Folder::with(&[]);
+    let ran = run(&["--svg", &folder.word("a.png"), "--size", "80X24"]);
+    assert!(ran.code == 0 && ran.err.contains("rename it to end in .svg"), "{}", ran.err);
+    assert!(fs::read(folder.path("a.png")).expect("it was written").starts_with(b"<svg"));
+    assert_eq!(run(&["--svg", &folder.word("a.SVG")]).err, "");
+}
+
+#[test]
+fn a_missing_folder_is_named_as_the_cause() {
+    let folder = Folder::with(&[]);
+    let ran = run(&["--svg", &folder.word("slides/a.svg")]);
+    assert!(ran.code == 2 && ran.err.contains("its folder does not exist"), "{}", ran.err);
 }
