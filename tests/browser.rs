@@ -207,6 +207,7 @@ fn a_page_that_prefers_reduced_motion_is_drawn_only_at_ticks() {
 fn an_invalid_address_shows_an_error() {
     Tab::open("figure-88").sees("there is no play `figure-88`; did you mean `figure-8`?");
     Tab::open("do=elct s1").sees("link:1:1:").sees("did you mean `elect`?");
+    Tab::open("do=elect 1").sees("did you mean `s1`?");
     Tab::open("do=cluster 12; tick").sees("the window shows 1 to 9 servers, not 12");
 }
 

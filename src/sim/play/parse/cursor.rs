@@ -254,7 +254,8 @@ impl<'t> Cursor<'t> {
         ParseError::impossible(self.position(), message)
     }
 
-    /// The valid word that was probably meant: one with a similar spelling, or the verb for a synonym.
+    /// The valid word that was probably meant: one with a similar spelling, the server for a number, or the verb for a
+    /// synonym.
     fn suggestion_for(&self, word: &str) -> Option<String> {
         let candidates: Vec<_> = self
             .expected
@@ -263,6 +264,10 @@ impl<'t> Cursor<'t> {
             .collect();
         if let Some(similar) = nearest(word, candidates.iter().map(|candidate| &*candidate.word)) {
             return Some(similar.to_owned());
+        }
+        let server = format!("s{word}");
+        if is_number(word) && candidates.iter().any(|candidate| candidate.word == server) {
+            return Some(server);
         }
         if self.expected.contains(&Expected::AnyOf(Vocabulary::VERB)) {
             return verb_called(word).map(str::to_owned);
