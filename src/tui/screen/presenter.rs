@@ -7,6 +7,7 @@ use super::bars::footer;
 use super::logs::store_columns::StoreColumns;
 use super::logs::table_layout::TableLayout;
 use super::logs::{self, clients, log_heading};
+use super::now;
 use crate::raft::node::Event;
 use crate::raft::node::event::words::Wording;
 use crate::raft::text::visible_bytes;
@@ -369,6 +370,9 @@ fn text_lines(view: &View<'_>, area: Rect) -> Vec<Line<'static>> {
             );
             if !is_animating {
                 add_paragraph(&view.simulation.explain(event).reason(), view.theme.text());
+                for sentence in now::failed_election_sentences(view) {
+                    add_paragraph(&sentence, emphasis);
+                }
             }
         }
         None if is_animating => add_paragraph("Watch what happens.", emphasis),

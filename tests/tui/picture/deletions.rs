@@ -80,6 +80,13 @@ fn now_why_and_the_presenter_view_lead_with_the_deletion() {
 }
 
 #[test]
+fn a_slide_is_headed_by_the_reason_for_the_deletion_and_not_by_the_check_that_passed() {
+    let mut window = repaired().sized(120, 40);
+    window.sees("prevLogIndex").keys("V z").misses("prevLogIndex");
+    window.sees("s1 deleted x=5 and y=6 (#2-3). They were never committed");
+}
+
+#[test]
 fn now_names_every_write_that_must_go() {
     after(3, &format!("{CONFLICT}; heal; tick 4")).sized(120, 40).sees("x=5 and y=6 (#2-3)");
 }

@@ -6,7 +6,7 @@ use granary::ids::Term;
 use granary::tui::input::{Input, Key, KeyCode};
 use granary::tui::svg::indexed_colors;
 use granary::tui::theme::{Palette, Theme};
-use granary::tui::update::LoopRequest;
+use granary::tui::update::{ExportError, LoopRequest};
 use ratatui::style::{Color, Style};
 
 const REPAIR: &str = "elect s1; settle; isolate s1; submit s1 x=5; elect s2; settle; heal; settle";
@@ -64,6 +64,13 @@ fn the_picture_for_a_slide_has_only_the_logs() {
     }
     // The ruler, the indexes, and five lines for three servers.
     assert!(text.contains("height=\"135\""), "{}", &text[..200]);
+}
+
+#[test]
+fn a_second_slide_is_offered_under_a_name_for_a_slide() {
+    let mut window = after(3, REPAIR);
+    window.app.saved("a.logs.svg", Err(ExportError::Exists));
+    window.sees("a_2.logs.svg");
 }
 
 /// The contrast ratio of a style's text colour on white, as WCAG defines it.

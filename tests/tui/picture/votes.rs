@@ -50,6 +50,13 @@ fn a_refusal_of_an_earlier_term_is_not_shown_for_this_election() {
 }
 
 #[test]
+fn the_presenter_view_explains_a_split_vote() {
+    let mut window = after(5, SPLIT_VOTE).sized(120, 40);
+    window.keys("V").sees("The vote is split: no server can win term 1.");
+    window.line("elect s1").misses("The vote is split");
+}
+
+#[test]
 fn a_line_joins_each_voter_to_its_candidate_until_the_term_is_decided() {
     let mut window = after(5, SPLIT_VOTE).sized(120, 40);
     window.app.ui.preferences.theme = Theme::new(Palette::Never, true);

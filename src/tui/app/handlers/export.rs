@@ -258,11 +258,11 @@ fn slug(text: &str) -> String {
 
 /// The next name in a series: after `mine.play` comes `mine_2.play`.
 fn next_name(name: &str) -> String {
-    let (stem, extension) = name.rsplit_once('.').unwrap_or((name, ""));
+    let (stem, extension) = split_extension(name);
     if let Some((base, suffix)) = stem.rsplit_once('_')
         && let Ok(number) = suffix.parse::<u64>()
     {
-        return format!("{base}_{}.{extension}", number.saturating_add(1));
+        return format!("{base}_{}{extension}", number.saturating_add(1));
     }
-    format!("{stem}_2.{extension}")
+    format!("{stem}_2{extension}")
 }

@@ -67,7 +67,13 @@ pub(in crate::tui::screen) fn top_line(
     let is_checked = |checks: &LogChecks| {
         view.deletions().any(|deletion| checks.tried_index(deletion.server).is_some())
     };
+    let sentences = if view.shows_only_logs() { view.deletion_sentences() } else { Vec::new() };
     match view.log_checks() {
+        // A slide has no other text, so the check that passed would read as the reason for the deletion.
+        Some(checks) if is_checked(checks) && !sentences.is_empty() => {
+            let wordings = (1..=sentences.len()).rev().map(|count| sentences[..count].join(" "));
+            caption(&words::first_that_fits(wordings, text_width), theme.loud()).into()
+        }
         Some(checks) if !needs_label => {
             caption(&checks.caption(theme, text_width), theme.loud()).into()
         }

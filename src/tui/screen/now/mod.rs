@@ -48,6 +48,18 @@ fn situation<'a>(view: &View<'a>) -> Option<Situation<'a>> {
     view.facts.situation(view.topics(), view.split_vote(), view.simulation.last_won_term())
 }
 
+/// The sentences about an election that cannot be won, for the presenter view, which has no Now pane.
+pub(super) fn failed_election_sentences(view: &View<'_>) -> Vec<String> {
+    match situation(view) {
+        Some(situation @ (Situation::SplitVote { .. } | Situation::Defeat { .. }))
+            if is_wanted(view) =>
+        {
+            sentences::of(view, situation)
+        }
+        _ => Vec::new(),
+    }
+}
+
 fn draw(view: &View<'_>, area: Rect, buffer: &mut Buffer) {
     let theme = view.theme;
     let situation = situation(view);
