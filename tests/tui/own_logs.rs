@@ -220,6 +220,10 @@ fn w_does_not_deny_that_a_given_entry_was_committed() {
     window.keys("Esc").sees("These logs can occur");
     // Only s5 ever had this entry, so no leader can have committed it.
     window.keys("End Up w").sees("why is #2 not committed?").misses("earlier leader");
+    // As in Figure 8, a majority has #2, but it can still be lost, so it was not committed either.
+    let mut window = with_logs("1 2 4 / 1 2 / 1 2 / 1 / 1 3");
+    window.keys("End Up Up w").sees("#2 from term 2").sees("why is #2 not committed?");
+    window.misses("earlier leader");
 }
 
 #[test]

@@ -99,11 +99,15 @@ fn explain_no_leader(cx: &AnswerContext<'_>, entry: Entry<'_>, answer: &mut Answ
     answer.add_reason(format!("{location}, but only a leader commits, and there is none"));
     let presets = cx.facts.view.setup().presets.iter();
     let holders = presets.filter(|preset| preset.log.term_at(index) == Some(entry.term));
-    if copies.of(holders.map(|preset| preset.node).collect()).is_enough() {
+    let had_enough_copies = copies.of(holders.map(|preset| preset.node).collect()).is_enough();
+    // An entry that can still be lost was never committed, however many copies it has (Figure 8).
+    if had_enough_copies
+        && !matches!(loss::outlook(&cx.facts, entry), Some(loss::Outlook::CanBeLost(_)))
+    {
         answer.question = format!("why is #{index} not known to be committed?");
         answer.add_reason(format!(
-                    "the run began with #{index} in enough logs, so an earlier leader may have committed it, but no server knows"
-                ));
+            "the run began with #{index} in the logs, and no server knows whether an earlier leader committed it"
+        ));
     }
     answer.add_missing("a leader");
     add_no_majority(cx, answer);

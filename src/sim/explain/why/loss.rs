@@ -13,24 +13,35 @@ use crate::sim::cluster::{ClusterView, NodeView};
 use crate::sim::explain::Facts;
 use crate::sim::explain::logs::{LogEnd, LogTree, joined};
 
-/// Adds a reason that says whether the entry can still be lost, if that is certain.
-pub(super) fn add_reason(cx: &AnswerContext<'_>, entry: Entry<'_>, answer: &mut Answer) {
-    if let Some(text) = describe(&cx.facts, entry) {
-        answer.add_rule_reason(RuleName::CandidateUpToDate, text);
-    }
+/// What is certain about the future of an entry.
+pub(super) enum Outlook {
+    Safe,
+    /// The text names a server that could win without the entry.
+    CanBeLost(String),
 }
 
-fn describe(facts: &Facts<'_>, entry: Entry<'_>) -> Option<String> {
+/// Adds a reason that says whether the entry can still be lost, if that is certain.
+pub(super) fn add_reason(cx: &AnswerContext<'_>, entry: Entry<'_>, answer: &mut Answer) {
+    let index = entry.index;
+    let text = match outlook(&cx.facts, entry) {
+        Some(Outlook::Safe) => {
+            format!("#{index} can no longer be lost: no server can win a new election without it")
+        }
+        Some(Outlook::CanBeLost(cause)) => format!("#{index} can still be lost: {cause}"),
+        None => return,
+    };
+    answer.add_rule_reason(RuleName::CandidateUpToDate, text);
+}
+
+pub(super) fn outlook(facts: &Facts<'_>, entry: Entry<'_>) -> Option<Outlook> {
     if !facts.has_guarantees {
         return None;
     }
     let view = facts.view;
     let index = entry.index;
     let committed = last_committed(facts);
-    let safe =
-        format!("#{index} can no longer be lost: no server can win a new election without it");
     if index <= committed.index {
-        return if facts.is_committed(entry) { Some(safe) } else { None };
+        return if facts.is_committed(entry) { Some(Outlook::Safe) } else { None };
     }
     // The records of server processes may lag behind their disks.
     if view.has_changed_members()
@@ -49,12 +60,12 @@ fn describe(facts: &Facts<'_>, entry: Entry<'_>) -> Option<String> {
         return None;
     }
     if let Some(cause) = describe_loss(view, &tree, entry) {
-        return Some(format!("#{index} can still be lost: {cause}"));
+        return Some(Outlook::CanBeLost(cause));
     }
     // Whatever comes before a safe entry is safe too.
     let is_safe =
         [entry, tree.safe_prefix()].into_iter().any(|entry| is_settled(view, &tree, entry));
-    if is_safe { Some(safe) } else { None }
+    if is_safe { Some(Outlook::Safe) } else { None }
 }
 
 /// The last entry that a leader of this run has committed. What the presets only declare to be committed does not count,
