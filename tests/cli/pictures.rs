@@ -209,7 +209,7 @@ fn a_picture_can_be_written_to_dev_stdout() {
 
 /// `--svg mine.play` is an easy mistake for `mine.play --svg mine.svg`.
 #[test]
-fn a_picture_neither_replaces_nor_hides_a_play() {
+fn a_play_is_not_taken_for_the_name_of_the_picture() {
     let folder = Folder::with(&[("mine.play", b"elect s1"), ("LOUD.PLAY", b"elect s1")]);
     for (option, name, advice) in [
         ("--svg", "mine.play", "granary-tui mine.play --svg mine.svg"),
@@ -222,6 +222,12 @@ fn a_picture_neither_replaces_nor_hides_a_play() {
     }
     assert_eq!(fs::read(folder.path("mine.play")).expect("it is there"), b"elect s1");
     assert_eq!(fs::read_dir(folder.path("")).expect("it is there").count(), 2);
+    // These name their input, and the second `out.play` replaces only a picture.
+    for name in ["figure-8", "out.play", "out.play"] {
+        let mut command = program(&["mine.play", "--svg", name]);
+        let ran = run_command(command.current_dir(folder.path("")), b"");
+        assert_eq!(ran.code, 0, "{}", ran.err);
+    }
 }
 
 #[test]

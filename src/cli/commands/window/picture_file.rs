@@ -1,4 +1,4 @@
-//! The file that `--svg` or `--cast` writes. Each option has the name of its format's extension.
+//! Checks and writes the file for `--svg` or `--cast`. `format` is both the option's name and the file's extension.
 
 use crate::cli::output;
 use crate::cli::sources::{self, display_name};
@@ -7,12 +7,12 @@ use granary::session::saved::saving::shell_word;
 use granary::tui::terminal::files;
 use std::path::Path;
 
-/// Fails if writing `file` would replace or hide a play, or if its folder is missing. Without an input to draw
-/// (`has_input`), the name of a play was probably meant as that input.
+/// Fails if writing `file` would replace a play, or if its folder is missing. If `has_input` is false, it also fails for
+/// the name of a play, which was probably meant as the input.
 pub(super) fn check(file: &Path, format: &str, has_input: bool) -> Result<()> {
     let name = display_name(file.as_os_str());
     let is_play = if file.exists() {
-        file.extension().is_some_and(|extension| extension.eq_ignore_ascii_case("play"))
+        holds_play(file)
     } else {
         !has_input && sources::exists(file.as_os_str())
     };
@@ -28,6 +28,13 @@ pub(super) fn check(file: &Path, format: &str, has_input: bool) -> Result<()> {
         "{name} cannot be written: its folder does not exist"
     );
     Ok(())
+}
+
+/// Whether a file is named like a play, and is not an earlier picture or recording. A play with errors counts too.
+fn holds_play(file: &Path) -> bool {
+    file.extension().is_some_and(|extension| extension.eq_ignore_ascii_case("play"))
+        && sources::read_bytes(file.as_os_str())
+            .is_ok_and(|text| !text.starts_with(b"<svg") && !text.starts_with(b"{"))
 }
 
 /// Writes the file, and warns if its extension suggests another format.
