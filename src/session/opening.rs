@@ -61,7 +61,7 @@ pub enum OpenError {
     Failed { place: SourcePosition, why: String },
     /// The replay of a session diverged from what it recorded.
     #[error(
-        "this session was saved by another version of Granary, and its steps now lead to a different run"
+        "this session's steps now lead to a different run; another version of Granary may have saved it"
     )]
     Otherwise,
     /// Going back to an earlier moment failed.

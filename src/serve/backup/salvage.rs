@@ -247,7 +247,7 @@ impl Candidate<'_> {
         }
         Some(format!(
             "The log in {} goes further, up to #{}, but its snapshot is incomplete. To use that store instead, \
-                 name only that folder, with --salvage and a new file.",
+             name only that folder, with --salvage and a new file.",
             self.folder.path.display(),
             last.index
         ))
@@ -299,10 +299,7 @@ fn damage_refusal(candidates: &[Candidate<'_>]) -> String {
 
 fn majority_notice(intact_voters: NodeSet, voters: NodeSet, has_majority: bool) -> Notice {
     let voter_count = count(voters.len() as u64, "voter", "voters");
-    let share = match intact_voters.len() {
-        0 => format!("0 of {voter_count}"),
-        intact => format!("{intact} of {voter_count} ({})", intact_voters.listed()),
-    };
+    let share = format!("{} of {voter_count} ({})", intact_voters.len(), intact_voters.listed());
     if has_majority {
         Notice::Info(format!(
             "The folders of {share} are intact, which is a majority. Unless one is an old copy, no acknowledged write is missing."
@@ -311,6 +308,10 @@ fn majority_notice(intact_voters: NodeSet, voters: NodeSet, has_majority: bool) 
         Notice::Warning(
             "Acknowledged writes may be missing: the folders do not show which servers form a majority."
                 .to_owned(),
+        )
+    } else if intact_voters.is_empty() {
+        Notice::Warning(
+            "Acknowledged writes may be missing: no voter's folder is intact.".to_owned(),
         )
     } else {
         Notice::Warning(format!(

@@ -275,7 +275,7 @@ fn stopped_disk(facts: &Facts<'_>) -> Option<String> {
     }
     let stuck = stopped.iter().next()?;
     Some(format!(
-        "{stuck}'s disk is stopped, so its votes and copies do not count yet. Type :sync {stuck} on."
+        "{stuck}'s disk is stopped, so its new votes and copies do not count yet. Type :sync {stuck} on."
     ))
 }
 

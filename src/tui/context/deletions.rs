@@ -115,9 +115,6 @@ impl<'a> Deletion<'a> {
             RemovalCause::DiskFault => return format!("the disk did not keep {object}"),
             RemovalCause::RuleOff => return "a rule of Raft was switched off".to_owned(),
             RemovalCause::Snapshot(_) => "the leader's snapshot replaced the log".to_owned(),
-            RemovalCause::Conflict if self.is_single() => {
-                "the leader had a different entry there".to_owned()
-            }
             RemovalCause::Conflict => format!("the leader's #{} was different", self.first.index),
         };
         if self.was_never_committed() {

@@ -80,6 +80,14 @@ fn now_why_and_the_presenter_view_lead_with_the_deletion() {
 }
 
 #[test]
+fn now_has_room_for_the_reason_when_two_servers_delete_an_entry() {
+    let conflict = "elect s1; settle; split 12|345; submit s1 x=6; settle; elect s3; settle";
+    let mut window = after(5, conflict).sized(80, 24);
+    window.line("heal; until event truncated s2; flush").sees("s1 and s2 deleted x=6 (#2).");
+    window.sees("#2 was different.");
+}
+
+#[test]
 fn a_slide_is_headed_by_the_reason_for_the_deletion_and_not_by_the_check_that_passed() {
     let mut window = repaired().sized(120, 40);
     window.sees("prevLogIndex").keys("V z").misses("prevLogIndex");

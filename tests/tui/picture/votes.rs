@@ -54,6 +54,9 @@ fn the_presenter_view_explains_a_split_vote() {
     let mut window = after(5, SPLIT_VOTE).sized(120, 40);
     window.keys("V").sees("The vote is split: no server can win term 1.");
     window.line("elect s1").misses("The vote is split");
+    let mut window =
+        after(3, "elect s1; settle; isolate s3; submit s1 x=1; settle; heal").sized(120, 40);
+    window.line("elect s3; flush").keys("V").sees("s3 cannot get enough votes");
 }
 
 #[test]

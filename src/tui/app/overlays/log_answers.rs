@@ -97,7 +97,9 @@ impl App {
         };
         let Some(own_logs) = &mut self.ui.own_logs else { return };
         let previous = std::mem::replace(&mut own_logs.server_at_cursor, server);
-        if let Some(server) = server.filter(|_| server != previous) {
+        if server != previous
+            && let Some(server) = server
+        {
             self.ui.select(server, self.simulation.view().node_count());
         }
     }

@@ -69,7 +69,7 @@ pub(in crate::tui::screen) fn top_line(
     };
     let sentences = if view.shows_only_logs() { view.deletion_sentences() } else { Vec::new() };
     match view.log_checks() {
-        // A slide has no other text, so the check that passed would read as the reason for the deletion.
+        // A slide has only this caption. Explain the deletion, or the successful check would look like its cause.
         Some(checks) if is_checked(checks) && !sentences.is_empty() => {
             let wordings = (1..=sentences.len()).rev().map(|count| sentences[..count].join(" "));
             caption(&words::first_that_fits(wordings, text_width), theme.loud()).into()
