@@ -231,6 +231,14 @@ fn a_play_is_not_taken_for_the_name_of_the_picture() {
 }
 
 #[test]
+fn a_play_that_is_too_large_to_open_is_not_replaced_either() {
+    let text = "tick\n".repeat(300_000);
+    let folder = Folder::with(&[("long.play", text.as_bytes())]);
+    assert_eq!(run(&["--svg", &folder.word("long.play")]).code, 2);
+    assert!(fs::read(folder.path("long.play")).is_ok_and(|bytes| bytes == text.as_bytes()));
+}
+
+#[test]
 fn a_picture_with_another_extension_is_written_with_a_warning() {
     let folder = Folder::with(&[]);
     let ran = run(&["--svg", &folder.word("a.png"), "--size", "80X24"]);

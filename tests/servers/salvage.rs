@@ -208,6 +208,7 @@ fn a_log_that_has_lost_the_name_of_its_snapshot_neither_starts_nor_costs_the_sna
         assert_refused(cluster, "--from granary/s1", "would be left out");
         let (said, new) = salvage(cluster, "--salvage --from granary/s1");
         assert!(said.contains(&format!("All writes after #{base} are left out")), "{said}");
+        assert!(said.contains(NO_MAJORITY) && !said.contains("()"), "{said}");
         assert_eq!(new.number(1, "keys"), base - 1);
     };
     assert_salvaged(&cluster);

@@ -189,7 +189,7 @@ fn write_folder(
 fn report(data: &Path, cluster: &ClusterSpec, snapshot: &Snapshot) -> Vec<Notice> {
     let name = data.to_string_lossy();
     let mut lines = vec![format!(
-        "{name} is a new cluster of {} with {}. Copy two things to each machine: the file `cluster` and that server's folder. To start:",
+        "{name} is a new cluster of {} with {}. To use several machines, give each the file `cluster` and its own server's folder. To start:",
         count(cluster.setup.nodes, "server", "servers"),
         count(snapshot.store.iter().len() as u64, "key", "keys")
     )];

@@ -287,3 +287,11 @@ fn fuzzed_runs_have_possible_logs_and_lose_no_safe_entry() {
     );
     assert!(judge.states > 0 && judge.losses > 0);
 }
+
+#[test]
+fn an_entry_that_reached_a_majority_only_during_the_run_was_not_committed_earlier() {
+    let simulation = after("cluster 3; preset s1 log=[1]; elect s1; tick 5; crash s1");
+    assert_eq!(claim(&simulation, NodeId(2), Index(1)).as_deref(), Some(SAFE));
+    let answer = simulation.why(WhyQuestion::NotCommitted(Index(1), Some(NodeId(2))));
+    assert_eq!(answer.question, "why is #1 not committed?");
+}

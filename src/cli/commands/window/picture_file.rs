@@ -5,6 +5,8 @@ use crate::cli::sources::{self, display_name};
 use anyhow::{Context, Result, ensure};
 use granary::session::saved::saving::shell_word;
 use granary::tui::terminal::files;
+use std::fs::File;
+use std::io::Read;
 use std::path::Path;
 
 /// Fails if writing `file` would replace a play, or if its folder is missing. If `has_input` is false, it also fails for
@@ -30,11 +32,18 @@ pub(super) fn check(file: &Path, format: &str, has_input: bool) -> Result<()> {
     Ok(())
 }
 
-/// Whether a file is named like a play, and is not an earlier picture or recording. A play with errors counts too.
+/// Whether a file is named like a play, and is not an earlier picture or recording. A play that cannot be opened counts too.
 fn holds_play(file: &Path) -> bool {
-    file.extension().is_some_and(|extension| extension.eq_ignore_ascii_case("play"))
-        && sources::read_bytes(file.as_os_str())
-            .is_ok_and(|text| !text.starts_with(b"<svg") && !text.starts_with(b"{"))
+    let has_play_extension =
+        file.extension().is_some_and(|extension| extension.eq_ignore_ascii_case("play"));
+    has_play_extension && file.is_file() && !starts_like_picture(file)
+}
+
+/// Whether a file begins as an SVG picture does, or as a recording with its JSON header.
+fn starts_like_picture(file: &Path) -> bool {
+    let mut start = [0; 4];
+    File::open(file).and_then(|mut file| file.read_exact(&mut start)).is_ok()
+        && (&start == b"<svg" || start[0] == b'{')
 }
 
 /// Writes the file, and warns if its extension suggests another format.

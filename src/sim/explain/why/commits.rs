@@ -32,7 +32,7 @@ pub(super) fn answer(cx: &AnswerContext<'_>, index: Index, named_node: Option<No
     if cx.facts.is_committed(entry) {
         answer.question = format!("why is #{index} committed?");
         explain_committed(cx, entry, &mut answer);
-        loss::add_reason(cx, entry, &mut answer);
+        loss::add_reason(index, loss::outlook(&cx.facts, entry), &mut answer);
         return answer;
     }
     let subject = format!("{}'s #{index} is from term {}", owner.id(), entry.term);
@@ -45,6 +45,8 @@ pub(super) fn answer(cx: &AnswerContext<'_>, index: Index, named_node: Option<No
         answer.add_rule_reason(RuleName::ConflictReplaced, text);
         return answer;
     }
+    let outlook = loss::outlook(&cx.facts, entry);
+    let can_be_lost = matches!(outlook, Some(loss::Outlook::CanBeLost(_)));
     match cx.facts.open(entry) {
         UncommittedReason::OtherCommitted(Entry { term, .. }) => {
             let text =
@@ -58,7 +60,7 @@ pub(super) fn answer(cx: &AnswerContext<'_>, index: Index, named_node: Option<No
             answer.add_rule_reason(RuleName::SnapshotReplacesConflict, text);
             return answer;
         }
-        UncommittedReason::NoLeader => explain_no_leader(cx, entry, &mut answer),
+        UncommittedReason::NoLeader => explain_no_leader(cx, entry, can_be_lost, &mut answer),
         UncommittedReason::LeftBehind(leader) => {
             let id = leader.id();
             let term = leader.hard_state().term;
@@ -86,12 +88,17 @@ pub(super) fn answer(cx: &AnswerContext<'_>, index: Index, named_node: Option<No
             explain_counting(cx, leader, entry, counted_entry, &mut answer);
         }
     }
-    loss::add_reason(cx, entry, &mut answer);
+    loss::add_reason(index, outlook, &mut answer);
     advise_commit(cx, entry, &mut answer);
     answer
 }
 
-fn explain_no_leader(cx: &AnswerContext<'_>, entry: Entry<'_>, answer: &mut Answer) {
+fn explain_no_leader(
+    cx: &AnswerContext<'_>,
+    entry: Entry<'_>,
+    can_be_lost: bool,
+    answer: &mut Answer,
+) {
     let index = entry.index;
     let copies = cx.facts.copies(entry, None);
     let disks = cx.facts.describe_tally(copies, "disks");
@@ -101,9 +108,7 @@ fn explain_no_leader(cx: &AnswerContext<'_>, entry: Entry<'_>, answer: &mut Answ
     let holders = presets.filter(|preset| preset.log.term_at(index) == Some(entry.term));
     let had_enough_copies = copies.of(holders.map(|preset| preset.node).collect()).is_enough();
     // An entry that can still be lost was never committed, however many copies it has (Figure 8).
-    if had_enough_copies
-        && !matches!(loss::outlook(&cx.facts, entry), Some(loss::Outlook::CanBeLost(_)))
-    {
+    if had_enough_copies && !can_be_lost {
         answer.question = format!("why is #{index} not known to be committed?");
         answer.add_reason(format!(
             "the run began with #{index} in the logs, and no server knows whether an earlier leader committed it"

@@ -4,8 +4,8 @@
 //! converse fails: a stale leader, a candidate, a message or an unfinished write can do more than the logs show. So an
 //! entry is called safe only if none of those matters. Where neither answer is certain, there is no sentence.
 
-use super::{Answer, AnswerContext};
-use crate::raft::ids::Term;
+use super::Answer;
+use crate::raft::ids::{Index, Term};
 use crate::raft::log::{Entry, RaftLog};
 use crate::raft::node::{Role, RuleName};
 use crate::raft::transport::{Envelope, Message, MessageKind};
@@ -21,9 +21,8 @@ pub(super) enum Outlook {
 }
 
 /// Adds a reason that says whether the entry can still be lost, if that is certain.
-pub(super) fn add_reason(cx: &AnswerContext<'_>, entry: Entry<'_>, answer: &mut Answer) {
-    let index = entry.index;
-    let text = match outlook(&cx.facts, entry) {
+pub(super) fn add_reason(index: Index, outlook: Option<Outlook>, answer: &mut Answer) {
+    let text = match outlook {
         Some(Outlook::Safe) => {
             format!("#{index} can no longer be lost: no server can win a new election without it")
         }
@@ -33,6 +32,7 @@ pub(super) fn add_reason(cx: &AnswerContext<'_>, entry: Entry<'_>, answer: &mut 
     answer.add_rule_reason(RuleName::CandidateUpToDate, text);
 }
 
+/// Returns `None` if it is not certain whether the entry can be lost.
 pub(super) fn outlook(facts: &Facts<'_>, entry: Entry<'_>) -> Option<Outlook> {
     if !facts.has_guarantees {
         return None;

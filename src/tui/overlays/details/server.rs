@@ -95,7 +95,7 @@ fn add_persistent_state(view: &View<'_>, node: NodeView<'_>, sheet: &mut Sheet) 
         Some(vote) if on_disk != hard_state => (vote.to_string(), "not on disk yet"),
         Some(vote) => (vote.to_string(), "its vote in this term"),
         None if node.has_lost_disk() => ("none".to_owned(), "none that it remembers"),
-        None => ("none".to_owned(), "no vote in this term"),
+        None => ("none".to_owned(), "no vote recorded"),
     };
     sheet.fact_with("votedFor", vote, remark);
 
