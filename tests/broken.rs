@@ -1,6 +1,6 @@
 //! Robustness with Raft rules switched off: the cluster may lose every guarantee, but it must never panic.
 //!
-//! `tests/score` and `tests/spec` check which violations follow, and how soon they are detected.
+//! `tests/mutations` and `tests/spec` check which violations follow, and how soon they are detected.
 
 use crate::effort::short_or_long;
 use granary::cluster::action::{Action, NodeAction, NodeSelector};

@@ -101,7 +101,7 @@ impl<'a> Choices<'a> {
         low + self.below(usize::try_from(high - low + 1).expect("a small range")) as u64
     }
 
-    pub fn is_so(&mut self) -> bool {
+    pub fn boolean(&mut self) -> bool {
         self.byte() & 1 == 1
     }
 
@@ -110,7 +110,7 @@ impl<'a> Choices<'a> {
     }
 
     pub fn maybe<T>(&mut self, make: impl FnOnce(&mut Self) -> T) -> Option<T> {
-        self.is_so().then(|| make(self))
+        self.boolean().then(|| make(self))
     }
 
     /// A list whose length is chosen from `counts`.

@@ -1,17 +1,17 @@
 //! The single test binary: shared helpers are compiled once, and no core sits idle between binaries.
 //!
-//! Filter tests by module path: `cargo test tui::lessons`, `cargo test -- spec:: score::`.
+//! Filter tests by module path: `cargo test tui::lessons`, `cargo test -- spec:: mutations::`.
 // Some helpers serve only tests that need Linux.
 #![cfg_attr(not(target_os = "linux"), allow(dead_code, unused_imports))]
 
 // Helpers.
-#[path = "corpus/mod.rs"]
-mod bad_input;
 mod choices;
+mod corpus;
 mod effort;
-#[path = "bench/figures.rs"]
 #[allow(dead_code, reason = "benches need more of it")]
-mod figures;
+mod bench {
+    pub mod figures;
+}
 mod golden;
 mod left_out;
 mod lines;
@@ -19,8 +19,7 @@ mod play_files;
 #[cfg(unix)]
 mod pty;
 mod shell;
-#[path = "corpus/terminal.rs"]
-mod vt;
+mod terminal_emulator;
 
 // The tests.
 mod behaviour;
@@ -33,16 +32,16 @@ mod exhaustive;
 mod explain;
 mod fuzz;
 mod history;
-mod hostile;
+mod invalid_input;
 mod judge;
 mod language;
 mod layers;
 mod lessons;
+mod mutations;
 mod node;
 mod old_names;
 mod plays;
 mod rules;
-mod score;
 #[cfg(unix)]
 mod servers;
 mod spec;

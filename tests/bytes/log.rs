@@ -281,7 +281,7 @@ fn a_shared_list_behaves_like_a_vector() {
         let mut choices = Choices::of(input);
         let (mut list, mut plain) = (SharedList::default(), Vec::new());
         while !choices.is_empty() {
-            let (amount, grows) = (choices.below(9000), choices.is_so());
+            let (amount, grows) = (choices.below(9000), choices.boolean());
             let copy = (list.clone(), plain.clone());
             if grows {
                 list.extend(plain.len()..plain.len() + amount);

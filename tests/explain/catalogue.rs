@@ -98,7 +98,7 @@ fn assert_documented_type(name: &str, value: &Value) {
     let row = FIELD_NAMES.iter().find(|row| row.name == name);
     let row = row.unwrap_or_else(|| panic!("{name} is not explained in FIELD_NAMES"));
     let is_node = |text: &str| text == "*" || text.starts_with('s');
-    let is_so = match (row.takes, value) {
+    let has_declared_type = match (row.takes, value) {
         (JsonType::Number | JsonType::NumberOrNull | JsonType::NumberOrWord, Value::Number(_))
         | (JsonType::NumberOrNull | JsonType::NodeOrNull, Value::Null)
         | (JsonType::Word | JsonType::NumberOrWord | JsonType::Text, Value::String(_))
@@ -108,7 +108,7 @@ fn assert_documented_type(name: &str, value: &Value) {
         (JsonType::Groups, Value::Array(items)) => items.iter().all(Value::is_array),
         _ => false,
     };
-    assert!(is_so, "{name}: {value:?}");
+    assert!(has_declared_type, "{name}: {value:?}");
 }
 
 impl fmt::Display for Catalogue {

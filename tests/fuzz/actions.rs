@@ -44,7 +44,7 @@ impl World {
     }
 
     fn message(&self, choices: &mut Choices<'_>) -> (MessageChoice, Pick) {
-        let choice = if choices.is_so() {
+        let choice = if choices.boolean() {
             MessageChoice::On(self.traffic(choices))
         } else {
             let back = choices.below(20) as u64;
@@ -81,7 +81,7 @@ impl World {
 
     fn of_messages(&self, choices: &mut Choices<'_>) -> Action {
         let traffic = self.traffic(choices);
-        let some = |choices: &mut Choices<'_>| choices.is_so().then_some(traffic);
+        let some = |choices: &mut Choices<'_>| choices.boolean().then_some(traffic);
         let (choice, pick) = self.message(choices);
         match choices.below(8) {
             0 => Action::Message(choice, pick, MessageAction::Deliver),
@@ -101,7 +101,7 @@ impl World {
             0 | 1 => Action::Node(nodes, NodeAction::Elect),
             2 => Action::Node(
                 nodes,
-                NodeAction::Timeout(choices.is_so().then(|| choices.within(1, 30))),
+                NodeAction::Timeout(choices.boolean().then(|| choices.within(1, 30))),
             ),
             3 => Action::Node(nodes, NodeAction::Heartbeat),
             4 => Action::Node(nodes, NodeAction::Crash),
@@ -120,7 +120,7 @@ impl World {
                 nodes,
                 NodeAction::Clock([0, 100, 500, 1000, 10_000][choices.below(5)]),
             ),
-            15 => Action::Node(nodes, NodeAction::Sync(choices.is_so())),
+            15 => Action::Node(nodes, NodeAction::Sync(choices.boolean())),
             _ => Action::Node(nodes, NodeAction::SyncNow),
         }
     }
@@ -129,7 +129,7 @@ impl World {
         let (one, other) = self.two(choices);
         match choices.below(14) {
             0..=3 => Action::Submit(self.asked(choices), request(choices)),
-            4 => Action::Load(choices.is_so().then(|| choices.within(1, 9))),
+            4 => Action::Load(choices.boolean().then(|| choices.within(1, 9))),
             5 => Action::Network(NetworkAction::Cut(Cut::Between(one, other))),
             6 => Action::Network(NetworkAction::Cut(Cut::OneWay(one, other))),
             7 => Action::Isolate(self.nodes(choices)),
@@ -151,7 +151,7 @@ impl World {
     }
 
     fn asked(&self, choices: &mut Choices<'_>) -> RequestTarget {
-        if choices.is_so() {
+        if choices.boolean() {
             RequestTarget::Leader
         } else {
             RequestTarget::Node(self.node(choices))

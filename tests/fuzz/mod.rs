@@ -13,7 +13,7 @@
 //! fuzz::wire::any_bytes_are_refused_or_encode_back_to_themselves` runs a target under libFuzzer, if that is installed.
 //! The fuzzer's bytes are a script of [`choices`], which picks a starting input and its mutations. So the inputs are
 //! nearly valid, and checksums do not reject them all. Save each finding as a file under `tests/corpus`, which
-//! `tests/hostile` replays.
+//! `tests/invalid_input` replays.
 
 mod actions;
 mod engine;
@@ -27,10 +27,10 @@ mod trace;
 mod wal;
 mod wire;
 
-use crate::bad_input;
+use crate::corpus;
 
 /// The bytes of every case of a corpus.
 pub fn corpus(kind: &str) -> Vec<Vec<u8>> {
-    let cases = bad_input::corpus(kind).into_iter();
+    let cases = corpus::corpus(kind).into_iter();
     cases.map(|case| case.bytes).collect()
 }

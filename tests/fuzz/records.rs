@@ -102,7 +102,7 @@ fn statement(choices: &mut Choices<'_>) -> String {
     let verbs = "behaviour flow run base snapshot transfer learner promote remove unsent end";
     let mut text = choices.one_of(&verbs.split(' ').collect::<Vec<_>>()).to_owned();
     for _ in 0..=choices.below(2) {
-        let number = if choices.is_so() { choices.within(0, 5) } else { choices.number() };
+        let number = if choices.boolean() { choices.within(0, 5) } else { choices.number() };
         text = format!("{text} {number}");
     }
     text

@@ -47,7 +47,7 @@ fn any_request_is_answered_or_ends_its_connection() {
             let line = String::from_utf8_lossy(&line);
             bytes.extend(redis::encode(&[line.split(' ').collect::<Vec<_>>()]));
         }
-        let is_whole = choices.is_so();
+        let is_whole = choices.boolean();
         if !is_whole {
             choices.change(&mut bytes);
         }
@@ -138,7 +138,7 @@ fn the_server_survives_any_bytes_on_a_peer_link_or_in_a_snapshot_transfer() {
     let snapshot = super::records::snapshot_file();
     random!(24, EXECUTIONS / 5, |input| {
         let choices = &mut Choices::of(input);
-        let (call, mut bytes) = if choices.is_so() {
+        let (call, mut bytes) = if choices.boolean() {
             (json!({ "link": peer.hello() }), messages.clone())
         } else {
             // No snapshot has the term 0, so none is installed.

@@ -21,8 +21,8 @@ fn nearly_a_file(choices: &mut Choices<'_>, corpus: &[Vec<u8>]) -> Vec<u8> {
         1 => [&new_file(7)[..], choices.rest()].concat(),
         _ => any_file(choices),
     };
-    let mends = choices.is_so();
-    if choices.is_so() {
+    let mends = choices.boolean();
+    if choices.boolean() {
         choices.change(&mut bytes);
     }
     if mends {
@@ -41,7 +41,7 @@ fn any_file(choices: &mut Choices<'_>) -> Vec<u8> {
         let at = bytes.len() as u64;
         let record = match choices.below(3) {
             0 => {
-                synced = if choices.is_so() { at } else { synced };
+                synced = if choices.boolean() { at } else { synced };
                 let odd = choices.below(16) == 15;
                 WalRecord::SaveMark(SaveMark {
                     own_offset: if odd { choices.number() } else { at },
@@ -54,7 +54,7 @@ fn any_file(choices: &mut Choices<'_>) -> Vec<u8> {
                     7 => choices.number(),
                     more => term.saturating_add(more as u64),
                 };
-                let vote = choices.is_so().then(|| NodeId(choices.number()));
+                let vote = choices.boolean().then(|| NodeId(choices.number()));
                 WalRecord::HardState(HardState { term: Term(term), vote })
             }
             _ => {
@@ -132,7 +132,7 @@ fn a_save_appended_to_any_recovered_file_is_recovered_exactly() {
     random!(400, EXECUTIONS, |input| {
         let mut choices = Choices::of(input);
         let payloads = [any_payload(&mut choices), any_payload(&mut choices)];
-        let replaces = choices.is_so();
+        let replaces = choices.boolean();
         let bytes = nearly_a_file(&mut choices, &corpus);
         let Some(first) = opened(&bytes, Strictness::Strict) else {
             return;

@@ -51,7 +51,7 @@ fn any_envelope(choices: &mut Choices<'_>) -> Envelope {
 fn any_message(choices: &mut Choices<'_>) -> Message {
     match choices.below(8) {
         0 => Message::RequestVote(RequestVote { last: position(choices) }),
-        1 => Message::RequestVoteReply(RequestVoteReply { granted: choices.is_so() }),
+        1 => Message::RequestVoteReply(RequestVoteReply { granted: choices.boolean() }),
         2 => {
             let mut prev = position(choices);
             prev.index = Index(prev.index.0.min(u64::MAX - 10));
@@ -70,11 +70,11 @@ fn any_message(choices: &mut Choices<'_>) -> Message {
         5 => Message::PreVote(PreVote { last: position(choices) }),
         6 => Message::PreVoteReply(PreVoteReply {
             asked_term: Term(choices.number()),
-            granted: choices.is_so(),
+            granted: choices.boolean(),
         }),
         _ => Message::AppendEntriesReply(AppendEntriesReply {
             prev_index: Index(choices.number()),
-            outcome: if choices.is_so() {
+            outcome: if choices.boolean() {
                 AppendOutcome::Accepted { match_index: Index(choices.number()) }
             } else {
                 AppendOutcome::Refused {
@@ -138,7 +138,7 @@ fn a_server(choices: &mut Choices<'_>, rng: &mut SeededRng) -> RaftNode {
         node.elect(rng, &mut effects);
         settle(&mut node, &mut effects);
     }
-    if choices.is_so() {
+    if choices.boolean() {
         let grant = Envelope {
             from: NodeId(2),
             to: NodeId(1),

@@ -78,7 +78,7 @@ fn traffic(choices: &mut Choices<'_>) -> MessageFilter {
 }
 
 fn message(choices: &mut Choices<'_>) -> MessageChoice {
-    if choices.is_so() {
+    if choices.boolean() {
         MessageChoice::On(traffic(choices))
     } else {
         MessageChoice::Number(MessageNumber(choices.number().max(1)))
@@ -129,7 +129,7 @@ fn words(choices: &mut Choices<'_>) -> Arc<str> {
         "max",
         "from",
     ];
-    if choices.is_so() {
+    if choices.boolean() {
         choices.one_of(&HARD).into()
     } else {
         choices.several(1..=12, letter).into_iter().collect::<String>().into()
@@ -194,7 +194,7 @@ fn on_nodes(choices: &mut Choices<'_>) -> Action {
         12 => NodeAction::Pause,
         13 => NodeAction::Resume,
         14 => NodeAction::Clock(choices.maybe(|choices| choices.within(100, 10_000)).unwrap_or(0)),
-        15 => NodeAction::Sync(choices.is_so()),
+        15 => NodeAction::Sync(choices.boolean()),
         16 => NodeAction::CrashAt(ArmedCrash::WriteFails),
         _ => NodeAction::SyncNow,
     };
@@ -226,9 +226,9 @@ fn on_cluster(choices: &mut Choices<'_>) -> Action {
         6 => Action::Set(Setting::Loss(choices.within(0, 100))),
         7 => Action::Set(Setting::Duplicate(choices.within(0, 100))),
         8 => Action::Set(Setting::Sync(up_to(choices, 1_000_000))),
-        9 => Action::Set(Setting::Noop(choices.is_so())),
+        9 => Action::Set(Setting::Noop(choices.boolean())),
         10 => Action::Set(Setting::Election(choices.maybe(range))),
-        11 => Action::SetRule(RULES[choices.below(RULES.len())].name, choices.is_so()),
+        11 => Action::SetRule(RULES[choices.below(RULES.len())].name, choices.boolean()),
         _ => Action::Isolate(nodes(choices)),
     }
 }
@@ -325,7 +325,7 @@ fn log(choices: &mut Choices<'_>) -> LogLiteral {
 fn comparison(choices: &mut Choices<'_>, takes: FieldType) -> Comparison {
     const ROLES: [Role; 5] =
         [Role::Follower, Role::Candidate, Role::Leader, Role::PreCandidate, Role::Learner];
-    let is = choices.is_so();
+    let is = choices.boolean();
     let value = match takes {
         FieldType::Number => return Comparison::Number(bound(choices)),
         FieldType::Role => Value::Role(choices.maybe(|choices| choices.one_of(&ROLES))),
@@ -337,7 +337,7 @@ fn comparison(choices: &mut Choices<'_>, takes: FieldType) -> Comparison {
         }
         FieldType::Text => Value::Text(choices.maybe(text)),
         FieldType::Nodes => Value::Nodes(choices.several(0..=3, node).into_iter().collect()),
-        FieldType::YesNo => Value::YesNo(choices.is_so()),
+        FieldType::YesNo => Value::YesNo(choices.boolean()),
     };
     Comparison::Value { is, value }
 }
@@ -398,7 +398,7 @@ fn single_condition(choices: &mut Choices<'_>) -> Condition {
         }
         6 => Condition::Request {
             name: Name::new("r1").expect("a free word"),
-            is: choices.is_so(),
+            is: choices.boolean(),
             outcome: expected(choices),
         },
         7 => Condition::Inflight(traffic(choices), bound(choices)),
@@ -426,7 +426,7 @@ fn instruction(choices: &mut Choices<'_>) -> Instruction {
         2 => Instruction::Note(note_text(choices)),
         3 => {
             let half = choices.one_of(&[Half::Broken, Half::Whole]);
-            let of_half = if choices.is_so() {
+            let of_half = if choices.boolean() {
                 Instruction::Expect(condition(choices))
             } else {
                 Instruction::Note(note_text(choices))
@@ -440,7 +440,7 @@ fn instruction(choices: &mut Choices<'_>) -> Instruction {
 }
 
 fn note_text(choices: &mut Choices<'_>) -> Text {
-    Text { words: words(choices), kv: choices.is_so() }
+    Text { words: words(choices), kv: choices.boolean() }
 }
 
 fn question(choices: &mut Choices<'_>) -> Question {
@@ -490,7 +490,7 @@ fn setup(choices: &mut Choices<'_>) -> Setup {
         (least, least + choices.within(0, 8))
     });
     setup.node.heartbeat_ticks = choices.within(1, 49);
-    setup.node.noop = choices.is_so();
+    setup.node.noop = choices.boolean();
     setup.node.batch_entries_max = count(choices);
     setup.node.snapshot_entries = choices.maybe(count);
     setup.node.inflight_max = count(choices);

@@ -113,7 +113,7 @@ fn a_paused_window_neither_writes_nor_wakes_up() {
 }
 
 #[test]
-fn the_window_still_responds_after_hostile_input_bytes() {
+fn the_window_still_responds_after_invalid_input_bytes() {
     let mut pty = Pty::opened(&[]);
     let long = [b"\x1b[".as_slice(), &b"1".repeat(100_000), b"~"].concat();
     let corpus: [&[u8]; 10] = [

@@ -62,9 +62,9 @@ fn a_sector_tear_affects_only_the_last_unsynced_save() {
             assert_eq!(recovered.log.last_index(), Index(14));
         }
     }
-    let mut hostile = whole.clone();
-    assert!(hostile.tear_zero(&[u64::MAX, u64::MAX / SECTOR_BYTES, 1 << 60]));
-    assert_eq!(hostile.bytes(), whole.bytes());
+    let mut torn_beyond_the_end = whole.clone();
+    assert!(torn_beyond_the_end.tear_zero(&[u64::MAX, u64::MAX / SECTOR_BYTES, 1 << 60]));
+    assert_eq!(torn_beyond_the_end.bytes(), whole.bytes());
     let mut synced = whole;
     synced.sync(u64::MAX).unwrap();
     assert!(!synced.tear_zero(&[0, 1, 2]), "nothing was left to tear");

@@ -19,7 +19,7 @@ enum Act {
 
 fn any_act(choices: &mut Choices<'_>) -> Act {
     match choices.below(35) {
-        0..=7 => Act::Sync(if choices.is_so() { 1000 } else { choices.within(0, 999) }),
+        0..=7 => Act::Sync(if choices.boolean() { 1000 } else { choices.within(0, 999) }),
         8 => Act::Crash,
         9 => Act::Tear(choices.within(0, 999)),
         10 => Act::TearZero(choices.several(1..=5, |choices| choices.within(0, 19))),
@@ -32,7 +32,7 @@ fn any_act(choices: &mut Choices<'_>) -> Act {
 /// Usually appends one short entry in the same term.
 fn any_write(choices: &mut Choices<'_>) -> Act {
     let raise = if choices.below(4) == 0 { choices.within(0, 2) } else { 0 };
-    let vote = (raise > 0 && choices.is_so()).then(|| choices.within(1, 3));
+    let vote = (raise > 0 && choices.boolean()).then(|| choices.within(1, 3));
     let count = match choices.below(13) {
         0..=7 => 1,
         8..=11 => choices.within(0, 4),

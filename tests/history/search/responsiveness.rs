@@ -1,6 +1,6 @@
 //! Responsiveness of a search: each slice of work stays short, even with long logs.
 
-use crate::figures::cpu_seconds;
+use crate::bench::figures::cpu_seconds;
 use granary::play::parse_play;
 use granary::session::simulation::OpenPlay;
 use granary::session::{Simulation, StatementOutcome};

@@ -1,4 +1,4 @@
-//! Test server for hostile messages: a single Raft node in a chosen role, checked after each message.
+//! Test server for invalid messages: a single Raft node in a chosen role, checked after each message.
 
 use granary::ids::{Index, NodeId, NodeSet, Term};
 use granary::log::{Config, Entries, HardState, LogPosition, RaftLog};

@@ -1,6 +1,6 @@
-//! Hostile terminal input: the corpus of keys, and floods that arrive in chunks.
+//! Invalid terminal input: the corpus of keys, and floods that arrive in chunks.
 
-use crate::hostile::{in_good_time, replay};
+use crate::invalid_input::{in_good_time, replay};
 use granary::tui::decode::Decoder;
 use granary::tui::input::{Input, Key, PASTE_MAX};
 

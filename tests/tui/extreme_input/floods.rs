@@ -84,7 +84,7 @@ fn a_bracketed_paste_of_ten_mebibytes_is_cut_at_the_line_limit() {
 
 #[test]
 fn the_window_still_responds_after_every_case_of_the_key_corpus() {
-    for case in crate::bad_input::corpus("keys") {
+    for case in crate::corpus::corpus("keys") {
         for opening in ["", "?", ":", "Enter", "B", "w"] {
             let mut window = TestWindow::of(3);
             window.keys(opening);

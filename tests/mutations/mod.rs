@@ -3,7 +3,7 @@
 //! A quick form runs by default. The full form counts how often each mutation is found in a thousand seeds:
 //!
 //! ```text
-//! cargo test the_whole_score -- --ignored --nocapture
+//! cargo test detection_rates -- --ignored --nocapture
 //! ```
 //!
 //! `GRANARY_SEEDS` sets a different number of seeds.
@@ -100,7 +100,7 @@ fn search_seed_and_run_seed_agree() {
 
 #[test]
 #[ignore = "takes minutes"]
-fn the_whole_score() {
+fn every_mutation_is_caught_and_detection_rates_are_printed() {
     let seeds = env::var("GRANARY_SEEDS").ok();
     let seeds = seeds.map_or(1000, |seeds| seeds.parse().expect("a number of seeds"));
     println!("{:4} {:26} {:>5} of {seeds}, first: seed, alarm", "", "", "hits");

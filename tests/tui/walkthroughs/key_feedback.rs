@@ -2,7 +2,7 @@
 
 use super::elected;
 use crate::effort::short_or_long;
-use crate::tui::hostile::floods::LESSON;
+use crate::tui::extreme_input::floods::LESSON;
 use crate::tui::window::TestWindow;
 use granary::tui::input::{Input, Key, KeyCode};
 use granary::tui::keymap::{BINDINGS, Mode, name};

@@ -1,4 +1,4 @@
-//! Hostile input: every case of `tests/corpus`, plus generated cases that are too large or too many for files.
+//! Invalid input: every case of `tests/corpus`, plus generated cases that are too large or too many for files.
 //!
 //! Every case must end without a panic, a hang, unbounded memory or a partial effect, and an error must give the position
 //! and what was expected. Each corpus case's result is a line in a golden file. `tests/tui` and `tests/cli` cover such
@@ -10,7 +10,7 @@ mod servers;
 mod wal;
 mod wire;
 
-use crate::bad_input::corpus;
+use crate::corpus::corpus;
 use crate::golden;
 use std::path::Path;
 use std::time::{Duration, Instant};
@@ -24,7 +24,7 @@ fn replay(kind: &str, told: impl Fn(&[u8]) -> String) {
         let line = in_good_time(&case.name, || told(&case.bytes));
         format!("{}: {line}\n", case.name)
     });
-    let folder = Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/hostile");
+    let folder = Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/invalid_input");
     let difference =
         golden::difference(&folder.join(format!("{kind}.txt")), &lines.collect::<String>());
     assert!(difference.is_none(), "{}", difference.unwrap_or_default());

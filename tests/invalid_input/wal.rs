@@ -1,7 +1,7 @@
-//! Hostile write-ahead logs: the verdict on each corpus case, and files that are too large for the corpus.
+//! Invalid write-ahead logs: the verdict on each corpus case, and files that are too large for the corpus.
 
-use crate::hostile::servers::{Server, forged};
-use crate::hostile::{in_good_time, replay};
+use crate::invalid_input::servers::{Server, forged};
+use crate::invalid_input::{in_good_time, replay};
 use granary::command::{Command, VALUE_BYTES_MAX};
 use granary::ids::{Index, NodeId, TERM_MAX, Term};
 use granary::log::codec::Writer;

@@ -1,6 +1,6 @@
-//! Hostile plays: the error or verdict of each corpus case, and texts that are too large for the corpus.
+//! Invalid plays: the error or verdict of each corpus case, and texts that are too large for the corpus.
 
-use crate::hostile::{in_good_time, replay};
+use crate::invalid_input::{in_good_time, replay};
 use granary::play::statement::TEXT_BYTES_MAX;
 use granary::play::{parse_bytes, parse_play};
 use granary::session::{NoObserver, Verdict, run_play};

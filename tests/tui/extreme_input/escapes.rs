@@ -1,11 +1,11 @@
 //! Escape sequences in user text, drawn through every pane, overlay and prompt: the terminal must receive no command from
 //! the text, and every character must land in its own cell.
 
-use crate::bad_input::corpus;
+use crate::corpus::corpus;
 use crate::effort::short_or_long;
+use crate::terminal_emulator::{REPLACEMENT, having_read, steers};
 use crate::tui::frame_text::blank;
 use crate::tui::window::TestWindow;
-use crate::vt::{REPLACEMENT, having_read, steers};
 use granary::cluster::Setup;
 use granary::cluster::action::{Action, Request, RequestTarget};
 use granary::play::{Instruction, Play, Statement};

@@ -79,7 +79,7 @@ fn an_error_in_a_typed_line_has_no_file_position() {
 
 #[test]
 fn undo_returns_to_the_run_before_starting_over() {
-    let mut window = crate::tui::walks::elected();
+    let mut window = crate::tui::walkthroughs::elected();
     window.keys("s s s b");
     let left = (window.view().trace_hash(), window.view().now());
     window.keys("R").sees("started again from the beginning: u goes back to the run before");
