@@ -68,11 +68,11 @@ fn welcome_and_the_list_of_lessons_offer_the_key() {
 fn the_prompt_suggests_the_current_logs_and_previews_each_edit() {
     let mut window = with_logs("1 1 / 1 / 1");
     window.keys("I");
-    assert_eq!(typed(&window), "logs 1 1 / 1 / 1");
+    assert_eq!(typed(&window), "1 1 / 1 / 1");
     window.keys("2").sees("s3    1  2").keys("Enter");
     assert_eq!(logs(&window), "1 1 / 1 / 1 2");
     window.keys("I7").sees("s1    7").misses("s2 ");
-    assert_eq!(typed(&window), "logs 7");
+    assert_eq!(typed(&window), "7");
 }
 
 #[test]
@@ -149,7 +149,7 @@ fn hidden_answers_are_revealed_one_question_at_a_time() {
 fn logs_that_servers_cannot_hold_get_their_answer_and_a_table() {
     let mut window = with_logs("1 3 2 / 1");
     window.sees("s1    1  3  2").sees("These logs cannot occur: ").misses("follower").keys("I");
-    assert_eq!(typed(&window), "logs 1 3 2 / 1");
+    assert_eq!(typed(&window), "1 3 2 / 1");
 }
 
 #[test]
@@ -230,7 +230,7 @@ fn w_does_not_deny_that_a_given_entry_was_committed() {
 fn an_edit_keeps_the_labels() {
     let mut window = with_logs("A: 1 1\nB: -\nC: 1");
     window.keys("I");
-    assert_eq!(typed(&window), "logs A: 1 1 / B: - / C: 1");
+    assert_eq!(typed(&window), "A: 1 1 / B: - / C: 1");
 }
 
 #[test]

@@ -14,6 +14,7 @@ mod pane;
 pub(crate) mod played_server;
 pub(crate) mod preferences;
 pub(crate) mod prompt;
+mod prompt_kind;
 pub(crate) mod released;
 pub(crate) mod tick_clock;
 mod ui;

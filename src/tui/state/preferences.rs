@@ -1,6 +1,6 @@
 //! User preferences and history, which carry over from one run to the next.
 
-use super::prompt::{PromptKind, TypedLines};
+use super::prompt::{LineKind, PromptKind, TypedLines};
 use crate::session::course::progress::{CourseProgress, OldQuestion};
 use crate::tui::toolkit::pace::{SPEED_DEFAULT, SPEEDS, Speed};
 use crate::tui::toolkit::theme::{Palette, Theme};
@@ -38,6 +38,7 @@ pub struct Preferences {
     pub typed: TypedLines,
     /// The history of the search prompt.
     pub searched: TypedLines,
+    entered_logs: TypedLines,
     /// The name that was last typed for a hand-in.
     pub student: String,
     pub course: CourseState,
@@ -56,6 +57,7 @@ impl Default for Preferences {
             has_presented: false,
             typed: TypedLines::default(),
             searched: TypedLines::default(),
+            entered_logs: TypedLines::default(),
             student: String::new(),
             course: CourseState::default(),
         }
@@ -122,11 +124,16 @@ impl Preferences {
         }
     }
 
-    /// The history of a kind of prompt. Only statements and searches have one.
+    /// The history of a kind of prompt, if it keeps one.
     pub fn typed_lines(&mut self, kind: PromptKind) -> Option<&mut TypedLines> {
+        self.history(kind.current())
+    }
+
+    pub(crate) fn history(&mut self, kind: LineKind) -> Option<&mut TypedLines> {
         match kind {
-            PromptKind::Search => Some(&mut self.searched),
-            PromptKind::Verb => Some(&mut self.typed),
+            LineKind::Logs => Some(&mut self.entered_logs),
+            LineKind::Search => Some(&mut self.searched),
+            LineKind::Command => Some(&mut self.typed),
             _ => None,
         }
     }

@@ -8,14 +8,17 @@ use crate::tui::toolkit::input::{Key, KeyCode};
 use std::ops::Range;
 use unicode_width::UnicodeWidthChar;
 
+pub(crate) use super::prompt_kind::LineKind;
+pub use super::prompt_kind::PromptKind;
+
 /// Maximum length of a line, in bytes.
 pub const LINE_MAX: usize = 4096;
 
 /// Maximum number of lines in a history.
 pub const HISTORY_MAX: usize = 200;
 
-/// The start of a line that enters logs.
-pub(crate) const LOGS_COMMAND: &str = "logs ";
+/// Typing this at the `:` prompt turns it into the prompt for logs.
+const LOGS_COMMAND: &str = "logs ";
 /// Escapes for pasted line breaks and tabs, so that a table keeps its rows and columns on one line.
 const LOGS_ESCAPES: [(&str, &str); 2] = [("\n", "\\n"), ("\t", "\\t")];
 
@@ -79,38 +82,6 @@ pub const EDITS: [(Key, Edit); 28] = [
     (Key::plain(KeyCode::Delete).with_alt(), Edit::CutTo(CursorMove::WordAfter)),
 ];
 
-/// The kind of input that a prompt asks for.
-#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
-pub enum PromptKind {
-    /// A statement of the play language, or a verb of the window.
-    Verb,
-    /// Groups of nodes, such as `12|345`.
-    Groups,
-    Search,
-    Mark,
-    /// A named moment, or a tick.
-    GoTo,
-    /// The file to save the run as.
-    Save,
-    /// The student's name, for a hand-in.
-    Student,
-}
-
-impl PromptKind {
-    /// The label before the text.
-    pub fn lead(self) -> &'static str {
-        match self {
-            Self::Verb => ":",
-            Self::Groups => "groups, such as 12|345: ",
-            Self::Search => "/",
-            Self::Mark => "name of this moment: ",
-            Self::GoTo => "go to (a name or a tick): ",
-            Self::Save => "save as: ",
-            Self::Student => "save your hand-in; your name: ",
-        }
-    }
-}
-
 /// A completion candidate.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct Candidate {
@@ -147,7 +118,7 @@ impl TypedLines {
 
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct Prompt {
-    kind: PromptKind,
+    kind: LineKind,
     text: String,
     cursor: usize,
     error: String,
@@ -180,6 +151,10 @@ struct RecalledLine {
 impl Prompt {
     /// Opens a prompt with initial text, and the cursor after it.
     pub fn open(kind: PromptKind, text: &str) -> Self {
+        Self::new(kind.current(), text)
+    }
+
+    pub(crate) fn new(kind: LineKind, text: &str) -> Self {
         let mut prompt = Self {
             kind,
             text: String::new(),
@@ -193,7 +168,7 @@ impl Prompt {
             may_write_over: None,
         };
         prompt.insert(text);
-        if kind == PromptKind::Save {
+        if kind == LineKind::Save {
             prompt.suggested_from = Some(0);
         }
         prompt
@@ -207,6 +182,10 @@ impl Prompt {
     }
 
     pub fn kind(&self) -> PromptKind {
+        self.kind.released()
+    }
+
+    pub(crate) fn line_kind(&self) -> LineKind {
         self.kind
     }
 
@@ -214,9 +193,15 @@ impl Prompt {
         &self.text
     }
 
-    /// The text of the logs, if this line enters logs.
-    pub(crate) fn logs_text(&self) -> Option<String> {
-        if self.kind == PromptKind::Verb { logs_text(&self.text) } else { None }
+    /// The text that Enter submits. Logs get back the line breaks and tabs that were pasted.
+    pub(crate) fn input(&self) -> String {
+        let mut text = self.text.clone();
+        if self.kind == LineKind::Logs {
+            for (character, escape) in LOGS_ESCAPES {
+                text = text.replace(escape, character);
+            }
+        }
+        text
     }
 
     /// Whether typing would replace a suggestion.
@@ -258,7 +243,7 @@ impl Prompt {
 
     /// Inserts the first line of a paste, and warns if there were more. Logs keep all their lines.
     pub fn paste(&mut self, text: &str) {
-        if self.logs_text().is_some() {
+        if self.kind == LineKind::Logs {
             self.paste_logs(text);
             return;
         }
@@ -298,7 +283,7 @@ impl Prompt {
     /// Inserts the candidate below the highlighted one, or above it, wrapping around. Returns whether there was one.
     pub(crate) fn move_in_candidates(&mut self, down: bool) -> bool {
         // A file is saved in the highlighted format, whereas any other candidate counts only once it is inserted.
-        if down && self.kind != PromptKind::Save {
+        if down && self.kind != LineKind::Save {
             return self.complete();
         }
         let step = if down { 1 } else { self.candidates.len().saturating_sub(1) };
@@ -308,7 +293,7 @@ impl Prompt {
     /// The index of the candidate that is inserted, or else of the file name that is typed, or else 0.
     pub(crate) fn highlighted(&self) -> usize {
         let is_typed = |candidate: &Candidate| {
-            self.kind == PromptKind::Save && candidate.text.eq_ignore_ascii_case(self.text.trim())
+            self.kind == LineKind::Save && candidate.text.eq_ignore_ascii_case(self.text.trim())
         };
         self.chosen().or_else(|| self.candidates.iter().position(is_typed)).unwrap_or(0)
     }
@@ -398,14 +383,18 @@ impl Prompt {
     /// Inserts typed text, replacing a suggestion if there is one.
     fn type_in(&mut self, text: &str) {
         // A space after the suggested logs adds an entry to the last one, unless that is written as empty.
-        let extends_logs = text == " " && self.logs_text().is_some() && !self.text.ends_with('-');
+        let extends_logs = text == " " && self.kind == LineKind::Logs && !self.text.ends_with('-');
         let Some(from) = self.suggested_from.filter(|_| !extends_logs) else {
             self.insert(text);
             return;
         };
         let prefix = self.text[..from].to_owned();
         self.set_text(&prefix);
-        self.insert(if prefix.ends_with(' ') { text.trim_start() } else { text });
+        self.insert(if prefix.is_empty() || prefix.ends_with(' ') {
+            text.trim_start()
+        } else {
+            text
+        });
     }
 
     /// Inserts text at the cursor, up to [`LINE_MAX`]. Tabs become spaces, and other control characters are dropped.
@@ -420,6 +409,18 @@ impl Prompt {
             }
             self.text.insert(self.cursor, character);
             self.cursor += character.len_utf8();
+        }
+        self.switch_to_logs_if_typed();
+    }
+
+    fn switch_to_logs_if_typed(&mut self) {
+        if self.kind == LineKind::Command
+            && let Some((command, logs)) = self.text.split_at_checked(LOGS_COMMAND.len())
+            && command.eq_ignore_ascii_case(LOGS_COMMAND)
+        {
+            self.kind = LineKind::Logs;
+            self.text = logs.to_owned();
+            self.cursor = self.cursor.saturating_sub(LOGS_COMMAND.len());
         }
     }
 
@@ -464,15 +465,6 @@ impl Prompt {
             self.text[self.cursor..].trim_start_matches(|character| !is_word_char(character));
         self.text.len() - text.trim_start_matches(is_word_char).len()
     }
-}
-
-/// The text of the logs, if this line of the `:` prompt enters logs.
-pub(crate) fn logs_text(line: &str) -> Option<String> {
-    let (command, text) = line.trim_start().split_at_checked(LOGS_COMMAND.len())?;
-    let unescape =
-        |text: String, (character, escape): (&str, &str)| text.replace(escape, character);
-    let is_logs = command.eq_ignore_ascii_case(LOGS_COMMAND);
-    is_logs.then(|| LOGS_ESCAPES.into_iter().fold(text.to_owned(), unescape))
 }
 
 fn has_width(character: char) -> bool {

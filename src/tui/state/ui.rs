@@ -437,7 +437,7 @@ impl Ui {
     /// Recalls the previous history line, or the next one if `newer`. Returns whether there is one.
     pub fn browse_history(&mut self, newer: bool) -> bool {
         let Some(mut prompt) = self.prompt.take() else { return false };
-        let has_moved = self.preferences.typed_lines(prompt.kind()).is_some_and(|history| {
+        let has_moved = self.preferences.history(prompt.line_kind()).is_some_and(|history| {
             if newer { prompt.newer(history) } else { prompt.older(history) }
         });
         self.prompt = Some(prompt);

@@ -15,7 +15,7 @@ use crate::tui::context::window_verbs;
 use crate::tui::screen::now::offers::minority_split;
 use crate::tui::state::groups::groups;
 use crate::tui::state::played_server::PlayedServer;
-use crate::tui::state::prompt::{Candidate, LOGS_COMMAND, Prompt, PromptKind, logs_text};
+use crate::tui::state::prompt::{Candidate, LineKind, Prompt, PromptKind};
 use crate::tui::state::{App, LoopRequest, Pane};
 use std::borrow::Cow;
 
@@ -32,33 +32,36 @@ struct PromptHandler {
     closes_overlay: bool,
 }
 
-fn handler_for(kind: PromptKind) -> PromptHandler {
+fn handler_for(kind: LineKind) -> PromptHandler {
     match kind {
-        PromptKind::Verb => PromptHandler {
+        LineKind::Command => PromptHandler {
             run: App::run_statements,
             candidates: App::statement_candidates,
             closes_overlay: true,
         },
-        PromptKind::Groups => {
+        LineKind::Groups => {
             PromptHandler { run: App::run_groups, candidates: no_candidates, closes_overlay: true }
         }
-        PromptKind::Search => PromptHandler {
+        LineKind::Logs => {
+            PromptHandler { run: App::enter_logs, candidates: no_candidates, closes_overlay: true }
+        }
+        LineKind::Search => PromptHandler {
             run: App::search_first,
             candidates: no_candidates,
             closes_overlay: false,
         },
-        PromptKind::Mark => {
+        LineKind::Mark => {
             PromptHandler { run: App::mark, candidates: no_candidates, closes_overlay: true }
         }
-        PromptKind::GoTo => PromptHandler {
+        LineKind::GoTo => PromptHandler {
             run: App::go_to_named,
             candidates: App::mark_offers,
             closes_overlay: true,
         },
-        PromptKind::Save => {
+        LineKind::Save => {
             PromptHandler { run: App::save_as, candidates: App::file_offers, closes_overlay: false }
         }
-        PromptKind::Student => PromptHandler {
+        LineKind::Student => PromptHandler {
             run: App::save_hand_in,
             candidates: no_candidates,
             closes_overlay: false,
@@ -73,13 +76,17 @@ fn no_candidates(_: &App, _: &Prompt) -> Vec<Candidate> {
 impl App {
     /// Opens the prompt with this initial text.
     pub fn open_line(&mut self, kind: PromptKind, text: &str) {
-        self.ui.open_prompt(kind, text);
+        self.begin_line(kind.current(), text);
+    }
+
+    pub(in crate::tui::app) fn begin_line(&mut self, kind: LineKind, text: &str) -> &mut Prompt {
         self.completions_are_stale = true;
+        self.ui.prompt.insert(Prompt::new(kind, text))
     }
 
     /// Opens the prompt with a suggested write.
     pub fn begin_submit(&mut self) {
-        self.open_line(PromptKind::Verb, &self.submit_line());
+        self.begin_line(LineKind::Command, &self.submit_line());
         // Suggest a new value each time, so that the write is visible in the stores.
         let value = self.simulation.view().last_request().0 + FIRST_SUGGESTED_VALUE;
         if let Some(prompt) = &mut self.ui.prompt {
@@ -89,7 +96,7 @@ impl App {
 
     /// Opens the prompt for groups, with those that Now offers as a suggestion.
     pub(in crate::tui::app) fn begin_split(&mut self) {
-        self.open_line(PromptKind::Groups, "");
+        self.begin_line(LineKind::Groups, "");
         if self.layout.place(Pane::Now).is_some()
             && let Some(groups) = minority_split(&self.view())
             && let Some(prompt) = &mut self.ui.prompt
@@ -101,9 +108,9 @@ impl App {
     /// Asks for a file name or, for a hand-in, for the student's name.
     pub fn begin_save(&mut self) {
         if self.simulation.is_judged_task() {
-            self.open_line(PromptKind::Student, &self.ui.preferences.student.clone());
+            self.begin_line(LineKind::Student, &self.ui.preferences.student.clone());
         } else {
-            self.open_line(PromptKind::Save, &self.usual_name());
+            self.begin_line(LineKind::Save, &self.usual_name());
         }
     }
 
@@ -137,7 +144,7 @@ impl App {
         }
         self.completions_are_stale = false;
         let Some(prompt) = &self.ui.prompt else { return };
-        let handler = handler_for(prompt.kind());
+        let handler = handler_for(prompt.line_kind());
         let candidates = (handler.candidates)(self, prompt);
         if let Some(prompt) = &mut self.ui.prompt {
             prompt.offer(candidates);
@@ -145,9 +152,6 @@ impl App {
     }
 
     fn statement_candidates(&self, prompt: &Prompt) -> Vec<Candidate> {
-        if prompt.logs_text().is_some() {
-            return Vec::new();
-        }
         let completions = complete_statement(&self.simulation, prompt.text(), prompt.cursor());
         let statements = completions.into_iter().map(|completion| Candidate {
             replaces: completion.replaces,
@@ -165,7 +169,7 @@ impl App {
         let Some(prompt) = &mut self.ui.prompt else {
             return;
         };
-        if prompt.logs_text().is_some() {
+        if prompt.line_kind() == LineKind::Logs {
             self.ui.preferences.hides_log_answers = !self.ui.preferences.hides_log_answers;
             return;
         }
@@ -175,11 +179,11 @@ impl App {
         }
         prompt.fail("there is no completion for this word");
         let typed_len = prompt.text().len();
-        if prompt.kind() != PromptKind::Verb || prompt.text().contains([' ', ';']) {
+        if prompt.line_kind() != LineKind::Command || prompt.text().contains([' ', ';']) {
             return;
         }
         // The word is unknown, so offer all verbs instead.
-        let verbs = self.statement_candidates(&Prompt::open(PromptKind::Verb, ""));
+        let verbs = self.statement_candidates(&Prompt::new(LineKind::Command, ""));
         let verbs =
             verbs.into_iter().map(|verb| Candidate { replaces: 0..typed_len, ..verb }).collect();
         if let Some(prompt) = &mut self.ui.prompt {
@@ -191,7 +195,7 @@ impl App {
     pub fn browse_history(&mut self, newer: bool) {
         self.offer_completions();
         if let Some(prompt) = &mut self.ui.prompt
-            && self.ui.preferences.typed_lines(prompt.kind()).is_none()
+            && self.ui.preferences.history(prompt.line_kind()).is_none()
         {
             let has_moved = prompt.move_in_candidates(newer);
             if !has_moved {
@@ -210,17 +214,20 @@ impl App {
     /// Runs the line. On an error, the prompt stays open and shows it.
     pub fn run_line(&mut self) {
         let Some(prompt) = &self.ui.prompt else { return };
-        let kind = prompt.kind();
+        let kind = prompt.line_kind();
         let line = prompt.text().to_owned();
+        let input = prompt.input();
         let handler = handler_for(kind);
         let overlay_below = self.ui.top_pane();
-        match (handler.run)(self, &line) {
+        match (handler.run)(self, &input) {
             Ok(()) => {
-                if let Some(history) = self.ui.preferences.typed_lines(kind) {
+                if let Some(history) = self.ui.preferences.history(kind) {
                     history.remember(&line);
                 }
                 // Close the prompt, unless running the line has replaced it with another.
-                self.ui.prompt.take_if(|prompt| prompt.kind() == kind && prompt.text() == line);
+                self.ui
+                    .prompt
+                    .take_if(|prompt| prompt.line_kind() == kind && prompt.text() == line);
                 if handler.closes_overlay {
                     self.close_below_prompt(overlay_below);
                 }
@@ -231,7 +238,7 @@ impl App {
                 }
             }
         }
-        if kind == PromptKind::Search {
+        if kind == LineKind::Search {
             self.select_what_event_mentions();
         }
     }
@@ -256,10 +263,7 @@ impl App {
         if self.ui.played.as_ref().is_some_and(PlayedServer::holds) {
             return self.run_at_question(line);
         }
-        if let Some(text) = logs_text(line) {
-            return self.enter_logs(&text);
-        }
-        if line.trim().eq_ignore_ascii_case(LOGS_COMMAND.trim_end()) {
+        if line.trim().eq_ignore_ascii_case("logs") {
             self.begin_logs();
             return Ok(());
         }

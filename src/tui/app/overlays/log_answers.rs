@@ -8,7 +8,7 @@ use crate::sim::explain::logs::{Analysis, Answers, Logs, Row, Subject};
 use crate::sim::play::parse_play;
 use crate::tui::overlays::log_answers::{items, selected};
 use crate::tui::state::own_logs::{AnswerItem, LogQuestion, OwnLogs};
-use crate::tui::state::prompt::{LINE_MAX, LOGS_COMMAND, PromptKind};
+use crate::tui::state::prompt::{LINE_MAX, LineKind};
 use crate::tui::state::{App, Pane, PendingLogs};
 
 const COMPUTING: &str = "computing the answers about these logs; Esc stops";
@@ -33,8 +33,8 @@ impl App {
         };
         let text = logs.as_ref().map(Logs::to_line);
         self.ui.is_running = false;
-        let prompt = self.ui.open_prompt(PromptKind::Verb, LOGS_COMMAND);
-        if let Some(text) = text.filter(|text| LOGS_COMMAND.len() + text.len() <= LINE_MAX) {
+        let prompt = self.begin_line(LineKind::Logs, "");
+        if let Some(text) = text.filter(|text| text.len() <= LINE_MAX) {
             prompt.suggest(&text);
         }
     }

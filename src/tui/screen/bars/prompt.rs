@@ -6,7 +6,7 @@ use crate::tui::context::View;
 use crate::tui::context::window_verbs::all_window_verbs;
 use crate::tui::context::words::tail;
 use crate::tui::state::layout::{Layout, below_heading};
-use crate::tui::state::prompt::{Prompt, PromptKind};
+use crate::tui::state::prompt::{LineKind, Prompt};
 use crate::tui::toolkit::heading::Heading;
 use crate::tui::toolkit::input::{Key, KeyCode};
 use crate::tui::toolkit::pen::{Pen, cells, columns, wipe};
@@ -38,8 +38,8 @@ pub(crate) fn draw(view: &View<'_>, prompt: &Prompt, layout: &Layout, buffer: &m
     for hint in key_hints(prompt, pen.room()) {
         pen.go_to_last(hint.offset).text(hint.text, theme.label());
     }
-    if let Some(text) = prompt.logs_text() {
-        logs_preview::draw(view, prompt, &text, layout, buffer);
+    if prompt.line_kind() == LineKind::Logs {
+        logs_preview::draw(view, prompt, &prompt.input(), layout, buffer);
     } else if !prompt.candidates().is_empty() || !prompt.error().is_empty() {
         draw_completions(prompt, theme, layout.offers, buffer);
     }
@@ -47,10 +47,10 @@ pub(crate) fn draw(view: &View<'_>, prompt: &Prompt, layout: &Layout, buffer: &m
 
 /// The key hints from left to right, or none if they do not fit into the columns after the text.
 fn key_hints(prompt: &Prompt, free_width: u16) -> Vec<KeyHint> {
-    let can_complete = !prompt.candidates().is_empty() && prompt.kind() != PromptKind::Save;
+    let can_complete = !prompt.candidates().is_empty() && prompt.line_kind() != LineKind::Save;
     let (key, text) = if can_complete {
         (KeyCode::Tab, "Tab accepts it")
-    } else if matches!(prompt.kind(), PromptKind::Save | PromptKind::Student) {
+    } else if matches!(prompt.line_kind(), LineKind::Save | LineKind::Student) {
         (KeyCode::Enter, "Enter saves it")
     } else {
         (KeyCode::Enter, "Enter runs it")
@@ -93,7 +93,7 @@ pub(crate) fn caret(view: &View<'_>, prompt: &Prompt, layout: &Layout) -> Positi
 fn draw_text(prompt: &Prompt, theme: &Theme, pen: &mut Pen<'_>) -> u16 {
     let (before_cursor, rest) = prompt.text().split_at(prompt.cursor());
     let (under_cursor, after_cursor) = rest.split_at(rest.chars().next().map_or(0, char::len_utf8));
-    pen.text(prompt.kind().lead(), theme.loud().bold());
+    pen.text(prompt.line_kind().label(), theme.loud().bold());
     let cursor_width = columns(under_cursor).max(1);
     let width = pen.room().saturating_sub(cursor_width);
     pen.text(tail(before_cursor, width), theme.loud());
@@ -115,7 +115,7 @@ fn draw_completions(prompt: &Prompt, theme: &Theme, area: Rect, buffer: &mut Buf
         0 => String::new(),
         count => format!("{} of {count}", selected + 1),
     };
-    let name = if prompt.kind() == PromptKind::Save { "Files" } else { "Commands" };
+    let name = if prompt.line_kind() == LineKind::Save { "Files" } else { "Commands" };
     let is_focused = true;
     Heading::counting(theme, counter).draw(name, is_focused, theme, area, buffer);
 
@@ -161,7 +161,7 @@ fn error_and_description(prompt: &Prompt, theme: &Theme, width: u16) -> Vec<(Str
 fn ghost_text(prompt: &Prompt) -> String {
     let text = prompt.text();
     let verb = text.trim_end();
-    if prompt.kind() != PromptKind::Verb || prompt.cursor() < text.len() || verb.is_empty() {
+    if prompt.line_kind() != LineKind::Command || prompt.cursor() < text.len() || verb.is_empty() {
         return String::new();
     }
     let arguments = argument_usage(verb).unwrap_or_default().trim_start();
