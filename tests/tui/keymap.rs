@@ -7,7 +7,7 @@ use granary::session::{ShippedPlay, Simulation, shipped_play};
 use granary::tui::input::{Input, Key, KeyCode};
 use granary::tui::keymap::legend::LEGEND;
 use granary::tui::keymap::{BINDINGS, HelpLine, KeyGroup, Mode, footer, help, meaning, name};
-use granary::tui::panes::{PANES, Pane};
+use granary::tui::panes::Pane;
 use granary::tui::update::App;
 use granary::tui::view::View;
 use std::collections::BTreeSet;
@@ -307,22 +307,4 @@ fn the_help_finds_keys_by_word_and_runs_only_active_ones() {
     assert!(kill.run.is_ok());
     assert!(help("crash s1", &after("", "x?").view().beneath())[1].run.is_err());
     assert!(help("no such word", &beneath).is_empty());
-}
-
-#[test]
-fn the_pane_table_is_in_the_order_of_the_enum() {
-    for (place, row) in PANES.iter().enumerate() {
-        assert_eq!(row.pane as usize, place, "{}", row.name);
-    }
-}
-
-/// A resumed session finds its focused pane by that word.
-#[test]
-fn no_two_panes_with_a_place_end_in_the_same_word() {
-    let placed = PANES.iter().filter(|row| row.pane.has_place());
-    let words: Vec<_> = placed.filter_map(|row| row.name.split(' ').next_back()).collect();
-    for (place, word) in words.iter().enumerate() {
-        let others = words[..place].iter().chain(&words[place + 1..]);
-        assert!(!others.clone().any(|other| other.ends_with(word)), "{words:?}");
-    }
 }

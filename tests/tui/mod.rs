@@ -17,6 +17,7 @@ mod lessons;
 pub mod live;
 mod notices;
 mod own_logs;
+mod pane_table;
 mod paper;
 mod picture;
 mod presenter;

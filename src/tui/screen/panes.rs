@@ -43,6 +43,15 @@ pub(crate) static PANES: [PaneRow; Pane::COUNT] = [
     actions::PANE,
 ];
 
+// A pane finds its row by position, so a table that is out of order must not compile.
+const _: () = {
+    let mut position = 0;
+    while position < PANES.len() {
+        assert!(PANES[position].pane as usize == position, "PANES must be in the order of Pane");
+        position += 1;
+    }
+};
+
 impl Pane {
     pub(crate) fn row(self) -> &'static PaneRow {
         &PANES[self as usize]

@@ -1,0 +1,56 @@
+//! What holds for every pane, including those that the released `Pane` cannot name.
+
+use crate::tui::frame_text::blank;
+use crate::tui::scenarios::{TWO_LEADERS, after};
+use granary::tui::draw::draw;
+use granary::tui::ui::Ui;
+use std::collections::BTreeSet;
+
+/// Keys that together show Now, Time, States, Store, Answers, a zoomed pane and the presenter view.
+const VIEWS: [&str; 8] = ["", "v", "v v", "K", "I Enter", "z", "V", "V z"];
+
+#[test]
+fn a_session_restores_the_focus_of_every_pane() {
+    let mut names = BTreeSet::new();
+    for keys in ["v", "v v v"] {
+        let mut window = after(5, TWO_LEADERS).sized(200, 60);
+        window.keys(keys);
+        for _ in 0..8 {
+            let words = window.keys("Tab").app.ui.focus_words();
+            let mut restored = Ui::default();
+            restored.restore_focus(&words, 0);
+            assert_eq!(restored.focus_words(), words);
+            names.extend(words.split(' ').next_back().map(str::to_owned));
+        }
+    }
+    let expected = ["Network", "Server", "States", "Time", "Why", "logs", "store"];
+    assert_eq!(Vec::from_iter(names), expected);
+}
+
+#[test]
+fn every_view_can_be_drawn_at_every_size() {
+    for (servers, keys) in [1, 5, 9].into_iter().flat_map(|it| VIEWS.map(|keys| (it, keys))) {
+        let mut window = after(servers, "elect s1; settle; submit city=paris; tick");
+        window.keys(keys);
+        for width in [0, 39, 40, 59, 60, 80, 119, 120, 180] {
+            for height in [0, 11, 12, 20, 24, 30, 36, 50] {
+                window.size = (width, height);
+                let area = window.frame().area;
+                assert_eq!((area.width, area.height), window.size);
+            }
+        }
+    }
+}
+
+#[test]
+fn the_released_functions_draw_the_same_frame_as_the_program() {
+    for keys in VIEWS {
+        for (width, height) in [(60, 20), (80, 24), (120, 30), (120, 40), (200, 60)] {
+            let mut window = after(5, TWO_LEADERS).sized(width, height);
+            let layout = window.keys(keys).layout();
+            let mut buffer = blank(layout.area);
+            draw(&window.app.view(), &layout, &mut buffer);
+            assert_eq!(buffer, window.frame(), "`{keys}` at {width}x{height}");
+        }
+    }
+}
