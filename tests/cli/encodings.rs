@@ -14,7 +14,9 @@ fn encodings(text: &str) -> Vec<(&'static str, Vec<u8>)> {
     let old_mac = text.replace('\n', "\r");
     let utf16 =
         |text: &str, order: fn(u16) -> [u8; 2]| text.encode_utf16().flat_map(order).collect();
+    let mixed = old_mac.replacen('\r', "\n", 1);
     vec![
+        ("mixed line ends", mixed.into_bytes()),
         ("UTF-16", utf16(&windows, u16::to_le_bytes)),
         ("big-endian UTF-16", utf16(&windows, u16::to_be_bytes)),
         ("UTF-16 without a mark, and CR", utf16(&old_mac, u16::to_le_bytes)),
@@ -94,4 +96,12 @@ fn invalid_utf_16_is_reported_with_its_position() {
         error.ends_with("bad.play:2:2: this is not UTF-8: save the file as UTF-8 text\n"),
         "{error}"
     );
+}
+
+#[test]
+fn a_carriage_return_ends_a_comment_but_not_a_string() {
+    let mixed = parse_play("cluster 3\n# a 5\" disk\rexpect leader s1\rtick\n");
+    assert_eq!(mixed, parse_play("cluster 3\n# a 5\" disk\nexpect leader s1\ntick\n"));
+    let play = parse_play("tick\nsubmit s1 set x \"#\\\"\r\"\rtick\n").expect("it is a play");
+    assert_eq!(play.statements.len(), 3);
 }

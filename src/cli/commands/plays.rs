@@ -65,7 +65,7 @@ fn print_exercise(file: &OsStr) -> Result<u8> {
     let name = sources::display_name(file);
     let text = sources::read_bytes(file).with_context(|| name.clone())?;
     let NamedPlay { name, play, .. } = sources::parse(name, &text)?;
-    let text = String::from_utf8(text)?;
+    let text = granary::play::with_lf_line_ends(str::from_utf8(&text)?);
     let (_, verdict) = run_play(&play, BUDGET, &mut NoObserver);
     if let Verdict::Failed { place: position, failure } = verdict {
         bail!("{name}:{position}: {failure}");

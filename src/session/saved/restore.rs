@@ -13,7 +13,7 @@ use crate::sim::cluster::Action;
 use crate::sim::history::Moment;
 use crate::sim::play::names::NamesInUse;
 use crate::sim::play::statement::{Instruction, Statement};
-use crate::sim::play::{parse_line, parse_play};
+use crate::sim::play::{parse_line, parse_play, with_lf_line_ends};
 use std::collections::VecDeque;
 
 /// Lines that only sessions of older versions have.
@@ -24,6 +24,8 @@ const OLD_LINE_PREFIXES: [&str; 4] =
 #[derive(Clone, Debug, Default)]
 pub(in crate::session) struct SessionReplay {
     lines: VecDeque<String>,
+    /// The last line, if it has no line end.
+    unterminated_line: Option<String>,
     numbers: StepNumbers,
     /// The next line is undone together with the one before.
     is_joined: bool,
@@ -41,6 +43,7 @@ pub(in crate::session) struct SessionReplay {
 impl Simulation {
     /// Reads a session; [`Simulation::continue_opening`] then replays it. `None` if the text is not a session.
     pub fn from_session(text: &str) -> Option<Self> {
+        let text = &*with_lf_line_ends(text);
         if OLD_LINE_PREFIXES.iter().any(|prefix| text.contains(prefix)) {
             return Self::from_old_session(text);
         }
@@ -62,7 +65,13 @@ impl Simulation {
         }
         let mut simulation = Self::at_start(&header, name, &play)?;
         let lines: VecDeque<_> = lines.map(str::to_owned).collect();
-        simulation.open_session(SessionReplay { lines, ..SessionReplay::default() });
+        let last_line = text.rsplit('\n').next().map(str::trim_ascii_end);
+        let unterminated_line = last_line.filter(|line| !line.is_empty()).map(str::to_owned);
+        simulation.open_session(SessionReplay {
+            lines,
+            unterminated_line,
+            ..SessionReplay::default()
+        });
         Some(simulation)
     }
 
@@ -94,7 +103,8 @@ impl SessionReplay {
                 continue;
             }
             self.numbers.advance_to(simulation.history.here());
-            let Some(line) = self.lines.pop_front() else {
+            let Some(line) = self.lines.pop_front().or_else(|| self.appended_line(simulation))
+            else {
                 self.finish(simulation)?;
                 return Ok(true);
             };
@@ -102,6 +112,13 @@ impl SessionReplay {
             budget -= 1;
         }
         Ok(false)
+    }
+
+    /// Takes the unterminated last line, if it is a valid statement that the user has appended. The program writes no
+    /// statement after the current moment, so one before that is torn, and may mean something that never happened.
+    fn appended_line(&mut self, simulation: &Simulation) -> Option<String> {
+        let line = self.unterminated_line.take()?;
+        (self.here.is_some() && parse_statements(&line, simulation).is_ok()).then_some(line)
     }
 
     fn replay_line(&mut self, line: &str, simulation: &mut Simulation) -> Result<(), OpenError> {

@@ -63,6 +63,8 @@ pub use field_value::state_line;
 pub use log_literal::LogLiteral;
 pub use names::{Name, NamesInUse};
 pub use observations::Observations;
+#[doc(hidden)]
+pub use parse::with_lf_line_ends;
 pub use parse::{parse_bytes, parse_line, parse_play};
 pub use parse_error::{ParseError, ParseErrorKind};
 pub use run::Run;

@@ -30,6 +30,7 @@ use expected::Expected;
 use header::read_header;
 use outline::{Outline, OutlineItem, is_keyword, outline};
 use pasted::normalize;
+pub use pasted::with_lf_line_ends;
 use scope::Scope;
 
 pub fn parse_play(text: &str) -> Result<Play, ParseError> {

@@ -5,6 +5,7 @@
 //! and comments are kept.
 
 use crate::raft::text::is_unseen;
+use std::borrow::Cow;
 use std::str::Chars;
 
 /// Prefixes of copied lines: a shell prompt, an email quote, the window's prompt.
@@ -12,7 +13,7 @@ const LINE_PREFIXES: [&str; 3] = ["$ ", "> ", ":"];
 
 pub(super) fn normalize(text: &str) -> String {
     let mut output = String::with_capacity(text.len());
-    for line in text.split_inclusive('\n') {
+    for line in with_lf_line_ends(text).split_inclusive('\n') {
         let unindented = line.trim_start_matches([' ', '\t']);
         if is_code_fence(unindented) {
             // Turn it into a comment.
@@ -24,6 +25,41 @@ pub(super) fn normalize(text: &str) -> String {
         push_normalized(&mut output, content);
     }
     output
+}
+
+/// Replaces each CR that ends a line by itself with LF. A CR in a string is part of the string.
+pub fn with_lf_line_ends(text: &str) -> Cow<'_, str> {
+    #[derive(Clone, Copy)]
+    enum Within {
+        Code,
+        String,
+        Escape,
+        Comment,
+    }
+    if !text.contains('\r') {
+        return Cow::Borrowed(text);
+    }
+    let mut output = String::with_capacity(text.len());
+    let mut within = Within::Code;
+    for (offset, mut c) in text.char_indices() {
+        let rest = &text[offset..];
+        if c == '\r'
+            && !rest.starts_with("\r\n")
+            && matches!(within, Within::Code | Within::Comment)
+        {
+            c = '\n';
+        }
+        within = match (within, c) {
+            (_, '\n') | (Within::String, '"') => Within::Code,
+            (Within::Code, '"') | (Within::Escape, _) => Within::String,
+            (Within::String, '\\') => Within::Escape,
+            // A session quotes the lines of its play, strings included, after `#< `.
+            (Within::Code, '#') if !rest.starts_with("#< ") => Within::Comment,
+            _ => within,
+        };
+        output.push(c);
+    }
+    Cow::Owned(output)
 }
 
 /// Whether the line is a Markdown code fence, with or without a language name.
