@@ -42,3 +42,13 @@ fn command(line: &str) -> Command {
 pub fn with_native_quotes(line: &str) -> String {
     if cfg!(windows) { line.replace('\'', "\"") } else { line.to_owned() }
 }
+
+/// The prefix for a command that must obey file permissions, which root does not. `None` if the test has to be left out.
+#[cfg(unix)]
+pub fn unprivileged() -> Option<&'static str> {
+    if !rustix::process::geteuid().is_root() {
+        return Some("");
+    }
+    crate::left_out::is_installed("setpriv")
+        .then_some("setpriv --bounding-set=-dac_override,-dac_read_search")
+}

@@ -294,7 +294,10 @@ pub mod terminal {
     }
 
     pub mod files {
-        pub use crate::tui::frontends::terminal::files::{replace, write, write_beside_others};
+        pub use crate::tui::frontends::terminal::files::{
+            replace, write, write_beside_others, write_output,
+        };
+        pub use crate::user_files::{check_folder, is_stdout};
     }
 
     pub mod guard {

@@ -20,6 +20,7 @@ pub mod readme;
 mod refusals;
 mod run_output;
 mod unusual_arguments;
+mod user_files;
 mod wal;
 #[cfg(windows)]
 mod windows;

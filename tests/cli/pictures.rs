@@ -251,5 +251,5 @@ fn a_picture_with_another_extension_is_written_with_a_warning() {
 fn a_missing_folder_is_named_as_the_cause() {
     let folder = Folder::with(&[]);
     let ran = run(&["--svg", &folder.word("slides/a.svg")]);
-    assert!(ran.code == 2 && ran.err.contains("its folder does not exist"), "{}", ran.err);
+    assert!(ran.code == 2 && ran.err.contains("slides does not exist"), "{}", ran.err);
 }

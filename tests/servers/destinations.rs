@@ -3,7 +3,7 @@
 use super::backup::{fill_with_large_values, restored, small_backup};
 use super::cluster::{Cluster, signal, within_patience};
 use super::redis::Answer;
-use crate::left_out::is_installed;
+use crate::shell::unprivileged;
 use std::fs;
 use std::io::{Read, Write};
 use std::process::Stdio;
@@ -36,17 +36,36 @@ fn a_link_is_followed_even_if_its_file_does_not_exist_yet() {
 
 #[test]
 fn a_backup_succeeds_in_a_folder_that_cannot_be_listed() {
-    let is_root = rustix::process::geteuid().is_root();
-    if is_root && !is_installed("setpriv") {
-        return;
-    }
-    let as_user =
-        if is_root { "setpriv --bounding-set=-dac_override,-dac_read_search" } else { "" };
+    let Some(as_user) = unprivileged() else { return };
     let (cluster, _) = small_backup();
     let script = format!(
         "mkdir -m 300 box; trap 'chmod 700 box' EXIT; {as_user} granary-tui backup box/file"
     );
     assert_says(&cluster, &script, 0, "has 1 key");
+}
+
+#[test]
+fn a_backup_succeeds_in_a_folder_whose_parent_is_closed() {
+    let Some(as_user) = unprivileged() else { return };
+    let (cluster, _) = small_backup();
+    let script = format!(
+        "top=$PWD; mkdir -p closed/open; cd closed/open; chmod 0 ..; trap 'chmod 700 ..' EXIT; \
+         {as_user} granary-tui backup file --data \"$top/granary\""
+    );
+    assert_says(&cluster, &script, 0, "has 1 key");
+}
+
+#[test]
+fn a_backup_keeps_the_file_that_it_replaces_unless_that_is_a_backup() {
+    let (mut cluster, file) = small_backup();
+    assert_says(&cluster, "echo tick > a.play; granary-tui backup a.play", 0, "as a.play.bak");
+    assert_says(&cluster, "granary-tui backup a.play && test ! -e a.play.2.bak", 0, "1 key");
+    cluster.stop();
+    let script = "echo heal > a.play; granary-tui backup --from granary/s1 a.play";
+    assert_says(&cluster, script, 0, "as a.play.2.bak");
+    for (name, text) in [("a.play.bak", "tick\n"), ("a.play.2.bak", "heal\n")] {
+        assert_eq!(fs::read_to_string(file.with_file_name(name)).expect("it is kept"), text);
+    }
 }
 
 #[test]

@@ -1,5 +1,6 @@
 //! Exporting a run from a terminal: the replay command printed on exit, the clipboard, and saved plays.
 
+use crate::cli::Folder;
 use crate::pty::{PROGRAM, Pty};
 use std::fs::Permissions;
 use std::os::unix::fs::PermissionsExt;
@@ -257,4 +258,72 @@ fn a_path_may_be_in_double_quotes() {
     assert!(path.is_file());
     pty.press(&format!(":open \"{}\"\r", path.display()));
     pty.wait_for("A saved run.");
+}
+
+/// Opens a window by a shell script that runs in `folder`.
+fn opened_in(folder: &Folder, script: &str) -> Pty {
+    let script = format!("cd \"$FOLDER\"; {script}");
+    let mut pty = Pty::in_a_shell(&script, &[("FOLDER", &folder.word(""))]);
+    pty.wait_for("tick");
+    pty
+}
+
+#[test]
+fn the_window_asks_unless_a_file_is_empty_or_an_earlier_picture() {
+    let folder = Folder::with(&[("a.svg", b""), ("b.svg", b"<svg>mine</svg>")]);
+    let contents = |name| std::fs::read_to_string(folder.path(name)).expect("the file exists");
+    let mut pty = opened_in(&folder, "exec \"$0\"");
+    pty.press(":save a.svg\r");
+    pty.wait_for("saved as a.svg");
+    let first = contents("a.svg");
+    pty.press("s:save ./a.svg\r");
+    pty.wait_for("saved as ./a.svg");
+    assert_ne!(contents("a.svg"), first);
+    pty.press(":save b.svg\r");
+    pty.wait_for("b.svg already exists");
+    assert_eq!(contents("b.svg"), "<svg>mine</svg>");
+    pty.press("\x15week3/b.svg\r");
+    pty.wait_for("folder week3");
+}
+
+#[test]
+fn the_window_asks_before_a_hand_in_replaces_a_solved_one_or_another_file() {
+    let folder =
+        Folder::with(&[("task.play", include_bytes!("../cli/exercises/higher-term.play"))]);
+    let hand_in = || std::fs::read_to_string(folder.path("ada.play")).expect("the file exists");
+    let mut pty = opened_in(&folder, "exec \"$0\" task.play");
+    pty.press("\x1b[6~\x1b[6~");
+    pty.wait_for("Make s3 the leader");
+    pty.press("WAda\r");
+    pty.wait_for("saved ada.play: the goal is not reached");
+    pty.press(":isolate s3; tick 40; heal; tick 30\r");
+    pty.wait_for("Done, in 2 actions");
+    pty.press("W\r");
+    pty.wait_for("saved ada.play: goal reached");
+    let solved = hand_in();
+    pty.press("RW\r");
+    pty.wait_for("ada.play has a better answer");
+    assert_eq!(hand_in(), solved);
+    pty.press("Ada\r");
+    pty.wait_for("saved ada.play: the goal is not reached");
+    assert_ne!(hand_in(), solved);
+
+    let for_another_task = hand_in().replace("seed 8", "seed 9");
+    std::fs::write(folder.path("ada.play"), &for_another_task).expect("it can be changed");
+    pty.press("W\r");
+    pty.wait_for("ada.play already exists");
+    assert_eq!(hand_in(), for_another_task);
+}
+
+#[test]
+fn a_run_is_saved_in_a_folder_whose_parent_is_closed() {
+    let Some(as_user) = crate::shell::unprivileged() else { return };
+    let folder = Folder::with(&[]);
+    let script = format!("mkdir open; cd open; chmod 0 ..; {as_user} \"$0\"; chmod 700 ..");
+    let mut pty = opened_in(&folder, &script);
+    pty.press("s:save mine\r");
+    pty.wait_for("saved as mine.play");
+    pty.press("q");
+    assert_eq!(pty.end().code, 0);
+    assert!(folder.path("open/mine.play").is_file());
 }

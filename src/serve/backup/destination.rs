@@ -3,23 +3,23 @@
 use super::progress::{Progress, size_text};
 use super::streams;
 use crate::raft::log::wal;
+use crate::serve::Notice;
 use crate::serve::disk::backup_file::{Decoder, Encoder, Head, MAGIC};
 use crate::serve::disk::cluster_file;
 use crate::serve::disk::files::{self, TempFile, cannot};
 use crate::serve::disk::server_file::ServerFile;
-use anyhow::{Context, Result, bail, ensure};
+use crate::user_files;
+use anyhow::{Context, Result, ensure};
 use std::fs::File;
 use std::io::{self, Read, Write};
+use std::os::unix::fs::MetadataExt;
 use std::path::{Path, PathBuf};
-
-/// Maximum number of symbolic links to follow, the same as on Linux.
-const LINKS_MAX: usize = 40;
 
 #[derive(Debug)]
 pub struct Destination {
     /// The name used in messages.
     name: PathBuf,
-    /// The absolute path with links resolved, or `None` for standard output.
+    /// The path with links resolved, or `None` for standard output.
     path: Option<PathBuf>,
 }
 
@@ -61,15 +61,15 @@ impl Destination {
             file.is_file() || !file.exists(),
             "{name} is not a regular file; for a pipe, use `-` and standard output"
         );
-        let mut path = resolve(file).with_context(cannot("write", file))?;
-        if is_descriptor(&path) {
+        let mut path = user_files::follow_links(file).with_context(cannot("write", file))?;
+        user_files::check_folder(&path).with_context(cannot("write", file))?;
+        if user_files::is_descriptor(&path) {
             path = replaceable_file(&path).with_context(|| {
                 format!("{name} refers to a file that is neither empty nor a backup: name a file, or `-` for standard output")
             })?;
         }
-        let folder = path.parent().unwrap_or(&path);
-        let is_source =
-            |source: &PathBuf| source.canonicalize().is_ok_and(|source| source == folder);
+        let folder = user_files::folder_of(&path);
+        let is_source = |source: &PathBuf| is_same_folder(source, folder);
         ensure!(
             ServerFile::peek(folder).is_none() && !sources.iter().any(is_source),
             "{name} is in a server's folder: write the backup somewhere else"
@@ -128,18 +128,22 @@ impl Draft<'_> {
         progress.show_bytes(&activity, self.length, self.head.bytes)
     }
 
-    /// Gives the file its final name. Returns a summary of its contents, without a full stop.
-    pub fn finish(mut self) -> Result<String> {
+    /// Gives the file its final name. Returns what to tell the user, beginning with a summary that names `origin`.
+    pub fn finish(mut self, origin: &str) -> Result<Vec<Notice>> {
         let destination = self.destination;
         self.length += destination.explain(self.sink.append(self.encoder.end()))?;
-        destination.explain(self.sink.finish())?;
+        let kept_message = destination.explain(self.sink.finish())?;
         if let Some(path) = &destination.path {
             let name = destination.name.display();
             files::sync_name(path)
                 .with_context(|| format!("{name} is written, but may not survive a power cut"))?;
         }
         let size = size_text(self.length);
-        Ok(format!("{} ({size}) has {}", destination.name.display(), self.head.summary()))
+        let name = destination.name.display();
+        let summary = format!("{name} ({size}) has {}, from {origin}", self.head.summary());
+        let mut notices = vec![Notice::Info(summary)];
+        notices.extend(kept_message.map(Notice::Warning));
+        Ok(notices)
     }
 }
 
@@ -153,15 +157,19 @@ impl Sink<'_> {
         Ok(bytes.len() as u64)
     }
 
-    fn finish(self) -> Result<()> {
+    /// Returns a message for the user if another file had to be moved out of the way.
+    fn finish(self) -> Result<Option<String>> {
+        let mut kept_message = None;
         match self {
             Self::File(mut file, path) => {
                 file.sync()?;
-                file.rename_to(path)
+                kept_message = user_files::keep_unless(path, |old| old.starts_with(&MAGIC))?;
+                file.rename_to(path)?;
             }
-            Self::Stream(stream) if stream.metadata()?.is_file() => Ok(files::sync(&stream)?),
-            Self::Stream(_) => Ok(()),
+            Self::Stream(stream) if stream.metadata()?.is_file() => files::sync(&stream)?,
+            Self::Stream(_) => {}
         }
+        Ok(kept_message)
     }
 }
 
@@ -182,7 +190,7 @@ pub fn is_stdout(file: &Path) -> bool {
     if file.as_os_str() == streams::NAME {
         return true;
     }
-    resolve(file).is_ok_and(|path| is_descriptor(&path) && path.ends_with("1"))
+    user_files::is_stdout(file)
         && (streams::open_stdout().is_ok() || replaceable_file(file).is_none())
 }
 
@@ -195,21 +203,7 @@ fn replaceable_file(descriptor: &Path) -> Option<PathBuf> {
     is_replaceable.then_some(path)
 }
 
-/// Whether a resolved path names an open file of this process.
-fn is_descriptor(path: &Path) -> bool {
-    Path::new("/dev/fd").canonicalize().is_ok_and(|folder| path.parent() == Some(&folder))
-}
-
-/// Returns the absolute path of a file that need not exist. Follows symbolic links, except those in `/dev/fd`.
-fn resolve(file: &Path) -> Result<PathBuf> {
-    let mut path = std::path::absolute(file)?;
-    for _ in 0..LINKS_MAX {
-        let folder = path.parent().unwrap_or(&path).canonicalize()?;
-        path = folder.join(path.file_name().unwrap_or_default());
-        match path.read_link() {
-            Ok(target) if !is_descriptor(&path) => path = folder.join(target),
-            _ => return Ok(path),
-        }
-    }
-    bail!("too many levels of symbolic links")
+fn is_same_folder(first: &Path, second: &Path) -> bool {
+    let identity = |path: &Path| path.metadata().ok().map(|folder| (folder.dev(), folder.ino()));
+    identity(first).is_some_and(|first| Some(first) == identity(second))
 }

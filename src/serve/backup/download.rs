@@ -14,8 +14,8 @@ use std::path::Path;
 const ATTEMPTS_MAX: u32 = 5;
 
 enum Download {
-    /// The file is complete. The text summarizes its contents.
-    Whole(String),
+    /// The file is complete. The notices describe it.
+    Whole(Vec<Notice>),
     /// The stream from the leader failed with this error.
     BrokenOff(Error),
 }
@@ -30,11 +30,9 @@ pub fn run(
     loop {
         let (leader, stream) = admin.request_backup(|line| progress.show(line))?;
         attempts += 1;
-        match download(stream, &destination, progress).map_err(to_failure)? {
-            Download::Whole(summary) => {
-                let line = format!("{summary}, from {leader}, the leader");
-                return Ok(vec![Notice::Info(line)]);
-            }
+        let origin = format!("{leader}, the leader");
+        match download(stream, &origin, &destination, progress).map_err(to_failure)? {
+            Download::Whole(notices) => return Ok(notices),
             Download::BrokenOff(error) if attempts == ATTEMPTS_MAX => {
                 return Err(AdminError::Unavailable(format!(
                     "gave up after {attempts} attempts: the backup from {leader} {error:#}"
@@ -48,6 +46,7 @@ pub fn run(
 /// Returns an error only if retrying would not help.
 fn download(
     stream: TcpStream,
+    origin: &str,
     destination: &Destination,
     progress: &mut Progress<'_>,
 ) -> Result<Download> {
@@ -59,7 +58,7 @@ fn download(
     loop {
         match decoder.next_part() {
             Ok(Some(part)) => draft.append(part, progress)?,
-            Ok(None) => return draft.finish().map(Download::Whole),
+            Ok(None) => return draft.finish(origin).map(Download::Whole),
             Err(error) if destination.is_stream() => bail!(
                 "the leader's backup {error:#}, so the output is incomplete. Try again. The leader gives up if the \
                  pipe is not read for {} seconds",

@@ -64,9 +64,8 @@ pub fn run(
         return Err(AdminError::Refused(sentences.join(". ")));
     }
     let Salvaged { folder, contents, mut notices, has_majority, .. } = salvaged;
-    let summary = write(&contents, &destination, progress).map_err(to_failure)?;
-    notices
-        .insert(0, Notice::Info(format!("{summary}, from the log in {}", folder.path.display())));
+    let origin = format!("the log in {}", folder.path.display());
+    notices.splice(..0, write(&contents, &origin, &destination, progress).map_err(to_failure)?);
     if !has_majority {
         // A replay needs a lot of time and memory, so it runs only after the backup has been written.
         drop(contents);
@@ -322,10 +321,11 @@ fn majority_notice(intact_voters: NodeSet, voters: NodeSet, has_majority: bool) 
 
 fn write(
     contents: &Contents,
+    origin: &str,
     destination: &Destination,
     progress: &mut Progress<'_>,
-) -> Result<String> {
+) -> Result<Vec<Notice>> {
     let mut draft = destination.begin(contents.head.clone())?;
     contents.snapshot.write(|part| draft.append(part, progress))?;
-    draft.finish()
+    draft.finish(origin)
 }

@@ -1,5 +1,6 @@
 //! File operations of a server: private to their owner, durable where they say so, with errors that name the file.
 
+use crate::user_files::{TempPath, folder_of};
 use anyhow::{Context, Result};
 use rustix::fs::{FlockOperation, flock};
 use rustix::io::Errno;
@@ -7,7 +8,6 @@ use std::fs::{self, DirBuilder, File, OpenOptions};
 use std::io::{self, ErrorKind, Read, Seek, SeekFrom, Write};
 use std::os::unix::fs::{DirBuilderExt, OpenOptionsExt};
 use std::path::{Path, PathBuf};
-use tempfile::TempPath;
 
 /// A number from the system's generator, which nobody can guess from earlier ones.
 pub fn random() -> u64 {
@@ -70,7 +70,7 @@ pub fn sync(file: &File) -> io::Result<()> {
 /// Makes a file's name durable, by syncing its directory. Some file systems, such as SMB, cannot sync a directory and
 /// say so with `EINVAL`. Nothing more can be done there.
 pub fn sync_name(path: &Path) -> Result<()> {
-    let directory = path.parent().unwrap_or(path);
+    let directory = folder_of(path);
     let handle = match File::open(directory) {
         // A directory that may be written but not listed cannot be opened, so only a sync of everything reaches it.
         Err(error) if error.kind() == ErrorKind::PermissionDenied => {
@@ -118,11 +118,11 @@ pub fn create_once(path: &Path, bytes: &[u8]) -> Result<()> {
     let mut file = TempFile::beside(path)?;
     file.append(bytes)?;
     file.sync()?;
-    let result = file.path.persist_noclobber(path).or_else(|refused| -> io::Result<()> {
-        // The file exists, or the file system cannot do this in one step: a lock on the directory decides who is first.
-        let directory = File::open(path.parent().unwrap_or(path))?;
+    let result = fs::hard_link(file.path(), path).or_else(|_| {
+        // The file exists, or the file system has no links: a lock on the directory decides who is first.
+        let directory = File::open(folder_of(path))?;
         let _ = flock(&directory, FlockOperation::LockExclusive);
-        if path.exists() { Ok(()) } else { Ok(refused.path.persist(path)?) }
+        if path.exists() { Ok(()) } else { file.path.rename_to(path) }
     });
     result.with_context(cannot("create", path))?;
     sync_name(path)
@@ -237,11 +237,11 @@ impl TempFile {
     fn at(path: PathBuf) -> Result<Self> {
         let file =
             private_options().truncate(true).open(&path).with_context(cannot("open", &path))?;
-        Ok(Self { file, path: TempPath::try_from_path(path)?, unsynced_bytes: 0 })
+        Ok(Self { file, path: TempPath::new(path), unsynced_bytes: 0 })
     }
 
     pub fn path(&self) -> &Path {
-        &self.path
+        self.path.path()
     }
 
     pub fn append(&mut self, bytes: &[u8]) -> Result<()> {
@@ -263,6 +263,6 @@ impl TempFile {
 
     /// Like [`Self::keep_as`], but the name is not durable yet.
     pub fn rename_to(self, path: &Path) -> Result<()> {
-        self.path.persist(path).map_err(io::Error::from).with_context(cannot("replace", path))
+        self.path.rename_to(path).with_context(cannot("replace", path))
     }
 }

@@ -10,12 +10,13 @@ use crate::session::simulation::Simulation;
 use crate::sim::cluster::Action;
 use crate::sim::cluster::Setup;
 use crate::sim::cluster::action::{MessageAction, NodeAction};
-use crate::sim::play::Play;
 use crate::sim::play::lesson::{Task, task};
 use crate::sim::play::names::Name;
 use crate::sim::play::print::{header_text, statement_text};
 use crate::sim::play::runner::{NoObserver, Observer, Verdict, run_play};
 use crate::sim::play::statement::{Instruction, SourcePosition, Statement, TEXT_BYTES_MAX};
+use crate::sim::play::{Play, parse_bytes};
+use std::cmp::Ordering;
 use std::fmt;
 
 /// The mark before the student's own steps.
@@ -75,6 +76,15 @@ impl fmt::Display for Judgement {
             }
         }
     }
+}
+
+/// How far a hand-in has got, from worst to best.
+#[derive(PartialEq, Eq, PartialOrd, Ord)]
+enum Achievement {
+    Unsolved,
+    /// The claim is not checked, so that saving cannot give the answer away.
+    ClaimsImpossible,
+    Solved,
 }
 
 /// Notes when the goal is reached.
@@ -156,6 +166,19 @@ impl Exercise {
             outcome => outcome,
         };
         Grade { student, outcome, steps: steps.into_iter().map(statement_text).collect() }
+    }
+
+    /// Returns `None` if the play is not a hand-in for this exercise.
+    fn achievement(&self, hand_in: &Play) -> Option<Achievement> {
+        let find_mark = |name| hand_in.statements.iter().position(|line| is_mark(line, name));
+        if !self.begins_like(hand_in, find_mark(HAND_IN)?) {
+            return None;
+        }
+        Some(match self.grade(hand_in).outcome {
+            _ if find_mark(IMPOSSIBLE).is_some() => Achievement::ClaimsImpossible,
+            Judgement::Reached(_) => Achievement::Solved,
+            _ => Achievement::Unsolved,
+        })
     }
 
     /// Checks that the steps are allowed, and runs them in place of the model solution.
@@ -270,6 +293,18 @@ impl Simulation {
         let is_goal = |statement: &Statement| statement.what.is_goal();
         let goal = self.goal_index();
         goal.is_some() && goal == self.statements().iter().position(is_goal)
+    }
+
+    /// Compares how far two hand-ins have got. Returns `None` unless both are one student's, for the open exercise.
+    pub(crate) fn compare_hand_ins(&self, first: &[u8], second: &[u8]) -> Option<Ordering> {
+        let (open, _) = self.play()?;
+        let first = parse_bytes(first).ok()?;
+        let second = parse_bytes(second).ok()?;
+        if first.title != second.title || first.about != second.about {
+            return None;
+        }
+        let exercise = Exercise::of(Play::clone(&open.play)).ok()?;
+        Some(exercise.achievement(&first)?.cmp(&exercise.achievement(&second)?))
     }
 
     /// The current task as this student's hand-in: the exercise's start, and the student's steps. `None` outside a task,

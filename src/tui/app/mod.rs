@@ -13,6 +13,7 @@ pub(crate) mod handlers;
 mod keys;
 mod overlays;
 pub(crate) mod recording;
+pub(crate) mod replacing;
 mod saved_focus;
 mod status;
 

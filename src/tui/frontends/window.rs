@@ -9,6 +9,7 @@
 use crate::session::{LessonProgress, Simulation};
 use crate::sim::follow::News;
 use crate::tui::app::handlers::export::ExportError;
+use crate::tui::app::replacing::Loss;
 use crate::tui::screen::draw;
 use crate::tui::state::glide::{Glide, ScenePacer, newest_message};
 use crate::tui::state::tick_clock::TickClock;
@@ -55,6 +56,10 @@ pub trait Device {
     /// Puts a text on a clipboard that confirms it, for a device whose [`Self::copy`] may go unheard. Returns whether it did.
     fn copy_surely(&mut self, _text: &str) -> bool {
         false
+    }
+    /// The contents of the file that [`Self::write`] would replace, if there is one and it can be read.
+    fn existing_file(&mut self, _name: &str) -> Option<Vec<u8>> {
+        None
     }
     /// Writes a file. `overwrite` allows replacing an existing one.
     fn write(&mut self, name: &str, text: &str, overwrite: bool) -> Result<(), ExportError>;
@@ -296,8 +301,15 @@ impl<D: Device> Window<D> {
                 }
             }
             LoopRequest::Save { name, text, over } => {
-                let result = self.device.write(name, text, *over);
-                self.app.saved(name, result);
+                let old = if *over { None } else { self.device.existing_file(name) };
+                let loss = old.map(|old| Loss::of_replacing(&old, text, &self.app.simulation));
+                if loss == Some(Loss::Answer) {
+                    self.app.ask_to_overwrite(name, "has a better answer");
+                } else {
+                    let result =
+                        self.device.write(name, text, *over || loss == Some(Loss::Nothing));
+                    self.app.saved(name, result);
+                }
             }
             LoopRequest::Open(name) => {
                 let result = self.device.open(name);

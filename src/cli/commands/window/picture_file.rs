@@ -13,7 +13,9 @@ use std::path::Path;
 /// the name of a play, which was probably meant as the input.
 pub(super) fn check(file: &Path, format: &str, has_input: bool) -> Result<()> {
     let name = display_name(file.as_os_str());
-    let is_play = if file.exists() {
+    let is_play = if files::is_stdout(file) {
+        false
+    } else if file.exists() {
         holds_play(file)
     } else {
         !has_input && sources::exists(file.as_os_str())
@@ -24,12 +26,7 @@ pub(super) fn check(file: &Path, format: &str, has_input: bool) -> Result<()> {
         shell_word(&name),
         shell_word(&display_name(file.with_extension(format).as_os_str()))
     );
-    let folder = file.parent().filter(|folder| !folder.as_os_str().is_empty());
-    ensure!(
-        folder.is_none_or(|folder| !matches!(folder.try_exists(), Ok(false))),
-        "{name} cannot be written: its folder does not exist"
-    );
-    Ok(())
+    files::check_folder(file).with_context(|| format!("{name} cannot be written"))
 }
 
 /// Whether a file is named like a play, and is not an earlier picture or recording. A play that cannot be opened counts too.
@@ -48,8 +45,13 @@ fn starts_like_picture(file: &Path) -> bool {
 
 /// Writes the file, and warns if its extension suggests another format.
 pub(super) fn write(file: &Path, format: &str, text: &str) -> Result<()> {
+    if files::is_stdout(file) {
+        output::Output::open().write_raw(text.as_bytes());
+        return Ok(());
+    }
     let name = display_name(file.as_os_str());
-    files::replace(file, text).with_context(|| format!("{name} cannot be written"))?;
+    files::write_output(file, text, output::print_error)
+        .with_context(|| format!("{name} cannot be written"))?;
     if file.extension().is_some_and(|extension| !extension.eq_ignore_ascii_case(format)) {
         output::print_error(&format!(
             "{name} was written in the {format} format. If other programs cannot open it, rename it to end in .{format}"

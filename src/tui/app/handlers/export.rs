@@ -121,7 +121,7 @@ impl App {
         }
     }
 
-    /// Requests that this file be written. An existing file is overwritten only if its name is entered a second time.
+    /// Requests that this file be written. Entering its name a second time allows overwriting whatever it holds.
     pub fn save_as(&mut self, input: &str) -> Result<(), String> {
         let input = window_verbs::file_name(input);
         if input.is_empty() || input.ends_with(is_separator) {
@@ -161,8 +161,7 @@ impl App {
         let name = name + PLAY_EXTENSION;
         let text = self.simulation.hand_in(student);
         let text = text.ok_or("this is too long for a hand-in: R begins the task again")?;
-        let overwrite =
-            self.is_overwrite_confirmed(&name) || self.ui.saved_as.as_ref() == Some(&name);
+        let overwrite = self.is_overwrite_confirmed(&name);
         student.clone_into(&mut self.ui.preferences.student);
         self.ask_loop(LoopRequest::Save { name, text, over: overwrite });
         Ok(())
@@ -197,18 +196,7 @@ impl App {
                     if is_hand_in { None } else { Some(self.simulation.history().here()) };
             }
             Ok(()) => self.ui.say(format!("saved as {name}")),
-            Err(ExportError::Exists) => {
-                let prompt = if is_hand_in {
-                    self.ui.open_prompt(PromptKind::Student, "")
-                } else {
-                    self.ui.open_prompt(PromptKind::Save, &next_name(name))
-                };
-                let whose = if is_hand_in { "your" } else { "its" };
-                prompt.may_write_over = Some(name.to_owned());
-                prompt.fail(format!(
-                    "{name} already exists: type {whose} name again to overwrite it"
-                ));
-            }
+            Err(ExportError::Exists) => self.ask_to_overwrite(name, "already exists"),
             Err(ExportError::Failed(error)) => {
                 let prompt = if is_hand_in {
                     let student = self.ui.preferences.student.clone();
@@ -219,6 +207,18 @@ impl App {
                 prompt.fail(format!("cannot write {name}: {error}"));
             }
         }
+    }
+
+    /// Reopens the prompt to ask for confirmation. `objection` follows the file's name in the message.
+    pub(crate) fn ask_to_overwrite(&mut self, name: &str, objection: &str) {
+        self.completions_are_stale = true;
+        let (prompt, whose) = if self.simulation.is_judged_task() {
+            (self.ui.open_prompt(PromptKind::Student, ""), "your")
+        } else {
+            (self.ui.open_prompt(PromptKind::Save, &next_name(name)), "its")
+        };
+        prompt.may_write_over = Some(name.to_owned());
+        prompt.fail(format!("{name} {objection}: type {whose} name again to overwrite it"));
     }
 
     /// The status line after a play has been saved.

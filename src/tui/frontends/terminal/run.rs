@@ -160,6 +160,10 @@ impl Device for Terminal<'_> {
         clipboard::copy_locally(text)
     }
 
+    fn existing_file(&mut self, name: &str) -> Option<Vec<u8>> {
+        crate::user_files::inspect(name.as_ref())
+    }
+
     fn write(&mut self, name: &str, text: &str, overwrite: bool) -> Result<(), ExportError> {
         files::write(name, text, overwrite)
     }

@@ -11,10 +11,10 @@ use rustix::termios::{
 use signal_hook::consts::{SIGCONT, SIGINT, SIGQUIT, SIGTERM, SIGTSTP, SIGWINCH};
 use signal_hook::iterator::Signals;
 use std::fmt::Display;
-use std::fs::{self, DirBuilder, File, OpenOptions};
+use std::fs::{self, DirBuilder, File};
 use std::io;
 use std::os::fd::AsFd;
-use std::os::unix::fs::{DirBuilderExt, MetadataExt, OpenOptionsExt};
+use std::os::unix::fs::{DirBuilderExt, MetadataExt};
 use std::os::unix::process::CommandExt;
 use std::path::{Path, PathBuf};
 use std::process::{Command, Stdio};
@@ -126,11 +126,6 @@ pub(crate) fn complete_info(info: &mut TerminalInfo) {
 
 pub(crate) fn below_home(home: &Path, subfolder: &str) -> PathBuf {
     home.join(subfolder)
-}
-
-/// Creates a file that only its owner can read.
-pub(crate) fn create_private_file(path: &Path, options: &mut OpenOptions) -> io::Result<File> {
-    options.mode(0o600).open(path)
 }
 
 pub(crate) fn create_private_folder(path: &Path) -> io::Result<()> {

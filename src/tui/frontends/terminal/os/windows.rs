@@ -6,7 +6,7 @@ use super::Notice;
 use crate::tui::toolkit::terminal_info::TerminalInfo;
 use crossterm_winapi::{Console, ConsoleMode, Handle, InputRecord, ScreenBuffer};
 use std::collections::VecDeque;
-use std::fs::{self, File, OpenOptions};
+use std::fs::{self, File};
 use std::io::{self, IsTerminal, Read, Write};
 use std::ops::Range;
 use std::path::{Path, PathBuf};
@@ -224,11 +224,6 @@ pub(crate) fn copy_to_desktop(text: &str) -> bool {
 /// Sessions and progress share one folder.
 pub(crate) fn below_home(home: &Path, _subfolder: &str) -> PathBuf {
     home.to_owned()
-}
-
-/// A new file inherits the access rights of its folder, and those of [`HOME`] keep other users out.
-pub(crate) fn create_private_file(path: &Path, options: &mut OpenOptions) -> io::Result<File> {
-    options.open(path)
 }
 
 pub(crate) fn create_private_folder(path: &Path) -> io::Result<()> {

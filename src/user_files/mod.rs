@@ -1,0 +1,167 @@
+//! Replaces files without destroying the user's work.
+//!
+//! Output may replace an empty file, or an earlier output of the same kind, judged by its contents. Before anything else
+//! is replaced, the window asks, and a command calls [`keep_unless`].
+//!
+//! Relative paths stay relative, because a user may be able to write to the current folder but not to enter its parent.
+//! The `tempfile` crate makes every path absolute, so it is not used here.
+
+use std::env;
+use std::fs::{self, File, OpenOptions};
+use std::io::{self, ErrorKind, Read};
+use std::path::{Path, PathBuf};
+
+/// The longest chain of symbolic links that is followed, the same as on Linux.
+const LINKS_MAX: usize = 40;
+/// The most names that are tried for a new file.
+const NAMES_MAX: usize = 10_000;
+/// How much of a file is read to tell its kind.
+const INSPECTED_BYTES_MAX: u64 = 16 << 20;
+
+/// The path of an unfinished file, which is deleted on drop unless it has been renamed.
+#[derive(Debug)]
+pub(crate) struct TempPath {
+    path: PathBuf,
+    is_renamed: bool,
+}
+
+impl TempPath {
+    pub(crate) fn new(path: PathBuf) -> Self {
+        Self { path, is_renamed: false }
+    }
+
+    pub(crate) fn path(&self) -> &Path {
+        &self.path
+    }
+
+    pub(crate) fn rename_to(mut self, target: &Path) -> io::Result<()> {
+        fs::rename(&self.path, target)?;
+        self.is_renamed = true;
+        Ok(())
+    }
+
+    /// Like [`Self::rename_to`], but fails if the target exists.
+    pub(crate) fn rename_if_free(self, target: &Path) -> io::Result<()> {
+        if fs::hard_link(&self.path, target).is_ok() {
+            return Ok(());
+        }
+        // Not every file system has links, so claim the name first. This too fails if the target exists.
+        File::create_new(target)?;
+        self.rename_to(target).inspect_err(|_| {
+            let _ = fs::remove_file(target);
+        })
+    }
+}
+
+impl Drop for TempPath {
+    fn drop(&mut self) {
+        if !self.is_renamed {
+            let _ = fs::remove_file(&self.path);
+        }
+    }
+}
+
+/// Creates the first of `name(1)`, `name(2)` and so on that does not exist. On Unix, only its owner can read a private file.
+pub(crate) fn create_unused(
+    name: impl Fn(usize) -> PathBuf,
+    is_private: bool,
+) -> io::Result<(File, PathBuf)> {
+    let mut options = OpenOptions::new();
+    options.write(true).create_new(true);
+    if is_private {
+        #[cfg(unix)]
+        std::os::unix::fs::OpenOptionsExt::mode(&mut options, 0o600);
+    }
+    for path in (1..=NAMES_MAX).map(name) {
+        match options.open(&path) {
+            Err(error) if error.kind() == ErrorKind::AlreadyExists => {}
+            result => return result.map(|file| (file, path)),
+        }
+    }
+    Err(io::Error::other("there is no unused file name"))
+}
+
+/// Reads enough of a regular file to tell its kind. Returns `None` if it cannot be read.
+pub(crate) fn inspect(path: &Path) -> Option<Vec<u8>> {
+    if !path.is_file() {
+        return None;
+    }
+    let mut contents = Vec::new();
+    File::open(path).ok()?.take(INSPECTED_BYTES_MAX).read_to_end(&mut contents).ok()?;
+    Some(contents)
+}
+
+/// Keeps a file that is about to be replaced under an unused name, unless it is empty or an earlier output. Returns a
+/// message that tells the user where it is. `path` must not be a symbolic link.
+pub(crate) fn keep_unless(
+    path: &Path,
+    is_earlier_output: impl Fn(&[u8]) -> bool,
+) -> io::Result<Option<String>> {
+    let may_be_lost = |contents: Vec<u8>| contents.is_empty() || is_earlier_output(&contents);
+    if !path.is_file() || inspect(path).is_some_and(may_be_lost) {
+        return Ok(None);
+    }
+    let kept = keep_beside(path, path)
+        .or_else(|_| keep_beside(path, &env::temp_dir().join("granary")))
+        .map_err(|error| io::Error::other(format!("the existing file cannot be kept: {error}")))?;
+    let (name, kept) = (path.display(), kept.display());
+    Ok(Some(format!("{name} held something else, so the old file is kept as {kept}")))
+}
+
+/// Moves a file to `SIBLING.bak`, `SIBLING.2.bak` and so on, or copies it if it cannot be moved.
+fn keep_beside(path: &Path, sibling: &Path) -> io::Result<PathBuf> {
+    let name = |number| {
+        let mut name = sibling.as_os_str().to_owned();
+        name.push(if number == 1 { ".bak".to_owned() } else { format!(".{number}.bak") });
+        PathBuf::from(name)
+    };
+    let is_private = true;
+    let (mut copy, kept) = create_unused(name, is_private)?;
+    if fs::rename(path, &kept).is_err() {
+        let copied = File::open(path).and_then(|mut file| io::copy(&mut file, &mut copy));
+        copied.and_then(|_| copy.sync_all()).inspect_err(|_| {
+            let _ = fs::remove_file(&kept);
+        })?;
+    }
+    Ok(kept)
+}
+
+/// The folder that holds a file, which is `.` for a bare name.
+pub(crate) fn folder_of(path: &Path) -> &Path {
+    path.parent().filter(|folder| !folder.as_os_str().is_empty()).unwrap_or(Path::new("."))
+}
+
+/// Fails with an error that names the folder of `path`, if that folder does not exist.
+pub fn check_folder(path: &Path) -> io::Result<()> {
+    let folder = folder_of(path);
+    if matches!(folder.try_exists(), Ok(false)) {
+        let message = format!("the folder {} does not exist", folder.display());
+        return Err(io::Error::new(ErrorKind::NotFound, message));
+    }
+    Ok(())
+}
+
+/// Resolves symbolic links, so that the target is replaced and the link stays. Stops at a [descriptor](is_descriptor).
+pub(crate) fn follow_links(path: &Path) -> io::Result<PathBuf> {
+    let mut path = path.to_owned();
+    for _ in 0..LINKS_MAX {
+        match fs::read_link(&path) {
+            // A relative link is resolved from its own folder.
+            Ok(target) if !is_descriptor(&path) => path.set_file_name(target),
+            _ => return Ok(path),
+        }
+    }
+    Err(io::Error::other("too many levels of symbolic links"))
+}
+
+/// Whether a path names an open file of this process, as `/dev/fd/3` does.
+pub(crate) fn is_descriptor(path: &Path) -> bool {
+    let Ok(descriptors) = Path::new("/dev/fd").canonicalize() else { return false };
+    folder_of(path).canonicalize().is_ok_and(|folder| folder == descriptors)
+}
+
+/// Whether a name is `-`, or leads to descriptor 1 as `/dev/stdout` does.
+pub fn is_stdout(path: &Path) -> bool {
+    path.as_os_str() == "-"
+        || follow_links(path).is_ok_and(|path| path.ends_with("1") && is_descriptor(&path))
+}
