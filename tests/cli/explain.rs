@@ -13,23 +13,21 @@ fn json_of(logs: &str) -> Value {
 
 #[test]
 fn the_answers_follow_the_table_and_the_labels() {
-    let expected = "     #1 #2
-s1    1  2
-s2    1
-s3    -
-
-Your labels: s1 = A, s2 = B, s3 = C.
+    let expected = "    #1 #2
+A    1  2
+B    1
+C    -
 
 These logs can occur, by term 2.
 
 Who can win the next election? A winner needs 2 of 3 votes.
-  s1  yes  votes from all 3 servers
-  s2  yes  votes from s2 s3
-  s3  no   its own vote only
+  A  yes  votes from all 3 servers
+  B  yes  votes from B C
+  C  no   its own vote only
 
 Which entries are safe?
   #1 (term 1)  safe: every future leader will have it
-  #2 (term 2)  can be lost: s2 can win without it
+  #2 (term 2)  can be lost: B can win without it
 
 This assumes ";
     let ran = run(&["explain", "A: 1 2 / B: 1 / C:"]);
@@ -140,4 +138,46 @@ fn impossible_presets_run_with_a_warning_unless_a_rule_is_off() {
     assert!(ran.err.starts_with("--do: warning: the preset logs cannot occur: "), "{}", ran.err);
     assert_eq!(run(&["--print", "--do", play]).err, ran.err);
     assert_eq!(run(&["run", "--break", "majority", "--do", play]).err, "");
+}
+
+#[test]
+fn a_chosen_leader_gets_its_repair() {
+    let expected = "How does s1 repair the other logs?
+Assume that s1 has just won term 4. nextIndex starts at 5, and goes back by one.
+  s2  rejects prevLogIndex 4; accepts 3        appends #4
+  s3  rejects prevLogIndex 4, 3; accepts 2     deletes #3, appends #3-4
+  s4  rejects prevLogIndex 4, 3, 2; accepts 1  appends #2-4
+  s5  rejects prevLogIndex 4, 3; accepts 2     deletes #3-4, appends #3-4
+Going back by a whole term takes fewer rejections: 1 for s4, 1 for s5.
+s1 cannot commit #1-4 by counting copies: it first needs an entry from its own term.
+";
+    let ran = run(&["explain", "--leader", "s1", LOGS]);
+    assert!(ran.code == 0 && ran.out.ends_with(expected), "{}{}", ran.out, ran.err);
+}
+
+#[test]
+fn json_has_the_repair_for_a_part_of_a_cluster() {
+    let answers = json_of("leader: 2 7 7 / follower: 2 3");
+    assert_eq!((&answers["occurs"], &answers["larger_cluster"]), (&json!("no"), &json!(3)));
+    assert_eq!(answers["leader"]["term"], 7);
+    let expected = json!([{
+        "server": "s2", "agrees_to": 1, "rejections": 2, "rejections_by_term": 2, "deletes": [2], "appends": [2, 3],
+        "deletes_later": [],
+    }]);
+    assert_eq!(answers["repairs"], expected);
+}
+
+#[test]
+fn options_take_the_users_labels() {
+    let logs = "S0: 2 4 / S1: 2 5 / S2: 2";
+    let by_label = run(&["explain", logs, "--lose", "S1:2"]);
+    assert!(by_label.out.contains("lose #2 from term 5") && by_label.err.is_empty());
+    let by_position = run(&["explain", logs, "--lose", "s1:2"]);
+    assert!(by_position.out.contains("lose #2 from term 4"));
+    assert!(by_position.err.contains("s1 is the log labelled S0"), "{}", by_position.err);
+    assert!(
+        run(&["explain", "(a) 1 / (b) 1 1", "--leader", "B"]).out.contains("How does (b) repair")
+    );
+    let unknown = run(&["explain", logs, "--leader", "Bob"]);
+    assert!(unknown.code == 2 && unknown.err.contains("the servers are S0, S1, S2"));
 }

@@ -8,20 +8,34 @@ use crate::cli::output::{self, Output};
 use crate::cli::wrap::paragraph;
 use anyhow::{Context, Result};
 use clap::{Args, ValueHint};
-use granary::explain::logs::{Analysis, Answers, Logs, Row, Subject, Verdict};
+use granary::explain::logs::{
+    Analysis, Answers, FollowerRepair, Logs, Repair, Row, Subject, Verdict,
+};
 use granary::ids::{Index, NodeId, Term};
+use granary::text::visible;
 use serde::Serialize;
+use serde_json::{Value, json};
 use std::ffi::{OsStr, OsString};
+use unicode_width::UnicodeWidthStr;
 
 records! {
     "logs", "The answers about some logs. `logs` has the terms of each server's entries, and `labels` the label that it was \
         given, or null. `occurs` is yes, no or unknown, and `why` is the sentence for that. `earliest_term` is the first \
         term by whose end the logs can occur, if that is proved. `searched_to_term` is set if a no is proved only up to \
         that term. `can_win` lists servers. Each of `entries` has `index`, `term` and `safe`, which is yes or no. Both are \
-        null if the logs cannot occur.",
+        null if the logs cannot occur. Then `larger_cluster` is added if they can with that many servers. Servers are \
+        called s1, s2 and so on, in the order of `logs`. `leader` and `repairs` are left out unless --leader or a label names a \
+        leader. `leader` has `server`, `term` and `objection`, which is null or says why it cannot lead these servers. Each \
+        of `repairs` has `server`, `agrees_to` (the prevLogIndex that it accepts), the counts `rejections` and \
+        `rejections_by_term`, and the indexes `deletes`, `appends` and `deletes_later` (once the leader appends an entry). \
+        `notes` is added if part of the text was ignored or ambiguous.",
     struct LogsLine<'a> {
         logs: Vec<Vec<u64>>, labels: Vec<Option<&'a str>>, occurs: &'a str, why: &'a str, earliest_term: Option<u64>,
         searched_to_term: Option<u64>, can_win: Option<Vec<String>>, entries: Option<Vec<EntryAnswer>>,
+        #[serde(skip_serializing_if = "Option::is_none")] larger_cluster: Option<usize>,
+        #[serde(skip_serializing_if = "Option::is_none")] leader: Option<Value>,
+        #[serde(skip_serializing_if = "Option::is_none")] repairs: Option<Vec<Value>>,
+        #[serde(skip_serializing_if = "<[_]>::is_empty")] notes: &'a [String],
     }
 }
 
@@ -39,12 +53,17 @@ pub struct ExplainArgs {
     /// Each number is the term of an entry. `granary-tui help learn` shows the other ways to write logs.
     #[arg(value_name = "LOGS", required = true, value_hint = ValueHint::FilePath)]
     logs: Vec<OsString>,
+    /// Also show how this server repairs the other logs
+    ///
+    /// The default is the server whose label says "leader".
+    #[arg(long, value_name = "SERVER", conflicts_with_all = ["how", "lose"])]
+    leader: Option<String>,
     /// Print a play that produces the logs from empty ones
     #[arg(long, group = "output")]
     how: bool,
     /// Print a play after which no server has this entry, such as s1:3
     #[arg(long, group = "output", value_name = "SERVER:INDEX", value_parser = server_and_index)]
-    lose: Option<(NodeId, Index)>,
+    lose: Option<(String, Index)>,
     /// Print the answers as a JSON line
     ///
     /// Its fields are listed below.
@@ -54,9 +73,12 @@ pub struct ExplainArgs {
 
 pub fn run(args: &ExplainArgs) -> Result<u8> {
     let logs = given_logs::read(&args.logs.join(OsStr::new(" ")))?;
-    let lost = args.lose.map(|(server, index)| entry_at(&logs, server, index));
+    let lost = args.lose.as_ref().map(|(name, index)| entry_at(&logs, name, *index));
     let lost = lost.transpose().context("--lose")?;
+    let leader = args.leader.as_ref().map(|name| find_server(&logs, name));
+    let leader = leader.transpose().context("--leader")?.or(logs.leader());
     let answers = Analysis::new(logs).finish();
+    let repair = leader.map(|leader| answers.repair(leader));
     let play = match lost {
         Some((term, index)) => Some(answers.loss_play(term, index, index)),
         None => args.how.then(|| answers.origin_play()),
@@ -68,39 +90,58 @@ pub fn run(args: &ExplainArgs) -> Result<u8> {
             output::print_error(&reason);
             return Ok(FAILED);
         }
-        None if args.json => print_json(&answers, &mut out),
-        None => print_text(&answers, &mut out),
+        None if args.json => print_json(&answers, repair.as_ref(), &mut out),
+        None => print_text(&answers, repair.as_ref(), &mut out),
     }
     out.flush();
     Ok(SUCCESS)
 }
 
-fn server_and_index(text: &str) -> Result<(NodeId, Index), &'static str> {
-    let number = |digits: &str| digits.parse().ok().filter(|number| *number > 0);
-    let parsed = text.split_once(':').and_then(|(server, index)| {
-        let server = number(server.strip_prefix(['s', 'S'])?)?;
-        Some((NodeId(server), Index(number(index.trim_start_matches('#'))?)))
+fn server_and_index(text: &str) -> Result<(String, Index), &'static str> {
+    let parsed = text.rsplit_once(':').and_then(|(name, index)| {
+        let index = index.trim_start_matches('#').parse().ok().filter(|index| *index > 0)?;
+        Some((name.to_owned(), Index(index)))
     });
     parsed.ok_or("expected a server and an index, such as s1:3")
 }
 
-fn entry_at(logs: &Logs, server: NodeId, index: Index) -> Result<(Term, Index)> {
-    let terms = logs.terms();
-    let log = (1..).zip(&terms).find(|(number, _)| *number == server.0);
-    let (_, log) =
-        log.with_context(|| format!("there is no {server}, only {} logs", terms.len()))?;
-    let term = log.get(usize::try_from(index.0 - 1)?);
-    let term = term.with_context(|| format!("{server}'s log has no #{index}"))?;
-    Ok((*term, index))
+fn find_server(logs: &Logs, name: &str) -> Result<NodeId> {
+    let names: Vec<_> =
+        (0..logs.labels().len()).map(|slot| logs.name(NodeId::at_slot(slot))).collect();
+    let server = logs.server_named(name).with_context(|| {
+        format!("there is no {}; the servers are {}", visible(name), names.join(", "))
+    })?;
+    // With labels that start at S0, `s1` and `S1` are different servers.
+    let found = logs.name(server);
+    if found != name
+        && let Some(other) =
+            names.iter().find(|other| other.eq_ignore_ascii_case(name) && **other != found)
+    {
+        output::print_error(&format!(
+            "warning: {name} is the log labelled {found}; write {other} if you mean that label"
+        ));
+    }
+    Ok(server)
 }
 
-fn print_text(answers: &Answers, out: &mut Output) {
+fn entry_at(logs: &Logs, name: &str, index: Index) -> Result<(Term, Index)> {
+    let server = find_server(logs, name)?;
+    let term = logs.terms()[server.slot()].get(usize::try_from(index.0 - 1)?).copied();
+    let term = term.with_context(|| format!("{}'s log has no #{index}", logs.name(server)))?;
+    Ok((term, index))
+}
+
+fn padded(text: &str, width: usize) -> String {
+    format!("{text}{}", " ".repeat(width - text.width()))
+}
+
+fn print_text(answers: &Answers, repair: Option<&Repair>, out: &mut Output) {
     for line in answers.logs().table() {
         out.line(&line);
     }
     out.line("");
-    for note in answers.logs().notes() {
-        out.line(&note);
+    for note in answers.logs().reading_notes() {
+        out.line(note);
         out.line("");
     }
     let rows = answers.rows();
@@ -112,16 +153,59 @@ fn print_text(answers: &Answers, out: &mut Output) {
         let is_alike = |other: &&Row| {
             std::mem::discriminant(&other.subject) == std::mem::discriminant(&row.subject)
         };
-        match rows.iter().filter(is_alike).map(|row| row.label.len()).max() {
-            Some(width @ 1..) => out.line(&format!("  {:width$}  {}", row.label, row.text)),
+        match rows.iter().filter(is_alike).map(|row| row.label.width()).max() {
+            Some(width @ 1..) => {
+                out.line(&format!("  {}  {}", padded(&row.label, width), row.text))
+            }
             _ => out.line(&row.text),
         }
     }
+    if answers.larger_cluster().is_some() {
+        out.line(
+            "To see who can win and what is safe, add the other logs. Write `-` for an empty one.",
+        );
+    }
     out.line("");
     paragraph("", Answers::ASSUMPTIONS, out);
+    if let Some(repair) = repair {
+        print_repair(answers.logs(), repair, out);
+    }
 }
 
-fn print_json(answers: &Answers, out: &mut Output) {
+fn print_repair(logs: &Logs, repair: &Repair, out: &mut Output) {
+    out.line("");
+    out.line(&repair.question);
+    if let Some(objection) = &repair.objection {
+        out.line(objection);
+    }
+    if !repair.followers.is_empty() {
+        out.line(&repair.assumption);
+    }
+    let followers = || repair.followers.iter();
+    let name_width = followers().map(|row| logs.name(row.server).width()).max().unwrap_or_default();
+    let checks_width = followers().map(|row| row.checks.len()).max().unwrap_or_default();
+    for FollowerRepair { server, checks, changes, .. } in followers() {
+        let name = padded(&logs.name(*server), name_width);
+        out.line(&format!("  {name}  {checks:checks_width$}  {changes}"));
+    }
+    for conclusion in &repair.conclusions {
+        out.line(conclusion);
+    }
+}
+
+fn follower_json(repair: &FollowerRepair) -> Value {
+    json!({
+        "server": repair.server.to_string(),
+        "agrees_to": repair.agrees_to,
+        "rejections": repair.rejected.len(),
+        "rejections_by_term": repair.rejected_by_term.len(),
+        "deletes": repair.deletes,
+        "appends": repair.appends,
+        "deletes_later": repair.deletes_later,
+    })
+}
+
+fn print_json(answers: &Answers, repair: Option<&Repair>, out: &mut Output) {
     let rows = answers.rows();
     let mut can_win = Vec::new();
     let mut entries = Vec::new();
@@ -153,6 +237,12 @@ fn print_json(answers: &Answers, out: &mut Output) {
         searched_to_term: answers.term_bound().map(|term| term.0),
         can_win: if is_possible { Some(can_win) } else { None },
         entries: if is_possible { Some(entries) } else { None },
+        larger_cluster: answers.larger_cluster(),
+        leader: repair.map(|Repair { leader, term, objection, .. }| {
+            json!({"server": leader.to_string(), "term": term, "objection": objection})
+        }),
+        repairs: repair.map(|repair| repair.followers.iter().map(follower_json).collect()),
+        notes: logs.reading_notes(),
     };
     out.json(&record.to_json(None));
 }

@@ -37,11 +37,6 @@ fn logs_that_cannot_occur_get_a_reason_and_nothing_else() {
         ("1 3 / 2 3 / -", "s1 and s2 both have #2 from term 3, but differ at #1"),
         ("2 2 4 / 2 4 / 2", "term 4 begins at #3 in s1's log and at #2 in s2's"),
         ("1:x=1 / 1 / 1:x=2", "#1 from term 1 is x=1 in s1's log and x=2 in s3's"),
-        ("1 / 2 / 3", "the leader of term 3 must have won with an empty log"),
-        (
-            "1 2 / 1 3 / 1 4",
-            "the leader of term 4 must have won with a log that ends at #1 of term 1",
-        ),
     ];
     for (text, reason) in cases {
         let lines = lines(text);
@@ -56,6 +51,44 @@ fn logs_that_cannot_occur_get_a_reason_and_nothing_else() {
         let run = run_text(&analyse(text).preset_play());
         assert_eq!(Logs::of(run.view()).expect("they are within the limits").to_string(), text);
     }
+}
+
+#[test]
+fn logs_that_only_lack_votes_can_occur_in_a_larger_cluster() {
+    let cases = [
+        (
+            "2 7 7 / 2 3",
+            3,
+            "the leader of term 7 must have won with a log that ends at #1 of term 2",
+        ),
+        ("1 / 2 / 3", 5, "the leader of term 3 must have won with an empty log"),
+        (
+            "1 2 / 1 3 / 1 4",
+            5,
+            "the leader of term 4 must have won with a log that ends at #1 of term 1",
+        ),
+        ("1 / 2 / 3 / 4", 7, "the leader of term 3 must have won with an empty log"),
+    ];
+    for (text, servers, reason) in cases {
+        let answers = analyse(text);
+        assert_eq!((answers.occurs(), answers.larger_cluster()), (Verdict::No, Some(servers)));
+        let [line] = &lines(text)[..] else { panic!("{text} has further answers") };
+        assert!(
+            line.contains(&format!("can in one of {servers}")) && line.contains(reason),
+            "{line}"
+        );
+        let with_servers = |count| Analysis::new(answers.logs().with_servers(count)).finish();
+        assert_eq!(with_servers(servers - 1).occurs(), Verdict::No);
+        assert_eq!(with_servers(servers).occurs(), Verdict::Yes);
+        run_all_plays(&with_servers(servers));
+    }
+}
+
+#[test]
+fn every_impossible_log_is_named_by_its_label() {
+    let line = &lines("a: 3 4 / leader: 2 4 4 / b: 2 4 3 / c: 2 4")[0];
+    assert!(line.contains("leader and a both have #2") && line.contains("in b's log"), "{line}");
+    assert!(!line.contains(" c "), "{line}");
 }
 
 #[test]

@@ -8,6 +8,7 @@ mod brute_force;
 mod live;
 mod presets;
 mod reading;
+mod repair;
 
 use granary::explain::logs::{Analysis, Answers, Logs, Subject, Verdict};
 use granary::ids::Term;

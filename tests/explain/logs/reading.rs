@@ -193,7 +193,7 @@ fn check_printing(logs: &Logs) {
     let line = logs.to_string();
     assert_eq!(read(&line).to_string(), line);
     if logs.terms().iter().any(|log| log.len() > 1) {
-        assert_eq!(read(&logs.table().join("\n")).to_string(), line);
+        assert_eq!(read(&read(&line).table().join("\n")).to_string(), line);
     }
 }
 

@@ -1,15 +1,16 @@
 //! The three answers, as values and as sentences. The command line and the window both show these rows.
 
-use super::given::{Assignment, Logs};
+use super::given::{Logs, SERVERS_MAX, State};
 use super::occurrence::{Decision, Occurrence};
 use super::tree::{LogEnd, LogTree};
 use crate::raft::ids::{Index, NodeId, NodeSet, Term};
-use crate::raft::node::event::words::{entries, nodes};
+use crate::raft::node::event::words::entries;
 use crate::raft::text::join_with;
-use std::collections::BTreeMap;
 
 /// The budget of each of the three searches.
 const SEARCH_WORK: u64 = 100_000_000;
+/// The same for each larger cluster that is tried. It is small, because only a run that is found counts there.
+const LARGER_CLUSTER_WORK: u64 = 2_000_000;
 
 /// The work on the answers. It takes small steps, so that a window can go on reading keys.
 #[derive(Clone, Debug)]
@@ -17,6 +18,8 @@ pub struct Analysis {
     answers: Answers,
     /// `None` once the answers are complete.
     decision: Option<Decision>,
+    /// The size of the cluster that `decision` is about.
+    servers: usize,
 }
 
 impl Analysis {
@@ -24,12 +27,17 @@ impl Analysis {
     pub const SLICE: u64 = 100_000;
 
     pub fn new(logs: Logs) -> Self {
-        let (state, occurrence) = match logs.tree() {
-            Ok((tree, commands)) => (Some(State { tree, commands }), Occurrence::Unknown),
+        let (state, occurrence) = match logs.state() {
+            Ok(state) => (Some(state), Occurrence::Unknown),
             Err(reason) => (None, Occurrence::Never(reason)),
         };
         let decision = state.as_ref().map(|state| Decision::new(&state.tree, SEARCH_WORK));
-        Self { answers: Answers { logs, state, occurrence }, decision }
+        let servers = logs.logs.len();
+        Self {
+            answers: Answers { logs, state, occurrence, larger_cluster: None },
+            decision,
+            servers,
+        }
     }
 
     /// Does about this much work, and returns the answers if they are complete. Slicing does not change them.
@@ -37,13 +45,32 @@ impl Analysis {
         let mut done = 0;
         while let Some(decision) = &mut self.decision {
             if let Some(occurrence) = decision.step(&mut done) {
-                self.answers.occurrence = occurrence;
-                self.decision = None;
+                self.decision = self.record(occurrence);
             } else if done >= work {
                 return None;
             }
         }
         Some(&self.answers)
+    }
+
+    /// Records a result. If the logs cannot occur, they may be part of a cluster, so this returns the next size's decision.
+    fn record(&mut self, occurrence: Occurrence) -> Option<Decision> {
+        let answers = &mut self.answers;
+        if self.servers == answers.logs.logs.len() {
+            answers.occurrence = occurrence;
+        } else if matches!(occurrence, Occurrence::Yes { .. }) {
+            answers.larger_cluster = Some(self.servers);
+            return None;
+        }
+        // An even size never helps: the one additional vote is also needed for the majority.
+        self.servers += 1 + self.servers % 2;
+        if answers.occurs() != Verdict::No || self.servers > SERVERS_MAX {
+            return None;
+        }
+        Some(Decision::new(
+            &answers.state.as_ref()?.tree.with_servers(self.servers),
+            LARGER_CLUSTER_WORK,
+        ))
     }
 
     pub fn finish(mut self) -> Answers {
@@ -91,17 +118,12 @@ pub struct Row {
     pub verdict: Verdict,
     /// The question above this row, if it is the first to answer it.
     pub heading: Option<String>,
-    /// `s1` or `#1-2 (term 1)`. It is empty for [`Subject::Occurrence`].
+    /// A server's [name](Logs::name), or `#1-2 (term 1)`. It is empty for [`Subject::Occurrence`].
     pub label: String,
     /// The verdict and its reason: `yes  votes from s1 s2 s4`.
     pub text: String,
-}
-
-/// Logs that servers can hold.
-#[derive(Clone, PartialEq, Eq, Debug)]
-pub(super) struct State {
-    pub(super) tree: LogTree,
-    pub(super) commands: BTreeMap<LogEnd, Assignment>,
+    /// The words at the start of `text` that give the verdict. They are empty for [`Subject::Occurrence`].
+    pub verdict_words: &'static str,
 }
 
 #[derive(Clone, PartialEq, Eq, Debug)]
@@ -110,6 +132,7 @@ pub struct Answers {
     /// `None` if the logs contradict each other.
     pub(super) state: Option<State>,
     pub(super) occurrence: Occurrence,
+    larger_cluster: Option<usize>,
 }
 
 impl Answers {
@@ -128,6 +151,11 @@ impl Answers {
         }
     }
 
+    /// If the logs cannot occur as a whole cluster, the size of one in which they can. Its other logs are empty.
+    pub fn larger_cluster(&self) -> Option<usize> {
+        self.larger_cluster
+    }
+
     /// The earliest term by whose end the logs can occur, if that is proved.
     pub fn earliest_term(&self) -> Option<Term> {
         let is_proved = matches!(self.occurrence, Occurrence::Yes { is_earliest: true, .. });
@@ -141,11 +169,9 @@ impl Answers {
 
     /// The servers' initial term: the last term of the run that was found, or else the highest term in the logs.
     pub(super) fn term(&self) -> Term {
-        match (&self.occurrence, &self.state) {
-            (Occurrence::Yes { rounds, .. }, _) => {
-                rounds.last().map_or(Term::ZERO, |round| round.term)
-            }
-            (_, state) => state.as_ref().map_or(Term::ZERO, |state| state.tree.last_term()),
+        match &self.occurrence {
+            Occurrence::Yes { rounds, .. } => rounds.last().map_or(Term::ZERO, |round| round.term),
+            _ => self.logs.terms().into_iter().flatten().max().unwrap_or_default(),
         }
     }
 
@@ -157,22 +183,30 @@ impl Answers {
 
     /// Whether the logs can occur. Unless they cannot, a row for each server follows, and then the rows of the entries.
     pub fn rows(&self) -> Vec<Row> {
+        let mut text = self.occurrence_text();
+        if self.occurs() != Verdict::No
+            && let Some(objection) = self.logs.leader().and_then(|leader| self.objection_to(leader))
+        {
+            text = format!("{text} But {objection}");
+        }
         let mut rows = vec![Row {
             subject: Subject::Occurrence,
             verdict: self.occurs(),
             heading: None,
             label: String::new(),
-            text: self.occurrence_text(),
+            verdict_words: "",
+            text,
         }];
         if let Ok(State { tree, .. }) = self.possible_state() {
-            rows.extend(tree.servers().map(|server| election_row(tree, server)));
-            rows.extend(entry_rows(tree));
+            rows.extend(tree.servers().map(|server| election_row(&self.logs, tree, server)));
+            rows.extend(entry_rows(&self.logs, tree));
         }
         rows
     }
 
     pub(super) fn occurrence_text(&self) -> String {
         let term = self.term();
+        let servers = self.logs.logs.len();
         let last_term = self.state.as_ref().map_or(term, |state| state.tree.last_term());
         match &self.occurrence {
             Occurrence::Yes { rounds, .. } if rounds.is_empty() => {
@@ -185,10 +219,20 @@ impl Answers {
                 "These logs can occur, by term {term}, but no earlier: some entries can only have been copied after term {last_term}."
             ),
             Occurrence::Yes { .. } => format!("These logs can occur, by term {term}."),
-            Occurrence::Never(reason) => format!("These logs cannot occur: {reason}."),
+            Occurrence::Never(reason) => match self.larger_cluster {
+                Some(larger) => format!(
+                    "These logs cannot occur in a cluster of {servers}, but they can in one of {larger} whose other logs are \
+                     empty. With {servers} servers, {reason}."
+                ),
+                None => format!("These logs cannot occur: {reason}."),
+            },
             Occurrence::NotUpTo(term) => {
+                let larger = self.larger_cluster.map(|larger| {
+                    format!(" They can occur in a cluster of {larger} whose other logs are empty.")
+                });
                 format!(
-                    "No run up to term {term} produces these logs. Later terms were not searched in full."
+                    "No run up to term {term} produces these logs. Later terms were not searched in full.{}",
+                    larger.unwrap_or_default()
                 )
             }
             Occurrence::Unknown => {
@@ -203,7 +247,7 @@ pub(crate) fn joined(servers: NodeSet) -> String {
     join_with("and", servers.iter())
 }
 
-fn election_row(tree: &LogTree, server: NodeId) -> Row {
+fn election_row(logs: &Logs, tree: &LogTree, server: NodeId) -> Row {
     let votes = tree.votes(server);
     let total = tree.logs.len();
     let mut heading = None;
@@ -214,27 +258,34 @@ fn election_row(tree: &LogTree, server: NodeId) -> Row {
         ));
     }
     let verdict = if votes.is_enough() { Verdict::Yes } else { Verdict::No };
-    let voters = nodes(votes.counted());
+    let voters = logs.listed(votes.counted());
     let reason = match votes.counted().len() {
         1 => "its own vote only".to_owned(),
         2 if total == 2 => "votes from both servers".to_owned(),
         count if count == total => format!("votes from all {total} servers"),
         _ if votes.is_enough() => format!("votes from {voters}"),
-        _ => format!("votes from {voters} only: {}", describe_refusals(tree, server)),
+        _ => format!("votes from {voters} only: {}", describe_refusals(logs, tree, server)),
     };
     let text = format!("{:<3}  {reason}", verdict.word());
-    Row { subject: Subject::Election(server), verdict, heading, label: server.to_string(), text }
+    Row {
+        subject: Subject::Election(server),
+        verdict,
+        heading,
+        label: logs.name(server),
+        verdict_words: verdict.word(),
+        text,
+    }
 }
 
 /// Why the servers that refuse to vote for a candidate do so.
-fn describe_refusals(tree: &LogTree, candidate: NodeId) -> String {
+fn describe_refusals(logs: &Logs, tree: &LogTree, candidate: NodeId) -> String {
     let own = tree.log(candidate);
     let longer = tree.servers_where(|log| log.term == own.term && log > own);
     let later = tree.servers_where(|log| log.term > own.term);
     let clause = |servers: NodeSet, singular: &str, plural: &str| match servers.len() {
         0 => None,
-        1 => Some(format!("{}{singular}", joined(servers))),
-        _ => Some(format!("{}{plural}", joined(servers))),
+        1 => Some(format!("{}{singular}", logs.joined(servers))),
+        _ => Some(format!("{}{plural}", logs.joined(servers))),
     };
     let clauses = [
         clause(longer, "'s log is longer", " have longer logs"),
@@ -244,7 +295,7 @@ fn describe_refusals(tree: &LogTree, candidate: NodeId) -> String {
 }
 
 /// Up to three rows for each term: its safe entries, the unsafe ones that every possible winner has, and the rest.
-fn entry_rows(tree: &LogTree) -> Vec<Row> {
+fn entry_rows(logs: &Logs, tree: &LogTree) -> Vec<Row> {
     let safe = tree.safe_prefix();
     let trunk = tree.trunk();
     let mut groups = Vec::new();
@@ -264,18 +315,20 @@ fn entry_rows(tree: &LogTree) -> Vec<Row> {
         let entry = LogEnd { term, index: first };
         let them = if first == last { "it" } else { "them" };
         let is_safe = tree.has(safe, entry);
-        let text = if is_safe {
-            format!("safe: every future leader will have {them}")
+        let (verdict_words, reason) = if is_safe {
+            ("safe", format!("every future leader will have {them}"))
         } else if !tree.has(entry, safe) {
-            format!("will be lost: no future leader can have {them}")
+            ("will be lost", format!("no future leader can have {them}"))
         } else {
             let winners = tree.winners_without(entry);
-            match tree.late_winner_without(entry) {
+            let reason = match tree.late_winner_without(entry) {
                 Some(winner) if winners.is_empty() => format!(
-                    "can be lost: {winner} can win without {them}, once other leaders have replaced its voters' newer entries"
+                    "{} can win without {them}, once other leaders have replaced its voters' newer entries",
+                    logs.name(winner)
                 ),
-                _ => format!("can be lost: {} can win without {them}", joined(winners)),
-            }
+                _ => format!("{} can win without {them}", logs.joined(winners)),
+            };
+            ("can be lost", reason)
         };
         rows.push(Row {
             subject: Subject::Entries(term, first, last),
@@ -286,7 +339,8 @@ fn entry_rows(tree: &LogTree) -> Vec<Row> {
                 None
             },
             label: format!("{} (term {term})", entries(first, last)),
-            text,
+            text: format!("{verdict_words}: {reason}"),
+            verdict_words,
         });
     }
     rows

@@ -9,6 +9,7 @@ use crate::raft::text::TEXT_CHARS_MAX;
 use crate::sim::cluster::{ClusterView, NodeView};
 use std::collections::BTreeMap;
 use std::fmt;
+use unicode_width::UnicodeWidthStr;
 
 pub(super) const SERVERS_MAX: usize = 9;
 pub(super) const ENTRIES_MAX: u64 = 100;
@@ -57,9 +58,9 @@ impl fmt::Display for Assignment {
 }
 
 #[derive(Clone, PartialEq, Eq, Debug)]
-pub(super) struct GivenEntry {
-    pub(super) term: Term,
-    pub(super) command: Option<Assignment>,
+pub(crate) struct GivenEntry {
+    pub(crate) term: Term,
+    pub(crate) command: Option<Assignment>,
 }
 
 impl fmt::Display for GivenEntry {
@@ -72,9 +73,16 @@ impl fmt::Display for GivenEntry {
 }
 
 #[derive(Clone, PartialEq, Eq, Debug)]
-pub(super) struct GivenLog {
+pub(crate) struct GivenLog {
     pub(super) label: Option<String>,
-    pub(super) entries: Vec<GivenEntry>,
+    pub(crate) entries: Vec<GivenEntry>,
+}
+
+/// The server that the text calls the leader, and its term if the text gives one.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub(super) struct StatedLeader {
+    pub(super) server: NodeId,
+    pub(super) term: Option<Term>,
 }
 
 /// The logs of one to nine servers. They need not be logs that Raft can produce.
@@ -83,7 +91,7 @@ pub(super) struct GivenLog {
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct Logs {
     pub(super) logs: Vec<GivenLog>,
-    /// Notes on how the parser handled ambiguous text, or a header that does not start at 1.
+    pub(super) leader: Option<StatedLeader>,
     pub(super) reading_notes: Vec<String>,
 }
 
@@ -106,15 +114,31 @@ impl Logs {
             }
             logs.push(GivenLog { label: None, entries });
         }
-        Some(Self { logs, reading_notes: Vec::new() })
+        Some(Self { logs, leader: None, reading_notes: Vec::new() })
     }
 
-    /// The logs on one line, with their labels if that line can be read back.
+    /// The logs on one line, with their stated leader, and with their labels if that line can be read back.
     pub(crate) fn to_line(&self) -> String {
-        let labelled = |log: &GivenLog| Some(format!("{}: {log}", log.label.as_ref()?));
-        let parts: Option<Vec<_>> = self.logs.iter().map(labelled).collect();
-        let is_same = |line: &String| Self::parse(line).is_ok_and(|read| read.logs == self.logs);
-        parts.map(|parts| parts.join(" / ")).filter(is_same).unwrap_or_else(|| self.to_string())
+        let is_same = |line: &String| {
+            Self::parse(line).is_ok_and(|read| read.logs == self.logs && read.leader == self.leader)
+        };
+        let labels = self.labels();
+        let lines = [self.line_with(&labels, None), self.line_with(&labels, self.leader)];
+        lines.into_iter().find(is_same).unwrap_or_else(|| self.line_with(&[], self.leader))
+    }
+
+    fn line_with(&self, labels: &[Option<&str>], leader: Option<StatedLeader>) -> String {
+        let mut parts: Vec<_> = self.logs.iter().map(ToString::to_string).collect();
+        for (part, label) in parts.iter_mut().zip(labels) {
+            if let Some(label) = label {
+                *part = format!("{label}: {part}");
+            }
+        }
+        if let Some(StatedLeader { server, term }) = leader {
+            let term = term.map(|term| format!(" for term {term}")).unwrap_or_default();
+            parts[server.slot()].extend([" (leader", &term, ")"]);
+        }
+        parts.join(" / ")
     }
 
     /// The term of each entry, for each server.
@@ -127,29 +151,43 @@ impl Logs {
         self.logs.iter().map(|log| log.label.as_deref()).collect()
     }
 
-    /// Sentences on how the text was read: which label became which server, and what became of the indexes.
+    /// The server that a label or a remark calls the leader.
+    pub fn leader(&self) -> Option<NodeId> {
+        self.leader.map(|leader| leader.server)
+    }
+
+    /// The same logs in a cluster of this size, but of nine at most. The additional servers have empty logs.
+    #[must_use]
+    pub fn with_servers(&self, servers: usize) -> Self {
+        let mut logs = self.clone();
+        let has_labels = self.logs.iter().all(|log| log.label.is_some());
+        let first_number = usize::from(!self.name(NodeId(1)).ends_with('0'));
+        for slot in self.logs.len()..servers.min(SERVERS_MAX) {
+            let label = has_labels.then(|| format!("S{}", first_number + slot));
+            logs.logs.push(GivenLog { label, entries: Vec::new() });
+        }
+        logs
+    }
+
+    /// A sentence on which label became which server, if that is not obvious, and then the [`Self::reading_notes`].
     pub fn notes(&self) -> Vec<String> {
-        let mut renamed = Vec::new();
-        for (server, log) in self.by_server() {
-            if let Some(label) = &log.label
-                && !label.eq_ignore_ascii_case(&server.to_string())
-            {
-                renamed.push(format!("{server} = {label}"));
-            }
-        }
-        let mut notes = Vec::new();
-        if !renamed.is_empty() {
-            notes.push(format!("Your labels: {}.", renamed.join(", ")));
-        }
-        notes.extend(self.reading_notes.iter().cloned());
-        notes
+        self.label_note().into_iter().chain(self.reading_notes.iter().cloned()).collect()
+    }
+
+    /// Sentences on how the text was read: what was ignored or ambiguous, and what became of the indexes.
+    pub fn reading_notes(&self) -> &[String] {
+        &self.reading_notes
     }
 
     /// The lines of a table: the indexes, and a row for each server.
     pub fn table(&self) -> Vec<String> {
         let length = self.logs.iter().map(|log| log.entries.len()).max().unwrap_or_default();
-        let mut lines = vec!["    ".to_owned()];
-        lines.extend(self.by_server().map(|(server, _)| format!("{server}  ")));
+        let mut lines = vec![String::new()];
+        lines.extend(self.servers().map(|server| self.name(server)));
+        let name_width = lines.iter().map(|name| name.width()).max().unwrap_or_default();
+        for line in &mut lines {
+            line.push_str(&" ".repeat(name_width + 2 - line.width()));
+        }
         for position in 0..length.max(1) {
             let mut column = vec![format!("#{}", position + 1)];
             column.extend(self.logs.iter().map(|log| match log.entries.get(position) {
@@ -166,41 +204,97 @@ impl Logs {
         lines.iter().map(|line| line.trim_end().to_owned()).collect()
     }
 
-    pub(super) fn by_server(&self) -> impl Iterator<Item = (NodeId, &GivenLog)> {
+    pub(crate) fn by_server(&self) -> impl Iterator<Item = (NodeId, &GivenLog)> {
         (1..).map(NodeId).zip(&self.logs)
     }
 
-    /// The logs as a tree, and the command of each entry that has one. The error says why no run has these logs.
-    pub(super) fn tree(&self) -> Result<(LogTree, BTreeMap<LogEnd, Assignment>), String> {
-        let mut all_runs = Vec::new();
-        for log in &self.logs {
-            let mut runs: Vec<LogEnd> = Vec::new();
-            for (end, _) in log.ends() {
-                runs.pop_if(|last| last.term == end.term);
-                runs.push(end);
+    pub(super) fn servers(&self) -> impl Iterator<Item = NodeId> + use<> {
+        (0..self.logs.len()).map(NodeId::at_slot)
+    }
+
+    pub(super) fn log(&self, server: NodeId) -> &GivenLog {
+        &self.logs[server.slot()]
+    }
+
+    /// The logs as a tree. The error has a reason for each log that is impossible, by itself or beside the possible ones
+    /// before it. The stated leader's log comes first.
+    pub(super) fn state(&self) -> Result<State, String> {
+        let mut servers: Vec<_> = self.servers().collect();
+        self.state_of(&servers).map_err(|_| {
+            servers.sort_by_key(|server| Some(*server) != self.leader());
+            let mut possible = Vec::new();
+            let mut reasons = Vec::new();
+            for server in servers {
+                possible.push(server);
+                if let Err(reason) = self.state_of(&possible) {
+                    possible.pop();
+                    reasons.push(reason);
+                }
             }
-            all_runs.push(runs);
-        }
-        let tree = LogTree::new(&all_runs)?;
+            reasons.join(". Also, ")
+        })
+    }
+
+    fn state_of(&self, servers: &[NodeId]) -> Result<State, String> {
+        let runs: Vec<_> = servers.iter().map(|server| self.log(*server).runs()).collect();
+        let tree = LogTree::with_names(&runs, |position| self.name(servers[position.slot()]))?;
         let mut commands = BTreeMap::new();
-        for (server, log) in self.by_server() {
-            for (end, entry) in log.ends() {
+        for &server in servers {
+            for (end, entry) in self.log(server).ends() {
                 let Some(command) = &entry.command else { continue };
                 let (other, other_command) = *commands.entry(end).or_insert((server, command));
                 if other_command != command {
                     return Err(format!(
-                        "#{} from term {} is {other_command} in {other}'s log and {command} in {server}'s, but a leader \
+                        "#{} from term {} is {other_command} in {}'s log and {command} in {}'s, but a leader \
                          creates only one entry at an index (§5.3)",
-                        end.index, end.term
+                        end.index,
+                        end.term,
+                        self.name(other),
+                        self.name(server)
                     ));
                 }
             }
         }
-        Ok((tree, commands.into_iter().map(|(end, (_, command))| (end, command.clone())).collect()))
+        let commands = commands.into_iter().map(|(end, (_, command))| (end, command.clone()));
+        Ok(State { tree, commands: commands.collect() })
     }
 }
 
+/// Logs that servers can hold, and the command of each entry that has one.
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub(super) struct State {
+    pub(super) tree: LogTree,
+    pub(super) commands: BTreeMap<LogEnd, Assignment>,
+}
+
 impl GivenLog {
+    pub(super) fn last(&self) -> LogEnd {
+        self.ends().last().map_or(LogEnd::EMPTY, |(end, _)| end)
+    }
+
+    pub(super) fn has_sorted_terms(&self) -> bool {
+        self.entries.is_sorted_by_key(|entry| entry.term)
+    }
+
+    /// The first index at which both logs have an entry, but with different terms or different commands.
+    pub(super) fn first_difference(&self, other: &Self) -> Option<Index> {
+        self.ends().zip(&other.entries).find_map(|((end, own), other)| {
+            let commands = own.command.as_ref().zip(other.command.as_ref());
+            (own.term != other.term || commands.is_some_and(|(own, other)| own != other))
+                .then_some(end.index)
+        })
+    }
+
+    /// The last entry of each run of equal terms.
+    fn runs(&self) -> Vec<LogEnd> {
+        let mut runs: Vec<LogEnd> = Vec::new();
+        for (end, _) in self.ends() {
+            runs.pop_if(|last| last.term == end.term);
+            runs.push(end);
+        }
+        runs
+    }
+
     fn ends(&self) -> impl Iterator<Item = (LogEnd, &GivenEntry)> {
         let indexed = (1..).map(Index).zip(&self.entries);
         indexed.map(|(index, entry)| (LogEnd { term: entry.term, index }, entry))
@@ -222,6 +316,6 @@ impl fmt::Display for GivenLog {
 
 impl fmt::Display for Logs {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.write_str(&self.logs.iter().map(ToString::to_string).collect::<Vec<_>>().join(" / "))
+        f.write_str(&self.line_with(&[], None))
     }
 }

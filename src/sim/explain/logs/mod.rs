@@ -1,5 +1,5 @@
 //! Questions about a picture of logs, as exams ask them: can these logs occur, which servers can win the next election,
-//! and which entries are safe? Everything here is a pure function of the logs.
+//! which entries are safe, and how does a leader repair the others? Everything here is a pure function of the logs.
 //!
 //! [`Logs::parse`] reads the logs, an [`Analysis`] works in slices, and its [`Answers`] have a sentence for each
 //! answer, and the plays that prove them.
@@ -15,10 +15,12 @@ mod answers;
 mod classes;
 mod future;
 mod given;
+mod names;
 mod occurrence;
 mod plays;
 mod presets;
 mod read;
+mod repair;
 mod search;
 mod tree;
 
@@ -28,4 +30,5 @@ pub(crate) use given::Assignment;
 pub use given::Logs;
 pub(crate) use presets::preset_warning;
 pub use read::LogsError;
+pub use repair::{FollowerRepair, Repair};
 pub(super) use tree::{LogEnd, LogTree};

@@ -1,16 +1,22 @@
 //! The plays that start from the given logs, or act out an answer on the real servers.
 
-use super::answers::{Answers, State, joined};
-use super::given::Assignment;
+use super::answers::{Answers, joined};
+use super::given::{Assignment, Logs, State};
 use super::occurrence::Occurrence;
+use super::repair::FollowerRepair;
 use super::tree::{LogEnd, LogTree, Round};
 use crate::raft::ids::{Index, NodeId, NodeSet, Term};
 use crate::raft::log::LogPosition;
 use crate::raft::node::event::words::{entries, nodes};
+use crate::raft::text::in_quotes;
+use std::collections::BTreeSet;
 
 /// The settings with which a play controls every election, and every entry that a follower gets.
 const ROUND_SETTINGS: [&str; 4] =
     ["set election off", "set noop off", "set batch 1", "set inflight 1"];
+/// The settings for a repair. With so wide a window, `nextIndex` follows the leader's log even if no follower replies.
+const REPAIR_SETTINGS: [&str; 5] =
+    ["set election off", "set noop off", "set backtrack one", "set batch 100", "set inflight 100"];
 
 impl Answers {
     /// The title of [`Self::preset_play`].
@@ -25,7 +31,7 @@ impl Answers {
         if let Some(state) = &self.state {
             lines.extend(presets(state, self.term()));
         } else {
-            let term = self.logs.terms().into_iter().flatten().max().unwrap_or_default();
+            let term = self.term();
             for (server, log) in self.logs.by_server() {
                 let words: Vec<_> = log.entries.iter().map(ToString::to_string).collect();
                 lines.push(format!("preset {server} term={term} log=[{}]", words.join(" ")));
@@ -37,14 +43,50 @@ impl Answers {
     /// The text of a play that produces these logs from empty ones. The error says why there is none.
     pub fn origin_play(&self) -> Result<String, String> {
         match &self.occurrence {
-            Occurrence::Yes { rounds, .. } => Ok(origin_play(self.possible_state()?, rounds)),
+            Occurrence::Yes { rounds, .. } => {
+                Ok(origin_play(&self.logs, self.possible_state()?, rounds))
+            }
             _ => Err(self.occurrence_text()),
         }
     }
 
     /// The text of a play after which no server has these entries of a term. The error says why there is none.
     pub fn loss_play(&self, term: Term, first: Index, last: Index) -> Result<String, String> {
-        loss_play(self.possible_state()?, self.term(), LogEnd { term, index: first }, last)
+        loss_play(
+            &self.logs,
+            self.possible_state()?,
+            self.term(),
+            LogEnd { term, index: first },
+            last,
+        )
+    }
+
+    /// The text of a play that acts out [`Self::repair`], with a note on each of `follower`'s checks. It has additional
+    /// servers with empty logs if their votes are needed. The error says why there is no play.
+    pub fn repair_play(&self, leader: NodeId, follower: NodeId) -> Result<String, String> {
+        let given = self.state.as_ref().ok_or_else(|| self.occurrence_text())?;
+        let repair = self.repair(leader);
+        let Some(steps) = repair.followers.iter().find(|steps| steps.server == follower) else {
+            return Err(repair
+                .objection
+                .unwrap_or_else(|| "There is no such follower.".to_owned()));
+        };
+        let term = repair.term;
+        let tree = given.tree.at_election(term);
+        let servers = tree.servers_to_elect(leader).max(self.larger_cluster().unwrap_or_default());
+        let start = State { tree: tree.with_servers(servers), commands: given.commands.clone() };
+        let title = format!("How {leader} repairs {follower}'s log");
+        let mut script = Script::new(&self.logs, &start, &title, &REPAIR_SETTINGS);
+        script.lines.extend(presets(&start, Term(term.0 - 1)));
+        if servers > tree.logs.len() {
+            script
+                .preface
+                .push(format!("Servers with empty logs make this a cluster of {servers}."));
+        }
+        script.take_office(leader, term, &given.tree);
+        script.check_logs(leader, steps);
+        script.finish_repair(leader, term);
+        Ok(script.text())
     }
 }
 
@@ -61,8 +103,8 @@ fn presets(State { tree, commands }: &State, term: Term) -> impl Iterator<Item =
     })
 }
 
-fn origin_play(state: &State, rounds: &[Round]) -> String {
-    let mut script = Script::new(state, "How these logs came about");
+fn origin_play(logs: &Logs, state: &State, rounds: &[Round]) -> String {
+    let mut script = Script::new(logs, state, "How these logs came about", &ROUND_SETTINGS);
     script.tree = LogTree::empty(state.tree.logs.len());
     for round in rounds {
         script.round(round);
@@ -75,7 +117,13 @@ fn origin_play(state: &State, rounds: &[Round]) -> String {
     script.text()
 }
 
-fn loss_play(state: &State, term: Term, first: LogEnd, last: Index) -> Result<String, String> {
+fn loss_play(
+    logs: &Logs,
+    state: &State,
+    term: Term,
+    first: LogEnd,
+    last: Index,
+) -> Result<String, String> {
     let name = format!("{} from term {}", entries(first.index, last), first.term);
     let end = state.tree.term_ends().get(&first.term).copied();
     if !end.is_some_and(|end| state.tree.base(end.term).index < first.index && first <= end) {
@@ -84,7 +132,7 @@ fn loss_play(state: &State, term: Term, first: LogEnd, last: Index) -> Result<St
     let rounds = state.tree.loss(first, term).ok_or_else(|| {
         format!("Every future leader will have {name}, so no run can cause this loss.")
     })?;
-    let mut script = Script::new(state, &format!("How to lose {name}"));
+    let mut script = Script::new(logs, state, &format!("How to lose {name}"), &ROUND_SETTINGS);
     script.lines.extend(presets(state, term));
     script.term = term;
     for round in &rounds {
@@ -121,12 +169,15 @@ struct Script<'a> {
     tree: LogTree,
     term: Term,
     lines: Vec<String>,
+    /// The sentences with which the next note begins.
+    preface: Vec<String>,
 }
 
 impl<'a> Script<'a> {
-    fn new(given: &'a State, title: &str) -> Self {
-        let lines = header(title, given.tree.logs.len(), &ROUND_SETTINGS);
-        Self { given, tree: given.tree.clone(), term: Term::ZERO, lines }
+    fn new(logs: &Logs, given: &'a State, title: &str, settings: &[&str]) -> Self {
+        let lines = header(title, given.tree.logs.len(), settings);
+        let preface = logs.label_note().into_iter().collect();
+        Self { given, tree: given.tree.clone(), term: Term::ZERO, lines, preface }
     }
 
     fn text(self) -> String {
@@ -138,7 +189,10 @@ impl<'a> Script<'a> {
     }
 
     fn note(&mut self, text: &str) {
-        self.line(format!("\nnote \"{text}\""));
+        let mut sentences = std::mem::take(&mut self.preface);
+        sentences.push(text.to_owned());
+        // A label may contain `$i`, which a play would take for the counter of `repeat`.
+        self.line(format!("\nnote {}", in_quotes(&sentences.join(" ")).replace("$i", "\\$i")));
     }
 
     /// All servers hear the candidate, so they stay in the same term. No append is delivered yet.
@@ -245,6 +299,81 @@ impl<'a> Script<'a> {
             reached = prefix.index;
         }
         self.line(format!("crash {leader}; restart {leader}; heal"));
+    }
+
+    /// Elects the leader, and gives each server its entries from `term` in `goal`. Ends with heartbeats in flight.
+    fn take_office(&mut self, leader: NodeId, term: Term, goal: &LogTree) {
+        let base = self.tree.log(leader).index;
+        let last = goal.log(leader);
+        if last.term < term {
+            self.note(&format!("These are the given logs. First, {leader} wins term {term}."));
+            self.election(leader);
+            return;
+        }
+        self.note(&format!(
+            "To reach the given logs, {leader} first wins term {term} and appends {}.",
+            entries(base.next(), last.index)
+        ));
+        self.election(leader);
+        let prefixes: BTreeSet<_> = goal.logs.iter().filter(|log| log.term == term).collect();
+        let mut reached = base;
+        for &prefix in prefixes {
+            self.connect(leader, goal.servers_where(|log| log >= prefix));
+            self.submit(leader, reached, prefix);
+            self.line("flush");
+            reached = prefix.index;
+        }
+        self.line(format!("heal; heartbeat {leader}"));
+        self.tree = goal.with_servers(self.tree.logs.len());
+    }
+
+    /// Delivers the leader's appends, one round at a time, until this follower has accepted one.
+    fn check_logs(&mut self, leader: NodeId, steps: &FollowerRepair) {
+        let follower = steps.server;
+        let last = self.tree.log(leader);
+        let own = self.tree.log(follower);
+        self.note(&format!(
+            "{leader} leads. Its nextIndex for [{follower}] is {}, so it first sends prevLogIndex {}.",
+            last.index.next(),
+            last.index
+        ));
+        for &index in &steps.rejected {
+            self.line(format!("deliver {leader}->* all"));
+            let reason = if index > own.index {
+                format!("[{follower} has no #{index}]")
+            } else {
+                let [own, sent] = [own, last].map(|log| self.tree.entry_at(log, index).term);
+                format!("[{follower}'s #{index}] is from term {own}, not {sent}")
+            };
+            self.note(&format!(
+                "{reason}, so {follower} rejects prevLogIndex {index}. {leader} will lower nextIndex to {index}."
+            ));
+            self.line(format!("deliver *->{leader} all"));
+        }
+        self.line(format!("deliver {leader}->* all"));
+        self.line(format!("expect rejected {leader}->{follower} = {}", steps.rejected.len()));
+        self.note(&format!(
+            "[{follower}] accepts prevLogIndex {}. It {}.",
+            steps.agrees_to,
+            steps.describe_changes(&leader.to_string()).replace(", ", " and ")
+        ));
+    }
+
+    /// Repairs the other followers, and commits the leader's whole log.
+    fn finish_repair(&mut self, leader: NodeId, term: Term) {
+        self.line("flush");
+        let mut last = self.tree.log(leader);
+        if last.term < term {
+            self.note(&format!(
+                "Every server has all of {leader}'s entries. To commit anything, {leader} needs an entry from term {term}, so it appends one."
+            ));
+            last = self.tree.append(leader, term, 1);
+            self.submit(leader, last.index.prev(), last);
+        }
+        self.line("settle");
+        self.note(&format!("All logs are equal, and committed up to #{}.", last.index));
+        let log = log_text(&self.tree, last, |_| None);
+        self.line(format!("expect all log={log} commit={}", last.index));
     }
 
     /// Has the leader append the entries after `reached`, up to `last`.

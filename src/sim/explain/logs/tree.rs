@@ -61,13 +61,24 @@ impl LogTree {
     /// Builds the tree from the last entry of each run of equal terms in each log. If the logs form no tree, they cannot
     /// occur, and the error says why.
     pub(crate) fn new(logs: &[Vec<LogEnd>]) -> Result<Self, String> {
+        Self::with_names(logs, |server| server.to_string())
+    }
+
+    /// Like [`Self::new`], with these names for the servers in the error.
+    pub(super) fn with_names(
+        logs: &[Vec<LogEnd>],
+        name: impl Fn(NodeId) -> String,
+    ) -> Result<Self, String> {
         let mut tree = Self::empty(logs.len());
         for (server, runs) in tree.servers().zip(logs) {
             if let Some([before, after]) = runs.windows(2).find(|pair| pair[1].term < pair[0].term)
             {
                 return Err(format!(
-                    "in {server}'s log, an entry from term {} follows #{} from term {}, but the terms in a log cannot decrease",
-                    after.term, before.index, before.term
+                    "in {}'s log, an entry from term {} follows #{} from term {}, but the terms in a log cannot decrease",
+                    name(server),
+                    after.term,
+                    before.index,
+                    before.term
                 ));
             }
         }
@@ -80,7 +91,7 @@ impl LogTree {
                 let (other, other_last) = longest.entry(run.term).or_insert((server, run.index));
                 if other_base != base {
                     let last_shared = run.index.min(*other_last);
-                    let starts = [(*other, other_base), (server, base)];
+                    let starts = [(name(*other), other_base), (name(server), base)];
                     return Err(describe_two_starts(run.term, starts, last_shared));
                 }
                 if run.index > *other_last {
@@ -92,6 +103,13 @@ impl LogTree {
             tree.logs[server.slot()] = base;
         }
         Ok(tree)
+    }
+
+    /// The same logs in a cluster of this size, whose other servers have empty logs.
+    pub(super) fn with_servers(&self, servers: usize) -> Self {
+        let mut tree = self.clone();
+        tree.logs.resize(servers, LogEnd::EMPTY);
+        tree
     }
 
     pub(super) fn servers(&self) -> impl Iterator<Item = NodeId> + use<> {
@@ -183,7 +201,7 @@ impl LogTree {
 
 /// Explains why a term cannot begin after different entries in two logs. Both have entries from it up to `last_shared`
 /// or beyond.
-fn describe_two_starts(term: Term, starts: [(NodeId, LogEnd); 2], last_shared: Index) -> String {
+fn describe_two_starts(term: Term, starts: [(String, LogEnd); 2], last_shared: Index) -> String {
     let [(left, left_base), (right, right_base)] = starts;
     let first_shared = left_base.index.max(right_base.index).next();
     if first_shared <= last_shared {

@@ -6,8 +6,8 @@
 mod rows;
 mod tokens;
 
-use super::given::{ENTRIES_MAX, GivenEntry, GivenLog, Logs, SERVERS_MAX, TERM_MAX};
-use crate::raft::ids::{Index, Term};
+use super::given::{ENTRIES_MAX, GivenEntry, GivenLog, Logs, SERVERS_MAX, StatedLeader, TERM_MAX};
+use crate::raft::ids::{Index, NodeId, Term};
 use crate::raft::node::event::words::{count, entries};
 use rows::{Row, quote};
 use thiserror::Error;
@@ -79,7 +79,15 @@ impl Logs {
             ),
             None => {}
         }
-        Ok(Self { logs, reading_notes })
+        let leader = logs.iter().enumerate().find_map(|(slot, log)| {
+            let label = log.label.as_ref()?.to_lowercase();
+            let term = label.split_once("term ").and_then(|(_, term)| term.parse().ok()).map(Term);
+            let term = term.filter(|term| (Term(1)..=TERM_MAX).contains(term));
+            label
+                .starts_with("leader")
+                .then_some(StatedLeader { server: NodeId::at_slot(slot), term })
+        });
+        Ok(Self { logs, leader, reading_notes })
     }
 }
 

@@ -1,0 +1,72 @@
+//! What the answers call each server: the user's label if there is one, and otherwise `s1`, `s2` and so on.
+
+use super::given::Logs;
+use crate::raft::ids::{NodeId, NodeSet};
+use crate::raft::text::join_with;
+
+impl Logs {
+    /// A server's name in the answers. No two servers have the same name.
+    pub fn name(&self, server: NodeId) -> String {
+        let Some(label) = self.label(server) else { return server.to_string() };
+        let name = without_term(label);
+        let namesakes = self.servers_labelled(|other| without_term(other) == name);
+        match namesakes.rank(server) {
+            Some(_) if namesakes.len() > 1 && name != label => label.to_owned(),
+            Some(rank) if namesakes.len() > 1 => format!("{name} ({})", rank + 1),
+            _ if name.bytes().all(|byte| byte.is_ascii_digit()) => format!("server {name}"),
+            _ => name.to_owned(),
+        }
+    }
+
+    /// The server that a user means by a name. An exact label comes first, then `s1`, `s2` and so on, and then the only
+    /// label that matches apart from case and punctuation, either as a whole or in one word.
+    pub fn server_named(&self, name: &str) -> Option<NodeId> {
+        let simplified = |text: &str| text.to_lowercase().replace([' ', '(', ')', '.', '_'], "");
+        let is_similar = |text: &str| simplified(text) == simplified(name);
+        let matches = [
+            self.servers().filter(|server| self.name(*server) == name).collect(),
+            self.servers().filter(|server| server.to_string() == name).collect(),
+            self.servers().filter(|server| is_similar(&self.name(*server))).collect(),
+            self.servers_labelled(|label| is_similar(label) || label.split(' ').any(is_similar)),
+            self.servers().filter(|server| is_similar(&server.to_string())).collect(),
+        ];
+        matches.into_iter().find(|servers| servers.len() == 1)?.iter().next()
+    }
+
+    /// `A`, `A and B`, or `A, B and C`.
+    pub(super) fn joined(&self, servers: NodeSet) -> String {
+        join_with("and", servers.iter().map(|server| self.name(server)))
+    }
+
+    /// `A B C`, with commas if a name is more than a short word.
+    pub(super) fn listed(&self, servers: NodeSet) -> String {
+        let names: Vec<_> = servers.iter().map(|server| self.name(server)).collect();
+        names.join(if names.iter().any(|name| name.len() > 3) { ", " } else { " " })
+    }
+
+    /// A sentence that says which label is which server of a play, unless that is obvious.
+    pub(super) fn label_note(&self) -> Option<String> {
+        let renamed: Vec<_> = self
+            .servers()
+            .filter(|server| !self.name(*server).eq_ignore_ascii_case(&server.to_string()))
+            .map(|server| format!("{server} = {}", self.name(server)))
+            .collect();
+        (!renamed.is_empty()).then(|| format!("Your labels: {}.", renamed.join(", ")))
+    }
+
+    fn label(&self, server: NodeId) -> Option<&str> {
+        self.logs.get(server.slot())?.label.as_deref()
+    }
+
+    fn servers_labelled(&self, is_wanted: impl Fn(&str) -> bool) -> NodeSet {
+        self.servers().filter(|server| self.label(*server).is_some_and(&is_wanted)).collect()
+    }
+}
+
+/// Shortens `leader for term 8` to `leader`.
+pub(super) fn without_term(label: &str) -> &str {
+    let lower_case = label.to_ascii_lowercase();
+    let phrases = [" for term", " in term", " of term", " at term", " term"];
+    let end = phrases.iter().find_map(|phrase| lower_case.find(phrase));
+    &label[..end.unwrap_or(label.len())]
+}

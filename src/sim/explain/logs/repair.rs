@@ -1,0 +1,317 @@
+//! How a leader repairs the other logs (§5.3), and whether it can be the leader at all.
+//!
+//! The node's own rules decide each step. As in an exam, each `prevLogIndex` is tried once, although the heartbeats of a
+//! real run can repeat a check.
+
+use super::answers::{Answers, Verdict};
+use super::given::GivenLog;
+use super::tree::{LogEnd, LogTree};
+use crate::raft::ids::{Index, NodeId, NodeSet, Term};
+use crate::raft::log::entry::NOOP;
+use crate::raft::log::{LogPosition, RaftLog};
+use crate::raft::node::Rules;
+use crate::raft::node::event::words::entries;
+use crate::raft::node::rules::replication::{self, AppendRejection};
+use crate::raft::node::settings::Backtrack;
+use crate::raft::transport::AppendOutcome;
+
+/// How one leader repairs the other logs.
+#[derive(Clone, PartialEq, Eq, Debug)]
+#[non_exhaustive]
+pub struct Repair {
+    pub leader: NodeId,
+    /// The term that it leads, as stated by its label or else as assumed.
+    pub term: Term,
+    /// `How does s1 repair the other logs?`
+    pub question: String,
+    /// Why it cannot be the current leader of these servers. If it only lacks votes, `followers` has the repair in a
+    /// larger cluster; otherwise `followers` is empty.
+    pub objection: Option<String>,
+    /// The sentences on its term and on `nextIndex`.
+    pub assumption: String,
+    pub followers: Vec<FollowerRepair>,
+    /// The sentences that follow the rows, such as what the leader can commit.
+    pub conclusions: Vec<String>,
+}
+
+/// What happens to one follower's log.
+#[derive(Clone, PartialEq, Eq, Debug)]
+#[non_exhaustive]
+pub struct FollowerRepair {
+    pub server: NodeId,
+    /// The `prevLogIndex` that it accepts.
+    pub agrees_to: Index,
+    /// Each `prevLogIndex` that it rejects if the leader goes back by one index.
+    pub rejected: Vec<Index>,
+    /// The same if the leader goes back by a whole term.
+    pub rejected_by_term: Vec<Index>,
+    pub deletes: Vec<Index>,
+    pub appends: Vec<Index>,
+    /// The entries after the leader's whole log. They conflict with nothing until the leader appends a new entry.
+    pub deletes_later: Vec<Index>,
+    /// `rejects prevLogIndex 4, 3; accepts 2`
+    pub checks: String,
+    /// `deletes #3, appends #3-4`
+    pub changes: String,
+}
+
+impl Answers {
+    /// How this server repairs the other logs. Unless its label calls it the leader, it first wins the next election.
+    ///
+    /// # Panics
+    ///
+    /// If there is no log for `leader`.
+    pub fn repair(&self, leader: NodeId) -> Repair {
+        let name = self.logs.name(leader);
+        let term = self.term_led_by(leader);
+        let last = self.logs.log(leader).last();
+        let leads = if term == last.term { "already leads" } else { "has just won" };
+        let mut repair = Repair {
+            leader,
+            term,
+            question: format!("How does {name} repair the other logs?"),
+            objection: self.objection_to(leader),
+            assumption: format!(
+                "Assume that {name} {leads} term {term}. nextIndex starts at {}, and goes back by one.",
+                last.index.next()
+            ),
+            followers: Vec::new(),
+            conclusions: Vec::new(),
+        };
+        if self.term_objection(leader, term).is_some() {
+            return repair;
+        }
+        for server in self.logs.servers().filter(|server| *server != leader) {
+            match self.repair_follower(leader, server) {
+                Some(follower) => repair.followers.push(follower),
+                None => repair.conclusions.push(format!(
+                    "{} is left out, because its log cannot occur beside {name}'s.",
+                    self.logs.name(server)
+                )),
+            }
+        }
+        repair.conclusions.extend(self.describe_savings(&repair.followers));
+        repair.conclusions.extend(self.describe_commit(leader, term));
+        repair
+    }
+
+    /// A stated leader without a stated term leads the term of its last entry, if that is possible.
+    fn term_led_by(&self, leader: NodeId) -> Term {
+        let next_term = self.term().next();
+        let Some(stated) = self.logs.leader.filter(|stated| stated.server == leader) else {
+            let stated_term = self.logs.leader.and_then(|stated| stated.term);
+            return next_term.max(stated_term.unwrap_or_default().next());
+        };
+        let last_term = self.logs.log(leader).last().term;
+        let can_still_lead = last_term > Term::ZERO
+            && last_term == self.term()
+            && self.term_objection(leader, last_term).is_none();
+        stated.term.unwrap_or(if can_still_lead { last_term } else { next_term })
+    }
+
+    /// Why a server cannot be the current leader, if that is certain.
+    pub(super) fn objection_to(&self, leader: NodeId) -> Option<String> {
+        let term = self.term_led_by(leader);
+        self.term_objection(leader, term).or_else(|| self.vote_objection(leader, term))
+    }
+
+    /// An objection that holds in a cluster of any size.
+    fn term_objection(&self, leader: NodeId, term: Term) -> Option<String> {
+        let name = self.logs.name(leader);
+        let own_last = self.logs.log(leader).last();
+        let mut reasons = Vec::new();
+        for (server, log) in self.logs.by_server() {
+            let other = self.logs.name(server);
+            let last = log.last();
+            if server == leader && !log.has_sorted_terms() {
+                reasons.push("the terms in its log decrease".to_owned());
+            } else if last.term > term {
+                reasons.push(format!("{other} already has an entry from term {}", last.term));
+            } else if last.term == term && last > own_last {
+                reasons.push(format!(
+                    "{other} has #{} from that term, which {name} lacks",
+                    last.index
+                ));
+            }
+        }
+        (!reasons.is_empty()).then(|| {
+            format!("{name} cannot be the current leader in term {term}: {}.", reasons.join("; "))
+        })
+    }
+
+    /// An objection that more servers would remove.
+    fn vote_objection(&self, leader: NodeId, term: Term) -> Option<String> {
+        let name = self.logs.name(leader);
+        let tree = self.state.as_ref()?.tree.at_election(term);
+        let servers = tree.logs.len();
+        if !tree.votes(leader).is_enough() {
+            return Some(format!(
+                "{name} cannot have won term {term} in a cluster of {servers}, because {} would have refused to vote for it. It needs a cluster of at least {}.",
+                self.logs.joined(tree.votes(leader).uncounted()),
+                tree.servers_to_elect(leader)
+            ));
+        }
+        let earliest = self.earliest_term().filter(|earliest| *earliest > term)?;
+        Some(format!(
+            "{name} cannot be the current leader in term {term}: a cluster of {servers} needs term {earliest} to produce these logs."
+        ))
+    }
+
+    /// Returns `None` if the follower's log breaks the rules on which the consistency check relies.
+    fn repair_follower(&self, leader: NodeId, server: NodeId) -> Option<FollowerRepair> {
+        let leader_log = raft_log(self.logs.log(leader))?;
+        let log = raft_log(self.logs.log(server))?;
+        let (rejected, agrees_to) = find_match(&leader_log, &log, Backtrack::One);
+        let (rejected_by_term, _) = find_match(&leader_log, &log, Backtrack::Term);
+        let difference = self.logs.log(leader).first_difference(self.logs.log(server));
+        if difference.is_some_and(|index| index <= agrees_to) {
+            return None;
+        }
+        let last = log.last_index();
+        let leader_last = leader_log.last_index();
+        let indexes = |first: Option<Index>, last: Index| -> Vec<Index> {
+            first.into_iter().flat_map(|first| first.0..=last.0).map(Index).collect()
+        };
+        let mut repair = FollowerRepair {
+            server,
+            agrees_to,
+            checks: describe_checks(&rejected, agrees_to),
+            rejected,
+            rejected_by_term,
+            deletes: Vec::new(),
+            appends: Vec::new(),
+            deletes_later: Vec::new(),
+            changes: String::new(),
+        };
+        if agrees_to == leader_last {
+            repair.deletes_later = indexes(Some(leader_last.next()), last);
+        } else {
+            let sent = leader_log.slice(agrees_to.next(), leader_last.0, usize::MAX);
+            let splice = replication::splice(Rules::ALL, log.compare(&sent), last, leader_last);
+            repair.deletes = indexes(splice.cut_from, last);
+            repair.appends = indexes(splice.write_from, leader_last);
+        }
+        repair.changes = repair.describe_changes(&self.logs.name(leader));
+        Some(repair)
+    }
+
+    fn describe_savings(&self, followers: &[FollowerRepair]) -> Option<String> {
+        let counts: Vec<_> = followers
+            .iter()
+            .filter(|repair| repair.rejected_by_term.len() < repair.rejected.len())
+            .map(|repair| {
+                format!("{} for {}", repair.rejected_by_term.len(), self.logs.name(repair.server))
+            })
+            .collect();
+        (!counts.is_empty()).then(|| {
+            format!("Going back by a whole term takes fewer rejections: {}.", counts.join(", "))
+        })
+    }
+
+    fn describe_commit(&self, leader: NodeId, term: Term) -> Option<String> {
+        let name = self.logs.name(leader);
+        let last = Some(self.logs.log(leader).last()).filter(|last| *last != LogEnd::EMPTY)?;
+        let all = entries(Index::FIRST, last.index);
+        if last.term < term {
+            return Some(format!(
+                "{name} cannot commit {all} by counting copies: it first needs an entry from its own term."
+            ));
+        }
+        let state = self.state.as_ref().filter(|_| self.occurs() != Verdict::No);
+        Some(match state.and_then(|state| state.tree.last_committable(leader)) {
+            Some(index) => format!(
+                "{name} can already commit {}: #{index} is from its own term, and a majority has it.",
+                entries(Index::FIRST, index)
+            ),
+            None => format!(
+                "{name} can commit {all} once a majority has #{}, which is from its own term.",
+                last.index
+            ),
+        })
+    }
+}
+
+impl FollowerRepair {
+    pub(super) fn describe_changes(&self, leader: &str) -> String {
+        let range = |indexes: &[Index]| Some(entries(*indexes.first()?, *indexes.last()?));
+        match (range(&self.deletes), range(&self.appends), range(&self.deletes_later)) {
+            (Some(deleted), Some(appended), _) => format!("deletes {deleted}, appends {appended}"),
+            (_, Some(appended), _) => format!("appends {appended}"),
+            (_, _, Some(extra)) => format!("keeps {extra} until {leader} appends a new entry"),
+            _ => "changes nothing".to_owned(),
+        }
+    }
+}
+
+impl LogTree {
+    /// The logs without the entries from `term`, which no entry's term may exceed. Every server that voted for that
+    /// term's leader would also do so with these logs.
+    pub(super) fn at_election(&self, term: Term) -> Self {
+        let mut tree = self.clone();
+        for log in tree.logs.iter_mut().filter(|log| log.term == term) {
+            *log = self.base(term);
+        }
+        tree
+    }
+
+    /// The size of the smallest cluster in which a server wins, if all additional servers vote for it.
+    pub(super) fn servers_to_elect(&self, candidate: NodeId) -> usize {
+        let refusals = self.votes(candidate).uncounted().len();
+        self.logs.len().max(2 * refusals + 1)
+    }
+
+    /// The last entry from the term of a leader's last entry that a majority has.
+    fn last_committable(&self, leader: NodeId) -> Option<Index> {
+        let holders = |entry| -> NodeSet { self.servers_where(|log| self.has(log, entry)) };
+        let own = self.logs.iter().filter(|log| log.term == self.log(leader).term);
+        own.filter(|log| self.votes(leader).of(holders(**log)).is_enough())
+            .map(|log| log.index)
+            .max()
+    }
+}
+
+/// A log as a node holds it, without the commands; `None` if its terms decrease.
+fn raft_log(given: &GivenLog) -> Option<RaftLog> {
+    if !given.has_sorted_terms() {
+        return None;
+    }
+    let mut log = RaftLog::default();
+    for entry in &given.entries {
+        log.append(entry.term, &[NOOP]);
+    }
+    Some(log)
+}
+
+/// Returns each `prevLogIndex` that the follower rejects, and then the one that it accepts.
+fn find_match(leader: &RaftLog, follower: &RaftLog, backtrack: Backtrack) -> (Vec<Index>, Index) {
+    let is_rejected = |index| {
+        let prev = LogPosition { index, term: leader.term_at(index).unwrap_or_default() };
+        replication::append_matches(
+            Rules::ALL,
+            prev,
+            follower.term_at(index),
+            follower.last_index(),
+        )
+        .is_err()
+    };
+    let mut rejected = Vec::new();
+    let mut prev = leader.last_index();
+    while is_rejected(prev)
+        && let AppendOutcome::Refused { conflict_term, conflict_first } =
+            replication::refusal_hint(follower, prev)
+    {
+        rejected.push(prev);
+        let rejection = AppendRejection { prev, conflict_term, conflict_first };
+        prev = replication::back_off(Rules::ALL, backtrack, rejection, Index::ZERO, leader).prev();
+    }
+    (rejected, prev)
+}
+
+fn describe_checks(rejected: &[Index], accepted: Index) -> String {
+    let rejected = match rejected {
+        [] => return format!("accepts prevLogIndex {accepted}"),
+        [first, _, _, .., last] => format!("{first} to {last}"),
+        _ => rejected.iter().map(ToString::to_string).collect::<Vec<_>>().join(", "),
+    };
+    format!("rejects prevLogIndex {rejected}; accepts {accepted}")
+}
