@@ -29,7 +29,7 @@ pub struct StartArgs {
     #[arg(long, value_name = "MOMENT", hide_short_help = true)]
     pub at: Option<String>,
     /// Number of servers, without a play [default: 5]
-    #[arg(long, value_name = "N", hide_short_help = true, value_parser = value_parser!(u64).range(1..=NODES_MAX), conflicts_with_all = ["file", "statements"])]
+    #[arg(short, long, alias = "servers", value_name = "N", hide_short_help = true, value_parser = value_parser!(u64).range(1..=NODES_MAX), conflicts_with_all = ["file", "statements"])]
     pub nodes: Option<u64>,
     /// Seed for everything random [default: 1]
     #[arg(long, value_name = "N", hide_short_help = true, conflicts_with_all = ["file", "statements"])]

@@ -23,6 +23,7 @@ use clap::error::{ContextKind, ErrorKind};
 use clap::{Command, CommandFactory, FromArgMatches, Parser, Subcommand};
 use clap_complete::Shell;
 use granary::play::parse_error::nearest;
+use granary::session::LESSONS;
 use granary::session::course::figures;
 use granary::text::{visible, visible_bytes};
 use std::ffi::OsString;
@@ -120,6 +121,10 @@ pub fn command() -> Command {
 pub fn parse(args: impl Iterator<Item = OsString>) -> Result<Cli, u8> {
     let mut args: Vec<_> = args.collect();
     join_figure(&mut args);
+    if let Err(message) = join_lesson(&mut args) {
+        output::print_error(&message);
+        return Err(USAGE_ERROR);
+    }
     drop_topic_before_help_option(&mut args);
     given_logs::protect_leading_dash(&mut args);
     prefer_existing_play(&mut args);
@@ -151,6 +156,23 @@ fn join_figure(args: &mut Vec<OsString>) {
         args[1] = format!("figure-{number}").into();
         args.remove(2);
     }
+}
+
+/// Reads `granary-tui lesson 2` and `granary-tui lessons 2` as the name of that lesson.
+fn join_lesson(args: &mut Vec<OsString>) -> Result<(), String> {
+    if let [_, word, number, ..] = &args[..]
+        && (word.eq_ignore_ascii_case("lesson") || word.eq_ignore_ascii_case("lessons"))
+        && let Ok(number) = number.to_string_lossy().parse::<usize>()
+    {
+        let Some(lesson) = number.checked_sub(1).and_then(|index| LESSONS.get(index)) else {
+            return Err(format!(
+                "there is no lesson {number}; the lessons are 1 to {}",
+                LESSONS.len()
+            ));
+        };
+        args.splice(1..3, [lesson.name.into()]);
+    }
+    Ok(())
 }
 
 /// Reads `help run --help` as `help --help`. A question may name options, so clap would take this one for a word of it.

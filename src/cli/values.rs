@@ -1,8 +1,13 @@
 //! Parsers for option values. Their errors say what is expected.
 
-use clap::builder::{PossibleValuesParser, RangedU64ValueParser, TypedValueParser};
-use granary::ids::NODES_MAX;
+use clap::builder::{PossibleValue, PossibleValuesParser, RangedU64ValueParser, TypedValueParser};
+use clap::{Arg, Command};
+use granary::cluster::action::RequestTarget;
+use granary::ids::{NODES_MAX, NodeId};
+use granary::play::typed_server;
 use granary::tui::layout::SIZE_MAX;
+use granary::tui::pace::{SPEEDS, Speed};
+use std::ffi::OsStr;
 use std::ops::Range;
 use std::str::FromStr;
 
@@ -52,10 +57,31 @@ fn parse_bytes(text: &str) -> Option<u64> {
     None
 }
 
-/// Accepts `3`, or `s3` as `members` prints it.
+/// Accepts a speed such as `x2`, `2` or `0.5`, and returns its label. Shells complete the labels.
+#[derive(Clone)]
+pub struct SpeedParser;
+
+impl TypedValueParser for SpeedParser {
+    type Value = &'static str;
+
+    fn parse_ref(
+        &self,
+        command: &Command,
+        arg: Option<&Arg>,
+        value: &OsStr,
+    ) -> Result<Self::Value, clap::Error> {
+        Speed::parse.parse_ref(command, arg, value).map(|speed| speed.label)
+    }
+
+    fn possible_values(&self) -> Option<Box<dyn Iterator<Item = PossibleValue> + '_>> {
+        Some(Box::new(SPEEDS.iter().map(|speed| speed.label.into())))
+    }
+}
+
+/// Accepts a server's number, spelled as at the prompts: `3`, `s3` or `node 3`.
 pub fn server(text: &str) -> Result<u64, String> {
-    match text.strip_prefix('s').unwrap_or(text).parse() {
-        Ok(number) if (1..=NODES_MAX).contains(&number) => Ok(number),
+    match typed_server::parse(text) {
+        Some(RequestTarget::Node(NodeId(number @ 1..=NODES_MAX))) => Ok(number),
         _ => Err(format!("expected the number of a server, 1 to {NODES_MAX}")),
     }
 }

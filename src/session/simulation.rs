@@ -20,10 +20,10 @@ use crate::sim::history::{History, Moment, Remark, TravelError};
 use crate::sim::play::completion::{self, Completion};
 use crate::sim::play::names::NamesInUse;
 use crate::sim::play::parse_error::ParseError;
-use crate::sim::play::parse_line;
 use crate::sim::play::requests::RequestLog;
 use crate::sim::play::script::{Failure, ScriptStep};
 use crate::sim::play::statement::{Instruction, Play, Statement};
+use crate::sim::play::{Source, parse_line, parse_line_from};
 use std::sync::Arc;
 
 #[doc(hidden)]
@@ -244,6 +244,12 @@ impl Simulation {
     /// Parses a line of the play language, without queuing it.
     pub fn parse(&self, line: &str) -> Result<Vec<Statement>, ParseError> {
         parse_line(line, &self.setup, &self.names)
+    }
+
+    /// Like [`Self::parse`], but also accepts the spellings of a prompt, such as `kill 2`.
+    pub(crate) fn parse_typed(&self, line: &str) -> Result<Vec<Statement>, ParseError> {
+        let source = Source::Prompt { leader: self.view().leader() };
+        parse_line_from(source, line, &self.setup, &self.names)
     }
 
     /// The completions of a line of the play language.

@@ -44,7 +44,7 @@ pub mod feed_rows {
 }
 
 pub mod groups {
-    pub use crate::tui::state::groups::groups;
+    pub use crate::tui::parsers::groups::groups;
 }
 
 pub mod input {

@@ -22,6 +22,7 @@ mod paper;
 mod picture;
 mod presenter;
 mod prompt;
+mod prompts;
 mod questions;
 mod readme;
 mod role_play;

@@ -52,6 +52,8 @@ pub mod statement;
 #[doc(hidden)]
 pub mod token;
 #[doc(hidden)]
+pub mod typed_server;
+#[doc(hidden)]
 pub mod unmet;
 #[doc(hidden)]
 pub mod verbs;
@@ -65,6 +67,7 @@ pub use names::{Name, NamesInUse};
 pub use observations::Observations;
 #[doc(hidden)]
 pub use parse::with_lf_line_ends;
+pub(crate) use parse::{Source, parse_line_from};
 pub use parse::{parse_bytes, parse_line, parse_play};
 pub use parse_error::{ParseError, ParseErrorKind};
 pub use run::Run;

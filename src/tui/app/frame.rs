@@ -31,6 +31,7 @@ impl App {
         self.follow_leader();
         self.offer_completions();
         self.show_text();
+        self.update_preview();
         self.refresh_answers();
         self.update_log_answers();
         self.reserve_log_space();

@@ -86,6 +86,20 @@ impl App {
             KeyMeaning::Refuse(reason) => self.say_why_not(reason),
             KeyMeaning::Unbound => self.press_unbound(key),
         }
+        self.explain_lone_k(key, previous_key);
+    }
+
+    /// People try `k` to kill a server. A user who moves with `j` and `k` needs no hint.
+    fn explain_lone_k(&mut self, key: Key, previous_key: Option<Key>) {
+        let is_moving = previous_key
+            .is_some_and(|key| matches!(key.code, KeyCode::Char('h' | 'j' | 'k' | 'l')));
+        if key == Key::char('k')
+            && !is_moving
+            && self.ui.pane_in_use() == Pane::Logs
+            && self.ui.top_pane().is_none()
+        {
+            self.ui.say("k moves up; x crashes the selected server");
+        }
     }
 
     /// The key that a full-width character stands for. The help's search gets the character itself, unless that is a key there.
@@ -175,11 +189,25 @@ impl App {
             self.ui.say(format!("{} does nothing while you type", input::name(key)));
         } else if script::writes_foreign_letter(key) {
             self.ui.say(script::NEEDS_LATIN);
-        } else if key.alt && matches!(key.code, KeyCode::Char(_) | KeyCode::Backspace) {
+        } else if key.alt
+            && matches!(
+                key.code,
+                KeyCode::Char(_) | KeyCode::Backspace | KeyCode::Left | KeyCode::Right
+            )
+        {
             // Outside a text field no Alt key is bound. So this must be Esc and another key, pressed so quickly that the
             // terminal sent them together.
             self.press(ESC);
             self.press(Key { alt: false, ..key });
+        } else if let KeyCode::Char(capital @ 'A'..='Z') = key.code
+            && let Some((binding, _)) =
+                keymap::topmost_binding(Key::char(capital.to_ascii_lowercase()), &self.view())
+        {
+            let letter = capital.to_ascii_lowercase();
+            self.ui.say(format!(
+                "{capital} does nothing here; is Caps Lock on? Lower-case {letter} is \"{}\"",
+                binding.label.usual()
+            ));
         } else {
             self.ui.say(format!("{} does nothing here: ? lists the keys", input::name(key)));
         }

@@ -12,6 +12,7 @@ pub(crate) mod frame;
 pub(crate) mod handlers;
 mod keys;
 mod overlays;
+mod prompts;
 pub(crate) mod recording;
 pub(crate) mod replacing;
 mod saved_focus;

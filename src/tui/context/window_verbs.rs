@@ -6,12 +6,15 @@
 use super::play_titles;
 use crate::raft::ids::{Index, NODES_MAX, NodeId};
 use crate::raft::transport::MessageNumber;
-use crate::session::all_shipped;
+use crate::session::{LESSONS, all_shipped};
 use crate::sim::cluster::event::{EVENTS, RequestId};
 use crate::sim::explain::why::WhyQuestion;
+use crate::sim::play::names::{is_number, node_word};
 use crate::sim::play::parse_error::nearest;
+use crate::sim::play::typed_server;
 use crate::sim::play::verbs::{verb_named, verbs};
 use crate::tui::feed::filter::FeedFilter;
+use crate::tui::parsers::{first_word, path};
 use crate::tui::state::prompt::Candidate;
 
 /// The window verbs in alphabetical order, with their usual arguments and their descriptions, except for `logs`.
@@ -26,7 +29,7 @@ pub const WINDOW_VERBS: [(&str, &str, &str); 10] = [
         "CONDITION",
         "Finds the shortest path, without any ticks, to a state where the condition holds, and takes it.",
     ),
-    ("help", "", "Shows the help, with search."),
+    ("help", "[WORDS]", "Shows the help, with search."),
     ("lessons", "", "Lists lessons, challenges and plays; Enter opens one."),
     (
         "new",
@@ -114,29 +117,39 @@ impl WindowCommand {
     }
 }
 
-/// A typed file name, without the double quotes that a file manager puts around a copied path.
-pub(crate) fn file_name(typed: &str) -> &str {
-    let typed = typed.trim();
-    typed.strip_prefix('"').and_then(|rest| rest.strip_suffix('"')).unwrap_or(typed)
-}
-
 /// Parses a line that starts with a window verb. `None` if it starts with another word.
 pub fn read(line: &str) -> Option<Result<WindowCommand, String>> {
-    let line = line.trim();
-    let (word, rest) = line.split_once(char::is_whitespace).unwrap_or((line, ""));
+    parse(line, None)
+}
+
+/// Like [`read`], but the word `leader` stands for this server.
+pub(crate) fn parse(line: &str, leader: Option<NodeId>) -> Option<Result<WindowCommand, String>> {
+    let (word, rest) = first_word(line);
+    let is_numbered = is_number(rest);
     let word = &*word.to_ascii_lowercase();
     match word {
         "filter" => Some(Ok(WindowCommand::Filter(FeedFilter::read(rest)))),
         "help" | "h" => Some(without_argument(word, rest, WindowCommand::Help)),
-        "lessons" => Some(without_argument(word, rest, WindowCommand::Lessons)),
-        "load" if rest.trim().is_empty() => Some(Ok(WindowCommand::Load)),
+        "lesson" | "lessons" if is_numbered => Some(parse_lesson(rest)),
+        "lesson" | "lessons" => Some(without_argument(word, rest, WindowCommand::Lessons)),
+        "figure" if is_numbered => Some(Ok(WindowCommand::Open(format!("figure-{rest}")))),
+        "load" if rest.is_empty() => Some(Ok(WindowCommand::Load)),
+        "load" if rest.contains(['.', '/']) && !rest.contains(';') => {
+            Some(Ok(WindowCommand::Open(path::unquote(rest))))
+        }
         "new" => Some(without_argument(word, rest, WindowCommand::New)),
-        "save" => Some(Ok(WindowCommand::Save(rest.trim().to_owned()))),
-        "open" => Some(Ok(WindowCommand::Open(file_name(rest).to_owned()))),
+        "save" | "w" => Some(Ok(WindowCommand::Save(rest.to_owned()))),
+        "open" | "edit" => Some(Ok(WindowCommand::Open(path::unquote(rest)))),
+        "e" if !rest.is_empty() && !is_numbered => {
+            Some(Ok(WindowCommand::Open(path::unquote(rest))))
+        }
+        "wq" => Some(Err(
+            "type `save NAME`, and then `quit`; `--last` also reopens this run".to_owned()
+        )),
         "rules" => Some(without_argument(word, rest, WindowCommand::Rules)),
         "safety" => Some(without_argument(word, rest, WindowCommand::Safety)),
         "find" => Some(Ok(WindowCommand::Find(rest.trim().to_owned()))),
-        "why" => Some(parse_why(rest.trim())),
+        "why" => Some(parse_why(rest, leader)),
         _ => None,
     }
 }
@@ -162,14 +175,26 @@ pub fn why_no_verb(line: &str, node_count: usize) -> Option<String> {
     if word.is_empty() || verb_named(word).is_some() {
         return None;
     }
-    let language_verbs = verbs().map(|verb| verb.word);
-    let window_verbs = all_window_verbs().map(|(word, ..)| word);
-    let all_verbs = language_verbs.chain(window_verbs).chain(["quit"]);
-    let hint = match nearest(word, all_verbs) {
+    let hint = match nearest_verb(word) {
         Some(suggestion) => format!("did you mean `{suggestion}`?"),
         None => "press Tab for a list".to_owned(),
     };
     Some(format!("unknown command `{word}`; {hint}"))
+}
+
+/// The verb of the play language or of the window that a misspelled word resembles.
+pub(crate) fn nearest_verb(word: &str) -> Option<&'static str> {
+    let language_verbs = verbs().map(|verb| verb.word);
+    let window_verbs = all_window_verbs().map(|(word, ..)| word);
+    let all_verbs = language_verbs.chain(window_verbs).chain(["quit", "goto", "speed", "theme"]);
+    nearest(word, all_verbs)
+}
+
+fn parse_lesson(number: &str) -> Result<WindowCommand, String> {
+    let lesson =
+        number.parse::<usize>().ok().and_then(|number| LESSONS.get(number.checked_sub(1)?));
+    let lesson = lesson.ok_or_else(|| format!("type a lesson from 1 to {}", LESSONS.len()))?;
+    Ok(WindowCommand::Open(lesson.name.to_owned()))
 }
 
 /// Accepts a verb that takes no argument.
@@ -181,7 +206,7 @@ fn without_argument(
     if rest.trim().is_empty() { Ok(command) } else { Err(format!("`{word}` takes no arguments")) }
 }
 
-fn parse_why(rest: &str) -> Result<WindowCommand, String> {
+fn parse_why(rest: &str, leader: Option<NodeId>) -> Result<WindowCommand, String> {
     if let Some(statement) = rest.strip_prefix("what if") {
         let statement = statement.trim();
         return if statement.is_empty() {
@@ -195,12 +220,17 @@ fn parse_why(rest: &str) -> Result<WindowCommand, String> {
     }
     let rest = rest.to_ascii_lowercase();
     let words: Vec<&str> = rest.split_whitespace().collect();
+    if let Ok(node) = parse_node(&rest, leader) {
+        return Ok(WindowCommand::AskNode(node));
+    }
+    let node = parse_node(first_word(&rest).1, leader);
+    let names_server = node.is_ok() || words.len() == 2;
     match words[..] {
         [] => Ok(WindowCommand::AskSelected),
         ["nothing"] => Ok(WindowCommand::Ask(WhyQuestion::Nothing)),
-        ["leader", node] => Ok(WindowCommand::Ask(WhyQuestion::NotLeader(parse_node(node)?))),
-        ["refused", node] => Ok(WindowCommand::Ask(WhyQuestion::Refused(parse_node(node)?))),
-        ["wait", node] => Ok(WindowCommand::Ask(WhyQuestion::Waits(parse_node(node)?))),
+        ["leader", _, ..] if names_server => Ok(WindowCommand::Ask(WhyQuestion::NotLeader(node?))),
+        ["refused", _, ..] if names_server => Ok(WindowCommand::Ask(WhyQuestion::Refused(node?))),
+        ["wait", _, ..] if names_server => Ok(WindowCommand::Ask(WhyQuestion::Waits(node?))),
         ["commit", index] => {
             let index = parse_number(index.trim_start_matches('#'));
             let index = index.ok_or("expected an index, as in `why commit 4`")?;
@@ -211,14 +241,13 @@ fn parse_why(rest: &str) -> Result<WindowCommand, String> {
         [word] => parse_subject(word),
         // A whole question, such as the title of an answer: `why is s4 not leader?`
         _ => {
-            let first_node =
-                words.iter().find_map(|word| parse_node(word.trim_end_matches('?')).ok());
+            let first_node = words.iter().find_map(|word| node_word(word.trim_end_matches('?')));
             first_node.map(WindowCommand::AskNode).ok_or_else(|| WHY_USAGE.to_owned())
         }
     }
 }
 
-/// Parses the name of a server, a request or a message.
+/// Parses the name of a request or a message.
 fn parse_subject(word: &str) -> Result<WindowCommand, String> {
     if let Some(request) = word.strip_prefix('r').and_then(parse_number) {
         return Ok(WindowCommand::Ask(WhyQuestion::NotAnswered(RequestId(request))));
@@ -226,15 +255,12 @@ fn parse_subject(word: &str) -> Result<WindowCommand, String> {
     if let Some(message) = word.strip_prefix('m').and_then(parse_number) {
         return Ok(WindowCommand::Ask(WhyQuestion::UnderWay(MessageNumber(message))));
     }
-    match parse_node(word) {
-        Ok(node) => Ok(WindowCommand::AskNode(node)),
-        Err(_) => Err(WHY_USAGE.to_owned()),
-    }
+    Err(WHY_USAGE.to_owned())
 }
 
-fn parse_node(word: &str) -> Result<NodeId, String> {
-    match word.strip_prefix('s').and_then(parse_number) {
-        Some(number) if number > 0 => Ok(NodeId(number)),
+fn parse_node(word: &str, leader: Option<NodeId>) -> Result<NodeId, String> {
+    match typed_server::parse(word).and_then(|server| typed_server::resolve(server, leader)) {
+        Some(node) if node.0 > 0 => Ok(node),
         _ => Err(format!("{word} is not a server: servers are s1, s2, ...")),
     }
 }

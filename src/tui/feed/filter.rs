@@ -5,7 +5,9 @@ use crate::raft::ids::NodeId;
 use crate::raft::node::event::words::Wording;
 use crate::session::Simulation;
 use crate::sim::cluster::ClusterEvent;
+use crate::sim::cluster::action::RequestTarget;
 use crate::sim::cluster::event::EVENTS;
+use crate::sim::play::typed_server;
 use std::fmt;
 
 #[derive(Clone, PartialEq, Eq, Debug, Default)]
@@ -23,15 +25,15 @@ impl FeedFilter {
     /// Parses a filter: `off`, a server, an event kind, or text to search for.
     pub fn read(text: &str) -> Self {
         let text = text.trim();
-        if matches!(text, "" | "off" | "all") {
+        let word = text.to_ascii_lowercase();
+        if matches!(word.as_str(), "" | "off" | "all") {
             return Self::Off;
         }
-        if let Some(digits) = text.strip_prefix('s')
-            && let Ok(number) = digits.parse()
-        {
-            return Self::Node(NodeId(number));
+        // `leader` is a kind of event here.
+        if let Some(RequestTarget::Node(node)) = typed_server::parse(text) {
+            return Self::Node(node);
         }
-        match EVENTS.iter().find(|row| row.word == text) {
+        match EVENTS.iter().find(|row| row.word == word) {
             Some(kind) => Self::Kind(kind.word),
             None => Self::Text(text.to_owned()),
         }
@@ -42,13 +44,20 @@ impl FeedFilter {
             Self::Off => true,
             Self::Node(node) => event.node == Some(*node),
             Self::Kind(word) => event.fact.word() == *word,
-            Self::Text(text) => {
-                simulation.explain(event).to_string().contains(text.as_str())
-                    || short_reason(event, Wording::ONE)
-                        .is_some_and(|reason| reason.text.contains(text.as_str()))
-            }
+            Self::Text(text) => mentions(event, text, simulation),
         }
     }
+}
+
+/// Whether any wording of an event contains this text, ignoring case.
+pub(crate) fn mentions(event: &ClusterEvent, text: &str, simulation: &Simulation) -> bool {
+    let has_text = |sentence: &str| contains_ignoring_case(sentence, text);
+    has_text(&simulation.explain(event).to_string())
+        || short_reason(event, Wording::ONE).is_some_and(|reason| has_text(&reason.text))
+}
+
+pub(crate) fn contains_ignoring_case(text: &str, part: &str) -> bool {
+    text.to_lowercase().contains(&part.to_lowercase())
 }
 
 impl fmt::Display for FeedFilter {

@@ -14,7 +14,7 @@ use crate::tui::toolkit::wrap::wrap;
 use ratatui::buffer::Buffer;
 use ratatui::layout::{Position, Rect};
 use ratatui::style::Style;
-use ratatui::text::Line;
+use ratatui::text::{Line, Span};
 
 /// Height of the selected line's description, including the rule above it.
 const FOOTER_HEIGHT: u16 = 3;
@@ -32,19 +32,29 @@ pub(crate) const PANE: PaneRow = PaneRow {
     name: "Help",
     modes: modes![Mode::Of(Pane::Help), Mode::Everywhere],
     title: |view, width| {
-        let caption = match visible_search(view, width) {
-            "" => {
-                let hints = [
-                    "  type to search, or ask a question; Tab explains the signs ",
-                    "  type to search or ask; Tab explains the signs ",
-                    "  type to search; Tab: signs ",
-                ];
-                let hint =
-                    first_that_fits(hints.map(str::to_owned), width.saturating_sub(SEARCH_COLUMN));
-                Line::styled(hint, view.theme.text())
-            }
-            search => Line::styled(format!(" {search} "), view.theme.loud()),
-        };
+        let caption =
+            match (visible_search(view, width), &view.ui.opened.typed[view.ui.search_cursor()..]) {
+                ("", "") => {
+                    let hints = [
+                        "  type to search, or ask a question; Tab explains the signs ",
+                        "  type to search or ask; Tab explains the signs ",
+                        "  type to search; Tab: signs ",
+                    ];
+                    let hint = first_that_fits(
+                        hints.map(str::to_owned),
+                        width.saturating_sub(SEARCH_COLUMN),
+                    );
+                    Line::styled(hint, view.theme.text())
+                }
+                (before, rest) => {
+                    let mut after = rest.chars();
+                    Line::from_iter([
+                        Span::styled(format!(" {before}"), view.theme.loud()),
+                        Span::styled(after.next().unwrap_or(' ').to_string(), view.theme.ask()),
+                        Span::styled(format!("{} ", after.as_str()), view.theme.loud()),
+                    ])
+                }
+            };
         Heading { says: caption, ..Heading::default() }
     },
     rows: |view, inner| {
@@ -67,9 +77,9 @@ pub(crate) const PANE: PaneRow = PaneRow {
     ..PLAIN
 };
 
-/// The end of the search, as much of it as a heading of this width has room for beside the caret.
+/// The search up to its cursor, as much of it as a heading of this width has room for beside the caret.
 fn visible_search<'a>(view: &View<'a>, width: u16) -> &'a str {
-    tail(&view.ui.opened.typed, width.saturating_sub(SEARCH_COLUMN + 2))
+    tail(&view.ui.opened.typed[..view.ui.search_cursor()], width.saturating_sub(SEARCH_COLUMN + 3))
 }
 
 /// The cell at which the next letter of the search will appear. `area` includes the heading.

@@ -1,12 +1,12 @@
 //! What the window remembers, as plain values. Nothing here draws, or looks up a key.
 //!
 //! Begin with [`App`], which is a simulation and a [`Ui`]. The type is here so that a key binding can name it; its methods
-//! are in [`crate::tui::app`]. [`layout`] computes the rectangle of each [`Pane`], and [`prompt`] is the line editor.
+//! are in [`crate::tui::app`]. [`layout`] computes the rectangle of each [`Pane`], and [`prompt`] is the line being typed.
 
 mod app;
 pub(crate) mod glide;
-pub(crate) mod groups;
 pub(crate) mod layout;
+pub(crate) mod line_editor;
 pub(crate) mod log_space;
 mod mode;
 pub(crate) mod own_logs;
@@ -19,6 +19,7 @@ pub(crate) mod released;
 pub(crate) mod tick_clock;
 mod ui;
 
+pub(crate) use crate::tui::parsers::groups;
 pub use app::{App, LoopRequest};
 pub(crate) use app::{MessageReport, PendingLogs, Run};
 pub use log_space::LogSpace;

@@ -39,6 +39,9 @@ pub struct Preferences {
     /// The history of the search prompt.
     pub searched: TypedLines,
     entered_logs: TypedLines,
+    client_commands: TypedLines,
+    /// The folder that `~` stands for in a typed path.
+    pub(crate) home: Option<String>,
     /// The name that was last typed for a hand-in.
     pub student: String,
     pub course: CourseState,
@@ -58,6 +61,8 @@ impl Default for Preferences {
             typed: TypedLines::default(),
             searched: TypedLines::default(),
             entered_logs: TypedLines::default(),
+            client_commands: TypedLines::default(),
+            home: None,
             student: String::new(),
             course: CourseState::default(),
         }
@@ -131,6 +136,7 @@ impl Preferences {
 
     pub(crate) fn history(&mut self, kind: LineKind) -> Option<&mut TypedLines> {
         match kind {
+            LineKind::Client => Some(&mut self.client_commands),
             LineKind::Logs => Some(&mut self.entered_logs),
             LineKind::Search => Some(&mut self.searched),
             LineKind::Command => Some(&mut self.typed),

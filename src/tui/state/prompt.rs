@@ -1,13 +1,12 @@
-//! Line editor of the prompt: editing, history, Tab completion and the error message.
+//! The prompt: its text, history, Tab completion, preview and error message.
 //!
 //! The caller supplies completions as [`Candidate`]s, and the drawing code decides how much of the line is visible.
-//! Positions are byte offsets, always at the start of a character of non-zero width, so that an accent is never separated
-//! from its letter.
 
+use crate::raft::ids::NodeSet;
 use crate::tui::toolkit::input::{Key, KeyCode};
 use std::ops::Range;
-use unicode_width::UnicodeWidthChar;
 
+pub use super::line_editor::{CursorMove, EDITS, Edit};
 pub(crate) use super::prompt_kind::LineKind;
 pub use super::prompt_kind::PromptKind;
 
@@ -22,66 +21,6 @@ const LOGS_COMMAND: &str = "logs ";
 /// Escapes for pasted line breaks and tabs, so that a table keeps its rows and columns on one line.
 const LOGS_ESCAPES: [(&str, &str); 2] = [("\n", "\\n"), ("\t", "\\t")];
 
-/// An editing command.
-#[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub enum Edit {
-    /// Moves the cursor.
-    To(CursorMove),
-    /// Deletes from the cursor to the target.
-    CutTo(CursorMove),
-}
-
-/// A position relative to the cursor.
-#[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub enum CursorMove {
-    Start,
-    End,
-    /// Before the character on the left.
-    LetterBefore,
-    /// After the character on the right.
-    LetterAfter,
-    /// At the start of the word on the left.
-    WordBefore,
-    /// At the end of the word on the right.
-    WordAfter,
-}
-
-const fn with_ctrl(code: KeyCode) -> Key {
-    Key { code, ctrl: true, alt: false }
-}
-
-/// The editing keys, as in a shell.
-pub const EDITS: [(Key, Edit); 28] = [
-    (Key::plain(KeyCode::Left), Edit::To(CursorMove::LetterBefore)),
-    (Key::plain(KeyCode::Right), Edit::To(CursorMove::LetterAfter)),
-    (Key::plain(KeyCode::Home), Edit::To(CursorMove::Start)),
-    (Key::plain(KeyCode::End), Edit::To(CursorMove::End)),
-    (Key::plain(KeyCode::Backspace), Edit::CutTo(CursorMove::LetterBefore)),
-    (Key::plain(KeyCode::Delete), Edit::CutTo(CursorMove::LetterAfter)),
-    (Key::ctrl('a'), Edit::To(CursorMove::Start)),
-    (Key::ctrl('e'), Edit::To(CursorMove::End)),
-    (Key::ctrl('b'), Edit::To(CursorMove::LetterBefore)),
-    (Key::ctrl('f'), Edit::To(CursorMove::LetterAfter)),
-    (Key::ctrl('d'), Edit::CutTo(CursorMove::LetterAfter)),
-    (Key::ctrl('h'), Edit::CutTo(CursorMove::LetterBefore)),
-    (Key::ctrl('w'), Edit::CutTo(CursorMove::WordBefore)),
-    (Key::ctrl('u'), Edit::CutTo(CursorMove::Start)),
-    (Key::ctrl('k'), Edit::CutTo(CursorMove::End)),
-    (Key::char('b').with_alt(), Edit::To(CursorMove::WordBefore)),
-    (Key::char('f').with_alt(), Edit::To(CursorMove::WordAfter)),
-    (Key::char('d').with_alt(), Edit::CutTo(CursorMove::WordAfter)),
-    (with_ctrl(KeyCode::Left), Edit::To(CursorMove::WordBefore)),
-    (with_ctrl(KeyCode::Right), Edit::To(CursorMove::WordAfter)),
-    (with_ctrl(KeyCode::Home), Edit::CutTo(CursorMove::Start)),
-    (with_ctrl(KeyCode::End), Edit::CutTo(CursorMove::End)),
-    (with_ctrl(KeyCode::Backspace), Edit::CutTo(CursorMove::WordBefore)),
-    (with_ctrl(KeyCode::Delete), Edit::CutTo(CursorMove::WordAfter)),
-    (Key::plain(KeyCode::Left).with_alt(), Edit::To(CursorMove::WordBefore)),
-    (Key::plain(KeyCode::Right).with_alt(), Edit::To(CursorMove::WordAfter)),
-    (Key::plain(KeyCode::Backspace).with_alt(), Edit::CutTo(CursorMove::WordBefore)),
-    (Key::plain(KeyCode::Delete).with_alt(), Edit::CutTo(CursorMove::WordAfter)),
-];
-
 /// A completion candidate.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct Candidate {
@@ -90,6 +29,17 @@ pub struct Candidate {
     pub text: String,
     /// A one-sentence description. May be empty.
     pub about: String,
+}
+
+/// What Enter would do with the line as it is now.
+#[derive(Clone, PartialEq, Eq, Debug, Default)]
+pub(crate) struct Preview {
+    /// Empty if the line would be refused.
+    pub(crate) effect: String,
+    /// What the user may want to type instead. May be empty.
+    pub(crate) advice: String,
+    /// The groups into which the line splits the network, if it does.
+    pub(crate) groups: Vec<NodeSet>,
 }
 
 /// Prompt history, oldest first.
@@ -122,6 +72,7 @@ pub struct Prompt {
     text: String,
     cursor: usize,
     error: String,
+    pub(crate) preview: Preview,
     candidates: Vec<Candidate>,
     /// `Some` while Tab cycles through the candidates.
     completion: Option<Completion>,
@@ -160,6 +111,7 @@ impl Prompt {
             text: String::new(),
             cursor: 0,
             error: String::new(),
+            preview: Preview::default(),
             candidates: Vec::new(),
             completion: None,
             recalled: None,
@@ -233,11 +185,14 @@ impl Prompt {
             self.type_in(character.encode_utf8(&mut [0; 4]));
             return true;
         }
-        let Some(&(_, edit)) = EDITS.iter().find(|(edit_key, _)| *edit_key == key) else {
+        let Some(edit) = Edit::of_key(key) else {
             return false;
         };
         self.suggested_from = None;
-        self.apply(edit);
+        if matches!(edit, Edit::CutTo(_)) {
+            self.clear_transient_state();
+        }
+        self.cursor = edit.apply(&mut self.text, self.cursor);
         true
     }
 
@@ -359,27 +314,6 @@ impl Prompt {
         &self.error
     }
 
-    fn apply(&mut self, edit: Edit) {
-        match edit {
-            Edit::To(movement) => self.cursor = self.target_of(movement),
-            Edit::CutTo(movement) => {
-                let target = self.target_of(movement);
-                self.cut(self.cursor.min(target)..self.cursor.max(target));
-            }
-        }
-    }
-
-    fn target_of(&self, movement: CursorMove) -> usize {
-        match movement {
-            CursorMove::Start => 0,
-            CursorMove::End => self.text.len(),
-            CursorMove::LetterBefore => self.previous_char_start(),
-            CursorMove::LetterAfter => self.next_char_start(),
-            CursorMove::WordBefore => self.previous_word_start(),
-            CursorMove::WordAfter => self.next_word_end(),
-        }
-    }
-
     /// Inserts typed text, replacing a suggestion if there is one.
     fn type_in(&mut self, text: &str) {
         // A space after the suggested logs adds an entry to the last one, unless that is written as empty.
@@ -443,35 +377,4 @@ impl Prompt {
         self.candidates.clear();
         self.completion = None;
     }
-
-    fn previous_char_start(&self) -> usize {
-        let mut characters = self.text[..self.cursor].char_indices().rev();
-        characters.find(|(_, character)| has_width(*character)).map_or(0, |(offset, _)| offset)
-    }
-
-    fn next_char_start(&self) -> usize {
-        let mut characters = self.text[self.cursor..].char_indices().skip(1);
-        let next = characters.find(|(_, character)| has_width(*character));
-        next.map_or(self.text.len(), |(offset, _)| self.cursor + offset)
-    }
-
-    fn previous_word_start(&self) -> usize {
-        let text = self.text[..self.cursor].trim_end_matches(|character| !is_word_char(character));
-        text.trim_end_matches(is_word_char).len()
-    }
-
-    fn next_word_end(&self) -> usize {
-        let text =
-            self.text[self.cursor..].trim_start_matches(|character| !is_word_char(character));
-        self.text.len() - text.trim_start_matches(is_word_char).len()
-    }
-}
-
-fn has_width(character: char) -> bool {
-    character.width().unwrap_or(0) > 0
-}
-
-/// Spaces and signs such as `=` and `|` separate words. Accents belong to their letters.
-fn is_word_char(character: char) -> bool {
-    character.is_alphanumeric() || matches!(character, '_' | '-' | '.') || !has_width(character)
 }

@@ -1,10 +1,14 @@
 //! The kinds of prompt. The released [`PromptKind`] cannot grow, so the window uses [`LineKind`].
 
-/// The kind of line that a prompt asks for. Its behaviour is in `app/handlers/prompt_line.rs`.
+use crate::tui::parsers::groups;
+
+/// The kind of line that a prompt asks for. Its meaning is in `app/prompts`.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub(crate) enum LineKind {
     /// Statements of the play language, or a command of the window.
     Command,
+    /// A command for the key-value store.
+    Client,
     Groups,
     /// The user's own logs.
     Logs,
@@ -16,10 +20,19 @@ pub(crate) enum LineKind {
 }
 
 impl LineKind {
-    /// The label before the text.
-    pub(crate) fn label(self) -> &'static str {
+    /// The label before the text, with an example that fits a cluster of this size.
+    pub(crate) fn label_for(self, cluster_size: u64) -> String {
+        match self {
+            Self::Groups if cluster_size < 2 => "groups: ".to_owned(),
+            Self::Groups => format!("groups, such as {}: ", groups::example(cluster_size)),
+            _ => self.label().to_owned(),
+        }
+    }
+
+    fn label(self) -> &'static str {
         match self {
             Self::Command => ":",
+            Self::Client => "client> ",
             Self::Groups => "groups, such as 12|345: ",
             Self::Logs => ":logs ",
             Self::Search => "/",
@@ -33,7 +46,7 @@ impl LineKind {
     /// The kind that other programs see.
     pub(super) fn released(self) -> PromptKind {
         match self {
-            Self::Command | Self::Logs => PromptKind::Verb,
+            Self::Command | Self::Client | Self::Logs => PromptKind::Verb,
             Self::Groups => PromptKind::Groups,
             Self::Search => PromptKind::Search,
             Self::Mark => PromptKind::Mark,

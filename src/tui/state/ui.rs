@@ -201,6 +201,8 @@ pub struct Ui {
     pub opened: OpenOverlay,
     /// The open overlay, if [`OpenOverlay::pane`] has no variant for it. Use [`Self::opened_pane`] to read either.
     unreleased_overlay: Option<Pane>,
+    /// The bytes of the help's search that are after its cursor.
+    pub(crate) search_tail_len: usize,
     pub prompt: Option<Prompt>,
     pub follows_leader: bool,
     /// The logs and the feed scroll to their newest entries.
@@ -256,6 +258,7 @@ impl Default for Ui {
             alarm: None,
             opened: OpenOverlay::default(),
             unreleased_overlay: None,
+            search_tail_len: 0,
             prompt: None,
             follows_leader: true,
             follows_newest: true,
@@ -298,6 +301,15 @@ impl Ui {
     pub(crate) fn close_overlay(&mut self) {
         self.opened = OpenOverlay::default();
         self.unreleased_overlay = None;
+        self.search_tail_len = 0;
+    }
+
+    /// The position of the cursor in the help's search.
+    pub(crate) fn search_cursor(&self) -> usize {
+        let search = &self.opened.typed;
+        // The search is a public field, so another program may have replaced it.
+        let cursor = search.len().checked_sub(self.search_tail_len);
+        cursor.filter(|cursor| search.is_char_boundary(*cursor)).unwrap_or(search.len())
     }
 
     /// The topmost overlay, which gets the reading column.

@@ -10,6 +10,24 @@ pub struct Speed {
     pub ticks_per_1000_s: u64,
 }
 
+impl Speed {
+    /// Parses one of the [`SPEEDS`], such as `x2`, `2x`, `2`, `0.5` or `max`. The error lists them.
+    #[doc(hidden)]
+    pub fn parse(text: &str) -> Result<Self, String> {
+        let text = text.trim().to_ascii_lowercase();
+        let factor = match text.trim_matches(['x', '×']) {
+            "0.25" | ".25" => "1/4",
+            "0.5" | ".5" => "1/2",
+            factor => factor.trim_end_matches(".0"),
+        };
+        let is_named =
+            |speed: &Self| speed.label == text || speed.label.strip_prefix('x') == Some(factor);
+        SPEEDS.into_iter().find(is_named).ok_or_else(|| {
+            format!("type one of the speeds {}", SPEEDS.map(|speed| speed.label).join(", "))
+        })
+    }
+}
+
 /// The speeds that `+` and `-` step through, slowest first. `x1` is four ticks per second, slow enough to read along.
 ///
 /// At `max`, more ticks are due than any machine can run. The caller stops at the end of its time slice and drops the rest.

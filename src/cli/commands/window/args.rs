@@ -2,7 +2,7 @@
 
 use crate::cli::args::{MEMORY_DEFAULT, StartArgs};
 use crate::cli::commands::judge::options::TraceArgs;
-use crate::cli::values::{memory, one_of, size};
+use crate::cli::values::{SpeedParser, memory, one_of, size};
 use clap::{Args, ValueHint, value_parser};
 use granary::tui::pace::{SPEED_DEFAULT, SPEEDS};
 use granary::tui::terminal_info::ColorChoice;
@@ -62,7 +62,7 @@ pub struct WindowArgs {
     pub size: (u16, u16),
     /// Run the clock at this speed
     #[arg(long, value_name = "LABEL", default_value = SPEEDS[SPEED_DEFAULT].label, hide_short_help = true,
-        value_parser = one_of(SPEEDS.iter().map(|speed| (speed.label, speed.label))))]
+        value_parser = SpeedParser)]
     pub speed: &'static str,
     /// Limit the memory of the run, such as 512M or 4G
     ///

@@ -4,6 +4,7 @@ use super::cursor::Cursor;
 use super::expected::{Expected, Vocabulary};
 use super::outline::{OutlineItem, TokenSpan};
 use super::scope::Scope;
+use super::typed::{Source, read_typed};
 use crate::sim::play::parse_error::ParseError;
 use crate::sim::play::statement::{
     Instruction, REPEATED_BYTES_MAX, STATEMENTS_MAX, SourcePosition, Statement,
@@ -73,7 +74,10 @@ impl<'t> Expander<'t> {
             self.statements.extend_from_within(self.statements.len() - 1..);
             return Ok(());
         }
-        let instruction = read_ignoring_case(&tokens, span.end, &self.scope)?;
+        let instruction = match self.scope.source {
+            Source::Play => read_ignoring_case(&tokens, span.end, &self.scope)?,
+            Source::Prompt { leader } => read_typed(&tokens, span.end, &self.scope, leader)?,
+        };
 
         let mut is_repeatable = !source.iter().any(Token::has_slots);
         if let Some(name) = instruction.name() {
@@ -150,7 +154,7 @@ pub(super) fn fill_slots<'a>(
 }
 
 /// Parses a statement as typed, or else with its keywords in lowercase, as for `ELECT S1`.
-fn read_ignoring_case(
+pub(super) fn read_ignoring_case(
     tokens: &[Token<'_>],
     end: SourcePosition,
     scope: &Scope,

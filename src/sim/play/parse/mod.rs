@@ -12,7 +12,9 @@ mod fields;
 pub(super) mod header;
 mod outline;
 mod pasted;
+mod quoting;
 pub(super) mod scope;
+mod typed;
 mod words;
 
 use super::lesson;
@@ -32,14 +34,15 @@ use outline::{Outline, OutlineItem, is_keyword, outline};
 use pasted::normalize;
 pub use pasted::with_lf_line_ends;
 use scope::Scope;
+pub(crate) use typed::Source;
 
 pub fn parse_play(text: &str) -> Result<Play, ParseError> {
     check_size(text.len())?;
-    let text = normalize(text);
-    let tokens = tokens(&text);
+    let normalized = normalize(text);
+    let tokens = tokens(&normalized);
     let outline = outline(&tokens);
-    let result = read_play(&text, &tokens, &outline);
-    earliest_error(result, outline.error)
+    let result = read_play(&normalized, &tokens, &outline);
+    earliest_error(result, outline.error).map_err(|error| quoting::suggest_quotes(text, error))
 }
 
 /// Parses the part of the text that the outline covers.
@@ -77,11 +80,20 @@ pub fn parse_line(
     setup: &Setup,
     names: &NamesInUse,
 ) -> Result<Vec<Statement>, ParseError> {
+    parse_line_from(Source::Play, text, setup, names)
+}
+
+pub(crate) fn parse_line_from(
+    source: Source,
+    text: &str,
+    setup: &Setup,
+    names: &NamesInUse,
+) -> Result<Vec<Statement>, ParseError> {
     check_size(text.len())?;
     let text = normalize(text);
     let tokens = tokens(&text);
     let outline = outline(&tokens);
-    let scope = Scope::new(setup.nodes, names.clone());
+    let scope = Scope { source, ..Scope::new(setup.nodes, names.clone()) };
     let result = read_statements(&tokens, &outline.items, scope, outline.is_complete());
     earliest_error(result, outline.error)
 }

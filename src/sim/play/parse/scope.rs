@@ -1,5 +1,6 @@
 //! Parser scope: the nodes, request names and marks that a statement may refer to.
 
+use super::typed::Source;
 use crate::sim::play::names::NamesInUse;
 use std::collections::BTreeSet;
 use std::sync::Arc;
@@ -12,11 +13,17 @@ pub struct Scope {
     pub names: NamesInUse,
     /// Marks that earlier statements have set outside any `repeat`.
     pub marks: BTreeSet<Arc<str>>,
+    pub(super) source: Source,
 }
 
 impl Scope {
     /// The scope of a cluster that started with `nodes` nodes, with these names in use.
     pub fn new(nodes: u64, names: NamesInUse) -> Self {
-        Self { nodes: nodes.max(names.servers()), names, marks: BTreeSet::new() }
+        Self {
+            nodes: nodes.max(names.servers()),
+            names,
+            marks: BTreeSet::new(),
+            source: Source::Play,
+        }
     }
 }

@@ -18,7 +18,7 @@ use std::sync::Arc;
 #[rustfmt::skip]
 pub(super) const VERBS: &[Verb] = &[
     verb("submit", &["submit [s1] set KEY VALUE [as NAME]", "submit [s1] KEY=VALUE [as NAME]",
-            "submit [s1] KEY=VALUE KEY=VALUE ..", "submit [s1] del KEY [as NAME]", "submit [s1] get KEY [as NAME]",
+            "submit [s1] KEY=VALUE KEY=VALUE ..", "submit [s1] del|delete KEY [as NAME]", "submit [s1] get KEY [as NAME]",
             "submit .. from c1 N [as NAME]"],
         "Sends a client's request to a server, or to the leader; or several that arrive together.",
         "elect s1; settle; submit x=5 as write; submit s1 get x; submit x=6 from c1 1",
@@ -270,7 +270,7 @@ fn need_request(cursor: &mut Cursor<'_>) -> Result<Request, ParseError> {
         let value = need_value(cursor)?;
         return Ok(Request::Set { key, value });
     }
-    if cursor.take_word("del") {
+    if cursor.take_word("del") || cursor.take_word("delete") {
         let key = need_key(cursor)?;
         return Ok(Request::Delete { key });
     }

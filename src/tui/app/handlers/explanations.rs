@@ -170,6 +170,9 @@ impl App {
         let rows = feed_rows(&self.simulation, &filter, None);
         let text = match &filter {
             FeedFilter::Off => "the feed shows all servers and kinds of events".to_owned(),
+            filter if rows.is_empty() => {
+                format!("no event matches {filter} so far; `:filter off` shows all")
+            }
             filter => {
                 let lines = words::count(rows.len() as u64, "line", "lines");
                 format!("the feed shows {filter}: {lines}; `:filter off` shows all")

@@ -5,7 +5,8 @@
 use crate::session::TaskState;
 use crate::session::saved::saving::{open_at_end, replay_line, replay_statements, saved_text};
 use crate::tui::app::recording::{cast, frames_so_far, picture};
-use crate::tui::context::{window_verbs, words};
+use crate::tui::context::words;
+use crate::tui::parsers::path;
 use crate::tui::state::prompt::{Candidate, Prompt, PromptKind};
 use crate::tui::state::{App, LoopRequest};
 use crate::tui::toolkit::svg::{DefaultColors, svg};
@@ -82,7 +83,7 @@ impl App {
     /// Completions for the save prompt, one per file type, with the name that is typed.
     pub fn file_offers(&self, prompt: &Prompt) -> Vec<Candidate> {
         let usual_name = self.usual_name();
-        let typed = window_verbs::file_name(prompt.text());
+        let typed = &path::unquote(prompt.text());
         let (stem, _) = split_extension(if typed.is_empty() { &usual_name } else { typed });
         let candidate = |(extension, about): (&str, &str)| Candidate {
             replaces: 0..prompt.text().len(),
@@ -121,14 +122,15 @@ impl App {
         }
     }
 
-    /// Requests that this file be written. Entering its name a second time allows overwriting whatever it holds.
-    pub fn save_as(&mut self, input: &str) -> Result<(), String> {
-        let input = window_verbs::file_name(input);
+    /// The file that Enter writes for this input: a path or, during a task, the student's name.
+    pub(in crate::tui::app) fn file_to_save(&self, input: &str) -> Result<String, String> {
+        if self.simulation.is_judged_task() { hand_in_file(input) } else { self.export_file(input) }
+    }
+
+    fn export_file(&self, input: &str) -> Result<String, String> {
+        let input = &self.expand_home(&path::unquote(input));
         if input.is_empty() || input.ends_with(is_separator) {
             return Err("a file needs a name, such as run.play".to_owned());
-        }
-        if self.ui.own_logs.as_ref().is_some_and(|logs| logs.is_shown() && !logs.are_loaded) {
-            return Err("servers cannot hold these logs, so there is no run to save".to_owned());
         }
         let (stem, extension) = split_extension(input);
         if OTHER_PICTURE_EXTENSIONS.contains(&extension) {
@@ -139,7 +141,16 @@ impl App {
                 "recordings are saved only for asciinema: type {stem}{RECORDING_EXTENSION}"
             ));
         }
-        let name = format!("{stem}{extension}");
+        Ok(format!("{stem}{extension}"))
+    }
+
+    /// Requests that this file be written. Entering its name a second time allows overwriting whatever it holds.
+    pub fn save_as(&mut self, input: &str) -> Result<(), String> {
+        let name = self.export_file(input)?;
+        if self.ui.own_logs.as_ref().is_some_and(|logs| logs.is_shown() && !logs.are_loaded) {
+            return Err("servers cannot hold these logs, so there is no run to save".to_owned());
+        }
+        let (stem, _) = split_extension(&name);
         let text = if let Some(text) = self.render_for_extension(&name) {
             text
         } else {
@@ -154,11 +165,7 @@ impl App {
     /// Requests that the student's own steps in the task be written to a file named after the student.
     pub fn save_hand_in(&mut self, input: &str) -> Result<(), String> {
         let student = input.trim();
-        let name = slug(student);
-        if name.is_empty() {
-            return Err("type your name, so that the file can be identified as yours".to_owned());
-        }
-        let name = name + PLAY_EXTENSION;
+        let name = hand_in_file(student)?;
         let text = self.simulation.hand_in(student);
         let text = text.ok_or("this is too long for a hand-in: R begins the task again")?;
         let overwrite = self.is_overwrite_confirmed(&name);
@@ -235,6 +242,14 @@ impl App {
             format!("saved as {name}: {}", open_at_end(name))
         }
     }
+}
+
+fn hand_in_file(student: &str) -> Result<String, String> {
+    let name = slug(student);
+    if name.is_empty() {
+        return Err("type your name, so that the file can be identified as yours".to_owned());
+    }
+    Ok(name + PLAY_EXTENSION)
 }
 
 /// Splits a file name into its stem and the longest known extension, in lower case. A name without one is that of a play.

@@ -14,5 +14,5 @@ mod plays;
 mod prompt_line;
 pub(super) mod role_play;
 mod search;
-mod time;
-mod window_commands;
+pub(super) mod time;
+pub(super) mod window_commands;

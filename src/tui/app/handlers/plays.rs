@@ -6,12 +6,11 @@ use super::actions::STILL_RUNNING;
 use crate::session::{LESSONS, NextText, Page, ShippedPlay, Simulation, TaskState, shipped_play};
 use crate::sim::cluster::Setup;
 use crate::sim::play::names::node_word;
-use crate::sim::play::parse_play;
 use crate::tui::app::bindings::conditions::AT_END;
 use crate::tui::context::keymap::KeyKind;
 use crate::tui::context::keymap::solution::solution_keys;
 use crate::tui::state::prompt::PromptKind;
-use crate::tui::state::{App, Pane, Run, SERVERS_MAX, TextState};
+use crate::tui::state::{App, Pane, Run, TextState};
 use crate::tui::toolkit::pace::SEEN_MIN;
 use crate::tui::toolkit::scroll::Scroll;
 
@@ -321,22 +320,12 @@ impl App {
         self.switch_to(Simulation::new(Setup::default()));
     }
 
-    /// Opens a new cluster with header lines, such as `cluster 3; set prevote on`.
-    pub(super) fn open_new_with(&mut self, header: &str) -> Result<(), String> {
-        let play = parse_play(header).map_err(|error| error.fault.without_help().to_string())?;
-        if !play.statements.is_empty() {
-            return Err(
-                "`new` takes only settings, such as `new cluster 3; set prevote on`".to_owned()
-            );
-        }
-        if play.setup.nodes > SERVERS_MAX {
-            return Err(format!("the window shows at most {SERVERS_MAX} servers"));
-        }
-        self.switch_to(Simulation::new(play.setup));
+    /// Opens a new cluster with a setup that was typed as `header`.
+    pub(in crate::tui::app) fn open_new_with(&mut self, header: &str, setup: Setup) {
+        self.switch_to(Simulation::new(setup));
         if self.ui.status.is_none() {
             self.ui.say(format!("a new cluster with `{header}`: u goes back to the run before"));
         }
-        Ok(())
     }
 
     /// Sets the current run aside, and opens this one.

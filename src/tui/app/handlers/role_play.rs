@@ -2,7 +2,6 @@
 //!
 //! The questions come from [`crate::session::course::role_play`].
 
-use super::window_commands::ANSWER_FIRST;
 use crate::raft::ids::NodeId;
 use crate::session::{Simulation, StatementOutcome};
 use crate::sim::follow::is_replay;
@@ -223,16 +222,6 @@ impl App {
             self.continue_role_play();
         }
         is_due
-    }
-
-    /// Runs a line typed during a question, where only `be` is allowed.
-    pub(super) fn run_at_question(&mut self, line: &str) -> Result<(), String> {
-        let statements = self.simulation.parse(line).unwrap_or_default();
-        let [Statement { what: Instruction::Be(server), .. }] = statements.as_slice() else {
-            return Err(ANSWER_FIRST.to_owned());
-        };
-        self.be(*server);
-        Ok(())
     }
 
     /// Applies the play's `be` statements as the user moves forward or back through it. A replay ends the role play.

@@ -1,5 +1,6 @@
 //! Text search in a pane or a list: the keys `/`, `n` and `N`.
 
+use crate::tui::feed::filter::contains_ignoring_case;
 use crate::tui::overlays::help_search;
 use crate::tui::overlays::lists::lessons;
 use crate::tui::screen::why;
@@ -15,9 +16,9 @@ struct SearchHit {
 }
 
 impl App {
-    /// Moves the cursor to the lesson or play whose title has these words, or else to the next match. If there is none, a
-    /// figure, section or term of the paper is looked up in the help.
-    pub(super) fn search_first(&mut self, query: &str) -> Result<(), String> {
+    /// Moves the cursor to the lesson or play whose title has these words, or else to the next match. If a list has none,
+    /// a figure, section or term of the paper is looked up in the help.
+    pub(in crate::tui::app) fn search_first(&mut self, query: &str) -> Result<(), String> {
         if self.ui.pane_in_use() == Pane::Lessons
             && let Some(row) = lessons::line_called(query, &self.ui)
         {
@@ -28,6 +29,9 @@ impl App {
         let back = false;
         let result = self.search(query, back);
         if result.is_err() && help_search::names_part_of_paper(query) {
+            if self.ui.pane_in_use().has_place() {
+                return Err(format!("no match for {query}; `:help {query}` explains it"));
+            }
             self.open_help_on(query);
             return Ok(());
         }
@@ -73,15 +77,9 @@ impl App {
         for pane in [self.ui.pane_in_use(), self.ui.focused_pane()] {
             let Some(rows) = pane.texts(&view) else { continue };
             let cursor = self.ui.pane_scroll(pane).cursor;
-            let row = if pane.has_place() {
-                next_match(rows.len(), cursor, back, |row| rows[row].contains(query))?
-            } else {
-                // In a list, the search ignores case.
-                let query = query.to_lowercase();
-                next_match(rows.len(), cursor, back, |row| {
-                    rows[row].to_lowercase().contains(&query)
-                })?
-            };
+            let row = next_match(rows.len(), cursor, back, |row| {
+                contains_ignoring_case(&rows[row], query)
+            })?;
             return Some(SearchHit { pane, row, row_count: rows.len() });
         }
         let rows = view.rows();
@@ -96,8 +94,7 @@ impl App {
     /// Says how many matches a list has if there are several, because the others may be off screen.
     fn say_match_count(&mut self, list: Pane, query: &str) {
         let rows = list.texts(&self.view()).unwrap_or_default();
-        let query = query.to_lowercase();
-        let count = rows.iter().filter(|row| row.to_lowercase().contains(&query)).count();
+        let count = rows.iter().filter(|row| contains_ignoring_case(row, query)).count();
         if count > 1 {
             self.ui.say(format!("{count} matches: n goes to the next one, N to the one before"));
         }

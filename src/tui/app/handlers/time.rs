@@ -5,8 +5,9 @@ use crate::raft::ids::Tick;
 use crate::session::Simulation;
 use crate::sim::cluster::Action;
 use crate::sim::history::{Moment, TravelError};
-use crate::sim::play::names::{is_mark, is_number};
+use crate::sim::play::names::{MOMENTS, is_mark, is_number};
 use crate::tui::context::words;
+use crate::tui::parsers::moment::{self, Destination};
 use crate::tui::state::App;
 use crate::tui::state::prompt::{Candidate, Prompt};
 use crate::tui::toolkit::scroll::Motion;
@@ -134,12 +135,7 @@ impl App {
     /// Gives the current moment a name.
     pub fn mark(&mut self, name: &str) -> Result<(), String> {
         let name = name.trim();
-        if !is_mark(name) || is_number(name) {
-            return Err(
-                "use letters, digits, _ and - for the name; it cannot be a number, `start` or `end`"
-                    .to_owned(),
-            );
-        }
+        check_mark(name)?;
         self.simulation.mark(name);
         self.ui.say(format!("this moment is now called {name}: ' returns to it"));
         Ok(())
@@ -147,15 +143,47 @@ impl App {
 
     /// Goes to a named moment, or to a tick.
     pub fn go_to_named(&mut self, name: &str) -> Result<(), String> {
-        let name = name.trim();
-        if let Ok(tick) = name.parse() {
-            let end = self.simulation.end_tick();
-            self.go_to_tick(Tick(tick));
-            if end < Tick(tick) {
-                self.ui.say(format!("the run ends at tick {end} so far"));
+        self.go_to_destination(&moment::parse(name, self.simulation.view().now(), None))
+    }
+
+    pub(in crate::tui::app) fn check_destination(
+        &self,
+        destination: &Destination,
+    ) -> Result<(), String> {
+        match destination {
+            Destination::Named(name)
+                if !MOMENTS.contains(&name.as_str())
+                    && !self.mark_names().contains(name.as_str()) =>
+            {
+                Err(unknown_moment(name))
             }
-            return Ok(());
+            _ => Ok(()),
         }
+    }
+
+    pub(in crate::tui::app) fn go_to_destination(
+        &mut self,
+        destination: &Destination,
+    ) -> Result<(), String> {
+        match destination {
+            Destination::Named(name) => self.go_to_mark(name)?,
+            Destination::Tick(tick) => {
+                let end = self.simulation.end_tick();
+                self.go_to_tick(*tick);
+                if end < *tick {
+                    self.ui.say(format!("the run ends at tick {end} so far"));
+                }
+            }
+        }
+        Ok(())
+    }
+
+    fn mark_names(&self) -> BTreeSet<&str> {
+        let marks_of_run = self.simulation.history().marks().map(|(name, _)| name);
+        marks_of_run.chain(self.simulation.marks_of_play()).collect()
+    }
+
+    fn go_to_mark(&mut self, name: &str) -> Result<(), String> {
         let is_mark_of_play =
             self.simulation.go_to_mark_of_play(name).map_err(|error| error.to_string())?;
         if is_mark_of_play {
@@ -169,11 +197,7 @@ impl App {
             "end" => Some(history.end_of(here.branch)),
             _ => history.marks().find(|(mark, _)| *mark == name).map(|(_, moment)| moment),
         };
-        let Some(moment) = target else {
-            return Err(format!(
-                "there is no moment {name}: type a tick, or a name that you gave with m"
-            ));
-        };
+        let moment = target.ok_or_else(|| unknown_moment(name))?;
         self.ui.is_running = false;
         let result = self.simulation.go_to(moment);
         self.report_travel(result);
@@ -182,14 +206,12 @@ impl App {
 
     /// The marks, as completion candidates.
     pub fn mark_offers(&self, prompt: &Prompt) -> Vec<Candidate> {
-        let marks_of_run = self.simulation.history().marks().map(|(name, _)| name);
-        let names: BTreeSet<_> = marks_of_run.chain(self.simulation.marks_of_play()).collect();
         let candidate = |name: &str| Candidate {
             replaces: 0..prompt.text().len(),
             text: name.to_owned(),
             about: String::new(),
         };
-        names.into_iter().map(candidate).collect()
+        self.mark_names().into_iter().map(candidate).collect()
     }
 
     /// Shows the error of a move in time, or else any violations that the move has come across.
@@ -201,4 +223,18 @@ impl App {
             self.report(outcome);
         }
     }
+}
+
+pub(in crate::tui::app) fn check_mark(name: &str) -> Result<(), String> {
+    if !is_mark(name) || is_number(name) {
+        return Err(
+            "use letters, digits, _ and - for the name; it cannot be a number, `start` or `end`"
+                .to_owned(),
+        );
+    }
+    Ok(())
+}
+
+fn unknown_moment(name: &str) -> String {
+    format!("there is no moment {name}: type a tick, +N or -N, or a name that you gave with m")
 }

@@ -6,10 +6,12 @@ use crate::session::finding::STATES as DEFAULT_STATE_BUDGET;
 use crate::sim::explain::why::WhyQuestion;
 use crate::tui::app::bindings::conditions::ONLY_OWN;
 use crate::tui::context::window_verbs::WindowCommand;
+use crate::tui::parsers::path;
 use crate::tui::state::{App, LoopRequest, Subject};
 
 /// The refusal of a command that is typed during a question.
-pub(super) const ANSWER_FIRST: &str = "answer the question first: Esc closes this line";
+pub(in crate::tui::app) const ANSWER_FIRST: &str =
+    "answer the question first: Esc closes this line";
 
 impl App {
     /// Executes a window command.
@@ -38,13 +40,13 @@ impl App {
             WindowCommand::Save(name) => self.save_as(&name)?,
             WindowCommand::Load => self.begin_or_end_load(),
             WindowCommand::Open(name) if name.is_empty() => self.open_lessons(),
-            WindowCommand::Open(name) => self.open_by_name(name),
+            WindowCommand::Open(name) => self.open_by_name(self.expand_home(&name)),
         }
         Ok(())
     }
 
     /// Refuses a command that would give away an answer, a solution, or what the played server cannot know.
-    fn check_allowed(&self, command: &WindowCommand) -> Result<(), String> {
+    pub(in crate::tui::app) fn check_allowed(&self, command: &WindowCommand) -> Result<(), String> {
         let page = self.simulation.page();
         if command.asks() && matches!(page, Some(Page::Question(_))) {
             return Err(ANSWER_FIRST.to_owned());
@@ -68,6 +70,10 @@ impl App {
         };
         self.open_answers(Subject::Question(WhyQuestion::NotAnswered(request)));
         Ok(())
+    }
+
+    pub(in crate::tui::app) fn expand_home(&self, path: &str) -> String {
+        path::expand_home(path, self.ui.preferences.home.as_deref())
     }
 
     /// Opens a built-in play, or has the event loop look for a file.

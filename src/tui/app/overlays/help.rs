@@ -1,11 +1,13 @@
 //! Handlers for the help: typing a search, and running a line.
 
+use crate::sim::play::print::statement_text;
 use crate::sim::play::verbs::Verb;
 use crate::tui::context::keymap::legend;
 use crate::tui::overlays::help::matching_items;
 use crate::tui::overlays::help_search::{self, HelpAction, LEGEND_SEARCH};
 use crate::tui::overlays::lists::actions::MenuAction;
 use crate::tui::screen::draw::draw;
+use crate::tui::state::prompt::Edit;
 use crate::tui::state::{App, Pane};
 use crate::tui::toolkit::input::{Key, KeyCode};
 use crate::tui::toolkit::print::line;
@@ -56,17 +58,21 @@ impl App {
         if self.ui.opened_pane() != Some(Pane::Help) {
             return false;
         }
+        let cursor = self.ui.search_cursor();
         let search = &mut self.ui.opened.typed;
         match key.code {
             KeyCode::Char(_) if key.types() && search.chars().count() >= SEARCH_CHARS_MAX => {
                 self.say_search_is_too_long();
                 return true;
             }
-            KeyCode::Char(character) if key.types() => search.push(character),
-            KeyCode::Backspace if !search.is_empty() => {
-                search.pop();
+            KeyCode::Char(character) if key.types() => search.insert(cursor, character),
+            _ => {
+                let Some(edit) = Edit::of_key(key).filter(|_| !search.is_empty()) else {
+                    return false;
+                };
+                let cursor = edit.apply(search, cursor);
+                self.ui.search_tail_len = search.len() - cursor;
             }
-            _ => return false,
         }
         self.ui.status = None;
         self.go_to_best_line();
@@ -75,6 +81,7 @@ impl App {
 
     /// Adds a pasted text to the search, as one line. Text from a PDF can have line breaks and ligatures.
     pub(in crate::tui::app) fn paste_into_search(&mut self, text: &str) {
+        let cursor = self.ui.search_cursor();
         let search = &mut self.ui.opened.typed;
         let words: Vec<_> = text.split_whitespace().take(SEARCH_CHARS_MAX).collect();
         let line = words
@@ -86,7 +93,7 @@ impl App {
             self.say_search_is_too_long();
             return;
         }
-        search.push_str(&line);
+        search.insert_str(cursor, &line);
         self.ui.status = None;
         self.go_to_best_line();
     }
@@ -115,6 +122,7 @@ impl App {
             self.ui.say("type to search");
         } else {
             self.ui.opened.typed.clear();
+            self.ui.search_tail_len = 0;
             *self.ui.pane_scroll_mut(Pane::Help) = Scroll::default();
         }
     }
@@ -147,7 +155,7 @@ impl App {
             return MenuAction::Run(word.to_owned());
         }
         if let Some(statement) = self.complete_with_server(word) {
-            return MenuAction::Run(statement);
+            return MenuAction::Run(statement_text(&statement));
         }
         let prefix = if verb.is_statement() { "" } else { "new " };
         MenuAction::OpenPrompt(format!("{prefix}{word} "), String::new())

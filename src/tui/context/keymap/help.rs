@@ -153,6 +153,25 @@ pub(crate) fn row_for_key(key: Key, sentence: &str, beneath: &View<'_>) -> Optio
     if is_on_platform { Some(key_row(binding, sentence, beneath)) } else { None }
 }
 
+/// The key that has this label, or that is this letter.
+pub(crate) fn key_named(word: &str, view: &View<'_>) -> Option<&'static KeyBinding> {
+    pane_keys(view)
+        .find(|binding| binding.label.usual().eq_ignore_ascii_case(word) || binding.shown() == word)
+}
+
+/// The first key whose description has this word.
+pub(crate) fn key_described_by(word: &str, view: &View<'_>) -> Option<&'static KeyBinding> {
+    let is_word = |other: &str| word.len() > 3 && other.eq_ignore_ascii_case(word);
+    pane_keys(view).find(|binding| binding.sentence.split([' ', ',', ';', ':']).any(is_word))
+}
+
+fn pane_keys(view: &View<'_>) -> impl Iterator<Item = &'static KeyBinding> {
+    view.keymap
+        .bindings
+        .iter()
+        .filter(|binding| is_pane_key(binding) && binding.description(view).is_some())
+}
+
 fn is_pane_key(binding: &KeyBinding) -> bool {
     [Mode::Panes, Mode::Play].iter().any(|mode| binding.key_modes.contains(mode))
 }

@@ -9,7 +9,7 @@ pub(crate) mod solution;
 
 use super::View;
 use crate::sim::play::verbs::{Verb, verb_named};
-use crate::tui::state::prompt::EDITS;
+use crate::tui::state::prompt::{EDITS, Edit};
 use crate::tui::state::{App, Mode, released};
 use crate::tui::toolkit::input::{Key, name};
 use std::collections::BTreeMap;
@@ -252,7 +252,9 @@ pub fn needs_message(key: Key, view: &View<'_>) -> bool {
 
 /// The key's binding in the topmost mode that has one, unless another has priority.
 pub(crate) fn topmost_binding(key: Key, view: &View<'_>) -> Option<ResolvedKey> {
-    if key.types() && view.holds_search() {
+    // Ctrl-U has a row of its own, so that the key bar lists it.
+    let is_editing_key = || key != Key::ctrl('u') && Edit::of_key(key).is_some();
+    if view.holds_search() && (key.types() || is_editing_key()) {
         return None;
     }
     let meanings = view.keymap.meanings.get(&key)?;
@@ -297,7 +299,7 @@ pub fn chords(view: &View<'_>) -> String {
             names.push(name(key));
         }
     }
-    if view.is_typing() {
+    if view.is_typing() || view.holds_search() {
         let editing_keys = EDITS.iter().map(|(key, _)| *key);
         names.extend(editing_keys.filter(|key| is_chord(*key)).map(name));
     }

@@ -8,3 +8,7 @@ pub(super) fn is_remote() -> bool {
 pub(super) fn is_set(variable: &str) -> bool {
     std::env::var_os(variable).is_some_and(|value| !value.is_empty())
 }
+
+pub(super) fn home_folder() -> Option<String> {
+    std::env::home_dir()?.into_os_string().into_string().ok()
+}

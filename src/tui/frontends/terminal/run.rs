@@ -55,6 +55,7 @@ pub fn run(
 ) -> (App, ExitReason) {
     let terminal = Terminal { screen, files, clock: Clock::start() };
     let mut window = Window::new(app, terminal);
+    window.app.ui.preferences.home = environment::home_folder();
     // The app may be inconsistent after a panic, but only its list of actions is used then.
     let reason = match catch_unwind(AssertUnwindSafe(|| event_loop(&mut window, fetch_news))) {
         Ok(Ok(())) => ExitReason::Quit,

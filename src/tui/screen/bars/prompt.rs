@@ -1,6 +1,7 @@
-//! Prompt rendering: the line being typed, and the completions and errors, which cover the Why pane.
+//! Prompt rendering: the line being typed, its preview or error right above it, and the completions, which cover Why.
 
 use super::logs_preview;
+use crate::raft::text::visible;
 use crate::sim::play::verbs::verb_named;
 use crate::tui::context::View;
 use crate::tui::context::window_verbs::all_window_verbs;
@@ -19,6 +20,9 @@ use ratatui::style::Style;
 /// Maximum width of a completion, before its description.
 const COMPLETION_WIDTH_MAX: u16 = 28;
 
+/// The most rows that a preview or an error covers.
+const MESSAGE_HEIGHT_MAX: u16 = 6;
+
 /// The columns between the two key hints.
 const HINT_GAP: u16 = 3;
 
@@ -34,15 +38,41 @@ struct KeyHint {
 pub(crate) fn draw(view: &View<'_>, prompt: &Prompt, layout: &Layout, buffer: &mut Buffer) {
     let theme = view.theme;
     let mut pen = Pen::on(buffer, layout.keys, 0, theme);
-    draw_text(prompt, theme, &mut pen);
+    draw_text(view, prompt, &mut pen);
     for hint in key_hints(prompt, pen.room()) {
         pen.go_to_last(hint.offset).text(hint.text, theme.label());
     }
     if prompt.line_kind() == LineKind::Logs {
         logs_preview::draw(view, prompt, &prompt.input(), layout, buffer);
-    } else if !prompt.candidates().is_empty() || !prompt.error().is_empty() {
-        draw_completions(prompt, theme, layout.offers, buffer);
+        return;
     }
+    let lines = message_lines(prompt, theme, layout.keys.width.saturating_sub(2));
+    let height = cells(lines.len()).min(MESSAGE_HEIGHT_MAX);
+    let area = Rect { y: layout.keys.y.saturating_sub(height), height, ..layout.keys };
+    if !prompt.candidates().is_empty() {
+        let height = layout.offers.height.min(area.y.saturating_sub(layout.offers.y));
+        draw_completions(prompt, theme, Rect { height, ..layout.offers }, buffer);
+    }
+    wipe(area, buffer);
+    for (row, (line, style)) in (0..height).zip(lines) {
+        Pen::on(buffer, area, row, theme).paint(area.width, theme.row());
+        Pen::on(buffer, area, row, theme).skip(1).text(&line, style);
+    }
+}
+
+/// The error or, if there is none, the preview.
+fn message_lines(prompt: &Prompt, theme: &Theme, width: u16) -> Vec<(String, Style)> {
+    let error = format!("{} {}", theme.signs.no, prompt.error());
+    let messages = if prompt.error().is_empty() {
+        vec![(&prompt.preview.effect, theme.loud()), (&prompt.preview.advice, theme.text())]
+    } else {
+        vec![(&error, theme.lost())]
+    };
+    let mut lines = Vec::new();
+    for (message, style) in messages.into_iter().filter(|(message, _)| !message.is_empty()) {
+        lines.extend(wrap(&visible(message), width).into_iter().map(|line| (line, style)));
+    }
+    lines
 }
 
 /// The key hints from left to right, or none if they do not fit into the columns after the text.
@@ -74,7 +104,7 @@ pub(crate) fn hit(
     // Draw the text off screen, to learn how many columns it leaves for the hints.
     let mut scratch = Buffer::empty(layout.keys);
     let mut pen = Pen::on(&mut scratch, layout.keys, 0, view.theme);
-    draw_text(prompt, view.theme, &mut pen);
+    draw_text(view, prompt, &mut pen);
     let hints = key_hints(prompt, pen.room());
     let click_offset = layout.keys.right().saturating_sub(position.x);
     let hint = hints.iter().rfind(|hint| click_offset <= hint.offset)?;
@@ -84,16 +114,16 @@ pub(crate) fn hit(
 /// The cell of the line's cursor.
 pub(crate) fn caret(view: &View<'_>, prompt: &Prompt, layout: &Layout) -> Position {
     let mut scratch = Buffer::empty(layout.keys);
-    let column =
-        draw_text(prompt, view.theme, &mut Pen::on(&mut scratch, layout.keys, 0, view.theme));
+    let column = draw_text(view, prompt, &mut Pen::on(&mut scratch, layout.keys, 0, view.theme));
     Position::new(layout.keys.x + column, layout.keys.y)
 }
 
 /// Returns the column of the cursor.
-fn draw_text(prompt: &Prompt, theme: &Theme, pen: &mut Pen<'_>) -> u16 {
+fn draw_text(view: &View<'_>, prompt: &Prompt, pen: &mut Pen<'_>) -> u16 {
+    let theme = view.theme;
     let (before_cursor, rest) = prompt.text().split_at(prompt.cursor());
     let (under_cursor, after_cursor) = rest.split_at(rest.chars().next().map_or(0, char::len_utf8));
-    pen.text(prompt.line_kind().label(), theme.loud().bold());
+    pen.text(&prompt.line_kind().label_for(view.cluster.node_count() as u64), theme.loud().bold());
     let cursor_width = columns(under_cursor).max(1);
     let width = pen.room().saturating_sub(cursor_width);
     pen.text(tail(before_cursor, width), theme.loud());
@@ -106,21 +136,19 @@ fn draw_text(prompt: &Prompt, theme: &Theme, pen: &mut Pen<'_>) -> u16 {
     cursor_column
 }
 
-/// Draws the completions around the selected one, its full description, and the error if there is one.
+/// Draws the completions around the selected one, and its full description.
 fn draw_completions(prompt: &Prompt, theme: &Theme, area: Rect, buffer: &mut Buffer) {
     wipe(area, buffer);
     let completions = prompt.candidates();
     let selected = prompt.highlighted();
-    let counter = match completions.len() {
-        0 => String::new(),
-        count => format!("{} of {count}", selected + 1),
-    };
+    let counter = format!("{} of {}", selected + 1, completions.len());
     let name = if prompt.line_kind() == LineKind::Save { "Files" } else { "Commands" };
     let is_focused = true;
     Heading::counting(theme, counter).draw(name, is_focused, theme, area, buffer);
 
     let inner = below_heading(area);
-    let message_lines = error_and_description(prompt, theme, inner.width.saturating_sub(3));
+    let description = completions.get(selected).map_or("", |completion| &completion.about);
+    let message_lines = wrap(description, inner.width.saturating_sub(3));
     let message_height = cells(message_lines.len()).min(inner.height.saturating_sub(1));
     let list_height = usize::from(inner.height - message_height);
     let first_visible = (selected + 1).saturating_sub(list_height);
@@ -139,22 +167,9 @@ fn draw_completions(prompt: &Prompt, theme: &Theme, area: Rect, buffer: &mut Buf
         pen.skip(2).text(&completion.about, theme.label());
         row += 1;
     }
-    for (row, (line, style)) in (row..inner.height).zip(message_lines) {
-        Pen::on(buffer, inner, row, theme).skip(2).text(&line, style);
+    for (row, line) in (row..inner.height).zip(message_lines) {
+        Pen::on(buffer, inner, row, theme).skip(2).text(&line, theme.loud());
     }
-}
-
-/// The lines below the list: the error, then the description of the selected completion.
-fn error_and_description(prompt: &Prompt, theme: &Theme, width: u16) -> Vec<(String, Style)> {
-    let mut lines = Vec::new();
-    if !prompt.error().is_empty() {
-        let error = format!("{} {}", theme.signs.no, prompt.error());
-        lines.extend(wrap(&error, width).into_iter().map(|line| (line, theme.lost())));
-    }
-    if let Some(completion) = prompt.candidates().get(prompt.highlighted()) {
-        lines.extend(wrap(&completion.about, width).into_iter().map(|line| (line, theme.loud())));
-    }
-    lines
 }
 
 /// The faint text after the cursor, for a line that has only its verb so far. It names the arguments: `NODES`.

@@ -15,7 +15,7 @@ use crate::sim::explain::why::{Answer, Reason, WhyQuestion};
 use crate::tui::context::step_words::{StepWords, events_of, is_deletion, is_turning_point};
 use crate::tui::context::{PLAIN, PaneRow, Target, View};
 use crate::tui::feed::digest::is_routine;
-use crate::tui::feed::filter::FeedFilter;
+use crate::tui::feed::filter::{FeedFilter, contains_ignoring_case, mentions};
 use crate::tui::feed::rows::{FeedRow, leaves_client};
 use crate::tui::overlays::details;
 use crate::tui::state::{Pane, Subject, Ui};
@@ -417,12 +417,14 @@ fn text_style(view: &View<'_>, row: &WrappedRow<'_>) -> Style {
 /// Whether a row contains this text, either as drawn or in the explanation of one of its events.
 pub fn has(view: &View<'_>, row: &FeedRow, text: &str) -> bool {
     let step = events_of(view, row);
-    if !step.is_empty() && StepWords::of(view, row, &step, u16::MAX).what.contains(text) {
+    if !step.is_empty()
+        && contains_ignoring_case(&StepWords::of(view, row, &step, u16::MAX).what, text)
+    {
         return true;
     }
     // A row may stand for the same step on several servers.
     let other_positions = row.others.iter().flat_map(|&first| first..first + row.events);
     let other_events = other_positions.filter_map(|position| view.simulation.feed().get(position));
     let mut all_events = step.iter().copied().chain(other_events);
-    all_events.any(|event| view.simulation.explain(event).to_string().contains(text))
+    all_events.any(|event| mentions(event, text, view.simulation))
 }

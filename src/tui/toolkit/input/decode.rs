@@ -71,6 +71,8 @@ enum State {
 #[derive(Clone, PartialEq, Eq, Debug, Default)]
 pub struct Decoder {
     state: State,
+    /// Another ESC came right before the current sequence. That is how rxvt sends Alt with an arrow.
+    has_leading_esc: bool,
     /// Queries to the terminal are outstanding. The last one asks for the device attributes, so its reply clears this.
     pub awaits_answer: bool,
 }
@@ -125,6 +127,9 @@ impl Decoder {
 
     /// Resolves an incomplete sequence after a timeout: it becomes the Esc key, a key with Alt, a paste, or nothing.
     pub fn settle(&mut self, out: &mut Vec<Input>) {
+        if std::mem::take(&mut self.has_leading_esc) {
+            out.push(Input::Key(Key::plain(KeyCode::Esc)));
+        }
         let key = match std::mem::take(&mut self.state) {
             State::Escape => {
                 self.state = State::EscKey;
@@ -149,9 +154,33 @@ impl Decoder {
     }
 
     fn feed_byte(&mut self, byte: u8, out: &mut Vec<Input>) {
+        if self.has_leading_esc {
+            let has_opener = match &self.state {
+                State::Csi { parameters, .. } => parameters.is_empty(),
+                state => *state == State::Ss3,
+            };
+            match byte {
+                b'[' | b'O' if self.state == State::Escape => {}
+                b'C' | b'D' if has_opener => {
+                    let code = if byte == b'D' { KeyCode::Left } else { KeyCode::Right };
+                    out.push(Input::Key(Key::plain(code).with_alt()));
+                    self.has_leading_esc = false;
+                    self.state = State::Ground;
+                    return;
+                }
+                _ => {
+                    out.push(Input::Key(Key::plain(KeyCode::Esc)));
+                    self.has_leading_esc = false;
+                }
+            }
+        }
         self.state = match std::mem::take(&mut self.state) {
             State::Ground => on_ground(byte, out),
             State::Character { alt, bytes, count } => on_character(alt, bytes, count, byte, out),
+            State::Escape if byte == ESC => {
+                self.has_leading_esc = true;
+                State::Escape
+            }
             State::Escape | State::EscKey => on_escape(byte, out),
             // Konsole and older terminals put the modifiers here, as in `ESC O 2 P`.
             State::Ss3 if byte.is_ascii_digit() => {
@@ -268,10 +297,6 @@ fn on_escape(byte: u8, out: &mut Vec<Input>) -> State {
         // The openers of OSC, DCS, APC, PM and SOS.
         b']' | b'P' | b'_' | b'^' | b'X' => {
             State::ControlString { opener: byte, text: Vec::new(), after_esc: false }
-        }
-        ESC => {
-            out.push(Input::Key(Key::plain(KeyCode::Esc)));
-            State::Escape
         }
         // Of the control keys, only Backspace is used with Alt. Any other was pressed right after Esc.
         0x00..=0x1a if byte != BACKSPACE => {

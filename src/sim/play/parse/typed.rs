@@ -1,0 +1,64 @@
+//! The spellings that only a prompt accepts: synonyms of verbs, and servers such as `2` or `node 2`.
+//!
+//! A word is read as a server only where the grammar rejects it otherwise. So `timeout 3 5` is `timeout s3 5`, and a
+//! statement that is valid in a play means the same at a prompt.
+
+use super::expand::read_ignoring_case;
+use super::scope::Scope;
+use crate::raft::ids::NodeId;
+use crate::sim::play::parse_error::ParseError;
+use crate::sim::play::statement::{Instruction, SourcePosition};
+use crate::sim::play::token::{Token, TokenKind, TokenText};
+use crate::sim::play::typed_server;
+use crate::sim::play::verbs::verb_called;
+
+/// The most words that are replaced in one statement. Each replacement parses the statement again.
+const REPLACEMENTS_MAX: usize = 16;
+
+/// Where a text comes from.
+#[derive(Clone, Copy, Debug)]
+pub(crate) enum Source {
+    Play,
+    Prompt { leader: Option<NodeId> },
+}
+
+pub(super) fn read_typed(
+    tokens: &[Token<'_>],
+    end: SourcePosition,
+    scope: &Scope,
+    leader: Option<NodeId>,
+) -> Result<Instruction, ParseError> {
+    let mut tokens = tokens.to_vec();
+    let mut result = read_ignoring_case(&tokens, end, scope);
+    for _ in 0..REPLACEMENTS_MAX {
+        let Err(error) = &result else { break };
+        let Some(index) = tokens.iter().position(|token| token.place == error.place) else { break };
+        let replacement =
+            if index == 0 { verb_at(&tokens) } else { server_at(&tokens[index..], leader) };
+        let Some((word, length)) = replacement else { break };
+        tokens[index].kind =
+            TokenKind::Word(Box::new(TokenText { text: word.into(), slots: Vec::new() }));
+        tokens.drain(index + 1..index + length);
+        match read_ignoring_case(&tokens, end, scope) {
+            Err(next_error) if next_error.place <= error.place => break,
+            further => result = further,
+        }
+    }
+    result
+}
+
+/// The verb that the first token stands for, and the number of tokens that it replaces.
+fn verb_at(tokens: &[Token<'_>]) -> Option<(String, usize)> {
+    let verb = verb_called(&tokens.first()?.as_word()?.to_ascii_lowercase())?;
+    // The synonyms of `submit`, such as `get`, also say what to submit.
+    (verb != "submit").then(|| (verb.to_owned(), 1))
+}
+
+/// The name of the server that the first one or two tokens spell, and their number.
+fn server_at(tokens: &[Token<'_>], leader: Option<NodeId>) -> Option<(String, usize)> {
+    let words: Vec<_> = tokens.iter().take(2).map_while(Token::as_word).collect();
+    (1..=words.len()).find_map(|length| {
+        let server = typed_server::parse(&words[..length].join(" "))?;
+        Some((typed_server::resolve(server, leader)?.to_string(), length))
+    })
+}

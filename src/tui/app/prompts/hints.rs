@@ -1,0 +1,104 @@
+//! Refusals of typed lines that name the statement or the key to use instead.
+
+use super::reading::read_header;
+use crate::raft::ids::NodeId;
+use crate::raft::text::join_with;
+use crate::sim::cluster::action::RequestTarget;
+use crate::sim::play::parse_error::ParseErrorKind;
+use crate::sim::play::verbs::{Verb, verb_named};
+use crate::sim::play::{ParseError, typed_server};
+use crate::tui::app::bindings::KEYMAP;
+use crate::tui::context::keymap::help;
+use crate::tui::context::window_verbs;
+use crate::tui::parsers::{client, first_word};
+use crate::tui::state::App;
+
+impl App {
+    /// The refusal of a line such as `kill 2` at the prompt for a client or for groups.
+    pub(super) fn key_instead(&self, line: &str) -> Option<String> {
+        let verb = client::cluster_verb(line)?;
+        let (word, rest) = first_word(line);
+        let key = KEYMAP.key_for(verb, false);
+        let advice = match typed_server::parse(rest) {
+            _ if key.starts_with(':') => format!("type :{verb} {rest}"),
+            Some(RequestTarget::Node(server))
+                if self.check_server(server).is_ok()
+                    && self.complete_with_server(verb).is_some() =>
+            {
+                format!("{} {key}", server.0)
+            }
+            _ => key,
+        };
+        Some(format!(
+            "`{word}` does not work at this prompt: press Esc, then {}",
+            advice.trim_end()
+        ))
+    }
+
+    pub(super) fn check_server(&self, server: NodeId) -> Result<(), String> {
+        let count = self.simulation.view().node_count() as u64;
+        if (1..=count).contains(&server.0) {
+            return Ok(());
+        }
+        Err(format!("there is no {server}: type a server from s1 to s{count}"))
+    }
+
+    /// The refusal of a statement that starts with `verb`, or with a synonym of it.
+    pub(super) fn describe_error(&self, text: &str, verb: &str, error: ParseError) -> String {
+        let (word, rest) = first_word(text);
+        let Some(verb) = verb_named(verb).filter(|verb| verb.word != "cluster") else {
+            return self
+                .describe_unknown(text)
+                .unwrap_or_else(|| error.fault.without_help().to_string());
+        };
+        if !verb.is_statement() && read_header(text).is_ok() {
+            return format!("this setting needs a new cluster: type `new {text}`");
+        }
+        if let Some(RequestTarget::Node(server)) = typed_server::parse(rest)
+            && verb.usage[0].contains("NODES")
+            && let Err(error) = self.check_server(server)
+        {
+            return error;
+        }
+        // A web page has no shell in which to ask for help.
+        let fault =
+            if self.ui.preferences.in_browser { error.fault.without_help() } else { error.fault };
+        if matches!(fault, ParseErrorKind::Unexpected { hint: Some(_), .. }) {
+            return fault.to_string();
+        }
+        let key = help::key_described_by(word, &self.view()).filter(|_| rest.is_empty());
+        let key =
+            key.map(|key| format!(". Or press Esc, then {} to {}", key.shown(), key.sentence));
+        format!("{fault}; for example, type {}{}", examples(verb), key.unwrap_or_default())
+    }
+
+    /// The refusal of a line that starts with no verb. It names a key that does this, or else a similar verb.
+    fn describe_unknown(&self, text: &str) -> Option<String> {
+        let view = self.view();
+        let (word, _) = first_word(text);
+        if text.trim_start_matches(['+', '-']).parse::<u64>().is_ok() {
+            return Some(format!("to move in time, type `goto {text}`"));
+        }
+        let may_be_description = word != "cluster" && window_verbs::nearest_verb(word).is_none();
+        let key = help::key_named(word, &view)
+            .or_else(|| help::key_described_by(word, &view).filter(|_| may_be_description));
+        match key {
+            Some(key) => Some(format!(
+                "`{word}` is not a command: press Esc, then {} to {}",
+                key.shown(),
+                key.sentence
+            )),
+            None => window_verbs::why_no_verb(text, view.cluster.node_count()),
+        }
+    }
+}
+
+/// The statements of a verb's example that use the verb itself.
+fn examples(verb: &Verb) -> String {
+    let statements = verb
+        .example
+        .split([';', '\n'])
+        .map(str::trim)
+        .filter(|statement| statement.starts_with(verb.word));
+    join_with("or", statements.take(2).map(|statement| format!("`{statement}`")))
+}

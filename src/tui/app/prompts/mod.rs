@@ -1,0 +1,123 @@
+//! What a typed line means. [`reading`] turns it into a [`Plan`], which [`preview`] describes while the user types, and
+//! which [`App::run_plan`] carries out on Enter. So the preview and the action cannot disagree.
+
+mod hints;
+mod preview;
+mod reading;
+
+use super::handlers::time::check_mark;
+use super::handlers::window_commands::ANSWER_FIRST;
+use crate::sim::cluster::Setup;
+use crate::sim::play::{Instruction, Statement};
+use crate::tui::context::window_verbs::WindowCommand;
+use crate::tui::parsers::moment::Destination;
+use crate::tui::state::played_server::PlayedServer;
+use crate::tui::state::prompt::LineKind;
+use crate::tui::state::{App, LoopRequest};
+use crate::tui::toolkit::theme::Palette;
+
+/// What Enter will do.
+pub(super) enum Plan {
+    Statements(Vec<Statement>),
+    /// A verb without arguments, applied to the selected server.
+    BareVerb(Statement),
+    Window(WindowCommand),
+    GoTo(Destination),
+    NewCluster {
+        header: String,
+        setup: Box<Setup>,
+    },
+    Speed(&'static str),
+    Theme(Palette),
+    /// Opens the help with this search.
+    Help(String),
+    /// Opens the prompt for logs.
+    AskForLogs,
+    Logs(String),
+    Search(String),
+    Mark(String),
+    Quit,
+}
+
+impl App {
+    /// Runs a line of the `:` prompt.
+    pub(super) fn run_statements(&mut self, line: &str) -> Result<(), String> {
+        self.run_plan(self.read_line(LineKind::Command, line)?)
+    }
+
+    pub(super) fn run_plan(&mut self, plan: Plan) -> Result<(), String> {
+        match plan {
+            Plan::Statements(statements) => self.queue_statements(statements),
+            Plan::BareVerb(statement) => self.queue_statements(vec![statement]),
+            Plan::Window(command) => self.run_window_verb(command)?,
+            Plan::GoTo(destination) => self.go_to_destination(&destination)?,
+            Plan::NewCluster { header, setup } => self.open_new_with(&header, *setup),
+            Plan::Speed(label) => {
+                self.ui.preferences.set_speed(label);
+                self.ui.say(format!("the speed is {label}"));
+            }
+            Plan::Theme(palette) => {
+                self.ui.preferences.follows_background = false;
+                self.ui.preferences.theme.palette = palette;
+            }
+            Plan::Help(search) => self.open_help_on(&search),
+            Plan::AskForLogs => self.begin_logs(),
+            Plan::Logs(text) => self.enter_logs(&text)?,
+            Plan::Search(query) => self.search_first(&query)?,
+            Plan::Mark(name) => self.mark(&name)?,
+            Plan::Quit => self.ask_loop(LoopRequest::Quit),
+        }
+        Ok(())
+    }
+
+    fn queue_statements(&mut self, statements: Vec<Statement>) {
+        // Queued statements wait for the answer to a question of the role play, so `be` must not be queued.
+        if self.is_at_role_question()
+            && let [Statement { what: Instruction::Be(server), .. }] = statements[..]
+        {
+            self.be(server);
+            return;
+        }
+        self.simulation.queue_all(statements);
+        self.let_hall_watch();
+    }
+
+    fn is_at_role_question(&self) -> bool {
+        self.ui.played.as_ref().is_some_and(PlayedServer::holds)
+    }
+
+    /// Refuses a plan that is not possible at this moment.
+    fn check_plan(&self, plan: &Plan) -> Result<(), String> {
+        if self.is_at_role_question() {
+            let is_be = matches!(plan.statements(), [Statement { what: Instruction::Be(_), .. }]);
+            return if is_be || matches!(plan, Plan::Quit) {
+                Ok(())
+            } else {
+                Err(ANSWER_FIRST.to_owned())
+            };
+        }
+        match plan {
+            Plan::Statements(_) | Plan::BareVerb(_) => {
+                self.refuse_while_under_way()?;
+                self.refuse_in_task(plan.statements())
+            }
+            Plan::GoTo(destination) => {
+                self.refuse_while_under_way()?;
+                self.check_destination(destination)
+            }
+            Plan::Window(command) => self.check_allowed(command),
+            Plan::Mark(name) => check_mark(name),
+            _ => Ok(()),
+        }
+    }
+}
+
+impl Plan {
+    fn statements(&self) -> &[Statement] {
+        match self {
+            Self::Statements(statements) => statements,
+            Self::BareVerb(statement) => std::slice::from_ref(statement),
+            _ => &[],
+        }
+    }
+}

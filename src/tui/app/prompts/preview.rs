@@ -1,0 +1,214 @@
+//! The sentence above the prompt that says what Enter will do.
+
+use super::Plan;
+use crate::raft::node::Role;
+use crate::raft::node::event::words::nodes;
+use crate::raft::text::{join_with, short};
+use crate::sim::cluster::action::{NetworkAction, NodeAction, Request, RequestTarget};
+use crate::sim::cluster::{Action, NodeView};
+use crate::sim::play::print::statement_text;
+use crate::sim::play::settings::SETTINGS;
+use crate::sim::play::verbs::{request_text, verb_named};
+use crate::sim::play::{Statement, typed_server};
+use crate::tui::context::window_verbs::WindowCommand;
+use crate::tui::feed::filter::FeedFilter;
+use crate::tui::parsers::moment::Destination;
+use crate::tui::parsers::{client, first_word, groups};
+use crate::tui::state::App;
+use crate::tui::state::prompt::{LineKind, Preview, Prompt};
+
+/// A line with `repeat` is read for the preview only if it has at most about this many statements.
+const REPETITIONS_MAX: u64 = 200;
+
+impl App {
+    pub(in crate::tui::app) fn preview(&self, prompt: &Prompt) -> Preview {
+        let kind = prompt.line_kind();
+        let line = prompt.text().trim();
+        let cluster_size = self.simulation.view().node_count() as u64;
+        let mut preview = Preview::default();
+        if kind == LineKind::Client && (line.is_empty() || prompt.has_suggestion()) {
+            preview.advice = format!("type {}", client::FORMS);
+        }
+        if kind == LineKind::Logs || (line.is_empty() && kind != LineKind::Groups) {
+            return preview;
+        }
+        if kind == LineKind::Command && repetitions(line) > REPETITIONS_MAX {
+            "checks these statements, and repeats them".clone_into(&mut preview.effect);
+            return preview;
+        }
+        match self.read_line(kind, line) {
+            Ok(plan) => {
+                preview.effect = self.describe_plan(&plan);
+                match (&plan, plan.statements().first().and_then(|first| first.what.action())) {
+                    (_, Some(Action::Network(NetworkAction::Partition(named)))) => {
+                        preview.groups = groups::with_remainder(named, cluster_size);
+                    }
+                    (Plan::BareVerb(_), Some(Action::Node(_, action))) => {
+                        other_meaning(action).clone_into(&mut preview.advice)
+                    }
+                    _ => {}
+                }
+            }
+            // While a word can still be completed, the list of completions is the better advice.
+            Err(_) if kind == LineKind::Command && !prompt.candidates().is_empty() => {}
+            Err(refusal) => preview.advice = refusal,
+        }
+        preview
+    }
+
+    fn describe_plan(&self, plan: &Plan) -> String {
+        let end = self.simulation.end_tick();
+        match plan {
+            Plan::Statements(_) | Plan::BareVerb(_) => match plan.statements() {
+                [] => "does nothing".to_owned(),
+                [statement] => self.describe_statement(statement),
+                statements => {
+                    let texts: Vec<_> = statements.iter().map(statement_text).collect();
+                    format!("runs `{}`", texts.join("; "))
+                }
+            },
+            Plan::Window(command) => self.describe_window_command(command),
+            Plan::GoTo(Destination::Tick(tick)) if *tick > end => {
+                format!("goes to tick {end}, where the run ends so far")
+            }
+            Plan::GoTo(Destination::Tick(tick)) => format!("goes to tick {tick}"),
+            Plan::GoTo(Destination::Named(name)) => format!("goes to the moment `{name}`"),
+            Plan::NewCluster { header, .. } => {
+                format!("starts a new cluster with `{header}`; u returns to this run")
+            }
+            Plan::Speed(label) => format!("sets the speed to {label}"),
+            Plan::Theme(palette) => format!("sets the colours to `{}`", palette.name()),
+            Plan::Help(search) if search.is_empty() => "opens the help".to_owned(),
+            Plan::Help(search) => format!("searches the help for \"{search}\""),
+            Plan::AskForLogs | Plan::Logs(_) => "starts from your own logs".to_owned(),
+            Plan::Search(query) => format!("searches for \"{query}\""),
+            Plan::Mark(name) => format!("names this moment `{name}`"),
+            Plan::Quit => "quits".to_owned(),
+        }
+    }
+
+    fn describe_window_command(&self, command: &WindowCommand) -> String {
+        let fixed_text = match command {
+            WindowCommand::Filter(FeedFilter::Off) => "shows all events",
+            WindowCommand::Filter(filter) => {
+                return format!("shows only the events that match {filter}");
+            }
+            WindowCommand::Save(name) if name.is_empty() => "asks for a name to save under",
+            WindowCommand::Save(name) => {
+                return self
+                    .file_to_save(name)
+                    .map_or_else(|refusal| refusal, |file| format!("saves {file}"));
+            }
+            WindowCommand::Open(name) if !name.is_empty() => {
+                return format!("opens {}", self.expand_home(name));
+            }
+            WindowCommand::Open(_) | WindowCommand::Lessons => "lists the lessons and plays",
+            WindowCommand::Rules => "lists the rules of Raft",
+            WindowCommand::Safety => "lists the invariants",
+            WindowCommand::Find(_) => {
+                "searches for the shortest path to such a state, and takes it"
+            }
+            WindowCommand::Help => "opens the help",
+            WindowCommand::New => "starts a new cluster; u returns to this run",
+            WindowCommand::Load if self.simulation.view().load().is_some() => {
+                "stops the client that writes all the time"
+            }
+            WindowCommand::Load => {
+                "starts a client that writes all the time; `open FILE` opens a file"
+            }
+            WindowCommand::AskNode(server) => return format!("explains the state of {server}"),
+            WindowCommand::AskSelected => "explains the selected thing",
+            WindowCommand::Ask(_) | WindowCommand::AskWrite(_) | WindowCommand::WhatIf(_) => {
+                "answers this question"
+            }
+        };
+        fixed_text.to_owned()
+    }
+
+    fn describe_statement(&self, statement: &Statement) -> String {
+        match statement.what.action() {
+            Some(Action::Submit(target, request)) => {
+                format!("{}: {}", self.describe_target(*target), describe_request(request))
+            }
+            Some(Action::Network(NetworkAction::Partition(named))) => {
+                let groups =
+                    groups::with_remainder(named, self.simulation.view().node_count() as u64);
+                let groups: Vec<_> = groups.into_iter().map(nodes).collect();
+                format!("splits the network into {}", groups.join(" | "))
+            }
+            _ => {
+                let text = statement_text(statement);
+                let (verb, arguments) = first_word(&text);
+                let description =
+                    match SETTINGS.iter().find(|row| row.word == first_word(arguments).0) {
+                        Some(setting) if verb == "set" => setting.sentence,
+                        _ => verb_named(verb).map_or("", |verb| verb.sentence),
+                    };
+                format!("runs `{text}`. {description}")
+            }
+        }
+    }
+
+    fn describe_target(&self, target: RequestTarget) -> String {
+        let view = self.simulation.view();
+        let server = typed_server::resolve(target, view.leader());
+        // In a role play, the user may know only what the played server knows.
+        if self.view().playing_as.is_some() {
+            return match target {
+                RequestTarget::Node(server) => format!("sends to {server}"),
+                RequestTarget::Leader => "sends to the leader".to_owned(),
+            };
+        }
+        let Some(server) = server else {
+            return "will be refused, because there is no leader".to_owned();
+        };
+        let role = match view.node(server).and_then(NodeView::role) {
+            _ if view.leader() == Some(server) => "the leader",
+            Some(Role::Leader) => "a stale leader",
+            Some(_) => "which is not the leader",
+            None => "which is down",
+        };
+        format!("sends to {server}, {role}")
+    }
+}
+
+fn describe_request(request: &Request) -> String {
+    match request {
+        Request::Set { key, value } => format!("set {} to {}", short(key), short(value)),
+        Request::Get { key } => format!("get {}", short(key)),
+        Request::Delete { key } => format!("delete {}", short(key)),
+        Request::Read { key } => format!("read {} without a log entry", short(key)),
+        Request::Numbered { serial, what } => {
+            format!(
+                "{}, as command {} of client {}",
+                describe_request(what),
+                serial.number,
+                serial.client
+            )
+        }
+        Request::Together(requests) => join_with("and", requests.iter().map(describe_request)),
+        _ => request_text(request),
+    }
+}
+
+/// The key for what a verb such as `pause` or `x` means in other programs.
+fn other_meaning(action: &NodeAction) -> &'static str {
+    match action {
+        NodeAction::Pause | NodeAction::Resume => {
+            "to pause or run the clock instead, press Esc, then space; q quits"
+        }
+        NodeAction::Restart => "to run the clock instead, press Esc, then space; R resets the run",
+        NodeAction::Crash => "to quit instead, press Esc, then q",
+        _ => "",
+    }
+}
+
+/// An upper bound on how often a line repeats a statement. Expanding a long `repeat` for each key would delay typing.
+fn repetitions(line: &str) -> u64 {
+    let line = line.to_ascii_lowercase();
+    let counts = line.split("repeat ").skip(1).map(|rest| {
+        let count = rest.split([':', ';']).next().unwrap_or(rest).trim();
+        count.parse().unwrap_or(if count.contains('$') { u64::MAX } else { 1 })
+    });
+    counts.fold(1, u64::saturating_mul)
+}

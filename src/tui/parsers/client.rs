@@ -1,0 +1,316 @@
+//! Client commands: set, get and delete, with any keys and values.
+//!
+//! A value is the rest of the line, and needs no quotes. A line with two likely meanings is refused, and the error shows
+//! how to type each of them.
+
+use super::quotes::{split_quoted, split_unquoted, starts_with_quote};
+use super::{first_word, is_one_of};
+use crate::raft::command::Serial;
+use crate::sim::cluster::action::{Request, RequestTarget};
+use crate::sim::play::parse_error::nearest;
+use crate::sim::play::print::quoted;
+use crate::sim::play::statement::COUNT_MAX;
+use crate::sim::play::typed_server;
+use crate::sim::play::verbs::{verb_called, verb_named};
+use std::sync::Arc;
+
+pub(crate) const FORMS: &str = "set KEY VALUE, get KEY or delete KEY";
+
+const SET_VERBS: &str = "set put write";
+const DELETE_VERBS: &str = "delete del rm remove unset";
+const READ_VERBS: &str = "get read";
+/// Words that may stand before a command.
+const PROGRAMS: &str = "submit redis-cli etcdctl";
+/// Common commands of Redis, etcd, SQL and shells, which must not be taken for keys.
+const UNSUPPORTED_VERBS: &str = "append auth cas cat clear config copy dbsize dec decr decrby decrement dump echo erase \
+    exec exists expire fetch flushall flushdb getdel getset hdel help hget hgetall hkeys hset inc incr incrby increment \
+    info insert keys lease list llen lookup lpop lpush lrange ls member mget mset multi persist ping print publish query rename \
+    rpop rpush sadd scan select setex setnx show smembers strlen subscribe ttl txn type unlink update watch zadd zrange";
+/// Words that suggest that the text after a key is more than a value, as in `set x 5 EX 60`.
+const OPTIONS: &str = "ex px exat pxat nx xx keepttl ttl &&";
+/// Words that may stand between a key and its value, as in `set x to 5`.
+const CONNECTIVES: &str = "to := <- -> ← : += -=";
+
+pub(crate) struct ClientCommand {
+    /// The server that the line names, if any.
+    pub(crate) target: Option<RequestTarget>,
+    pub(crate) requests: Vec<Request>,
+}
+
+/// Parses a line of the client prompt.
+pub(crate) fn parse(line: &str) -> Result<ClientCommand, String> {
+    let line = strip_verb(line, PROGRAMS).unwrap_or(line.trim());
+    if let Some((server, key)) = strip_verb(line, "read").and_then(split_server) {
+        let request = Request::Read { key: only_key("read", key)? };
+        return Ok(ClientCommand { target: Some(server), requests: vec![request] });
+    }
+    let (target, line) = match split_server(line) {
+        Some((server, rest)) if is_explicit(rest) => (Some(server), rest),
+        _ => (None, line),
+    };
+    let mut requests =
+        split_commands(line).into_iter().map(parse_in_session).collect::<Result<Vec<_>, _>>()?;
+    if requests.len() > 1 && requests.iter().all(|request| matches!(request, Request::Set { .. })) {
+        requests = vec![Request::Together(requests.into())];
+    }
+    Ok(ClientCommand { target, requests })
+}
+
+/// Whether a line starts with `KEY=`, or with a verb of the store.
+pub(crate) fn is_explicit(line: &str) -> bool {
+    let verbs = [SET_VERBS, DELETE_VERBS, READ_VERBS, PROGRAMS];
+    is_pair(line) || verbs.iter().any(|verbs| strip_verb(line, verbs).is_some())
+}
+
+/// The verb of the play language with which a line starts, if it acts on the cluster and not on the store.
+pub(crate) fn cluster_verb(line: &str) -> Option<&'static str> {
+    let word = first_word(line).0.trim_start_matches(':').to_ascii_lowercase();
+    let verb = verb_named(verb_called(&word).unwrap_or(&word))?;
+    (verb.acts() && !is_explicit(line)).then_some(verb.word)
+}
+
+/// The text after one of these verbs. In `delete = 5`, the word is a key instead.
+fn strip_verb<'a>(line: &'a str, verbs: &str) -> Option<&'a str> {
+    let (word, rest) = first_word(line);
+    (is_one_of(word, verbs) && !rest.starts_with('=')).then_some(rest)
+}
+
+/// Splits off a server that is followed by more words: `s2 ..`, `@s2 ..` or `s2: ..`.
+fn split_server(text: &str) -> Option<(RequestTarget, &str)> {
+    let (server, rest) = typed_server::split_off(text.strip_prefix('@').unwrap_or(text))?;
+    let rest = rest.strip_prefix(':').unwrap_or(rest).strip_prefix(' ')?;
+    Some((server, rest.trim_start()))
+}
+
+fn is_pair(text: &str) -> bool {
+    split_key(text).is_some_and(|(_, rest)| rest.starts_with('='))
+}
+
+/// Splits a line into several commands, if every part is one.
+fn split_commands(line: &str) -> Vec<&str> {
+    // The value of `dn=cn=bob,dc=org` or of a URL has pairs of its own.
+    let is_one_word = !line.contains(char::is_whitespace);
+    if is_one_word && line.split([',', ';']).any(|part| part.matches('=').count() > 1) {
+        return vec![line];
+    }
+    let pairs = strip_verb(line, SET_VERBS).unwrap_or(line);
+    let several = |parts: &[&str], is_command: fn(&str) -> bool| {
+        parts.len() > 1 && parts.iter().all(|part| is_command(part))
+    };
+    let statements = split_unquoted(line, |character| character == ';');
+    if several(&statements, is_explicit) {
+        return statements.into_iter().flat_map(split_commands).collect();
+    }
+    let items = split_unquoted(pairs, |character| character == ',');
+    if several(&items, is_pair) {
+        return items.into_iter().flat_map(split_commands).collect();
+    }
+    let words = split_unquoted(pairs, char::is_whitespace);
+    if several(&words, is_pair) {
+        return words.into_iter().map(|word| word.trim_end_matches(',')).collect();
+    }
+    vec![line]
+}
+
+/// Parses one command, which may end with a client session.
+fn parse_in_session(text: &str) -> Result<Request, String> {
+    if let Some((command, serial)) = split_serial(text)
+        && let Ok(request) = parse_request(command)
+        && request.as_command().is_some()
+    {
+        return Ok(Request::Numbered { serial, what: Arc::new(request) });
+    }
+    parse_request(text)
+}
+
+/// Splits off a final `c1:2`, `from c1:2` or `from c1 2`.
+fn split_serial(text: &str) -> Option<(&str, Serial)> {
+    let start = text.to_ascii_lowercase().rfind(" c")?;
+    let before = text[..start].trim_end();
+    let numbers = &text[start + " c".len()..];
+    let (command, (client, number)) = match before.strip_suffix(" from") {
+        Some(command) => (command.trim_end(), numbers.split_once([':', ' '])?),
+        None => (before, numbers.split_once(':')?),
+    };
+    let count =
+        |text: &str| text.trim().parse().ok().filter(|count| (1..=COUNT_MAX).contains(count));
+    Some((command, Serial { client: count(client)?, number: count(number)? }))
+}
+
+fn parse_request(text: &str) -> Result<Request, String> {
+    if let Some(command) = text.strip_suffix(';') {
+        return Err(format!(
+            "type {command} without the semicolon, or put the text that ends with it in quotes"
+        ));
+    }
+    if split_unquoted(text, |character| character == ';')
+        .into_iter()
+        .skip(1)
+        .any(|part| cluster_verb(part).is_some())
+    {
+        return Err(
+            "type commands for the cluster at the : prompt, or put this value in quotes".to_owned()
+        );
+    }
+    if let Some(key) = strip_verb(text, "get") {
+        Ok(Request::Get { key: only_key("get", key)? })
+    } else if let Some(key) = strip_verb(text, "read") {
+        Ok(Request::Read { key: only_key("read", key)? })
+    } else if let Some(key) = strip_verb(text, DELETE_VERBS) {
+        Ok(Request::Delete { key: only_key("delete", key)? })
+    } else if let Some(arguments) = strip_verb(text, SET_VERBS) {
+        parse_write(arguments)
+    } else {
+        check_write_without_verb(text)?;
+        parse_write(text)
+    }
+}
+
+/// Splits off a key: quoted text, or everything up to a space or `=`. `None` if it is empty, or its quote is not closed.
+fn split_key(text: &str) -> Option<(String, &str)> {
+    let (key, rest) = if starts_with_quote(text) {
+        split_quoted(text)?
+    } else {
+        let end = text.find(|character: char| character == '=' || character.is_whitespace());
+        let (key, rest) = text.split_at(end.unwrap_or(text.len()));
+        (key.to_owned(), rest)
+    };
+    (!key.is_empty()).then_some((key, rest.trim_start()))
+}
+
+fn only_key(verb: &str, text: &str) -> Result<Arc<[u8]>, String> {
+    let Some((key, rest)) = split_key(text) else {
+        return Err(format!("a key is missing: type {verb} KEY"));
+    };
+    let whole = quoted(text);
+    if !starts_with_quote(text)
+        && (key.ends_with('*') || text.starts_with("--") || text.contains(" --"))
+    {
+        return Err(format!(
+            "there are no patterns or options: type {verb} KEY, or {verb} {whole} if that is the key"
+        ));
+    }
+    if !rest.is_empty() {
+        let first = text[..text.len() - rest.len()].trim_end();
+        return Err(format!("{verb} takes one key: type {verb} {first}, or {verb} {whole}"));
+    }
+    Ok(key.as_bytes().into())
+}
+
+/// Parses `KEY=VALUE` or `KEY VALUE`.
+fn parse_write(text: &str) -> Result<Request, String> {
+    let (key, rest) =
+        split_key(text).ok_or("a key is missing: type set KEY VALUE, or KEY=VALUE")?;
+    let before = &text[..text.len() - rest.len()];
+    let typed_key = before.trim_end();
+    let value = rest.strip_prefix('=').unwrap_or(rest).trim_start();
+    if value.is_empty() {
+        return Err(unsupported(&format!(
+            "set {typed_key} VALUE, or {typed_key}=\"\" for an empty value"
+        )));
+    }
+    let literal = format!("{typed_key}={}", quoted(value));
+    if rest.starts_with("==") || rest.starts_with("=>") {
+        return Err(unsupported(&format!(
+            "get {typed_key} or {typed_key}=VALUE, or {literal} if that is the value"
+        )));
+    }
+    if let Some(name) = before.strip_suffix(['+', '-', '*', ':', '!', '<', '>'])
+        && name.ends_with(char::is_alphanumeric)
+    {
+        return Err(unsupported(&format!(
+            "{name}=VALUE, or {}={value} if that is the key",
+            quoted(&key)
+        )));
+    }
+    if !rest.starts_with('=')
+        && let Some(shorter) = without_options(value)
+    {
+        return Err(format!(
+            "set takes only a key and a value: type {typed_key}={shorter}, or {literal}"
+        ));
+    }
+    let value = match split_quoted(value) {
+        Some((content, "")) => content,
+        _ if starts_with_quote(value) => {
+            return Err(format!(
+                "the closing quote must end the value; to store the text as it is, type {literal}"
+            ));
+        }
+        _ => value.to_owned(),
+    };
+    Ok(Request::Set { key: key.as_bytes().into(), value: value.as_bytes().into() })
+}
+
+/// A value without the words that look like syntax of another program. `None` if it has no such words.
+fn without_options(value: &str) -> Option<String> {
+    let words = split_unquoted(value, char::is_whitespace);
+    let is_server =
+        |word: &str| typed_server::parse(word).is_some() && word.starts_with(['s', 'S']);
+    let is_option = |word: &&str| {
+        is_one_of(word, OPTIONS)
+            || word.strip_prefix("--").is_some_and(|name| !name.is_empty())
+            || word.strip_prefix('@').is_some_and(is_server)
+    };
+    let kept = match words[..] {
+        [first, _, ..] if is_one_of(first, CONNECTIVES) => &words[1..],
+        [_, .., preposition, last] if is_one_of(preposition, "on to at via") && is_server(last) => {
+            &words[..words.len() - 2]
+        }
+        _ => &words[..=words.iter().skip(1).position(is_option)?],
+    };
+    Some(kept.join(" "))
+}
+
+/// Accepts `KEY=VALUE` and `x 5`, but no line whose first word is more likely a command than a key.
+fn check_write_without_verb(text: &str) -> Result<(), String> {
+    if is_pair(text) || starts_with_quote(text) {
+        return Ok(());
+    }
+    let (word, rest) = first_word(text);
+    let is_verb = is_one_of(word, UNSUPPORTED_VERBS) || cluster_verb(text).is_some();
+    if is_verb || rest.is_empty() || word.contains(['(', '{', '=']) {
+        return Err(unsupported(FORMS));
+    }
+    let words = split_unquoted(rest, char::is_whitespace);
+    let write = format!(
+        "{}={}",
+        word.trim_end_matches(':'),
+        without_options(rest).as_deref().unwrap_or(rest)
+    );
+    if rest.starts_with(['+', '-', '*']) && rest[1..].starts_with(['=', '+', '-']) {
+        return Err(unsupported(&format!("{word}=VALUE")));
+    }
+    if let Some(verb) = misspelled_verb(word, words.len() > 1 || is_pair(rest)) {
+        return Err(format!(
+            "did you mean {verb} {rest}? To write a key named {word}, type {write}"
+        ));
+    }
+    if is_pair(rest)
+        && rest.starts_with(char::is_alphanumeric)
+        && let Some((key, value)) = text.split_once('=')
+    {
+        return Err(format!(
+            "a key with a space needs quotes: type {}={value}, or {rest}",
+            quoted(key.trim_end())
+        ));
+    }
+    if words.len() > 1 || word.ends_with(':') {
+        return Err(format!("`{word}` is not set, get or delete; to write that key, type {write}"));
+    }
+    Ok(())
+}
+
+fn misspelled_verb(word: &str, has_value: bool) -> Option<&'static str> {
+    let word = word.to_ascii_lowercase();
+    if has_value {
+        return nearest(&word, SET_VERBS.split(' '));
+    }
+    // Many keys, such as `pet`, are one letter away from `get`. A slip usually swaps, repeats or omits a letter.
+    nearest(&word, ["get", "del", "delete"])
+        .filter(|verb| word.chars().all(|letter| verb.contains(letter)))
+}
+
+fn unsupported(instead: &str) -> String {
+    format!("the store has only set, get and delete: type {instead}")
+}

@@ -1,0 +1,177 @@
+//! The `:` prompt, the other text fields, and the options and statements that take the same spellings.
+
+use super::{assert_refused, assert_runs, elected};
+use crate::cli::{run, run_with};
+use granary::ids::Tick;
+use granary::play::parse_play;
+use granary::tui::decode::Decoder;
+use granary::tui::input::{Key, KeyCode};
+use granary::tui::theme::Palette;
+use granary::tui::update::LoopRequest;
+
+#[test]
+fn a_server_has_the_same_spellings_in_every_statement() {
+    for server in ["2", "s2", "S2", "node 2", "Server 2", "node2"] {
+        assert_runs(":", &[(&format!("kill {server}"), "crash s2")]);
+        elected(5).type_at(":", &format!("why {server}")).sees("explains the state of s2");
+        assert_eq!(elected(5).type_at("f", server).keys("Enter").app.ui.filter.to_string(), "s2");
+    }
+    assert_runs(
+        ":",
+        &[
+            ("crash 2,3; start 3", "crash s2 s3; restart s3"),
+            ("cut leader 4", "cut s1 s4"),
+            ("timeout 3 5", "timeout s3 5"),
+            ("tick 2", "tick 2"),
+            ("hold 1->2", "hold s1->s2"),
+            ("x 4", "crash s4"),
+        ],
+    );
+    assert_refused(":", &[("kill 8", "there is no s8"), ("delete s3", "crash s3")]);
+}
+
+#[test]
+fn a_setting_is_never_written_as_a_key() {
+    assert_runs(
+        ":",
+        &[
+            ("set loss 0.1", "set loss 10"),
+            ("set loss 10%", "set loss 10"),
+            ("packet-loss=.25", "set loss 25"),
+            ("set delay=3", "set delay 3"),
+            ("set delay 1-3", "set delay 1..3"),
+            ("set city Oslo", "submit set city Oslo"),
+            ("submit lang=C#", r#"submit set lang "C#""#),
+        ],
+    );
+    assert_refused(
+        ":",
+        &[
+            ("set pre-vote on", "new set prevote on"),
+            ("set los 5", "set loss 5"),
+            ("set loss 0.5%", "set loss 10"),
+            ("set delay 200ms", "set delay 1..3"),
+            ("delay 3", "set delay 3"),
+            ("set speed 3", "x2, x4"),
+        ],
+    );
+    let mut window = elected(5);
+    window.line("set speed 2").line("set theme light");
+    let preferences = &window.app.ui.preferences;
+    assert_eq!((preferences.speed().label, preferences.theme.palette), ("x2", Palette::Light));
+    assert_eq!(window.recorded(), "");
+}
+
+#[test]
+fn the_preview_of_a_bare_verb_names_the_server_and_the_other_meaning() {
+    elected(5).keys(": pause").sees("runs `pause s1`").sees("then space");
+    elected(5).keys(": stop").sees("runs `pause s1`").sees("then space");
+    elected(5).keys("3 : x").sees("runs `crash s3`").sees("then q");
+}
+
+#[test]
+fn signed_numbers_move_relative_to_now() {
+    let mut window = elected(5);
+    window.line("tick 20");
+    for (key, line, tick) in
+        [(":", "back 2", 18), ("'", "-5", 13), ("'", "+2", 15), ("'", "4", 4), (":", "goto 99", 20)]
+    {
+        window.type_at(key, line).sees(&format!("goes to tick {tick}")).keys("Enter");
+        assert_eq!(window.view().now(), Tick(tick));
+    }
+}
+
+#[test]
+fn commands_of_other_programs_work_or_name_the_key() {
+    assert_refused(
+        ":",
+        &[
+            ("run", "then space"),
+            ("undo", "then u"),
+            ("reset", "then R"),
+            ("lesson 99", "from 1 to"),
+        ],
+    );
+    assert_eq!(elected(5).line("nodes 3").view().node_count(), 3);
+    elected(5).line("w").sees("save as:");
+    elected(5).line("lesson 2").sees("First election");
+    assert_eq!(elected(5).keys("?").line("help crash").app.ui.opened.typed, "crash");
+    elected(5)
+        .keys("Q")
+        .sees("Caps Lock")
+        .keys("C")
+        .sees("Caps Lock")
+        .keys("3 k")
+        .sees("x crashes");
+}
+
+#[test]
+fn the_filter_and_the_search_ignore_case_and_match_the_shown_text() {
+    let mut window = elected(5).sized(120, 40);
+    window.line("pet=Rex; settle").keys("f PET=rex Enter").sees("answers pet=Rex with ok");
+    window
+        .keys("f zebra Enter")
+        .sees("no event matches")
+        .keys("f Leader Enter")
+        .sees("becomes leader");
+    window.keys("f OFF Enter / VOTE Enter").sees("found");
+    window.keys("/ InstallSnapshot Enter").sees("no match for InstallSnapshot");
+}
+
+#[test]
+#[cfg(unix)]
+fn a_path_may_be_quoted_or_escaped() {
+    let enter = Key::plain(KeyCode::Enter);
+    for path in ["'a b/c.play'", "\"a b/c.play\"", r"a\ b/c.play", "a b/c.play "] {
+        let request = elected(3).type_at(":", &format!("open {path}")).press(enter);
+        assert_eq!(request, LoopRequest::Open("a b/c.play".to_owned()));
+        let request = elected(3).type_at("W", path).sees("saves a b/c.play").press(enter);
+        assert!(matches!(request, LoopRequest::Save { name, .. } if name == "a b/c.play"));
+    }
+}
+
+#[test]
+fn alt_left_of_rxvt_moves_by_a_word_in_the_prompt_and_in_the_help() {
+    let mut inputs = Vec::new();
+    Decoder::default().feed(b"old leader\x1b\x1b[Dstale \x1b[Han ", &mut inputs);
+    for key in ["c", "?"] {
+        let mut window = elected(3);
+        window.keys(key);
+        for input in &inputs {
+            window.give(input);
+        }
+        window.sees("an old stale leader");
+    }
+}
+
+#[test]
+fn options_accept_the_usual_spellings() {
+    let printed = |line: &str| {
+        let ran = run(&line.split(' ').chain(["--print"]).collect::<Vec<_>>());
+        assert_eq!(ran.err, "", "{line}");
+        ran.out
+    };
+    for (line, same) in [
+        ("-n 3", "--nodes 3"),
+        ("--servers 3", "--nodes 3"),
+        ("--speed 2", "--speed x2"),
+        ("lesson 2", "lessons/first-election"),
+        ("lessons 2", "lessons/first-election"),
+    ] {
+        assert_eq!(printed(line), printed(same));
+    }
+}
+
+#[test]
+fn plays_accept_delete_suggest_quotes_and_warn_of_one_group() {
+    assert_eq!(parse_play("submit delete pet").unwrap(), parse_play("submit del pet").unwrap());
+    for (play, quoted) in [
+        ("tick; submit s2 city=New York", r#"`city="New York"`"#),
+        ("submit set temp -3 as cold", r#"`temp="-3"`"#),
+    ] {
+        let error = parse_play(play).unwrap_err().to_string();
+        assert!(error.contains(quoted), "{error}");
+    }
+    assert!(run_with(&["run", "-"], b"partition 12 345").err.contains("cuts no link"));
+    assert_eq!(run_with(&["run", "-"], b"partition 12").err, "");
+}
