@@ -44,7 +44,8 @@ pub(crate) enum RemovalCause {
 #[derive(Clone, Debug, Default)]
 pub(crate) struct Removals {
     latest: VecDeque<Arc<Removal>>,
-    highest_index: Index,
+    /// The last index of the latest snapshot that a disk did not keep, and when that happened.
+    pub(crate) lost_snapshot: Option<(Index, Tick)>,
 }
 
 impl Removals {
@@ -55,11 +56,6 @@ impl Removals {
     pub(crate) fn by_event(&self, event: EventId) -> Option<&Removal> {
         let position = self.latest.binary_search_by_key(&event, |removal| removal.event).ok()?;
         Some(&self.latest[position])
-    }
-
-    /// The highest index that has ever been removed.
-    pub(crate) fn highest_index(&self) -> Index {
-        self.highest_index
     }
 }
 
@@ -99,6 +95,10 @@ impl SimMember {
             }
             _ => RemovalCause::DiskFault,
         };
+        if new_log.last_index() < old_log.base().index {
+            let removals = Arc::make_mut(self.removals.get_or_insert_default());
+            removals.lost_snapshot = Some((old_log.base().index, env.recorder.now()));
+        }
         let entries = old_log.slice(last_kept.next(), u64::MAX, usize::MAX);
         self.keep_removed(&entries, cause, event, env);
     }
@@ -126,7 +126,6 @@ impl SimMember {
             entries: entries_gone,
         };
         let removals = Arc::make_mut(self.removals.get_or_insert_default());
-        removals.highest_index = removals.highest_index.max(last);
         removals.latest.push_back(Arc::new(removal));
         if removals.latest.len() > REMOVALS_MAX {
             removals.latest.pop_front();

@@ -3,6 +3,7 @@
 //! Everything is derived from the current moment of the run, so stepping back and printing a frame show the same thing.
 
 use super::View;
+use super::store_keys::partition_point;
 use super::words::{as_noun, entries, first_that_fits, is_made_up, payload_in_brief, sentence};
 use crate::raft::ids::{Index, NodeId, Term};
 use crate::raft::log::{Entry, Payload, RaftLog};
@@ -48,15 +49,14 @@ impl<'a> Deletion<'a> {
         if let RemovalCause::Snapshot(covered) = removal.cause {
             // The committed entries are a prefix of the log, so a binary search finds their end.
             let checker = simulation.history().current_run().checker();
-            let mut end = covered.min(log.last_index()).next();
-            while first < end {
-                let middle = Index(first.0.midpoint(end.0));
-                if checker.is_committed(log.entry(middle)?.position()) == Some(false) {
-                    end = middle;
-                } else {
-                    first = middle.next();
-                }
-            }
+            let may_be_committed = |index| {
+                log.entry(Index(index)).and_then(|it| checker.is_committed(it.position()))
+                    != Some(false)
+            };
+            first = Index(partition_point(
+                first.0..covered.min(log.last_index()).next().0,
+                may_be_committed,
+            ));
         }
         Some(Self { server, first: log.entry(first)?, last: log.last_index(), simulation, removal })
     }
@@ -108,19 +108,26 @@ impl<'a> Deletion<'a> {
 
     /// Why the entries are gone, as a clause.
     pub(crate) fn reason(&self) -> String {
+        self.reasons().join(", and ")
+    }
+
+    /// The parts of the reason, most important first.
+    fn reasons(&self) -> Vec<String> {
         let (subject, object) =
             if self.is_single() { ("it was", "it") } else { ("they were", "them") };
         let cause = match self.removal.cause {
-            RemovalCause::Unsynced => return format!("{subject} not on disk yet at the crash"),
-            RemovalCause::DiskFault => return format!("the disk did not keep {object}"),
-            RemovalCause::RuleOff => return "a rule of Raft was switched off".to_owned(),
+            RemovalCause::Unsynced => {
+                return vec![format!("{subject} not on disk yet at the crash")];
+            }
+            RemovalCause::DiskFault => return vec![format!("the disk did not keep {object}")],
+            RemovalCause::RuleOff => return vec!["a rule of Raft was switched off".to_owned()],
             RemovalCause::Snapshot(_) => "the leader's snapshot replaced the log".to_owned(),
             RemovalCause::Conflict => format!("the leader's #{} was different", self.first.index),
         };
         if self.was_never_committed() {
-            format!("{subject} never committed, and {cause}")
+            vec![format!("{subject} never committed"), cause]
         } else {
-            cause
+            vec![cause]
         }
     }
 
@@ -196,7 +203,13 @@ impl<'a> View<'a> {
             return None;
         }
         let deletion = Deletion::new(self.simulation, node.id(), removal)?;
-        let is_back = node.log().term_at(deletion.first.index) == Some(deletion.first.term);
+        let is_back = if deletion.first.index < node.log().base().index {
+            // A snapshot holds exactly the committed entries.
+            let checker = self.simulation.history().current_run().checker();
+            checker.is_committed(deletion.first.position()) != Some(false)
+        } else {
+            node.log().term_at(deletion.first.index) == Some(deletion.first.term)
+        };
         // In many plays the clock never advances, so a new term ends the display too.
         let is_recent = node.hard_state().term == removal.term || deletion.is_latest_news();
         if is_recent && !is_back { Some(deletion) } else { None }
@@ -228,16 +241,27 @@ impl<'a> View<'a> {
                 newest.verb(),
                 newest.described()
             ));
+            let has_lost_snapshot = |id: &NodeId| {
+                self.cluster.node(*id).and_then(|node| self.lost_snapshot(node)).is_some()
+            };
+            servers.retain(has_lost_snapshot);
+            if !servers.is_empty() {
+                sentences.push(format!(
+                    "{} also lost a snapshot of all earlier entries.",
+                    join_with("and", &servers)
+                ));
+            }
             if is_first {
-                sentences.push(sentence(&newest.reason()));
+                sentences.extend(newest.reasons().iter().map(|reason| sentence(reason)));
             }
         }
         sentences
     }
 
-    /// The highest index that any log has ever had. Unlike [`Self::last_index`], it never decreases.
-    pub(crate) fn highest_index_ever(&self) -> Index {
-        let removed = self.seen_nodes().filter_map(|node| Some(node.removals()?.highest_index()));
-        removed.fold(self.last_index(), Index::max)
+    /// The last index of a snapshot that a server has just lost, until it has a log again.
+    pub(crate) fn lost_snapshot(&self, node: NodeView<'_>) -> Option<Index> {
+        let (last, tick) = node.removals()?.lost_snapshot?;
+        (self.cluster.now() < tick.plus(SHOWN_TICKS) && node.log().last_index() == Index::ZERO)
+            .then_some(last)
     }
 }

@@ -18,7 +18,7 @@ use std::collections::BTreeMap;
 
 /// The checks that are under way between one leader and its followers. There is at least one.
 pub(crate) struct LogChecks {
-    leader: NodeId,
+    pub(crate) leader: NodeId,
     /// In server order.
     checks: Vec<LogCheck>,
     /// The check that is marked in the leader's log and described in words.
@@ -47,8 +47,6 @@ pub(crate) struct Verdict {
     pub(crate) follower: NodeId,
     /// A sentence, a short form and a single word.
     pub(crate) wordings: [String; 3],
-    /// The number of leading wordings that are used only if they do not displace the store's values.
-    pub(crate) optional_count: usize,
     pub(crate) style: Style,
 }
 
@@ -194,7 +192,7 @@ impl LogChecks {
             format!("{fields}{connective} {verdict}"),
             format!("{fields}; {short_verdict}"),
             format!("#{index}, term {term}{connective} {verdict}"),
-            verdict,
+            if reply.is_none() { format!("{verdict} #{index}") } else { verdict },
         ];
         words::first_that_fits(wordings, width)
     }
@@ -206,15 +204,11 @@ impl LogChecks {
 
     pub(crate) fn verdicts(&self, theme: &Theme) -> impl Iterator<Item = Verdict> {
         self.checks.iter().map(|check| {
-            let [sentence, short, word] = check.wordings();
-            // The padding keeps the store from moving with every message.
-            let wordings = [format!("{sentence:<27}"), format!("{short:<12}"), word];
             let is_pending = check.reply.is_none();
             let is_rejected = !is_pending && !check.prev_entry.is_match();
             Verdict {
                 follower: check.follower,
-                wordings,
-                optional_count: if is_pending { 2 } else { 1 },
+                wordings: check.wordings(),
                 style: if is_rejected { theme.lost().bold() } else { theme.loud() },
             }
         })

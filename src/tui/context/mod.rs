@@ -14,6 +14,7 @@ pub(crate) mod log_check;
 mod pane_row;
 pub(crate) mod play_titles;
 pub(crate) mod sheet;
+pub(crate) mod shorten;
 pub(crate) mod step_words;
 pub(crate) mod store_keys;
 pub(crate) mod timers;

@@ -7,11 +7,15 @@ use crate::raft::log::Payload;
 use crate::raft::log::wire::decode_command;
 use crate::raft::state::store::StoreEntry;
 use crate::sim::cluster::NodeView;
+use std::cmp::Reverse;
+use std::ops::Range;
 
 /// The most characters of a key or a value.
-pub(crate) const CHARS_MAX: usize = 60;
+const CHARS_MAX: usize = 60;
 /// The most keys that are listed as differing.
 const DIFFERING_KEYS_MAX: usize = 200;
+/// The most keys of a store that are searched for recent ones.
+const KEYS_SEARCHED_MAX: usize = 64;
 /// The number of applied entries that are searched for the newest keys.
 const RECENT_ENTRIES_MAX: u64 = 24;
 
@@ -25,63 +29,116 @@ pub enum StoreValue {
     Down,
 }
 
-/// The keys in display order.
+/// The keys of all live servers, in alphabetical order.
 pub struct Keys<'a> {
     /// The server whose values are shown: the selected one if it is up, or else the leader, or the one that has applied
     /// most.
     pub owner: NodeView<'a>,
     /// The keys on which live servers differ. `None` if there are too many.
     pub differing: Option<Vec<&'a [u8]>>,
-    /// The positions of the differing keys in the owner's store, in ascending order.
-    differing_positions: Vec<usize>,
+    /// The differing keys that the owner lacks, in order.
+    missing: Vec<&'a [u8]>,
 }
 
 impl<'a> Keys<'a> {
     /// The current keys. `None` if there is no store to show.
     pub fn of(view: &View<'a>) -> Option<Self> {
+        if view.playing_as.is_some() {
+            return Some(Self {
+                owner: reference_server(view)?,
+                differing: Some(Vec::new()),
+                missing: Vec::new(),
+            });
+        }
         let owner = if view.selected().is_up() {
             view.selected()
         } else if let Some(leader) = view.facts.leader {
             leader
         } else {
-            let live_nodes = view.cluster.nodes().filter(|node| node.is_up());
-            live_nodes.max_by_key(|node| node.applied_index())?
+            reference_server(view)?
         };
         let comparison = view.facts.stores(DIFFERING_KEYS_MAX);
         if comparison.has_more {
-            return Some(Self { owner, differing: None, differing_positions: Vec::new() });
+            // The keys cannot be merged, so list those of the most complete store.
+            return Some(Self {
+                owner: comparison.reference?,
+                differing: None,
+                missing: Vec::new(),
+            });
         }
-        let mut differing_positions: Vec<_> =
-            comparison.keys.iter().filter_map(|key| owner.store().place(key)).collect();
-        differing_positions.sort_unstable();
-        Some(Self { owner, differing: Some(comparison.keys), differing_positions })
+        let missing = comparison
+            .keys
+            .iter()
+            .copied()
+            .filter(|key| owner.store().get(key).is_none())
+            .collect();
+        Some(Self { owner, differing: Some(comparison.keys), missing })
     }
 
     pub fn count(&self) -> usize {
-        self.differing.as_ref().map_or(0, Vec::len) + self.same()
+        self.owner.store().iter().len() + self.missing.len()
     }
 
     /// The number of keys that have the same value on all live servers.
     pub fn same(&self) -> usize {
-        self.owner.store().iter().len() - self.differing_positions.len()
+        self.count() - self.differing.as_ref().map_or(0, Vec::len)
     }
 
     /// The key at a position in the list, with the owner's value.
     pub fn get(&self, index: usize) -> Option<(&'a [u8], Option<&'a StoreEntry>)> {
-        let differing = self.differing.as_deref().unwrap_or_default();
-        if let Some(key) = differing.get(index) {
-            return Some((key, self.owner.store().get(key)));
-        }
-        // The rest of the list is the owner's store without the differing keys, so step over those.
-        let mut position = index - differing.len();
-        for &differing_position in &self.differing_positions {
-            if differing_position <= position {
-                position += 1;
-            }
-        }
-        let (key, entry) = self.owner.store().iter().nth(position)?;
-        Some((key, Some(entry)))
+        let store = self.owner.store();
+        let own_key = |skipped| Some(store.iter().nth(index.checked_sub(skipped)?)?.0);
+        // The list merges the owner's keys with the missing ones. Count the missing ones up to this position.
+        let missing = self.missing.iter().enumerate().take(index.saturating_add(1));
+        let missing_count = missing
+            .take_while(|(before, key)| own_key(*before).is_none_or(|own| **key < own))
+            .count();
+        let key = own_key(missing_count).max(self.missing[..missing_count].last().copied())?;
+        (index < self.count()).then(|| (key, store.get(key)))
     }
+
+    /// The position of a key in the list.
+    pub(crate) fn position(&self, key: &[u8]) -> usize {
+        let as_index = |position| usize::try_from(position).unwrap_or(usize::MAX);
+        let is_before =
+            |position| self.get(as_index(position)).is_some_and(|(other, _)| other < key);
+        as_index(partition_point(0..self.count() as u64, is_before))
+    }
+}
+
+/// Like [`slice::partition_point`], for a range of numbers.
+pub(crate) fn partition_point(mut range: Range<u64>, is_before: impl Fn(u64) -> bool) -> u64 {
+    while !range.is_empty() {
+        let middle = range.start.midpoint(range.end);
+        if is_before(middle) {
+            range.start = middle + 1;
+        } else {
+            range.end = middle;
+        }
+    }
+    range.start
+}
+
+/// The live server that has applied most. The other stores are compared with its store.
+pub(crate) fn reference_server<'a>(view: &View<'a>) -> Option<NodeView<'a>> {
+    view.seen_nodes().filter(|node| node.is_up()).min_by_key(|node| Reverse(node.applied_index()))
+}
+
+/// Keys of the reference server that clients have written, newest first.
+pub(crate) fn recent_keys<'a>(view: &View<'a>) -> Vec<&'a [u8]> {
+    let Some(reference) = reference_server(view) else { return Vec::new() };
+    let store = reference.store();
+    let mut keys: Vec<_> = store.iter().take(KEYS_SEARCHED_MAX).collect();
+    if keys.len() < store.iter().len() {
+        // A snapshot may have compacted the newest entries in one log but not in another.
+        let peers =
+            view.seen_nodes().filter(|node| node.applied_index() == reference.applied_index());
+        let least_compacted = peers.min_by_key(|node| node.log().base().index).unwrap_or(reference);
+        keys.extend(newest_keys(least_compacted).filter_map(|key| Some((key, store.get(key)?))));
+    }
+    keys.sort_by_key(|(_, entry)| Reverse(entry.set_by));
+    keys.dedup_by_key(|(key, _)| *key);
+    keys.into_iter().map(|(key, _)| key).filter(|key| !is_filler(view, key)).collect()
 }
 
 /// A server's value for a key, compared with the owner's.
@@ -97,7 +154,7 @@ pub fn holding(node: NodeView<'_>, key: &[u8], owner_entry: Option<&StoreEntry>)
     }
 }
 
-pub(crate) fn value_text(entry: &StoreEntry) -> String {
+fn value_text(entry: &StoreEntry) -> String {
     words::value(&entry.value, CHARS_MAX)
 }
 
@@ -115,4 +172,17 @@ pub(crate) fn newest_keys(node: NodeView<'_>) -> impl Iterator<Item = &[u8]> {
             _ => None,
         }
     })
+}
+
+/// Whether a key only holds what a preset made up for an entry, `k7=t3`, and no two servers disagree about it.
+fn is_filler(view: &View<'_>, key: &[u8]) -> bool {
+    if view.cluster.setup().presets.is_empty() {
+        return false;
+    }
+    let mut entries = view.seen_nodes().filter_map(|node| node.store().get(key));
+    let Some(first) = entries.next() else { return false };
+    let is_term = |value: &[u8]| matches!(value, [b't', digits @ ..] if digits.iter().all(u8::is_ascii_digit));
+    key == format!("k{}", first.set_by).as_bytes()
+        && is_term(&first.value)
+        && entries.all(|other| other.value == first.value)
 }

@@ -19,7 +19,7 @@ use crate::sim::cluster::event::{
 use crate::sim::cluster::{ClusterEvent, NodeView};
 use crate::sim::explain::{Explanation, explain_as};
 use crate::sim::play::names::node_word;
-use crate::tui::toolkit::pen::{cells, columns, cut_outside_numbers};
+use crate::tui::toolkit::pen::{columns, cut_outside_numbers};
 use crate::tui::toolkit::theme::Theme;
 use ratatui::text::{Line, Span};
 
@@ -36,13 +36,6 @@ pub(crate) fn clipped(bytes: &[u8], chars_max: usize) -> String {
 /// A store value. An empty one is shown as `""`.
 pub(crate) fn value(bytes: &[u8], chars_max: usize) -> String {
     if bytes.is_empty() { "\"\"".to_owned() } else { clipped(bytes, chars_max) }
-}
-
-/// The display width of [`value`].
-pub(crate) fn value_width(bytes: &[u8], chars_max: usize) -> u16 {
-    let is_plain =
-        (1..=chars_max).contains(&bytes.len()) && bytes.iter().all(u8::is_ascii_alphanumeric);
-    if is_plain { cells(bytes.len()) } else { columns(&value(bytes, chars_max)) }
 }
 
 /// The longest suffix of a text that fits into `width` columns.
@@ -177,10 +170,10 @@ fn describe_payload(
     decode_command(bytes).map(describe_command)
 }
 
-/// An entry's payload for a cell of the log grid: `x=7`, `del x`, `no-op`.
+/// An entry's payload in short form: `x=7`, `del x`, `no-op`.
 pub(crate) fn payload_in_brief(payload: Payload<'_>) -> String {
-    const CELL_CHARS_MAX: usize = 8;
-    describe_payload(payload, |command| command.in_brief(|bytes| clipped(bytes, CELL_CHARS_MAX)))
+    const BRIEF_CHARS_MAX: usize = 16;
+    describe_payload(payload, |command| command.in_brief(|bytes| clipped(bytes, BRIEF_CHARS_MAX)))
         .unwrap_or_else(|_| "?".to_owned())
 }
 
@@ -397,7 +390,11 @@ fn stuck_entry_text(view: &View<'_>, owner: NodeView<'_>, position: LogPosition)
     } else if is_leader && facts.can_count(owner, entry.index) {
         None
     } else if is_leader && !facts.reached(owner).is_enough() {
-        Some("stuck: no majority".to_owned())
+        if facts.copies(entry, Some(owner)).is_enough() {
+            Some(format!("stuck: on a majority, but {} cannot hear it", owner.id()))
+        } else {
+            Some("stuck: no majority".to_owned())
+        }
     } else if facts.conflicts_up_to(owner, entry) {
         Some("stuck: log conflict".to_owned())
     } else if is_leader {
@@ -436,7 +433,13 @@ fn pending_entry_text(view: &View<'_>, owner: NodeView<'_>, position: LogPositio
     if copies.is_enough() {
         return "waits for replies".to_owned();
     }
+    // Only voters count, which must be said if another server has a copy too.
+    let has_uncounted_copy = view.facts.held(entry) != copies.counted();
     let disks = match copies.counted().len() {
+        0 if has_uncounted_copy => "no voter's disk yet".to_owned(),
+        disk_count if has_uncounted_copy => {
+            count(disk_count as u64, "voter's disk", "voters' disks")
+        }
         0 => "no disk yet".to_owned(),
         disk_count => count(disk_count as u64, "disk", "disks"),
     };

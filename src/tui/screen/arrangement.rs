@@ -1,7 +1,6 @@
 //! Chooses the layout for what a view shows, and measures the lists in it.
 
-use super::logs::clients;
-use super::now;
+use super::{logs, now};
 use crate::tui::context::View;
 use crate::tui::overlays;
 use crate::tui::overlays::texts::members;
@@ -33,9 +32,12 @@ impl View<'_> {
             servers: self.cluster.node_count(),
             reading,
             zoom: if is_zoomed { Some(self.ui.focused_pane()) } else { None },
-            stores: self.ui.stores || (has_text && self.simulation.shows_stores()),
+            stores: self.ui.stores
+                || (has_text
+                    && self.simulation.shows_stores()
+                    && width < layout::WIDTH_FOR_STORE_TABLE),
             diagram: self.diagram(),
-            has_request: !clients::visible_requests(self).is_empty(),
+            wants_client_line: logs::wants_line_below(self, width),
             has_long_list: matches!(
                 self.ui.top_pane(),
                 Some(Pane::Lessons | Pane::Invariants | Pane::Rules | Pane::Answers)

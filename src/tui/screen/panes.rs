@@ -4,9 +4,8 @@
 //! and must not change.
 
 use super::bars::footer;
-use super::logs::{self, clients};
 use super::network::{self, messages};
-use super::{now, presenter, server, states, store, time, why};
+use super::{logs, now, presenter, server, states, store, time, why};
 use crate::tui::context::{PaneRow, Target, View, sheet};
 use crate::tui::overlays::lists::{actions, branches, lessons, rules, safety};
 use crate::tui::overlays::texts::{alarm, role_play, text};
@@ -90,10 +89,12 @@ impl Pane {
 /// Draws the fixed panes with their headings, and the reading column.
 pub(crate) fn draw(view: &View<'_>, layout: &Layout, buffer: &mut Buffer) {
     for pane_place in &layout.places {
-        draw_fixed_pane(view, pane_place, buffer);
-    }
-    if let Some(area) = layout.client_line() {
-        clients::draw(view, area, buffer);
+        if pane_place.pane == Pane::Logs {
+            let is_focused = shows_focus(view.ui, Pane::Logs);
+            logs::draw_panes(view, pane_place.area, layout.client_line(), is_focused, buffer);
+        } else {
+            draw_fixed_pane(view, pane_place, buffer);
+        }
     }
     if let Some(area) = layout.reading {
         draw_reading_column(view, area, buffer);
@@ -103,10 +104,7 @@ pub(crate) fn draw(view: &View<'_>, layout: &Layout, buffer: &mut Buffer) {
 fn draw_fixed_pane(view: &View<'_>, pane_place: &PanePlace, buffer: &mut Buffer) {
     let row = pane_place.pane.row();
     let is_role_play = view.playing_as.is_some();
-    // In role play, the server does not know about requests to other servers.
-    let is_unknown_to_server = is_role_play && pane_place.pane == Pane::Store;
-    let could_reveal_answer = view.hides_answers && !row.stays_at_questions;
-    if is_unknown_to_server || could_reveal_answer {
+    if view.hides_answers && !row.stays_at_questions {
         let notice = if is_role_play { "hidden from you" } else { "after your answer" };
         let heading = Heading::counting(view.theme, notice);
         let is_focused = false;

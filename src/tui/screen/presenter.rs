@@ -4,21 +4,18 @@
 //! in, the view has only the logs.
 
 use super::bars::footer;
-use super::logs::store_columns::StoreColumns;
-use super::logs::table_layout::TableLayout;
-use super::logs::{self, clients, log_heading};
+use super::logs::{self, TableKind, clients};
 use super::now;
 use crate::raft::node::Event;
 use crate::raft::node::event::words::Wording;
-use crate::raft::text::visible_bytes;
 use crate::session::Page;
 use crate::sim::cluster::event::Fact;
 use crate::sim::cluster::{ClusterEvent, NodeView};
 use crate::tui::context::step_words::{is_turning_point, is_worth_showing};
 use crate::tui::context::{ServerStatus, View, words};
 use crate::tui::overlays::page_lines;
+use crate::tui::state::Pane;
 use crate::tui::state::layout::{Layout, split_left, split_top};
-use crate::tui::state::{LogSpace, Pane};
 use crate::tui::toolkit::pen::{Pen, cells, columns};
 use crate::tui::toolkit::wrap::wrap;
 use ratatui::buffer::Buffer;
@@ -39,11 +36,6 @@ const BOTTOM_HEIGHT_MIN: u16 = 9;
 const BOTTOM_HEIGHT_AMPLE: u16 = 20;
 /// Width of the keys and their values on five servers.
 const STORE_WIDTH: u16 = 38;
-/// Width of the column with a key's value on each server, and the maximum length of that key.
-const VALUE_WIDTH: u16 = 6;
-const KEY_BYTES_MAX: usize = 2;
-/// A value in that column is clipped to this many characters before the pen truncates it.
-const VALUE_CHARS_MAX: usize = 20;
 /// Columns that a headline takes besides its text: a gap, and a space on each side.
 const HEADLINE_PADDING: usize = 3;
 
@@ -68,17 +60,17 @@ fn server_count(view: &View<'_>) -> u16 {
 /// Draws the whole window except for the footer.
 pub(crate) fn draw(view: &View<'_>, layout: &Layout, buffer: &mut Buffer) {
     let area = Rect { height: layout.area.height - layout.keys.height, ..layout.area };
-    // The ruler and the row of indexes come above the servers.
+    // The caption and the row of indexes come above the servers.
     let logs_height = |lines_per_server: u16| 2 + server_count(view) * lines_per_server;
     if view.shows_only_logs() {
-        draw_logs(view, area, if logs_height(2) <= area.height { 2 } else { 1 }, buffer);
+        logs::draw_untitled(view, TableKind::LogsOnly, area, buffer);
         return;
     }
     let (headline, rest) = split_top(area, 1);
     draw_headline(view, headline, buffer);
     let lines_per_server = if logs_height(2) + BOTTOM_HEIGHT_AMPLE <= rest.height { 2 } else { 1 };
     let (logs_area, below) = split_top(rest, logs_height(lines_per_server));
-    draw_logs(view, logs_area, lines_per_server, buffer);
+    logs::draw_untitled(view, TableKind::Presenter, logs_area, buffer);
     let (client_line, below) = split_top(below, 1);
     clients::draw(view, client_line, buffer);
     let network_width =
@@ -150,6 +142,8 @@ fn draw_headline(view: &View<'_>, area: Rect, buffer: &mut Buffer) {
         status.push_str("clock running  ");
     } else if view.simulation.page() == Some(Page::Introduction) {
         status.push_str("n: next  ");
+    } else if view.simulation.is_in_past() && !view.simulation.is_in_saved() {
+        let _ = write!(status, "IN PAST: tick {}  ", view.cluster.now());
     }
     if let Some(texts) = view.simulation.texts() {
         let _ = write!(status, "{} of {} ", texts.told, texts.all);
@@ -240,72 +234,6 @@ fn headlines(view: &View<'_>, length: Length) -> Vec<(String, Style)> {
         headlines.push((text, theme.loud().bold()));
     }
     headlines
-}
-
-/// What is shown to the right of the entries.
-enum RightSide<'a> {
-    Store(StoreColumns<'a>),
-    /// The value of the tracked key.
-    Key(&'a [u8]),
-    Nothing,
-}
-
-/// The one key whose value a lecture shows. Other plays show the store as in the normal view.
-fn tracked_key(space: &LogSpace) -> Option<&[u8]> {
-    let is_tracked = space.is_lecture && (1..=KEY_BYTES_MAX).contains(&space.first_key.len());
-    if is_tracked { Some(&space.first_key) } else { None }
-}
-
-/// Draws the ruler and one log per server, as in the normal view, with space reserved for entries still to come.
-fn draw_logs(view: &View<'_>, area: Rect, lines_per_server: u16, buffer: &mut Buffer) {
-    let theme = view.theme;
-    let table = TableLayout::of(view, area.width, lines_per_server);
-    let store_x = table.store_column;
-    let right_side = match tracked_key(&view.ui.room) {
-        _ if view.shows_only_logs() => RightSide::Nothing,
-        None => RightSide::Store(StoreColumns::new(view, store_x, area.width)),
-        Some(key) if store_x + VALUE_WIDTH <= area.width => RightSide::Key(key),
-        Some(_) => RightSide::Nothing,
-    };
-
-    let top_line = log_heading::top_line(view, &table, (0, area.width), ' ');
-    Pen::on(buffer, area, 0, theme).line(&top_line);
-    let mut pen = Pen::on(buffer, area, 1, theme);
-    logs::draw_headings(view, &table, &mut pen);
-    match &right_side {
-        RightSide::Store(store) => store.draw_headings(view, &mut pen),
-        RightSide::Key(key) => {
-            pen.go_to(store_x + 1).text(&format!("{} is", visible_bytes(key)), theme.label());
-        }
-        RightSide::Nothing => {}
-    }
-
-    let (_, mut rest) = split_top(area, 2);
-    for node in view.cluster.nodes() {
-        let (rows, below) = split_top(rest, lines_per_server);
-        rest = below;
-        logs::draw_row(view, node, &table, rows, buffer);
-        if !view.sees(node.id()) {
-            continue;
-        }
-        let mut pen = Pen::on(buffer, rows, 0, theme);
-        match &right_side {
-            RightSide::Store(store) => store.draw_row(view, node, &mut pen),
-            RightSide::Key(key) if node.is_up() => {
-                draw_value(view, node, key, pen.go_to(store_x + 1));
-            }
-            RightSide::Key(_) | RightSide::Nothing => {}
-        }
-    }
-}
-
-fn draw_value(view: &View<'_>, node: NodeView<'_>, key: &[u8], pen: &mut Pen<'_>) {
-    match node.store().get(key) {
-        Some(entry) => {
-            pen.text(&words::value(&entry.value, VALUE_CHARS_MAX), view.theme.loud().bold())
-        }
-        None => pen.text("unset", view.theme.faint()),
-    };
 }
 
 /// Whether an event is a vote, a refused vote or a turning point. Commits are left to the text that follows.

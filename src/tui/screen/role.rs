@@ -72,13 +72,13 @@ pub(super) fn symbol_style(view: &View<'_>, node: NodeView<'_>) -> Style {
     }
 }
 
-/// Draws the role column of a server's row, which ends before `end_column`. If the server has no second line for them, a
-/// candidate's votes or a follower's vote are shown here too.
+/// Draws the role column of a server's row, which ends before `end_column`. It includes a candidate's votes, and a follower's
+/// vote unless that has a column of its own.
 pub(super) fn draw_role(
     view: &View<'_>,
     node: NodeView<'_>,
     end_column: u16,
-    has_second_line: bool,
+    has_vote_column: bool,
     pen: &mut Pen<'_>,
 ) {
     let status = view.standing(node);
@@ -86,12 +86,12 @@ pub(super) fn draw_role(
     let symbol_style = style_in_table(symbol_style(view, node), status, view.theme);
     let (symbol, mut label) = symbol_and_label(view, node);
     pen.repeat(' ', 1, symbol_style).symbol(symbol, symbol_style).repeat(' ', 1, symbol_style);
-    let votes = if view.gathers_votes(node) && !has_second_line {
+    let votes = if view.gathers_votes(node) {
         if status == ServerStatus::PreCandidate {
             "PRE-VOTE".clone_into(&mut label);
         }
         votes_in_short(view, node)
-    } else if has_second_line && !view.ui.presents {
+    } else if has_vote_column {
         None
     } else {
         shown_vote(view, node).map(|vote| format!("{}{vote}", view.theme.signs.next))
@@ -141,7 +141,7 @@ pub(super) fn shown_vote(view: &View<'_>, node: NodeView<'_>) -> Option<NodeId> 
 /// The heading of the timer column.
 pub(super) fn timer_column_heading(view: &View<'_>) -> &'static str {
     if view.seen_nodes().any(|node| tried_index(view, node).is_some()) {
-        "tries"
+        "next"
     } else if shows_timers(view) {
         "timer"
     } else {
@@ -154,14 +154,19 @@ fn shows_timers(view: &View<'_>) -> bool {
 }
 
 /// Draws the timer column: the ticks until the election timer runs out, or the index that the leader is trying.
-pub(super) fn draw_timer_column(view: &View<'_>, node: NodeView<'_>, pen: &mut Pen<'_>) {
+pub(super) fn draw_timer_or_next_index(view: &View<'_>, node: NodeView<'_>, pen: &mut Pen<'_>) {
+    let theme = view.theme;
+    if let Some(index) = tried_index(view, node) {
+        pen.cut(&format!("{}#{index}", theme.signs.next), TIMER_WIDTH, theme.loud().bold());
+    } else if view.log_checks().is_none() || is_removed_unaware(view, node) {
+        draw_timer(view, node, pen);
+    }
+}
+
+pub(super) fn draw_timer(view: &View<'_>, node: NodeView<'_>, pen: &mut Pen<'_>) {
     let theme = view.theme;
     if is_removed_unaware(view, node) {
         pen.text(&format!("{} out", theme.signs.outside), theme.loud());
-    } else if let Some(index) = tried_index(view, node) {
-        pen.cut(&format!("{}#{index}", theme.signs.next), TIMER_WIDTH, theme.loud().bold());
-    } else if view.log_checks().is_some() {
-        // The column's heading is not about timers now.
     } else if let Some(timer) = view.timers().timer(node.id()) {
         pen.number(timer.ticks_left, TIMER_WIDTH - 1, timer.number_style(theme));
     }

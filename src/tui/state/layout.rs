@@ -1,7 +1,8 @@
 //! Screen layout: computes the rectangles of the panes from the size, the number of servers and what there is to read.
 //!
 //! The servers span the full width at the top, with a line for clients below them. Under that, Network is on the left and
-//! the reading column on the right: Text, Time, Now and Why, from the top. Drawing, clicks and scrolling all use this layout.
+//! the reading column on the right: Text, Time, Now and Why, from the top. A wide window also has Store, below Network or
+//! at the right edge. Drawing, clicks and scrolling all use this layout.
 
 use super::Pane;
 use crate::tui::toolkit::pen::cells;
@@ -11,6 +12,13 @@ use ratatui::layout::{Position, Rect};
 pub const SIZE_MIN: (u16, u16) = (40, 12);
 /// The largest size that is drawn, even if the terminal claims 65535x65535.
 pub const SIZE_MAX: (u16, u16) = (500, 200);
+
+/// From this width on, Store is a table with a place of its own, instead of a strip beside the logs.
+pub(crate) const WIDTH_FOR_STORE_TABLE: u16 = 120;
+/// From this width on, Store fits at the right edge beside a large Network.
+const WIDTH_FOR_THREE_COLUMNS: u16 = 160;
+/// In a narrower window, Store is below Network if there are this many rows below the logs.
+const HEIGHT_FOR_STORE_BELOW: u16 = 21;
 
 /// Minimum height of Why, including its heading.
 const WHY_HEIGHT_MIN: u16 = 5;
@@ -55,7 +63,7 @@ pub enum SizeClass {
     Small,
     /// From 80x24: timers and commands too.
     Normal,
-    /// From 120x36: servers have two lines, and Time is shown from the start.
+    /// From 120x36: Time is shown from the start.
     Wide,
     /// From 180x50: Time has the messages, and the selected server, clients and store get their own panes.
     Full,
@@ -116,8 +124,8 @@ pub(crate) struct LayoutNeeds {
     pub(crate) stores: bool,
     /// Time or States. On the largest screens, either brings the third column with it.
     pub(crate) diagram: Option<Pane>,
-    /// A request is pending, or has just been answered.
-    pub(crate) has_request: bool,
+    /// There is a request or a caption for the line below the servers.
+    pub(crate) wants_client_line: bool,
     /// A list with long rows is open. On a small screen it takes Network's place too.
     pub(crate) has_long_list: bool,
 }
@@ -241,7 +249,7 @@ impl Layout {
             (body, None)
         };
 
-        let server_height = lines_per_server(self.class, servers);
+        let server_height = lines_per_server(body.height, servers);
         let logs_height = LOGS_HEADER_HEIGHT + servers.saturating_mul(server_height);
         let (logs, below_logs) =
             split_top(left, logs_height.min(left.height - NEWEST_EVENT_HEIGHT));
@@ -254,14 +262,37 @@ impl Layout {
         };
         let list_hides_network = needs.has_long_list && self.class <= SizeClass::Normal;
         let clients_fit = below_logs.height > SPARE_HEIGHT_FOR_CLIENTS
-            || (needs.has_request && below_logs.height > reading_height);
+            || (needs.wants_client_line && below_logs.height > reading_height);
         let has_client_line = clients_fit && !list_hides_network;
-        let (_, below_clients) = split_top(below_logs, u16::from(has_client_line));
+        let (_, mut below_clients) = split_top(below_logs, u16::from(has_client_line));
 
+        let has_store = body.width >= WIDTH_FOR_STORE_TABLE && !has_third_column;
+        let is_very_wide = body.width >= WIDTH_FOR_THREE_COLUMNS;
+        let is_store_below = !is_very_wide
+            && self.class >= SizeClass::Wide
+            && below_logs.height >= HEIGHT_FOR_STORE_BELOW;
+        let mut network_class = self.class;
+        if has_store && !is_store_below {
+            network_class = if is_very_wide {
+                self.class.max(SizeClass::Wide)
+            } else {
+                self.class.min(SizeClass::Normal)
+            };
+            if !needs.stores {
+                let width = (body.width / 3 - 1).min(THIRD_COLUMN_WIDTH_MAX);
+                // Store begins below the client line even while that is absent, so that it does not move.
+                self.add_pane(Pane::Store, split_right(below_heading(below_logs), width).1);
+                below_clients.width -= width + 1;
+            }
+        }
         let (network_width, gap) =
-            if list_hides_network { (0, 0) } else { self.class.network_width_and_gap() };
-        let (network, beside_network) = split_left(below_clients, network_width);
+            if list_hides_network { (0, 0) } else { network_class.network_width_and_gap() };
+        let (left_column, beside_network) = split_left(below_clients, network_width);
+        let store_height =
+            if has_store && is_store_below && !needs.stores { left_column.height / 3 } else { 0 };
+        let (network, store) = split_bottom(left_column, store_height);
         self.add_pane(Pane::Network, network);
+        self.add_pane(Pane::Store, store);
         let (_, column) = split_left(beside_network, gap);
         if let Some(third_column) = third_column {
             let bottom_height_max = column.height.saturating_sub(WHY_HEIGHT_RESERVED);
@@ -372,10 +403,10 @@ fn time_height(servers: u16) -> u16 {
     if spaced_height <= TIME_HEIGHT_MAX { spaced_height } else { servers.saturating_add(3) }
 }
 
-/// Rows per server in the logs. More would come out of Network.
-fn lines_per_server(class: SizeClass, servers: u16) -> u16 {
-    const SERVERS_FOR_ONE_LINE: u16 = 8;
-    if class >= SizeClass::Wide && servers < SERVERS_FOR_ONE_LINE { 2 } else { 1 }
+/// Rows per server in the logs: two, if that leaves enough of the height to Network, which needs more for many servers.
+fn lines_per_server(height: u16, servers: u16) -> u16 {
+    let height_below = if servers < 8 { 16 } else { 23 };
+    if LOGS_HEADER_HEIGHT + 2 * servers + height_below <= height { 2 } else { 1 }
 }
 
 /// Splits an area into its first rows and the rest.

@@ -3,7 +3,6 @@
 //! Nothing here changes the cluster. That happens in [`crate::tui::app`].
 
 use super::layout::{Layout, SizeClass};
-use super::log_space::TagSpace;
 use super::own_logs::OwnLogs;
 use super::played_server::PlayedServer;
 use super::preferences::Preferences;
@@ -175,11 +174,10 @@ pub struct Ui {
     pub lecture: Option<(u64, u64)>,
     /// The lecture's current minute. `None` until the lecturer first advances.
     pub minute: Option<u64>,
-    /// The space reserved for the logs of the play being presented.
+    /// The space reserved for the logs of the open play.
     pub room: LogSpace,
     /// The name of the play for which `room` was computed.
     pub room_of: Option<String>,
-    pub(crate) tag_space: TagSpace,
     // Overlays, from the bottom up. Only the topmost one gets the reading column.
     pub text: TextState,
     pub(crate) own_logs: Option<Box<OwnLogs>>,
@@ -246,7 +244,6 @@ impl Default for Ui {
             minute: None,
             room: LogSpace::default(),
             room_of: None,
-            tag_space: TagSpace::default(),
             text: TextState::default(),
             own_logs: None,
             plays_answer: false,

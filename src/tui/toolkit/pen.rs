@@ -234,7 +234,7 @@ pub(crate) fn char_width(character: char) -> usize {
 }
 
 /// How many bytes of a text fit into `width` columns.
-fn fitting_len(text: &str, width: u16) -> usize {
+pub(crate) fn fitting_len(text: &str, width: u16) -> usize {
     let width = usize::from(width);
     // No character is wider than its length in bytes.
     if text.len() <= width {

@@ -1,7 +1,7 @@
 //! Lectures: switching to the presenter view, and the lecture clock.
 
+use crate::session::course::lecture::chapters;
 use crate::tui::screen::presenter;
-use crate::tui::state::log_space::TagSpace;
 use crate::tui::state::{App, LogSpace};
 
 const MICROS_PER_MINUTE: u64 = 60_000_000;
@@ -61,16 +61,15 @@ impl App {
         Some((first_minute + elapsed_minutes, next_minute_at))
     }
 
-    /// Reserves space for the logs of the play being presented.
+    /// Reserves space for the logs of the open play.
     pub(in crate::tui::app) fn reserve_log_space(&mut self) {
         let open = self.simulation.play().map(|(open, _)| open);
-        if open.map(|open| &open.name) != self.ui.tag_space.play.as_ref() {
-            self.ui.tag_space = open.map(TagSpace::of).unwrap_or_default();
+        if open.map(|open| &open.name) != self.ui.room_of.as_ref() {
+            self.ui.room = open.map(|open| LogSpace::of(&open.play)).unwrap_or_default();
+            self.ui.room_of = open.map(|open| open.name.clone());
         }
-        let presented = if self.ui.presents { open } else { None };
-        if presented.map(|open| &open.name) != self.ui.room_of.as_ref() {
-            self.ui.room = presented.map(|open| LogSpace::of(&open.play)).unwrap_or_default();
-            self.ui.room_of = presented.map(|open| open.name.clone());
-        }
+        // Outside the presenter view, a lecture is shown like any other play.
+        self.ui.room.is_lecture = self.ui.presents
+            && open.is_some_and(|open| !chapters(&open.play.statements).is_empty());
     }
 }

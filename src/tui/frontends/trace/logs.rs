@@ -2,14 +2,14 @@
 
 use super::TraceWindow;
 use super::draw::WIDE_COLUMNS;
+use super::ruler::{self, RulerEnd};
 use crate::raft::ids::Term;
 use crate::sim::judge::replay::{
     Certainty, LogCell, ProvedState, RequestKind, SeenRole, SentContent, StepKind, TraceStep,
 };
 use crate::tui::screen::logs::entry_cell::{CellShape, EntryCell};
-use crate::tui::screen::logs::ruler::{self, RulerEnd};
 use crate::tui::toolkit::heading::Heading;
-use crate::tui::toolkit::pen::{Pen, cells, columns, digits};
+use crate::tui::toolkit::pen::{Pen, cells, columns};
 use crate::tui::toolkit::theme::Theme;
 use ratatui::buffer::Buffer;
 use ratatui::layout::Rect;
@@ -21,8 +21,7 @@ use std::ops::Range;
 const NAME_COLUMNS_MAX: u16 = 10;
 const ROLE_COLUMNS: u16 = 12;
 const TERM_COLUMNS: u16 = 5;
-/// The columns that a command keeps in the narrowest cell.
-const COMMAND_COLUMNS: u16 = 4;
+const NARROW_CELL_WIDTH: u16 = 8;
 /// The column after `─ Servers ─`.
 const HEADING_LINE_COLUMN: u16 = 11;
 
@@ -114,7 +113,7 @@ impl Grid {
         let vote_width = name_width.max(columns("vote")) + 1;
         let is_wide = width >= WIDE_COLUMNS;
         let applied_width = if is_wide { 8 } else { 0 };
-        let cell_width = if is_wide { 11 } else { 8 };
+        let cell_width = if is_wide { 11 } else { NARROW_CELL_WIDTH };
         let log_start =
             1 + name_width + 1 + ROLE_COLUMNS + TERM_COLUMNS + 1 + vote_width + applied_width;
         let index_count = i64::from(width.saturating_sub(log_start) / cell_width).max(1);
@@ -214,9 +213,10 @@ fn draw_cell(cell: LogCell<'_>, has_applied: bool, width: u16, theme: &Theme, pe
                 Certainty::Committed if has_applied => (theme.entry(term), theme.committed_sign()),
                 Certainty::Committed | Certainty::MustHave => (theme.entry(term), ' '),
             };
-            let shape = CellShape::new(width, digits(term.0).min(width / 2), COMMAND_COLUMNS);
-            let cell = EntryCell { term: term.0, command, mark, is_conflict: false };
-            shape.draw(cell, fill, theme, pen);
+            let is_padded = width > NARROW_CELL_WIDTH;
+            let cell =
+                EntryCell { term, command: command.to_owned(), mark, is_conflict: false, fill };
+            CellShape::new(term, is_padded).draw(&cell, width, theme, pen);
         }
     }
     pen.go_to(end);

@@ -9,6 +9,7 @@ mod draw;
 mod keys;
 mod logs;
 mod network;
+mod ruler;
 mod texts;
 mod time;
 

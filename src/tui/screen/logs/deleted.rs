@@ -1,7 +1,11 @@
 //! Deleted entries: in their own columns below a server's log or, if the server has only one line, as a note after it.
 
-use super::entries::Columns;
 use super::entry_text::cell_text;
+use super::grid::Form;
+use super::servers::ROLE_TEXT_X;
+use super::table::Table;
+use crate::raft::ids::Index;
+use crate::sim::cluster::NodeView;
 use crate::tui::context::deletions::Deletion;
 use crate::tui::context::{View, words};
 use crate::tui::toolkit::pen::{Pen, columns};
@@ -9,29 +13,31 @@ use ratatui::buffer::Buffer;
 use ratatui::layout::Rect;
 
 /// Draws the entries and their label into `line`, which has the width of the table. The label is beside the entries if there
-/// is room, and otherwise begins at `fallback_column`, below the server's role. Returns whether it used
-/// `fallback_column`.
+/// is room, and otherwise below the server's role.
 pub(super) fn draw_below(
     view: &View<'_>,
     deletion: Deletion<'_>,
-    grid: &Columns,
-    fallback_column: u16,
+    table: &Table<'_>,
     line: Rect,
     buffer: &mut Buffer,
-) -> bool {
+) {
     let theme = view.theme;
-    let mut pen = Pen::on(buffer, line, 0, theme);
-    for entry in grid.indexes().filter_map(|index| deletion.entry(index)) {
-        let Some(column) = grid.column_of(entry.index) else { continue };
-        let command = cell_text(view, entry, grid.shape.command_width);
-        let color = theme.line(entry.term);
-        grid.shape.draw_deleted(entry.term.0, &command, color, theme, pen.go_to(column));
+    let grid = &table.grid;
+    let shape = table.style.shape;
+    let [servers, logs, _] = table.split(line);
+    let mut pen = Pen::on(buffer, logs, 0, theme);
+    for column in &grid.columns {
+        let Some(entry) = deletion.entry(column.index) else { continue };
+        let command = match column.form {
+            Form::Expanded => cell_text(view, entry, shape.command_width(column.width)),
+            Form::Compact => String::new(),
+        };
+        shape.draw_deleted(entry.term, &command, theme, pen.go_to(column.x));
     }
-    let is_all_visible = [deletion.first.index, deletion.last]
-        .into_iter()
-        .all(|index| grid.column_of(index).is_some());
+    let last_kept = deletion.first.index.prev();
+    let is_all_visible = grid.hidden_count(deletion.last) == grid.hidden_count(last_kept);
     let object = match (is_all_visible, deletion.is_single()) {
-        (false, _) => deletion.range(),
+        (false, _) => old_range(view, deletion),
         (true, true) => "this".to_owned(),
         (true, false) => "these".to_owned(),
     };
@@ -39,49 +45,57 @@ pub(super) fn draw_below(
     let style = theme.lost().bold();
     let [left_arrow, right_arrow] = theme.arrows();
     let width_with_arrow = columns(&label) + 2;
-    let column_after = grid.visible_end(deletion.last);
-    if is_all_visible && column_after + width_with_arrow <= line.width {
-        pen.go_to(column_after).text(&format!("{left_arrow} {label}"), style);
-        return false;
+    let x_after = grid.end_of(deletion.last) + 1;
+    let x_before = grid.end_of(last_kept).checked_sub(width_with_arrow + 1);
+    if is_all_visible && x_after + width_with_arrow <= logs.width {
+        pen.go_to(x_after).text(&format!("{left_arrow} {label}"), style);
+    } else if is_all_visible && let Some(x) = x_before {
+        Pen::on(buffer, logs, 0, theme).go_to(x).text(&format!("{label} {right_arrow}"), style);
+    } else {
+        let mut pen = Pen::on(buffer, servers, 0, theme);
+        let width = pen.go_to(ROLE_TEXT_X).room().saturating_sub(1);
+        let verb = deletion.verb();
+        pen.text(
+            &words::first_that_fits([label, format!("{verb} {object}"), verb.to_owned()], width),
+            style,
+        );
     }
-    let column_before =
-        grid.visible_end(deletion.first.index.prev()).saturating_sub(width_with_arrow + 1);
-    if is_all_visible && column_before >= grid.first_column {
-        Pen::on(buffer, line, 0, theme)
-            .go_to(column_before)
-            .text(&format!("{label} {right_arrow}"), style);
-        return false;
-    }
-    let width = grid.first_column - fallback_column - 1;
-    let label = words::first_that_fits([label, format!("{} {object}", deletion.verb())], width);
-    Pen::on(buffer, line, 0, theme).go_to(fallback_column).cut(&label, width, style);
-    true
 }
 
-/// The wordings of the note, longest first: `✗ x=1 (#2) deleted`. All but the last say what the cross means.
-pub(super) fn note_wordings(view: &View<'_>, deletion: Deletion<'_>) -> Vec<String> {
-    let cross = view.theme.signs.no;
-    let verb = deletion.verb();
-    let range = deletion.range();
-    let mut wordings = vec![format!("{cross} {} {verb}", deletion.described())];
-    if deletion.is_single() {
-        wordings.extend(deletion.commands(1).map(|command| format!("{cross} {command} {verb}")));
-    }
-    wordings.extend([
-        format!("{cross} {range} {verb}"),
-        format!("{cross} {range} gone"),
-        cross.to_string(),
-    ]);
-    wordings
+/// `#2-3`, or `old #2-3` if the server now has other entries there.
+fn old_range(view: &View<'_>, deletion: Deletion<'_>) -> String {
+    let node = view.cluster.node(deletion.server);
+    let is_replaced = node.is_some_and(|node| node.log().last_index() >= deletion.first.index);
+    format!("{}{}", if is_replaced { "old " } else { "" }, deletion.range())
 }
 
-/// The caption for a table whose rows have room only for the cross: `✗ s4 deleted #11, s5 #11-12`.
+/// The wordings of a server's note, longest first: `✗ x=1 (#2) deleted`. A second line replaces the note, except that it
+/// cannot show a snapshot.
+pub(super) fn note_wordings(view: &View<'_>, node: NodeView<'_>, lines: u16) -> Vec<String> {
+    let deletion = view.deletion(node);
+    let mut wordings = Vec::new();
+    if let Some(covered) = view.lost_snapshot(node) {
+        let range =
+            words::entries(Index::FIRST, deletion.map_or(covered, |it| it.last.max(covered)));
+        wordings.extend([format!("lost {range}, including its snapshot"), format!("lost {range}")]);
+    } else if let Some(deletion) = deletion.filter(|_| lines == 1) {
+        let verb = deletion.verb();
+        let range = old_range(view, deletion);
+        if let Some(command) = deletion.commands(1) {
+            wordings.push(format!("{} {verb}", deletion.described()));
+            wordings.extend(deletion.is_single().then(|| format!("{command} {verb}")));
+        }
+        wordings.push(format!("{range} {verb}"));
+    }
+    wordings.iter().map(|text| format!("{} {text}", view.theme.signs.no)).collect()
+}
+
+/// The caption for a table whose rows have no room for the notes: `✗ s4 deleted old #11, s5 old #11-12`.
 pub(super) fn caption(view: &View<'_>, width: u16) -> String {
-    let cross = view.theme.signs.no;
     let mut parts = Vec::new();
     let mut previous_verb = "";
     for deletion in view.deletions() {
-        let (server, verb, range) = (deletion.server, deletion.verb(), deletion.range());
+        let (server, verb, range) = (deletion.server, deletion.verb(), old_range(view, deletion));
         if verb == previous_verb {
             parts.push(format!("{server} {range}"));
         } else {
@@ -89,6 +103,10 @@ pub(super) fn caption(view: &View<'_>, width: u16) -> String {
         }
         previous_verb = verb;
     }
-    let summary = format!("{cross} deleted or lost entries");
-    words::first_that_fits([format!("{cross} {}", parts.join(", ")), summary], width)
+    let signs = view.theme.signs;
+    let wordings = (1..=parts.len()).rev().map(|count| {
+        let rest = if count < parts.len() { format!(" {}", signs.more) } else { String::new() };
+        format!("{} {}{rest}", signs.no, parts[..count].join(", "))
+    });
+    words::first_that_fits(wordings, width)
 }

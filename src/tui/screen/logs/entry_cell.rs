@@ -1,100 +1,88 @@
-//! The look of a log entry: a bold term, its command and a mark, on the colour of the term.
+//! The look of a log entry: `▏3✓` if it is compact, and `▏3✓ x=5` if it is expanded.
 //!
-//! The fill says nothing but the term, so equal logs look equal. A wide cell is ` 3 x=5    ✓` with an empty column after
-//! it. A narrower one gives up that column and then the space after the term, down to `▏3✓`.
+//! The fill says nothing but the term, so equal logs look equal.
 
-use crate::tui::toolkit::pen::Pen;
+use crate::raft::ids::Term;
+use crate::tui::toolkit::pen::{Pen, digits};
 use crate::tui::toolkit::theme::Theme;
 use ratatui::style::Style;
 
 /// The columns of a cell besides its term and its command: the left edge and the mark.
-pub(super) const FRAME_WIDTH: u16 = 2;
-/// In fewer columns, a command is left out.
-pub(super) const COMMAND_WIDTH_MIN: u16 = 3;
+const FRAME_WIDTH: u16 = 2;
+const TERM_WIDTH_MAX: u16 = 4;
 
-/// How the columns of a cell are divided. All cells of a table have the same shape.
+/// What all cells of a table have in common.
 #[derive(Clone, Copy)]
 pub(crate) struct CellShape {
-    /// The columns from the start of one cell to the start of the next.
-    pub(crate) pitch: u16,
     pub(super) term_width: u16,
-    pub(super) command_width: u16,
-    /// The empty columns after a cell: 0 or 1.
-    pub(super) gap: u16,
-    /// Whether the mark follows the command. Otherwise it is between the term and the command.
-    is_mark_last: bool,
+    /// The spaces on each side of a command.
+    padding: u16,
 }
 
 /// What a cell shows.
-#[derive(Clone, Copy)]
-pub(crate) struct EntryCell<'a> {
-    pub(crate) term: u64,
-    pub(crate) command: &'a str,
+pub(crate) struct EntryCell {
+    pub(crate) term: Term,
+    pub(crate) command: String,
     /// A check mark if this server knows that the entry is committed.
     pub(crate) mark: char,
     /// A different entry is committed at its index, or at an earlier index of this log.
     pub(crate) is_conflict: bool,
+    pub(crate) fill: Style,
 }
 
 impl CellShape {
-    /// The most generous shape that still shows commands of `longest_command` columns in full, if any shape does.
-    pub(crate) fn new(pitch: u16, term_width: u16, longest_command: u16) -> Self {
-        let free = pitch.saturating_sub(FRAME_WIDTH + term_width);
-        let (has_gap, is_mark_last) = if longest_command == 0 || free < COMMAND_WIDTH_MIN {
-            (free >= 1, free >= 2)
-        } else if let Some(spare) = free.checked_sub(longest_command.max(COMMAND_WIDTH_MIN)) {
-            (spare >= 2, spare >= 1)
-        } else {
-            (false, free > COMMAND_WIDTH_MIN)
-        };
-        let gap = u16::from(has_gap);
-        let command_width = free - gap - u16::from(is_mark_last);
-        Self { pitch, term_width, command_width, gap, is_mark_last }
+    pub(crate) fn new(highest_term: Term, is_padded: bool) -> Self {
+        Self { term_width: digits(highest_term.0).min(TERM_WIDTH_MAX), padding: is_padded.into() }
     }
 
-    pub(crate) fn draw(self, cell: EntryCell<'_>, fill: Style, theme: &Theme, pen: &mut Pen<'_>) {
+    pub(super) fn compact_width(self) -> u16 {
+        FRAME_WIDTH + self.term_width
+    }
+
+    /// The columns that a command of this width adds to a compact cell.
+    pub(super) fn added_width(self, command_width: u16) -> u16 {
+        if command_width == 0 { 0 } else { command_width.saturating_add(2 * self.padding) }
+    }
+
+    /// The columns that a cell of this width has for its command.
+    pub(super) fn command_width(self, width: u16) -> u16 {
+        width.saturating_sub(self.compact_width() + 2 * self.padding)
+    }
+
+    pub(crate) fn draw(self, cell: &EntryCell, width: u16, theme: &Theme, pen: &mut Pen<'_>) {
+        let fill = cell.fill;
         if cell.is_conflict {
             pen.symbol('!', theme.alarm());
         } else {
-            self.draw_edge(fill, theme, pen);
+            draw_edge(fill, theme, pen);
         }
-        pen.number(cell.term, self.term_width, fill.bold());
-        let command = self.visible_command(cell.command);
-        if self.is_mark_last {
-            pen.symbol(' ', fill).left(command, self.command_width, fill).symbol(cell.mark, fill);
-        } else {
-            pen.symbol(cell.mark, fill).left(command, self.command_width, fill);
+        pen.number(cell.term.0, self.term_width, fill.bold()).symbol(cell.mark, fill);
+        if let Some(rest) = width.checked_sub(self.compact_width() + self.padding) {
+            pen.repeat(' ', self.padding, fill).left(&cell.command, rest, fill);
         }
     }
 
     /// Draws a deleted entry in the colour of its term. A digit that is struck through is hard to read, so the term is not.
-    pub(super) fn draw_deleted(
-        self,
-        term: u64,
-        command: &str,
-        color: Style,
-        theme: &Theme,
-        pen: &mut Pen<'_>,
-    ) {
-        pen.symbol(theme.signs.no, theme.lost().bold()).number(term, self.term_width, color.bold());
-        pen.skip(1).cut(self.visible_command(command), self.command_width, color.crossed_out());
+    pub(super) fn draw_deleted(self, term: Term, command: &str, theme: &Theme, pen: &mut Pen<'_>) {
+        let color = theme.line(term);
+        pen.symbol(theme.signs.no, theme.lost().bold()).number(
+            term.0,
+            self.term_width,
+            color.bold(),
+        );
+        if !command.is_empty() {
+            pen.skip(1 + self.padding).text(command, color.crossed_out());
+        }
     }
+}
 
-    /// Draws the first column of a cell. It has a hairline unless a gap between two fills already separates the cells.
-    pub(super) fn draw_edge(self, fill: Style, theme: &Theme, pen: &mut Pen<'_>) {
-        let [hairline, ..] = theme.signs.eighths;
-        match fill.bg {
-            Some(_) if self.gap > 0 => pen.symbol(' ', fill),
-            _ if theme.is_ascii() => {
-                pen.symbol(theme.signs.upright, fill.not_underlined().not_bold())
-            }
-            // Reversed, the line takes the terminal's own background, whatever that is.
-            Some(color) => pen.symbol(hairline, Style::new().fg(color).reversed()),
-            None => pen.symbol(hairline, theme.label()),
-        };
-    }
-
-    fn visible_command(self, command: &str) -> &str {
-        if self.command_width < COMMAND_WIDTH_MIN { "" } else { command }
-    }
+/// Draws the hairline with which a cell begins.
+pub(super) fn draw_edge(fill: Style, theme: &Theme, pen: &mut Pen<'_>) {
+    let [hairline, ..] = theme.signs.eighths;
+    match fill.bg {
+        _ if theme.is_ascii() => pen.symbol(theme.signs.upright, fill.not_underlined().not_bold()),
+        // Reversed, the line takes the terminal's own background, whatever that is.
+        Some(color) => pen.symbol(hairline, Style::new().fg(color).reversed()),
+        None => pen.symbol(hairline, theme.label()),
+    };
 }

@@ -1,153 +1,133 @@
-//! The line above the server table: the [`ruler`] of what is committed, or else a caption about the selected entry or the
-//! consistency check. It also names the store.
+//! The titles of Servers, Logs and Store, and the caption about the selected entry, a consistency check or a deletion.
 
-use super::entries::{self, Columns};
-use super::table_layout::{TableLayout, WIDTH_WITH_TIMERS};
-use super::{deleted, ruler};
+use super::servers::{self, ServerColumns};
+use super::style::{TableKind, WIDTH_FOR_TITLES};
+use super::table::Table;
+use super::{deleted, priorities};
 use crate::raft::ids::Index;
-use crate::sim::cluster::NodeView;
-use crate::tui::context::log_check::LogChecks;
 use crate::tui::context::{View, words};
 use crate::tui::toolkit::heading::Heading;
-use crate::tui::toolkit::pen::{cells, columns};
-use ratatui::style::Style;
+use crate::tui::toolkit::pen::{Pen, cells, columns};
+use ratatui::buffer::Buffer;
+use ratatui::layout::Rect;
 use ratatui::text::{Line, Span};
 
-const NAME: &str = "Servers";
-pub(super) const STORE_LABEL: &str = "store (K)";
-const STORE_LABEL_SHORT: &str = " store ";
-/// The name and the store's label each have two rule characters and two spaces around them.
-const LABEL_PADDING: u16 = 4;
-/// A caption has a space on each side.
-const CAPTION_PADDING: u16 = 2;
+/// The columns of a title besides its name and its caption or legend.
+const TITLE_PADDING: u16 = 7;
+/// The width of `─ Store `.
+const STORE_TITLE_WIDTH: u16 = 8;
 
-pub(super) fn title(view: &View<'_>, width: u16) -> Heading {
+/// Draws the three titles into `line`. The caption goes into `free_line` if there is one, or else into a title.
+pub(super) fn draw_titles(
+    view: &View<'_>,
+    table: &Table<'_>,
+    is_focused: bool,
+    line: Rect,
+    free_line: Option<Rect>,
+    buffer: &mut Buffer,
+) {
     let theme = view.theme;
-    let line_column = columns(NAME) + LABEL_PADDING;
-    let lines_per_server = 1;
-    let table = TableLayout::of(view, width, lines_per_server);
-    let names_store = width >= WIDTH_WITH_TIMERS && !table.is_store_inset;
-    let reserved = if names_store { columns(STORE_LABEL_SHORT) } else { 0 };
-    let line_width = width.saturating_sub(line_column + reserved);
-    let [thin_rule, _] = theme.signs.rules;
-    let mut line = top_line(view, &table, (line_column, line_width), thin_rule);
+    let caption_after = |name: &str, area: Rect| {
+        let width = area.width.saturating_sub(columns(name) + TITLE_PADDING - 1);
+        let says = if free_line.is_some() { None } else { caption(view, table, width) }?;
+        Some(Heading { says, ..Heading::default() })
+    };
+    if let Some(area) = free_line
+        && let Some(caption) = caption(view, table, area.width.saturating_sub(2))
+    {
+        Pen::on(buffer, area, 0, theme).line(&caption);
+    }
+    if line.width < WIDTH_FOR_TITLES
+        && let Some(heading) = caption_after("Servers", line)
+    {
+        heading.draw("Servers", is_focused, theme, line, buffer);
+        return;
+    }
 
-    let free_width = width.saturating_sub(line_column + cells(line.width()));
-    let mut labels = Vec::from_iter(differing_store_label(view));
-    if !table.is_store_inset {
-        labels.push(Line::styled(STORE_LABEL, theme.label().bold()));
+    let [mut servers, mut logs, mut store] = table.split(line);
+    servers.width = servers.width.saturating_sub(1);
+    let leader =
+        servers::shown_leader(view).filter(|_| table.style.servers == ServerColumns::Variables);
+    let owner = leader.map(|leader| format!("{}'s view", leader.id()));
+    Heading::counting(theme, owner.unwrap_or_default())
+        .draw("Servers", false, theme, servers, buffer);
+    if !store.is_empty() {
+        // The title of a very narrow store reaches over the logs.
+        store.width = store.width.max(STORE_TITLE_WIDTH).min(line.width);
+        store.x = line.right() - store.width;
+        logs.width = store.x.saturating_sub(logs.x + 1);
+        Heading::counting(theme, "K").draw("Store", false, theme, store, buffer);
     }
-    let fits = |label: &Line<'_>| cells(label.width()) + LABEL_PADDING <= free_width;
-    let label = labels.into_iter().find(fits);
-    if label.is_none() && names_store {
-        let (rule, rule_style) = theme.pane_rule(false);
-        let gap = free_width.saturating_sub(columns(STORE_LABEL_SHORT));
-        line.push_span(Span::styled(rule.to_string().repeat(gap.into()), rule_style));
-        line.push_span(Span::styled(STORE_LABEL_SHORT, theme.label().bold()));
-    }
-    let counts = label.unwrap_or_default();
-    Heading { name: Some(NAME.to_owned()), says: line, counts, progress: None }
+    let heading = caption_after("Logs", logs).unwrap_or_else(|| {
+        let width = logs.width.saturating_sub(columns("Logs") + TITLE_PADDING);
+        Heading { counts: legend(view, table, width), ..Heading::default() }
+    });
+    heading.draw("Logs", is_focused, theme, logs, buffer);
 }
 
-/// A caption if there is one, or else the ruler. The line is drawn from the column `span.0` on, and has `span.1` columns.
-pub(in crate::tui::screen) fn top_line(
-    view: &View<'_>,
-    table: &TableLayout,
-    span: (u16, u16),
-    padding: char,
-) -> Line<'static> {
+/// Draws the line above a table without titles: the caption, or else the legend.
+pub(super) fn draw_top_line(view: &View<'_>, table: &Table<'_>, line: Rect, buffer: &mut Buffer) {
+    let mut pen = Pen::on(buffer, line, 0, view.theme);
+    if let Some(caption) = caption(view, table, line.width.saturating_sub(2)) {
+        pen.line(&caption);
+    } else {
+        let legend = legend(view, table, pen.go_to(table.style.logs_x + 1).room());
+        pen.line(&legend);
+    }
+}
+
+/// One sentence of up to `width` columns, with a space on each side.
+fn caption(view: &View<'_>, table: &Table<'_>, width: u16) -> Option<Line<'static>> {
     let theme = view.theme;
-    let (_, width) = span;
-    let text_width = width.saturating_sub(CAPTION_PADDING);
+    let padded = |text: String, style| Some(Line::styled(format!(" {text} "), style));
     // In role play, the server cannot know who else has the entry.
     if view.ui.on_entry && view.playing_as.is_none() {
-        return caption(&words::selected_entry_text(view, text_width), theme.loud()).into();
+        return padded(words::selected_entry_text(view, width), theme.loud());
     }
-    let needs_label = table.notes.has_unlabelled_deletion;
-    let is_checked = |checks: &LogChecks| {
+    let checks = view.log_checks();
+    let has_check_deleted = checks.is_some_and(|checks| {
         view.deletions().any(|deletion| checks.tried_index(deletion.server).is_some())
-    };
-    let sentences = if view.shows_only_logs() { view.deletion_sentences() } else { Vec::new() };
-    match view.log_checks() {
-        // A slide has only this caption. Explain the deletion, or the successful check would look like its cause.
-        Some(checks) if is_checked(checks) && !sentences.is_empty() => {
+    });
+    // A slide has only this caption. Explain the deletion, or the successful check would look like its cause.
+    if has_check_deleted && table.style.kind == TableKind::LogsOnly {
+        let sentences = view.deletion_sentences();
+        if !sentences.is_empty() {
             let wordings = (1..=sentences.len()).rev().map(|count| sentences[..count].join(" "));
-            caption(&words::first_that_fits(wordings, text_width), theme.loud()).into()
+            return padded(words::first_that_fits(wordings, width), theme.loud());
         }
-        Some(checks) if !needs_label => {
-            caption(&checks.caption(theme, text_width), theme.loud()).into()
-        }
-        // While the heading describes another server's repair, add only a short legend for the cross.
-        Some(checks) if !is_checked(checks) => {
-            let label = format!("{} deleted ", theme.signs.no);
-            let text = checks.caption(theme, text_width.saturating_sub(columns(&label)));
-            Line::from(vec![caption(&text, theme.loud()), Span::styled(label, theme.lost().bold())])
-        }
-        _ if needs_label => {
-            caption(&deleted::caption(view, text_width), theme.lost().bold()).into()
-        }
-        _ => commit_line(view, &table.entries, span, padding),
     }
+    if table.notes.has_unlabelled_deletion() && (has_check_deleted || checks.is_none()) {
+        return padded(deleted::caption(view, width), theme.lost().bold());
+    }
+    padded(checks?.caption(theme, width), theme.loud())
 }
 
-fn caption(text: &str, style: Style) -> Span<'static> {
-    Span::styled(format!(" {text} "), style)
-}
-
-/// The ruler, or the words that nothing is committed; then `! conflict`, while there is one. The line is drawn from
-/// `line_column` on, and `padding` fills its gaps.
-fn commit_line(
-    view: &View<'_>,
-    entries: &Columns,
-    (line_column, line_width): (u16, u16),
-    padding: char,
-) -> Line<'static> {
+/// Says how many indexes are out of view, and what the marks mean, as far as `width` allows.
+fn legend(view: &View<'_>, table: &Table<'_>, width: u16) -> Line<'static> {
     let theme = view.theme;
-    let gap = |width: u16| Span::styled(padding.to_string().repeat(width.into()), theme.rule());
-    if view.last_index() == Index::ZERO {
-        return Line::default();
-    }
-    if view.committed() == Index::ZERO {
-        let text = " nothing is known to be committed ";
-        let indent = entries.first_column.saturating_sub(line_column + 1);
-        let indent = indent.min(line_width.saturating_sub(columns(text)));
-        return Line::from(vec![gap(indent), Span::styled(text, theme.label())]);
-    }
-    let end = entries.ruler_end(view.committed());
-    let mut line = ruler::line((line_column, entries.first_column), end, padding, theme);
-    if view.playing_as.is_none() && entries::has_conflict(view) {
-        let note = [
-            gap(1),
-            Span::raw(" "),
-            Span::styled("!", theme.alarm()),
-            Span::styled(" conflict ", theme.label()),
-        ];
-        let note_width: usize = note.iter().map(Span::width).sum();
-        if line.width() + note_width <= usize::from(line_width) {
-            line.spans.extend(note);
+    let mut line = Line::default();
+    let mut add = |sign: Span<'static>, wordings: &[&str]| {
+        let gap = if line.spans.is_empty() { "" } else { "  " };
+        let free = width.saturating_sub(cells(line.width() + gap.len() + sign.width()));
+        if let Some(text) = wordings.iter().find(|text| columns(text) <= free) {
+            line.extend([Span::raw(gap), sign, Span::styled((*text).to_owned(), theme.label())]);
         }
+    };
+    let hidden_count = table.grid.hidden_count(view.last_index());
+    if hidden_count > 0 {
+        let has_hint = table.style.kind == TableKind::Panes && table.area.width > WIDTH_FOR_TITLES;
+        let text = if has_hint { " hidden (z shows all)" } else { " hidden" };
+        add(Span::styled(hidden_count.to_string(), theme.loud()), &[text, " hidden"]);
+    }
+    let check_mark = Span::styled(theme.committed_sign().to_string(), theme.loud());
+    if view.seen_nodes().any(|node| priorities::first_conflict(view, node).is_some()) {
+        add(Span::styled("!", theme.alarm()), &[" conflict"]);
+        // A range of indexes would seem to include the entries in conflict.
+        add(check_mark, &[" committed"]);
+    } else if view.committed() > Index::ZERO {
+        add(check_mark, &[&format!(" committed up to #{}", view.committed()), " committed"]);
+    } else if view.last_index() > Index::ZERO {
+        add(Span::default(), &["nothing is known to be committed", "no commit is known"]);
     }
     line
-}
-
-/// Explains the `≠` before a store. While the clock runs, that mark comes and goes too fast to explain.
-fn differing_store_label(view: &View<'_>) -> Option<Line<'static>> {
-    let theme = view.theme;
-    if view.ui.is_running || view.playing_as.is_some() {
-        return None;
-    }
-    // Only the servers that differ are needed, none of their keys.
-    let keys_max = 0;
-    let stores = view.facts.stores(keys_max);
-    let differing = stores.differing.iter().filter_map(|id| view.cluster.node(id));
-    let applied_max = differing.filter(|node| node.is_up()).map(NodeView::applied_index).max()?;
-    let (mark_style, meaning) = if applied_max < stores.reference?.applied_index() {
-        (theme.loud(), " store lags")
-    } else {
-        (theme.alarm(), " store differs")
-    };
-    Some(Line::from(vec![
-        Span::styled(theme.differs_sign().to_string(), mark_style),
-        Span::styled(meaning, theme.label()),
-    ]))
 }

@@ -1,181 +1,169 @@
-//! Notes beside the logs, before the store. A row has at most one note, which is the first of these that applies: the
-//! entries that the server [`deleted`], its verdict in a consistency check, or its [`votes`]. The tags of a text that points
-//! at servers follow.
+//! Notes beside or below the logs. A row has at most one note, which is the first of these that applies: what the server
+//! [`deleted`], its verdict in a consistency check, or its [`votes`]. The tags of a text that points at it follow.
 
+use super::grid::Grid;
+use super::style::{TableKind, TableStyle};
 use super::{deleted, votes};
-use crate::raft::ids::{NodeId, NodeSet};
-use crate::sim::play::pointing::Pointer;
+use crate::raft::ids::NodeId;
 use crate::tui::context::View;
-use crate::tui::context::log_check::Verdict;
-use crate::tui::state::log_space::{TAG_PADDING, VERDICT_WIDTH_MIN};
 use crate::tui::toolkit::pen::{Pen, columns};
+use ratatui::buffer::Buffer;
+use ratatui::layout::Rect;
 use ratatui::style::Style;
 use std::collections::BTreeMap;
 
-/// The columns that notes may use.
-#[derive(Clone, Copy)]
-pub(super) struct NoteSpace {
-    pub(super) first_column: u16,
-    /// Beyond this column, the store loses some of its values.
-    pub(super) values_column: u16,
-    /// Beyond this column, the store loses its mark too.
-    pub(super) end_column: u16,
-    /// A second line shows each server's deleted entries.
-    pub(super) has_second_lines: bool,
-}
+/// The columns of a short note such as `voted for s2`, with the gap before it.
+pub(super) const NOTE_WIDTH: u16 = 13;
+/// The same for `✗ old #2-3 deleted`.
+const DELETION_WIDTH: u16 = 19;
 
-/// The notes that fit, and their columns.
 #[derive(Default)]
 pub(super) struct LogNotes {
-    first_column: u16,
-    notes: BTreeMap<NodeId, (String, Style)>,
-    /// The width of the widest note, including the gap before it.
-    note_width: u16,
-    tags: Vec<Tag>,
-    /// The servers that a text points at without a tag. Their names stand out instead.
-    untagged: NodeSet,
-    /// There is a deletion whose note has no room for words.
-    pub(super) has_unlabelled_deletion: bool,
-    /// The column after the last note or tag.
-    pub(super) end_column: u16,
+    rows: BTreeMap<NodeId, RowNotes>,
 }
 
-struct Tag {
-    column: u16,
-    pointer: Pointer,
-    /// Whether the tag includes the names. Without them, only the arrow identifies the server.
-    has_name: bool,
+#[derive(Default)]
+struct RowNotes {
+    /// The wordings of the note and of the tags, longest first. Placing them drops those that do not fit.
+    note: Vec<String>,
+    tags: Vec<String>,
+    style: Style,
+    is_deletion: bool,
+    is_pointed_at: bool,
+    x: u16,
+    is_below: bool,
 }
 
-impl Tag {
-    fn words(&self) -> &str {
-        if self.has_name { &self.pointer.label } else { &self.pointer.after_names }
-    }
-
-    fn end_column(&self) -> u16 {
-        self.column.saturating_add(columns(self.words())).saturating_add(TAG_PADDING)
-    }
+/// The width of a wording, with the gap before it.
+fn width_of(wording: Option<&String>) -> u16 {
+    wording.map_or(0, |text| columns(text).saturating_add(1))
 }
 
-/// The tags that fit between two columns.
-fn fitting_tags(view: &View<'_>, from: u16, to: u16, has_name: bool) -> Vec<Tag> {
-    let mut tags: Vec<Tag> = Vec::new();
-    for pointer in view.pointers().iter().filter(|pointer| !pointer.tag.is_empty()) {
-        // Tags on different rows share their columns.
-        let in_same_row =
-            tags.iter().rfind(|tag| !tag.pointer.servers.intersection(pointer.servers).is_empty());
-        let column = in_same_row.map_or(from, Tag::end_column);
-        let tag = Tag { column, pointer: pointer.clone(), has_name };
-        if tag.end_column() <= to {
-            tags.push(tag);
-        }
+impl RowNotes {
+    /// The width of the longest wordings.
+    fn full_width(&self) -> u16 {
+        width_of(self.note.first()).saturating_add(width_of(self.tags.first()))
     }
-    tags
+
+    /// The width of wordings that are short but clear.
+    fn short_width(&self) -> u16 {
+        let note_width = if self.is_deletion { DELETION_WIDTH } else { NOTE_WIDTH };
+        width_of(self.note.first()).min(note_width).max(width_of(self.tags.last()))
+    }
+
+    /// A deletion gets its room first, and then the tags, because the text relies on them.
+    fn fit(&mut self, width: u16) {
+        let kept = if self.is_deletion { width_of(self.note.last()) } else { 0 };
+        self.tags.retain(|text| columns(text) < width.saturating_sub(kept));
+        self.note.retain(|text| columns(text) < width - width_of(self.tags.first()));
+    }
 }
 
 impl LogNotes {
-    /// Whether there may be anything to note. Most frames have nothing, and need not measure the space for it.
-    pub(super) fn are_possible(view: &View<'_>) -> bool {
-        !view.pointers().is_empty()
-            || view.log_checks().is_some()
-            || view.deletions().next().is_some()
-            || view.simulation.open_election().is_some()
-    }
-
-    /// Deletions get their room first, and then the tags, because the text relies on them.
-    pub(super) fn new(view: &View<'_>, space: NoteSpace) -> Self {
-        let from = space.first_column;
-        let mut notes = Self { first_column: from, ..Self::default() };
-        if !space.has_second_lines {
-            notes.add_deletions(view, space);
-        }
-        let verdict_width = if view.log_checks().is_some() { VERDICT_WIDTH_MIN } else { 0 };
-        // The store's values have priority, because a highlighted name can replace a tag.
-        notes.add_tags(
-            view,
-            space.values_column.saturating_sub(notes.note_width.max(verdict_width)),
-        );
-        let tags_end = notes.tags.iter().map(Tag::end_column).max().unwrap_or(from);
-        let spare_width = space.values_column.saturating_sub(tags_end);
-        let width_max =
-            if notes.tags.is_empty() { space.end_column.saturating_sub(from) } else { spare_width };
-        if let Some(checks) = view.log_checks() {
-            for Verdict { follower, wordings, optional_count, style } in checks.verdicts(view.theme)
-            {
-                let mut wordings = wordings.into_iter();
-                notes.add(follower, wordings.by_ref().take(optional_count), style, spare_width);
-                notes.add(follower, wordings, style, width_max);
+    pub(super) fn new(view: &View<'_>, style: &TableStyle) -> Self {
+        let theme = view.theme;
+        let mut rows = BTreeMap::new();
+        let mut add = |server, note: Vec<String>, style, is_deletion| {
+            if !note.is_empty() {
+                rows.entry(server).or_insert(RowNotes {
+                    note,
+                    style,
+                    is_deletion,
+                    ..RowNotes::default()
+                });
             }
+        };
+        for node in view.seen_nodes() {
+            add(
+                node.id(),
+                deleted::note_wordings(view, node, style.lines),
+                theme.lost().bold(),
+                true,
+            );
         }
-        if !view.hides_answers && !view.shows_only_logs() {
+        for verdict in view.log_checks().iter().flat_map(|checks| checks.verdicts(theme)) {
+            add(verdict.follower, verdict.wordings.into(), verdict.style, false);
+        }
+        if !view.hides_answers && style.kind != TableKind::LogsOnly {
             for (server, wordings) in votes::note_wordings(view) {
-                notes.add(server, wordings, view.theme.loud(), spare_width);
+                add(server, wordings, theme.loud(), false);
             }
         }
-        notes.end_column = tags_end + notes.note_width;
-        notes
+        for server in view.pointers().iter().flat_map(|pointer| pointer.servers.iter()) {
+            let row = rows.entry(server).or_default();
+            row.is_pointed_at = true;
+            row.tags = tag_wordings(view, server);
+        }
+        Self { rows }
     }
 
-    /// Gives a server the first wording that fits into `width` columns with its gap, unless it has a note already.
-    fn add(
-        &mut self,
-        server: NodeId,
-        wordings: impl IntoIterator<Item = String>,
-        style: Style,
-        width: u16,
-    ) {
-        if !self.notes.contains_key(&server)
-            && let Some(text) = wordings.into_iter().find(|text| columns(text) < width)
-        {
-            self.note_width = self.note_width.max(columns(&text) + 1);
-            self.notes.insert(server, (text, style));
+    /// The columns that the notes would like to have after the longest log.
+    pub(super) fn reserved_width(&self, style: &TableStyle) -> u16 {
+        let widths = self.rows.values().map(RowNotes::short_width);
+        let useful = widths.filter(|width| *width <= style.logs_width() * 2 / 3);
+        if style.lines > 1 { 0 } else { useful.max().unwrap_or(0) }
+    }
+
+    /// Lines the notes up after the longest log. Without room there, they use the second line, or move towards their own log.
+    pub(super) fn place(&mut self, view: &View<'_>, style: &TableStyle, grid: &Grid) {
+        let width = style.logs_width();
+        let logs_end = grid.end_of(view.last_index());
+        let fit_beside =
+            self.rows.values().all(|row| row.full_width() <= width.saturating_sub(logs_end));
+        for node in view.seen_nodes() {
+            let Some(row) = self.rows.get_mut(&node.id()) else { continue };
+            row.is_below = !fit_beside && style.lines > 1 && view.deletion(node).is_none();
+            row.x = if row.is_below {
+                1
+            } else {
+                let needed = if row.is_deletion { row.full_width() } else { row.short_width() };
+                logs_end.min(width.saturating_sub(needed)).max(grid.end_of(node.log().last_index()))
+            };
+            row.fit(width.saturating_sub(row.x));
         }
     }
 
-    fn add_deletions(&mut self, view: &View<'_>, space: NoteSpace) {
-        let style = view.theme.lost().bold();
-        let width_before = |column: u16| column.saturating_sub(space.first_column);
-        for deletion in view.deletions() {
-            let server = deletion.server;
-            let mut wordings = deleted::note_wordings(view, deletion);
-            let cross = wordings.pop();
-            // The longest wording displaces neither a tag nor the store's values.
-            let longest = wordings.remove(0);
-            if view.pointers().iter().all(|pointer| pointer.tag.is_empty()) {
-                self.add(server, [longest], style, width_before(space.values_column));
-            }
-            self.add(server, wordings, style, width_before(space.end_column));
-            self.has_unlabelled_deletion |= !self.notes.contains_key(&server);
-            self.add(server, cross, style, width_before(space.end_column));
-        }
+    /// Whether a deletion has no room for its note.
+    pub(super) fn has_unlabelled_deletion(&self) -> bool {
+        self.rows.values().any(|row| row.is_deletion && row.note.is_empty())
     }
 
-    fn add_tags(&mut self, view: &View<'_>, to: u16) {
-        let [named, unnamed] =
-            [true, false].map(|has_name| fitting_tags(view, self.first_column, to, has_name));
-        self.tags = if unnamed.len() > named.len() { unnamed } else { named };
-        let is_untagged = |pointer: &&Pointer| self.tags.iter().all(|tag| tag.pointer != **pointer);
-        let without_tag = view.pointers().iter().filter(is_untagged);
-        self.untagged = without_tag.flat_map(|pointer| pointer.servers.iter()).collect();
-    }
-
-    pub(super) fn is_empty(&self) -> bool {
-        self.notes.is_empty()
-    }
-
-    /// Whether a server's name has to show that a text points at it.
+    /// Whether a server's name has to show that a text points at it, because no tag does.
     pub(super) fn marks_name(&self, server: NodeId) -> bool {
-        self.untagged.contains(server)
+        self.rows.get(&server).is_some_and(|row| row.is_pointed_at && row.tags.is_empty())
     }
 
-    pub(super) fn draw_row(&self, view: &View<'_>, server: NodeId, pen: &mut Pen<'_>) {
-        if let Some((text, style)) = self.notes.get(&server) {
-            pen.go_to(self.first_column + 1).text(text, *style);
+    /// Draws a server's notes into its lines of the Logs pane.
+    pub(super) fn draw(&self, view: &View<'_>, server: NodeId, lines: Rect, buffer: &mut Buffer) {
+        let theme = view.theme;
+        let Some(row) = self.rows.get(&server).filter(|row| row.full_width() > 0) else { return };
+        let mut pen = Pen::on(buffer, lines, row.is_below.into(), theme);
+        if row.is_below {
+            pen.symbol(if theme.is_ascii() { '^' } else { '↑' }, theme.loud());
         }
-        for tag in self.tags.iter().filter(|tag| tag.pointer.servers.contains(server)) {
-            pen.go_to(tag.column + self.note_width + 1);
-            let [arrow, _] = view.theme.arrows();
-            pen.text(&format!("{arrow} {}", tag.words()), view.theme.loud().bold());
+        pen.go_to(row.x);
+        if let Some(note) = row.note.first() {
+            pen.skip(1).text(note, row.style);
+        }
+        if let Some(tags) = row.tags.first() {
+            let [arrow, _] = theme.arrows();
+            let has_arrow_before = row.is_below && row.note.is_empty();
+            let tags = if has_arrow_before { tags.trim_start_matches([arrow, ' ']) } else { tags };
+            pen.skip(1).text(tags, theme.loud().bold());
         }
     }
+}
+
+/// The wordings of a server's tags, longest first: with the servers' names, without them, and then without the last tags.
+fn tag_wordings(view: &View<'_>, server: NodeId) -> Vec<String> {
+    let [arrow, _] = view.theme.arrows();
+    let pointers =
+        view.pointers().iter().filter(|it| it.servers.contains(server) && !it.tag.is_empty());
+    let (named, unnamed): (Vec<_>, Vec<_>) = pointers
+        .map(|it| (format!("{arrow} {}", it.label), format!("{arrow} {}", it.after_names)))
+        .unzip();
+    (1..=named.len())
+        .rev()
+        .flat_map(|count| [named[..count].join(" "), unnamed[..count].join(" ")])
+        .collect()
 }

@@ -1,22 +1,27 @@
-//! Server table: one row per server, with its role, its log ([`entries`]) and its store ([`store_columns`]).
+//! The server table: a row per server, which runs through the panes Servers ([`servers`]), Logs ([`entries`]) and, in a
+//! narrow window, Store ([`store_strip`]). They share their rows, so the layout and the focus treat them as one pane.
 //!
-//! [`TableLayout`] computes the columns, and [`Rows`] the lines. [`log_heading`] is the line above the table, and
-//! [`clients`] the one below.
+//! Begin with [`table`], whose row loop serves every view. [`style`] says what a view has, and [`priorities`] chooses the
+//! visible entries. [`log_heading`] is the line above the table, and [`clients`] the one below.
 
 pub(super) mod clients;
 mod deleted;
 mod entries;
 pub(crate) mod entry_cell;
 mod entry_text;
-pub(super) mod log_heading;
+mod given;
+mod grid;
+mod log_heading;
 mod log_notes;
-pub(crate) mod ruler;
+mod priorities;
+mod servers;
 mod snapshot_box;
-pub(super) mod store_columns;
-pub(super) mod table_layout;
+mod store_strip;
+mod style;
+mod table;
 mod votes;
+mod zoomed;
 
-use super::role;
 use crate::raft::ids::{Index, NodeId};
 use crate::raft::node::Event;
 use crate::sim::cluster::NodeView;
@@ -24,22 +29,26 @@ use crate::sim::cluster::event::Fact;
 use crate::sim::explain::why::WhyQuestion;
 use crate::tui::context::{PLAIN, PaneRow, Target, View, newest_or, words};
 use crate::tui::overlays::details;
-use crate::tui::state::layout::{below_heading, split_left, split_top};
+use crate::tui::state::layout::{WIDTH_FOR_STORE_TABLE, below_heading, split_left, split_top};
 use crate::tui::state::{Pane, Subject, Ui};
+use crate::tui::toolkit::heading::Heading;
 use crate::tui::toolkit::logo;
-use crate::tui::toolkit::pen::{Pen, cells, columns, digits};
+use crate::tui::toolkit::pen::{Pen, columns};
 use crate::tui::toolkit::scroll::{Extent, Motion, Scroll};
-use entries::{draw_entries, draw_indexes};
 use ratatui::buffer::Buffer;
 use ratatui::layout::{Position, Rect};
-use store_columns::StoreColumns;
-use table_layout::{RowFormat, TableLayout};
+use servers::ServerColumns;
+use style::{TableStyle, WIDTH_FOR_TITLES};
+use table::Table;
+use zoomed::ZoomedLogs;
+
+pub(crate) use given::{GivenLog, draw_given};
+pub(super) use style::TableKind;
 
 pub(crate) const PANE: PaneRow = PaneRow {
     name: "Servers and logs",
-    title: log_heading::title,
-    rows: |view, area| table_layout::extent(view, &RowFormat::of(view, area.width).entries),
-    draw,
+    rows: extent,
+    draw: |view, area, buffer| Table::new(view, TableKind::Panes, area).draw(view, buffer),
     hit,
     go,
     details: |view| if view.ui.on_entry { details::entry(view) } else { None },
@@ -60,8 +69,16 @@ pub(crate) const PANE: PaneRow = PaneRow {
 };
 
 /// Up and Down select a server. Right enters its log at the newest visible entry; Left and Right then move along it, and
-/// Left at the first entry leaves it.
+/// Left at the first entry leaves it. Zoomed in, the logs run downwards, so the directions are swapped.
 fn go(ui: &mut Ui, motion: Motion, node_count: usize, extent: Extent) -> bool {
+    if is_zoomed(ui) {
+        if motion.is_sideways() {
+            return move_selection(ui, motion, node_count);
+        }
+        let enters_log = !ui.on_entry && extent.count > 0;
+        ui.on_entry |= enters_log;
+        return ui.scroll(motion, extent) || enters_log;
+    }
     if !ui.on_entry {
         if !motion.is_sideways() {
             return move_selection(ui, motion, node_count);
@@ -99,104 +116,80 @@ fn appends_entry(fact: &Fact, index: Index) -> bool {
     }
 }
 
-/// The columns of a server's role, term and timer.
-const ROLE_COLUMN: u16 = 4;
-const TERM_COLUMN: u16 = 20;
-const TIMER_COLUMN: u16 = 24;
-/// The column of the heading `role`, and of the text on a server's second line.
-const ROLE_TEXT_COLUMN: u16 = ROLE_COLUMN + 2;
-const TERM_WIDTH_MAX: u16 = 3;
-
 /// With fewer columns in place of the logs, the start screen has the name in plain text.
 const LOGO_WIDTH_MIN: u16 = 28;
 
-/// The column of the first entry.
-pub fn entries_from(has_timers: bool) -> u16 {
-    if has_timers { 30 } else { 23 }
+fn is_zoomed(ui: &Ui) -> bool {
+    ui.zoom && !ui.presents && ui.pane_in_use() == Pane::Logs
 }
 
-/// Without timers, role and term move one column left, so that Figure 7 and the store's mark fit into 60 columns.
-fn left_shift(has_timers: bool) -> u16 {
-    u16::from(!has_timers)
-}
-
-/// The lines per server, if this many lines are available for all of them.
-fn lines_per_server(view: &View<'_>, height: u16) -> u16 {
-    (height / cells(view.cluster.node_count()).max(1)).clamp(1, 2)
-}
-
-/// The servers that are visible, and their lines.
-struct Rows {
-    /// The area below the column headings.
-    area: Rect,
-    /// The lines per server.
-    lines: u16,
-    /// The slot of the first visible server.
-    first_server: usize,
-    server_count: usize,
-}
-
-impl Rows {
-    fn of(view: &View<'_>, table: Rect) -> Self {
-        let node_count = view.cluster.node_count();
-        let area = below_heading(table);
-        let lines = lines_per_server(view, area.height);
-        let server_count = usize::from(area.height / lines).min(node_count);
-        // Scroll just far enough to show the selected server.
-        let first_server = (view.selected().id().slot() + 1).saturating_sub(server_count);
-        Self { area, lines, first_server, server_count }
+fn extent(view: &View<'_>, area: Rect) -> Extent {
+    if is_zoomed(view.ui) {
+        return zoomed::extent(view, area);
     }
-
-    /// The visible servers, each with its lines.
-    fn servers<'a>(&self, view: &View<'a>) -> impl Iterator<Item = (Rect, NodeView<'a>)> + use<'a> {
-        let Self { area, lines, .. } = *self;
-        let areas =
-            (area.y..).step_by(lines.into()).map(move |y| Rect { y, height: lines, ..area });
-        let nodes = view.cluster.nodes().skip(self.first_server).take(self.server_count);
-        nodes.zip(areas).map(|(node, area)| (area, node))
-    }
+    let style = TableStyle::new(view, TableKind::Panes, area);
+    priorities::extent(view, style.logs_width(), style.shape)
 }
 
 fn hit(view: &View<'_>, area: Rect, position: Position) -> Option<Target> {
-    let rows = Rows::of(view, area);
-    let (_, node) = rows.servers(view).find(|(lines, _)| lines.contains(position))?;
-    match TableLayout::of(view, area.width, rows.lines).entries.index_at(position.x - area.x) {
-        Some(index) if index <= node.log().last_index() => Some(Target::Entry(node.id(), index)),
-        _ => Some(Target::Server(node.id())),
+    if is_zoomed(view.ui) {
+        ZoomedLogs::new(view, area).hit(view, position)
+    } else {
+        Table::new(view, TableKind::Panes, area).hit(position)
     }
 }
 
-fn draw(view: &View<'_>, area: Rect, buffer: &mut Buffer) {
-    let rows = Rows::of(view, area);
-    let table = TableLayout::of(view, area.width, rows.lines);
-    let store = StoreColumns::new(view, table.store_column, area.width);
-    let mut pen = Pen::on(buffer, area, 0, view.theme);
-    draw_headings(view, &table, &mut pen);
-    if table.is_store_inset {
-        let label = format!("{}:", log_heading::STORE_LABEL);
-        let column = table.store_column + store_columns::MARK_WIDTH - columns(&label) - 1;
-        pen.go_to(column).text(&label, view.theme.label().bold());
+/// Whether the line below the table has something to show: a request, or a caption that is too long for the title of Logs.
+pub(super) fn wants_line_below(view: &View<'_>, width: u16) -> bool {
+    let has_caption =
+        view.ui.on_entry || view.log_checks().is_some() || view.deletions().next().is_some();
+    (has_caption && has_caption_below(width)) || !clients::visible_requests(view).is_empty()
+}
+
+fn has_caption_below(width: u16) -> bool {
+    (WIDTH_FOR_TITLES..WIDTH_FOR_STORE_TABLE).contains(&width)
+}
+
+/// Draws the panes with their titles into `area`, and the line below them if there is one.
+pub(super) fn draw_panes(
+    view: &View<'_>,
+    area: Rect,
+    line_below: Option<Rect>,
+    is_focused: bool,
+    buffer: &mut Buffer,
+) {
+    let (title_line, inner) = split_top(area, 1);
+    if is_zoomed(view.ui) {
+        let text = if view.ui.on_entry && view.playing_as.is_none() {
+            words::selected_entry_text(view, area.width.saturating_sub(columns("─ Logs ─  ─")))
+        } else {
+            "Up and Down scroll, z returns".to_owned()
+        };
+        Heading::counting(view.theme, text).draw("Logs", is_focused, view.theme, area, buffer);
+        ZoomedLogs::new(view, inner).draw(view, buffer);
+        return;
     }
-    store.draw_headings(view, &mut pen);
-    for (lines, node) in rows.servers(view) {
-        let is_role_line_used = draw_row(view, node, &table, lines, buffer);
-        if !view.sees(node.id()) {
-            continue;
-        }
-        store.draw_row(view, node, &mut Pen::on(buffer, lines, 0, view.theme));
-        let mut pen = Pen::on(buffer, lines, 1, view.theme);
-        if !is_role_line_used {
-            draw_second_line(view, node, &mut pen);
-        }
-        if view.deletion(node).is_none() {
-            store.draw_applied(node, view.theme.faint(), &mut pen);
-        }
+    let table = Table::new(view, TableKind::Panes, inner);
+    table.draw(view, buffer);
+    // A caption takes the clients' line only if that is free, or if the user has asked about an entry.
+    let is_asked_for = view.ui.on_entry && view.playing_as.is_none();
+    let is_free = has_caption_below(area.width) && clients::visible_requests(view).is_empty();
+    let caption_line = line_below.filter(|_| is_free || is_asked_for);
+    log_heading::draw_titles(view, &table, is_focused, title_line, caption_line, buffer);
+    if let Some(line) = line_below.filter(|_| caption_line.is_none()) {
+        clients::draw(view, line, buffer);
     }
     if view.is_start() && view.last_index() == Index::ZERO {
-        let (logs, _) = split_left(below_heading(area), table.store_column);
-        let (_, logs) = split_left(logs, table.entries.first_column + 1);
-        draw_logo(view, logs, buffer);
+        let [_, logs, _] = table.split(below_heading(inner));
+        draw_logo(view, split_left(logs, 1).1, buffer);
     }
+}
+
+/// Draws the table without titles, below a line for its caption.
+pub(super) fn draw_untitled(view: &View<'_>, kind: TableKind, area: Rect, buffer: &mut Buffer) {
+    let table = Table::new(view, kind, below_heading(area));
+    log_heading::draw_top_line(view, &table, area, buffer);
+    table.draw(view, buffer);
 }
 
 /// Draws the program's name where the logs will be.
@@ -217,115 +210,20 @@ fn draw_logo(view: &View<'_>, area: Rect, buffer: &mut Buffer) {
     Pen::on(buffer, area, logo::HEIGHT, theme).text(tagline, theme.label());
 }
 
-/// Draws the headings of the columns that [`draw_row`] fills.
-pub(super) fn draw_headings(view: &View<'_>, table: &TableLayout, pen: &mut Pen<'_>) {
-    let theme = view.theme;
-    let shift = left_shift(table.has_timers);
-    pen.go_to(ROLE_TEXT_COLUMN - shift).text("role", theme.label());
-    pen.go_to(TERM_COLUMN - 1 - shift).text("term", theme.label());
-    if table.has_timers {
-        pen.go_to(TIMER_COLUMN).text(role::timer_column_heading(view), theme.label());
-    }
-    if view.highest_index_ever() == Index::ZERO {
-        let width = table.store_column.saturating_sub(table.entries.first_column + 1);
-        let text = words::first_that_fits(["log: no entries yet", "log"].map(str::to_owned), width);
-        pen.go_to(table.entries.first_column + 1).cut(&text, width, theme.label());
-    } else {
-        // Beside a note, the index of the next entry would seem to be its heading.
-        let next =
-            view.last_index().plus(u64::from(table.notes.is_empty() && !view.shows_only_logs()));
-        let deletions = view.deletions().filter(|_| table.has_second_lines);
-        let last = deletions.map(|deletion| deletion.last).fold(next, Index::max);
-        draw_indexes(view, &table.entries, last, pen);
-    }
-}
-
-/// Draws a server's row up to its store. `rows` has the width of the table, and the server's lines. Returns whether the
-/// label of a deletion has taken the line below the role.
-pub(super) fn draw_row(
-    view: &View<'_>,
-    node: NodeView<'_>,
-    table: &TableLayout,
-    rows: Rect,
-    buffer: &mut Buffer,
-) -> bool {
-    let theme = view.theme;
-    let mut pen = Pen::on(buffer, rows, 0, theme);
-    draw_name(view, node, table.notes.marks_name(node.id()), &mut pen);
-    draw_status(view, node, (table.has_timers, rows.height), &mut pen);
-    if view.sees(node.id()) {
-        table.notes.draw_row(view, node.id(), &mut pen);
-        draw_entries(view, node, &table.entries, rows, buffer);
-    }
-    let Some(deletion) = view.deletion(node) else { return false };
-    let (_, second_line) = split_top(rows, 1);
-    let label_column = ROLE_TEXT_COLUMN - left_shift(table.has_timers);
-    deleted::draw_below(view, deletion, &table.entries, label_column, second_line, buffer)
+/// The column of the first entry, in a window that is too narrow for the variables of Figure 2.
+pub fn entries_from(has_timers: bool) -> u16 {
+    ServerColumns::with_timer(has_timers).width()
 }
 
 /// Draws a server's name, role and term, and its timer column.
 pub fn draw_server(view: &View<'_>, node: NodeView<'_>, has_timers: bool, pen: &mut Pen<'_>) {
     let is_pointed_at = false;
-    draw_name(view, node, is_pointed_at, pen);
-    draw_status(view, node, (has_timers, 1), pen);
-}
-
-/// Draws a server's role, its term and its timer column, on the first of its `lines`.
-fn draw_status(
-    view: &View<'_>,
-    node: NodeView<'_>,
-    (has_timers, lines): (bool, u16),
-    pen: &mut Pen<'_>,
-) {
-    let theme = view.theme;
-    pen.go_to(ROLE_COLUMN - left_shift(has_timers));
-    if let Some(role_play) = view.playing_as
-        && role_play.server != node.id()
-    {
-        pen.skip(1).text("?", theme.label()).go_to(entries_from(has_timers));
-        pen.text(&format!("{} cannot see this log", role_play.server), theme.faint());
-        return;
-    }
-    let term = node.hard_state().term;
-    let style = if node.is_up() { theme.line(term).bold() } else { theme.label() };
-    let term_width = digits(term.0).min(TERM_WIDTH_MAX);
-    // The widest term begins one column earlier, so that it too has a gap on each side.
-    let term_column = TERM_COLUMN + u16::from(term_width < TERM_WIDTH_MAX) - left_shift(has_timers);
-    role::draw_role(view, node, term_column - 1, lines > 1, pen);
-    pen.go_to(term_column).number(term.0, term_width, style);
-    if has_timers {
-        role::draw_timer_column(view, node, pen.go_to(TIMER_COLUMN));
-    }
-}
-
-/// Draws a server's name, with a marker if it is selected.
-fn draw_name(view: &View<'_>, node: NodeView<'_>, is_pointed_at: bool, pen: &mut Pen<'_>) {
-    let theme = view.theme;
-    let style = if view.is_selected(node.id()) && !view.shows_only_logs() {
-        pen.symbol(theme.signs.selected, theme.loud());
-        theme.loud().bold()
-    } else {
-        pen.skip(1);
-        theme.text()
-    };
-    pen.text(&node.id().to_string(), if is_pointed_at { theme.ask() } else { style });
-}
-
-/// Draws a server's second line: its vote, or the votes that it has.
-fn draw_second_line(view: &View<'_>, node: NodeView<'_>, pen: &mut Pen<'_>) {
-    let theme = view.theme;
-    pen.go_to(ROLE_TEXT_COLUMN);
-    if view.gathers_votes(node) {
-        let meter = role::vote_meter(view, node).unwrap_or_default();
-        pen.text(&format!("{} {meter}", view.votes(node)), theme.loud());
-        return;
-    }
-    let text = match node.hard_state().vote {
-        _ if node.damage().is_some() => "it cannot start".to_owned(),
-        _ if !node.is_up() => view.facts.left_behind(node).to_owned(),
-        Some(vote) => format!("voted for {vote}"),
-        // The server may still have voted: a preset can omit the vote, and a disk can lose it.
-        None => "no vote recorded".to_owned(),
-    };
-    pen.text(&text, theme.label());
+    servers::draw_name(
+        view,
+        &node.id().to_string(),
+        view.is_selected(node.id()),
+        is_pointed_at,
+        pen,
+    );
+    ServerColumns::with_timer(has_timers).draw(view, node, pen);
 }

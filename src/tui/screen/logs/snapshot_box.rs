@@ -1,6 +1,6 @@
 //! A snapshot in the log grid: one grey box over the indexes that it replaces, which ends in the colour of its last term.
 
-use super::entry_cell::CellShape;
+use super::entry_cell::draw_edge;
 use crate::raft::log::LogPosition;
 use crate::raft::state::Store;
 use crate::sim::cluster::NodeView;
@@ -9,6 +9,8 @@ use crate::tui::toolkit::pen::{Pen, columns};
 use crate::tui::toolkit::theme::Theme;
 use ratatui::style::Style;
 
+/// The columns that an index gets for the words of a snapshot that ends there, if no log has its entry any more.
+pub(super) const WORDS_WIDTH: u16 = 18;
 /// A state with more keys is only counted.
 const KEYS_MAX: usize = 8;
 /// The most characters of a key or a value.
@@ -52,20 +54,17 @@ impl SnapshotBox {
         Self { body: (body, inner_width.saturating_sub(columns(&end))), end, body_fill, end_fill }
     }
 
-    /// Makes room for the mark of the consistency check, whose caption names the same index and term.
-    pub(super) fn clear_end(&mut self) {
+    /// Makes room for the mark of the consistency check, which must not cover part of a number.
+    pub(super) fn clear_from(&mut self, column: u16) {
         self.end = " ".repeat(columns(&self.end).into());
+        if columns(&self.body.0) >= column {
+            self.body.0.clear();
+        }
     }
 
-    /// Makes room for that mark inside the box, where it could cover part of a number.
-    pub(super) fn clear_text(&mut self) {
-        self.body.0.clear();
-        self.clear_end();
-    }
-
-    pub(super) fn draw(&self, shape: CellShape, theme: &Theme, pen: &mut Pen<'_>) {
+    pub(super) fn draw(&self, theme: &Theme, pen: &mut Pen<'_>) {
         let (body, body_width) = &self.body;
-        shape.draw_edge(self.body_fill, theme, pen);
+        draw_edge(self.body_fill, theme, pen);
         pen.left(body, *body_width, self.body_fill).text(&self.end, self.end_fill);
     }
 }

@@ -35,11 +35,12 @@ pub(super) fn note_wordings(view: &View<'_>) -> Vec<(NodeId, Vec<String>)> {
             Some(_) if node.role() == Some(Role::Candidate) => Some("voted for itself".to_owned()),
             vote => vote.map(|candidate| format!("voted for {candidate}")),
         };
-        if refused.is_empty() {
-            return Some((node.id(), vec![vote?]));
-        }
-        let mut wordings: Vec<_> = vote.iter().map(|vote| format!("{vote}, {refusal}")).collect();
-        wordings.extend([refusal, format!("no to {}", refused.listed()), "refused".to_owned()]);
+        // The vote decides the election, so it outlasts the refusals when room is short.
+        let wordings = match vote {
+            _ if refused.is_empty() => vec![vote?],
+            Some(vote) => vec![format!("{vote}, {refusal}"), vote],
+            None => vec![refusal, format!("no to {}", refused.listed())],
+        };
         Some((node.id(), wordings))
     };
     view.cluster.nodes().filter_map(note).collect()

@@ -6,9 +6,7 @@ use ratatui::text::{Line, Span};
 
 /// Where the committed entries end, among the visible ones.
 #[derive(Clone, Copy, PartialEq, Eq)]
-pub(crate) enum RulerEnd {
-    /// At this index, which has scrolled out to the left.
-    Before(u64),
+pub(super) enum RulerEnd {
     /// Just before this column.
     At(u16),
     /// Beyond the last visible entry, which ends before this column.
@@ -16,7 +14,7 @@ pub(crate) enum RulerEnd {
 }
 
 /// The ruler for logs that begin at `logs_column`, as a line that is drawn from `line_column` on. `padding` leads up to it.
-pub(crate) fn line(
+pub(super) fn line(
     (line_column, logs_column): (u16, u16),
     end: RulerEnd,
     padding: char,
@@ -36,7 +34,6 @@ pub(crate) fn line(
         format!("{}{last}", heavy.to_string().repeat(length.into()))
     };
     let text = match end {
-        RulerEnd::Before(index) => format!("up to #{index} "),
         RulerEnd::At(column) => bar(column, theme.ruler_end_sign()),
         RulerEnd::Beyond(column) => bar(column, theme.signs.more),
     };

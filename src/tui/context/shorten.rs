@@ -1,0 +1,47 @@
+//! Escapes keys and values, and shortens them to a width. An ellipsis marks every cut.
+
+use super::words;
+use crate::tui::toolkit::pen::{columns, cut_outside_numbers, fitting_len};
+use crate::tui::toolkit::theme::Theme;
+
+/// The most bytes, or characters including combining marks, that are read for one column.
+const BYTES_PER_COLUMN: usize = 4;
+/// The characters that are read beyond that, to see whether a number goes on.
+const LOOK_AHEAD: usize = 32;
+
+/// The whole text if it fits, or else its start: `https://exa…`.
+pub(crate) fn start(bytes: &[u8], width: u16, theme: &Theme) -> String {
+    let text = words::value(bytes, usize::from(width) * BYTES_PER_COLUMN + LOOK_AHEAD);
+    if columns(&text) <= width {
+        return text;
+    }
+    let kept = cut_outside_numbers(&text, fitting_len(&text, width.saturating_sub(1)));
+    format!("{kept}{}", theme.signs.more)
+}
+
+/// The whole text if it fits, or else its end: `…:name`.
+pub(crate) fn end(bytes: &[u8], width: u16, theme: &Theme) -> String {
+    let skipped = bytes.len().saturating_sub(usize::from(width + 1) * BYTES_PER_COLUMN);
+    let text = words::value(&bytes[skipped..], usize::MAX);
+    if skipped == 0 && columns(&text) <= width {
+        return text;
+    }
+    format!("{}{}", theme.signs.more, words::tail(&text, width.saturating_sub(1)))
+}
+
+/// Shortens different values to different texts: their starts, their ends, or else `…(a)`, `…(b)` after their starts.
+pub(crate) fn distinct(values: &[&[u8]], width: u16, theme: &Theme) -> Vec<String> {
+    let ellipsis = theme.signs.more.to_string();
+    for shorten in [start, end] {
+        let texts: Vec<_> = values.iter().map(|value| shorten(value, width, theme)).collect();
+        let is_unique = |text: &String| texts.iter().filter(|other| *other == text).count() == 1;
+        if texts.iter().all(|text| is_unique(text) && (*text != ellipsis || width <= 1)) {
+            return texts;
+        }
+    }
+    let labelled = |(value, letter): (&&[u8], char)| {
+        let label = format!("({letter})");
+        start(value, width.saturating_sub(columns(&label)), theme) + &label
+    };
+    values.iter().zip('a'..).map(labelled).collect()
+}

@@ -1,0 +1,151 @@
+//! Decides which entries of the cluster's logs matter most, and builds the [`Grid`] from that.
+
+use super::entries::is_conflict;
+use super::entry_cell::CellShape;
+use super::entry_text::{COMMAND_WIDTH_MAX, cell_text};
+use super::grid::{Form, Grid, GridBuilder};
+use super::snapshot_box;
+use super::style::TableStyle;
+use crate::raft::ids::Index;
+use crate::raft::log::{Payload, RaftLog};
+use crate::sim::cluster::NodeView;
+use crate::tui::context::View;
+use crate::tui::context::store_keys::partition_point;
+use crate::tui::state::Pane;
+use crate::tui::toolkit::pen::columns;
+use crate::tui::toolkit::scroll::Extent;
+
+/// The most entries of a deletion that are kept in view.
+const DELETED_ENTRIES_MAX: usize = 3;
+/// The columns that two entries need besides their commands, with an ellipsis before each.
+const TWO_ENTRIES_FRAME_WIDTH: u16 = 12;
+
+/// The grid for this moment. If it can, it leaves `note_width` columns after the logs.
+pub(super) fn grid(view: &View<'_>, style: &TableStyle, note_width: u16) -> Grid {
+    let deletions: Vec<_> = view.deletions().filter(|_| style.lines > 1).collect();
+    let conflicts: Vec<_> =
+        view.seen_nodes().filter_map(|node| Some((node, first_conflict(view, node)?))).collect();
+    // Long commands are shortened further, so that the conflict and the newest entry both fit.
+    let shortened_width = if conflicts.is_empty() {
+        COMMAND_WIDTH_MAX
+    } else {
+        (style.logs_width().saturating_sub(TWO_ENTRIES_FRAME_WIDTH) / 2).min(COMMAND_WIDTH_MAX)
+    };
+    let command_width = |index| {
+        let mut entries: Vec<_> =
+            view.seen_nodes().filter_map(|node| node.log().entry(index)).collect();
+        if entries.is_empty() && view.seen_nodes().any(|node| node.log().base().index == index) {
+            return snapshot_box::WORDS_WIDTH;
+        }
+        entries.extend(deletions.iter().filter_map(|deletion| deletion.entry(index)));
+        entries.dedup();
+        let has_only_no_ops = entries.iter().all(|entry| entry.payload == Payload::Noop);
+        if has_only_no_ops && !style.expands_no_ops {
+            return 0;
+        }
+        let widths = entries.iter().map(|entry| columns(&cell_text(view, *entry, shortened_width)));
+        style.shape.added_width(widths.max().unwrap_or(0))
+    };
+    let last = deletions.iter().map(|deletion| deletion.last).fold(view.last_index(), Index::max);
+    let mut builder =
+        GridBuilder::new(style.logs_width(), last, style.shape.compact_width(), &command_width);
+    let after_check_mark =
+        conflicts.iter().filter(|(node, index)| node.commit_index() >= index.prev());
+    builder.set_apart = after_check_mark.map(|(_, index)| *index).collect();
+
+    // A play's texts mention its commands, so those matter more than notes.
+    if view.simulation.has_texts() {
+        builder.show_all(Form::Expanded);
+    }
+    let anchor = show_cursor(view, style, &mut builder);
+    show_mentioned(view, &mut builder);
+    let conflict = conflicts.iter().map(|(_, index)| *index).min();
+    let leader = view.facts.leader.filter(|leader| view.sees(leader.id()));
+    let newest = leader.map(|leader| leader.log().last_index());
+    let divergence = divergence(view);
+    for index in [conflict, newest, Some(view.last_index()), divergence].into_iter().flatten() {
+        builder.show(index, Form::Compact);
+        builder.show(index, Form::Expanded);
+    }
+    let shortest = view.seen_nodes().map(|node| node.log().last_index()).min();
+    for index in [divergence.map(Index::prev), shortest].into_iter().flatten() {
+        builder.show(index, Form::Compact);
+    }
+    for deletion in &deletions {
+        for index in (deletion.first.index.0..=deletion.last.0).take(DELETED_ENTRIES_MAX) {
+            builder.show(Index(index), Form::Expanded);
+        }
+    }
+    builder.fill(anchor, note_width)
+}
+
+/// Shows the entry under the cursor and the page around it. Returns the page's last index.
+fn show_cursor(view: &View<'_>, style: &TableStyle, builder: &mut GridBuilder<'_>) -> Index {
+    let extent = extent(view, style.logs_width(), style.shape);
+    let scroll = view.ui.visible_scroll(Pane::Logs, extent);
+    // The cursor also follows the event that is selected in Why.
+    if !view.ui.on_entry && view.spoken_event().is_none() {
+        return view.last_index();
+    }
+    builder.show(Index(scroll.cursor as u64 + 1), Form::Expanded);
+    let page_end = (scroll.top + extent.page).min(extent.count);
+    for position in scroll.top..page_end {
+        builder.show(Index(position as u64 + 1), Form::Compact);
+    }
+    Index(page_end as u64)
+}
+
+/// Shows the entries that the consistency check compares, and those that a text points at.
+fn show_mentioned(view: &View<'_>, builder: &mut GridBuilder<'_>) {
+    if let Some(checks) = view.log_checks() {
+        builder.show(checks.described_index(), Form::Compact);
+    }
+    let ranges = view.pointers().iter().filter_map(|pointer| pointer.indexes.as_ref());
+    for range in ranges.clone() {
+        builder.show(*range.start(), Form::Compact);
+    }
+    // A text may speak of any index, so it hides none for the sake of a command.
+    if view.pointing_text().is_some() && ranges.clone().next().is_some() {
+        builder.show_all(Form::Compact);
+    }
+    for form in [Form::Compact, Form::Expanded] {
+        for range in ranges.clone() {
+            let mut index = *range.start();
+            while range.contains(&index) && builder.show(index, form) {
+                index = index.next();
+            }
+        }
+    }
+}
+
+/// The extent for scrolling sideways. A page has the entries that fit even beside a long command.
+pub(super) fn extent(view: &View<'_>, width: u16, shape: CellShape) -> Extent {
+    let page =
+        width.saturating_sub(shape.added_width(COMMAND_WIDTH_MAX) + 2) / shape.compact_width();
+    Extent {
+        count: usize::try_from(view.last_index().0).unwrap_or(usize::MAX),
+        page: page.max(1).into(),
+    }
+}
+
+/// The first entry of a log that is in conflict. All later ones are too, so a binary search finds it.
+pub(super) fn first_conflict(view: &View<'_>, node: NodeView<'_>) -> Option<Index> {
+    let log = node.log();
+    let agrees = |index| !log.entry(Index(index)).is_some_and(|it| is_conflict(view, node, it));
+    if agrees(log.last_index().0) {
+        return None;
+    }
+    Some(Index(partition_point(log.first_index().0..log.last_index().0, agrees)))
+}
+
+/// The first index at which a log has a different term from the longest log.
+fn divergence(view: &View<'_>) -> Option<Index> {
+    let longest = view.seen_nodes().map(NodeView::log).max_by_key(|log| log.last_index())?;
+    let first_difference = |log: &RaftLog| {
+        let agrees = |index| log.term_at(Index(index)) == longest.term_at(Index(index));
+        let first = log.first_index().max(longest.first_index()).0;
+        let last = log.last_index().0;
+        (first <= last && !agrees(last)).then(|| Index(partition_point(first..last, agrees)))
+    };
+    view.seen_nodes().map(NodeView::log).filter_map(first_difference).min()
+}

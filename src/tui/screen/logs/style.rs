@@ -1,0 +1,98 @@
+//! What the table has in each view, and where its panes begin and end.
+//!
+//! The edges depend only on the size and the open play, never on what has just happened.
+
+use super::entry_cell::CellShape;
+use super::log_notes::NOTE_WIDTH;
+use super::servers::ServerColumns;
+use crate::tui::context::View;
+use crate::tui::state::layout::WIDTH_FOR_STORE_TABLE;
+use crate::tui::toolkit::pen::cells;
+use ratatui::layout::Rect;
+
+/// From this width on, the table has timers, and its panes always keep their titles.
+pub(super) const WIDTH_FOR_TITLES: u16 = 80;
+/// From this width on, a command has a space on each side.
+const WIDTH_FOR_PADDING: u16 = 100;
+/// The narrowest store: its separator, and the mark that says whether it differs.
+pub(super) const STRIP_WIDTH_MIN: u16 = 2;
+/// The widths that a play's entries are assumed to have: `▏1✓`, and `▏1✓x=5`.
+const TERM_ENTRY_WIDTH: u16 = 3;
+const WRITE_ENTRY_WIDTH: u16 = 6;
+
+/// The view in which the table is drawn.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(in crate::tui::screen) enum TableKind {
+    Panes,
+    Presenter,
+    LogsOnly,
+}
+
+pub(super) struct TableStyle {
+    pub(super) kind: TableKind,
+    pub(super) servers: ServerColumns,
+    /// The first column of the logs.
+    pub(super) logs_x: u16,
+    /// The first column of the store's strip, or the table's width if it has none.
+    pub(super) store_x: u16,
+    /// The lines per server: 1 or 2.
+    pub(super) lines: u16,
+    pub(super) shape: CellShape,
+    /// False in a crowded play that is only about terms, such as Figure 7, where notes need the room.
+    pub(super) expands_no_ops: bool,
+}
+
+impl TableStyle {
+    /// The style for an area that has the column headings and the rows.
+    pub(super) fn new(view: &View<'_>, kind: TableKind, area: Rect) -> Self {
+        let width = area.width;
+        let play = &view.ui.room;
+        let has_variables = kind == TableKind::Panes && width >= WIDTH_FOR_STORE_TABLE;
+        let usual_strip_width = match width {
+            _ if has_variables || kind == TableKind::LogsOnly => 0,
+            ..60 => STRIP_WIDTH_MIN,
+            60..80 => 10,
+            80..100 => 14,
+            _ => 24,
+        };
+        let strip_width_min =
+            play.write_width.saturating_add(STRIP_WIDTH_MIN).min(usual_strip_width);
+        let entry_count = cells(play.last_index.0).min(width);
+        let has_writes = play.write_width > 0;
+        let play_width = if has_writes {
+            entry_count * WRITE_ENTRY_WIDTH
+        } else {
+            entry_count * TERM_ENTRY_WIDTH + NOTE_WIDTH
+        };
+
+        let play_fits =
+            |servers: ServerColumns| servers.width() + play_width + strip_width_min <= width;
+        // A column of timers that are all off is worth less than a play's commands.
+        let drops_timers = has_writes
+            && (!view.has_timers() || kind == TableKind::Presenter)
+            && !play_fits(ServerColumns::Timer)
+            && play_fits(ServerColumns::Term);
+        let servers = if has_variables {
+            ServerColumns::Variables
+        } else if width < WIDTH_FOR_TITLES || kind == TableKind::LogsOnly || drops_timers {
+            ServerColumns::Term
+        } else {
+            ServerColumns::Timer
+        };
+        let spare_width = width.saturating_sub(servers.width() + play_width);
+        let strip_width = spare_width.clamp(strip_width_min, usual_strip_width);
+        Self {
+            kind,
+            servers,
+            logs_x: servers.width(),
+            store_x: width.saturating_sub(strip_width),
+            lines: (area.height.saturating_sub(1) / cells(view.cluster.node_count())).clamp(1, 2),
+            shape: CellShape::new(view.last_term(), width >= WIDTH_FOR_PADDING),
+            expands_no_ops: has_writes || strip_width == usual_strip_width,
+        }
+    }
+
+    pub(super) fn logs_width(&self) -> u16 {
+        self.store_x.saturating_sub(self.logs_x)
+    }
+}

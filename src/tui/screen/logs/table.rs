@@ -1,0 +1,153 @@
+//! The table's contents for one frame, and the row loop that draws them in every view.
+
+use super::entry_cell::{CellShape, EntryCell};
+use super::grid::{Column, Grid};
+use super::log_notes::LogNotes;
+use super::store_strip::StoreStrip;
+use super::style::{TableKind, TableStyle};
+use super::{deleted, entries, priorities, servers};
+use crate::raft::ids::Index;
+use crate::sim::cluster::NodeView;
+use crate::tui::context::{Target, View};
+use crate::tui::state::layout::{below_heading, split_left};
+use crate::tui::toolkit::pen::{Pen, columns};
+use ratatui::buffer::Buffer;
+use ratatui::layout::{Position, Rect};
+
+pub(super) struct Table<'a> {
+    /// The column headings and the rows.
+    pub(super) area: Rect,
+    pub(super) style: TableStyle,
+    pub(super) grid: Grid,
+    pub(super) notes: LogNotes,
+    pub(super) rows: Vec<Row<'a>>,
+}
+
+pub(super) struct Row<'a> {
+    pub(super) name: String,
+    /// `None` for a log that the user has typed, which no server holds.
+    pub(super) server: Option<NodeView<'a>>,
+    pub(super) last_index: Index,
+    pub(super) cells: Vec<(Column, EntryCell)>,
+}
+
+impl<'a> Row<'a> {
+    fn of(view: &View<'a>, node: NodeView<'a>, grid: &Grid, shape: CellShape) -> Self {
+        let last_index = if view.sees(node.id()) { node.log().last_index() } else { Index::ZERO };
+        let cell = |column: &Column| {
+            let entry = node.log().entry(column.index)?;
+            Some((*column, entries::cell(view, node, entry, shape.command_width(column.width))))
+        };
+        let columns = grid.columns.iter().take_while(|column| column.index <= last_index);
+        let cells = columns.filter_map(cell).collect();
+        Self { name: node.id().to_string(), server: Some(node), last_index, cells }
+    }
+}
+
+impl<'a> Table<'a> {
+    /// The table of the cluster's servers.
+    pub(super) fn new(view: &View<'a>, kind: TableKind, area: Rect) -> Self {
+        let style = TableStyle::new(view, kind, area);
+        let mut notes = LogNotes::new(view, &style);
+        let grid = priorities::grid(view, &style, notes.reserved_width(&style));
+        notes.place(view, &style, &grid);
+        let row_count = usize::from(below_heading(area).height / style.lines);
+        // Scroll just far enough to show the selected server.
+        let first_slot = (view.selected().id().slot() + 1).saturating_sub(row_count);
+        let nodes = view.cluster.nodes().skip(first_slot).take(row_count);
+        let rows = nodes.map(|node| Row::of(view, node, &grid, style.shape)).collect();
+        Self { area, style, grid, notes, rows }
+    }
+
+    /// Splits an area that is as wide as the table among Servers, Logs and Store.
+    pub(super) fn split(&self, area: Rect) -> [Rect; 3] {
+        let (rest, store) = split_left(area, self.style.store_x);
+        let (servers, logs) = split_left(rest, self.style.logs_x);
+        [servers, logs, store]
+    }
+
+    /// Each row with its lines.
+    fn placed_rows(&self) -> impl Iterator<Item = (&Row<'a>, Rect)> {
+        let height = self.style.lines;
+        let tops = (self.area.y + 1..self.area.bottom()).step_by(height.into());
+        self.rows.iter().zip(tops.map(move |y| Rect { y, height, ..self.area }))
+    }
+
+    pub(super) fn hit(&self, position: Position) -> Option<Target> {
+        let (row, _) = self.placed_rows().find(|(_, lines)| lines.contains(position))?;
+        let server = row.server?.id();
+        let x = position.x.checked_sub(self.area.x + self.style.logs_x);
+        let is_hit = |it: &&Column| x.is_some_and(|x| (it.x..it.right()).contains(&x));
+        match self.grid.columns.iter().find(is_hit) {
+            Some(column) if column.index <= row.last_index => {
+                Some(Target::Entry(server, column.index))
+            }
+            _ => Some(Target::Server(server)),
+        }
+    }
+
+    pub(super) fn draw(&self, view: &View<'a>, buffer: &mut Buffer) {
+        let theme = view.theme;
+        let [servers, logs, store] = self.split(self.area);
+        let has_servers = self.rows.iter().any(|row| row.server.is_some());
+        if has_servers {
+            self.style.servers.draw_headings(view, &mut Pen::on(buffer, servers, 0, theme));
+        }
+        entries::draw_indexes(view, &self.grid, has_servers, logs, buffer);
+        let strip = (!store.is_empty()).then(|| StoreStrip::new(view, store.width));
+        if let Some(strip) = &strip {
+            strip.draw_frame(view, self.style.kind, store, buffer);
+        }
+
+        for (row, lines) in self.placed_rows() {
+            let [servers, logs, store] = self.split(lines);
+            let id = row.server.map(NodeView::id);
+            let is_selected =
+                self.style.kind != TableKind::LogsOnly && id == Some(view.selected().id());
+            let is_pointed_at = id.is_some_and(|id| self.notes.marks_name(id));
+            servers::draw_name(
+                view,
+                &row.name,
+                is_selected,
+                is_pointed_at,
+                &mut Pen::on(buffer, servers, 0, theme),
+            );
+
+            let mut pen = Pen::on(buffer, logs, 0, theme);
+            for (_, x) in self.grid.gaps.iter().filter(|(index, _)| *index <= row.last_index) {
+                pen.go_to(*x).symbol(theme.signs.more, theme.label());
+            }
+            let mut pen = Pen::on(buffer, logs, 0, theme);
+            for (column, cell) in &row.cells {
+                self.style.shape.draw(cell, column.width, theme, pen.go_to(column.x));
+            }
+
+            let Some(node) = row.server else { continue };
+            self.draw_server(view, node, lines, buffer);
+            if let Some(strip) = strip.as_ref().filter(|_| view.sees(node.id())) {
+                strip.draw_row(view, node, &mut Pen::on(buffer, store, 0, theme));
+            }
+        }
+    }
+
+    /// Draws a server's state, and all that its log has besides the entries.
+    fn draw_server(&self, view: &View<'a>, node: NodeView<'a>, lines: Rect, buffer: &mut Buffer) {
+        let theme = view.theme;
+        let [servers, logs, _] = self.split(lines);
+        let name_end = 1 + columns(&node.id().to_string());
+        self.style.servers.draw(view, node, Pen::on(buffer, servers, 0, theme).go_to(name_end));
+        if let Some(role_play) = view.playing_as.filter(|_| !view.sees(node.id())) {
+            let text = format!("{} cannot see this log", role_play.server);
+            Pen::on(buffer, logs, 0, theme).text(&text, theme.faint());
+            return;
+        }
+        entries::draw_snapshot_and_check(view, node, &self.grid, self.style.shape, logs, buffer);
+        self.notes.draw(view, node.id(), logs, buffer);
+        if let Some(deletion) = view.deletion(node) {
+            deleted::draw_below(view, deletion, self, below_heading(lines), buffer);
+        } else if !node.is_up() && node.damage().is_none() && self.style.kind == TableKind::Panes {
+            let mut pen = Pen::on(buffer, servers, 1, theme);
+            pen.go_to(servers::ROLE_TEXT_X).text(view.facts.left_behind(node), theme.label());
+        }
+    }
+}

@@ -1,0 +1,153 @@
+//! The zoomed Logs pane, which shows every command in full: a row per index, and a column per server.
+//!
+//! If the commands are too long for the servers' columns, they follow in a column of their own. Each different entry at an
+//! index then has its own lines.
+
+use super::entries;
+use super::entry_cell::CellShape;
+use super::entry_text::cell_text;
+use crate::raft::ids::Index;
+use crate::raft::log::Entry;
+use crate::tui::context::{Target, View, words};
+use crate::tui::screen::role;
+use crate::tui::state::Pane;
+use crate::tui::toolkit::pen::{Pen, cells, columns, digits};
+use crate::tui::toolkit::scroll::Extent;
+use crate::tui::toolkit::wrap::wrap;
+use ratatui::buffer::Buffer;
+use ratatui::layout::{Position, Rect};
+
+pub(super) fn extent(view: &View<'_>, area: Rect) -> Extent {
+    let count = usize::try_from(view.last_index().0).unwrap_or(usize::MAX);
+    Extent { count, page: area.height.saturating_sub(1).into() }
+}
+
+struct ListLine<'a> {
+    index: Index,
+    /// The entries whose cells are on this line.
+    entries: Vec<Entry<'a>>,
+    /// The text in the column of commands.
+    text: String,
+}
+
+pub(super) struct ZoomedLogs<'a> {
+    area: Rect,
+    shape: CellShape,
+    first_x: u16,
+    cell_width: u16,
+    lines: Vec<ListLine<'a>>,
+}
+
+impl<'a> ZoomedLogs<'a> {
+    pub(super) fn new(view: &View<'a>, area: Rect) -> Self {
+        let extent = extent(view, area);
+        let scroll = view.ui.visible_scroll(Pane::Logs, extent);
+        let indexes = (scroll.top..extent.count).take(extent.page).map(|it| Index(it as u64 + 1));
+        let lines: Vec<_> = indexes
+            .map(|index| ListLine { index, entries: entries_at(view, index), text: String::new() })
+            .collect();
+        let is_padded = true;
+        let shape = CellShape::new(view.last_term(), is_padded);
+        let entries = lines.iter().flat_map(|line| &line.entries);
+        let longest = entries.map(|entry| columns(&cell_text(view, *entry, area.width))).max();
+        let cell_width = shape.compact_width() + shape.added_width(longest.unwrap_or(0));
+        let first_x = digits(view.last_index().0) + columns("▌#  ");
+        let mut logs = Self { area, shape, first_x, cell_width, lines };
+        if logs.x_of(view.cluster.node_count()) > area.width {
+            logs.cell_width = shape.compact_width();
+            logs.move_commands_out(view, Index(scroll.cursor as u64 + 1), extent.page);
+        }
+        logs
+    }
+
+    fn x_of(&self, slot: usize) -> u16 {
+        cells(usize::from(self.first_x) + slot * usize::from(self.cell_width + 1))
+    }
+
+    /// Moves the commands into their own column, and scrolls on until all lines of the cursor's index are on the page.
+    fn move_commands_out(&mut self, view: &View<'a>, cursor: Index, page: usize) {
+        let width = self.area.width.saturating_sub(self.x_of(view.cluster.node_count())).max(1);
+        for line in std::mem::take(&mut self.lines) {
+            for entry in &line.entries {
+                // Half a page each leaves room for two entries in conflict.
+                let command = cell_text(view, *entry, cells(usize::from(width) * page / 2));
+                let mut texts = wrap(&command, width).into_iter();
+                let text = texts.next().unwrap_or_default();
+                self.lines.push(ListLine { entries: vec![*entry], text, ..line });
+                self.lines.extend(texts.map(|text| ListLine { entries: Vec::new(), text, ..line }));
+            }
+            if line.entries.is_empty() {
+                self.lines.push(line);
+            }
+        }
+        while self.lines.get(page).is_some_and(|line| line.index <= cursor)
+            && self.lines[0].index < cursor
+        {
+            let first = self.lines[0].index;
+            self.lines.retain(|line| line.index > first);
+        }
+    }
+
+    pub(super) fn hit(&self, view: &View<'_>, position: Position) -> Option<Target> {
+        let line = self.lines.get(usize::from(position.y.checked_sub(self.area.y + 1)?))?;
+        let slot = position.x.saturating_sub(self.area.x + self.first_x) / (self.cell_width + 1);
+        let node = view.cluster.nodes().nth(slot.into()).unwrap_or(view.selected());
+        Some(Target::Entry(node.id(), line.index))
+    }
+
+    pub(super) fn draw(&self, view: &View<'a>, buffer: &mut Buffer) {
+        let theme = view.theme;
+        let mut pen = Pen::on(buffer, self.area, 0, theme);
+        for node in view.seen_nodes() {
+            let id = node.id();
+            let (symbol, label) = role::symbol_and_label(view, node);
+            let names = [
+                format!("{symbol} {id} {label}"),
+                format!("{symbol} {id}"),
+                format!("{symbol}{id}"),
+            ];
+            let name = words::first_that_fits(names, self.cell_width);
+            let style = if view.is_selected(id) { theme.ask() } else { theme.text() };
+            pen.go_to(self.x_of(id.slot())).text(&name, style);
+        }
+        let mut previous = Index::ZERO;
+        for (row, line) in (1..self.area.height).zip(&self.lines) {
+            let mut pen = Pen::on(buffer, self.area, row, theme);
+            let is_first = line.index > previous;
+            previous = line.index;
+            if is_first {
+                pen.skip(1)
+                    .text(&format!("#{}", line.index), entries::index_style(view, line.index));
+            }
+            for node in view.seen_nodes() {
+                pen.go_to(self.x_of(node.id().slot()));
+                if let Some(entry) =
+                    node.log().entry(line.index).filter(|it| line.entries.contains(it))
+                {
+                    let cell =
+                        entries::cell(view, node, entry, self.shape.command_width(self.cell_width));
+                    self.shape.draw(&cell, self.cell_width, theme, &mut pen);
+                } else if is_first && line.index <= node.log().base().index {
+                    let names = [" snapshot".to_owned(), format!(" {}", theme.signs.snapshot)];
+                    pen.left(
+                        &words::first_that_fits(names, self.cell_width),
+                        self.cell_width,
+                        theme.snapshot(),
+                    );
+                }
+            }
+            pen.go_to(self.x_of(view.cluster.node_count())).text(&line.text, theme.loud());
+        }
+    }
+}
+
+/// The different entries that the servers have at an index.
+fn entries_at<'a>(view: &View<'a>, index: Index) -> Vec<Entry<'a>> {
+    let mut entries = Vec::new();
+    for entry in view.seen_nodes().filter_map(|node| node.log().entry(index)) {
+        if !entries.contains(&entry) {
+            entries.push(entry);
+        }
+    }
+    entries
+}

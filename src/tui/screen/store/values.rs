@@ -1,0 +1,95 @@
+//! The values that the servers have for one key, as the table and the strip show them.
+
+use crate::raft::ids::{Index, NodeId, NodeSet};
+use crate::raft::node::Event;
+use crate::sim::cluster::NodeView;
+use crate::sim::cluster::event::Fact;
+use crate::tui::context::store_keys::reference_server;
+use crate::tui::context::{View, shorten};
+use crate::tui::toolkit::pen::columns;
+use ratatui::style::Style;
+
+/// A value stays highlighted for this many ticks after it is applied.
+const HIGHLIGHT_TICKS: u64 = 3;
+/// The highlight ends earlier if this many events have followed.
+const HIGHLIGHT_EVENTS: usize = 32;
+
+pub(in crate::tui::screen) struct KeyValues<'a> {
+    pub(in crate::tui::screen) key: &'a [u8],
+    /// Each different value, with the servers that have it.
+    groups: Vec<(String, NodeSet)>,
+}
+
+impl<'a> KeyValues<'a> {
+    /// Shortens the values to `width` columns, as far as they can still be told apart.
+    pub(in crate::tui::screen) fn new(view: &View<'a>, key: &'a [u8], width: u16) -> Self {
+        let held = view.seen_nodes().filter_map(|node| Some((value_of(node, key)?, node.id())));
+        let (values, servers): (Vec<_>, Vec<_>) = group(held).into_iter().unzip();
+        let texts = shorten::distinct(&values, width, view.theme);
+        Self { key, groups: texts.into_iter().zip(servers).collect() }
+    }
+
+    pub(in crate::tui::screen) fn width(&self) -> u16 {
+        self.groups.iter().map(|(text, _)| columns(text)).max().unwrap_or(0)
+    }
+
+    pub(in crate::tui::screen) fn text_of(&self, server: NodeId) -> Option<&str> {
+        let (text, _) = self.groups.iter().find(|(_, servers)| servers.contains(server))?;
+        Some(text)
+    }
+}
+
+/// Groups the servers that have equal values, in the order of their first servers.
+pub(super) fn group<T: PartialEq>(values: impl Iterator<Item = (T, NodeId)>) -> Vec<(T, NodeSet)> {
+    let mut groups: Vec<(T, NodeSet)> = Vec::new();
+    for (value, server) in values {
+        match groups.iter_mut().find(|(other, _)| *other == value) {
+            Some((_, servers)) => _ = servers.insert(server),
+            None => groups.push((value, NodeSet::from_iter([server]))),
+        }
+    }
+    groups
+}
+
+fn value_of<'a>(node: NodeView<'a>, key: &[u8]) -> Option<&'a [u8]> {
+    node.store().get(key).map(|entry| &*entry.value)
+}
+
+/// A value is underlined if the server that has applied most has a different one.
+pub(super) fn compared_style(view: &View<'_>, node: NodeView<'_>, key: &[u8]) -> Style {
+    let differs = value_of(node, key) != reference_server(view).and_then(|it| value_of(it, key));
+    if differs { view.theme.loud().bold().underlined() } else { view.theme.text() }
+}
+
+/// Like [`compared_style`], but a value that has just been applied has the colour of its entry.
+pub(in crate::tui::screen) fn value_style(
+    view: &View<'_>,
+    node: NodeView<'_>,
+    key: &[u8],
+) -> Style {
+    let style = compared_style(view, node, key);
+    if let Some(entry) = node.store().get(key)
+        && just_applied_after(view, node).is_some_and(|index| entry.set_by > index)
+        && let Some(term) = node.log().term_at(entry.set_by)
+    {
+        return style.patch(view.theme.solid(term));
+    }
+    style
+}
+
+/// If a server has just applied entries, the index before the first of them.
+fn just_applied_after(view: &View<'_>, node: NodeView<'_>) -> Option<Index> {
+    let now = view.cluster.now().0;
+    for event in view.simulation.feed().newest_first().take(HIGHLIGHT_EVENTS) {
+        if event.tick.0 + HIGHLIGHT_TICKS <= now {
+            break;
+        }
+        if event.node == Some(node.id())
+            && let Fact::Node(Event::Commit { from, .. }) = event.fact
+            && event.id > view.simulation.last_setup_event()
+        {
+            return Some(from);
+        }
+    }
+    None
+}
