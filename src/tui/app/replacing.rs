@@ -13,7 +13,7 @@ pub(crate) fn is_same_kind(old: &[u8], new: &str) -> bool {
 /// Whether a text is one of Granary's pictures, with nothing appended.
 fn is_picture(text: &str) -> bool {
     text.starts_with("<svg ")
-        && text.lines().nth(1).is_some_and(|line| line.starts_with("<style>text{font:"))
+        && text.lines().nth(1).is_some_and(|line| line.starts_with("<style>text{font"))
         && text.split_once("</svg>").is_some_and(|(_, rest)| rest.trim().is_empty())
 }
 

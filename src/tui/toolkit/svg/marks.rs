@@ -3,7 +3,7 @@
 //!
 //! Dots, blocks and lines become rectangles, because fonts disagree about them and leave gaps between rows.
 
-use super::{DefaultColors, hex_color};
+use super::{DefaultColors, hex_color, xml_text};
 use crate::tui::toolkit::dots::BRAILLE_BLANK;
 use crate::tui::toolkit::pen::columns;
 use crate::tui::toolkit::print::cells;
@@ -225,7 +225,7 @@ pub(super) fn elements(marks: &[Mark], mut class_of: impl FnMut(&String) -> usiz
                 Shape::Text { text, is_bold } => {
                     let bold = if *is_bold { " b" } else { "" };
                     let length = length_attribute(text);
-                    let text = text.replace('&', "&amp;").replace('<', "&lt;").replace('>', "&gt;");
+                    let text = xml_text(text);
                     let _ = write!(
                         out,
                         "<text class=\"c{class}{bold}\" x=\"{x}\" y=\"{y}\"{length}>{text}</text>"

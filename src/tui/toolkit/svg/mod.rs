@@ -13,6 +13,9 @@ use ratatui::style::Color;
 use std::collections::BTreeMap;
 use std::fmt::Write;
 
+/// The font is set in separate properties, because `LibreOffice` ignores the shorthand `font:`.
+const TEXT_STYLE: &str = "text{font-size:14px;font-family:'DejaVu Sans Mono',ui-monospace,Menlo,Consolas,monospace;white-space:pre}text.b{font-weight:700}";
+
 /// A frame and its duration in tenths of a second.
 pub struct Picture {
     pub frame: Buffer,
@@ -70,7 +73,7 @@ pub fn svg(pictures: &[Picture], defaults: DefaultColors) -> String {
         }
     }
 
-    let mut style = "text{font:14px ui-monospace,'DejaVu Sans Mono',Menlo,Consolas,monospace;white-space:pre}text.b{font-weight:700}".to_owned();
+    let mut style = TEXT_STYLE.to_owned();
     for (number, color) in colors.iter().enumerate() {
         let _ = write!(style, ".c{number}{{fill:{color}}}");
     }
@@ -157,6 +160,12 @@ impl Timeline {
             format_tenths(duration)
         );
     }
+}
+
+/// Escapes a text that has no control characters. XML cannot represent U+FFFE and U+FFFF at all, so they are replaced.
+fn xml_text(text: &str) -> String {
+    let text = text.replace('&', "&amp;").replace('<', "&lt;").replace('>', "&gt;");
+    text.replace(['\u{fffe}', '\u{ffff}'], "\u{fffd}")
 }
 
 /// The 256 indexed colours in order, each as `#rrggbb`.
