@@ -31,7 +31,7 @@ impl Ui {
             (self.follows_leader, LEADER),
             (self.follows_newest, NEWEST),
             (self.presents, LARGE),
-            (self.own_logs.as_ref().is_some_and(|logs| !logs.hidden.is_empty()), GUESS),
+            (self.answers.as_ref().is_some_and(|pane| pane.has_hidden_answers()), GUESS),
             (self.diagram == DiagramChoice::Shown(Pane::States), STATES),
             (matches!(self.diagram, DiagramChoice::Shown(_)), MORE),
             (self.diagram == DiagramChoice::Hidden, LESS),

@@ -18,7 +18,9 @@ impl View<'_> {
             None if members::sheet(self).is_some() => UNMEASURED_TEXT,
             None => ReadingSpace::Nothing,
             Some(Pane::Help) => ReadingSpace::Screen,
-            Some(Pane::Answers) if self.ui.own_logs.as_ref().is_some_and(|it| !it.are_loaded) => {
+            Some(Pane::Answers)
+                if self.ui.shown_answers().is_some_and(|it| !it.are_logs_loaded()) =>
+            {
                 ReadingSpace::Screen
             }
             Some(Pane::Text) if self.hides_answers => ReadingSpace::Column,

@@ -9,7 +9,6 @@ pub(crate) mod layout;
 pub(crate) mod line_editor;
 pub(crate) mod log_space;
 mod mode;
-pub(crate) mod own_logs;
 mod pane;
 pub(crate) mod played_server;
 pub(crate) mod preferences;

@@ -3,7 +3,6 @@
 //! Nothing here changes the cluster. That happens in [`crate::tui::app`].
 
 use super::layout::{Layout, SizeClass};
-use super::own_logs::OwnLogs;
 use super::played_server::PlayedServer;
 use super::preferences::Preferences;
 use super::prompt::{Prompt, PromptKind};
@@ -15,6 +14,7 @@ use crate::sim::cluster::ClusterEvent;
 use crate::sim::cluster::event::EventId;
 use crate::sim::explain::why::{Answer, WhyQuestion};
 use crate::sim::history::{BranchId, Moment};
+use crate::tui::answers::AnswersPane;
 use crate::tui::feed::filter::FeedFilter;
 use crate::tui::toolkit::input::Key;
 use crate::tui::toolkit::scroll::{Extent, Motion, Scroll};
@@ -180,7 +180,7 @@ pub struct Ui {
     pub room_of: Option<String>,
     // Overlays, from the bottom up. Only the topmost one gets the reading column.
     pub text: TextState,
-    pub(crate) own_logs: Option<Box<OwnLogs>>,
+    pub(crate) answers: Option<Box<AnswersPane>>,
     /// This run plays one of the answers about the logs of an earlier run.
     pub(crate) plays_answer: bool,
     /// The server that the user plays, if any.
@@ -245,7 +245,7 @@ impl Default for Ui {
             room: LogSpace::default(),
             room_of: None,
             text: TextState::default(),
-            own_logs: None,
+            answers: None,
             plays_answer: false,
             played: None,
             model: None,
@@ -282,11 +282,17 @@ impl Ui {
     }
 
     pub(crate) fn pane_scroll(&self, pane: Pane) -> Scroll {
-        self.scrolls[pane as usize]
+        match (pane, &self.answers) {
+            (Pane::Answers, Some(answers)) => answers.scroll,
+            _ => self.scrolls[pane as usize],
+        }
     }
 
     pub(crate) fn pane_scroll_mut(&mut self, pane: Pane) -> &mut Scroll {
-        &mut self.scrolls[pane as usize]
+        match (pane, &mut self.answers) {
+            (Pane::Answers, Some(answers)) => &mut answers.scroll,
+            _ => &mut self.scrolls[pane as usize],
+        }
     }
 
     /// The overlay that a key has opened.
@@ -317,13 +323,18 @@ impl Ui {
             Some(Pane::Alarm)
         } else if self.played.as_ref().is_some_and(PlayedServer::holds) {
             Some(Pane::Be)
-        } else if self.own_logs.as_deref().is_some_and(OwnLogs::is_shown) {
+        } else if self.answers.as_deref().is_some_and(AnswersPane::is_open) {
             Some(Pane::Answers)
         } else if self.text.page.is_some() && !self.text.is_closed {
             Some(Pane::Text)
         } else {
             None
         }
+    }
+
+    /// The Answers pane, if it is the topmost overlay.
+    pub(crate) fn shown_answers(&self) -> Option<&AnswersPane> {
+        self.answers.as_deref().filter(|_| self.top_pane() == Some(Pane::Answers))
     }
 
     /// Whether keys go to the open text rather than to a pane.
@@ -480,8 +491,8 @@ impl Ui {
 
     /// Closes the answers about the user's logs, if they are shown.
     pub(crate) fn close_answers(&mut self) {
-        if let Some(own_logs) = &mut self.own_logs {
-            own_logs.is_closed |= own_logs.is_shown();
+        if let Some(answers) = &mut self.answers {
+            answers.close();
         }
     }
 

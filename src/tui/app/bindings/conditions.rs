@@ -4,11 +4,8 @@
 
 use crate::raft::node::Role;
 use crate::session::{Page, TaskState};
-use crate::sim::explain::logs::{Subject, Verdict};
 use crate::tui::context::View;
-use crate::tui::overlays::log_answers;
 use crate::tui::state::Pane;
-use crate::tui::state::own_logs::AnswerItem;
 use crate::tui::state::played_server::PlayedServer;
 
 pub(super) const DOWN: &str = "NODE is down: r starts it";
@@ -111,30 +108,6 @@ pub(super) fn no_details_to_open(view: &View<'_>) -> Option<&'static str> {
         return Some("these are the details: Esc closes");
     }
     hidden_in_role_play(view)
-}
-
-pub(super) fn no_answers_to_show(view: &View<'_>) -> Option<&'static str> {
-    if view.top_pane() == Some(Pane::Answers) {
-        return Some("these are the answers: Enter plays the selected one");
-    }
-    let has_answers = view.ui.own_logs.is_some() || view.ui.plays_answer;
-    refuse_if(
-        !has_answers,
-        "there are no answers yet: press I to enter logs, or to use the current ones",
-    )
-}
-
-pub(super) fn nothing_to_play(view: &View<'_>) -> Option<&'static str> {
-    let Some(AnswerItem::Shown(row)) = log_answers::selected(view.ui) else { return None };
-    match (row.subject, row.verdict) {
-        (Subject::Occurrence, Verdict::No | Verdict::Unknown) => {
-            Some("there is nothing to play: no run was found that produces these logs")
-        }
-        (Subject::Entries(..), Verdict::Yes) => {
-            Some("there is nothing to play: no run loses a safe entry")
-        }
-        _ => None,
-    }
 }
 
 pub(super) fn nothing_to_close(view: &View<'_>) -> Option<&'static str> {

@@ -1,5 +1,6 @@
 //! The key bindings: each key with its handler, its help and its conditions. Begin with [`table`].
 
+mod answers;
 pub(crate) mod conditions;
 mod row;
 pub(crate) mod table;

@@ -13,21 +13,19 @@
 //! - `.has_priority(..)`: while the condition holds, the row gets its keys even if a higher mode binds them too.
 //! - `.keeps_walk()`: the key does not end a walk from event to cause (`[` and `]`), as other keys do.
 
+use super::answers;
 use super::conditions::{
-    AT_START, DOWN, ends_role_play, hidden_in_role_play, is_task_done, no_answers_to_show,
-    no_details_to_open, no_election_timer, no_message, no_next_statement, no_question_open,
-    nothing_to_close, nothing_to_deliver, nothing_to_play, refuse_if, shows_answers,
-    shows_text_of_play,
+    AT_START, DOWN, ends_role_play, hidden_in_role_play, is_task_done, no_details_to_open,
+    no_election_timer, no_message, no_next_statement, no_question_open, nothing_to_close,
+    nothing_to_deliver, refuse_if, shows_answers, shows_text_of_play,
 };
-use super::row::{PANES_AND_LISTS, char_key, ctrl_key, named_key, row};
+use super::row::{PANES_AND_LISTS, char_key, ctrl_key, digits, named_key, row};
 use crate::session::Simulation;
 use crate::sim::cluster::Action;
 use crate::sim::cluster::action::{Heal, MessageAction, NetworkAction, NodeAction};
 use crate::tui::context::keymap::Label::{Always, Unless};
 use crate::tui::context::keymap::{KeyBinding, KeyGroup, KeyHandler};
 use crate::tui::overlays::lists::{branches, rules, safety};
-use crate::tui::overlays::log_answers;
-use crate::tui::state::own_logs::AnswerItem;
 use crate::tui::state::prompt::PromptKind;
 use crate::tui::state::{App, LoopRequest, Mode, Pane, modes};
 use crate::tui::toolkit::input::{Key, KeyCode};
@@ -56,24 +54,6 @@ const ANSWERS: &[(Key, KeyHandler)] = &[
 /// The keys that go on in a play. Many laptops lack `PgDn`, which is what a presentation clicker sends.
 const NEXT: &[(Key, KeyHandler)] =
     &[char_key('n', App::next_text), named_key(KeyCode::PageDown, App::next_text)];
-
-/// Binds every digit to a method that takes its value.
-macro_rules! digits {
-    ($method:ident) => {
-        &[
-            char_key('1', |app| app.$method(1)),
-            char_key('2', |app| app.$method(2)),
-            char_key('3', |app| app.$method(3)),
-            char_key('4', |app| app.$method(4)),
-            char_key('5', |app| app.$method(5)),
-            char_key('6', |app| app.$method(6)),
-            char_key('7', |app| app.$method(7)),
-            char_key('8', |app| app.$method(8)),
-            char_key('9', |app| app.$method(9)),
-            char_key('0', |app| app.$method(0)),
-        ]
-    };
-}
 
 pub static BINDINGS: &[KeyBinding] = &[
     row(
@@ -629,35 +609,9 @@ pub static BINDINGS: &[KeyBinding] = &[
     .verb("break RULE, mend RULE")
     .within(modes![Mode::Of(Pane::Rules)])
     .footer(3),
-    row(
-        KeyGroup::Lists,
-        &[named_key(KeyCode::Enter, App::play_selected_answer)],
-        Unless(
-            "play it",
-            |view| matches!(log_answers::selected(view.ui), Some(AnswerItem::Hidden(_))),
-            "reveal",
-        ),
-    )
-    .help("on an answer about your logs: reveal it, or play it")
-    .refusal(nothing_to_play)
-    .within(modes![Mode::Of(Pane::Answers)])
-    .footer(1),
-    row(KeyGroup::Lists, digits!(select_election), Always("select"))
-        .spelled("1-9")
-        .help("select a server, and the answer about its election")
-        .within(modes![Mode::Of(Pane::Answers)]),
-    row(
-        KeyGroup::Lists,
-        &[named_key(KeyCode::Tab, App::toggle_log_answers)],
-        Unless(
-            "hide",
-            |view| view.ui.own_logs.as_ref().is_some_and(|it| !it.hidden.is_empty()),
-            "show all",
-        ),
-    )
-    .help("hide the answers about your logs, or show them all")
-    .within(modes![Mode::Of(Pane::Answers)])
-    .footer(1),
+    answers::ACTIVATE,
+    answers::SELECT,
+    answers::TOGGLE_HIDDEN,
     row(KeyGroup::Lists, &[named_key(KeyCode::Enter, App::go_to_branch)], Always("go there"))
         .help("on a branch: go to its end")
         .within(modes![Mode::Of(Pane::Branches)])
@@ -715,21 +669,8 @@ pub static BINDINGS: &[KeyBinding] = &[
         .help("list all lessons, challenges, figures of the paper and plays")
         .verb("lessons")
         .footer(3),
-    row(
-        KeyGroup::Window,
-        &[char_key('I', App::begin_logs)],
-        Unless("own logs", |view| view.ui.own_logs.is_some(), "edit logs"),
-    )
-    .help("type or paste your own logs, and get the answers to the exam questions")
-    .verb("logs 1 1 2 / 1 1 / 1")
-    .within(modes![Mode::Panes, Mode::Of(Pane::Lessons)])
-    .refusal(hidden_in_role_play)
-    .footer(26),
-    row(KeyGroup::Window, &[char_key('X', App::return_to_log_answers)], Always("answers"))
-        .help("return to the answers about your logs")
-        .leaves()
-        .refusal(no_answers_to_show)
-        .footer(2),
+    answers::ENTER_LOGS,
+    answers::RETURN,
     row(KeyGroup::Window, &[char_key('K', App::show_stores)], Always("stores"))
         .help("show the whole table of stores and requests; press again to return")
         .refusal(hidden_in_role_play)

@@ -147,7 +147,7 @@ impl App {
     /// Requests that this file be written. Entering its name a second time allows overwriting whatever it holds.
     pub fn save_as(&mut self, input: &str) -> Result<(), String> {
         let name = self.export_file(input)?;
-        if self.ui.own_logs.as_ref().is_some_and(|logs| logs.is_shown() && !logs.are_loaded) {
+        if self.ui.shown_answers().is_some_and(|pane| !pane.are_logs_loaded()) {
             return Err("servers cannot hold these logs, so there is no run to save".to_owned());
         }
         let (stem, _) = split_extension(&name);

@@ -1,15 +1,14 @@
-//! Handlers for the user's own logs: entering them, computing their answers, and playing an answer.
+//! Handlers for the user's own logs: entering them, computing their answers, and running the requests of [`AnswersPane`].
 
 use crate::raft::ids::NodeId;
 use crate::session::{OpenPlay, Simulation};
 use crate::sim::cluster::action::NodeAction;
 use crate::sim::cluster::{Cluster, Setup};
-use crate::sim::explain::logs::{Analysis, Answers, Logs, Row, Subject};
+use crate::sim::explain::logs::{Analysis, Answers, Logs};
 use crate::sim::play::parse_play;
-use crate::tui::overlays::log_answers::{items, selected};
-use crate::tui::state::own_logs::{AnswerItem, LogQuestion, OwnLogs};
+use crate::tui::answers::{AnswersPane, Command, Request};
 use crate::tui::state::prompt::{LINE_MAX, LineKind};
-use crate::tui::state::{App, Pane, PendingLogs};
+use crate::tui::state::{App, PendingLogs};
 
 const COMPUTING: &str = "computing the answers about these logs; Esc stops";
 
@@ -27,10 +26,8 @@ impl PendingLogs {
 impl App {
     /// Opens the prompt for logs, with the current ones as a suggestion.
     pub(in crate::tui::app) fn begin_logs(&mut self) {
-        let logs = match &self.ui.own_logs {
-            Some(own_logs) if own_logs.is_at_start => Some(own_logs.answers.logs().clone()),
-            _ => Logs::of(self.simulation.view()),
-        };
+        let given = self.ui.answers.as_deref().and_then(AnswersPane::current_logs);
+        let logs = given.cloned().or_else(|| Logs::of(self.simulation.view()));
         let text = logs.as_ref().map(Logs::to_line);
         self.ui.is_running = false;
         let prompt = self.begin_line(LineKind::Logs, "");
@@ -78,67 +75,44 @@ impl App {
     #[doc(hidden)]
     pub fn show_log_answers(&mut self, answers: Answers) {
         self.pending_logs = None;
-        let own_logs = OwnLogs::new(answers, self.ui.preferences.hides_log_answers);
-        self.ui.own_logs = Some(Box::new(own_logs));
+        let pane = AnswersPane::new(answers, self.ui.preferences.hides_log_answers);
+        self.ui.answers = Some(Box::new(pane));
         self.update_log_answers();
     }
 
-    /// Shows the answers only while the run is at its start, and selects the server that the selected answer is about.
+    /// Tells the pane whether the run is at its start, and selects the server that the selected answer is about.
     pub(in crate::tui::app) fn update_log_answers(&mut self) {
-        let Some(own_logs) = &mut self.ui.own_logs else { return };
-        own_logs.is_at_start = self.simulation.history().is_at_start()
+        let Some(pane) = &mut self.ui.answers else { return };
+        let is_at_start = self.simulation.history().is_at_start()
             && !self.simulation.is_busy()
             && !self.ui.is_running;
-        let server = match selected(&self.ui) {
-            Some(AnswerItem::Shown(&Row { subject: Subject::Election(server), .. })) => {
-                Some(server)
-            }
-            _ => None,
-        };
-        let Some(own_logs) = &mut self.ui.own_logs else { return };
-        let previous = std::mem::replace(&mut own_logs.server_at_cursor, server);
-        if server != previous
-            && let Some(server) = server
-        {
+        if let Some(server) = pane.update(is_at_start) {
             self.ui.select(server, self.simulation.view().node_count());
         }
     }
 
-    /// Selects a server, and the answer on whether it can win.
-    pub(in crate::tui::app) fn select_election(&mut self, number: u8) {
+    /// Selects a server, both in the window and in the pane.
+    pub(in crate::tui::app) fn select_in_answers(&mut self, number: u8) {
         self.select(number);
-        let subject = Subject::Election(NodeId(number.into()));
-        let is_wanted = |item: &AnswerItem<'_>| matches!(item, AnswerItem::Shown(row) if row.subject == subject);
-        if let Some(index) = items(&self.ui).iter().position(is_wanted) {
-            self.put_cursor(Pane::Answers, index);
-        }
+        self.send_to_answers(Command::Select(NodeId(number.into())));
     }
 
-    /// Reveals the selected answer if it is hidden, and otherwise plays it on the servers.
-    pub(in crate::tui::app) fn play_selected_answer(&mut self) {
-        match selected(&self.ui) {
-            Some(AnswerItem::Shown(row)) => self.play_answer(row.subject),
-            Some(AnswerItem::Hidden(question)) => {
-                if let Some(own_logs) = &mut self.ui.own_logs {
-                    own_logs.reveal(question);
-                }
+    /// Passes a command to the pane, and does what the pane requests in return.
+    pub(in crate::tui::app) fn send_to_answers(&mut self, command: Command) {
+        let Some(pane) = &mut self.ui.answers else { return };
+        match pane.handle(command) {
+            Some(Request::StartElection(server)) => {
+                self.ui.selected = server;
+                self.on_node(NodeAction::Elect);
             }
+            Some(Request::Play(text)) => self.play_answer(&text),
+            Some(Request::Say(message)) => self.ui.say(message),
             None => {}
         }
     }
 
-    fn play_answer(&mut self, subject: Subject) {
-        let Some(OwnLogs { answers, .. }) = self.ui.own_logs.as_deref() else { return };
-        let text = match subject {
-            Subject::Election(server) => {
-                self.ui.selected = server;
-                self.on_node(NodeAction::Elect);
-                return;
-            }
-            Subject::Occurrence => answers.origin_play(),
-            Subject::Entries(term, first, last) => answers.loss_play(term, first, last),
-        };
-        match text.and_then(|text| open_play_text(&text)) {
+    fn play_answer(&mut self, text: &str) {
+        match open_play_text(text) {
             Ok(simulation) => {
                 self.switch_to(simulation);
                 self.ui.plays_answer = true;
@@ -148,19 +122,11 @@ impl App {
         }
     }
 
-    /// Hides all answers or, if any are hidden, shows them all.
-    pub(in crate::tui::app) fn toggle_log_answers(&mut self) {
-        let Some(own_logs) = &mut self.ui.own_logs else { return };
-        own_logs.hidden =
-            if own_logs.hidden.is_empty() { LogQuestion::ALL.to_vec() } else { Vec::new() };
-        self.put_cursor(Pane::Answers, 0);
-    }
-
     /// Returns to the start of the run with the user's logs, and shows their answers. What the user did in that run stays
     /// as a branch.
     pub(in crate::tui::app) fn return_to_log_answers(&mut self) {
         if self.ui.plays_answer {
-            let Some(index) = self.earlier_runs.iter().rposition(|run| run.ui.own_logs.is_some())
+            let Some(index) = self.earlier_runs.iter().rposition(|run| run.ui.answers.is_some())
             else {
                 self.ui.say(
                     "the run with your logs is no longer open: press I, then Up to recall them",
@@ -176,8 +142,8 @@ impl App {
         if let Err(error) = self.go_to_named("start") {
             self.ui.warn(error);
         }
-        if let Some(own_logs) = &mut self.ui.own_logs {
-            own_logs.is_closed = false;
+        if let Some(pane) = &mut self.ui.answers {
+            pane.open();
         }
     }
 }

@@ -1,9 +1,9 @@
 //! The preview of the logs that are being typed. It covers all panes, so that it cannot be mistaken for the open run.
 
 use crate::sim::explain::logs::Logs;
+use crate::tui::answers::table_lines;
 use crate::tui::context::View;
 use crate::tui::context::sheet::{self, Sheet, SheetRow};
-use crate::tui::overlays::log_answers::table_lines;
 use crate::tui::state::layout::{Layout, below_heading};
 use crate::tui::state::prompt::Prompt;
 use crate::tui::toolkit::heading::Heading;

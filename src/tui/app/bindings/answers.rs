@@ -1,0 +1,67 @@
+//! The keys that open [`AnswersPane`], and the key for each of its commands.
+
+use super::conditions::{hidden_in_role_play, refuse_if};
+use super::row::{char_key, digits, named_key, row};
+use crate::tui::answers::{AnswersPane, Command};
+use crate::tui::context::View;
+use crate::tui::context::keymap::Label::{Always, Unless};
+use crate::tui::context::keymap::{KeyBinding, KeyGroup, KeyHandler, Label};
+use crate::tui::state::{App, Mode, Pane, modes};
+use crate::tui::toolkit::input::{Key, KeyCode};
+
+pub(super) const ENTER_LOGS: KeyBinding = row(
+    KeyGroup::Window,
+    &[char_key('I', App::begin_logs)],
+    Unless("own logs", |view| view.ui.answers.is_some(), "edit logs"),
+)
+.help("type or paste your own logs, and get the answers to the exam questions")
+.verb("logs 1 1 2 / 1 1 / 1")
+.within(modes![Mode::Panes, Mode::Of(Pane::Lessons)])
+.refusal(hidden_in_role_play)
+.footer(26);
+
+pub(super) const RETURN: KeyBinding =
+    row(KeyGroup::Window, &[char_key('X', App::return_to_log_answers)], Always("answers"))
+        .help("return to the answers about your logs")
+        .leaves()
+        .refusal(no_answers_to_show)
+        .footer(2);
+
+pub(super) const ACTIVATE: KeyBinding = pane_row(
+    &[named_key(KeyCode::Enter, |app| app.send_to_answers(Command::Activate))],
+    Unless("play it", |view| holds(view, |pane| pane.subject().is_none()), "reveal"),
+)
+.help("on an answer about your logs: reveal it, or play it")
+.refusal(|view| view.ui.shown_answers()?.nothing_to_play())
+.footer(1);
+
+pub(super) const SELECT: KeyBinding = pane_row(digits!(select_in_answers), Always("select"))
+    .spelled("1-9")
+    .help("select a server, and the answer about its election");
+
+pub(super) const TOGGLE_HIDDEN: KeyBinding = pane_row(
+    &[named_key(KeyCode::Tab, |app| app.send_to_answers(Command::ToggleHidden))],
+    Unless("hide", |view| holds(view, AnswersPane::has_hidden_answers), "show all"),
+)
+.help("hide the answers about your logs, or show them all")
+.footer(1);
+
+const fn pane_row(keys: &'static [(Key, KeyHandler)], label: Label) -> KeyBinding {
+    row(KeyGroup::Lists, keys, label).within(modes![Mode::Of(Pane::Answers)])
+}
+
+/// Whether the pane is shown and meets the condition.
+fn holds(view: &View<'_>, condition: fn(&AnswersPane) -> bool) -> bool {
+    view.ui.shown_answers().is_some_and(condition)
+}
+
+fn no_answers_to_show(view: &View<'_>) -> Option<&'static str> {
+    if view.top_pane() == Some(Pane::Answers) {
+        return Some("these are the answers: Enter plays the selected one");
+    }
+    let has_answers = view.ui.answers.is_some() || view.ui.plays_answer;
+    refuse_if(
+        !has_answers,
+        "there are no answers yet: press I to enter logs, or to use the current ones",
+    )
+}
