@@ -1,35 +1,30 @@
 //! Groups the logs that a server may have had earlier into finitely many classes, for [`super::search`].
 //!
-//! Entries that are in none of the given logs were overwritten; they are called *passing* entries. Logs that differ only
-//! in details form one class: those that end between two points of interest, and those that leave the tree at the same
-//! class and end with passing entries from the same [`Stage`]. Wherever the details would matter, a class is allowed
-//! whatever one of its logs could do. So the search misses no run, but a run that it finds must be checked.
+//! An earlier log has two parts. Its *surviving prefix* is still in some given log. The rest is its *lost tail*: entries
+//! that have since been overwritten on every server. There are infinitely many possible tails, but few differences matter.
+//!
+//! - A *boundary* is an entry with which a term ends in some given log. Of the surviving prefix, it only matters at which
+//!   boundary it ends, or between which two.
+//! - Of the lost tail, only the [`Stage`] of its last entry matters, because that entry decides votes.
+//!
+//! For example, the given logs `1 1 1 3 / 1 1 1` have the boundaries #3 and #4. Their stages are the start, term 1, the gap
+//! of term 2, term 3, and the gap from term 4 on. Some of their classes are:
+//!
+//! | logs | surviving prefix | lost tail |
+//! |---|---|---|
+//! | `1`, `1 1` | ends before #3 | none |
+//! | `1 1 1` | ends at #3 | none |
+//! | `1 1 1 1`, `1 1 1 1 1`, ... | ends at #3 | ends in term 1 |
+//! | `1 2`, `1 1 2 2`, ... | ends before #3 | ends in term 2 |
+//!
+//! A class may do whatever one of its logs could do. So the search misses no run, but a run that it finds must be checked.
 
+use super::class_set::{ClassId, ClassSet};
 use super::tree::{LogEnd, LogTree};
 use crate::raft::ids::Term;
 use std::collections::BTreeSet;
-use std::iter;
 
-/// A class, by its position in [`Classes`]. No class is less up-to-date than an earlier one.
-pub(super) type ClassId = usize;
-
-/// A set of classes, one bit for each.
-pub(super) type ClassSet = u128;
-
-/// The members of a set, in ascending order.
-pub(super) fn members(mut set: ClassSet) -> impl Iterator<Item = ClassId> {
-    iter::from_fn(move || {
-        let lowest = if set == 0 { None } else { Some(set.trailing_zeros() as usize) };
-        set &= set.wrapping_sub(1);
-        lowest
-    })
-}
-
-pub(super) fn highest(set: ClassSet) -> Option<ClassId> {
-    set.checked_ilog2().map(|class| class as usize)
-}
-
-/// A part of the time line.
+/// One term, or several consecutive terms that the given logs cannot tell apart.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub(super) enum Stage {
     /// Term 0, in which all logs are empty.
@@ -52,10 +47,9 @@ impl Stage {
 
 #[derive(Clone, Debug)]
 pub(super) struct Class {
-    /// The part of the log that is in the tree. Of several entries between two points of interest, it is the last.
-    pub(super) anchor: LogEnd,
-    /// Whether passing entries follow the anchor.
-    pub(super) is_passing: bool,
+    /// The surviving prefix. If the class has several, this is the longest.
+    pub(super) surviving: LogEnd,
+    pub(super) has_lost_tail: bool,
     /// The stage of the last entry.
     pub(super) stage: usize,
     /// The classes that a leader with this log can give to a follower.
@@ -74,89 +68,104 @@ pub(super) struct Classes {
 }
 
 impl Classes {
-    /// Without `with_passing`, covers only runs in which no entry disappears from every log. Returns `None` if there are
+    /// Without `with_lost_tails`, covers only runs in which no entry disappears from every log. Returns `None` if there are
     /// more classes than a set can hold.
-    pub(super) fn new(tree: &LogTree, with_passing: bool) -> Option<Self> {
+    pub(super) fn new(tree: &LogTree, with_lost_tails: bool) -> Option<Self> {
         let stages = stages_of(tree);
         let mut classes = Self { tree: tree.clone(), stages, all: Vec::new() };
         let runs = tree.logs.iter().flat_map(|log| tree.runs(*log));
-        let mut anchors: BTreeSet<_> = runs.chain([LogEnd::EMPTY]).collect();
-        // The anchors that stand for several entries. They only matter as places for passing entries.
-        let mut wide_anchors = Vec::new();
-        if with_passing {
-            for point in anchors.clone().into_iter().skip(1) {
-                let length = point.index.above(parent(tree, &anchors, point).index);
-                let inner = LogEnd { index: point.index.prev(), ..point };
+        let mut all_surviving: BTreeSet<_> = runs.chain([LogEnd::EMPTY]).collect();
+        // A prefix that ends between boundaries only matters as the start of a lost tail. The longest one stands for all
+        // of them, and is listed here if there are several.
+        let mut merged = Vec::new();
+        if with_lost_tails {
+            for boundary in all_surviving.clone().into_iter().skip(1) {
+                let length = boundary.index.above(parent(tree, &all_surviving, boundary).index);
+                let inner = LogEnd { index: boundary.index.prev(), ..boundary };
                 if length > 1 {
-                    anchors.insert(inner);
+                    all_surviving.insert(inner);
                 }
                 if length > 2 {
-                    wide_anchors.push(inner);
+                    merged.push(inner);
                 }
             }
         }
         for stage in 0..classes.stages.len() {
             let term = classes.stages[stage].first_term();
-            for &anchor in anchors.iter().filter(|anchor| anchor.term == term) {
-                classes.push(anchor, false, stage, parent(tree, &anchors, anchor))?;
+            for &surviving in all_surviving.iter().filter(|surviving| surviving.term == term) {
+                classes.push(surviving, false, stage, parent(tree, &all_surviving, surviving))?;
             }
-            let passing_anchors = match classes.stages[stage] {
-                Stage::Term { end } if with_passing => vec![end],
-                Stage::Gap { .. } if with_passing => {
-                    anchors.iter().copied().filter(|anchor| anchor.term < term).collect()
-                }
+            let tail_starts = match classes.stages[stage] {
+                Stage::Term { end } if with_lost_tails => vec![end],
+                Stage::Gap { .. } if with_lost_tails => all_surviving
+                    .iter()
+                    .copied()
+                    .filter(|surviving| surviving.term < term)
+                    .collect(),
                 _ => Vec::new(),
             };
-            for anchor in passing_anchors {
-                classes.push(anchor, true, stage, anchor)?;
+            for surviving in tail_starts {
+                classes.push(surviving, true, stage, surviving)?;
             }
         }
-        classes.relate(&wide_anchors);
+        classes.relate(&merged);
         Some(classes)
     }
 
+    /// Adds a class whose logs continue `parent`. Returns `None` if there are too many classes.
     fn push(
         &mut self,
-        anchor: LogEnd,
-        is_passing: bool,
+        surviving: LogEnd,
+        has_lost_tail: bool,
         stage: usize,
         parent: LogEnd,
     ) -> Option<()> {
-        let own_bit = ClassSet::checked_shl(1, self.all.len().try_into().ok()?)?;
-        // Passing entries can follow others from an earlier stage.
+        let id = Some(self.all.len()).filter(|id| *id < ClassSet::CAPACITY)?;
+        // A lost tail can continue one from an earlier stage.
         let is_parent =
-            |class: &&Class| class.anchor == parent && (is_passing || !class.is_passing);
-        let inherited = self.all.iter().rfind(is_parent).map_or(0, |parent| parent.prefixes);
-        let prefixes = inherited | own_bit;
-        self.all.push(Class { anchor, is_passing, stage, prefixes, lacking: 0, voters: 0 });
+            |class: &&Class| class.surviving == parent && (has_lost_tail || !class.has_lost_tail);
+        let inherited =
+            self.all.iter().rfind(is_parent).map_or(ClassSet::EMPTY, |parent| parent.prefixes);
+        let prefixes = inherited.union(ClassSet::only(id));
+        self.all.push(Class {
+            surviving,
+            has_lost_tail,
+            stage,
+            prefixes,
+            lacking: ClassSet::EMPTY,
+            voters: ClassSet::EMPTY,
+        });
         Some(())
     }
 
-    fn relate(&mut self, wide_anchors: &[LogEnd]) {
+    /// Fills in `lacking` and `voters`, which depend on all classes.
+    fn relate(&mut self, merged: &[LogEnd]) {
         for id in 0..self.all.len() {
-            let Class { anchor, is_passing, stage, .. } = self.all[id];
-            let is_wide = wide_anchors.contains(&anchor);
+            let Class { surviving, has_lost_tail, stage, .. } = self.all[id];
+            let is_merged = merged.contains(&surviving);
             self.all[id].lacking = self.set_where(|other| {
-                let may_leave_earlier = is_wide && other.is_passing && other.anchor == anchor;
-                is_passing || may_leave_earlier || other.prefixes & (1 << id) == 0
+                // Two lost tails of one class may differ, and a tail may begin before the longest prefix of its class ends.
+                let may_branch_earlier =
+                    is_merged && other.has_lost_tail && other.surviving == surviving;
+                has_lost_tail || may_branch_earlier || !other.prefixes.contains(id)
             });
-            self.all[id].voters = if is_passing {
+            self.all[id].voters = if has_lost_tail {
                 self.set_where(|other| other.stage <= stage)
             } else {
-                ClassSet::MAX >> (ClassSet::BITS as usize - 1 - id)
+                ClassSet::up_to(id)
             };
         }
     }
 
     pub(super) fn set_where(&self, is_wanted: impl Fn(&Class) -> bool) -> ClassSet {
         let wanted = self.all.iter().enumerate().filter(|(_, class)| is_wanted(class));
-        wanted.fold(0, |set, (id, _)| set | 1 << id)
+        wanted.fold(ClassSet::EMPTY, |set, (id, _)| set.union(ClassSet::only(id)))
     }
 
-    /// The class of a log of the tree that ends at a point of interest.
+    /// The class of a log that ends at a boundary, or is the surviving prefix of a class.
     pub(super) fn of(&self, log: LogEnd) -> ClassId {
-        let class = self.all.iter().position(|class| class.anchor == log);
-        class.expect("every point of interest has a class")
+        let class = self.all.iter().position(|class| class.surviving == log);
+        class.expect("every surviving prefix has a class")
     }
 
     pub(super) fn stage_of(&self, term: Term) -> usize {
@@ -166,16 +175,16 @@ impl Classes {
     /// The classes that exist before a stage.
     pub(super) fn before(&self, stage: usize) -> ClassSet {
         let count = self.all.partition_point(|class| class.stage < stage);
-        count.checked_sub(1).map_or(0, |last| self.all[last].voters)
+        count.checked_sub(1).map_or(ClassSet::EMPTY, ClassSet::up_to)
     }
 }
 
-/// The anchor before `anchor` in its log.
-fn parent(tree: &LogTree, anchors: &BTreeSet<LogEnd>, anchor: LogEnd) -> LogEnd {
-    match anchors.range(..anchor).next_back() {
-        Some(previous) if previous.term == anchor.term => *previous,
-        Some(_) => tree.base(anchor.term),
-        None => anchor,
+/// The longest of `all_surviving` that is a proper prefix of `surviving`. The empty log is its own parent.
+fn parent(tree: &LogTree, all_surviving: &BTreeSet<LogEnd>, surviving: LogEnd) -> LogEnd {
+    match all_surviving.range(..surviving).next_back() {
+        Some(previous) if previous.term == surviving.term => *previous,
+        Some(_) => tree.base(surviving.term),
+        None => surviving,
     }
 }
 

@@ -8,6 +8,9 @@
 //! below the step. They are too many for any majority to leave them all out, so no log below the step can ever win. Every
 //! log above the step can: see [`lower_voters`]. If such a log lacks the step, the trunk or the step changes, and the
 //! argument starts again. Otherwise the trunk is exactly what is safe.
+//!
+//! In `1 2 6 / 1 5 / 1 5 / 3 / -`, the first three servers can win. The trunk is `1`, and the step is #2 from term 2. If s1
+//! wins and gives s2 and s3 only `1 2`, they will vote for s4, so even #1 can be lost.
 
 use super::tree::{LogEnd, LogTree, Round};
 use crate::raft::ids::{NodeId, NodeSet, Term};
@@ -27,8 +30,8 @@ impl LogTree {
     /// The entries that every future leader will have.
     pub(crate) fn safe_prefix(&self) -> LogEnd {
         let mut future = Future::after(self, self.last_term());
-        while let Some(opening) = future.opening() {
-            lower_voters(&mut future, opening);
+        while let Some(lowering) = future.next_lowering() {
+            lower_voters(&mut future, lowering);
         }
         future.tree.trunk()
     }
@@ -49,8 +52,8 @@ impl LogTree {
                 future.lead(winner, 1, others, new_entry);
                 return Some(future.rounds);
             }
-            let opening = future.opening()?;
-            lower_voters(&mut future, opening);
+            let lowering = future.next_lowering()?;
+            lower_voters(&mut future, lowering);
         }
     }
 }
@@ -62,9 +65,9 @@ struct Future {
     rounds: Vec<Round>,
 }
 
-/// A way to let one more server win.
+/// A plan to let one more server win, by lowering its voters' logs to the step.
 #[derive(Clone, Copy)]
-struct Opening {
+struct Lowering {
     step: LogEnd,
     /// A server that lacks the step, and whose log is above it, but that cannot win yet.
     outsider: NodeId,
@@ -79,7 +82,7 @@ impl Future {
         Self { tree: tree.clone(), term, rounds: Vec::new() }
     }
 
-    fn opening(&self) -> Option<Opening> {
+    fn next_lowering(&self) -> Option<Lowering> {
         let tree = &self.tree;
         let trunk = tree.trunk();
         let winners = tree.winners();
@@ -88,7 +91,7 @@ impl Future {
         let holders = tree.servers_where(|log| tree.has(log, step));
         let outsiders = tree.servers_where(|log| log > step).difference(winners.union(holders));
         let log_of = |server: &NodeId| tree.log(*server);
-        Some(Opening {
+        Some(Lowering {
             step,
             // Take the most up-to-date outsider first, because the logs above it are about to be replaced.
             outsider: outsiders.iter().max_by_key(log_of)?,
@@ -110,7 +113,7 @@ impl Future {
 ///
 /// The holder can only lower servers that lack the step. If those are too few, the rival first takes the step from the
 /// others.
-fn lower_voters(future: &mut Future, Opening { step, outsider, holder, rival }: Opening) {
+fn lower_voters(future: &mut Future, Lowering { step, outsider, holder, rival }: Lowering) {
     let tree = &future.tree;
     let mut above = tree.servers_where(|log| log > tree.log(outsider));
     above.remove(holder);

@@ -10,8 +10,10 @@
 //! returns to a lower term.
 //!
 //! Read [`tree`] next. [`future`] decides what can still happen, and [`occurrence`] what can have happened.
+//! [`repair`] needs neither.
 
 mod answers;
+mod class_set;
 mod classes;
 mod future;
 mod given;

@@ -33,7 +33,7 @@ pub(super) enum Occurrence {
 
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 enum Phase {
-    WithoutPassing,
+    WithoutLostTails,
     Through(Term),
     Full,
 }
@@ -49,10 +49,11 @@ pub(super) struct Decision {
     /// The budget of each of the three phases, and how much the current one has used.
     budget: u64,
     work: u64,
-    /// The best run so far, and its number of elections after the last entry's term.
+    /// The best run so far, and its number of late elections, which come after the last entry's term.
     found: Option<(Vec<Round>, u64)>,
-    /// The lowest such number among the runs that failed their check. A similar run might be valid.
-    doubt: Option<u64>,
+    /// The lowest such number among the runs that failed their check. A similar run might be valid, so nothing is
+    /// proved about runs with that many late elections or more.
+    earliest_invalid_run: Option<u64>,
     is_first_phase_exhausted: bool,
 }
 
@@ -61,12 +62,12 @@ impl Decision {
         Self {
             tree: tree.clone(),
             classes: Classes::new(tree, true).map(Arc::new),
-            phase: Phase::WithoutPassing,
+            phase: Phase::WithoutLostTails,
             search: Classes::new(tree, false).map(Arc::new).map(Search::new),
             budget,
             work: 0,
             found: None,
-            doubt: None,
+            earliest_invalid_run: None,
             is_first_phase_exhausted: false,
         }
     }
@@ -89,7 +90,7 @@ impl Decision {
             }
             (phase, Progress::Found(state)) => {
                 let Some(rounds) = search.rounds(state) else {
-                    self.doubt.get_or_insert(late_elections);
+                    self.earliest_invalid_run.get_or_insert(late_elections);
                     return None;
                 };
                 self.found = Some((rounds, late_elections));
@@ -104,13 +105,13 @@ impl Decision {
                     self.found.as_ref().is_some_and(|(_, best)| late_elections >= *best);
                 if is_beaten || is_out_of_work { Some(self.result(late_elections)) } else { None }
             }
-            (Phase::WithoutPassing, Progress::Exhausted) => {
+            (Phase::WithoutLostTails, Progress::Exhausted) => {
                 self.is_first_phase_exhausted = true;
                 self.work = 0;
                 self.try_term_after(Term::ZERO)
             }
             (_, Progress::Continues) if !is_out_of_work => None,
-            (Phase::WithoutPassing, Progress::Continues) => {
+            (Phase::WithoutLostTails, Progress::Continues) => {
                 self.work = 0;
                 self.try_term_after(Term::ZERO)
             }
@@ -137,7 +138,7 @@ impl Decision {
 
     /// The result, if all runs with fewer than `tried` elections after the last entry's term have been tried.
     fn result(&self, tried: u64) -> Occurrence {
-        let excluded = self.doubt.map_or(tried, |doubt| doubt.min(tried));
+        let excluded = self.earliest_invalid_run.map_or(tried, |invalid| invalid.min(tried));
         match &self.found {
             Some((rounds, late_elections)) => {
                 Occurrence::Yes { rounds: rounds.clone(), is_earliest: *late_elections <= excluded }

@@ -1,13 +1,32 @@
 //! The search for a run that ends in the given logs. It goes backwards, one election at a time, to the empty logs.
 //!
-//! A state gives each server the *set* of logs from which it can still reach its goal. Undoing an election pins the
-//! leader to the log that it won with, limits enough voters to logs that are no more up-to-date, and widens each
-//! follower's set by the logs that this leader could have repaired. What a follower receives is thus never a choice.
-//! A state is dropped if its sets are subsets of another state's, under some renaming of the servers.
+//! A state gives each server the *set* of logs from which it can still reach its given log. The sets hold
+//! [classes](super::classes) of logs, so they are finite. Undoing a term takes three steps:
 //!
-//! Runs with fewer elections after the last entry's term come first, so the first run found ends in the earliest term.
+//! 1. Choose the leader. Its set becomes the one log with which it won.
+//! 2. If a follower's set has a prefix of the leader's log, add every log that the leader could have repaired to that
+//!    prefix. So the search never has to choose what a follower receives.
+//! 3. Choose a majority of voters, and keep only those of their logs that are no more up-to-date than the leader's.
+//!
+//! For the logs `1 / 2 / 2`, with `-` for the empty log:
+//!
+//! | step | s1 | s2 | s3 |
+//! |---|---|---|---|
+//! | the given logs | `1` | `2` | `2` |
+//! | s2 led term 2, whose first entry is #1, so it won with an empty log | `1` | `-` | `2` |
+//! | s3 got its entry from s2, whatever it had before | `1` | `-` | `-` or `1` |
+//! | s1 would have refused, so the second vote came from s3 | `1` | `-` | `-` |
+//! | s1 led term 1 | `-` | `-` | `-` |
+//!
+//! All logs are empty, so the table is a run, from the bottom up. For `1 / 2`, s2 would find no second vote.
+//!
+//! One state *covers* another if its sets contain the other's, in some order of the servers. A covered state is dropped.
+//!
+//! A *late election* is one after the highest term in the given logs; its leader may be needed to copy older entries. Runs
+//! with fewer late elections come first, so the first run found ends in the earliest term.
 
-use super::classes::{ClassId, ClassSet, Classes, Stage, highest, members};
+use super::class_set::{ClassId, ClassSet};
+use super::classes::{Classes, Stage};
 use super::given::SERVERS_MAX;
 use super::tree::{LogEnd, LogTree, Round};
 use crate::raft::ids::{NodeId, Term};
@@ -47,12 +66,13 @@ struct State {
     depth: Depth,
     /// The next state in time, and the election that leads there, if any.
     next: Option<(usize, Option<Election>)>,
-    is_superseded: bool,
+    is_covered: bool,
 }
 
 /// A state in a form that does not depend on the order of the servers: its sets, by ascending size.
 #[derive(Clone, Debug)]
 struct Summary {
+    /// Padded with zeros to the width of a vector register.
     sizes: [u8; 16],
     sets: Sets,
     state: usize,
@@ -80,10 +100,10 @@ pub(super) enum Progress {
 pub(super) struct Search {
     classes: Arc<Classes>,
     states: Vec<State>,
-    /// For each stage, the states that no other one has superseded.
+    /// For each stage, the states that no other one covers.
     summaries: Vec<Vec<Summary>>,
     /// New states that have not been compared with `summaries` yet.
-    arrivals: Vec<State>,
+    new_states: Vec<State>,
     tasks: BinaryHeap<Reverse<Task>>,
     late_elections: u64,
 }
@@ -91,7 +111,7 @@ pub(super) struct Search {
 impl Search {
     /// A search for the given logs.
     pub(super) fn new(classes: Arc<Classes>) -> Self {
-        let sets = classes.tree.logs.iter().map(|log| 1 << classes.of(*log)).collect();
+        let sets = classes.tree.logs.iter().map(|log| ClassSet::only(classes.of(*log))).collect();
         let stage = classes.stages.len() - 1;
         Self::starting_at(classes, sets, stage)
     }
@@ -102,26 +122,30 @@ impl Search {
         let tree = &classes.tree;
         let stage = classes.stage_of(term);
         let existing = classes.before(stage + 1);
-        let entries = existing & classes.set_where(|class| !class.is_passing);
-        let inner = members(entries).fold(0, |set, id| set | classes.all[id].prefixes & !(1 << id));
-        let holders_of =
-            |leaf: ClassId| existing & classes.set_where(|class| class.prefixes & 1 << leaf != 0);
-        let mut sets: Vec<_> = members(entries & !inner).map(holders_of).collect();
+        let entries = existing.intersection(classes.set_where(|class| !class.has_lost_tail));
+        // Each branch of the tree needs a server of its own that holds its last entry.
+        let leaves = entries
+            .iter()
+            .fold(entries, |set, id| set.difference(classes.all[id].prefixes.without(id)));
+        let holders_of = |leaf: ClassId| {
+            existing.intersection(classes.set_where(|class| class.prefixes.contains(leaf)))
+        };
+        let mut sets: Vec<_> = leaves.iter().map(holders_of).collect();
         // A log never becomes empty again. Apart from that, the servers are interchangeable.
         sets.resize(tree.servers_where(|log| log != LogEnd::EMPTY).len(), existing);
-        sets.resize(tree.logs.len(), 1 << classes.of(LogEnd::EMPTY));
+        sets.resize(tree.logs.len(), ClassSet::only(classes.of(LogEnd::EMPTY)));
         Self::starting_at(classes, sets, stage)
     }
 
     fn starting_at(classes: Arc<Classes>, mut sets: Vec<ClassSet>, stage: usize) -> Self {
-        sets.resize(SERVERS_MAX, 0);
+        sets.resize(SERVERS_MAX, ClassSet::EMPTY);
         let sets = sets.try_into().expect("the length was just set");
         let depth = Depth { late_elections: 0, stage, elections: 0 };
         Self {
             summaries: vec![Vec::new(); classes.stages.len()],
             classes,
             states: Vec::new(),
-            arrivals: vec![State { sets, depth, next: None, is_superseded: false }],
+            new_states: vec![State { sets, depth, next: None, is_covered: false }],
             tasks: BinaryHeap::new(),
             late_elections: 0,
         }
@@ -135,7 +159,7 @@ impl Search {
     /// Takes a small step, and adds its cost to `work`.
     pub(super) fn step(&mut self, work: &mut u64) -> Progress {
         *work += STATE_WORK;
-        if let Some(state) = self.arrivals.pop() {
+        if let Some(state) = self.new_states.pop() {
             if state.depth.stage == 0 {
                 self.states.push(state);
                 return Progress::Found(self.states.len() - 1);
@@ -143,8 +167,8 @@ impl Search {
             self.admit(state, work);
         } else if let Some(Reverse(task)) = self.tasks.pop() {
             self.late_elections = task.depth.late_elections;
-            if !self.states[task.state].is_superseded {
-                self.carry_out(task);
+            if !self.states[task.state].is_covered {
+                self.try_next_leader(task);
             }
         } else {
             return Progress::Exhausted;
@@ -178,7 +202,7 @@ impl Search {
             let is_covered =
                 summary.covers(old, work) && is_no_deeper(depth, states[old.state].depth);
             if is_covered {
-                states[old.state].is_superseded = true;
+                states[old.state].is_covered = true;
             }
             !is_covered
         });
@@ -205,23 +229,25 @@ impl Search {
     /// Goes on to the stage before, if every server can have a log that exists by then.
     fn leave_stage(&mut self, sets: Sets, depth: Depth, next: (usize, Option<Election>)) {
         let existing = self.classes.before(depth.stage);
-        let sets = sets.map(|set| set & existing);
-        if !sets[..self.servers()].contains(&0) {
+        let sets = sets.map(|set| set.intersection(existing));
+        if !sets[..self.servers()].contains(&ClassSet::EMPTY) {
             let depth = Depth { stage: depth.stage - 1, elections: 0, ..depth };
-            self.arrivals.push(State { sets, depth, next: Some(next), is_superseded: false });
+            self.new_states.push(State { sets, depth, next: Some(next), is_covered: false });
         }
     }
 
     /// Tries one log for the task's leader, and queues the rest of the task.
-    fn carry_out(&mut self, mut task: Task) {
+    fn try_next_leader(&mut self, mut task: Task) {
         let classes = Arc::clone(&self.classes);
         let stage = task.depth.stage;
         let leader = task.leader;
         let sets = self.states[task.state].sets;
         if let Stage::Term { end } = classes.stages[stage] {
-            task.logs &= !classes.before(stage) & ClassSet::MAX << classes.of(end);
+            // A leader ends its term with all of that term's entries.
+            task.logs = task.logs.difference(classes.before(stage)).at_least(classes.of(end));
         }
-        let Some(after) = highest(task.logs) else {
+        let Some(after) = task.logs.last() else {
+            // Servers with equal sets are interchangeable, so only the first is tried.
             let is_new = |server: &usize| !sets[..*server].contains(&sets[*server]);
             if let Some(leader) = (leader + 1..self.servers()).find(is_new) {
                 self.tasks.push(Reverse(Task { leader, logs: sets[leader], ..task }));
@@ -230,14 +256,15 @@ impl Search {
         };
         let class = &classes.all[after];
         let logs_before = match classes.stages[stage] {
-            Stage::Term { end } => 1 << classes.of(classes.tree.base(end.term)),
-            _ if class.stage == stage => class.prefixes & ClassSet::MAX << classes.of(class.anchor),
-            _ => 1 << after,
+            Stage::Term { end } => ClassSet::only(classes.of(classes.tree.base(end.term))),
+            // In a gap, the leader may have appended any part of its lost tail.
+            _ if class.stage == stage => class.prefixes.at_least(classes.of(class.surviving)),
+            _ => ClassSet::only(after),
         };
-        for before in members(logs_before) {
+        for before in logs_before.iter() {
             self.undo(task, Election { leader, before, after });
         }
-        self.tasks.push(Reverse(Task { logs: task.logs & !(1 << after), ..task }));
+        self.tasks.push(Reverse(Task { logs: task.logs.without(after), ..task }));
     }
 
     /// Adds the states before an election, one for each choice of voters.
@@ -248,31 +275,33 @@ impl Search {
         let existing = classes.before(stage + usize::from(is_gap));
         let later_sets = self.states[task.state].sets;
         let mut sets = later_sets.map(|set| {
-            let longest_copy = highest(set & classes.all[election.after].prefixes);
-            existing & (set | longest_copy.map_or(0, |copy| classes.all[copy].lacking))
+            let longest_copy = set.intersection(classes.all[election.after].prefixes).last();
+            let repairable = longest_copy.map_or(ClassSet::EMPTY, |copy| classes.all[copy].lacking);
+            set.union(repairable).intersection(existing)
         });
-        sets[election.leader] = 1 << election.before;
+        sets[election.leader] = ClassSet::only(election.before);
+        // An election in a gap is optional, so it must allow some log that was not allowed without it.
         let is_useless =
-            is_gap && sets.iter().zip(later_sets).all(|(set, later)| set & !later == 0);
-        if is_useless || sets[..self.servers()].contains(&0) {
+            is_gap && sets.iter().zip(later_sets).all(|(set, later)| set.is_subset(later));
+        if is_useless || sets[..self.servers()].contains(&ClassSet::EMPTY) {
             return;
         }
         let voters = classes.all[election.before].voters;
-        let certain = sets[..self.servers()].iter().filter(|set| *set & !voters == 0).count();
+        let certain = sets[..self.servers()].iter().filter(|set| set.is_subset(voters)).count();
         let missing = classes.tree.votes(NodeId(1)).needed().saturating_sub(certain);
-        let is_undecided =
-            |server: &usize| sets[*server] & voters != 0 && sets[*server] & !voters != 0;
+        let is_undecided = |server: &usize| {
+            !sets[*server].intersection(voters).is_empty() && !sets[*server].is_subset(voters)
+        };
         let undecided: Vec<_> = (0..self.servers()).filter(is_undecided).collect();
-        let choices = (0..1 << undecided.len()).rev();
-        for choice in choices.filter(|choice: &u128| choice.count_ones() as usize == missing) {
+        for chosen in combinations(&undecided, missing) {
             let mut sets = sets;
-            for position in members(choice) {
-                sets[undecided[position]] &= voters;
+            for server in chosen {
+                sets[server] = sets[server].intersection(voters);
             }
             let next = (task.state, Some(election));
             if is_gap {
                 let depth = task.depth;
-                self.arrivals.push(State { sets, depth, next: Some(next), is_superseded: false });
+                self.new_states.push(State { sets, depth, next: Some(next), is_covered: false });
             } else {
                 self.leave_stage(sets, task.depth, next);
             }
@@ -296,8 +325,8 @@ impl Search {
             }
             let (term, appended) = match classes.stages[state.depth.stage] {
                 Stage::Term { end } => {
-                    let passing = u64::from(classes.all[after].is_passing);
-                    (end.term, end.index.above(tree.log(leader).index) + passing)
+                    let lost_entries = u64::from(classes.all[after].has_lost_tail);
+                    (end.term, end.index.above(tree.log(leader).index) + lost_entries)
                 }
                 Stage::Gap { first, .. } => {
                     let last_term = rounds.last().map_or(Term::ZERO, |round| round.term);
@@ -336,33 +365,46 @@ impl Search {
         leader_log: ClassId,
     ) -> Option<Option<ClassId>> {
         let classes = &*self.classes;
-        let offered = allowed & classes.all[leader_log].prefixes;
+        let offered = allowed.intersection(classes.all[leader_log].prefixes);
         let wanted = classes.all[classes.of(classes.tree.log(follower))].prefixes;
-        let progress = highest(offered & wanted & !classes.all[current].prefixes);
-        if progress.is_some() || allowed & 1 << current != 0 {
+        let progress =
+            offered.intersection(wanted).difference(classes.all[current].prefixes).last();
+        if progress.is_some() || allowed.contains(current) {
             return Some(progress);
         }
-        members(offered).find(|copy| classes.all[*copy].lacking & 1 << current != 0).map(Some)
+        offered.iter().find(|copy| classes.all[*copy].lacking.contains(current)).map(Some)
     }
 
     /// The longest prefix of a leader's log that is in a class.
     fn prefix_in_class(&self, tree: &LogTree, log: LogEnd, class: ClassId) -> Option<LogEnd> {
         let class = &self.classes.all[class];
-        if !class.is_passing {
-            return Some(class.anchor);
+        if !class.has_lost_tail {
+            return Some(class.surviving);
         }
-        let mut passing_runs = tree.runs(log).take_while(|run| *run > class.anchor);
-        passing_runs.find(|run| self.classes.stage_of(run.term) == class.stage)
+        let mut tail_runs = tree.runs(log).take_while(|run| *run > class.surviving);
+        tail_runs.find(|run| self.classes.stage_of(run.term) == class.stage)
     }
+}
+
+/// All ways to choose `count` of the servers. Each bit of a mask says whether one server is chosen.
+fn combinations(
+    servers: &[usize],
+    count: usize,
+) -> impl Iterator<Item = impl Iterator<Item = usize>> {
+    let masks =
+        (0..1_u32 << servers.len()).rev().filter(move |mask| mask.count_ones() as usize == count);
+    masks.map(move |mask| {
+        (0..servers.len()).filter(move |bit| mask & (1 << bit) != 0).map(move |bit| servers[bit])
+    })
 }
 
 impl Summary {
     fn of(sets: &Sets, state: usize) -> Self {
         let mut sets = *sets;
-        sets.sort_unstable_by_key(|set| set.count_ones());
+        sets.sort_unstable_by_key(|set| set.len());
         let mut sizes = [0; 16];
         for (size, set) in sizes.iter_mut().zip(sets) {
-            *size = u8::try_from(set.count_ones()).expect("a set has 128 bits");
+            *size = u8::try_from(set.len()).expect("a set has 128 bits");
         }
         Self { sizes, sets, state }
     }
@@ -377,8 +419,8 @@ impl Summary {
         }
         *work += COMPARISON_WORK;
         let mut unused = self.sets;
-        other.sets.iter().rev().take_while(|set| **set != 0).all(|set| {
-            let superset = unused.iter_mut().find(|own| set & !**own == 0);
+        other.sets.iter().rev().take_while(|set| !set.is_empty()).all(|set| {
+            let superset = unused.iter_mut().find(|own| set.is_subset(**own));
             superset.map(std::mem::take).is_some()
         })
     }

@@ -1,0 +1,75 @@
+//! A set of [classes](super::classes) of logs, with one bit for each.
+
+use std::iter;
+
+/// A class, by its position among all classes. No class is less up-to-date than an earlier one.
+pub(super) type ClassId = usize;
+
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug, Default)]
+pub(super) struct ClassSet(u128);
+
+impl ClassSet {
+    pub(super) const EMPTY: Self = Self(0);
+    /// Every [`ClassId`] is below this.
+    pub(super) const CAPACITY: usize = u128::BITS as usize;
+
+    pub(super) fn only(class: ClassId) -> Self {
+        Self(1 << class)
+    }
+
+    /// This class and all earlier ones.
+    pub(super) fn up_to(class: ClassId) -> Self {
+        Self(u128::MAX >> (Self::CAPACITY - 1 - class))
+    }
+
+    /// The members from this class on.
+    pub(super) fn at_least(self, class: ClassId) -> Self {
+        Self(self.0 & (u128::MAX << class))
+    }
+
+    pub(super) fn without(self, class: ClassId) -> Self {
+        self.difference(Self::only(class))
+    }
+
+    pub(super) fn union(self, other: Self) -> Self {
+        Self(self.0 | other.0)
+    }
+
+    pub(super) fn intersection(self, other: Self) -> Self {
+        Self(self.0 & other.0)
+    }
+
+    pub(super) fn difference(self, other: Self) -> Self {
+        Self(self.0 & !other.0)
+    }
+
+    pub(super) fn contains(self, class: ClassId) -> bool {
+        Self::only(class).is_subset(self)
+    }
+
+    pub(super) fn is_subset(self, other: Self) -> bool {
+        self.difference(other).is_empty()
+    }
+
+    pub(super) fn is_empty(self) -> bool {
+        self.0 == 0
+    }
+
+    pub(super) fn len(self) -> u32 {
+        self.0.count_ones()
+    }
+
+    /// The most up-to-date member.
+    pub(super) fn last(self) -> Option<ClassId> {
+        self.0.checked_ilog2().map(|class| class as usize)
+    }
+
+    /// The members in ascending order.
+    pub(super) fn iter(mut self) -> impl Iterator<Item = ClassId> {
+        iter::from_fn(move || {
+            let first = (!self.is_empty()).then_some(self.0.trailing_zeros() as usize)?;
+            self = self.without(first);
+            Some(first)
+        })
+    }
+}
