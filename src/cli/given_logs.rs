@@ -1,10 +1,16 @@
 //! Logs that the user gives to `explain` or `--logs`: as text, in a file, or on standard input.
 
-use super::sources::{self, STDIN, display_name};
-use anyhow::{Context, Result, anyhow};
+use super::output;
+use super::sources::{STDIN, display_name};
+use anyhow::{Context, Result, anyhow, ensure};
 use granary::explain::logs::Logs;
+use granary::text::decode;
 use std::ffi::{OsStr, OsString};
+use std::fs::File;
+use std::io::{self, Read};
 use std::path::Path;
+
+const FILE_BYTES_MAX: u64 = 1 << 20;
 
 /// Reads the logs in `argument`, or in the file that it names.
 pub fn read(argument: &OsStr) -> Result<Logs> {
@@ -16,8 +22,7 @@ pub fn read(argument: &OsStr) -> Result<Logs> {
         if path.is_dir() {
             return Err(anyhow!("{name}: this is a directory, not a file of logs"));
         }
-        let bytes = sources::read_bytes(argument).with_context(|| name.clone())?;
-        return Logs::parse(&String::from_utf8_lossy(&bytes)).with_context(|| name);
+        return read_file(argument).with_context(|| name);
     }
     let looks_like_file = !text.contains(char::is_whitespace) && text.contains(char::is_alphabetic);
     Logs::parse(&text).map_err(|error| {
@@ -27,6 +32,32 @@ pub fn read(argument: &OsStr) -> Result<Logs> {
             error.into()
         }
     })
+}
+
+fn read_file(name: &OsStr) -> Result<Logs> {
+    let source: Box<dyn Read> = if name == STDIN {
+        Box::new(io::stdin())
+    } else {
+        Box::new(File::open(name).context("cannot be opened")?)
+    };
+    let mut bytes = Vec::new();
+    source.take(FILE_BYTES_MAX + 1).read_to_end(&mut bytes).context("cannot be read")?;
+    ensure!(
+        bytes.len() as u64 <= FILE_BYTES_MAX,
+        "this is too large for logs: it has more than 1 MiB"
+    );
+    let bytes = decode(&bytes);
+    let logs = Logs::parse(&String::from_utf8_lossy(&bytes));
+    let Some(invalid) =
+        bytes.split(|byte| *byte == b'\n').position(|line| str::from_utf8(line).is_err())
+    else {
+        return Ok(logs?);
+    };
+    let advice = format!("line {}: this is not valid UTF-8; save the file as UTF-8", invalid + 1);
+    ensure!(logs.is_ok(), advice);
+    // Only a label or a comment is affected.
+    output::print_error(&format!("{}: warning: {advice}", display_name(name)));
+    Ok(logs?)
 }
 
 /// Puts a space before logs that begin with an empty one, such as `- / 1`, so that clap takes them for a value.

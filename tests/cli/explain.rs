@@ -181,3 +181,15 @@ fn options_take_the_users_labels() {
     let unknown = run(&["explain", logs, "--leader", "Bob"]);
     assert!(unknown.code == 2 && unknown.err.contains("the servers are S0, S1, S2"));
 }
+
+#[test]
+fn an_unreadable_file_gets_its_cause() {
+    let large = vec![b'1'; 2 << 20];
+    let folder = Folder::with(&[("windows.txt", b"s1: 1\ns2: \x96\n"), ("large.txt", &large)]);
+    for (file, cause) in
+        [("windows.txt", "line 2: this is not valid UTF-8"), ("large.txt", "too large for logs")]
+    {
+        let ran = run(&["explain", &folder.word(file)]);
+        assert!(ran.code == 2 && ran.err.contains(cause), "{}", ran.err);
+    }
+}

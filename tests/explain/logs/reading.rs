@@ -51,6 +51,28 @@ fn every_form_gives_the_same_logs() {
         "| Server | 1 | 2 | 3 |\n|:--|---|---|---|\n| S1 | 1 | 1 | 2 |\n| S2 | 1 | 1 |   |\n| S3 | - | - | - |",
         "| | 1 | 2 | 3 |\n|-|-|-|-|\n| server 1 | 1 | 1 | 2 |\n| server 2 | 1 | 1 | |\n| server 3 | | | |",
         "| Server | Log |\n| --- | --- |\n| S1 | 1 1 2 |\n| S2 | 1, 1 |\n| S3 | |",
+        "// s1: 1 1 2\n//\n// s2: 1 1\n// s3:",
+        "# s1: 1 1 2\n# s2: 1 1\n# s3:",
+        "> S1：１，1，2\n> S2：1、1\n> S3：",
+        "(b)\nS1: 1 1 2\nS2: 1 1\nS3:",
+        "Question 3:\n    1 2 3\nS1: 1 1 2\nS2: 1 1\nS3:",
+        "| host | 1 | 2 | 3 |\n|---|---|---|---|\n| Ann | 1 | 1 | 2 |\n| Bob | 1 | 1 | |\n| Cy | | | |",
+        "machine,1,2,3\nA,1,1,2\nB,1,1,\nC,,,",
+        "node 1 2 3\nA    1 1 2\nB    1 1\nC",
+        "| Node | Index 1 | Index 2 | Index 3 |\n|-|-|-|-|\n| S1 | Term 1 | Term 1 | Term 2 |\n| S2 | 1 | 1 | |\n| S3 | | | |",
+        "S1: 1 1 2  (offline)\nS2: [1][1] ✓ has 2/3\n     ↑ here\nS3: - // lost its disk",
+        "Leader:\n  [T1] [T1] [T2]\n   1    2    3\nFollower A (slow):\nIndex: 1 2\nTerm: 1 1\nFollower B:",
+        "S1: [1:t1] [2:t1] [3:t2]\nS2: [1:t1] [2:t1]\nS3:",
+        "S1: [1:1, 2:1, 3:2]\nS2: [1:1, 2:1]\nS3: []",
+        "S1: (1,1) (1,2) (2,3)\nS2: (1,1) (1,2)\nS3:",
+        "A 1:1 2:1 3:2\nB 1:1 2:1\nC",
+        "1,1 1,2 2,3 / 1,1 1,2 / -",
+        "1/1 2/1 3/2\n1/1 2/1\n-",
+        "a: 1.1 1.2 2.3; b: 1.1 1.2; c:",
+        r#"{"leader":[1,1,2],"Bob":[1,1],"Cy":[]}"#,
+        "{\n \"s1\": [\n  1,\n  1,\n  2\n ],\n \"s2\": [1, 1],\n \"s3\": []\n}",
+        r#"[[{"term":1,"done":true},{"term":1},{"term":2}],[{"term":1,"done":false},{"term":1}],[]]"#,
+        "s1: [{Op:{Put a 7} Term:1} {Op:<nil> Term:1} {Op:9 Term:2}]\ns2: [Entry { term: 1 }, Entry(term=1)]\ns3: []",
         "S1 | 1 1 2\nS2 | 1 1\nS3 |",
         "+----+---+---+---+\n| S1 | 1 | 1 | 2 |\n+----+---+---+---+\n| S2 | 1 | 1 |   |\n| S3 |   |   |   |",
     ];
@@ -104,18 +126,82 @@ fn notes_tell_what_became_of_labels_and_indexes() {
 }
 
 #[test]
+fn a_row_stands_for_each_server_that_it_names() {
+    for label in [
+        "S2, S3, S4:",
+        "S2-S4:",
+        "S2–4:",
+        "S2/S3/S4:",
+        "S2 S3 S4:",
+        "servers 2, 3 and 4:",
+        "B..D:",
+        "S2 & S3-S4 |",
+    ] {
+        assert_eq!(read(&format!("S1: 2 6\n{label} 2")).to_string(), "2 6 / 2 / 2 / 2", "{label}");
+    }
+}
+
+#[test]
+fn a_choice_between_readings_gets_a_note() {
+    let cases = [
+        ("1:501 2:502 / 1:501", "1:cmd=501 2:cmd=502 / 1:cmd=501", "term 2 and a command"),
+        ("[{2 40} {2 41} {3 42}]", "2:cmd=40 2:cmd=41 3:cmd=42", "term 3 and a command"),
+        ("a: [{0 <nil>} {2 7}]\nb: [{0 <nil>}]", "2:cmd=7 / -", "placeholder"),
+        ("a: [{<nil> 0} {7 2} {8 2}]", "2:cmd=7 2:cmd=8", "term 2 and a command"),
+        ("(1,4) (2,4)", "4 4", "term 4 and index 2"),
+        ("a: (3,1) (4,1) / b: (3,1)", "1 1 1 1 / 1 1 1", "indexes start at 3"),
+        ("[[1,4],[2,4]]", "1 4 / 2 4", "Each pair was read as a log"),
+        ("a: [1:set x=1] [2:get y] [3:z]", "1:x=1 2:cmd=get_y 3:cmd=z", "count up like indexes"),
+        ("S1: 2 5 (offline) / S2: 2", "2 5 / 2", "ignored: `offline`"),
+        ("1 (leader) / 2 (leader)", "1 / 2", "Several servers"),
+    ];
+    for (text, expected, note) in cases {
+        let logs = read(text);
+        assert_eq!(logs.to_string(), expected, "{text}");
+        assert!(logs.notes().concat().contains(note), "{text}: {:?}", logs.notes());
+    }
+}
+
+#[test]
+fn a_label_or_a_remark_states_the_leader_and_its_term() {
+    let cases = [
+        ("A: 1 / B (leader, term 4): 1", Some(("B", 4))),
+        ("1 / 1 (leader for term 4)", Some(("s2", 4))),
+        ("Leader (term 3) log: 1\nFollower log: 1", Some(("Leader", 3))),
+        ("S1: 1 <- from the old leader\nS2: 1 <- leader", Some(("S2", 1))),
+        ("old leader: 1 / new leader: 1 2", Some(("new leader", 2))),
+        ("S1 (leader, crashed): 1 / S2: 1 (matches the leader)", None),
+    ];
+    for (text, expected) in cases {
+        let answers = super::analyse(text);
+        let logs = answers.logs();
+        let leader = logs.leader().map(|leader| (logs.name(leader), answers.repair(leader).term.0));
+        assert_eq!(leader, expected.map(|(name, term)| (name.to_owned(), term)), "{text}");
+    }
+}
+
+#[test]
 fn an_error_names_the_line_and_the_cause() {
     let too_long = format!("1\n{}", "1 ".repeat(101));
     let cases = [
         ("", 1, "there are no logs"),
         ("a/b", 1, "only labels"),
         ("Figure 7\n1 1\n1", 1, "`Figure` is neither a term nor a label"),
-        ("Question 3:\nS1: 1\nS2: 1", 1, "could be a title or a server"),
+        ("index 1 2 3 4\nS1:   2 2   5\nS2:   2", 2, "cannot have gaps"),
+        ("S1: 2 2 5\nS2:   2 5", 2, "cannot have gaps"),
+        ("S1: 1:2 2:2\nS2: 1:2 3:2", 2, "cannot have gaps"),
+        ("S1: 1 2\nothers: 1", 2, "several servers"),
+        ("S1 (L): 1 2\nS2 (F): 1", 1, "a name follows another"),
+        ("S1: 1 (term 2) 2 (term 2)", 1, "in the middle of a log"),
+        ("Server,Term,Index\nS1,3,5\nS2,3,4", 1, "not indexes"),
+        ("leader for term 0: 1", 1, "the leader's term"),
+        ("S1: 1\nS2: 1\n(b)", 3, "could be a title or a server"),
+        ("S1: 1\nQuestion 3:\nS2: 1", 2, "could be a title or a server"),
         ("S1: 1 1\nS2: 1, commit: 1", 2, "`commit` is in the middle of a log"),
         ("S1: 1 1 leader\nS2: 1", 1, "in the middle of a log"),
         ("S1: 1 1\nS2: 1\ncommitIndex: 1", 3, "unlike the other labels"),
         ("1 1\n1 1.5", 2, "found `1.5`"),
-        ("1:1 2:1", 1, "found `1:1`"),
+        ("1:1 2", 1, "found `1:1`"),
         ("1 \u{1b}[2J", 1, "unclear"),
         ("1 1\n1\u{7}", 2, "`1\\x07`"),
         ("1 1 // 1", 1, "write `-` for an empty log"),
@@ -132,7 +218,7 @@ fn an_error_names_the_line_and_the_cause() {
         ("s1: 1\ns3: 1", 2, "list every server"),
         ("follower 1 1 1\nfollower 2 1", 1, "its name or a term"),
         ("[1] [1] [2]", 1, "brackets"),
-        ("s1: (1,1) (2,1)", 1, "brackets"),
+        ("s1: (1,1) (2,1,1)", 1, "another form"),
         ("1) 1 1\n2) 1", 1, "brackets"),
         ("0 1 1 / 0 1", 1, "terms start at 1"),
         ("1 1 2\n112", 2, "above the highest term, 99"),

@@ -8,8 +8,8 @@ impl Logs {
     /// A server's name in the answers. No two servers have the same name.
     pub fn name(&self, server: NodeId) -> String {
         let Some(label) = self.label(server) else { return server.to_string() };
-        let name = without_term(label);
-        let namesakes = self.servers_labelled(|other| without_term(other) == name);
+        let name = short_name(label);
+        let namesakes = self.servers_labelled(|other| short_name(other) == name);
         match namesakes.rank(server) {
             Some(_) if namesakes.len() > 1 && name != label => label.to_owned(),
             Some(rank) if namesakes.len() > 1 => format!("{name} ({})", rank + 1),
@@ -63,10 +63,11 @@ impl Logs {
     }
 }
 
-/// Shortens `leader for term 8` to `leader`.
-pub(super) fn without_term(label: &str) -> &str {
+/// Shortens `leader for term 8` and `leader log` to `leader`.
+pub(super) fn short_name(label: &str) -> &str {
     let lower_case = label.to_ascii_lowercase();
     let phrases = [" for term", " in term", " of term", " at term", " term"];
     let end = phrases.iter().find_map(|phrase| lower_case.find(phrase));
+    let end = end.or(lower_case.strip_suffix(" log").map(str::len));
     &label[..end.unwrap_or(label.len())]
 }

@@ -1,14 +1,21 @@
 //! Reads logs as people type them, or paste them from slides, exams, spreadsheets and Markdown.
 //!
-//! [`tokens`] and [`rows`] read each line. This file decides what depends on all lines: which row is a header, whether each
-//! digit is a term, and which label is which server. Text with two plausible readings is an error.
+//! [`lines`] and [`tokens`] split the text, [`records`] finds entries with several fields, and [`rows`] tells [`labels`] from
+//! entries. Then [`layout`] sets titles and headers apart. This file decides whether each digit is a term, and which label is
+//! which server. Text with two plausible readings is an error, or gets a note that says which one was chosen.
 
+mod labels;
+mod layout;
+mod lines;
+mod records;
 mod rows;
 mod tokens;
 
-use super::given::{ENTRIES_MAX, GivenEntry, GivenLog, Logs, SERVERS_MAX, StatedLeader, TERM_MAX};
-use crate::raft::ids::{Index, NodeId, Term};
+use super::given::{ENTRIES_MAX, GivenEntry, GivenLog, Logs, StatedLeader, TERM_MAX};
+use super::names::short_name;
+use crate::raft::ids::{Index, Term};
 use crate::raft::node::event::words::{count, entries};
+use layout::Header;
 use rows::{Row, quote};
 use thiserror::Error;
 
@@ -29,14 +36,6 @@ impl LogsError {
     }
 }
 
-/// A row of consecutive indexes.
-struct Header {
-    first: u64,
-    count: usize,
-    /// The empty cells before its first index.
-    indent: usize,
-}
-
 impl Logs {
     /// Reads one log per line, or logs separated by `/`, `;` or `|`.
     pub fn parse(text: &str) -> Result<Self, LogsError> {
@@ -46,170 +45,73 @@ impl Logs {
             );
             return Err(LogsError::at(1, message));
         }
-        let pieces = tokens::pieces(text)?;
+        let mut ignored = Vec::new();
+        let mut pieces = lines::pieces(text, &mut ignored)?;
+        records::group(&mut pieces);
         let mut rows = Vec::new();
         for piece in &pieces {
             rows.extend(rows::rows(piece, pieces.len() == 1)?);
         }
-        remove_blank_rows(&mut rows)?;
-        let header = take_header(&mut rows)?;
-        check_rows(&rows, header.as_ref())?;
+        let header = layout::find_logs(&mut rows, &mut ignored)?;
+        let mut notes = Vec::new();
+        let first_index =
+            records::resolve(&mut rows, &mut notes)?.or(header.as_ref().map(|header| header.first));
         let is_compact = is_compact(&rows);
+        let ordered = in_server_order(&rows)?;
         let mut logs = Vec::new();
-        for row in in_server_order(&rows)? {
-            let entries = read_entries(row, is_compact, header.as_ref())?;
+        for row in &ordered {
+            let entries = read_entries(row, is_compact, header.as_ref(), first_index.unwrap_or(1))?;
             logs.push(GivenLog { label: row.label.clone(), entries });
         }
-        let mut reading_notes = Vec::new();
-        // Two digits could also be one term.
-        let lengths = || logs.iter().map(|log| log.entries.len());
-        if is_compact
-            && lengths().max() == Some(2)
-            && lengths().filter(|length| *length == 2).count() > 1
-        {
-            reading_notes.push(
-                "Each digit was read as a term. Write `[12]` for one entry from term 12."
-                    .to_owned(),
+        let leaders = labels::stated_leaders(&ordered, &mut ignored)?;
+        let leader = current_leader(&leaders);
+        if leader.is_none() && !leaders.is_empty() {
+            notes.push(
+                "Several servers are called the leader, so none was taken for it.".to_owned(),
             );
         }
-        match header {
-            Some(header) => reading_notes.extend(start_at_one(&mut logs, header.first)),
-            None if may_be_header(&rows) => reading_notes.push(
-                "The first line was read as s1's log. If it is a header of indexes, label the other lines.".to_owned(),
-            ),
-            None => {}
+        match first_index {
+            Some(first) => notes.extend(start_at_one(&mut logs, first, header.is_some())),
+            None => notes.extend(ambiguity_note(&rows, is_compact).map(str::to_owned)),
         }
-        let leader = logs.iter().enumerate().find_map(|(slot, log)| {
-            let label = log.label.as_ref()?.to_lowercase();
-            let term = label.split_once("term ").and_then(|(_, term)| term.parse().ok()).map(Term);
-            let term = term.filter(|term| (Term(1)..=TERM_MAX).contains(term));
-            label
-                .starts_with("leader")
-                .then_some(StatedLeader { server: NodeId::at_slot(slot), term })
-        });
-        Ok(Self { logs, leader, reading_notes })
+        ignored.dedup();
+        if !ignored.is_empty() {
+            let quoted: Vec<_> = ignored.iter().map(|words| quote(words)).collect();
+            notes.push(format!("This text was ignored: {}.", quoted.join(", ")));
+        }
+        Ok(Self { logs, leader, reading_notes: notes })
     }
 }
 
-/// Removes a spreadsheet's empty rows. Without labels, such a row could also be an empty log.
-fn remove_blank_rows(rows: &mut Vec<Row>) -> Result<(), LogsError> {
-    let is_blank = |row: &Row| row.label.is_none() && row.cells.is_empty() && !row.is_explicit;
-    if rows.iter().all(|row| row.label.is_none() || row.has_caption())
-        && let Some(row) = rows.iter().find(|row| is_blank(row))
-    {
-        return Err(
-            row.error("this row has only empty cells; remove it, or write `-` for an empty log")
-        );
-    }
-    rows.retain(|row| !is_blank(row));
-    Ok(())
+/// The only leader, or the one whose term is known to be the highest.
+fn current_leader(leaders: &[StatedLeader]) -> Option<StatedLeader> {
+    let latest = leaders.iter().max_by_key(|leader| leader.term)?;
+    let is_earlier = |other: &StatedLeader| other.term.is_some() && other.term < latest.term;
+    leaders.iter().all(|other| other == latest || is_earlier(other)).then_some(*latest)
 }
 
-/// Returns the first number if the numbers are consecutive.
-fn start_of_count<'a>(mut numbers: impl Iterator<Item = &'a str>) -> Option<u64> {
-    let first: u64 = numbers.next()?.parse().ok()?;
-    let is_counting =
-        numbers.zip(1..).all(|(digits, step)| digits.parse().ok() == first.checked_add(step));
-    if is_counting { Some(first) } else { None }
-}
-
-/// Whether the first numbers of several rows count from 0 or 1, as the numbers of servers would.
-fn first_column_counts(rows: &[&Row]) -> bool {
-    let column = rows.iter().map(|row| row.cells.first().map_or("", |cell| cell.digits.as_str()));
-    rows.len() > 1 && start_of_count(column).is_some_and(|first| first <= 1)
-}
-
-/// Whether the first line has no label, counts from 1, and is at least as long as every other line.
-fn may_be_header(rows: &[Row]) -> bool {
-    let [first, second, ..] = rows else { return false };
-    let digits = first.cells.iter().map(|cell| cell.digits.as_str());
-    first.label.is_none()
-        && second.line > first.line
-        && first.cells.len() > 2
-        && start_of_count(digits) == Some(1)
-        && rows.iter().all(|row| row.cells.len() <= first.cells.len())
-}
-
-fn take_header(rows: &mut Vec<Row>) -> Result<Option<Header>, LogsError> {
-    let [first, second, ..] = &rows[..] else { return Ok(None) };
-    let is_unlabelled_header = first.label.is_none()
-        && (first.looks_like_header
-            || (second.label.is_some() && second.line > first.line)
-            || first.indent > second.indent);
-    if !(is_unlabelled_header || first.has_caption()) {
-        return Ok(None);
-    }
-    let is_marked = first.looks_like_header || first.has_caption() || first.indent > second.indent;
-    if !is_marked && rows[1..].iter().any(|row| row.label.is_none()) {
-        return Err(first.error("this row could be a header of indexes or a log; label every log"));
-    }
-    let header = rows.remove(0);
-    let Some(first) = start_of_count(header.cells.iter().map(|cell| cell.digits.as_str())) else {
-        return Err(header
-            .error("this row is neither a header of consecutive indexes nor a log with a label"));
+/// Says how logs without indexes were read, if they could also mean something else.
+fn ambiguity_note(rows: &[Row], is_compact: bool) -> Option<&'static str> {
+    let widths = || rows.iter().flat_map(|row| &row.cells).map(|cell| cell.digits.len());
+    let counts_up = |row: &Row| {
+        row.cells.is_empty() || (row.has_brackets && layout::first_index(row) == Some(1))
     };
-    // A table's corner cell has a column below it, even if the labels there are plain numbers.
-    let has_corner = header.has_cells && (header.label.is_some() || header.indent > 0);
-    let has_no_labels = rows.iter().all(|row| row.label.is_none() && row.indent == 0);
-    if has_corner && has_no_labels && first_column_counts(&rows.iter().collect::<Vec<_>>()) {
-        for row in rows {
-            row.label = Some(row.cells.remove(0).digits);
-        }
-    }
-    let indent = header.indent.saturating_sub(usize::from(header.label.is_none()));
-    Ok(Some(Header { first, count: header.cells.len(), indent }))
-}
-
-fn check_rows(rows: &[Row], header: Option<&Header>) -> Result<(), LogsError> {
-    let Some(first) = rows.first() else {
-        return Err(LogsError::at(1, "there are no logs; write them like `1 1 2 / 1 1 / 1`"));
+    let may_be_pair = |row: &Row| {
+        row.has_brackets && row.label.is_none() && row.cells.len() == 2 && row.line == rows[0].line
     };
-    // Figures often label only the leader. Otherwise, a row without a label may be the rest of the line above.
-    let is_leader = |label: &String| label.to_lowercase().starts_with("leader");
-    let needs_labels = !rows.iter().filter_map(|row| row.label.as_ref()).all(is_leader);
-    for (position, row) in rows.iter().enumerate() {
-        if position == SERVERS_MAX {
-            return Err(row.error(format!("there are more than {SERVERS_MAX} logs")));
-        }
-        let label = quote(row.label.as_deref().unwrap_or_default());
-        let is_other_kind = |other: &Row| other.has_usual_label() && !row.has_usual_label();
-        if row.cells.is_empty() && !row.is_explicit && rows.iter().any(is_other_kind) {
-            return Err(row.error(format!(
-                "{label} could be a title or a server; remove it, or write `-` for its empty log"
-            )));
-        }
-        if row.label.is_some() && rows.iter().filter(|other| is_other_kind(other)).count() > 1 {
-            return Err(row.error(format!(
-                "{label} is unlike the other labels; remove this line, or label it like them"
-            )));
-        }
-        if row.has_caption() {
-            return Err(row.error(format!("{label} names no server; write a label such as `s1:`")));
-        }
-        if needs_labels && row.label.is_none() {
-            let label = quote(rows.iter().find_map(|row| row.label.as_deref()).unwrap_or_default());
-            return Err(row.error(format!(
-                "{label} was read as a label, but some logs have none; label all of them, and keep each on one line"
-            )));
-        }
-        let indent = header.map_or(0, |header| header.indent) + usize::from(row.label.is_none());
-        if header.is_some() && row.indent > indent && !row.cells.is_empty() {
-            return Err(
-                row.error("the first cell of this log is empty, but a log cannot have gaps")
-            );
-        }
+    if is_compact && widths().max() == Some(2) && widths().filter(|width| *width == 2).count() > 1 {
+        Some("Each digit was read as a term. Write `[12]` for one entry from term 12.")
+    } else if layout::may_be_header(rows) {
+        Some(
+            "The first line was read as s1's log. If it is a header of indexes, label it `index:`.",
+        )
+    } else if rows.iter().all(counts_up) && rows.iter().any(|row| row.cells.len() > 2) {
+        Some("The numbers were read as terms, although they count up like indexes.")
+    } else if rows.len() > 1 && rows.iter().all(may_be_pair) {
+        Some("Each pair was read as a log. If the pairs are entries, put a label before each log.")
+    } else {
+        None
     }
-    let is_follower =
-        |row: &&Row| row.label.as_ref().is_some_and(|label| label.eq_ignore_ascii_case("follower"));
-    let followers: Vec<_> = rows.iter().filter(is_follower).collect();
-    if first_column_counts(&followers) {
-        return Err(followers[0].error("the number after `follower` could be its name or a term; write a label such as `follower 1:`"));
-    }
-    if rows.iter().all(|row| row.cells.is_empty() && !row.is_explicit) {
-        return Err(first
-            .error("there are only labels; write logs like `s1: 1 1 2`, or `-` for an empty one"));
-    }
-    Ok(())
 }
 
 /// Whether each digit is a term, as in `1122/112`. That does not apply to `10` or `[12]`.
@@ -218,6 +120,7 @@ fn is_compact(rows: &[Row]) -> bool {
     for row in rows {
         match &row.cells[..] {
             [] => {}
+            [cell] if cell.record.is_some() => return false,
             [cell] if cell.command.is_none() && (!row.has_cells || cell.digits.len() > 2) => {
                 let is_one_term = row.has_brackets || cell.digits.ends_with('0');
                 if is_one_term
@@ -238,10 +141,11 @@ fn is_compact(rows: &[Row]) -> bool {
 /// Orders the rows so that a label with a number keeps it. Numbers that start at 0 move up by one.
 fn in_server_order(rows: &[Row]) -> Result<Vec<&Row>, LogsError> {
     let number_of = |row: &Row| -> Option<usize> {
-        let label = row.label.as_ref()?.to_lowercase();
-        let mut numbers = label.split(|character: char| !character.is_ascii_digit());
         // The number in `leader for term 8` is not a server's.
-        if label.contains("term") { None } else { numbers.find_map(|digits| digits.parse().ok()) }
+        let name = Some(short_name(row.label.as_ref()?))
+            .filter(|name| !name.to_lowercase().contains("term"))?;
+        name.split(|character: char| !character.is_ascii_digit())
+            .find_map(|digits| digits.parse().ok())
     };
     let lowest = usize::from(!rows.iter().any(|row| number_of(row) == Some(0)));
     let mut slots = vec![None; rows.len()];
@@ -275,6 +179,7 @@ fn read_entries(
     row: &Row,
     is_compact: bool,
     header: Option<&Header>,
+    first_index: u64,
 ) -> Result<Vec<GivenEntry>, LogsError> {
     let mut entries = Vec::new();
     for cell in &row.cells {
@@ -296,7 +201,7 @@ fn read_entries(
     if header.is_some_and(|header| entries.len() > header.count) {
         return Err(row.error("this log has more entries than the header has indexes"));
     }
-    let filled = header.map_or(0, |header| header.first.saturating_sub(1));
+    let filled = first_index.saturating_sub(1);
     if filled.saturating_add(entries.len() as u64) > ENTRIES_MAX {
         return Err(row.error(format!("this log goes beyond #{ENTRIES_MAX}, which is the limit")));
     }
@@ -304,7 +209,7 @@ fn read_entries(
 }
 
 /// Fills the indexes before `first` with the lowest term shown. Returns a sentence if the indexes did not start at 1.
-fn start_at_one(logs: &mut [GivenLog], first: u64) -> Option<String> {
+fn start_at_one(logs: &mut [GivenLog], first: u64, has_header: bool) -> Option<String> {
     if first == 0 {
         return Some("Indexes start at 1 here, so your index 0 is #1.".to_owned());
     }
@@ -315,8 +220,9 @@ fn start_at_one(logs: &mut [GivenLog], first: u64) -> Option<String> {
     for log in logs {
         log.entries.splice(..0, (1..first).map(|_| GivenEntry { term, command: None }));
     }
+    let subject = if has_header { "The header starts" } else { "The indexes start" };
     Some(format!(
-        "The header starts at {first}, so every log was given {} from term {term}, the lowest term shown.",
+        "{subject} at {first}, so every log was given {} from term {term}, the lowest term shown.",
         entries(Index(1), Index(first - 1))
     ))
 }

@@ -1,53 +1,32 @@
-//! The second step of reading logs: from tokens to rows, each with its label and its numbers.
+//! The third step of reading logs: from tokens to rows, each with its label and its numbers.
 
 use super::LogsError;
-use super::tokens::{Piece, Token};
+use super::labels::{
+    LOG_CAPTIONS, NOUNS, Style, bare, identifies, is_caption, is_role, is_usual, shared_names,
+};
+use super::lines::Piece;
+use super::records::Record;
+use super::tokens::{Token, is_blank, is_number, term_digits};
 use crate::raft::text::{TEXT_CHARS_MAX, visible};
 use crate::sim::explain::logs::given::Assignment;
-
-/// Words that take the number after them into the label, as in `server 1`.
-const NOUNS: [&str; 5] = ["server", "node", "peer", "replica", "s"];
-/// Other words of labels.
-const ROLES: [&str; 6] = ["leader", "follower", "candidate", "for", "old", "new"];
-/// Words that head the indexes or a column, and so name no server by themselves.
-const CAPTIONS: [&str; 22] = [
-    "",
-    "index",
-    "indexes",
-    "indices",
-    "idx",
-    "slot",
-    "position",
-    "entry",
-    "entries",
-    "log",
-    "logs",
-    "term",
-    "terms",
-    "server",
-    "servers",
-    "node",
-    "peer",
-    "name",
-    "id",
-    "number",
-    "possible",
-    "followers",
-];
-/// Captions that stand before a log without naming its server.
-const LOG_CAPTIONS: [&str; 5] = ["log", "term", "terms", "followers", "possible followers"];
-/// Words for an empty log, or an empty cell.
-const BLANKS: [&str; 7] = ["-", "--", "_", ".", "empty", "(empty)", "none"];
+use std::ops::Range;
 
 /// A log or a header.
-#[derive(Default)]
+#[derive(Clone, Default)]
 #[expect(clippy::struct_excessive_bools, reason = "each is an independent observation")]
 pub(super) struct Row {
     pub(super) line: usize,
     pub(super) label: Option<String>,
     pub(super) cells: Vec<Cell>,
+    pub(super) remarks: Vec<String>,
+    /// Where each cell is in its line. It is empty unless the cells are plain numbers that only spaces align.
+    pub(super) columns: Vec<Range<usize>>,
     /// Whether it has `-` or brackets. Such a row without cells is an intentionally empty log.
     pub(super) is_explicit: bool,
+    /// Whether its label ends with a colon.
+    pub(super) has_colon: bool,
+    /// The number of spaces with which its line begins.
+    pub(super) margin: usize,
     pub(super) has_brackets: bool,
     /// Whether it has cell separators, such as commas or tabs.
     pub(super) has_cells: bool,
@@ -57,26 +36,34 @@ pub(super) struct Row {
     pub(super) looks_like_header: bool,
 }
 
+#[derive(Clone, Default)]
 pub(super) struct Cell {
     pub(super) digits: String,
     pub(super) command: Option<Assignment>,
+    /// If it is set, [`super::records::resolve`] fills in the other fields.
+    pub(super) record: Option<Record>,
 }
 
 impl Row {
-    /// Whether its label is `index`, `server` or the like.
     pub(super) fn has_caption(&self) -> bool {
-        let is_caption = |word| CAPTIONS.contains(&bare(word).as_str());
-        self.label.as_ref().is_some_and(|label| label.split(' ').all(is_caption))
+        self.label.as_deref().is_some_and(is_caption)
     }
 
-    /// Whether its label is of a kind that needs no colon.
     pub(super) fn has_usual_label(&self) -> bool {
-        let is_usual = |word: &str| {
-            let name = bare(word);
-            let mut lists = [&NOUNS[..], &ROLES, &CAPTIONS].into_iter();
-            identifies(word) || is_number(&name) || lists.any(|list| list.contains(&name.as_str()))
-        };
-        self.label.as_ref().is_some_and(|label| label.split(' ').all(is_usual))
+        self.label.as_deref().is_some_and(is_usual)
+    }
+
+    pub(super) fn style(&self) -> Option<Style> {
+        self.label.as_deref().map(Style::of)
+    }
+
+    /// Whether it has neither entries nor a sign for an empty log.
+    pub(super) fn is_blank(&self) -> bool {
+        self.cells.is_empty() && !self.is_explicit
+    }
+
+    pub(super) fn records(&self) -> Vec<&Record> {
+        self.cells.iter().filter_map(|cell| cell.record.as_ref()).collect()
     }
 
     pub(super) fn error(&self, message: impl Into<String>) -> LogsError {
@@ -91,19 +78,10 @@ pub(super) fn quote(word: &str) -> String {
 
 /// The rows of a piece: usually one, but each label begins another. So does each pair of brackets if `is_only_piece`.
 pub(super) fn rows(piece: &Piece, is_only_piece: bool) -> Result<Vec<Row>, LogsError> {
-    // `(leader)` is a remark, unless a line begins with it.
-    let is_remark = |word: &str| {
-        word.starts_with('(') && word.ends_with(')') && ROLES.contains(&bare(word).as_str())
-    };
-    let mut tokens = Vec::new();
-    for token in &piece.tokens {
-        if tokens.is_empty() || !word_of(token).is_some_and(is_remark) {
-            tokens.push(token.clone());
-        }
-    }
-    let mut tokens = &tokens[..];
+    let mut tokens = &piece.tokens[..];
     let is_list_of_lists = is_only_piece && is_list_of_lists(tokens);
-    let mut rows = Vec::new();
+    let mut rows: Vec<Row> = Vec::new();
+    let mut captions = 0;
     while !tokens.is_empty() {
         let mut row =
             Row { line: piece.line, looks_like_header: piece.is_above_ruler, ..Row::default() };
@@ -111,16 +89,21 @@ pub(super) fn rows(piece: &Piece, is_only_piece: bool) -> Result<Vec<Row>, LogsE
         let length = if is_list_of_lists {
             tokens.iter().position(|token| matches!(token, Token::Close(_))).map(|close| close + 1)
         } else {
-            tokens.iter().position(|token| word_of(token).is_some_and(begins_label))
+            tokens.iter().position(|token| token.word().is_some_and(begins_label))
         };
         let (own_tokens, rest) = tokens.split_at(length.unwrap_or(tokens.len()));
         tokens = rest;
         check_brackets(own_tokens, &row, is_only_piece)?;
         read_cells(own_tokens, &mut row)?;
-        let is_blank = row.cells.is_empty() && !row.is_explicit;
+        captions += usize::from(row.is_blank() && row.has_caption());
+        if captions > 2 {
+            return Err(
+                row.error("these columns are not indexes; keep only the labels and the logs")
+            );
+        }
         // A spreadsheet's empty row stays, because it may be meant as a log.
         let is_filler = row.label.is_none() && (!rows.is_empty() || !tokens.is_empty());
-        if !(is_blank && (is_filler || row.has_caption())) {
+        if !(row.is_blank() && (is_filler || row.has_caption())) {
             if let Some(label) = &row.label
                 && !rows.is_empty()
                 && !label.split(' ').any(|word| identifies(word) || is_number(word))
@@ -130,46 +113,63 @@ pub(super) fn rows(piece: &Piece, is_only_piece: bool) -> Result<Vec<Row>, LogsE
                     quote(label)
                 )));
             }
+            if row.is_blank() && !row.has_colon && !tokens.is_empty() {
+                return Err(row.error(
+                    "a name follows another one; give each server its own line, with one name",
+                ));
+            }
             row.label.take_if(|label| LOG_CAPTIONS.contains(&bare(label).as_str()));
             rows.push(row);
+        } else if let Some(last) = rows.last_mut() {
+            last.remarks.append(&mut row.remarks);
         }
+    }
+    if let [row] = &mut rows[..] {
+        row.margin = piece.text.len() - piece.text.trim_start().len();
+        row.columns = columns(&piece.text, row).unwrap_or_default();
     }
     Ok(rows)
 }
 
+/// A copy of the row for each server that its label names.
+pub(super) fn for_each_server(row: Row) -> Vec<Row> {
+    match row.label.as_deref().and_then(shared_names) {
+        Some(names) => {
+            names.into_iter().map(|name| Row { label: Some(name), ..row.clone() }).collect()
+        }
+        None => vec![row],
+    }
+}
+
+fn columns(text: &str, row: &Row) -> Option<Vec<Range<usize>>> {
+    let mut numbers: Vec<Range<usize>> = Vec::new();
+    for (column, _) in text.chars().enumerate().filter(|(_, character)| character.is_ascii_digit())
+    {
+        let start = numbers.pop_if(|last| last.end == column).map_or(column, |last| last.start);
+        numbers.push(start..column + 1);
+    }
+    let is_plain = !row.has_cells
+        && row.cells.iter().all(|cell| cell.command.is_none() && cell.record.is_none());
+    let first = numbers.len().checked_sub(row.cells.len()).filter(|_| is_plain)?;
+    Some(numbers.split_off(first))
+}
+
 /// Whether the tokens are like `[[1], [2]]` or `[1 1] [1]`, but not `[1] [1]`, which could be the boxes of one log.
 fn is_list_of_lists(tokens: &[Token]) -> bool {
-    let words_in = |group: &[Token]| group.iter().filter_map(word_of).count();
+    let words_in = |group: &[Token]| {
+        group.iter().filter(|token| matches!(token, Token::Word(_) | Token::Record(_))).count()
+    };
     let mut groups = tokens.split(|token| *token == Token::Open).skip(1);
     tokens.first() == Some(&Token::Open) && groups.any(|group| words_in(group) != 1)
-}
-
-fn word_of(token: &Token) -> Option<&str> {
-    if let Token::Word(word) = token { Some(word) } else { None }
-}
-
-/// A word of a label without its punctuation, in lower case.
-fn bare(word: &str) -> String {
-    word.trim_matches(['(', ')', ':', '.', '#']).to_lowercase()
-}
-
-fn is_number(word: &str) -> bool {
-    !word.is_empty() && word.bytes().all(|byte| byte.is_ascii_digit())
-}
-
-/// Whether a word tells one server from another: `s1`, `A`, `(a)` or `node2`.
-fn identifies(word: &str) -> bool {
-    let word = bare(word);
-    let name =
-        word.trim_end_matches(|last: char| last.is_ascii_digit() || last == '_' || last == '-');
-    let is_letter = name.len() == 1 && name.starts_with(char::is_alphabetic);
-    is_letter || (name != word && (NOUNS.contains(&name) || ROLES.contains(&name)))
 }
 
 fn begins_label(word: &str) -> bool {
     let is_name =
         word == "#" || word.starts_with(|first: char| first.is_alphabetic() || first == '(');
-    is_name && !word.contains('=') && !is_blank(word) && term_digits(word).is_none()
+    let is_entry = term_digits(word).is_some()
+        || word.contains('=')
+        || word.trim_end_matches(':').contains(':');
+    is_name && !is_entry && !is_blank(word)
 }
 
 /// Whether a word is like `x=3`, without a term.
@@ -177,22 +177,12 @@ fn is_lone_command(word: &str) -> bool {
     word.contains('=') && !word.contains(':')
 }
 
-fn is_blank(word: &str) -> bool {
-    BLANKS.contains(&word.to_lowercase().as_str())
-}
-
-/// The digits of `3`, `t3`, `#3`, or of `3n`, which is how Granary writes a no-op.
-fn term_digits(word: &str) -> Option<&str> {
-    let digits = word.strip_prefix(['t', 'T', '#']).or(word.strip_suffix('n')).unwrap_or(word);
-    if is_number(digits) { Some(digits) } else { None }
-}
-
 fn read_label(tokens: &mut &[Token], row: &mut Row) -> Result<(), LogsError> {
     let mut words: Vec<&str> = Vec::new();
     while let [Token::Word(word), rest @ ..] = *tokens
         && words.last().is_none_or(|last| !last.ends_with(':'))
     {
-        let has_command = rest.first().and_then(word_of).is_some_and(is_lone_command);
+        let has_command = rest.first().and_then(Token::word).is_some_and(is_lone_command);
         let is_numbered = word.strip_suffix(':').is_some_and(is_number) && !has_command;
         let follows_noun = match words[..] {
             // In `leader for term 8`, but not in `term 1 1 2`, the number belongs to the label.
@@ -209,11 +199,16 @@ fn read_label(tokens: &mut &[Token], row: &mut Row) -> Result<(), LogsError> {
         }
         words.push(word);
         *tokens = rest;
+        while let [Token::Remark(remark), rest @ ..] = *tokens {
+            row.remarks.push(remark.clone());
+            *tokens = rest;
+        }
     }
     let Some(last) = words.last() else { return Ok(()) };
     let label = words.join(" ");
     let label = label.trim_end_matches(':');
-    let is_delimited = last.ends_with(':') || matches!(tokens.first(), Some(Token::Cell(_)));
+    row.has_colon = last.ends_with(':');
+    let is_delimited = row.has_colon || matches!(tokens.first(), Some(Token::Cell(_)));
     row.label = Some(visible(label).into_owned());
     if !(is_delimited || row.has_usual_label()) || label.chars().count() > TEXT_CHARS_MAX {
         return Err(row.error(format!(
@@ -230,7 +225,9 @@ fn read_label(tokens: &mut &[Token], row: &mut Row) -> Result<(), LogsError> {
 
 /// Accepts brackets around a whole log, or around each of its entries.
 fn check_brackets(tokens: &[Token], row: &Row, is_only_piece: bool) -> Result<(), LogsError> {
-    let is_term = |token: &&Token| word_of(token).is_some_and(|word| !is_lone_command(word));
+    let is_term = |token: &&Token| {
+        matches!(token, Token::Record(_)) || token.word().is_some_and(|word| !is_lone_command(word))
+    };
     let terms = tokens.iter().filter(is_term).count();
     let groups = tokens.split_inclusive(|token| matches!(token, Token::Close(_)));
     let enclosed = groups.filter_map(|group| {
@@ -253,11 +250,36 @@ fn check_brackets(tokens: &[Token], row: &Row, is_only_piece: bool) -> Result<()
 }
 
 fn read_cells(tokens: &[Token], row: &mut Row) -> Result<(), LogsError> {
+    let mut after_remark = tokens.iter().skip_while(|token| !matches!(token, Token::Remark(_)));
+    if let Some(Token::Remark(remark)) = after_remark.next()
+        && !is_role(remark)
+        && after_remark.any(|token| matches!(token, Token::Word(_) | Token::Record(_)))
+    {
+        return Err(row.error(format!("{} is in the middle of a log; remove it", quote(remark))));
+    }
     // The empty cells since the last number, and whether the current cell has anything in it.
     let mut blanks = 0;
     let mut is_cell_used = false;
     for token in tokens {
         match token {
+            Token::Remark(remark) => {
+                row.remarks.push(remark.clone());
+                continue;
+            }
+            Token::Record(_) if blanks > 0 => {
+                return Err(
+                    row.error("an entry follows `-` or an empty cell, but a log cannot have gaps")
+                );
+            }
+            Token::Record(record) => {
+                row.is_explicit = true;
+                row.has_brackets = true;
+                row.cells.push(Cell {
+                    digits: record.text.clone(),
+                    command: None,
+                    record: Some(record.clone()),
+                });
+            }
             Token::Cell(separator) => {
                 row.has_cells = true;
                 // Tabs also serve to align the first number.
@@ -300,7 +322,7 @@ fn read_entry(word: &str, row: &mut Row) -> Result<(), LogsError> {
     match term_digits(term) {
         Some(digits) if is_command || command.is_empty() => {
             row.looks_like_header |= term.starts_with('#');
-            row.cells.push(Cell { digits: digits.to_owned(), command: None });
+            row.cells.push(Cell { digits: digits.to_owned(), ..Cell::default() });
         }
         None if term.is_empty() && is_command => {}
         _ => {

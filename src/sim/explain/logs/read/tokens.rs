@@ -1,7 +1,12 @@
-//! The first step of reading logs: from a text to pieces of lines, and from a piece to its tokens.
+//! The second step of reading logs: from a piece of a line to its tokens.
 
-use super::LogsError;
-use crate::raft::text::is_unseen;
+use super::labels::{is_role, shared_label};
+use super::records::Record;
+
+/// Words for an empty log, or an empty cell.
+const BLANKS: [&str; 7] = ["-", "--", "_", ".", "empty", "(empty)", "none"];
+/// The length beyond which words in parentheses are not taken for a remark.
+const REMARK_BYTES_MAX: usize = 200;
 
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub(super) enum Token {
@@ -10,138 +15,117 @@ pub(super) enum Token {
     Cell(char),
     Open,
     Close(char),
+    /// Words about a server, such as `(offline)` or `<- leader`, without their punctuation.
+    Remark(String),
+    /// An entry with several fields. Only [`super::records`] creates this token.
+    Record(Record),
 }
 
-/// A line, or a part of one between separators of servers.
-pub(super) struct Piece {
-    pub(super) line: usize,
-    pub(super) tokens: Vec<Token>,
-    /// Whether a Markdown table has its ruler below this line.
-    pub(super) is_above_ruler: bool,
-}
-
-pub(super) fn pieces(text: &str) -> Result<Vec<Piece>, LogsError> {
-    let text = normalized(text);
-    let lines = (1..).zip(text.split('\n')).map(|(number, line)| (number, without_bullet(line)));
-    let (rulers, lines): (Vec<_>, Vec<_>) =
-        lines.filter(|(_, line)| !is_decoration(line)).partition(|(_, line)| is_ruler(line));
-    let is_table = lines.len() > 1 && !lines.iter().any(|(_, line)| has_several_logs(line));
-    let separators: &[char] = if is_table { &['/'] } else { &['/', '|', ';'] };
-    let mut pieces = Vec::new();
-    for (position, &(line, text)) in lines.iter().enumerate() {
-        let mut text = text.trim_end_matches([' ', ';']);
-        if position + 1 < lines.len() {
-            text = text.strip_suffix(separators).unwrap_or(text);
-        }
-        if is_table {
-            text = text.trim_start_matches(' ');
-            text = text.strip_prefix('|').unwrap_or(text);
-        }
-        let is_above_ruler = position == 0 && rulers.iter().any(|(ruler, _)| *ruler == line + 1);
-        for part in text.split(separators) {
-            if part.trim().is_empty() && part != text {
-                let message = "a separator has no log beside it; write `-` for an empty log";
-                return Err(LogsError::at(line, message));
-            }
-            pieces.push(Piece { line, tokens: tokens(part), is_above_ruler });
-        }
+impl Token {
+    pub(super) fn word(&self) -> Option<&str> {
+        if let Self::Word(word) = self { Some(word) } else { None }
     }
-    Ok(pieces)
 }
 
-/// Replaces the characters that slides, PDFs and spreadsheets use with plain ones.
-fn normalized(text: &str) -> String {
-    let mut plain = String::new();
-    for character in text
-        .replace("\r\n", "\n")
-        .replace("```", "# ")
-        .replace("n/a", "-")
-        .replace("N/A", "-")
-        .chars()
-    {
-        match character {
-            '\r' | '\u{b}' | '\u{c}' | '\u{2028}' => plain.push('\n'),
-            '\n' | '\t' => plain.push(character),
-            '–' | '—' | '−' | '─' | '∅' => plain.push('-'),
-            '│' => plain.push('|'),
-            '←' => plain.push_str("<-"),
-            '→' => plain.push(':'),
-            '₀'..='₉' => {
-                plain.extend(char::from_digit(u32::from(character) - u32::from('₀'), 10));
-            }
-            '"' | '\'' | '“' | '”' | '`' | '*' | '•' => {}
-            _ if character.is_whitespace() => plain.push(' '),
-            _ if is_unseen(character) => {}
-            _ => plain.push(character),
-        }
-    }
-    let lines: Vec<_> = plain.split('\n').map(without_remark).collect();
-    lines.join("\n").replace("->", ":").replace("<-", "=").replace(" =", "=").replace("= ", "=")
+pub(super) fn is_number(word: &str) -> bool {
+    !word.is_empty() && word.bytes().all(|byte| byte.is_ascii_digit())
 }
 
-/// Removes `<- log index` after a number. After a key, as in `x <- y`, the arrow is part of a command.
-fn without_remark(line: &str) -> &str {
-    let Some((before, remark)) = line.rsplit_once("<-") else { return line };
-    let last_word = before.split_whitespace().next_back().unwrap_or_default();
-    let is_remark = last_word.bytes().all(|byte| byte.is_ascii_digit())
-        && remark.trim_start().starts_with(char::is_alphabetic);
-    if is_remark { before } else { line }
+pub(super) fn is_blank(word: &str) -> bool {
+    BLANKS.contains(&word.to_lowercase().as_str())
 }
 
-fn without_bullet(line: &str) -> &str {
-    let item = line.trim_start().strip_prefix("- ");
-    item.filter(|item| item.starts_with(|first: char| first.is_alphabetic() || first == '('))
-        .unwrap_or(line)
+/// The digits of `3`, `t3`, `#3`, or of `3n`, which is how Granary writes a no-op.
+pub(super) fn term_digits(word: &str) -> Option<&str> {
+    let digits = word.strip_prefix(['t', 'T', '#']).or(word.strip_suffix('n')).unwrap_or(word);
+    if is_number(digits) { Some(digits) } else { None }
 }
 
-/// Whether a line is blank, a comment, Excel's `sep=;`, or the outer bracket of a list of lists.
-fn is_decoration(line: &str) -> bool {
-    let is_comment = line.trim_start().strip_prefix('#').is_some_and(|rest| {
-        rest.is_empty() || rest.trim_start_matches(['#', ' ']).starts_with(char::is_alphabetic)
-    });
-    is_comment || line.starts_with("sep=") || matches!(line.trim_matches(' '), "" | "[" | "]")
-}
-
-fn is_ruler(line: &str) -> bool {
-    let is_markdown = line.starts_with('|') && (line.contains("|-") || line.contains(":-"));
-    (is_markdown || line.contains("---"))
-        && line
-            .chars()
-            .all(|character| "-|:+ ".contains(character) || ('─'..='╿').contains(&character))
-}
-
-/// Whether `|` or `;` stands between logs in this line, rather than between the cells of one.
-fn has_several_logs(line: &str) -> bool {
-    let is_log = |part: &&str| {
-        part.starts_with(|first: char| first.is_ascii_digit() || "-[".contains(first))
-    };
-    let logs: Vec<_> = line.split(['|', ';']).map(str::trim).filter(is_log).collect();
-    let has_several_terms = |log: &&str| {
-        let words = log.split([' ', ',', '\t', '[']);
-        words.filter(|word| word.starts_with(|first: char| first.is_ascii_digit())).count() > 1
-    };
-    logs.len() > 1 && logs.iter().any(has_several_terms)
-}
-
-fn tokens(text: &str) -> Vec<Token> {
+pub(super) fn tokens(text: &str) -> Vec<Token> {
     let mut tokens = Vec::new();
     let mut rest = text.trim_start_matches(' ');
+    if let Some(label) = shared_label(rest) {
+        tokens.push(Token::Word(format!("{}:", label.trim())));
+        rest = rest[label.len()..].trim_start_matches([':', '=', ' ']);
+    }
+    let mut depth = 0;
     while let Some(first) = rest.chars().next() {
-        let (token, length) = match first {
-            ',' | '\t' | '|' | ';' => (Token::Cell(first), 1),
-            '[' | '{' => (Token::Open, 1),
-            '(' if bracketed_name(rest).is_none() => (Token::Open, 1),
-            ']' | '}' | ')' => (Token::Close(first), 1),
+        let remark =
+            tokens.last().filter(|_| depth == 0).and_then(|previous| remark(rest, previous));
+        let (token, length) = match (first, remark) {
+            (_, Some(remark)) => (Token::Remark(remark.to_owned()), remark.len() + 2),
+            (',' | '\t' | '|' | ';', _) => (Token::Cell(first), 1),
+            ('[' | '{', _) => (Token::Open, 1),
+            ('(', _) if bracketed_name(rest).is_none() => (Token::Open, 1),
+            (']' | '}' | ')', _) => (Token::Close(first), 1),
             _ => word(rest, &tokens),
         };
-        match (tokens.last_mut(), token) {
-            // A colon belongs to the word before it, even after a space.
-            (Some(Token::Word(label)), Token::Word(colon)) if colon == ":" => label.push(':'),
-            (_, token) => tokens.push(token),
+        depth += i32::from(token == Token::Open) - i32::from(matches!(token, Token::Close(_)));
+        // A colon belongs to the word before it, even after a space or a remark.
+        if token.word() == Some(":")
+            && let Some(Token::Word(label)) =
+                tokens.iter_mut().rfind(|token| !matches!(token, Token::Remark(_)))
+        {
+            label.push(':');
+        } else {
+            tokens.push(token);
         }
         rest = rest[length..].trim_start_matches(' ');
     }
-    tokens
+    with_short_cells(tokens)
+}
+
+/// The words in parentheses at the start of a text, if they follow a name or an entry, and are no entry themselves.
+fn remark<'a>(text: &'a str, previous: &Token) -> Option<&'a str> {
+    let text = text.strip_prefix('(')?;
+    let words = &text[..text.bytes().take(REMARK_BYTES_MAX).position(|byte| byte == b')')?];
+    let has_words =
+        words.split(|character: char| !character.is_alphabetic()).any(|word| word.len() > 1);
+    let may_be_entry = words.contains(|character: char| character.is_ascii_digit());
+    let is_remark = match previous {
+        Token::Word(word) if word.ends_with(':') => false,
+        Token::Word(_) | Token::Remark(_) => {
+            has_words && !words.starts_with(|first: char| first.is_ascii_digit())
+        }
+        Token::Close(')') => has_words && !may_be_entry,
+        Token::Close(_) => words.contains(char::is_alphabetic),
+        _ => false,
+    };
+    let is_empty_log = is_blank(words) && previous.word().is_some();
+    (is_role(words) || (is_remark && !is_empty_log)).then_some(words)
+}
+
+/// Writes `Index 2` as `#2` and `Term 2` as `t2`, if all entries or indexes of a row are spelled out in the same way.
+fn with_short_cells(tokens: Vec<Token>) -> Vec<Token> {
+    let prefix_for = |word: &str| match word.to_lowercase().trim_end_matches(':') {
+        "index" | "idx" | "entry" | "slot" | "log" => Some('#'),
+        "term" => Some('t'),
+        _ => None,
+    };
+    let mut short = Vec::new();
+    let mut prefixes = Vec::new();
+    let mut rest = &tokens[..];
+    while let [token, after @ ..] = rest {
+        rest = after;
+        if let Some(prefix) = token.word().and_then(prefix_for)
+            && let [Token::Word(number), after @ ..] = rest
+            && is_number(number)
+        {
+            short.push(Token::Word(format!("{prefix}{number}")));
+            prefixes.push(prefix);
+            rest = after;
+        } else if !prefixes.is_empty() && token.word().is_some_and(|word| !is_blank(word)) {
+            return tokens;
+        } else {
+            short.push(token.clone());
+        }
+    }
+    // A single `term 8` among words is part of a label or a title.
+    let begins_cell =
+        |pair: &[Token]| pair[0].word().is_none() && pair[1].word().and_then(prefix_for).is_some();
+    let is_cell = prefixes == ['t'] && tokens.windows(2).any(begins_cell);
+    let is_row = prefixes.len() > 1 && prefixes.iter().all(|prefix| *prefix == prefixes[0]);
+    if is_cell || is_row { short } else { tokens }
 }
 
 /// The length of `(a)`, `(leader)` or `a)` at the start of a text.
@@ -149,7 +133,9 @@ fn bracketed_name(text: &str) -> Option<usize> {
     let is_open = text.starts_with('(');
     let name = &text[usize::from(is_open)..];
     let length = name.find(|character: char| !character.is_alphanumeric())?;
-    let is_name = name.starts_with(char::is_alphabetic) && (is_open || length == 1);
+    let is_name = name.starts_with(char::is_alphabetic)
+        && (is_open || length == 1)
+        && term_digits(&name[..length]).is_none();
     if is_name && name[length..].starts_with(')') {
         Some(usize::from(is_open) + length + 1)
     } else {
@@ -172,12 +158,18 @@ fn word(text: &str, earlier: &[Token]) -> (Token, usize) {
         Some((_, command)) if command.contains('=') => None,
         Some((label, rest)) if is_number => {
             // `server 1:1 1 2` has a label, but `1:1 2:1` has none.
-            let follows_noun = matches!(earlier.last(), Some(Token::Word(noun)) if noun.chars().all(char::is_alphabetic));
+            let follows_noun =
+                matches!(earlier.last(), Some(Token::Word(noun)) if takes_number(noun, text));
             if follows_noun && !rest.starts_with(char::is_alphabetic) {
                 Some(label.len())
             } else {
                 None
             }
+        }
+        Some((term, rest))
+            if !earlier.is_empty() && term_digits(term).is_some() && !rest.is_empty() =>
+        {
+            None
         }
         Some((label, _)) => Some(label.len()),
         None => None,
@@ -186,4 +178,16 @@ fn word(text: &str, earlier: &[Token]) -> (Token, usize) {
         Some(length) => (Token::Word(format!("{}:", &word[..length])), length + 1),
         None => (Token::Word(word.to_owned()), length),
     }
+}
+
+/// Whether the number at the start of `text` belongs to the word before it. It does not in `leader 1:1 2:1`.
+fn takes_number(noun: &str, text: &str) -> bool {
+    let has_more_pairs = text
+        .split(' ')
+        .nth(1)
+        .and_then(|next| next.split_once(':'))
+        .is_some_and(|(left, right)| is_number(left) && is_number(right));
+    noun.chars().all(char::is_alphabetic)
+        && (noun.len() > 1 || noun.eq_ignore_ascii_case("s"))
+        && !has_more_pairs
 }

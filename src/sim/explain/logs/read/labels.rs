@@ -1,0 +1,206 @@
+//! What a label says: whether it names a server or several, and whether that server is the leader.
+
+use super::LogsError;
+use super::rows::Row;
+use super::tokens::is_number;
+use crate::raft::ids::{NodeId, Term};
+use crate::sim::explain::logs::given::{SERVERS_MAX, StatedLeader, TERM_MAX};
+
+/// Words that take the number after them into the label, as in `server 1`.
+pub(super) const NOUNS: [&str; 5] = ["server", "node", "peer", "replica", "s"];
+/// Other words of labels.
+const ROLES: [&str; 6] = ["leader", "follower", "candidate", "for", "old", "new"];
+/// Words that head the indexes or a column, and so name no server by themselves.
+const CAPTIONS: [&str; 23] = [
+    "",
+    "index",
+    "indexes",
+    "indices",
+    "idx",
+    "slot",
+    "position",
+    "entry",
+    "entries",
+    "log",
+    "logs",
+    "term",
+    "terms",
+    "server",
+    "servers",
+    "node",
+    "peer",
+    "replica",
+    "name",
+    "id",
+    "number",
+    "possible",
+    "followers",
+];
+/// Captions that stand before a log without naming its server.
+pub(super) const LOG_CAPTIONS: [&str; 5] =
+    ["log", "term", "terms", "followers", "possible followers"];
+/// The words of a remark that only says who leads, or in which term.
+const LEADER_WORDS: [&str; 11] =
+    ["leader", "new", "current", "elected", "the", "for", "in", "of", "at", "term", "t"];
+/// Words that make a leader a past one.
+const PAST_WORDS: [&str; 9] =
+    ["old", "former", "previous", "ex", "stale", "deposed", "crashed", "dead", "down"];
+
+/// The way in which a label names a server. The servers of one text are usually named in the same way, or by role.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(super) enum Style {
+    Role,
+    Number,
+    Letter,
+    Other,
+}
+
+impl Style {
+    pub(super) fn of(label: &str) -> Self {
+        let lower_case = label.to_lowercase();
+        if ["leader", "follower", "candidate"].iter().any(|role| lower_case.contains(role)) {
+            Self::Role
+        } else if !is_usual(label) || lower_case.contains("term") {
+            Self::Other
+        } else if label.contains(|character: char| character.is_ascii_digit()) {
+            Self::Number
+        } else {
+            Self::Letter
+        }
+    }
+}
+
+/// A word of a label without its punctuation, in lower case.
+pub(super) fn bare(word: &str) -> String {
+    word.trim_matches(['(', ')', ':', '.', '#']).to_lowercase()
+}
+
+pub(super) fn is_role(word: &str) -> bool {
+    ROLES.contains(&bare(word).as_str())
+}
+
+/// Whether a label is `index`, `server` or the like.
+pub(super) fn is_caption(label: &str) -> bool {
+    label.split(' ').all(|word| CAPTIONS.contains(&bare(word).as_str()))
+}
+
+/// Whether a label is of a kind that needs no colon.
+pub(super) fn is_usual(label: &str) -> bool {
+    label
+        .split(' ')
+        .all(|word| identifies(word) || is_number(&bare(word)) || is_role(word) || is_caption(word))
+}
+
+/// Whether a word tells one server from another: `s1`, `A`, `(a)` or `node2`.
+pub(super) fn identifies(word: &str) -> bool {
+    let word = bare(word);
+    let name =
+        word.trim_end_matches(|last: char| last.is_ascii_digit() || last == '_' || last == '-');
+    let is_letter = name.len() == 1 && name.starts_with(char::is_alphabetic);
+    is_letter || (name != word && (NOUNS.contains(&name) || ROLES.contains(&name)))
+}
+
+/// The label at the start of a text, if it names several servers.
+pub(super) fn shared_label(text: &str) -> Option<&str> {
+    let label = &text[..text.find([':', '=', '|', '\t', '[', '('])?];
+    // Without a colon and a space after it, `S1, 2` could be a label and a term.
+    let is_clear =
+        text[label.len()..].starts_with(": ") || !label.split([' ', ',', '/']).any(is_number);
+    (is_clear && shared_names(label).is_some()).then_some(label)
+}
+
+/// The names in a list or a range, such as `S2, S3`, `B and C`, `S2-S5` or `servers 2-4`.
+pub(super) fn shared_names(label: &str) -> Option<Vec<String>> {
+    let label =
+        label.replace(" and ", ",").replace(" to ", "-").replace("..", "-").replace('~', "-");
+    let is_spaced_list =
+        label.split_whitespace().all(|word| identifies(word) && !word.contains(','));
+    let label = if is_spaced_list { label.trim().replace(' ', ",") } else { label };
+    let mut first_stem = None;
+    let mut ids: Vec<char> = Vec::new();
+    for item in label.split([',', '/', '&', '+']).filter(|item| !item.is_empty()) {
+        let mut id_of = |name: &str| {
+            let id = name.trim().chars().next_back().filter(char::is_ascii_alphanumeric)?;
+            let stem = name.trim().strip_suffix(id)?.replace("s ", " ");
+            let is_name = if id.is_ascii_digit() {
+                stem.trim().chars().all(char::is_alphabetic)
+            } else {
+                stem.is_empty() || stem.ends_with(' ')
+            };
+            let is_alike = *first_stem.get_or_insert(stem.clone()) == stem || stem.is_empty();
+            (is_name && is_alike).then_some(id)
+        };
+        let (first, last) = item.split_once('-').unwrap_or((item, item));
+        ids.extend(id_of(first)?..=id_of(last)?);
+    }
+    let stem = first_stem.filter(|stem| !stem.eq_ignore_ascii_case("t"))?;
+    let are_numbers = ids.iter().all(char::is_ascii_digit) && !stem.is_empty();
+    let is_list = (2..=SERVERS_MAX).contains(&ids.len())
+        && (are_numbers || ids.iter().all(char::is_ascii_alphabetic));
+    is_list.then(|| ids.iter().map(|id| format!("{stem}{id}")).collect())
+}
+
+/// Whether a label seems to stand for several servers, such as `others` or `Ann and Bob`.
+pub(super) fn is_plural(label: &str) -> bool {
+    let words = words_of(label);
+    label.contains(['&', '+'])
+        || words.iter().any(|word| {
+            ["others", "rest", "all", "both", "and", "followers", "servers", "nodes"]
+                .contains(&word.as_str())
+        })
+        || label.split(['-', '.']).filter(|name| identifies(name)).count() > 1
+}
+
+/// The runs of letters and the runs of digits in a text, in lower case.
+fn words_of(text: &str) -> Vec<String> {
+    let characters: Vec<_> = text.to_lowercase().chars().collect();
+    let class = |character: &char| {
+        (character.is_ascii_alphabetic(), character.is_ascii_digit(), character.is_alphabetic())
+    };
+    let runs = characters.chunk_by(|left, right| class(left) == class(right));
+    runs.filter(|run| run[0].is_alphanumeric()).map(String::from_iter).collect()
+}
+
+/// The leaders that the labels and remarks of the rows state. Remarks that say anything else are added to `ignored`.
+pub(super) fn stated_leaders(
+    rows: &[&Row],
+    ignored: &mut Vec<String>,
+) -> Result<Vec<StatedLeader>, LogsError> {
+    let is_statement = |remark: &&str| {
+        words_of(remark).iter().all(|word| is_number(word) || LEADER_WORDS.contains(&word.as_str()))
+    };
+    let mut leaders = Vec::new();
+    for (slot, row) in rows.iter().enumerate() {
+        let clauses = || row.remarks.iter().flat_map(|remark| remark.split(',')).map(str::trim);
+        let words: Vec<_> = row
+            .label
+            .as_deref()
+            .into_iter()
+            .chain(clauses().filter(is_statement))
+            .flat_map(words_of)
+            .collect();
+        let is_past = words
+            .iter()
+            .map(String::as_str)
+            .chain(clauses())
+            .any(|word| PAST_WORDS.contains(&bare(word).as_str()));
+        let is_leader = words.iter().any(|word| word == "leader") && !is_past;
+        let is_understood =
+            |clause: &str| bare(clause) == "follower" || (is_leader && is_statement(&clause));
+        ignored.extend(clauses().filter(|clause| !is_understood(clause)).map(str::to_owned));
+        if !is_leader {
+            continue;
+        }
+        let term = words
+            .windows(2)
+            .find(|pair| matches!(pair[0].as_str(), "term" | "t") && is_number(&pair[1]));
+        let term = term.map(|pair| pair[1].parse().map_or(Term::ZERO, Term));
+        if term.is_some_and(|term| term == Term::ZERO || term > TERM_MAX.next()) {
+            return Err(
+                row.error(format!("the leader's term must be from 1 to {}", TERM_MAX.next()))
+            );
+        }
+        leaders.push(StatedLeader { server: NodeId::at_slot(slot), term });
+    }
+    Ok(leaders)
+}

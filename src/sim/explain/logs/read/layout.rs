@@ -1,0 +1,289 @@
+//! Decides which rows are logs, and which are titles or headers of indexes. It compares each row with the others.
+
+use super::LogsError;
+use super::labels::{Style, is_caption, is_plural};
+use super::rows::{Cell, Row, for_each_server, quote};
+use crate::sim::explain::logs::given::SERVERS_MAX;
+use std::ops::Range;
+
+/// A row of consecutive indexes.
+pub(super) struct Header {
+    pub(super) first: u64,
+    pub(super) count: usize,
+    /// The empty cells before its first index.
+    indent: usize,
+}
+
+/// Leaves only the rows that are logs, and returns their header. A title is added to `ignored`.
+pub(super) fn find_logs(
+    rows: &mut Vec<Row>,
+    ignored: &mut Vec<String>,
+) -> Result<Option<Header>, LogsError> {
+    remove_blank_rows(rows)?;
+    check_alignment(rows)?;
+    if is_title(rows) {
+        ignored.extend(rows.remove(0).label);
+    }
+    join_blocks(rows);
+    *rows = rows.drain(..).flat_map(for_each_server).collect();
+    let header = take_header(rows, ignored)?;
+    if let Some(row) = rows.get(SERVERS_MAX) {
+        return Err(row.error(format!("there are more than {SERVERS_MAX} logs")));
+    }
+    check_rows(rows, header.as_ref())?;
+    Ok(header)
+}
+
+/// Refuses a row that is aligned with the columns of the longest row, but leaves one of them empty.
+fn check_alignment(rows: &[Row]) -> Result<(), LogsError> {
+    let Some(longest) = rows.iter().rev().max_by_key(|row| row.columns.len()) else {
+        return Ok(());
+    };
+    let position_of = |cell: &Range<usize>| {
+        let position = longest.columns.partition_point(|column| column.end <= cell.start);
+        longest.columns.get(position).filter(|column| column.start < cell.end).map(|_| position)
+    };
+    let label_width = |row: &Row| row.label.as_ref().map(|label| label.chars().count());
+    for row in rows {
+        let Some(positions) = row.columns.iter().map(position_of).collect::<Option<Vec<_>>>()
+        else {
+            continue;
+        };
+        let has_inner_gap =
+            positions.windows(2).zip(row.columns.windows(2)).any(|(positions, cells)| {
+                positions[1] > positions[0] + 1
+                    && cells[1].start >= cells[0].end + 3
+                    && row.has_brackets == longest.has_brackets
+            });
+        // A longer label or a different indentation also moves the first entry.
+        let starts_earlier = |other: &Row| {
+            (label_width(other), other.margin) == (label_width(row), row.margin)
+                && other.columns.first().and_then(position_of) == Some(0)
+        };
+        let has_first_gap = row.label.is_some()
+            && row.remarks.is_empty()
+            && positions.first() > Some(&0)
+            && rows.iter().any(starts_earlier);
+        if has_inner_gap || has_first_gap {
+            return Err(row.error(format!(
+                "a column of line {} is empty here, but a log cannot have gaps",
+                longest.line
+            )));
+        }
+    }
+    Ok(())
+}
+
+/// Whether the first line has only a label, in a style that none of the servers below it has.
+fn is_title(rows: &[Row]) -> bool {
+    let [first, second, ..] = rows else { return false };
+    let servers: Vec<_> =
+        rows[1..].iter().filter(|row| !row.has_caption()).filter_map(Row::style).collect();
+    first.is_blank()
+        && second.line > first.line
+        && servers.len() > 1
+        && first.style().is_some_and(|style| style != Style::Role && !servers.contains(&style))
+}
+
+/// Joins a label to a log on the next line, and drops the indexes that stand above or below a single log.
+fn join_blocks(rows: &mut Vec<Row>) {
+    for mut row in std::mem::take(rows) {
+        row.looks_like_header |=
+            row.remarks.iter().any(|remark| is_caption(remark) && remark.contains("ind"));
+        let Some(above) = rows.last_mut().filter(|above| above.line < row.line) else {
+            rows.push(row);
+            continue;
+        };
+        let is_below_boxes = above.label.is_some()
+            && above.has_brackets
+            && !row.has_brackets
+            && above.cells.len() == row.cells.len();
+        let may_be_indexes =
+            row.has_caption() || (row.label.is_none() && (row.looks_like_header || is_below_boxes));
+        if may_be_indexes && first_index(&row) == Some(1) {
+            continue;
+        }
+        if above.is_blank() && !above.has_cells && row.label.is_none() {
+            row.remarks.append(&mut above.remarks);
+            *above = Row { label: above.label.take(), indent: 0, ..row };
+        } else {
+            rows.push(row);
+        }
+    }
+}
+
+/// The first number of a row whose numbers are consecutive.
+pub(super) fn first_index(row: &Row) -> Option<u64> {
+    start_of_count(row.cells.iter().map(|cell| cell.digits.as_str()))
+}
+
+/// Makes the first row a header if it counts up, and its label is not that of a server. Returns that label.
+fn clear_corner(rows: &mut [Row]) -> Option<String> {
+    let (first, others) = rows.split_first_mut().filter(|(first, _)| !first.has_caption())?;
+    let mut header = first.clone();
+    let label = header.label.replace(String::new())?;
+    // In `node 1 2 3`, the first index was taken for part of the label.
+    let corner = match label
+        .split_once(' ')
+        .filter(|(noun, _)| is_caption(noun) && !first.has_cells && !first.has_colon)
+    {
+        Some((noun, number)) => {
+            header.cells.insert(0, Cell { digits: number.to_owned(), ..Cell::default() });
+            noun
+        }
+        None => &label,
+    };
+    let is_word = Style::of(corner) == Style::Other
+        || is_caption(corner)
+        || corner.eq_ignore_ascii_case("follower");
+    let is_unlike = |other: &Row| {
+        other
+            .label
+            .as_deref()
+            .is_some_and(|label| !label.starts_with(corner) && Style::of(label) != Style::Other)
+    };
+    let stands_out =
+        others.len() > 1 && others.iter().all(is_unlike) && first.style() != Some(Style::Role);
+    let spans_table = others
+        .iter()
+        .all(|other| other.line > first.line && other.cells.len() <= header.cells.len());
+    if !(is_word && (first.looks_like_header || stands_out) && spans_table) || others.is_empty() {
+        return None;
+    }
+    first_index(&header)?;
+    *first = header;
+    Some(corner.to_owned())
+}
+
+/// Removes a spreadsheet's empty rows. Without labels, such a row could also be an empty log.
+fn remove_blank_rows(rows: &mut Vec<Row>) -> Result<(), LogsError> {
+    let is_blank = |row: &Row| row.label.is_none() && row.is_blank();
+    if rows.iter().all(|row| row.label.is_none() || row.has_caption())
+        && let Some(row) = rows.iter().find(|row| is_blank(row))
+    {
+        return Err(
+            row.error("this row has only empty cells; remove it, or write `-` for an empty log")
+        );
+    }
+    rows.retain(|row| !is_blank(row));
+    Ok(())
+}
+
+/// Returns the first number if the numbers are consecutive.
+fn start_of_count<'a>(mut numbers: impl Iterator<Item = &'a str>) -> Option<u64> {
+    let first: u64 = numbers.next()?.parse().ok()?;
+    let is_counting =
+        numbers.zip(1..).all(|(digits, step)| digits.parse().ok() == first.checked_add(step));
+    if is_counting { Some(first) } else { None }
+}
+
+/// Whether the first numbers of several rows count from 0 or 1, as the numbers of servers would.
+fn first_column_counts(rows: &[&Row]) -> bool {
+    let column = rows.iter().map(|row| row.cells.first().map_or("", |cell| cell.digits.as_str()));
+    rows.len() > 1 && start_of_count(column).is_some_and(|first| first <= 1)
+}
+
+/// Whether the first line has no label or an unusual one, counts from 1, and is at least as long as every other line.
+pub(super) fn may_be_header(rows: &[Row]) -> bool {
+    let [first, second, ..] = rows else { return false };
+    first.style().is_none_or(|style| style == Style::Other)
+        && second.line > first.line
+        && first.cells.len() > 2
+        && first_index(first) == Some(1)
+        && rows.iter().all(|row| row.cells.len() <= first.cells.len())
+}
+
+fn take_header(
+    rows: &mut Vec<Row>,
+    ignored: &mut Vec<String>,
+) -> Result<Option<Header>, LogsError> {
+    ignored.extend(clear_corner(rows));
+    let [first, second, ..] = &rows[..] else { return Ok(None) };
+    let is_unlabelled_header = first.label.is_none()
+        && (first.looks_like_header
+            || (second.label.is_some() && second.line > first.line)
+            || first.indent > second.indent);
+    if !(is_unlabelled_header || first.has_caption()) {
+        return Ok(None);
+    }
+    let is_marked = first.looks_like_header || first.has_caption() || first.indent > second.indent;
+    if !is_marked && rows[1..].iter().any(|row| row.label.is_none()) {
+        return Err(first.error("this row could be a header of indexes or a log; label every log"));
+    }
+    let header = rows.remove(0);
+    let Some(first) = first_index(&header) else {
+        return Err(header
+            .error("this row is neither a header of consecutive indexes nor a log with a label"));
+    };
+    // A table's corner cell has a column below it, even if the labels there are plain numbers.
+    let has_corner = header.has_cells && (header.label.is_some() || header.indent > 0);
+    let has_no_labels = rows.iter().all(|row| row.label.is_none() && row.indent == 0);
+    if has_corner && has_no_labels && first_column_counts(&rows.iter().collect::<Vec<_>>()) {
+        for row in rows {
+            row.label = Some(row.cells.remove(0).digits);
+        }
+    }
+    let indent = header.indent.saturating_sub(usize::from(header.label.is_none()));
+    Ok(Some(Header { first, count: header.cells.len(), indent }))
+}
+
+fn check_rows(rows: &[Row], header: Option<&Header>) -> Result<(), LogsError> {
+    let Some(first) = rows.first() else {
+        return Err(LogsError::at(1, "there are no logs; write them like `1 1 2 / 1 1 / 1`"));
+    };
+    // Figures often label only the leader. Otherwise, a row without a label may be the rest of the line above.
+    let is_leader = |label: &String| label.to_lowercase().starts_with("leader");
+    let needs_labels = !rows.iter().filter_map(|row| row.label.as_ref()).all(is_leader);
+    for row in rows {
+        let label = quote(row.label.as_deref().unwrap_or_default());
+        let is_other_kind = |other: &Row| {
+            other.has_usual_label() && row.style() == Some(Style::Other) && !row.has_usual_label()
+        };
+        let is_alike =
+            |other: &&Row| other.style() == row.style() || other.style() == Some(Style::Role);
+        let is_odd = rows.len() > 2
+            && row.style() != Some(Style::Role)
+            && rows.iter().filter(is_alike).count() == 1;
+        if row.label.as_deref().is_some_and(is_plural) {
+            return Err(row.error(format!(
+                "{label} seems to stand for several servers; name them like `s2-s4:`"
+            )));
+        }
+        if row.is_blank() && (is_odd || rows.iter().any(is_other_kind)) {
+            return Err(row.error(format!(
+                "{label} could be a title or a server; remove it, or write `-` for its empty log"
+            )));
+        }
+        if row.label.is_some() && rows.iter().filter(|other| is_other_kind(other)).count() > 1 {
+            return Err(row.error(format!(
+                "{label} is unlike the other labels; remove this line, or label it like them"
+            )));
+        }
+        if row.has_caption() {
+            return Err(row.error(format!("{label} names no server; write a label such as `s1:`")));
+        }
+        if needs_labels && row.label.is_none() {
+            let label = quote(rows.iter().find_map(|row| row.label.as_deref()).unwrap_or_default());
+            return Err(row.error(format!(
+                "{label} was read as a label, but some logs have none; label all of them, and keep each on one line"
+            )));
+        }
+        let indent = header.map_or(0, |header| header.indent) + usize::from(row.label.is_none());
+        if header.is_some() && row.indent > indent && !row.cells.is_empty() {
+            return Err(
+                row.error("the first cell of this log is empty, but a log cannot have gaps")
+            );
+        }
+    }
+    let is_follower =
+        |row: &&Row| row.label.as_ref().is_some_and(|label| label.eq_ignore_ascii_case("follower"));
+    let followers: Vec<_> = rows.iter().filter(is_follower).collect();
+    if first_column_counts(&followers) {
+        return Err(followers[0].error("the number after `follower` could be its name or a term; write a label such as `follower 1:`"));
+    }
+    if rows.iter().all(|row| row.is_blank()) {
+        return Err(first
+            .error("there are only labels; write logs like `s1: 1 1 2`, or `-` for an empty one"));
+    }
+    Ok(())
+}

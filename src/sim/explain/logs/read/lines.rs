@@ -1,0 +1,253 @@
+//! The first step of reading logs: from a text to pieces of lines, without margins, frames and other decoration.
+
+use super::LogsError;
+use super::labels::shared_label;
+use super::tokens::{Token, is_number, tokens};
+use crate::raft::text::is_unseen;
+
+const OPENING: [char; 3] = ['[', '{', '('];
+const CLOSING: [char; 3] = [']', '}', ')'];
+
+/// A line, or a part of one between separators of servers.
+pub(super) struct Piece {
+    pub(super) line: usize,
+    pub(super) text: String,
+    pub(super) tokens: Vec<Token>,
+    /// Whether a Markdown table has its ruler below this line.
+    pub(super) is_above_ruler: bool,
+}
+
+struct Line {
+    number: usize,
+    text: String,
+    remark: Option<String>,
+}
+
+/// Splits a text into pieces. Lines that have only a remark are added to `ignored`.
+pub(super) fn pieces(text: &str, ignored: &mut Vec<String>) -> Result<Vec<Piece>, LogsError> {
+    let text = without_outer_object(without_margin(&normalized(text)));
+    let (rulers, mut lines): (Vec<_>, Vec<_>) =
+        lines(&text, ignored).into_iter().partition(|line| is_ruler(&line.text));
+    if lines.len() > 1 {
+        join_pairs(&mut lines, '/');
+    }
+    join_pairs(&mut lines, ',');
+    let is_table = lines.len() > 1 && !lines.iter().any(|line| has_several_logs(&line.text));
+    let separators: &[char] = if is_table { &['/'] } else { &['/', '|', ';'] };
+    let mut pieces = Vec::new();
+    for (position, line) in lines.iter().enumerate() {
+        let mut text = line.text.trim_end_matches([' ', ';']);
+        if position + 1 < lines.len() {
+            text = text.strip_suffix(separators).unwrap_or(text);
+        }
+        if is_table {
+            text = text.trim_start_matches(' ').strip_prefix('|').unwrap_or(text);
+        }
+        // The slash in `S2/S3:` separates no logs.
+        let text = text.replacen(
+            '/',
+            ",",
+            shared_label(text).map_or(0, |label| label.matches('/').count()),
+        );
+        let is_above_ruler =
+            position == 0 && rulers.iter().any(|ruler| ruler.number == line.number + 1);
+        for part in text.split(separators) {
+            if part.trim().is_empty() && part != text {
+                let message = "a separator has no log beside it; write `-` for an empty log";
+                return Err(LogsError::at(line.number, message));
+            }
+            pieces.push(Piece {
+                line: line.number,
+                text: part.to_owned(),
+                tokens: tokens(part),
+                is_above_ruler,
+            });
+        }
+        if let Some(last) = pieces.last_mut() {
+            last.tokens.extend(line.remark.clone().map(Token::Remark));
+        }
+    }
+    Ok(pieces)
+}
+
+/// Replaces the characters that slides, PDFs and spreadsheets use with plain ones.
+fn normalized(text: &str) -> String {
+    let text =
+        text.replace("\r\n", "\n").replace("```", "# ").replace("n/a", "-").replace("N/A", "-");
+    let mut plain = String::new();
+    for character in text.replace("'s log", " log").chars() {
+        let offset_from = |first: char| u32::from(character) - u32::from(first);
+        match character {
+            '\r' | '\u{b}' | '\u{c}' | '\u{2028}' => plain.push('\n'),
+            '\n' | '\t' => plain.push(character),
+            '–' | '—' | '−' | '─' | '∅' => plain.push('-'),
+            '│' => plain.push('|'),
+            '、' => plain.push(','),
+            '←' => plain.push_str("<-"),
+            '→' => plain.push(':'),
+            '₀'..='₉' => plain.extend(char::from_digit(offset_from('₀'), 10)),
+            '！'..='～' => plain.extend(char::from_u32(u32::from('!') + offset_from('！'))),
+            '"' | '\'' | '“' | '”' | '`' | '*' | '•' => {}
+            _ if character.is_whitespace() => plain.push(' '),
+            _ if is_unseen(character) => {}
+            _ => plain.push(character),
+        }
+    }
+    plain
+}
+
+/// Removes the marks of a comment or a quotation, if every line has them.
+fn without_margin(text: &str) -> String {
+    for mark in ["///", "//!", "//", "# ", ">", "%"] {
+        let lines = text.split('\n').map(|line| {
+            let is_empty = ["", mark.trim()].contains(&line.trim());
+            if is_empty { Some("") } else { line.trim_start().strip_prefix(mark) }
+        });
+        if let Some(lines) = lines.collect::<Option<Vec<_>>>() {
+            return lines.join("\n");
+        }
+    }
+    text.to_owned()
+}
+
+/// Turns `{a: [1], b: [2]}` into `a: [1]/ b: [2]`.
+fn without_outer_object(text: String) -> String {
+    let is_object = text.trim_start().starts_with('{')
+        && text.trim_end().ends_with('}')
+        && text.split_once(':').is_some_and(|(key, value)| {
+            depth_after(key) == 1 && value.trim_start().starts_with('[')
+        });
+    if !is_object {
+        return text;
+    }
+    let mut depth = 0;
+    let replace = |character| {
+        depth += depth_change(character);
+        match (character, depth) {
+            ('{', 1) | ('}', 0) => ' ',
+            (',', 1) => '/',
+            _ => character,
+        }
+    };
+    text.chars().map(replace).collect()
+}
+
+fn depth_change(character: char) -> i32 {
+    i32::from(OPENING.contains(&character)) - i32::from(CLOSING.contains(&character))
+}
+
+/// The number of brackets that a text leaves open.
+fn depth_after(text: &str) -> i32 {
+    text.chars().map(depth_change).sum()
+}
+
+/// The lines that are not decoration. A list that a program has printed on several lines becomes one line.
+fn lines(text: &str, ignored: &mut Vec<String>) -> Vec<Line> {
+    let mut lines: Vec<Line> = Vec::new();
+    let mut depth = 0;
+    for (number, line) in (1..).zip(text.split('\n')).filter(|(_, line)| !is_decoration(line)) {
+        let (text, remark) = split_remark(without_bullet(line));
+        let is_only_remark =
+            text.len() < line.len() && text.trim_matches([' ', '\t', '|']).is_empty();
+        let text = text.replace("->", ":").replace("<-", "=").replace(" =", "=").replace("= ", "=");
+        let is_in_list = depth > 0;
+        depth += depth_after(&text);
+        let continues = |last: &Line| {
+            last.text.trim_end().ends_with(['[', '{', '(', ','])
+                || text.trim_start().starts_with(CLOSING)
+        };
+        match lines.last_mut() {
+            _ if is_only_remark => ignored.extend(remark),
+            Some(last) if is_in_list && continues(last) => {
+                last.text.extend([" ", text.trim()]);
+                ignored.extend(remark);
+            }
+            _ => lines.push(Line { number, text, remark }),
+        }
+    }
+    lines
+}
+
+/// Splits a line where an arrow, a comment sign or a symbol such as `✓` follows the entries, and words follow it. After a
+/// key, as in `x <- y`, the arrow is part of a command.
+fn split_remark(line: &str) -> (&str, Option<String>) {
+    let is_symbol = |character| matches!(character, '^' | '←'..='⇿' | '▲'..='➿');
+    let is_mark = |character| is_symbol(character) || "<-/#|! \t\u{fe0f}".contains(character);
+    let last_log = line.rfind(" / ").unwrap_or(0);
+    for (start, _) in line.char_indices().filter(|(start, _)| *start >= last_log) {
+        let (before, rest) = line.split_at(start);
+        let has_mark = rest.starts_with(is_symbol)
+            || ["<-", "//", "# "].iter().any(|mark| rest.starts_with(mark));
+        if !has_mark {
+            continue;
+        }
+        let last_word = before.trim_end().rsplit([' ', '\t', ',', ':']).next().unwrap_or_default();
+        let follows_entry = last_word.is_empty()
+            || last_word.ends_with([']', '}', ')', '|', '-'])
+            || is_number(last_word.trim_start_matches('T'));
+        if follows_entry {
+            let remark = rest.trim_matches(is_mark);
+            if remark.starts_with(|first: char| first.is_ascii_digit() || first == '[') {
+                break;
+            }
+            return (before, (!remark.is_empty()).then(|| remark.to_owned()));
+        }
+    }
+    (line, None)
+}
+
+/// If some log looks like `1,1 1,2`, the sign joins pairs instead of separating anything. Writes all pairs like `1:2`.
+fn join_pairs(lines: &mut [Line], sign: char) {
+    let is_pair = |word: &&str| {
+        word.split_once(sign).is_some_and(|(left, right)| is_number(left) && is_number(right))
+    };
+    let has_only_pairs = |log: &str| {
+        let numbers = log
+            .split_whitespace()
+            .filter(|word| word.starts_with(|first: char| first.is_ascii_digit()));
+        let numbers: Vec<_> = numbers.collect();
+        numbers.len() > 1 && numbers.iter().all(is_pair)
+    };
+    let ends_log = |character| character != sign && "/|;:[]{}()".contains(character);
+    if !lines.iter().any(|line| line.text.split(ends_log).any(has_only_pairs)) {
+        return;
+    }
+    for line in lines {
+        line.text = line.text.replace(sign, ":");
+    }
+}
+
+fn without_bullet(line: &str) -> &str {
+    let item = line.trim_start().strip_prefix("- ");
+    item.filter(|item| item.starts_with(|first: char| first.is_alphabetic() || first == '('))
+        .unwrap_or(line)
+}
+
+/// Whether a line is blank, a comment, or Excel's `sep=;`.
+fn is_decoration(line: &str) -> bool {
+    let is_comment = line.trim_start().strip_prefix('#').is_some_and(|rest| {
+        rest.is_empty() || rest.trim_start_matches(['#', ' ']).starts_with(char::is_alphabetic)
+    });
+    is_comment || line.starts_with("sep=") || line.trim_matches(' ').is_empty()
+}
+
+fn is_ruler(line: &str) -> bool {
+    let is_markdown = line.starts_with('|') && (line.contains("|-") || line.contains(":-"));
+    (is_markdown || line.contains("---"))
+        && line
+            .chars()
+            .all(|character| "-|:+ ".contains(character) || ('─'..='╿').contains(&character))
+}
+
+/// Whether `|` or `;` stands between logs in this line, rather than between the cells of one.
+fn has_several_logs(line: &str) -> bool {
+    let is_log = |part: &&str| {
+        part.starts_with(|first: char| first.is_ascii_digit() || "-[".contains(first))
+    };
+    let logs: Vec<_> = line.split(['|', ';']).map(str::trim).filter(is_log).collect();
+    let has_several_terms = |log: &&str| {
+        let words = log.split([' ', ',', '\t', '[']);
+        words.filter(|word| word.starts_with(|first: char| first.is_ascii_digit())).count() > 1
+    };
+    logs.len() > 1 && logs.iter().any(has_several_terms)
+}

@@ -1,0 +1,334 @@
+//! Entries that have several fields, such as `3:t2`, `(3, 2)`, `{2 700}` or `{Term:2 Index:3}`.
+//!
+//! `(1, 2)` alone could be a log or an entry, so the whole text decides. If any log is clearly made of records, all are.
+//! The whole text also decides what a field without a name means: the one that counts up in every log is the index.
+
+use super::LogsError;
+use super::lines::Piece;
+use super::rows::{Row, quote};
+use super::tokens::{Token, is_number, term_digits};
+use crate::raft::text::TEXT_CHARS_MAX;
+use crate::sim::explain::logs::given::{Assignment, TERM_MAX};
+
+/// The most tokens between the brackets of one record.
+const RECORD_TOKENS_MAX: usize = 100;
+/// The signs that join two numbers in one word.
+const PAIR_SIGNS: [char; 4] = [':', '.', '@', '-'];
+
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+enum Name {
+    Term,
+    Index,
+}
+
+#[derive(Clone, PartialEq, Eq, Debug, Default)]
+pub(super) struct Record {
+    /// The record as written, for messages.
+    pub(super) text: String,
+    /// The numbers, each with its name if it has one. The `<nil>` of a placeholder has no value.
+    fields: Vec<(Option<Name>, Option<u64>)>,
+    /// All other words.
+    command: Vec<String>,
+}
+
+impl Record {
+    /// Returns `None` if the words are not those of one entry.
+    fn of(words: &[&str]) -> Option<Self> {
+        let mut record = Self { text: words.join(" "), ..Self::default() };
+        let mut parts = words.iter().flat_map(|word| parts_of(word)).peekable();
+        let mut has_keys = false;
+        while let Some(part) = parts.next() {
+            if let Some(name) = name_for(part)
+                && let Some(number) = parts.next_if(|next| is_number(next))
+            {
+                record.fields.push((Some(name), number.parse().ok()));
+                has_keys = true;
+            } else if let Some((key, number)) = part
+                .find(|character: char| character.is_ascii_digit())
+                .map(|start| part.split_at(start))
+                && is_number(number)
+                && (name_for(key).is_some() || (key.is_empty() && record.command.is_empty()))
+            {
+                record.fields.push((name_for(key), number.parse().ok()));
+            } else if part == "<nil>" && record.command.is_empty() {
+                record.fields.push((None, None));
+            } else {
+                record.command.push(part.to_owned());
+            }
+        }
+        let is_server_state = record
+            .command
+            .iter()
+            .any(|word| ["log", "entries"].contains(&word.to_lowercase().as_str()));
+        let terms = record.fields.iter().filter(|(name, _)| *name == Some(Name::Term)).count();
+        let whole_entries = words.iter().filter(|word| {
+            word.split_once(PAIR_SIGNS).is_some_and(|(left, _)| term_digits(left).is_some())
+        });
+        // Other named fields, such as `committed`, may differ between copies of one entry, so they are not its command.
+        if has_keys {
+            record.command.clear();
+        }
+        (!record.fields.is_empty() && terms <= 1 && whole_entries.count() <= 1 && !is_server_state)
+            .then_some(record)
+    }
+
+    fn column_of(&self, name: Name) -> Option<usize> {
+        self.fields.iter().position(|field| field.0 == Some(name))
+    }
+
+    fn value(&self, column: usize) -> u64 {
+        self.fields[column].1.unwrap_or_default()
+    }
+
+    /// Whether it is the entry that many programs keep at index 0.
+    fn is_placeholder(&self) -> bool {
+        (0..self.fields.len()).all(|column| self.value(column) == 0)
+    }
+
+    /// The command, which begins with the numbers that are neither the term nor the index.
+    fn assignment(&self, is_command: impl Fn(&usize) -> bool) -> Option<Assignment> {
+        let numbers =
+            (0..self.fields.len()).filter(is_command).filter_map(|column| self.fields[column].1);
+        let mut words: Vec<_> = numbers.map(|number| number.to_string()).collect();
+        words.extend(
+            self.command
+                .iter()
+                .filter(|word| self.command.len() == 1 || !word.eq_ignore_ascii_case("set"))
+                .cloned(),
+        );
+        let text = words.join("_");
+        let plain = |text: &str| -> Vec<u8> {
+            text.bytes()
+                .take(TEXT_CHARS_MAX)
+                .map(|byte| if byte.is_ascii_alphanumeric() { byte } else { b'_' })
+                .collect()
+        };
+        let (key, value) = text
+            .split_once('=')
+            .filter(|_| text.starts_with(char::is_alphabetic))
+            .unwrap_or(("cmd", &text));
+        Assignment::new(&plain(key), &plain(value))
+    }
+}
+
+fn name_for(key: &str) -> Option<Name> {
+    match key.to_lowercase().trim_start_matches("log").trim_start_matches('_') {
+        "term" | "t" => Some(Name::Term),
+        "index" | "idx" | "i" | "#" => Some(Name::Index),
+        _ => None,
+    }
+}
+
+/// Splits `3:t2` and `term=2`, but keeps a command such as `x=1` whole.
+fn parts_of(word: &str) -> Vec<&str> {
+    match word.split_once('=') {
+        Some((key, value)) if name_for(key).is_some() => vec![key, value],
+        _ if is_pair(word) => word.split(PAIR_SIGNS).collect(),
+        _ => word.split(':').filter(|part| !part.is_empty()).collect(),
+    }
+}
+
+fn is_pair(word: &str) -> bool {
+    word.contains(PAIR_SIGNS) && word.split(PAIR_SIGNS).all(|part| term_digits(part).is_some())
+}
+
+/// The record at the start of the tokens, and its number of tokens. Only one that names its term may contain brackets.
+fn record_at(tokens: &[Token]) -> Option<(Record, usize)> {
+    if tokens.first() != Some(&Token::Open) {
+        let word = tokens.first()?.word().filter(|word| is_pair(word))?;
+        return Some((Record::of(&[word])?, 1));
+    }
+    let mut words = Vec::new();
+    let mut depth = 0;
+    for (position, token) in tokens.iter().enumerate().take(RECORD_TOKENS_MAX) {
+        match token {
+            Token::Open => depth += 1,
+            Token::Close(_) if depth == 1 => {
+                let is_flat = !tokens[1..position].contains(&Token::Open);
+                let record = Record::of(&words)
+                    .filter(|record| is_flat || record.column_of(Name::Term).is_some());
+                return Some((record?, position + 1));
+            }
+            Token::Close(_) => depth -= 1,
+            Token::Word(word) if depth == 1 => words.push(word.as_str()),
+            _ => {}
+        }
+    }
+    None
+}
+
+/// Replaces the tokens of each record by one token, if the text is made of records.
+pub(super) fn group(pieces: &mut [Piece]) {
+    let grouped: Vec<_> = pieces.iter().map(|piece| grouped(&piece.tokens)).collect();
+    if pieces
+        .iter()
+        .zip(&grouped)
+        .any(|(piece, tokens)| has_clear_records(piece, tokens, pieces.len() == 1))
+    {
+        for (piece, tokens) in pieces.iter_mut().zip(grouped) {
+            piece.tokens = tokens;
+        }
+    }
+}
+
+fn grouped(mut tokens: &[Token]) -> Vec<Token> {
+    let mut result = Vec::new();
+    let mut is_in_list = false;
+    while let Some(first) = tokens.first() {
+        let (token, length) = record_at(tokens)
+            .map_or((first.clone(), 1), |(record, length)| (Token::Record(record), length));
+        if is_in_list && length > 1 {
+            // This is the name of a type, as in `[Entry { term: 1 }]`.
+            result.pop_if(|last: &mut Token| {
+                last.word().is_some_and(|word| {
+                    term_digits(word).is_none() && word.chars().all(char::is_alphanumeric)
+                })
+            });
+        }
+        is_in_list = token == Token::Open || (is_in_list && !matches!(token, Token::Close(_)));
+        result.push(token);
+        tokens = &tokens[length..];
+    }
+    result
+}
+
+/// Whether a piece has records that cannot be whole logs.
+fn has_clear_records(piece: &Piece, grouped: &[Token], is_only_piece: bool) -> bool {
+    let tokens: Vec<_> = grouped.iter().filter(|token| !matches!(token, Token::Cell(_))).collect();
+    let records: Vec<_> = tokens
+        .iter()
+        .filter_map(|token| if let Token::Record(record) = token { Some(record) } else { None })
+        .collect();
+    let is_named = |record: &&Record| {
+        record.column_of(Name::Term).is_some() && term_digits(&record.text).is_none()
+    };
+    if records.iter().any(is_named)
+        || piece.tokens.iter().filter_map(Token::word).any(is_pair)
+        || piece.text.contains("[{")
+    {
+        return true;
+    }
+    if is_only_piece && piece.tokens.first() == Some(&Token::Open) {
+        // `[[1, 1], [1, 2]]` is a list of logs.
+        let is_square = piece.tokens.iter().find(|token| matches!(token, Token::Close(_)))
+            == Some(&Token::Close(']'));
+        let are_pairs = records.len() > 1 && records.iter().all(|record| record.fields.len() == 2);
+        return !is_square && are_pairs && (0..2).any(|column| counts_from(&records, column, 1));
+    }
+    records.iter().any(|record| record.fields.len() + record.command.len() > 1)
+        && tokens.windows(2).any(|pair| match pair {
+            [Token::Record(_), Token::Record(_)] => true,
+            [Token::Open, Token::Record(_)] => piece.tokens[0] != Token::Open,
+            _ => false,
+        })
+}
+
+fn counts_from(log: &[&Record], column: usize, first: u64) -> bool {
+    log.iter().zip(0..).all(|(record, step)| record.value(column).checked_sub(step) == Some(first))
+}
+
+/// Gives each record's cell its term and its command. Returns the first index, if the records have indexes.
+pub(super) fn resolve(rows: &mut [Row], notes: &mut Vec<String>) -> Result<Option<u64>, LogsError> {
+    let mut placeholder = None;
+    for row in &mut *rows {
+        if row
+            .cells
+            .first()
+            .and_then(|cell| cell.record.as_ref())
+            .is_some_and(Record::is_placeholder)
+        {
+            placeholder = row.cells.remove(0).record;
+        }
+    }
+    notes.extend(
+        placeholder.iter().map(|record| {
+            format!("The placeholder {} at index 0 was left out.", quote(&record.text))
+        }),
+    );
+    let Some(sample) = rows.iter().find_map(|row| row.records().last().copied()).cloned() else {
+        return Ok(None);
+    };
+    let names = |record: &Record| record.fields.iter().map(|field| field.0).collect::<Vec<_>>();
+    // The rows with records come first, because a single odd entry is most likely the mistake.
+    for row in rows.iter().filter(|row| !row.records().is_empty()).chain(&*rows) {
+        let is_alike = |record: Option<&Record>| {
+            record.map_or(sample.fields.len() == 1, |record| names(record) == names(&sample))
+        };
+        if !row.cells.iter().all(|cell| is_alike(cell.record.as_ref())) {
+            return Err(row.error(format!("found {} and an entry of another form; write all entries alike, or only their terms", quote(&sample.text))));
+        }
+    }
+    let is_nil = |column: &usize| {
+        placeholder.as_ref().is_some_and(|record| record.fields.get(*column) == Some(&(None, None)))
+    };
+    let unnamed: Vec<_> = (0..sample.fields.len())
+        .filter(|column| sample.fields[*column].0.is_none() && !is_nil(column))
+        .collect();
+    let (term, index) = find_columns(rows, &sample, &unnamed)?;
+    if sample.fields.len() > 1 && sample.column_of(Name::Term).is_none() {
+        let index = index
+            .map_or("a command".to_owned(), |column| format!("index {}", sample.value(column)));
+        notes.push(format!(
+            "The entry {} was read as term {} and {index}.",
+            quote(&sample.text),
+            sample.value(term)
+        ));
+    }
+    for cell in rows.iter_mut().flat_map(|row| &mut row.cells) {
+        if let Some(record) = &cell.record {
+            cell.digits = record.value(term).to_string();
+            cell.command = record
+                .assignment(|column| *column != term && Some(*column) != index)
+                .or(cell.command.take());
+        }
+    }
+    Ok(index
+        .and_then(|column| rows.iter().find_map(|row| Some(row.records().first()?.value(column)))))
+}
+
+/// The column of the terms, and that of the indexes if there is one.
+fn find_columns(
+    rows: &[Row],
+    sample: &Record,
+    unnamed: &[usize],
+) -> Result<(usize, Option<usize>), LogsError> {
+    let logs: Vec<_> = rows.iter().map(Row::records).filter(|log| !log.is_empty()).collect();
+    let first_in = |column| logs[0][0].value(column);
+    let term_beside = |index: Option<usize>| {
+        let may_be_term = |column: &usize| {
+            Some(*column) != index
+                && logs
+                    .iter()
+                    .flatten()
+                    .all(|record| (1..=TERM_MAX.0).contains(&record.value(*column)))
+        };
+        sample.column_of(Name::Term).or_else(|| unnamed.iter().copied().find(may_be_term))
+    };
+    let row_with_gap =
+        |column| rows.iter().find(|row| !counts_from(&row.records(), column, first_in(column)));
+    // Commands often count up too, but they come after the term, and seldom start at 1.
+    let may_be_index = |column: &usize| {
+        let increases = logs
+            .iter()
+            .all(|log| log.is_sorted_by(|left, right| left.value(*column) < right.value(*column)));
+        increases
+            && (*column == 0 || first_in(*column) <= 1)
+            && term_beside(Some(*column)).is_some()
+    };
+    let likeliest = unnamed
+        .iter()
+        .copied()
+        .filter(may_be_index)
+        .min_by_key(|column| (row_with_gap(*column).is_some(), first_in(*column)));
+    let index = sample.column_of(Name::Index).or(likeliest);
+    if let Some(row) = index.and_then(row_with_gap) {
+        return Err(row.error("these entries seem to have indexes, but a log cannot have gaps; if they have none, write only the terms"));
+    }
+    let term = term_beside(index).ok_or_else(|| {
+        rows[0].error(format!(
+            "in entries such as {}, no number is always a term from 1 to {TERM_MAX}",
+            quote(&sample.text)
+        ))
+    })?;
+    Ok((term, index))
+}
