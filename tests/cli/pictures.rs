@@ -47,7 +47,7 @@ fn the_picture_in_the_readme_is_a_recording_of_the_running_window() {
         }
         let shown = window.shown();
         assert!(shown.contains("s1 and s2 deleted x=6 (#3)."), "{shown}");
-        assert_eq!(shown.matches("✗ x=6 deleted").count(), 2, "{shown}");
+        assert_eq!(shown.matches("✗ x=6 ").count(), 2, "{shown}");
         pictures.last_mut().expect("a frame").tenths = LAST_FRAME_TENTHS;
         let name = format!("window-{}.svg", palette.name());
         check_picture(&name, &svg(&pictures, DefaultColors::of(palette)));

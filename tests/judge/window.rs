@@ -49,7 +49,7 @@ fn an_entry_is_only_possible_until_it_is_confirmed() {
     let mut window = window(&truncating());
     let row = |frame: String| frame.lines().nth(4).expect("n2 has a row").to_owned();
     assert!(!row(after(&mut window, "'10\n")).contains("1.1"));
-    assert!(row(after(&mut window, "s")).contains("▏1 1.1 ?"));
+    assert!(row(after(&mut window, "s")).contains("▏1?1.1"));
     assert!(row(after(&mut window, "s")).contains("▏1 1.1  ▏1 2.1"));
 }
 
@@ -60,9 +60,9 @@ fn a_leader_that_has_crashed_may_have_what_it_sent() {
         after(&mut window(script), "G").lines().nth(3).expect("n1 has a row").to_owned()
     };
     script.event("crash", 1, &json!({}));
-    assert!(row(&script).contains("▏1 1.1 ?▏1 2.1 ?"), "{}", row(&script));
+    assert!(row(&script).contains("▏1?1.1  ▏1?2.1"), "{}", row(&script));
     script.restart(1);
-    assert!(row(&script).contains("▏1 1.1 ?▏1 2.1 ?"), "{}", row(&script));
+    assert!(row(&script).contains("▏1?1.1  ▏1?2.1"), "{}", row(&script));
 }
 
 #[test]

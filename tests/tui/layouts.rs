@@ -47,7 +47,8 @@ fn panes_have_their_expected_places_at_the_four_standard_sizes() {
             (120, 40),
             &[
                 (Logs, [0, 1, 120, 12]),
-                (Network, [0, 14, 51, 25]),
+                (Network, [0, 14, 51, 17]),
+                (Store, [0, 31, 51, 8]),
                 (Time, [53, 14, 67, 7]),
                 (Why, [53, 21, 67, 18]),
             ],

@@ -153,14 +153,18 @@ fn the_audience_sees_the_value_of_x_on_each_server() {
     let values = |window: &mut TestWindow| {
         let shown = window.shown();
         let rows = shown.lines().skip(2).take(6);
-        let heading = shown.lines().nth(2).and_then(|row| row.find("x is")).expect("a heading");
-        rows.map(|row| row.chars().skip(heading).collect::<String>().trim().to_owned())
+        let heading = shown
+            .lines()
+            .nth(2)
+            .and_then(|row| row.chars().position(|sign| sign == '│'))
+            .expect("a heading");
+        rows.map(|row| row.chars().skip(heading + 1).collect::<String>().trim().to_owned())
             .collect::<Vec<_>>()
     };
     window.keys("PgDn PgDn PgDn").sees("appends them to a list");
-    assert_eq!(values(&mut window), ["x is", "unset", "unset", "unset", "unset", "unset"]);
+    assert_eq!(values(&mut window), ["store", "empty", "empty", "empty", "empty", "empty"]);
     window.keys("PgDn PgDn").sees("five: x is 2");
-    assert_eq!(values(&mut window), ["x is", "2", "2", "2", "2", "2"]);
+    assert_eq!(values(&mut window), ["store", "x=2", "x=2", "x=2", "x=2", "x=2"]);
 }
 
 /// The window can be closed at any text, including one after a named request.

@@ -197,31 +197,12 @@ fn assert_only_tags_are_added(window: &mut TestWindow, plain: &mut TestWindow, p
                 row.replace_range(arrow..start + phrase.tag.len(), "");
             }
         }
-        // A word that stands for a store may shrink to a sign.
+        // A note on an election or a check is shortened or left out to make room for a tag.
         let cells = |row: &str| {
-            // A note on an election is shortened or left out to make room for a tag.
-            let notes = ["voted for", "refused", "no to"];
-            let row = match notes.iter().find_map(|note| row.split_once(note)) {
-                Some((start, note)) => {
-                    let is_in_note = |word: &&str| {
-                        word.starts_with('s')
-                            || word.starts_with("itself")
-                            || ["refused", "and"].contains(word)
-                    };
-                    let store: Vec<_> = note.split_whitespace().skip_while(is_in_note).collect();
-                    format!("{start} {}", store.join(" "))
-                }
-                None => row.to_owned(),
-            };
-            // A check that is pending may shrink to its sign.
-            let row = match row.split_once("matchIndex ") {
-                Some((start, rest)) => {
-                    format!("{start}?{}", rest.trim_start_matches(char::is_numeric))
-                }
-                None => row,
-            };
-            let row = row.replace("check pending,", "").replace("1 key", "=");
-            in_one_line(&row.replace("down", "-").replace("empty", "·"))
+            let (row, store) = row.split_once('│').expect("the store has a separator");
+            let notes = ["voted for", "refused", "no to", "check pending", "matchIndex", " ? "];
+            let end = notes.iter().filter_map(|note| row.find(note)).min().unwrap_or(row.len());
+            in_one_line(&format!("{} {store}", &row[..end]))
         };
         assert_eq!(cells(&row), cells(&plain.row(&name)), "\n{}", window.shown());
     }
@@ -301,7 +282,7 @@ fn a_wrong_guess_gets_its_reply_first_and_why_shows_the_deciding_event() {
     window.keys("PgUp").sees("between").keys("PgUp").sees("Who leads next?").keys("PgDn PgDn");
     // The old guess stays until a new one is made.
     window.sees("✗ You guessed").keys("PgUp PgUp B PgDn").sees("✓ It was s1.");
-    window.keys("PgDn").sees("three").sees("Clients and store").misses("newest last");
+    window.keys("PgDn").sees("three").sees("─ Clients ─").misses("newest last");
 }
 
 #[test]

@@ -18,6 +18,7 @@ pub mod live;
 mod notices;
 mod own_logs;
 mod pane_table;
+mod panes;
 mod paper;
 mod picture;
 mod presenter;

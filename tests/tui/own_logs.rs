@@ -245,7 +245,7 @@ fn every_refusal_is_noted_beside_long_logs() {
     let mut window = with_logs(SLIDE).sized(80, 24);
     window.keys("Esc 4 t 2 t s s s");
     for server in ["s1 ", "s3 ", "s5 "] {
-        assert!(window.row(server).contains("no to s2 s4"), "{}", window.shown());
+        assert!(window.row(server).contains("refused s2 and s4"), "{}", window.shown());
     }
 }
 

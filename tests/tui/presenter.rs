@@ -66,10 +66,10 @@ fn a_slightly_narrow_window_keeps_the_presenter_view_and_its_values() {
     while !window.app.simulation.note().is_some_and(|text| text.contains("One of the four")) {
         window.keys("PgDn");
     }
-    window.sees("x is").sees("10  ▏1✓x=1▏1✓x=2");
+    window.sees("│ x=2").sees("10  ▏1✓x=1▏1✓x=2");
     for size in [(79, 24), (72, 24)] {
         window.size = size;
-        window.sees("x is").sees("x=1").sees("x=2").misses("─ Servers ─");
+        window.sees("│ x=2").sees("x=1").sees("x=2").misses("─ Servers ─");
     }
     window.size = (64, 18);
     window.sees("x=1").sees("x=2").sees("One of the four").misses("─ Servers ─");

@@ -9,7 +9,7 @@ const ANSWERS: &str = include_str!("../../assets/answers.txt");
 
 /// Questions that `assets/answers.txt` does not have in these words, each with a part of the title of its answer.
 const QUESTIONS: [(&str, &str); 69] = [
-    ("what does tries mean", "tries"),
+    ("what does the next column mean", "columns"),
     ("what is the red x", "crossed-out"),
     ("which server can get elected", "Who can be elected"),
     ("is a committed entry ever deleted", "committed entry be lost"),
@@ -63,7 +63,7 @@ const QUESTIONS: [(&str, &str); 69] = [
     ("wich state has to be persistant", "What must be on disk"),
     ("heartbeet", "What is a heartbeat"),
     ("what is the check mark", "check mark in a log"),
-    ("what is that line above the logs", "the ruler"),
+    ("why are some entries hidden", "hidden"),
     ("why do entries have different colors", "colour of an entry"),
     ("what is the border around the nodes", "ring around a server"),
     ("why is the border around a server shrinking", "ring around a server"),

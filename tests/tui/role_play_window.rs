@@ -194,7 +194,11 @@ fn the_lesson_hides_the_other_servers_between_questions_too() {
     let mut texts = 0;
     while stage(&window).is_some_and(|stage| stage != RolePlayStage::Over) {
         for id in ["s1", "s2"] {
-            assert!(window.row(id).ends_with("s3 cannot see this log"), "{}", window.shown());
+            assert!(
+                window.row(id).trim_end_matches([' ', '│']).ends_with("s3 cannot see this log"),
+                "{}",
+                window.shown()
+            );
         }
         window.misses("LEADER 1").misses("newest last");
         texts += usize::from(stage(&window) == Some(RolePlayStage::Free));

@@ -357,7 +357,7 @@ const TABLE: &[Case] = &[
     case(
         "tick 17; isolate s2; submit s2 set y 6; tick 20; crash s1",
         "frame",
-        &["!1 y=6"],
+        &["!1  y=6"],
         &["!2"],
     ),
     // There is a quorum only where a server could be elected, also by a change that is in flight.
@@ -503,7 +503,7 @@ const TABLE: &[Case] = &[
         &["no other server was needed"],
         &["answered round"],
     ),
-    case("cluster 3; set prevote on; elect s1", "frame", &["1/3 pre-votes"], &["1 of 3 votes  "]),
+    case("cluster 3; set prevote on; elect s1", "frame", &["PRE-VOTE  ▮▯·"], &["1 of 3 votes  "]),
     case(
         "cluster 3; elect s1; settle; transfer s1 s2; read x",
         "why r2",

@@ -10,9 +10,9 @@ use ratatui::style::{Color, Style};
 fn a_stale_and_a_current_leader_are_told_apart_at_every_size() {
     let mut window = after(5, TWO_LEADERS);
     let sizes = [
-        ((60, 20), "▏1✓nop▏1✓x=5▏1✓y=1!1 x=6!1 y=7", "▏1✓nop▏1✓x=5▏1✓y=1▏2✓nop▏2✓x=8▏2 y=9"),
-        ((80, 24), "▏1✓y=1!1 x=6!1 y=7", "▏1✓y=1▏2✓nop▏2✓x=8▏2 y=9"),
-        ((120, 40), "1 x=5   ✓  1 y=1   ✓ !1 x=6", "1 y=1   ✓  2 no-op ✓  2 x=8   ✓  2 y=9"),
+        ((60, 20), "▏1✓ !1 x=6  !1", "▏1✓ ▏2✓no-op▏2✓▏2 y=9"),
+        ((80, 24), "▏1✓y=1!1 x=6  !1 y=7", "▏1✓y=1▏2✓no-op▏2✓x=8▏2 y=9"),
+        ((120, 40), "▏1✓ x=5 ▏1✓ y=1 !1  x=6", "▏1✓ y=1 ▏2✓ no-op ▏2✓ x=8 ▏2  y=9"),
     ];
     for (size, stale, leading) in sizes {
         window.size = size;
@@ -108,15 +108,15 @@ fn a_leader_that_reaches_no_majority_is_marked() {
 }
 
 #[test]
-fn the_cursor_moves_along_a_log_and_the_line_above_describes_the_entry() {
+fn the_cursor_moves_along_a_log_and_a_caption_describes_the_entry() {
     let mut window = after(5, "elect s1; settle; submit set x 1; submit set y 2; tick");
     window.keys("Right");
     assert!(window.app.ui.on_entry);
-    window.sees("#3 ").misses("✓ committed");
+    window.sees("#3 set y=2, term 1");
     window.keys("Enter").sees("entry #3 of s1").keys("Esc");
     window.keys("Left Left Left");
     assert!(!window.app.ui.on_entry);
-    window.sees("✓ committed");
+    window.misses(", term 1:").sees("client  y=2");
 }
 
 #[test]

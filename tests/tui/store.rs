@@ -28,12 +28,12 @@ fn ends(window: &mut TestWindow, begins: &str, end: &str) {
 }
 
 #[test]
-fn every_store_is_shown_at_every_size_and_one_that_lags_is_marked() {
-    for size in [(60, 20), (80, 24), (100, 30), (120, 40), (200, 60)] {
+fn every_store_is_shown_in_a_narrow_window_and_one_that_lags_is_marked() {
+    for size in [(60, 20), (80, 24), (100, 30), (119, 40)] {
         let mut window = after(5, size, SPLIT);
-        ends(&mut window, "role", "x y");
-        ends(&mut window, "s1", "≠ 5 7");
-        ends(&mut window, "s4", " 1 7");
+        ends(&mut window, "role", "≠ lags");
+        ends(&mut window, "s1", "│≠x=5 y=7");
+        ends(&mut window, "s4", "│ x=1 y=7");
         assert!(!row(&mut window, "s4").contains('≠'));
     }
 }
@@ -41,7 +41,7 @@ fn every_store_is_shown_at_every_size_and_one_that_lags_is_marked() {
 #[test]
 fn a_value_is_highlighted_briefly_when_it_is_applied() {
     let mut window = after(3, (80, 24), "elect s1; settle; submit x=5; tick 9; submit x=8; tick 2");
-    let cell = |window: &mut TestWindow, row| window.frame()[(69, row)].clone();
+    let cell = |window: &mut TestWindow, row| window.frame()[(70, row)].clone();
     let (leader, follower) = (cell(&mut window, 3), cell(&mut window, 4));
     assert_eq!((leader.symbol(), follower.symbol()), ("8", "5"));
     assert_ne!(leader.bg, follower.bg);
@@ -52,40 +52,39 @@ fn a_value_is_highlighted_briefly_when_it_is_applied() {
 }
 
 #[test]
-fn the_store_shrinks_to_a_mark_when_the_log_needs_the_space() {
-    let mut window = after(3, (60, 20), "elect s1; settle; repeat 10: submit k$i=1");
+fn the_store_shrinks_to_a_mark_in_a_tiny_window() {
+    let mut window = after(3, (50, 20), "elect s1; settle; repeat 10: submit k$i=1");
     window.line("settle; isolate s3; submit z=1; settle");
-    ends(&mut window, "role", "#1 #2 #3 #4 #5 #6 #7 #8 #9 10 11 12");
-    ends(&mut window, "s2", "1✓=");
-    ends(&mut window, "s3", "1✓ ≠");
+    ends(&mut window, "s2", "│=");
+    ends(&mut window, "s3", "│≠");
 }
 
 #[test]
-fn differing_and_newest_keys_are_shown_and_the_rest_are_counted() {
+fn the_newest_keys_are_shown_and_the_rest_are_counted() {
     let mut window = after(9, (80, 24), "elect s1; settle; repeat 40: submit k$i=1");
     window.line("settle; isolate s9; submit k7=2; settle; snapshot s1");
-    ends(&mut window, "role", "k40 k7 +38");
-    ends(&mut window, "s8", "1 2");
-    ends(&mut window, "s9", "≠ 1 1");
+    ends(&mut window, "role", "2 of 40 keys");
+    ends(&mut window, "s8", "│ k40=1 k7=2");
+    ends(&mut window, "s9", "│≠k40=1 k7=1");
 }
 
 #[test]
 fn long_and_binary_values_are_cut_with_a_mark_and_a_long_key_keeps_its_end() {
     let long = "elect s1; settle; submit \"user:1000:name\"=\"a rather long value\"; settle";
     let mut window = after(3, (80, 24), long);
-    ends(&mut window, "role", ":1000:name");
-    ends(&mut window, "s2", "a rather l…");
-    let mut window = after(3, (80, 24), "elect s1; settle; submit b=\"\u{202e}\" e=\"\"; settle");
+    ends(&mut window, "s2", "│ …0:name=a r…");
+    let mut window =
+        after(3, (80, 24), "elect s1; settle; submit e=\"\" b=\"\u{202e}\u{202e}\"; settle");
     let shown = row(&mut window, "s2");
-    assert!(shown.ends_with("… \"\"") && !shown.contains('\u{202e}'), "{shown}");
+    assert!(shown.ends_with('…') && !shown.contains('\u{202e}'), "{shown}");
 }
 
 #[test]
 fn a_crash_clears_the_store_and_a_restart_rebuilds_it() {
     let mut window = after(3, (80, 24), "elect s1; settle; submit x=5; settle; crash s2");
     ends(&mut window, "s2", "down");
-    ends(window.line("restart s2"), "s2", "≠ empty");
-    ends(window.line("tick 5"), "s2", "x=5 ✓ 5");
+    ends(window.line("restart s2"), "s2", "≠empty");
+    ends(window.line("tick 5"), "s2", "1✓x=5 │ x=5");
 }
 
 #[test]
@@ -93,7 +92,7 @@ fn role_play_shows_only_the_played_servers_store() {
     let mut window =
         after(3, (80, 24), "elect s1; settle; submit x=5; settle; isolate s3; submit x=6; settle");
     window.line("be s3").misses("≠").misses("x=6");
-    ends(&mut window, "s3", "x=5 ✓ 5");
+    ends(&mut window, "s3", "1✓x=5 │ x=5");
 }
 
 #[test]
@@ -118,5 +117,5 @@ fn the_store_table_has_a_column_for_each_of_nine_servers() {
 #[test]
 fn a_differing_value_gets_space_before_other_keys() {
     let mut window = after(3, (80, 24), "elect s1; settle; submit a=1 b=1 n=1000001; settle");
-    ends(window.line("isolate s3; submit n=1000002; settle"), "s3", "≠ 1000001");
+    ends(window.line("isolate s3; submit n=1000002; settle"), "s3", "≠n=1000001");
 }

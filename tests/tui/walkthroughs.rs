@@ -59,13 +59,13 @@ fn followers_learn_of_a_commit_later_than_the_leader() {
             break;
         }
         if known(&window) == 1 {
-            assert!(window.row("s1").contains("1 x=5       ✓"), "{}", window.shown());
+            assert!(window.row("s1").contains("1✓x=5"), "{}", window.shown());
             assert!(window.row("s2").contains("1 x=5        "), "{}", window.shown());
         }
     }
     assert!(seen.contains(&1) && seen.contains(&5), "{seen:?}");
     let mut window = window.sized(200, 60);
-    window.sees("Clients and store").sees("set x=5").sees("at s1");
+    window.sees("─ Clients ─").sees("set x=5").sees("at s1");
 }
 
 #[test]
@@ -116,7 +116,7 @@ fn two_sides_of_a_split_have_leaders_of_different_terms() {
 #[test]
 fn entries_of_the_minority_are_marked_as_conflicts_and_then_replaced() {
     let mut window = split();
-    assert!(window.row("s1").contains("!1 a=1     !1 b=2"), "{}", window.shown());
+    assert!(window.row("s1").contains("!1 a=1  !1 b=2"), "{}", window.shown());
     window.keys("H").misses("split 12");
     for _ in 0..200 {
         if !window.keys("e").shown().contains("!1 ") {

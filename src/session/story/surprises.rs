@@ -286,7 +286,10 @@ fn first_noop(facts: &Facts<'_>, before: &Run) -> Option<String> {
     if !has_noop || before.view().setup().node.noop {
         return None;
     }
-    Some("nop is an empty entry: real leaders append one (§8). The story leaves it out.".to_owned())
+    Some(
+        "A no-op is an empty entry: real leaders append one (§8). The story leaves it out."
+            .to_owned(),
+    )
 }
 
 /// Why elections go on without a winner: all timeouts are equal, or messages take too long.

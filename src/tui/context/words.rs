@@ -336,7 +336,7 @@ fn refusal_text(why: Refusal, server: &str) -> String {
 fn change_denial_text(why: ChangeDenial, leader: &str) -> String {
     match why {
         ChangeDenial::Pending { index } => {
-            format!("{leader} had not committed the previous change, #{index}")
+            format!("{leader} had not committed #{index}")
         }
         ChangeDenial::OwnTerm { term } => {
             format!("{leader} had not committed an entry from term {term}")
@@ -391,7 +391,7 @@ fn stuck_entry_text(view: &View<'_>, owner: NodeView<'_>, position: LogPosition)
         None
     } else if is_leader && !facts.reached(owner).is_enough() {
         if facts.copies(entry, Some(owner)).is_enough() {
-            Some(format!("stuck: on a majority, but {} cannot hear it", owner.id()))
+            Some("stuck: on a majority, but unconfirmed".to_owned())
         } else {
             Some("stuck: no majority".to_owned())
         }

@@ -1,6 +1,7 @@
 //! Server pane: the selected server in the terms of Figure 2, shown next to the logs on large screens.
 
-use crate::tui::context::{PLAIN, PaneRow, View, sheet};
+use crate::tui::context::sheet::{self, SheetRow};
+use crate::tui::context::{PLAIN, PaneRow, View};
 use crate::tui::overlays::details::server;
 use crate::tui::state::Pane;
 use crate::tui::toolkit::heading::Heading;
@@ -25,7 +26,14 @@ fn title(view: &View<'_>, _width: u16) -> Heading {
 }
 
 fn draw(view: &View<'_>, area: Rect, buffer: &mut Buffer) {
-    let lines = sheet::lines(&server::sheet_within(view, Some(area)), view.theme, area);
+    let sheet = server::sheet_within(view, Some(area));
+    let mut lines = sheet::lines(&sheet, view.theme, area);
+    lines.truncate(area.height.into());
+    // A group's heading is useless without any of its rows.
+    lines.pop_if(|line| {
+        let text = line.to_string();
+        sheet.rows.iter().any(|row| matches!(row, SheetRow::Group(name) if text.trim() == name))
+    });
     for (row, mut line) in (0..area.height).zip(lines) {
         if line.width() >= usize::from(area.width) {
             drop_remark(&mut line, view.theme);

@@ -16,7 +16,7 @@ pub const SIZE_MAX: (u16, u16) = (500, 200);
 /// From this width on, Store is a table with a place of its own, instead of a strip beside the logs.
 pub(crate) const WIDTH_FOR_STORE_TABLE: u16 = 120;
 /// From this width on, Store fits at the right edge beside a large Network.
-const WIDTH_FOR_THREE_COLUMNS: u16 = 160;
+const WIDTH_FOR_THREE_COLUMNS: u16 = 190;
 /// In a narrower window, Store is below Network if there are this many rows below the logs.
 const HEIGHT_FOR_STORE_BELOW: u16 = 21;
 

@@ -9,16 +9,19 @@ use crate::sim::cluster::ClusterEvent;
 use crate::sim::cluster::event::Fact;
 use crate::sim::play::Play;
 use crate::tui::toolkit::pen::cells;
+use std::collections::BTreeMap;
 
 /// Work limit for measuring a play's logs in advance, in node ticks and deliveries. Later entries get no reserved space.
 const WORK_MAX: u64 = 20_000;
+/// More keys than this never fit beside the logs.
+const KEYS_MAX: usize = 8;
 
 /// The space that a play's logs will need, reserved from its first text on.
 #[derive(Clone, PartialEq, Eq, Debug, Default)]
 pub struct LogSpace {
     pub(crate) last_index: Index,
-    /// The length of the longest `key=value` that a client writes, or 0.
-    pub(crate) write_width: u16,
+    /// The first keys that clients write, each with the length of its longest value.
+    keys: BTreeMap<Vec<u8>, usize>,
     /// The play is a lecture: it has chapters.
     pub is_lecture: bool,
 }
@@ -32,6 +35,13 @@ impl LogSpace {
         run_play(play, WORK_MAX, &mut space);
         space
     }
+
+    /// The columns of `x=5 y=7`, or 0 if no client writes.
+    pub(crate) fn store_width(&self) -> u16 {
+        let widths =
+            self.keys.iter().map(|(key, value_width)| key.len() + value_width + "= ".len());
+        cells(widths.sum::<usize>().saturating_sub(1))
+    }
 }
 
 impl Observer for LogSpace {
@@ -41,9 +51,10 @@ impl Observer for LogSpace {
                 Fact::Node(Event::Appended { last, .. } | Event::Taken { last, .. }) => {
                     self.last_index = self.last_index.max(*last);
                 }
-                Fact::Asked { what, .. } => {
+                Fact::Asked { what, .. } if self.keys.len() < KEYS_MAX => {
                     if let Some(Command::Set { key, value }) = what.as_command() {
-                        self.write_width = self.write_width.max(cells(key.len() + 1 + value.len()));
+                        let longest = self.keys.entry(key.to_vec()).or_default();
+                        *longest = value.len().max(*longest);
                     }
                 }
                 _ => {}

@@ -1,4 +1,4 @@
-//! What the picture claims without words, read from drawn panes: terms and check marks, the ruler, snapshots, the number of
+//! What the picture claims without words, read from drawn panes: terms and check marks, what is committed, snapshots, the number of
 //! keys, and the election timers.
 
 use super::super::state::{Server, Verdict};
@@ -16,20 +16,17 @@ use granary::tui::view::View;
 use std::collections::BTreeMap;
 
 pub const KINDS: &[&str] =
-    &[CHECK_MARK, NO_CHECK_MARK, RULER, SNAPSHOT_BOX, TIMER_NUMBER, RING, FIRST_RING];
+    &[CHECK_MARK, NO_CHECK_MARK, COMMITTED_INDEX, SNAPSHOT_BOX, TIMER_NUMBER, RING, FIRST_RING];
 
 const CHECK_MARK: &str = "check mark";
 const NO_CHECK_MARK: &str = "no check mark";
-const RULER: &str = "ruler";
+const COMMITTED_INDEX: &str = "committed index in the title";
 const SNAPSHOT_BOX: &str = "snapshot box";
 const TIMER_NUMBER: &str = "timer in the table";
 const RING: &str = "ring";
 const FIRST_RING: &str = "ring that is first";
 
-/// The column at which a heading's caption begins, after `─ Servers ─`.
-const CAPTION_COLUMN: usize = 11;
 const TIMER_COLUMNS: std::ops::Range<usize> = 24..29;
-const CELL_WIDTH_MAX: usize = 14;
 const NETWORK_HEIGHT: u16 = 60;
 /// A ring around a large badge, and the position of the server's name in it.
 const RING_SIZE: (usize, usize) = (14, 5);
@@ -65,7 +62,7 @@ struct Judge<'a> {
 
 impl<'a> Judge<'a> {
     fn all(&mut self, heading: &str, network: &Rows) -> Verdict {
-        self.ruler(heading)?;
+        self.committed_index(heading)?;
         let mut ticks_left = BTreeMap::new();
         for s in self.truth.spec.servers.values() {
             self.entries(s)?;
@@ -100,9 +97,7 @@ impl<'a> Judge<'a> {
             if rest[0] == '«' {
                 continue;
             }
-            let mut cell =
-                rest.iter().take_while(|sign| !"▏!»".contains(**sign)).take(CELL_WIDTH_MAX);
-            let has_mark = cell.any(|sign| *sign == '✓');
+            let has_mark = rest[0] == '✓';
             demand!(has_mark == (s.up && index <= s.commit), "the mark of s{} #{index}", s.id);
             let position = LogPosition { index: Index(index), term: Term(term) };
             let is_true = !has_mark || !self.truth.is_safe || self.truth.is_committed(position);
@@ -112,10 +107,8 @@ impl<'a> Judge<'a> {
         Ok(())
     }
 
-    fn ruler(&mut self, heading: &str) -> Verdict {
-        let shown = if let Some(end) = heading.chars().position(|sign| sign == '┓') {
-            index_over(&self.table[0], CAPTION_COLUMN + end)
-        } else if let Some((_, index)) = heading.split_once("committed up to #") {
+    fn committed_index(&mut self, heading: &str) -> Verdict {
+        let shown = if let Some((_, index)) = heading.split_once("committed up to #") {
             numbers(index).first().copied()
         } else if heading.contains("nothing is known to be committed") {
             Some(0)
@@ -123,10 +116,10 @@ impl<'a> Judge<'a> {
             return Ok(());
         };
         if self.truth.is_safe {
-            demand!(shown == Some(self.truth.committed_index()), "the ruler ends at {shown:?}");
-            self.coverage.judged(RULER);
+            demand!(shown == Some(self.truth.committed_index()), "the title says {shown:?}");
+            self.coverage.judged(COMMITTED_INDEX);
         } else {
-            self.coverage.waived(RULER, "an invariant is violated");
+            self.coverage.waived(COMMITTED_INDEX, "an invariant is violated");
         }
         Ok(())
     }

@@ -27,14 +27,12 @@ fn line_below(window: &mut TestWindow, server: &str) -> String {
 #[test]
 fn deleted_entries_stay_in_their_columns_below_the_log() {
     let mut window = repaired().sized(120, 40);
-    assert!(
-        line_below(&mut window, "s1").ends_with("✗1 x=5         ✗1 y=6         ← s1 deleted these")
-    );
-    let (column, row) = window.place_of("✗1 x=5");
+    assert!(line_below(&mut window, "s1").ends_with("✗1  x=5   ✗1  y=6  ← s1 deleted these"));
+    let (column, row) = window.place_of("✗1  x=5");
     assert_eq!(window.place_of("#2 ").0, column + 1);
     let frame = window.frame();
     let is_struck = |x| frame[(x, row)].modifier.contains(Modifier::CROSSED_OUT);
-    assert!(!is_struck(column + 1) && is_struck(column + 3));
+    assert!(!is_struck(column + 1) && is_struck(column + 4));
 }
 
 #[test]
@@ -69,7 +67,8 @@ fn without_a_clock_a_deletion_goes_when_its_server_enters_a_new_term() {
 
 #[test]
 fn now_why_and_the_presenter_view_lead_with_the_deletion() {
-    let sentences = "s1 deleted x=5 and y=6 (#2-3). They were never committed, and the leader's #2 was different.";
+    let sentences =
+        "s1 deleted x=5 and y=6 (#2-3). They were never committed. The leader's #2 was different.";
     let mut window = repaired().sized(120, 40);
     window
         .sees(sentences)
@@ -112,9 +111,9 @@ fn a_snapshot_deletes_only_the_entries_that_conflict_with_it() {
     // s1 does not know that a=1 is committed.
     let start = "elect s1; settle; submit a=1; deliver s1->* all; isolate s1";
     let mut window = after(3, &format!("{start}; submit s1 x=5; {repair}")).sized(120, 40);
-    assert!(line_below(&mut window, "s1").contains("✗1 x=5"), "{}", window.shown());
+    assert!(line_below(&mut window, "s1").contains("✗1  x=5"), "{}", window.shown());
     window.sees("s1 deleted x=5 (#3).").sees("deletes x=5 (#3, term 1) and installs");
-    window.sees("the leader's snapshot replaced the log").misses("✗1 a=1");
+    window.sees("The leader's snapshot replaced the log").misses("✗1  a=1");
     let mut window = after(3, &format!("{start}; {repair}")).sized(120, 40);
     assert!(!line_below(window.sees("installs"), "s1").contains('✗'), "{}", window.shown());
 }
@@ -123,7 +122,7 @@ fn a_snapshot_deletes_only_the_entries_that_conflict_with_it() {
 fn a_crash_loses_what_is_not_synced_and_a_wipe_loses_everything() {
     let mut window = after(3, "elect s1; settle; set sync 5; submit x=5; crash s1").sized(120, 40);
     assert!(
-        line_below(&mut window, "s1").contains("✗1 x=5         ← s1 lost this"),
+        line_below(&mut window, "s1").contains("✗1  x=5  ← s1 lost this"),
         "{}",
         window.shown()
     );
@@ -143,7 +142,7 @@ fn a_long_range_is_summarised() {
     for part in line.lines() {
         window.line(part);
     }
-    window.sees("s1 deleted #2-301").sees("and 296 more (#2-301)");
+    window.sees("s1 deleted old #2-301").sees("and 296 more (#2-301)");
 }
 
 /// The logs before and after each tick of random runs say which entries have gone, without the window's own records.

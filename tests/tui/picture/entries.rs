@@ -1,4 +1,4 @@
-//! An entry has one look; a check mark and a ruler say what is committed.
+//! An entry has one look; a check mark and the title of Logs say what is committed.
 
 use crate::tui::scenarios::after;
 use crate::tui::window::TestWindow;
@@ -14,9 +14,9 @@ fn equal_logs_have_equal_fills_in_every_palette() {
     for (palette, name) in Palette::ALL {
         let mut window = after(5, ONLY_THE_LEADER_KNOWS);
         window.app.ui.preferences.theme = Theme::new(palette, false);
-        let (left, top) = window.place_of("1 no-op     ✓");
-        assert!(window.row("s1").contains("1 x=5       ✓"), "{}", window.shown());
-        assert!(window.row("s2").contains("1 x=5        "), "{}", window.shown());
+        let (left, top) = window.place_of("1✓no-op");
+        assert!(window.row("s1").contains("1✓x=5"), "{}", window.shown());
+        assert!(window.row("s2").contains("1 x=5"), "{}", window.shown());
         let frame = window.frame();
         for (x, y) in (left..left + 28).flat_map(|x| (top..top + 5).map(move |y| (x, y))) {
             assert_eq!(
@@ -39,34 +39,33 @@ fn the_first_eight_terms_have_different_colours() {
 }
 
 #[test]
-fn the_ruler_ends_above_the_last_committed_entry_even_if_no_live_server_knows_it() {
+fn the_title_names_the_last_committed_entry_even_if_no_live_server_knows_it() {
     let mut window = after(5, &format!("{ONLY_THE_LEADER_KNOWS}; submit set y 1; crash s1"));
     assert!(!window.row("s1").contains('✓'), "{}", window.shown());
-    let (entry, _) = window.place_of(" 1 x=5");
-    assert_eq!(window.place_of("┓").0, entry + 9);
-    window.sees("✓ committed ━━━━━━━━━━━━━━━━━━━┓").misses("conflict");
+    window.sees("✓ committed up to #2").misses("conflict");
+    after(3, "elect s1; deliver s1->s2; deliver s2->s1").sees("no commit is known");
 }
 
 #[test]
 fn a_conflict_is_explained_only_while_there_is_one() {
     let split = "elect s1; settle; isolate s1; submit s1 set a 1; elect s2; settle";
-    after(3, split).sees("!1 a=1").sees("┓─ ! conflict").line("heal; tick 9").misses("conflict");
+    after(3, split).sees("!1 a=1").sees("! conflict").line("heal; tick 9").misses("conflict");
 }
 
 #[test]
-fn the_ruler_names_its_end_once_that_has_scrolled_out() {
-    let mut window = after(3, "elect s1; settle; isolate s1; repeat 30: submit s1 set x 1");
-    window.sees("✓ committed up to #1");
-    after(3, "elect s1; deliver s1->s2; deliver s2->s1").sees("nothing is known to be committed");
+fn a_long_tail_loses_its_middle_and_the_title_says_so() {
+    let mut window = after(3, "elect s1; settle; isolate s1; repeat 30: submit s1 x=$i");
+    window.sees("▏1✓… ").sees("▏1 x=30").sees("24 hidden");
+    window.line("elect s2; settle").sees("▏1✓ !1 x=1  …").sees("!1 x=30");
 }
 
 #[test]
 fn a_snapshot_is_a_box_that_drops_its_state_and_then_its_words() {
     let writes = "elect s1; settle; submit x=3 y=1 y=9 x=0; settle; snapshot s1";
     let mut window = after(3, writes);
-    assert!(window.row("s1").contains("▏snapshot  x=0 y=9       #5 term 1"), "{}", window.shown());
+    assert!(window.row("s1").contains("▏snapshot  x=0 y=9    #5 term 1"), "{}", window.shown());
     let mut window = after(3, "elect s1; settle; submit x=1; settle; snapshot s1").sized(60, 20);
-    assert!(window.row("s1").contains(" snapshot  #2 term 1"), "{}", window.shown());
+    assert!(window.row("s1").contains("▏~  #2 term 1"), "{}", window.shown());
     let mut window = after(3, "elect s1; settle; snapshot s1; repeat 9: submit x=1").sized(60, 20);
     assert!(window.row("s1").contains("▏~1"), "{}", window.shown());
 }
@@ -78,13 +77,13 @@ fn the_mark_of_a_check_does_not_cut_into_a_snapshots_words() {
     let mut window =
         after(3, &format!("{writes}; {behind}; tick 7")).sized(120, 40).without_colors();
     let row = window.sees("prevLogIndex 5").row("s1");
-    assert!(row.contains("x=0 y=9              »1«     !1 a=1"), "{}", window.shown());
+    assert!(row.contains("x=0 y=9                »1«     !1  a=1"), "{}", window.shown());
 }
 
 #[test]
 fn an_empty_store_without_room_for_its_name_is_a_dot() {
     let writes = "elect s1; settle; isolate s1; repeat 11: submit s1 set x 1";
-    let mut window = after(3, writes).sized(60, 20);
+    let mut window = after(3, writes).sized(50, 20);
     assert!(window.row("s2").ends_with('·'), "{}", window.shown());
 }
 
@@ -102,7 +101,7 @@ fn the_keys_that_a_preset_makes_up_are_only_counted() {
         TestWindow::playing("cluster 3\npreset s1 s2 s3 log=[1 1 1]\nelect s1; settle");
     window.keys(". .");
     assert!(window.row("s2").ends_with("3 keys"), "{}", window.shown());
-    window.line("submit set x 5; settle").misses("k1").sees("x +3");
+    window.line("submit set x 5; settle").misses("k1").sees("1 of 4 keys");
 }
 
 #[test]
@@ -113,13 +112,13 @@ fn terms_logs_and_the_store_stay_on_the_screen_from_80x24_on() {
         let (heading, labels) =
             (lines.next().unwrap_or_default(), lines.next().unwrap_or_default());
         assert!(
-            (heading.contains("store") || labels.contains("store"))
+            ["Servers", "Logs", "Store"].iter().all(|title| heading.contains(title))
                 && labels.contains("role")
                 && labels.contains("term"),
             "{name}:\n{shown}"
         );
     };
-    has_all(TestWindow::of(5).sees("empty").sees("log: no entries yet"), "the start");
+    has_all(TestWindow::of(5).sees("empty").sees("no entries"), "the start");
     for play in all_shipped().filter(|play| play.name.starts_with("figure")) {
         let mut window = TestWindow::shipped(play.name);
         while window.app.simulation.next_of_play().is_some() {
@@ -134,37 +133,14 @@ fn terms_logs_and_the_store_stay_on_the_screen_from_80x24_on() {
     }
 }
 
-/// The distance between the labels of the first two indexes.
-fn pitch(window: &mut TestWindow) -> usize {
-    let labels = window.row("role");
-    let column = |label| labels.find(label).unwrap_or_else(|| panic!("no {label} in {labels}"));
-    column("#2") - column("#1")
-}
-
 #[test]
-fn entries_start_wide_and_only_get_narrower_even_when_a_log_shrinks() {
-    for size in [(60, 20), (80, 24), (120, 40), (190, 50)] {
-        let mut window = after(3, "elect s1; settle; isolate s1").sized(size.0, size.1);
-        let mut pitches = Vec::new();
-        for _ in 0..10 {
-            pitches.push(pitch(window.line("submit s1 set x 1")));
-        }
-        pitches.push(pitch(window.line("elect s2; settle; heal; settle; tick 30")));
-        assert!(!window.row("s1").contains("x=1"), "{}", window.shown());
-        assert!(pitches[0] >= 11 && pitches.is_sorted_by(|a, b| a >= b), "{size:?}: {pitches:?}");
-    }
-}
-
-#[test]
-fn a_wide_entry_has_a_bold_term_then_its_command_then_its_mark_and_a_gap() {
+fn an_expanded_entry_has_a_bold_term_then_its_mark_and_then_its_command() {
     let mut window = after(3, "elect s1; settle; submit x=5; settle").sized(120, 40);
-    let (left, row) = window.place_of(" 1 no-op     ✓  1 x=5       ✓");
+    let (left, row) = window.place_of("▏1✓ no-op ▏1✓ x=5");
     assert_eq!(window.place_of("#1").0, left + 1);
     let frame = window.frame();
     let is_bold = |x| frame[(x, row)].modifier.contains(Modifier::BOLD);
-    assert!(is_bold(left + 1) && !is_bold(left + 3));
-    assert_ne!(frame[(left + 13, row)].bg, frame[(left + 14, row)].bg);
-    assert!(window.place_of("store").0 < 80, "{}", window.shown());
+    assert!(is_bold(left + 1) && !is_bold(left + 4));
 }
 
 #[test]
@@ -184,7 +160,7 @@ fn the_logo_does_not_cover_preset_logs() {
 fn in_colour_the_compared_term_is_highlighted_and_keeps_its_conflict_mark() {
     let line = "elect s1; settle; isolate s1; submit s1 x=1; elect s2; settle; heal; tick 4";
     let mut window = after(3, line).sized(120, 40);
-    let (column, row) = window.sees("s1's #2 has term 1, not 2").place_of("!1 x=1");
+    let (column, row) = window.sees("s1's #2 has term 1, not 2").place_of("!1  x=1");
     let frame = window.frame();
     let highlight = Theme::default().ask().bg;
     assert_eq!(frame[(column + 1, row)].style().bg, highlight);
@@ -197,7 +173,7 @@ fn a_repair_shows_the_index_that_is_tried_and_not_the_one_after_what_was_sent() 
     while !window.shown().contains("prevLogIndex 10") {
         window.keys("PgDn");
     }
-    assert!(window.row("s7").contains("▸#11"), "{}", window.shown());
+    assert!(window.row("s7").contains("▸11"), "{}", window.shown());
     window.line("deliver s1->s7 append; deliver s7->s1 append-reply");
-    assert!(window.row("s7").contains("▸#10"), "{}", window.shown());
+    assert!(window.row("s7").contains("▸10"), "{}", window.shown());
 }

@@ -80,7 +80,7 @@ fn a_deletion_names_writes_that_came_after_the_next_election() {
 #[test]
 fn a_write_that_the_next_leader_has_committed_does_not_lack_a_majority() {
     let mut window = after(5, "elect s1; settle; submit set x 1; tick; isolate s1");
-    window.sees("stuck: no majority").line("elect s2; settle");
+    window.sees("stuck: on a majority, but unconfirmed").line("elect s2; settle");
     window.sees("committed, but s1 does not know");
     window.line("heal").sees("committed, but s1 does not know");
 }
@@ -120,21 +120,19 @@ fn the_leader_is_the_largest_shape_in_network() {
 }
 
 #[test]
-fn a_larger_terminal_never_gets_a_smaller_network() {
+fn second_lines_and_the_store_never_leave_less_network_than_at_80x24() {
     for servers in 1..=9 {
         let needs =
             LayoutNeeds { servers, reading: ReadingSpace::Nothing, zoom: None, stores: false };
         let network = |width, height| Layout::of(width, height, &needs).inner(Pane::Network);
-        for (width, height) in (60..200).flat_map(|width| (20..60).map(move |it| (width, it))) {
+        // Five servers have 13 lines there, and fewer servers need no more.
+        let least = network(80, 24);
+        for (width, height) in (80..200).flat_map(|width| (24..60).map(move |it| (width, it))) {
             let own = network(width, height);
-            for larger in [network(width + 1, height), network(width, height + 1)] {
-                // At 120x36, servers get a second line, and Network almost twice the width.
-                let keeps_lines = larger.height >= own.height || width < 120 || height < 36;
-                assert!(
-                    larger.area() >= own.area() && keeps_lines,
-                    "{servers} at {width}x{height}"
-                );
-            }
+            assert!(
+                own.width >= least.width && own.height >= least.height.min(13),
+                "{servers} at {width}x{height}"
+            );
         }
     }
 }

@@ -74,7 +74,7 @@ fn the_index_under_the_cursor_touches_no_other() {
 fn votes_stand_beside_the_role_and_are_counted_once() {
     after(5, "timeout s1 17; elect s1").sees("CANDIDATE ▮▯▯ 1    17");
     after(7, "elect s1").sees("CANDIDATE 1/7 1");
-    after(7, "elect s1").sized(120, 40).sees("1 of 7 votes").misses("1/7");
+    after(7, "elect s1").sized(120, 40).sees("CANDIDATE 1/7 1").misses("   1 of 7 votes");
 }
 
 #[test]

@@ -30,6 +30,7 @@ fn a_phrase_is_underlined_and_its_words_stand_beside_each_named_log() {
     let mut window = at_text("First [s1, s2 and s3 stored x=1]. Later on, [s3 s4 chose s5].");
     window.sees("First s1, s2 and s3 stored x=1. Later on, s3 ▌ s4 chose s5.").misses("[");
     assert_eq!(underlined(&mut window), ["s1, s2 and s3 stored x=1s3", "s4 chose s5"]);
+    window.size = (90, 24);
     let tags = ["s1", "s3", "s4", "s5"].map(|name| {
         let row = window.row(name);
         (row.contains("stored x=1"), row.contains("chose s5"))
@@ -40,9 +41,9 @@ fn a_phrase_is_underlined_and_its_words_stand_beside_each_named_log() {
 #[test]
 fn indexes_underline_those_entries_of_the_named_servers() {
     let mut window = at_text("[s2's #2-3 must stay], and [s4 has #1].");
-    assert_eq!(underlined(&mut window)[..2], ["1 x=1✓1 y=2✓", "1 nop✓"]);
-    assert!(window.row("s2").contains("y=2✓ ← s2's #2-3 must stay"), "{}", window.shown());
-    assert!(window.row("s4").contains("y=2✓ ← s4 has #1"));
+    assert_eq!(underlined(&mut window)[..2], ["1✓x=11✓y=2", "1✓no-op"]);
+    assert!(window.row("s2").contains("y=2 ← #2-3 must stay"), "{}", window.shown());
+    assert!(window.row("s4").contains("y=2 ← s4 has #1"));
 }
 
 #[test]
@@ -71,7 +72,7 @@ fn a_task_stops_pointing_once_the_cluster_changes() {
 #[test]
 fn the_presenter_view_points_too() {
     let mut window = at_text("Now [s3 knows it].");
-    window.keys("V").misses("Servers").sees("✓ committed ━").sees("client  y=2 at s1  ok");
+    window.keys("V").misses("Servers").sees("✓ committed up to #3").sees("client  y=2 at s1  ok");
     assert!(window.row("s3").contains("knows it"), "{}", window.shown());
 }
 
@@ -106,7 +107,7 @@ fn a_tag_gives_way_to_the_stores_values() {
     for length in 1..40 {
         let mut window = at_text(&format!("[s2 {}].", "a".repeat(length)));
         let row = window.row("s2");
-        assert!(row.split_whitespace().rev().take(2).eq(["2", "1"]), "{}", window.shown());
+        assert!(row.split_whitespace().rev().take(2).eq(["y=2", "x=1"]), "{}", window.shown());
     }
 }
 
@@ -118,7 +119,7 @@ fn a_long_log_scrolls_back_to_what_a_text_points_at() {
     );
     let mut window = TestWindow::playing(&play);
     window.keys("PgDn");
-    assert_eq!(underlined(&mut window), ["1✓", "s2's #2"]);
+    assert_eq!(underlined(&mut window), ["1✓x=1", "s2's #2"]);
 }
 
 #[test]

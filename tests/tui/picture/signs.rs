@@ -62,7 +62,7 @@ fn the_picture_for_a_slide_has_only_the_logs() {
     for word in ["PAUSED", "Network", "help", "timer", "store", "client"] {
         assert!(!text.contains(word), "{word}");
     }
-    // The ruler, the indexes, and five lines for three servers.
+    // The caption, the indexes, and five lines for three servers.
     assert!(text.contains("height=\"135\""), "{}", &text[..200]);
 }
 

@@ -24,7 +24,7 @@ fn the_ring_that_runs_out_first_has_its_number() {
 
 #[test]
 fn after_a_split_vote_a_candidates_ring_shows_who_tries_again() {
-    let mut window = TestWindow::of(5).sized(120, 40);
+    let mut window = TestWindow::of(5).sized(120, 54);
     window.keys("1 t 3 t 5 t 2 < 3").pass(10);
     assert_eq!(numbers(&mut window), [8, 5, 4, 6, 6]);
     let (column, row) = window.place_of("┌ 4 ");

@@ -38,7 +38,8 @@ fn a_missing_vote_is_not_called_a_vote_that_was_never_cast() {
         "elect s1; settle; crash s2; wipe s2; restart s2; tick 4",
     ] {
         let mut window = after(3, "").sized(120, 40);
-        window.line(statements).sees("no vote recorded").misses("has not voted");
+        window.line(statements).misses("has not voted");
+        assert!(window.row("s2").contains(" - "), "{}", window.shown());
     }
 }
 

@@ -67,7 +67,7 @@ fn requests_are_named_by_their_command_instead_of_their_number() {
 #[test]
 fn entries_keep_client_numbers_and_changes_of_members_when_the_log_is_long() {
     first_task("lessons/asked-twice").sees("y=3 c1:2").sees("y=4 c2:2");
-    first_task("lessons/replacing-a-server").sees("-s1").sees("#7    #8    #9");
+    first_task("lessons/replacing-a-server").sees("-s1").sees("#9");
 }
 
 #[test]
@@ -166,10 +166,15 @@ fn going_back_stops_at_the_start_of_a_task() {
 }
 
 #[test]
-fn a_scrolled_log_is_marked_in_every_row() {
+fn a_scrolled_log_is_marked_in_every_row_that_has_hidden_entries() {
     let mut window = TestWindow::of(3);
     window.line("elect s1; settle; crash s3; repeat 30: submit x=$i");
-    assert!(window.row("s3").contains('…'), "{}", window.shown());
+    assert!(
+        window.row("s1").contains('…') && !window.row("s3").contains('…'),
+        "{}",
+        window.shown()
+    );
+    assert!(window.line("settle").row("s2").contains('…'), "{}", window.shown());
 }
 
 #[test]

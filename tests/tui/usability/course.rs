@@ -202,9 +202,9 @@ fn a_branch_comparison_shows_the_commands_of_differing_entries() {
 }
 
 #[test]
-fn writes_of_a_load_are_shortened_to_their_distinct_part() {
+fn writes_of_a_load_are_shown_whole() {
     let mut window = TestWindow::of(5);
-    window.line("elect s1; load 3; tick 16").sees("…v4").sees("…v5").misses("lo…");
+    window.line("elect s1; load 3; tick 16").sees("load4=v4").sees("load5=v5").misses("lo…");
 }
 
 #[test]
@@ -263,7 +263,11 @@ fn counts_say_when_they_depend_on_majority_being_off() {
     let mut window = TestWindow::of(5).sized(120, 40);
     window.line("break majority; elect s1; deliver s1->s2 vote; deliver s2->s1 vote-reply");
     window.keys("Enter").sees("but needs 3");
-    window.keys("BackTab").sees("while majority is off").misses("is a majority").keys("Tab");
+    window
+        .keys("BackTab BackTab")
+        .sees("while majority is off")
+        .misses("is a majority")
+        .keys("Tab");
     window.keys("1 w").sees("and needed 2; majority was off");
 }
 
@@ -535,7 +539,7 @@ fn narration_between_texts_uses_no_abbreviations() {
 #[test]
 fn a_task_names_its_allowed_keys_when_it_refuses_a_typed_action() {
     let mut window = first_task("lessons/what-a-log-is-for");
-    window.sees("Clients and store").keys("p 12|345 Enter");
+    window.sees("─ Clients ─").keys("p 12|345 Enter");
     window.sees("only this is allowed here: c write");
 }
 

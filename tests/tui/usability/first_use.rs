@@ -143,7 +143,7 @@ fn the_header_and_the_network_show_the_same_groups() {
 #[test]
 fn a_command_is_shown_in_full_when_it_fits() {
     let mut window = after(5, "elect s1; settle; submit set x three").sized(120, 40);
-    window.sees(" 1 x=three ");
+    window.sees("▏1  x=three");
     window.line("load 1").line("tick 30").misses("x=three");
 }
 
@@ -224,15 +224,15 @@ fn a_comparison_names_values_and_can_be_paged_to_its_end() {
 #[test]
 fn the_first_no_op_on_screen_is_explained() {
     let mut window = after(5, "elect s1; settle");
-    window.sees("1 no-op     ✓").sees("s1 appends #1, a no-op");
+    window.sees("1✓no-op").sees("s1 appends #1, a no-op");
     window.keys("? no-op").sees("an entry without a command");
 }
 
 #[test]
-fn an_entry_shows_its_key_if_it_fits_and_an_ellipsis_otherwise() {
+fn an_entry_shows_its_command_if_it_fits_and_only_its_term_otherwise() {
     let mut window = after(5, "elect s1; settle; submit food=1; settle");
-    window.sees("1 food=1    ✓").line("submit a=1; submit b=1; submit c=1; settle");
-    window.sees("1 …=1✓");
+    window.sees("1✓food=1").line("submit a=1; submit b=1; submit c=1 d=1; settle");
+    window.sees("▏1✓▏1✓").misses("…");
 }
 
 #[test]
@@ -310,7 +310,7 @@ fn a_pending_disk_write_is_shown_beside_the_lesson_text() {
 #[test]
 fn the_store_pane_shows_a_live_servers_keys_if_the_selected_one_is_down() {
     let mut window = after(3, "elect s1; settle; submit set x 5; settle; crash s1");
-    window.keys("1 K").sees("s1 is down; s3's store has 1 key").sees("x            ✗");
+    window.keys("1 K").sees("applied ✗ #2 #2").sees("x ✗ 5 5");
 }
 
 #[test]

@@ -56,7 +56,7 @@ fn the_mark_walks_left_with_each_rejection_in_both_logs() {
         assert_eq!(window.row("s7").contains(" no"), index > 3, "{}", window.shown());
         window.line("deliver s7->s1 append-reply");
     }
-    window.line("settle").misses("»").misses("prevLogIndex").sees("store");
+    window.line("settle").misses("»").misses("prevLogIndex").sees("Store");
 }
 
 #[test]
@@ -64,7 +64,7 @@ fn the_sixth_round_of_figure_7_tells_the_whole_story_at_80x24() {
     let mut window = after_rounds(6);
     window.keys("7").sees("s1▸s7: prevLogIndex 5, prevLogTerm 4, but s7's #5 has term 2");
     for (server, cell, verdict) in
-        [("s3", "»·«", "has no #5"), ("s6", "»4«", "✗ #6-7 deleted"), ("s7", "!2«", "no: 2, not 4")]
+        [("s3", "»·«", "has no #5"), ("s6", "»4«", "✗ old #6-7"), ("s7", "!2«", "no: 2, not 4")]
     {
         let row = window.row(server);
         assert!(row.contains(cell) && row.contains(verdict), "{}", window.shown());
@@ -87,9 +87,9 @@ fn the_sixth_round_of_figure_7_tells_the_whole_story_at_80x24() {
 #[test]
 fn the_check_is_readable_in_a_small_window_in_ascii_and_in_the_presenter() {
     let mut window = after_rounds(6).sized(60, 20);
-    window.keys("7").sees("✗ s4 deleted #11, s5 #11-12, s6 #6-7");
+    window.keys("7").sees("✗ s4 deleted old #11, s5 old #11-12");
     assert!(window.row("s7").contains("!2«") && window.row("s7").contains(" no"));
-    window.line("deliver s6->s1 append-reply").sees("#5, term 4, but s7's #5 has term 2 ✗ deleted");
+    window.line("deliver s6->s1 append-reply").sees("prevLogIndex 5, prevLogTerm 4; s7's is 2");
     let mut window = window.sized(80, 24);
     window
         .keys("V")
@@ -102,9 +102,9 @@ fn the_check_is_readable_in_a_small_window_in_ascii_and_in_the_presenter() {
 #[test]
 fn appends_that_follow_each_other_are_not_a_repair() {
     let mut window = led();
-    window.line("submit x=2; submit x=3; submit x=4").misses("»").sees("store");
+    window.line("submit x=2; submit x=3; submit x=4").misses("»").sees("Store");
     // Until the first of them is lost.
-    window.line("drop s1->s3 append").sees("s1▸s3: prevLogIndex 3, prevLogTerm 1; s3 will check");
+    window.line("drop s1->s3 append").sees("#3, term 1; s3 will check");
     assert!(window.row("s3").contains("»·«"), "{}", window.shown());
 }
 
@@ -116,15 +116,15 @@ fn a_rejection_that_the_log_has_overtaken_is_not_marked() {
     let [first, second] = appends.map(|flight| flight.number).collect::<Vec<_>>()[..] else {
         panic!("two appends are in flight")
     };
-    window.line(&format!("deliver {second}")).sees("  has no #3");
-    window.line(&format!("deliver {first}")).misses("  has no #3");
+    window.line(&format!("deliver {second}")).sees("  s3 has no #3");
+    window.line(&format!("deliver {first}")).misses("  s3 has no #3");
 }
 
 #[test]
 fn the_check_is_shown_while_the_stale_leader_under_repair_is_selected() {
     let mut window = led();
     window.line("isolate s1; submit s1 x=2; elect s2; settle; heal; heartbeat s2").keys("1");
-    window.sees("stale leader").sees("s2▸s1: prevLogIndex 3, prevLogTerm 2; s1 will check");
+    window.sees("stale leader").sees("#3, term 2; s1 will check");
     assert!(window.row("s1").contains("▸#") && !window.row("s2").contains("▸#"));
 }
 
@@ -157,7 +157,7 @@ fn the_second_line_of_a_refusal_does_not_repeat_the_first() {
 fn an_append_that_waits_at_a_paused_server_does_not_hide_the_stores() {
     let mut window = led();
     window.line("isolate s3; submit x=2; settle; heal; heartbeat s1").sees("s3 will check");
-    window.line("pause s3; tick 20").misses("will check").sees("store");
+    window.line("pause s3; tick 20").misses("will check").sees("Store");
 }
 
 #[test]
@@ -232,10 +232,10 @@ fn every_entry_after_a_conflict_is_marked_as_one() {
 #[test]
 fn the_headings_name_a_lagging_store_and_the_column_of_next_indexes() {
     let mut window = led();
-    window.misses("lags").misses("tries");
-    window.line("isolate s3; submit x=2; settle").sees("≠ store lags");
-    window.line("heal; until event backed-off s1").sees("term tries");
-    window.line("drop s1->s3 append").sees("term tries").sees("▸#3");
+    window.misses("lags").misses("term next");
+    window.line("isolate s3; submit x=2; settle").sees("≠ lags");
+    window.line("heal; until event backed-off s1").sees("term next");
+    window.line("drop s1->s3 append").sees("term next").sees("▸#3");
 }
 
 #[test]

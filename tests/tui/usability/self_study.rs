@@ -281,7 +281,7 @@ fn the_store_pane_says_when_stores_differ() {
     window
         .line("elect s1; settle; isolate s3; submit x=1; settle")
         .keys("K")
-        .sees("the stores differ");
+        .sees("1 of 1 key differs");
 }
 
 #[test]

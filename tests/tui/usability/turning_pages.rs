@@ -68,7 +68,7 @@ fn the_key_bar_names_n_at_texts_questions_and_tasks() {
     for (width, height) in SIZES {
         let mut window = TestWindow::playing(LESSON).sized(width, height);
         assert!(footer(window.keys("n")).contains(" n  next  N back"), "{}", window.shown());
-        assert!(footer(window.click_on("next")).contains("n skip"), "{}", window.shown());
+        assert!(footer(window.click_on("next  N back")).contains("n skip"), "{}", window.shown());
         assert!(footer(window.keys("n n")).contains("n show me"), "{}", window.shown());
     }
 }

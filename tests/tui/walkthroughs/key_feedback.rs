@@ -135,7 +135,7 @@ fn a_status_message_disappears_with_the_next_input() {
 #[test]
 fn tab_cycles_through_the_visible_panes() {
     let mut window = elected();
-    for (size, panes) in [((60, 20), 3), ((80, 24), 3), ((120, 40), 4), ((200, 60), 6)] {
+    for (size, panes) in [((60, 20), 3), ((80, 24), 3), ((120, 40), 5), ((200, 60), 6)] {
         window.size = size;
         let mut seen = BTreeSet::new();
         for _ in 0..panes {

@@ -18,14 +18,14 @@ fn a_click_selects_a_server_an_entry_and_a_pane() {
     window.click_on("s4  ● follower").sees("▌s4");
     assert_eq!(window.app.ui.selected, NodeId(4));
     let (column, row) = window.place_of("s3  ● follower");
-    window.give(&Input::Click { column: column + 48, row });
+    window.give(&Input::Click { column: column + 40, row });
     assert_eq!(window.app.ui.selected, NodeId(3));
     assert_eq!(window.app.ui.scroll_of(Pane::Logs).cursor, 1);
     window.keys("Enter").sees("entry #2 of s3").keys("Esc");
     window.click_on("Why");
     assert_eq!(window.app.ui.focused(), Pane::Why);
     let mut window = window.sized(200, 60);
-    window.click_on("Clients and store");
+    window.click_on("─ Clients ─");
     assert_eq!(window.app.ui.focused(), Pane::Store);
 }
 

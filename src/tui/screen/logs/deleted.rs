@@ -55,7 +55,7 @@ pub(super) fn draw_below(
         let mut pen = Pen::on(buffer, servers, 0, theme);
         let width = pen.go_to(ROLE_TEXT_X).room().saturating_sub(1);
         let verb = deletion.verb();
-        pen.text(
+        pen.clear_ahead(width).text(
             &words::first_that_fits([label, format!("{verb} {object}"), verb.to_owned()], width),
             style,
         );
@@ -77,7 +77,11 @@ pub(super) fn note_wordings(view: &View<'_>, node: NodeView<'_>, lines: u16) -> 
     if let Some(covered) = view.lost_snapshot(node) {
         let range =
             words::entries(Index::FIRST, deletion.map_or(covered, |it| it.last.max(covered)));
-        wordings.extend([format!("lost {range}, including its snapshot"), format!("lost {range}")]);
+        wordings.extend([
+            format!("lost {range}, including its snapshot"),
+            format!("lost {range}"),
+            range,
+        ]);
     } else if let Some(deletion) = deletion.filter(|_| lines == 1) {
         let verb = deletion.verb();
         let range = old_range(view, deletion);
@@ -85,7 +89,7 @@ pub(super) fn note_wordings(view: &View<'_>, node: NodeView<'_>, lines: u16) -> 
             wordings.push(format!("{} {verb}", deletion.described()));
             wordings.extend(deletion.is_single().then(|| format!("{command} {verb}")));
         }
-        wordings.push(format!("{range} {verb}"));
+        wordings.extend([format!("{range} {verb}"), range]);
     }
     wordings.iter().map(|text| format!("{} {text}", view.theme.signs.no)).collect()
 }

@@ -134,9 +134,11 @@ impl<'a> GridBuilder<'a> {
     /// Uses the remaining room for the indexes around `anchor`, preferring those before it. Leaves `reserved` columns
     /// free, unless that alone would make the logs scroll.
     pub(super) fn fill(mut self, anchor: Index, reserved: u16) -> Grid {
-        let width = self.width.saturating_sub(reserved);
+        let shows_all = self.show_all(Form::Compact);
+        let can_reserve = self.used_width() + reserved <= self.width;
+        let width = if can_reserve { self.width - reserved } else { self.width };
         // Logs that scroll keep some room for the terms of earlier entries.
-        let expanded_width = if self.show_all(Form::Compact) { width } else { width * 3 / 4 };
+        let expanded_width = if shows_all { width } else { width * 3 / 4 };
         for (form, width) in [(Form::Expanded, expanded_width), (Form::Compact, width)] {
             let mut index = anchor;
             while self.show_within(width, index, form) {

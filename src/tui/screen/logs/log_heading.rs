@@ -1,7 +1,7 @@
 //! The titles of Servers, Logs and Store, and the caption about the selected entry, a consistency check or a deletion.
 
 use super::servers::{self, ServerColumns};
-use super::style::{TableKind, WIDTH_FOR_TITLES};
+use super::style::{STRIP_WIDTH_FOR_TITLE, TableKind, WIDTH_FOR_TITLES};
 use super::table::Table;
 use super::{deleted, priorities};
 use crate::raft::ids::Index;
@@ -14,8 +14,6 @@ use ratatui::text::{Line, Span};
 
 /// The columns of a title besides its name and its caption or legend.
 const TITLE_PADDING: u16 = 7;
-/// The width of `─ Store `.
-const STORE_TITLE_WIDTH: u16 = 8;
 
 /// Draws the three titles into `line`. The caption goes into `free_line` if there is one, or else into a title.
 pub(super) fn draw_titles(
@@ -53,7 +51,7 @@ pub(super) fn draw_titles(
         .draw("Servers", false, theme, servers, buffer);
     if !store.is_empty() {
         // The title of a very narrow store reaches over the logs.
-        store.width = store.width.max(STORE_TITLE_WIDTH).min(line.width);
+        store.width = store.width.max(STRIP_WIDTH_FOR_TITLE).min(line.width);
         store.x = line.right() - store.width;
         logs.width = store.x.saturating_sub(logs.x + 1);
         Heading::counting(theme, "K").draw("Store", false, theme, store, buffer);
@@ -65,15 +63,14 @@ pub(super) fn draw_titles(
     heading.draw("Logs", is_focused, theme, logs, buffer);
 }
 
-/// Draws the line above a table without titles: the caption, or else the legend.
-pub(super) fn draw_top_line(view: &View<'_>, table: &Table<'_>, line: Rect, buffer: &mut Buffer) {
-    let mut pen = Pen::on(buffer, line, 0, view.theme);
-    if let Some(caption) = caption(view, table, line.width.saturating_sub(2)) {
-        pen.line(&caption);
-    } else {
-        let legend = legend(view, table, pen.go_to(table.style.logs_x + 1).room());
-        pen.line(&legend);
-    }
+/// The line above a table without titles: the caption, or else the legend.
+pub(super) fn top_line(view: &View<'_>, table: &Table<'_>, width: u16) -> Line<'static> {
+    caption(view, table, width.saturating_sub(2)).unwrap_or_else(|| {
+        let indent = table.style.logs_x + 1;
+        let mut line = legend(view, table, width.saturating_sub(indent));
+        line.spans.insert(0, Span::raw(" ".repeat(indent.into())));
+        line
+    })
 }
 
 /// One sentence of up to `width` columns, with a space on each side.
@@ -96,7 +93,11 @@ fn caption(view: &View<'_>, table: &Table<'_>, width: u16) -> Option<Line<'stati
             return padded(words::first_that_fits(wordings, width), theme.loud());
         }
     }
-    if table.notes.has_unlabelled_deletion() && (has_check_deleted || checks.is_none()) {
+    let needs_label = match checks {
+        Some(_) => has_check_deleted && table.notes.has_unmarked_deletion(),
+        None => table.notes.has_unlabelled_deletion(),
+    };
+    if needs_label {
         return padded(deleted::caption(view, width), theme.lost().bold());
     }
     padded(checks?.caption(theme, width), theme.loud())

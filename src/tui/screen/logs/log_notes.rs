@@ -4,7 +4,7 @@
 use super::grid::Grid;
 use super::style::{TableKind, TableStyle};
 use super::{deleted, votes};
-use crate::raft::ids::NodeId;
+use crate::raft::ids::{Index, NodeId};
 use crate::tui::context::View;
 use crate::tui::toolkit::pen::{Pen, columns};
 use ratatui::buffer::Buffer;
@@ -98,8 +98,11 @@ impl LogNotes {
     }
 
     /// The columns that the notes would like to have after the longest log.
-    pub(super) fn reserved_width(&self, style: &TableStyle) -> u16 {
-        let widths = self.rows.values().map(RowNotes::short_width);
+    pub(super) fn reserved_width(&self, view: &View<'_>, style: &TableStyle) -> u16 {
+        // An empty log has its whole row for a note.
+        let with_entries = view.seen_nodes().filter(|node| node.log().last_index() > Index::ZERO);
+        let widths =
+            with_entries.filter_map(|node| self.rows.get(&node.id())).map(RowNotes::short_width);
         let useful = widths.filter(|width| *width <= style.logs_width() * 2 / 3);
         if style.lines > 1 { 0 } else { useful.max().unwrap_or(0) }
     }
@@ -123,9 +126,14 @@ impl LogNotes {
         }
     }
 
-    /// Whether a deletion has no room for its note.
-    pub(super) fn has_unlabelled_deletion(&self) -> bool {
+    /// Whether a deletion has no room for any note.
+    pub(super) fn has_unmarked_deletion(&self) -> bool {
         self.rows.values().any(|row| row.is_deletion && row.note.is_empty())
+    }
+
+    /// Whether a deletion has room for at most its shortest note, which does not say what the cross means.
+    pub(super) fn has_unlabelled_deletion(&self) -> bool {
+        self.rows.values().any(|row| row.is_deletion && row.note.len() <= 1)
     }
 
     /// Whether a server's name has to show that a text points at it, because no tag does.

@@ -24,8 +24,9 @@ mod zoomed;
 
 use crate::raft::ids::{Index, NodeId};
 use crate::raft::node::Event;
+use crate::session::RequestRecord;
 use crate::sim::cluster::NodeView;
-use crate::sim::cluster::event::Fact;
+use crate::sim::cluster::event::{Fact, Outcome};
 use crate::sim::explain::why::WhyQuestion;
 use crate::tui::context::{PLAIN, PaneRow, Target, View, newest_or, words};
 use crate::tui::overlays::details;
@@ -47,6 +48,13 @@ pub(super) use style::TableKind;
 
 pub(crate) const PANE: PaneRow = PaneRow {
     name: "Servers and logs",
+    // The window calls `draw_panes` instead of `title` and `draw`, because it has three titles.
+    title: |view, width| {
+        let table = Table::new(view, TableKind::Panes, Rect { width, ..Rect::ZERO });
+        let says =
+            log_heading::top_line(view, &table, width.saturating_sub(columns("─ Servers ─")));
+        Heading { name: Some("Servers".to_owned()), says, ..Heading::default() }
+    },
     rows: extent,
     draw: |view, area, buffer| Table::new(view, TableKind::Panes, area).draw(view, buffer),
     hit,
@@ -150,6 +158,17 @@ fn has_caption_below(width: u16) -> bool {
     (WIDTH_FOR_TITLES..WIDTH_FOR_STORE_TABLE).contains(&width)
 }
 
+/// Whether the caption gets the line below the table. That of a check may cover writes that are over.
+fn takes_client_line(view: &View<'_>, width: u16) -> bool {
+    let is_asked_for = view.ui.on_entry && view.playing_as.is_none();
+    let gives_way = |record: &&RequestRecord| {
+        view.log_checks().is_some()
+            && matches!(record.outcome, Some((Outcome::Ok | Outcome::Unknown(_), _)))
+    };
+    is_asked_for
+        || (has_caption_below(width) && clients::visible_requests(view).iter().all(gives_way))
+}
+
 /// Draws the panes with their titles into `area`, and the line below them if there is one.
 pub(super) fn draw_panes(
     view: &View<'_>,
@@ -171,10 +190,7 @@ pub(super) fn draw_panes(
     }
     let table = Table::new(view, TableKind::Panes, inner);
     table.draw(view, buffer);
-    // A caption takes the clients' line only if that is free, or if the user has asked about an entry.
-    let is_asked_for = view.ui.on_entry && view.playing_as.is_none();
-    let is_free = has_caption_below(area.width) && clients::visible_requests(view).is_empty();
-    let caption_line = line_below.filter(|_| is_free || is_asked_for);
+    let caption_line = line_below.filter(|_| takes_client_line(view, area.width));
     log_heading::draw_titles(view, &table, is_focused, title_line, caption_line, buffer);
     if let Some(line) = line_below.filter(|_| caption_line.is_none()) {
         clients::draw(view, line, buffer);
@@ -188,7 +204,7 @@ pub(super) fn draw_panes(
 /// Draws the table without titles, below a line for its caption.
 pub(super) fn draw_untitled(view: &View<'_>, kind: TableKind, area: Rect, buffer: &mut Buffer) {
     let table = Table::new(view, kind, below_heading(area));
-    log_heading::draw_top_line(view, &table, area, buffer);
+    Pen::on(buffer, area, 0, view.theme).line(&log_heading::top_line(view, &table, area.width));
     table.draw(view, buffer);
 }
 

@@ -7,6 +7,7 @@ use super::grid::{Form, Grid, GridBuilder};
 use super::snapshot_box;
 use super::style::TableStyle;
 use crate::raft::ids::Index;
+use crate::raft::log::wire::{MEMBERS, serial_of};
 use crate::raft::log::{Payload, RaftLog};
 use crate::sim::cluster::NodeView;
 use crate::tui::context::View;
@@ -15,6 +16,8 @@ use crate::tui::state::Pane;
 use crate::tui::toolkit::pen::columns;
 use crate::tui::toolkit::scroll::Extent;
 
+/// The number of entries at the end of a log that count as recent.
+const RECENT_ENTRIES: usize = 3;
 /// The most entries of a deletion that are kept in view.
 const DELETED_ENTRIES_MAX: usize = 3;
 /// The columns that two entries need besides their commands, with an ellipsis before each.
@@ -39,10 +42,7 @@ pub(super) fn grid(view: &View<'_>, style: &TableStyle, note_width: u16) -> Grid
         }
         entries.extend(deletions.iter().filter_map(|deletion| deletion.entry(index)));
         entries.dedup();
-        let has_only_no_ops = entries.iter().all(|entry| entry.payload == Payload::Noop);
-        if has_only_no_ops && !style.expands_no_ops {
-            return 0;
-        }
+        entries.retain(|entry| style.expands_no_ops || entry.payload != Payload::Noop);
         let widths = entries.iter().map(|entry| columns(&cell_text(view, *entry, shortened_width)));
         style.shape.added_width(widths.max().unwrap_or(0))
     };
@@ -70,6 +70,20 @@ pub(super) fn grid(view: &View<'_>, style: &TableStyle, note_width: u16) -> Grid
     let shortest = view.seen_nodes().map(|node| node.log().last_index()).min();
     for index in [divergence.map(Index::prev), shortest].into_iter().flatten() {
         builder.show(index, Form::Compact);
+    }
+    // Serial numbers and membership changes are the point of the runs that have them.
+    let recent = leader.into_iter().flat_map(|leader| {
+        let log = leader.log();
+        (1..=log.last_index().0)
+            .rev()
+            .take(RECENT_ENTRIES)
+            .filter_map(|index| log.entry(Index(index)))
+    });
+    for entry in recent {
+        let bytes = entry.payload.as_bytes();
+        if serial_of(bytes).is_some() || bytes.first() == Some(&MEMBERS) {
+            builder.show(entry.index, Form::Expanded);
+        }
     }
     for deletion in &deletions {
         for index in (deletion.first.index.0..=deletion.last.0).take(DELETED_ENTRIES_MAX) {
@@ -103,10 +117,6 @@ fn show_mentioned(view: &View<'_>, builder: &mut GridBuilder<'_>) {
     let ranges = view.pointers().iter().filter_map(|pointer| pointer.indexes.as_ref());
     for range in ranges.clone() {
         builder.show(*range.start(), Form::Compact);
-    }
-    // A text may speak of any index, so it hides none for the sake of a command.
-    if view.pointing_text().is_some() && ranges.clone().next().is_some() {
-        builder.show_all(Form::Compact);
     }
     for form in [Form::Compact, Form::Expanded] {
         for range in ranges.clone() {

@@ -39,6 +39,7 @@ impl SnapshotBox {
         let sign = theme.signs.snapshot.to_string();
         wordings.extend([
             (format!("{name} "), position.clone()),
+            (format!("{name} "), format!("#{index} term {term}")),
             (sign.clone(), position),
             (sign.clone(), format!("#{index} term {term}")),
             (sign.clone(), format!("#{index} t{term}")),

@@ -16,6 +16,8 @@ pub(super) const WIDTH_FOR_TITLES: u16 = 80;
 const WIDTH_FOR_PADDING: u16 = 100;
 /// The narrowest store: its separator, and the mark that says whether it differs.
 pub(super) const STRIP_WIDTH_MIN: u16 = 2;
+/// The width of `─ Store `.
+pub(super) const STRIP_WIDTH_FOR_TITLE: u16 = 8;
 /// The widths that a play's entries are assumed to have: `▏1✓`, and `▏1✓x=5`.
 const TERM_ENTRY_WIDTH: u16 = 3;
 const WRITE_ENTRY_WIDTH: u16 = 6;
@@ -56,9 +58,9 @@ impl TableStyle {
             _ => 24,
         };
         let strip_width_min =
-            play.write_width.saturating_add(STRIP_WIDTH_MIN).min(usual_strip_width);
+            play.store_width().saturating_add(STRIP_WIDTH_MIN).min(usual_strip_width);
         let entry_count = cells(play.last_index.0).min(width);
-        let has_writes = play.write_width > 0;
+        let has_writes = play.store_width() > 0;
         let play_width = if has_writes {
             entry_count * WRITE_ENTRY_WIDTH
         } else {
@@ -79,7 +81,11 @@ impl TableStyle {
         } else {
             ServerColumns::Timer
         };
-        let spare_width = width.saturating_sub(servers.width() + play_width);
+        let mut spare_width = width.saturating_sub(servers.width() + play_width);
+        // The tags of a play's texts need the room more than an empty store does.
+        if view.simulation.has_texts() {
+            spare_width = spare_width.min(STRIP_WIDTH_FOR_TITLE);
+        }
         let strip_width = spare_width.clamp(strip_width_min, usual_strip_width);
         Self {
             kind,
@@ -88,7 +94,7 @@ impl TableStyle {
             store_x: width.saturating_sub(strip_width),
             lines: (area.height.saturating_sub(1) / cells(view.cluster.node_count())).clamp(1, 2),
             shape: CellShape::new(view.last_term(), width >= WIDTH_FOR_PADDING),
-            expands_no_ops: has_writes || strip_width == usual_strip_width,
+            expands_no_ops: has_writes || entry_count == 0 || spare_width >= STRIP_WIDTH_FOR_TITLE,
         }
     }
 

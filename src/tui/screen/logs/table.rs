@@ -49,7 +49,7 @@ impl<'a> Table<'a> {
     pub(super) fn new(view: &View<'a>, kind: TableKind, area: Rect) -> Self {
         let style = TableStyle::new(view, kind, area);
         let mut notes = LogNotes::new(view, &style);
-        let grid = priorities::grid(view, &style, notes.reserved_width(&style));
+        let grid = priorities::grid(view, &style, notes.reserved_width(view, &style));
         notes.place(view, &style, &grid);
         let row_count = usize::from(below_heading(area).height / style.lines);
         // Scroll just far enough to show the selected server.
@@ -143,11 +143,12 @@ impl<'a> Table<'a> {
         }
         entries::draw_snapshot_and_check(view, node, &self.grid, self.style.shape, logs, buffer);
         self.notes.draw(view, node.id(), logs, buffer);
-        if let Some(deletion) = view.deletion(node) {
-            deleted::draw_below(view, deletion, self, below_heading(lines), buffer);
-        } else if !node.is_up() && node.damage().is_none() && self.style.kind == TableKind::Panes {
+        if !node.is_up() && node.damage().is_none() && self.style.kind == TableKind::Panes {
             let mut pen = Pen::on(buffer, servers, 1, theme);
             pen.go_to(servers::ROLE_TEXT_X).text(view.facts.left_behind(node), theme.label());
+        }
+        if let Some(deletion) = view.deletion(node) {
+            deleted::draw_below(view, deletion, self, below_heading(lines), buffer);
         }
     }
 }

@@ -30,17 +30,18 @@ pub(super) fn note_wordings(view: &View<'_>) -> Vec<(NodeId, Vec<String>)> {
         let refused: NodeSet = own_refusals.map(|(_, candidate)| *candidate).collect();
         let refusal = format!("refused {}", join_with("and", refused.iter()));
         let state = node.hard_state();
-        let vote = match state.vote {
-            Some(_) if state.term != election.term => None,
-            Some(_) if node.role() == Some(Role::Candidate) => Some("voted for itself".to_owned()),
-            vote => vote.map(|candidate| format!("voted for {candidate}")),
+        let Some(candidate) = state.vote.filter(|_| state.term == election.term) else {
+            let wordings = vec![refusal, format!("no to {}", refused.listed())];
+            return (!refused.is_empty()).then_some((node.id(), wordings));
         };
         // The vote decides the election, so it outlasts the refusals when room is short.
-        let wordings = match vote {
-            _ if refused.is_empty() => vec![vote?],
-            Some(vote) => vec![format!("{vote}, {refusal}"), vote],
-            None => vec![refusal, format!("no to {}", refused.listed())],
-        };
+        let mut wordings = vec![format!("voted for {candidate}")];
+        if node.role() == Some(Role::Candidate) {
+            wordings.insert(0, "voted for itself".to_owned());
+        }
+        if !refused.is_empty() {
+            wordings.insert(0, format!("{}, {refusal}", wordings[0]));
+        }
         Some((node.id(), wordings))
     };
     view.cluster.nodes().filter_map(note).collect()

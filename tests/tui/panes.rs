@@ -1,0 +1,194 @@
+//! Servers, Logs and Store with ordinary data, and the notes that must stay true when room is short.
+
+use crate::tui::scenarios::after;
+use crate::tui::window::TestWindow;
+use granary::tui::panes::Pane;
+use granary::tui::panes::store::Keys;
+
+const SIZES: [(u16, u16); 5] = [(80, 24), (100, 30), (120, 30), (120, 40), (200, 45)];
+const URL: &str = "https://example.org/a/rather/long/path/to/a/page";
+const STEPS: [&str; 5] = [
+    "elect s1; settle",
+    "submit name=alice city=paris color=blue count=42; submit del color; settle",
+    "isolate s1; submit s1 city=rome",
+    "elect s2; tick",
+    "settle; submit s2 city=oslo; settle",
+];
+
+fn diverged(servers: u64) -> TestWindow {
+    after(servers, &STEPS.join("; "))
+}
+
+/// A pane's text, with runs of spaces collapsed.
+fn text_of(window: &mut TestWindow, pane: Pane) -> String {
+    let area = window.layout().inner(pane);
+    let frame = window.frame();
+    let rows = area.rows().map(|row| row.positions().map(|it| frame[it].symbol()).collect());
+    rows.collect::<Vec<String>>().join(" ").split_whitespace().collect::<Vec<_>>().join(" ")
+}
+
+#[track_caller]
+fn assert_has(window: &mut TestWindow, pane: Pane, text: &str) {
+    assert!(text_of(window, pane).contains(text), "no `{text}` in {pane:?}:\n{}", window.shown());
+}
+
+#[test]
+fn the_three_titles_never_move() {
+    for (servers, (width, height)) in
+        [3, 5, 9].into_iter().flat_map(|it| SIZES.map(|size| (it, size)))
+    {
+        let mut window = TestWindow::of(servers).sized(width, height);
+        let places = |window: &mut TestWindow| {
+            ["─ Servers ", "─ Logs ", "─ Store "].map(|title| window.place_of(title))
+        };
+        let first = places(&mut window);
+        for step in STEPS.into_iter().chain(["heal; tick 4", "settle", "snapshot s2; tick 20"]) {
+            assert_eq!(places(window.line(step)), first, "{}", window.shown());
+        }
+    }
+}
+
+#[test]
+fn the_first_conflict_and_the_newest_entry_are_readable_however_long_the_logs_are() {
+    for count in [1, 8, 60] {
+        let mut window = diverged(5);
+        window.line(&format!("repeat {count}: submit s2 day=friday$i")).line("settle");
+        for size in SIZES {
+            window.size = size;
+            let [stale, leader] = ["s1", "s2"].map(|name| window.row(name).replace(' ', ""));
+            assert!(stale.contains("!1city=rome"), "{}", window.shown());
+            assert!(leader.contains(&format!("▏2✓day=friday{count}")), "{}", window.shown());
+            window.misses("✓!");
+        }
+    }
+}
+
+#[test]
+fn the_entry_under_the_cursor_is_expanded() {
+    let mut window = diverged(3);
+    window.keys("2 Right g");
+    for command in ["name=alice", "city=paris", "color=blue", "count=42", "del color"] {
+        assert!(window.keys("Right").row("s2").contains(&format!("1✓{command}")), "{command}");
+    }
+}
+
+#[test]
+fn zooming_shows_every_command_in_full() {
+    for servers in [3, 5, 9] {
+        let mut window = diverged(servers);
+        window.keys("z").sees("name=alice").sees("city=rome").sees("del color").keys("z");
+        window.line(&format!("submit s2 url=\"{URL}\"; settle")).sees("✓url=https:");
+        assert!(
+            text_of(window.keys("z"), Pane::Logs).replace(' ', "").contains(URL),
+            "{}",
+            window.shown()
+        );
+        window.line("repeat 40: submit s2 n=$i").sees("n=40").misses("name=alice");
+        window.keys("g Down Enter").sees("entry #2 of s2");
+    }
+}
+
+#[test]
+fn next_and_match_are_those_of_the_leader_that_the_title_names() {
+    let mut window = diverged(3).sized(120, 30);
+    assert_has(window.sees("s2's view"), Pane::Logs, "s1 ☆ stale leader 1 s1 6 │ 9 0");
+    assert_has(window.keys("1").sees("s1's view"), Pane::Logs, "s2 ★ LEADER 2 s2 8 │ 8 6");
+}
+
+#[test]
+fn the_store_table_groups_the_servers_if_their_columns_are_too_narrow() {
+    let table = "applied #6 #8 #8 city paris oslo oslo count 42 42 42 name alice alice alice";
+    assert_has(&mut diverged(3).sized(120, 30), Pane::Store, table);
+    let mut window = diverged(9).sized(120, 30);
+    assert_has(&mut window, Pane::Store, "city paris (s1) oslo (rest)");
+    assert_has(&mut window, Pane::Store, "name alice (all)");
+}
+
+#[test]
+fn values_that_differ_are_never_shortened_to_the_same_text() {
+    for pattern in ["2026-12-2?".to_owned(), format!("{URL}?"), format!("{URL}?{URL}")] {
+        let [old, new] =
+            ["8", "9"].map(|it| format!("submit due=\"{}\"; settle", pattern.replace('?', it)));
+        let mut window = after(3, &format!("elect s1; settle; {old}; isolate s3; {new}"));
+        let [first, last] = ["s1", "s3"].map(|name| {
+            window.row(name).split_once('│').expect("a separator").1.replace(['≠', ' '], "")
+        });
+        assert!(first.starts_with("due=") && first != last, "{}", window.shown());
+        let table = text_of(&mut window.sized(120, 30), Pane::Store);
+        let row: Vec<_> = table.split(' ').skip_while(|word| *word != "due").collect();
+        assert!(row[2] == "(s3)" && row[1] != row[3], "{table}");
+    }
+}
+
+#[test]
+fn the_keys_of_all_stores_are_merged_in_order() {
+    let writes = "submit a=1 c=1 d=1 z=1; submit del e; settle";
+    let mut window =
+        after(3, &format!("elect s1; settle; submit b=1 e=1 f=1; settle; isolate s3; {writes}"));
+    for server in ["1", "3"] {
+        let keys = Keys::of(&window.keys(server).app.view()).expect("a server is up");
+        let names: Vec<_> = (0..20).map_while(|row| Some(keys.get(row)?.0)).collect();
+        assert_eq!(names.concat(), b"abcdefz");
+    }
+}
+
+#[test]
+fn in_role_play_the_wide_panes_show_nothing_of_other_servers() {
+    let mut window = diverged(3).sized(120, 40);
+    assert_has(window.line("be s1").misses("oslo").misses("differ"), Pane::Store, "city paris");
+    window.keys("z").misses("oslo");
+}
+
+#[test]
+fn the_client_line_says_that_it_counts_only_voters() {
+    after(3, "elect s1; settle; remove s1; submit x=1").sees("on no voter's disk yet");
+}
+
+#[test]
+fn an_entry_that_came_back_is_not_lost_again_after_a_snapshot() {
+    let mut window = after(3, "elect s1; settle; set sync 3; submit x=1; tick; crash s2");
+    assert!(window.row("s2").contains("lost"), "{}", window.shown());
+    window.line("restart s2; set sync 0; tick 9; submit y=2; settle; snapshot s2").misses("✗");
+}
+
+#[test]
+fn a_vote_outlasts_the_refusals_in_a_short_note() {
+    let mut window = after(5, "elect s1; settle; submit x=1 y=2; settle; elect s2 s3 s4; tick");
+    assert!(window.row("s5").contains("voted for s2"), "{}", window.shown());
+}
+
+#[test]
+fn a_deletion_is_not_mistaken_for_the_new_entries_and_hides_neither_its_reason_nor_the_store() {
+    let mut window =
+        after(5, "elect s1; settle; split 12|345; submit s1 x=1 y=2; elect s3; settle");
+    window.line("submit a=1 b=2 c=3 d=4; settle; heal; settle");
+    window.sees("s1 deleted old #2-3").sees("They were never committed.");
+    assert!(window.row("s1").ends_with("│ b=2 c=3 d=4"), "{}", window.shown());
+}
+
+#[test]
+fn a_wiped_server_shows_that_it_lost_its_snapshot() {
+    for (later, range) in [("tick", "#1-2"), ("submit y=2; settle", "#1-3")] {
+        let mut window = after(
+            3,
+            &format!("elect s1; settle; submit x=1; settle; snapshot s2; {later}; wipe s2"),
+        );
+        for size in SIZES {
+            window.size = size;
+            window.sees(&format!("✗ lost {range}, including its snapshot"));
+        }
+        window.line("restart s2; elect s3; settle").misses("its snapshot");
+    }
+}
+
+#[test]
+fn a_loss_has_its_own_note_while_the_caption_describes_a_check() {
+    let mut window = after(5, "elect s1; settle; submit a=1 b=2 c=3 d=4; settle").sized(60, 20);
+    window.line("isolate s3; submit e=5; settle; wipe s2; heal; tick 3");
+    window.sees("s3 will check ─").sees("✗ #1-6 lost");
+}
+
+#[test]
+fn the_presenter_view_says_when_it_shows_the_past() {
+    after(3, "tick 20").keys("V").misses("IN PAST").keys("b").sees("IN PAST: tick 19");
+}
