@@ -47,6 +47,8 @@ pub struct View<'a> {
     pub(crate) clock: ClockReading,
     /// The messages that move while the clock stands still, and the time of this frame.
     pub(crate) glide: Option<(&'a Glide, u64)>,
+    /// While servers glide to new places on the ring: their previous order, and the fraction of the way that they have come.
+    pub(crate) reseating: Option<(&'a [NodeId], f64)>,
     pub(crate) keymap: &'static Keymap,
     /// In the order of [`Pane`].
     panes: &'static [PaneRow],
@@ -109,6 +111,7 @@ impl<'a> View<'a> {
             playing_as,
             clock: ClockReading::default(),
             glide: None,
+            reseating: None,
             keymap,
             panes,
             rows: OnceCell::new(),

@@ -11,8 +11,9 @@ use crate::sim::follow::News;
 use crate::tui::app::handlers::export::ExportError;
 use crate::tui::app::replacing::Loss;
 use crate::tui::screen::draw;
-use crate::tui::state::glide::{Glide, ScenePacer, newest_message};
-use crate::tui::state::tick_clock::TickClock;
+use crate::tui::screen::network::regions::Regions;
+use crate::tui::state::glide::{Glide, ScenePacer, Seating, newest_message};
+use crate::tui::state::tick_clock::{TickClock, is_readable};
 use crate::tui::state::{App, LoopRequest};
 use crate::tui::toolkit::input::Input;
 use crate::tui::toolkit::pace::{
@@ -83,6 +84,7 @@ pub struct Window<D> {
     animation: Option<ScenePacer>,
     /// The latest motion of messages while the clock stands still. It may be over.
     glide: Option<Glide>,
+    seating: Seating,
     /// When the user requested the current or most recent work, in microseconds.
     work_requested_at: u64,
     redraw: Redraw,
@@ -113,6 +115,7 @@ impl<D: Device> Window<D> {
             step_batch: BatchSizer::default(),
             animation: None,
             glide: None,
+            seating: Seating::default(),
             work_requested_at: now,
             redraw: Redraw::AfterInput { since: now },
         }
@@ -401,6 +404,11 @@ impl<D: Device> Window<D> {
             view.clock = self.tick_clock.reading(self.app.now, &view.ui.preferences);
         } else if view.ui.preferences.has_motion() {
             view.glide = self.glide.as_ref().map(|glide| (glide, self.app.now));
+        }
+        let reseating = self.seating.update(self.app.now, Regions::of(&view).order);
+        let preferences = &view.ui.preferences;
+        if preferences.has_motion() && (!view.ui.is_running || is_readable(preferences.speed())) {
+            view.reseating = reseating;
         }
         let has_motion = draw::has_motion(&view, layout);
         self.device.paint(|buffer| {

@@ -35,7 +35,8 @@ pub(crate) fn redraw_motion(view: &View<'_>, layout: &Layout, frame: &mut Buffer
 pub(crate) fn has_motion(view: &View<'_>, layout: &Layout) -> bool {
     let shows_network = layout.place(Pane::Network).is_some() || presenter::is_shown(view, layout);
     let has_movers = view.cluster.flight_count() > 0 || view.timers().is_running();
-    let is_gliding = view.glide.is_some_and(|(glide, now)| glide.is_moving(now, view.cluster));
+    let is_gliding = view.reseating.is_some()
+        || view.glide.is_some_and(|(glide, now)| glide.is_moving(now, view.cluster));
     shows_network && (is_gliding || (view.clock.elapsed.is_some() && has_movers))
 }
 

@@ -20,6 +20,16 @@ const ROUNDING: f64 = 0.500_001;
 /// A point in dots: two per column, four per row. y grows downwards.
 pub type Point = (f64, f64);
 
+/// Interpolates between two points.
+pub(crate) fn along(from: Point, to: Point, fraction: f64) -> Point {
+    (from.0 + (to.0 - from.0) * fraction, from.1 + (to.1 - from.1) * fraction)
+}
+
+pub(crate) fn distance(from: Point, to: Point) -> f64 {
+    let (dx, dy) = (to.0 - from.0, to.1 - from.1);
+    (dx * dx + dy * dy).sqrt()
+}
+
 /// A canvas that covers an area. Where several lines cross a cell, the kind of the last one wins.
 pub struct Dots<K> {
     area: Rect,

@@ -1,7 +1,7 @@
 //! Tools that know nothing of the window's state: input, cells, colours and pacing.
 //!
 //! Begin with [`input`] for what comes in, and with [`pen`] and [`theme`] for how anything is drawn. [`dots`], [`ring`],
-//! [`heading`] and [`logo`] draw or place particular shapes. [`print`](mod@print) and [`svg`] turn finished cells into
+//! [`walls`], [`heading`] and [`logo`] draw or place particular shapes. [`print`](mod@print) and [`svg`] turn finished cells into
 //! output.
 
 pub(crate) mod dots;
@@ -16,4 +16,5 @@ pub(crate) mod scroll;
 pub(crate) mod svg;
 pub(crate) mod terminal_info;
 pub(crate) mod theme;
+pub(crate) mod walls;
 pub(crate) mod wrap;

@@ -1,11 +1,12 @@
-//! Ring geometry of the network pane: positions of the servers, the messages in flight, and a partition's border.
+//! Ring geometry of the network pane: positions of the servers, the messages in flight, and a partition's walls.
 //!
 //! It works in dots and cells, without colours. [`crate::tui::screen::network`] uses it for drawing and for clicks.
 
 // A screen is a few thousand dots across at most, so no cast here can overflow.
 #![allow(clippy::cast_precision_loss, clippy::cast_possible_truncation, clippy::cast_sign_loss)]
 
-use super::dots::Point;
+use super::dots::{Point, along, distance};
+use super::walls::{Route, Walls};
 use crate::raft::ids::{NodeId, NodeSet, Tick};
 use crate::raft::transport::{InFlight, MessageKind};
 use ratatui::layout::{Margin, Position, Rect, Size};
@@ -14,8 +15,10 @@ use std::collections::BTreeSet;
 /// The size of a cell, in dots.
 const CELL_WIDTH: u16 = 2;
 const CELL_HEIGHT: u16 = 4;
-/// Half the width of the border between two groups, in dots.
-const BORDER_HALF_WIDTH: f64 = 0.55;
+/// A wall through a badge is this many times worse than one through a timer.
+const BADGE_COST: u32 = 20;
+/// A link that is blocked by a wall ends after this fraction of the way to it.
+const SHORT_OF_WALL: f64 = 0.9;
 /// How far along its link a lost message is drawn.
 const PROGRESS_LOST: f64 = 0.35;
 /// In a still frame, this part of the next tick counts as passed, so that a new message is clear of its sender.
@@ -38,14 +41,16 @@ pub(crate) struct Ring {
     pub(crate) trails: Vec<Trail>,
     /// The cells of the symbols that have been placed.
     symbols: Vec<Rect>,
+    /// The groups that the walls separate.
+    groups: Vec<NodeSet>,
+    pub(crate) walls: Walls,
 }
 
 /// A placed message: the coloured part of its link, and the cells of its symbol.
 pub(crate) struct Trail {
     /// The index of its path among those that were added.
     pub(crate) path: usize,
-    pub(crate) from: Point,
-    pub(crate) to: Point,
+    pub(crate) route: Route,
     /// `None` if there is no room for it.
     pub(crate) symbol: Option<Rect>,
 }
@@ -59,22 +64,6 @@ pub(crate) struct FlightPath {
     /// Progress along the link, from 0 to 1.
     pub(crate) progress: f64,
     pub(crate) symbol_width: u16,
-}
-
-/// The border between the groups of a partition.
-#[derive(Default)]
-pub(crate) struct Border {
-    pub(crate) dots: Vec<Point>,
-    /// The points where it crosses the ring.
-    pub(crate) crossings: Vec<Point>,
-}
-
-/// A server that belongs to a group of a partition.
-#[derive(Clone, Copy)]
-struct GroupMember {
-    centre: Point,
-    /// The index of its group.
-    group: usize,
 }
 
 impl FlightPath {
@@ -132,6 +121,8 @@ impl Ring {
             slots: Vec::new(),
             trails: Vec::new(),
             symbols: Vec::new(),
+            groups: Vec::new(),
+            walls: Walls::default(),
         };
         for slot in 0..node_count {
             let x = area.x + indent + stretch(&xs, slot, free_width);
@@ -146,6 +137,51 @@ impl Ring {
             ));
         }
         ring
+    }
+
+    /// Moves the servers of a new ring this fraction of the way from one [`seating_order`] to another.
+    pub(crate) fn seat(&mut self, from: &[NodeId], to: &[NodeId], fraction: f64) {
+        let (badges, slots) = (self.badges.clone(), self.slots.clone());
+        let moved = |old: Rect, new: Rect| {
+            let corner = |rect: Rect| (f64::from(rect.x), f64::from(rect.y));
+            let (x, y) = along(corner(old), corner(new), fraction);
+            Rect { x: x.round() as u16, y: y.round() as u16, ..new }
+        };
+        for (new, node) in to.iter().enumerate() {
+            let old = from.iter().position(|other| other == node).unwrap_or(new);
+            self.badges[node.slot()].1 = moved(badges[old].1, badges[new].1);
+            self.slots[node.slot()] = moved(slots[old], slots[new]);
+        }
+    }
+
+    /// Puts up walls between groups that sit in their [`seating_order`]. Messages that are added later stay within them.
+    pub(crate) fn divide(&mut self, groups: &[NodeSet]) {
+        let mut order = seating_order(self.badges.len(), groups);
+        let is_together = |left: &NodeId, right: &NodeId| {
+            group_of(groups, *left).unwrap_or(0) == group_of(groups, *right).unwrap_or(0)
+        };
+        // The group at the top may sit at both ends of the order.
+        let first_run = order.chunk_by(is_together).next().map_or(0, <[NodeId]>::len);
+        order.rotate_left(first_run);
+        // A timer below a badge counts as part of it, but a number beside it can give way.
+        let position = |node: &NodeId| {
+            (self.centre(self.badge(*node)).0, self.centre(self.slots[node.slot()]).1)
+        };
+        let positions: Vec<Vec<_>> =
+            order.chunk_by(is_together).map(|group| group.iter().map(position).collect()).collect();
+        let (x, y) =
+            order.iter().map(position).fold((0.0, 0.0), |sum, (x, y)| (sum.0 + x, sum.1 + y));
+        let centre = (x / order.len() as f64, y / order.len() as f64);
+        let cost = |point| {
+            let cell = self.cell(point);
+            match self.slots.iter().position(|slot| slot.contains(cell)) {
+                Some(slot) if self.badges[slot].1.contains(cell) => BADGE_COST,
+                Some(_) => 1,
+                None => 0,
+            }
+        };
+        self.walls = Walls::between(&positions, centre, cost);
+        self.groups = groups.to_vec();
     }
 
     /// Whether all badges and their margins lie inside the area, and none overlaps another.
@@ -182,26 +218,34 @@ impl Ring {
     /// Puts a message's symbol into free cells, at or near its position. It travels from touching its sender's badge to
     /// touching its receiver's. On a link with oncoming messages, it keeps to the right.
     fn place(&self, index: usize, path: &FlightPath, has_oncoming: bool) -> Trail {
-        let (from, to) = self.between_badges(path.from, path.to);
-        let (start, end) =
-            self.clear_of_badges(path.from, path.to, Size::new(path.symbol_width, 1));
+        let Route { start: from, end: to, .. } = self.link(path.from, path.to);
+        let course = self.route(path.from, path.to, Size::new(path.symbol_width, 1));
         let lane = if has_oncoming { LANE_OFFSET } else { 0.0 };
-        let scale = lane / squared_distance(from, to).sqrt().max(EPSILON);
-        let in_lane = |(x, y): Point| (x + (from.1 - to.1) * scale, y + (to.0 - from.0) * scale);
-        let [from, start, end] = [from, start, end].map(in_lane);
+        let scale = lane / distance(from, to).max(EPSILON);
+        let in_lane = |point @ (x, y): Point| {
+            let shifted = (x + (from.1 - to.1) * scale, y + (to.0 - from.0) * scale);
+            if self.walls.hit((point, shifted)).is_some() { point } else { shifted }
+        };
         // A message that matters leaves its link by a row or two rather than go unnamed.
         let row_shifts: &[f64] = if path.rank <= 1 { &[0.0, -1.0, 1.0, -2.0, 2.0] } else { &[0.0] };
         for shift in row_shifts {
             for dodge in DODGES {
-                let (x, y) = along(start, end, (path.progress + dodge).clamp(0.0, 1.0));
+                let Route { bend, end, .. } = course.up_to((path.progress + dodge).clamp(0.0, 1.0));
+                let (x, y) = in_lane(end);
                 let head = (x, y + shift * f64::from(CELL_HEIGHT));
+                let route = Route { start: in_lane(from), bend: bend.map(in_lane), end: head };
                 let symbol = self.symbol_around(head, path.symbol_width);
-                if self.is_free(symbol) {
-                    return Trail { path: index, from, to: head, symbol: Some(symbol) };
+                let mut legs = route.legs().chain([(head, self.centre(symbol))]);
+                if self.is_free(symbol) && legs.all(|leg| self.walls.hit(leg).is_none()) {
+                    return Trail { path: index, route, symbol: Some(symbol) };
                 }
             }
         }
-        Trail { path: index, from, to: along(start, end, path.progress), symbol: None }
+        Trail {
+            path: index,
+            route: Route { start: from, ..course.up_to(path.progress) },
+            symbol: None,
+        }
     }
 
     pub(crate) fn badge(&self, node: NodeId) -> Rect {
@@ -215,33 +259,43 @@ impl Ring {
         !later.any(|(_, badge)| badge.intersects(name))
     }
 
-    /// The centre of a server's badge.
-    fn centre(&self, node: NodeId) -> Point {
-        let badge = self.badge(node);
-        let x = f64::from(badge.x.saturating_sub(self.area.x)) + f64::from(badge.width) / 2.0;
-        let y = f64::from(badge.y.saturating_sub(self.area.y)) + f64::from(badge.height) / 2.0;
+    fn centre(&self, cells: Rect) -> Point {
+        let x = f64::from(cells.x.saturating_sub(self.area.x)) + f64::from(cells.width) / 2.0;
+        let y = f64::from(cells.y.saturating_sub(self.area.y)) + f64::from(cells.height) / 2.0;
         // A dot's coordinates are those of its middle.
         (x * f64::from(CELL_WIDTH) - 0.5, y * f64::from(CELL_HEIGHT) - 0.5)
     }
 
-    /// Where the link between two servers leaves the first badge, and where it meets the second.
-    pub(crate) fn between_badges(&self, from: NodeId, to: NodeId) -> (Point, Point) {
-        self.clear_of_badges(from, to, Size::ZERO)
+    /// The link from the edge of one server's badge to that of another's, or to the wall between them.
+    pub(crate) fn link(&self, from: NodeId, to: NodeId) -> Route {
+        self.route(from, to, Size::ZERO)
     }
 
-    /// The first and the last point of a link at which something of this size overlaps neither badge.
-    fn clear_of_badges(&self, from: NodeId, to: NodeId, size: Size) -> (Point, Point) {
-        let (start, end) = (self.centre(from), self.centre(to));
-        let (dx, dy) = ((end.0 - start.0).abs().max(EPSILON), (end.1 - start.1).abs().max(EPSILON));
-        let covered_by = |badge: Rect| {
+    /// The part of a link on which something of this size overlaps neither badge.
+    fn route(&self, from: NodeId, to: NodeId, size: Size) -> Route {
+        let line @ (start, end) = (self.centre(self.badge(from)), self.centre(self.badge(to)));
+        // The first point on the way to `target` that is clear of a badge, but at most this fraction of that way.
+        let clear_of = |node: NodeId, target: Point, fraction_max: f64| {
+            let badge = self.badge(node);
+            let centre = self.centre(badge);
             let clear_x = f64::from((badge.width + size.width) * CELL_WIDTH) / 2.0;
             let clear_y = f64::from((badge.height + size.height) * CELL_HEIGHT) / 2.0;
-            (clear_x / dx).min(clear_y / dy).min(0.5)
+            let dx = (target.0 - centre.0).abs().max(EPSILON);
+            let dy = (target.1 - centre.1).abs().max(EPSILON);
+            along(centre, target, (clear_x / dx).min(clear_y / dy).min(fraction_max))
         };
-        (
-            along(start, end, covered_by(self.badge(from))),
-            along(end, start, covered_by(self.badge(to))),
-        )
+        if are_apart(&self.groups, from, to) {
+            let wall = along(start, end, SHORT_OF_WALL * self.walls.hit(line).unwrap_or(0.5));
+            Route { start: clear_of(from, wall, 1.0), bend: None, end: wall }
+        } else if let Some(bend) = self.walls.detour(line) {
+            Route {
+                start: clear_of(from, bend, 1.0),
+                bend: Some(bend),
+                end: clear_of(to, bend, 1.0),
+            }
+        } else {
+            Route { start: clear_of(from, end, 0.5), bend: None, end: clear_of(to, start, 0.5) }
+        }
     }
 
     /// The cells of a symbol with this centre, moved inside the area if need be.
@@ -252,52 +306,10 @@ impl Ring {
         Rect::new(self.area.x + column, self.area.y + row, width, 1).clamp(self.area)
     }
 
-    /// The border between groups. Every point belongs to its nearest server, as in a Voronoi diagram.
-    pub(crate) fn border(&self, groups: &[NodeSet]) -> Border {
-        if groups.len() < 2 {
-            return Border::default();
-        }
-        let mut members = Vec::new();
-        for &(node, _) in &self.badges {
-            if let Some(group) = groups.iter().position(|group| group.contains(node)) {
-                members.push(GroupMember { centre: self.centre(node), group });
-            }
-        }
-        let mut crossings = Vec::new();
-        for (index, member) in members.iter().enumerate() {
-            let neighbour = members[(index + 1) % members.len()];
-            if member.group != neighbour.group {
-                crossings.push(along(member.centre, neighbour.centre, 0.5));
-            }
-        }
-        Border { dots: self.border_dots(&members), crossings }
-    }
-
-    /// The dots that are equally far from two groups.
-    fn border_dots(&self, members: &[GroupMember]) -> Vec<Point> {
-        let mut dots = Vec::new();
-        for x in 0..u32::from(self.area.width) * u32::from(CELL_WIDTH) {
-            let mut y = 0;
-            while y < u32::from(self.area.height) * u32::from(CELL_HEIGHT) {
-                let dot = (f64::from(x), f64::from(y));
-                let Some((nearest, rival)) = nearest_pair(dot, members) else { break };
-                if is_midway(dot, nearest, rival) {
-                    dots.push(dot);
-                }
-                // Moving one dot changes the difference of the distances by at most two, so most dots can be skipped.
-                let difference =
-                    squared_distance(dot, rival).sqrt() - squared_distance(dot, nearest).sqrt();
-                let dots_to_border = (difference / 2.0 - BORDER_HALF_WIDTH) as u32;
-                y += dots_to_border.max(1);
-            }
-        }
-        dots
-    }
-
     /// The cell of the screen for a point.
     pub(crate) fn cell(&self, (x, y): Point) -> Position {
-        let column = (x / f64::from(CELL_WIDTH)).round().max(0.0) as u16;
-        let row = (y / f64::from(CELL_HEIGHT)).max(0.0) as u16;
+        let column = (x.round() / f64::from(CELL_WIDTH)).max(0.0) as u16;
+        let row = (y.round() / f64::from(CELL_HEIGHT)).max(0.0) as u16;
         Position::new(self.area.x + column, self.area.y + row)
     }
 
@@ -315,55 +327,33 @@ impl Ring {
     }
 }
 
-/// One of `values`, scaled so that the smallest becomes 0 and the largest `length`.
+/// One of `values`, scaled so that the smallest becomes 0 and the largest `length`. If all are equal, it is the middle.
 fn stretch(values: &[f64], slot: usize, length: u16) -> u16 {
     let low = values.iter().copied().fold(f64::MAX, f64::min);
     let high = values.iter().copied().fold(f64::MIN, f64::max);
-    let fraction = (values[slot] - low) / (high - low).max(EPSILON);
+    let fraction = if high - low < EPSILON { 0.5 } else { (values[slot] - low) / (high - low) };
     (fraction * f64::from(length)).round() as u16
 }
 
-/// Interpolates between two points.
-pub(crate) fn along(from: Point, to: Point, fraction: f64) -> Point {
-    (from.0 + (to.0 - from.0) * fraction, from.1 + (to.1 - from.1) * fraction)
+fn group_of(groups: &[NodeSet], node: NodeId) -> Option<usize> {
+    groups.iter().position(|group| group.contains(node))
 }
 
-/// The centres of the server nearest to a dot, and of the nearest server of a different group.
-fn nearest_pair(dot: Point, members: &[GroupMember]) -> Option<(Point, Point)> {
-    let nearest = nearest_member(dot, members, None)?;
-    let rival = nearest_member(dot, members, Some(nearest.group))?;
-    Some((nearest.centre, rival.centre))
+/// Whether two servers are in different groups. A server that has been removed may be in none.
+pub(crate) fn are_apart(groups: &[NodeSet], one: NodeId, other: NodeId) -> bool {
+    matches!((group_of(groups, one), group_of(groups, other)), (Some(one), Some(other)) if one != other)
 }
 
-fn nearest_member(
-    dot: Point,
-    members: &[GroupMember],
-    excluded_group: Option<usize>,
-) -> Option<GroupMember> {
-    let mut nearest = None;
-    let mut distance_min = f64::INFINITY;
-    for &member in members {
-        if Some(member.group) == excluded_group {
-            continue;
-        }
-        let distance = squared_distance(dot, member.centre);
-        if distance < distance_min {
-            nearest = Some(member);
-            distance_min = distance;
-        }
+/// The servers around the ring, clockwise from the top, such that each group sits together. If the groups already do so in
+/// numerical order, that order is kept. A server without a group sits with the first one.
+pub(crate) fn seating_order(node_count: usize, groups: &[NodeSet]) -> Vec<NodeId> {
+    let nodes = || (0..node_count).map(NodeId::at_slot);
+    let group = |node| group_of(groups, node).unwrap_or(0);
+    let first_of_group = |node: &NodeId| nodes().position(|other| group(other) == group(*node));
+    let mut order: Vec<_> = nodes().collect();
+    // The last servers are next to s1, so those of its group can stay.
+    if let Some(last_to_move) = order.iter().rposition(|node| first_of_group(node) != Some(0)) {
+        order[..=last_to_move].sort_by_cached_key(first_of_group);
     }
-    nearest
-}
-
-/// Whether a dot lies midway between two servers.
-fn is_midway(dot: Point, nearest: Point, rival: Point) -> bool {
-    let separation = squared_distance(nearest, rival).sqrt().max(EPSILON);
-    let distance_to_bisector =
-        (squared_distance(dot, rival) - squared_distance(dot, nearest)) / (2.0 * separation);
-    distance_to_bisector <= BORDER_HALF_WIDTH
-}
-
-fn squared_distance(from: Point, to: Point) -> f64 {
-    let (dx, dy) = (to.0 - from.0, to.1 - from.1);
-    dx * dx + dy * dy
+    order
 }

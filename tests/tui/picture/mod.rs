@@ -8,6 +8,7 @@ mod now;
 mod numbers;
 mod pace;
 mod pointing;
+mod regions;
 mod signs;
 mod timers;
 mod votes;

@@ -48,7 +48,7 @@ pub(super) fn draw(window: &TraceWindow, area: Rect, buffer: &mut Buffer) {
     let mut dots = Dots::new(area);
     for trail in &ring.trails {
         if let Some(style) = signs[trail.path].trail_style(theme) {
-            dots.line(trail.from, trail.to, style);
+            dots.line(trail.route.start, trail.route.end, style);
         }
     }
     dots.draw(|style| (style, TRAIL_ASCII), theme, buffer);

@@ -1,5 +1,6 @@
 //! The servers in Network: the size of their badges and timers for an area, and what a badge says.
 
+use super::regions::Regions;
 use super::timer_shapes::TimerShape;
 use crate::raft::ids::NodeId;
 use crate::sim::cluster::NodeView;
@@ -22,9 +23,16 @@ const UNSPACED_BADGE_WIDTH: u16 = 5;
 const COVERED_PERCENT_MAX: u32 = 40;
 
 /// Places the servers. A leader has no timer, and fills that room too, which makes it the largest shape.
-pub(super) fn arrange(view: &View<'_>, area: Rect) -> (Ring, TimerShape) {
+pub(super) fn arrange(view: &View<'_>, regions: &Regions, area: Rect) -> (Ring, TimerShape) {
     let (mut ring, shape) = arrange_evenly(view.cluster.node_count(), area, view.theme);
-    if ring.is_disjoint() {
+    let has_room = ring.is_disjoint();
+    let (previous_order, fraction) = view.reseating.unwrap_or((&regions.order, 1.0));
+    ring.seat(previous_order, &regions.order, fraction);
+    // The walls go up once the servers have arrived.
+    if view.reseating.is_none() && !regions.is_preview {
+        ring.divide(&regions.groups);
+    }
+    if has_room {
         for leader in view.seen_nodes().filter(|node| view.standing(*node) == ServerStatus::Leader)
         {
             ring.enlarge(leader.id());
@@ -99,10 +107,7 @@ fn draw_large(view: &View<'_>, node: NodeView<'_>, badge: Rect, buffer: &mut Buf
     let name = format!("{open}{symbol}{gap}{}{close}", node.id());
     let term = format!("term {}", node.hard_state().term);
     let status = if view.gathers_votes(node) {
-        let votes = view.votes(node);
-        let as_fraction = votes.replace(" of ", "/");
-        let without_noun = as_fraction.split(' ').next().unwrap_or_default().to_owned();
-        words::first_that_fits([votes, as_fraction, without_noun], badge.width)
+        describe_votes(view, node, badge.width)
     } else if let Some(candidate) = role::shown_vote(view, node) {
         format!("voted {candidate}")
     } else {
@@ -121,6 +126,18 @@ fn draw_large(view: &View<'_>, node: NodeView<'_>, badge: Rect, buffer: &mut Buf
             draw_centred(&text, style, &mut Pen::on(buffer, badge, row, theme));
         }
     }
+}
+
+/// A candidate's votes, in the longest wording that fits: `2 of 5 votes`, `2/5 votes` or `2/5`.
+fn describe_votes(view: &View<'_>, node: NodeView<'_>, width: u16) -> String {
+    let (_, noun) = words::vote_nouns(node);
+    let shorter = match view.facts.votes(node) {
+        Some(tally) if !view.hides_answers => {
+            vec![format!("{tally:#} {noun}"), format!("{tally:#}")]
+        }
+        _ => vec![node.votes().len().to_string()],
+    };
+    words::first_that_fits([view.votes(node)].into_iter().chain(shorter), width)
 }
 
 /// Fills a pen's row, with the text in its middle.

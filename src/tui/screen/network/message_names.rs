@@ -1,7 +1,7 @@
-//! What is in flight, in the paper's words, for Network's heading: `4 RequestVote`, `3 votes, 1 refusal`.
+//! What is in flight, in the paper's words, for Network's heading: `3 votes, 1 refusal in flight`.
 
-use super::NAME_RESERVED;
 use super::message_signs::is_routine;
+use super::{NAME_PADDING, NAME_RESERVED};
 use crate::raft::transport::{InFlight, MessageKind};
 use crate::sim::cluster::event::MessageSummary;
 use crate::tui::context::{View, words};
@@ -94,13 +94,23 @@ impl MessageNames {
         let fits_beside_name = columns(&names.join(", ")) + NAME_RESERVED <= width;
         let notable_count = counts.range(..Name::Heartbeat).count();
         let named_max = if is_routine || fits_beside_name { names.len() } else { notable_count };
+        // A bare "3 votes" would seem to contradict the votes that the candidate has received.
+        let has_votes =
+            [Name::Vote, Name::PreVote, Name::Refusal].iter().any(|it| counts.contains_key(it));
         let wordings = (1..=named_max).rev().map(|named| {
-            let text = names[..named].join(", ");
-            match counts.values().skip(named).sum::<u64>() {
-                0 => text,
-                rest => format!("{text} +{rest}"),
+            let list = names[..named].join(", ");
+            let bare = match counts.values().skip(named).sum::<u64>() {
+                0 => list,
+                rest => format!("{list} +{rest}"),
+            };
+            let full = format!("{bare} in flight");
+            if has_votes || columns(&full) + NAME_RESERVED <= width + NAME_PADDING {
+                full
+            } else {
+                bare
             }
         });
+        let wordings = wordings.chain([format!("{flight_count} in flight")]);
         Self { text: words::first_that_fits(wordings, width), is_routine }
     }
 }

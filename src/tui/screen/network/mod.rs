@@ -1,4 +1,4 @@
-//! Network pane: the servers on a ring, the messages in flight between them, and a partition as a border. An idle
+//! Network pane: the servers on a ring, the messages in flight between them, and a partition as walls. An idle
 //! link is not drawn, so every line is a message, a vote or a fault.
 //!
 //! [`crate::tui::toolkit::ring`] computes the positions, for both drawing and clicks. A server is one of the [`badges`], and
@@ -9,9 +9,10 @@ pub(crate) mod inbox;
 mod message_names;
 pub(crate) mod message_signs;
 pub(super) mod messages;
+pub(crate) mod regions;
 mod timer_shapes;
 
-use crate::raft::ids::{NodeId, NodeSet};
+use crate::raft::ids::NodeId;
 use crate::raft::transport::{MessageKind, MessageNumber};
 use crate::sim::cluster::event::Fact;
 use crate::sim::cluster::{ClusterEvent, ClusterView, NodeView};
@@ -19,12 +20,11 @@ use crate::sim::explain::why::WhyQuestion;
 use crate::tui::context::words::{self, split_in_short};
 use crate::tui::context::{PLAIN, PaneRow, Target, View};
 use crate::tui::overlays::details;
-use crate::tui::state::prompt::PromptKind;
-use crate::tui::state::{Pane, Subject, groups};
+use crate::tui::state::{Pane, Subject};
 use crate::tui::toolkit::dots::{Dots, Point};
 use crate::tui::toolkit::heading::Heading;
 use crate::tui::toolkit::pen::{Pen, columns};
-use crate::tui::toolkit::ring::{Border, FlightPath, Ring, along};
+use crate::tui::toolkit::ring::{FlightPath, Ring, are_apart};
 use crate::tui::toolkit::theme::Theme;
 use message_names::MessageNames;
 use message_signs::{CHIPS_MAX, MessageSign, SignLook, finish_chips};
@@ -32,6 +32,7 @@ use ratatui::buffer::Buffer;
 use ratatui::layout::{Margin, Position, Rect, Size};
 use ratatui::style::Style;
 use ratatui::text::Line;
+use regions::{Regions, current_groups};
 
 pub(crate) const PANE: PaneRow = PaneRow {
     pane: Pane::Network,
@@ -134,7 +135,13 @@ fn title(view: &View<'_>, width: u16) -> Heading {
     let mut heading = Heading { counts: Line::styled(counter, style), ..Heading::default() };
     let cuts = describe_cuts(view, width);
     let caption = format!(" {cuts} ");
-    if !cuts.is_empty() && (is_routine || free_width > Some(columns(&caption))) {
+    if is_routine
+        && !cuts.is_empty()
+        && columns(PANE.name) + NAME_PADDING + columns(&caption) > width
+    {
+        // A list of groups that is cut off would name the wrong ones.
+        heading.name = Some(cuts);
+    } else if !cuts.is_empty() && (is_routine || free_width > Some(columns(&caption))) {
         heading.says = Line::styled(caption, theme.lost().bold());
     }
     heading
@@ -166,7 +173,7 @@ fn hit(view: &View<'_>, area: Rect, position: Position) -> Option<Target> {
     if areas.list.contains(position) {
         return messages::hit(view, areas.list, position).map(Target::Row);
     }
-    let (mut ring, _) = badges::arrange(view, areas.ring);
+    let (mut ring, _) = badges::arrange(view, &Regions::of(view), areas.ring);
     if let Some((node, _)) = ring.badges.iter().find(|(_, badge)| badge.contains(position)) {
         return Some(Target::Server(*node));
     }
@@ -189,9 +196,14 @@ fn draw(view: &View<'_>, area: Rect, buffer: &mut Buffer) {
         return;
     }
     let area = areas.ring;
-    let (mut ring, timer_shape) = badges::arrange(view, area);
+    let regions = Regions::of(view);
+    let (mut ring, timer_shape) = badges::arrange(view, &regions, area);
     let messages = Messages::add_to(&mut ring, view);
-    let cut_marks = draw_dots(view, &ring, &messages, area, buffer);
+    // The walls of a preview come after the messages, because they stop none.
+    if regions.is_preview && view.reseating.is_none() {
+        ring.divide(&regions.groups);
+    }
+    let cut_marks = draw_dots(view, &ring, &messages, &regions, buffer);
     for node in view.cluster.nodes() {
         timer_shape.draw(view, node, &ring, buffer);
     }
@@ -304,83 +316,50 @@ fn open_votes(view: &View<'_>) -> Vec<(NodeId, NodeId)> {
     votes.filter(|(voter, candidate)| voter != candidate).collect()
 }
 
-/// Draws all that is made of dots: the trails of messages, the votes, the cut links, and the borders of partitions. Returns the points
+/// Draws all that is made of dots: the trails of messages, the votes, the cut links, and the walls. Returns the points
 /// at which links are cut.
 fn draw_dots(
     view: &View<'_>,
     ring: &Ring,
     messages: &Messages,
-    area: Rect,
+    regions: &Regions,
     buffer: &mut Buffer,
 ) -> Vec<Point> {
     let theme = view.theme;
-    let mut dots = Dots::new(area);
+    let mut dots = Dots::new(ring.area);
     for trail in ring.trails.iter().rev() {
         if let Some(stroke) = messages.stroke(trail.path, theme) {
-            dots.line(trail.from, trail.to, stroke);
+            trail.route.legs().for_each(|(from, to)| dots.line(from, to, stroke));
         }
     }
     for (voter, candidate) in open_votes(view) {
-        let (start, end) = ring.between_badges(voter, candidate);
-        dots.thick_line(start, end, Stroke::Vote);
+        ring.link(voter, candidate)
+            .legs()
+            .for_each(|(from, to)| dots.thick_line(from, to, Stroke::Vote));
     }
 
+    let mut cut_marks = if regions.is_preview { Vec::new() } else { ring.walls.crossings.clone() };
     // In role play, the server does not know which links are cut.
-    let knows_cuts = view.playing_as.is_none();
-    let groups = if knows_cuts { view.facts.reach.apart() } else { Vec::new() };
-    let Border { dots: border_dots, crossings: mut cut_marks } = ring.border(&groups);
-    // Without a partition there is no border, so each cut link is drawn by itself.
-    if knows_cuts && groups.len() < 2 {
-        for (from, to) in cut_links(view.cluster) {
-            let (start, end) = ring.between_badges(from, to);
-            let cut_point = along(start, end, CUT_FRACTION);
-            cut_marks.push(cut_point);
-            dots.line(start, cut_point, Stroke::Lost);
-            if !view.cluster.network().is_cut(to, from) {
-                dots.line(end, along(end, start, OPEN_FRACTION), Stroke::Link);
+    if view.playing_as.is_none() && view.cluster.network().has_cuts() {
+        let groups = current_groups(view);
+        for (sender, receiver) in cut_links(view.cluster) {
+            if are_apart(&groups, sender, receiver) {
+                continue;
+            }
+            let stub = ring.link(sender, receiver).up_to(CUT_FRACTION);
+            cut_marks.push(stub.end);
+            stub.legs().for_each(|(from, to)| dots.line(from, to, Stroke::Lost));
+            if !view.cluster.network().is_cut(receiver, sender) {
+                let way_back = ring.link(receiver, sender).up_to(OPEN_FRACTION);
+                way_back.legs().for_each(|(from, to)| dots.line(from, to, Stroke::Link));
             }
         }
     }
-    for dot in border_dots {
-        dots.dot(dot, Stroke::Lost);
-    }
-    for dot in ring.border(&typed_groups(view)).dots {
-        dots.dot(dot, Stroke::Plain);
+    for (from, to) in ring.walls.lines() {
+        dots.line(from, to, if regions.is_preview { Stroke::Plain } else { Stroke::Lost });
     }
     dots.draw(|stroke| (stroke.style(theme), stroke.ascii_symbol()), theme, buffer);
     cut_marks
-}
-
-/// The groups of a partition that is being typed, for a live preview.
-fn typed_groups(view: &View<'_>) -> Vec<NodeSet> {
-    let Some(text) = typed_partition(view) else { return Vec::new() };
-    let node_count = view.cluster.node_count();
-    // The preview needs names of one digit, as they are up to s9: `s1 s2 | s3` is `12|3`.
-    if node_count > 9 {
-        return Vec::new();
-    }
-    let Ok(groups) = groups::groups(&text.replace('s', ""), node_count as u64) else {
-        return Vec::new();
-    };
-    let mut sets: Vec<NodeSet> = groups.into_iter().map(NodeSet::from_iter).collect();
-    // The servers that have not been named form the last group.
-    let all: NodeSet = view.cluster.nodes().map(NodeView::id).collect();
-    let rest = sets.iter().fold(all, |rest, group| rest.difference(*group));
-    if !sets.is_empty() && !rest.is_empty() {
-        sets.push(rest);
-    }
-    sets
-}
-
-/// The part of the prompt's text that lists groups, if a partition is being typed.
-fn typed_partition<'a>(view: &View<'a>) -> Option<&'a str> {
-    let prompt = view.ui.prompt.as_ref()?;
-    let text = prompt.text();
-    match prompt.kind() {
-        PromptKind::Groups => Some(text),
-        PromptKind::Verb => text.strip_prefix("partition ").or_else(|| text.strip_prefix("split ")),
-        _ => None,
-    }
 }
 
 /// The links that are cut, as sender and receiver. The two directions between a pair of servers follow each other.

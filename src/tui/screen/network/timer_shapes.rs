@@ -110,7 +110,8 @@ impl TimerShape {
     fn number(self, view: &View<'_>, timer: Timer, badge: Rect, area: Rect) -> (String, Vec<Rect>) {
         let text = match self {
             Self::Ring => format!("{:>2} ", timer.ticks_left),
-            Self::Line => format!(" {}", timer.ticks_left),
+            // Directly before a number, a short line would look like a minus sign.
+            Self::Line => format!(" in {}", timer.ticks_left),
             Self::Number => timer.ticks_left.to_string(),
         };
         let width = columns(&text);

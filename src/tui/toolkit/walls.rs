@@ -1,0 +1,131 @@
+//! The walls between the groups of a partition, and the routes that messages take within them.
+//!
+//! The servers of a group sit next to each other on the ring. All walls start at one point inside the ring, the hub, and
+//! leave the ring between two groups. So each group has exactly one region, shaped like a slice of a cake. At most one slice
+//! is wider than a half, and only in that one can a wall be in the way of a message, which then goes around the hub.
+
+use super::dots::{Point, along, distance};
+
+/// The positions that are tried for the hub, from the edge of the largest group (0) to the centre of the ring (1).
+const HUB_POSITIONS: [f64; 6] = [0.0, 0.2, 0.4, 0.6, 0.8, 1.0];
+/// The distance that a message keeps from the hub, in dots.
+const HUB_CLEARANCE: f64 = 6.0;
+/// A wall of this many dots leaves any screen.
+const WALL_LENGTH: f64 = 10_000.0;
+/// How far a wall is checked for obstacles on each side of its crossing, in dots.
+const CHECKED_LENGTH: i32 = 20;
+
+#[derive(Default)]
+pub(crate) struct Walls {
+    hub: Point,
+    /// The point at which each wall crosses the ring, clockwise.
+    pub(crate) crossings: Vec<Point>,
+}
+
+/// The way of a message: two straight legs, which form one line unless the hub is in the way.
+#[derive(Clone, Copy)]
+pub(crate) struct Route {
+    pub(crate) start: Point,
+    pub(crate) bend: Option<Point>,
+    pub(crate) end: Point,
+}
+
+impl Route {
+    pub(crate) fn legs(self) -> impl Iterator<Item = (Point, Point)> {
+        let first = (self.start, self.bend.unwrap_or(self.end));
+        std::iter::once(first).chain(self.bend.map(|bend| (bend, self.end)))
+    }
+
+    /// The first part of the route, up to this fraction of its length.
+    pub(crate) fn up_to(self, fraction: f64) -> Self {
+        let Some(bend) = self.bend else {
+            return Self { end: along(self.start, self.end, fraction), ..self };
+        };
+        let first_leg = distance(self.start, bend);
+        let travelled = fraction * (first_leg + distance(bend, self.end));
+        if travelled <= first_leg {
+            Self { bend: None, end: towards(self.start, bend, travelled), ..self }
+        } else {
+            Self { end: towards(bend, self.end, travelled - first_leg), ..self }
+        }
+    }
+}
+
+impl Walls {
+    /// Builds the straightest walls that avoid obstacles. `groups` has the positions of each group's servers, all in clockwise
+    /// order. `cost` says how bad it is for a wall to pass through a point.
+    pub(crate) fn between(
+        groups: &[Vec<Point>],
+        centre: Point,
+        cost: impl Fn(Point) -> u32,
+    ) -> Self {
+        let count = groups.len();
+        if count < 2 {
+            return Self::default();
+        }
+        let server_count: usize = groups.iter().map(Vec::len).sum();
+        // Without a step outwards, a ring of two servers would have both crossings at the hub.
+        let outwards = if server_count == 2 { HUB_CLEARANCE } else { 0.0 };
+        let crossing_before = |group: usize| {
+            let previous = &groups[(group + count - 1) % count];
+            let (from, to) = (previous[previous.len() - 1], groups[group][0]);
+            let (x, y) = along(from, to, 0.5);
+            towards((x, y), (x + to.1 - from.1, y + from.0 - to.0), outwards)
+        };
+        let crossings: Vec<_> = (0..count).map(crossing_before).collect();
+        let edge = match groups.iter().position(|group| 2 * group.len() >= server_count) {
+            Some(largest) => along(crossings[largest], crossings[(largest + 1) % count], 0.5),
+            None => centre,
+        };
+        let total_cost = |hub: &Point| {
+            let mut total = 0;
+            for &crossing in &crossings {
+                for offset in -CHECKED_LENGTH..=CHECKED_LENGTH {
+                    let length = (distance(*hub, crossing) + f64::from(offset)).max(0.0);
+                    total += cost(towards(*hub, crossing, length));
+                }
+            }
+            total
+        };
+        let hubs = HUB_POSITIONS.map(|position| along(edge, centre, position));
+        Self { hub: hubs.into_iter().min_by_key(total_cost).unwrap_or(centre), crossings }
+    }
+
+    pub(crate) fn lines(&self) -> impl Iterator<Item = (Point, Point)> {
+        self.crossings.iter().map(|crossing| (self.hub, towards(self.hub, *crossing, WALL_LENGTH)))
+    }
+
+    /// The fraction of a straight line after which it meets a wall, if it does.
+    pub(crate) fn hit(&self, line: (Point, Point)) -> Option<f64> {
+        self.lines().filter_map(|wall| intersection(line, wall)).min_by(f64::total_cmp)
+    }
+
+    /// The point through which a line within one region has to go instead, if it does not stay clear of the hub.
+    pub(crate) fn detour(&self, line: (Point, Point)) -> Option<Point> {
+        let hub = self.hub;
+        let mut slices = self.crossings.iter().zip(self.crossings.iter().cycle().skip(1));
+        // The tolerance keeps a straight wall from counting as a corner.
+        let (first, second) =
+            slices.find(|(first, second)| side((hub, **first), **second) < -1.0)?;
+        let between_walls = along(towards(hub, *first, 1.0), towards(hub, *second, 1.0), 0.5);
+        let bend = towards(hub, between_walls, -HUB_CLEARANCE);
+        self.hit(line).or_else(|| intersection(line, (hub, bend))).map(|_| bend)
+    }
+}
+
+/// The point at this distance from `from`, in the direction of `to`.
+fn towards(from: Point, to: Point, length: f64) -> Point {
+    along(from, to, length / distance(from, to).max(f64::EPSILON))
+}
+
+/// The cross product, which is positive if a point is to the right of a line, and negative if it is to its left.
+fn side((from, to): (Point, Point), point: Point) -> f64 {
+    (to.0 - from.0) * (point.1 - from.1) - (to.1 - from.1) * (point.0 - from.0)
+}
+
+/// The fraction of `line` after which it crosses `other`, if it does.
+fn intersection(line: (Point, Point), other: (Point, Point)) -> Option<f64> {
+    let (before, after) = (side(other, line.0), side(other, line.1));
+    let crosses = before * after < 0.0 && side(line, other.0) * side(line, other.1) <= 0.0;
+    crosses.then(|| before / (before - after))
+}
