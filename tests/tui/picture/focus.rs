@@ -158,7 +158,7 @@ fn the_key_bar_offers_the_basic_keys_in_free_play() {
     ];
     for (keys, hints) in table {
         let bar = after(5, "").keys(keys).shown().lines().last().expect("a bar").to_owned();
-        for hint in hints.into_iter().chain(["s tick", "c write"]) {
+        for hint in hints.into_iter().chain(["s tick", "c set/get/del"]) {
             assert!(bar.contains(hint), "after `{keys}`: {bar}");
         }
     }

@@ -53,9 +53,9 @@ fn the_wheel_scrolls_the_pane_under_the_pointer() {
 
 #[test]
 fn a_click_on_a_key_in_the_footer_presses_it() {
-    let mut window = elected();
+    let mut window = elected().sized(120, 30);
     let before = window.view().now().0;
-    window.click_on("s tick").click_on("tick  c write");
+    window.click_on("s tick").click_on("tick  c set");
     assert_eq!(window.view().now().0, before + 2, "on the key, and on its label");
     window
         .click_on("L lessons")

@@ -13,6 +13,7 @@ use crate::tui::screen::network::inbox;
 use crate::tui::screen::presenter;
 use crate::tui::state::layout::Layout;
 use crate::tui::state::{Pane, StatusLine};
+use crate::tui::toolkit::input::KeyCode::Char;
 use crate::tui::toolkit::input::{Key, KeyCode, name};
 use crate::tui::toolkit::pen::{Pen, columns};
 use ratatui::buffer::Buffer;
@@ -29,6 +30,9 @@ const CLOCK_RANK: u8 = 2;
 /// The blank columns between two hints.
 const HINT_GAP: u16 = 2;
 
+/// The keys of free play, in their order. The line feed stands for Enter.
+const PLACES: &str = " scxp\nebLAwq:ut<+-";
+
 /// A footer hint for one key, or for a group of related keys.
 struct KeyHint {
     binding: &'static KeyBinding,
@@ -37,14 +41,16 @@ struct KeyHint {
     label: String,
     /// Highlighted as the key to press next.
     is_next: bool,
+    /// The columns that it keeps even if its label is shorter.
+    width_min: u16,
 }
 
 impl KeyHint {
-    /// The columns from the start of the keys to the end of the label.
+    /// The columns from the start of the keys to the end of its place.
     fn width(&self) -> u16 {
         // A highlighted key has a space of its own after it.
         let gap = if self.is_next { 2 } else { 1 };
-        columns(&self.keys) + gap + columns(&self.label)
+        self.width_min.max(columns(&self.keys) + gap + columns(&self.label))
     }
 
     /// The name of the key that is written `column` columns into the hint. `None` on the label.
@@ -121,14 +127,18 @@ pub(crate) fn draw(view: &View<'_>, layout: &Layout, buffer: &mut Buffer) {
         return;
     }
     for (index, hint) in hints(view, layout).iter().enumerate() {
+        let end = pen.column() + gap_before(index) + hint.width();
         if hint.is_next {
             pen.text(&format!(" {} ", hint.keys), theme.ask())
                 .text(" ", theme.text())
                 .text(&hint.label, theme.loud());
         } else {
-            pen.skip(gap_before(index)).text(&hint.keys, theme.loud().bold());
+            let is_refused = (hint.binding.refusal)(view).is_some();
+            let key_style = if is_refused { theme.faint() } else { theme.loud().bold() };
+            pen.skip(gap_before(index)).text(&hint.keys, key_style);
             pen.text(" ", theme.text()).text(&hint.label, theme.label());
         }
+        pen.go_to(end);
     }
 }
 
@@ -152,16 +162,95 @@ fn status(view: &View<'_>) -> Option<StatusLine> {
     Some(StatusLine { text, is_alarm: false })
 }
 
-/// Hints for the available keys, most important first, as many as fit.
 fn hints(view: &View<'_>, layout: &Layout) -> Vec<KeyHint> {
     if presenter::is_shown(view, layout) {
         return Vec::new();
     }
     let repeat_label = repeat_label(view);
     let is_repeating = repeat_label.is_some();
+    let is_free_play = view.top_pane().is_none()
+        && view.message_at_hand().is_none()
+        && view.playing_as.is_none()
+        && view.simulation.task().is_none()
+        && view.open_choices().is_none()
+        && !view.ui.has_answered;
+    let mut hints = if is_free_play && !is_repeating {
+        fixed_hints(view, layout.keys.width)
+    } else {
+        ranked_hints(view, repeat_label.as_deref(), layout.keys.width)
+    };
+
+    // If the window is waiting for the user, highlight the key to press next.
+    let waits_for_user =
+        view.ui.top_pane().is_some() || view.simulation.history().is_at_start() || is_repeating;
+    if let Some(first) = hints.first_mut() {
+        first.is_next = waits_for_user && !(is_free_play && view.ui.is_running);
+    }
+    hints
+}
+
+/// The hints of free play, which stay in their [`PLACES`] whatever the cluster does. A key that matters at this moment, and has
+/// no place at this width, covers the last of them.
+fn fixed_hints(view: &View<'_>, width: u16) -> Vec<KeyHint> {
+    let hint_of = |key: Key| Some(hint(view, keymap::topmost_binding(key, view)?.0, None));
     let mut hints = Vec::new();
-    for binding in ranked_bindings(view, is_repeating) {
-        hints.push(hint(view, binding, repeat_label.as_deref()));
+    for key in PLACES.chars() {
+        // A hint that can change keeps the width of its longer form.
+        let (code, width_min) = match key {
+            ' ' => (Char(' '), columns("space pause")),
+            'x' if !view.selected().is_up() => (Char('r'), columns("x crash")),
+            'p' if view.facts.has_cut_link() => (Char('H'), columns("p split")),
+            '\n' => (KeyCode::Enter, 0),
+            key => (Char(key), 0),
+        };
+        let Some(hint) = hint_of(Key::plain(code)) else { continue };
+        let label = if code == Char('c') { "set/get/del".to_owned() } else { hint.label };
+        hints.push(KeyHint { label, width_min, ..hint });
+    }
+    let urgent = urgent_bindings(view);
+    for &binding in &urgent {
+        if !hints.iter().any(|hint| first_key(hint.binding) == first_key(binding)) {
+            hints.push(hint(view, binding, None));
+        }
+    }
+    let help = hint_of(Key::char('?'));
+    let room =
+        (width + HINT_GAP - gap_before(0)).saturating_sub(help.as_ref().map_or(0, padded_width));
+    let total_width = |hints: &[KeyHint]| hints.iter().map(padded_width).sum::<u16>();
+    while total_width(&hints) > room {
+        let may_go =
+            |hint: &KeyHint| !urgent.iter().any(|it| first_key(it) == first_key(hint.binding));
+        hints.remove(hints.iter().rposition(may_go).unwrap_or(hints.len() - 1));
+    }
+    // The help is at the right edge.
+    let spare_width = room - total_width(&hints);
+    if let Some(last) = hints.last_mut() {
+        last.width_min = last.width() + spare_width;
+    }
+    hints.extend(help);
+    hints
+}
+
+/// The available keys that matter at this moment of free play.
+fn urgent_bindings(view: &View<'_>) -> Vec<&'static KeyBinding> {
+    let is_paused = !view.ui.is_running && !view.simulation.is_live();
+    let is_voting = has_votes_in_flight(view);
+    let mut bindings = footer(view);
+    bindings.retain(|binding| match first_key(binding).code {
+        Char('.') => true,
+        Char('e') => is_voting,
+        Char('<') => is_paused && selected_awaits_notable_message(view),
+        Char('t') => is_paused && !is_voting && view.facts.leader.is_none() && !view.is_start(),
+        _ => binding.rank <= CLOCK_RANK,
+    });
+    bindings
+}
+
+/// Hints for the available keys, most important first, as many as fit.
+fn ranked_hints(view: &View<'_>, repeat_label: Option<&str>, width_max: u16) -> Vec<KeyHint> {
+    let mut hints = Vec::new();
+    for binding in ranked_bindings(view, repeat_label.is_some()) {
+        hints.push(hint(view, binding, repeat_label));
     }
     hints.sort_by_key(|hint| is_pinned(hint.binding));
     let keeps_step = has_votes_in_flight(view);
@@ -169,17 +258,10 @@ fn hints(view: &View<'_>, layout: &Layout) -> Vec<KeyHint> {
         !(is_pinned(hint.binding) || (keeps_step && has_first_key_in(hint.binding, "e")))
     };
     let mut width: u16 = hints.iter().map(padded_width).sum();
-    while width > layout.keys.width
+    while width > width_max
         && let Some(index) = hints.iter().rposition(may_go)
     {
         width -= padded_width(&hints.remove(index));
-    }
-
-    // If the window is waiting for the user, highlight the key to press next.
-    let waits_for_user =
-        view.ui.top_pane().is_some() || view.simulation.history().is_at_start() || is_repeating;
-    if let Some(first) = hints.first_mut() {
-        first.is_next = waits_for_user;
     }
     hints
 }
@@ -213,9 +295,6 @@ fn repeat_label(view: &View<'_>) -> Option<String> {
 /// The keys that deserve a hint, most important first. The sorts are stable, so each refines the order before it.
 fn ranked_bindings(view: &View<'_>, is_repeating: bool) -> Vec<&'static KeyBinding> {
     let mut bindings = footer(view);
-    if view.top_pane().is_none() && view.message_at_hand().is_none() {
-        rank_basic_keys(view, &mut bindings);
-    }
     rank_election_keys(view, &mut bindings);
     if view.playing_as.is_some() {
         // Which of these are available would reveal what the server cannot know.
@@ -252,24 +331,14 @@ fn ranked_bindings(view: &View<'_>, is_repeating: bool) -> Vec<&'static KeyBindi
     // In the past, first show what `s` repeats, then `O`, which continues without it.
     if is_repeating {
         bindings.sort_by_key(|binding| match first_key(binding).code {
-            KeyCode::Char('s') => 0,
-            KeyCode::Char('O') => 1,
+            Char('s') => 0,
+            Char('O') => 1,
             _ => 2,
         });
     } else {
         bindings.retain(|binding| !has_first_key_in(binding, "O"));
     }
     bindings
-}
-
-/// In free play, the keys that write, crash and split, or undo that, come right after those that pass time.
-fn rank_basic_keys(view: &View<'_>, bindings: &mut [&KeyBinding]) {
-    let split_or_heal = if view.facts.has_cut_link() { "H" } else { "p" };
-    let order = [".", "c", "xr", split_or_heal];
-    bindings.sort_by_key(|binding| {
-        let position = order.iter().position(|keys| has_first_key_in(binding, keys));
-        if binding.rank <= CLOCK_RANK { 0 } else { position.unwrap_or(order.len()) }
-    });
 }
 
 /// Moves the bindings of a key to the front.
@@ -353,7 +422,7 @@ fn is_pinned(binding: &KeyBinding) -> bool {
 
 /// Whether the first key of a binding is one of these characters.
 fn has_first_key_in(binding: &KeyBinding, characters: &str) -> bool {
-    matches!(first_key(binding).code, KeyCode::Char(character) if characters.contains(character))
+    matches!(first_key(binding).code, Char(character) if characters.contains(character))
 }
 
 fn first_key(binding: &KeyBinding) -> Key {
@@ -383,5 +452,5 @@ fn hint(view: &View<'_>, binding: &'static KeyBinding, repeat_label: Option<&str
     } else {
         binding.label.at(view).to_owned()
     };
-    KeyHint { binding, keys, label, is_next: false }
+    KeyHint { binding, keys, label, is_next: false, width_min: 0 }
 }
