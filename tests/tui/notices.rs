@@ -44,3 +44,18 @@ fn a_window_that_has_grown_is_no_longer_too_small() {
     window.give(&Input::Resize);
     window.misses("too small");
 }
+
+#[test]
+fn a_preset_vote_for_a_log_that_is_behind_gets_a_warning() {
+    let warning = |third: &str| {
+        let votes =
+            "cluster 3; preset s1 term=2 vote=s2 log=[1 1]; preset s2 term=2 vote=s2 log=[1]";
+        TestWindow::playing(&format!("{votes}; {third}")).answer()
+    };
+    assert!(warning("").contains("s2's log was behind s1's"));
+    assert!(warning("preset s3 term=3 log=[1 1]").contains("s2's log was behind s1's"));
+    // s3 may have won term 2 and sent #2 to s1 after that vote.
+    let possible = "cluster 5; preset s1 term=2 vote=s2 log=[1 1]; preset s2 term=2 vote=s2 log=[1]; \
+                    preset s3 s4 s5 term=2 vote=s3 log=[1 1]";
+    assert_eq!(TestWindow::playing(possible).answer(), "");
+}

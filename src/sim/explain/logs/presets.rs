@@ -72,13 +72,32 @@ fn impossible_votes(tree: &LogTree, states: &[HardState]) -> Option<String> {
                 "the preset votes cannot occur: {voter} voted for {vote} in term {term}, but {vote} has not voted for itself in that term"
             ));
         }
+        let may_have_won = |leader: NodeId| {
+            let voters = tree.servers().filter(|voter| may_have_voted(*voter, leader, term));
+            may_have_voted(leader, leader, term)
+                && tree.votes(leader).of(voters.collect()).is_enough()
+        };
+        // Since the vote, only another leader of this term can have put the voter's log ahead of the candidate's.
+        let may_have_changed_logs = |leader: NodeId| {
+            let has_either_log =
+                [voter, vote].iter().any(|id| tree.has(tree.log(leader), tree.log(*id)));
+            leader != vote
+                && may_have_won(leader)
+                && (states[leader.slot()].term > term || has_either_log)
+        };
+        let before_term = |server| tree.runs(tree.log(server)).find(|end| end.term < term);
+        if states[vote.slot()].term == term
+            && before_term(voter) > before_term(vote)
+            && !tree.servers().any(may_have_changed_logs)
+        {
+            return Some(format!(
+                "the preset votes contradict the logs: {voter} voted for {vote} in term {term}, although {vote}'s log was behind {voter}'s"
+            ));
+        }
         let Some(&end) = ends.get(&term) else { continue };
         let may_have_led = |leader: NodeId| {
-            let voters = tree.servers().filter(|voter| may_have_voted(*voter, leader, term));
             let has_own_entries = states[leader.slot()].term > term || tree.log(leader) == end;
-            has_own_entries
-                && may_have_voted(leader, leader, term)
-                && tree.votes(leader).of(voters.collect()).is_enough()
+            has_own_entries && may_have_won(leader)
         };
         if !tree.servers().any(may_have_led) {
             return Some(format!(
