@@ -384,3 +384,13 @@ fn new_content_is_announced_for_screen_readers() {
     tab.press(&["\x1b[B"]);
     assert!(said(&tab).contains("2 First election"), "{}", said(&tab));
 }
+
+#[test]
+fn the_address_chaos_starts_random_faults() {
+    let mut tab = Tab::open("chaos");
+    for _ in 0..100 {
+        tab.page.0.borrow_mut().now += 250_000;
+        tab.window.take_turn(b"");
+    }
+    assert!(tab.window.app.simulation.view().network().has_cuts());
+}

@@ -21,6 +21,7 @@
 //! | where | job | its state |
 //! |---|---|---|
 //! | top level | queuing statements, time travel, opening, searching, alarms | `Player` |
+//! | `chaos.rs` | choosing random faults and requests | `Chaos` |
 //! | `feed/` | past events, for the feed and the time diagram | `Reports` |
 //! | `story/` | stepping through the open play, and leaving it | `Story` |
 //! | `why/` | answers to "why?" and "what if?" | none |
@@ -33,6 +34,7 @@
 
 #[doc(hidden)]
 pub mod alarms;
+pub(crate) mod chaos;
 #[doc(hidden)]
 pub mod course;
 #[doc(hidden)]

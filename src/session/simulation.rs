@@ -3,6 +3,7 @@
 //! Statements are queued and then run in slices ([`Simulation::work`]), so that a long one never delays a key. `begin`
 //! and `read` only queue. Time travel is in [`super::moments`].
 
+use super::chaos::Chaos;
 use super::course::lesson::Student;
 use super::course::shipped::ShippedPlay;
 use super::feed::Feed;
@@ -14,6 +15,7 @@ use super::saved::journal::Journal;
 use super::story::Story;
 use crate::raft::ids::NodeId;
 use crate::sim::check::Violation;
+use crate::sim::cluster::event::EventId;
 use crate::sim::cluster::{Action, ClusterView, NoEffect, PlanStatus, Setup};
 use crate::sim::explain::logs::Answers;
 use crate::sim::history::{History, Moment, Remark, TravelError};
@@ -24,6 +26,7 @@ use crate::sim::play::requests::RequestLog;
 use crate::sim::play::script::{Failure, ScriptStep};
 use crate::sim::play::statement::{Instruction, Play, Statement};
 use crate::sim::play::{Source, parse_line, parse_line_from};
+use std::collections::BTreeMap;
 use std::sync::Arc;
 
 #[doc(hidden)]
@@ -42,6 +45,10 @@ pub struct Simulation {
     pub(super) following: Option<Following>,
     /// The moment that the last undo led to. Going forward from there does not redo the action.
     pub(super) undone_at: Option<Moment>,
+    /// Set while chaos is on.
+    pub(crate) chaos: Option<Chaos>,
+    /// The faults that chaos has caused, each with the moment after it. Branches reuse the numbers of events.
+    pub(crate) chaos_faults: BTreeMap<EventId, Vec<Moment>>,
     names: NamesInUse,
     /// The state of the session's file.
     #[doc(hidden)]
@@ -103,6 +110,8 @@ impl Simulation {
             reports: Reports::default(),
             following: None,
             undone_at: None,
+            chaos: None,
+            chaos_faults: BTreeMap::new(),
             names: NamesInUse::default(),
             journal: Journal::default(),
             saved_focus: String::new(),

@@ -6,12 +6,16 @@ use std::fs::Permissions;
 use std::os::unix::fs::PermissionsExt;
 use std::process::Command;
 
-/// The replay commands printed after the window closed.
-fn printed(written: &[u8]) -> String {
+/// All that was printed after the window closed.
+fn printed_with_headings(written: &[u8]) -> String {
     let written = String::from_utf8_lossy(written);
     let (_, behind) = written.rsplit_once("\x1b[?1049l").expect("the window was left");
-    let lines = behind.replace('\r', "");
-    let lines = lines.trim();
+    behind.replace('\r', "").trim().to_owned()
+}
+
+/// The replay command printed after the window closed.
+fn printed(written: &[u8]) -> String {
+    let lines = printed_with_headings(written);
     // Without this heading, the command would look like an error.
     let line = lines.strip_prefix("To return to this moment:\n");
     assert!(line.is_some() || lines.is_empty(), "{lines}");
@@ -63,6 +67,24 @@ fn the_command_printed_on_exit_restores_the_same_frame() {
 }
 
 #[test]
+fn this_moment_is_the_one_on_the_screen_even_if_its_run_has_just_been_opened() {
+    for (line, shown, command) in [
+        (":open figure-7\r", "s7", "granary-tui figure-7"),
+        (":logs 1 1 / 1 / 1\r", "Answers", "preset s1"),
+    ] {
+        let mut pty = Pty::opened(&[]);
+        pty.press("1tss");
+        pty.wait_for("tick    2");
+        pty.press(line);
+        pty.wait_for(shown);
+        pty.press("q");
+        let lines = printed_with_headings(&pty.end().written);
+        let (earlier, current) = lines.split_once("To return to this moment:").expect("a heading");
+        assert!(earlier.contains("elect s1") && current.contains(command), "{lines}");
+    }
+}
+
+#[test]
 fn quitting_prints_nothing_if_nothing_was_done() {
     let mut pty = Pty::opened(&[]);
     pty.press("q");
@@ -86,9 +108,10 @@ fn the_commands_printed_on_exit_refer_to_a_saved_run_and_a_lesson_by_name() {
     pty.press("\x1b[6~");
     pty.wait_for("1 of 13");
     pty.press("q");
-    let lines = printed(&pty.end().written);
-    let (saved, lesson) = lines.split_once('\n').expect("there are two lines");
-    assert_eq!(saved, format!("granary-tui {name} --at end"));
+    let lines = printed_with_headings(&pty.end().written);
+    let (saved, lesson) = lines.split_once("\nTo return to this moment:\n").expect("two runs");
+    let heading = "To return to the earlier run that you left at tick 3:";
+    assert_eq!(saved, format!("{heading}\ngranary-tui {name} --at end"));
     assert!(lesson.starts_with("granary-tui lessons/nobody-wins --at 'line "), "{lesson}");
     let again = in_a_shell(&format!("{lesson} --print --size 160x40"));
     assert!(again.contains("1 of 13"), "{again}");
@@ -233,7 +256,10 @@ fn quitting_after_starting_over_or_opening_a_rules_play_prints_the_earlier_run()
     pty.press("R");
     pty.wait_for("tick    0");
     pty.press("q");
-    assert_eq!(printed(&pty.end().written), "granary-tui --do 'tick 3'");
+    assert_eq!(
+        printed_with_headings(&pty.end().written),
+        "To return to the moment before the reset:\ngranary-tui --do 'tick 3'"
+    );
     let mut pty = Pty::opened(&[]);
     pty.press("sss");
     pty.wait_for("tick    3");
@@ -242,7 +268,8 @@ fn quitting_after_starting_over_or_opening_a_rules_play_prints_the_earlier_run()
     pty.press("\r");
     pty.wait_for("tick    0");
     pty.press("q");
-    assert_eq!(printed(&pty.end().written), "granary-tui --do 'tick 3'");
+    let lines = printed_with_headings(&pty.end().written);
+    assert!(lines.contains("left at tick 3:\ngranary-tui --do 'tick 3'\n"), "{lines}");
 }
 
 #[test]

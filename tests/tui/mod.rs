@@ -1,6 +1,7 @@
 //! Tests of the window without a terminal: keys go in, frames come out. `window` has the driver that they share.
 
 mod auto_narration;
+mod chaos;
 mod detours;
 mod elections;
 mod extreme_input;

@@ -71,3 +71,28 @@ fn a_play_sets_its_scene_unseen_but_your_own_statements_show() {
     window.line("filter keeping").sees("no longer dropped").line("filter off");
     window.line("hold s1->s3").sees("is held").misses("no longer dropped");
 }
+
+#[test]
+fn a_narrow_row_keeps_the_result_of_a_read() {
+    let mut window = TestWindow::of(5);
+    window.line("elect s1; settle; submit country=portugal; settle");
+    window.line("submit get country; tick 2").sees("with portugal");
+    window.line("submit get continent; tick 2").sees("with (no such key)");
+}
+
+#[test]
+fn a_refused_change_of_members_is_not_cut_in_a_small_window() {
+    let mut window = TestWindow::of(3).sized(60, 20);
+    window.line("elect s1; settle; learner s4; learner s5").sees("it has not committed #2");
+    assert!(!window.column().contains('…'), "{}", window.shown());
+}
+
+#[test]
+fn a_leaders_details_have_each_index_under_its_heading() {
+    let mut window = TestWindow::of(3).sized(120, 40);
+    window.line("elect s1; settle").keys("Enter");
+    let (match_column, row) = window.place_of("matchIndex nextIndex");
+    let next_column = match_column + 11;
+    let frame = window.frame();
+    assert_eq!([match_column, next_column].map(|x| frame[(x, row + 1)].symbol()), ["1", "2"]);
+}

@@ -205,7 +205,7 @@ impl Simulation {
     }
 
     /// Who caused an event. In a replay of processes or of a saved run, it was not the person who is watching.
-    fn actor(&self, event: &ClusterEvent) -> Actor {
+    pub(crate) fn actor(&self, event: &ClusterEvent) -> Actor {
         if self.following.is_some()
             && self.takeover().is_none_or(|takeover| event.id <= takeover.last_event)
         {
@@ -219,9 +219,13 @@ impl Simulation {
         }
     }
 
-    /// Why an event happened: `reason` for its actor, unless the processes have a reason of their own.
+    /// Why an event happened: `reason` for its actor, unless chaos or the processes have a reason of their own.
     #[doc(hidden)]
     pub fn because(&self, event: &ClusterEvent, reason: impl FnOnce(Actor) -> String) -> String {
+        let mut moments = self.chaos_faults.get(&event.id).into_iter().flatten();
+        if moments.any(|moment| self.history.has_passed(*moment)) {
+            return "chaos caused it".to_owned();
+        }
         let actor = self.actor(event);
         if actor == Actor::RealServers
             && let Some(recorded_reason) = follow::because(event)

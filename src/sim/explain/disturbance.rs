@@ -60,9 +60,17 @@ impl Facts<'_> {
         let view = self.view;
         view.rules().all_hold()
             && view.setup().node.election_ticks.is_some()
-            && !view.has_changed_members()
+            && self.has_original_members()
             && view.setup().disk_flaw.is_none()
             && view.nodes().all(|node| !node.has_lost_disk() && node.damage().is_none())
+    }
+
+    /// Whether no server has ever been added or removed. A refused removal does not count.
+    fn has_original_members(&self) -> bool {
+        let original = NodeSet::first(self.view.setup().nodes);
+        self.view.node_count() == original.len()
+            && self.reach.members().voters == original
+            && !original.iter().any(|id| self.view.was_removed(id))
     }
 
     /// Returns one of the current disturbances, or `None` if there are none.

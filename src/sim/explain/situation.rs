@@ -33,6 +33,8 @@ pub(crate) enum Situation<'a> {
     CatchingUp(NodeSet),
     /// This follower's log has been repaired, and its last reply is in flight.
     Repaired(NodeId),
+    /// A follower has restarted, and has not applied its log again. Its store is empty, or is that of its snapshot.
+    Restarted(NodeView<'a>),
     /// No server can win `term`. `needs_timeout` is true unless a pre-vote for a later term has already begun.
     SplitVote { term: Term, needs_timeout: bool },
     /// All candidates in the majority have lost the election of `term`.
@@ -151,6 +153,7 @@ impl<'a> Majority<'a, '_> {
             .or_else(|| self.conflict(leader))
             .or_else(|| self.repair(leader))
             .or_else(|| self.single_write(leader))
+            .or_else(|| self.restarted(leader))
             .or_else(|| self.minority_leader(Some(leader)))
             .or_else(|| self.routine(leader))
     }
@@ -208,6 +211,20 @@ impl<'a> Majority<'a, '_> {
         // Without the leader's no-op, a follower's log can extend beyond the leader's.
         let repaired = self.in_repair(leader).find(|node| node.log().last() == last)?;
         Some(Situation::Repaired(repaired.id()))
+    }
+
+    fn restarted(&self, leader: NodeView<'a>) -> Option<Situation<'a>> {
+        let has_yet_to_apply = |node: &NodeView<'a>| {
+            let is_as_started = match node.snapshot() {
+                // A server that knows the leader may have taken this snapshot since it started.
+                Some(snapshot) => {
+                    node.applied_index() == snapshot.last.index && node.leader().is_none()
+                }
+                None => node.applied_index() == Index::ZERO,
+            };
+            node.incarnation() > 1 && is_as_started && node.applied_index() < leader.commit_index()
+        };
+        self.nodes().find(has_yet_to_apply).map(Situation::Restarted)
     }
 
     /// Describes the candidates that can still win. Returns `None` if there are none.

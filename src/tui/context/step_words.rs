@@ -13,7 +13,7 @@ use crate::raft::node::event::words::{Actor, entries, nodes};
 use crate::raft::node::event::{AppendDenial, CampaignCause};
 use crate::raft::text::join_with;
 use crate::sim::cluster::ClusterEvent;
-use crate::sim::cluster::event::{Cause, EventId, Fact, since};
+use crate::sim::cluster::event::{Cause, EventId, Fact, Outcome};
 use crate::sim::explain::Explanation;
 use crate::tui::feed::digest::{has_event, is_rejection};
 use crate::tui::feed::disk_write::DiskWrite;
@@ -140,16 +140,14 @@ impl<'a> StepWords<'a> {
             }
             // The user already knows who pressed the key.
             _ if reason_only_names_user(self.view, event) => None,
-            _ => {
+            _ => match main.refusal.as_ref().and_then(|reason| reason.evidence.as_ref()) {
                 // Do not repeat the part of the reason that is in the row.
-                let reason = self.reason();
-                if let Some(short) = &main.refusal
-                    && let Some(rest) = reason.strip_prefix(&format!("because {}: ", short.text))
-                {
-                    return Some(rest.to_owned());
-                }
-                Some(reason)
-            }
+                Some(evidence) if self.has_common_reason(main) => Some(format!(
+                    "{evidence}{}",
+                    section_suffix(&self.view.simulation.explain(event))
+                )),
+                _ => Some(self.reason()),
+            },
         }
     }
 
@@ -170,6 +168,17 @@ impl<'a> StepWords<'a> {
         self.clauses.iter().max_by_key(|clause| clause.importance)
     }
 
+    /// Whether a clause has the same reason on all of the row's servers.
+    fn has_common_reason(&self, clause: &Clause<'_>) -> bool {
+        let simulation = self.view.simulation;
+        let because = simulation.explain(clause.event).because;
+        self.row.others.iter().all(|step_start| {
+            // The same event in another server's identical step.
+            let counterpart = simulation.feed().get(step_start + clause.index);
+            counterpart.is_none_or(|event| simulation.explain(event).because == because)
+        })
+    }
+
     /// `because ...`, with the section of the paper.
     pub fn reason(&self) -> String {
         let Self { view, row, first, .. } = *self;
@@ -187,29 +196,24 @@ impl<'a> StepWords<'a> {
         let Some(main) = self.main_clause() else {
             return String::new();
         };
-        let explanation = view.simulation.explain(main.event);
-        let has_same_reason = |step_start: &usize| {
-            // The same event in another server's identical step.
-            let counterpart = view.simulation.feed().get(step_start + main.index);
-            counterpart
-                .is_none_or(|event| view.simulation.explain(event).because == explanation.because)
-        };
-        if !row.others.iter().all(has_same_reason) {
+        if !self.has_common_reason(main) {
+            let explanation = view.simulation.explain(main.event);
             // The servers' reasons differ, so name the server whose reason this is.
             let reason = reason_with_section(&explanation);
             let brief = Explanation { what: explanation.brief.clone(), ..explanation };
             return format!("{} {reason}", brief.sentence());
         }
-        let reason = reason_with_section(&view.simulation.explain_as(main.event, row.wording()));
+        let explanation = view.simulation.explain_as(main.event, row.wording());
+        let reason = reason_with_section(&explanation);
         // An answer to a client follows from what comes before it, so it shares that reason.
         let mut later_clauses = self.clauses.iter().filter(|clause| clause.index > main.index);
         if later_clauses.all(|clause| matches!(clause.event.fact, Fact::Answered { .. })) {
             return reason;
         }
         // Name the clause, or the reader would attach the reason to the last one. A deletion's reason names its entry.
-        match reason.strip_prefix("because ") {
-            Some(fact) if matches!(main.event.fact, Fact::Node(Event::Truncated { .. })) => {
-                fact.to_owned()
+        match main.event.fact {
+            Fact::Node(Event::Truncated { .. }) if !explanation.has_although => {
+                format!("{}{}", explanation.because, section_suffix(&explanation))
             }
             _ => format!("{} {} {reason}", row.wording().it, main.brief),
         }
@@ -234,13 +238,16 @@ fn subject(view: &View<'_>, row: &FeedRow, first: &ClusterEvent) -> String {
 
 /// Whether an event's reason says only that the user did it.
 fn reason_only_names_user(view: &View<'_>, event: &ClusterEvent) -> bool {
-    let because = view.simulation.explain(event).because;
-    [Actor::Person, Actor::You].into_iter().any(|actor| match event.fact {
-        Fact::Node(Event::Campaign { why: CampaignCause::Asked, .. }) => {
-            because.starts_with(actor.name())
-        }
-        _ => because == since(Cause::Hand, actor),
-    })
+    let has_no_other_reason = match event.fact {
+        Fact::Node(Event::Campaign { why, .. }) => why == CampaignCause::Asked,
+        Fact::Copied { .. }
+        | Fact::TimeoutSet { .. }
+        | Fact::CrashArmed(_)
+        | Fact::Set(_)
+        | Fact::LoadSet { .. } => event.cause == Cause::Hand,
+        _ => false,
+    };
+    has_no_other_reason && matches!(view.simulation.actor(event), Actor::Person | Actor::You)
 }
 
 fn step_clauses<'a>(view: &View<'_>, row: &FeedRow, step: &[&'a ClusterEvent]) -> Vec<Clause<'a>> {
@@ -318,6 +325,11 @@ fn predicates(view: &View<'_>, row: &FeedRow, event: &ClusterEvent) -> (String, 
             let rejects = format!("reject{verb_ending} {count} appends");
             (format!("{rejects} from {from}; the last"), format!("{rejects}; last"))
         }
+        // The result is the whole point of a read.
+        Fact::Answered {
+            outcome: Outcome::Value(_) | Outcome::Absent | Outcome::Seen { .. },
+            ..
+        } => (text.clone(), text),
         Fact::Node(Event::VoteDenied { to, .. }) => (text, format!("refuse{verb_ending} {to}")),
         Fact::Node(Event::Leader { votes, members, .. }) => {
             let support = match votes.len() {

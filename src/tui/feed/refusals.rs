@@ -3,8 +3,8 @@
 use crate::raft::ids::{NodeId, Term};
 use crate::raft::log::LogPosition;
 use crate::raft::node::Event;
-use crate::raft::node::event::words::Wording;
-use crate::raft::node::event::{AppendDenial, CommitHold, PrevoteDenial, VoteDenial};
+use crate::raft::node::event::words::{Wording, log_difference};
+use crate::raft::node::event::{AppendDenial, ChangeDenial, CommitHold, PrevoteDenial, VoteDenial};
 use crate::sim::cluster::ClusterEvent;
 use crate::sim::cluster::event::{Fact, Outcome, Refusal};
 use crate::sim::explain::explain_as;
@@ -14,14 +14,16 @@ pub(crate) struct ShortReason {
     pub(crate) text: String,
     /// The event's full reason has no fact that this one lacks.
     pub(crate) is_complete: bool,
+    /// The rest of the full reason, if that begins with `text`.
+    pub(crate) evidence: Option<String>,
 }
 
 fn complete(text: impl Into<String>) -> ShortReason {
-    ShortReason { text: text.into(), is_complete: true }
+    ShortReason { text: text.into(), is_complete: true, evidence: None }
 }
 
 fn partial(text: impl Into<String>) -> ShortReason {
-    ShortReason { text: text.into(), is_complete: false }
+    ShortReason { text: text.into(), is_complete: false, evidence: None }
 }
 
 /// `None` if the event is not a refusal.
@@ -45,10 +47,12 @@ pub(crate) fn short_reason(event: &ClusterEvent, wording: Wording) -> Option<Sho
                     complete("it voted for itself")
                 }
                 VoteDenial::AlreadyVoted { to } => complete(format!("{it} voted for {to}")),
-                VoteDenial::LogBehind { mine, theirs } => log_behind(candidate, theirs, mine),
+                VoteDenial::LogBehind { mine, theirs } => {
+                    log_behind(candidate, theirs, mine, wording)
+                }
             },
             Event::PrevoteDenied { to, why: PrevoteDenial::LogBehind { mine, theirs }, .. } => {
-                log_behind(to, theirs, mine)
+                log_behind(to, theirs, mine, wording)
             }
             Event::CommitHeld { index, term, why: CommitHold::OldTerm { current }, .. } => {
                 partial(format!("#{index} is from term {term}, not {current}"))
@@ -69,6 +73,18 @@ pub(crate) fn short_reason(event: &ClusterEvent, wording: Wording) -> Option<Sho
             Refusal::Transferring(to) => complete(format!("it is handing over to {to}")),
             Refusal::Outdated(_) => partial("a later command is already done"),
             Refusal::Down => complete("it is down"),
+            Refusal::Members(ChangeDenial::Pending { index }) => {
+                partial(format!("it has not committed #{index}"))
+            }
+            Refusal::Members(ChangeDenial::OwnTerm { term }) => {
+                partial(format!("it has no commit in term {term}"))
+            }
+            Refusal::Members(ChangeDenial::Behind { node, .. }) => {
+                partial(format!("{node} may be behind"))
+            }
+            Refusal::Members(ChangeDenial::Silent { node }) => {
+                partial(format!("{node} has been silent"))
+            }
             Refusal::NoLeader | Refusal::NoVote(_) | Refusal::Members(_) => full_reason(),
         },
         _ => return None,
@@ -83,7 +99,13 @@ fn stale_term(term: Term) -> ShortReason {
     partial(format!("term {term} is stale"))
 }
 
-fn log_behind(candidate: NodeId, theirs: LogPosition, mine: LogPosition) -> ShortReason {
+fn log_behind(
+    candidate: NodeId,
+    theirs: LogPosition,
+    mine: LogPosition,
+    wording: Wording,
+) -> ShortReason {
     let comparison = if theirs.term == mine.term { "shorter" } else { "behind" };
-    partial(format!("{candidate}'s log is {comparison}"))
+    let evidence = Some(log_difference(theirs, mine, wording));
+    ShortReason { evidence, ..partial(format!("{candidate}'s log is {comparison}")) }
 }

@@ -64,6 +64,13 @@ const SENTENCES: &[(&str, Judge)] = &[
     ("sN's log now matches the leader's", |m, n| {
         m.truth.leader().is_some_and(|leader| leader.memory.log == m.s(n[0]).memory.log)
     }),
+    ("sN has restarted, and its store is empty", |m, n| {
+        m.has_restarted(n[0]) && m.s(n[0]).store.is_empty()
+    }),
+    ("sN has restarted, and its store is that of its snapshot", |m, n| {
+        m.has_restarted(n[0]) && m.s(n[0]).applied == m.s(n[0]).memory.covered
+    }),
+    ("It has yet to learn what is committed", |m, n| m.s(n[0]).commit < m.truth.committed_index()),
     ("The vote is split: no server can win term N", |m, n| {
         !m.comes("heal; restart all; tick 30", |spec| leaders(spec).any(|s| s.term() == n[0]))
     }),
@@ -289,6 +296,10 @@ impl Moment<'_> {
 
     fn best_reach(&self) -> u64 {
         self.up().map(|s| self.reach(s.id)).max().unwrap_or(0)
+    }
+
+    fn has_restarted(&self, id: u64) -> bool {
+        self.s(id).up && self.run.view().node(NodeId(id)).is_some_and(|node| node.incarnation() > 1)
     }
 
     fn is_candidate(&self, id: u64) -> bool {

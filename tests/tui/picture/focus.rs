@@ -10,14 +10,19 @@ fn the_heading_of_network_names_what_is_in_flight() {
     let table = [
         ("elect s1", "4 RequestVote"),
         ("split s1 s2 s3 | s4 s5; elect s1", "2 RequestVote"),
-        ("elect s5; drop s5->* all; elect s1; tick", "3 votes, 1 refusal"),
         ("tick 30; submit set x 5", "4 AppendEntries"),
         ("crash s1; elect s2; settle; snapshot s2; restart s1; tick 5", "InstallSnapshot"),
     ];
     for (line, name) in table {
-        for (width, height) in [(60, 20), (80, 24), (120, 40)] {
-            after(5, line).sized(width, height).sees(&format!("─ {name} ─"));
+        for (width, height, suffix) in [(60, 20, ""), (80, 24, ""), (120, 40, " in flight")] {
+            after(5, line).sized(width, height).sees(&format!("─ {name}{suffix} ─"));
         }
+    }
+    for (width, height, name) in
+        [(60, 20, "4"), (80, 24, "3 votes +1"), (120, 40, "3 votes, 1 refusal")]
+    {
+        let mut window = after(5, "elect s5; drop s5->* all; elect s1; tick").sized(width, height);
+        window.sees(&format!("─ {name} in flight ─"));
     }
 }
 

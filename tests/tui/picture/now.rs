@@ -281,3 +281,32 @@ fn a_write_that_all_have_is_no_longer_being_copied() {
         .keys("s")
         .sees("s1 has copied x=5 to 2 other servers. It commits the entry once");
 }
+
+#[test]
+fn a_newer_fault_replaces_a_deletion() {
+    let repair = "elect s1; settle; isolate s1; submit s1 x=1; elect s2; settle; heal; tick 6";
+    for (fault, sentence) in [
+        ("pause s2", "s2 is paused."),
+        ("sync s3 off", "s3's disk does not sync."),
+        ("hold s2->s3", "The network may hold back"),
+    ] {
+        after(3, repair).sees("s1 deleted x=1 (#2).").line(fault).sees(sentence);
+    }
+}
+
+#[test]
+fn it_explains_the_store_of_a_restarted_server() {
+    for (before, store) in [("tick", "is empty."), ("snapshot s1", "is that of its snapshot.")] {
+        let line = format!(
+            "elect s1; settle; submit x=1; settle; {before}; crash s1; tick 30; restart s1"
+        );
+        let mut window = after(5, &line);
+        window.sees(&format!("s1 has restarted, and its store {store}"));
+        window.line("tick 10").misses("has restarted");
+    }
+}
+
+#[test]
+fn it_stays_after_a_refused_change_of_members() {
+    after(5, "remove s2; elect s1; tick 30").sees("─ Now ─").line("remove s2").misses("─ Now ─");
+}

@@ -30,6 +30,12 @@ pub struct WindowArgs {
     #[arg(long, value_name = "N", num_args = 0..=1, require_equals = true, default_missing_value = "1",
         value_parser = value_parser!(u16).range(1..), conflicts_with_all = ["file", "statements", "at", "nodes", "seed"])]
     pub last: Option<u16>,
+    /// Cause random faults while you watch
+    ///
+    /// Servers crash and restart, the network splits and heals, and a client sets, gets and deletes keys, one thing at a
+    /// time. The same --seed gives the same run. In the window, `:chaos` turns this off and on.
+    #[arg(long, conflicts_with_all = ["frame", "hand_out", "logs"])]
+    pub chaos: bool,
     /// Begin a lecture at the chapter of this minute
     #[arg(
         long,

@@ -231,23 +231,28 @@ pub fn compared_as(
     let is_one_voter = wording.plural.is_empty();
     let logs =
         if is_one_voter { "both logs".to_owned() } else { format!("their logs and {candidate}'s") };
-    let compared_indexes =
-        format!("#{} {} #{}", theirs.index, sign(&theirs.index, &mine.index), mine.index);
+    let difference = log_difference(theirs, mine, wording);
     if theirs.term != mine.term {
         let verdict = if theirs.term > mine.term { "more up-to-date" } else { "behind" };
-        format!("{candidate}'s log is {verdict}: last term {}", against(theirs.term, mine.term))
+        format!("{candidate}'s log is {verdict}: {difference}")
     } else if theirs.index == Index::ZERO && mine.index == Index::ZERO {
         format!("{logs} are empty")
     } else if theirs.index == mine.index {
         format!("{logs} end at {}", place(mine))
     } else {
         let verdict = if theirs.index > mine.index { "longer" } else { "shorter" };
-        let both = wording.of("both", "all");
-        format!(
-            "{candidate}'s log is {verdict}: {compared_indexes}, {both} end in term {}",
-            mine.term
-        )
+        format!("{candidate}'s log is {verdict}: {difference}")
     }
+}
+
+/// The values that decide which of two different logs is more up-to-date.
+pub(crate) fn log_difference(theirs: LogPosition, mine: LogPosition, wording: Wording) -> String {
+    if theirs.term != mine.term {
+        return format!("last term {}", against(theirs.term, mine.term));
+    }
+    let sign = sign(&theirs.index, &mine.index);
+    let both = wording.of("both", "all");
+    format!("#{} {sign} #{}, {both} end in term {}", theirs.index, mine.index, mine.term)
 }
 
 /// How a leader knows that it still led when a read began: the other voters that replied to the round.

@@ -95,6 +95,9 @@ fn member_change(change: MemberChange) -> String {
     }
 }
 
+/// The answer to a read of a missing key. The brackets distinguish it from a value.
+const NO_SUCH_KEY: &str = "(no such key)";
+
 /// Describes the outcome of the request called `id` (`r1`, or its short form). If there was no leader to ask, no node
 /// answers, and the request itself is the subject of the sentence.
 pub fn answered(id: &str, outcome: &Outcome) -> Sentence {
@@ -107,9 +110,10 @@ pub fn answered(id: &str, outcome: &Outcome) -> Sentence {
             &short(value),
             "the read went through the log, after every write that was answered before it",
         ),
-        Outcome::Absent => {
-            answers_with("none", "the read went through the log, and the store had no such key")
-        }
+        Outcome::Absent => answers_with(
+            NO_SUCH_KEY,
+            "the read went through the log, and the store had no such key",
+        ),
         Outcome::Refused(refusal) => {
             let main_clause = match refusal {
                 Refusal::NotLeader(_)
@@ -123,7 +127,7 @@ pub fn answered(id: &str, outcome: &Outcome) -> Sentence {
             sentence(main_clause, refusal_reason(*refusal))
         }
         Outcome::Seen { value, applied, proof } => {
-            let value = value.as_ref().map_or("none".to_owned(), |value| short(value));
+            let value = value.as_ref().map_or(NO_SUCH_KEY.to_owned(), |value| short(value));
             let because = match proof {
                 Some(ReadProof { round, answered }) => format!(
                     "{}; it has applied {}",

@@ -1,6 +1,7 @@
 //! Handlers for the keys of the panes and for the prompt, one file per topic. [`actions`] has the simplest.
 
 pub(super) mod actions;
+mod chaos;
 pub(super) mod delivery;
 pub(super) mod diagrams;
 mod escape;

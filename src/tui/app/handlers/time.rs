@@ -104,6 +104,10 @@ impl App {
     /// Advances the running clock, unless other work is pending.
     pub fn pass_ticks(&mut self, count: u64) {
         self.let_status_expire();
+        let count = self.let_chaos_act(count);
+        if count == 0 {
+            return;
+        }
         let was_at_end = self.simulation.is_at_end_of_saved();
         let result = self.simulation.pass_ticks(count);
         // Playback of a saved run stops where it was saved.

@@ -70,6 +70,10 @@ impl App {
             return;
         }
         self.ui.alarm = None;
+        // A command of the window queues nothing, and gives its own report.
+        if !self.simulation.has_requested_work() && self.ui.status.is_some() {
+            return;
+        }
         self.ui.follows_leader = false;
         self.ui.status = None;
         let previous_request = self.simulation.view().last_request();

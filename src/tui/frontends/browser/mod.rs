@@ -31,6 +31,9 @@ use std::time::Duration;
 /// Memory limit of a run, in bytes. A page gets less memory than a native process.
 const RUN_BYTES_MAX: u64 = 256 << 20;
 
+/// The address of a new cluster with random faults.
+const CHAOS_ADDRESS: &str = "chaos";
+
 /// The services that the host page provides to a window.
 pub trait WebPage {
     /// Monotonic time in microseconds.
@@ -61,7 +64,7 @@ pub trait WebPage {
 /// Start-up parameters of a window.
 #[derive(Clone, Copy, Debug)]
 pub struct PageOptions<'a> {
-    /// The request in the URL: the name of a built-in play, `do=STATEMENTS`, or `play=TEXT`. Empty for a new cluster.
+    /// The request in the URL: the name of a built-in play, `chaos`, `do=STATEMENTS`, or `play=TEXT`. Empty for a new cluster.
     pub address: &'a str,
     /// The text stored by [`WebPage::keep_run`], if the page was reloaded.
     pub run: &'a str,
@@ -105,6 +108,8 @@ pub fn open<P: WebPage>(options: &PageOptions<'_>, page: P) -> Window<Browser<P>
     let (course, age) = page.course();
     app.ui.preferences.course.progress = CourseProgress::read(&course);
     app.ui.preferences.course.is_old = age >= ASK_AGAIN_AFTER;
+    let starts_chaos = options.address == CHAOS_ADDRESS;
+    let error = if starts_chaos { app.start_chaos().err() } else { error };
     if let Some(error) = error {
         app.ui.warn(error);
     }
@@ -125,7 +130,9 @@ fn simulation_for(address: &str) -> Result<Simulation, String> {
         Some(("do", text)) => ("link", text, At::EndWithStory),
         Some(("play", text)) if is_saved_run(text.as_bytes()) => ("play", text, At::StartWithStory),
         Some(("play", text)) => ("play", text, At::Start),
-        _ if address.is_empty() => return Ok(Simulation::new(Setup::default())),
+        _ if address.is_empty() || address == CHAOS_ADDRESS => {
+            return Ok(Simulation::new(Setup::default()));
+        }
         _ => return open_shipped(address),
     };
     // A long run is saved as its journal, and resumes where it was left.

@@ -60,6 +60,14 @@ pub(super) fn sheet(view: &View<'_>) -> Option<Sheet> {
         sheet.group(&answer.question);
         add_answer(view, answer, &mut sheet);
     }
+    if let Some(Subject::About(node)) = view.ui.opened.asked
+        && view.cluster.node(node).and_then(NodeView::role) == Some(Role::Leader)
+    {
+        sheet.group("what are next and match?").text(
+            "nextIndex is the next entry to send to a follower. Unlike in Figure 2, a leader that has found where the logs \
+             agree advances it when it sends. matchIndex advances only with a reply, so 0 means that nothing is confirmed.",
+        );
+    }
     Some(sheet)
 }
 

@@ -237,7 +237,7 @@ fn add_leader_reach(view: &View<'_>, leader: NodeView<'_>, sheet: &mut Sheet) {
     sheet.fact_with("reaches", reach.to_string(), format!("and needs {}", reach.needed()));
 }
 
-/// A peer, its share of the leader's log, its `matchIndex` and its `nextIndex`: `  s4    ━━━━━━━━─  5      7`
+/// A peer, its share of the leader's log, its `matchIndex` and its `nextIndex`: `  s4    ━━━━━━━━─  5          7`
 fn peer_line(
     theme: &Theme,
     leader: NodeView<'_>,
@@ -249,7 +249,7 @@ fn peer_line(
     let filled_width = matched.0 * BAR_WIDTH / last_index.0.max(1);
     let bar = |sign: char, width: u64| (0..width).map(|_| sign).collect::<String>();
     let [thick_line, _, thin_line] = theme.signs.lanes;
-    let indexes = format!("  {:<7}{:<7}", progress.match_index.0, progress.next_index.0);
+    let indexes = format!("  {:<11}{:<3} ", progress.match_index.0, progress.next_index.0);
     Line::from(vec![
         Span::styled(format!("  {:<4}", peer.to_string()), theme.text()),
         Span::styled(bar(thick_line, filled_width), theme.line(leader.hard_state().term)),
@@ -262,7 +262,7 @@ fn peer_remark(theme: &Theme, progress: &Progress, is_reachable: bool) -> Span<'
     if !is_reachable {
         Span::styled(format!("{} not reached", theme.signs.no), theme.lost())
     } else if progress.is_probing() {
-        Span::styled("seeks the last match", theme.label())
+        Span::styled("seeks a match", theme.label())
     } else if progress.unanswered() > 0 {
         Span::styled(format!("{} unanswered", progress.unanswered()), theme.label())
     } else {

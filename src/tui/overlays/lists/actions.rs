@@ -153,6 +153,19 @@ fn obstacle_if_down(node: NodeView<'_>) -> Obstacle {
     obstacle_if(!node.is_up(), format!("{} is down", node.id()))
 }
 
+/// Where the user is, if chaos is not available there.
+pub(crate) fn chaos_obstacle(view: &View<'_>) -> Option<&'static str> {
+    if view.simulation.folder_of_servers().is_some() || view.is_replay() {
+        Some("with server processes")
+    } else if view.simulation.task().is_some() {
+        Some("in a task")
+    } else if view.hides_answers {
+        Some("at a question")
+    } else {
+        None
+    }
+}
+
 struct MenuBuilder<'a> {
     view: &'a View<'a>,
     rows: Vec<MenuRow>,
@@ -204,6 +217,16 @@ impl MenuBuilder<'_> {
 
         let about = "It crashes, and loses its term, vote and log. Raft does not tolerate that.";
         self.add_statement(format!("wipe {id}"), "wipe its disk", about, None);
+
+        if chaos_obstacle(self.view).is_none() {
+            let name = if self.view.simulation.chaos.is_some() {
+                "stop the random faults"
+            } else {
+                "cause random faults"
+            };
+            let about = "Crashes, splits and requests follow one another while the clock runs.";
+            self.add_statement("chaos".to_owned(), name, about, None);
+        }
     }
 
     /// Only a leader can serve a `read`, so the prompt names the server only if it leads.

@@ -7,6 +7,7 @@ use crate::sim::cluster::NodeView;
 use crate::sim::explain::facts::{Facts, UncommittedReason};
 use crate::tui::context::View;
 use crate::tui::context::sheet::{Sheet, SheetRow, meter};
+use crate::tui::state::layout::SizeClass;
 use ratatui::text::{Line, Span};
 
 /// The sheet for the leader's pending change, or `None` if there is none.
@@ -70,13 +71,17 @@ fn status_text<'a>(
     format!("The new membership is {in_force}. {requirement}")
 }
 
-/// `before 1 of 3, needs 2  s1 s2 s3  ▮▯·`, with a solid badge for each disk that holds the entry. The numbers come first,
-/// so that a narrow sheet cuts only what repeats them.
+/// `before 1 of 3, needs 2  s1 s2 s3  ▮▯·`, with a solid badge for each disk that holds the entry. A narrow sheet leaves
+/// out the meter, or else the badges.
 fn copies_line(view: &View<'_>, name: &str, copies: Tally, all_voters: NodeSet) -> Line<'static> {
     let theme = view.theme;
     let mut line = Line::from(Span::styled(format!("{name:7}"), theme.label()));
     line.push_span(Span::styled(format!("{copies}, needs {} ", copies.needed()), theme.text()));
-    for id in all_voters.iter() {
+    // The most voters whose badges fit: with the meter, and without it.
+    let (with_meter_max, badges_max) =
+        if view.ui.size_class <= SizeClass::Small { (2, 4) } else { (6, 8) };
+    let has_badges = all_voters.len() <= badges_max;
+    for id in all_voters.iter().filter(|_| has_badges) {
         let mut badge = id.to_string();
         if !copies.voters().contains(id) {
             // Leave a gap, so that each server has the same column in both lines.
@@ -89,7 +94,9 @@ fn copies_line(view: &View<'_>, name: &str, copies: Tally, all_voters: NodeSet) 
         line.push_span(Span::raw(" "));
         line.push_span(Span::styled(badge, style));
     }
-    line.push_span(Span::styled(format!("  {}", meter(theme, copies)), theme.text()));
+    if !has_badges || all_voters.len() <= with_meter_max {
+        line.push_span(Span::styled(format!("  {}", meter(theme, copies)), theme.text()));
+    }
     line
 }
 

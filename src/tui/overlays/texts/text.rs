@@ -32,7 +32,7 @@ const WELCOME_KEYS: [(char, &str); 9] = [
     ('c', "write a value, once there is a leader"),
     ('x', "crash the selected server"),
     ('p', "split the network"),
-    ('?', "show more keys"),
+    (':', "type chaos to watch random faults"),
 ];
 
 /// The welcome text: which server will start the first election, and which keys to try.

@@ -253,6 +253,9 @@ fn safety_field(view: &View<'_>, width: u16) -> Line<'static> {
         spans.push(Span::styled(format!(" {text} "), theme.alarm()));
     }
     if spans.is_empty() && is_wide {
+        if view.simulation.chaos.is_some() {
+            spans.push(Span::styled("CHAOS  ", theme.loud().bold()));
+        }
         spans.push(Span::styled("safe", theme.label()));
     }
     Line::from(spans)

@@ -7,7 +7,9 @@
 pub(crate) mod offers;
 mod sentences;
 
+use crate::sim::cluster::event::Fact;
 use crate::sim::explain::situation::Situation;
+use crate::tui::context::step_words::is_deletion;
 use crate::tui::context::{PLAIN, PaneRow, View};
 use crate::tui::state::layout::Layout;
 use crate::tui::state::tick_clock::is_readable;
@@ -64,14 +66,17 @@ fn draw(view: &View<'_>, area: Rect, buffer: &mut Buffer) {
     let theme = view.theme;
     let situation = situation(view);
     let mut sentences = view.deletion_sentences();
-    if sentences.is_empty() {
-        sentences.extend(situation.into_iter().flat_map(|it| sentences::of(view, it)));
+    if sentences.is_empty() || has_newer_fault(view) {
+        sentences = situation.map(|it| sentences::of(view, it)).unwrap_or_default();
     }
     for (row, line) in (0..).zip(lines(&sentences, area)) {
         Pen::on(buffer, area, row, theme).skip(1).text(&line, theme.loud());
     }
-    let Some(situation) = situation else { return };
     let mut pen = Pen::on(buffer, area, area.height - 1, theme);
+    if let Some(report) = chaos_report(view) {
+        pen.skip(1).text("Chaos", theme.ask()).text(&format!(" {report}."), theme.loud());
+    }
+    let Some(situation) = situation else { return };
     for (offer, span) in placed_offers(view, situation, area.width) {
         pen.go_to(span.start);
         for cap in offer.caps() {
@@ -79,6 +84,31 @@ fn draw(view: &View<'_>, area: Rect, buffer: &mut Buffer) {
         }
         pen.text(&offer.label, theme.text());
     }
+}
+
+/// What chaos did last. While it is at work, this takes the place of the offers.
+fn chaos_report<'a>(view: &View<'a>) -> Option<&'a str> {
+    let report = view.simulation.chaos.as_ref()?.report.as_deref();
+    report.filter(|_| view.ui.is_running && !view.simulation.is_in_past())
+}
+
+/// Whether a setting has changed, or a fault has begun, since the last deletion.
+fn has_newer_fault(view: &View<'_>) -> bool {
+    let mut since =
+        view.simulation.feed().newest_first().take_while(|event| !is_deletion(view, event));
+    since.any(|event| {
+        matches!(
+            event.fact,
+            Fact::Paused
+                | Fact::ClockSet { .. }
+                | Fact::TimeoutSet { .. }
+                | Fact::SyncSwitched { on: false }
+                | Fact::CrashArmed(_)
+                | Fact::Held(_)
+                | Fact::Losing(_)
+                | Fact::Set(_)
+        )
+    })
 }
 
 /// Wraps as many whole sentences as fit. A sentence is never clipped, because that could change its meaning.
@@ -96,7 +126,7 @@ fn placed_offers<'a>(
 ) -> Vec<(Offer, Range<u16>)> {
     let mut placed = Vec::new();
     // The keys mean something else while the footer waits for an answer.
-    if view.is_typing() || view.ui.receiver.is_some() {
+    if view.is_typing() || view.ui.receiver.is_some() || chaos_report(view).is_some() {
         return placed;
     }
     let mut start = 1;

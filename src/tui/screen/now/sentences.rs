@@ -34,6 +34,14 @@ pub(super) fn of(view: &View<'_>, situation: Situation<'_>) -> Vec<String> {
         Situation::Repaired(follower) => {
             vec![format!("{follower}'s log now matches the leader's.")]
         }
+        Situation::Restarted(node) => {
+            let store =
+                if node.snapshot().is_some() { "is that of its snapshot" } else { "is empty" };
+            vec![
+                format!("{} has restarted, and its store {store}.", node.id()),
+                "It has yet to learn what is committed.".to_owned(),
+            ]
+        }
         Situation::SplitVote { term, needs_timeout } => with_second_if(
             needs_timeout,
             format!("The vote is split: no server can win term {term}."),

@@ -211,11 +211,9 @@ impl<'a> WrappedRow<'a> {
         let reason_text =
             if shows_reason { step_words.second_line().unwrap_or_default() } else { String::new() };
 
-        // Keep at least one line for the reason.
-        let lines_max =
-            if reason_text.is_empty() { area.height } else { area.height.saturating_sub(1) };
+        // What happened has priority over its reason.
         let mut lines = wrap_hanging(&step_words.what, text_width, &" ".repeat(INDENT.into()));
-        truncate(view, &mut lines, lines_max.max(1), text_width.saturating_sub(INDENT), "");
+        truncate(view, &mut lines, area.height.max(1), text_width.saturating_sub(INDENT), "");
 
         let reason_width = area.width.saturating_sub(reason_column(view, area.width));
         let reason_lines_max = area.height.saturating_sub(cells(lines.len()));

@@ -1,0 +1,73 @@
+//! The commands that are printed when the window closes, and that reopen its runs.
+
+use crate::cli::os;
+use crate::cli::output::{self, Output};
+use granary::session::Simulation;
+use granary::session::saved::saving::{line_in_play, open_at_end, replay_lines, shell_word};
+use granary::tui::terminal::{self, RunFiles};
+use granary::tui::update::App;
+use std::io::{self, IsTerminal};
+
+/// Prints a command for each earlier run in which the user did something, and then for the current run. On a terminal, a
+/// heading says which run each command opens.
+pub fn print(app: App, run_files: &mut RunFiles) {
+    let is_terminal = io::stdout().is_terminal();
+    let columns =
+        if is_terminal && os::CAN_WRAP_COMMANDS { terminal::columns() } else { usize::MAX };
+    let mut out = Output::open();
+    let mut runs = app.into_runs().enumerate().peekable();
+    while let Some((position, (mut simulation, file))) = runs.next() {
+        let is_current = runs.peek().is_none();
+        simulation.stop();
+        // A user who reset the run and did nothing since wants the run from before the reset.
+        let was_reset = simulation.history().is_at_start() && simulation.undo().unwrap_or(false);
+        let is_untouched = simulation.history().is_at_start();
+        let is_needed = if is_current {
+            // The user already has the command with which the window was opened.
+            !is_untouched || position > 0
+        } else {
+            // An earlier play that was only read can be reopened from the list of lessons.
+            !is_untouched && (file.is_some() || line_in_play(&simulation).is_none())
+        };
+        if !is_needed {
+            continue;
+        }
+        let Some(command) = command(&mut simulation, file.as_deref(), columns, run_files) else {
+            continue;
+        };
+        if is_terminal {
+            let tick = simulation.view().now();
+            out.line(&match (is_current, was_reset) {
+                (true, false) => "To return to this moment:".to_owned(),
+                (true, true) => "To return to the moment before the reset:".to_owned(),
+                (false, _) => format!("To return to the earlier run that you left at tick {tick}:"),
+            });
+        }
+        for line in command.lines() {
+            out.line(line);
+        }
+    }
+    out.flush();
+    if let Some(error) = &run_files.failure {
+        output::print_error(&format!(
+            "granary-tui: this session could not be saved, so `--last` cannot restore it: {error}"
+        ));
+    }
+}
+
+/// The command that reopens a run. If the run is too long for a command line, the command names its session file.
+fn command(
+    simulation: &mut Simulation,
+    saved_as: Option<&str>,
+    columns: usize,
+    run_files: &mut RunFiles,
+) -> Option<String> {
+    let open = |path: &str| format!("granary-tui {}", shell_word(path));
+    simulation
+        .folder_of_servers()
+        .map(open)
+        .or_else(|| saved_as.map(open_at_end))
+        .or_else(|| line_in_play(simulation))
+        .or_else(|| replay_lines(simulation, columns))
+        .or_else(|| run_files.file_of(simulation)?.to_str().map(open))
+}

@@ -1,0 +1,150 @@
+//! Chaos: what it does, at what pace, and how it gets along with the user.
+
+use crate::tui::live::{LiveWindow, SECOND};
+use crate::tui::window::TestWindow;
+use granary::cluster::Setup;
+use granary::play::parse_play;
+use granary::session::saved::saving::play_text;
+use granary::session::{At, OpenPlay, Simulation};
+
+pub fn chaos(nodes: u64, seed: u64) -> TestWindow {
+    let mut window = TestWindow::at(Simulation::new(Setup { nodes, seed, ..Setup::default() }));
+    window.app.start_chaos().expect("chaos is available");
+    window
+}
+
+/// Runs the clock up to a tick, asking for `batch` ticks at a time.
+fn run_to(window: &mut TestWindow, tick: u64, batch: u64) {
+    while window.view().now().0 < tick {
+        window.app.pass_ticks(batch.min(tick - window.view().now().0));
+        window.work_off();
+    }
+}
+
+fn saved(window: &TestWindow) -> String {
+    play_text(&window.app.simulation, "Chaos").expect("the run can be saved")
+}
+
+#[test]
+fn it_causes_every_kind_of_fault_and_request_in_any_cluster() {
+    let settings =
+        ["seed 2", "set prevote on; set checkquorum on", "set noop off", "set election off"];
+    for (nodes, settings) in (1..=9).flat_map(|nodes| settings.map(|it| (nodes, it))) {
+        let mut window = TestWindow::playing(&format!("cluster {nodes}; {settings}"));
+        window.app.start_chaos().expect("chaos is available");
+        run_to(&mut window, 3000, 100);
+        let play = saved(&window);
+        let of_network = if nodes > 1 { &["partition", "heal"][..] } else { &[] };
+        for verb in ["crash", "restart", " set ", " get ", " del "].iter().chain(of_network) {
+            assert!(play.contains(verb), "no `{verb}` in\n{play}");
+        }
+        assert!(window.app.simulation.violations().is_empty());
+    }
+}
+
+#[test]
+fn the_run_depends_on_the_seed_but_not_on_the_speed() {
+    let hash = |seed, batch| {
+        let mut window = chaos(5, seed);
+        run_to(&mut window, 600, batch);
+        window.view().trace_hash()
+    };
+    assert_eq!(hash(1, 1), hash(1, 64));
+    assert_ne!(hash(1, 1), hash(2, 1));
+}
+
+#[test]
+fn a_log_is_repaired_within_a_minute_and_each_action_can_be_read() {
+    for seed in 1..=6 {
+        let mut app = chaos([3, 5][usize::from(seed % 2 == 0)], seed).app;
+        app.ui.preferences.set_motion(false);
+        let mut window = LiveWindow::of(app);
+        let mut reports = Vec::new();
+        while !window.shown().contains(" deleted ") {
+            let shown = window.watch(SECOND / 2).shown();
+            assert!(window.now() < 60 * SECOND, "seed {seed}:\n{shown}");
+            reports.extend(
+                shown
+                    .split_once("Chaos ")
+                    .and_then(|(_, rest)| Some(rest.split_once('.')?.0.to_owned())),
+            );
+        }
+        let half_seconds: Vec<_> =
+            reports.chunk_by(|one, next| one == next).map(<[_]>::len).collect();
+        assert!(
+            half_seconds.len() == 5 && half_seconds[..4].iter().all(|it| *it >= 5),
+            "{reports:?}"
+        );
+    }
+}
+
+#[test]
+fn its_run_can_be_saved_and_replayed_from_the_past() {
+    let mut window = chaos(5, 3);
+    run_to(&mut window, 300, 1);
+    let hash = window.view().trace_hash();
+    let play = parse_play(&saved(&window)).expect("it is a play");
+    let mut reopened = Simulation::open(OpenPlay::new("saved", play));
+    reopened.open_at(At::End);
+    reopened.finish_opening().expect("its expectations hold");
+    assert_eq!(reopened.view().trace_hash(), hash);
+
+    window.keys("' 100 Enter space").misses("Chaos ");
+    run_to(&mut window, 300, 1);
+    assert_eq!(window.view().trace_hash(), hash);
+    run_to(window.keys("R space"), 300, 1);
+    assert_eq!(window.view().trace_hash(), hash);
+}
+
+#[test]
+fn it_recovers_from_the_faults_of_the_user() {
+    for fault in ["crash all", "split 1|2|3|4|5", "pause leader", "set loss 30", "remove s1"] {
+        let mut window = chaos(5, 1);
+        run_to(&mut window, 20, 1);
+        run_to(window.line(fault), 1000, 10);
+        assert!(window.app.simulation.facts().committed().0 > 8, "{}", saved(&window));
+    }
+}
+
+#[test]
+fn why_does_not_blame_the_user_for_its_faults() {
+    let mut window = chaos(5, 1).sized(120, 40);
+    while window.view().nodes().all(granary::cluster::NodeView::is_up) {
+        window.pass(1);
+    }
+    window.sees("because chaos caused it").keys("u").line("crash all").sees("you asked for it");
+}
+
+#[test]
+fn it_is_refused_in_a_task() {
+    let mut window = crate::tui::lessons::first_task("lessons/first-election");
+    assert_eq!(window.app.start_chaos(), Err("chaos is not available in a task".to_owned()));
+}
+
+#[test]
+fn the_keys_of_the_key_bar_stay_in_their_places() {
+    for width in [60, 80, 120, 200] {
+        let mut window = chaos(5, 2).sized(width, 30);
+        let mut places = std::collections::BTreeMap::new();
+        for turn in 0..200 {
+            window.pass(1);
+            window.app.ui.is_running = turn % 3 > 0;
+            window.app.ui.status = None;
+            let bar = window.shown().lines().last().expect("a bar").to_owned();
+            let hints = [
+                "s tick",
+                "c set/get/del",
+                "x crash",
+                "p split",
+                "H heal",
+                "Enter details",
+                "b back",
+                "? help",
+            ];
+            for (hint, column) in hints.iter().filter_map(|hint| Some((*hint, bar.find(hint)?))) {
+                assert_eq!(*places.entry(hint).or_insert(column), column, "{hint} in `{bar}`");
+            }
+        }
+        assert!(places.contains_key(if width < 80 { "c set/get/del" } else { "Enter details" }));
+    }
+}
