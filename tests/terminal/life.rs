@@ -67,7 +67,7 @@ pub const SITUATIONS: &[(&str, Open)] = &[
     ("running", || running("x1")),
     ("at full speed", || running("max")),
     ("a dialog open", || with_open(Pty::opened(&[]), "?", "Help")),
-    ("a line being typed", || with_open(Pty::opened(&[]), "cx", "submit set")),
+    ("a line being typed", || with_open(Pty::opened(&[]), "cx", "client>")),
     ("a dialog open at full speed", || with_open(running("max"), "?", "Help")),
     ("a long statement under way", || {
         let line = format!(":{}\r", ["tick 1000000"; 100].join(";"));

@@ -35,10 +35,10 @@ fn every_figure_is_found_by_its_number_in_the_list_and_in_the_search() {
 }
 
 #[test]
-fn a_search_in_a_pane_or_a_list_falls_back_to_the_paper() {
+fn the_help_command_and_a_search_in_a_list_find_parts_of_the_paper() {
     for (keys, name) in [
-        ("/ figure 8", "figure-8"),
-        ("/ nextIndex", "figure-2"),
+        (": help figure 8", "figure-8"),
+        (": help nextIndex", "figure-2"),
         ("A / figure 9", "figure-9"),
         ("L / matchIndex", "figure-2"),
     ] {

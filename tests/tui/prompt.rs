@@ -213,10 +213,10 @@ fn partition_groups_are_parsed_from_digits() {
     let mistake = |text| names(text).expect_err("it names no groups");
     assert_eq!(mistake(""), "name the servers of each group, such as 12|345");
     assert_eq!(mistake("12345|"), "a split needs at least two groups, such as 12|345");
-    assert_eq!(mistake("12|s3"), "`s` is not a server: type groups such as 12|345");
-    assert_eq!(mistake("12|26"), "s2 is named twice");
-    assert_eq!(mistake("16"), "there is no s6");
-    assert_eq!(mistake("0"), "there is no s0");
+    assert_eq!(mistake("12|s"), "`s` is not a server: type groups such as 12|345");
+    assert_eq!(mistake("12|26"), "s2 is named twice: type groups such as 12|345");
+    assert_eq!(mistake("16"), "there is no s6: type groups such as 12|345");
+    assert_eq!(mistake("0"), "there is no s0: type groups such as 12|345");
     assert_eq!(mistake("٣"), "`٣` is not a server: type groups such as 12|345");
 }
 

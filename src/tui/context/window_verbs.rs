@@ -138,7 +138,9 @@ pub(crate) fn parse(line: &str, leader: Option<NodeId>) -> Option<Result<WindowC
             Some(Ok(WindowCommand::Open(path::unquote(rest))))
         }
         "new" => Some(without_argument(word, rest, WindowCommand::New)),
-        "save" | "w" => Some(Ok(WindowCommand::Save(rest.to_owned()))),
+        "save" | "w" => {
+            Some(Ok(WindowCommand::Save(rest.strip_prefix("as ").unwrap_or(rest).to_owned())))
+        }
         "open" | "edit" => Some(Ok(WindowCommand::Open(path::unquote(rest)))),
         "e" if !rest.is_empty() && !is_numbered => {
             Some(Ok(WindowCommand::Open(path::unquote(rest))))
@@ -177,7 +179,7 @@ pub fn why_no_verb(line: &str, node_count: usize) -> Option<String> {
     }
     let hint = match nearest_verb(word) {
         Some(suggestion) => format!("did you mean `{suggestion}`?"),
-        None => "press Tab for a list".to_owned(),
+        None => format!("press Tab for a list, or type `help {word}`"),
     };
     Some(format!("unknown command `{word}`; {hint}"))
 }

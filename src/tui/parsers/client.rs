@@ -97,17 +97,19 @@ fn split_commands(line: &str) -> Vec<&str> {
     let several = |parts: &[&str], is_command: fn(&str) -> bool| {
         parts.len() > 1 && parts.iter().all(|part| is_command(part))
     };
-    let statements = split_unquoted(line, |character| character == ';');
+    let statements = split_unquoted(line, ";");
     if several(&statements, is_explicit) {
         return statements.into_iter().flat_map(split_commands).collect();
     }
-    let items = split_unquoted(pairs, |character| character == ',');
+    // If the line has a comma with a space after it, the comma in `1,000` separates nothing.
+    let comma = if pairs.contains(", ") { ", " } else { "," };
+    let items = split_unquoted(pairs, comma);
     if several(&items, is_pair) {
         return items.into_iter().flat_map(split_commands).collect();
     }
-    let words = split_unquoted(pairs, char::is_whitespace);
+    let words = split_unquoted(pairs, " ");
     if several(&words, is_pair) {
-        return words.into_iter().map(|word| word.trim_end_matches(',')).collect();
+        return words;
     }
     vec![line]
 }
@@ -143,11 +145,7 @@ fn parse_request(text: &str) -> Result<Request, String> {
             "type {command} without the semicolon, or put the text that ends with it in quotes"
         ));
     }
-    if split_unquoted(text, |character| character == ';')
-        .into_iter()
-        .skip(1)
-        .any(|part| cluster_verb(part).is_some())
-    {
+    if split_unquoted(text, ";").into_iter().skip(1).any(|part| cluster_verb(part).is_some()) {
         return Err(
             "type commands for the cluster at the : prompt, or put this value in quotes".to_owned()
         );
@@ -244,7 +242,7 @@ fn parse_write(text: &str) -> Result<Request, String> {
 
 /// A value without the words that look like syntax of another program. `None` if it has no such words.
 fn without_options(value: &str) -> Option<String> {
-    let words = split_unquoted(value, char::is_whitespace);
+    let words = split_unquoted(value, " ");
     let is_server =
         |word: &str| typed_server::parse(word).is_some() && word.starts_with(['s', 'S']);
     let is_option = |word: &&str| {
@@ -272,7 +270,7 @@ fn check_write_without_verb(text: &str) -> Result<(), String> {
     if is_verb || rest.is_empty() || word.contains(['(', '{', '=']) {
         return Err(unsupported(FORMS));
     }
-    let words = split_unquoted(rest, char::is_whitespace);
+    let words = split_unquoted(rest, " ");
     let write = format!(
         "{}={}",
         word.trim_end_matches(':'),

@@ -38,6 +38,9 @@ pub(crate) fn parse(
     }
     let example = example(cluster_size);
     let (verb, arguments) = first_word(text);
+    if is_one_of(verb, "none off clear reset") {
+        return Err("to heal the network, press Esc, then H".to_owned());
+    }
     let text = if is_one_of(verb, "partition split") { arguments } else { text };
     let servers = read_servers(text, cluster_size, leader)
         .map_err(|cause| format!("{cause}: type groups such as {example}"))?;
@@ -132,11 +135,14 @@ fn split_numbers(text: &str, leader: Option<NodeId>) -> Result<(Vec<u64>, &str),
 fn split_gap(text: &str) -> Option<(Gap, &str)> {
     let after_word = text.trim_start_matches(char::is_alphabetic);
     let word = &text[..text.len() - after_word.len()];
-    if is_one_of(word, "vs versus from rest others") {
+    if is_one_of(word, "vs versus from rest others everyone else") {
         return Some((Gap::Bar, after_word.trim_start_matches('.')));
     }
     if is_one_of(word, "and") {
         return Some((Gap::And, after_word));
+    }
+    if is_one_of(word, "the") {
+        return Some((Gap::Space, after_word));
     }
     let mut characters = text.chars();
     let gap = match characters.next()? {

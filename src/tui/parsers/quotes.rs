@@ -25,7 +25,7 @@ pub(super) fn split_quoted(text: &str) -> Option<(String, &str)> {
 }
 
 /// Splits a line at the separators that are outside quotes. The parts are trimmed, and empty ones are left out.
-pub(crate) fn split_unquoted(line: &str, is_separator: impl Fn(char) -> bool) -> Vec<&str> {
+pub(crate) fn split_unquoted<'a>(line: &'a str, separator: &str) -> Vec<&'a str> {
     let mut parts = Vec::new();
     let mut part = line;
     let mut rest = line;
@@ -36,13 +36,15 @@ pub(crate) fn split_unquoted(line: &str, is_separator: impl Fn(char) -> bool) ->
             is_word_start = false;
             continue;
         }
-        let after = &rest[character.len_utf8()..];
-        if is_separator(character) {
+        if let Some(after) = rest.strip_prefix(separator) {
             parts.push(part[..part.len() - rest.len()].trim());
             part = after;
+            rest = after;
+            is_word_start = true;
+        } else {
+            rest = &rest[character.len_utf8()..];
+            is_word_start = character.is_whitespace() || character == '=';
         }
-        is_word_start = character.is_whitespace() || character == '=' || is_separator(character);
-        rest = after;
     }
     parts.push(part.trim());
     parts.retain(|part| !part.is_empty());

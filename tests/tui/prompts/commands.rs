@@ -175,3 +175,18 @@ fn plays_accept_delete_suggest_quotes_and_warn_of_one_group() {
     assert!(run_with(&["run", "-"], b"partition 12 345").err.contains("cuts no link"));
     assert_eq!(run_with(&["run", "-"], b"partition 12").err, "");
 }
+
+#[test]
+fn a_line_with_one_word_too_many_gets_the_line_without_it() {
+    assert_refused(
+        ":",
+        &[
+            ("kill -9 3", "did you mean `crash s3`?"),
+            ("sudo restart 2", "did you mean `restart s2`?"),
+            ("cut s1 from s3", "did you mean `cut s1 s3`?"),
+            ("message loss 15%", "did you mean `set loss 15`?"),
+            ("unplug s4", "then 4 A"),
+        ],
+    );
+    elected(3).keys(": save as notes").sees("saves notes.play");
+}

@@ -66,7 +66,7 @@ fn an_invalid_line_does_nothing_and_stays_open_for_editing() {
     window.keys("p 12|125 Enter").sees("s1 is named twice").keys("Esc");
     window.keys("p Ctrl-U Enter").sees("name the servers of each group").keys("Esc");
     window.keys("c x Enter");
-    assert_eq!(typed(&window), "submit set x");
+    assert_eq!(typed(&window), "x");
 }
 
 #[test]

@@ -4,13 +4,15 @@ use super::reading::read_header;
 use crate::raft::ids::NodeId;
 use crate::raft::text::join_with;
 use crate::sim::cluster::action::RequestTarget;
+use crate::sim::play::names::node_word;
 use crate::sim::play::parse_error::ParseErrorKind;
+use crate::sim::play::print::statement_text;
 use crate::sim::play::verbs::{Verb, verb_named};
 use crate::sim::play::{ParseError, typed_server};
 use crate::tui::app::bindings::KEYMAP;
 use crate::tui::context::keymap::help;
 use crate::tui::context::window_verbs;
-use crate::tui::parsers::{client, first_word};
+use crate::tui::parsers::{client, first_word, setting};
 use crate::tui::state::App;
 
 impl App {
@@ -20,7 +22,9 @@ impl App {
         let (word, rest) = first_word(line);
         let key = KEYMAP.key_for(verb, false);
         let advice = match typed_server::parse(rest) {
-            _ if key.starts_with(':') => format!("type :{verb} {rest}"),
+            _ if key.starts_with(':') => {
+                format!("type :{}", self.without_one_word(line).unwrap_or(format!("{verb} {rest}")))
+            }
             Some(RequestTarget::Node(server))
                 if self.check_server(server).is_ok()
                     && self.complete_with_server(verb).is_some() =>
@@ -46,6 +50,10 @@ impl App {
     /// The refusal of a statement that starts with `verb`, or with a synonym of it.
     pub(super) fn describe_error(&self, text: &str, verb: &str, error: ParseError) -> String {
         let (word, rest) = first_word(text);
+        let has_hint = matches!(error.fault, ParseErrorKind::Unexpected { hint: Some(_), .. });
+        if !has_hint && let Some(statement) = self.without_one_word(text) {
+            return format!("did you mean `{statement}`?");
+        }
         let Some(verb) = verb_named(verb).filter(|verb| verb.word != "cluster") else {
             return self
                 .describe_unknown(text)
@@ -63,13 +71,36 @@ impl App {
         // A web page has no shell in which to ask for help.
         let fault =
             if self.ui.preferences.in_browser { error.fault.without_help() } else { error.fault };
-        if matches!(fault, ParseErrorKind::Unexpected { hint: Some(_), .. }) {
+        if has_hint {
             return fault.to_string();
         }
         let key = help::key_described_by(word, &self.view()).filter(|_| rest.is_empty());
         let key =
             key.map(|key| format!(". Or press Esc, then {} to {}", key.shown(), key.sentence));
         format!("{fault}; for example, type {}{}", examples(verb), key.unwrap_or_default())
+    }
+
+    /// The statement that is left if a filler is taken out of a short line, as in `crash the leader`.
+    fn without_one_word(&self, text: &str) -> Option<String> {
+        const WORDS_MAX: usize = 6;
+        let words: Vec<_> = text.split_whitespace().collect();
+        if words.len() > WORDS_MAX || self.simulation.parse_typed(text).is_ok() {
+            return None;
+        }
+        let mut fillers =
+            (0..words.len()).filter(|&index| typed_server::parse(words[index]).is_none());
+        fillers.find_map(|index| {
+            let mut line = [&words[..index], &words[index + 1..]].concat().join(" ");
+            if index == 0
+                && let Some(Ok((name, value))) = setting::parse(&line)
+            {
+                line = format!("set {name} {value}");
+            }
+            match &self.simulation.parse_typed(&line).ok()?[..] {
+                [statement] if statement.what.action().is_some() => Some(statement_text(statement)),
+                _ => None,
+            }
+        })
     }
 
     /// The refusal of a line that starts with no verb. It names a key that does this, or else a similar verb.
@@ -79,16 +110,24 @@ impl App {
         if text.trim_start_matches(['+', '-']).parse::<u64>().is_ok() {
             return Some(format!("to move in time, type `goto {text}`"));
         }
-        let may_be_description = word != "cluster" && window_verbs::nearest_verb(word).is_none();
+        let resembles_no_verb = word != "cluster" && window_verbs::nearest_verb(word).is_none();
         let key = help::key_named(word, &view)
-            .or_else(|| help::key_described_by(word, &view).filter(|_| may_be_description));
-        match key {
-            Some(key) => Some(format!(
+            .or_else(|| help::key_described_by(word, &view).filter(|_| resembles_no_verb));
+        let server = text
+            .split(' ')
+            .filter_map(node_word)
+            .find(|server| resembles_no_verb && self.check_server(*server).is_ok());
+        match (key, server) {
+            (Some(key), _) => Some(format!(
                 "`{word}` is not a command: press Esc, then {} to {}",
                 key.shown(),
                 key.sentence
             )),
-            None => window_verbs::why_no_verb(text, view.cluster.node_count()),
+            (None, Some(server)) => Some(format!(
+                "`{word}` is not a command: press Esc, then {} A to list what can be done to {server}",
+                server.0
+            )),
+            (None, None) => window_verbs::why_no_verb(text, view.cluster.node_count()),
         }
     }
 }

@@ -46,6 +46,9 @@ impl App {
                     (Plan::BareVerb(_), Some(Action::Node(_, action))) => {
                         other_meaning(action).clone_into(&mut preview.advice)
                     }
+                    (_, Some(Action::Node(_, NodeAction::Pause))) => {
+                        "to crash a server instead, type `crash`".clone_into(&mut preview.advice)
+                    }
                     _ => {}
                 }
             }

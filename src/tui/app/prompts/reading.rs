@@ -90,7 +90,7 @@ impl App {
         if let Some(statements) = self.read_as_play(line) {
             return Ok(Plan::Statements(statements));
         }
-        let parts = split_unquoted(line, |character| character == ';');
+        let parts = split_unquoted(line, ";");
         if let [part] = parts[..] {
             return self.read_shorthand(part);
         }
@@ -134,7 +134,7 @@ impl App {
     /// The statements of a line, unless the play language rejects it or would read it differently than a person does.
     fn read_as_play(&self, line: &str) -> Option<Vec<Statement>> {
         let statements = self.simulation.parse_typed(line).ok()?;
-        let has_hash_in_word = split_unquoted(line, char::is_whitespace)
+        let has_hash_in_word = split_unquoted(line, " ")
             .iter()
             .any(|word| !word.contains('"') && word.trim_start_matches('#').contains('#'));
         let is_misread = |action: &Action| match action {
