@@ -6,7 +6,7 @@
 use super::View;
 use super::deletions::Deletion;
 use super::log_check::describe_back_off;
-use super::words::explain_with_request_names;
+use super::words::clipped_for_line;
 use crate::raft::ids::{NodeId, NodeSet};
 use crate::raft::node::Event;
 use crate::raft::node::event::words::{Actor, entries, nodes};
@@ -20,6 +20,7 @@ use crate::tui::feed::disk_write::DiskWrite;
 use crate::tui::feed::filter::FeedFilter;
 use crate::tui::feed::refusals::{ShortReason, short_reason};
 use crate::tui::feed::rejections::rejection_number;
+use crate::tui::feed::request_names::explain_with_request_names;
 use crate::tui::feed::rows::FeedRow;
 use crate::tui::toolkit::pen::columns;
 use std::fmt::Write;
@@ -307,7 +308,7 @@ fn predicates(view: &View<'_>, row: &FeedRow, event: &ClusterEvent) -> (String, 
     let wording = row.wording();
     let verb_ending = wording.s;
     let Explanation { what: text, brief, .. } =
-        explain_with_request_names(view.simulation, event, wording);
+        explain_with_request_names(view.simulation, event, wording, clipped_for_line);
     if let Some(deletion) = Deletion::by_event(view.simulation, event) {
         let verb = if deletion.is_loss() { "lose" } else { "delete" };
         let deletes = format!("{verb}{verb_ending} {}", deleted_entries(deletion));

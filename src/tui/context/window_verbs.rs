@@ -17,7 +17,7 @@ use crate::tui::feed::filter::FeedFilter;
 use crate::tui::parsers::{first_word, path};
 use crate::tui::state::prompt::Candidate;
 
-/// The window verbs in alphabetical order, with their usual arguments and their descriptions, except for `logs`.
+/// The window verbs in alphabetical order, with their usual arguments and their descriptions. Newer ones are not listed.
 pub const WINDOW_VERBS: [(&str, &str, &str); 10] = [
     (
         "filter",
@@ -63,7 +63,13 @@ pub(crate) fn all_window_verbs() -> impl Iterator<Item = (&'static str, &'static
         "LOGS",
         "Starts from your own logs, such as `logs 1 1 2 / 1 1 / 1`, and answers the exam questions about them.",
     );
-    WINDOW_VERBS.into_iter().chain([logs])
+    WINDOW_VERBS.into_iter().chain([
+        ("chaos", "[on|off]", "Causes random faults and requests while the clock runs."),
+        ("goto", "TICK", "Goes to a tick or a mark; +N and -N count from now."),
+        logs,
+        ("speed", "FACTOR", "Sets the speed of the clock, such as 2 or 0.5."),
+        ("theme", "NAME", "Sets the colours, such as dark or light."),
+    ])
 }
 
 /// The words that may follow `why`, with their descriptions.
@@ -188,7 +194,7 @@ pub fn why_no_verb(line: &str, node_count: usize) -> Option<String> {
 pub(crate) fn nearest_verb(word: &str) -> Option<&'static str> {
     let language_verbs = verbs().map(|verb| verb.word);
     let window_verbs = all_window_verbs().map(|(word, ..)| word);
-    let all_verbs = language_verbs.chain(window_verbs).chain(["quit", "goto", "speed", "theme"]);
+    let all_verbs = language_verbs.chain(window_verbs).chain(["quit"]);
     nearest(word, all_verbs)
 }
 

@@ -6,19 +6,17 @@ use crate::raft::ids::{Index, NodeId, NodeSet, Term};
 use crate::raft::log::codec::DecodeError;
 use crate::raft::log::wire::{decode_command, members_of};
 use crate::raft::log::{Entry, LogPosition, Members, Payload};
-use crate::raft::node::event::words::{Sentence, Wording};
+use crate::raft::node::event::words::Wording;
 use crate::raft::node::event::{ChangeDenial, ReadHold};
-use crate::raft::node::{ChangeKind, MemberChange, Role, Tally};
+use crate::raft::node::{Role, Tally};
 use crate::raft::snapshot::Snapshot;
 use crate::raft::text::{TEXT_CHARS_MAX, escaped_prefix, visible};
 use crate::session::{RequestRecord, Simulation};
 use crate::sim::cluster::action::Request;
-use crate::sim::cluster::event::{
-    self, Fact, Outcome, Refusal, RequestId, TransferFailure, UnknownReason,
-};
+use crate::sim::cluster::event::{self, Outcome, Refusal, TransferFailure, UnknownReason};
 use crate::sim::cluster::{ClusterEvent, NodeView};
-use crate::sim::explain::{Explanation, explain_as};
 use crate::sim::play::names::node_word;
+use crate::tui::feed::request_names::explain_with_request_names;
 use crate::tui::toolkit::pen::{columns, cut_outside_numbers};
 use crate::tui::toolkit::theme::Theme;
 use ratatui::text::{Line, Span};
@@ -86,51 +84,7 @@ pub(crate) fn event_sentence(
     event: &ClusterEvent,
     wording: Wording,
 ) -> String {
-    explain_with_request_names(simulation, event, wording).sentence()
-}
-
-/// Explains an event, naming requests by their content.
-pub(super) fn explain_with_request_names(
-    simulation: &Simulation,
-    event: &ClusterEvent,
-    wording: Wording,
-) -> Explanation {
-    let explanation = explain_as(event, wording);
-    match &event.fact {
-        Fact::Asked { .. } => Explanation { what: explanation.brief.clone(), ..explanation },
-        Fact::Answered { request, outcome } => {
-            let Sentence { what, brief, .. } =
-                event::answered(&request_name(simulation, *request), outcome);
-            Explanation { what, brief, ..explanation }
-        }
-        _ => explanation,
-    }
-}
-
-/// Names a request by its content: `x=5`, `the read of x`. Falls back to its number, `r1`, if it is no longer on record.
-fn request_name(simulation: &Simulation, request: RequestId) -> String {
-    match simulation.requests().iter().rfind(|record| record.id == request) {
-        Some(record) => request_as_noun(&record.what),
-        None => request.to_string(),
-    }
-}
-
-fn request_as_noun(request: &Request) -> String {
-    match request {
-        Request::Set { .. } => request_in_brief(request),
-        Request::Numbered { what: inner, .. } => request_as_noun(inner),
-        Request::Get { key } | Request::Read { key } | Request::Peek { key } => {
-            format!("the read of {}", clipped_for_line(key))
-        }
-        Request::Delete { key } => format!("the deletion of {}", clipped_for_line(key)),
-        Request::Transfer { to } => format!("the transfer to {to}"),
-        Request::Members(MemberChange { what: kind, node }) => match kind {
-            ChangeKind::Learner | ChangeKind::Add => format!("the request to add {node}"),
-            ChangeKind::Promote => format!("the request to promote {node}"),
-            ChangeKind::Remove => format!("the request to remove {node}"),
-        },
-        Request::Together(_) => self::request(request),
-    }
+    explain_with_request_names(simulation, event, wording, clipped_for_line).sentence()
 }
 
 /// A client's request in short form: `x=7`, `x=7 c1:2`, `read x`.
@@ -148,7 +102,7 @@ pub(crate) fn as_noun(command: String) -> String {
 }
 
 /// A key or a value, clipped for use within a line.
-fn clipped_for_line(bytes: &[u8]) -> String {
+pub(super) fn clipped_for_line(bytes: &[u8]) -> String {
     clipped(bytes, TEXT_CHARS_MAX)
 }
 

@@ -8,5 +8,6 @@ pub(crate) mod disk_write;
 pub(crate) mod filter;
 pub(crate) mod refusals;
 pub(crate) mod rejections;
+pub(crate) mod request_names;
 pub(crate) mod rows;
 pub(crate) mod transition;

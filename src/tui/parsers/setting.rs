@@ -5,7 +5,7 @@ use crate::sim::play::parse_error::nearest;
 use crate::sim::play::settings::SETTINGS;
 
 /// Settings that the play language does not have.
-const OTHER_SETTINGS: [&str; 4] = ["speed", "theme", "nodes", "seed"];
+const OTHER_SETTINGS: [&str; 5] = ["chaos", "speed", "theme", "nodes", "seed"];
 
 /// Each setting with the names that other programs have for it.
 const SYNONYMS: [(&str, &str); 6] = [

@@ -18,7 +18,6 @@ pub(crate) mod released;
 pub(crate) mod tick_clock;
 mod ui;
 
-pub(crate) use crate::tui::parsers::groups;
 pub use app::{App, LoopRequest};
 pub(crate) use app::{MessageReport, PendingLogs, Run};
 pub use log_space::LogSpace;

@@ -13,7 +13,7 @@ pub fn starting_state(args: &FindArgs) -> Result<Result<Simulation, String>> {
     // Unless `--at` names a moment, the search begins where the play ends.
     let default_moment = "end";
     let mut launch = Launch::new(&args.start, &args.rules, default_moment, args.memory)?;
-    launch.print_preset_warning();
+    launch.print_play_warnings();
     Ok(match launch.simulation.finish_opening() {
         Ok(()) => Ok(launch.simulation),
         Err(error) => Err(launch.error_message(&error)),

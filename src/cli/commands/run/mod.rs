@@ -11,7 +11,7 @@ use crate::cli::exit::{FAILED, SUCCESS, USAGE_ERROR};
 use crate::cli::os::{Checked, Recording};
 use crate::cli::output::{self, Output};
 use crate::cli::sources::{self, LoadError, NamedPlay, Source, display_name};
-use crate::cli::start::print_preset_warning;
+use crate::cli::start::print_play_warnings;
 use anyhow::{Context, Result, anyhow, bail};
 use args::RunArgs;
 use granary::ids::{NODES_MAX, NodeId};
@@ -140,7 +140,7 @@ fn run_named_play(mut named_play: NamedPlay, args: &RunArgs, out: &mut Output) -
         named_play.play = named_play.play.with_all_rules_on();
     }
     named_play.play.setup.rules = args.rules.apply_to(named_play.play.setup.rules);
-    print_preset_warning(&named_play.name, &named_play.play);
+    print_play_warnings(&named_play.name, &named_play.play);
     let mut report = Report::new(&named_play.name, named_play.play.expects(), args, out);
     let (run, verdict) = run_play(&named_play.play, args.budget, &mut report);
     let passed = finish_report(&mut report, &run, verdict, None, args);

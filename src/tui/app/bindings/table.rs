@@ -389,7 +389,7 @@ pub static BINDINGS: &[KeyBinding] = &[
     .refusal(no_message)
     .footer(4),
     row(KeyGroup::Clients, &[char_key('c', App::begin_submit)], Always("write"))
-        .help("set or delete a key, at the leader or the selected stale leader")
+        .help("set, get or delete a key, at the leader or the selected stale leader")
         .keeps_walk()
         .verb("submit set x 5")
         .footer(5),

@@ -13,27 +13,23 @@ impl App {
     /// Starts the clock, with random faults and requests. The error says why that is not possible now.
     #[doc(hidden)]
     pub fn start_chaos(&mut self) -> Result<(), String> {
-        if let Some(reason) = chaos_obstacle(&self.view()) {
-            return Err(format!("chaos is not available {reason}"));
-        }
+        self.check_chaos()?;
         self.simulation.chaos = Some(Chaos::new(self.simulation.view()));
         self.ui.is_running = true;
         self.ui.say("chaos is on: space pauses, and :chaos turns it off");
         Ok(())
     }
 
-    /// Runs `chaos on`, `chaos off`, or `chaos`, which switches between the two.
-    pub(in crate::tui::app) fn run_chaos_command(&mut self, argument: &str) -> Result<(), String> {
-        match argument.trim().to_ascii_lowercase().as_str() {
-            "" if self.simulation.chaos.is_none() => self.start_chaos(),
-            "on" | "start" => self.start_chaos(),
-            "" | "off" | "stop" => {
-                self.simulation.chaos = None;
-                self.ui.say("chaos is off");
-                Ok(())
-            }
-            _ => Err("expected `chaos`, `chaos on` or `chaos off`".to_owned()),
+    pub(in crate::tui::app) fn check_chaos(&self) -> Result<(), String> {
+        if let Some(reason) = chaos_obstacle(&self.view()) {
+            return Err(format!("chaos is not available {reason}"));
         }
+        Ok(())
+    }
+
+    pub(in crate::tui::app) fn stop_chaos(&mut self) {
+        self.simulation.chaos = None;
+        self.ui.say("chaos is off");
     }
 
     /// Gives chaos its turn before ticks pass. Returns how many of them may pass: none if it has acted, so that the action

@@ -36,6 +36,8 @@ pub(super) enum Plan {
     Logs(String),
     Search(String),
     Mark(String),
+    StartChaos,
+    StopChaos,
     Quit,
 }
 
@@ -65,6 +67,8 @@ impl App {
             Plan::Logs(text) => self.enter_logs(&text)?,
             Plan::Search(query) => self.search_first(&query)?,
             Plan::Mark(name) => self.mark(&name)?,
+            Plan::StartChaos => self.start_chaos()?,
+            Plan::StopChaos => self.stop_chaos(),
             Plan::Quit => self.ask_loop(LoopRequest::Quit),
         }
         Ok(())
@@ -106,6 +110,7 @@ impl App {
                 self.check_destination(destination)
             }
             Plan::Window(command) => self.check_allowed(command),
+            Plan::StartChaos => self.check_chaos(),
             Plan::Mark(name) => check_mark(name),
             _ => Ok(()),
         }

@@ -86,6 +86,8 @@ impl App {
             Plan::AskForLogs | Plan::Logs(_) => "starts from your own logs".to_owned(),
             Plan::Search(query) => format!("searches for \"{query}\""),
             Plan::Mark(name) => format!("names this moment `{name}`"),
+            Plan::StartChaos => "runs the clock, with random faults and requests".to_owned(),
+            Plan::StopChaos => "stops the random faults".to_owned(),
             Plan::Quit => "quits".to_owned(),
         }
     }

@@ -111,8 +111,12 @@ impl App {
         let (word, rest) = first_word(line);
         let go_to = |text, sign| Plan::GoTo(moment::parse(text, view.now(), sign));
         let count = if rest.is_empty() { "1" } else { rest };
-        let plan = match (word.to_ascii_lowercase().as_str(), rest) {
+        let plan = match (word.to_ascii_lowercase().as_str(), rest.to_ascii_lowercase().as_str()) {
             ("q" | "q!" | "qa" | "qa!" | "quit" | "exit", "") => Plan::Quit,
+            ("chaos", "") if self.simulation.chaos.is_some() => Plan::StopChaos,
+            ("chaos", "" | "on" | "start") => Plan::StartChaos,
+            ("chaos", "off" | "stop") => Plan::StopChaos,
+            ("chaos", _) => return Some(Err("type `chaos on` or `chaos off`".to_owned())),
             ("logs", "") => Plan::AskForLogs,
             ("logs", _) => Plan::Logs(rest.to_owned()),
             ("help" | "h" | "?" | "man", _) => Plan::Help(rest.to_owned()),
@@ -120,6 +124,7 @@ impl App {
             ("goto" | "go" | "jump", _) if !rest.is_empty() => {
                 go_to(rest.trim_start_matches("to "), None)
             }
+            ("goto", "") => return Some(Err("type a tick or a mark, as in `goto 12`".to_owned())),
             ("back" | "rewind", _) if !rest.contains(';') && self.read_as_play(line).is_none() => {
                 match rest.strip_prefix("to ") {
                     Some(moment) => go_to(moment, None),
@@ -208,6 +213,7 @@ impl App {
                     .map(|(palette, _)| Plan::Theme(palette))
                     .ok_or(format!("type `theme` and one of {names}"));
             }
+            "chaos" => return self.read_command(&format!("chaos {value}")),
             "nodes" => return read_header(&format!("cluster {value}")),
             "seed" => {
                 return Err(format!("this setting needs a new cluster: type `new seed {value}`"));

@@ -207,7 +207,7 @@ impl MenuBuilder<'_> {
         self.add_membership_rows(id);
 
         // The actions without a key come first, so that a small screen shows them all.
-        self.add_key(Key::char('c'), "write a value", None);
+        self.add_key(Key::char('c'), "set, get or delete a key", None);
         let name = if node.is_paused() { "resume it" } else { "pause it" };
         self.add_key(Key::char('P'), name, obstacle_if_down(node));
 

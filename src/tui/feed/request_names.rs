@@ -1,0 +1,57 @@
+//! Names requests by their content instead of their number, for Why and for its filter.
+
+use crate::raft::node::event::words::{Sentence, Wording};
+use crate::raft::node::{ChangeKind, MemberChange};
+use crate::session::Simulation;
+use crate::sim::cluster::ClusterEvent;
+use crate::sim::cluster::action::Request;
+use crate::sim::cluster::event::{self, Fact, RequestId};
+use crate::sim::explain::{Explanation, explain_as};
+
+/// Escapes and shortens a key or a value.
+type FormatBytes = fn(&[u8]) -> String;
+
+/// Explains an event, naming requests by their content.
+pub(crate) fn explain_with_request_names(
+    simulation: &Simulation,
+    event: &ClusterEvent,
+    wording: Wording,
+    display: FormatBytes,
+) -> Explanation {
+    let explanation = explain_as(event, wording);
+    match &event.fact {
+        Fact::Asked { .. } => Explanation { what: explanation.brief.clone(), ..explanation },
+        Fact::Answered { request, outcome } => {
+            let Sentence { what, brief, .. } =
+                event::answered(&request_name(simulation, *request, display), outcome);
+            Explanation { what, brief, ..explanation }
+        }
+        _ => explanation,
+    }
+}
+
+/// Names a request by its content: `x=5`, `the read of x`. Falls back to its number, `r1`, if it is no longer on record.
+fn request_name(simulation: &Simulation, request: RequestId, display: FormatBytes) -> String {
+    match simulation.requests().iter().rfind(|record| record.id == request) {
+        Some(record) => request_as_noun(&record.what, display),
+        None => request.to_string(),
+    }
+}
+
+fn request_as_noun(request: &Request, display: FormatBytes) -> String {
+    match request {
+        Request::Set { key, value } => format!("{}={}", display(key), display(value)),
+        Request::Numbered { what: inner, .. } => request_as_noun(inner, display),
+        Request::Get { key } | Request::Read { key } | Request::Peek { key } => {
+            format!("the read of {}", display(key))
+        }
+        Request::Delete { key } => format!("the deletion of {}", display(key)),
+        Request::Transfer { to } => format!("the transfer to {to}"),
+        Request::Members(MemberChange { what: kind, node }) => match kind {
+            ChangeKind::Learner | ChangeKind::Add => format!("the request to add {node}"),
+            ChangeKind::Promote => format!("the request to promote {node}"),
+            ChangeKind::Remove => format!("the request to remove {node}"),
+        },
+        Request::Together(_) => event::request(request, display),
+    }
+}
