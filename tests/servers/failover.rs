@@ -5,7 +5,8 @@ use super::redis::{self, Answer};
 use crate::left_out::left_out;
 use std::process::{Child, Command, Stdio};
 
-// Both programs take a port, and write the key `k` until their standard input is closed.
+// Both programs take a port, and write the key `k` until their standard input is closed. They keep printing the port of
+// the master in their slot map.
 const REDIS_PY: &str = "
 import select, sys
 from redis.cluster import RedisCluster
@@ -15,12 +16,14 @@ while not select.select([sys.stdin], [], [], 0.05)[0]:
         client.set('k', 'written')
     except Exception:
         pass
+    print(client.get_node_from_key('k').port, flush=True)
 ";
 const IOREDIS: &str = "
 const { Cluster } = require('ioredis');
 const client = new Cluster([{ host: '127.0.0.1', port: Number(process.argv[1]) }]);
 client.on('error', () => {});
 setInterval(() => client.set('k', 'written').catch(() => {}), 50);
+setInterval(() => console.log(client.slots[0]?.[0].split(':').pop()), 50);
 process.stdin.on('end', () => process.exit()).resume();
 ";
 
@@ -65,14 +68,20 @@ fn assert_survives_failover([interpreter, option]: [&str; 2], program: &str) {
     let leader = cluster.leader();
     let mut command = Command::new(interpreter);
     command.args([option, program, &cluster.address(leader).port().to_string()]);
+    let masters = tempfile::NamedTempFile::new().expect("there is room for a file");
+    command.stdout(masters.reopen().expect("the file exists"));
     let _client = Client(command.stdin(Stdio::piped()).spawn().expect("the client runs"));
     wait_for_a_write(&cluster);
-    // Without a majority the election lasts until the client has certainly asked for the slot map.
+    // Without a majority there is no leader, so the client has to ask a server that knows none for the slot map.
     let follower = cluster.running().into_iter().find(|server| *server != leader);
     let follower = follower.expect("there are three servers");
     cluster.kill(follower);
     cluster.kill(leader);
-    std::thread::sleep(std::time::Duration::from_secs(2));
+    let survivor_port = cluster.address(cluster.running()[0]).port().to_string();
+    within_patience(|| {
+        let ports = std::fs::read_to_string(masters.path()).ok()?;
+        (ports.lines().last()? == survivor_port).then_some(())
+    });
     cluster.start_again(follower);
     wait_for_a_write(&cluster);
 }

@@ -46,22 +46,32 @@ fn a_paused_leader_loses_nothing_and_the_replay_shows_the_pause() {
 
 #[test]
 #[cfg(target_os = "linux")]
-fn a_hangup_stops_a_server_cleanly_unless_it_is_ignored() {
+fn a_server_that_is_started_under_nohup_ignores_a_hangup() {
     let mut cluster = Cluster::stopped(1);
     cluster.start_after(1, "trap '' HUP");
     cluster.set("x", "5");
+    // A server that catches the signal may still answer for a moment, so ask the kernel. The lowest bit is SIGHUP.
+    let status = std::fs::read_to_string(format!("/proc/{}/status", cluster.process(1)));
+    let status = status.expect("the server runs");
+    let mask = status.lines().find_map(|line| line.strip_prefix("SigIgn:")).expect("it is listed");
+    assert_eq!(u64::from_str_radix(mask.trim(), 16).map(|ignored| ignored & 1), Ok(1));
     signal(cluster.process(1), "HUP");
-    thread::sleep(Duration::from_millis(200));
-    assert_eq!(cluster.ask_once(&["GET", "x"]), Some(Answer::bulk("5")));
-    cluster.stop();
-    // These tests may run under `nohup` themselves.
-    let status = std::fs::read_to_string("/proc/self/status").expect("Linux has it");
-    let ignored = status.lines().find_map(|line| line.strip_prefix("SigIgn:"));
-    if ignored.is_some_and(|mask| mask.ends_with(['0', '2', '4', '6', '8', 'a', 'c', 'e'])) {
-        cluster.start_again(1);
-        cluster.wait_until_it_listens(1);
-        signal(cluster.process(1), "HUP");
-        assert_eq!(cluster.wait(1), Some(0));
-        assert_eq!(cluster.said(1).matches("s1 has stopped").count(), 2);
+    assert_eq!(cluster.ask(&["GET", "x"]), Answer::bulk("5"));
+}
+
+#[test]
+#[cfg(target_os = "linux")]
+fn a_hangup_stops_a_server_cleanly() {
+    // The tests may run under `nohup` themselves, and a shell cannot restore a signal that it found ignored.
+    const RESTORE_HANGUP: &str = "env --default-signal=HUP";
+    let mut cluster = Cluster::stopped(1);
+    if cluster.shell(&format!("{RESTORE_HANGUP} true")).0 != 0 {
+        crate::left_out::left_out(&format!("`{RESTORE_HANGUP}`"));
+        return;
     }
+    cluster.start_after(1, &format!("set -- {RESTORE_HANGUP} \"$@\""));
+    cluster.set("x", "5");
+    signal(cluster.process(1), "HUP");
+    assert_eq!(cluster.wait(1), Some(0));
+    assert!(cluster.said(1).contains("s1 has stopped"));
 }

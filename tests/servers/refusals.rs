@@ -4,9 +4,10 @@
 use super::cluster::{Cluster, PROGRAM, outcome, within_patience};
 use super::folder_copy::{FolderCopy, edit};
 use super::redis::Answer;
-use granary::follow::read_frame;
 use granary::follow::record::HEADER;
+use granary::follow::{Item, read_frame};
 use serde_json::{Value, json};
+use std::collections::BTreeSet;
 use std::fs;
 use std::process::Command;
 
@@ -95,13 +96,19 @@ fn with_old_copy_of_s2(servers: usize) -> (Cluster, FolderCopy) {
     (cluster, current)
 }
 
-/// Waits until one server has a connection with another.
-fn wait_until_connected(cluster: &Cluster, server: usize, peer: usize) {
-    within_patience(|| {
-        let nodes = super::redis::ask(cluster.address(server), &["CLUSTER", "NODES"]).ok()?;
-        let Answer::Bulk(nodes) = nodes else { return None };
-        nodes.lines().nth(peer - 1)?.contains(" connected").then_some(())
-    });
+/// From how many lives of a peer a server has received a message, according to its record.
+fn lives_heard(cluster: &Cluster, server: usize, peer: u64) -> usize {
+    let record = fs::read(cluster.folder(server).join("record")).expect("there is a record");
+    let mut lives = BTreeSet::new();
+    let mut offset = HEADER.len();
+    while let Some(Ok((frame, next))) = read_frame(&record, offset) {
+        lives.extend(frame.items.iter().filter_map(|item| match item {
+            Item::Message(arrival) if arrival.from.0 == peer => Some(arrival.life),
+            _ => None,
+        }));
+        offset = next;
+    }
+    lives.len()
 }
 
 #[test]
@@ -111,9 +118,9 @@ fn a_peer_that_has_only_met_an_old_copy_accepts_the_current_folder() {
     cluster.start_again(3);
     // The copy gets to a higher life than the current folder has.
     for _ in 0..3 {
+        let lives_before = lives_heard(&cluster, 3, 2);
         cluster.start_again(2);
-        wait_until_connected(&cluster, 2, 3);
-        std::thread::sleep(std::time::Duration::from_millis(500));
+        within_patience(|| (lives_heard(&cluster, 3, 2) > lives_before).then_some(()));
         cluster.stop_one(2);
     }
     current.restore(&cluster.folder(2));
