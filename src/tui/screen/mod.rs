@@ -19,7 +19,8 @@
 //! A pane gets everything from the [`View`](crate::tui::context::View): the cluster, the selection and the theme.
 //! `view.ui.visible_scroll(pane, rows)` gives its cursor. Text from clients and files must go through
 //! [`Pen`](crate::tui::toolkit::pen::Pen), which escapes it, or through [`crate::raft::text::visible`] before a ratatui
-//! widget draws it. Sentences about the cluster come from [`crate::sim::explain`].
+//! widget draws it. [`crate::sim::explain`] words events and their reasons. Many other sentences, such as those of
+//! [`now`], are worded by their pane.
 
 mod arrangement;
 pub(crate) mod bars;
