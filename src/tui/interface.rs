@@ -10,6 +10,10 @@ macro_rules! released_row {
     };
 }
 
+pub mod manual {
+    pub use crate::tui::overlays::help_search::manual::{Block, TOPICS, blocks};
+}
+
 pub use crate::tui::frontends::printed_help::search_help;
 pub use crate::tui::old_names::top::*;
 

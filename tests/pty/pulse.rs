@@ -23,9 +23,10 @@ impl Pulse {
     pub fn of(pid: u32) -> Self {
         let threads = fs::read_dir(format!("/proc/{pid}/task")).expect("the process lives");
         let statuses: Vec<String> = threads
-            .map(|thread| {
+            .filter_map(|thread| {
                 let path = thread.expect("a thread is listed").path().join("status");
-                fs::read_to_string(path).expect("the thread lives")
+                // The thread that indexes the help may have ended by now.
+                fs::read_to_string(path).ok()
             })
             .collect();
         let switches = |status: &String| {

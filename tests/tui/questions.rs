@@ -140,6 +140,49 @@ fn a_search_never_ends_with_nothing() {
 }
 
 #[test]
+fn the_help_says_when_no_answer_fits() {
+    asking("does it work with a screen reader").sees("No answer matches well");
+    asking("can the leader use a gpu").sees("No answer mentions \"gpu\"");
+    asking("how does a lagging follower catch up").sees("Answers").misses("No answer");
+}
+
+#[test]
+fn the_topic_of_a_question_counts_more_than_its_verb() {
+    assert!(chosen(&mut asking("can matchIndex decrease")).contains("matchIndex"));
+    assert!(chosen(&mut asking("what does a heartbeat contain")).contains("heartbeat"));
+}
+
+#[test]
+fn a_fact_that_only_the_manual_has_is_found() {
+    for (question, section, fact) in [
+        ("is there tls or a password", "Not supported (granary-tui help servers)", "encryption"),
+        ("what is the maximum size of a value", "Limits", "1 MiB"),
+        ("how do I stop a server cleanly", "Stopping a server", "SIGTERM"),
+        ("can students cheat on the exercises", "Exercises", "own steps"),
+    ] {
+        let mut window = asking(question);
+        assert!(chosen(&mut window).contains(section), "{}", window.shown());
+        window.sees(fact).app.ui.preferences.in_browser = true;
+        window.misses("granary-tui help");
+    }
+}
+
+#[test]
+fn american_and_british_spellings_find_the_same() {
+    for (american, british) in [
+        ("gray", "grey"),
+        ("colors", "colours"),
+        ("behavior", "behaviour"),
+        ("data center", "data centre"),
+        ("synchronized", "synchronised"),
+    ] {
+        let found = granary::tui::search_help(american, 80);
+        assert!(!found.is_empty(), "{american}");
+        assert_eq!(found, granary::tui::search_help(british, 80));
+    }
+}
+
+#[test]
 fn what_explains_stands_above_what_acts() {
     let shown = asking("snapshot").shown();
     let explanation = shown.find("What is a snapshot?").expect("it is explained");

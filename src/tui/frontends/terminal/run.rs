@@ -10,10 +10,13 @@ use crate::session::{LessonProgress, Simulation};
 use crate::sim::follow::News;
 use crate::tui::app::handlers::export::ExportError;
 use crate::tui::frontends::window::{Device, Window};
+use crate::tui::overlays::help_search;
 use crate::tui::state::App;
+use crate::tui::state::Pane;
 use ratatui::buffer::Buffer;
 use ratatui::layout::Rect;
 use std::panic::{AssertUnwindSafe, catch_unwind};
+use std::sync::Once;
 
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum ExitReason {
@@ -136,6 +139,9 @@ impl Device for Terminal<'_> {
     /// Saves the run right before the frame's last bytes are written. So a state that the user has seen is never lost, and
     /// one that they have not seen is never restored.
     fn show(&mut self, app: &mut App) -> Result<(), Termination> {
+        if app.view().top_pane() == Some(Pane::Help) {
+            prepare_help_search();
+        }
         self.screen.put_cursor(app.caret());
         self.screen.show(|| self.files.run_files.write(&mut app.simulation))
     }
@@ -176,4 +182,11 @@ impl Device for Terminal<'_> {
     fn note(&mut self, lesson: &str, progress: LessonProgress) {
         self.files.course.note(lesson, progress);
     }
+}
+
+/// Indexes the help in the background, so that the first letter of a search is answered as quickly as any other key.
+fn prepare_help_search() {
+    static STARTED: Once = Once::new();
+    // If there is no thread to be had, the first search builds the index.
+    STARTED.call_once(|| drop(std::thread::Builder::new().spawn(help_search::prepare)));
 }

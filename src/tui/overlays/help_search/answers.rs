@@ -1,8 +1,12 @@
-//! What the help can explain: the answers of `assets/answers.txt` and the terms of the paper, ranked for a search.
+//! What the help can explain: the answers of `assets/answers.txt`, the terms of the paper and the manual,
+//! ranked for a search.
 
-use super::index::Index;
+use super::index::{Index, Match};
 use super::intent::{Intent, without_examples};
 use super::paper_terms::{Fit, PaperTerm, TERMS, TermSearch};
+use super::passages::{PASSAGES, Passage};
+use super::words::keywords;
+use std::cell::RefCell;
 use std::sync::LazyLock;
 
 /// Maximum number of answers to one search.
@@ -14,9 +18,18 @@ const TERM_SHARE: f32 = 0.8;
 /// The weight of an answer that does not match the intent of the search.
 const OTHER_INTENT_SHARE: f32 = 0.6;
 /// The score of a term or an option whose exact name was typed.
-const NAMED_SCORE: f32 = 1.3;
-/// Below this score, an answer is probably about something else.
-const GOOD_SCORE: f32 = 0.7;
+const NAMED_SCORE: f32 = 1.45;
+/// Below this score, an answer may be about something else.
+const GOOD_SCORE: f32 = 1.3;
+/// Below this coverage, a text misses something important in the question.
+const GOOD_COVERAGE: f32 = 0.75;
+/// The least that a passage of the manual needs in order to be shown.
+const PASSAGE_MATCH_MIN: Match = Match { score: 0.5, coverage: 0.6 };
+/// The manual comes first if its score is this many times that of a good answer, or of a doubtful one.
+const BEATS_GOOD_ANSWER: f32 = 1.2;
+const BEATS_DOUBTFUL_ANSWER: f32 = 0.9;
+/// Maximum number of passages of the manual for one search.
+const PASSAGES_MAX: usize = 2;
 /// The number of answers from the top of the file that are shown if nothing matches.
 const BASICS: usize = 3;
 
@@ -33,6 +46,7 @@ pub(super) struct Answer {
 }
 
 /// An answer to a search.
+#[derive(Clone)]
 pub(super) struct Found {
     pub(super) answer: &'static Answer,
     /// The question, or the name of the term.
@@ -42,6 +56,16 @@ pub(super) struct Found {
     /// If the answer has an option that the search names: how many words of the search its commands have.
     literal_words: usize,
     score: f32,
+    coverage: f32,
+}
+
+/// What a search finds, the best first.
+#[derive(Clone)]
+pub(super) struct Results {
+    pub(super) answers: Vec<Found>,
+    /// Passages of the manual that match the search in some way better than the best answer does.
+    pub(super) passages: Vec<&'static Passage>,
+    pub(super) is_manual_better: bool,
 }
 
 static ANSWERS: LazyLock<Vec<Answer>> = LazyLock::new(|| {
@@ -58,8 +82,15 @@ static ANSWERS: LazyLock<Vec<Answer>> = LazyLock::new(|| {
 });
 
 static INDEX: LazyLock<Index> = LazyLock::new(|| {
-    Index::of(ANSWERS.iter().map(|answer| (&answer.phrasings[..], answer.text.as_str())))
+    let answers = ANSWERS.iter().map(|answer| (answer.phrasings.clone(), answer.text.as_str()));
+    let passages = PASSAGES.iter().map(|passage| (passage.phrasings(), ""));
+    Index::of(answers.chain(passages))
 });
+
+/// Builds the index, which the first search would otherwise have to do.
+pub(crate) fn prepare() {
+    LazyLock::force(&INDEX);
+}
 
 /// The file describes its own format.
 fn parse(file: &'static str) -> Vec<Answer> {
@@ -108,17 +139,65 @@ fn parse(file: &'static str) -> Vec<Answer> {
     answers
 }
 
-/// The best answers to a search in lower case, the best first.
-pub(super) fn find(search: &str, in_browser: bool) -> Vec<Found> {
-    let term_search = TermSearch::new(search);
+/// Runs a search in lower case. A web page has no manual.
+pub(super) fn find(search: &str, in_browser: bool) -> Results {
+    thread_local! {
+        /// One key repeats the same search several times: to place the cursor, to count rows and to draw.
+        static LAST: RefCell<Option<(String, bool, Results)>> = const { RefCell::new(None) };
+    }
+    LAST.with_borrow_mut(|last| {
+        last.take_if(|(text, was_in_browser, _)| text != search || *was_in_browser != in_browser);
+        let (.., results) =
+            last.get_or_insert_with(|| (search.to_owned(), in_browser, rank(search, in_browser)));
+        results.clone()
+    })
+}
+
+fn rank(search: &str, in_browser: bool) -> Results {
     let intent = Intent::of(search);
-    let scores = match intent {
-        Intent::UseProgram => INDEX.scores(&without_examples(search)),
-        _ => INDEX.scores(search),
+    let matches = match intent {
+        Intent::UseProgram => INDEX.matches(&without_examples(search)),
+        _ => INDEX.matches(search),
     };
+    let (of_answers, of_passages) = matches.split_at(ANSWERS.len());
+    let answers = best_answers(search, intent, of_answers, in_browser);
+    let passages =
+        if in_browser { Vec::new() } else { best_passages(of_passages, answers.first()) };
+    let score_to_beat = answers.first().map_or(0.0, Found::score_to_beat);
+    let is_manual_better = passages.first().is_some_and(|(_, best)| best.score > score_to_beat);
+    let passages = passages.into_iter().map(|(passage, _)| passage).collect();
+    Results { answers, passages, is_manual_better }
+}
+
+/// The first word of a search that nothing in the index mentions.
+pub(super) fn unknown_word(search: &str) -> Option<&str> {
+    keywords(search)
+        .into_iter()
+        .find(|word| word.chars().all(char::is_alphabetic) && INDEX.lacks(word))
+}
+
+fn best_passages(matches: &[Match], best_answer: Option<&Found>) -> Vec<(&'static Passage, Match)> {
+    let is_better = |found: &Match| {
+        found.coverage >= PASSAGE_MATCH_MIN.coverage
+            && found.score >= PASSAGE_MATCH_MIN.score
+            && best_answer
+                .is_none_or(|answer| found.coverage > answer.coverage || found.score > answer.score)
+    };
+    let mut found: Vec<_> = PASSAGES
+        .iter()
+        .zip(matches.iter().copied())
+        .filter(|(_, found)| is_better(found))
+        .collect();
+    found.sort_by(|(_, a), (_, b)| b.score.total_cmp(&a.score));
+    found.truncate(PASSAGES_MAX);
+    found
+}
+
+fn best_answers(search: &str, intent: Intent, matches: &[Match], in_browser: bool) -> Vec<Found> {
+    let term_search = TermSearch::new(search);
     let mut found = Vec::new();
-    for (answer, score) in ANSWERS.iter().zip(scores) {
-        let mut candidate = Found { score, ..Found::of(answer) };
+    for (answer, &Match { score, coverage }) in ANSWERS.iter().zip(matches) {
+        let mut candidate = Found { score, coverage, ..Found::of(answer) };
         if matches!(
             (intent, answer.serves),
             (Intent::UseProgram, Intent::UnderstandRaft)
@@ -179,10 +258,27 @@ impl Answer {
 
 impl Found {
     fn of(answer: &'static Answer) -> Self {
-        Self { answer, title: answer.phrasings[0], is_named: false, literal_words: 0, score: 0.0 }
+        Self {
+            answer,
+            title: answer.phrasings[0],
+            is_named: false,
+            literal_words: 0,
+            score: 0.0,
+            coverage: 0.0,
+        }
+    }
+
+    /// The score from which a passage of the manual comes before this answer.
+    fn score_to_beat(&self) -> f32 {
+        if self.is_named || self.literal_words > 0 {
+            return f32::INFINITY;
+        }
+        self.score * if self.is_good() { BEATS_GOOD_ANSWER } else { BEATS_DOUBTFUL_ANSWER }
     }
 
     pub(super) fn is_good(&self) -> bool {
-        self.score >= GOOD_SCORE
+        self.is_named
+            || self.literal_words > 0
+            || (self.score >= GOOD_SCORE && self.coverage >= GOOD_COVERAGE)
     }
 }

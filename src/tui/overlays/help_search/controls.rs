@@ -1,6 +1,6 @@
 //! The lines of the help that Enter can run: keys, actions, statements, settings, lessons and plays.
 
-use super::words::keywords;
+use super::words::{keywords, usual_spelling};
 use super::{HelpAction, HelpItem, NOTHING_TO_OPEN, titled};
 use crate::session::ShippedPlay;
 use crate::session::course::figures;
@@ -12,6 +12,7 @@ use crate::tui::context::window_verbs::all_window_verbs;
 use crate::tui::context::{View, play_titles};
 use crate::tui::overlays::lists::actions::{self, MenuAction};
 use crate::tui::toolkit::input::Key;
+use std::borrow::Cow;
 
 /// The essential keys, described for beginners.
 const ESSENTIAL_KEYS: [(Key, &str); 14] = [
@@ -63,6 +64,7 @@ pub(super) fn matching(search: &str, beneath: &View<'_>) -> Vec<HelpItem> {
     lines.extend(titled("Lessons and plays", play_lines()));
 
     let keywords = keywords(search);
+    let keywords: Vec<_> = keywords.iter().map(|&word| (word, usual_spelling(word))).collect();
     let counts: Vec<_> = lines.iter().map(|item| count_keywords(item, &keywords)).collect();
     let best_count = counts.iter().copied().max().unwrap_or(0);
     if 2 * best_count <= keywords.len() {
@@ -83,13 +85,14 @@ pub(super) fn matching(search: &str, beneath: &View<'_>) -> Vec<HelpItem> {
     found
 }
 
-/// How many of the keywords begin a word of a line.
-fn count_keywords(item: &HelpItem, keywords: &[&str]) -> usize {
+/// How many of the keywords begin a word of a line, as they were typed or in their usual spelling.
+fn count_keywords(item: &HelpItem, keywords: &[(&str, Cow<'_, str>)]) -> usize {
     let HelpLine::Key { keys, label, about, .. } = &item.line else { return 0 };
     // The key of a statement or a play only says where to find it.
     let own_keys = if matches!(item.action, HelpAction::Key(_)) { keys.as_str() } else { "" };
     let text = [own_keys, label, about].join(" ").to_lowercase();
-    keywords.iter().filter(|keyword| keymap::help::has_word(&text, keyword)).count()
+    let has = |word: &str| help::has_word(&text, word);
+    keywords.iter().filter(|(typed, usual)| has(typed) || (usual != typed && has(usual))).count()
 }
 
 /// A figure's own plays, then the lessons and plays that refer to it.

@@ -1,19 +1,26 @@
 //! Ranks texts by how well they answer a question. It knows nothing of the window.
 //!
-//! A text has *phrasings*, which are ways to ask for it, and a body. Its score adds up three things: how close its nearest
-//! phrasing is to the question, how much of the question it covers anywhere, and how many neighbouring words they share. Rare
-//! words have more weight. No word is required, so an extra word in the question never hides an answer.
+//! A text has *phrasings*, which are ways to ask for it, and a body. Its score adds up how close its nearest phrasing is to the
+//! question, how much of the question it has anywhere and in its title, and how many neighbouring words they share. Rare
+//! words have more weight. No word is required, so an extra word in the question never hides an answer. But a text
+//! that lacks the rare words of a question has a low [coverage](Match::coverage).
 
 use super::words::{canonical, is_weak, stems, synonym_stems};
 use std::collections::{BTreeMap, BTreeSet};
 
 /// The weight of a word such as `why`, relative to other words that are equally rare.
 const WEAK_WORD_SHARE: f32 = 0.4;
+/// A word that some text repeats, such as `heartbeat`, names a topic, unlike an equally rare one such as `contain`. Its
+/// weight grows with this power of the repetitions, up to [`TOPIC_MENTIONS`] of them.
+const TOPIC_EXPONENT: f32 = 0.25;
+const TOPIC_MENTIONS: f32 = 6.0;
+/// The extra weight of a word in a text's first phrasing, which is its title.
+const TITLE_SHARE: f32 = 0.25;
 /// The penalty for a word of the question that occurs in no text.
 const UNKNOWN_WORD_WEIGHT: f32 = 1.5;
 /// The weight of a mention in the body, relative to one in a phrasing.
 const BODY_SHARE: f32 = 0.35;
-/// The weight of neighbouring words, relative to the other two parts of a score.
+/// The weight of neighbouring words, relative to the main parts of a score.
 const PAIRS_SHARE: f32 = 0.3;
 /// The weight of a phrasing that contains `not`, if the question does not contain it.
 const OPPOSITE_SHARE: f32 = 0.7;
@@ -35,13 +42,23 @@ pub(super) struct Index {
     /// The stems before synonyms are replaced, to which a typed word can be corrected.
     spellings: BTreeSet<String>,
     texts: Vec<Text>,
+    /// For each word, the texts that have it, and how often.
+    mentions: Vec<BTreeMap<usize, f32>>,
     /// The word `not`.
     negation: Option<Word>,
 }
 
 struct Text {
     phrasings: Vec<Vec<Word>>,
-    body: Vec<Word>,
+}
+
+/// How well a text answers a question.
+#[derive(Clone, Copy, Default)]
+pub(super) struct Match {
+    /// 0 means that the text has nothing to do with the question, and 2 is a very good match.
+    pub(super) score: f32,
+    /// The share of the question's subject that the text mentions, from 0 to 1. Rare words count far more.
+    pub(super) coverage: f32,
 }
 
 /// The words of a question that the index knows.
@@ -52,48 +69,94 @@ struct Question {
     weight: f32,
     /// A text must have one of these. Weak words qualify only if the question has no other subject than Raft.
     subjects: BTreeSet<Word>,
+    unknown_count: usize,
 }
 
 impl Index {
     /// Indexes texts, each given as its phrasings and its body.
-    pub(super) fn of<'a>(texts: impl Iterator<Item = (&'a [&'a str], &'a str)>) -> Self {
+    pub(super) fn of<'a>(texts: impl Iterator<Item = (Vec<&'a str>, &'a str)>) -> Self {
         let mut index = Self { spellings: synonym_stems().cloned().collect(), ..Self::default() };
         for (phrasings, body) in texts {
-            let phrasings = phrasings.iter().map(|phrasing| index.add_words(phrasing)).collect();
-            let body = index.add_words(body);
-            index.texts.push(Text { phrasings, body });
+            let phrasings = phrasings.iter().map(|words| index.add_words(words, 1.0)).collect();
+            index.add_words(body, BODY_SHARE);
+            index.texts.push(Text { phrasings });
         }
         index.negation = index.words.get("not").copied();
-        let mut text_counts = vec![0; index.words.len()];
-        for text in &index.texts {
-            let words = text.phrasings.iter().flatten().chain(&text.body);
-            for &word in words.collect::<BTreeSet<_>>() {
-                text_counts[word] += 1;
-            }
-        }
         index.weights = vec![0.0; index.words.len()];
         for (spelling, &word) in &index.words {
-            let rarity = (1.0 + float(index.texts.len()) / float(text_counts[word])).ln();
-            index.weights[word] = if is_weak(spelling) { rarity * WEAK_WORD_SHARE } else { rarity };
+            let mentions = &index.mentions[word];
+            let share = if is_weak(spelling) {
+                WEAK_WORD_SHARE
+            } else {
+                mentions
+                    .values()
+                    .copied()
+                    .fold(1.0, f32::max)
+                    .min(TOPIC_MENTIONS)
+                    .powf(TOPIC_EXPONENT)
+            };
+            index.weights[word] = share * index.rarity(mentions.len());
         }
         index
     }
 
-    fn add_words(&mut self, text: &str) -> Vec<Word> {
-        let stems = stems(text);
+    /// The weight of a word that this many texts have.
+    fn rarity(&self, text_count: usize) -> f32 {
+        (1.0 + float(self.texts.len()) / float(text_count)).ln()
+    }
+
+    /// Adds a part of the next text. Each of its words counts as `share` of a mention.
+    fn add_words(&mut self, part: &str, share: f32) -> Vec<Word> {
+        let stems = stems(part);
         let mut words = Vec::new();
         for spelling in canonical(&stems) {
             let new_word = self.words.len();
-            words.push(*self.words.entry(spelling.to_owned()).or_insert(new_word));
+            let word = *self.words.entry(spelling.to_owned()).or_insert(new_word);
+            self.mentions.resize_with(self.words.len(), BTreeMap::new);
+            *self.mentions[word].entry(self.texts.len()).or_default() += share;
+            words.push(word);
         }
         self.spellings.extend(stems);
         words
     }
 
-    /// The score of each text, in their order. 0 means that it has nothing to do with the question, and 1 is a good match.
-    pub(super) fn scores(&self, question: &str) -> Vec<f32> {
+    /// How well each text answers a question, in the order of the texts.
+    pub(super) fn matches(&self, question: &str) -> Vec<Match> {
         let question = self.read(question);
-        self.texts.iter().map(|text| self.score(text, &question)).collect()
+        let mut matches = vec![Match::default(); self.texts.len()];
+        let known: f32 = question.subjects.iter().map(|&word| self.weights[word].powi(2)).sum();
+        // An unknown word may well be the topic.
+        let unknown_weight = self.rarity(1) * TOPIC_MENTIONS.powf(TOPIC_EXPONENT);
+        let whole_subject = known + float(question.unknown_count) * unknown_weight.powi(2);
+        for &word in &question.distinct {
+            let weight = self.weights[word];
+            let share = if question.subjects.contains(&word) {
+                weight.powi(2) / whole_subject
+            } else {
+                0.0
+            };
+            for (&text, &mentions) in &self.mentions[word] {
+                // Each further mention adds less.
+                matches[text].score +=
+                    weight * mentions / (mentions + MENTIONS_FOR_HALF) / question.weight;
+                matches[text].coverage += share;
+            }
+        }
+        for (text, found) in self.texts.iter().zip(&mut matches) {
+            if found.coverage > 0.0 {
+                found.score += self.score_phrasings(text, &question);
+            }
+            found.score *= found.coverage.sqrt();
+        }
+        matches
+    }
+
+    /// Whether no text has this word, or one that it may stand for.
+    pub(super) fn lacks(&self, word: &str) -> bool {
+        let may_be_unfinished = true;
+        stems(word).iter().any(|stem| {
+            !self.spellings.contains(stem) && self.respell(stem, may_be_unfinished).is_none()
+        })
     }
 
     fn read(&self, question: &str) -> Question {
@@ -115,7 +178,7 @@ impl Index {
         if subjects.is_empty() && (unknown_count == 0 || spellings.contains(&"raft")) {
             subjects.clone_from(&distinct);
         }
-        Question { in_order, distinct, weight, subjects }
+        Question { in_order, distinct, weight, subjects, unknown_count }
     }
 
     /// Returns the known stem that the user probably meant. The last word of a question may be unfinished.
@@ -148,24 +211,18 @@ impl Index {
         words.into_iter().map(|&word| self.weights[word]).sum()
     }
 
-    fn score(&self, text: &Text, question: &Question) -> f32 {
-        if question.subjects.iter().all(|&word| text.mentions(word) == 0.0) {
-            return 0.0;
-        }
+    fn score_phrasings(&self, text: &Text, question: &Question) -> f32 {
         let closeness = text.phrasings.iter().map(|phrasing| self.closeness(phrasing, question));
-        let mut covered = 0.0;
-        for &word in &question.distinct {
-            // Each further mention adds less.
-            let mentions = text.mentions(word);
-            covered += self.weights[word] * mentions / (mentions + MENTIONS_FOR_HALF);
-        }
         let mut in_pairs = 0.0;
         for pair in question.in_order.windows(2) {
             if text.phrasings.iter().any(|phrasing| phrasing.windows(2).any(|own| own == pair)) {
                 in_pairs += self.weight(pair) / 2.0;
             }
         }
-        closeness.fold(0.0, f32::max) + (covered + PAIRS_SHARE * in_pairs) / question.weight
+        let in_title =
+            self.weight(question.subjects.iter().filter(|word| text.phrasings[0].contains(word)));
+        closeness.fold(0.0, f32::max)
+            + (TITLE_SHARE * in_title + PAIRS_SHARE * in_pairs) / question.weight
     }
 
     /// From 0 if a phrasing shares no word with the question, to 1 if they have the same words.
@@ -179,15 +236,6 @@ impl Index {
         let is_opposite =
             phrasing.iter().any(is_negation) && !question.distinct.iter().any(is_negation);
         if is_opposite { closeness * OPPOSITE_SHARE } else { closeness }
-    }
-}
-
-impl Text {
-    fn mentions(&self, word: Word) -> f32 {
-        let in_phrasings =
-            self.phrasings.iter().filter(|phrasing| phrasing.contains(&word)).count();
-        let in_body = self.body.iter().filter(|own| **own == word).count();
-        float(in_phrasings) + BODY_SHARE * float(in_body)
     }
 }
 

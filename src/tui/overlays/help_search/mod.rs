@@ -1,6 +1,7 @@
 //! Help contents and search. The help starts with the essential keys. A search lists explanations first, and then controls.
 //!
 //! [`answers`] has the explanations, ranked by [`index`] over the [`words`] of a question, and by its [`intent`].
+//! Where they fall short, [`passages`] of the manual are shown.
 //! [`controls`] has the keys, actions, statements, settings and plays.
 //! [`printed_help`](crate::tui::frontends::printed_help) writes the same lines for the command line.
 
@@ -8,10 +9,13 @@ mod answers;
 mod controls;
 mod index;
 mod intent;
+pub(crate) mod manual;
 mod paper_terms;
+mod passages;
 mod words;
 
 use super::lists::actions::MenuAction;
+use crate::raft::text::visible;
 use crate::session::course::figures;
 use crate::session::{LESSONS, ShippedPlay, shipped_play};
 use crate::sim::play::verbs::Verb;
@@ -19,8 +23,10 @@ use crate::tui::context::View;
 use crate::tui::context::keymap::ResolvedKey;
 use crate::tui::context::keymap::help::{HelpLine, HelpRow, ON_HEADING, legend_rows};
 use crate::tui::toolkit::input::script;
-use answers::Found;
+pub(crate) use answers::prepare;
+use answers::{Found, Results};
 use paper_terms::{SECTIONS, TERMS, TermSearch};
+use passages::Passage;
 
 /// From this many words on, a search is treated as a question.
 const QUESTION_WORDS_MIN: usize = 4;
@@ -83,22 +89,39 @@ pub(crate) fn matching_lines(search: &str, beneath: &View<'_>) -> Vec<HelpItem> 
         return controls::figure_lines(number);
     }
     let mut lines = section_lines(&search);
-    let mut answers = answers::find(&search, beneath.ui.preferences.in_browser);
+    let Results { mut answers, passages, is_manual_better } =
+        answers::find(&search, beneath.ui.preferences.in_browser);
     let controls = controls::matching(&search, beneath);
-    // A word or two may well be the name of a key or a statement, which must be visible too.
+    // A word or two may well be the name of a key or a statement, which must be visible too. Only a good answer
+    // comes before it.
     let mut later_answers = Vec::new();
     if !is_question(&search) && !controls.is_empty() && !answers.is_empty() {
-        later_answers = answers.split_off(1);
+        later_answers = answers.split_off(usize::from(answers[0].is_good()));
         answers.extend(later_answers.extract_if(.., |found| found.is_named));
     }
-    let is_good = answers.first().is_some_and(Found::is_good);
-    lines.extend(titled(
-        if is_good { "Answers" } else { "Nearest answers" },
-        answer_lines(&answers, beneath),
-    ));
+    let passage_lines = passages.into_iter().map(passage_line).collect();
+    let mut manual = titled("Nearest passages in the manual", passage_lines);
+    let is_manual_first = is_manual_better && (is_question(&search) || controls.is_empty());
+    let title = if is_manual_first {
+        lines.append(&mut manual);
+        "Nearest answers".to_owned()
+    } else if answers.first().is_some_and(Found::is_good) {
+        "Answers".to_owned()
+    } else if let Some(word) = answers::unknown_word(&search) {
+        format!("No answer mentions \"{}\". Nearest answers:", visible(word))
+    } else {
+        "No answer matches well. Nearest answers:".to_owned()
+    };
+    lines.extend(titled(&title, answer_lines(&answers, beneath)));
     lines.extend(controls);
     lines.extend(titled("More answers", answer_lines(&later_answers, beneath)));
+    lines.extend(manual);
     lines
+}
+
+fn passage_line(passage: &Passage) -> HelpItem {
+    let title = format!("{} (granary-tui help {})", passage.heading, passage.page);
+    HelpItem::answer(&title, passage.text.clone(), "")
 }
 
 /// A search in lower case, with plain forms for the full-width ones that an input method writes.

@@ -1,5 +1,6 @@
 //! Reduces a text to the words that a search compares: `The nodes were dying` becomes `server crash`.
 
+use std::borrow::Cow;
 use std::collections::BTreeMap;
 use std::sync::LazyLock;
 
@@ -50,12 +51,37 @@ pub(super) fn stems(text: &str) -> Vec<String> {
     stems
 }
 
+/// Gives the American and the British spelling of a word the same form, which is the one that the help mostly uses.
+pub(super) fn usual_spelling(word: &str) -> Cow<'_, str> {
+    const BEGINNINGS: [(&str, &str); 8] = [
+        ("analyz", "analys"),
+        ("behavior", "behaviour"),
+        ("centre", "center"),
+        ("color", "colour"),
+        ("favor", "favour"),
+        ("gray", "grey"),
+        ("licens", "licenc"),
+        ("neighbor", "neighbour"),
+    ];
+    const AFTER_IZ: [&str; 7] = ["e", "es", "ed", "ing", "ation", "able", "ability"];
+    for (other, usual) in BEGINNINGS {
+        if let Some(rest) = word.strip_prefix(other) {
+            return format!("{usual}{rest}").into();
+        }
+    }
+    match word.rsplit_once("is") {
+        Some((root, ending)) if AFTER_IZ.contains(&ending) => format!("{root}iz{ending}").into(),
+        _ => word.into(),
+    }
+}
+
 /// Removes the regular endings of English, so that `vote`, `votes`, `voted` and `voting` are all `vot`.
 fn stem(word: &str) -> String {
     // The operating system must not match the word `window`.
     if word == "windows" {
         return word.to_owned();
     }
+    let word = &*usual_spelling(word);
     let without = |word: &'_ str, ending: &str| {
         word.strip_suffix(ending).filter(|rest| rest.len() >= STEM_LEN_MIN).map(str::to_owned)
     };
@@ -69,7 +95,8 @@ fn stem(word: &str) -> String {
     if let Some(mut rest) = without(&singular, "ing").or_else(|| without(&singular, "ed")) {
         // `committed` doubles a letter, but `added`, `called` and `missed` do not.
         let is_doubled = ["gg", "nn", "pp", "rr", "tt"].iter().any(|pair| rest.ends_with(pair));
-        if is_doubled {
+        // `cancelled` and `labelled` do so only in British spelling.
+        if is_doubled || (rest.ends_with("ell") && rest.len() > "spell".len()) {
             rest.pop();
         }
         return rest;
@@ -100,9 +127,9 @@ pub(super) fn synonym_stems() -> impl Iterator<Item = &'static String> {
 
 /// Whether a canonical word shapes a question without naming its subject.
 pub(super) fn is_weak(word: &str) -> bool {
-    const WEAK: [&str; 14] = [
+    const WEAK: [&str; 16] = [
         "what", "why", "how", "when", "who", "wher", "can", "happen", "not", "my", "howto", "need",
-        "raft", "work",
+        "raft", "work", "use", "support",
     ];
     WEAK.contains(&word)
 }
