@@ -26,7 +26,13 @@ pub(crate) fn end(bytes: &[u8], width: u16, theme: &Theme) -> String {
     if skipped == 0 && columns(&text) <= width {
         return text;
     }
-    format!("{}{}", theme.signs.more, words::tail(&text, width.saturating_sub(1)))
+    let mut kept = words::tail(&text, width.saturating_sub(1));
+    // The last digits of a number would read as a different one, so they stay only if there is nothing else.
+    let is_digit = |character: char| character.is_ascii_digit();
+    if text[..text.len() - kept.len()].ends_with(is_digit) && !kept.chars().all(is_digit) {
+        kept = kept.trim_start_matches(is_digit);
+    }
+    format!("{}{kept}", theme.signs.more)
 }
 
 /// Shortens different values to different texts: their starts, their ends, or else `…(a)`, `…(b)` after their starts.

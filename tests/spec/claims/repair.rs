@@ -36,7 +36,7 @@ const GONE_BACK: &str = "gone back";
 const NEXT_TRY: &str = "next try";
 
 /// The columns of the logs.
-const LOGS: std::ops::Range<usize> = 30..WIDTH as usize;
+const LOGS: std::ops::Range<usize> = 55..WIDTH as usize;
 /// s3's conflict goes on past the end of the committed log.
 const LONGER_THAN_COMMITTED: &str = "cluster 3
 set backtrack one
@@ -111,7 +111,10 @@ impl<'a> Judge<'a> {
         let row = self.row(server);
         let is_snapshot = |column: usize| sign == '▏' && matches!(row[column + 1], 's' | '~');
         let is_cell = |column: &usize| row[*column] == sign && !is_snapshot(*column);
-        LOGS.filter(is_cell).filter_map(|column| index_over(&self.table[0], column)).collect()
+        let start = |column: usize| row[..=column].iter().rposition(|sign| "▏!»".contains(*sign));
+        LOGS.filter(is_cell)
+            .filter_map(|column| index_over(&self.table[0], start(column)?))
+            .collect()
     }
 
     fn is_committed(&self, index: u64, term: u64) -> bool {
@@ -193,9 +196,7 @@ impl<'a> Judge<'a> {
             Some(own) if own == term => format!(", and s{id}'s #{index} has term {own}"),
             Some(own) => format!(", but s{id}'s #{index} has term {own}"),
         };
-        // The legend for deleted entries may follow the sentence.
-        let sentence = caption.split_once('✗').map_or(caption, |(sentence, _)| sentence);
-        demand!(sentence.trim_end().ends_with(&ending), "it should end with `{ending}`");
+        demand!(caption.trim_end().ends_with(&ending), "it should end with `{ending}`");
         self.coverage.judged(CAPTION);
         servers.values().try_for_each(|s| self.check_of(leader, s))
     }

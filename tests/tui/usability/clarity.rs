@@ -155,7 +155,7 @@ fn the_solution_needs_two_page_downs_in_a_row() {
 
 #[test]
 fn the_write_key_suggests_a_new_value_each_time() {
-    TestWindow::of(3).line("elect s1; settle").keys("c Enter c").sees("set x=6");
+    TestWindow::of(3).line("elect s1; settle").keys("c Enter c").sees("client> x=6");
 }
 
 #[test]

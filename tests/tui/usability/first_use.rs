@@ -150,7 +150,7 @@ fn a_command_is_shown_in_full_when_it_fits() {
 #[test]
 fn an_invalid_write_shows_examples() {
     let mut window = after(5, "elect s1; settle");
-    window.keys("c hello Enter").sees("examples: x=5");
+    window.keys("c hello Enter").sees("set KEY VALUE");
 }
 
 #[test]

@@ -33,6 +33,7 @@ pub(super) fn draw_indexes(
     let rank = |column: &Column| {
         let reasons = [
             view.chosen_index() == Some(column.index),
+            view.log_checks().is_some_and(|checks| checks.described_index() == column.index),
             digits(column.index.0) < column.width,
             grid.column(column.index.prev()).is_none(),
             column.index.0.is_multiple_of(INDEX_LABEL_INTERVAL),

@@ -54,8 +54,11 @@ pub(super) fn grid(view: &View<'_>, style: &TableStyle, note_width: u16) -> Grid
     builder.set_apart = after_check_mark.map(|(_, index)| *index).collect();
 
     // A play's texts mention its commands, so those matter more than notes.
-    if view.simulation.has_texts() {
-        builder.show_all(Form::Expanded);
+    if view.simulation.has_texts() && builder.clone().show_all(Form::Expanded) {
+        let entries = view.seen_nodes().flat_map(|node| node.log().iter());
+        for entry in entries.filter(|entry| entry.payload != Payload::Noop) {
+            builder.show(entry.index, Form::Expanded);
+        }
     }
     let anchor = show_cursor(view, style, &mut builder);
     show_mentioned(view, &mut builder);

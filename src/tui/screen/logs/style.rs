@@ -13,7 +13,7 @@ use ratatui::layout::Rect;
 /// From this width on, the table has timers, and its panes always keep their titles.
 pub(super) const WIDTH_FOR_TITLES: u16 = 80;
 /// From this width on, a command has a space on each side.
-const WIDTH_FOR_PADDING: u16 = 100;
+pub(super) const WIDTH_FOR_PADDING: u16 = 100;
 /// The narrowest store: its separator, and the mark that says whether it differs.
 pub(super) const STRIP_WIDTH_MIN: u16 = 2;
 /// The width of `─ Store `.

@@ -6,6 +6,7 @@
 use super::entries;
 use super::entry_cell::CellShape;
 use super::entry_text::cell_text;
+use super::style::WIDTH_FOR_PADDING;
 use crate::raft::ids::Index;
 use crate::raft::log::Entry;
 use crate::tui::context::{Target, View, words};
@@ -46,8 +47,7 @@ impl<'a> ZoomedLogs<'a> {
         let lines: Vec<_> = indexes
             .map(|index| ListLine { index, entries: entries_at(view, index), text: String::new() })
             .collect();
-        let is_padded = true;
-        let shape = CellShape::new(view.last_term(), is_padded);
+        let shape = CellShape::new(view.last_term(), area.width >= WIDTH_FOR_PADDING);
         let entries = lines.iter().flat_map(|line| &line.entries);
         let longest = entries.map(|entry| columns(&cell_text(view, *entry, area.width))).max();
         let cell_width = shape.compact_width() + shape.added_width(longest.unwrap_or(0));
@@ -115,7 +115,7 @@ impl<'a> ZoomedLogs<'a> {
             let mut pen = Pen::on(buffer, self.area, row, theme);
             let is_first = line.index > previous;
             previous = line.index;
-            if is_first {
+            if is_first || !line.entries.is_empty() {
                 pen.skip(1)
                     .text(&format!("#{}", line.index), entries::index_style(view, line.index));
             }
