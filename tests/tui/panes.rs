@@ -192,3 +192,13 @@ fn a_loss_has_its_own_note_while_the_caption_describes_a_check() {
 fn the_presenter_view_says_when_it_shows_the_past() {
     after(3, "tick 20").keys("V").misses("IN PAST").keys("b").sees("IN PAST: tick 19");
 }
+
+#[test]
+fn showing_only_the_logs_is_independent_of_the_zoom() {
+    let mut window = diverged(3);
+    window.keys("z V").sees("s2 leads term 2").keys("z").misses("s2 leads").sees("city=oslo");
+    window.keys("Esc").sees("s2 leads term 2").keys("z V").sees("─ Servers ─");
+    window.app.ui.presents = true;
+    window.app.ui.zoom = true;
+    window.misses("s2 leads").sees("city=oslo");
+}

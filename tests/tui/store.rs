@@ -63,7 +63,7 @@ fn the_store_shrinks_to_a_mark_in_a_tiny_window() {
 fn the_newest_keys_are_shown_and_the_rest_are_counted() {
     let mut window = after(9, (80, 24), "elect s1; settle; repeat 40: submit k$i=1");
     window.line("settle; isolate s9; submit k7=2; settle; snapshot s1");
-    ends(&mut window, "role", "2 of 40 keys");
+    ends(&mut window, "role", "+38 keys");
     ends(&mut window, "s8", "│ k40=1 k7=2");
     ends(&mut window, "s9", "│≠k40=1 k7=1");
 }

@@ -27,6 +27,12 @@ impl App {
     /// Lays out a screen of this size in cells, and clamps the cursors.
     pub(crate) fn lay_out_frame(&mut self, width: u16, height: u16) -> Layout {
         self.ui.size_class = SizeClass::of(width, height);
+        // Programs ask for the logs alone by setting these two public fields.
+        if self.ui.presents && self.ui.zoom {
+            self.ui.zoom = false;
+            self.ui.logs_only = true;
+        }
+        self.ui.logs_only &= self.ui.presents;
         self.apply_be_statements();
         self.follow_leader();
         self.offer_completions();

@@ -300,7 +300,11 @@ impl App {
     }
 
     fn toggle_zoom(&mut self) {
-        self.ui.zoom = !self.ui.zoom;
+        if self.ui.presents {
+            self.ui.logs_only = !self.ui.logs_only;
+        } else {
+            self.ui.zoom = !self.ui.zoom;
+        }
         self.ui.close_answers();
         self.ui.close_overlay();
     }

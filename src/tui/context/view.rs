@@ -146,9 +146,9 @@ impl<'a> View<'a> {
         self.diagram().is_some()
     }
 
-    /// Whether the presenter view is zoomed in, which leaves only the logs. That is also the picture for a slide.
+    /// Whether the window shows only the logs: that mode is on, and nothing but a text is open.
     pub(crate) fn shows_only_logs(&self) -> bool {
-        self.ui.presents && self.ui.zoom && matches!(self.ui.top_pane(), None | Some(Pane::Text))
+        self.ui.logs_only && matches!(self.ui.top_pane(), None | Some(Pane::Text))
     }
 
     /// The view as if no overlay or prompt were open. The help uses it to show what keys would do.

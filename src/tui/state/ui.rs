@@ -170,6 +170,8 @@ pub struct Ui {
     pub(crate) alarm_key: Option<(Key, bool)>,
     /// The presenter view is on.
     pub presents: bool,
+    /// The presenter view is reduced to the logs.
+    pub(crate) logs_only: bool,
     /// When the lecturer first advanced, on the window's clock, and the minute for which that was planned.
     pub lecture: Option<(u64, u64)>,
     /// The lecture's current minute. `None` until the lecturer first advances.
@@ -240,6 +242,7 @@ impl Default for Ui {
             resumes_after_menu: false,
             alarm_key: None,
             presents: false,
+            logs_only: false,
             lecture: None,
             minute: None,
             room: LogSpace::default(),
@@ -430,7 +433,7 @@ impl Ui {
 
     /// Whether there is a view state for Esc to leave: a selected entry, an earlier event, the zoom or the stores.
     pub fn is_inside(&self) -> bool {
-        self.on_entry || self.zoom || self.stores || !self.follows_newest
+        self.on_entry || self.zoom || self.logs_only || self.stores || !self.follows_newest
     }
 
     /// Opens an overlay in the reading column, scrolled to the top.
@@ -479,6 +482,8 @@ impl Ui {
         }
         if self.on_entry {
             self.on_entry = false;
+        } else if self.logs_only {
+            self.logs_only = false;
         } else if self.zoom {
             self.zoom = false;
         } else if self.stores {

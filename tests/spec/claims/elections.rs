@@ -176,8 +176,10 @@ fn digit_before(text: &str, words: &str) -> Option<NodeId> {
 }
 
 fn votes(frame: &Frame, truth: &Truth, coverage: &mut Coverage) -> Verdict {
-    for (row, s) in (3..).zip(truth.spec.servers.values()) {
-        let role: String = frame.rows[row][..20].iter().collect();
+    // A server may have a second line, which has no name.
+    let rows = frame.rows[3..].iter().filter(|row| row[1] == 's');
+    for (row, s) in rows.zip(truth.spec.servers.values()) {
+        let role: String = row[..20].iter().collect();
         let shown = number_after(&role, "▸s");
         if shown.is_some() {
             demand!(shown == image(s).vote, "s{} has voted for {:?}", s.id, image(s).vote);

@@ -101,7 +101,7 @@ fn the_keys_that_a_preset_makes_up_are_only_counted() {
         TestWindow::playing("cluster 3\npreset s1 s2 s3 log=[1 1 1]\nelect s1; settle");
     window.keys(". .");
     assert!(window.row("s2").ends_with("3 keys"), "{}", window.shown());
-    window.line("submit set x 5; settle").misses("k1").sees("1 of 4 keys");
+    window.line("submit set x 5; settle").misses("k1").sees("+3 keys");
 }
 
 #[test]

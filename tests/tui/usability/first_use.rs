@@ -75,13 +75,13 @@ fn both_sides_of_a_split_can_be_written_to() {
     assert_eq!(walk.leader(), Some(NodeId(3)));
 
     walk.keys("3c");
-    assert_eq!(walk.typed(), Some("submit set x=5"));
+    assert_eq!(walk.typed(), Some("x=5"));
     walk.keys("x 3").enter();
     walk.keys("4c");
-    assert_eq!(walk.typed(), Some("submit set x=6"), "s4 does not lead");
+    assert_eq!(walk.typed(), Some("x=6"), "s4 does not lead");
     walk.keys("y 4").enter();
     walk.keys("1c");
-    assert_eq!(walk.typed(), Some("submit s1 set x=7"), "s1 still leads term 1");
+    assert_eq!(walk.typed(), Some("x=7"), "s1 still leads term 1");
     walk.keys("x 1").enter();
 
     let log_of =

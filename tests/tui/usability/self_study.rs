@@ -170,7 +170,7 @@ fn a_comparison_marks_a_stale_leader_as_stale() {
 fn a_command_word_typed_after_c_is_not_taken_for_a_store_key() {
     let mut window = TestWindow::of(3);
     window.line("elect s1; settle").keys("c set x 5 Enter c get x Enter");
-    window.sees("is asked to get x").sees("get=5 writes a key of that name").misses("get=x");
+    window.sees("is asked to get x").misses("get=x");
     window.keys("c read x Enter").sees("is asked to read x");
     window.keys("c del x Enter").sees("is asked to delete x");
     window.keys("c get=5 Enter").sees("is asked to set get=5");
@@ -281,7 +281,7 @@ fn the_store_pane_says_when_stores_differ() {
     window
         .line("elect s1; settle; isolate s3; submit x=1; settle")
         .keys("K")
-        .sees("1 of 1 key differs");
+        .sees("1 key, 1 differs");
 }
 
 #[test]

@@ -48,6 +48,7 @@ pub(super) fn shows_answers(view: &View<'_>) -> bool {
     view.open_choices().is_some()
         && matches!(view.top_pane(), Some(Pane::Text | Pane::Be))
         && !view.ui.zoom
+        && !view.ui.logs_only
 }
 
 pub(super) fn is_task_done(view: &View<'_>) -> bool {

@@ -10,6 +10,8 @@ pub(in crate::tui::app) const TOO_SMALL_TO_PRESENT: &str = "this window is too s
 impl App {
     /// Toggles the presenter view.
     pub fn present(&mut self) {
+        self.ui.zoom = false;
+        self.ui.logs_only = false;
         if !presenter::fits(&self.view(), &self.layout) {
             self.ui.presents = false;
             self.ui.say(TOO_SMALL_TO_PRESENT);

@@ -148,6 +148,7 @@ impl App {
         self.ui.close_overlay();
         self.ui.status = None;
         self.ui.zoom = false;
+        self.ui.logs_only = false;
         self.ui.selected_answer = None;
         *self.ui.pane_scroll_mut(Pane::Be) = Scroll::default();
         true

@@ -162,16 +162,16 @@ impl LogNotes {
     }
 }
 
-/// The wordings of a server's tags, longest first: with the servers' names, without them, and then without the last tags.
+/// The wordings of a server's tags, longest first. They lose the servers' names, their indexes, and then the last tags.
 fn tag_wordings(view: &View<'_>, server: NodeId) -> Vec<String> {
     let [arrow, _] = view.theme.arrows();
     let pointers =
         view.pointers().iter().filter(|it| it.servers.contains(server) && !it.tag.is_empty());
-    let (named, unnamed): (Vec<_>, Vec<_>) = pointers
-        .map(|it| (format!("{arrow} {}", it.label), format!("{arrow} {}", it.after_names)))
-        .unzip();
-    (1..=named.len())
-        .rev()
-        .flat_map(|count| [named[..count].join(" "), unnamed[..count].join(" ")])
-        .collect()
+    let tags: Vec<_> = pointers
+        .map(|it| [&it.label, &it.after_names, &it.tag].map(|text| format!("{arrow} {text}")))
+        .collect();
+    let joined = |count: usize, form: usize| {
+        tags[..count].iter().map(|forms| forms[form].as_str()).collect::<Vec<_>>().join(" ")
+    };
+    (1..=tags.len()).rev().flat_map(|count| [0, 1, 2].map(|form| joined(count, form))).collect()
 }

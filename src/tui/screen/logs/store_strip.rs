@@ -81,7 +81,11 @@ impl<'a> StoreStrip<'a> {
         let count = self.reference.map_or(0, |node| node.store().iter().len());
         let mut wordings = Vec::new();
         if (1..count).contains(&shown) {
-            wordings.extend([format!("{shown} of {count} keys"), format!("{shown} of {count}")]);
+            let hidden = count - shown;
+            wordings.extend([
+                format!("+{}", words::count(hidden as u64, "key", "keys")),
+                format!("+{hidden}"),
+            ]);
         } else if kind == TableKind::Presenter {
             wordings.push("store".to_owned());
         } else if !self.differing.is_empty() && !view.ui.is_running {

@@ -60,11 +60,12 @@ fn title(view: &View<'_>, width: u16) -> Heading {
         None | Some(Some(0)) => Vec::new(),
         Some(None) => vec!["many differ".to_owned()],
         Some(Some(differing)) => {
-            let verb = if differing == 1 { "differs" } else { "differ" };
+            let differing = differing as u64;
+            let short = words::count(differing, "differs", "differ");
             vec![
-                format!("{differing} of {all_keys} {verb}"),
-                format!("{differing} of {count} {verb}"),
-                format!("{differing} {verb}"),
+                format!("{all_keys}, {short}"),
+                words::count(differing, "key differs", "keys differ"),
+                short,
             ]
         }
     };
