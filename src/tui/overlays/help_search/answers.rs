@@ -25,8 +25,8 @@ const GOOD_SCORE: f32 = 1.3;
 const GOOD_COVERAGE: f32 = 0.75;
 /// The least that a passage of the manual needs in order to be shown.
 const PASSAGE_MATCH_MIN: Match = Match { score: 0.5, coverage: 0.6 };
-/// The manual has so many words that one of them easily matches by chance. To come first, a passage needs nearly all.
-const LEADING_PASSAGE_COVERAGE: f32 = 0.85;
+/// The manual has so many words that a passage can reach this score by chance.
+const CHANCE_SCORE: f32 = 0.8;
 /// The manual comes first if its score is this many times that of a good answer, or of a doubtful one.
 const BEATS_GOOD_ANSWER: f32 = 1.2;
 const BEATS_DOUBTFUL_ANSWER: f32 = 0.9;
@@ -166,9 +166,7 @@ fn rank(search: &str, in_browser: bool) -> Results {
     let passages =
         if in_browser { Vec::new() } else { best_passages(of_passages, answers.first()) };
     let score_to_beat = answers.first().map_or(0.0, Found::score_to_beat);
-    let is_manual_better = passages.first().is_some_and(|(_, best)| {
-        best.score > score_to_beat && best.coverage >= LEADING_PASSAGE_COVERAGE
-    });
+    let is_manual_better = passages.first().is_some_and(|(_, best)| best.score > score_to_beat);
     let passages = passages.into_iter().map(|(passage, _)| passage).collect();
     Results { answers, passages, is_manual_better }
 }
@@ -277,7 +275,8 @@ impl Found {
         if self.is_named || self.literal_words > 0 {
             return f32::INFINITY;
         }
-        self.score * if self.is_good() { BEATS_GOOD_ANSWER } else { BEATS_DOUBTFUL_ANSWER }
+        let factor = if self.is_good() { BEATS_GOOD_ANSWER } else { BEATS_DOUBTFUL_ANSWER };
+        (self.score * factor).max(CHANCE_SCORE)
     }
 
     pub(super) fn is_good(&self) -> bool {
