@@ -49,7 +49,7 @@ fn the_command_printed_on_exit_restores_the_same_frame() {
     pty.press("sss");
     pty.wait_for("tick    3");
     pty.press("c");
-    pty.wait_for("submit set");
+    pty.wait_for("client>");
     pty.press("x \"it's\"\r");
     pty.press("ee");
     pty.wait_for("tick    4+");

@@ -148,3 +148,18 @@ fn the_keys_of_the_key_bar_stay_in_their_places() {
         assert!(places.contains_key(if width < 80 { "c set/get/del" } else { "Enter details" }));
     }
 }
+
+#[test]
+fn the_prompt_and_the_menu_turn_it_on_and_off() {
+    let mut window = TestWindow::of(5);
+    window.line("chaos").sees("CHAOS").sees("RUN").line("Chaos OFF").misses("CHAOS");
+    window.pass(60);
+    assert_eq!(window.view().last_request().0, 0);
+    window
+        .keys("space A End Up Up")
+        .sees("cause random faults")
+        .keys("Enter")
+        .sees("CHAOS")
+        .pass(60);
+    assert!(window.view().last_request().0 > 0 && window.app.ui.follows_leader);
+}

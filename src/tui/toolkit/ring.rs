@@ -6,7 +6,7 @@
 #![allow(clippy::cast_precision_loss, clippy::cast_possible_truncation, clippy::cast_sign_loss)]
 
 use super::dots::{Point, along, distance};
-use super::walls::{Route, Walls};
+use super::walls::{BADGE_COST, Route, Walls};
 use crate::raft::ids::{NodeId, NodeSet, Tick};
 use crate::raft::transport::{InFlight, MessageKind};
 use ratatui::layout::{Margin, Position, Rect, Size};
@@ -15,8 +15,6 @@ use std::collections::BTreeSet;
 /// The size of a cell, in dots.
 const CELL_WIDTH: u16 = 2;
 const CELL_HEIGHT: u16 = 4;
-/// A wall through a badge is this many times worse than one through a timer.
-const BADGE_COST: u32 = 20;
 /// A link that is blocked by a wall ends after this fraction of the way to it.
 const SHORT_OF_WALL: f64 = 0.9;
 /// How far along its link a lost message is drawn.
@@ -172,12 +170,15 @@ impl Ring {
         let (x, y) =
             order.iter().map(position).fold((0.0, 0.0), |sum, (x, y)| (sum.0 + x, sum.1 + y));
         let centre = (x / order.len() as f64, y / order.len() as f64);
-        let cost = |point| {
+        let cost = |point: Point| {
             let cell = self.cell(point);
+            if point.0 < 0.0 || point.1 < 0.0 || !self.area.contains(cell) {
+                return None;
+            }
             match self.slots.iter().position(|slot| slot.contains(cell)) {
-                Some(slot) if self.badges[slot].1.contains(cell) => BADGE_COST,
-                Some(_) => 1,
-                None => 0,
+                Some(slot) if self.badges[slot].1.contains(cell) => Some(BADGE_COST),
+                Some(_) => Some(1),
+                None => Some(0),
             }
         };
         self.walls = Walls::between(&positions, centre, cost);

@@ -5,15 +5,18 @@
 //! is wider than a half, and only in that one can a wall be in the way of a message, which then goes around the hub.
 
 use super::dots::{Point, along, distance};
+use std::cmp;
 
 /// The positions that are tried for the hub, from the edge of the largest group (0) to the centre of the ring (1).
 const HUB_POSITIONS: [f64; 6] = [0.0, 0.2, 0.4, 0.6, 0.8, 1.0];
+/// The points that are tried for a wall to cross the ring, as fractions of the way between two servers.
+const CROSSING_POSITIONS: [f64; 9] = [0.5, 0.44, 0.56, 0.38, 0.62, 0.32, 0.68, 0.26, 0.74];
+/// The cost of a wall's dot on a badge. One on a timer costs 1.
+pub(crate) const BADGE_COST: u32 = 100;
 /// The distance that a message keeps from the hub, in dots.
 const HUB_CLEARANCE: f64 = 6.0;
 /// A wall of this many dots leaves any screen.
-const WALL_LENGTH: f64 = 10_000.0;
-/// How far a wall is checked for obstacles on each side of its crossing, in dots.
-const CHECKED_LENGTH: i32 = 20;
+const WALL_LENGTH: u16 = 2000;
 
 #[derive(Default)]
 pub(crate) struct Walls {
@@ -53,11 +56,11 @@ impl Route {
 
 impl Walls {
     /// Builds the straightest walls that avoid obstacles. `groups` has the positions of each group's servers, all in clockwise
-    /// order. `cost` says how bad it is for a wall to pass through a point.
+    /// order. `cost` says how bad it is for a wall to pass through a point, and is `None` outside the pane.
     pub(crate) fn between(
         groups: &[Vec<Point>],
         centre: Point,
-        cost: impl Fn(Point) -> u32,
+        cost: impl Fn(Point) -> Option<u32>,
     ) -> Self {
         let count = groups.len();
         if count < 2 {
@@ -66,33 +69,48 @@ impl Walls {
         let server_count: usize = groups.iter().map(Vec::len).sum();
         // Without a step outwards, a ring of two servers would have both crossings at the hub.
         let outwards = if server_count == 2 { HUB_CLEARANCE } else { 0.0 };
-        let crossing_before = |group: usize| {
+        let crossing_before = |group: usize, position: f64| {
             let previous = &groups[(group + count - 1) % count];
             let (from, to) = (previous[previous.len() - 1], groups[group][0]);
-            let (x, y) = along(from, to, 0.5);
+            let (x, y) = along(from, to, position);
             towards((x, y), (x + to.1 - from.1, y + from.0 - to.0), outwards)
         };
-        let crossings: Vec<_> = (0..count).map(crossing_before).collect();
         let edge = match groups.iter().position(|group| 2 * group.len() >= server_count) {
-            Some(largest) => along(crossings[largest], crossings[(largest + 1) % count], 0.5),
+            Some(largest) => along(
+                crossing_before(largest, 0.5),
+                crossing_before((largest + 1) % count, 0.5),
+                0.5,
+            ),
             None => centre,
         };
-        let total_cost = |hub: &Point| {
-            let mut total = 0;
-            for &crossing in &crossings {
-                for offset in -CHECKED_LENGTH..=CHECKED_LENGTH {
-                    let length = (distance(*hub, crossing) + f64::from(offset)).max(0.0);
-                    total += cost(towards(*hub, crossing, length));
+        let wall_before = |group: usize, hub: Point| {
+            let mut best = (u32::MAX, hub);
+            for position in CROSSING_POSITIONS {
+                let crossing = crossing_before(group, position);
+                let step = 1.0 / distance(hub, crossing).max(1.0);
+                let dots = (0..WALL_LENGTH).map(|dot| along(hub, crossing, step * f64::from(dot)));
+                let wall_cost: u32 = dots.map_while(&cost).sum();
+                best = cmp::min_by_key(best, (wall_cost, crossing), |(cost, _)| *cost);
+                // Only a badge is a reason to leave the middle.
+                if wall_cost < BADGE_COST {
+                    break;
                 }
             }
-            total
+            best
         };
-        let hubs = HUB_POSITIONS.map(|position| along(edge, centre, position));
-        Self { hub: hubs.into_iter().min_by_key(total_cost).unwrap_or(centre), crossings }
+        let candidates = HUB_POSITIONS.into_iter().map(|position| {
+            let hub = along(edge, centre, position);
+            let (costs, crossings): (Vec<_>, _) =
+                (0..count).map(|group| wall_before(group, hub)).unzip();
+            (costs.iter().sum::<u32>(), Self { hub, crossings })
+        });
+        candidates.min_by_key(|(cost, _)| *cost).map(|(_, walls)| walls).unwrap_or_default()
     }
 
     pub(crate) fn lines(&self) -> impl Iterator<Item = (Point, Point)> {
-        self.crossings.iter().map(|crossing| (self.hub, towards(self.hub, *crossing, WALL_LENGTH)))
+        self.crossings
+            .iter()
+            .map(|crossing| (self.hub, towards(self.hub, *crossing, WALL_LENGTH.into())))
     }
 
     /// The fraction of a straight line after which it meets a wall, if it does.

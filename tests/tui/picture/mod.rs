@@ -11,4 +11,5 @@ mod pointing;
 mod regions;
 mod signs;
 mod timers;
+mod under_chaos;
 mod votes;

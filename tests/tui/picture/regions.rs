@@ -16,7 +16,7 @@ use ratatui::layout::Rect;
 type Partition = Vec<usize>;
 
 /// Areas of Network in small and large windows.
-const AREAS: [(u16, u16); 6] = [(29, 13), (29, 9), (36, 12), (51, 23), (62, 30), (80, 21)];
+const AREAS: [(u16, u16); 6] = [(29, 13), (29, 9), (51, 16), (51, 23), (62, 30), (80, 21)];
 
 fn partitions(servers: usize) -> Vec<Partition> {
     let mut partitions = vec![vec![0]];
