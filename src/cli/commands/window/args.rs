@@ -31,9 +31,6 @@ pub struct WindowArgs {
         value_parser = value_parser!(u16).range(1..), conflicts_with_all = ["file", "statements", "at", "nodes", "seed"])]
     pub last: Option<u16>,
     /// Cause random faults while you watch
-    ///
-    /// Servers crash and restart, the network splits and heals, and a client sets, gets and deletes keys, one thing at a
-    /// time. The same --seed gives the same run. In the window, `:chaos` turns this off and on.
     #[arg(long, conflicts_with_all = ["frame", "hand_out", "logs"])]
     pub chaos: bool,
     /// Begin a lecture at the chapter of this minute
