@@ -5,6 +5,7 @@
 //! answers a search on the command line.
 
 pub(crate) mod browser;
+mod pasted_keys;
 pub(crate) mod printed_help;
 // Real time, threads and files belong here.
 #[allow(clippy::disallowed_types, clippy::disallowed_methods)]

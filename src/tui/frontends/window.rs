@@ -6,6 +6,7 @@
 //! paused, idle window sleeps indefinitely. Time and I/O come from a [`Device`], and key bindings from
 //! [`crate::tui::context::keymap`].
 
+use super::pasted_keys::PastedKeys;
 use crate::session::{LessonProgress, Simulation};
 use crate::sim::follow::News;
 use crate::tui::app::handlers::export::ExportError;
@@ -13,6 +14,7 @@ use crate::tui::app::replacing::Loss;
 use crate::tui::screen::draw;
 use crate::tui::screen::network::regions::Regions;
 use crate::tui::state::glide::{Glide, ScenePacer, Seating, newest_message};
+use crate::tui::state::prompt::{LineKind, Prompt};
 use crate::tui::state::tick_clock::{TickClock, is_readable};
 use crate::tui::state::{App, LoopRequest};
 use crate::tui::toolkit::input::Input;
@@ -88,6 +90,7 @@ pub struct Window<D> {
     /// When the user requested the current or most recent work, in microseconds.
     work_requested_at: u64,
     redraw: Redraw,
+    pasted_keys: PastedKeys,
 }
 
 /// Why the screen needs a redraw, if it does.
@@ -117,6 +120,7 @@ impl<D: Device> Window<D> {
             glide: None,
             seating: Seating::default(),
             work_requested_at: now,
+            pasted_keys: PastedKeys::default(),
             redraw: Redraw::AfterInput { since: now },
         }
     }
@@ -164,13 +168,21 @@ impl<D: Device> Window<D> {
     }
 
     /// Handles the inputs or, if there are none, advances time. Returns whether the user quit.
-    pub fn turn(&mut self, inputs: &[Input]) -> bool {
+    pub fn turn(&mut self, mut inputs: &[Input]) -> bool {
         let start = self.device.now();
         self.app.now = start;
         if inputs.is_empty() {
             self.advance_time(start);
         }
-        for input in inputs {
+        while let [input, rest @ ..] = inputs {
+            // Only the prompt for logs takes several lines. Elsewhere, keys after Enter are typed ahead.
+            if self.app.ui.prompt.as_ref().map(Prompt::line_kind) == Some(LineKind::Logs)
+                && let Some(paste) = self.pasted_keys.take(&mut inputs, start)
+            {
+                self.handle_input(&paste);
+                continue;
+            }
+            inputs = rest;
             let request = self.handle_input(input);
             if request == LoopRequest::Quit {
                 return true;
