@@ -17,7 +17,7 @@ use crate::raft::ids::NodeId;
 use crate::sim::check::Violation;
 use crate::sim::cluster::event::EventId;
 use crate::sim::cluster::{Action, ClusterView, NoEffect, PlanStatus, Setup};
-use crate::sim::explain::logs::Answers;
+use crate::sim::explain::logs::Logs;
 use crate::sim::history::{History, Moment, Remark, TravelError};
 use crate::sim::play::completion::{self, Completion};
 use crate::sim::play::names::NamesInUse;
@@ -50,6 +50,8 @@ pub struct Simulation {
     /// The faults that chaos has caused, each with the moment after it. Branches reuse the numbers of events.
     pub(crate) chaos_faults: BTreeMap<EventId, Vec<Moment>>,
     names: NamesInUse,
+    /// The logs that the user entered to start this run. If servers cannot hold them, the run starts with empty ones.
+    pub(crate) own_logs: Option<Logs>,
     /// The state of the session's file.
     #[doc(hidden)]
     #[doc(hidden)]
@@ -113,6 +115,7 @@ impl Simulation {
             chaos: None,
             chaos_faults: BTreeMap::new(),
             names: NamesInUse::default(),
+            own_logs: None,
             journal: Journal::default(),
             saved_focus: String::new(),
         }
@@ -132,12 +135,6 @@ impl Simulation {
 
     pub fn setup(&self) -> &Setup {
         &self.setup
-    }
-
-    /// Whether this run starts with logs that the user has entered.
-    pub(crate) fn starts_with_own_logs(&self) -> bool {
-        !self.setup.presets.is_empty()
-            && self.play().is_some_and(|(open, _)| open.name == Answers::TITLE)
     }
 
     /// Everything that was done, on every branch.

@@ -107,7 +107,10 @@ fn the_window_opens_on_the_logs() {
     let ran = run(&["--print", "--logs", "- / 1:x=3 / 1"]);
     assert!(ran.out.contains("These logs can occur, by term 1."), "{}", ran.out);
     assert_eq!((ran.code, ran.err.as_str()), (0, ""));
-    assert_eq!(ran.out.matches("x=3").count(), 2, "{}", ran.out);
+    // The answers show the logs as they were given, but both servers have the command.
+    assert_eq!(ran.out.matches("x=3").count(), 1, "{}", ran.out);
+    let later = run(&["--print", "--logs", "- / 1:x=3 / 1", "--at", "tick 1"]);
+    assert_eq!(later.out.matches("x=3").count(), 2, "{}", later.out);
     assert_eq!(run_with(&["--print", "--logs", "-"], b"-\n1:x=3\n1").out, ran.out);
 }
 

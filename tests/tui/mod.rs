@@ -18,6 +18,7 @@ mod lessons;
 pub mod live;
 mod notices;
 mod own_logs;
+mod own_logs_in_class;
 mod pane_table;
 mod panes;
 mod paper;

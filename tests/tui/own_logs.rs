@@ -9,23 +9,23 @@ use granary::tui::input::{Input, Key, KeyCode};
 use granary::tui::sheets::screen_reader_text;
 use granary::tui::update::LoopRequest;
 
-const SLIDE: &str = "1 1 2 2 / 1 1 2 / 1 1 3 / 1 / 1 1 3 3";
+pub const SLIDE: &str = "1 1 2 2 / 1 1 2 / 1 1 3 / 1 / 1 1 3 3";
 /// Logs with so many missing terms that the search uses up its budget.
 const HARD: &str = "4 4 4 13 13 / 4 4 4 5 14 14 / 4 4 4 5 5 5 / 3 3 3 / 6 6 6 12 12 12 / 3 3 3 / 10 / 3 3 / 4 4 4 5 5 5";
 
-fn paste(window: &mut TestWindow, text: &str) {
+pub fn paste(window: &mut TestWindow, text: &str) {
     window.keys("I");
     window.give(&Input::Paste(text.to_owned()));
 }
 
-fn with_logs(text: &str) -> TestWindow {
+pub fn with_logs(text: &str) -> TestWindow {
     let mut window = TestWindow::of(5);
     paste(&mut window, text);
     window.keys("Enter");
     window
 }
 
-fn logs(window: &TestWindow) -> String {
+pub fn logs(window: &TestWindow) -> String {
     Logs::of(window.view()).expect("they are within the limits").to_string()
 }
 
@@ -33,7 +33,7 @@ fn typed(window: &TestWindow) -> &str {
     window.app.ui.prompt.as_ref().expect("the prompt is open").text()
 }
 
-fn read_to_end(window: &mut TestWindow) {
+pub fn read_to_end(window: &mut TestWindow) {
     for _ in 0..20 {
         window.keys("n");
     }
@@ -53,7 +53,8 @@ fn all_three_answers_fit_on_the_smallest_normal_screen() {
 fn every_answer_can_be_reached_at_every_size() {
     for (width, height) in [(40, 12), (60, 20), (80, 24), (120, 40), (190, 50)] {
         let mut window = with_logs("1/1/2/2/3/3/4/4/5").sized(width, height);
-        window.sees("These logs").keys("9").sees("s9  yes").keys("End").sees("#1 (term 5)");
+        window.sees("These logs").keys("9").sees("s9  yes").keys("Right Up").sees("#1 (term 5)");
+        window.keys("End").sees("s8  rejects");
     }
 }
 
@@ -69,9 +70,9 @@ fn the_prompt_suggests_the_current_logs_and_previews_each_edit() {
     let mut window = with_logs("1 1 / 1 / 1");
     window.keys("I");
     assert_eq!(typed(&window), "1 1 / 1 / 1");
-    window.keys("2").sees("s3    1  2").keys("Enter");
+    window.keys("2").sees("s3  ▏1 ▏2").keys("Enter");
     assert_eq!(logs(&window), "1 1 / 1 / 1 2");
-    window.keys("I7").sees("s1    7").misses("s2 ");
+    window.keys("I7").sees("s1  ▏7").misses("s2 ");
     assert_eq!(typed(&window), "7");
 }
 
@@ -115,7 +116,7 @@ fn enter_shows_how_the_logs_came_about_and_how_an_entry_is_lost() {
     assert_eq!(logs(&window), "- / - / - / - / -");
     read_to_end(&mut window);
     assert_eq!(logs(&window), SLIDE);
-    window.keys("X End Enter");
+    window.keys("X Right Up Enter");
     read_to_end(&mut window);
     window.sees("No server has #3-4 from term 3 any more.");
     assert!(!logs(&window).contains('3'), "{}", logs(&window));
@@ -148,7 +149,7 @@ fn hidden_answers_are_revealed_one_question_at_a_time() {
 #[test]
 fn logs_that_servers_cannot_hold_get_their_answer_and_a_table() {
     let mut window = with_logs("1 3 2 / 1");
-    window.sees("s1    1  3  2").sees("These logs cannot occur: ").misses("follower").keys("I");
+    window.sees("s1  ▏1 ▏3 ▏2").sees("These logs cannot occur: ").misses("follower").keys("I");
     assert_eq!(typed(&window), "1 3 2 / 1");
 }
 
@@ -208,21 +209,23 @@ fn a_picture_for_a_slide_has_no_answers() {
     let LoopRequest::Save { text, .. } = window.press(Key::plain(KeyCode::Enter)) else {
         panic!("{}", window.shown())
     };
-    assert!(text.contains("follower") && !text.contains("occur"), "{text}");
+    assert!(text.contains(">s5<") && !text.contains("occur"), "{text}");
     with_logs("2 1").keys("W Enter").sees("there is no run to save");
+    let request = with_logs("2 1").keys("W slide.logs.svg").press(Key::plain(KeyCode::Enter));
+    assert!(matches!(request, LoopRequest::Save { text, .. } if text.contains(">2<")));
 }
 
 #[test]
 fn w_does_not_deny_that_a_given_entry_was_committed() {
     let mut window = with_logs("1 2 4 / 1 2 4 / 1 2 4 / 1 / 1 3");
-    window.sees("#2 (term 3)  will be lost").keys("End w");
+    window.sees("#2 (term 3)  will be lost").keys("Right Up w");
     window.sees("why is #3 not known to be committed?").sees("#3 can no longer be lost");
     window.keys("Esc").sees("These logs can occur");
     // Only s5 ever had this entry, so no leader can have committed it.
-    window.keys("End Up w").sees("why is #2 not committed?").misses("earlier leader");
+    window.keys("Up w").sees("why is #2 not committed?").misses("earlier leader");
     // As in Figure 8, a majority has #2, but it can still be lost, so it was not committed either.
     let mut window = with_logs("1 2 4 / 1 2 / 1 2 / 1 / 1 3");
-    window.keys("End Up Up w").sees("#2 from term 2").sees("why is #2 not committed?");
+    window.keys("Right Up Up Up w").sees("#2 from term 2").sees("why is #2 not committed?");
     window.misses("earlier leader");
 }
 
@@ -258,7 +261,7 @@ fn a_log_that_ends_before_the_visible_entries_does_not_look_empty() {
 #[test]
 fn a_click_selects_a_server_while_the_cursor_is_on_another_answer() {
     let mut window = with_logs(SLIDE);
-    window.keys("Down").click_on("s3  ● follower").keys("x");
+    window.keys("Down").click_on("s3  ▏1").keys("x");
     assert!(window.row("s3 ").contains("DOWN"), "{}", window.shown());
 }
 

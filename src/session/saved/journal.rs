@@ -239,7 +239,7 @@ impl Journal {
         }
         let tree = simulation.history.tree();
         // Logs that the user has typed in are worth keeping, even if nothing was done with them.
-        let is_blank = tree.is_blank() && !simulation.starts_with_own_logs();
+        let is_blank = tree.is_blank() && simulation.own_logs.is_none();
         if simulation.is_opening() || (self.written.is_none() && is_blank) {
             return None;
         }
@@ -466,6 +466,9 @@ fn header(simulation: &Simulation) -> String {
         for line in (header + &repeating::lines(&statements)).lines() {
             let _ = writeln!(text, "{}", SessionLine::PlayLine(line));
         }
+    }
+    if let Some(logs) = &simulation.own_logs {
+        let _ = writeln!(text, "{}", SessionLine::OwnLogs(&visible(&logs.to_line())));
     }
     text += &saved_header(None, None, simulation.setup());
     let _ = writeln!(text, "{}\n{FIRST_STATEMENT}", SessionLine::HeaderEnd);

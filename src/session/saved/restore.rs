@@ -10,6 +10,7 @@ use crate::session::opening::{OpenError, SLICE_STEPS};
 use crate::session::player::QueuedStatement;
 use crate::session::simulation::{OpenPlay, Simulation};
 use crate::sim::cluster::Action;
+use crate::sim::explain::logs::Logs;
 use crate::sim::history::Moment;
 use crate::sim::play::names::NamesInUse;
 use crate::sim::play::statement::{Instruction, Statement};
@@ -51,11 +52,13 @@ impl Simulation {
         let mut header = String::new();
         let mut play = String::new();
         let mut name = None;
+        let mut own_logs = None;
         for line in lines.by_ref() {
             match SessionLine::read(line) {
                 SessionLine::HeaderEnd => break,
                 SessionLine::PlayLine(line) => play.extend([line, "\n"]),
                 SessionLine::PlayName(play_name) => name = Some(play_name.to_owned()),
+                SessionLine::OwnLogs(text) => own_logs = Logs::parse(text).ok(),
                 _ => header.extend([line, "\n"]),
             }
         }
@@ -64,6 +67,7 @@ impl Simulation {
             return None;
         }
         let mut simulation = Self::at_start(&header, name, &play)?;
+        simulation.own_logs = own_logs.or_else(|| unmarked_own_logs(&simulation));
         let lines: VecDeque<_> = lines.map(str::to_owned).collect();
         let last_line = text.rsplit('\n').next().map(str::trim_ascii_end);
         let unterminated_line = last_line.filter(|line| !line.is_empty()).map(str::to_owned);
@@ -83,6 +87,13 @@ impl Simulation {
         play.setup.rules = play.setup.rules.with_behaviour(setup.rules.behaviour());
         Some(Self::open(OpenPlay::from_session(name, play)))
     }
+}
+
+/// The user's logs in a session of version 0.1.7, which has no line for them, only a play of presets with a fixed name.
+fn unmarked_own_logs(start: &Simulation) -> Option<Logs> {
+    let (open, _) = start.play()?;
+    let has_only_presets = !start.setup().presets.is_empty() && open.play.statements.is_empty();
+    if open.name == "Your logs" && has_only_presets { Logs::of(start.view()) } else { None }
 }
 
 impl SessionReplay {
@@ -141,6 +152,7 @@ impl SessionReplay {
             SessionLine::Servers(_)
             | SessionLine::PlayName(_)
             | SessionLine::PlayLine(_)
+            | SessionLine::OwnLogs(_)
             | SessionLine::HeaderEnd
             | SessionLine::Unknown => {}
         }

@@ -21,6 +21,8 @@ pub(super) enum SessionLine<'a> {
     PlayName(&'a str),
     /// A line of that play.
     PlayLine(&'a str),
+    /// The logs that the user entered to start the run, with their labels.
+    OwnLogs(&'a str),
     HeaderEnd,
     /// The next statement is undone together with the one before.
     Joined,
@@ -74,6 +76,7 @@ impl fmt::Display for SessionLine<'_> {
             Self::PlayLine(line) => write!(f, "{PLAY_LINE_PREFIX}{line}"),
             Self::Servers(folder) => write!(f, "{DATA_PREFIX}servers {folder}"),
             Self::PlayName(name) => write!(f, "{DATA_PREFIX}play {name}"),
+            Self::OwnLogs(logs) => write!(f, "{DATA_PREFIX}logs {logs}"),
             Self::HeaderEnd => write!(f, "{DATA_PREFIX}done"),
             Self::Joined => write!(f, "{DATA_PREFIX}joined"),
             Self::TakesOver => write!(f, "{DATA_PREFIX}takes over"),
@@ -113,6 +116,7 @@ impl<'a> SessionLine<'a> {
         Some(match word {
             "servers" => Self::Servers(rest),
             "play" => Self::PlayName(rest),
+            "logs" => Self::OwnLogs(rest),
             "done" => Self::HeaderEnd,
             "joined" => Self::Joined,
             "takes" => Self::TakesOver,

@@ -1,74 +1,179 @@
 //! What the keys of the Answers pane do.
 
+use super::list::Canvas;
 use super::{AnswersPane, Item, Question};
 use crate::raft::ids::NodeId;
-use crate::sim::explain::logs::{Subject, Verdict};
+use crate::sim::explain::logs::{Logs, Subject, Verdict};
 
 /// What a key asks of the pane.
 #[derive(Clone, Copy)]
 pub(crate) enum Command {
     /// Reveals the selected answer if it is hidden, and otherwise plays it.
     Activate,
+    /// Reveals the next hidden answer, or first scrolls to the answers before it that do not fit on the screen.
+    Next,
+    /// Hides the last answer of a quiz again, or else goes to the previous question.
+    Previous,
     /// Hides all answers or, if any are hidden, shows them all.
     ToggleHidden,
-    /// Selects the answer on whether this server can win.
+    /// Selects the answer on whether this server can win, and makes it the leader of the repair.
     Select(NodeId),
+    NextLeader,
+    PreviousLeader,
+    AddServers,
 }
 
 /// What the pane asks of the window.
 pub(crate) enum Request {
     StartElection(NodeId),
-    /// Opens the play with this text as a new run.
-    Play(String),
+    /// Opens the play with this text as a new run, with a server selected.
+    Play(String, Option<NodeId>),
+    Analyse(Logs),
     Say(String),
 }
 
 impl AnswersPane {
-    pub(crate) fn handle(&mut self, command: Command) -> Option<Request> {
+    pub(crate) fn handle(&mut self, command: Command, canvas: Canvas<'_>) -> Option<Request> {
         match command {
-            Command::Activate => match self.selected() {
-                Item::Shown(row) => return Some(self.play(row.subject)),
-                Item::Hidden(question) => self.reveal(question),
-            },
+            Command::Activate => return self.activate(canvas),
+            Command::Next => return self.go_forward(canvas),
+            Command::Previous => return self.go_back(),
             Command::ToggleHidden => {
-                self.hidden =
-                    if self.hidden.is_empty() { Question::ALL.to_vec() } else { Vec::new() };
+                self.is_quiz = self.hidden.is_empty();
+                self.hidden = if self.is_quiz { Question::ALL.to_vec() } else { Vec::new() };
                 self.scroll.cursor = 0;
             }
-            Command::Select(server) => self.select(
-                |item| matches!(item, Item::Shown(row) if row.subject == Subject::Election(server)),
-            ),
+            Command::Select(server) => return self.select_server(server),
+            Command::NextLeader => self.show_repair(1),
+            Command::PreviousLeader => self.show_repair(self.server_count() - 1),
+            Command::AddServers => {
+                let logs = self.answers.logs().with_servers(self.offered_cluster()?);
+                return Some(Request::Analyse(logs));
+            }
         }
         None
     }
 
     /// Why [`Command::Activate`] is unavailable, if it is.
     pub(crate) fn nothing_to_play(&self) -> Option<&'static str> {
-        let Item::Shown(row) = self.selected() else { return None };
-        match (row.subject, row.verdict) {
-            (Subject::Occurrence, Verdict::No | Verdict::Unknown) => {
-                Some("there is nothing to play: no run was found that produces these logs")
-            }
-            (Subject::Entries(..), Verdict::Yes) => {
-                Some("there is nothing to play: no run loses a safe entry")
+        match self.selected() {
+            Item::Shown(row) => match (row.subject, row.verdict) {
+                (Subject::Occurrence, Verdict::No | Verdict::Unknown) => {
+                    Some("there is nothing to play: no run was found that produces these logs")
+                }
+                (Subject::Entries(..), Verdict::Yes) => {
+                    Some("there is nothing to play: no run loses a safe entry")
+                }
+                _ => None,
+            },
+            Item::Leader(repair) if repair.followers.is_empty() => {
+                Some("there is nothing to play: this server repairs no log")
             }
             _ => None,
         }
     }
 
-    fn play(&self, subject: Subject) -> Request {
-        let play = match subject {
-            Subject::Election(server) => return Request::StartElection(server),
-            Subject::Occurrence => self.answers.origin_play(),
-            Subject::Entries(term, first, last) => self.answers.loss_play(term, first, last),
+    fn activate(&mut self, canvas: Canvas<'_>) -> Option<Request> {
+        let play = |text: Result<String, String>, server| {
+            Some(text.map_or_else(Request::Say, |text| Request::Play(text, server)))
         };
-        play.map_or_else(Request::Say, Request::Play)
+        let follower = match self.selected() {
+            Item::Hidden(question) => {
+                self.reveal(question, canvas);
+                return None;
+            }
+            Item::Shown(row) => {
+                return match row.subject {
+                    Subject::Election(server) => Some(Request::StartElection(server)),
+                    Subject::Occurrence => play(self.answers.origin_play(), None),
+                    Subject::Entries(term, first, last) => {
+                        play(self.answers.loss_play(term, first, last), None)
+                    }
+                };
+            }
+            // The longest repair shows the most.
+            Item::Leader(repair) => {
+                repair.followers.iter().max_by_key(|follower| follower.rejected.len())?.server
+            }
+            Item::Follower(follower) => follower.server,
+        };
+        play(self.answers.repair_play(self.repair.as_ref()?.leader, follower), Some(follower))
     }
 
-    /// Shows the answers to a question. If the logs cannot occur, that is the only answer, so it is always shown.
-    fn reveal(&mut self, question: Question) {
-        let can_occur = self.answers.occurs() != Verdict::No;
-        self.hidden.retain(|hidden| can_occur && *hidden != question);
+    fn go_forward(&mut self, canvas: Canvas<'_>) -> Option<Request> {
+        let unseen = self.first_unseen_item(canvas);
+        let items = self.items();
+        if let Some(item) = items.iter().take(unseen + 1).find(|item| item.is_hidden()) {
+            self.reveal(item.question(), canvas);
+        } else if unseen < items.len() {
+            self.scroll.cursor = unseen;
+        } else {
+            return Some(Request::Say("these are all the answers: N goes back".to_owned()));
+        }
+        None
+    }
+
+    fn go_back(&mut self) -> Option<Request> {
+        let items = self.items();
+        let end = if self.is_quiz { items.len() } else { self.cursor() };
+        let Some(item) = items[..end].iter().rfind(|item| !item.is_hidden()) else {
+            return Some(Request::Say("this is the first question".to_owned()));
+        };
+        let question = item.question();
+        if self.is_quiz {
+            self.hidden.retain(|earlier| *earlier < question);
+            self.hidden.extend(Question::ALL.into_iter().filter(|later| *later >= question));
+        }
+        self.select(|item| item.question() == question);
+        None
+    }
+
+    /// Shows the answers to a question. If they fit on the screen, the cursor goes on to the next hidden question.
+    fn reveal(&mut self, question: Question, canvas: Canvas<'_>) {
+        self.hidden.retain(|hidden| *hidden != question);
+        if self.answers.occurs() == Verdict::No {
+            // That the logs cannot occur also answers the questions about elections and entries.
+            self.hidden.retain(|hidden| *hidden == Question::Repair && self.repair.is_some());
+        }
+        self.select(|item| item.question() >= question);
+        let next =
+            self.items().iter().position(|item| item.is_hidden() && item.question() > question);
+        if let Some(next) = next.filter(|next| *next < self.first_unseen_item(canvas)) {
+            self.scroll.cursor = next;
+        }
+    }
+
+    fn select_server(&mut self, server: NodeId) -> Option<Request> {
+        if !(1..=self.server_count()).contains(&server.0) {
+            return None;
+        }
+        self.repair = Some(self.answers.repair(server));
+        self.select(|item| match item {
+            Item::Shown(row) => row.subject == Subject::Election(server),
+            _ => matches!(item, Item::Leader(_)),
+        });
+        let name = self.answers.logs().name(server);
+        let is_on_election = self.subject() == Some(Subject::Election(server));
+        is_on_election.then(|| {
+            Request::Say(format!("{name}: Enter starts its election, Right shows its repair"))
+        })
+    }
+
+    /// Goes to the repair by the server whose election is selected. If the cursor is already in the repair, the leader
+    /// moves on by `step` servers, wrapping around.
+    fn show_repair(&mut self, step: u64) {
+        let current = self.repair.as_ref().map_or(NodeId(1), |repair| repair.leader);
+        let leader = match self.subject() {
+            Some(Subject::Election(server)) => server,
+            _ if !self.is_on_repair() => current,
+            _ => NodeId((current.0 - 1 + step) % self.server_count() + 1),
+        };
+        self.repair = Some(self.answers.repair(leader));
+        self.select(|item| item.question() == Question::Repair);
+    }
+
+    fn server_count(&self) -> u64 {
+        self.answers.logs().by_server().count() as u64
     }
 
     /// Moves the cursor to the first item that matches, if there is one.

@@ -1,8 +1,7 @@
 //! Draws the list of answers. Unlike the rows of other lists, an answer may take several lines.
 
 use super::{AnswersPane, Item, Question};
-use crate::raft::ids::Term;
-use crate::sim::explain::logs::{Answers, Logs, Row, Subject, Verdict};
+use crate::sim::explain::logs::{Answers, Subject, Verdict};
 use crate::tui::toolkit::heading::Heading;
 use crate::tui::toolkit::pen::{Pen, columns};
 use crate::tui::toolkit::theme::Theme;
@@ -15,23 +14,39 @@ use ratatui::text::{Line, Span};
 /// The column for the cursor on the left, and a blank one on the right.
 const MARGINS: u16 = 2;
 
-/// A line, and the index of the item that it belongs to.
-type ItemLine = (Option<usize>, Line<'static>);
+/// Where and how the pane is drawn.
+#[derive(Clone, Copy)]
+pub(crate) struct Canvas<'a> {
+    pub(crate) theme: &'a Theme,
+    pub(crate) area: Rect,
+}
+
+/// What a line of the pane belongs to.
+#[derive(Clone, Copy, PartialEq, Eq)]
+struct Owner {
+    /// The index of the item.
+    item: usize,
+    /// The line scrolls into view with the item, but is not highlighted with it.
+    is_remark: bool,
+}
+
+type Lines = Vec<(Owner, Line<'static>)>;
 
 impl AnswersPane {
     /// The text of each item, for searches and screen readers.
     pub(crate) fn texts(&self) -> Vec<String> {
-        self.items().into_iter().map(plain_text).collect()
+        self.items().into_iter().map(|item| self.text(item)).collect()
     }
 
     pub(crate) fn heading(&self, theme: &Theme) -> Heading {
         Heading::counting(theme, format!("{} of {}", self.cursor() + 1, self.items().len()))
     }
 
-    pub(crate) fn draw(&self, theme: &Theme, area: Rect, buffer: &mut Buffer) {
-        let cursor = self.cursor();
-        for (row, (item, line)) in (0..area.height).zip(self.visible_lines(theme, area)) {
-            if item == Some(cursor) {
+    pub(crate) fn draw(&self, canvas: Canvas<'_>, buffer: &mut Buffer) {
+        let Canvas { theme, area } = canvas;
+        let cursor = Owner { item: self.cursor(), is_remark: false };
+        for (row, (owner, line)) in (0..area.height).zip(self.scrolled_lines(canvas)) {
+            if owner == cursor {
                 Pen::on(buffer, area, row, theme).paint(area.width, theme.row());
                 Pen::on(buffer, area, row, theme).symbol(theme.signs.selected, theme.loud());
             }
@@ -40,106 +55,185 @@ impl AnswersPane {
     }
 
     /// The index of the item that is drawn at this position.
-    pub(crate) fn item_at(&self, theme: &Theme, area: Rect, position: Position) -> Option<usize> {
-        self.visible_lines(theme, area).get(usize::from(position.y - area.y))?.0
+    pub(crate) fn item_at(&self, canvas: Canvas<'_>, position: Position) -> Option<usize> {
+        let row = usize::from(position.y - canvas.area.y);
+        self.scrolled_lines(canvas).get(row).map(|(owner, _)| owner.item)
     }
 
-    /// The lines from the first visible one on. They scroll just far enough to show the selected item and the text below it.
-    fn visible_lines(&self, theme: &Theme, area: Rect) -> Vec<ItemLine> {
-        let height = usize::from(area.height);
-        let mut lines = self.all_lines(theme, area.width.saturating_sub(MARGINS));
+    /// The index of the first item after the cursor that is not completely visible, or else the number of items.
+    pub(super) fn first_unseen_item(&self, canvas: Canvas<'_>) -> usize {
+        let below = self.scrolled_lines(canvas).into_iter().skip(canvas.area.height.into());
+        let mut items = below.map(|(owner, _)| owner.item);
+        items.find(|index| *index > self.cursor()).unwrap_or(self.items().len())
+    }
+
+    /// All lines except those that have scrolled out at the top. As far as the selected item stays visible, they scroll to
+    /// show all answers to its question, and the hidden question that follows.
+    fn scrolled_lines(&self, canvas: Canvas<'_>) -> Lines {
+        let height = usize::from(canvas.area.height);
+        let mut lines = self.all_lines(canvas);
         if lines.len() > height {
             lines.retain(|(_, line)| line.width() > 0);
         }
+        let items = self.items();
         let cursor = self.cursor();
-        let start_of = |index| lines.iter().position(|(item, _)| *item == Some(index));
-        let end = start_of(cursor + 1).unwrap_or(lines.len());
-        let top = end.saturating_sub(height).min(start_of(cursor).unwrap_or(0));
+        let mut next = items.partition_point(|item| item.question() <= items[cursor].question());
+        if !items[cursor].is_hidden() && items.get(next).is_some_and(|item| item.is_hidden()) {
+            next += 1;
+        }
+        let start_of = |index| lines.partition_point(|(owner, _)| owner.item < index);
+        let top = start_of(next).saturating_sub(height).min(start_of(cursor));
         lines.split_off(top)
     }
 
-    fn all_lines(&self, theme: &Theme, width: u16) -> Vec<ItemLine> {
-        let paragraph = |item: Option<usize>, text: &str, style: Style| {
-            wrap(text, width).into_iter().map(move |line| (item, Line::styled(line, style)))
+    fn all_lines(&self, Canvas { theme, area }: Canvas<'_>) -> Lines {
+        let width = area.width.saturating_sub(MARGINS);
+        let paragraph = |owner: Owner, text: &str, style: Style| {
+            wrap(text, width).into_iter().map(move |line| (owner, Line::styled(line, style)))
         };
-        let blank = || (None, Line::default());
-        let logs = self.answers.logs();
-        let mut lines = Vec::new();
-        if !self.are_logs_loaded {
-            lines.extend(table_lines(logs, theme).into_iter().map(|line| (None, line)));
-        }
-        lines.extend(logs.notes().iter().flat_map(|note| paragraph(None, note, theme.text())));
         let items = self.items();
-        for (index, item) in items.iter().enumerate() {
+        // These assumptions include that there is no leader, so they come before the repair.
+        let repair_start = items.iter().position(|item| matches!(item, Item::Leader(_)));
+        let mut lines = Vec::new();
+        for (index, &item) in items.iter().enumerate() {
+            let own = Owner { item: index, is_remark: false };
+            let near = Owner { item: index, is_remark: true };
+            if index == 0 || items[index - 1].question() != item.question() {
+                lines.push((near, Line::default()));
+            }
             match item {
                 Item::Shown(row) if row.subject != Subject::Occurrence => {
-                    if let Some(heading) = &row.heading {
-                        lines.push(blank());
-                        lines.extend(paragraph(None, heading, theme.loud().bold()));
+                    lines.extend(
+                        row.heading
+                            .iter()
+                            .flat_map(|text| paragraph(near, text, theme.loud().bold())),
+                    );
+                    lines.extend(self.row_lines(item, theme, width).map(|line| (own, line)));
+                }
+                Item::Follower(_) => {
+                    lines.extend(self.row_lines(item, theme, width).map(|line| (own, line)))
+                }
+                Item::Leader(repair) => {
+                    lines.extend(paragraph(own, &repair.question, theme.loud().bold()));
+                    lines.extend(
+                        repair
+                            .objection
+                            .iter()
+                            .flat_map(|text| paragraph(near, text, theme.lost())),
+                    );
+                    if !repair.followers.is_empty() {
+                        lines.extend(paragraph(near, &repair.assumption, theme.text()));
                     }
-                    let answer = answer_lines(row, label_width(&items, row), theme, width);
-                    lines.extend(answer.into_iter().map(|line| (Some(index), line)));
                 }
-                _ => {
-                    lines.push(blank());
-                    lines.extend(paragraph(Some(index), &plain_text(*item), theme.loud().bold()));
-                }
+                _ => lines.extend(paragraph(own, &self.text(item), theme.loud().bold())),
+            }
+            for remark in self.remarks_after(item, index + 1 == items.len()) {
+                lines.extend(paragraph(near, &remark, theme.text()));
+            }
+            if index + 1 == repair_start.unwrap_or(items.len()) {
+                lines.push((near, Line::default()));
+                lines.extend(paragraph(near, Answers::ASSUMPTIONS, theme.label()));
             }
         }
-        lines.push(blank());
-        lines.extend(paragraph(None, Answers::ASSUMPTIONS, theme.label()));
         lines
     }
-}
 
-fn plain_text(item: Item<'_>) -> String {
-    match item {
-        Item::Shown(row) => {
-            let heading = row.heading.as_deref().unwrap_or_default();
-            format!("{heading} {} {}", row.label, row.text).trim().to_owned()
-        }
-        Item::Hidden(Question::Occurrence) => "Can these logs occur?".to_owned(),
-        Item::Hidden(Question::Election) => "Who can win the next election?".to_owned(),
-        Item::Hidden(Question::Entries) => "Which entries are safe?".to_owned(),
-    }
-}
-
-/// The width of the longest label among the answers to this row's question.
-fn label_width(items: &[Item<'_>], row: &Row) -> usize {
-    let width = |item: &Item<'_>| match item {
-        Item::Shown(other) if Question::of(other) == Question::of(row) => other.label.len(),
-        _ => 0,
-    };
-    items.iter().map(width).max().unwrap_or(0)
-}
-
-/// The label, then the verdict and its reason, which wrap beside the label.
-fn answer_lines(row: &Row, label_width: usize, theme: &Theme, width: u16) -> Vec<Line<'static>> {
-    let label = format!(" {:label_width$}  ", row.label);
-    let verdict_style = if row.verdict == Verdict::No { theme.lost() } else { theme.loud() }.bold();
-    let mut lines = Vec::new();
-    for text in wrap(&row.text, width.saturating_sub(columns(&label))) {
-        if lines.is_empty() {
-            let verdict_end = text.find("  ").or_else(|| text.find(':')).unwrap_or(text.len());
-            let (verdict, reason) = text.split_at(verdict_end);
-            lines.push(Line::from(vec![
-                Span::styled(label.clone(), theme.loud()),
-                Span::styled(verdict.to_owned(), verdict_style),
-                Span::styled(reason.to_owned(), theme.text()),
-            ]));
-        } else {
-            lines.push(Line::styled(format!("{}{text}", " ".repeat(label.len())), theme.text()));
+    fn remarks_after(&self, item: Item<'_>, is_last: bool) -> Vec<String> {
+        match (item.question(), &self.repair) {
+            (Question::Occurrence, _) => {
+                let offer = self
+                    .offered_cluster()
+                    .map(|size| format!("Press + to make this a cluster of {size}."));
+                let warning = (!self.are_logs_loaded && !item.is_hidden()).then(|| {
+                    "Servers cannot hold these logs, so the run starts with empty ones.".to_owned()
+                });
+                offer.into_iter().chain(warning).chain(self.answers.logs().notes()).collect()
+            }
+            (Question::Repair, Some(repair)) if is_last && !item.is_hidden() => {
+                repair.conclusions.clone()
+            }
+            _ => Vec::new(),
         }
     }
-    lines
-}
 
-/// The logs as a table, with each entry in the colour of its term.
-pub(crate) fn table_lines(logs: &Logs, theme: &Theme) -> Vec<Line<'static>> {
-    let span = |word: &str| {
-        let term = word.trim_end().split(':').next().and_then(|digits| digits.parse().ok());
-        let style = term.map_or(theme.label(), |term| theme.line(Term(term)).bold());
-        Span::styled(word.to_owned(), style)
-    };
-    logs.table().iter().map(|line| line.split_inclusive(' ').map(span).collect()).collect()
+    /// A row's label, and then its text, which wraps beside the label. The rows of one question are aligned.
+    fn row_lines(
+        &self,
+        item: Item<'_>,
+        theme: &Theme,
+        width: u16,
+    ) -> impl Iterator<Item = Line<'static>> {
+        let siblings = self.items().into_iter().filter(|other| other.question() == item.question());
+        let indent = siblings.map(|other| columns(&self.label(other))).max().unwrap_or(0) + 3;
+        let text_width = width.saturating_sub(indent);
+        let (texts, verdict, verdict_style) = match item {
+            Item::Shown(row) => {
+                let style = if row.verdict == Verdict::No { theme.lost() } else { theme.loud() };
+                (wrap(&row.text, text_width), row.verdict_words, style)
+            }
+            Item::Follower(follower) => {
+                let followers = self.repair.iter().flat_map(|repair| &repair.followers);
+                let checks_width = followers.map(|other| other.checks.len()).max().unwrap_or(0);
+                let mut text = format!("{:checks_width$}  {}", follower.checks, follower.changes);
+                if columns(&text) > text_width {
+                    text = format!("{}\n{}", follower.checks, follower.changes);
+                }
+                let style = if follower.deletes.is_empty() { theme.loud() } else { theme.lost() };
+                (wrap(&text, text_width), follower.changes.as_str(), style)
+            }
+            Item::Leader(_) | Item::Hidden(_) => Default::default(),
+        };
+        let mut label = format!(" {}", self.label(item));
+        let mut verdict = Some(verdict);
+        let mut lines = Vec::new();
+        for text in texts {
+            let padding = " ".repeat(usize::from(indent - columns(&label)));
+            let mut line =
+                Line::from(Span::styled(std::mem::take(&mut label) + &padding, theme.loud()));
+            let emphasis = verdict.take_if(|verdict| text.contains(*verdict)).unwrap_or_default();
+            let (before, after) = text.split_once(emphasis).unwrap_or_default();
+            line.push_span(Span::styled(before.to_owned(), theme.text()));
+            line.push_span(Span::styled(emphasis.to_owned(), verdict_style.bold()));
+            line.push_span(Span::styled(after.to_owned(), theme.text()));
+            lines.push(line);
+        }
+        lines.into_iter()
+    }
+
+    fn label(&self, item: Item<'_>) -> String {
+        match item {
+            Item::Shown(row) => row.label.clone(),
+            Item::Follower(follower) => self.answers.logs().name(follower.server),
+            Item::Leader(_) | Item::Hidden(_) => String::new(),
+        }
+    }
+
+    fn text(&self, item: Item<'_>) -> String {
+        match item {
+            Item::Shown(row) => {
+                let heading = row.heading.as_deref().unwrap_or_default();
+                format!("{heading} {} {}", row.label, row.text).trim().to_owned()
+            }
+            Item::Leader(repair) => {
+                format!(
+                    "{} {}",
+                    repair.question,
+                    repair.objection.as_ref().unwrap_or(&repair.assumption)
+                )
+            }
+            Item::Follower(follower) => {
+                format!("{} {}; {}", self.label(item), follower.checks, follower.changes)
+            }
+            Item::Hidden(Question::Occurrence) => "Can these logs occur?".to_owned(),
+            Item::Hidden(Question::Election) => "Who can win the next election?".to_owned(),
+            Item::Hidden(Question::Entries) => "Which entries are safe?".to_owned(),
+            Item::Hidden(Question::Repair) => match &self.repair {
+                // The leader's name would give away who can win.
+                Some(repair) if !self.hidden.contains(&Question::Election) => {
+                    repair.question.clone()
+                }
+                _ => "How does the leader repair the other logs?".to_owned(),
+            },
+        }
+    }
 }

@@ -8,47 +8,66 @@ mod commands;
 mod list;
 
 pub(crate) use commands::{Command, Request};
-pub(crate) use list::table_lines;
+pub(crate) use list::Canvas;
 
 use crate::raft::ids::NodeId;
-use crate::sim::explain::logs::{Answers, Logs, Row, Subject};
+use crate::raft::log::LogPosition;
+use crate::sim::explain::logs::{Answers, FollowerRepair, Logs, Repair, Row, Subject, Verdict};
 use crate::sim::play::parse_play;
 use crate::tui::toolkit::scroll::Scroll;
 
-#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
 enum Question {
     Occurrence,
     Election,
     Entries,
+    Repair,
 }
 
 impl Question {
-    const ALL: [Self; 3] = [Self::Occurrence, Self::Election, Self::Entries];
-
-    fn of(row: &Row) -> Self {
-        match row.subject {
-            Subject::Occurrence => Self::Occurrence,
-            Subject::Election(_) => Self::Election,
-            Subject::Entries(..) => Self::Entries,
-        }
-    }
+    const ALL: [Self; 4] = [Self::Occurrence, Self::Election, Self::Entries, Self::Repair];
 }
 
 /// Something in the list of answers that the cursor can be on.
 #[derive(Clone, Copy, PartialEq, Eq)]
 enum Item<'a> {
     Shown(&'a Row),
+    /// The question about a repair, with what it assumes about the leader.
+    Leader(&'a Repair),
+    Follower(&'a FollowerRepair),
     /// One item stands for all answers to a question, because even their number could give something away.
     Hidden(Question),
+}
+
+impl Item<'_> {
+    fn question(self) -> Question {
+        match self {
+            Self::Shown(row) => match row.subject {
+                Subject::Occurrence => Question::Occurrence,
+                Subject::Election(_) => Question::Election,
+                Subject::Entries(..) => Question::Entries,
+            },
+            Self::Leader(_) | Self::Follower(_) => Question::Repair,
+            Self::Hidden(question) => question,
+        }
+    }
+
+    fn is_hidden(self) -> bool {
+        matches!(self, Self::Hidden(_))
+    }
 }
 
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub(crate) struct AnswersPane {
     answers: Answers,
     rows: Vec<Row>,
+    /// The repair by the chosen leader, if there is one.
+    repair: Option<Repair>,
     /// Whether the servers have these logs. If the logs are not valid presets, the servers' logs are empty.
     are_logs_loaded: bool,
     hidden: Vec<Question>,
+    /// The answers are revealed one at a time. This stays set after the last one, so that the keys keep their meaning.
+    is_quiz: bool,
     /// The cursor, which the window's common keys for scrolling and searching also move.
     pub(crate) scroll: Scroll,
     /// The server whose answer the cursor was on at the last [`Self::update`].
@@ -59,8 +78,15 @@ pub(crate) struct AnswersPane {
 
 impl AnswersPane {
     pub(crate) fn new(answers: Answers, hides_answers: bool) -> Self {
+        let rows = answers.rows();
+        let first_winner = rows.iter().find_map(|row| match row.subject {
+            Subject::Election(server) if row.verdict == Verdict::Yes => Some(server),
+            _ => None,
+        });
         Self {
-            rows: answers.rows(),
+            repair: answers.logs().leader().or(first_winner).map(|leader| answers.repair(leader)),
+            rows,
+            is_quiz: hides_answers,
             are_logs_loaded: parse_play(&answers.preset_play()).is_ok(),
             answers,
             hidden: if hides_answers { Question::ALL.to_vec() } else { Vec::new() },
@@ -87,8 +113,11 @@ impl AnswersPane {
     /// Tells the pane where the run is. Returns the server to select, if the cursor has moved to an answer about it.
     pub(crate) fn update(&mut self, is_run_at_start: bool) -> Option<NodeId> {
         self.is_run_at_start = is_run_at_start;
-        let server = match self.subject() {
-            Some(Subject::Election(server)) if self.is_open() => Some(server),
+        let server = match self.selected() {
+            _ if !self.is_open() => None,
+            Item::Shown(&Row { subject: Subject::Election(server), .. }) => Some(server),
+            Item::Leader(repair) => Some(repair.leader),
+            Item::Follower(repair) => Some(repair.server),
             _ => None,
         };
         let previous = std::mem::replace(&mut self.server_at_cursor, server);
@@ -108,11 +137,41 @@ impl AnswersPane {
         !self.hidden.is_empty()
     }
 
-    /// What the selected answer is about, or `None` if it is hidden.
+    pub(crate) fn is_quiz(&self) -> bool {
+        self.is_quiz
+    }
+
+    pub(crate) fn is_on_repair(&self) -> bool {
+        self.selected().question() == Question::Repair
+    }
+
+    pub(crate) fn is_selection_hidden(&self) -> bool {
+        self.selected().is_hidden()
+    }
+
+    /// The size of the cluster that the logs need, if it is larger than theirs and that is no secret.
+    pub(crate) fn offered_cluster(&self) -> Option<usize> {
+        self.answers.larger_cluster().filter(|_| !self.hidden.contains(&Question::Occurrence))
+    }
+
+    /// What the selected answer is about, unless it is hidden or part of the repair.
     pub(crate) fn subject(&self) -> Option<Subject> {
         match self.selected() {
             Item::Shown(row) => Some(row.subject),
-            Item::Hidden(_) => None,
+            _ => None,
+        }
+    }
+
+    /// Whether the selected answer is about this entry of a server's log. A repair is about the entries that it deletes.
+    pub(crate) fn points_at(&self, server: NodeId, entry: LogPosition) -> bool {
+        match self.selected() {
+            Item::Shown(&Row { subject: Subject::Entries(term, first, last), .. }) => {
+                entry.term == term && (first..=last).contains(&entry.index)
+            }
+            Item::Follower(repair) => {
+                repair.server == server && repair.deletes.contains(&entry.index)
+            }
+            _ => false,
         }
     }
 
@@ -126,15 +185,14 @@ impl AnswersPane {
 
     /// The list is never empty, because the first question always has an answer.
     fn items(&self) -> Vec<Item<'_>> {
-        let mut items = Vec::new();
-        for question in Question::ALL {
-            if self.hidden.contains(&question) {
-                items.push(Item::Hidden(question));
-            } else {
-                let rows = self.rows.iter().filter(|row| Question::of(row) == question);
-                items.extend(rows.map(Item::Shown));
-            }
+        let mut items: Vec<_> = self.rows.iter().map(Item::Shown).collect();
+        if let Some(repair) = &self.repair {
+            items.push(Item::Leader(repair));
+            items.extend(repair.followers.iter().map(Item::Follower));
         }
+        items.retain(|item| !self.hidden.contains(&item.question()));
+        items.extend(self.hidden.iter().copied().map(Item::Hidden));
+        items.sort_by_key(|item| item.question());
         items
     }
 }

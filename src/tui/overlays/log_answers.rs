@@ -1,12 +1,11 @@
 //! The row of [`AnswersPane`] in the table of panes. It only passes the window's calls on.
 
-use crate::raft::log::LogPosition;
 use crate::sim::cluster::NodeView;
 use crate::sim::explain::logs::Subject;
 use crate::sim::explain::why::WhyQuestion;
-use crate::tui::answers::AnswersPane;
+use crate::tui::answers::{AnswersPane, Canvas};
 use crate::tui::context::{PLAIN, PaneRow, Target, View};
-use crate::tui::state::{self, Mode, Pane, Ui, modes};
+use crate::tui::state::{self, Mode, Pane, modes};
 use crate::tui::toolkit::scroll::Extent;
 
 pub(crate) const PANE: PaneRow = PaneRow {
@@ -19,11 +18,14 @@ pub(crate) const PANE: PaneRow = PaneRow {
     rows: |view, area| Extent { count: texts(view).len(), page: area.height.into() },
     draw: |view, area, buffer| {
         if let Some(pane) = view.ui.shown_answers() {
-            pane.draw(view.theme, area, buffer);
+            pane.draw(Canvas { theme: view.theme, area }, buffer);
         }
     },
     hit: |view, area, position| {
-        view.ui.shown_answers()?.item_at(view.theme, area, position).map(Target::Row)
+        view.ui
+            .shown_answers()?
+            .item_at(Canvas { theme: view.theme, area }, position)
+            .map(Target::Row)
     },
     texts: Some(texts),
     why,
@@ -32,12 +34,6 @@ pub(crate) const PANE: PaneRow = PaneRow {
 
 fn texts(view: &View<'_>) -> Vec<String> {
     view.ui.shown_answers().map(AnswersPane::texts).unwrap_or_default()
-}
-
-/// Whether the selected answer is about this entry.
-pub(crate) fn points_at(ui: &Ui, entry: LogPosition) -> bool {
-    matches!(ui.shown_answers().and_then(AnswersPane::subject), Some(Subject::Entries(term, first, last))
-        if entry.term == term && (first..=last).contains(&entry.index))
 }
 
 /// The question that `w` asks: about the selected answer's server, or about its first entry.

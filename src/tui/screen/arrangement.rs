@@ -6,7 +6,13 @@ use crate::tui::overlays;
 use crate::tui::overlays::texts::members;
 use crate::tui::state::Pane;
 use crate::tui::state::layout::{self, Layout, ReadingSpace};
+use crate::tui::toolkit::pen::cells;
 use crate::tui::toolkit::scroll::Extent;
+
+/// The height that Answers keeps, including its heading, even if some logs are then out of view.
+const ANSWERS_HEIGHT_MIN: u16 = 5;
+/// Blank lines separate the logs if that leaves this height for Answers.
+const ANSWERS_HEIGHT_AMPLE: u16 = 23;
 
 impl View<'_> {
     pub(crate) fn arrange(&self, (width, height): (u16, u16)) -> Layout {
@@ -17,12 +23,7 @@ impl View<'_> {
             None if self.shows_welcome() => ReadingSpace::Welcome,
             None if members::sheet(self).is_some() => UNMEASURED_TEXT,
             None => ReadingSpace::Nothing,
-            Some(Pane::Help) => ReadingSpace::Screen,
-            Some(Pane::Answers)
-                if self.ui.shown_answers().is_some_and(|it| !it.are_logs_loaded()) =>
-            {
-                ReadingSpace::Screen
-            }
+            Some(Pane::Help | Pane::Answers) => ReadingSpace::Screen,
             Some(Pane::Text) if self.hides_answers => ReadingSpace::Column,
             Some(Pane::Text | Pane::Alarm) => UNMEASURED_TEXT,
             Some(_) => ReadingSpace::Column,
@@ -42,10 +43,13 @@ impl View<'_> {
             wants_client_line: logs::wants_line_below(self, width),
             has_long_list: matches!(
                 self.ui.top_pane(),
-                Some(Pane::Lessons | Pane::Invariants | Pane::Rules | Pane::Answers)
+                Some(Pane::Lessons | Pane::Invariants | Pane::Rules)
             ),
         };
         let mut layout = Layout::of((width, height), &needs);
+        if self.ui.shown_answers().is_some() {
+            self.place_logs_above_answers(&mut layout);
+        }
         if has_text && let Some(area) = layout.reading {
             let reading = ReadingSpace::Text(overlays::height(self, area.width));
             return Layout::of((width, height), &layout::LayoutNeeds { reading, ..needs });
@@ -54,6 +58,18 @@ impl View<'_> {
             layout.make_room_for_now(now::height(layout.offers.width));
         }
         layout
+    }
+
+    fn place_logs_above_answers(&self, layout: &mut Layout) {
+        let Some(body) = layout.reading else { return };
+        let area = if self.ui.presents { body.union(layout.header) } else { body };
+        // The heading and the indexes come above the logs.
+        let height = |lines_per_log: u16| 2 + cells(self.cluster.node_count()) * lines_per_log;
+        let wanted = height(if height(2) + ANSWERS_HEIGHT_AMPLE <= area.height { 2 } else { 1 });
+        let (logs, answers) = layout::split_top(area, wanted.min(area.height - ANSWERS_HEIGHT_MIN));
+        layout.add_pane(Pane::Logs, logs);
+        layout.reading = Some(answers);
+        layout.offers = answers;
     }
 
     /// The extent of a pane's list. Empty if the pane is not visible.

@@ -39,10 +39,12 @@ const STORE_WIDTH: u16 = 38;
 /// Columns that a headline takes besides its text: a gap, and a space on each side.
 const HEADLINE_PADDING: usize = 3;
 
-/// Whether the presenter view is showing: it is on, it fits, and nothing but a text is open.
+/// Whether the presenter view is showing: it is on, it fits, and nothing but a text or Answers is open.
 pub(crate) fn is_shown(view: &View<'_>, layout: &Layout) -> bool {
     let is_uncovered = matches!(view.ui.top_pane(), None | Some(Pane::Text));
-    view.shows_only_logs() || (view.ui.presents && is_uncovered && fits(view, layout))
+    view.shows_only_logs()
+        || (view.ui.presents && view.ui.shown_answers().is_some())
+        || (view.ui.presents && is_uncovered && fits(view, layout))
 }
 
 /// Whether the screen is large enough for the presenter view.
@@ -59,6 +61,10 @@ fn server_count(view: &View<'_>) -> u16 {
 
 /// Draws the whole window except for the footer.
 pub(crate) fn draw(view: &View<'_>, layout: &Layout, buffer: &mut Buffer) {
+    if view.ui.shown_answers().is_some() {
+        super::panes::draw(view, layout, buffer);
+        return;
+    }
     let area = Rect { height: layout.area.height - layout.keys.height, ..layout.area };
     // The caption and the row of indexes come above the servers.
     let logs_height = |lines_per_server: u16| 2 + server_count(view) * lines_per_server;

@@ -29,7 +29,7 @@ pub(super) const RETURN: KeyBinding =
 
 pub(super) const ACTIVATE: KeyBinding = pane_row(
     &[named_key(KeyCode::Enter, |app| app.send_to_answers(Command::Activate))],
-    Unless("play it", |view| holds(view, |pane| pane.subject().is_none()), "reveal"),
+    Unless("play it", |view| holds(view, AnswersPane::is_selection_hidden), "reveal"),
 )
 .help("on an answer about your logs: reveal it, or play it")
 .refusal(|view| view.ui.shown_answers()?.nothing_to_play())
@@ -37,7 +37,7 @@ pub(super) const ACTIVATE: KeyBinding = pane_row(
 
 pub(super) const SELECT: KeyBinding = pane_row(digits!(select_in_answers), Always("select"))
     .spelled("1-9")
-    .help("select a server, and the answer about its election");
+    .help("select a server for the election and the repair");
 
 pub(super) const TOGGLE_HIDDEN: KeyBinding = pane_row(
     &[named_key(KeyCode::Tab, |app| app.send_to_answers(Command::ToggleHidden))],
@@ -45,6 +45,53 @@ pub(super) const TOGGLE_HIDDEN: KeyBinding = pane_row(
 )
 .help("hide the answers about your logs, or show them all")
 .footer(1);
+
+pub(super) const NEXT: KeyBinding = pane_row(
+    &[char_key('n', next), named_key(KeyCode::PageDown, next), char_key(' ', next)],
+    Always("next"),
+)
+.spelled("n PgDn")
+.help("show the next answer")
+.footer(1);
+
+pub(super) const PREVIOUS: KeyBinding =
+    pane_row(&[char_key('N', previous), named_key(KeyCode::PageUp, previous)], Always("back"))
+        .spelled("N PgUp")
+        .help("go back one question");
+
+pub(super) const CHOOSE_LEADER: KeyBinding = pane_row(
+    &[
+        named_key(KeyCode::Right, |app| app.send_to_answers(Command::NextLeader)),
+        named_key(KeyCode::Left, |app| app.send_to_answers(Command::PreviousLeader)),
+    ],
+    Unless("repair", |view| holds(view, AnswersPane::is_on_repair), "new leader"),
+)
+.help("show the repair, then change its leader")
+.footer(1);
+
+pub(super) const ADD_SERVERS: KeyBinding =
+    pane_row(&[char_key('+', |app| app.send_to_answers(Command::AddServers))], Always("add logs"))
+        .help("add the missing servers")
+        .refusal(|view| {
+            refuse_if(
+                !holds(view, |pane| pane.offered_cluster().is_some()),
+                "no answer asks for more servers: I edits the logs",
+            )
+        })
+        .footer(1);
+
+/// Whether the answers are being presented. Space then goes on, as in a lecture, instead of starting the clock.
+pub(super) fn are_presented(view: &View<'_>) -> bool {
+    view.ui.shown_answers().is_some_and(|pane| pane.is_quiz() || view.ui.presents)
+}
+
+fn next(app: &mut App) {
+    app.send_to_answers(Command::Next);
+}
+
+fn previous(app: &mut App) {
+    app.send_to_answers(Command::Previous);
+}
 
 const fn pane_row(keys: &'static [(Key, KeyHandler)], label: Label) -> KeyBinding {
     row(KeyGroup::Lists, keys, label).within(modes![Mode::Of(Pane::Answers)])

@@ -62,7 +62,9 @@ pub static BINDINGS: &[KeyBinding] = &[
         Unless("run", |view| view.ui.is_running, "pause"),
     )
     .help("run or pause the clock; if a play's text is open, press s first")
-    .has_priority(|view| view.ui.is_running || !shows_text_of_play(view))
+    .has_priority(|view| {
+        view.ui.is_running || !(shows_text_of_play(view) || answers::are_presented(view))
+    })
     .footer(2),
     row(
         KeyGroup::Time,
@@ -422,7 +424,7 @@ pub static BINDINGS: &[KeyBinding] = &[
     )
     .spelled("arrows")
     .help("move in the pane with the focus, in a list or in a text")
-    .has_priority(|view| !shows_answers(view))
+    .has_priority(|view| !shows_answers(view) && view.top_pane() != Some(Pane::Answers))
     .within(modes![Mode::Panes, Mode::List, Mode::Of(Pane::Help)]),
     row(
         KeyGroup::Moving,
@@ -610,6 +612,10 @@ pub static BINDINGS: &[KeyBinding] = &[
     .within(modes![Mode::Of(Pane::Rules)])
     .footer(3),
     answers::ACTIVATE,
+    answers::ADD_SERVERS,
+    answers::NEXT,
+    answers::PREVIOUS,
+    answers::CHOOSE_LEADER,
     answers::SELECT,
     answers::TOGGLE_HIDDEN,
     row(KeyGroup::Lists, &[named_key(KeyCode::Enter, App::go_to_branch)], Always("go there"))

@@ -2,11 +2,12 @@
 
 use crate::raft::ids::NodeId;
 use crate::session::{OpenPlay, Simulation};
+use crate::sim::cluster::Setup;
 use crate::sim::cluster::action::NodeAction;
-use crate::sim::cluster::{Cluster, Setup};
-use crate::sim::explain::logs::{Analysis, Answers, Logs};
+use crate::sim::explain::logs::{Analysis, Answers, Logs, preset_warning};
 use crate::sim::play::parse_play;
-use crate::tui::answers::{AnswersPane, Command, Request};
+use crate::tui::answers::{AnswersPane, Canvas, Command, Request};
+use crate::tui::state::layout::below_heading;
 use crate::tui::state::prompt::{LINE_MAX, LineKind};
 use crate::tui::state::{App, PendingLogs};
 
@@ -15,10 +16,7 @@ const COMPUTING: &str = "computing the answers about these logs; Esc stops";
 impl PendingLogs {
     /// The logs of a saved run that began with the user's own logs, whose answers were not saved with it.
     pub(in crate::tui::app) fn of_saved_run(simulation: &Simulation) -> Option<Self> {
-        if !simulation.starts_with_own_logs() {
-            return None;
-        }
-        let logs = Logs::of(Cluster::new(simulation.setup().clone()).view())?;
+        let logs = simulation.own_logs.clone()?;
         Some(Self { analysis: Analysis::new(logs), opens_run: false })
     }
 }
@@ -38,10 +36,13 @@ impl App {
 
     /// Starts to compute the answers about these logs. The open run stays until they are complete.
     pub(in crate::tui::app) fn enter_logs(&mut self, text: &str) -> Result<(), String> {
-        let logs = Logs::parse(text).map_err(|error| error.to_string())?;
+        self.analyse(Logs::parse(text).map_err(|error| error.to_string())?);
+        Ok(())
+    }
+
+    fn analyse(&mut self, logs: Logs) {
         self.pending_logs = Some(PendingLogs { analysis: Analysis::new(logs), opens_run: true });
         self.ui.say(COMPUTING);
-        Ok(())
     }
 
     /// Does one slice of the work on the answers, and shows them if they are complete.
@@ -57,7 +58,9 @@ impl App {
             self.ui.status = None;
             // Logs that servers cannot hold have no valid play. The answers say why.
             let simulation = open_play_text(&answers.preset_play());
-            self.switch_to(simulation.unwrap_or_else(|_| Simulation::new(Setup::default())));
+            let nodes = answers.logs().by_server().count() as u64;
+            let empty = |_| Simulation::new(Setup { nodes, ..Setup::default() });
+            self.switch_to(simulation.unwrap_or_else(empty));
         }
         self.show_log_answers(answers);
     }
@@ -75,6 +78,10 @@ impl App {
     #[doc(hidden)]
     pub fn show_log_answers(&mut self, answers: Answers) {
         self.pending_logs = None;
+        self.simulation.own_logs = Some(answers.logs().clone());
+        // A warning about impossible presets would repeat an answer, or give a hidden one away.
+        let warning = preset_warning(self.simulation.setup());
+        self.ui.status.take_if(|status| Some(&status.text) == warning.as_ref());
         let pane = AnswersPane::new(answers, self.ui.preferences.hides_log_answers);
         self.ui.answers = Some(Box::new(pane));
         self.update_log_answers();
@@ -100,23 +107,28 @@ impl App {
     /// Passes a command to the pane, and does what the pane requests in return.
     pub(in crate::tui::app) fn send_to_answers(&mut self, command: Command) {
         let Some(pane) = &mut self.ui.answers else { return };
-        match pane.handle(command) {
+        let area = below_heading(self.layout.reading.unwrap_or_default());
+        match pane.handle(command, Canvas { theme: &self.ui.preferences.theme, area }) {
             Some(Request::StartElection(server)) => {
                 self.ui.selected = server;
                 self.on_node(NodeAction::Elect);
             }
-            Some(Request::Play(text)) => self.play_answer(&text),
+            Some(Request::Play(text, selected)) => self.play_answer(&text, selected),
+            Some(Request::Analyse(logs)) => self.analyse(logs),
             Some(Request::Say(message)) => self.ui.say(message),
             None => {}
         }
     }
 
-    fn play_answer(&mut self, text: &str) {
+    fn play_answer(&mut self, text: &str, selected: Option<NodeId>) {
         match open_play_text(text) {
             Ok(simulation) => {
                 self.switch_to(simulation);
                 self.ui.plays_answer = true;
                 self.next_text();
+                if let Some(server) = selected {
+                    self.ui.select(server, self.simulation.view().node_count());
+                }
             }
             Err(reason) => self.ui.warn(reason),
         }

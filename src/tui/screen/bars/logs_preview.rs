@@ -1,14 +1,14 @@
 //! The preview of the logs that are being typed. It covers all panes, so that it cannot be mistaken for the open run.
 
-use crate::sim::explain::logs::Logs;
-use crate::tui::answers::table_lines;
+use crate::sim::explain::logs::{Logs, LogsError};
 use crate::tui::context::View;
 use crate::tui::context::sheet::{self, Sheet, SheetRow};
-use crate::tui::state::layout::{Layout, below_heading};
+use crate::tui::screen::logs::given;
+use crate::tui::state::layout::{Layout, below_heading, split_top};
 use crate::tui::state::prompt::Prompt;
 use crate::tui::toolkit::heading::Heading;
 use crate::tui::toolkit::input::{Key, KeyCode};
-use crate::tui::toolkit::pen::{Pen, wipe};
+use crate::tui::toolkit::pen::{Pen, cells, wipe};
 use crate::tui::toolkit::wrap::wrap;
 use ratatui::buffer::Buffer;
 use ratatui::layout::Rect;
@@ -34,17 +34,28 @@ pub(super) fn draw(
     wipe(area, buffer);
     let is_focused = true;
     Heading::default().draw("Your logs", is_focused, theme, area, buffer);
-    let inner = below_heading(area);
-    let sheet = Sheet { rows: rows(view, prompt, text, inner.width), ..Sheet::default() };
+    let mut inner = below_heading(area);
+    let logs = Logs::parse(text);
+    if let Ok(logs) = &logs {
+        let table;
+        (table, inner) = split_top(inner, 1 + cells(logs.by_server().count()));
+        given::draw(view, logs, table, buffer);
+    }
+    let sheet = Sheet { rows: rows(view, prompt, text, &logs, inner.width), ..Sheet::default() };
     for (row, line) in (0..inner.height).zip(sheet::lines(&sheet, theme, inner)) {
         Pen::on(buffer, inner, row, theme).skip(1).line(&line);
     }
 }
 
-fn rows(view: &View<'_>, prompt: &Prompt, text: &str, width: u16) -> Vec<SheetRow> {
+fn rows(
+    view: &View<'_>,
+    prompt: &Prompt,
+    text: &str,
+    logs: &Result<Logs, LogsError>,
+    width: u16,
+) -> Vec<SheetRow> {
     let theme = view.theme;
-    let logs = Logs::parse(text);
-    let error = match &logs {
+    let error = match logs {
         Err(error) if prompt.error().is_empty() && !text.trim().is_empty() => error.to_string(),
         _ => prompt.error().to_owned(),
     };
@@ -54,7 +65,6 @@ fn rows(view: &View<'_>, prompt: &Prompt, text: &str, width: u16) -> Vec<SheetRo
         rows.extend(lines.into_iter().map(|line| SheetRow::Line(Line::styled(line, theme.lost()))));
     }
     if let Ok(logs) = logs {
-        rows.extend(table_lines(&logs, theme).into_iter().map(SheetRow::Line));
         rows.extend(logs.notes().into_iter().map(SheetRow::Bright));
     }
     rows.push(SheetRow::blank());

@@ -8,7 +8,6 @@ use crate::raft::ids::Index;
 use crate::raft::log::Entry;
 use crate::sim::cluster::NodeView;
 use crate::tui::context::View;
-use crate::tui::overlays::log_answers;
 use crate::tui::toolkit::pen::{Pen, columns, digits};
 use ratatui::buffer::Buffer;
 use ratatui::layout::Rect;
@@ -110,9 +109,7 @@ pub(super) fn cell(
 ) -> EntryCell {
     let theme = view.theme;
     let mut fill = if node.is_up() { theme.entry(entry.term) } else { theme.on_disk() };
-    if view.points_at_entry(node.id(), entry.index)
-        || log_answers::points_at(view.ui, entry.position())
-    {
+    if view.points_at_entry(node.id(), entry.index) {
         fill = fill.underlined().bold();
     }
     let knows_commit = node.is_up() && entry.index <= node.commit_index();

@@ -5,62 +5,96 @@ use super::grid::{Column, Form, GridBuilder};
 use super::log_notes::LogNotes;
 use super::style::{TableKind, TableStyle};
 use super::table::{Row, Table};
-use crate::raft::ids::{Index, Term};
-use crate::tui::context::View;
-use crate::tui::toolkit::pen::columns;
+use crate::raft::ids::{Index, NodeId};
+use crate::raft::log::LogPosition;
+use crate::sim::explain::logs::Logs;
+use crate::tui::context::{Target, View};
+use crate::tui::toolkit::pen::{Pen, cells, columns};
 use ratatui::buffer::Buffer;
-use ratatui::layout::Rect;
+use ratatui::layout::{Position, Rect};
 
 /// The columns around a log's name.
 const NAME_MARGINS: u16 = 3;
 
-pub(crate) struct GivenLog {
-    pub(crate) name: String,
-    /// Each entry's term and command. The command may be empty.
-    pub(crate) entries: Vec<(Term, String)>,
+/// The logs that stand in for the servers while Answers is shown. The servers' state would give answers away.
+pub(super) fn shown<'a>(view: &View<'a>) -> Option<&'a Logs> {
+    view.ui.shown_answers()?.current_logs()
 }
 
-impl GivenLog {
-    fn entry(&self, index: Index) -> Option<&(Term, String)> {
-        self.entries.get(usize::try_from(index.prev().0).ok()?)
-    }
-
-    fn last_index(&self) -> Index {
-        Index(self.entries.len() as u64)
-    }
+pub(super) fn hit(view: &View<'_>, logs: &Logs, area: Rect, position: Position) -> Option<Target> {
+    let (server, _) = placed_rows(view, logs, area).find(|(_, lines)| lines.contains(position))?;
+    Some(Target::Server(server))
 }
 
-/// Draws a line of indexes, and a line for each log.
-pub(crate) fn draw_given(view: &View<'_>, logs: &[GivenLog], area: Rect, buffer: &mut Buffer) {
-    let terms = logs.iter().flat_map(|log| &log.entries).map(|(term, _)| *term);
+/// The visible logs with their lines. They scroll just far enough to show the selected server.
+fn placed_rows(view: &View<'_>, logs: &Logs, area: Rect) -> impl Iterator<Item = (NodeId, Rect)> {
+    let count = logs.by_server().count();
+    let body_height = area.height.saturating_sub(1);
+    let height = (body_height / cells(count)).clamp(1, 2);
+    let first = count.min(view.ui.selected.slot() + 1).saturating_sub(body_height.into());
+    let tops = (area.y + 1..area.bottom()).step_by(height.into());
+    (first..count).map(NodeId::at_slot).zip(tops.map(move |y| Rect { y, height, ..area }))
+}
+
+/// Draws a line of indexes and the logs. The entries that the selected answer is about are underlined.
+pub(in crate::tui::screen) fn draw(view: &View<'_>, logs: &Logs, area: Rect, buffer: &mut Buffer) {
+    let theme = view.theme;
+    // While the user types, these may be other logs than those of the answers.
+    let answers = view.ui.shown_answers().filter(|_| !view.is_typing());
+    let is_marked = |server, index, term| {
+        answers.is_some_and(|pane| pane.points_at(server, LogPosition { index, term }))
+    };
+    let entry = |server: NodeId, index: Index| {
+        let (_, log) = logs.by_server().nth(server.slot())?;
+        let entry = log.entries.get(usize::try_from(index.prev().0).ok()?)?;
+        Some((entry.term, entry.command.as_ref().map(ToString::to_string).unwrap_or_default()))
+    };
+    let terms = logs.terms();
+    let last_index = |server: NodeId| Index(terms[server.slot()].len() as u64);
+    let placed: Vec<_> = placed_rows(view, logs, area).collect();
+    let servers = || placed.iter().map(|(server, _)| *server);
+
     let is_padded = false;
-    let shape = CellShape::new(terms.max().unwrap_or_default(), is_padded);
-    let name_width = logs.iter().map(|log| columns(&log.name)).max().unwrap_or(0);
+    let shape =
+        CellShape::new(terms.iter().flatten().copied().max().unwrap_or_default(), is_padded);
+    let name_width = servers().map(|server| columns(&logs.name(server))).max().unwrap_or(0);
     let logs_x = name_width.min(area.width / 3) + NAME_MARGINS;
+    let lines = placed.first().map_or(1, |(_, lines)| lines.height);
     let style =
-        TableStyle { logs_x, lines: 1, shape, ..TableStyle::new(view, TableKind::LogsOnly, area) };
+        TableStyle { logs_x, lines, shape, ..TableStyle::new(view, TableKind::LogsOnly, area) };
 
     let command_width = |index| {
-        let entries = logs.iter().filter_map(|log| log.entry(index));
-        entries.map(|(_, command)| columns(command).min(area.width)).max().unwrap_or(0)
+        let entries = servers().filter_map(|server| entry(server, index));
+        entries.map(|(_, command)| columns(&command).min(area.width)).max().unwrap_or(0)
     };
-    let last = logs.iter().map(GivenLog::last_index).max().unwrap_or_default();
+    let last = servers().map(last_index).max().unwrap_or_default();
     let mut builder =
         GridBuilder::new(style.logs_width(), last, shape.compact_width(), &command_width);
-    for log in logs {
-        builder.show(log.last_index(), Form::Compact);
+    for server in servers() {
+        let mut entries = (1..).map(Index).zip(&terms[server.slot()]);
+        if let Some((index, _)) = entries.find(|(index, term)| is_marked(server, *index, **term)) {
+            builder.show(index, Form::Compact);
+        }
+        builder.show(last_index(server), Form::Compact);
     }
     let grid = builder.fill(last, 0);
 
-    let row = |log: &GivenLog| {
+    let row = |server: NodeId| {
         let cell = |column: &Column| {
-            let (term, command) = log.entry(column.index)?.clone();
-            let fill = view.theme.entry(term);
+            let (term, command) = entry(server, column.index)?;
+            let plain = theme.entry(term);
+            let fill =
+                if is_marked(server, column.index, term) { plain.underlined() } else { plain };
             Some((*column, EntryCell { term, command, mark: ' ', is_conflict: false, fill }))
         };
         let cells = grid.columns.iter().filter_map(cell).collect();
-        Row { name: log.name.clone(), server: None, last_index: log.last_index(), cells }
+        Row { name: logs.name(server), server: None, last_index: last_index(server), cells }
     };
-    let rows = logs.iter().map(row).collect();
+    let rows = servers().map(row).collect();
     Table { area, style, grid, notes: LogNotes::default(), rows }.draw(view, buffer);
+    if answers.is_some()
+        && let Some((_, lines)) = placed.iter().find(|(server, _)| *server == view.ui.selected)
+    {
+        Pen::on(buffer, *lines, 0, theme).symbol(theme.signs.selected, theme.loud());
+    }
 }

@@ -85,7 +85,7 @@ fn caption(view: &View<'_>, table: &Table<'_>, width: u16) -> Option<Line<'stati
     let has_check_deleted = checks.is_some_and(|checks| {
         view.deletions().any(|deletion| checks.tried_index(deletion.server).is_some())
     });
-    // A slide has only this caption. Explain the deletion, or the successful check would look like its cause.
+    // This view has only this caption. Explain the deletion, or the successful check would look like its cause.
     if has_check_deleted && table.style.kind == TableKind::LogsOnly {
         let sentences = view.deletion_sentences();
         if !sentences.is_empty() {

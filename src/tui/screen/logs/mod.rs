@@ -9,7 +9,7 @@ mod deleted;
 mod entries;
 pub(crate) mod entry_cell;
 mod entry_text;
-mod given;
+pub(super) mod given;
 mod grid;
 mod log_heading;
 mod log_notes;
@@ -43,7 +43,6 @@ use style::{TableStyle, WIDTH_FOR_TITLES};
 use table::Table;
 use zoomed::ZoomedLogs;
 
-pub(crate) use given::{GivenLog, draw_given};
 pub(super) use style::TableKind;
 
 pub(crate) const PANE: PaneRow = PaneRow {
@@ -140,7 +139,9 @@ fn extent(view: &View<'_>, area: Rect) -> Extent {
 }
 
 fn hit(view: &View<'_>, area: Rect, position: Position) -> Option<Target> {
-    if is_zoomed(view.ui) {
+    if let Some(logs) = given::shown(view) {
+        given::hit(view, logs, area, position)
+    } else if is_zoomed(view.ui) {
         ZoomedLogs::new(view, area).hit(view, position)
     } else {
         Table::new(view, TableKind::Panes, area).hit(position)
@@ -178,6 +179,11 @@ pub(super) fn draw_panes(
     buffer: &mut Buffer,
 ) {
     let (title_line, inner) = split_top(area, 1);
+    if let Some(logs) = given::shown(view) {
+        Heading::default().draw("Your logs", is_focused, view.theme, area, buffer);
+        given::draw(view, logs, inner, buffer);
+        return;
+    }
     if is_zoomed(view.ui) {
         let text = if view.ui.on_entry && view.playing_as.is_none() {
             words::selected_entry_text(view, area.width.saturating_sub(columns("─ Logs ─  ─")))

@@ -1,0 +1,138 @@
+//! The repair of the user's own logs, presenting their answers, and keeping them in a session.
+
+use super::live::{LiveWindow, SECOND};
+use super::own_logs::{SLIDE, logs, paste, read_to_end, with_logs};
+use super::window::TestWindow;
+use granary::explain::logs::Logs;
+use granary::ids::NodeId;
+use granary::session::Simulation;
+use granary::session::saved::journal::whole_text;
+
+fn quiz(text: &str) -> TestWindow {
+    let mut window = TestWindow::of(5).sized(80, 24);
+    paste(&mut window, text);
+    window.keys("Tab Enter");
+    window
+}
+
+fn restored(session: &str) -> TestWindow {
+    let mut window = TestWindow::at(Simulation::from_session(session).expect("it is a session"));
+    window.work_off();
+    window
+}
+
+#[test]
+fn the_repair_follows_the_chosen_leader() {
+    let mut window = with_logs(SLIDE).sized(80, 24);
+    window.keys("Right").sees("How does s1 repair").sees("deletes #3, appends #3-4");
+    window.keys("3 Right").sees("How does s3 repair").sees("keeps #4 until s3 appends");
+    window.keys("Right").sees("s4 cannot have won");
+    window.keys("Right Right Left").sees("How does s5 repair");
+    window.keys("Home Down Right").sees("How does s1 repair");
+}
+
+#[test]
+fn enter_plays_the_repair_with_that_follower_selected() {
+    let mut window = with_logs("Ann: 1 2 2 / Bob: 1 / leader: 1 3");
+    window.keys("Right").sees("How does leader repair").sees("Ann rejects prevLogIndex 2");
+    window.keys("Down Down Enter").sees("s2 = Bob");
+    read_to_end(&mut window);
+    assert_eq!(window.app.ui.selected, NodeId(2));
+    assert_eq!(logs(&window), "1 3 / 1 3 / 1 3");
+    window.keys("X").sees("How does leader repair");
+}
+
+#[test]
+fn a_part_of_a_cluster_gets_its_repair_and_an_offer_to_add_servers() {
+    let mut window = quiz("leader: 2 7 7 / follower: 2 3");
+    window.keys("+").misses("cluster of 3");
+    window.keys("n").sees("Press + to make this a cluster of 3.").misses("deletes");
+    window.keys("n").sees("deletes #2, appends #2-3").keys("+ n").sees("These logs can occur");
+    assert_eq!(logs(&window), "2 7 7 / 2 3 / -");
+}
+
+#[test]
+fn each_key_of_a_clicker_reveals_one_answer_and_keeps_the_logs() {
+    let answers = ["can occur", "s1 yes", "can be lost", "rejects prevLogIndex"];
+    for key in ["n", "PgDn", "space", "Enter"] {
+        let mut window = quiz(SLIDE);
+        for answer in answers {
+            window.misses(answer).keys(key).sees(answer);
+        }
+        window.keys("space").sees("these are all the answers");
+        assert_eq!(logs(&window), SLIDE);
+        for answer in answers.into_iter().rev() {
+            window.sees(answer).keys("PgUp").misses(answer);
+        }
+    }
+}
+
+#[test]
+fn space_starts_the_clock_if_nothing_is_being_presented() {
+    assert!(with_logs(SLIDE).keys("space").app.ui.is_running);
+    assert!(!with_logs(SLIDE).keys("V space").app.ui.is_running);
+}
+
+#[test]
+fn a_clicker_reaches_every_answer_in_a_small_presenter_view() {
+    let mut window = quiz("1/1/2/2/3/3/4/4/5").sized(60, 20);
+    window.keys("V").misses("PAUSED");
+    let seen: String = (0..20).map(|_| window.keys("PgDn").misses("help").shown()).collect();
+    for server in 1..=9 {
+        let verdict = if server < 5 { "no" } else { "yes" };
+        assert!(seen.contains(&format!("s{server}  {verdict}")), "s{server}");
+    }
+    assert!(seen.contains("#1 (term 5)") && seen.contains("s9  rejects"));
+    window.keys("V").sees("PAUSED");
+}
+
+#[test]
+fn impossible_logs_differ_from_possible_ones_only_in_their_digits() {
+    let look = |text| quiz(text).sees("3 of 3").shown().replace(|c: char| c.is_ascii_digit(), "0");
+    for impossible in ["2 1 / 1 1 / 1 1", "1 3 / 2 3 / 1 1", "1 1 / 2 2 / 3 3"] {
+        assert_eq!(look(impossible), look("1 2 / 1 2 / 1 1"));
+        quiz(impossible).keys("n").sees("cannot occur").misses("Who can win");
+    }
+}
+
+#[test]
+fn lines_that_are_pasted_as_keys_stay_in_the_prompt() {
+    let pastes: [&[&str]; 4] = [
+        &["p: 1 1\rq: 1\rr: 1 2\r"],
+        &["p: 1 1\r\nq: 1\r\nr: 1 2"],
+        &["p\t1\t1\nq\t1\nr\t1\t2\n"],
+        &["p: 1 1\rq: 1\r", "r: 1 ", "2\r"],
+    ];
+    for chunks in pastes {
+        let mut window = LiveWindow::of(TestWindow::of(5).app);
+        window.press("I");
+        for chunk in chunks {
+            window.press(chunk);
+        }
+        window.watch(SECOND).press("\r").watch(SECOND);
+        let logs = Logs::of(window.0.app.simulation.view()).expect("they are short");
+        assert_eq!(logs.to_string(), "1 1 / 1 / 1 2", "{chunks:?}");
+    }
+}
+
+#[test]
+fn a_session_keeps_the_labels_the_leader_and_impossible_logs() {
+    let reopened = |text| restored(&whole_text(&with_logs(text).app.simulation));
+    reopened("Ann: 1 / leader for term 6: 1 2 / Bob: 1")
+        .sees("Bob yes")
+        .keys("End")
+        .sees("won term 6");
+    reopened("2 1 / 1").sees("These logs cannot occur");
+}
+
+#[test]
+fn a_session_of_version_0_1_7_opens_with_its_answers() {
+    restored(include_str!("own_logs_0_1_7.session")).sees("These logs can occur, by term 2.");
+}
+
+#[test]
+fn a_title_does_not_turn_a_play_into_own_logs() {
+    let mut window = TestWindow::playing("title \"Your logs\"\npreset s1 log=[1]\nnote \"Look.\"");
+    window.keys("n").sees("Look.").misses("can occur");
+    restored(&whole_text(&window.app.simulation)).misses("can occur");
+}
