@@ -19,6 +19,7 @@ mod pictures;
 pub mod readme;
 mod refusals;
 mod run_output;
+mod slides;
 mod unusual_arguments;
 mod user_files;
 mod wal;

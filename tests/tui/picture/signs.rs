@@ -58,12 +58,11 @@ fn the_picture_for_a_slide_has_only_the_logs() {
         panic!("nothing is saved")
     };
     assert_eq!(name, "a.logs.svg");
-    assert!(text.contains("s1 deleted this") && text.contains("x=5") && text.contains("LEADER"));
+    assert!(text.contains(">deleted x=") && text.contains("x=5") && text.contains("LEADER"));
     for word in ["PAUSED", "Network", "help", "timer", "store", "client"] {
         assert!(!text.contains(word), "{word}");
     }
-    // The caption, the indexes, and five lines for three servers.
-    assert!(text.contains("height=\"135\""), "{}", &text[..200]);
+    assert!(text.contains("never committed"), "{text}");
 }
 
 #[test]

@@ -7,10 +7,11 @@ use crate::session::saved::saving::{open_at_end, replay_line, replay_statements,
 use crate::tui::app::recording::{cast, frames_so_far, picture};
 use crate::tui::context::words;
 use crate::tui::parsers::path;
+use crate::tui::screen::logs::slide::slide;
 use crate::tui::state::prompt::{Candidate, Prompt, PromptKind};
 use crate::tui::state::{App, LoopRequest};
 use crate::tui::toolkit::svg::{DefaultColors, svg};
-use crate::tui::toolkit::theme::Theme;
+use crate::tui::toolkit::theme::{Palette, Theme};
 use std::path::is_separator;
 
 /// The separator before the tick in a file name.
@@ -30,8 +31,6 @@ const FILE_TYPES: [(&str, &str); 4] = [
 const OTHER_PICTURE_EXTENSIONS: [&str; 11] =
     [".png", ".jpg", ".jpeg", ".gif", ".pdf", ".webp", ".bmp", ".tif", ".tiff", ".eps", ".heic"];
 const OTHER_RECORDING_EXTENSIONS: [&str; 5] = [".mp4", ".mov", ".webm", ".mkv", ".avi"];
-
-const LOGS_PICTURE_SIZE_MIN: (u16, u16) = (120, 40);
 
 /// Why a file was not written.
 #[derive(Clone, PartialEq, Eq, Debug)]
@@ -93,9 +92,16 @@ impl App {
         FILE_TYPES.map(candidate).into()
     }
 
+    /// Draws the logs of this moment as an SVG picture for a slide.
+    #[doc(hidden)]
+    pub fn into_slide(mut self, palette: Palette) -> String {
+        self.ui.preferences.theme.palette = palette;
+        slide(&self.view()).to_svg(DefaultColors::of(palette))
+    }
+
     /// Renders this moment as a picture, or the run as a recording, if the name has that extension.
     fn render_for_extension(&self, name: &str) -> Option<String> {
-        let mut size = (self.layout.area.width, self.layout.area.height);
+        let size = (self.layout.area.width, self.layout.area.height);
         let palette = self.ui.preferences.theme.palette;
         let mut app = self.clone();
         app.ui.prompt = None;
@@ -104,16 +110,8 @@ impl App {
         let is_ascii = false;
         app.ui.preferences.theme = Theme::new(palette, is_ascii);
         if name.ends_with(LOGS_PICTURE_EXTENSION) {
-            app.ui.presents = true;
-            app.ui.zoom = true;
-            app.ui.on_entry = false;
-            app.ui.close_overlay();
-            app.ui.close_answers();
-            app.ui.alarm = None;
-            // The picture is cropped to its contents, so a small window need not limit it.
-            size = (size.0.max(LOGS_PICTURE_SIZE_MIN.0), size.1.max(LOGS_PICTURE_SIZE_MIN.1));
-        }
-        if name.ends_with(RECORDING_EXTENSION) {
+            Some(app.into_slide(Palette::Light))
+        } else if name.ends_with(RECORDING_EXTENSION) {
             Some(cast(&frames_so_far(&app, size), DefaultColors::of(palette)))
         } else if name.ends_with(PICTURE_EXTENSION) {
             Some(svg(&[picture(&mut app, size)], DefaultColors::of(palette)))
@@ -147,12 +145,13 @@ impl App {
     /// Requests that this file be written. Entering its name a second time allows overwriting whatever it holds.
     pub fn save_as(&mut self, input: &str) -> Result<(), String> {
         let name = self.export_file(input)?;
-        if self.ui.shown_answers().is_some_and(|pane| !pane.are_logs_loaded()) {
-            return Err("servers cannot hold these logs, so there is no run to save".to_owned());
-        }
         let (stem, _) = split_extension(&name);
         let text = if let Some(text) = self.render_for_extension(&name) {
             text
+        } else if self.ui.shown_answers().is_some_and(|pane| !pane.are_logs_loaded()) {
+            return Err(format!(
+                "there is no run to save, only a slide: type {stem}{LOGS_PICTURE_EXTENSION}"
+            ));
         } else {
             let title = stem.rsplit(is_separator).next().unwrap_or(stem);
             saved_text(&self.simulation, title).map_err(|error| error.to_string())?

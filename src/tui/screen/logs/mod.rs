@@ -15,6 +15,7 @@ mod log_heading;
 mod log_notes;
 mod priorities;
 mod servers;
+pub(crate) mod slide;
 mod snapshot_box;
 mod store_strip;
 mod style;

@@ -4,6 +4,7 @@
 //! play small. A viewer that does not animate, such as a slide, shows the last frame.
 
 mod marks;
+pub(crate) mod slide;
 
 use super::print::ansi_index;
 use super::theme::Palette;

@@ -1,0 +1,213 @@
+//! Draws logs in the style of Figures 6 and 7 of the Raft paper. Lengths are in pixels.
+//!
+//! Terminal cells cannot make square boxes with large digits, so this does not start from a frame.
+
+use super::{DefaultColors, hex_color, xml_text};
+use crate::raft::text::visible;
+use crate::tui::toolkit::pen::columns;
+use crate::tui::toolkit::wrap::wrap;
+use ratatui::style::Style;
+use std::fmt::Write;
+use std::ops::Range;
+
+const MARGIN: usize = 20;
+const BOX_SIZE: usize = 60;
+const ROW_GAP: usize = 14;
+const LINE_HEIGHT: usize = 30;
+const TERM_FONT: usize = 34;
+const LABEL_FONT: usize = 24;
+const SMALL_FONT: usize = 18;
+/// Longer logs continue in another block below, so that they stay legible on a slide.
+const BLOCK_LENGTH_MAX: usize = 25;
+const CAPTION_COLUMNS: u16 = 64;
+
+#[derive(Default)]
+pub(crate) struct Slide {
+    /// The number of indexes that are left out at the start.
+    pub(crate) skipped: u64,
+    /// The number of columns of boxes that are committed.
+    pub(crate) committed: usize,
+    pub(crate) rows: Vec<SlideRow>,
+    pub(crate) caption: String,
+}
+
+#[derive(Default)]
+pub(crate) struct SlideRow {
+    pub(crate) label: String,
+    /// Smaller text below the label.
+    pub(crate) detail: String,
+    pub(crate) boxes: Vec<SlideBox>,
+    /// Text to the right of the log.
+    pub(crate) note: String,
+}
+
+pub(crate) struct SlideBox {
+    pub(crate) term: String,
+    pub(crate) command: String,
+    pub(crate) style: Style,
+}
+
+impl Slide {
+    pub(crate) fn to_svg(&self, colors: DefaultColors) -> String {
+        let widest = |width: fn(&SlideRow) -> usize| self.rows.iter().map(width).max().unwrap_or(0);
+        let label_width = widest(|row| {
+            text_width(&row.label, LABEL_FONT).max(text_width(&row.detail, SMALL_FONT))
+        });
+        let mut drawing = Drawing {
+            elements: String::new(),
+            colors,
+            left: 2 * MARGIN + label_width.max(text_width("log index", SMALL_FONT)),
+            widths: Vec::new(),
+            y: MARGIN,
+        };
+        let length = widest(|row| row.boxes.len()).max(1);
+        let block_length = length.div_ceil(length.div_ceil(BLOCK_LENGTH_MAX));
+        let mut width = 0;
+        for start in (0..length).step_by(block_length) {
+            let end = length.min(start + block_length);
+            drawing.block(self, start..end, end == length);
+            width = width.max(drawing.x(end - start));
+        }
+        width += MARGIN + widest(|row| text_width(&row.note, SMALL_FONT));
+        for line in wrap(&self.caption, CAPTION_COLUMNS).iter().filter(|line| !line.is_empty()) {
+            drawing.text(line, (MARGIN, SMALL_FONT), SMALL_FONT, "start", colors.ink);
+            drawing.y += LINE_HEIGHT;
+            width = width.max(MARGIN + text_width(line, SMALL_FONT));
+        }
+        let width = width + MARGIN;
+        let Drawing { elements, y: height, .. } = drawing;
+        format!(
+            "<svg xmlns=\"http://www.w3.org/2000/svg\" viewBox=\"0 0 {width} {height}\" width=\"{width}\" height=\"{height}\">\n\
+             <style>text{{font-family:Arial,Helvetica,sans-serif}}</style>\n\
+             <rect width=\"100%\" height=\"100%\" fill=\"{}\"/>\n{elements}</svg>\n",
+            colors.ground
+        )
+    }
+}
+
+/// A slide that is being drawn from top to bottom.
+struct Drawing {
+    elements: String,
+    colors: DefaultColors,
+    /// The left edge of the first box.
+    left: usize,
+    /// The widths of the columns of the current block.
+    widths: Vec<usize>,
+    /// The top edge of the current row.
+    y: usize,
+}
+
+impl Drawing {
+    /// Draws some columns of all logs, with their indexes above and the bracket for committed entries below.
+    fn block(&mut self, slide: &Slide, range: Range<usize>, has_notes: bool) {
+        let column_width = |position: usize| {
+            let boxes = slide.rows.iter().filter_map(|row| row.boxes.get(position));
+            boxes.map(|entry| text_width(&entry.command, SMALL_FONT) + 8).fold(BOX_SIZE, usize::max)
+        };
+        self.widths = range.clone().map(column_width).collect();
+        let ink = self.colors.ink;
+        let label_end = self.left - MARGIN;
+        self.text("log index", (label_end, SMALL_FONT), SMALL_FONT, "end", ink);
+        for (column, position) in range.clone().enumerate() {
+            let index = (slide.skipped + position as u64 + 1).to_string();
+            self.text(
+                &index,
+                (self.x(column) + self.widths[column] / 2, SMALL_FONT),
+                SMALL_FONT,
+                "middle",
+                ink,
+            );
+        }
+        self.y += LINE_HEIGHT;
+        for row in &slide.rows {
+            self.two_lines([&row.label, &row.detail], label_end, LABEL_FONT, "end", ink);
+            for (column, entry) in row.boxes.iter().take(range.end).skip(range.start).enumerate() {
+                self.entry(entry, self.x(column), self.widths[column]);
+            }
+            if has_notes {
+                self.two_lines(
+                    [&row.note, ""],
+                    self.x(range.len()) + MARGIN,
+                    SMALL_FONT,
+                    "start",
+                    ink,
+                );
+            }
+            self.y += BOX_SIZE + ROW_GAP;
+        }
+        let committed = self.x(slide.committed.saturating_sub(range.start)) - self.left;
+        if committed > 0 {
+            let path = format!("M{} {}v8h{committed}v-8", self.left, self.y - 4);
+            let _ = writeln!(
+                self.elements,
+                r#"<path d="{path}" fill="none" stroke="{ink}" stroke-width="2"/>"#
+            );
+            self.text(
+                "committed",
+                (self.left + committed / 2, LABEL_FONT),
+                SMALL_FONT,
+                "middle",
+                ink,
+            );
+            self.y += LINE_HEIGHT;
+        }
+        self.y += ROW_GAP;
+    }
+
+    fn entry(&mut self, entry: &SlideBox, x: usize, box_width: usize) {
+        let Self { colors: DefaultColors { ink, ground }, y, .. } = *self;
+        let fill = hex_color(entry.style.bg.unwrap_or_default(), ground);
+        let _ = writeln!(
+            self.elements,
+            r#"<rect x="{x}" y="{y}" width="{box_width}" height="{BOX_SIZE}" fill="{fill}" stroke="{ink}" stroke-width="2"/>"#
+        );
+        let color = hex_color(entry.style.fg.unwrap_or_default(), ink);
+        let font =
+            if text_width(&entry.term, TERM_FONT) <= box_width { TERM_FONT } else { SMALL_FONT };
+        self.two_lines([&entry.term, &entry.command], x + box_width / 2, font, "middle", &color);
+    }
+
+    /// Draws a text with a smaller one below it. Without the second, the first is in the middle of the row.
+    fn two_lines(
+        &mut self,
+        [first, second]: [&str; 2],
+        x: usize,
+        font: usize,
+        anchor: &str,
+        color: &str,
+    ) {
+        let baseline = BOX_SIZE / 2 + if second.is_empty() { font / 3 } else { 1 };
+        self.text(first, (x, baseline), font, anchor, color);
+        self.text(second, (x, BOX_SIZE - SMALL_FONT / 2), SMALL_FONT, anchor, color);
+    }
+
+    /// `baseline` is measured from the top of the current row.
+    fn text(
+        &mut self,
+        text: &str,
+        (x, baseline): (usize, usize),
+        font: usize,
+        anchor: &str,
+        color: &str,
+    ) {
+        if !text.is_empty() {
+            let y = self.y + baseline;
+            let text = xml_text(&visible(text));
+            let _ = writeln!(
+                self.elements,
+                r#"<text x="{x}" y="{y}" font-size="{font}" text-anchor="{anchor}" fill="{color}">{text}</text>"#
+            );
+        }
+    }
+
+    fn x(&self, column: usize) -> usize {
+        self.left + self.widths.iter().take(column).sum::<usize>()
+    }
+}
+
+/// Estimates a text's width, since the viewer chooses the font.
+fn text_width(text: &str, font: usize) -> usize {
+    let wide_letters =
+        text.matches(|letter: char| letter.is_uppercase() || "mw".contains(letter)).count();
+    (usize::from(columns(text)) * 55 + wide_letters * 30) * font / 100
+}
