@@ -54,7 +54,7 @@ fn every_answer_can_be_reached_at_every_size() {
     for (width, height) in [(40, 12), (60, 20), (80, 24), (120, 40), (190, 50)] {
         let mut window = with_logs("1/1/2/2/3/3/4/4/5").sized(width, height);
         window.sees("These logs").keys("9").sees("s9  yes").keys("Right Up").sees("#1 (term 5)");
-        window.keys("End").sees("s8  rejects");
+        window.keys("End").sees("s9 cannot commit").sees("term.");
     }
 }
 

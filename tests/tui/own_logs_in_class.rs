@@ -82,7 +82,11 @@ fn a_clicker_reaches_every_answer_in_a_small_presenter_view() {
         let verdict = if server < 5 { "no" } else { "yes" };
         assert!(seen.contains(&format!("s{server}  {verdict}")), "s{server}");
     }
-    assert!(seen.contains("#1 (term 5)") && seen.contains("s9  rejects"));
+    assert!(
+        seen.contains("#1 (term 5)")
+            && seen.contains("s9  rejects")
+            && seen.contains("cannot commit")
+    );
     window.keys("V").sees("PAUSED");
 }
 
@@ -92,6 +96,21 @@ fn impossible_logs_differ_from_possible_ones_only_in_their_digits() {
     for impossible in ["2 1 / 1 1 / 1 1", "1 3 / 2 3 / 1 1", "1 1 / 2 2 / 3 3"] {
         assert_eq!(look(impossible), look("1 2 / 1 2 / 1 1"));
         quiz(impossible).keys("n").sees("cannot occur").misses("Who can win");
+    }
+}
+
+#[test]
+fn some_answer_is_selected_after_any_two_keys() {
+    let keys = ["n", "N", "Tab", "Left", "End", "2", "0", "+"];
+    for text in ["-", "2 1 / 1", "leader: 2 7 / b: 2 3"] {
+        let mut window = quiz(text).sized(40, 12);
+        for first in keys {
+            for second in keys {
+                window.keys(first).keys(second).sees("Answers");
+                let shown = window.shown();
+                assert!(shown.rsplit('━').next().is_some_and(|list| list.contains('▌')), "{shown}");
+            }
+        }
     }
 }
 

@@ -66,6 +66,7 @@ impl AnswersPane {
                 }
                 _ => None,
             },
+            Item::Conclusion(_) => Some("there is nothing to play: select a follower above"),
             Item::Leader(repair) if repair.followers.is_empty() => {
                 Some("there is nothing to play: this server repairs no log")
             }
@@ -96,6 +97,7 @@ impl AnswersPane {
                 repair.followers.iter().max_by_key(|follower| follower.rejected.len())?.server
             }
             Item::Follower(follower) => follower.server,
+            Item::Conclusion(_) => return None,
         };
         play(self.answers.repair_play(self.repair.as_ref()?.leader, follower), Some(follower))
     }
@@ -103,7 +105,7 @@ impl AnswersPane {
     fn go_forward(&mut self, canvas: Canvas<'_>) -> Option<Request> {
         let unseen = self.first_unseen_item(canvas);
         let items = self.items();
-        if let Some(item) = items.iter().take(unseen + 1).find(|item| item.is_hidden()) {
+        if let Some(item) = items.iter().take(unseen).find(|item| item.is_hidden()) {
             self.reveal(item.question(), canvas);
         } else if unseen < items.len() {
             self.scroll.cursor = unseen;

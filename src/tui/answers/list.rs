@@ -63,8 +63,13 @@ impl AnswersPane {
     /// The index of the first item after the cursor that is not completely visible, or else the number of items.
     pub(super) fn first_unseen_item(&self, canvas: Canvas<'_>) -> usize {
         let below = self.scrolled_lines(canvas).into_iter().skip(canvas.area.height.into());
-        let mut items = below.map(|(owner, _)| owner.item);
-        items.find(|index| *index > self.cursor()).unwrap_or(self.items().len())
+        let items = self.items();
+        // A hidden question can be read without the remark below it.
+        let needed = below.filter(|(owner, _)| !(owner.is_remark && items[owner.item].is_hidden()));
+        needed
+            .map(|(owner, _)| owner.item)
+            .find(|index| *index > self.cursor())
+            .unwrap_or(items.len())
     }
 
     /// All lines except those that have scrolled out at the top. As far as the selected item stays visible, they scroll to
@@ -111,7 +116,7 @@ impl AnswersPane {
                     lines.extend(self.row_lines(item, theme, width).map(|line| (own, line)));
                 }
                 Item::Follower(_) => {
-                    lines.extend(self.row_lines(item, theme, width).map(|line| (own, line)))
+                    lines.extend(self.row_lines(item, theme, width).map(|line| (own, line)));
                 }
                 Item::Leader(repair) => {
                     lines.extend(paragraph(own, &repair.question, theme.loud().bold()));
@@ -125,10 +130,11 @@ impl AnswersPane {
                         lines.extend(paragraph(near, &repair.assumption, theme.text()));
                     }
                 }
+                Item::Conclusion(text) => lines.extend(paragraph(own, text, theme.text())),
                 _ => lines.extend(paragraph(own, &self.text(item), theme.loud().bold())),
             }
-            for remark in self.remarks_after(item, index + 1 == items.len()) {
-                lines.extend(paragraph(near, &remark, theme.text()));
+            if index == 0 {
+                lines.extend(paragraph(near, &self.remarks_on_logs().join("\n"), theme.text()));
             }
             if index + 1 == repair_start.unwrap_or(items.len()) {
                 lines.push((near, Line::default()));
@@ -138,22 +144,18 @@ impl AnswersPane {
         lines
     }
 
-    fn remarks_after(&self, item: Item<'_>, is_last: bool) -> Vec<String> {
-        match (item.question(), &self.repair) {
-            (Question::Occurrence, _) => {
-                let offer = self
-                    .offered_cluster()
-                    .map(|size| format!("Press + to make this a cluster of {size}."));
-                let warning = (!self.are_logs_loaded && !item.is_hidden()).then(|| {
-                    "Servers cannot hold these logs, so the run starts with empty ones.".to_owned()
-                });
-                offer.into_iter().chain(warning).chain(self.answers.logs().notes()).collect()
-            }
-            (Question::Repair, Some(repair)) if is_last && !item.is_hidden() => {
-                repair.conclusions.clone()
-            }
-            _ => Vec::new(),
+    /// The sentences below the first question.
+    fn remarks_on_logs(&self) -> Vec<String> {
+        let mut remarks = Vec::new();
+        if let Some(size) = self.offered_cluster() {
+            remarks.push(format!("Press + to make this a cluster of {size}."));
         }
+        if !self.are_logs_loaded && !self.hidden.contains(&Question::Occurrence) {
+            remarks
+                .push("Servers cannot hold these logs, so the run starts with empty ones.".into());
+        }
+        remarks.extend(self.answers.logs().notes());
+        remarks
     }
 
     /// A row's label, and then its text, which wraps beside the label. The rows of one question are aligned.
@@ -181,7 +183,7 @@ impl AnswersPane {
                 let style = if follower.deletes.is_empty() { theme.loud() } else { theme.lost() };
                 (wrap(&text, text_width), follower.changes.as_str(), style)
             }
-            Item::Leader(_) | Item::Hidden(_) => Default::default(),
+            Item::Leader(_) | Item::Conclusion(_) | Item::Hidden(_) => Default::default(),
         };
         let mut label = format!(" {}", self.label(item));
         let mut verdict = Some(verdict);
@@ -204,7 +206,7 @@ impl AnswersPane {
         match item {
             Item::Shown(row) => row.label.clone(),
             Item::Follower(follower) => self.answers.logs().name(follower.server),
-            Item::Leader(_) | Item::Hidden(_) => String::new(),
+            Item::Leader(_) | Item::Conclusion(_) | Item::Hidden(_) => String::new(),
         }
     }
 
@@ -224,6 +226,7 @@ impl AnswersPane {
             Item::Follower(follower) => {
                 format!("{} {}; {}", self.label(item), follower.checks, follower.changes)
             }
+            Item::Conclusion(text) => text.to_owned(),
             Item::Hidden(Question::Occurrence) => "Can these logs occur?".to_owned(),
             Item::Hidden(Question::Election) => "Who can win the next election?".to_owned(),
             Item::Hidden(Question::Entries) => "Which entries are safe?".to_owned(),

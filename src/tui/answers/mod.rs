@@ -35,6 +35,7 @@ enum Item<'a> {
     /// The question about a repair, with what it assumes about the leader.
     Leader(&'a Repair),
     Follower(&'a FollowerRepair),
+    Conclusion(&'a str),
     /// One item stands for all answers to a question, because even their number could give something away.
     Hidden(Question),
 }
@@ -47,7 +48,7 @@ impl Item<'_> {
                 Subject::Election(_) => Question::Election,
                 Subject::Entries(..) => Question::Entries,
             },
-            Self::Leader(_) | Self::Follower(_) => Question::Repair,
+            Self::Leader(_) | Self::Follower(_) | Self::Conclusion(_) => Question::Repair,
             Self::Hidden(question) => question,
         }
     }
@@ -189,6 +190,7 @@ impl AnswersPane {
         if let Some(repair) = &self.repair {
             items.push(Item::Leader(repair));
             items.extend(repair.followers.iter().map(Item::Follower));
+            items.extend(repair.conclusions.iter().map(|text| Item::Conclusion(text)));
         }
         items.retain(|item| !self.hidden.contains(&item.question()));
         items.extend(self.hidden.iter().copied().map(Item::Hidden));

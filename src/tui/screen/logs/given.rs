@@ -93,6 +93,7 @@ pub(in crate::tui::screen) fn draw(view: &View<'_>, logs: &Logs, area: Rect, buf
     let rows = servers().map(row).collect();
     Table { area, style, grid, notes: LogNotes::default(), rows }.draw(view, buffer);
     if answers.is_some()
+        && !view.ui.presents
         && let Some((_, lines)) = placed.iter().find(|(server, _)| *server == view.ui.selected)
     {
         Pen::on(buffer, *lines, 0, theme).symbol(theme.signs.selected, theme.loud());

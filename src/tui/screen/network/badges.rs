@@ -55,7 +55,9 @@ fn arrange_evenly(node_count: usize, area: Rect, theme: &Theme) -> (Ring, TimerS
     for badge in [LARGE_BADGE, small] {
         let ring = ring_of(badge, best_shape);
         // The room for a ring also lets a wall pass between two badges, so ASCII needs it too.
-        if ring_of(badge, TimerShape::Ring).is_disjoint() && ring.covered_percent() <= COVERED_PERCENT_MAX {
+        if ring_of(badge, TimerShape::Ring).is_disjoint()
+            && ring.covered_percent() <= COVERED_PERCENT_MAX
+        {
             return (ring, best_shape);
         }
     }
