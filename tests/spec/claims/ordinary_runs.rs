@@ -138,6 +138,9 @@ fn now_and_the_client_line_are_true_in_random_runs() {
     let moves = [MOVES, INTERRUPTIONS].concat();
     let wrong: Vec<_> =
         seeds.filter_map(|seed| judge_run(seed, &moves, &mut coverage).err()).collect();
+    // The other moves rarely restart a server whose snapshot is out of date.
+    let restart = "restart all; tick 30; snapshot A; crash A; submit set x V; flush; restart A";
+    assert_eq!(judge_run(0, &[restart], &mut coverage), Ok(()));
     println!("{coverage}");
     assert!(wrong.is_empty(), "{}", wrong.join("\n\n"));
     let kinds = now::kinds().chain([clients::STUCK, clients::WAITS, clients::COMMITTED]);

@@ -25,8 +25,8 @@ pub struct WindowArgs {
     pub hide_answers: bool,
     /// Pick up where you left off
     ///
-    /// This works after quitting, a closed terminal or a crash. `--last=2` is the run before, and so on:
-    /// the newest 20 are kept, in ~/.local/state/granary or %LOCALAPPDATA%\granary.
+    /// This also works after a crash. `--last=2` is the run before. The newest 20 are
+    /// in ~/.local/state/granary or %LOCALAPPDATA%\granary.
     #[arg(long, value_name = "N", num_args = 0..=1, require_equals = true, default_missing_value = "1",
         value_parser = value_parser!(u16).range(1..), conflicts_with_all = ["file", "statements", "at", "nodes", "seed"])]
     pub last: Option<u16>,
@@ -51,7 +51,7 @@ pub struct WindowArgs {
     /// the exit code is 1.
     #[arg(long, group = "frame", hide_short_help = true)]
     pub print: bool,
-    /// Write this moment as an SVG picture; without --at, a play becomes an animation
+    /// Write this moment as an SVG picture; without --at, animate a play
     #[arg(long, value_name = "FILE", group = "frame", hide_short_help = true, value_hint = ValueHint::FilePath)]
     pub svg: Option<PathBuf>,
     /// With --svg: draw only the logs of one moment, for a slide
@@ -69,7 +69,7 @@ pub struct WindowArgs {
     pub speed: &'static str,
     /// Limit the memory of the run, such as 512M or 4G
     ///
-    /// Near the limit, going back takes longer; when it is full, the run pauses and says so.
+    /// Near the limit, going back takes longer; at the limit, the run pauses.
     #[arg(long, value_name = "SIZE", default_value = MEMORY_DEFAULT, value_parser = memory, hide_short_help = true)]
     pub memory: u64,
     /// Use colours: if the terminal has them, or always
