@@ -202,3 +202,8 @@ fn showing_only_the_logs_is_independent_of_the_zoom() {
     window.app.ui.zoom = true;
     window.misses("s2 leads").sees("city=oslo");
 }
+
+#[test]
+fn a_narrow_store_keeps_a_short_key_whole() {
+    diverged(5).sized(60, 20).sees("│≠city=pa…").sees("│ city=os…");
+}

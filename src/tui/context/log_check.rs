@@ -151,6 +151,11 @@ impl LogChecks {
         self.checks.iter().find(|check| check.follower == node)
     }
 
+    /// The follower whose check the caption describes.
+    pub(crate) fn described_follower(&self) -> NodeId {
+        self.described.follower
+    }
+
     /// The index that is marked in the leader's log.
     pub(crate) fn described_index(&self) -> Index {
         self.described.prev.index

@@ -93,9 +93,13 @@ fn caption(view: &View<'_>, table: &Table<'_>, width: u16) -> Option<Line<'stati
             return padded(words::first_that_fits(wordings, width), theme.loud());
         }
     }
-    let needs_label = match checks {
-        Some(_) => has_check_deleted && table.notes.has_unmarked_deletion(),
-        None => table.notes.has_unlabelled_deletion(),
+    // The check of another follower gives way only to a deletion that has no note at all.
+    let is_about_other = checks
+        .is_some_and(|checks| view.deletions().all(|it| it.server != checks.described_follower()));
+    let needs_label = if is_about_other {
+        has_check_deleted && table.notes.has_unmarked_deletion()
+    } else {
+        table.notes.has_unlabelled_deletion()
     };
     if needs_label {
         return padded(deleted::caption(view, width), theme.lost().bold());

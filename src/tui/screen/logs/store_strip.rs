@@ -12,6 +12,8 @@ use crate::tui::toolkit::pen::{Pen, columns};
 use ratatui::buffer::Buffer;
 use ratatui::layout::Rect;
 
+/// A key is not shortened to fewer columns, because a fragment would not identify it.
+const KEY_WIDTH_MIN: u16 = 7;
 /// A long key leaves this many columns to its values, which is enough to tell them apart.
 const VALUE_WIDTH_MIN: u16 = 4;
 
@@ -44,17 +46,14 @@ impl<'a> StoreStrip<'a> {
             let mut values = KeyValues::new(view, key, width);
             // Only the newest key may be shortened.
             let is_newest = strip.columns.is_empty();
-            let key_width = if is_newest {
-                free.saturating_sub(values.width().min(VALUE_WIDTH_MIN) + 1)
-            } else {
-                width
-            };
+            let spare = free.saturating_sub(values.width().min(VALUE_WIDTH_MIN) + 1);
+            let key_width = if is_newest { spare.max(KEY_WIDTH_MIN) } else { width };
             let name = shorten::end(key, key_width, view.theme);
             if is_newest {
                 values = KeyValues::new(view, key, free.saturating_sub(columns(&name) + 1));
             }
             let width = columns(&name) + 1 + values.width();
-            if width > free || key_width == 0 {
+            if width > free {
                 break;
             }
             strip.columns.push(KeyColumn { name, values, width });
