@@ -47,11 +47,11 @@ const PAST_WORDS: [&str; 9] =
     ["old", "former", "previous", "ex", "stale", "deposed", "crashed", "dead", "down"];
 
 /// The way in which a label names a server. The servers of one text are usually named in the same way, or by role.
-#[derive(Clone, Copy, PartialEq, Eq)]
+#[derive(Clone, PartialEq, Eq)]
 pub(super) enum Style {
     Role,
-    Number,
-    Letter,
+    /// The label without its number or letter: `s` for `S2`, or `()` for `(b)`.
+    Series(String),
     Other,
 }
 
@@ -60,12 +60,12 @@ impl Style {
         let lower_case = label.to_lowercase();
         if ["leader", "follower", "candidate"].iter().any(|role| lower_case.contains(role)) {
             Self::Role
-        } else if !is_usual(label) || lower_case.contains("term") {
-            Self::Other
-        } else if label.contains(|character: char| character.is_ascii_digit()) {
-            Self::Number
+        } else if label.contains(char::is_numeric) {
+            Self::Series(lower_case.replace(char::is_numeric, ""))
+        } else if label.split(' ').any(identifies) {
+            Self::Series(lower_case.replace(char::is_alphabetic, ""))
         } else {
-            Self::Letter
+            Self::Other
         }
     }
 }
@@ -187,7 +187,12 @@ pub(super) fn stated_leaders(
         let is_leader = words.iter().any(|word| word == "leader") && !is_past;
         let is_understood =
             |clause: &str| bare(clause) == "follower" || (is_leader && is_statement(&clause));
-        ignored.extend(clauses().filter(|clause| !is_understood(clause)).map(str::to_owned));
+        ignored.extend(
+            row.remarks
+                .iter()
+                .filter(|remark| !remark.split(',').map(str::trim).all(is_understood))
+                .cloned(),
+        );
         if !is_leader {
             continue;
         }

@@ -1,7 +1,7 @@
 //! Decides which rows are logs, and which are titles or headers of indexes. It compares each row with the others.
 
 use super::LogsError;
-use super::labels::{Style, is_caption, is_plural};
+use super::labels::{Style, is_caption, is_plural, is_role};
 use super::rows::{Cell, Row, for_each_server, quote};
 use crate::sim::explain::logs::given::SERVERS_MAX;
 use std::ops::Range;
@@ -43,7 +43,10 @@ fn check_alignment(rows: &[Row]) -> Result<(), LogsError> {
         let position = longest.columns.partition_point(|column| column.end <= cell.start);
         longest.columns.get(position).filter(|column| column.start < cell.end).map(|_| position)
     };
-    let label_width = |row: &Row| row.label.as_ref().map(|label| label.chars().count());
+    let is_server = |row: &Row| row.label.is_some() && !row.has_caption() && !row.cells.is_empty();
+    let uses_first_column = rows
+        .iter()
+        .any(|row| is_server(row) && row.columns.first().and_then(position_of) == Some(0));
     for row in rows {
         let Some(positions) = row.columns.iter().map(position_of).collect::<Option<Vec<_>>>()
         else {
@@ -55,15 +58,11 @@ fn check_alignment(rows: &[Row]) -> Result<(), LogsError> {
                     && cells[1].start >= cells[0].end + 3
                     && row.has_brackets == longest.has_brackets
             });
-        // A longer label or a different indentation also moves the first entry.
-        let starts_earlier = |other: &Row| {
-            (label_width(other), other.margin) == (label_width(row), row.margin)
-                && other.columns.first().and_then(position_of) == Some(0)
-        };
-        let has_first_gap = row.label.is_some()
-            && row.remarks.is_empty()
+        // A longer label also moves the first entry, but it leaves no space in the first column.
+        let has_first_gap = uses_first_column
+            && is_server(row)
             && positions.first() > Some(&0)
-            && rows.iter().any(starts_earlier);
+            && row.label_end < longest.columns[0].start;
         if has_inner_gap || has_first_gap {
             return Err(row.error(format!(
                 "a column of line {} is empty here, but a log cannot have gaps",
@@ -97,6 +96,7 @@ fn join_blocks(rows: &mut Vec<Row>) {
         let is_below_boxes = above.label.is_some()
             && above.has_brackets
             && !row.has_brackets
+            && row.columns.first().is_some_and(|cell| cell.start > 0)
             && above.cells.len() == row.cells.len();
         let may_be_indexes =
             row.has_caption() || (row.label.is_none() && (row.looks_like_header || is_below_boxes));
@@ -105,7 +105,12 @@ fn join_blocks(rows: &mut Vec<Row>) {
         }
         if above.is_blank() && !above.has_cells && row.label.is_none() {
             row.remarks.append(&mut above.remarks);
-            *above = Row { label: above.label.take(), indent: 0, ..row };
+            *above = Row {
+                label: above.label.take(),
+                is_delimited: above.is_delimited,
+                indent: 0,
+                ..row
+            };
         } else {
             rows.push(row);
         }
@@ -135,7 +140,7 @@ fn clear_corner(rows: &mut [Row]) -> Option<String> {
     };
     let is_word = Style::of(corner) == Style::Other
         || is_caption(corner)
-        || corner.eq_ignore_ascii_case("follower");
+        || ["follower", "i"].contains(&corner.to_lowercase().as_str());
     let is_unlike = |other: &Row| {
         other
             .label
@@ -147,7 +152,10 @@ fn clear_corner(rows: &mut [Row]) -> Option<String> {
     let spans_table = others
         .iter()
         .all(|other| other.line > first.line && other.cells.len() <= header.cells.len());
-    if !(is_word && (first.looks_like_header || stands_out) && spans_table) || others.is_empty() {
+    if !(is_word && (first.looks_like_header || stands_out) && spans_table)
+        || others.is_empty()
+        || (header.cells.len() < 2 && !first.looks_like_header)
+    {
         return None;
     }
     first_index(&header)?;
@@ -186,9 +194,11 @@ fn first_column_counts(rows: &[&Row]) -> bool {
 /// Whether the first line has no label or an unusual one, counts from 1, and is at least as long as every other line.
 pub(super) fn may_be_header(rows: &[Row]) -> bool {
     let [first, second, ..] = rows else { return false };
-    first.style().is_none_or(|style| style == Style::Other)
+    let is_odd = first.style() != Some(Style::Role)
+        && rows[1..].iter().all(|row| row.style() != first.style());
+    (first.style().is_none_or(|style| style == Style::Other) || is_odd)
         && second.line > first.line
-        && first.cells.len() > 2
+        && first.cells.len() > if is_odd { 1 } else { 2 }
         && first_index(first) == Some(1)
         && rows.iter().all(|row| row.cells.len() <= first.cells.len())
 }
@@ -231,45 +241,19 @@ fn check_rows(rows: &[Row], header: Option<&Header>) -> Result<(), LogsError> {
     let Some(first) = rows.first() else {
         return Err(LogsError::at(1, "there are no logs; write them like `1 1 2 / 1 1 / 1`"));
     };
-    // Figures often label only the leader. Otherwise, a row without a label may be the rest of the line above.
-    let is_leader = |label: &String| label.to_lowercase().starts_with("leader");
-    let needs_labels = !rows.iter().filter_map(|row| row.label.as_ref()).all(is_leader);
+    rows.iter().try_for_each(Row::check_label)?;
     for row in rows {
-        let label = quote(row.label.as_deref().unwrap_or_default());
-        let is_other_kind = |other: &Row| {
-            other.has_usual_label() && row.style() == Some(Style::Other) && !row.has_usual_label()
-        };
-        let is_alike =
-            |other: &&Row| other.style() == row.style() || other.style() == Some(Style::Role);
-        let is_odd = rows.len() > 2
-            && row.style() != Some(Style::Role)
-            && rows.iter().filter(is_alike).count() == 1;
-        if row.label.as_deref().is_some_and(is_plural) {
-            return Err(row.error(format!(
-                "{label} seems to stand for several servers; name them like `s2-s4:`"
-            )));
-        }
-        if row.is_blank() && (is_odd || rows.iter().any(is_other_kind)) {
-            return Err(row.error(format!(
-                "{label} could be a title or a server; remove it, or write `-` for its empty log"
-            )));
-        }
-        if row.label.is_some() && rows.iter().filter(|other| is_other_kind(other)).count() > 1 {
-            return Err(row.error(format!(
-                "{label} is unlike the other labels; remove this line, or label it like them"
-            )));
-        }
-        if row.has_caption() {
-            return Err(row.error(format!("{label} names no server; write a label such as `s1:`")));
-        }
-        if needs_labels && row.label.is_none() {
-            let label = quote(rows.iter().find_map(|row| row.label.as_deref()).unwrap_or_default());
-            return Err(row.error(format!(
-                "{label} was read as a label, but some logs have none; label all of them, and keep each on one line"
-            )));
-        }
+        check_names_one_server(row, rows)?;
         let indent = header.map_or(0, |header| header.indent) + usize::from(row.label.is_none());
-        if header.is_some() && row.indent > indent && !row.cells.is_empty() {
+        let starts_earlier = |other: &Row| {
+            !other.cells.is_empty() && other.label.is_some() && other.indent < row.indent
+        };
+        let is_indented = if header.is_some() {
+            row.indent > indent
+        } else {
+            row.label.is_some() && !row.has_tabs && rows.iter().any(starts_earlier)
+        };
+        if is_indented && !row.cells.is_empty() {
             return Err(
                 row.error("the first cell of this log is empty, but a log cannot have gaps")
             );
@@ -284,6 +268,51 @@ fn check_rows(rows: &[Row], header: Option<&Header>) -> Result<(), LogsError> {
     if rows.iter().all(|row| row.is_blank()) {
         return Err(first
             .error("there are only labels; write logs like `s1: 1 1 2`, or `-` for an empty one"));
+    }
+    Ok(())
+}
+
+fn check_names_one_server(row: &Row, rows: &[Row]) -> Result<(), LogsError> {
+    // Figures often label only the leader. Otherwise, a row without a label may be the rest of the line above.
+    let is_leader = |label: &String| label.to_lowercase().starts_with("leader");
+    let needs_labels = !rows.iter().filter_map(|row| row.label.as_ref()).all(is_leader);
+    let label = quote(row.label.as_deref().unwrap_or_default());
+    let is_other_kind = |other: &Row| {
+        other.has_usual_label() && row.style() != Some(Style::Role) && !row.has_usual_label()
+    };
+    let is_alike =
+        |other: &&Row| other.style() == row.style() || other.style() == Some(Style::Role);
+    let is_odd = rows.len() > 2
+        && !(row.has_colon && row.style() == Some(Style::Role))
+        && rows.iter().filter(is_alike).count() == 1;
+    if row.label.as_deref().is_some_and(is_plural) {
+        return Err(row.error(format!(
+            "{label} seems to stand for several servers; name them like `s2-s4:`"
+        )));
+    }
+    if row.is_blank() && (is_odd || rows.iter().any(is_other_kind)) {
+        return Err(row.error(format!(
+            "{label} could be a title or a server; remove it, or write `-` for its empty log"
+        )));
+    }
+    if row.label.is_some() && rows.iter().filter(|other| is_other_kind(other)).count() > 1 {
+        return Err(row.error(format!(
+            "{label} is unlike the other labels; remove this line, or label it like them"
+        )));
+    }
+    if row.is_blank() && !row.remarks.iter().all(|remark| is_role(remark)) {
+        return Err(row.error(format!(
+            "{label} has only a remark; write its terms, or `-` for an empty log"
+        )));
+    }
+    if row.has_caption() {
+        return Err(row.error(format!("{label} names no server; write a label such as `s1:`")));
+    }
+    if needs_labels && row.label.is_none() {
+        let label = quote(rows.iter().find_map(|row| row.label.as_deref()).unwrap_or_default());
+        return Err(row.error(format!(
+                "{label} was read as a label, but some logs have none; label all of them, and keep each on one line"
+            )));
     }
     Ok(())
 }

@@ -75,13 +75,30 @@ fn normalized(text: &str) -> String {
     let text =
         text.replace("\r\n", "\n").replace("```", "# ").replace("n/a", "-").replace("N/A", "-");
     let mut plain = String::new();
-    for character in text.replace("'s log", " log").chars() {
+    let text = text.replace("'s log", " log");
+    let mut is_in_angles = false;
+    for (position, character) in text.char_indices() {
+        let is_before_digit = text.as_bytes().get(position + 1).is_some_and(u8::is_ascii_digit);
         let offset_from = |first: char| u32::from(character) - u32::from(first);
         match character {
             '\r' | '\u{b}' | '\u{c}' | '\u{2028}' => plain.push('\n'),
             '\n' | '\t' => plain.push(character),
             '–' | '—' | '−' | '─' | '∅' => plain.push('-'),
             '│' => plain.push('|'),
+            '⟨' | '〈' | '【' => plain.push('['),
+            '⟩' | '〉' | '】' => plain.push(']'),
+            '<' if is_before_digit => {
+                is_in_angles = true;
+                plain.push('(');
+            }
+            '>' if is_in_angles => {
+                is_in_angles = false;
+                plain.push(')');
+            }
+            // Removing the star would turn `1*3` into 13.
+            '*' if is_before_digit && plain.ends_with(|last: char| last.is_ascii_digit()) => {
+                plain.push('*')
+            }
             '、' => plain.push(','),
             '←' => plain.push_str("<-"),
             '→' => plain.push(':'),
@@ -181,11 +198,11 @@ fn split_remark(line: &str) -> (&str, Option<String>) {
         if !has_mark {
             continue;
         }
-        let last_word = before.trim_end().rsplit([' ', '\t', ',', ':']).next().unwrap_or_default();
-        let follows_entry = last_word.is_empty()
-            || last_word.ends_with([']', '}', ')', '|', '-'])
-            || is_number(last_word.trim_start_matches('T'));
-        if follows_entry {
+        let before_term =
+            before.trim_end().trim_end_matches(|last: char| last.is_ascii_digit() || last == 'T');
+        let is_key = before_term.ends_with(|last: char| last.is_alphabetic() || last == '_')
+            || before.trim_end().ends_with('T');
+        if !is_key {
             let remark = rest.trim_matches(is_mark);
             if remark.starts_with(|first: char| first.is_ascii_digit() || first == '[') {
                 break;

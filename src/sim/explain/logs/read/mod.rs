@@ -101,9 +101,18 @@ fn ambiguity_note(rows: &[Row], is_compact: bool) -> Option<&'static str> {
     };
     if is_compact && widths().max() == Some(2) && widths().filter(|width| *width == 2).count() > 1 {
         Some("Each digit was read as a term. Write `[12]` for one entry from term 12.")
+    } else if layout::may_be_header(rows) && rows[0].label.is_none() {
+        Some("The first line was read as s1's log. If it is a header of indexes, label the other lines.")
     } else if layout::may_be_header(rows) {
+        Some("The first line was read as a log. If it is a header of indexes, label it `index:`.")
+    } else if rows
+        .iter()
+        .flat_map(|row| &row.cells)
+        .filter_map(|cell| cell.command.as_ref())
+        .any(|command| ["t", "term"].contains(&command.key.as_str()))
+    {
         Some(
-            "The first line was read as s1's log. If it is a header of indexes, label it `index:`.",
+            "An entry like `3:t=2` was read as term 3 and a command. Write `3:t2` for index 3 and term 2.",
         )
     } else if rows.iter().all(counts_up) && rows.iter().any(|row| row.cells.len() > 2) {
         Some("The numbers were read as terms, although they count up like indexes.")

@@ -29,6 +29,7 @@ pub(super) struct Record {
     fields: Vec<(Option<Name>, Option<u64>)>,
     /// All other words.
     command: Vec<String>,
+    has_ignored_fields: bool,
 }
 
 impl Record {
@@ -43,13 +44,10 @@ impl Record {
             {
                 record.fields.push((Some(name), number.parse().ok()));
                 has_keys = true;
-            } else if let Some((key, number)) = part
-                .find(|character: char| character.is_ascii_digit())
-                .map(|start| part.split_at(start))
-                && is_number(number)
-                && (name_for(key).is_some() || (key.is_empty() && record.command.is_empty()))
+            } else if let Some((name, number)) = numbered_field(part)
+                && (name.is_some() || record.command.is_empty())
             {
-                record.fields.push((name_for(key), number.parse().ok()));
+                record.fields.push((name, number.parse().ok()));
             } else if part == "<nil>" && record.command.is_empty() {
                 record.fields.push((None, None));
             } else {
@@ -66,6 +64,7 @@ impl Record {
         });
         // Other named fields, such as `committed`, may differ between copies of one entry, so they are not its command.
         if has_keys {
+            record.has_ignored_fields = !record.command.is_empty();
             record.command.clear();
         }
         (!record.fields.is_empty() && terms <= 1 && whole_entries.count() <= 1 && !is_server_state)
@@ -119,6 +118,13 @@ fn name_for(key: &str) -> Option<Name> {
     }
 }
 
+/// The name and the digits of `3`, `t3` or `index3`.
+fn numbered_field(part: &str) -> Option<(Option<Name>, &str)> {
+    let (key, digits) = part.split_at(part.find(|character: char| character.is_ascii_digit())?);
+    let name = if key.is_empty() { None } else { Some(name_for(key)?) };
+    is_number(digits).then_some((name, digits))
+}
+
 /// Splits `3:t2` and `term=2`, but keeps a command such as `x=1` whole.
 fn parts_of(word: &str) -> Vec<&str> {
     match word.split_once('=') {
@@ -129,7 +135,7 @@ fn parts_of(word: &str) -> Vec<&str> {
 }
 
 fn is_pair(word: &str) -> bool {
-    word.contains(PAIR_SIGNS) && word.split(PAIR_SIGNS).all(|part| term_digits(part).is_some())
+    word.contains(PAIR_SIGNS) && word.split(PAIR_SIGNS).all(|part| numbered_field(part).is_some())
 }
 
 /// The record at the start of the tokens, and its number of tokens. Only one that names its term may contain brackets.
@@ -274,6 +280,9 @@ pub(super) fn resolve(rows: &mut [Row], notes: &mut Vec<String>) -> Result<Optio
             sample.value(term)
         ));
     }
+    if sample.has_ignored_fields {
+        notes.push("Fields other than the term and the index were ignored.".to_owned());
+    }
     for cell in rows.iter_mut().flat_map(|row| &mut row.cells) {
         if let Some(record) = &cell.record {
             cell.digits = record.value(term).to_string();
@@ -306,12 +315,10 @@ fn find_columns(
     };
     let row_with_gap =
         |column| rows.iter().find(|row| !counts_from(&row.records(), column, first_in(column)));
+    let increases = |column| logs.iter().all(|log| log.is_sorted_by(|left, right| left.value(column) < right.value(column)));
     // Commands often count up too, but they come after the term, and seldom start at 1.
     let may_be_index = |column: &usize| {
-        let increases = logs
-            .iter()
-            .all(|log| log.is_sorted_by(|left, right| left.value(*column) < right.value(*column)));
-        increases
+        increases(*column)
             && (*column == 0 || first_in(*column) <= 1)
             && term_beside(Some(*column)).is_some()
     };
@@ -330,5 +337,8 @@ fn find_columns(
             quote(&sample.text)
         ))
     })?;
+    if index.is_some_and(|index| unnamed.contains(&index) && first_in(index) > 1) && unnamed.contains(&term) && increases(term) {
+        return Err(rows[0].error(format!("either number of {} could be the term; mark the terms like `t2`", quote(&sample.text))));
+    }
     Ok((term, index))
 }

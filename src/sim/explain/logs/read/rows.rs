@@ -25,8 +25,11 @@ pub(super) struct Row {
     pub(super) is_explicit: bool,
     /// Whether its label ends with a colon.
     pub(super) has_colon: bool,
-    /// The number of spaces with which its line begins.
-    pub(super) margin: usize,
+    /// Whether a colon or the end of a cell follows its label.
+    pub(super) is_delimited: bool,
+    /// The column at which the space before the first of `columns` begins.
+    pub(super) label_end: usize,
+    pub(super) has_tabs: bool,
     pub(super) has_brackets: bool,
     /// Whether it has cell separators, such as commas or tabs.
     pub(super) has_cells: bool,
@@ -62,6 +65,18 @@ impl Row {
         self.cells.is_empty() && !self.is_explicit
     }
 
+    /// Refuses words that would do as a title, but not as a server's label.
+    pub(super) fn check_label(&self) -> Result<(), LogsError> {
+        let Some(label) = &self.label else { return Ok(()) };
+        if (self.is_delimited || is_usual(label)) && label.chars().count() <= TEXT_CHARS_MAX {
+            return Ok(());
+        }
+        Err(self.error(format!(
+            "{} is neither a term nor a label; remove it, or write a short label with a colon, such as `s1:`",
+            quote(label)
+        )))
+    }
+
     pub(super) fn records(&self) -> Vec<&Record> {
         self.cells.iter().filter_map(|cell| cell.record.as_ref()).collect()
     }
@@ -73,7 +88,8 @@ impl Row {
 
 /// A user's word within a message.
 pub(super) fn quote(word: &str) -> String {
-    format!("`{}`", visible(&word.chars().take(TEXT_CHARS_MAX).collect::<String>()))
+    let ellipsis = if word.chars().count() > TEXT_CHARS_MAX { "..." } else { "" };
+    format!("`{}{ellipsis}`", visible(&word.chars().take(TEXT_CHARS_MAX).collect::<String>()))
 }
 
 /// The rows of a piece: usually one, but each label begins another. So does each pair of brackets if `is_only_piece`.
@@ -85,7 +101,7 @@ pub(super) fn rows(piece: &Piece, is_only_piece: bool) -> Result<Vec<Row>, LogsE
     while !tokens.is_empty() {
         let mut row =
             Row { line: piece.line, looks_like_header: piece.is_above_ruler, ..Row::default() };
-        read_label(&mut tokens, &mut row)?;
+        read_label(&mut tokens, &mut row);
         let length = if is_list_of_lists {
             tokens.iter().position(|token| matches!(token, Token::Close(_))).map(|close| close + 1)
         } else {
@@ -93,8 +109,19 @@ pub(super) fn rows(piece: &Piece, is_only_piece: bool) -> Result<Vec<Row>, LogsE
         };
         let (own_tokens, rest) = tokens.split_at(length.unwrap_or(tokens.len()));
         tokens = rest;
-        check_brackets(own_tokens, &row, is_only_piece)?;
-        read_cells(own_tokens, &mut row)?;
+        let result = check_brackets(own_tokens, &row, is_only_piece)
+            .and_then(|()| read_cells(own_tokens, &mut row));
+        if result.is_err() || !tokens.is_empty() {
+            row.check_label().and(result)?;
+        }
+        let is_open = row.label.is_some()
+            && own_tokens.contains(&Token::Open)
+            && !own_tokens.iter().any(|token| matches!(token, Token::Close(_)));
+        if is_open && let Some(word) = tokens.first().and_then(Token::word) {
+            return Err(
+                row.error(format!("expected a term such as `2` or `2:x=3`, found {}", quote(word)))
+            );
+        }
         captions += usize::from(row.is_blank() && row.has_caption());
         if captions > 2 {
             return Err(
@@ -104,16 +131,20 @@ pub(super) fn rows(piece: &Piece, is_only_piece: bool) -> Result<Vec<Row>, LogsE
         // A spreadsheet's empty row stays, because it may be meant as a log.
         let is_filler = row.label.is_none() && (!rows.is_empty() || !tokens.is_empty());
         if !(row.is_blank() && (is_filler || row.has_caption())) {
+            let is_stray = |previous: &Row| {
+                row.is_blank() && !row.has_colon && previous.style() != row.style()
+            };
             if let Some(label) = &row.label
-                && !rows.is_empty()
-                && !label.split(' ').any(|word| identifies(word) || is_number(word))
+                && let Some(previous) = rows.last()
+                && (is_stray(previous)
+                    || !label.split(' ').any(|word| identifies(word) || is_number(word)))
             {
                 return Err(row.error(format!(
                     "{} is in the middle of a log; remove it, or begin a new line",
                     quote(label)
                 )));
             }
-            if row.is_blank() && !row.has_colon && !tokens.is_empty() {
+            if row.is_blank() && !(tokens.is_empty() || (row.has_colon && is_only_piece)) {
                 return Err(row.error(
                     "a name follows another one; give each server its own line, with one name",
                 ));
@@ -125,8 +156,10 @@ pub(super) fn rows(piece: &Piece, is_only_piece: bool) -> Result<Vec<Row>, LogsE
         }
     }
     if let [row] = &mut rows[..] {
-        row.margin = piece.text.len() - piece.text.trim_start().len();
         row.columns = columns(&piece.text, row).unwrap_or_default();
+        let label: String =
+            piece.text.chars().take(row.columns.first().map_or(0, |cell| cell.start)).collect();
+        row.label_end = label.trim_end_matches([' ', '[']).chars().count();
     }
     Ok(rows)
 }
@@ -177,7 +210,7 @@ fn is_lone_command(word: &str) -> bool {
     word.contains('=') && !word.contains(':')
 }
 
-fn read_label(tokens: &mut &[Token], row: &mut Row) -> Result<(), LogsError> {
+fn read_label(tokens: &mut &[Token], row: &mut Row) {
     let mut words: Vec<&str> = Vec::new();
     while let [Token::Word(word), rest @ ..] = *tokens
         && words.last().is_none_or(|last| !last.ends_with(':'))
@@ -204,23 +237,16 @@ fn read_label(tokens: &mut &[Token], row: &mut Row) -> Result<(), LogsError> {
             *tokens = rest;
         }
     }
-    let Some(last) = words.last() else { return Ok(()) };
+    let Some(last) = words.last() else { return };
     let label = words.join(" ");
     let label = label.trim_end_matches(':');
     row.has_colon = last.ends_with(':');
-    let is_delimited = row.has_colon || matches!(tokens.first(), Some(Token::Cell(_)));
+    row.is_delimited = row.has_colon || matches!(tokens.first(), Some(Token::Cell(_)));
     row.label = Some(visible(label).into_owned());
-    if !(is_delimited || row.has_usual_label()) || label.chars().count() > TEXT_CHARS_MAX {
-        return Err(row.error(format!(
-            "{} is neither a term nor a label; remove it, or write a short label with a colon, such as `s1:`",
-            quote(label)
-        )));
-    }
     if let [Token::Cell(_), rest @ ..] = *tokens {
         row.has_cells = true;
         *tokens = rest;
     }
-    Ok(())
 }
 
 /// Accepts brackets around a whole log, or around each of its entries.
@@ -260,7 +286,9 @@ fn read_cells(tokens: &[Token], row: &mut Row) -> Result<(), LogsError> {
     // The empty cells since the last number, and whether the current cell has anything in it.
     let mut blanks = 0;
     let mut is_cell_used = false;
-    for token in tokens {
+    for (position, token) in tokens.iter().enumerate() {
+        let has_command =
+            tokens.get(position + 1).and_then(Token::word).is_some_and(is_lone_command);
         match token {
             Token::Remark(remark) => {
                 row.remarks.push(remark.clone());
@@ -282,6 +310,7 @@ fn read_cells(tokens: &[Token], row: &mut Row) -> Result<(), LogsError> {
             }
             Token::Cell(separator) => {
                 row.has_cells = true;
+                row.has_tabs |= *separator == '\t';
                 // Tabs also serve to align the first number.
                 let is_padding = *separator == '\t' && row.cells.is_empty();
                 row.indent += usize::from(row.cells.is_empty() && !is_cell_used);
@@ -303,6 +332,10 @@ fn read_cells(tokens: &[Token], row: &mut Row) -> Result<(), LogsError> {
                     "{} follows `-` or an empty cell, but a log cannot have gaps",
                     quote(word)
                 )));
+            }
+            Token::Word(word) if word.ends_with(':') && !has_command => {
+                return Err(row
+                    .error("a colon or an arrow is in the middle of a log; write only the terms"));
             }
             Token::Word(word) => read_entry(word, row)?,
         }

@@ -45,8 +45,11 @@ pub(super) fn tokens(text: &str) -> Vec<Token> {
     let mut tokens = Vec::new();
     let mut rest = text.trim_start_matches(' ');
     if let Some(label) = shared_label(rest) {
-        tokens.push(Token::Word(format!("{}:", label.trim())));
-        rest = rest[label.len()..].trim_start_matches([':', '=', ' ']);
+        rest = &rest[label.len()..];
+        // After a remark, the label's own colon is still to come.
+        let colon = if rest.starts_with('(') && rest.contains("):") { "" } else { ":" };
+        tokens.push(Token::Word(format!("{}{colon}", label.trim())));
+        rest = rest.trim_start_matches([':', '=', ' ']);
     }
     let mut depth = 0;
     while let Some(first) = rest.chars().next() {
@@ -64,7 +67,7 @@ pub(super) fn tokens(text: &str) -> Vec<Token> {
         // A colon belongs to the word before it, even after a space or a remark.
         if token.word() == Some(":")
             && let Some(Token::Word(label)) =
-                tokens.iter_mut().rfind(|token| !matches!(token, Token::Remark(_)))
+                tokens.iter_mut().rev().take(3).find(|token| !matches!(token, Token::Remark(_)))
         {
             label.push(':');
         } else {
@@ -88,7 +91,7 @@ fn remark<'a>(text: &'a str, previous: &Token) -> Option<&'a str> {
             has_words && !words.starts_with(|first: char| first.is_ascii_digit())
         }
         Token::Close(')') => has_words && !may_be_entry,
-        Token::Close(_) => words.contains(char::is_alphabetic),
+        Token::Close(_) => has_words,
         _ => false,
     };
     let is_empty_log = is_blank(words) && previous.word().is_some();
