@@ -55,7 +55,11 @@ pub struct ExplainArgs {
     logs: Vec<OsString>,
     /// Also show how this server repairs the other logs
     ///
-    /// The default is the server whose label says "leader".
+    /// SERVER is one of your labels, or s1, s2 and so on. It is assumed to win the next election. The default is the
+    /// server whose label says "leader", as in "S2 (leader, term 6): 4 6". Without a term, that server leads the term of
+    /// its last entry if it can.
+    ///
+    /// Each prevLogIndex is counted once, although the heartbeats of a real run can repeat a check.
     #[arg(long, value_name = "SERVER", conflicts_with_all = ["how", "lose"])]
     leader: Option<String>,
     /// Print a play that produces the logs from empty ones

@@ -139,7 +139,8 @@ fn a_row_stands_for_each_server_that_it_names() {
         "S2/S3/S4:",
         "S2 S3 S4:",
         "servers 2, 3 and 4:",
-        "B..D:", "S2-S4 (followers):",
+        "B..D:",
+        "S2-S4 (followers):",
         "S2 & S3-S4 |",
     ] {
         assert_eq!(read(&format!("S1: 2 6\n{label} 2")).to_string(), "2 6 / 2 / 2 / 2", "{label}");

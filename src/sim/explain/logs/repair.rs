@@ -66,13 +66,16 @@ impl Answers {
         let term = self.term_led_by(leader);
         let last = self.logs.log(leader).last();
         let leads = if term == last.term { "already leads" } else { "has just won" };
+        let objection = self.objection_to(leader);
+        let assume =
+            if objection.is_some() { "Assume a larger cluster, in which" } else { "Assume that" };
         let mut repair = Repair {
             leader,
             term,
             question: format!("How does {name} repair the other logs?"),
-            objection: self.objection_to(leader),
+            objection,
             assumption: format!(
-                "Assume that {name} {leads} term {term}. nextIndex starts at {}, and goes back by one.",
+                "{assume} {name} {leads} term {term}. nextIndex starts at {}, and goes back by one.",
                 last.index.next()
             ),
             followers: Vec::new(),
@@ -217,7 +220,9 @@ impl Answers {
                 "{name} cannot commit {all} by counting copies: it first needs an entry from its own term."
             ));
         }
-        let state = self.state.as_ref().filter(|_| self.occurs() != Verdict::No);
+        // In a part of a cluster, the size of a majority is unknown.
+        let is_whole_cluster = self.occurs() != Verdict::No && self.objection_to(leader).is_none();
+        let state = self.state.as_ref().filter(|_| is_whole_cluster);
         Some(match state.and_then(|state| state.tree.last_committable(leader)) {
             Some(index) => format!(
                 "{name} can already commit {}: #{index} is from its own term, and a majority has it.",

@@ -185,8 +185,9 @@ pub(super) fn stated_leaders(
             .chain(clauses())
             .any(|word| PAST_WORDS.contains(&bare(word).as_str()));
         let is_leader = words.iter().any(|word| word == "leader") && !is_past;
-        let is_understood =
-            |clause: &str| bare(clause) == "follower" || (is_leader && is_statement(&clause));
+        let is_understood = |clause: &str| {
+            bare(clause).trim_end_matches('s') == "follower" || (is_leader && is_statement(&clause))
+        };
         ignored.extend(
             row.remarks
                 .iter()

@@ -73,15 +73,14 @@ fn check_alignment(rows: &[Row]) -> Result<(), LogsError> {
     Ok(())
 }
 
-/// Whether the first line has only a label, in a style that none of the servers below it has.
+/// Whether the first line has only words that are no label, or a label in a style that no server below it has.
 fn is_title(rows: &[Row]) -> bool {
     let [first, second, ..] = rows else { return false };
     let servers: Vec<_> =
         rows[1..].iter().filter(|row| !row.has_caption()).filter_map(Row::style).collect();
-    first.is_blank()
-        && second.line > first.line
-        && servers.len() > 1
-        && first.style().is_some_and(|style| style != Style::Role && !servers.contains(&style))
+    let stands_out = servers.len() > 1
+        && first.style().is_some_and(|style| style != Style::Role && !servers.contains(&style));
+    first.is_blank() && second.line > first.line && (stands_out || first.check_label().is_err())
 }
 
 /// Joins a label to a log on the next line, and drops the indexes that stand above or below a single log.
@@ -282,7 +281,7 @@ fn check_names_one_server(row: &Row, rows: &[Row]) -> Result<(), LogsError> {
     };
     let is_alike =
         |other: &&Row| other.style() == row.style() || other.style() == Some(Style::Role);
-    let is_odd = rows.len() > 2
+    let is_odd = rows.iter().filter(|other| other.label.is_some()).count() > 2
         && !(row.has_colon && row.style() == Some(Style::Role))
         && rows.iter().filter(is_alike).count() == 1;
     if row.label.as_deref().is_some_and(is_plural) {

@@ -102,7 +102,9 @@ fn ambiguity_note(rows: &[Row], is_compact: bool) -> Option<&'static str> {
     if is_compact && widths().max() == Some(2) && widths().filter(|width| *width == 2).count() > 1 {
         Some("Each digit was read as a term. Write `[12]` for one entry from term 12.")
     } else if layout::may_be_header(rows) && rows[0].label.is_none() {
-        Some("The first line was read as s1's log. If it is a header of indexes, label the other lines.")
+        Some(
+            "The first line was read as s1's log. If it is a header of indexes, label the other lines.",
+        )
     } else if layout::may_be_header(rows) {
         Some("The first line was read as a log. If it is a header of indexes, label it `index:`.")
     } else if rows

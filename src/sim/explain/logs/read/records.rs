@@ -315,7 +315,10 @@ fn find_columns(
     };
     let row_with_gap =
         |column| rows.iter().find(|row| !counts_from(&row.records(), column, first_in(column)));
-    let increases = |column| logs.iter().all(|log| log.is_sorted_by(|left, right| left.value(column) < right.value(column)));
+    let increases = |column| {
+        logs.iter()
+            .all(|log| log.is_sorted_by(|left, right| left.value(column) < right.value(column)))
+    };
     // Commands often count up too, but they come after the term, and seldom start at 1.
     let may_be_index = |column: &usize| {
         increases(*column)
@@ -337,8 +340,14 @@ fn find_columns(
             quote(&sample.text)
         ))
     })?;
-    if index.is_some_and(|index| unnamed.contains(&index) && first_in(index) > 1) && unnamed.contains(&term) && increases(term) {
-        return Err(rows[0].error(format!("either number of {} could be the term; mark the terms like `t2`", quote(&sample.text))));
+    if index.is_some_and(|index| unnamed.contains(&index) && first_in(index) > 1)
+        && unnamed.contains(&term)
+        && increases(term)
+    {
+        return Err(rows[0].error(format!(
+            "either number of {} could be the term; mark the terms like `t2`",
+            quote(&sample.text)
+        )));
     }
     Ok((term, index))
 }

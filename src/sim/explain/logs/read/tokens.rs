@@ -7,6 +7,8 @@ use super::records::Record;
 const BLANKS: [&str; 7] = ["-", "--", "_", ".", "empty", "(empty)", "none"];
 /// The length beyond which words in parentheses are not taken for a remark.
 const REMARK_BYTES_MAX: usize = 200;
+/// More than any label and entry together. It bounds the time that is spent on one token.
+const WORD_CHARS_MAX: usize = 200;
 
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub(super) enum Token {
@@ -148,6 +150,7 @@ fn bracketed_name(text: &str) -> Option<usize> {
 
 /// The word at the start of a text, and its length. A label ends at its colon, but `1:x=3` is one word.
 fn word(text: &str, earlier: &[Token]) -> (Token, usize) {
+    let text = text.char_indices().nth(WORD_CHARS_MAX).map_or(text, |(end, _)| &text[..end]);
     let length = bracketed_name(text)
         .or_else(|| text.find([' ', ',', '\t', '|', ';', '[', ']', '{', '}', '(', ')']))
         .unwrap_or(text.len());
