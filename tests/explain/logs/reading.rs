@@ -159,6 +159,7 @@ fn a_choice_between_readings_gets_a_note() {
         ("[[1,4],[2,4]]", "1 4 / 2 4", "Each pair was read as a log"),
         ("a: [1:set x=1] [2:get y] [3:z]", "1:x=1 2:cmd=get_y 3:cmd=z", "count up like indexes"),
         ("S1: 2 5 (offline) / S2: 2", "2 5 / 2", "ignored: `offline`"),
+        ("leader:\n1 2\n1", "1 2 / 1", "The line below"),
         ("1 (leader) / 2 (leader)", "1 / 2", "Several servers"),
     ];
     for (text, expected, note) in cases {

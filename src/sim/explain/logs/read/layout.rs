@@ -106,6 +106,7 @@ fn join_blocks(rows: &mut Vec<Row>) {
             row.remarks.append(&mut above.remarks);
             *above = Row {
                 label: above.label.take(),
+                is_below_label: true,
                 is_delimited: above.is_delimited,
                 indent: 0,
                 ..row

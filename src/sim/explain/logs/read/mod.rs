@@ -74,6 +74,9 @@ impl Logs {
             Some(first) => notes.extend(start_at_one(&mut logs, first, header.is_some())),
             None => notes.extend(ambiguity_note(&rows, is_compact).map(str::to_owned)),
         }
+        if rows.iter().any(|row| row.is_below_label) && rows.iter().any(|row| row.label.is_none()) {
+            notes.push("The line below the leader's label was read as its log. Write `-` for an empty log.".to_owned());
+        }
         ignored.dedup();
         if !ignored.is_empty() {
             let quoted: Vec<_> = ignored.iter().map(|words| quote(words)).collect();

@@ -29,6 +29,8 @@ pub(super) struct Row {
     pub(super) is_delimited: bool,
     /// The column at which the space before the first of `columns` begins.
     pub(super) label_end: usize,
+    /// Whether its label is on an earlier line.
+    pub(super) is_below_label: bool,
     pub(super) has_tabs: bool,
     pub(super) has_brackets: bool,
     /// Whether it has cell separators, such as commas or tabs.
