@@ -179,7 +179,7 @@ impl Layout {
             zoom: needs.zoom.map(Pane::current),
             stores: needs.stores,
             diagram: if has_time { Some(state::Pane::Time) } else { None },
-            wants_client_line: false,
+            has_request: false,
             has_long_list: false,
         };
         Self::from_current(layout::Layout::of((width, height), &needs))

@@ -40,7 +40,7 @@ impl View<'_> {
                     && self.simulation.shows_stores()
                     && width < layout::WIDTH_FOR_STORE_TABLE),
             diagram: self.diagram(),
-            wants_client_line: logs::wants_line_below(self, width),
+            has_request: !logs::clients::visible_requests(self).is_empty(),
             has_long_list: matches!(
                 self.ui.top_pane(),
                 Some(Pane::Lessons | Pane::Invariants | Pane::Rules)

@@ -124,8 +124,8 @@ pub(crate) struct LayoutNeeds {
     pub(crate) stores: bool,
     /// Time or States. On the largest screens, either brings the third column with it.
     pub(crate) diagram: Option<Pane>,
-    /// There is a request or a caption for the line below the servers.
-    pub(crate) wants_client_line: bool,
+    /// A request is pending, or has just been answered.
+    pub(crate) has_request: bool,
     /// A list with long rows is open. On a small screen it takes Network's place too.
     pub(crate) has_long_list: bool,
 }
@@ -261,8 +261,9 @@ impl Layout {
             _ => WHY_HEIGHT_RESERVED,
         };
         let list_hides_network = needs.has_long_list && self.class <= SizeClass::Normal;
+        let wants_client_line = needs.has_request || self.class >= SizeClass::Normal;
         let clients_fit = below_logs.height > SPARE_HEIGHT_FOR_CLIENTS
-            || (needs.wants_client_line && below_logs.height > reading_height);
+            || (wants_client_line && below_logs.height > reading_height);
         let has_client_line = clients_fit && !list_hides_network;
         let (_, mut below_clients) = split_top(below_logs, u16::from(has_client_line));
 

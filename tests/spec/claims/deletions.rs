@@ -75,7 +75,11 @@ pub fn check_past(text: &str, simulation: &Simulation, truth: &Truth) -> Option<
                 (from.0, last.0) == (entries.first, entries.last)
                     && !(is_committed && reason.contains("never committed"))
             }
-            Fact::Node(Event::Installed { .. }) => reason.is_empty() || reason.contains("snapshot"),
+            // The sentence that names the cause comes last, and may not fit.
+            Fact::Node(Event::Installed { .. }) => {
+                let cause = reason.split_once("never committed.").map_or(reason, |(_, rest)| rest);
+                cause.trim().is_empty() || cause.contains("snapshot")
+            }
             _ => fact.is_crash() && text.contains(" lost "),
         };
         demand!(own.any(|event| is_cause(&event.fact)), "s{server} has not lost these entries");

@@ -128,7 +128,7 @@ fn appends_entry(fact: &Fact, index: Index) -> bool {
 const LOGO_WIDTH_MIN: u16 = 28;
 
 fn is_zoomed(ui: &Ui) -> bool {
-    ui.zoom && !ui.presents && ui.pane_in_use() == Pane::Logs
+    ui.zoom && ui.pane_in_use() == Pane::Logs
 }
 
 fn extent(view: &View<'_>, area: Rect) -> Extent {
@@ -149,18 +149,8 @@ fn hit(view: &View<'_>, area: Rect, position: Position) -> Option<Target> {
     }
 }
 
-/// Whether the line below the table has something to show: a request, or a caption that is too long for the title of Logs.
-pub(super) fn wants_line_below(view: &View<'_>, width: u16) -> bool {
-    let has_caption =
-        view.ui.on_entry || view.log_checks().is_some() || view.deletions().next().is_some();
-    (has_caption && has_caption_below(width)) || !clients::visible_requests(view).is_empty()
-}
-
-fn has_caption_below(width: u16) -> bool {
-    (WIDTH_FOR_TITLES..WIDTH_FOR_STORE_TABLE).contains(&width)
-}
-
-/// Whether the caption gets the line below the table. That of a check may cover writes that are over.
+/// Whether the caption gets the line below the table, because the title of Logs is too short for it. The caption of a
+/// check may cover writes that are over.
 fn takes_client_line(view: &View<'_>, width: u16) -> bool {
     let is_asked_for = view.ui.on_entry && view.playing_as.is_none();
     let gives_way = |record: &&RequestRecord| {
@@ -168,7 +158,8 @@ fn takes_client_line(view: &View<'_>, width: u16) -> bool {
             && matches!(record.outcome, Some((Outcome::Ok | Outcome::Unknown(_), _)))
     };
     is_asked_for
-        || (has_caption_below(width) && clients::visible_requests(view).iter().all(gives_way))
+        || ((WIDTH_FOR_TITLES..WIDTH_FOR_STORE_TABLE).contains(&width)
+            && clients::visible_requests(view).iter().all(gives_way))
 }
 
 /// Draws the panes with their titles into `area`, and the line below them if there is one.
