@@ -95,7 +95,7 @@ fn no_ring_is_first_at_a_question() {
 
 #[test]
 fn with_less_room_a_timer_is_a_line_or_a_number() {
-    TestWindow::of(5).sized(60, 20).misses("┌").sees("━━━ in 12");
+    TestWindow::of(5).sized(60, 20).misses("┌").sees("━━━ 12");
     TestWindow::of(7)
         .misses("┌")
         .sees("━━━╸ 11")

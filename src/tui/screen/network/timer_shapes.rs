@@ -20,6 +20,8 @@ pub(super) enum TimerShape {
 
 /// The columns of a number beside a badge.
 const NUMBER_WIDTH: u16 = 2;
+/// The longest line that can be mistaken for a dash, in half cells.
+const DASH_HALVES_MAX: u16 = 4;
 
 /// One cell of a ring or a line. It burns in two halves, so that a timer moves smoothly.
 #[derive(Clone, Copy)]
@@ -111,7 +113,10 @@ impl TimerShape {
         let text = match self {
             Self::Ring => format!("{:>2} ", timer.ticks_left),
             // Directly before a number, a short line would look like a minus sign.
-            Self::Line => format!(" in {}", timer.ticks_left),
+            Self::Line if unburnt_halves(view, timer, badge.width) <= DASH_HALVES_MAX => {
+                format!(" in {}", timer.ticks_left)
+            }
+            Self::Line => format!(" {}", timer.ticks_left),
             Self::Number => timer.ticks_left.to_string(),
         };
         let width = columns(&text);
