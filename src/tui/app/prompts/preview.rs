@@ -44,10 +44,10 @@ impl App {
                         preview.groups = groups::with_remainder(named, cluster_size);
                     }
                     (Plan::BareVerb(_), Some(Action::Node(_, action))) => {
-                        other_meaning(action).clone_into(&mut preview.advice)
+                        other_meaning(action).clone_into(&mut preview.advice);
                     }
                     (_, Some(Action::Node(_, NodeAction::Pause))) => {
-                        "to crash a server instead, type `crash`".clone_into(&mut preview.advice)
+                        "to crash a server instead, type `crash`".clone_into(&mut preview.advice);
                     }
                     _ => {}
                 }

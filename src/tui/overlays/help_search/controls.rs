@@ -26,7 +26,7 @@ const ESSENTIAL_KEYS: [(Key, &str); 14] = [
     (Key::char('i'), "cut it off, or connect it again"),
     (Key::char('p'), "split the network, such as 12|345"),
     (Key::char('H'), "heal the network"),
-    (Key::char('c'), "write a value, such as x=5"),
+    (Key::char('c'), "set, get or delete a key, such as x=5"),
     (Key::char('w'), "explain the selected server, entry or message"),
     (Key::char('L'), "list the lessons"),
     (Key::char('n'), "go on to the next text of a lesson; N goes back"),
