@@ -185,7 +185,7 @@ fn a_wiped_server_shows_that_it_lost_its_snapshot() {
 fn a_loss_has_its_own_note_while_the_caption_describes_a_check() {
     let mut window = after(5, "elect s1; settle; submit a=1 b=2 c=3 d=4; settle").sized(60, 20);
     window.line("isolate s3; submit e=5; settle; wipe s2; heal; tick 3");
-    window.sees("s3 will check ─").sees("✗ #1-6 lost");
+    window.without_colors().sees("»·«").sees("s3 will check ─").sees("✗ #1-6 lost");
 }
 
 #[test]

@@ -120,7 +120,10 @@ impl LogNotes {
                 1
             } else {
                 let needed = if row.is_deletion { row.full_width() } else { row.short_width() };
-                logs_end.min(width.saturating_sub(needed)).max(grid.end_of(node.log().last_index()))
+                // The mark of a check can lie beyond the end of the log.
+                let marked = view.log_checks().and_then(|checks| checks.marked_index(node.id()));
+                let row_end = grid.end_of(node.log().last_index().max(marked.unwrap_or_default()));
+                logs_end.min(width.saturating_sub(needed)).max(row_end)
             };
             row.fit(width.saturating_sub(row.x));
         }
