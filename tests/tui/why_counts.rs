@@ -84,7 +84,7 @@ fn a_narrow_row_keeps_the_result_of_a_read() {
 fn a_refused_change_of_members_is_not_cut_in_a_small_window() {
     let mut window = TestWindow::of(3).sized(60, 20);
     window.line("elect s1; settle; learner s4; learner s5").sees("it has not committed #2");
-    assert!(!window.column().contains('…'), "{}", window.shown());
+    assert!(!window.shown().contains('…'), "{}", window.shown());
 }
 
 #[test]

@@ -95,7 +95,10 @@ pub(in crate::tui::screen) fn draw(view: &View<'_>, area: Rect, buffer: &mut Buf
         pen.text(&server, theme.label()).skip(STATUS_GAP).text(&status.content, status.style);
         undrawn_count = undrawn_after;
     }
-    pen.text(&counter(undrawn_count), theme.label());
+    let counter = counter(undrawn_count);
+    if columns(&counter) <= pen.room() {
+        pen.text(&counter, theme.label());
+    }
 }
 
 /// ` at s1`, or nothing for a membership change or a leadership transfer.
