@@ -146,7 +146,7 @@ fn impossible_presets_run_with_a_warning_unless_a_rule_is_off() {
 #[test]
 fn a_chosen_leader_gets_its_repair() {
     let expected = "How does s1 repair the other logs?
-Assume that s1 has just won term 4. nextIndex starts at 5, and goes back by one.
+Now assume that s1 has just won term 4. nextIndex starts at 5, and goes back by one.
   s2  rejects prevLogIndex 4; accepts 3        appends #4
   s3  rejects prevLogIndex 4, 3; accepts 2     deletes #3, appends #3-4
   s4  rejects prevLogIndex 4, 3, 2; accepts 1  appends #2-4

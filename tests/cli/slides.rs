@@ -25,6 +25,11 @@ fn a_slide_has_only_the_labels_and_entries_even_of_impossible_logs() {
 }
 
 #[test]
+fn a_slide_starts_at_the_first_given_index() {
+    assert_eq!(slide_text(&["--logs", "index 7 8\nA: 4 5\nB: 4"]), "log index 7 8 A 4 5 B 4");
+}
+
+#[test]
 fn a_slide_shows_all_entries_or_says_which_it_leaves_out() {
     assert_eq!(slide_text(&["--logs", &"77 ".repeat(40)]).matches("77").count(), 40);
     let text = slide_text(&["--do", "cluster 1; elect s1; repeat 229: submit x=1"]);

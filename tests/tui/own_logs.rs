@@ -237,6 +237,13 @@ fn an_edit_keeps_the_labels() {
 }
 
 #[test]
+fn an_edit_keeps_the_labels_after_servers_are_added() {
+    let mut window = with_logs("Ann: 1 / Bob: 2 / Cy: 3");
+    window.keys("+").keys("I");
+    assert_eq!(typed(&window), "Ann: 1 / Bob: 2 / Cy: 3 / S4: - / S5: -");
+}
+
+#[test]
 fn a_reading_that_may_surprise_gets_a_note() {
     with_logs("11 / 11 / 12").sees("Each digit was read as a term.");
     with_logs("1 2 3\n1 1 2\n1 1").sees("The first line was read as s1's log.");

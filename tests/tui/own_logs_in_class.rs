@@ -26,7 +26,7 @@ fn the_repair_follows_the_chosen_leader() {
     let mut window = with_logs(SLIDE).sized(80, 24);
     window.keys("Right").sees("How does s1 repair").sees("deletes #3, appends #3-4");
     window.keys("3 Right").sees("How does s3 repair").sees("keeps #4 until s3 appends");
-    window.keys("Right").sees("s4 cannot have won");
+    window.keys("Right").sees("s4 cannot be the current leader");
     window.keys("Right Right Left").sees("How does s5 repair");
     window.keys("Home Down Right").sees("How does s1 repair");
 }

@@ -159,7 +159,7 @@ fn print_text(answers: &Answers, repair: Option<&Repair>, out: &mut Output) {
         };
         match rows.iter().filter(is_alike).map(|row| row.label.width()).max() {
             Some(width @ 1..) => {
-                out.line(&format!("  {}  {}", padded(&row.label, width), row.text))
+                out.line(&format!("  {}  {}", padded(&row.label, width), row.text));
             }
             _ => out.line(&row.text),
         }

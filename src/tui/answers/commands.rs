@@ -10,7 +10,7 @@ use crate::sim::explain::logs::{Logs, Subject, Verdict};
 pub(crate) enum Command {
     /// Reveals the selected answer if it is hidden, and otherwise plays it.
     Activate,
-    /// Reveals the next hidden answer, or first scrolls to the answers before it that do not fit on the screen.
+    /// Reveals the next hidden answer if it is on the screen, and otherwise scrolls down.
     Next,
     /// Hides the last answer of a quiz again, or else goes to the previous question.
     Previous,
@@ -39,8 +39,7 @@ impl AnswersPane {
             Command::Next => return self.go_forward(canvas),
             Command::Previous => return self.go_back(),
             Command::ToggleHidden => {
-                self.is_quiz = self.hidden.is_empty();
-                self.hidden = if self.is_quiz { Question::ALL.to_vec() } else { Vec::new() };
+                self.quiz = self.hidden().is_empty().then(|| Question::ALL.to_vec());
                 self.scroll.cursor = 0;
             }
             Command::Select(server) => return self.select_server(server),
@@ -117,14 +116,14 @@ impl AnswersPane {
 
     fn go_back(&mut self) -> Option<Request> {
         let items = self.items();
-        let end = if self.is_quiz { items.len() } else { self.cursor() };
+        let end = if self.is_quiz() { items.len() } else { self.cursor() };
         let Some(item) = items[..end].iter().rfind(|item| !item.is_hidden()) else {
             return Some(Request::Say("this is the first question".to_owned()));
         };
         let question = item.question();
-        if self.is_quiz {
-            self.hidden.retain(|earlier| *earlier < question);
-            self.hidden.extend(Question::ALL.into_iter().filter(|later| *later >= question));
+        if let Some(hidden) = &mut self.quiz {
+            hidden.retain(|earlier| *earlier < question);
+            hidden.extend(Question::ALL.into_iter().filter(|later| *later >= question));
         }
         self.select(|item| item.question() == question);
         None
@@ -132,10 +131,11 @@ impl AnswersPane {
 
     /// Shows the answers to a question. If they fit on the screen, the cursor goes on to the next hidden question.
     fn reveal(&mut self, question: Question, canvas: Canvas<'_>) {
-        self.hidden.retain(|hidden| *hidden != question);
+        let Some(hidden) = &mut self.quiz else { return };
+        hidden.retain(|hidden| *hidden != question);
         if self.answers.occurs() == Verdict::No {
             // That the logs cannot occur also answers the questions about elections and entries.
-            self.hidden.retain(|hidden| *hidden == Question::Repair && self.repair.is_some());
+            hidden.retain(|hidden| *hidden == Question::Repair && self.repair.is_some());
         }
         self.select(|item| item.question() >= question);
         let next =

@@ -72,8 +72,8 @@ impl AnswersPane {
             .unwrap_or(items.len())
     }
 
-    /// All lines except those that have scrolled out at the top. As far as the selected item stays visible, they scroll to
-    /// show all answers to its question, and the hidden question that follows.
+    /// The lines from the top of the pane on. The pane scrolls to show all answers to the selected question and the hidden
+    /// question after them, but never so far that the cursor leaves the screen.
     fn scrolled_lines(&self, canvas: Canvas<'_>) -> Lines {
         let height = usize::from(canvas.area.height);
         let mut lines = self.all_lines(canvas);
@@ -97,7 +97,7 @@ impl AnswersPane {
             wrap(text, width).into_iter().map(move |line| (owner, Line::styled(line, style)))
         };
         let items = self.items();
-        // These assumptions include that there is no leader, so they come before the repair.
+        // `Answers::ASSUMPTIONS` says that there is no leader, so it must come before the repair.
         let repair_start = items.iter().position(|item| matches!(item, Item::Leader(_)));
         let mut lines = Vec::new();
         for (index, &item) in items.iter().enumerate() {
@@ -108,11 +108,9 @@ impl AnswersPane {
             }
             match item {
                 Item::Shown(row) if row.subject != Subject::Occurrence => {
-                    lines.extend(
-                        row.heading
-                            .iter()
-                            .flat_map(|text| paragraph(near, text, theme.loud().bold())),
-                    );
+                    if let Some(heading) = &row.heading {
+                        lines.extend(paragraph(near, heading, theme.loud().bold()));
+                    }
                     lines.extend(self.row_lines(item, theme, width).map(|line| (own, line)));
                 }
                 Item::Follower(_) => {
@@ -120,12 +118,9 @@ impl AnswersPane {
                 }
                 Item::Leader(repair) => {
                     lines.extend(paragraph(own, &repair.question, theme.loud().bold()));
-                    lines.extend(
-                        repair
-                            .objection
-                            .iter()
-                            .flat_map(|text| paragraph(near, text, theme.lost())),
-                    );
+                    if let Some(objection) = &repair.objection {
+                        lines.extend(paragraph(near, objection, theme.lost()));
+                    }
                     if !repair.followers.is_empty() {
                         lines.extend(paragraph(near, &repair.assumption, theme.text()));
                     }
@@ -150,7 +145,7 @@ impl AnswersPane {
         if let Some(size) = self.offered_cluster() {
             remarks.push(format!("Press + to make this a cluster of {size}."));
         }
-        if !self.are_logs_loaded && !self.hidden.contains(&Question::Occurrence) {
+        if !self.are_logs_loaded && !self.hidden().contains(&Question::Occurrence) {
             remarks
                 .push("Servers cannot hold these logs, so the run starts with empty ones.".into());
         }
@@ -217,11 +212,8 @@ impl AnswersPane {
                 format!("{heading} {} {}", row.label, row.text).trim().to_owned()
             }
             Item::Leader(repair) => {
-                format!(
-                    "{} {}",
-                    repair.question,
-                    repair.objection.as_ref().unwrap_or(&repair.assumption)
-                )
+                let premise = repair.objection.as_ref().unwrap_or(&repair.assumption);
+                format!("{} {premise}", repair.question)
             }
             Item::Follower(follower) => {
                 format!("{} {}; {}", self.label(item), follower.checks, follower.changes)
@@ -232,7 +224,7 @@ impl AnswersPane {
             Item::Hidden(Question::Entries) => "Which entries are safe?".to_owned(),
             Item::Hidden(Question::Repair) => match &self.repair {
                 // The leader's name would give away who can win.
-                Some(repair) if !self.hidden.contains(&Question::Election) => {
+                Some(repair) if !self.hidden().contains(&Question::Election) => {
                     repair.question.clone()
                 }
                 _ => "How does the leader repair the other logs?".to_owned(),

@@ -66,9 +66,9 @@ pub(crate) struct AnswersPane {
     repair: Option<Repair>,
     /// Whether the servers have these logs. If the logs are not valid presets, the servers' logs are empty.
     are_logs_loaded: bool,
-    hidden: Vec<Question>,
-    /// The answers are revealed one at a time. This stays set after the last one, so that the keys keep their meaning.
-    is_quiz: bool,
+    /// During a quiz, the questions whose answers are still hidden. The quiz goes on when the list is empty, so that the
+    /// clicker's keys keep their meaning.
+    quiz: Option<Vec<Question>>,
     /// The cursor, which the window's common keys for scrolling and searching also move.
     pub(crate) scroll: Scroll,
     /// The server whose answer the cursor was on at the last [`Self::update`].
@@ -87,10 +87,9 @@ impl AnswersPane {
         Self {
             repair: answers.logs().leader().or(first_winner).map(|leader| answers.repair(leader)),
             rows,
-            is_quiz: hides_answers,
+            quiz: hides_answers.then(|| Question::ALL.to_vec()),
             are_logs_loaded: parse_play(&answers.preset_play()).is_ok(),
             answers,
-            hidden: if hides_answers { Question::ALL.to_vec() } else { Vec::new() },
             scroll: Scroll::default(),
             server_at_cursor: None,
             is_closed: false,
@@ -135,11 +134,11 @@ impl AnswersPane {
     }
 
     pub(crate) fn has_hidden_answers(&self) -> bool {
-        !self.hidden.is_empty()
+        !self.hidden().is_empty()
     }
 
     pub(crate) fn is_quiz(&self) -> bool {
-        self.is_quiz
+        self.quiz.is_some()
     }
 
     pub(crate) fn is_on_repair(&self) -> bool {
@@ -150,9 +149,9 @@ impl AnswersPane {
         self.selected().is_hidden()
     }
 
-    /// The size of the cluster that the logs need, if it is larger than theirs and that is no secret.
+    /// The size of a larger cluster in which the logs can occur, unless that would give a hidden answer away.
     pub(crate) fn offered_cluster(&self) -> Option<usize> {
-        self.answers.larger_cluster().filter(|_| !self.hidden.contains(&Question::Occurrence))
+        self.answers.larger_cluster().filter(|_| !self.hidden().contains(&Question::Occurrence))
     }
 
     /// What the selected answer is about, unless it is hidden or part of the repair.
@@ -176,6 +175,10 @@ impl AnswersPane {
         }
     }
 
+    fn hidden(&self) -> &[Question] {
+        self.quiz.as_deref().unwrap_or_default()
+    }
+
     fn selected(&self) -> Item<'_> {
         self.items()[self.cursor()]
     }
@@ -192,8 +195,8 @@ impl AnswersPane {
             items.extend(repair.followers.iter().map(Item::Follower));
             items.extend(repair.conclusions.iter().map(|text| Item::Conclusion(text)));
         }
-        items.retain(|item| !self.hidden.contains(&item.question()));
-        items.extend(self.hidden.iter().copied().map(Item::Hidden));
+        items.retain(|item| !self.hidden().contains(&item.question()));
+        items.extend(self.hidden().iter().copied().map(Item::Hidden));
         items.sort_by_key(|item| item.question());
         items
     }

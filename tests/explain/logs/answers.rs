@@ -18,7 +18,7 @@ fn five_logs_get_all_three_answers() {
         "These logs can occur, by term 3.",
         "Who can win the next election? A winner needs 3 of 5 votes.",
         "s1 yes  votes from s1 s2 s4",
-        "s2 no   votes from s2 s4 only: s1's log is longer; s3 and s5 end in a later term",
+        "s2 no   only s2 s4 vote for it: s1's log is longer; s3 and s5 end in a later term",
         "s3 yes  votes from s1 s2 s3 s4",
         "s4 no   its own vote only",
         "s5 yes  votes from all 5 servers",

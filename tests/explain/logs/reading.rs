@@ -78,6 +78,9 @@ fn every_form_gives_the_same_logs() {
         "{\n \"s1\": [\n  1,\n  1,\n  2\n ],\n \"s2\": [1, 1],\n \"s3\": []\n}",
         r#"[[{"term":1,"done":true},{"term":1},{"term":2}],[{"term":1,"done":false},{"term":1}],[]]"#,
         "s1: [{Op:{Put a 7} Term:1} {Op:<nil> Term:1} {Op:9 Term:2}]\ns2: [Entry { term: 1 }, Entry(term=1)]\ns3: []",
+        "leader:\n1 1 2\nfollowers:\n1 1\n-",
+        "s1,1.0,1.0,2.0\ns2,1.0,1.0,\ns3,,,",
+        "```json\n{\"a\": [1, 1, 2], \"b\": [1, 1], \"c\": []}\n```",
         "S1 | 1 1 2\nS2 | 1 1\nS3 |",
         "+----+---+---+---+\n| S1 | 1 | 1 | 2 |\n+----+---+---+---+\n| S2 | 1 | 1 |   |\n| S3 |   |   |   |",
     ];
@@ -113,6 +116,18 @@ fn commands_follow_their_terms() {
 }
 
 #[test]
+fn a_named_command_is_kept_without_the_fields_after_it() {
+    for text in [
+        "A: [Entry(term=2, cmd='set x=1', done=True)]",
+        r#"{"A":[{"command":"x=1","done":true,"term":2}]}"#,
+        "A: [{Term:2 Command:set x=1 Done:true}]",
+        "A: [{term=2 cmd=x=1 done=true}]",
+    ] {
+        assert_eq!(read(text).to_string(), "2:x=1", "{text}");
+    }
+}
+
+#[test]
 fn notes_tell_what_became_of_labels_and_indexes() {
     let logs = read("    4 5\nS1: 3\nS2: 3 4\nS3:");
     assert_eq!(logs.to_string(), "3 3 3 3 / 3 3 3 3 4 / 3 3 3");
@@ -128,6 +143,11 @@ fn notes_tell_what_became_of_labels_and_indexes() {
         notes,
         ["Your labels: s1 = S0, s2 = S1.", "Indexes start at 1 here, so your index 0 is #1."]
     );
+}
+
+#[test]
+fn a_label_keeps_a_remark_of_one_word() {
+    assert_eq!(read("A (leader): 1 / B: 1").labels(), [Some("A (leader)"), Some("B")]);
 }
 
 #[test]
@@ -159,7 +179,14 @@ fn a_choice_between_readings_gets_a_note() {
         ("[[1,4],[2,4]]", "1 4 / 2 4", "Each pair was read as a log"),
         ("a: [1:set x=1] [2:get y] [3:z]", "1:x=1 2:cmd=get_y 3:cmd=z", "count up like indexes"),
         ("S1: 2 5 (offline) / S2: 2", "2 5 / 2", "ignored: `offline`"),
-        ("leader:\n1 2\n1", "1 2 / 1", "The line below"),
+        ("leader:\n1 2\n1", "- / 1 2 / 1", "read as an empty log"),
+        ("L:\nF1: 1\nF2: 1", "1 / 1 / -", "read as an empty log"),
+        ("leader: 1 2\nfollowers: 1", "1 2 / 1", "read as one server"),
+        ("main: 1 2\ncopy1: 1\ncopy2: 1", "1 / 1 / 1 2", "read as a log"),
+        ("a: 5:x 6:y 7:z", "5:cmd=x 6:cmd=y 7:cmd=z", "count up like indexes"),
+        ("1,4,4\n2,4", "1 4 4 / 2 4", "The first column"),
+        ("a: 1.1 1.2 3.3", "1 1 3", "`1.2` was read as term 1 and index 2"),
+        ("Q2 (4 points). Which entries are safe?\nA: 1", "1", "ignored: `Q2"),
         ("1 (leader) / 2 (leader)", "1 / 2", "Several servers"),
     ];
     for (text, expected, note) in cases {
@@ -176,6 +203,7 @@ fn a_label_or_a_remark_states_the_leader_and_its_term() {
         ("1 / 1 (leader for term 4)", Some(("s2", 4))),
         ("Leader (term 3) log: 1\nFollower log: 1", Some(("Leader", 3))),
         ("S1: 1 <- from the old leader\nS2: 1 <- leader", Some(("S2", 1))),
+        ("non-leader: 1 / B (leader): 1", Some(("B", 1))),
         ("old leader: 1 / new leader: 1 2", Some(("new leader", 2))),
         ("S1 (leader, crashed): 1 / S2: 1 (matches the leader)", None),
     ];
@@ -192,19 +220,20 @@ fn an_error_names_the_line_and_the_cause() {
     let too_long = format!("1\n{}", "1 ".repeat(101));
     let cases = [
         ("", 1, "there are no logs"),
+        ("a: [1:p] [2:q] [3:r] [4:s]\nb: [1:p]", 1, "look like indexes"),
         ("a/b", 1, "only labels"),
         ("Figure 7\n1 1\n1", 1, "`Figure` is neither a term nor a label"),
         ("index 1 2 3 4\nS1:   2 2   5\nS2:   2", 2, "cannot have gaps"),
         ("S1: 2 2 5\nS2:   2 5", 2, "cannot have gaps"),
         ("S1: 1:2 2:2\nS2: 1:2 3:2", 2, "cannot have gaps"),
         ("S1: 1 2\nothers: 1", 2, "several servers"),
-        ("S1 (L): 1 2\nS2 (F): 1", 1, "a name follows another"),
+        ("S1 (L): 1 2\nS2 (F): 1", 1, "one server per line"),
         ("S1: 1 (term 2) 2 (term 2)", 1, "in the middle of a log"),
         ("Server,Term,Index\nS1,3,5\nS2,3,4", 1, "not indexes"),
         ("Leader: [A:T1, B:T2]", 1, "found `A:`"),
         ("s1: [{2 7} {3 9}]", 1, "either number"),
         ("S1: 1\nS2 (same as S1)", 2, "only a remark"),
-        ("S1: 1\nS2 = S3 = [1]", 2, "a name follows another"),
+        ("S1: 1\nS2 = S3 = [1]", 2, "one server per line"),
         ("S1: 1 1\nS2: 1 (x3)", 2, "in the middle of a log"),
         ("S1: 1*3 2", 1, "found `1*3`"),
         ("S1: 1 1 -> 1 2", 1, "an arrow"),

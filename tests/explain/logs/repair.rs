@@ -27,6 +27,7 @@ fn the_term_of_a_stated_leader_decides_what_it_can_commit() {
         ("leader: 1 2 2 / 1 2 / 1", "already leads term 2", "can already commit #1-2"),
         ("leader: 1 2 2 / 1 / 1", "already leads term 2", "once a majority has #3"),
         ("leader for term 5: 1 2 2 / 1 2 / 1", "has just won term 5", "cannot commit #1-3"),
+        ("leader for term 4: 1 2 / 1 2 / 1 3", "already leads term 4", "cannot commit #1-2"),
         ("leader: 1 2 / 1 2 2 / 1", "has just won term 3", "cannot commit #1-2"),
     ];
     for (text, assumption, commit) in cases {
@@ -40,6 +41,8 @@ fn the_term_of_a_stated_leader_decides_what_it_can_commit() {
 fn an_impossible_leader_is_named_in_the_first_answer() {
     let cases = [
         ("leader for term 6: 2 / a: 2 4 / b: 2 4", "a and b would have refused", 2),
+        // This server did win term 3, before the others got their entries from a later leader.
+        ("leader for term 3: 1 3 / 1 2 2 / 1 2 2", "cannot be the current leader in term 3", 2),
         ("leader for term 3: 2 / a: 2 4 / b: 2", "a already has an entry from term 4", 0),
         ("leader for term 2: 2 / a: 2 2 / b: 2", "a has #2 from that term", 0),
     ];
@@ -123,7 +126,8 @@ fn real_servers_repair_random_logs_as_answered() {
         }
         write!(seen, "{repair:?}").expect("it is a string");
     }
-    for case in ["deletes #", "keeps #", "already leads", "cannot have won", "fewer rejections"] {
+    for case in ["deletes #", "keeps #", "already leads", "would have refused", "fewer rejections"]
+    {
         assert!(seen.matches(case).count() >= 5, "{case}");
     }
 }

@@ -227,7 +227,10 @@ fn details_scroll_line_by_line() {
 fn a_paste_goes_only_into_an_open_prompt() {
     let mut window = elected();
     window.give(&Input::Paste("crash s1".to_owned()));
-    assert_eq!(window.answer(), "to paste, first press : for a command, c for a write, or I for logs");
+    assert_eq!(
+        window.answer(),
+        "to paste, first press : for a command, c for a write, or I for logs"
+    );
     window.keys(":");
     window.give(&Input::Paste("submit set \u{1b}[31m\u{202e} 5\ncrash s1".to_owned()));
     window.sees("only the first line was pasted");

@@ -9,7 +9,7 @@ use crate::raft::text::join_with;
 
 /// The budget of each of the three searches.
 const SEARCH_WORK: u64 = 100_000_000;
-/// The same for each larger cluster that is tried. It is small, because only a run that is found counts there.
+/// The budget for each larger cluster. It is small, because those searches need not prove that there is no run.
 const LARGER_CLUSTER_WORK: u64 = 2_000_000;
 
 /// The work on the answers. It takes small steps, so that a window can go on reading keys.
@@ -32,12 +32,9 @@ impl Analysis {
             Err(reason) => (None, Occurrence::Never(reason)),
         };
         let decision = state.as_ref().map(|state| Decision::new(&state.tree, SEARCH_WORK));
-        let servers = logs.logs.len();
-        Self {
-            answers: Answers { logs, state, occurrence, larger_cluster: None },
-            decision,
-            servers,
-        }
+        let servers = logs.servers.len();
+        let answers = Answers { logs, state, occurrence, larger_cluster: None };
+        Self { answers, decision, servers }
     }
 
     /// Does about this much work, and returns the answers if they are complete. Slicing does not change them.
@@ -53,10 +50,10 @@ impl Analysis {
         Some(&self.answers)
     }
 
-    /// Records a result. If the logs cannot occur, they may be part of a cluster, so this returns the next size's decision.
+    /// Records a result. Logs that cannot occur may be part of a larger cluster, so this returns the next search, if any.
     fn record(&mut self, occurrence: Occurrence) -> Option<Decision> {
         let answers = &mut self.answers;
-        if self.servers == answers.logs.logs.len() {
+        if self.servers == answers.logs.servers.len() {
             answers.occurrence = occurrence;
         } else if matches!(occurrence, Occurrence::Yes { .. }) {
             answers.larger_cluster = Some(self.servers);
@@ -206,7 +203,7 @@ impl Answers {
 
     pub(super) fn occurrence_text(&self) -> String {
         let term = self.term();
-        let servers = self.logs.logs.len();
+        let servers = self.logs.servers.len();
         let last_term = self.state.as_ref().map_or(term, |state| state.tree.last_term());
         match &self.occurrence {
             Occurrence::Yes { rounds, .. } if rounds.is_empty() => {
@@ -264,7 +261,7 @@ fn election_row(logs: &Logs, tree: &LogTree, server: NodeId) -> Row {
         2 if total == 2 => "votes from both servers".to_owned(),
         count if count == total => format!("votes from all {total} servers"),
         _ if votes.is_enough() => format!("votes from {voters}"),
-        _ => format!("votes from {voters} only: {}", describe_refusals(logs, tree, server)),
+        _ => format!("only {voters} vote for it: {}", describe_refusals(logs, tree, server)),
     };
     let text = format!("{:<3}  {reason}", verdict.word());
     Row {
@@ -333,11 +330,7 @@ fn entry_rows(logs: &Logs, tree: &LogTree) -> Vec<Row> {
         rows.push(Row {
             subject: Subject::Entries(term, first, last),
             verdict: if is_safe { Verdict::Yes } else { Verdict::No },
-            heading: if rows.is_empty() {
-                Some("Which entries are safe?".to_owned())
-            } else {
-                None
-            },
+            heading: rows.is_empty().then(|| "Which entries are safe?".to_owned()),
             label: format!("{} (term {term})", entries(first, last)),
             text: format!("{verdict_words}: {reason}"),
             verdict_words,

@@ -2,7 +2,7 @@
 
 use std::iter;
 
-/// A class, by its position among all classes. No class is less up-to-date than an earlier one.
+/// A class's position in the list of all classes, which goes from the least to the most up-to-date.
 pub(super) type ClassId = usize;
 
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug, Default)]

@@ -3,9 +3,10 @@
 //! An earlier log has two parts. Its *surviving prefix* is still in some given log. The rest is its *lost tail*: entries
 //! that have since been overwritten on every server. There are infinitely many possible tails, but few differences matter.
 //!
-//! - A *boundary* is an entry with which a term ends in some given log. Of the surviving prefix, it only matters at which
-//!   boundary it ends, or between which two.
-//! - Of the lost tail, only the [`Stage`] of its last entry matters, because that entry decides votes.
+//! - A *boundary* is the last entry of a term in some given log. Surviving prefixes are alike if they end at the same
+//!   boundary, or between the same two boundaries.
+//! - Lost tails are alike if their last entries, which decide votes, are from the same [`Stage`]. A stage is either a term
+//!   that has entries in the given logs, or a *gap*: a run of terms that have none.
 //!
 //! For example, the given logs `1 1 1 3 / 1 1 1` have the boundaries #3 and #4. Their stages are the start, term 1, the gap
 //! of term 2, term 3, and the gap from term 4 on. Some of their classes are:
@@ -55,7 +56,7 @@ pub(super) struct Class {
     /// The classes that a leader with this log can give to a follower.
     pub(super) prefixes: ClassSet,
     /// The classes of logs that would change if a leader sent them this log.
-    pub(super) lacking: ClassSet,
+    pub(super) repairable: ClassSet,
     /// The classes that would vote for this one.
     pub(super) voters: ClassSet,
 }
@@ -68,15 +69,14 @@ pub(super) struct Classes {
 }
 
 impl Classes {
-    /// Without `with_lost_tails`, covers only runs in which no entry disappears from every log. Returns `None` if there are
-    /// more classes than a set can hold.
+    /// Lists the classes, optionally with those that have lost tails. Returns `None` if they do not fit in a [`ClassSet`].
     pub(super) fn new(tree: &LogTree, with_lost_tails: bool) -> Option<Self> {
         let stages = stages_of(tree);
         let mut classes = Self { tree: tree.clone(), stages, all: Vec::new() };
         let runs = tree.logs.iter().flat_map(|log| tree.runs(*log));
         let mut all_surviving: BTreeSet<_> = runs.chain([LogEnd::EMPTY]).collect();
         // A prefix that ends between boundaries only matters as the start of a lost tail. The longest one stands for all
-        // of them, and is listed here if there are several.
+        // that end between the same two boundaries. `merged` lists the prefixes that stand for more than themselves.
         let mut merged = Vec::new();
         if with_lost_tails {
             for boundary in all_surviving.clone().into_iter().skip(1) {
@@ -132,18 +132,18 @@ impl Classes {
             has_lost_tail,
             stage,
             prefixes,
-            lacking: ClassSet::EMPTY,
+            repairable: ClassSet::EMPTY,
             voters: ClassSet::EMPTY,
         });
         Some(())
     }
 
-    /// Fills in `lacking` and `voters`, which depend on all classes.
+    /// Fills in `repairable` and `voters`, which depend on all classes.
     fn relate(&mut self, merged: &[LogEnd]) {
         for id in 0..self.all.len() {
             let Class { surviving, has_lost_tail, stage, .. } = self.all[id];
             let is_merged = merged.contains(&surviving);
-            self.all[id].lacking = self.set_where(|other| {
+            self.all[id].repairable = self.set_where(|other| {
                 // Two lost tails of one class may differ, and a tail may begin before the longest prefix of its class ends.
                 let may_branch_earlier =
                     is_merged && other.has_lost_tail && other.surviving == surviving;
@@ -173,7 +173,7 @@ impl Classes {
     }
 
     /// The classes that exist before a stage.
-    pub(super) fn before(&self, stage: usize) -> ClassSet {
+    pub(super) fn existing_before(&self, stage: usize) -> ClassSet {
         let count = self.all.partition_point(|class| class.stage < stage);
         count.checked_sub(1).map_or(ClassSet::EMPTY, ClassSet::up_to)
     }

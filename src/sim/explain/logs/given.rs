@@ -90,9 +90,11 @@ pub(super) struct StatedLeader {
 /// `Display` writes them on one line, which [`Logs::parse`] reads back, without the labels.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct Logs {
-    pub(super) logs: Vec<GivenLog>,
+    pub(super) servers: Vec<GivenLog>,
     pub(super) leader: Option<StatedLeader>,
     pub(super) reading_notes: Vec<String>,
+    /// The number of entries that were put before each log, because the given indexes start later.
+    pub(crate) assumed_entries: u64,
 }
 
 impl Logs {
@@ -114,13 +116,14 @@ impl Logs {
             }
             logs.push(GivenLog { label: None, entries });
         }
-        Some(Self { logs, leader: None, reading_notes: Vec::new() })
+        Some(Self { servers: logs, leader: None, reading_notes: Vec::new(), assumed_entries: 0 })
     }
 
-    /// The logs on one line, with their stated leader, and with their labels if that line can be read back.
+    /// Writes the logs, their labels and their stated leader on one line. Omits the labels if they cannot be parsed back.
     pub(crate) fn to_line(&self) -> String {
         let is_same = |line: &String| {
-            Self::parse(line).is_ok_and(|read| read.logs == self.logs && read.leader == self.leader)
+            Self::parse(line)
+                .is_ok_and(|read| read.servers == self.servers && read.leader == self.leader)
         };
         let labels = self.labels();
         let lines = [self.line_with(&labels, None), self.line_with(&labels, self.leader)];
@@ -128,7 +131,7 @@ impl Logs {
     }
 
     fn line_with(&self, labels: &[Option<&str>], leader: Option<StatedLeader>) -> String {
-        let mut parts: Vec<_> = self.logs.iter().map(ToString::to_string).collect();
+        let mut parts: Vec<_> = self.servers.iter().map(ToString::to_string).collect();
         for (part, label) in parts.iter_mut().zip(labels) {
             if let Some(label) = label {
                 *part = format!("{label}: {part}");
@@ -143,12 +146,15 @@ impl Logs {
 
     /// The term of each entry, for each server.
     pub fn terms(&self) -> Vec<Vec<Term>> {
-        self.logs.iter().map(|log| log.entries.iter().map(|entry| entry.term).collect()).collect()
+        self.servers
+            .iter()
+            .map(|log| log.entries.iter().map(|entry| entry.term).collect())
+            .collect()
     }
 
     /// The label that each server was given, if any.
     pub fn labels(&self) -> Vec<Option<&str>> {
-        self.logs.iter().map(|log| log.label.as_deref()).collect()
+        self.servers.iter().map(|log| log.label.as_deref()).collect()
     }
 
     /// The server that a label or a remark calls the leader.
@@ -156,15 +162,15 @@ impl Logs {
         self.leader.map(|leader| leader.server)
     }
 
-    /// The same logs in a cluster of this size, but of nine at most. The additional servers have empty logs.
+    /// Adds servers with empty logs until the cluster has this size, or nine servers.
     #[must_use]
     pub fn with_servers(&self, servers: usize) -> Self {
         let mut logs = self.clone();
-        let has_labels = self.logs.iter().all(|log| log.label.is_some());
+        let has_labels = self.servers.iter().all(|log| log.label.is_some());
         let first_number = usize::from(!self.name(NodeId(1)).ends_with('0'));
-        for slot in self.logs.len()..servers.min(SERVERS_MAX) {
+        for slot in self.servers.len()..servers.min(SERVERS_MAX) {
             let label = has_labels.then(|| format!("S{}", first_number + slot));
-            logs.logs.push(GivenLog { label, entries: Vec::new() });
+            logs.servers.push(GivenLog { label, entries: Vec::new() });
         }
         logs
     }
@@ -181,7 +187,7 @@ impl Logs {
 
     /// The lines of a table: the indexes, and a row for each server.
     pub fn table(&self) -> Vec<String> {
-        let length = self.logs.iter().map(|log| log.entries.len()).max().unwrap_or_default();
+        let length = self.servers.iter().map(|log| log.entries.len()).max().unwrap_or_default();
         let mut lines = vec![String::new()];
         lines.extend(self.servers().map(|server| self.name(server)));
         let name_width = lines.iter().map(|name| name.width()).max().unwrap_or_default();
@@ -190,7 +196,7 @@ impl Logs {
         }
         for position in 0..length.max(1) {
             let mut column = vec![format!("#{}", position + 1)];
-            column.extend(self.logs.iter().map(|log| match log.entries.get(position) {
+            column.extend(self.servers.iter().map(|log| match log.entries.get(position) {
                 Some(entry) => entry.to_string(),
                 None if position == 0 => "-".to_owned(),
                 None => String::new(),
@@ -205,19 +211,19 @@ impl Logs {
     }
 
     pub(crate) fn by_server(&self) -> impl Iterator<Item = (NodeId, &GivenLog)> {
-        (1..).map(NodeId).zip(&self.logs)
+        (1..).map(NodeId).zip(&self.servers)
     }
 
     pub(super) fn servers(&self) -> impl Iterator<Item = NodeId> + use<> {
-        (0..self.logs.len()).map(NodeId::at_slot)
+        (0..self.servers.len()).map(NodeId::at_slot)
     }
 
     pub(super) fn log(&self, server: NodeId) -> &GivenLog {
-        &self.logs[server.slot()]
+        &self.servers[server.slot()]
     }
 
-    /// The logs as a tree. The error has a reason for each log that is impossible, by itself or beside the possible ones
-    /// before it. The stated leader's log comes first.
+    /// The logs as a tree. If they form none, they are added one at a time, starting with the stated leader's, and the error
+    /// gives a reason for each log that does not fit.
     pub(super) fn state(&self) -> Result<State, String> {
         let mut servers: Vec<_> = self.servers().collect();
         self.state_of(&servers).map_err(|_| {

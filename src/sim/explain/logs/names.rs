@@ -38,10 +38,11 @@ impl Logs {
         join_with("and", servers.iter().map(|server| self.name(server)))
     }
 
-    /// `A B C`, with commas if a name is more than a short word.
+    /// `A B C`, with commas if any server's name is more than a short word.
     pub(super) fn listed(&self, servers: NodeSet) -> String {
         let names: Vec<_> = servers.iter().map(|server| self.name(server)).collect();
-        names.join(if names.iter().any(|name| name.len() > 3) { ", " } else { " " })
+        let has_long_name = self.servers().any(|server| self.name(server).len() > 3);
+        names.join(if has_long_name { ", " } else { " " })
     }
 
     /// A sentence that says which label is which server of a play, unless that is obvious.
@@ -55,7 +56,7 @@ impl Logs {
     }
 
     fn label(&self, server: NodeId) -> Option<&str> {
-        self.logs.get(server.slot())?.label.as_deref()
+        self.servers.get(server.slot())?.label.as_deref()
     }
 
     fn servers_labelled(&self, is_wanted: impl Fn(&str) -> bool) -> NodeSet {
@@ -63,8 +64,12 @@ impl Logs {
     }
 }
 
-/// Shortens `leader for term 8` and `leader log` to `leader`.
-pub(super) fn short_name(label: &str) -> &str {
+/// Shortens `leader for term 8` and `leader log` to `leader`, and `S1 (offline)` to `S1`.
+fn short_name(label: &str) -> &str {
+    let label = match label.split_once(" (") {
+        Some((name, remark)) if remark.chars().take(2).all(char::is_alphabetic) => name,
+        _ => label,
+    };
     let lower_case = label.to_ascii_lowercase();
     let phrases = [" for term", " in term", " of term", " at term", " term"];
     let end = phrases.iter().find_map(|phrase| lower_case.find(phrase));

@@ -51,8 +51,8 @@ pub(super) struct Decision {
     work: u64,
     /// The best run so far, and its number of late elections, which come after the last entry's term.
     found: Option<(Vec<Round>, u64)>,
-    /// The lowest such number among the runs that failed their check. A similar run might be valid, so nothing is
-    /// proved about runs with that many late elections or more.
+    /// The fewest late elections of any run that was found but could not be replayed. A similar run might be valid, so
+    /// nothing is proved about runs with that many late elections or more.
     earliest_invalid_run: Option<u64>,
     is_first_phase_exhausted: bool,
 }

@@ -14,7 +14,7 @@ use std::collections::BTreeSet;
 /// The settings with which a play controls every election, and every entry that a follower gets.
 const ROUND_SETTINGS: [&str; 4] =
     ["set election off", "set noop off", "set batch 1", "set inflight 1"];
-/// The settings for a repair. With so wide a window, `nextIndex` follows the leader's log even if no follower replies.
+/// The settings for a repair. The high `inflight` limit lets `nextIndex` advance even while a follower is cut off.
 const REPAIR_SETTINGS: [&str; 5] =
     ["set election off", "set noop off", "set backtrack one", "set batch 100", "set inflight 100"];
 
@@ -27,7 +27,7 @@ impl Answers {
     ///
     /// The play is invalid if servers cannot even hold these logs, for example because the terms in a log decrease.
     pub fn preset_play(&self) -> String {
-        let mut lines = header(Self::TITLE, self.logs.logs.len(), &["set backtrack one"]);
+        let mut lines = header(Self::TITLE, self.logs.servers.len(), &["set backtrack one"]);
         if let Some(state) = &self.state {
             lines.extend(presets(state, self.term()));
         } else {
@@ -42,23 +42,47 @@ impl Answers {
 
     /// The text of a play that produces these logs from empty ones. The error says why there is none.
     pub fn origin_play(&self) -> Result<String, String> {
-        match &self.occurrence {
-            Occurrence::Yes { rounds, .. } => {
-                Ok(origin_play(&self.logs, self.possible_state()?, rounds))
-            }
-            _ => Err(self.occurrence_text()),
+        let Occurrence::Yes { rounds, .. } = &self.occurrence else {
+            return Err(self.occurrence_text());
+        };
+        let state = self.possible_state()?;
+        let mut script =
+            Script::new(&self.logs, state, "How these logs came about", &ROUND_SETTINGS);
+        script.tree = LogTree::empty(state.tree.logs.len());
+        for round in rounds {
+            script.round(round);
         }
+        script.note("These are the given logs.");
+        for server in state.tree.servers() {
+            let log = log_text(&state.tree, state.tree.log(server), |_| None);
+            script.line(format!("expect {server} log={log}"));
+        }
+        Ok(script.text())
     }
 
     /// The text of a play after which no server has these entries of a term. The error says why there is none.
     pub fn loss_play(&self, term: Term, first: Index, last: Index) -> Result<String, String> {
-        loss_play(
-            &self.logs,
-            self.possible_state()?,
-            self.term(),
-            LogEnd { term, index: first },
-            last,
-        )
+        let state = self.possible_state()?;
+        let first = LogEnd { term, index: first };
+        let name = format!("{} from term {}", entries(first.index, last), first.term);
+        let end = state.tree.term_ends().get(&first.term).copied();
+        if !end.is_some_and(|end| state.tree.base(end.term).index < first.index && first <= end) {
+            return Err(format!("No log has {name}."));
+        }
+        let rounds = state.tree.loss(first, self.term()).ok_or_else(|| {
+            format!("Every future leader will have {name}, so no run can cause this loss.")
+        })?;
+        let mut script =
+            Script::new(&self.logs, state, &format!("How to lose {name}"), &ROUND_SETTINGS);
+        script.lines.extend(presets(state, self.term()));
+        script.term = self.term();
+        for round in &rounds {
+            script.round(round);
+        }
+        script.note(&format!("No server has {name} any more."));
+        let log = log_text(&script.tree, script.tree.logs[0], |_| None);
+        script.line(format!("expect all log={log}"));
+        Ok(script.text())
     }
 
     /// The text of a play that acts out [`Self::repair`], with a note on each of `follower`'s checks. It has additional
@@ -101,47 +125,6 @@ fn presets(State { tree, commands }: &State, term: Term) -> impl Iterator<Item =
         let log = log_text(tree, tree.log(server), |entry| commands.get(&entry));
         format!("preset {server} term={term} log={log}")
     })
-}
-
-fn origin_play(logs: &Logs, state: &State, rounds: &[Round]) -> String {
-    let mut script = Script::new(logs, state, "How these logs came about", &ROUND_SETTINGS);
-    script.tree = LogTree::empty(state.tree.logs.len());
-    for round in rounds {
-        script.round(round);
-    }
-    script.note("These are the given logs.");
-    for server in state.tree.servers() {
-        let log = log_text(&state.tree, state.tree.log(server), |_| None);
-        script.line(format!("expect {server} log={log}"));
-    }
-    script.text()
-}
-
-fn loss_play(
-    logs: &Logs,
-    state: &State,
-    term: Term,
-    first: LogEnd,
-    last: Index,
-) -> Result<String, String> {
-    let name = format!("{} from term {}", entries(first.index, last), first.term);
-    let end = state.tree.term_ends().get(&first.term).copied();
-    if !end.is_some_and(|end| state.tree.base(end.term).index < first.index && first <= end) {
-        return Err(format!("No log has {name}."));
-    }
-    let rounds = state.tree.loss(first, term).ok_or_else(|| {
-        format!("Every future leader will have {name}, so no run can cause this loss.")
-    })?;
-    let mut script = Script::new(logs, state, &format!("How to lose {name}"), &ROUND_SETTINGS);
-    script.lines.extend(presets(state, term));
-    script.term = term;
-    for round in &rounds {
-        script.round(round);
-    }
-    script.note(&format!("No server has {name} any more."));
-    let log = log_text(&script.tree, script.tree.logs[0], |_| None);
-    script.line(format!("expect all log={log}"));
-    Ok(script.text())
 }
 
 /// A log as a play writes it: `[1 1:x=3 2]`.

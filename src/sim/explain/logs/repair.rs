@@ -65,17 +65,17 @@ impl Answers {
         let name = self.logs.name(leader);
         let term = self.term_led_by(leader);
         let last = self.logs.log(leader).last();
-        let leads = if term == last.term { "already leads" } else { "has just won" };
+        let has_changed_logs = term == last.term || self.earliest_term() == Some(term);
+        let leads = if has_changed_logs { "already leads" } else { "has just won" };
         let objection = self.objection_to(leader);
-        let assume =
-            if objection.is_some() { "Assume a larger cluster, in which" } else { "Assume that" };
+        let premise = if objection.is_some() { "a larger cluster, in which" } else { "that" };
         let mut repair = Repair {
             leader,
             term,
             question: format!("How does {name} repair the other logs?"),
             objection,
             assumption: format!(
-                "{assume} {name} {leads} term {term}. nextIndex starts at {}, and goes back by one.",
+                "Now assume {premise} {name} {leads} term {term}. nextIndex starts at {}, and goes back by one.",
                 last.index.next()
             ),
             followers: Vec::new(),
@@ -149,7 +149,7 @@ impl Answers {
         let servers = tree.logs.len();
         if !tree.votes(leader).is_enough() {
             return Some(format!(
-                "{name} cannot have won term {term} in a cluster of {servers}, because {} would have refused to vote for it. It needs a cluster of at least {}.",
+                "{name} cannot be the current leader in term {term}: with these logs, {} would have refused to vote for it. It needs a cluster of at least {}.",
                 self.logs.joined(tree.votes(leader).uncounted()),
                 tree.servers_to_elect(leader)
             ));
@@ -249,8 +249,8 @@ impl FollowerRepair {
 }
 
 impl LogTree {
-    /// The logs without the entries from `term`, which no entry's term may exceed. Every server that voted for that
-    /// term's leader would also do so with these logs.
+    /// Removes the entries from `term`, to get logs on which its election can be checked. Every server that voted for its
+    /// leader would also do so with these logs. No entry may be from a later term.
     pub(super) fn at_election(&self, term: Term) -> Self {
         let mut tree = self.clone();
         for log in tree.logs.iter_mut().filter(|log| log.term == term) {
@@ -265,7 +265,7 @@ impl LogTree {
         self.logs.len().max(2 * refusals + 1)
     }
 
-    /// The last entry from the term of a leader's last entry that a majority has.
+    /// The highest index that a leader can commit by counting copies. Its last entry must be from its own term.
     fn last_committable(&self, leader: NodeId) -> Option<Index> {
         let holders = |entry| -> NodeSet { self.servers_where(|log| self.has(log, entry)) };
         let own = self.logs.iter().filter(|log| log.term == self.log(leader).term);
@@ -291,13 +291,8 @@ fn raft_log(given: &GivenLog) -> Option<RaftLog> {
 fn find_match(leader: &RaftLog, follower: &RaftLog, backtrack: Backtrack) -> (Vec<Index>, Index) {
     let is_rejected = |index| {
         let prev = LogPosition { index, term: leader.term_at(index).unwrap_or_default() };
-        replication::append_matches(
-            Rules::ALL,
-            prev,
-            follower.term_at(index),
-            follower.last_index(),
-        )
-        .is_err()
+        let own_term = follower.term_at(index);
+        replication::append_matches(Rules::ALL, prev, own_term, follower.last_index()).is_err()
     };
     let mut rejected = Vec::new();
     let mut prev = leader.last_index();

@@ -20,10 +20,16 @@
 //!
 //! All logs are empty, so the table is a run, from the bottom up. For `1 / 2`, s2 would find no second vote.
 //!
-//! One state *covers* another if its sets contain the other's, in some order of the servers. A covered state is dropped.
+//! Time is divided into [stages](Stage). A term that has entries in the given logs is one stage, with exactly one election.
+//! A run of other terms is a *gap*, in which each term may or may not have had a leader. The last gap never ends, and its
+//! elections are called *late*. A late leader may be needed to copy older entries. Runs with fewer late elections are tried
+//! first, so the first run found ends in the earliest term.
 //!
-//! A *late election* is one after the highest term in the given logs; its leader may be needed to copy older entries. Runs
-//! with fewer late elections come first, so the first run found ends in the earliest term.
+//! One state *covers* another if its sets contain the other's, in some order of the servers. Any run that reaches the
+//! covered state also reaches the covering one, so the covered state is dropped.
+//!
+//! [`Search::try_next_leader`] is step 1, and [`Search::undo`] is steps 2 and 3. [`Search::admit`] drops covered states.
+//! Finally, [`Search::rounds`] replays the elections forwards with real logs.
 
 use super::class_set::{ClassId, ClassSet};
 use super::classes::{Classes, Stage};
@@ -38,7 +44,7 @@ use std::sync::Arc;
 const COMPARISON_WORK: u64 = 12;
 const STATE_WORK: u64 = 60;
 
-/// A set for each server. Those of servers that do not exist are empty.
+/// A set for each server, padded with empty sets.
 type Sets = [ClassSet; SERVERS_MAX];
 
 #[derive(Clone, Copy, Debug)]
@@ -78,7 +84,8 @@ struct Summary {
     state: usize,
 }
 
-/// The elections that remain to be tried for a state: those of `leader` with one of `logs`, and those of later servers.
+/// A position in the loop over a state's possible leaders and their logs, so that the search can pause after any step.
+/// Tasks are ordered by their fields, and the lowest runs first.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
 struct Task {
     depth: Depth,
@@ -86,6 +93,7 @@ struct Task {
     size: Reverse<u32>,
     state: usize,
     leader: usize,
+    /// The logs that remain to be tried for this leader.
     logs: ClassSet,
 }
 
@@ -116,12 +124,12 @@ impl Search {
         Self::starting_at(classes, sets, stage)
     }
 
-    /// A search for any logs at the end of `term` that hold all given entries up to that term. Every run that ends in the
-    /// given logs passes through such a state.
+    /// A search that only asks whether the given entries up to `term` can all exist at the end of that term, on any servers.
+    /// If they cannot, the given logs cannot occur either, and the answer can name that term.
     pub(super) fn through(classes: Arc<Classes>, term: Term) -> Self {
         let tree = &classes.tree;
         let stage = classes.stage_of(term);
-        let existing = classes.before(stage + 1);
+        let existing = classes.existing_before(stage + 1);
         let entries = existing.intersection(classes.set_where(|class| !class.has_lost_tail));
         // Each branch of the tree needs a server of its own that holds its last entry.
         let leaves = entries
@@ -180,7 +188,7 @@ impl Search {
         self.classes.tree.logs.len()
     }
 
-    /// Keeps a new state and plans its elections, unless a known state covers it.
+    /// Keeps a new state and queues its elections, unless it is covered by a known state that took no more elections.
     fn admit(&mut self, state: State, work: &mut u64) {
         let id = self.states.len();
         let summary = Summary::of(&state.sets, id);
@@ -210,6 +218,7 @@ impl Search {
         let sets = state.sets;
         states.push(state);
         if let Stage::Gap { terms, .. } = self.classes.stages[depth.stage] {
+            // Either the gap had no further election, or it had one more, if a term is left for that.
             self.leave_stage(sets, depth, (id, None));
             if depth.elections == terms {
                 return;
@@ -217,18 +226,13 @@ impl Search {
             depth.elections += 1;
             depth.late_elections += u64::from(depth.stage == self.classes.stages.len() - 1);
         }
-        self.tasks.push(Reverse(Task {
-            depth,
-            size: Reverse(size),
-            state: id,
-            leader: 0,
-            logs: sets[0],
-        }));
+        let task = Task { depth, size: Reverse(size), state: id, leader: 0, logs: sets[0] };
+        self.tasks.push(Reverse(task));
     }
 
     /// Goes on to the stage before, if every server can have a log that exists by then.
     fn leave_stage(&mut self, sets: Sets, depth: Depth, next: (usize, Option<Election>)) {
-        let existing = self.classes.before(depth.stage);
+        let existing = self.classes.existing_before(depth.stage);
         let sets = sets.map(|set| set.intersection(existing));
         if !sets[..self.servers()].contains(&ClassSet::EMPTY) {
             let depth = Depth { stage: depth.stage - 1, elections: 0, ..depth };
@@ -244,7 +248,8 @@ impl Search {
         let sets = self.states[task.state].sets;
         if let Stage::Term { end } = classes.stages[stage] {
             // A leader ends its term with all of that term's entries.
-            task.logs = task.logs.difference(classes.before(stage)).at_least(classes.of(end));
+            task.logs =
+                task.logs.difference(classes.existing_before(stage)).at_least(classes.of(end));
         }
         let Some(after) = task.logs.last() else {
             // Servers with equal sets are interchangeable, so only the first is tried.
@@ -272,11 +277,13 @@ impl Search {
         let classes = Arc::clone(&self.classes);
         let stage = task.depth.stage;
         let is_gap = matches!(classes.stages[stage], Stage::Gap { .. });
-        let existing = classes.before(stage + usize::from(is_gap));
+        let existing = classes.existing_before(stage + usize::from(is_gap));
         let later_sets = self.states[task.state].sets;
+        // Step 2: a follower may have had any log that the leader could repair.
         let mut sets = later_sets.map(|set| {
             let longest_copy = set.intersection(classes.all[election.after].prefixes).last();
-            let repairable = longest_copy.map_or(ClassSet::EMPTY, |copy| classes.all[copy].lacking);
+            let repairable =
+                longest_copy.map_or(ClassSet::EMPTY, |copy| classes.all[copy].repairable);
             set.union(repairable).intersection(existing)
         });
         sets[election.leader] = ClassSet::only(election.before);
@@ -286,6 +293,7 @@ impl Search {
         if is_useless || sets[..self.servers()].contains(&ClassSet::EMPTY) {
             return;
         }
+        // Step 3: some servers vote for the leader with any of their logs. Choose the rest of the majority.
         let voters = classes.all[election.before].voters;
         let certain = sets[..self.servers()].iter().filter(|set| set.is_subset(voters)).count();
         let missing = classes.tree.votes(NodeId(1)).needed().saturating_sub(certain);
@@ -308,7 +316,7 @@ impl Search {
         }
     }
 
-    /// The rounds of a run that was found; `None` if the details that the classes leave out make it impossible.
+    /// Replays a run that was found, with real logs. Returns `None` if that fails, since classes allow more than logs do.
     pub(super) fn rounds(&self, found: usize) -> Option<Vec<Round>> {
         let classes = &*self.classes;
         let mut tree = LogTree::empty(self.servers());
@@ -339,7 +347,7 @@ impl Search {
             for follower in tree.servers().filter(|server| *server != leader) {
                 let slot = follower.slot();
                 let copy = self.choose_copy(follower, current[slot], state.sets[slot], after)?;
-                if let Some(copy) = copy {
+                if copy != current[slot] {
                     let log = self.prefix_in_class(&tree, tree.log(leader), copy)?;
                     if tree.has(tree.log(follower), log) {
                         return None;
@@ -354,25 +362,24 @@ impl Search {
         Some(rounds)
     }
 
-    /// What a follower takes from a leader to be within `allowed` afterwards: as much of its final log as possible, or
-    /// else as little as possible. The inner `None` means nothing.
-    #[expect(clippy::option_option, reason = "the outer one is for `?`")]
+    /// Chooses a follower's log at the end of a term, from `allowed`. If possible, it copies more of its given log from the
+    /// leader. Otherwise it keeps `current`, or copies as little as it must.
     fn choose_copy(
         &self,
         follower: NodeId,
         current: ClassId,
         allowed: ClassSet,
         leader_log: ClassId,
-    ) -> Option<Option<ClassId>> {
+    ) -> Option<ClassId> {
         let classes = &*self.classes;
         let offered = allowed.intersection(classes.all[leader_log].prefixes);
         let wanted = classes.all[classes.of(classes.tree.log(follower))].prefixes;
         let progress =
             offered.intersection(wanted).difference(classes.all[current].prefixes).last();
         if progress.is_some() || allowed.contains(current) {
-            return Some(progress);
+            return Some(progress.unwrap_or(current));
         }
-        offered.iter().find(|copy| classes.all[*copy].lacking.contains(current)).map(Some)
+        offered.iter().find(|copy| classes.all[*copy].repairable.contains(current))
     }
 
     /// The longest prefix of a leader's log that is in a class.
@@ -409,7 +416,8 @@ impl Summary {
         Self { sizes, sets, state }
     }
 
-    /// Whether each set of `other` lies within a different one of these. A wrong "no" only costs time.
+    /// Whether each set of `other` can be paired with its own superset here. The pairing is greedy, so it can miss a
+    /// match, which only makes the search slower.
     fn covers(&self, other: &Self, work: &mut u64) -> bool {
         *work += 1;
         // Without an early exit, this compiles to a few vector instructions.

@@ -22,9 +22,10 @@ pub(crate) fn slide(view: &View<'_>) -> Slide {
 }
 
 fn of_given_logs(logs: &Logs, theme: &Theme) -> Slide {
-    let mut slide = Slide::default();
+    let mut slide = Slide { skipped: logs.assumed_entries, ..Slide::default() };
     for ((server, log), label) in logs.by_server().zip(logs.labels()) {
-        let boxes = log.entries.iter().map(|entry| SlideBox {
+        let given = (1..).zip(&log.entries).filter(|(index, _)| *index > logs.assumed_entries);
+        let boxes = given.map(|(_, entry)| SlideBox {
             term: entry.term.to_string(),
             command: entry.command.as_ref().map(ToString::to_string).unwrap_or_default(),
             style: theme.entry(entry.term),

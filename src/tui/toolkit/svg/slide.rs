@@ -110,13 +110,8 @@ impl Drawing {
         self.text("log index", (label_end, SMALL_FONT), SMALL_FONT, "end", ink);
         for (column, position) in range.clone().enumerate() {
             let index = (slide.skipped + position as u64 + 1).to_string();
-            self.text(
-                &index,
-                (self.x(column) + self.widths[column] / 2, SMALL_FONT),
-                SMALL_FONT,
-                "middle",
-                ink,
-            );
+            let middle = self.x(column) + self.widths[column] / 2;
+            self.text(&index, (middle, SMALL_FONT), SMALL_FONT, "middle", ink);
         }
         self.y += LINE_HEIGHT;
         for row in &slide.rows {
@@ -125,13 +120,8 @@ impl Drawing {
                 self.entry(entry, self.x(column), self.widths[column]);
             }
             if has_notes {
-                self.two_lines(
-                    [&row.note, ""],
-                    self.x(range.len()) + MARGIN,
-                    SMALL_FONT,
-                    "start",
-                    ink,
-                );
+                let start = self.x(range.len()) + MARGIN;
+                self.two_lines([&row.note, ""], start, SMALL_FONT, "start", ink);
             }
             self.y += BOX_SIZE + ROW_GAP;
         }
@@ -142,13 +132,8 @@ impl Drawing {
                 self.elements,
                 r#"<path d="{path}" fill="none" stroke="{ink}" stroke-width="2"/>"#
             );
-            self.text(
-                "committed",
-                (self.left + committed / 2, LABEL_FONT),
-                SMALL_FONT,
-                "middle",
-                ink,
-            );
+            let middle = self.left + committed / 2;
+            self.text("committed", (middle, LABEL_FONT), SMALL_FONT, "middle", ink);
             self.y += LINE_HEIGHT;
         }
         self.y += ROW_GAP;

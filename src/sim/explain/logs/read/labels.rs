@@ -8,7 +8,7 @@ use crate::sim::explain::logs::given::{SERVERS_MAX, StatedLeader, TERM_MAX};
 
 /// Words that take the number after them into the label, as in `server 1`.
 pub(super) const NOUNS: [&str; 5] = ["server", "node", "peer", "replica", "s"];
-/// Other words of labels.
+/// Words that describe a role, as in `old leader for term 2`.
 const ROLES: [&str; 6] = ["leader", "follower", "candidate", "for", "old", "new"];
 /// Words that head the indexes or a column, and so name no server by themselves.
 const CAPTIONS: [&str; 23] = [
@@ -42,9 +42,10 @@ pub(super) const LOG_CAPTIONS: [&str; 5] =
 /// The words of a remark that only says who leads, or in which term.
 const LEADER_WORDS: [&str; 11] =
     ["leader", "new", "current", "elected", "the", "for", "in", "of", "at", "term", "t"];
-/// Words that make a leader a past one.
-const PAST_WORDS: [&str; 9] =
-    ["old", "former", "previous", "ex", "stale", "deposed", "crashed", "dead", "down"];
+/// Words that say that a server is not the leader now.
+const NEGATIONS: [&str; 11] = [
+    "not", "non", "old", "former", "previous", "ex", "stale", "deposed", "crashed", "dead", "down",
+];
 
 /// The way in which a label names a server. The servers of one text are usually named in the same way, or by role.
 #[derive(Clone, PartialEq, Eq)]
@@ -58,7 +59,10 @@ pub(super) enum Style {
 impl Style {
     pub(super) fn of(label: &str) -> Self {
         let lower_case = label.to_lowercase();
-        if ["leader", "follower", "candidate"].iter().any(|role| lower_case.contains(role)) {
+        if ["leader", "follower", "candidate", "primary", "master"]
+            .iter()
+            .any(|role| lower_case.contains(role))
+        {
             Self::Role
         } else if label.contains(char::is_numeric) {
             Self::Series(lower_case.replace(char::is_numeric, ""))
@@ -161,7 +165,7 @@ fn words_of(text: &str) -> Vec<String> {
     runs.filter(|run| run[0].is_alphanumeric()).map(String::from_iter).collect()
 }
 
-/// The leaders that the labels and remarks of the rows state. Remarks that say anything else are added to `ignored`.
+/// Finds the servers that a label or a remark calls the leader. Remarks that say anything else are added to `ignored`.
 pub(super) fn stated_leaders(
     rows: &[&Row],
     ignored: &mut Vec<String>,
@@ -179,12 +183,12 @@ pub(super) fn stated_leaders(
             .chain(clauses().filter(is_statement))
             .flat_map(words_of)
             .collect();
-        let is_past = words
+        let is_negated = words
             .iter()
             .map(String::as_str)
             .chain(clauses())
-            .any(|word| PAST_WORDS.contains(&bare(word).as_str()));
-        let is_leader = words.iter().any(|word| word == "leader") && !is_past;
+            .any(|word| NEGATIONS.contains(&bare(word).as_str()));
+        let is_leader = words.iter().any(|word| word == "leader") && !is_negated;
         let is_understood = |clause: &str| {
             bare(clause).trim_end_matches('s') == "follower" || (is_leader && is_statement(&clause))
         };

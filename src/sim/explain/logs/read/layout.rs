@@ -1,7 +1,7 @@
 //! Decides which rows are logs, and which are titles or headers of indexes. It compares each row with the others.
 
 use super::LogsError;
-use super::labels::{Style, is_caption, is_plural, is_role};
+use super::labels::{Style, identifies, is_caption, is_plural, is_role};
 use super::rows::{Cell, Row, for_each_server, quote};
 use crate::sim::explain::logs::given::SERVERS_MAX;
 use std::ops::Range;
@@ -15,8 +15,10 @@ pub(super) struct Header {
 }
 
 /// Leaves only the rows that are logs, and returns their header. A title is added to `ignored`.
+/// `followers_line` is the line with the caption `followers`, if there is one.
 pub(super) fn find_logs(
     rows: &mut Vec<Row>,
+    followers_line: Option<usize>,
     ignored: &mut Vec<String>,
 ) -> Result<Option<Header>, LogsError> {
     remove_blank_rows(rows)?;
@@ -24,7 +26,7 @@ pub(super) fn find_logs(
     if is_title(rows) {
         ignored.extend(rows.remove(0).label);
     }
-    join_blocks(rows);
+    join_blocks(rows, followers_line);
     *rows = rows.drain(..).flat_map(for_each_server).collect();
     let header = take_header(rows, ignored)?;
     if let Some(row) = rows.get(SERVERS_MAX) {
@@ -32,6 +34,48 @@ pub(super) fn find_logs(
     }
     check_rows(rows, header.as_ref())?;
     Ok(header)
+}
+
+/// Notes on labels, or missing labels, that the user may have meant differently.
+pub(super) fn notes(rows: &[Row], followers_line: Option<usize>) -> Vec<String> {
+    let mut notes = Vec::new();
+    for row in rows.iter().filter(|row| row.is_blank()) {
+        if let Some(label) = &row.label
+            && rows.iter().filter(|other| other.style() == row.style()).count() == 1
+        {
+            notes.push(format!(
+                "{} has no entries on its line, so it was read as an empty log.",
+                quote(label)
+            ));
+        }
+    }
+    let is_bare_table = rows.iter().all(|row| row.label.is_none() && !row.has_brackets)
+        && rows.is_sorted_by(|above, below| above.line < below.line);
+    if is_bare_table && first_column_counts(&rows.iter().collect::<Vec<_>>()) {
+        notes.push("The first column was read as terms. If it numbers the servers, write labels such as `s1:`.".to_owned());
+    }
+    if followers_line.is_some() && rows.iter().filter(|row| row.label.is_none()).count() == 1 {
+        notes.push(
+            "`followers` was read as one server. For several, write a label such as `s2-s5:`."
+                .to_owned(),
+        );
+    }
+    notes
+}
+
+/// Figures often label only the leader. Once another log has a label, all of them need one.
+fn needs_labels(rows: &[Row]) -> bool {
+    let mut labels = rows.iter().filter_map(|row| row.label.as_deref());
+    labels.any(|label| !is_caption(label) && !label.to_lowercase().starts_with("leader"))
+}
+
+/// Whether a label such as `S1:` or `A:` names a server even without entries. `Q1:` and `(a):` may number a question.
+fn is_server_name(row: &Row) -> bool {
+    row.has_colon
+        && row
+            .label
+            .as_deref()
+            .is_some_and(|label| identifies(label) && !label.contains(['Q', ')']))
 }
 
 /// Refuses a row that is aligned with the columns of the longest row, but leaves one of them empty.
@@ -73,18 +117,20 @@ fn check_alignment(rows: &[Row]) -> Result<(), LogsError> {
     Ok(())
 }
 
-/// Whether the first line has only words that are no label, or a label in a style that no server below it has.
+/// Whether the first line is a title: it has no entries, and its words do not look like the labels below it.
 fn is_title(rows: &[Row]) -> bool {
     let [first, second, ..] = rows else { return false };
     let servers: Vec<_> =
         rows[1..].iter().filter(|row| !row.has_caption()).filter_map(Row::style).collect();
     let stands_out = servers.len() > 1
+        && !is_server_name(first)
         && first.style().is_some_and(|style| style != Style::Role && !servers.contains(&style));
     first.is_blank() && second.line > first.line && (stands_out || first.check_label().is_err())
 }
 
 /// Joins a label to a log on the next line, and drops the indexes that stand above or below a single log.
-fn join_blocks(rows: &mut Vec<Row>) {
+fn join_blocks(rows: &mut Vec<Row>, followers_line: Option<usize>) {
+    let needs_labels = needs_labels(rows);
     for mut row in std::mem::take(rows) {
         row.looks_like_header |=
             row.remarks.iter().any(|remark| is_caption(remark) && remark.contains("ind"));
@@ -102,11 +148,13 @@ fn join_blocks(rows: &mut Vec<Row>) {
         if may_be_indexes && first_index(&row) == Some(1) {
             continue;
         }
-        if above.is_blank() && !above.has_cells && row.label.is_none() {
+        // Where logs need no labels, a lone `leader:` is an empty log, unless the followers begin further down.
+        let lacks_label = row.label.is_none() && (needs_labels || followers_line > Some(row.line));
+        if above.is_blank() && !above.has_cells && lacks_label {
             row.remarks.append(&mut above.remarks);
             *above = Row {
                 label: above.label.take(),
-                is_below_label: true,
+
                 is_delimited: above.is_delimited,
                 indent: 0,
                 ..row
@@ -122,7 +170,7 @@ pub(super) fn first_index(row: &Row) -> Option<u64> {
     start_of_count(row.cells.iter().map(|cell| cell.digits.as_str()))
 }
 
-/// Makes the first row a header if it counts up, and its label is not that of a server. Returns that label.
+/// Turns a first row such as `host 1 2 3` into a header, by removing the word in the table's corner. Returns that word.
 fn clear_corner(rows: &mut [Row]) -> Option<String> {
     let (first, others) = rows.split_first_mut().filter(|(first, _)| !first.has_caption())?;
     let mut header = first.clone();
@@ -147,8 +195,12 @@ fn clear_corner(rows: &mut [Row]) -> Option<String> {
             .as_deref()
             .is_some_and(|label| !label.starts_with(corner) && Style::of(label) != Style::Other)
     };
-    let stands_out =
-        others.len() > 1 && others.iter().all(is_unlike) && first.style() != Some(Style::Role);
+    // `main: 1 2` above `copy1:` and `copy2:` is a log, because all three names are the user's own.
+    let is_own_name = first.has_colon && !others.iter().all(Row::has_usual_label);
+    let stands_out = !is_own_name
+        && others.len() > 1
+        && others.iter().all(is_unlike)
+        && first.style() != Some(Style::Role);
     let spans_table = others
         .iter()
         .all(|other| other.line > first.line && other.cells.len() <= header.cells.len());
@@ -265,7 +317,7 @@ fn check_rows(rows: &[Row], header: Option<&Header>) -> Result<(), LogsError> {
     if first_column_counts(&followers) {
         return Err(followers[0].error("the number after `follower` could be its name or a term; write a label such as `follower 1:`"));
     }
-    if rows.iter().all(|row| row.is_blank()) {
+    if rows.iter().all(Row::is_blank) {
         return Err(first
             .error("there are only labels; write logs like `s1: 1 1 2`, or `-` for an empty one"));
     }
@@ -273,9 +325,6 @@ fn check_rows(rows: &[Row], header: Option<&Header>) -> Result<(), LogsError> {
 }
 
 fn check_names_one_server(row: &Row, rows: &[Row]) -> Result<(), LogsError> {
-    // Figures often label only the leader. Otherwise, a row without a label may be the rest of the line above.
-    let is_leader = |label: &String| label.to_lowercase().starts_with("leader");
-    let needs_labels = !rows.iter().filter_map(|row| row.label.as_ref()).all(is_leader);
     let label = quote(row.label.as_deref().unwrap_or_default());
     let is_other_kind = |other: &Row| {
         other.has_usual_label() && row.style() != Some(Style::Role) && !row.has_usual_label()
@@ -283,6 +332,7 @@ fn check_names_one_server(row: &Row, rows: &[Row]) -> Result<(), LogsError> {
     let is_alike =
         |other: &&Row| other.style() == row.style() || other.style() == Some(Style::Role);
     let is_odd = rows.iter().filter(|other| other.label.is_some()).count() > 2
+        && !is_server_name(row)
         && !(row.has_colon && row.style() == Some(Style::Role))
         && rows.iter().filter(is_alike).count() == 1;
     if row.label.as_deref().is_some_and(is_plural) {
@@ -295,7 +345,9 @@ fn check_names_one_server(row: &Row, rows: &[Row]) -> Result<(), LogsError> {
             "{label} could be a title or a server; remove it, or write `-` for its empty log"
         )));
     }
-    if row.label.is_some() && rows.iter().filter(|other| is_other_kind(other)).count() > 1 {
+    // Empty logs that fill up a cluster may have any names, as in `Ann: 1 / S2: - / S3: -`.
+    let others = rows.iter().filter(|other| other.line != row.line || !other.cells.is_empty());
+    if row.label.is_some() && others.filter(|other| is_other_kind(other)).count() > 1 {
         return Err(row.error(format!(
             "{label} is unlike the other labels; remove this line, or label it like them"
         )));
@@ -308,10 +360,11 @@ fn check_names_one_server(row: &Row, rows: &[Row]) -> Result<(), LogsError> {
     if row.has_caption() {
         return Err(row.error(format!("{label} names no server; write a label such as `s1:`")));
     }
-    if needs_labels && row.label.is_none() {
+    // A row without a label may be the rest of the line above.
+    if needs_labels(rows) && row.label.is_none() {
         let label = quote(rows.iter().find_map(|row| row.label.as_deref()).unwrap_or_default());
         return Err(row.error(format!(
-                "{label} was read as a label, but some logs have none; label all of them, and keep each on one line"
+                "{label} was read as a label, but some logs have none; label all of them, and keep each on one line, without `/` or `;` in it"
             )));
     }
     Ok(())

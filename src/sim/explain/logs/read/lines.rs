@@ -1,8 +1,8 @@
 //! The first step of reading logs: from a text to pieces of lines, without margins, frames and other decoration.
 
 use super::LogsError;
-use super::labels::shared_label;
-use super::tokens::{Token, is_number, tokens};
+use super::labels::{bare, shared_label};
+use super::tokens::{Token, is_blank, is_number, starts_with_digit, tokens};
 use crate::raft::text::is_unseen;
 
 const OPENING: [char; 3] = ['[', '{', '('];
@@ -17,6 +17,12 @@ pub(super) struct Piece {
     pub(super) is_above_ruler: bool,
 }
 
+impl Piece {
+    pub(super) fn mentions_followers(&self) -> bool {
+        self.tokens.iter().filter_map(Token::word).any(|word| bare(word) == "followers")
+    }
+}
+
 struct Line {
     number: usize,
     text: String,
@@ -25,7 +31,9 @@ struct Line {
 
 /// Splits a text into pieces. Lines that have only a remark are added to `ignored`.
 pub(super) fn pieces(text: &str, ignored: &mut Vec<String>) -> Result<Vec<Piece>, LogsError> {
-    let text = without_outer_object(without_margin(&normalized(text)));
+    let text = without_margin(&normalized(text));
+    let content = text.split('\n').map(|line| if is_decoration(line) { "" } else { line });
+    let text = without_outer_object(without_zero_fractions(content.collect::<Vec<_>>().join("\n")));
     let (rulers, mut lines): (Vec<_>, Vec<_>) =
         lines(&text, ignored).into_iter().partition(|line| is_ruler(&line.text));
     if lines.len() > 1 {
@@ -97,7 +105,7 @@ fn normalized(text: &str) -> String {
             }
             // Removing the star would turn `1*3` into 13.
             '*' if is_before_digit && plain.ends_with(|last: char| last.is_ascii_digit()) => {
-                plain.push('*')
+                plain.push('*');
             }
             '、' => plain.push(','),
             '←' => plain.push_str("<-"),
@@ -125,6 +133,14 @@ fn without_margin(text: &str) -> String {
         }
     }
     text.to_owned()
+}
+
+/// Turns `1.0 2.0`, as data tools write whole numbers, into `1 2`. Any other fraction shows that the points join pairs.
+fn without_zero_fractions(text: String) -> String {
+    let is_zero =
+        |fraction: &str| fraction.strip_prefix('0').is_some_and(|rest| !starts_with_digit(rest));
+    let are_whole = text.split('.').skip(1).filter(|rest| starts_with_digit(rest)).all(is_zero);
+    if are_whole { text.replace(".0", "") } else { text }
 }
 
 /// Turns `{a: [1], b: [2]}` into `a: [1]/ b: [2]`.
@@ -163,7 +179,11 @@ fn lines(text: &str, ignored: &mut Vec<String>) -> Vec<Line> {
     let mut lines: Vec<Line> = Vec::new();
     let mut depth = 0;
     for (number, line) in (1..).zip(text.split('\n')).filter(|(_, line)| !is_decoration(line)) {
-        let (text, remark) = split_remark(without_bullet(line));
+        let (text, remark) = if is_sentence(line) {
+            ("", Some(line.trim().to_owned()))
+        } else {
+            split_remark(without_bullet(line))
+        };
         let is_only_remark =
             text.len() < line.len() && text.trim_matches([' ', '\t', '|']).is_empty();
         let text = text.replace("->", ":").replace("<-", "=").replace(" =", "=").replace("= ", "=");
@@ -185,8 +205,8 @@ fn lines(text: &str, ignored: &mut Vec<String>) -> Vec<Line> {
     lines
 }
 
-/// Splits a line where an arrow, a comment sign or a symbol such as `✓` follows the entries, and words follow it. After a
-/// key, as in `x <- y`, the arrow is part of a command.
+/// Splits off a remark that begins with an arrow, a comment sign or a symbol such as `✓`. An arrow after a key, as in
+/// `x <- y`, is part of a command instead.
 fn split_remark(line: &str) -> (&str, Option<String>) {
     let is_symbol = |character| matches!(character, '^' | '←'..='⇿' | '▲'..='➿');
     let is_mark = |character| is_symbol(character) || "<-/#|! \t\u{fe0f}".contains(character);
@@ -219,9 +239,7 @@ fn join_pairs(lines: &mut [Line], sign: char) {
         word.split_once(sign).is_some_and(|(left, right)| is_number(left) && is_number(right))
     };
     let has_only_pairs = |log: &str| {
-        let numbers = log
-            .split_whitespace()
-            .filter(|word| word.starts_with(|first: char| first.is_ascii_digit()));
+        let numbers = log.split_whitespace().filter(|word| starts_with_digit(word));
         let numbers: Vec<_> = numbers.collect();
         numbers.len() > 1 && numbers.iter().all(is_pair)
     };
@@ -234,6 +252,16 @@ fn join_pairs(lines: &mut [Line], sign: char) {
     }
 }
 
+/// Whether a line is a question or a sentence, with nothing in it that could be a log.
+fn is_sentence(line: &str) -> bool {
+    let Some(text) = line.trim_end().strip_suffix(['?', '.']) else { return false };
+    let may_be_log =
+        |word: &str| starts_with_digit(word) || word.contains([':', '[']) || is_blank(word);
+    text.ends_with(char::is_alphabetic)
+        && text.split_whitespace().count() > 3
+        && !text.split_whitespace().any(may_be_log)
+}
+
 fn without_bullet(line: &str) -> &str {
     let item = line.trim_start().strip_prefix("- ");
     item.filter(|item| item.starts_with(|first: char| first.is_alphabetic() || first == '('))
@@ -243,7 +271,8 @@ fn without_bullet(line: &str) -> &str {
 /// Whether a line is blank, a comment, or Excel's `sep=;`.
 fn is_decoration(line: &str) -> bool {
     let is_comment = line.trim_start().strip_prefix('#').is_some_and(|rest| {
-        rest.is_empty() || rest.trim_start_matches(['#', ' ']).starts_with(char::is_alphabetic)
+        rest.trim_matches(' ').is_empty()
+            || rest.trim_start_matches(['#', ' ']).starts_with(char::is_alphabetic)
     });
     is_comment || line.starts_with("sep=") || line.trim_matches(' ').is_empty()
 }
@@ -264,7 +293,7 @@ fn has_several_logs(line: &str) -> bool {
     let logs: Vec<_> = line.split(['|', ';']).map(str::trim).filter(is_log).collect();
     let has_several_terms = |log: &&str| {
         let words = log.split([' ', ',', '\t', '[']);
-        words.filter(|word| word.starts_with(|first: char| first.is_ascii_digit())).count() > 1
+        words.filter(|word| starts_with_digit(word)).count() > 1
     };
     logs.len() > 1 && logs.iter().any(has_several_terms)
 }

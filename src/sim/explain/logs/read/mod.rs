@@ -1,8 +1,12 @@
 //! Reads logs as people type them, or paste them from slides, exams, spreadsheets and Markdown.
 //!
-//! [`lines`] and [`tokens`] split the text, [`records`] finds entries with several fields, and [`rows`] tells [`labels`] from
-//! entries. Then [`layout`] sets titles and headers apart. This file decides whether each digit is a term, and which label is
-//! which server. Text with two plausible readings is an error, or gets a note that says which one was chosen.
+//! 1. [`lines`] removes decoration, and splits the text into pieces that usually hold one log each.
+//! 2. [`tokens`] splits each piece, and [`records`] groups the tokens of entries that have several fields.
+//! 3. [`rows`] separates [`labels`] from entries.
+//! 4. [`layout`] removes titles and headers.
+//! 5. This file decides whether each digit is a term, and which label is which server.
+//!
+//! Text with two plausible readings is an error, or gets a note that says which one was chosen.
 
 mod labels;
 mod layout;
@@ -12,7 +16,7 @@ mod rows;
 mod tokens;
 
 use super::given::{ENTRIES_MAX, GivenEntry, GivenLog, Logs, StatedLeader, TERM_MAX};
-use super::names::short_name;
+
 use crate::raft::ids::{Index, Term};
 use crate::raft::node::event::words::{count, entries};
 use layout::Header;
@@ -52,8 +56,10 @@ impl Logs {
         for piece in &pieces {
             rows.extend(rows::rows(piece, pieces.len() == 1)?);
         }
-        let header = layout::find_logs(&mut rows, &mut ignored)?;
-        let mut notes = Vec::new();
+        let followers_line =
+            pieces.iter().find(|piece| piece.mentions_followers()).map(|piece| piece.line);
+        let header = layout::find_logs(&mut rows, followers_line, &mut ignored)?;
+        let mut notes = layout::notes(&rows, followers_line);
         let first_index =
             records::resolve(&mut rows, &mut notes)?.or(header.as_ref().map(|header| header.first));
         let is_compact = is_compact(&rows);
@@ -61,28 +67,28 @@ impl Logs {
         let mut logs = Vec::new();
         for row in &ordered {
             let entries = read_entries(row, is_compact, header.as_ref(), first_index.unwrap_or(1))?;
-            logs.push(GivenLog { label: row.label.clone(), entries });
+            let label = row.label.clone().map(|label| label + &row.label_suffix);
+            logs.push(GivenLog { label, entries });
         }
         let leaders = labels::stated_leaders(&ordered, &mut ignored)?;
         let leader = current_leader(&leaders);
         if leader.is_none() && !leaders.is_empty() {
-            notes.push(
-                "Several servers are called the leader, so none was taken for it.".to_owned(),
-            );
+            notes
+                .push("Several servers are called the leader, so no leader is assumed.".to_owned());
         }
-        match first_index {
-            Some(first) => notes.extend(start_at_one(&mut logs, first, header.is_some())),
-            None => notes.extend(ambiguity_note(&rows, is_compact).map(str::to_owned)),
-        }
-        if rows.iter().any(|row| row.is_below_label) && rows.iter().any(|row| row.label.is_none()) {
-            notes.push("The line below the leader's label was read as its log. Write `-` for an empty log.".to_owned());
+        if let Some(first) = first_index {
+            notes.extend(start_at_one(&mut logs, first, header.is_some()));
+        } else {
+            check_has_terms(&rows)?;
+            notes.extend(ambiguity_note(&rows, is_compact).map(str::to_owned));
         }
         ignored.dedup();
         if !ignored.is_empty() {
             let quoted: Vec<_> = ignored.iter().map(|words| quote(words)).collect();
             notes.push(format!("This text was ignored: {}.", quoted.join(", ")));
         }
-        Ok(Self { logs, leader, reading_notes: notes })
+        let assumed_entries = first_index.unwrap_or(1).saturating_sub(1);
+        Ok(Self { servers: logs, leader, reading_notes: notes, assumed_entries })
     }
 }
 
@@ -93,11 +99,29 @@ fn current_leader(leaders: &[StatedLeader]) -> Option<StatedLeader> {
     leaders.iter().all(|other| other == latest || is_earlier(other)).then_some(*latest)
 }
 
+/// Refuses logs that all look like `[1:a] [2:b] [3:c] [4:d]`. Such pictures show indexes and commands, but no terms.
+/// Shorter ones only get a note, because the terms 1, 2 and 3 are common in exercises.
+fn check_has_terms(rows: &[Row]) -> Result<(), LogsError> {
+    let is_numbered = |row: &Row| {
+        row.has_commands()
+            && row.numbered_boxes == row.cells.len()
+            && layout::first_index(row) == Some(1)
+    };
+    match rows.iter().find(|row| row.cells.len() > 3) {
+Some(row) if rows.iter().all(|row| row.cells.is_empty() || is_numbered(row)) => Err(row.error(
+"these numbers look like indexes, so the terms are missing; write each entry's term without brackets, as in `1 1 2`")),
+_ => Ok(()),
+}
+}
+
 /// Says how logs without indexes were read, if they could also mean something else.
 fn ambiguity_note(rows: &[Row], is_compact: bool) -> Option<&'static str> {
-    let widths = || rows.iter().flat_map(|row| &row.cells).map(|cell| cell.digits.len());
-    let counts_up = |row: &Row| {
-        row.cells.is_empty() || (row.has_brackets && layout::first_index(row) == Some(1))
+    let cells = || rows.iter().flat_map(|row| &row.cells);
+    let widths = || cells().map(|cell| cell.digits.len());
+    let mut commands = cells().filter_map(|cell| cell.command.as_ref());
+    let counts_up = |row: &Row| match layout::first_index(row) {
+        Some(first) => row.has_commands() || (row.has_brackets && first == 1),
+        None => row.cells.is_empty(),
     };
     let may_be_pair = |row: &Row| {
         row.has_brackets && row.label.is_none() && row.cells.len() == 2 && row.line == rows[0].line
@@ -110,12 +134,7 @@ fn ambiguity_note(rows: &[Row], is_compact: bool) -> Option<&'static str> {
         )
     } else if layout::may_be_header(rows) {
         Some("The first line was read as a log. If it is a header of indexes, label it `index:`.")
-    } else if rows
-        .iter()
-        .flat_map(|row| &row.cells)
-        .filter_map(|cell| cell.command.as_ref())
-        .any(|command| ["t", "term"].contains(&command.key.as_str()))
-    {
+    } else if commands.any(|command| ["t", "term"].contains(&command.key.as_str())) {
         Some(
             "An entry like `3:t=2` was read as term 3 and a command. Write `3:t2` for index 3 and term 2.",
         )
@@ -156,8 +175,7 @@ fn is_compact(rows: &[Row]) -> bool {
 fn in_server_order(rows: &[Row]) -> Result<Vec<&Row>, LogsError> {
     let number_of = |row: &Row| -> Option<usize> {
         // The number in `leader for term 8` is not a server's.
-        let name = Some(short_name(row.label.as_ref()?))
-            .filter(|name| !name.to_lowercase().contains("term"))?;
+        let name = row.label.as_ref().filter(|name| !name.to_lowercase().contains("term"))?;
         name.split(|character: char| !character.is_ascii_digit())
             .find_map(|digits| digits.parse().ok())
     };

@@ -34,8 +34,10 @@ pub(super) struct Record {
 
 impl Record {
     /// Returns `None` if the words are not those of one entry.
-    fn of(words: &[&str]) -> Option<Self> {
-        let mut record = Self { text: words.join(" "), ..Self::default() };
+    fn of(words_and_commas: &[&str]) -> Option<Self> {
+        let words: Vec<_> = words_and_commas.iter().copied().filter(|word| *word != ",").collect();
+        let mut record =
+            Self { text: words_and_commas.join(" ").replace(" ,", ","), ..Self::default() };
         let mut parts = words.iter().flat_map(|word| parts_of(word)).peekable();
         let mut has_keys = false;
         while let Some(part) = parts.next() {
@@ -64,8 +66,12 @@ impl Record {
         });
         // Other named fields, such as `committed`, may differ between copies of one entry, so they are not its command.
         if has_keys {
-            record.has_ignored_fields = !record.command.is_empty();
-            record.command.clear();
+            let command = named_command(words_and_commas).unwrap_or_default();
+            record.has_ignored_fields = record.command.iter().any(|word| {
+                let value = after_command_key(word).unwrap_or(word);
+                if value.is_empty() { command.is_empty() } else { !command.contains(&value) }
+            });
+            record.command = command.into_iter().map(str::to_owned).collect();
         }
         (!record.fields.is_empty() && terms <= 1 && whole_entries.count() <= 1 && !is_server_state)
             .then_some(record)
@@ -110,6 +116,24 @@ impl Record {
     }
 }
 
+/// The rest of a word that begins with the field name `cmd` or `command`.
+fn after_command_key(word: &str) -> Option<&str> {
+    let (key, rest) = word.split_once([':', '=']).unwrap_or((word, ""));
+    ["cmd", "command"].contains(&key.to_lowercase().as_str()).then_some(rest)
+}
+
+/// The words of the command field, up to the next comma or field name.
+fn named_command<'a>(words: &[&'a str]) -> Option<Vec<&'a str>> {
+    let start = words.iter().position(|word| after_command_key(word).is_some())?;
+    let is_delimited = words.contains(&",") || words[start].contains(':');
+    let endings: &[char] = if is_delimited { &[',', ':'] } else { &['=', ':'] };
+    let mut command = vec![after_command_key(words[start])?];
+    command.extend(words[start + 1..].iter().take_while(|word| !word.contains(endings)));
+    // An address may differ between copies of one entry.
+    command.retain(|word| !word.is_empty() && !word.contains("0x") && !word.contains('@'));
+    Some(command)
+}
+
 fn name_for(key: &str) -> Option<Name> {
     match key.to_lowercase().trim_start_matches("log").trim_start_matches('_') {
         "term" | "t" => Some(Name::Term),
@@ -138,7 +162,7 @@ fn is_pair(word: &str) -> bool {
     word.contains(PAIR_SIGNS) && word.split(PAIR_SIGNS).all(|part| numbered_field(part).is_some())
 }
 
-/// The record at the start of the tokens, and its number of tokens. Only one that names its term may contain brackets.
+/// The record at the start of the tokens, and its number of tokens. Nested brackets require a field named `term`.
 fn record_at(tokens: &[Token]) -> Option<(Record, usize)> {
     if tokens.first() != Some(&Token::Open) {
         let word = tokens.first()?.word().filter(|word| is_pair(word))?;
@@ -157,6 +181,7 @@ fn record_at(tokens: &[Token]) -> Option<(Record, usize)> {
             }
             Token::Close(_) => depth -= 1,
             Token::Word(word) if depth == 1 => words.push(word.as_str()),
+            Token::Cell(_) if depth == 1 => words.push(","),
             _ => {}
         }
     }
@@ -237,21 +262,18 @@ fn counts_from(log: &[&Record], column: usize, first: u64) -> bool {
 pub(super) fn resolve(rows: &mut [Row], notes: &mut Vec<String>) -> Result<Option<u64>, LogsError> {
     let mut placeholder = None;
     for row in &mut *rows {
-        if row
-            .cells
-            .first()
-            .and_then(|cell| cell.record.as_ref())
-            .is_some_and(Record::is_placeholder)
-        {
+        let first = row.cells.first().and_then(|cell| cell.record.as_ref());
+        if first.is_some_and(Record::is_placeholder) {
             placeholder = row.cells.remove(0).record;
         }
     }
-    notes.extend(
-        placeholder.iter().map(|record| {
-            format!("The placeholder {} at index 0 was left out.", quote(&record.text))
-        }),
-    );
-    let Some(sample) = rows.iter().find_map(|row| row.records().last().copied()).cloned() else {
+    if let Some(record) = &placeholder {
+        notes.push(format!("The placeholder {} at index 0 was left out.", quote(&record.text)));
+    }
+    // Only an entry whose numbers differ can show the user which is which.
+    let has_equal_numbers = |record: &&Record| record.fields.first() == record.fields.last();
+    let records = rows.iter().flat_map(|row| row.records().into_iter().rev());
+    let Some(sample) = records.min_by_key(has_equal_numbers).cloned() else {
         return Ok(None);
     };
     let names = |record: &Record| record.fields.iter().map(|field| field.0).collect::<Vec<_>>();
@@ -281,7 +303,10 @@ pub(super) fn resolve(rows: &mut [Row], notes: &mut Vec<String>) -> Result<Optio
         ));
     }
     if sample.has_ignored_fields {
-        notes.push("Fields other than the term and the index were ignored.".to_owned());
+        notes.push(
+            "Some fields were ignored, so entries that differ only in them count as equal."
+                .to_owned(),
+        );
     }
     for cell in rows.iter_mut().flat_map(|row| &mut row.cells) {
         if let Some(record) = &cell.record {

@@ -2,11 +2,12 @@
 
 use super::LogsError;
 use super::labels::{
-    LOG_CAPTIONS, NOUNS, Style, bare, identifies, is_caption, is_role, is_usual, shared_names,
+    LOG_CAPTIONS, NOUNS, Style, bare, identifies, is_caption, is_plural, is_role, is_usual,
+    shared_names,
 };
 use super::lines::Piece;
 use super::records::Record;
-use super::tokens::{Token, is_blank, is_number, term_digits};
+use super::tokens::{Token, is_blank, is_number, starts_with_digit, term_digits};
 use crate::raft::text::{TEXT_CHARS_MAX, visible};
 use crate::sim::explain::logs::given::Assignment;
 use std::ops::Range;
@@ -17,9 +18,11 @@ use std::ops::Range;
 pub(super) struct Row {
     pub(super) line: usize,
     pub(super) label: Option<String>,
+    /// One-word remarks such as ` (leader)`, which [`super::Logs::labels`] reports as part of the label.
+    pub(super) label_suffix: String,
     pub(super) cells: Vec<Cell>,
     pub(super) remarks: Vec<String>,
-    /// Where each cell is in its line. It is empty unless the cells are plain numbers that only spaces align.
+    /// The character positions of each cell. This is only set if the cells are plain numbers, separated by spaces.
     pub(super) columns: Vec<Range<usize>>,
     /// Whether it has `-` or brackets. Such a row without cells is an intentionally empty log.
     pub(super) is_explicit: bool,
@@ -27,10 +30,10 @@ pub(super) struct Row {
     pub(super) has_colon: bool,
     /// Whether a colon or the end of a cell follows its label.
     pub(super) is_delimited: bool,
-    /// The column at which the space before the first of `columns` begins.
+    /// The character position just after the label.
     pub(super) label_end: usize,
-    /// Whether its label is on an earlier line.
-    pub(super) is_below_label: bool,
+    /// The number of brackets that begin with a plain number, like `[1:x]` but not `[T1:x]`.
+    pub(super) numbered_boxes: usize,
     pub(super) has_tabs: bool,
     pub(super) has_brackets: bool,
     /// Whether it has cell separators, such as commas or tabs.
@@ -58,6 +61,10 @@ impl Row {
         self.label.as_deref().is_some_and(is_usual)
     }
 
+    pub(super) fn has_commands(&self) -> bool {
+        self.cells.iter().all(|cell| cell.command.is_some())
+    }
+
     pub(super) fn style(&self) -> Option<Style> {
         self.label.as_deref().map(Style::of)
     }
@@ -83,6 +90,10 @@ impl Row {
         self.cells.iter().filter_map(|cell| cell.record.as_ref()).collect()
     }
 
+    fn not_a_term(&self, word: &str) -> LogsError {
+        self.error(format!("expected a term such as `2` or `2:x=3`, found {}", quote(word)))
+    }
+
     pub(super) fn error(&self, message: impl Into<String>) -> LogsError {
         LogsError::at(self.line, message)
     }
@@ -94,7 +105,7 @@ pub(super) fn quote(word: &str) -> String {
     format!("`{}{ellipsis}`", visible(&word.chars().take(TEXT_CHARS_MAX).collect::<String>()))
 }
 
-/// The rows of a piece: usually one, but each label begins another. So does each pair of brackets if `is_only_piece`.
+/// The rows of a piece: one for each label, or one for each inner list if the whole text is a list of lists.
 pub(super) fn rows(piece: &Piece, is_only_piece: bool) -> Result<Vec<Row>, LogsError> {
     let mut tokens = &piece.tokens[..];
     let is_list_of_lists = is_only_piece && is_list_of_lists(tokens);
@@ -120,9 +131,7 @@ pub(super) fn rows(piece: &Piece, is_only_piece: bool) -> Result<Vec<Row>, LogsE
             && own_tokens.contains(&Token::Open)
             && !own_tokens.iter().any(|token| matches!(token, Token::Close(_)));
         if is_open && let Some(word) = tokens.first().and_then(Token::word) {
-            return Err(
-                row.error(format!("expected a term such as `2` or `2:x=3`, found {}", quote(word)))
-            );
+            return Err(row.not_a_term(word));
         }
         captions += usize::from(row.is_blank() && row.has_caption());
         if captions > 2 {
@@ -133,23 +142,12 @@ pub(super) fn rows(piece: &Piece, is_only_piece: bool) -> Result<Vec<Row>, LogsE
         // A spreadsheet's empty row stays, because it may be meant as a log.
         let is_filler = row.label.is_none() && (!rows.is_empty() || !tokens.is_empty());
         if !(row.is_blank() && (is_filler || row.has_caption())) {
-            let is_stray = |previous: &Row| {
-                row.is_blank() && !row.has_colon && previous.style() != row.style()
-            };
-            if let Some(label) = &row.label
-                && let Some(previous) = rows.last()
-                && (is_stray(previous)
-                    || !label.split(' ').any(|word| identifies(word) || is_number(word)))
-            {
-                return Err(row.error(format!(
-                    "{} is in the middle of a log; remove it, or begin a new line",
-                    quote(label)
-                )));
+            if let Some(previous) = rows.last() {
+                check_begins_log(&row, previous)?;
             }
             if row.is_blank() && !(tokens.is_empty() || (row.has_colon && is_only_piece)) {
-                return Err(row.error(
-                    "a name follows another one; give each server its own line, with one name",
-                ));
+                let found = quote(tokens[0].word().unwrap_or("["));
+                return Err(row.error(format!("expected terms, but found {found}; write one server per line, with only its name and its terms")));
             }
             row.label.take_if(|label| LOG_CAPTIONS.contains(&bare(label).as_str()));
             rows.push(row);
@@ -164,6 +162,17 @@ pub(super) fn rows(piece: &Piece, is_only_piece: bool) -> Result<Vec<Row>, LogsE
         row.label_end = label.trim_end_matches([' ', '[']).chars().count();
     }
     Ok(rows)
+}
+
+/// Refuses a word that follows a log on the same line, unless it is clearly the next server's label.
+fn check_begins_log(row: &Row, previous: &Row) -> Result<(), LogsError> {
+    let Some(label) = &row.label else { return Ok(()) };
+    let is_stray = row.is_blank() && !row.has_colon && previous.style() != row.style();
+    if !is_stray && label.split(' ').any(|word| identifies(word) || is_number(word)) {
+        return Ok(());
+    }
+    let label = quote(label);
+    Err(row.error(format!("{label} is in the middle of a log; remove it, or begin a new line")))
 }
 
 /// A copy of the row for each server that its label names.
@@ -235,6 +244,9 @@ fn read_label(tokens: &mut &[Token], row: &mut Row) {
         words.push(word);
         *tokens = rest;
         while let [Token::Remark(remark), rest @ ..] = *tokens {
+            if remark.chars().all(char::is_alphanumeric) && !is_plural(remark) {
+                row.label_suffix.extend([" (", remark, ")"]);
+            }
             row.remarks.push(remark.clone());
             *tokens = rest;
         }
@@ -289,19 +301,24 @@ fn read_cells(tokens: &[Token], row: &mut Row) -> Result<(), LogsError> {
     let mut blanks = 0;
     let mut is_cell_used = false;
     for (position, token) in tokens.iter().enumerate() {
-        let has_command =
-            tokens.get(position + 1).and_then(Token::word).is_some_and(is_lone_command);
+        let next_word = tokens.get(position + 1).and_then(Token::word).unwrap_or_default();
         match token {
             Token::Remark(remark) => {
                 row.remarks.push(remark.clone());
                 continue;
             }
-            Token::Record(_) if blanks > 0 => {
-                return Err(
-                    row.error("an entry follows `-` or an empty cell, but a log cannot have gaps")
-                );
+            Token::Word(word) if is_blank(word) => {
+                row.is_explicit = true;
+                blanks += 1;
+            }
+            Token::Word(text) | Token::Record(Record { text, .. }) if blanks > 0 => {
+                return Err(row.error(format!(
+                    "{} follows `-` or an empty cell, but a log cannot have gaps",
+                    quote(text)
+                )));
             }
             Token::Record(record) => {
+                row.numbered_boxes += usize::from(starts_with_digit(&record.text));
                 row.is_explicit = true;
                 row.has_brackets = true;
                 row.cells.push(Cell {
@@ -321,21 +338,13 @@ fn read_cells(tokens: &[Token], row: &mut Row) -> Result<(), LogsError> {
                 continue;
             }
             Token::Open => {
+                row.numbered_boxes += usize::from(starts_with_digit(next_word));
                 row.has_brackets = true;
                 row.is_explicit = true;
             }
             Token::Close(_) => {}
-            Token::Word(word) if is_blank(word) => {
-                row.is_explicit = true;
-                blanks += 1;
-            }
-            Token::Word(word) if blanks > 0 => {
-                return Err(row.error(format!(
-                    "{} follows `-` or an empty cell, but a log cannot have gaps",
-                    quote(word)
-                )));
-            }
-            Token::Word(word) if word.ends_with(':') && !has_command => {
+
+            Token::Word(word) if word.ends_with(':') && !is_lone_command(next_word) => {
                 return Err(row
                     .error("a colon or an arrow is in the middle of a log; write only the terms"));
             }
@@ -360,11 +369,7 @@ fn read_entry(word: &str, row: &mut Row) -> Result<(), LogsError> {
             row.cells.push(Cell { digits: digits.to_owned(), ..Cell::default() });
         }
         None if term.is_empty() && is_command => {}
-        _ => {
-            return Err(
-                row.error(format!("expected a term such as `2` or `2:x=3`, found {}", quote(word)))
-            );
-        }
+        _ => return Err(row.not_a_term(word)),
     }
     if command.is_empty() {
         return Ok(());

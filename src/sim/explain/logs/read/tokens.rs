@@ -33,6 +33,10 @@ pub(super) fn is_number(word: &str) -> bool {
     !word.is_empty() && word.bytes().all(|byte| byte.is_ascii_digit())
 }
 
+pub(super) fn starts_with_digit(word: &str) -> bool {
+    word.starts_with(|first: char| first.is_ascii_digit())
+}
+
 pub(super) fn is_blank(word: &str) -> bool {
     BLANKS.contains(&word.to_lowercase().as_str())
 }
@@ -80,7 +84,7 @@ pub(super) fn tokens(text: &str) -> Vec<Token> {
     with_short_cells(tokens)
 }
 
-/// The words in parentheses at the start of a text, if they follow a name or an entry, and are no entry themselves.
+/// The remark at the start of a text, such as `(offline)`. A remark follows a name or an entry.
 fn remark<'a>(text: &'a str, previous: &Token) -> Option<&'a str> {
     let text = text.strip_prefix('(')?;
     let words = &text[..text.bytes().take(REMARK_BYTES_MAX).position(|byte| byte == b')')?];
@@ -89,9 +93,7 @@ fn remark<'a>(text: &'a str, previous: &Token) -> Option<&'a str> {
     let may_be_entry = words.contains(|character: char| character.is_ascii_digit());
     let is_remark = match previous {
         Token::Word(word) if word.ends_with(':') => false,
-        Token::Word(_) | Token::Remark(_) => {
-            has_words && !words.starts_with(|first: char| first.is_ascii_digit())
-        }
+        Token::Word(_) | Token::Remark(_) => has_words && !starts_with_digit(words),
         Token::Close(')') => has_words && !may_be_entry,
         Token::Close(_) => has_words,
         _ => false,
@@ -141,11 +143,7 @@ fn bracketed_name(text: &str) -> Option<usize> {
     let is_name = name.starts_with(char::is_alphabetic)
         && (is_open || length == 1)
         && term_digits(&name[..length]).is_none();
-    if is_name && name[length..].starts_with(')') {
-        Some(usize::from(is_open) + length + 1)
-    } else {
-        None
-    }
+    (is_name && name[length..].starts_with(')')).then_some(usize::from(is_open) + length + 1)
 }
 
 /// The word at the start of a text, and its length. A label ends at its colon, but `1:x=3` is one word.
@@ -155,7 +153,7 @@ fn word(text: &str, earlier: &[Token]) -> (Token, usize) {
         .or_else(|| text.find([' ', ',', '\t', '|', ';', '[', ']', '{', '}', '(', ')']))
         .unwrap_or(text.len());
     let word = &text[..length];
-    let is_number = word.starts_with(|first: char| first.is_ascii_digit());
+    let is_number = starts_with_digit(word);
     let label_length = match word.split_once([':', '=']) {
         Some((label, _)) if word[label.len()..].starts_with('=') => {
             let is_label = earlier.is_empty() || word.ends_with('=');
@@ -166,11 +164,7 @@ fn word(text: &str, earlier: &[Token]) -> (Token, usize) {
             // `server 1:1 1 2` has a label, but `1:1 2:1` has none.
             let follows_noun =
                 matches!(earlier.last(), Some(Token::Word(noun)) if takes_number(noun, text));
-            if follows_noun && !rest.starts_with(char::is_alphabetic) {
-                Some(label.len())
-            } else {
-                None
-            }
+            (follows_noun && !rest.starts_with(char::is_alphabetic)).then_some(label.len())
         }
         Some((term, rest))
             if !earlier.is_empty() && term_digits(term).is_some() && !rest.is_empty() =>
