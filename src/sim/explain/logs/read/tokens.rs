@@ -127,10 +127,12 @@ fn with_short_cells(tokens: Vec<Token>) -> Vec<Token> {
             short.push(token.clone());
         }
     }
-    // A single `term 8` among words is part of a label or a title.
+    // A single `term 8` among words is part of a label, a title or a record.
     let begins_cell =
         |pair: &[Token]| pair[0].word().is_none() && pair[1].word().and_then(prefix_for).is_some();
-    let is_cell = prefixes == ['t'] && tokens.windows(2).any(begins_cell);
+    let enclosed = short.iter().skip_while(|token| **token != Token::Open);
+    let is_record = enclosed.filter_map(Token::word).count() > 1;
+    let is_cell = prefixes == ['t'] && !is_record && tokens.windows(2).any(begins_cell);
     let is_row = prefixes.len() > 1 && prefixes.iter().all(|prefix| *prefix == prefixes[0]);
     if is_cell || is_row { short } else { tokens }
 }
