@@ -113,7 +113,7 @@ fn values_that_differ_are_never_shortened_to_the_same_text() {
         let [first, last] = ["s1", "s3"].map(|name| {
             window.row(name).split_once('│').expect("a separator").1.replace(['≠', ' '], "")
         });
-        assert!(first.starts_with("due=") && first != last, "{}", window.shown());
+        assert!(window.row("role").contains("│ due") && first != last, "{}", window.shown());
         let table = text_of(&mut window.sized(120, 30), Pane::Store);
         let row: Vec<_> = table.split(' ').skip_while(|word| *word != "due").collect();
         assert!(row[2] == "(s3)" && row[1] != row[3], "{table}");
@@ -204,6 +204,56 @@ fn showing_only_the_logs_is_independent_of_the_zoom() {
 }
 
 #[test]
-fn a_narrow_store_keeps_a_short_key_whole() {
-    diverged(5).sized(60, 20).sees("│≠city=pa…").sees("│ city=os…");
+fn a_narrow_store_moves_the_key_into_its_heading_to_keep_the_values_whole() {
+    diverged(5).sized(60, 20).sees("│ city +2").sees("│≠paris").sees("│ oslo");
+    let mut window =
+        after(3, "elect s1; settle; submit a=1; settle; isolate s3; submit price=1000000; settle");
+    window.sees("│ price +1").sees("│ 1000000").sees("│≠not set");
+}
+
+#[test]
+fn the_caption_has_the_newest_command_if_it_does_not_fit_beside_the_conflict() {
+    let mut window =
+        after(3, "elect s1; settle; isolate s1; submit s1 city=Johannesburg; elect s2; settle");
+    window.line("submit s2 deadline=2026-12-29; settle; tick 20");
+    window.sees("!1 city=Johannesburg").sees("─ Logs ─ #3 deadline=2026-12-29").sees("─ Store ");
+    window.sized(60, 20).sees("!1 city=Johannesburg").sees("s2's #3 is deadline=2026-12-29");
+}
+
+#[test]
+fn the_last_entry_of_each_log_is_in_view() {
+    let mut window = after(5, "elect s1; settle");
+    for fault in ["crash s5", "isolate s4", "tick"] {
+        window.line("repeat 20: submit s1 n=$i").line("settle").line(fault);
+    }
+    let indexes = window.row("role");
+    assert!(["21", "41", "61"].iter().all(|index| indexes.contains(index)), "{indexes}");
+}
+
+#[test]
+fn a_shortened_url_keeps_both_ends_and_the_title_offers_the_zoom() {
+    let mut window = after(3, &format!("elect s1; settle; submit url=\"{URL}\"")).sized(120, 30);
+    window.sees("url=https://…to/a/page").sees("z shows all");
+}
+
+#[test]
+fn the_store_shows_the_preset_key_that_a_text_mentions() {
+    for rule in [
+        "commit-own-term-only",
+        "commit-within-match",
+        "conflict-replaced",
+        "entries-follow-match",
+        "last-term-first",
+    ] {
+        let mut window = TestWindow::shipped(&format!("rules/{rule}"));
+        let is_shown = (0..30).any(|_| window.keys("PgDn").shown().contains("│≠k2=t"));
+        assert!(is_shown, "{}", window.shown());
+    }
+}
+
+#[test]
+fn a_small_window_keeps_the_warning_and_the_walls_when_no_group_has_a_majority() {
+    let mut window = after(7, "split 147|25|36; elect s3 s5").sized(60, 20);
+    let network = text_of(window.sees("NO QUORUM"), Pane::Network);
+    assert!((1..=2).contains(&network.matches('✗').count()), "{}", window.shown());
 }

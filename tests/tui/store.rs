@@ -72,7 +72,8 @@ fn the_newest_keys_are_shown_and_the_rest_are_counted() {
 fn long_and_binary_values_are_cut_with_a_mark_and_a_long_key_keeps_its_end() {
     let long = "elect s1; settle; submit \"user:1000:name\"=\"a rather long value\"; settle";
     let mut window = after(3, (80, 24), long);
-    ends(&mut window, "s2", "│ …:name=a ra…");
+    ends(&mut window, "role", ":1000:name");
+    ends(&mut window, "s2", "│ a rather lo…");
     let mut window =
         after(3, (80, 24), "elect s1; settle; submit e=\"\" b=\"\u{202e}\u{202e}\"; settle");
     let shown = row(&mut window, "s2");

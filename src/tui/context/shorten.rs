@@ -8,6 +8,22 @@ use crate::tui::toolkit::theme::Theme;
 const BYTES_PER_COLUMN: usize = 4;
 /// The characters that are read beyond that, to see whether a number goes on.
 const LOOK_AHEAD: usize = 32;
+/// From this width on, a shortened URL or path keeps both ends.
+const WIDTH_FOR_BOTH_ENDS: u16 = 12;
+
+/// Like [`start`], but a URL or a path also keeps its end, where similar ones differ: `https://…-07.pdf`.
+pub(crate) fn value(bytes: &[u8], width: u16, theme: &Theme) -> String {
+    let text = start(bytes, width, theme);
+    let is_cut = text.ends_with(theme.signs.more) && text.as_bytes() != bytes;
+    if width < WIDTH_FOR_BOTH_ENDS || !text.contains('/') || !is_cut {
+        return text;
+    }
+    let mut head = start(bytes, width / 2, theme);
+    // The end brings its own ellipsis.
+    head.pop();
+    let tail = end(bytes, width - columns(&head), theme);
+    head + &tail
+}
 
 /// The whole text if it fits, or else its start: `https://exa…`.
 pub(crate) fn start(bytes: &[u8], width: u16, theme: &Theme) -> String {
@@ -21,7 +37,7 @@ pub(crate) fn start(bytes: &[u8], width: u16, theme: &Theme) -> String {
 
 /// The whole text if it fits, or else its end: `…:name`.
 pub(crate) fn end(bytes: &[u8], width: u16, theme: &Theme) -> String {
-    let skipped = bytes.len().saturating_sub(usize::from(width + 1) * BYTES_PER_COLUMN);
+    let skipped = bytes.len().saturating_sub((usize::from(width) + 1) * BYTES_PER_COLUMN);
     let text = words::value(&bytes[skipped..], usize::MAX);
     if skipped == 0 && columns(&text) <= width {
         return text;
@@ -35,10 +51,11 @@ pub(crate) fn end(bytes: &[u8], width: u16, theme: &Theme) -> String {
     format!("{}{kept}", theme.signs.more)
 }
 
-/// Shortens different values to different texts: their starts, their ends, or else `…(a)`, `…(b)` after their starts.
+/// Shortens different values to different texts: their starts or, if those are equal, their ends. If the ends are equal
+/// too, each start gets a letter: `…(a)`, `…(b)`.
 pub(crate) fn distinct(values: &[&[u8]], width: u16, theme: &Theme) -> Vec<String> {
     let ellipsis = theme.signs.more.to_string();
-    for shorten in [start, end] {
+    for shorten in [value, end] {
         let texts: Vec<_> = values.iter().map(|value| shorten(value, width, theme)).collect();
         let is_unique = |text: &String| texts.iter().filter(|other| *other == text).count() == 1;
         if texts.iter().all(|text| is_unique(text) && (*text != ellipsis || width <= 1)) {

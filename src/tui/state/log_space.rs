@@ -22,6 +22,8 @@ pub struct LogSpace {
     pub(crate) last_index: Index,
     /// The first keys that clients write, each with the length of its longest value.
     keys: BTreeMap<Vec<u8>, usize>,
+    /// A rule that is switched off takes effect, so the stores may come to disagree about any key.
+    pub(crate) breaks_rule: bool,
     /// The play is a lecture: it has chapters.
     pub is_lecture: bool,
 }
@@ -47,6 +49,7 @@ impl LogSpace {
 impl Observer for LogSpace {
     fn happened(&mut self, events: &[ClusterEvent]) {
         for event in events {
+            self.breaks_rule |= event.off.is_some();
             match &event.fact {
                 Fact::Node(Event::Appended { last, .. } | Event::Taken { last, .. }) => {
                     self.last_index = self.last_index.max(*last);

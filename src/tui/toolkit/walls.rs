@@ -11,11 +11,11 @@ use std::cmp;
 const HUB_POSITIONS: [f64; 6] = [0.0, 0.2, 0.4, 0.6, 0.8, 1.0];
 /// The points that are tried for a wall to cross the ring, as fractions of the way between two servers.
 const CROSSING_POSITIONS: [f64; 9] = [0.5, 0.44, 0.56, 0.38, 0.62, 0.32, 0.68, 0.26, 0.74];
-/// The cost of a wall's dot on a badge. One on a timer costs 1.
+/// The cost of each dot of a wall that lies on a badge. A dot on a timer costs 1.
 pub(crate) const BADGE_COST: u32 = 100;
 /// The distance that a message keeps from the hub, in dots.
 const HUB_CLEARANCE: f64 = 6.0;
-/// A wall of this many dots leaves any screen.
+/// The length of a wall in dots, which is enough to reach the edge of any screen.
 const WALL_LENGTH: u16 = 2000;
 
 #[derive(Default)]
@@ -25,7 +25,7 @@ pub(crate) struct Walls {
     pub(crate) crossings: Vec<Point>,
 }
 
-/// The way of a message: two straight legs, which form one line unless the hub is in the way.
+/// The path of a message: a straight line, with one bend if it has to go around the hub.
 #[derive(Clone, Copy)]
 pub(crate) struct Route {
     pub(crate) start: Point,
@@ -118,7 +118,7 @@ impl Walls {
         self.lines().filter_map(|wall| intersection(line, wall)).min_by(f64::total_cmp)
     }
 
-    /// The point through which a line within one region has to go instead, if it does not stay clear of the hub.
+    /// The point at which a line within one region must bend to avoid the hub. `None` if it can stay straight.
     pub(crate) fn detour(&self, line: (Point, Point)) -> Option<Point> {
         let hub = self.hub;
         let mut slices = self.crossings.iter().zip(self.crossings.iter().cycle().skip(1));

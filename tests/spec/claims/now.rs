@@ -67,7 +67,7 @@ const SENTENCES: &[(&str, Judge)] = &[
     ("sN has restarted, and its store is empty", |m, n| {
         m.has_restarted(n[0]) && m.s(n[0]).store.is_empty()
     }),
-    ("sN has restarted, and its store is that of its snapshot", |m, n| {
+    ("sN has restarted, and its store comes from its snapshot", |m, n| {
         m.has_restarted(n[0]) && m.s(n[0]).applied == m.s(n[0]).memory.covered
     }),
     ("It has yet to learn what is committed", |m, n| m.s(n[0]).commit < m.truth.committed_index()),

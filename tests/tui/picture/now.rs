@@ -296,7 +296,7 @@ fn a_newer_fault_replaces_a_deletion() {
 
 #[test]
 fn it_explains_the_store_of_a_restarted_server() {
-    for (before, store) in [("tick", "is empty."), ("snapshot s1", "is that of its snapshot.")] {
+    for (before, store) in [("tick", "is empty."), ("snapshot s1", "comes from its snapshot.")] {
         let line = format!(
             "elect s1; settle; submit x=1; settle; {before}; crash s1; tick 30; restart s1"
         );

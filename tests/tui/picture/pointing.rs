@@ -30,7 +30,6 @@ fn a_phrase_is_underlined_and_its_words_stand_beside_each_named_log() {
     let mut window = at_text("First [s1, s2 and s3 stored x=1]. Later on, [s3 s4 chose s5].");
     window.sees("First s1, s2 and s3 stored x=1. Later on, s3 ▌ s4 chose s5.").misses("[");
     assert_eq!(underlined(&mut window), ["s1, s2 and s3 stored x=1s3", "s4 chose s5"]);
-    window.size = (90, 24);
     let tags = ["s1", "s3", "s4", "s5"].map(|name| {
         let row = window.row(name);
         (row.contains("stored x=1"), row.contains("chose s5"))
@@ -74,6 +73,17 @@ fn the_presenter_view_points_too() {
     let mut window = at_text("Now [s3 knows it].");
     window.keys("V").misses("Servers").sees("✓ committed up to #3").sees("client  y=2 at s1  ok");
     assert!(window.row("s3").contains("knows it"), "{}", window.shown());
+}
+
+#[test]
+fn figure_9_tags_the_shared_server_with_both_majorities() {
+    let mut window = TestWindow::shipped("figure-9");
+    let is_reached = (0..20).any(|_| window.keys("PgDn").shown().contains("This is the picture"));
+    assert!(
+        is_reached && window.row("s3").contains("← stored x=1 ← voted for s5"),
+        "{}",
+        window.shown()
+    );
 }
 
 #[test]

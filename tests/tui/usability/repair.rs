@@ -87,8 +87,9 @@ fn the_sixth_round_of_figure_7_tells_the_whole_story_at_80x24() {
 #[test]
 fn the_check_is_readable_in_a_small_window_in_ascii_and_in_the_presenter() {
     let mut window = after_rounds(6).sized(60, 20);
-    window.keys("7").sees("✗ s4 deleted old #11, s5 old #11-12");
-    assert!(window.row("s7").contains("!2«") && window.row("s3").contains("has no #5"));
+    window.keys("7").sees("✗ s4 deleted old #11, s5 #11-12, s6 #6-7");
+    assert!(window.row("s7").contains("!2«") && window.row("s7").contains(" no"));
+    assert!(window.row("s3").contains("has no #5"));
     window.line("deliver s6->s1 append-reply").sees("prevLogIndex 5, prevLogTerm 4; s7's is 2");
     let mut window = window.sized(80, 24);
     window

@@ -189,8 +189,8 @@ fn hints(view: &View<'_>, layout: &Layout) -> Vec<KeyHint> {
     hints
 }
 
-/// The hints of free play, which stay in their [`PLACES`] whatever the cluster does. A key that matters at this moment, and has
-/// no place at this width, covers the last of them.
+/// The hints of free play, which stay in their [`PLACES`] whatever the cluster does. If an urgent key does not fit, it
+/// replaces the last hint that is not urgent.
 fn fixed_hints(view: &View<'_>, width: u16) -> Vec<KeyHint> {
     let hint_of = |key: Key| Some(hint(view, keymap::topmost_binding(key, view)?.0, None));
     let mut hints = Vec::new();

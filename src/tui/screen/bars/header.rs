@@ -93,7 +93,12 @@ fn draw_cluster(view: &View<'_>, name_width: u16, width: u16, pen: &mut Pen<'_>)
     let process_fields =
         process_status(view).into_iter().map(|text| Line::styled(text, view.theme.ask()));
     let mut gap = 1;
-    for field in process_fields.chain([connectivity_field(view)]) {
+    let mut connectivity = connectivity_field(view);
+    // A narrow header keeps only the warning.
+    if view.facts.has_no_quorum() && pen.room() <= cells(connectivity.width()).saturating_add(gap) {
+        connectivity = Line::styled("NO QUORUM", view.theme.lost().bold());
+    }
+    for field in process_fields.chain([connectivity]) {
         if pen.room() > cells(field.width()).saturating_add(gap) {
             pen.skip(gap).line(&field);
             gap = 2;

@@ -94,16 +94,17 @@ pub(super) fn note_wordings(view: &View<'_>, node: NodeView<'_>, lines: u16) -> 
     wordings.iter().map(|text| format!("{} {text}", view.theme.signs.no)).collect()
 }
 
-/// The caption for a table whose rows have no room for the notes: `✗ s4 deleted old #11, s5 old #11-12`.
+/// The caption for a table whose rows have no room for the notes: `✗ s4 deleted old #11, s5 #11-12`.
 pub(super) fn caption(view: &View<'_>, width: u16) -> String {
     let mut parts = Vec::new();
     let mut previous_verb = "";
     for deletion in view.deletions() {
-        let (server, verb, range) = (deletion.server, deletion.verb(), old_range(view, deletion));
+        let server = deletion.server;
+        let verb = deletion.verb();
         if verb == previous_verb {
-            parts.push(format!("{server} {range}"));
+            parts.push(format!("{server} {}", deletion.range()));
         } else {
-            parts.push(format!("{server} {verb} {range}"));
+            parts.push(format!("{server} {verb} {}", old_range(view, deletion)));
         }
         previous_verb = verb;
     }
@@ -112,5 +113,9 @@ pub(super) fn caption(view: &View<'_>, width: u16) -> String {
         let rest = if count < parts.len() { format!(" {}", signs.more) } else { String::new() };
         format!("{} {}{rest}", signs.no, parts[..count].join(", "))
     });
-    words::first_that_fits(wordings, width)
+    let only = view.deletions().next().filter(|it| parts.len() == 1 && it.is_single());
+    let with_command = only
+        .filter(|it| it.commands(1).is_some())
+        .map(|it| format!("{} {} {} {}", signs.no, it.server, it.verb(), it.described()));
+    words::first_that_fits(with_command.into_iter().chain(wordings), width)
 }

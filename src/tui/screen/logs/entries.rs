@@ -28,7 +28,7 @@ pub(super) fn draw_indexes(
     if grid.columns.is_empty() && grid.gaps.is_empty() {
         Pen::on(buffer, area, 0, theme).skip(1).text("no entries", theme.label());
     }
-    // A label that is wider than its column displaces those of a higher rank.
+    // If labels would overlap, the one with the earliest of these reasons is drawn.
     let rank = |column: &Column| {
         let reasons = [
             view.chosen_index() == Some(column.index),

@@ -38,7 +38,7 @@ pub(in crate::tui::screen) fn cell_text(view: &View<'_>, entry: Entry<'_>, width
         Command::Set { key, value } if columns(&whole) > width_max => {
             let key = shorten::start(key, width_max, theme);
             let value_width = width.saturating_sub(columns(&key) + 1).max(1);
-            format!("{key}={}{serial}", shorten::start(value, value_width, theme))
+            format!("{key}={}{serial}", shorten::value(value, value_width, theme))
         }
         _ => whole + &serial,
     }

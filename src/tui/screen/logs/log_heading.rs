@@ -1,10 +1,13 @@
-//! The titles of Servers, Logs and Store, and the caption about the selected entry, a consistency check or a deletion.
+//! The titles of Servers, Logs and Store, and the caption about an entry, a consistency check or a deletion.
 
+use super::entry_text::cell_text;
+use super::grid::Form;
 use super::servers::{self, ServerColumns};
 use super::style::{STRIP_WIDTH_FOR_TITLE, TableKind, WIDTH_FOR_TITLES};
 use super::table::Table;
 use super::{deleted, priorities};
 use crate::raft::ids::Index;
+use crate::raft::log::Payload;
 use crate::tui::context::{View, words};
 use crate::tui::toolkit::heading::Heading;
 use crate::tui::toolkit::pen::{Pen, cells, columns};
@@ -93,7 +96,7 @@ fn caption(view: &View<'_>, table: &Table<'_>, width: u16) -> Option<Line<'stati
             return padded(words::first_that_fits(wordings, width), theme.loud());
         }
     }
-    // The check of another follower gives way only to a deletion that has no note at all.
+    // If the check is about a different follower, a deletion takes the caption only if its row has no note at all.
     let is_about_other = checks
         .is_some_and(|checks| view.deletions().all(|it| it.server != checks.described_follower()));
     let needs_label = if is_about_other {
@@ -104,7 +107,35 @@ fn caption(view: &View<'_>, table: &Table<'_>, width: u16) -> Option<Line<'stati
     if needs_label {
         return padded(deleted::caption(view, width), theme.lost().bold());
     }
-    padded(checks?.caption(theme, width), theme.loud())
+    match checks {
+        Some(checks) => padded(checks.caption(theme, width), theme.loud()),
+        None => padded(displaced_newest_entry(view, table, width)?, theme.loud()),
+    }
+}
+
+fn has_conflict(view: &View<'_>) -> bool {
+    view.seen_nodes().any(|node| priorities::first_conflict(view, node).is_some())
+}
+
+/// Describes the newest entry, if a conflict has left no room for its command in the table.
+fn displaced_newest_entry(view: &View<'_>, table: &Table<'_>, width: u16) -> Option<String> {
+    if !has_conflict(view) {
+        return None;
+    }
+    let longest = view.seen_nodes().max_by_key(|node| node.log().last_index());
+    view.facts.leader.into_iter().chain(longest).find_map(|node| {
+        let index = node.log().last_index();
+        let entry = node.log().entry(index).filter(|entry| entry.payload != Payload::Noop)?;
+        let label = format!("#{index}");
+        let command = cell_text(view, entry, width.saturating_sub(columns(&label) + 1));
+        let is_expanded = table.grid.column(index).is_some_and(|it| it.form == Form::Expanded);
+        if is_expanded || command.is_empty() {
+            return None;
+        }
+        let wordings =
+            [format!("{}'s {label} is {command}", node.id()), format!("{label} {command}")];
+        Some(words::first_that_fits(wordings, width))
+    })
 }
 
 /// Says how many indexes are out of view, and what the marks mean, as far as `width` allows.
@@ -120,12 +151,10 @@ fn legend(view: &View<'_>, table: &Table<'_>, width: u16) -> Line<'static> {
     };
     let hidden_count = table.grid.hidden_count(view.last_index());
     if hidden_count > 0 {
-        let has_hint = table.style.kind == TableKind::Panes && table.area.width > WIDTH_FOR_TITLES;
-        let text = if has_hint { " hidden (z shows all)" } else { " hidden" };
-        add(Span::styled(hidden_count.to_string(), theme.loud()), &[text, " hidden"]);
+        add(Span::styled(hidden_count.to_string(), theme.loud()), &[" hidden"]);
     }
     let check_mark = Span::styled(theme.committed_sign().to_string(), theme.loud());
-    if view.seen_nodes().any(|node| priorities::first_conflict(view, node).is_some()) {
+    if has_conflict(view) {
         add(Span::styled("!", theme.alarm()), &[" conflict"]);
         // A range of indexes would seem to include the entries in conflict.
         add(check_mark, &[" committed"]);
@@ -133,6 +162,12 @@ fn legend(view: &View<'_>, table: &Table<'_>, width: u16) -> Line<'static> {
         add(check_mark, &[&format!(" committed up to #{}", view.committed()), " committed"]);
     } else if view.last_index() > Index::ZERO {
         add(Span::default(), &["nothing is known to be committed", "no commit is known"]);
+    }
+    let mut commands = table.rows.iter().flat_map(|row| &row.cells).map(|(_, cell)| &cell.command);
+    let is_abridged =
+        hidden_count > 0 || commands.any(|it| it.is_empty() || it.contains(theme.signs.more));
+    if is_abridged && table.style.kind == TableKind::Panes && table.area.width > WIDTH_FOR_TITLES {
+        add(Span::styled("z", theme.loud().bold()), &[" shows all"]);
     }
     line
 }

@@ -1,7 +1,7 @@
 //! Notes beside or below the logs. A row has at most one note, which is the first of these that applies: what the server
 //! [`deleted`], its verdict in a consistency check, or its [`votes`]. The tags of a text that points at it follow.
 
-use super::grid::Grid;
+use super::grid::{Form, Grid};
 use super::style::{TableKind, TableStyle};
 use super::{deleted, votes};
 use crate::raft::ids::{Index, NodeId};
@@ -16,6 +16,8 @@ use std::collections::BTreeMap;
 pub(super) const NOTE_WIDTH: u16 = 13;
 /// The same for `✗ old #2-3 deleted`.
 const DELETION_WIDTH: u16 = 19;
+/// The position, among a row's [`tag_wordings`], of the shortest one that still has all tags.
+const ALL_TAGS_SHORT: usize = 2;
 
 #[derive(Default)]
 pub(super) struct LogNotes {
@@ -48,7 +50,7 @@ impl RowNotes {
     /// The width of wordings that are short but clear.
     fn short_width(&self) -> u16 {
         let note_width = if self.is_deletion { DELETION_WIDTH } else { NOTE_WIDTH };
-        width_of(self.note.first()).min(note_width).max(width_of(self.tags.last()))
+        width_of(self.note.first()).min(note_width).max(width_of(self.tags.get(ALL_TAGS_SHORT)))
     }
 
     /// A deletion gets its room first, and then the tags, because the text relies on them.
@@ -97,7 +99,7 @@ impl LogNotes {
         Self { rows }
     }
 
-    /// The columns that the notes would like to have after the longest log.
+    /// The columns to keep free for the notes after the longest log.
     pub(super) fn reserved_width(&self, view: &View<'_>, style: &TableStyle) -> u16 {
         // An empty log has its whole row for a note.
         let with_entries = view.seen_nodes().filter(|node| node.log().last_index() > Index::ZERO);
@@ -125,6 +127,11 @@ impl LogNotes {
                 let row_end = grid.end_of(node.log().last_index().max(marked.unwrap_or_default()));
                 logs_end.min(width.saturating_sub(needed)).max(row_end)
             };
+            // A verdict may touch a compact entry if it has no room otherwise.
+            let ends_compact = grid.columns.last().is_some_and(|it| it.form == Form::Compact);
+            if ends_compact && width.saturating_sub(row.x) == columns("no") {
+                row.x = row.x.saturating_sub(1);
+            }
             row.fit(width.saturating_sub(row.x));
         }
     }
@@ -150,7 +157,9 @@ impl LogNotes {
         let Some(row) = self.rows.get(&server).filter(|row| row.full_width() > 0) else { return };
         let mut pen = Pen::on(buffer, lines, row.is_below.into(), theme);
         if row.is_below {
-            pen.symbol(if theme.is_ascii() { '^' } else { '↑' }, theme.loud());
+            // A note is about the whole row, and an arrow would seem to point at its first entry.
+            let sign = if row.note.is_empty() { '↑' } else { '└' };
+            pen.symbol(if theme.is_ascii() { '^' } else { sign }, theme.loud());
         }
         pen.go_to(row.x);
         if let Some(note) = row.note.first() {
@@ -165,7 +174,7 @@ impl LogNotes {
     }
 }
 
-/// The wordings of a server's tags, longest first. They lose the servers' names, their indexes, and then the last tags.
+/// The wordings of a server's tags, longest first. Shorter ones omit the servers' names, then the indexes, then whole tags.
 fn tag_wordings(view: &View<'_>, server: NodeId) -> Vec<String> {
     let [arrow, _] = view.theme.arrows();
     let pointers =

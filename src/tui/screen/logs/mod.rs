@@ -1,7 +1,7 @@
 //! The server table: a row per server, which runs through the panes Servers ([`servers`]), Logs ([`entries`]) and, in a
 //! narrow window, Store ([`store_strip`]). They share their rows, so the layout and the focus treat them as one pane.
 //!
-//! Begin with [`table`], whose row loop serves every view. [`style`] says what a view has, and [`priorities`] chooses the
+//! Begin with [`table`], whose row loop serves every view. [`style`] lays out each view, and [`priorities`] chooses the
 //! visible entries. [`log_heading`] is the line above the table, and [`clients`] the one below.
 
 pub(super) mod clients;
@@ -150,7 +150,7 @@ fn hit(view: &View<'_>, area: Rect, position: Position) -> Option<Target> {
 }
 
 /// Whether the caption gets the line below the table, because the title of Logs is too short for it. The caption of a
-/// check may cover writes that are over.
+/// check may also cover writes that have been answered.
 fn takes_client_line(view: &View<'_>, width: u16) -> bool {
     let is_asked_for = view.ui.on_entry && view.playing_as.is_none();
     let gives_way = |record: &&RequestRecord| {

@@ -53,14 +53,18 @@ pub(super) fn grid(view: &View<'_>, style: &TableStyle, note_width: u16) -> Grid
         conflicts.iter().filter(|(node, index)| node.commit_index() >= index.prev());
     builder.set_apart = after_check_mark.map(|(_, index)| *index).collect();
 
+    let anchor = show_cursor(view, style, &mut builder);
     // A play's texts mention its commands, so those matter more than notes.
     if view.simulation.has_texts() && builder.clone().show_all(Form::Expanded) {
         let entries = view.seen_nodes().flat_map(|node| node.log().iter());
         for entry in entries.filter(|entry| entry.payload != Payload::Noop) {
             builder.show(entry.index, Form::Expanded);
         }
+        // Only no-ops and snapshots are left to expand, and a text's tags matter more than they do.
+        if view.pointers().iter().any(|pointer| !pointer.tag.is_empty()) {
+            return builder.fill(anchor, note_width);
+        }
     }
-    let anchor = show_cursor(view, style, &mut builder);
     show_mentioned(view, &mut builder);
     let conflict = conflicts.iter().map(|(_, index)| *index).min();
     let leader = view.facts.leader.filter(|leader| view.sees(leader.id()));
@@ -70,17 +74,16 @@ pub(super) fn grid(view: &View<'_>, style: &TableStyle, note_width: u16) -> Grid
         builder.show(index, Form::Compact);
         builder.show(index, Form::Expanded);
     }
-    let shortest = view.seen_nodes().map(|node| node.log().last_index()).min();
-    for index in [divergence.map(Index::prev), shortest].into_iter().flatten() {
+    // Without their last entries, logs of different lengths would look alike.
+    let log_ends = view.seen_nodes().map(|node| node.log().last_index());
+    for index in divergence.map(Index::prev).into_iter().chain(log_ends) {
         builder.show(index, Form::Compact);
     }
-    // Serial numbers and membership changes are the point of the runs that have them.
+    // If a run has serial numbers or membership changes, they are what the user is watching.
     let recent = leader.into_iter().flat_map(|leader| {
         let log = leader.log();
-        (1..=log.last_index().0)
-            .rev()
-            .take(RECENT_ENTRIES)
-            .filter_map(|index| log.entry(Index(index)))
+        let indexes = (1..=log.last_index().0).rev().take(RECENT_ENTRIES);
+        indexes.filter_map(|index| log.entry(Index(index)))
     });
     for entry in recent {
         let bytes = entry.payload.as_bytes();

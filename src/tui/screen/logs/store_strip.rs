@@ -1,4 +1,5 @@
-//! The store as a strip beside the logs, with `key=value` for the most recently written keys.
+//! The store as a strip beside the logs, with `key=value` for the most recently written keys. If even the newest pair is
+//! too wide, its key moves into the heading.
 //!
 //! Values are compared with those of the server that has applied most. [`crate::tui::screen::store`] has the full table.
 
@@ -7,18 +8,14 @@ use crate::raft::ids::NodeSet;
 use crate::sim::cluster::NodeView;
 use crate::tui::context::store_keys::{recent_keys, reference_server};
 use crate::tui::context::{View, shorten, words};
-use crate::tui::screen::store::values::{KeyValues, value_style};
+use crate::tui::screen::store::values::{KeyValues, VALUE_WIDTH_MIN, value_style};
 use crate::tui::toolkit::pen::{Pen, columns};
 use ratatui::buffer::Buffer;
 use ratatui::layout::Rect;
 
-/// A key is not shortened to fewer columns, because a fragment would not identify it.
-const KEY_WIDTH_MIN: u16 = 7;
-/// A long key leaves this many columns to its values, which is enough to tell them apart.
-const VALUE_WIDTH_MIN: u16 = 4;
-
 struct KeyColumn<'a> {
-    name: String,
+    /// `key=`, or nothing if the key is in the heading.
+    prefix: String,
     values: KeyValues<'a>,
     width: u16,
 }
@@ -43,20 +40,17 @@ impl<'a> StoreStrip<'a> {
         let mut strip = Self { columns: Vec::new(), reference, differing };
         let mut free = width.saturating_sub(STRIP_WIDTH_MIN);
         for key in recent_keys(view) {
-            let mut values = KeyValues::new(view, key, width);
-            // Only the newest key may be shortened.
-            let is_newest = strip.columns.is_empty();
-            let spare = free.saturating_sub(values.width().min(VALUE_WIDTH_MIN) + 1);
-            let key_width = if is_newest { spare.max(KEY_WIDTH_MIN) } else { width };
-            let name = shorten::end(key, key_width, view.theme);
-            if is_newest {
-                values = KeyValues::new(view, key, free.saturating_sub(columns(&name) + 1));
-            }
-            let width = columns(&name) + 1 + values.width();
+            let values = KeyValues::new(view, key, width);
+            let prefix = shorten::end(key, width, view.theme) + "=";
+            let width = columns(&prefix) + values.width();
             if width > free {
+                if strip.columns.is_empty() && free >= VALUE_WIDTH_MIN {
+                    let values = KeyValues::new(view, key, free);
+                    strip.columns.push(KeyColumn { prefix: String::new(), values, width: free });
+                }
                 break;
             }
-            strip.columns.push(KeyColumn { name, values, width });
+            strip.columns.push(KeyColumn { prefix, values, width });
             free = free.saturating_sub(width + 1);
         }
         // Sort the keys, so that a column stays in place while other keys are written.
@@ -94,8 +88,15 @@ impl<'a> StoreStrip<'a> {
             wordings.push(format!("{} {meaning}", theme.differs_sign()));
         }
         wordings.push(String::new());
-        let text = words::first_that_fits(wordings, area.width.saturating_sub(STRIP_WIDTH_MIN));
-        Pen::on(buffer, area, 0, theme).skip(STRIP_WIDTH_MIN).text(&text, theme.label());
+        let mut pen = Pen::on(buffer, area, 0, theme);
+        pen.skip(STRIP_WIDTH_MIN);
+        if let Some(column) = self.columns.iter().find(|column| column.prefix.is_empty()) {
+            pen.text(&shorten::end(column.values.key, column.width, theme), theme.loud().bold())
+                .skip(1);
+            // After a key, any other word would read as part of it.
+            wordings.retain(|text| text.is_empty() || text.starts_with('+'));
+        }
+        pen.text(&words::first_that_fits(wordings, pen.room()), theme.label());
     }
 
     fn lags(&self, node: NodeView<'_>) -> bool {
@@ -105,7 +106,7 @@ impl<'a> StoreStrip<'a> {
     pub(super) fn draw_row(&self, view: &View<'a>, node: NodeView<'a>, pen: &mut Pen<'_>) {
         let theme = view.theme;
         let key_count = node.store().iter().len();
-        // A word stands in place of values that cannot be shown, and a sign in place of a word that does not fit.
+        // A row without values shows a word, or a sign if the word does not fit.
         let (word, sign, style) = match key_count {
             _ if !node.is_up() => ("down".to_owned(), '-', theme.lost()),
             0 => ("empty".to_owned(), theme.signs.free, theme.faint()),
@@ -124,14 +125,13 @@ impl<'a> StoreStrip<'a> {
         }
         pen.go_to(STRIP_WIDTH_MIN);
         if has_values {
-            for KeyColumn { name, values, width } in &self.columns {
+            for KeyColumn { prefix, values, width } in &self.columns {
                 let next_x = pen.column() + width + 1;
                 let style = value_style(view, node, values.key);
-                match values.text_of(node.id()) {
-                    Some(value) => pen.text(&format!("{name}={value}"), style),
-                    None => pen.symbol(theme.signs.free, style),
-                };
-                pen.go_to(next_x);
+                if node.store().get(values.key).is_some() {
+                    pen.text(prefix, style);
+                }
+                pen.text(&values.text_of(node.id(), theme), style).go_to(next_x);
             }
         } else if word_fits {
             pen.text(&word, style);

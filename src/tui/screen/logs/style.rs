@@ -1,4 +1,4 @@
-//! What the table has in each view, and where its panes begin and end.
+//! The table's columns in each view, and the edges of its panes.
 //!
 //! The edges depend only on the size and the open play, never on what has just happened.
 
@@ -69,7 +69,7 @@ impl TableStyle {
 
         let play_fits =
             |servers: ServerColumns| servers.width() + play_width + strip_width_min <= width;
-        // A column of timers that are all off is worth less than a play's commands.
+        // The timer column gives way to a play's commands if the timers are off, and in the presenter view.
         let drops_timers = has_writes
             && (!view.has_timers() || kind == TableKind::Presenter)
             && !play_fits(ServerColumns::Timer)
@@ -82,8 +82,9 @@ impl TableStyle {
             ServerColumns::Timer
         };
         let mut spare_width = width.saturating_sub(servers.width() + play_width);
-        // The tags of a play's texts need the room more than an empty store does.
-        if view.simulation.has_texts() {
+        // Spare room goes to the tags of a play's texts, unless the store may have to show the keys of preset entries.
+        let may_show_presets = play.breaks_rule && !view.cluster.setup().presets.is_empty();
+        if view.simulation.has_texts() && !may_show_presets {
             spare_width = spare_width.min(STRIP_WIDTH_FOR_TITLE);
         }
         let strip_width = spare_width.clamp(strip_width_min, usual_strip_width);

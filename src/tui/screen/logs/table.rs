@@ -130,7 +130,7 @@ impl<'a> Table<'a> {
         }
     }
 
-    /// Draws a server's state, and all that its log has besides the entries.
+    /// Draws a server's state, and its snapshot, consistency check, notes and deleted entries.
     fn draw_server(&self, view: &View<'a>, node: NodeView<'a>, lines: Rect, buffer: &mut Buffer) {
         let theme = view.theme;
         let [servers, logs, _] = self.split(lines);

@@ -60,6 +60,8 @@ const NAME_PADDING: u16 = 4;
 const HEADING_RESERVED: u16 = 30;
 /// The columns that a cut or a counter must leave to the name.
 const NAME_RESERVED: u16 = 14;
+/// The most lost messages that each get their own cross.
+const CROSSES_MAX: usize = 6;
 /// The fraction of a cut link that is drawn from the blocked sender.
 const CUT_FRACTION: f64 = 0.22;
 /// The fraction that is drawn from the other end, if that direction is not cut.
@@ -268,9 +270,15 @@ impl Messages {
             paths[index].rank = 0;
         }
         if view.playing_as.is_none() {
-            for lost in
-                view.simulation.feed().lost().filter(|lost| lost.kind != MessageKind::Heartbeat)
-            {
+            let all_lost = view.simulation.feed().lost();
+            let mut losses: Vec<_> =
+                all_lost.filter(|it| it.kind != MessageKind::Heartbeat).collect();
+            // Many crosses would bury the walls, so each sender then gets only one.
+            if losses.len() > CROSSES_MAX {
+                losses.sort_by_key(|lost| lost.from);
+                losses.dedup_by_key(|lost| lost.from);
+            }
+            for lost in losses {
                 numbers.push(lost.number);
                 paths.push(FlightPath::lost(lost.from, lost.to, lost.kind));
             }

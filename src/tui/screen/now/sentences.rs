@@ -34,14 +34,7 @@ pub(super) fn of(view: &View<'_>, situation: Situation<'_>) -> Vec<String> {
         Situation::Repaired(follower) => {
             vec![format!("{follower}'s log now matches the leader's.")]
         }
-        Situation::Restarted(node) => {
-            let store =
-                if node.snapshot().is_some() { "is that of its snapshot" } else { "is empty" };
-            vec![
-                format!("{} has restarted, and its store {store}.", node.id()),
-                "It has yet to learn what is committed.".to_owned(),
-            ]
-        }
+        Situation::Restarted(node) => describe_restarted(node),
         Situation::SplitVote { term, needs_timeout } => with_second_if(
             needs_timeout,
             format!("The vote is split: no server can win term {term}."),
@@ -111,6 +104,14 @@ fn describe_doomed(view: &View<'_>, follower: NodeId, first: Index) -> Option<St
     let entries = describe_suffix(view.simulation, log, first);
     let verb = if first == log.last_index() { "was" } else { "were" };
     Some(format!("{follower}'s {entries} {verb} never committed, and must go."))
+}
+
+fn describe_restarted(node: NodeView<'_>) -> Vec<String> {
+    let store = if node.snapshot().is_some() { "comes from its snapshot" } else { "is empty" };
+    vec![
+        format!("{} has restarted, and its store {store}.", node.id()),
+        "It has yet to learn what is committed.".to_owned(),
+    ]
 }
 
 fn describe_disturbed(disturbance: Disturbance, reached: Option<Tally>) -> Vec<String> {

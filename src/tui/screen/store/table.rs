@@ -2,7 +2,7 @@
 //!
 //! A row whose values do not fit into the columns groups the servers instead: `paris (s1 s3)  oslo (s2 s4 s5)`.
 
-use super::values::{KeyValues, compared_style, group, value_style};
+use super::values::{KeyValues, VALUE_WIDTH_MIN, compared_style, group, value_style};
 use crate::raft::ids::NodeSet;
 use crate::sim::cluster::NodeView;
 use crate::tui::context::{View, shorten};
@@ -17,8 +17,6 @@ const APPLIED: &str = "applied";
 /// The widths of a server's column, including the gap before it.
 const COLUMN_WIDTH_MIN: u16 = 3;
 const COLUMN_WIDTH_MAX: u16 = 24;
-/// Grouped values are not shortened to fewer columns.
-const VALUE_WIDTH_MIN: u16 = 4;
 
 /// Draws the table for these keys. `cursor` is a position among them.
 pub(super) fn draw<'a>(
@@ -66,8 +64,9 @@ pub(super) fn draw<'a>(
         pen.go_to(1).left(name, key_width + 1, theme.loud().bold());
         let values = KeyValues::new(view, key, area.width);
         if values.width() < column_width {
-            let value =
-                |node| Span::styled(text(view, &values, node), value_style(view, node, key));
+            let value = |node: NodeView<'_>| {
+                Span::styled(values.text_of(node.id(), theme), value_style(view, node, key))
+            };
             draw_columns(&|node| if node.is_up() { value(node) } else { down() }, &mut pen);
         } else {
             pen.line(&grouped_values(view, key, values.width(), pen.room()));
@@ -75,19 +74,14 @@ pub(super) fn draw<'a>(
     }
 }
 
-fn text(view: &View<'_>, values: &KeyValues<'_>, node: NodeView<'_>) -> String {
-    values.text_of(node.id()).map_or(view.theme.signs.free.to_string(), str::to_owned)
-}
-
 /// A key's values with their servers, shortened as far as is needed to fit into `width` columns.
 fn grouped_values<'a>(view: &View<'a>, key: &'a [u8], longest: u16, width: u16) -> Line<'static> {
     let line_for = |value_width| {
         let values = KeyValues::new(view, key, value_width);
-        grouped(
-            view,
-            &|node| Span::styled(text(view, &values, node), compared_style(view, node, key)),
-            width,
-        )
+        let value = |node: NodeView<'a>| {
+            Span::styled(values.text_of(node.id(), view.theme), compared_style(view, node, key))
+        };
+        grouped(view, &value, width)
     };
     let shortened = || {
         let widths: Vec<_> = (VALUE_WIDTH_MIN..longest).collect();
@@ -99,7 +93,7 @@ fn grouped_values<'a>(view: &View<'a>, key: &'a [u8], longest: u16, width: u16) 
         .unwrap_or_else(|| Line::styled("the values differ", view.theme.loud().underlined()))
 }
 
-/// Each different text with the live servers that have it, if that fits into `width` columns.
+/// Lists each distinct cell with the live servers that have it. Returns `None` if that needs more than `width` columns.
 fn grouped<'a>(
     view: &View<'a>,
     cell: &dyn Fn(NodeView<'a>) -> Span<'static>,
@@ -124,7 +118,7 @@ fn grouped<'a>(
         let spans = groups.iter().flat_map(|(value, servers)| {
             let names =
                 Span::styled(format!(" ({})", names(*servers, is_short)), view.theme.label());
-            [Span::raw(" "), value.clone(), names]
+            [Span::raw(if is_short { " " } else { "  " }), value.clone(), names]
         });
         spans.skip(1).collect::<Line<'_>>()
     };

@@ -7,12 +7,16 @@ use crate::sim::cluster::event::Fact;
 use crate::tui::context::store_keys::reference_server;
 use crate::tui::context::{View, shorten};
 use crate::tui::toolkit::pen::columns;
+use crate::tui::toolkit::theme::Theme;
 use ratatui::style::Style;
 
 /// A value stays highlighted for this many ticks after it is applied.
 const HIGHLIGHT_TICKS: u64 = 3;
 /// The highlight ends earlier if this many events have followed.
 const HIGHLIGHT_EVENTS: usize = 32;
+/// Values need this many columns to be told apart.
+pub(in crate::tui::screen) const VALUE_WIDTH_MIN: u16 = 4;
+const NOT_SET: &str = "not set";
 
 pub(in crate::tui::screen) struct KeyValues<'a> {
     pub(in crate::tui::screen) key: &'a [u8],
@@ -33,9 +37,13 @@ impl<'a> KeyValues<'a> {
         self.groups.iter().map(|(text, _)| columns(text)).max().unwrap_or(0)
     }
 
-    pub(in crate::tui::screen) fn text_of(&self, server: NodeId) -> Option<&str> {
-        let (text, _) = self.groups.iter().find(|(_, servers)| servers.contains(server))?;
-        Some(text)
+    /// A server's value, or a sign or words that say that it has none.
+    pub(in crate::tui::screen) fn text_of(&self, server: NodeId, theme: &Theme) -> String {
+        match self.groups.iter().find(|(_, servers)| servers.contains(server)) {
+            Some((text, _)) => text.clone(),
+            None if self.width() >= columns(NOT_SET) => NOT_SET.to_owned(),
+            None => theme.signs.free.to_string(),
+        }
     }
 }
 
