@@ -102,6 +102,7 @@ fn the_store_table_groups_the_servers_if_their_columns_are_too_narrow() {
     let mut window = diverged(9).sized(120, 30);
     assert_has(&mut window, Pane::Store, "city paris (s1) oslo (rest)");
     assert_has(&mut window, Pane::Store, "name alice (all)");
+    assert_has(window.line("crash s9"), Pane::Store, "city paris (s1) oslo (other live)");
 }
 
 #[test]
@@ -217,7 +218,16 @@ fn the_caption_has_the_newest_command_if_it_does_not_fit_beside_the_conflict() {
         after(3, "elect s1; settle; isolate s1; submit s1 city=Johannesburg; elect s2; settle");
     window.line("submit s2 deadline=2026-12-29; settle; tick 20");
     window.sees("!1 city=Johannesburg").sees("─ Logs ─ #3 deadline=2026-12-29").sees("─ Store ");
-    window.sized(60, 20).sees("!1 city=Johannesburg").sees("s2's #3 is deadline=2026-12-29");
+    window.line("repeat 9: submit s2 next_review=2027-01-15").line("settle");
+    window.sees("#12 next_review=2027-01-15");
+    window.sized(60, 20).sees("!1 city=Johannesburg").sees("s2's #12 is next_review=2027-01-15");
+}
+
+#[test]
+fn an_empty_value_is_written_the_same_way_in_the_log_and_the_client_line() {
+    after(3, "elect s1; settle; submit note=\"\"; settle")
+        .sees("✓note=\"\"")
+        .sees("client  note=\"\" at s1");
 }
 
 #[test]

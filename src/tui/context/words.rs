@@ -103,7 +103,7 @@ pub(crate) fn as_noun(command: String) -> String {
 
 /// A key or a value, clipped for use within a line.
 pub(super) fn clipped_for_line(bytes: &[u8]) -> String {
-    clipped(bytes, TEXT_CHARS_MAX)
+    value(bytes, TEXT_CHARS_MAX)
 }
 
 /// An entry's payload in words: `set x=7`, `del x`, `get x`, `no-op`.

@@ -79,7 +79,11 @@ pub(super) fn top_line(view: &View<'_>, table: &Table<'_>, width: u16) -> Line<'
 /// One sentence of up to `width` columns, with a space on each side.
 fn caption(view: &View<'_>, table: &Table<'_>, width: u16) -> Option<Line<'static>> {
     let theme = view.theme;
-    let padded = |text: String, style| Some(Line::styled(format!(" {text} "), style));
+    let padded = |text: String, style| {
+        // A text that is one column too long still fits without the last space.
+        let end = if columns(&text) > width { "" } else { " " };
+        Some(Line::styled(format!(" {text}{end}"), style))
+    };
     // In role play, the server cannot know who else has the entry.
     if view.ui.on_entry && view.playing_as.is_none() {
         return padded(words::selected_entry_text(view, width), theme.loud());

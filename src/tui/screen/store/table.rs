@@ -108,10 +108,14 @@ fn grouped<'a>(
             "all".to_owned()
         } else if !is_short {
             servers.listed()
-        } else if servers == largest {
-            if groups.len() == 1 { "live" } else { "rest" }.to_owned()
-        } else {
+        } else if servers != largest {
             servers.listed().replace(" s", ",")
+        } else if groups.len() == 1 {
+            "live".to_owned()
+        } else if view.seen_nodes().all(NodeView::is_up) {
+            "rest".to_owned()
+        } else {
+            "other live".to_owned()
         }
     };
     let line = |is_short| {
