@@ -90,13 +90,8 @@ pub(super) fn draw_snapshot_and_check(
         snapshot.draw(theme, Pen::on(buffer, area, 0, theme).go_to(x));
     }
     if let Some(column) = marked {
-        draw_compared(
-            view,
-            node,
-            column.index,
-            shape,
-            Pen::on(buffer, area, 0, theme).go_to(column.x),
-        );
+        let mut pen = Pen::on(buffer, area, 0, theme);
+        draw_compared(view, node, column.index, shape, pen.go_to(column.x));
     }
 }
 
@@ -160,4 +155,15 @@ fn draw_compared(
     } else {
         pen.symbol(close, style);
     }
+}
+
+/// The different entries that the servers have at an index.
+pub(super) fn distinct_at<'a>(view: &View<'a>, index: Index) -> Vec<Entry<'a>> {
+    let mut entries = Vec::new();
+    for entry in view.seen_nodes().filter_map(|node| node.log().entry(index)) {
+        if !entries.contains(&entry) {
+            entries.push(entry);
+        }
+    }
+    entries
 }

@@ -67,21 +67,13 @@ impl LogNotes {
         let mut rows = BTreeMap::new();
         let mut add = |server, note: Vec<String>, style, is_deletion| {
             if !note.is_empty() {
-                rows.entry(server).or_insert(RowNotes {
-                    note,
-                    style,
-                    is_deletion,
-                    ..RowNotes::default()
-                });
+                let row = RowNotes { note, style, is_deletion, ..RowNotes::default() };
+                rows.entry(server).or_insert(row);
             }
         };
         for node in view.seen_nodes() {
-            add(
-                node.id(),
-                deleted::note_wordings(view, node, style.lines),
-                theme.lost().bold(),
-                true,
-            );
+            let wordings = deleted::note_wordings(view, node, style.lines);
+            add(node.id(), wordings, theme.lost().bold(), true);
         }
         for verdict in view.log_checks().iter().flat_map(|checks| checks.verdicts(theme)) {
             add(verdict.follower, verdict.wordings.into(), verdict.style, false);

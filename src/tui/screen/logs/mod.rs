@@ -231,13 +231,8 @@ pub fn entries_from(has_timers: bool) -> u16 {
 
 /// Draws a server's name, role and term, and its timer column.
 pub fn draw_server(view: &View<'_>, node: NodeView<'_>, has_timers: bool, pen: &mut Pen<'_>) {
+    let id = node.id();
     let is_pointed_at = false;
-    servers::draw_name(
-        view,
-        &node.id().to_string(),
-        view.is_selected(node.id()),
-        is_pointed_at,
-        pen,
-    );
+    servers::draw_name(view, &id.to_string(), view.is_selected(id), is_pointed_at, pen);
     ServerColumns::with_timer(has_timers).draw(view, node, pen);
 }

@@ -1,6 +1,6 @@
 //! Decides which entries of the cluster's logs matter most, and builds the [`Grid`] from that.
 
-use super::entries::is_conflict;
+use super::entries::{distinct_at, is_conflict};
 use super::entry_cell::CellShape;
 use super::entry_text::{COMMAND_WIDTH_MAX, cell_text};
 use super::grid::{Form, Grid, GridBuilder};
@@ -35,13 +35,11 @@ pub(super) fn grid(view: &View<'_>, style: &TableStyle, note_width: u16) -> Grid
         (style.logs_width().saturating_sub(TWO_ENTRIES_FRAME_WIDTH) / 2).min(COMMAND_WIDTH_MAX)
     };
     let command_width = |index| {
-        let mut entries: Vec<_> =
-            view.seen_nodes().filter_map(|node| node.log().entry(index)).collect();
+        let mut entries = distinct_at(view, index);
         if entries.is_empty() && view.seen_nodes().any(|node| node.log().base().index == index) {
             return snapshot_box::WORDS_WIDTH;
         }
         entries.extend(deletions.iter().filter_map(|deletion| deletion.entry(index)));
-        entries.dedup();
         entries.retain(|entry| style.expands_no_ops || entry.payload != Payload::Noop);
         let widths = entries.iter().map(|entry| columns(&cell_text(view, *entry, shortened_width)));
         style.shape.added_width(widths.max().unwrap_or(0))

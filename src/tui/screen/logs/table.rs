@@ -105,13 +105,8 @@ impl<'a> Table<'a> {
             let is_selected =
                 self.style.kind != TableKind::LogsOnly && id == Some(view.selected().id());
             let is_pointed_at = id.is_some_and(|id| self.notes.marks_name(id));
-            servers::draw_name(
-                view,
-                &row.name,
-                is_selected,
-                is_pointed_at,
-                &mut Pen::on(buffer, servers, 0, theme),
-            );
+            let mut pen = Pen::on(buffer, servers, 0, theme);
+            servers::draw_name(view, &row.name, is_selected, is_pointed_at, &mut pen);
 
             let mut pen = Pen::on(buffer, logs, 0, theme);
             for (_, x) in self.grid.gaps.iter().filter(|(index, _)| *index <= row.last_index) {

@@ -45,7 +45,11 @@ impl<'a> ZoomedLogs<'a> {
         let scroll = view.ui.visible_scroll(Pane::Logs, extent);
         let indexes = (scroll.top..extent.count).take(extent.page).map(|it| Index(it as u64 + 1));
         let lines: Vec<_> = indexes
-            .map(|index| ListLine { index, entries: entries_at(view, index), text: String::new() })
+            .map(|index| ListLine {
+                index,
+                entries: entries::distinct_at(view, index),
+                text: String::new(),
+            })
             .collect();
         let shape = CellShape::new(view.last_term(), area.width >= WIDTH_FOR_PADDING);
         let entries = lines.iter().flat_map(|line| &line.entries);
@@ -139,15 +143,4 @@ impl<'a> ZoomedLogs<'a> {
             pen.go_to(self.x_of(view.cluster.node_count())).text(&line.text, theme.loud());
         }
     }
-}
-
-/// The different entries that the servers have at an index.
-fn entries_at<'a>(view: &View<'a>, index: Index) -> Vec<Entry<'a>> {
-    let mut entries = Vec::new();
-    for entry in view.seen_nodes().filter_map(|node| node.log().entry(index)) {
-        if !entries.contains(&entry) {
-            entries.push(entry);
-        }
-    }
-    entries
 }
