@@ -120,7 +120,7 @@ fn questions_can_be_typed_and_what_if_changes_nothing() {
     window.keys("Esc").line("why what if heal");
     window.sees("possible future").sees("s1 commits #3");
     assert_eq!(window.view().trace_hash(), hash, "nothing was done");
-    window.keys("Esc").line("why leader").sees("expected a server");
+    window.keys("Esc").line("why refused").sees("expected a server");
 }
 
 #[test]

@@ -125,8 +125,8 @@ impl SessionReplay {
         Ok(false)
     }
 
-    /// Takes the unterminated last line, if it is a valid statement that the user has appended. The program writes no
-    /// statement after the current moment, so one before that is torn, and may mean something that never happened.
+    /// Takes a last line without a newline, which is either torn or added by the user. Granary writes no statement after
+    /// the marker of the current moment, so the line is accepted only there.
     fn appended_line(&mut self, simulation: &Simulation) -> Option<String> {
         let line = self.unterminated_line.take()?;
         (self.here.is_some() && parse_statements(&line, simulation).is_ok()).then_some(line)

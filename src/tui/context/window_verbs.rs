@@ -185,7 +185,7 @@ pub fn why_no_verb(line: &str, node_count: usize) -> Option<String> {
     }
     let hint = match nearest_verb(word) {
         Some(suggestion) => format!("did you mean `{suggestion}`?"),
-        None => format!("press Tab for a list, or type `help {word}`"),
+        None => "press Tab for a list, or type `help` and a question".to_owned(),
     };
     Some(format!("unknown command `{word}`; {hint}"))
 }

@@ -26,8 +26,14 @@ const UNSUPPORTED_VERBS: &str = "append auth cas cat clear config copy dbsize de
     exec exists expire fetch flushall flushdb getdel getset hdel help hget hgetall hkeys hset inc incr incrby increment \
     info insert keys lease list llen lookup lpop lpush lrange ls member mget mset multi persist ping print publish query rename \
     rpop rpush sadd scan select setex setnx show smembers strlen subscribe ttl txn type unlink update watch zadd zrange";
+/// What to type instead of some of them.
+const ALTERNATIVES: [(&str, &str); 3] = [
+    ("keys scan ls list dump dbsize", "get KEY; outside this prompt, K shows all keys"),
+    ("mset", "a=1 b=2"),
+    ("mget", "get a; get b"),
+];
 /// Words that suggest that the text after a key is more than a value, as in `set x 5 EX 60`.
-const OPTIONS: &str = "ex px exat pxat nx xx keepttl ttl &&";
+const OPTIONS: &str = "ex px exat pxat nx xx keepttl ttl";
 /// Words that may stand between a key and its value, as in `set x to 5`.
 const CONNECTIVES: &str = "to := <- -> ← : += -=";
 
@@ -60,6 +66,11 @@ pub(crate) fn parse(line: &str) -> Result<ClientCommand, String> {
 pub(crate) fn is_explicit(line: &str) -> bool {
     let verbs = [SET_VERBS, DELETE_VERBS, READ_VERBS, PROGRAMS];
     is_pair(line) || verbs.iter().any(|verbs| strip_verb(line, verbs).is_some())
+}
+
+/// Like [`is_explicit`], but a server may come first.
+pub(crate) fn is_addressed_or_explicit(line: &str) -> bool {
+    is_explicit(line) || split_server(line).is_some_and(|(_, rest)| is_explicit(rest))
 }
 
 /// The verb of the play language with which a line starts, if it acts on the cluster and not on the store.
@@ -145,11 +156,6 @@ fn parse_request(text: &str) -> Result<Request, String> {
             "type {command} without the semicolon, or put the text that ends with it in quotes"
         ));
     }
-    if split_unquoted(text, ";").into_iter().skip(1).any(|part| cluster_verb(part).is_some()) {
-        return Err(
-            "type commands for the cluster at the : prompt, or put this value in quotes".to_owned()
-        );
-    }
     if let Some(key) = strip_verb(text, "get") {
         Ok(Request::Get { key: only_key("get", key)? })
     } else if let Some(key) = strip_verb(text, "read") {
@@ -188,9 +194,20 @@ fn only_key(verb: &str, text: &str) -> Result<Arc<[u8]>, String> {
             "there are no patterns or options: type {verb} KEY, or {verb} {whole} if that is the key"
         ));
     }
+    if rest.starts_with('=') {
+        return Err(format!(
+            "{verb} takes no value: type {verb} {key}, or {verb} {whole} if that is the key"
+        ));
+    }
     if !rest.is_empty() {
         let first = text[..text.len() - rest.len()].trim_end();
-        return Err(format!("{verb} takes one key: type {verb} {first}, or {verb} {whole}"));
+        let (preposition, server) = first_word(rest);
+        if is_one_of(preposition, "from on at via") && typed_server::parse(server).is_some() {
+            return Err(format!("the server comes first: type {server} {verb} {first}"));
+        }
+        return Err(format!(
+            "{verb} takes one key: type {verb} {first}; {verb} {rest} for several, or {verb} {whole} for one with spaces"
+        ));
     }
     Ok(key.as_bytes().into())
 }
@@ -203,9 +220,9 @@ fn parse_write(text: &str) -> Result<Request, String> {
     let typed_key = before.trim_end();
     let value = rest.strip_prefix('=').unwrap_or(rest).trim_start();
     if value.is_empty() {
-        return Err(unsupported(&format!(
-            "set {typed_key} VALUE, or {typed_key}=\"\" for an empty value"
-        )));
+        return Err(format!(
+            "a value is missing: type set {typed_key} VALUE, or {typed_key}=\"\" for an empty one"
+        ));
     }
     let literal = format!("{typed_key}={}", quoted(value));
     if rest.starts_with("==") || rest.starts_with("=>") {
@@ -220,6 +237,12 @@ fn parse_write(text: &str) -> Result<Request, String> {
             "{name}=VALUE, or {}={value} if that is the key",
             quoted(&key)
         )));
+    }
+    let has_second_pair = rest.starts_with('=') && is_pair(first_word(value).1);
+    if !starts_with_quote(value) && (has_second_pair || has_later_command(value)) {
+        return Err(format!(
+            "type one command at a time, or {literal} if all of that is the value"
+        ));
     }
     if !rest.starts_with('=')
         && let Some(shorter) = without_options(value)
@@ -238,6 +261,19 @@ fn parse_write(text: &str) -> Result<Request, String> {
         _ => value.to_owned(),
     };
     Ok(Request::Set { key: key.as_bytes().into(), value: value.as_bytes().into() })
+}
+
+/// Whether a value seems to go on with another command, as in `1, get x`.
+fn has_later_command(value: &str) -> bool {
+    let mut statements = value.split(';').skip(1).chain(value.split("&&").skip(1)).map(str::trim);
+    let is_command =
+        |part: &str| is_other_verb(part) || (part.contains(' ') && is_addressed_or_explicit(part));
+    statements.any(is_command) || value.split(", ").skip(1).any(is_explicit)
+}
+
+/// Whether a line starts with a command that the store does not have.
+fn is_other_verb(line: &str) -> bool {
+    is_one_of(first_word(line).0, UNSUPPORTED_VERBS) || cluster_verb(line).is_some()
 }
 
 /// A value without the words that look like syntax of another program. `None` if it has no such words.
@@ -266,8 +302,10 @@ fn check_write_without_verb(text: &str) -> Result<(), String> {
         return Ok(());
     }
     let (word, rest) = first_word(text);
-    let is_verb = is_one_of(word, UNSUPPORTED_VERBS) || cluster_verb(text).is_some();
-    if is_verb || rest.is_empty() || word.contains(['(', '{', '=']) {
+    if let Some((_, instead)) = ALTERNATIVES.iter().find(|(verbs, _)| is_one_of(word, verbs)) {
+        return Err(unsupported(instead));
+    }
+    if is_other_verb(text) || rest.is_empty() || word.contains(['(', '{', '=']) {
         return Err(unsupported(FORMS));
     }
     let words = split_unquoted(rest, " ");

@@ -41,6 +41,9 @@ pub(crate) fn parse(
     if is_one_of(verb, "none off clear reset") {
         return Err("to heal the network, press Esc, then H".to_owned());
     }
+    if text.contains("->") {
+        return Err("to cut one link, press Esc, then type a line such as :cut 1->2".to_owned());
+    }
     let text = if is_one_of(verb, "partition split") { arguments } else { text };
     let servers = read_servers(text, cluster_size, leader)
         .map_err(|cause| format!("{cause}: type groups such as {example}"))?;

@@ -18,6 +18,6 @@ pub(crate) fn first_word(text: &str) -> (&str, &str) {
 }
 
 /// Whether a word is in a list of words that are separated by spaces, ignoring case.
-fn is_one_of(word: &str, list: &str) -> bool {
+pub(crate) fn is_one_of(word: &str, list: &str) -> bool {
     list.split(' ').any(|listed| listed.eq_ignore_ascii_case(word))
 }

@@ -80,7 +80,7 @@ fn a_line_may_have_several_commands_or_a_session() {
 
 #[test]
 fn other_commands_are_refused_with_what_to_type() {
-    for line in ["incr x", "EXISTS x", "keys *", "x++", "x+=1", "x += 1", "x==5", "put x", "x="] {
+    for line in ["incr x", "EXISTS x", "keys *", "x++", "x+=1", "x += 1", "x==5"] {
         assert_refused("c", &[(line, "the store has only set, get and delete")]);
     }
     assert_refused(
@@ -88,6 +88,8 @@ fn other_commands_are_refused_with_what_to_type() {
         &[
             ("kill 2", "press Esc, then 2 x"),
             ("crash s2", "press Esc, then 2 x"),
+            ("put x", "set x VALUE"),
+            ("x=", "a value is missing"),
             ("heal", "press Esc, then H"),
             ("SET token abc EX 60", "type token=abc, or"),
             ("set x to 5", "type x=5, or"),
@@ -97,7 +99,6 @@ fn other_commands_are_refused_with_what_to_type() {
             ("del a b", r#"delete "a b""#),
             ("x=\"open", r#"x="\"open""#),
             ("s7 x=1", "there is no s7"),
-            ("x=1; tick 3", "at the : prompt"),
         ],
     );
 }
@@ -181,4 +182,28 @@ fn any_key_and_value_reach_the_store_and_survive_reopening() {
         window.type_at("c", &format!("delete {}", typed(&key))).keys("Enter").line("settle");
         assert_eq!(store(&window.app.simulation), [], "{line}");
     }
+}
+
+#[test]
+fn a_second_command_is_never_stored_as_part_of_a_value() {
+    for line in [
+        "x = 1 y = 2",
+        "set a 1, set b 2",
+        "x=1; incr x",
+        "x=1; s2 y=2",
+        "name=Bob age=3 city=New York",
+        "a=1 b=2 c1:2",
+        "x=1 && get x",
+        "x=1; tick 3",
+    ] {
+        assert_refused("c", &[(line, "one command at a time")]);
+    }
+    assert_refused(
+        "c",
+        &[
+            ("KEYS *", "K shows all keys"),
+            ("MGET a b", "get a; get b"),
+            ("get city from s3", "s3 get city"),
+        ],
+    );
 }

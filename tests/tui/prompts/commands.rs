@@ -190,3 +190,27 @@ fn a_line_with_one_word_too_many_gets_the_line_without_it() {
     );
     elected(3).keys(": save as notes").sees("saves notes.play");
 }
+
+#[test]
+fn a_line_of_a_play_keeps_its_meaning() {
+    assert_runs(
+        ":",
+        &[
+            ("repeat 2: partition s1; heal", "partition s1; heal; partition s1; heal"),
+            ("partition 12 34 # later; crash s2", "partition s1 s2 | s3 s4"),
+            ("x=5 as w # C#", "submit set x 5 as w"),
+            ("s2 x=1", "submit s2 set x 1"),
+        ],
+    );
+    assert_refused(
+        ":",
+        &[
+            ("repeat 2: partition 12 345", "put | between"),
+            ("repeat 2: submit lang=C#", "double quotes"),
+            ("submit x=1 as w; submit y=2 as w", "already taken"),
+            ("submit x=1 from c1", "not complete"),
+            ("elect s2; settle; cut leader s3", "line of its own"),
+            ("kill 2 && start 2", "semicolon"),
+        ],
+    );
+}

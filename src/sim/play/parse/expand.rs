@@ -76,7 +76,11 @@ impl<'t> Expander<'t> {
         }
         let instruction = match self.scope.source {
             Source::Play => read_ignoring_case(&tokens, span.end, &self.scope)?,
-            Source::Prompt { leader } => read_typed(&tokens, span.end, &self.scope, leader)?,
+            Source::Prompt { leader } => {
+                // Once a statement has run, another server may lead.
+                let leader = leader.filter(|_| self.statements.is_empty() && iteration.is_none());
+                read_typed(&tokens, span.end, &self.scope, leader)?
+            }
         };
 
         let mut is_repeatable = !source.iter().any(Token::has_slots);

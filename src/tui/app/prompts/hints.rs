@@ -12,8 +12,18 @@ use crate::sim::play::{ParseError, typed_server};
 use crate::tui::app::bindings::KEYMAP;
 use crate::tui::context::keymap::help;
 use crate::tui::context::window_verbs;
-use crate::tui::parsers::{client, first_word, setting};
+use crate::tui::parsers::{client, first_word, is_one_of, setting};
 use crate::tui::state::App;
+
+/// Commands of shells, Redis and etcd that the help does not mention, with what to do instead.
+const FOREIGN_COMMANDS: [(&str, &str); 6] = [
+    ("status info ps top endpoint", "press Esc, then Enter for the details of the selected server"),
+    ("ls keys", "press Esc, then K to show all keys of the store"),
+    ("tail grep", "type `filter` and a server or a word"),
+    ("failover move-leader replicaof", "type a line such as `transfer leader s2`"),
+    ("bgsave compact", "type `snapshot`, or `save NAME` for the whole run"),
+    ("config", "type a line such as `set loss 10`; Tab lists the settings"),
+];
 
 impl App {
     /// The refusal of a line such as `kill 2` at the prompt for a client or for groups.
@@ -37,6 +47,19 @@ impl App {
             "`{word}` does not work at this prompt: press Esc, then {}",
             advice.trim_end()
         ))
+    }
+
+    /// The refusal of a line such as `delay 3`, whose verb is also the name of a setting.
+    pub(super) fn setting_instead(&self, text: &str, verb: &str) -> Option<String> {
+        let (name, value) = setting::parse(text)?.ok()?;
+        let is_number =
+            value.starts_with(|first: char| first.is_ascii_digit()) && !value.contains('>');
+        if !is_number || !matches!(name, "delay" | "loss" | "duplicate" | "election") {
+            return None;
+        }
+        let usage = verb_named(verb)?.usage.first()?;
+        let value = if self.read_setting(name, &value).is_ok() { &value } else { "VALUE" };
+        Some(format!("type `set {name} {value}` to change the setting, or else `{usage}`"))
     }
 
     pub(super) fn check_server(&self, server: NodeId) -> Result<(), String> {
@@ -63,7 +86,7 @@ impl App {
             return format!("this setting needs a new cluster: type `new {text}`");
         }
         if let Some(RequestTarget::Node(server)) = typed_server::parse(rest)
-            && verb.usage[0].contains("NODES")
+            && self.simulation.parse(&format!("{} all", verb.word)).is_ok()
             && let Err(error) = self.check_server(server)
         {
             return error;
@@ -103,14 +126,19 @@ impl App {
         })
     }
 
-    /// The refusal of a line that starts with no verb. It names a key that does this, or else a similar verb.
+    /// Refuses an unknown first word, and suggests a key or a similar verb.
     fn describe_unknown(&self, text: &str) -> Option<String> {
         let view = self.view();
         let (word, _) = first_word(text);
         if text.trim_start_matches(['+', '-']).parse::<u64>().is_ok() {
             return Some(format!("to move in time, type `goto {text}`"));
         }
-        let resembles_no_verb = word != "cluster" && window_verbs::nearest_verb(word).is_none();
+        if let Some((_, advice)) = FOREIGN_COMMANDS.iter().find(|(words, _)| is_one_of(word, words))
+        {
+            return Some(format!("`{word}` is not a command: {advice}"));
+        }
+        let resembles_no_verb =
+            !word.eq_ignore_ascii_case("cluster") && window_verbs::nearest_verb(word).is_none();
         let key = help::key_named(word, &view)
             .or_else(|| help::key_described_by(word, &view).filter(|_| resembles_no_verb));
         let server = text

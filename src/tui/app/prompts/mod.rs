@@ -4,6 +4,7 @@
 mod hints;
 mod preview;
 mod reading;
+mod statements;
 
 use super::handlers::time::check_mark;
 use super::handlers::window_commands::ANSWER_FIRST;

@@ -33,7 +33,7 @@ impl App {
             return preview;
         }
         if kind == LineKind::Command && repetitions(line) > REPETITIONS_MAX {
-            "checks these statements, and repeats them".clone_into(&mut preview.effect);
+            "repeats these statements (too many to preview)".clone_into(&mut preview.effect);
             return preview;
         }
         match self.read_line(kind, line) {

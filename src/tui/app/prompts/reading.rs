@@ -1,18 +1,14 @@
 //! Chooses the parser for a typed line, and fills in what the line leaves to the window, such as the selected server.
 
 use super::Plan;
-use crate::raft::ids::NodeId;
 use crate::raft::node::Role;
 use crate::raft::text::join_with;
 use crate::sim::cluster::Action;
 use crate::sim::cluster::action::{NetworkAction, RequestTarget};
 use crate::sim::play::settings::SETTINGS;
-use crate::sim::play::verbs::{Verb, verb_called, verb_named};
-use crate::sim::play::{Instruction, Statement, parse_play, typed_server};
-use crate::tui::app::bindings::verb_of_key;
+use crate::sim::play::{Instruction, parse_play};
 use crate::tui::context::window_verbs::{self, WindowCommand};
-use crate::tui::parsers::quotes::split_unquoted;
-use crate::tui::parsers::{client, first_word, groups, moment, setting};
+use crate::tui::parsers::{client, first_word, groups, moment};
 use crate::tui::state::prompt::LineKind;
 use crate::tui::state::{App, SERVERS_MAX};
 use crate::tui::toolkit::input::script::ascii_twin;
@@ -59,7 +55,11 @@ impl App {
         }
     }
 
-    fn read_client(&self, line: &str, default_target: RequestTarget) -> Result<Plan, String> {
+    pub(super) fn read_client(
+        &self,
+        line: &str,
+        default_target: RequestTarget,
+    ) -> Result<Plan, String> {
         let command = client::parse(line)?;
         let target = command.target.unwrap_or(default_target);
         if let RequestTarget::Node(server) = target {
@@ -69,7 +69,7 @@ impl App {
         Ok(Plan::Statements(command.requests.into_iter().map(submit).collect()))
     }
 
-    fn read_groups(&self, text: &str) -> Result<Plan, String> {
+    pub(super) fn read_groups(&self, text: &str) -> Result<Plan, String> {
         let view = self.simulation.view();
         let text: String = text.chars().map(ascii_twin).collect();
         let mut groups = groups::parse(&text, view.node_count() as u64, view.leader())?;
@@ -82,27 +82,9 @@ impl App {
     }
 
     /// Reads a line of the `:` prompt.
-    fn read_command(&self, line: &str) -> Result<Plan, String> {
+    pub(super) fn read_command(&self, line: &str) -> Result<Plan, String> {
         let line = line.trim().trim_start_matches(':');
-        if let Some(plan) = self.read_window_command(line) {
-            return plan;
-        }
-        if let Some(statements) = self.read_as_play(line) {
-            return Ok(Plan::Statements(statements));
-        }
-        let parts = split_unquoted(line, ";");
-        if let [part] = parts[..] {
-            return self.read_shorthand(part);
-        }
-        let mut statements = Vec::new();
-        for part in parts {
-            let plan = self.read_command(part)?;
-            if plan.statements().is_empty() {
-                return Err(format!("type `{part}` on a line of its own"));
-            }
-            statements.extend_from_slice(plan.statements());
-        }
-        Ok(Plan::Statements(statements))
+        self.read_window_command(line).unwrap_or_else(|| self.read_statements(line))
     }
 
     /// `None` if the line is not a command of the window.
@@ -125,7 +107,7 @@ impl App {
                 go_to(rest.trim_start_matches("to "), None)
             }
             ("goto", "") => return Some(Err("type a tick or a mark, as in `goto 12`".to_owned())),
-            ("back" | "rewind", _) if !rest.contains(';') && self.read_as_play(line).is_none() => {
+            ("back" | "rewind", _) if !rest.contains(';') && self.read_as_play(line).is_err() => {
                 match rest.strip_prefix("to ") {
                     Some(moment) => go_to(moment, None),
                     None => go_to(count, Some('-')),
@@ -136,74 +118,7 @@ impl App {
         Some(Ok(plan))
     }
 
-    /// The statements of a line, unless the play language rejects it or would read it differently than a person does.
-    fn read_as_play(&self, line: &str) -> Option<Vec<Statement>> {
-        let statements = self.simulation.parse_typed(line).ok()?;
-        let has_hash_in_word = split_unquoted(line, " ")
-            .iter()
-            .any(|word| !word.contains('"') && word.trim_start_matches('#').contains('#'));
-        let is_misread = |action: &Action| match action {
-            // In a play, `12 345` is one group, and `C#` is `C` with a comment.
-            Action::Network(NetworkAction::Partition(groups)) => groups.len() == 1,
-            Action::Submit(..) => has_hash_in_word,
-            _ => false,
-        };
-        let is_any_misread =
-            statements.iter().filter_map(|statement| statement.what.action()).any(is_misread);
-        (!is_any_misread).then_some(statements)
-    }
-
-    /// Reads one statement that is not written as in a play.
-    fn read_shorthand(&self, text: &str) -> Result<Plan, String> {
-        let (word, rest) = first_word(text);
-        let lower_case = word.to_ascii_lowercase();
-        let key_verb = verb_of_key(word).filter(|_| !rest.starts_with('='));
-        let verb = verb_called(&lower_case).or(key_verb).unwrap_or(&lower_case);
-        if matches!(verb, "partition" | "split") {
-            return self.read_groups(rest);
-        }
-        // Some verbs, such as `delay` and `snapshot`, are also settings.
-        let is_verb = verb != "set" && verb_named(verb).is_some();
-        let setting = setting::parse(text);
-        if !is_verb && let Some(setting) = setting {
-            let (name, value) = setting?;
-            return self.read_setting(name, &value);
-        }
-        if key_verb == Some("submit") {
-            return self.read_client(rest, self.client_target());
-        }
-        if client::is_explicit(text) && verb != "remove" {
-            if verb != "read" && typed_server::parse(rest).is_some() {
-                return Err(format!(
-                    "`{word}` is for keys: type `crash {rest}` or `why {rest}` for the server, or put the key in quotes"
-                ));
-            }
-            return self.read_client(text, RequestTarget::Leader);
-        }
-        let statement = if key_verb.is_some() { &format!("{verb} {rest}") } else { text };
-        let error = match self.simulation.parse_typed(statement) {
-            Ok(statements) => return Ok(Plan::Statements(statements)),
-            Err(error) => error,
-        };
-        if rest.is_empty()
-            && let Some(statement) = self.complete_with_server(verb)
-        {
-            return Ok(Plan::BareVerb(statement));
-        }
-        if let Some(Ok((name @ ("delay" | "loss" | "duplicate" | "election"), value))) = setting
-            && value.starts_with(|first: char| first.is_ascii_digit())
-            && !rest.contains('>')
-        {
-            let example = verb_named(verb).map_or("", |verb| verb.usage[0]);
-            let value = if self.read_setting(name, &value).is_ok() { &value } else { "VALUE" };
-            return Err(format!(
-                "type `set {name} {value}` to change the setting, or else `{example}`"
-            ));
-        }
-        Err(self.describe_error(text, verb, error))
-    }
-
-    fn read_setting(&self, name: &str, value: &str) -> Result<Plan, String> {
+    pub(super) fn read_setting(&self, name: &str, value: &str) -> Result<Plan, String> {
         match name {
             "speed" => return Speed::parse(value).map(|speed| Plan::Speed(speed.label)),
             "theme" => {
@@ -214,6 +129,9 @@ impl App {
                     .ok_or(format!("type `theme` and one of {names}"));
             }
             "chaos" => return self.read_command(&format!("chaos {value}")),
+            "nodes" if !value.parse().is_ok_and(|count| (1..=SERVERS_MAX).contains(&count)) => {
+                return Err(format!("type `nodes` and a number from 1 to {SERVERS_MAX}"));
+            }
             "nodes" => return read_header(&format!("cluster {value}")),
             "seed" => {
                 return Err(format!("this setting needs a new cluster: type `new seed {value}`"));
@@ -236,18 +154,6 @@ impl App {
             row.default_text(),
             row.sentence
         ))
-    }
-
-    /// Completes a verb with the next server to be added if it accepts that, or else with the selected server.
-    pub(in crate::tui::app) fn complete_with_server(&self, verb: &str) -> Option<Statement> {
-        if !verb_named(verb).is_some_and(Verb::acts) {
-            return None;
-        }
-        let view = self.view();
-        let servers = [NodeId::at_slot(view.cluster.node_count()), view.selected().id()];
-        servers
-            .into_iter()
-            .find_map(|server| self.simulation.parse(&format!("{verb} {server}")).ok()?.pop())
     }
 }
 

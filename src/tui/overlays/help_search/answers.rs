@@ -65,7 +65,7 @@ pub(super) struct Found {
 #[derive(Clone)]
 pub(super) struct Results {
     pub(super) answers: Vec<Found>,
-    /// Passages of the manual that match the search in some way better than the best answer does.
+    /// Passages of the manual with a higher score or coverage than the best answer.
     pub(super) passages: Vec<&'static Passage>,
     pub(super) is_manual_better: bool,
 }
