@@ -5,6 +5,7 @@ use crate::cli::exit::{FAILED, SUCCESS};
 use crate::cli::given_logs;
 use crate::cli::json::{Record, records};
 use crate::cli::output::{self, Output};
+use crate::cli::values;
 use crate::cli::wrap::paragraph;
 use anyhow::{Context, Result};
 use clap::{Args, ValueHint};
@@ -112,9 +113,14 @@ fn server_and_index(text: &str) -> Result<(String, Index), &'static str> {
 fn find_server(logs: &Logs, name: &str) -> Result<NodeId> {
     let names: Vec<_> =
         (0..logs.labels().len()).map(|slot| logs.name(NodeId::at_slot(slot))).collect();
-    let server = logs.server_named(name).with_context(|| {
-        format!("there is no {}; the servers are {}", visible(name), names.join(", "))
-    })?;
+    // Other spellings, such as `2`, are ambiguous if the logs have other labels.
+    let usual_name = values::server(name).ok().map(|number| NodeId(number).to_string());
+    let label =
+        usual_name.and_then(|usual| names.iter().find(|label| label.eq_ignore_ascii_case(&usual)));
+    let server =
+        logs.server_named(name).or_else(|| logs.server_named(label?)).with_context(|| {
+            format!("there is no {}; the servers are {}", visible(name), names.join(", "))
+        })?;
     // With labels that start at S0, `s1` and `S1` are different servers.
     let found = logs.name(server);
     if found != name

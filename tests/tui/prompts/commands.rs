@@ -160,6 +160,9 @@ fn options_accept_the_usual_spellings() {
     ] {
         assert_eq!(printed(line), printed(same));
     }
+    assert!(
+        run(&["explain", "--leader", "node 2", "1 / 1 1 / 1"]).out.contains("How does s2 repair")
+    );
 }
 
 #[test]

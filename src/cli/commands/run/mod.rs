@@ -12,6 +12,7 @@ use crate::cli::os::{Checked, Recording};
 use crate::cli::output::{self, Output};
 use crate::cli::sources::{self, LoadError, NamedPlay, Source, display_name};
 use crate::cli::start::print_play_warnings;
+use crate::cli::values;
 use anyhow::{Context, Result, anyhow, bail};
 use args::RunArgs;
 use granary::ids::{NODES_MAX, NodeId};
@@ -80,7 +81,10 @@ fn wal_targets<'a>(args: &'a RunArgs, inputs: &[Source]) -> Result<Vec<(NodeId, 
     for pair in args.wal.chunks_exact(2) {
         let node_name = &pair[0];
         let path = pair[1].as_os_str();
-        let node = (1..=node_count).map(NodeId).find(|node| *node_name == *node.to_string());
+        let node = values::server(&node_name.to_string_lossy())
+            .ok()
+            .filter(|number| *number <= node_count)
+            .map(NodeId);
         let node = node.with_context(|| {
             format!(
                 "--wal: expected a server of the play, `s1` to `s{node_count}`, found `{}`",
