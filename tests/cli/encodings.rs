@@ -102,6 +102,7 @@ fn invalid_utf_16_is_reported_with_its_position() {
 fn a_carriage_return_ends_a_comment_but_not_a_string() {
     let mixed = parse_play("cluster 3\n# a 5\" disk\rexpect leader s1\rtick\n");
     assert_eq!(mixed, parse_play("cluster 3\n# a 5\" disk\nexpect leader s1\ntick\n"));
+    assert_eq!(parse_play("tick\nnote “a\rb”\rtick").expect("it is a play").statements.len(), 3);
     let play = parse_play("tick\nsubmit s1 set x \"#\\\"\r\"\rtick\n").expect("it is a play");
     assert_eq!(play.statements.len(), 3);
 }

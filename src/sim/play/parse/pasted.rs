@@ -32,8 +32,8 @@ pub fn with_lf_line_ends(text: &str) -> Cow<'_, str> {
     #[derive(Clone, Copy)]
     enum Within {
         Code,
-        String,
-        Escape,
+        String { is_curly: bool },
+        Escape { is_curly: bool },
         Comment,
     }
     if !text.contains('\r') {
@@ -50,9 +50,11 @@ pub fn with_lf_line_ends(text: &str) -> Cow<'_, str> {
             c = '\n';
         }
         within = match (within, c) {
-            (_, '\n') | (Within::String, '"') => Within::Code,
-            (Within::Code, '"') | (Within::Escape, _) => Within::String,
-            (Within::String, '\\') => Within::Escape,
+            (_, '\n') | (Within::String { .. }, '"') => Within::Code,
+            (Within::String { is_curly: true }, _) if is_quote(c) => Within::Code,
+            (Within::Code, _) if is_quote(c) => Within::String { is_curly: c != '"' },
+            (Within::String { is_curly }, '\\') => Within::Escape { is_curly },
+            (Within::Escape { is_curly }, _) => Within::String { is_curly },
             // A session quotes the lines of its play, strings included, after `#< `.
             (Within::Code, '#') if !rest.starts_with("#< ") => Within::Comment,
             _ => within,
