@@ -283,3 +283,9 @@ fn the_suggested_logs_can_be_read_whatever_their_keys_are() {
     window.line("elect s1; settle; submit set 1 3; settle").keys("I Enter");
     window.sees("These logs can occur");
 }
+
+#[test]
+fn long_logs_show_where_they_diverge() {
+    let log = |term: &str| format!("{}{}", "1 ".repeat(20), format!("{term} ").repeat(40));
+    with_logs(&format!("{} / {} / {}", log("2"), log("3"), log("3"))).sees("20 21");
+}

@@ -75,6 +75,17 @@ pub(in crate::tui::screen) fn draw(view: &View<'_>, logs: &Logs, area: Rect, buf
         if let Some((index, _)) = entries.find(|(index, term)| is_marked(server, *index, **term)) {
             builder.show(index, Form::Compact);
         }
+    }
+    // Keep the point where the logs diverge in view.
+    let has_conflict = |index: &Index| {
+        let mut terms = servers().filter_map(|server| entry(server, *index)).map(|(term, _)| term);
+        terms.next().is_some_and(|first| terms.any(|term| term != first))
+    };
+    if let Some(index) = (1..=last.0).map(Index).find(has_conflict) {
+        builder.show(index, Form::Compact);
+        builder.show(index.prev().max(Index(1)), Form::Compact);
+    }
+    for server in servers() {
         builder.show(last_index(server), Form::Compact);
     }
     let grid = builder.fill(last, 0);
