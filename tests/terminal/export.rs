@@ -354,3 +354,17 @@ fn a_run_is_saved_in_a_folder_whose_parent_is_closed() {
     assert_eq!(pty.end().code, 0);
     assert!(folder.path("open/mine.play").is_file());
 }
+
+#[test]
+fn a_tilde_stands_for_the_home_folder_when_saving_and_opening() {
+    let home = tempfile::tempdir().expect("there is room for a folder");
+    let env = [("HOME", home.path().to_str().expect("a temporary name is text"))];
+    let mut pty = Pty::in_a_shell(r#"exec "$0" --do 'tick 3'"#, &env);
+    pty.wait_for("PAUSED");
+    pty.press("W~/my\\ run\r");
+    pty.wait_for("saved as");
+    assert!(home.path().join("my run.play").is_file());
+    std::fs::write(home.path().join("other.play"), "cluster 2").expect("it can be written");
+    pty.press(":open ~/other.play\r");
+    pty.wait_for("2 of 2");
+}

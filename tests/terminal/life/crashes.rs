@@ -211,12 +211,14 @@ fn a_kill_during_repeated_saves_leaves_a_complete_play() {
     let mut whole = save(WHOLE, folder.path(), "");
     whole.wait_for("saved as");
     for _ in 0..3 * times() {
-        whole.press(&"W\x15mine\rmine\r".repeat(5));
+        // Each tick makes the run differ from the file, so that the window asks before it overwrites.
+        whole.press(&"sW\x15mine\rmine\r".repeat(5));
         whole.signal("KILL");
         assert_eq!(whole.end_unread().code, 137);
         let saved = std::fs::read_to_string(&file).expect("it is there");
         assert!(saved.ends_with('\n'), "{saved}");
         parse_play(&saved).unwrap_or_else(|mistake| panic!("{mistake}\n{saved}"));
+        std::fs::write(&file, "tick\n").expect("it can be written");
         whole = save(WHOLE, folder.path(), "mine\r");
         whole.wait_for("saved as");
     }
