@@ -130,7 +130,12 @@ fn closest_within<'a>(edits_max: usize, word: &str, candidates: &[&'a str]) -> O
     let mut closest = None;
     let mut fewest_edits = edits_max + 1;
     for &candidate in candidates {
-        if candidate.len() > KEYWORD_BYTES_MAX {
+        // Each letter that the candidate lacks takes an edit. Counting them is much faster than the full distance, and the
+        // prompt's preview needs a suggestion for every key.
+        let missing_letters = word.chars().filter(|letter| !candidate.contains(*letter));
+        if candidate.len() > KEYWORD_BYTES_MAX
+            || missing_letters.take(fewest_edits).count() == fewest_edits
+        {
             continue;
         }
         let edits = strsim::osa_distance(word, candidate);

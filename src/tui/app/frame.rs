@@ -71,6 +71,8 @@ impl App {
             // Counting their rows is expensive, and their cursors are clamped when they are drawn or moved.
             Pane::Why if self.ui.follows_newest => false,
             Pane::Store if self.ui.focused_pane() != Pane::Store => false,
+            // Any search has a heading and one result.
+            Pane::Help if self.ui.pane_scroll(Pane::Help).cursor <= 1 => false,
             _ => layout.place(*pane).is_some() || Some(*pane) == top,
         };
         let panes = PANES.iter().map(|row| row.pane).filter(needs_clamping);
