@@ -201,7 +201,7 @@ fn a_second_command_is_never_stored_as_part_of_a_value() {
     assert_refused(
         "c",
         &[
-            ("KEYS *", "K shows all keys"),
+            ("KEYS *", "outside this prompt"),
             ("MGET a b", "get a; get b"),
             ("get city from s3", "s3 get city"),
         ],
