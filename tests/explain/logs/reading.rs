@@ -343,3 +343,8 @@ fn random_logs_are_read_in_any_form_and_damage_never_panics() {
         }
     });
 }
+
+#[test]
+fn logs_on_one_line_are_not_checked_for_gaps() {
+    assert_eq!(terms(&read("S1 [1 1] | S2 [27]")), [vec![1, 1], vec![27]]);
+}

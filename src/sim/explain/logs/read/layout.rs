@@ -80,6 +80,10 @@ fn is_server_name(row: &Row) -> bool {
 
 /// Refuses a row that is aligned with the columns of the longest row, but leaves one of them empty.
 fn check_alignment(rows: &[Row]) -> Result<(), LogsError> {
+    // Logs that share a line do not form columns.
+    if !rows.is_sorted_by(|above, below| above.line < below.line) {
+        return Ok(());
+    }
     let Some(longest) = rows.iter().rev().max_by_key(|row| row.columns.len()) else {
         return Ok(());
     };
