@@ -5,6 +5,7 @@ use super::grid::{Form, Grid};
 use super::style::{TableKind, TableStyle};
 use super::{deleted, votes};
 use crate::raft::ids::{Index, NodeId};
+use crate::sim::cluster::NodeView;
 use crate::tui::context::View;
 use crate::tui::toolkit::pen::{Pen, columns};
 use ratatui::buffer::Buffer;
@@ -39,6 +40,12 @@ struct RowNotes {
 /// The width of a wording, with the gap before it.
 fn width_of(wording: Option<&String>) -> u16 {
     wording.map_or(0, |text| columns(text).saturating_add(1))
+}
+
+/// The last index that is drawn in a server's row. The mark of a check can lie beyond the end of the log.
+fn last_drawn(view: &View<'_>, node: NodeView<'_>) -> Index {
+    let marked = view.log_checks().and_then(|checks| checks.marked_index(node.id()));
+    node.log().last_index().max(marked.unwrap_or_default())
 }
 
 impl RowNotes {
@@ -93,8 +100,8 @@ impl LogNotes {
 
     /// The columns to keep free for the notes after the longest log.
     pub(super) fn reserved_width(&self, view: &View<'_>, style: &TableStyle) -> u16 {
-        // An empty log has its whole row for a note.
-        let with_entries = view.seen_nodes().filter(|node| node.log().last_index() > Index::ZERO);
+        // An empty log has its whole row for a note, unless the mark of a check is there.
+        let with_entries = view.seen_nodes().filter(|node| last_drawn(view, *node) > Index::ZERO);
         let widths =
             with_entries.filter_map(|node| self.rows.get(&node.id())).map(RowNotes::short_width);
         let useful = widths.filter(|width| *width <= style.logs_width() * 2 / 3);
@@ -114,9 +121,7 @@ impl LogNotes {
                 1
             } else {
                 let needed = if row.is_deletion { row.full_width() } else { row.short_width() };
-                // The mark of a check can lie beyond the end of the log.
-                let marked = view.log_checks().and_then(|checks| checks.marked_index(node.id()));
-                let row_end = grid.end_of(node.log().last_index().max(marked.unwrap_or_default()));
+                let row_end = grid.end_of(last_drawn(view, node));
                 logs_end.min(width.saturating_sub(needed)).max(row_end)
             };
             // A verdict may touch a compact entry if it has no room otherwise.
