@@ -5,7 +5,7 @@ use crate::choices::random;
 use crate::fuzz::corpus;
 use granary::cluster::Setup;
 use granary::play::print::play_text;
-use granary::play::{NamesInUse, complete, parse_bytes, parse_line, parse_play};
+use granary::play::{NamesInUse, complete, parse_bytes, parse_line, parse_play, with_lf_line_ends};
 
 const EXECUTIONS: usize = 15_000;
 /// Longer plays skip the round trip, because `repeat` makes many statements from few bytes.
@@ -37,7 +37,9 @@ fn any_text_is_a_printable_play_or_an_error_with_a_valid_position() {
             Err(mistake) => {
                 let line = usize::try_from(mistake.place.line).expect("a small number");
                 let text = granary::text::decode(&text);
-                let lines: Vec<_> = text.split(|byte| *byte == b'\n').collect();
+                let text = str::from_utf8(&text)
+                    .map_or_else(|_| String::from_utf8_lossy(&text), with_lf_line_ends);
+                let lines: Vec<_> = text.split('\n').collect();
                 assert!((1..=lines.len()).contains(&line), "{mistake}");
                 let columns = lines[line - 1].len() as u64 + 1;
                 assert!((1..=columns).contains(&mistake.place.column), "{mistake}");

@@ -85,9 +85,12 @@ impl Frame {
         self.rows[row].iter().collect()
     }
 
-    /// The rows of the state diagram.
+    /// The rows of the state diagram, which is centred in a taller pane.
     fn diagram(&self) -> Vec<&[char]> {
-        let Rect { x, y, width, height } = self.states;
+        const HEIGHT_MAX: u16 = 6;
+        let Rect { x, width, .. } = self.states;
+        let height = self.states.height.min(HEIGHT_MAX);
+        let y = self.states.y + (self.states.height - height) / 2;
         let rows = &self.rows[y.into()..(y + height).into()];
         rows.iter().map(|row| &row[x.into()..(x + width).into()]).collect()
     }
