@@ -338,12 +338,15 @@ impl<'a> Judge<'a> {
 #[test]
 fn every_tick_of_a_repair_claims_nothing_false() {
     let mut coverage = Coverage::default();
+    let mut failures = Vec::new();
     for seed in short_or_long(0..12, 0..150) {
         let options = FuzzOptions { ticks: Some(super::TICKS), ..FuzzOptions::default() };
         let outcome = run_seed(seed, &options, &StopCondition::OneOf(Vec::new()));
-        follow(outcome.case.setup.clone(), &outcome.ending.done, &mut coverage)
-            .unwrap_or_else(|why| panic!("seed {seed}: {why}"));
+        if let Err(why) = follow(outcome.case.setup.clone(), &outcome.ending.done, &mut coverage) {
+            failures.push(format!("seed {seed}: {why}"));
+        }
     }
+    assert!(failures.is_empty(), "{}", failures.join("\n"));
     // Random runs rarely repair a log that conflicts with committed entries.
     for text in [include_str!("../../../assets/plays/figure-7.play"), LONGER_THAN_COMMITTED] {
         let play = parse_play(text).expect("a play");

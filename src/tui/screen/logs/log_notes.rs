@@ -56,7 +56,10 @@ impl RowNotes {
 
     /// The width of wordings that are short but clear.
     fn short_width(&self) -> u16 {
-        let note_width = if self.is_deletion { DELETION_WIDTH } else { NOTE_WIDTH };
+        // Only the last wording of a deletion lacks its verb. High indexes make the one before it wider than usual.
+        let labelled_width = width_of(self.note.iter().nth_back(1));
+        let note_width =
+            if self.is_deletion { DELETION_WIDTH.max(labelled_width) } else { NOTE_WIDTH };
         width_of(self.note.first()).min(note_width).max(width_of(self.tags.get(ALL_TAGS_SHORT)))
     }
 
