@@ -132,9 +132,16 @@ impl<'a> GridBuilder<'a> {
     }
 
     /// Uses the remaining room for the indexes around `anchor`, preferring those before it. Leaves `reserved` columns
-    /// free, unless that alone would make the logs scroll.
+    /// free, unless that alone would make short logs scroll.
     pub(super) fn fill(mut self, anchor: Index, reserved: u16) -> Grid {
-        let shows_all = self.show_all(Form::Compact);
+        /// Logs of up to this many entries, like those in the paper's figures, are meant to be seen whole.
+        const SHORT_LOG_MAX: Index = Index(16);
+        let mut whole = self.clone();
+        let shows_all = whole.show_all(Form::Compact)
+            && (self.last <= SHORT_LOG_MAX || whole.used_width() + reserved <= self.width);
+        if shows_all {
+            self = whole;
+        }
         let can_reserve = self.used_width() + reserved <= self.width;
         let width = if can_reserve { self.width - reserved } else { self.width };
         // Logs that scroll keep some room for the terms of earlier entries.
