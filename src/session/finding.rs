@@ -4,7 +4,6 @@
 //! fire and messages arrive one by one. A path that it finds is carried out as actions, which are undone together.
 
 use super::simulation::{Simulation, StatementOutcome};
-use crate::raft::node::Rules;
 use crate::raft::node::event::words::actions;
 use crate::sim::cluster::{Action, Cluster, EventBuffer};
 use crate::sim::play::condition::Condition;
@@ -96,7 +95,7 @@ impl PathSearch {
 
     /// The section of the paper that proves the condition impossible. Its proofs apply only with every rule on.
     fn proof_section(&self) -> Option<&'static str> {
-        if self.bfs.start().view().rules() != Rules::ALL {
+        if !self.bfs.start().view().rules().all_hold() {
             return None;
         }
         self.bfs.goal().condition().parts().iter().find_map(|part| match part {

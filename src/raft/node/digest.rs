@@ -4,6 +4,7 @@
 //! Only what can affect the future is hashed: save numbers, message numbers and times are hashed as distances or not
 //! at all. [`crate::sim::cluster::state_hash`] combines the nodes of a cluster.
 
+use super::elections::Candidacy;
 use super::leader::Leadership;
 use super::raft_node::RaftNode;
 use super::role::RoleState;
@@ -130,6 +131,15 @@ impl RaftNode {
         if let RoleState::Leader(leadership) = state {
             self.digest_leadership(leadership, digest);
         }
+        // Only a candidate's timer repeats its requests.
+        if let RoleState::Candidate(candidacy) = state
+            && digest.clocks_run()
+            && !rules.is_pipelining()
+        {
+            let Candidacy { refusals, waiting_ticks, must_override_leader } = candidacy;
+            digest.take((waiting_ticks, must_override_leader));
+            digest.nodes(refusals.iter());
+        }
         if settings.prevote || settings.checkquorum {
             // With the clocks stopped, all that matters is whether it hears a leader.
             let leader_heard_ago = self
@@ -174,7 +184,16 @@ impl RaftNode {
             }));
         }
         if clocks_run {
-            digest.take((silent_ticks, transfer.map(|transfer| transfer.left)));
+            if self.rules.is_pipelining() {
+                digest.take(silent_ticks);
+            } else {
+                digest.each(
+                    progress
+                        .iter()
+                        .map(|(node, progress)| (node, progress.retries.ticks_since_send())),
+                );
+            }
+            digest.take(transfer.map(|transfer| transfer.left));
             if self.settings.checkquorum {
                 let follower_silences = progress
                     .iter()

@@ -14,6 +14,18 @@ use crate::raft::log::HardState;
 use crate::raft::rng::SeededRng;
 use crate::raft::transport::{Message, RequestVote, RequestVoteReply};
 
+/// A candidate's volatile state, with which it repeats unanswered requests. With pipelining it does not repeat them: if too
+/// few voters reply, the next election asks again.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub(super) struct Candidacy {
+    /// The servers that have refused their vote.
+    pub(super) refusals: NodeSet,
+    /// Ticks since its requests last left.
+    pub(super) waiting_ticks: u64,
+    /// Whether its requests must be answered even by a server that hears a leader.
+    pub(super) must_override_leader: bool,
+}
+
 impl RaftNode {
     /// Starts a new term, votes for itself and requests the other votes. Like any vote, its own counts only once it is
     /// on disk: see [`Self::count_own_vote`].
@@ -34,7 +46,12 @@ impl RaftNode {
         let (vote, vote_rule_off) =
             self.rules.judge(|rules| elections::vote_of_candidate(rules, self.id, old_vote));
         self.hard_state = HardState { term, vote };
-        self.state = RoleState::Candidate;
+        // Under check-quorum, a server that hears the leader would ignore an ordinary vote request.
+        let must_override_leader =
+            self.settings.checkquorum && matches!(why, CampaignCause::Transfer { .. });
+        let candidacy =
+            Candidacy { refusals: NodeSet::EMPTY, waiting_ticks: 0, must_override_leader };
+        self.state = RoleState::Candidate(candidacy);
         self.leader = None;
         self.clear_votes();
         self.restart_timer(TimerCause::Campaign, rng);
@@ -47,12 +64,32 @@ impl RaftNode {
         let own_vote = Event::VoteGranted { to: self.id, term, mine: last, theirs: last };
         effects.emit_with(vote_rule_off, own_vote);
 
-        // Under check-quorum, a server that hears the leader would ignore an ordinary vote request.
-        let must_override_leader =
-            self.settings.checkquorum && matches!(why, CampaignCause::Transfer { .. });
-        // Lost requests are not retried: if too few voters reply, the next election asks again.
-        for peer in self.other_voters() {
-            let request = if must_override_leader {
+        self.request_votes(candidacy, effects);
+    }
+
+    /// One tick of a candidate's clock without pipelining. It repeats its requests after each heartbeat interval (§5.1).
+    pub(super) fn tick_candidate(&mut self, effects: &mut Effects) {
+        // The first requests are still waiting for the disk.
+        if self.pending_hard_state_save().is_some() {
+            return;
+        }
+        let RoleState::Candidate(candidacy) = &mut self.state else {
+            return;
+        };
+        candidacy.waiting_ticks += 1;
+        if candidacy.waiting_ticks >= self.settings.heartbeat_ticks {
+            candidacy.waiting_ticks = 0;
+            let candidacy = *candidacy;
+            self.request_votes(candidacy, effects);
+        }
+    }
+
+    /// Asks every voter that has not answered.
+    fn request_votes(&self, candidacy: Candidacy, effects: &mut Effects) {
+        let last = self.log.last();
+        let answered = self.votes.union(candidacy.refusals);
+        for peer in self.other_voters().filter(|peer| !answered.contains(*peer)) {
+            let request = if candidacy.must_override_leader {
                 Message::RequestVoteInTransfer(RequestVote { last })
             } else {
                 Message::RequestVote(RequestVote { last })
@@ -141,6 +178,9 @@ impl RaftNode {
         } else if reply.granted {
             self.count_vote(from, effects);
         } else {
+            if let RoleState::Candidate(candidacy) = &mut self.state {
+                candidacy.refusals.insert(from);
+            }
             effects.emit(Event::VoteWithheld { from, term });
         }
     }
@@ -155,7 +195,7 @@ impl RaftNode {
     }
 
     pub(super) fn waits_for_own_vote(&self) -> bool {
-        matches!(self.state, RoleState::Candidate) && !self.votes.contains(self.id)
+        matches!(self.state, RoleState::Candidate(_)) && !self.votes.contains(self.id)
     }
 
     /// Counts a candidate's own vote, once its term and vote are durable.
@@ -192,7 +232,7 @@ impl RaftNode {
                 let needed = election.needed();
                 let event = Event::VoteCounted { from, term, votes, needed, members: voters.len() };
                 effects.emit_with(rule_off, event);
-                if matches!(self.state, RoleState::Candidate) {
+                if matches!(self.state, RoleState::Candidate(_)) {
                     self.lead_if_elected(effects);
                 }
             }

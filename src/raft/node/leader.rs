@@ -1,6 +1,7 @@
 //! Log replication on the leader: appending commands, sending them and handling the replies (§5.3).
 //!
-//! [`super::rules`] makes the decisions, and [`super::progress`] tracks each follower. Read `committing` next.
+//! [`super::rules`] makes the decisions, and [`super::progress`] tracks each follower. This file sends with pipelining, and
+//! `unpipelined` without. Read `committing` next.
 
 use super::effects::Effects;
 use super::event::{AckIgnoreReason, Event, Implausible, MembersCause};
@@ -25,7 +26,7 @@ pub struct Leadership {
     pub(super) progress: NodeMap<Progress>,
     /// The votes with which it won.
     pub(super) election: Box<Tally>,
-    /// Ticks since the last heartbeats.
+    /// Ticks since the last heartbeats. Without pipelining, each follower has a timer of its own instead.
     pub(super) silent_ticks: u64,
     pub(super) transfer: Option<Transfer>,
     /// `None` until the first read.
@@ -148,6 +149,7 @@ impl RaftNode {
         let is_heartbeat_due =
             elections::heartbeat_due(self.rules, silent_ticks, self.settings.heartbeat_ticks);
         !is_heartbeat_due
+            && self.rules.is_pipelining()
             && !self.settings.checkquorum
             && leadership.transfer.is_none()
             && self.snapshot.is_none()
@@ -162,7 +164,9 @@ impl RaftNode {
         let RoleState::Leader(leadership) = &self.state else {
             return;
         };
-        if elections::heartbeat_due(
+        if !self.rules.is_pipelining() {
+            self.tick_follower_timers(effects);
+        } else if elections::heartbeat_due(
             self.rules,
             leadership.silent_ticks,
             self.settings.heartbeat_ticks,
@@ -180,10 +184,14 @@ impl RaftNode {
 
     /// Sends every follower a heartbeat.
     ///
-    /// A heartbeat never carries entries, but its `prev` is the entry before `nextIndex`. This is how a lost append is
-    /// detected: the follower lacks that entry, rejects the heartbeat, and is sent the entries again. There is no other
-    /// retransmission timer.
+    /// With pipelining, a heartbeat never carries entries, but its `prev` is the entry before `nextIndex`. This is how a lost
+    /// append is detected: the follower lacks that entry, rejects the heartbeat, and is sent the entries again. There is no
+    /// other retransmission timer.
     pub(super) fn send_heartbeats(&mut self, effects: &mut Effects) {
+        if !self.rules.is_pipelining() {
+            self.retry_or_send_heartbeats(self.peers().collect(), effects);
+            return;
+        }
         let RoleState::Leader(leadership) = &mut self.state else {
             unreachable!("only a leader sends heartbeats");
         };
@@ -202,14 +210,20 @@ impl RaftNode {
                     continue;
                 }
             }
-            let progress = self.progress_of(peer).expect("a leader tracks every member");
-            let append = self.heartbeat_for(progress);
-            let heartbeat = || match round {
-                None => Message::AppendEntries(append),
-                Some(round) => Message::RoundHeartbeat { append, round },
-            };
-            self.send_with(peer, heartbeat, WaitsFor::Nothing, effects);
+            self.send_heartbeat(peer, round, effects);
         }
+    }
+
+    /// Sends one follower an append without entries, which carries the read round if there is one.
+    #[inline(always)]
+    pub(super) fn send_heartbeat(&self, peer: NodeId, round: Option<u64>, effects: &mut Effects) {
+        let progress = self.progress_of(peer).expect("a leader tracks every member");
+        let append = self.heartbeat_for(progress);
+        let heartbeat = || match round {
+            None => Message::AppendEntries(append),
+            Some(round) => Message::RoundHeartbeat { append, round },
+        };
+        self.send_with(peer, heartbeat, WaitsFor::Nothing, effects);
     }
 
     #[inline(always)]
@@ -247,7 +261,8 @@ impl RaftNode {
 
     /// Handles a follower's acknowledgement that its log matches up to `ack_index`.
     pub(super) fn on_accepted(&mut self, from: NodeId, ack_index: Index, effects: &mut Effects) {
-        if ack_index > self.log.last_index() {
+        let last_index = self.log.last_index();
+        if ack_index > last_index {
             let why = Implausible::MatchBeyondLog { claimed: ack_index };
             effects.emit(Event::Implausible { from, why });
             return;
@@ -261,7 +276,13 @@ impl RaftNode {
         let old_match = progress.match_index;
         let (new_match, rule_off) =
             rules.judge(|rules| replication::match_after_ack(rules, old_match, ack_index));
-        progress.acknowledged(ack_index, new_match);
+        let may_send = if rules.is_pipelining() {
+            progress.acknowledged(ack_index, new_match);
+            true
+        } else {
+            let has_advanced = progress.acknowledged_unpipelined(ack_index, new_match);
+            has_advanced && !progress.is_sending_through(last_index)
+        };
         if new_match == old_match {
             let why = AckIgnoreReason::Known;
             Self::ignore_append_reply(from, self.hard_state.term, why, effects);
@@ -271,7 +292,9 @@ impl RaftNode {
             effects.emit_with(rule_off, event);
             self.advance_commit(new_match, effects);
         }
-        self.send_entries(from, effects);
+        if may_send {
+            self.send_entries(from, effects);
+        }
         self.hand_over_if_ready(from, effects);
     }
 
@@ -287,10 +310,15 @@ impl RaftNode {
             return;
         }
         let match_index = progress.match_index;
+        let is_news = if self.rules.is_pipelining() {
+            progress.is_news(rejection.prev)
+        } else {
+            self.member_progress_mut(from).rejected_unpipelined(rejection)
+        };
         let (is_current, rule_off) = self.rules.judge(|rules| {
             let contradicts_match = rejection.prev <= match_index;
             let is_credible = !contradicts_match || replication::may_doubt(rules);
-            is_credible && progress.is_news(rejection.prev)
+            is_credible && is_news
         });
         if !is_current {
             let why = AckIgnoreReason::Overtaken;
@@ -324,6 +352,10 @@ impl RaftNode {
 
     /// The slow path of [`Self::send_entries`], for a follower whose next entry is in the log or in the snapshot.
     fn send_missing_entries(&mut self, peer: NodeId, effects: &mut Effects) {
+        if !self.rules.is_pipelining() {
+            self.send_from_next_index(peer, effects);
+            return;
+        }
         if self.needs_snapshot(peer) {
             self.send_snapshot(peer, effects);
             return;
@@ -359,7 +391,8 @@ impl RaftNode {
     }
 
     /// The entries from `first` on that fit in one message.
-    fn batch_from(&mut self, first: Index) -> Entries {
+    #[inline(always)]
+    pub(super) fn batch_from(&mut self, first: Index) -> Entries {
         let log_end = self.log.last_index();
         let RoleState::Leader(Leadership { batch, .. }) = &mut self.state else {
             unreachable!("only a leader sends entries");
@@ -388,7 +421,7 @@ impl RaftNode {
         heartbeat
     }
 
-    fn build_append(&self, next_index: Index, entries: Entries) -> AppendEntries {
+    pub(super) fn build_append(&self, next_index: Index, entries: Entries) -> AppendEntries {
         let index = next_index.prev();
         let prev = LogPosition { index, term: self.log.term_at(index).unwrap_or_default() };
         AppendEntries { prev, leader_commit: self.commit_index, entries }

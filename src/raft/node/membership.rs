@@ -212,8 +212,10 @@ impl RaftNode {
         };
         let commit_index = self.commit_index;
         let last_change = self.membership.last_change().unwrap_or(self.log.base().index);
+        let batches_per_round_trip =
+            if self.rules.is_pipelining() { self.settings.inflight_max } else { 1 };
         let entries_per_round_trip =
-            self.settings.inflight_max.saturating_mul(self.settings.batch_entries_max);
+            batches_per_round_trip.saturating_mul(self.settings.batch_entries_max);
         let is_keeping_up = progress.still_holds(last_change)
             && progress.idle_heartbeats < IDLE_HEARTBEATS_MAX
             && commit_index.above(progress.match_index) <= entries_per_round_trip;
@@ -227,11 +229,10 @@ impl RaftNode {
         }
     }
 
-    /// Counts a heartbeat as idle for each learner. An acknowledgement of something new resets the count.
+    /// Counts a heartbeat as idle for each learner.
     pub(super) fn count_heartbeat_to_learners(&mut self) {
         for learner in self.members().learners.iter() {
-            let progress = self.member_progress_mut(learner);
-            progress.idle_heartbeats = IDLE_HEARTBEATS_MAX.min(progress.idle_heartbeats + 1);
+            self.member_progress_mut(learner).count_idle_heartbeat();
         }
     }
 

@@ -42,8 +42,10 @@
 //! has that entry, with the same index and term. If not, it rejects them, and the leader tries again from an earlier
 //! entry. Once they find where the logs agree, the leader's entries replace any conflicting ones after that point.
 //!
-//! The same check repairs what the network loses. A heartbeat names the entry before the next one to be sent. A
-//! follower that lacks it rejects the heartbeat, and is sent what it is missing.
+//! In the paper, a leader sends an entry again and again until the follower acknowledges it. By default, this leader
+//! *pipelines* instead ([`Rules::with_pipelining`]): it sends each entry once, and the same check repairs what the network
+//! loses. A heartbeat names the entry before the next one to be sent. A follower that lacks it rejects the heartbeat, and is
+//! sent what it is missing.
 //!
 //! This small check gives a strong guarantee, which the paper calls *Log Matching*: if two logs have an entry with the
 //! same index and term, they are identical up to there. Each entry was accepted only after the right predecessor, and
@@ -215,6 +217,7 @@ pub mod raft_node;
 pub mod read;
 mod receiving;
 mod recent_peers;
+mod retries;
 #[doc(hidden)]
 pub mod role;
 #[doc(hidden)]
@@ -230,6 +233,7 @@ mod tally;
 mod timer;
 #[doc(hidden)]
 pub mod transfer;
+mod unpipelined;
 
 pub use behaviour::Behaviour;
 pub(crate) use behaviour::Correction;

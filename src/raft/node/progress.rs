@@ -1,8 +1,10 @@
 //! Replication progress of one follower, as the leader tracks it (Figure 2: `nextIndex[]`, `matchIndex[]`).
 //!
-//! Bookkeeping only: which entries go next, and whether another append may be in flight. A lost append is detected at
-//! the next heartbeat: see [`super::leader`].
+//! Bookkeeping only: which entries go next, and whether another append may be in flight. [`super::leader`] does the
+//! sending.
 
+use super::retries::Retries;
+use super::rules::replication::AppendRejection;
 use crate::raft::ids::Index;
 use crate::raft::log::LogPosition;
 use std::collections::VecDeque;
@@ -15,7 +17,8 @@ pub struct Progress {
     pub match_index: Index,
     /// The next entry to send (`nextIndex`).
     pub next_index: Index,
-    /// The last index of each append with entries that has not been answered, in the order of sending.
+    /// The last index of each append with entries that has not been answered, in the order of sending. Without
+    /// pipelining, each append takes the place of the one before it.
     unanswered: VecDeque<Index>,
     /// The sorted ranges of indexes sent during this leadership, to tell a retry from a first attempt. There
     /// is only one, unless the leader backed off to entries that it had never sent.
@@ -29,6 +32,8 @@ pub struct Progress {
     installing_ticks: u32,
     /// Heartbeats since a learner last acknowledged something new, up to [`IDLE_HEARTBEATS_MAX`].
     pub(super) idle_heartbeats: u8,
+    /// Used only without pipelining.
+    pub(super) retries: Retries,
 }
 
 /// A learner that has acknowledged nothing new for this many heartbeats is not keeping up.
@@ -48,9 +53,11 @@ impl Hash for Progress {
             silent_ticks: _,
             installing_ticks: _,
             idle_heartbeats,
+            retries,
         } = self;
         (match_index, next_index, unanswered, mode, has_reported_full_window, idle_heartbeats)
             .hash(hasher);
+        retries.hash(hasher);
         // Acknowledged entries count as sent anyway, so only the rest of each range matters.
         let first_unacknowledged = match_index.next();
         for range in sent_ranges {
@@ -82,7 +89,7 @@ impl IndexRange {
 /// How the leader is replicating to a follower.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 enum ReplicationMode {
-    /// Pipelining, up to a window of unanswered appends.
+    /// The logs are assumed to match. With pipelining, a window of appends may be unanswered.
     Streaming,
     /// One append at a time, from where the logs may match; `next_index` stays until it is answered.
     Probing {
@@ -119,12 +126,18 @@ impl Progress {
             silent_ticks: 0,
             installing_ticks: 0,
             idle_heartbeats: 0,
+            retries: Retries::default(),
         }
     }
 
     /// Counts a tick without a reply from the follower.
     pub(super) fn tick_silence(&mut self) {
         self.silent_ticks = self.silent_ticks.saturating_add(1);
+    }
+
+    /// Counts a heartbeat to a learner. An acknowledgement of something new resets the count.
+    pub(super) fn count_idle_heartbeat(&mut self) {
+        self.idle_heartbeats = IDLE_HEARTBEATS_MAX.min(self.idle_heartbeats + 1);
     }
 
     pub(super) fn reset_silence(&mut self) {
@@ -137,8 +150,12 @@ impl Progress {
     }
 
     /// Records that a snapshot up to `last` was sent. Replication continues after it, once it has arrived.
-    pub(super) fn begin_installing(&mut self, last: LogPosition) {
-        self.next_index = last.index.next();
+    pub(super) fn begin_installing(&mut self, last: LogPosition, is_pipelining: bool) {
+        if is_pipelining {
+            self.next_index = last.index.next();
+        } else {
+            self.retries.record_send();
+        }
         self.unanswered.clear();
         self.has_reported_full_window = false;
         self.mode = ReplicationMode::Installing(last);
@@ -163,7 +180,7 @@ impl Progress {
         u64::from(self.installing_ticks)
     }
 
-    /// How many appends with entries have not been answered.
+    /// How many appends with entries have not been answered. Without pipelining, only the latest one counts.
     pub fn unanswered(&self) -> u64 {
         self.unanswered.len() as u64
     }
@@ -223,6 +240,19 @@ impl Progress {
         }
     }
 
+    /// Like [`Self::sent`], but leaves `next_index` where it is.
+    pub(super) fn sent_unpipelined(&mut self, last: Index) {
+        self.unanswered.clear();
+        self.unanswered.push_back(last);
+        self.add_sent_range(IndexRange { first: self.next_index, last });
+        self.retries.record_send();
+    }
+
+    /// Whether an unanswered append carries the entries up to `last`.
+    pub(super) fn is_sending_through(&self, last: Index) -> bool {
+        self.unanswered.back() == Some(&last)
+    }
+
     /// Adds a range to `sent_ranges`, merged with those that it touches.
     fn add_sent_range(&mut self, mut new: IndexRange) {
         // Usually it continues the last range.
@@ -265,6 +295,35 @@ impl Progress {
         // lost, its entries would wait to be sent behind a window that never drains.
         let last_in_flight = self.unanswered.back().copied().unwrap_or_default();
         self.next_index = self.next_index.max(ack_index.next()).max(last_in_flight.next());
+    }
+
+    /// Like [`Self::acknowledged`], but `next_index` moves only past what is acknowledged. Returns whether it has moved.
+    pub(super) fn acknowledged_unpipelined(
+        &mut self,
+        ack_index: Index,
+        match_index: Index,
+    ) -> bool {
+        self.match_index = match_index;
+        self.unanswered.retain(|last| *last > ack_index);
+        let old_next = self.next_index;
+        self.next_index = old_next.max(ack_index.next());
+        let awaited_index = self.installing().map_or(old_next.prev(), |last| last.index);
+        if ack_index >= awaited_index {
+            self.mode = ReplicationMode::Streaming;
+            self.retries.record_reply();
+        }
+        self.next_index > old_next
+    }
+
+    /// Records a rejection without pipelining, and returns whether it is current, so that the leader should back off.
+    pub(super) fn rejected_unpipelined(&mut self, rejection: AppendRejection) -> bool {
+        let AppendRejection { prev, conflict_first, .. } = rejection;
+        // A hint beyond `prev` answers an append from an earlier term, which was rejected for its term alone.
+        let is_about_log = prev > Index::ZERO && conflict_first <= prev;
+        if !is_about_log || prev != self.next_index.prev() {
+            return false;
+        }
+        self.retries.record_rejection(prev, self.match_index)
     }
 
     /// Whether the rejection of an append with `prevLogIndex` = `prev` is current, so that the leader should back off.

@@ -163,6 +163,7 @@ impl RaftNode {
     pub fn pass_quiet_tick(&mut self) -> bool {
         let is_nothing_due = match &self.state {
             RoleState::Leader(leadership) => self.is_quiet_leader_tick(leadership),
+            RoleState::Candidate(_) if !self.rules.is_pipelining() => false,
             _ => self.timer.is_none_or(|timer| timer.left > 1),
         };
         if !is_nothing_due || self.had_rule_off {
@@ -183,7 +184,7 @@ impl RaftNode {
                 return;
             }
             RoleState::Follower { silent_ticks } => *silent_ticks += 1,
-            RoleState::Candidate | RoleState::PreCandidate => {}
+            RoleState::Candidate(_) | RoleState::PreCandidate => {}
         }
         if let Some(timer) = &mut self.timer {
             timer.left = timer.left.saturating_sub(1);
@@ -199,6 +200,8 @@ impl RaftNode {
             && timer.left == 0
         {
             self.seek_votes(CampaignCause::Timeout { after: timer.drawn }, rng, effects);
+        } else if !self.rules.is_pipelining() {
+            self.tick_candidate(effects);
         }
         self.finish(effects);
     }

@@ -1,5 +1,6 @@
 //! Roles of a server, and the state that belongs to each.
 
+use super::elections::Candidacy;
 use super::leader::Leadership;
 use serde::Serialize;
 
@@ -27,7 +28,7 @@ pub(super) enum RoleState {
         /// Ticks since it last heard from its leader.
         silent_ticks: u64,
     },
-    Candidate,
+    Candidate(Candidacy),
     Leader(Leadership),
     PreCandidate,
 }
@@ -36,7 +37,7 @@ impl RoleState {
     pub(super) fn role(&self) -> Role {
         match self {
             Self::Follower { .. } => Role::Follower,
-            Self::Candidate => Role::Candidate,
+            Self::Candidate(_) => Role::Candidate,
             Self::Leader(_) => Role::Leader,
             Self::PreCandidate => Role::PreCandidate,
         }

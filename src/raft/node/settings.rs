@@ -14,7 +14,7 @@ pub struct NodeSettings {
     pub noop: bool,
     /// The most entries in one `AppendEntries`, 1 or more.
     pub batch_entries_max: u64,
-    /// The most unanswered `AppendEntries` with entries for each follower, 1 or more.
+    /// The most unanswered `AppendEntries` with entries for each follower, 1 or more. Applies only with pipelining.
     pub inflight_max: u64,
     /// How a leader goes back after a rejection.
     pub backtrack: Backtrack,

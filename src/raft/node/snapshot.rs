@@ -1,9 +1,10 @@
 //! Log compaction (§7, diss. 5): taking, sending and installing snapshots.
 //!
 //! A server may replace its applied entries with a snapshot of the state that they produced. A follower that still needs
-//! those entries is sent the snapshot. Meanwhile the leader keeps sending heartbeats, which the follower rejects until
-//! the snapshot arrives; only a rejection after an election timeout means that it was lost. [`super::rules::snapshots`]
-//! makes the decisions, and only [`crate::raft::server`] looks at the store inside.
+//! those entries is sent the snapshot. Meanwhile a leader that pipelines keeps sending heartbeats, which the follower rejects
+//! until the snapshot arrives; only a rejection after an election timeout means that it was lost. Without pipelining, the
+//! snapshot is retried like any other RPC. [`super::rules::snapshots`] makes the decisions,
+//! and only [`crate::raft::server`] looks at the store inside.
 
 use super::behaviour::Correction;
 use super::effects::Effects;
@@ -80,6 +81,7 @@ impl RaftNode {
             return;
         };
         let last = snapshot.last;
+        let is_pipelining = self.rules.is_pipelining();
         let progress = self.member_progress_mut(peer);
         let is_retry = progress.installing().is_some();
         effects.emit(Event::SnapshotSent {
@@ -88,7 +90,7 @@ impl RaftNode {
             last,
             again: is_retry,
         });
-        progress.begin_installing(last);
+        progress.begin_installing(last, is_pipelining);
         self.send(peer, Message::InstallSnapshot(snapshot), WaitsFor::Nothing, effects);
     }
 
@@ -100,10 +102,12 @@ impl RaftNode {
         effects: &mut Effects,
     ) {
         let timeout = self.settings.election_ticks_min();
-        let is_lost = self.progress_of(from).is_some_and(|progress| {
-            let is_about_snapshot = progress.installing().is_some_and(|last| last.index == prev);
-            is_about_snapshot && progress.installing_ticks() >= timeout
-        });
+        let is_lost = self.rules.is_pipelining()
+            && self.progress_of(from).is_some_and(|progress| {
+                let is_about_snapshot =
+                    progress.installing().is_some_and(|last| last.index == prev);
+                is_about_snapshot && progress.installing_ticks() >= timeout
+            });
         let (should_resend, rule_off) =
             self.rules.judge(|rules| is_lost && replication::may_retry(rules));
         if should_resend {

@@ -69,10 +69,18 @@ impl RaftNode {
         self.timer
     }
 
-    /// Ticks since its last heartbeats; `None` if it is not the leader.
+    /// Ticks since its last heartbeats; `None` if it is not the leader. Without pipelining, it is the longest time for which
+    /// a follower has been sent nothing.
     pub fn ticks_since_heartbeat(&self) -> Option<u64> {
         match &self.state {
-            RoleState::Leader(leadership) => Some(leadership.silent_ticks),
+            RoleState::Leader(leadership) if self.rules.is_pipelining() => {
+                Some(leadership.silent_ticks)
+            }
+            RoleState::Leader(leadership) => leadership
+                .progress
+                .iter()
+                .map(|(_, progress)| progress.retries.ticks_since_send())
+                .max(),
             _ => None,
         }
     }

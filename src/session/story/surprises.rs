@@ -3,7 +3,7 @@
 
 use crate::raft::ids::{Index, NodeSet};
 use crate::raft::log::{LogPosition, Payload};
-use crate::raft::node::{Event, Role, Rules};
+use crate::raft::node::{Event, Role};
 use crate::raft::text::{join_with, short};
 use crate::raft::transport::{Envelope, Message};
 use crate::session::simulation::Simulation;
@@ -147,7 +147,7 @@ impl Simulation {
         let is_replaced =
             |index, term| facts.committed_entry(index).is_some_and(|entry| entry.term != term);
         // What follows a replaced entry in a log goes with it, if all rules are on.
-        let has_all_rules = self.rules() == Rules::ALL;
+        let has_all_rules = self.rules().all_hold();
         // Each server that had a replaced entry, and the index of its first.
         let mut diverged_logs = Vec::new();
         for node in before.view().nodes() {

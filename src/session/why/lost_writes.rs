@@ -7,8 +7,8 @@ use crate::raft::command::Command;
 use crate::raft::ids::{Index, NodeId, Tick};
 use crate::raft::log::wire::decode_command;
 use crate::raft::log::{LogPosition, Payload};
+use crate::raft::node::Event;
 use crate::raft::node::event::words::entries;
-use crate::raft::node::{Event, Rules};
 use crate::raft::transport::{InFlight, Message};
 use crate::session::simulation::Simulation;
 use crate::sim::cluster::NodeView;
@@ -184,7 +184,7 @@ impl Simulation {
     pub(super) fn fate_of_conflict(&self, node: NodeId, index: Index) -> Option<String> {
         let facts = self.facts();
         let entry = facts.view.node(node)?.log().entry(index)?;
-        let has_guarantees = facts.view.rules() == Rules::ALL && self.violations().is_empty();
+        let has_guarantees = facts.view.rules().all_hold() && self.violations().is_empty();
         let is_lost = facts.committed_entry(index).is_some() && facts.conflicts(entry);
         if !has_guarantees || !is_lost || self.following.is_some() {
             return None;

@@ -6,7 +6,7 @@ use super::event::Setting;
 use crate::raft::ids::{Index, NodeId, Term};
 use crate::raft::log::{HardState, RaftLog};
 use crate::raft::node::Rules;
-use crate::raft::node::settings::NodeSettings;
+use crate::raft::node::settings::{Backtrack, NodeSettings};
 use crate::raft::storage::DiskFlaw;
 
 /// A cluster's initial configuration. The same setup and actions give the same run, byte for byte.
@@ -40,6 +40,20 @@ impl Default for Setup {
             disk_flaw: None,
             presets: Vec::new(),
         }
+    }
+}
+
+impl Setup {
+    /// The setup of a new window, which does only what the Raft paper describes: the default, without pipelining.
+    pub fn paper() -> Self {
+        Self { rules: Rules::ALL.with_pipelining(false), ..Self::default() }
+    }
+
+    /// The setup that does only what Figure 2 describes: [`Self::paper`], without the no-op (§8) or skipping terms (§5.3).
+    pub fn textbook() -> Self {
+        let node =
+            NodeSettings { noop: false, backtrack: Backtrack::One, ..NodeSettings::default() };
+        Self { node, ..Self::paper() }
     }
 }
 

@@ -12,8 +12,8 @@ use crate::raft::command::Command;
 use crate::raft::ids::{Index, NodeId, Term};
 use crate::raft::log::Payload;
 use crate::raft::log::wire::decode_command;
+use crate::raft::node::Role;
 use crate::raft::node::event::words::count;
-use crate::raft::node::{Role, Rules};
 use crate::raft::text::visible_bytes;
 use crate::raft::transport::Message;
 use crate::sim::cluster::action::{Action, NodeSelector};
@@ -35,7 +35,7 @@ struct GoalCheck<'a> {
 /// The reason that the goal is unreachable after these actions, as a sentence without its full stop.
 pub fn missed(run: &Run, task: &Task<'_>, actions: &[Action]) -> Option<String> {
     let check = GoalCheck { run, view: run.view(), task, actions };
-    let all_rules_hold = check.view.rules() == Rules::ALL && !task.needs_break;
+    let all_rules_hold = check.view.rules().all_hold() && !task.needs_break;
     // Unsynced state can still be lost, so it is not irreversible.
     let is_durable = check.view.nodes().all(|node| node.saves_pending() == 0);
     if !all_rules_hold || !is_durable || check.may_use(&["break", "wipe", "tear", "rot"]) {

@@ -67,7 +67,9 @@ pub const SETTINGS: &[SettingRow] = &[
         .during_run(|setup| Setting::Noop(setup.node.noop)),
     row("batch", "1", "The most entries in one AppendEntries.",
         ValueSyntax::Number { min: 1, max: COUNT_MAX, field: |setup| &mut setup.node.batch_entries_max }),
-    row("inflight", "1", "The most unanswered AppendEntries with entries, per follower.",
+    row("pipeline", "off", "Whether nextIndex rises on sending; `off`: only replies move it, and RPCs are retried (Figure 2).",
+        ValueSyntax::Custom { read: read_pipeline, write: write_pipeline }),
+    row("inflight", "1", "The most unanswered AppendEntries with entries, per follower, when pipelining.",
         ValueSyntax::Number { min: 1, max: COUNT_MAX, field: |setup| &mut setup.node.inflight_max }),
     row("backtrack", "one", "After a rejection, skip a whole `term`, or `one` index.",
         ValueSyntax::Custom { read: read_backtrack, write: write_backtrack }),
@@ -110,7 +112,7 @@ impl SettingRow {
                 *field(setup) = cursor.need_number(min..=max)?;
             }
             ValueSyntax::Switch(field) => {
-                *field(setup) = cursor.need_choice(&[("on", true), ("off", false)])?;
+                *field(setup) = read_switch(cursor)?;
             }
             ValueSyntax::Custom { read, .. } => read(cursor, setup)?,
         }
@@ -121,7 +123,7 @@ impl SettingRow {
     fn text(&self, setup: &mut Setup) -> String {
         let value = match self.value {
             ValueSyntax::Number { field, .. } => field(setup).to_string(),
-            ValueSyntax::Switch(field) => String::from(if *field(setup) { "on" } else { "off" }),
+            ValueSyntax::Switch(field) => switch_text(*field(setup)),
             ValueSyntax::Custom { write, .. } => write(setup),
         };
         format!("{} {value}", self.word)
@@ -187,6 +189,23 @@ pub(super) fn text_during_run(setting: Setting) -> String {
         .find(|row| row.during_run.is_some_and(|make_setting| make_setting(&setup) == setting))
         .expect("every setting that can change during a run has a row");
     row.text(&mut setup)
+}
+
+fn read_switch(cursor: &mut Cursor<'_>) -> Result<bool, ParseError> {
+    cursor.need_choice(&[("on", true), ("off", false)])
+}
+
+fn switch_text(is_on: bool) -> String {
+    String::from(if is_on { "on" } else { "off" })
+}
+
+fn read_pipeline(cursor: &mut Cursor<'_>, setup: &mut Setup) -> Result<(), ParseError> {
+    setup.rules = setup.rules.with_pipelining(read_switch(cursor)?);
+    Ok(())
+}
+
+fn write_pipeline(setup: &Setup) -> String {
+    switch_text(setup.rules.is_pipelining())
 }
 
 fn read_election(cursor: &mut Cursor<'_>, setup: &mut Setup) -> Result<(), ParseError> {

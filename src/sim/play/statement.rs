@@ -85,7 +85,7 @@ impl Play {
     /// rule's play has two halves with the same actions; a [`Half`] marks the notes and expectations of only one.
     #[must_use]
     pub fn with_all_rules_on(mut self) -> Self {
-        self.setup.rules = Rules::ALL.with_behaviour(self.setup.rules.behaviour());
+        self.setup.rules = self.setup.rules.with_all_on();
         self.statements = lesson::mend_goals(&self.statements);
         self.statements.retain(|statement| !statement.what.is_break());
         for statement in &mut self.statements {

@@ -164,17 +164,19 @@ impl Serialize for RuleName {
     }
 }
 
-/// Which rules are on, and which release's [`Behaviour`] a server has: later releases have corrected some decisions.
+/// Which rules are on, whether a leader pipelines, and which release's [`Behaviour`] a server has: later releases have
+/// corrected some decisions.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub struct Rules {
     /// One bit for each rule that is off, at the rule's position in [`RULES`].
     off_bits: u64,
     behaviour: Behaviour,
+    is_pipelining: bool,
 }
 
 impl Rules {
-    /// All of them, with the latest behaviour.
-    pub const ALL: Self = Self { off_bits: 0, behaviour: Behaviour::LATEST };
+    /// All of them, with pipelining and the latest behaviour.
+    pub const ALL: Self = Self { off_bits: 0, behaviour: Behaviour::LATEST, is_pipelining: true };
 
     /// Whether no rule is off, whatever the behaviour.
     #[doc(hidden)]
@@ -190,6 +192,27 @@ impl Rules {
     #[must_use]
     pub fn with_behaviour(self, behaviour: Behaviour) -> Self {
         Self { behaviour, ..self }
+    }
+
+    /// Whether a leader raises `nextIndex` as soon as it sends entries: see [`Self::with_pipelining`].
+    pub fn is_pipelining(self) -> bool {
+        self.is_pipelining
+    }
+
+    /// The same rules, with or without pipelining. Both are correct Raft.
+    ///
+    /// A leader that pipelines sends each entry once, and notices a loss when a later append is rejected (diss. 10.2.2).
+    /// Without pipelining, servers follow Figure 2: only a reply changes `nextIndex`, and leaders and candidates repeat an
+    /// unanswered RPC after each heartbeat interval (§5.1).
+    #[must_use]
+    pub fn with_pipelining(self, is_pipelining: bool) -> Self {
+        Self { is_pipelining, ..self }
+    }
+
+    /// These rules with every one switched on.
+    #[cfg(feature = "sim")]
+    pub(crate) fn with_all_on(self) -> Self {
+        Self { off_bits: 0, ..self }
     }
 
     /// Whether the rule is on.

@@ -1,0 +1,74 @@
+//! What a leader without pipelining remembers about its RPCs to one follower: when to send again, and which rejections may
+//! be late. Bookkeeping only: `unpipelined` does the sending.
+
+use crate::raft::ids::Index;
+use std::hash::{Hash, Hasher};
+
+/// How many appends in a row must be rejected before a rejection that could be a late one counts as a lost disk.
+const DOUBTFUL_REJECTIONS_MAX: u8 = 3;
+
+#[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
+pub(super) struct Retries {
+    /// Ticks of the leader's clock since it last sent the follower an append or a snapshot.
+    ticks_since_send: u32,
+    /// The highest `prevLogIndex` from which the leader has backed off.
+    highest_rejected: Index,
+    /// Rejections of an acknowledged entry since the last success, counting at most one for each append.
+    doubtful_rejections: u8,
+    /// Whether an append has left since the last reply that counted.
+    awaits_reply: bool,
+}
+
+/// Hashes only what can affect the future. The tick count matters only while clocks run: see [`super::digest`].
+impl Hash for Retries {
+    fn hash<H: Hasher>(&self, hasher: &mut H) {
+        let Self { ticks_since_send: _, highest_rejected, doubtful_rejections, awaits_reply } =
+            self;
+        if *highest_rejected > Index::ZERO {
+            (highest_rejected, doubtful_rejections, awaits_reply).hash(hasher);
+        }
+    }
+}
+
+impl Retries {
+    /// Counts a tick, and returns the ticks since the last send.
+    pub(super) fn tick(&mut self) -> u64 {
+        self.ticks_since_send = self.ticks_since_send.saturating_add(1);
+        self.ticks_since_send()
+    }
+
+    pub(super) fn ticks_since_send(self) -> u64 {
+        self.ticks_since_send.into()
+    }
+
+    pub(super) fn record_send(&mut self) {
+        self.ticks_since_send = 0;
+        self.awaits_reply = true;
+    }
+
+    /// Records a reply that the leader believes.
+    pub(super) fn record_reply(&mut self) {
+        self.doubtful_rejections = 0;
+        self.awaits_reply = false;
+    }
+
+    /// Records a rejection of `prev`, the index before `nextIndex`, and returns whether to believe it.
+    ///
+    /// If the follower has acknowledged that entry, either the rejection is late or the follower has lost its disk. It can be
+    /// late only if the repair has passed that index. Then both look alike, but only a lost disk keeps rejecting new appends.
+    pub(super) fn record_rejection(&mut self, prev: Index, match_index: Index) -> bool {
+        let may_be_late = prev == match_index && prev <= self.highest_rejected;
+        if may_be_late {
+            if self.awaits_reply {
+                self.awaits_reply = false;
+                self.doubtful_rejections += 1;
+            }
+            if self.doubtful_rejections < DOUBTFUL_REJECTIONS_MAX {
+                return false;
+            }
+        }
+        self.highest_rejected = self.highest_rejected.max(prev);
+        self.record_reply();
+        true
+    }
+}
