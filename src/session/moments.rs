@@ -109,6 +109,11 @@ impl Simulation {
         self.go_forward(Stop::Event, Action::Step(1))
     }
 
+    /// Makes the next steps quick to replay.
+    pub(crate) fn prepare_steps_forward(&mut self) {
+        self.history.prepare_steps_forward();
+    }
+
     fn go_forward(&mut self, stop: Stop, action: Action) -> Result<(), TravelError> {
         if self.goes_on_as_before() {
             // If the path has no such stop, this goes to its end.
@@ -127,7 +132,10 @@ impl Simulation {
 
     /// Goes back by one event. Returns whether anything lies before the present moment.
     pub fn step_back(&mut self) -> Result<bool, TravelError> {
-        self.travel(|simulation| simulation.history.back(Stop::Event))
+        self.travel(|simulation| {
+            simulation.history.prepare_steps_back()?;
+            simulation.history.back(Stop::Event)
+        })
     }
 
     /// Undoes the last action, or at the start the last `start_over`. Returns whether there was one.

@@ -30,6 +30,7 @@ mod questions;
 mod readme;
 mod role_play;
 mod role_play_window;
+mod rpc;
 mod scenarios;
 mod sentence_regressions;
 mod server_processes;

@@ -18,7 +18,7 @@ use crate::raft::node::{ElectionTimer, MemberChange, RaftNode, Role, Rules};
 use crate::raft::snapshot::Snapshot;
 use crate::raft::state::Store;
 use crate::raft::storage::StorageError;
-use crate::raft::transport::{InFlight, MessageNumber};
+use crate::raft::transport::{Envelope, InFlight, MessageNumber};
 use std::sync::LazyLock;
 
 /// A read-only view of a cluster.
@@ -415,6 +415,12 @@ impl<'a> NodeView<'a> {
     /// The number of outgoing messages that wait for a sync.
     pub fn messages_waiting(self) -> usize {
         self.member.running().map_or(0, |running| running.server.outbox().len())
+    }
+
+    /// The outgoing messages that wait for a sync, oldest first.
+    pub(crate) fn outbox(self) -> impl Iterator<Item = &'a Envelope> {
+        let waiting = self.member.running().into_iter().flat_map(|running| running.server.outbox());
+        waiting.map(|outgoing| &outgoing.envelope)
     }
 
     /// The crash that is scheduled for a later write or send, if any.

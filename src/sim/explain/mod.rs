@@ -29,6 +29,7 @@ pub mod logs;
 pub mod mentions;
 #[doc(hidden)]
 pub mod reach;
+pub(crate) mod rpc;
 #[doc(hidden)]
 pub mod server_status;
 pub(crate) mod situation;

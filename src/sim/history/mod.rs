@@ -26,6 +26,7 @@ pub mod keyframes;
 pub mod memory;
 #[doc(hidden)]
 pub mod spelling;
+pub(crate) mod steps;
 #[doc(hidden)]
 pub mod travel;
 #[doc(hidden)]

@@ -39,6 +39,8 @@ impl App {
         self.show_text();
         self.update_preview();
         self.refresh_answers();
+        self.refresh_stepping();
+        self.refresh_past_delivery();
         self.update_log_answers();
         self.reserve_log_space();
         self.ui.minute = self.minute_at(self.now).map(|(minute, _)| minute);

@@ -90,6 +90,8 @@ impl App {
 
     /// Handles an input, relative to the most recent layout.
     pub fn update(&mut self, input: &Input) -> LoopRequest {
+        // Several keys can arrive between two frames.
+        self.refresh_stepping();
         match input {
             Input::Key(key) => self.press(*key),
             Input::Paste(text) => self.paste(text),

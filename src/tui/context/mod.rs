@@ -13,6 +13,7 @@ pub(crate) mod keymap;
 pub(crate) mod log_check;
 mod pane_row;
 pub(crate) mod play_titles;
+pub(crate) mod rpc_lines;
 pub(crate) mod sheet;
 pub(crate) mod shorten;
 pub(crate) mod step_words;

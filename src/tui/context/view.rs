@@ -16,6 +16,7 @@ use crate::session::{Page, Simulation};
 use crate::sim::cluster::event::EventId;
 use crate::sim::cluster::{ClusterEvent, ClusterView, NodeView};
 use crate::sim::explain::facts::Facts;
+use crate::sim::explain::rpc::RpcReport;
 use crate::sim::explain::server_status::MemberStatus;
 use crate::sim::explain::topics::Topics;
 use crate::sim::follow;
@@ -219,6 +220,11 @@ impl<'a> View<'a> {
     /// Whether to leave out how many votes or copies are needed, because a question about this moment may ask for that.
     pub(crate) fn hides_majority(&self) -> bool {
         self.hides_answers || self.simulation.is_question_next()
+    }
+
+    /// The step that the user has just taken, unless it could give an answer away.
+    pub(crate) fn stepped_rpc(&self) -> Option<&'a RpcReport> {
+        self.ui.stepping.as_ref()?.report.as_ref().filter(|_| !self.hides_majority())
     }
 
     /// Whether a server may be shown.

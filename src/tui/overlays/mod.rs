@@ -68,7 +68,7 @@ pub fn unasked(view: &View<'_>) -> Sheet {
 }
 
 /// The text for screen readers: the status line, followed by the prompt, the text or the selected row. If there is none of
-/// these, the newest event, unless the clock is running.
+/// these, the RPC of the last step or the newest event, unless the clock is running.
 pub fn screen_reader_text(view: &View<'_>) -> String {
     let mut texts = Vec::new();
     if let Some(status) = &view.ui.status {
@@ -78,6 +78,8 @@ pub fn screen_reader_text(view: &View<'_>) -> String {
         texts.push(format!("{}{} {}", prompt.kind().lead(), prompt.text(), prompt.error()));
     } else if let Some(text) = open_sheet_text(view) {
         texts.push(text);
+    } else if let Some(report) = view.stepped_rpc() {
+        texts.extend(report.rows.iter().map(ToString::to_string));
     } else if !view.ui.is_running
         && let Some(event) = view.selected_event()
     {

@@ -4,8 +4,8 @@ use super::{logs, now};
 use crate::tui::context::View;
 use crate::tui::overlays;
 use crate::tui::overlays::texts::members;
-use crate::tui::state::Pane;
-use crate::tui::state::layout::{self, Layout, ReadingSpace};
+use crate::tui::state::layout::{self, Layout, ReadingSpace, SizeClass};
+use crate::tui::state::{DiagramChoice, Pane};
 use crate::tui::toolkit::pen::cells;
 use crate::tui::toolkit::scroll::Extent;
 
@@ -31,7 +31,7 @@ impl View<'_> {
         let has_text = reading == UNMEASURED_TEXT;
         // An overlay must be visible, so it suspends the zoom.
         let is_zoomed = self.ui.zoom && self.ui.pane_in_use().has_place();
-        let needs = layout::LayoutNeeds {
+        let mut needs = layout::LayoutNeeds {
             servers: self.cluster.node_count(),
             reading,
             zoom: if is_zoomed { Some(self.ui.focused_pane()) } else { None },
@@ -51,13 +51,36 @@ impl View<'_> {
             self.place_logs_above_answers(&mut layout);
         }
         if has_text && let Some(area) = layout.reading {
-            let reading = ReadingSpace::Text(overlays::height(self, area.width));
-            return Layout::of((width, height), &layout::LayoutNeeds { reading, ..needs });
+            needs.reading = ReadingSpace::Text(overlays::height(self, area.width));
+            layout = Layout::of((width, height), &needs);
         }
-        if reading == ReadingSpace::Nothing && !is_zoomed && now::is_wanted(self) {
+        if self.stepped_rpc().is_some() && !is_zoomed {
+            self.place_rpc(&mut layout, &needs);
+        } else if reading == ReadingSpace::Nothing && !is_zoomed && now::is_wanted(self) {
             layout.make_room_for_now(now::height(layout.offers.width));
         }
         layout
+    }
+
+    /// Finds room for an RPC. A text keeps all its lines, and a diagram stays if the user has asked for it.
+    fn place_rpc(&self, layout: &mut Layout, needs: &layout::LayoutNeeds) {
+        let mut with_rpc = layout.clone();
+        let is_time_optional =
+            self.ui.diagram == DiagramChoice::Automatic && layout.class == SizeClass::Wide;
+        if is_time_optional && layout.is_tight_for_rpc() {
+            let size = (layout.area.width, layout.area.height);
+            with_rpc = Layout::of(size, &layout::LayoutNeeds { diagram: None, ..*needs });
+        }
+        if let ReadingSpace::Text(height) = needs.reading
+            && with_rpc.is_tight_for_rpc()
+        {
+            // The text does without its blank first line.
+            with_rpc.shrink_text(height.saturating_sub(1));
+        }
+        with_rpc.make_room_for_rpc();
+        if with_rpc.place(Pane::Now).is_some() {
+            *layout = with_rpc;
+        }
     }
 
     fn place_logs_above_answers(&self, layout: &mut Layout) {

@@ -30,6 +30,10 @@ const SPARE_HEIGHT_FOR_CLIENTS: u16 = 14;
 const WHY_HEIGHT_RESERVED: u16 = 4;
 /// With fewer rows, Why is useless.
 const WHY_HEIGHT_USEFUL: u16 = 3;
+/// The height of Now while it shows an RPC: for all steps, for the deciding one on two lines, and for that on one line.
+const RPC_HEIGHT_FULL: u16 = 11;
+const RPC_HEIGHT_BRIEF: u16 = 7;
+const RPC_HEIGHT_MIN: u16 = 6;
 /// Maximum height of Time with spaced lanes.
 const TIME_HEIGHT_MAX: u16 = 16;
 /// Rows of Time besides its lanes: the heading and the axis.
@@ -208,8 +212,36 @@ impl Layout {
 
     /// Gives the first rows of Why to Now, unless Why would be left with too few.
     pub(crate) fn make_room_for_now(&mut self, height: u16) {
+        self.split_why(height, WHY_HEIGHT_MIN);
+    }
+
+    /// The same for an RPC. The height does not depend on the RPC, so that Why stays in place from step to step.
+    pub(crate) fn make_room_for_rpc(&mut self) {
+        let spare = |why_height| self.offers.height.saturating_sub(why_height);
+        let wanted = spare(WHY_HEIGHT_MIN).clamp(RPC_HEIGHT_BRIEF, RPC_HEIGHT_FULL);
+        let height = wanted.min(spare(WHY_HEIGHT_USEFUL)).max(RPC_HEIGHT_MIN);
+        self.split_why(height, WHY_HEIGHT_USEFUL);
+    }
+
+    /// Whether an RPC would leave Why with fewer rows than usual.
+    pub(crate) fn is_tight_for_rpc(&self) -> bool {
+        self.offers.height < RPC_HEIGHT_BRIEF + WHY_HEIGHT_MIN
+    }
+
+    /// Gives Why the rows of the text above it, except for the first `height`.
+    pub(crate) fn shrink_text(&mut self, height: u16) {
+        if let Some(text) = &mut self.reading
+            && let Some(why) = self.places.iter_mut().find(|placed| placed.pane == Pane::Why)
+            && text.bottom() == why.area.y
+        {
+            (*text, why.area) = split_top(text.union(why.area), height.min(text.height));
+            self.offers = why.area;
+        }
+    }
+
+    fn split_why(&mut self, height: u16, why_height_min: u16) {
         if let Some(why) = self.places.iter_mut().find(|placed| placed.pane == Pane::Why)
-            && why.area.height >= height + WHY_HEIGHT_MIN
+            && why.area.height >= height + why_height_min
         {
             let now;
             (now, why.area) = split_top(why.area, height);

@@ -15,6 +15,7 @@ pub(crate) mod preferences;
 pub(crate) mod prompt;
 mod prompt_kind;
 pub(crate) mod released;
+pub(crate) mod rpc;
 pub(crate) mod tick_clock;
 mod ui;
 

@@ -6,6 +6,7 @@ use super::layout::{Layout, SizeClass};
 use super::played_server::PlayedServer;
 use super::preferences::Preferences;
 use super::prompt::{Prompt, PromptKind};
+use super::rpc::{PastDelivery, Stepping};
 use super::{LogSpace, Pane, released};
 use crate::raft::ids::{NodeId, Term};
 use crate::session::Page;
@@ -160,6 +161,8 @@ pub struct Ui {
     pub(crate) diagram: DiagramChoice,
     /// The server to which the key `<` delivers a message, while it waits for the sender's digit.
     pub(crate) receiver: Option<NodeId>,
+    pub(crate) stepping: Option<Stepping>,
+    pub(crate) past_delivery: Option<PastDelivery>,
     /// The signs of the legend that were on the screen when the help was opened.
     pub(crate) signs_on_screen: Vec<&'static str>,
     /// The size class of the last frame.
@@ -237,6 +240,8 @@ impl Default for Ui {
             stores: false,
             diagram: DiagramChoice::default(),
             receiver: None,
+            stepping: None,
+            past_delivery: None,
             signs_on_screen: Vec::new(),
             size_class: SizeClass::default(),
             resumes_after_menu: false,

@@ -74,26 +74,18 @@ pub static BINDINGS: &[KeyBinding] = &[
     .help("advance the clock by one tick; in the past, repeat what came next")
     .verb("tick")
     .footer(2),
-    row(
-        KeyGroup::Time,
-        &[char_key('e', |app| app.go_on(Simulation::step_forward, Action::Step(1)))],
-        Always("step"),
-    )
-    .help("go on to the next event, such as a delivery or a timeout")
-    .verb("step")
-    .footer(11),
+    row(KeyGroup::Time, &[char_key('e', App::step_forward)], Always("step"))
+        .help("go on to the next event, such as a delivery or a timeout")
+        .verb("step")
+        .footer(11),
     row(KeyGroup::Time, &[char_key('b', App::tick_back)], Always("back"))
         .help("go back by one tick; within the first tick, by one action")
         .refusal(|view| refuse_if(view.simulation.history().is_at_start(), AT_START))
         .footer(9),
-    row(
-        KeyGroup::Time,
-        &[char_key('E', |app| app.travel(|simulation| simulation.step_back().map(drop)))],
-        Always("step back"),
-    )
-    .help("go back one step")
-    .refusal(|view| refuse_if(view.simulation.history().is_at_start(), AT_START))
-    .footer(21),
+    row(KeyGroup::Time, &[char_key('E', App::step_back)], Always("step back"))
+        .help("go back one step")
+        .refusal(|view| refuse_if(view.simulation.history().is_at_start(), AT_START))
+        .footer(21),
     row(KeyGroup::Time, &[char_key('u', App::undo)], Always("undo"))
         .help("undo the last action; at either end of a play, leave it")
         .refusal(|view| {

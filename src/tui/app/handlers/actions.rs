@@ -67,6 +67,7 @@ impl App {
 
     /// Delivers the message whose details are open, and closes them so that the effect is visible.
     pub fn deliver_opened(&mut self) {
+        self.expect_step();
         self.on_message(MessageAction::Deliver);
         self.ui.close_overlay();
     }

@@ -79,6 +79,7 @@ impl App {
         let action = deliver_oldest(sender, receiver);
         let oldest = inbox::on_link(self.simulation.view(), sender, receiver).next();
         let number = oldest.map(|flight| flight.number);
+        self.expect_step();
         self.act(action.clone());
         self.ui.follow_newest();
         // `act` has prepared a report on the message under Network's cursor, which need not be this one.

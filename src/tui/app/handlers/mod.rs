@@ -15,5 +15,6 @@ mod plays;
 mod prompt_line;
 pub(super) mod role_play;
 mod search;
+mod stepping;
 pub(super) mod time;
 pub(super) mod window_commands;

@@ -7,6 +7,7 @@ mod row_lines;
 
 use super::{Target, View};
 use crate::raft::node::Tally;
+use crate::sim::explain::rpc::RpcRow;
 use crate::sim::play::pointing::PointingText;
 use crate::tui::state::Pane;
 use crate::tui::toolkit::input::{self, Key};
@@ -73,6 +74,8 @@ pub(crate) enum SheetRow {
     KeyHint { key: Key, label: &'static str, is_next: bool },
     /// A line that is already styled, and is never wrapped.
     Line(Line<'static>),
+    /// A part of the description of an RPC.
+    Rpc(RpcRow),
     /// An item of a list. `is_wrong` draws it in red, as for a violated invariant or a rule that is off.
     Item { sign: String, name: String, remark: String, is_wrong: bool },
     /// An item that cannot be chosen now.
@@ -116,6 +119,7 @@ impl SheetRow {
             Self::Choice { letter, text, .. } => format!("{letter}: {text}"),
             Self::Refuted { letter, text, reply } => format!("{letter}: {text}. {reply}"),
             Self::Line(line) => line.to_string(),
+            Self::Rpc(row) => row.to_string(),
             Self::KeyHint { key, label, .. } => format!("{}: {label}", input::name(key)),
             Self::Item { name, remark, .. } => format!("{name} {remark}"),
             Self::Impossible { name, .. } => name,

@@ -2,6 +2,7 @@
 
 use super::{Sheet, SheetRow};
 use crate::sim::play::pointing::PointingText;
+use crate::tui::context::rpc_lines::rpc_lines;
 use crate::tui::context::words;
 use crate::tui::toolkit::input::{self, Key};
 use crate::tui::toolkit::pen::columns;
@@ -118,6 +119,7 @@ impl<'a> RowFormatter<'a> {
             }
             SheetRow::Fact { name, value, remark } => vec![fact_line(theme, name, value, remark)],
             SheetRow::Line(line) => vec![line.clone()],
+            SheetRow::Rpc(row) => rpc_lines(row, theme, self.text_width),
             SheetRow::KeyHint { key, label, is_next } => {
                 vec![key_line(theme, *key, label, *is_next)]
             }

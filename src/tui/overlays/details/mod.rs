@@ -13,7 +13,7 @@ use crate::raft::transport::{Envelope, InFlight, Message, MessageKind};
 use crate::session::feed::{LostMessage, is_notable};
 use crate::sim::cluster::NodeView;
 use crate::sim::cluster::event::MessageSummary;
-use crate::tui::context::sheet::Sheet;
+use crate::tui::context::sheet::{Sheet, SheetRow};
 use crate::tui::context::step_words::StepWords;
 use crate::tui::context::store_keys::{Keys, StoreValue, holding};
 use crate::tui::context::{PLAIN, PaneRow, View, words};
@@ -304,6 +304,13 @@ pub fn event(view: &View<'_>) -> Option<Sheet> {
         let invariant = violation.invariant.row();
         sheet.group(&format!("what it violated ({})", invariant.source));
         sheet.text(violation.sentence()).text(invariant.sentence);
+    }
+    if let Some(delivery) = &view.ui.past_delivery
+        && let Some(source) = delivery.report.source()
+        && !view.hides_majority()
+    {
+        sheet.group(&format!("the RPC ({source})"));
+        sheet.rows.extend(delivery.report.rows.iter().cloned().map(SheetRow::Rpc));
     }
     if let Some(rule) = explanation.rule {
         sheet.group(&format!("the rule ({})", rule.source));

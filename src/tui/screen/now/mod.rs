@@ -2,9 +2,10 @@
 //! single events, whereas Now summarises the current state.
 //!
 //! [`crate::sim::explain::situation`] determines the situation, [`sentences`] describes it, and [`offers`] chooses the keys. A
-//! deletion that has just happened takes the place of those sentences.
+//! deletion that has just happened takes the place of those sentences. While the user steps, [`rpc`] fills the pane instead.
 
 pub(crate) mod offers;
+mod rpc;
 mod sentences;
 
 use crate::sim::cluster::event::Fact;
@@ -22,7 +23,8 @@ use ratatui::buffer::Buffer;
 use ratatui::layout::{Position, Rect};
 use std::ops::Range;
 
-pub(crate) const PANE: PaneRow = PaneRow { pane: Pane::Now, name: "Now", draw, ..PLAIN };
+pub(crate) const PANE: PaneRow =
+    PaneRow { pane: Pane::Now, name: "Now", title: rpc::title, draw, ..PLAIN };
 
 /// From this width on, the sentences fit into two lines.
 const WIDTH_FOR_TWO_LINES: u16 = 50;
@@ -63,6 +65,10 @@ pub(super) fn failed_election_sentences(view: &View<'_>) -> Vec<String> {
 }
 
 fn draw(view: &View<'_>, area: Rect, buffer: &mut Buffer) {
+    if let Some(report) = view.stepped_rpc() {
+        rpc::draw(view, report, area, buffer);
+        return;
+    }
     let theme = view.theme;
     let situation = situation(view);
     let mut sentences = view.deletion_sentences();
@@ -144,7 +150,8 @@ fn placed_offers<'a>(
 /// Returns the keys to press for a click at this position, or `None` if there is no offer there.
 pub(crate) fn keys_at(view: &View<'_>, layout: &Layout, position: Position) -> Option<Vec<Key>> {
     let area = layout.place(Pane::Now)?.inner();
-    if position.y + 1 != area.bottom() || super::presenter::is_shown(view, layout) {
+    let has_offers = view.stepped_rpc().is_none() && !super::presenter::is_shown(view, layout);
+    if position.y + 1 != area.bottom() || !has_offers {
         return None;
     }
     let column = position.x.checked_sub(area.x)?;

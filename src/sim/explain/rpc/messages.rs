@@ -1,0 +1,168 @@
+//! The messages that a step received and sent, with their arguments under the paper's names.
+
+use super::{Importance, ObservedStep, RpcRow};
+use crate::raft::ids::{NodeId, NodeSet, Term};
+use crate::raft::node::event::words::{entries, nodes};
+use crate::raft::transport::{AppendOutcome, Envelope, MessageKind};
+use crate::sim::cluster::event::{Fact, Loss, MessageSummary};
+use crate::sim::cluster::{ClusterView, NodeView};
+
+/// The title and the arguments of the message that arrived.
+pub(super) fn received_rows(envelope: &Envelope) -> [RpcRow; 2] {
+    let summary = MessageSummary::of(envelope);
+    let title = format!("{} → {}  {}", envelope.from, envelope.to, name(summary.kind()));
+    let fields = arguments(envelope.term, summary);
+    [
+        RpcRow::new(Importance::Title, title),
+        RpcRow { fields, ..RpcRow::new(Importance::Arguments, "") },
+    ]
+}
+
+fn name(kind: MessageKind) -> &'static str {
+    match kind {
+        MessageKind::Vote => "RequestVote",
+        MessageKind::VoteReply => "RequestVote reply",
+        MessageKind::Append | MessageKind::Heartbeat => "AppendEntries",
+        MessageKind::AppendReply => "AppendEntries reply",
+        MessageKind::TimeoutNow => "TimeoutNow",
+        MessageKind::PreVote => "PreVote",
+        MessageKind::PreVoteReply => "PreVote reply",
+        MessageKind::Snapshot => "InstallSnapshot",
+        MessageKind::SnapshotReply => "InstallSnapshot reply",
+    }
+}
+
+fn is_reply(kind: MessageKind) -> bool {
+    use MessageKind::{AppendReply, PreVoteReply, SnapshotReply, VoteReply};
+    matches!(kind, VoteReply | AppendReply | PreVoteReply | SnapshotReply)
+}
+
+/// Only the fields that the paper has. The sender stands for `leaderId` and `candidateId`.
+fn arguments(term: Term, summary: MessageSummary) -> Vec<(&'static str, String)> {
+    let mut fields = vec![("term", term.to_string())];
+    match summary {
+        MessageSummary::Vote(last)
+        | MessageSummary::VoteInTransfer(last)
+        | MessageSummary::PreVote(last) => {
+            fields.push(("lastLogIndex", last.index.to_string()));
+            fields.push(("lastLogTerm", last.term.to_string()));
+        }
+        MessageSummary::VoteReply(granted) | MessageSummary::PreVoteReply { granted, .. } => {
+            fields.push(("voteGranted", granted.to_string()));
+        }
+        MessageSummary::Append { prev, count, commit } => {
+            let range = match count {
+                0 => "none".to_owned(),
+                _ => entries(prev.index.next(), prev.index.plus(count)),
+            };
+            fields.push(("prevLogIndex", prev.index.to_string()));
+            fields.push(("prevLogTerm", prev.term.to_string()));
+            fields.push(("entries", range));
+            fields.push(("leaderCommit", commit.to_string()));
+        }
+        MessageSummary::RoundHeartbeat { prev, commit, .. } => {
+            return arguments(term, MessageSummary::Append { prev, count: 0, commit });
+        }
+        MessageSummary::AppendReply { outcome, .. }
+        | MessageSummary::RoundReply { outcome, .. } => {
+            let is_accepted = matches!(outcome, AppendOutcome::Accepted { .. });
+            fields.push(("success", is_accepted.to_string()));
+        }
+        MessageSummary::Snapshot(last) => {
+            fields.push(("lastIncludedIndex", last.index.to_string()));
+            fields.push(("lastIncludedTerm", last.term.to_string()));
+        }
+        MessageSummary::SnapshotReply(_) | MessageSummary::TimeoutNow => {}
+    }
+    fields
+}
+
+#[derive(Clone, Copy, PartialEq, Eq)]
+struct Outgoing {
+    to: NodeId,
+    term: Term,
+    summary: MessageSummary,
+}
+
+/// Where a message is at the end of the step.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Fate {
+    InFlight,
+    WaitsForDisk,
+    Lost(Loss),
+}
+
+/// The replies of a step with their results, and then its requests by name.
+pub(super) fn sent_rows(step: ObservedStep<'_>, sender: NodeId, is_delivery: bool) -> Vec<RpcRow> {
+    let mut rows = Vec::new();
+    let mut broadcasts: Vec<((&str, Fate), NodeSet)> = Vec::new();
+    for (Outgoing { to, term, summary }, fate) in outgoing(step, sender, is_delivery) {
+        let receiver = NodeSet::from_iter([to]);
+        let key = (name(summary.kind()), fate);
+        if is_reply(summary.kind()) {
+            let row = RpcRow::new(Importance::Decisive, format!("{sender} → {to}"));
+            rows.push(RpcRow { fields: arguments(term, summary), ..row });
+            if let Some(clause) = fate_clause(fate, sender, receiver) {
+                rows.push(RpcRow::new(Importance::Decisive, format!("the reply {clause}")));
+            }
+        } else if let Some((_, receivers)) = broadcasts.iter_mut().find(|(it, _)| *it == key) {
+            receivers.insert(to);
+        } else {
+            broadcasts.push((key, receiver));
+        }
+    }
+    for ((name, fate), receivers) in broadcasts {
+        let names = nodes(receivers);
+        let text = match fate_clause(fate, sender, receivers) {
+            Some(clause) => format!("{name} to {names} {clause}"),
+            None => format!("{sender} sends {name} to {names}"),
+        };
+        rows.push(RpcRow::new(Importance::Change, text));
+    }
+    rows
+}
+
+fn fate_clause(fate: Fate, sender: NodeId, receivers: NodeSet) -> Option<String> {
+    match fate {
+        Fate::InFlight => None,
+        Fate::WaitsForDisk => Some(format!("waits for {sender}'s disk")),
+        Fate::Lost(why) => Some(format!("is lost: {}", why.clause(sender, receivers))),
+    }
+}
+
+/// The messages that a step sent, or left waiting for the disk.
+fn outgoing(step: ObservedStep<'_>, sender: NodeId, is_delivery: bool) -> Vec<(Outgoing, Fate)> {
+    let mut messages = Vec::new();
+    for event in step.events {
+        if let Fact::Sent { number, to, term, brief: summary } = event.fact {
+            let loss = step.events.iter().find_map(|event| match event.fact {
+                Fact::Lost { number: lost, why, .. } if lost == number => Some(why),
+                _ => None,
+            });
+            messages
+                .push((Outgoing { to, term, summary }, loss.map_or(Fate::InFlight, Fate::Lost)));
+        }
+    }
+    let waited = outbox(step.before, sender);
+    let has_synced = step.events.iter().any(|event| matches!(event.fact, Fact::Durable { .. }));
+    if !has_synced {
+        let newly_waiting = outbox(step.after, sender).skip(waited.count());
+        messages.extend(newly_waiting.map(|message| (message, Fate::WaitsForDisk)));
+    } else if is_delivery {
+        // A disk that has just become fast also releases the replies to earlier requests.
+        for earlier in waited {
+            if let Some(position) = messages.iter().position(|(message, _)| *message == earlier) {
+                messages.remove(position);
+            }
+        }
+    }
+    messages
+}
+
+fn outbox(cluster: ClusterView<'_>, sender: NodeId) -> impl Iterator<Item = Outgoing> {
+    cluster.node(sender).into_iter().flat_map(NodeView::outbox).map(|envelope| Outgoing {
+        to: envelope.to,
+        term: envelope.term,
+        summary: MessageSummary::of(envelope),
+    })
+}

@@ -1,0 +1,206 @@
+//! One step of a cluster in the terms of Figure 2: the RPC that arrived, what its receiver did, and what it sent.
+//!
+//! Every outcome comes from the step's events. The cluster before and after the step only supplies values that no event
+//! carries. [`requests`] has the receiver's numbered steps, [`replies`] what a reply changes, and [`messages`] the arguments.
+
+mod messages;
+mod replies;
+mod requests;
+mod row;
+
+use super::Explanation;
+use crate::raft::ids::NodeId;
+use crate::raft::node::event::StepDown;
+use crate::raft::node::{Event, RuleName};
+use crate::raft::transport::{Envelope, Message, MessageKind};
+use crate::sim::cluster::event::{Cause, Fact};
+use crate::sim::cluster::{ClusterEvent, ClusterView, NodeView};
+pub(crate) use row::{Importance, RpcRow};
+
+/// The description of a step.
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub(crate) struct RpcReport {
+    /// The kind of message that was delivered. `None` for a step between deliveries, such as a timeout.
+    pub(crate) delivered: Option<MessageKind>,
+    pub(crate) rows: Vec<RpcRow>,
+}
+
+impl RpcReport {
+    /// Where the delivered RPC is specified.
+    pub(crate) fn source(&self) -> Option<&'static str> {
+        self.delivered.map(|kind| match kind {
+            MessageKind::Vote
+            | MessageKind::VoteReply
+            | MessageKind::Append
+            | MessageKind::Heartbeat
+            | MessageKind::AppendReply => "Figure 2",
+            MessageKind::Snapshot | MessageKind::SnapshotReply => "Figure 13",
+            MessageKind::PreVote | MessageKind::PreVoteReply => "diss. 9.6",
+            MessageKind::TimeoutNow => "diss. 3.10",
+        })
+    }
+}
+
+/// One step of a cluster.
+#[derive(Clone, Copy)]
+pub(crate) struct ObservedStep<'a> {
+    pub(crate) before: ClusterView<'a>,
+    pub(crate) events: &'a [ClusterEvent],
+    pub(crate) after: ClusterView<'a>,
+    /// Words an event. Only the caller knows who acts on the cluster.
+    pub(crate) explain: &'a dyn Fn(&ClusterEvent) -> Explanation,
+}
+
+impl<'a> ObservedStep<'a> {
+    /// Describes the step; `None` if nothing happened in it.
+    pub(crate) fn report(self) -> Option<RpcReport> {
+        let first_event = self.events.first()?;
+        let delivery = self.delivery();
+        let mut rows = match &delivery {
+            Some(delivery) => delivery.rows(),
+            None => self.outcome_rows(),
+        };
+        for rule in self.events.iter().filter_map(|event| event.off) {
+            let text = format!("the rule {} is off", rule.row().word);
+            let row = RpcRow::new(Importance::Decisive, text).warning();
+            if !rows.contains(&row) {
+                rows.push(row);
+            }
+        }
+        if let Some(sender) = first_event.node {
+            rows.extend(messages::sent_rows(self, sender, delivery.is_some()));
+        }
+        let is_crash =
+            |event: &&ClusterEvent| matches!(event.fact, Fact::Crashed { .. } | Fact::Torn { .. });
+        // A crash that begins the step is its outcome, and has a row already.
+        if let Some(crash) = self.events[1..].iter().find(is_crash) {
+            rows.push(self.sentence(crash, Importance::Decisive).warning());
+        }
+        let delivered = delivery.map(|delivery| delivery.envelope.message.kind());
+        Some(RpcReport { delivered, rows })
+    }
+
+    fn delivery(self) -> Option<Delivery<'a>> {
+        let Cause::Message(number) = self.events.first()?.cause else { return None };
+        let envelope = &self.before.message_in_flight(number)?.envelope;
+        let before = self.before.node(envelope.to)?;
+        let after = self.after.node(envelope.to)?;
+        Some(Delivery { step: self, envelope, before, after })
+    }
+
+    /// What happened, in the words of Why. This serves wherever Figure 2 has no steps to show.
+    fn outcome_rows(self) -> Vec<RpcRow> {
+        let mut rows = Vec::new();
+        for (position, event) in self.events.iter().enumerate() {
+            let is_outcome = match event.fact {
+                // Other rows cover these.
+                Fact::Delivered { .. }
+                | Fact::Sent { .. }
+                | Fact::Node(
+                    Event::TermAdopted { .. }
+                    | Event::Follows { .. }
+                    | Event::Acknowledged { .. }
+                    | Event::SteppedDown {
+                        why: StepDown::NewerTerm { .. } | StepDown::LeaderOfOwnTerm { .. },
+                        ..
+                    },
+                ) => false,
+                Fact::Node(_) => true,
+                _ => position == 0,
+            };
+            if is_outcome && rows.is_empty() {
+                rows.extend([self.sentence(event, Importance::Decisive), self.reason(event)]);
+            } else if is_outcome {
+                rows.push(self.sentence(event, Importance::Change));
+            }
+        }
+        rows
+    }
+
+    fn sentence(self, event: &ClusterEvent, importance: Importance) -> RpcRow {
+        RpcRow::new(importance, (self.explain)(event).sentence())
+    }
+
+    fn reason(self, event: &ClusterEvent) -> RpcRow {
+        RpcRow::new(Importance::Detail, (self.explain)(event).reason())
+    }
+}
+
+/// A step that delivered a message, with the receiver before and after it.
+struct Delivery<'a> {
+    step: ObservedStep<'a>,
+    envelope: &'a Envelope,
+    before: NodeView<'a>,
+    after: NodeView<'a>,
+}
+
+impl Delivery<'_> {
+    fn rows(&self) -> Vec<RpcRow> {
+        let mut rows = Vec::from(messages::received_rows(self.envelope));
+        rows.extend(self.term_row());
+        let steps = match &self.envelope.message {
+            Message::AppendEntries(append) | Message::RoundHeartbeat { append, .. } => {
+                requests::append_entries(self, append)
+            }
+            Message::RequestVote(_) | Message::RequestVoteInTransfer(_) => {
+                requests::request_vote(self)
+            }
+            Message::RequestVoteReply(_) => replies::vote(self),
+            Message::AppendEntriesReply(_)
+            | Message::RoundReply { .. }
+            | Message::InstallSnapshotReply { .. } => replies::append(self),
+            Message::InstallSnapshot(_)
+            | Message::PreVote(_)
+            | Message::PreVoteReply(_)
+            | Message::TimeoutNow => None,
+        };
+        rows.extend(steps.unwrap_or_else(|| self.step.outcome_rows()));
+        rows
+    }
+
+    /// What happens before the numbered steps: a higher term is adopted, or a candidate finds the leader of its own.
+    fn term_row(&self) -> Option<RpcRow> {
+        let receiver = self.envelope.to;
+        let text = self.find(|event| match event {
+            Event::TermAdopted { from, to, .. } => {
+                let steps_down = self.has(|event| matches!(event, Event::SteppedDown { .. }));
+                let clears_vote = self.before.hard_state().vote != self.vote_in_term();
+                let effect = match (steps_down, clears_vote) {
+                    (true, true) => "steps down and clears its vote",
+                    (true, false) => "adopts it and steps down",
+                    (false, true) => "adopts it and clears its vote",
+                    (false, false) => "adopts the higher term",
+                };
+                Some(format!("term {from} → {to}: {receiver} {effect}"))
+            }
+            Event::SteppedDown { why: StepDown::LeaderOfOwnTerm { leader }, .. } => {
+                Some(format!("{receiver} steps down and follows {leader}"))
+            }
+            _ => None,
+        })?;
+        Some(RpcRow::new(Importance::Change, text))
+    }
+
+    /// The receiver's vote once it has dealt with the message's term. No event reports that a vote is cleared.
+    fn vote_in_term(&self) -> Option<NodeId> {
+        let is_cleared = self.has(|event| matches!(event, Event::TermAdopted { .. }))
+            && self.step.before.rules().is_on(RuleName::VoteClearedInNewTerm);
+        if is_cleared { None } else { self.before.hard_state().vote }
+    }
+
+    /// The receiver's decisions, each with its event of the cluster.
+    fn decisions(&self) -> impl Iterator<Item = (Event, &ClusterEvent)> {
+        self.step.events.iter().filter_map(|event| match event.fact {
+            Fact::Node(decision) => Some((decision, event)),
+            _ => None,
+        })
+    }
+
+    fn find<T>(&self, select: impl Fn(Event) -> Option<T>) -> Option<T> {
+        self.decisions().find_map(|(decision, _)| select(decision))
+    }
+
+    fn has(&self, is_match: impl Fn(Event) -> bool) -> bool {
+        self.decisions().any(|(decision, _)| is_match(decision))
+    }
+}

@@ -1,0 +1,149 @@
+//! What a reply changes: a candidate's votes, or a leader's `nextIndex`, `matchIndex` and `commitIndex`.
+
+use super::Importance::{Change, Decisive, Detail, Routine};
+use super::{Delivery, RpcRow};
+use crate::raft::ids::{Index, NodeId, Term};
+use crate::raft::node::event::words::nodes;
+use crate::raft::node::event::{AckIgnoreReason, StepDown};
+use crate::raft::node::{Event, Role};
+use crate::sim::cluster::{ClusterEvent, NodeView};
+
+/// `None` if the receiver ignored the reply.
+pub(super) fn vote(delivery: &Delivery<'_>) -> Option<Vec<RpcRow>> {
+    let receiver = delivery.envelope.to;
+    let mut rows = Vec::new();
+    for (decision, event) in delivery.decisions() {
+        match decision {
+            Event::VoteCounted { votes, needed, members, .. } => {
+                let count = votes.len();
+                let text =
+                    format!("votes: {} ({count} of {members}, {needed} needed)", nodes(votes));
+                rows.push(RpcRow::new(Decisive, text));
+                if delivery.before.role() == Some(Role::Leader) {
+                    rows.push(RpcRow::new(Detail, format!("{receiver} has already won")));
+                }
+            }
+            Event::VoteWithheld { .. } => {
+                rows.push(delivery.step.sentence(event, Decisive).warning());
+                let text = format!("votes: {} (as before)", nodes(delivery.before.votes()));
+                rows.push(RpcRow::new(Routine, text));
+            }
+            Event::Leader { last, .. } => {
+                rows.push(delivery.step.sentence(event, Decisive));
+                if let Some((raised, matched)) = indexes(delivery.after, delivery.envelope.from) {
+                    let next = last.index.next();
+                    let text = format!("nextIndex starts at {next}, and matchIndex at {matched}");
+                    rows.push(RpcRow::new(Change, text));
+                    if raised != next {
+                        rows.push(RpcRow::new(
+                            Change,
+                            format!("nextIndex {next} → {raised} on sending"),
+                        ));
+                    }
+                }
+            }
+            Event::Appended { .. } | Event::Truncated { .. } => {
+                rows.push(delivery.step.sentence(event, Change));
+            }
+            Event::Commit { from, to, .. } => rows.push(change("commitIndex", from, to)),
+            _ => {}
+        }
+    }
+    if rows.is_empty() { None } else { Some(rows) }
+}
+
+/// For the reply to an append or a snapshot. `None` unless the receiver handled it as the leader of its term.
+pub(super) fn append(delivery: &Delivery<'_>) -> Option<Vec<RpcRow>> {
+    use AckIgnoreReason::{Installing, Known, Overtaken};
+    let step = delivery.step;
+    let follower = delivery.envelope.from;
+    let (old_next, old_match) = indexes(delivery.before, follower)?;
+    let mut new_match = old_match;
+    let mut backed_off_to = None;
+    let mut rows = Vec::new();
+    let (verdict, verdict_event) = delivery.decisions().next()?;
+    match verdict {
+        Event::MatchAdvanced { to, .. } => new_match = to,
+        Event::BackedOff { from, to, conflict_term, .. } => {
+            backed_off_to = Some(to);
+            rows.extend(rejection_rows(follower, from.prev(), conflict_term, to));
+        }
+        Event::AckIgnored { why: Known | Overtaken | Installing, .. } => {
+            rows.push(RpcRow::new(Decisive, (step.explain)(verdict_event).because));
+        }
+        Event::SnapshotSent { .. } => rows.push(step.sentence(verdict_event, Decisive)),
+        _ => return None,
+    }
+    rows.extend(next_index_row(delivery, old_next, backed_off_to));
+    rows.push(change(&format!("matchIndex[{follower}]"), old_match, new_match));
+    if !delivery.has(|event| matches!(event, Event::Commit { .. })) {
+        let commit = delivery.before.commit_index();
+        rows.push(change("commitIndex", commit, commit));
+    }
+    for (decision, event) in delivery.decisions() {
+        match decision {
+            Event::Commit { from, to, .. } => {
+                rows.push(change("commitIndex", from, to));
+                rows.push(explained(delivery, event));
+            }
+            Event::CommitHeld { .. } | Event::SteppedDown { why: StepDown::Removed, .. } => {
+                rows.push(explained(delivery, event));
+            }
+            _ => {}
+        }
+    }
+    Some(rows)
+}
+
+/// A leader's `nextIndex` and `matchIndex` for a member.
+fn indexes(leader: NodeView<'_>, member: NodeId) -> Option<(Index, Index)> {
+    leader.progress(member).map(|_| (leader.next_index(member), leader.match_index(member)))
+}
+
+fn explained(delivery: &Delivery<'_>, event: &ClusterEvent) -> RpcRow {
+    let explanation = (delivery.step.explain)(event);
+    RpcRow::new(Detail, format!("{} {}", explanation.sentence(), explanation.reason()))
+}
+
+fn change(name: &str, old: Index, new: Index) -> RpcRow {
+    if old == new {
+        RpcRow::new(Routine, format!("{name} stays {old}"))
+    } else {
+        RpcRow::new(Decisive, format!("{name} {old} → {new}"))
+    }
+}
+
+fn rejection_rows(follower: NodeId, prev: Index, conflict_term: Term, next: Index) -> Vec<RpcRow> {
+    let mut rows = vec![RpcRow::new(Change, format!("{follower} rejected prevLogIndex {prev}"))];
+    // Figure 2 goes back by one entry.
+    if next < prev {
+        let text = match conflict_term {
+            Term::ZERO => format!("its hint skips entries that {follower} lacked (§5.3)"),
+            term => format!("its hint skips entries of term {term} (§5.3)"),
+        };
+        rows.push(RpcRow::new(Detail, text));
+    }
+    rows
+}
+
+/// `None` if the leader has crashed or stepped down, and so has no `nextIndex` any more.
+fn next_index_row(
+    delivery: &Delivery<'_>,
+    old: Index,
+    backed_off_to: Option<Index>,
+) -> Option<RpcRow> {
+    let follower = delivery.envelope.from;
+    let name = format!("nextIndex[{follower}]");
+    let (new, matched) = indexes(delivery.after, follower)?;
+    let row = match backed_off_to {
+        Some(lowered) if lowered != new => {
+            let text = format!("{}, then {new} on sending", change(&name, old, lowered).text);
+            RpcRow::new(Decisive, text)
+        }
+        None if new > old && new > matched.next() => {
+            RpcRow::new(Decisive, format!("{name} {old} → {new} on sending"))
+        }
+        _ => change(&name, old, new),
+    };
+    Some(row)
+}

@@ -1,0 +1,54 @@
+//! The rows that describe an RPC.
+
+use std::fmt;
+
+/// Where space is short, the least important rows are left out.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
+pub(crate) enum Importance {
+    /// A check that passed, or a value that stayed the same.
+    Routine,
+    Detail,
+    Change,
+    /// The name of the message that arrived.
+    Title,
+    Arguments,
+    /// The step that decided the outcome, or the reply.
+    Decisive,
+}
+
+/// A step's number, a text, and named values. Each may be empty.
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub(crate) struct RpcRow {
+    /// The number of the receiver's step in Figure 2, or a range such as `1-2`.
+    pub(crate) number: &'static str,
+    pub(crate) text: String,
+    pub(crate) fields: Vec<(&'static str, String)>,
+    pub(crate) importance: Importance,
+    /// It reports a refusal, a deletion or a fault.
+    pub(crate) is_warning: bool,
+}
+
+impl RpcRow {
+    pub(super) fn new(importance: Importance, text: impl Into<String>) -> Self {
+        Self { number: "", text: text.into(), fields: Vec::new(), importance, is_warning: false }
+    }
+
+    pub(super) fn step(number: &'static str, importance: Importance, text: String) -> Self {
+        Self { number, ..Self::new(importance, text) }
+    }
+
+    pub(super) fn warning(self) -> Self {
+        Self { is_warning: true, ..self }
+    }
+}
+
+impl fmt::Display for RpcRow {
+    /// The row as a screen reader says it.
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        if !self.number.is_empty() {
+            write!(f, "step {}: ", self.number)?;
+        }
+        f.write_str(&self.text.replace('→', "to"))?;
+        self.fields.iter().try_for_each(|(name, value)| write!(f, " {name} {value}"))
+    }
+}

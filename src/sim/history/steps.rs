@@ -1,0 +1,71 @@
+//! One step of the current path, replayed together with the cluster before and after it.
+
+use super::history::History;
+use super::travel::{PathReplay, TravelError};
+use super::tree::Moment;
+use crate::sim::cluster::{Cluster, ClusterEvent, EventId};
+
+/// Replaying this many steps takes no noticeable time.
+const SHORT_REPLAY_STEPS: u64 = 128;
+
+/// What one step did.
+pub(crate) struct StepRecord {
+    pub(crate) before: Cluster,
+    pub(crate) events: Vec<ClusterEvent>,
+    pub(crate) after: Cluster,
+}
+
+impl History {
+    /// The step that led to the present moment.
+    pub(crate) fn latest_step(&self) -> Result<StepRecord, TravelError> {
+        let steps = self.here.steps.checked_sub(1).ok_or(TravelError::NoSuchMoment)?;
+        self.step_after(steps, self.replay_from_keyframe(Moment { steps, ..self.here })?)
+    }
+
+    /// The step in which an event of the current path happened.
+    pub(crate) fn step_of(&self, event: EventId) -> Result<StepRecord, TravelError> {
+        let mut replay = self.replay_before(event)?;
+        // The step is only recognized once it is done, and a copy before every step would be slow.
+        loop {
+            let checkpoint = PathReplay::from((replay.moment, &replay.run));
+            for _ in 0..SHORT_REPLAY_STEPS {
+                replay.advance(&self.tree)?.ok_or(TravelError::NoSuchMoment)?;
+                if replay.run.view().last_event() >= event {
+                    return self.step_after(replay.moment.steps - 1, checkpoint);
+                }
+            }
+        }
+    }
+
+    fn step_after(&self, steps: u64, mut replay: PathReplay) -> Result<StepRecord, TravelError> {
+        replay.advance_to(steps, &self.tree)?;
+        let before = replay.run.cluster().clone();
+        replay.advance(&self.tree)?.ok_or(TravelError::NoSuchMoment)?;
+        let after = replay.run.cluster().clone();
+        Ok(StepRecord { before, events: replay.events().to_vec(), after })
+    }
+
+    /// Makes the next steps quick to replay, by taking a keyframe now unless one is near.
+    pub(crate) fn prepare_steps_forward(&mut self) {
+        if !self.has_keyframe_near(self.here) {
+            self.keyframes.insert(self.tree.owner(self.here), &self.present);
+        }
+    }
+
+    /// Makes the previous steps quick to replay, at the cost of one replay for many of them.
+    pub(crate) fn prepare_steps_back(&mut self) -> Result<(), TravelError> {
+        // Rounded, so that consecutive steps share a keyframe.
+        let steps = (self.here.steps / SHORT_REPLAY_STEPS).saturating_sub(1) * SHORT_REPLAY_STEPS;
+        let moment = Moment { steps, ..self.here };
+        if !self.has_keyframe_near(moment) {
+            let run = self.run_at(moment)?;
+            self.keyframes.insert(self.tree.owner(moment), &run);
+        }
+        Ok(())
+    }
+
+    fn has_keyframe_near(&self, moment: Moment) -> bool {
+        let nearest = self.keyframes.nearest(moment, &self.tree);
+        nearest.is_some_and(|(keyframe, _)| moment.steps - keyframe.steps < SHORT_REPLAY_STEPS)
+    }
+}

@@ -1,0 +1,24 @@
+//! The RPCs that the window shows. Describing one takes a replay, so it is kept from frame to frame.
+
+use crate::sim::cluster::EventId;
+use crate::sim::explain::rpc::RpcReport;
+use crate::sim::history::{BranchId, Moment};
+
+/// The user is going through the run step by step.
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub(crate) struct Stepping {
+    /// Where the last step led.
+    pub(crate) moment: Moment,
+    /// A key has asked for a step that may not be done yet.
+    pub(crate) is_pending: bool,
+    /// The last step. `None` until a step delivers a message.
+    pub(crate) report: Option<RpcReport>,
+}
+
+/// The delivery that caused the event whose details are open.
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub(crate) struct PastDelivery {
+    /// Branches reuse the numbers of events.
+    pub(crate) event: (BranchId, EventId),
+    pub(crate) report: RpcReport,
+}
