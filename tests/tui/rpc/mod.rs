@@ -71,28 +71,30 @@ fn an_election_is_followed_with_one_key() {
 
 #[test]
 fn a_repair_is_followed_with_one_key() {
-    let mut window = window(CONFLICT);
-    window.keys("1 t");
-    assert_eq!(
-        step_to(&mut window, "s1 → s2 AppendEntries")[3..],
-        ["1 term 4 is current", "2 s2's #3 has term 2, not 3", "s2 → s1 term 4 success false"]
-    );
-    window.keys("e").sees("s3 has no #3: its log ends at #1");
-    window.keys("e").sees("nextIndex[s2] 4 → 3");
-    assert_eq!(
-        step_to(&mut window, "deletes"),
-        [
-            "s1 → s2 AppendEntries",
-            "term 4 prevLogIndex 1 prevLogTerm 1",
-            "entries #2-3 leaderCommit 1",
-            "1-2 term 4 is current, and s2 has #1 of term 1",
-            "3 #2 has term 2, not 3: s2 deletes #2-4",
-            "4 s2 appends #2-3",
-            "5 commitIndex = min(1, 3) = 1",
-            "s2 → s1 term 4 success true",
-        ]
-    );
-    window.keys("e e").sees("matchIndex[s2] 0 → 3").sees("commitIndex stays 1");
+    for pipeline in ["on", "off"] {
+        let mut window = window(&format!("{CONFLICT}; set pipeline {pipeline}"));
+        window.keys("1 t");
+        assert_eq!(
+            step_to(&mut window, "s1 → s2 AppendEntries")[3..],
+            ["1 term 4 is current", "2 s2's #3 has term 2, not 3", "s2 → s1 term 4 success false"]
+        );
+        window.keys("e").sees("s3 has no #3: its log ends at #1");
+        window.keys("e").sees("nextIndex[s2] 4 → 3");
+        assert_eq!(
+            step_to(&mut window, "deletes"),
+            [
+                "s1 → s2 AppendEntries",
+                "term 4 prevLogIndex 1 prevLogTerm 1",
+                "entries #2-3 leaderCommit 1",
+                "1-2 term 4 is current, and s2 has #1 of term 1",
+                "3 #2 has term 2, not 3: s2 deletes #2-4",
+                "4 s2 appends #2-3",
+                "5 commitIndex = min(1, 3) = 1",
+                "s2 → s1 term 4 success true",
+            ]
+        );
+        window.keys("e e").sees("matchIndex[s2] 0 → 3").sees("commitIndex stays 1");
+    }
 }
 
 #[test]
@@ -157,6 +159,8 @@ fn the_details_of_a_past_delivery_show_what_now_showed() {
     let mut window = window(CONFLICT).sized(120, 40);
     let lines = step_to(window.keys("3 x 1 t"), "deletes");
     window.line("tick 300").click_on("deletes").keys("Enter").sees(&lines.join(" "));
+    // The cause of the deletion is the delivery itself.
+    window.keys("Esc [ Enter").sees(&lines.join(" "));
 }
 
 #[test]

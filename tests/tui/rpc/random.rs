@@ -170,6 +170,7 @@ fn pick<T: Copy>(rng: &mut SeededRng, choices: &[T]) -> T {
 fn random_header(seed: usize, nodes: u64, rng: &mut SeededRng) -> String {
     let mut lines = vec![format!("cluster {nodes}; seed {seed}")];
     for setting in [
+        "pipeline off",
         "delay 1..5",
         "duplicate 20",
         "loss 10",
@@ -181,7 +182,7 @@ fn random_header(seed: usize, nodes: u64, rng: &mut SeededRng) -> String {
         "checkquorum on",
         "snapshot 2",
     ] {
-        if rng.percent(35) {
+        if rng.percent(40) {
             lines.push(format!("set {setting}"));
         }
     }
