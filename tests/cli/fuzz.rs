@@ -77,6 +77,22 @@ fn a_finding_is_reported_and_saved_as_a_short_play() {
 }
 
 #[test]
+fn a_finding_without_pipelining_names_the_setting_everywhere() {
+    let folder = Folder::with(&[]);
+    let options = ["--no-pipeline", "--json", "--seeds", "0..1"];
+    let ran = search(&folder, &[&BROKEN[..], &options].concat());
+    let found = records(&ran.out, "finding");
+    let field = |name: &str| found[0][name].as_str().expect("a text");
+    assert!(field("options").contains("set pipeline off"), "{}", ran.out);
+    // This violation needs no replication, so shrinking could do without the setting.
+    let play = std::fs::read_to_string(field("play")).expect("the play is saved");
+    assert!(play.contains("set pipeline off"), "{play}");
+    assert_eq!(run(&["run", field("play")]).code, 0);
+    let again = shell(&folder, field("again"));
+    assert!(again.out.contains(field("options")), "{}", again.out);
+}
+
+#[test]
 fn findings_do_not_depend_on_how_seeds_are_split_among_jobs() {
     let findings = |words: &[&str]| -> Vec<String> {
         let folder = Folder::with(&[]);

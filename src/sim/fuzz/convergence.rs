@@ -3,7 +3,8 @@
 //! The core is a random majority. It is healthy from now on, and every other server stays faulty for ever: down, cut
 //! off, mute, paused, or with a disk that does not sync. Only under pre-vote or check-quorum can there also be a server
 //! that sends to the core but does not hear it. Without them its elections could depose every leader of the core for
-//! ever, and Raft does not promise otherwise.
+//! ever, and Raft does not promise otherwise. Without pipelining, it takes pre-vote: such a candidate repeats its requests,
+//! and each vote that is granted again resets the voter's timer, so the core might never start an election.
 //!
 //! If the members change, the core is drawn from the committed configuration. While a change is pending, it is unknown
 //! whose votes will count, so nothing is required. A non-voter crashes, or is cut off if clients are waiting at it.
@@ -76,7 +77,8 @@ impl Convergence {
             actions.extend(fault.actions(non_voter.id(), core));
         }
         let settings = view.setup().node;
-        let allows_deaf = settings.prevote || settings.checkquorum;
+        let allows_deaf =
+            settings.prevote || (settings.checkquorum && view.rules().is_pipelining());
         for node in voters.difference(core).iter() {
             let fault = LastingFault::draw(allows_deaf, rng);
             actions.extend(fault.actions(node, core));

@@ -230,7 +230,9 @@ impl<'a> Shrinker<'a> {
             let mut case = self.best.case.clone();
             // A play cannot express the flaw, so carry it over.
             let disk_flaw = case.setup.disk_flaw;
-            case.setup = Setup { disk_flaw, ..play.setup };
+            // The user chose whether to pipeline, and the play should show the protocol that was tested.
+            let rules = play.setup.rules.with_pipelining(case.setup.rules.is_pipelining());
+            case.setup = Setup { rules, disk_flaw, ..play.setup };
             self.try_case(case);
         }
     }

@@ -47,6 +47,9 @@ pub struct FuzzArgs {
     #[arg(long, value_name = "WORD", default_value = "quick",
         value_parser = one_of(PROFILES.iter().map(|row| (row.word, row.name))))]
     profile: Profile,
+    /// Run with `set pipeline off`, as in Figure 2
+    #[arg(long)]
+    no_pipeline: bool,
     #[command(flatten)]
     rules: RulesOff,
     /// Give every disk this flaw
@@ -78,7 +81,7 @@ impl FuzzArgs {
             profile: self.profile,
             nodes: self.nodes,
             ticks: self.ticks,
-            rules: self.rules.apply_to(Rules::ALL),
+            rules: self.rules.apply_to(Rules::ALL.with_pipelining(!self.no_pipeline)),
             flaw: self.flaw,
             memory: self.memory / (self.jobs() as u64 + 1),
         }

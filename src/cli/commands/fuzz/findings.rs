@@ -138,6 +138,9 @@ impl<'a> Findings<'a> {
         if let Some(ticks) = options.ticks {
             parts.push(format!("--ticks {ticks}"));
         }
+        if !options.rules.is_pipelining() {
+            parts.push("--no-pipeline".to_owned());
+        }
         for rule in options.rules.off() {
             parts.push(format!("--break {rule}"));
         }
