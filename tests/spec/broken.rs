@@ -22,15 +22,15 @@ pub struct Tally {
     pub first: Option<String>,
 }
 
-/// Runs each seed with `rule` off, and compares it with its run in `whole`.
-pub fn tally(rule: RuleName, whole: &[Run]) -> Tally {
+/// Runs each seed with `rule` off, and compares it with its run under `rules` in `whole`.
+pub fn tally(rules: Rules, rule: RuleName, whole: &[Run]) -> Tally {
     let mut tally = Tally::default();
     let enough = if may_be_later(rule) { u64::MAX } else { REJECTED_MAX };
     for (seed, whole) in (0..).zip(whole) {
         if tally.rejected == enough {
             break;
         }
-        let broken = schedule::run(Rules::ALL.with(rule, false), seed);
+        let broken = schedule::run(rules.with(rule, false), seed);
         let pairs = broken.trail.iter().zip(&whole.trail);
         let parted = pairs.take_while(|(mine, its)| mine == its).count();
         tally.differed += u64::from(parted < broken.trail.len());

@@ -106,6 +106,8 @@ fn forget(s: &mut Server) {
     s.id = before.id;
     (s.everyone, s.came_later) = (before.everyone, before.came_later);
     s.settings = before.settings;
+    s.is_pipelining = before.is_pipelining;
+    s.clock = before.clock;
     s.life = before.life;
     s.forced_timeout = before.forced_timeout;
     s.disk = before.disk;

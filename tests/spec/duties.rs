@@ -2,8 +2,8 @@
 //!
 //! This is the converse of each rule: doing nothing wrong is not enough.
 
-use super::disk;
-use super::state::{Follower, Role, Server, Spec, Verdict};
+use super::state::{Role, Server, Spec, Verdict};
+use super::{disk, sending};
 
 /// Checks at the end of a step that no obligation is left.
 pub fn are_done(spec: &mut Spec) -> Verdict {
@@ -18,6 +18,7 @@ pub fn are_done(spec: &mut Spec) -> Verdict {
         demand!(s.duties.retries.is_empty(), "s{} says nothing of {:?}", s.id, s.duties.retries);
         demand!(s.reads.proved.is_empty(), "s{} does not answer {:?}", s.id, s.reads.proved);
         if s.up {
+            sending::predict(s);
             is_carried_through(s)?;
             is_written_and_sent(s)?;
             is_led(s)?;
@@ -40,21 +41,18 @@ fn is_heard(s: &mut Server) -> Verdict {
     Ok(())
 }
 
-/// Follow-up duties: a candidate votes for itself, a higher term forces a step-down, and a new leader appends its no-op
-/// and contacts every peer.
+/// Follow-up duties: a candidate votes for itself, a higher term forces a step-down, and a leader appends its no-op
+/// and sends what [`sending`] predicts.
 fn is_carried_through(s: &Server) -> Verdict {
     let duties = &s.duties;
     demand!(!duties.vote_for_itself, "s{} campaigns and did not vote for itself", s.id);
     demand!(!duties.step_down, "s{} adopted a newer term and is still {:?}", s.id, s.role);
     demand!(!duties.tell_members, "s{} has other members, and does not say so", s.id);
     demand!(!duties.noop, "s{} leads term {} and did not begin it with a no-op", s.id, s.term());
-    demand!(
-        duties.show_itself_to.is_empty(),
-        "s{} did not show itself to {:?}",
-        s.id,
-        duties.show_itself_to
-    );
-    demand!(duties.snapshots_to.is_empty(), "s{} did not send a snapshot", s.id);
+    demand!(duties.heartbeats_to.is_none(), "s{} did not send the heartbeats that are due", s.id);
+    demand!(duties.messages.is_empty(), "s{} did not send {:?}", s.id, duties.messages);
+    demand!(duties.resends.is_empty(), "s{} did not report {:?} as resent", s.id, duties.resends);
+    demand!(duties.snapshots.is_empty(), "s{} did not report a snapshot", s.id);
     Ok(())
 }
 
@@ -135,16 +133,12 @@ fn is_committed_and_applied(s: &Server) -> Verdict {
         demand!(
             follower.installing
                 || follower.next > s.memory.last_index()
-                || is_window_full(s, follower),
+                || sending::is_window_full(s, follower)
+                || !s.is_pipelining && !follower.unanswered.is_empty(),
             "s{} does not send s{peer} what it lacks from {} on",
             s.id,
             follower.next
         );
     }
     Ok(())
-}
-
-fn is_window_full(s: &Server, follower: &Follower) -> bool {
-    let most = if follower.probing { 1 } else { s.settings.inflight_max };
-    follower.unanswered.len() as u64 >= most
 }

@@ -81,7 +81,18 @@ pub fn vote_for_itself(s: &mut Server, term: u64, mine: LogPosition) -> Verdict 
     is_own_end(s, mine)?;
     s.duties.vote_for_itself = false;
     s.memory.vote = Some(s.id);
+    s.refusals.clear();
+    ask_for_votes(s);
+    Ok(())
+}
+
+/// A candidate asks every other voter that has not answered.
+pub fn ask_for_votes(s: &mut Server) {
+    s.idle_ticks = 0;
     for peer in s.other_voters() {
+        if s.votes.contains(&peer) || s.refusals.contains(&peer) {
+            continue;
+        }
         let body = Body::Ask {
             last_index: s.memory.last_index(),
             last_term: s.memory.last_term(),
@@ -89,7 +100,6 @@ pub fn vote_for_itself(s: &mut Server, term: u64, mine: LogPosition) -> Verdict 
         };
         owe_with_vote(s, peer, body);
     }
-    Ok(())
 }
 
 /// A server grants its vote only if the candidate's log is not behind its own, and it has not voted for a different
@@ -178,7 +188,7 @@ pub fn count_vote(s: &mut Server, from: u64, term: u64, votes: NodeSet, needed: 
     is_same_set(s, votes, &s.votes)
 }
 
-/// A refused vote changes nothing.
+/// A refusal is an answer, so that voter is not asked again.
 pub fn vote_withheld(s: &mut Server, from: u64, term: u64) -> Verdict {
     let packet = s.heard(from)?;
     demand!(
@@ -191,6 +201,7 @@ pub fn vote_withheld(s: &mut Server, from: u64, term: u64) -> Verdict {
         "s{} took the vote of s{from} for a refusal",
         s.id
     );
+    s.refusals.insert(from);
     s.settle();
     Ok(())
 }
@@ -247,7 +258,8 @@ pub fn become_leader(s: &mut Server, term: u64, votes: NodeSet, last: LogPositio
     s.reads = Reads::default();
     s.own_match = disk::durable_through(s);
     s.duties.noop = s.settings.noop;
-    s.duties.show_itself_to = s.peers().collect();
+    s.duties.heartbeats_to = (!s.settings.noop).then(|| s.peers().collect());
+    s.idle_ticks = 0;
     Ok(())
 }
 
@@ -305,6 +317,7 @@ pub fn step_down(s: &mut Server, was: Role, term: u64, why: StepDown) -> Verdict
     s.role = Role::Follower;
     s.votes.clear();
     s.followers.clear();
+    s.duties.heartbeats_to = None;
     s.own_match = 0;
     s.transfer = None;
     Ok(())

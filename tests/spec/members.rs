@@ -74,7 +74,6 @@ pub fn configured(s: &mut Server, why: MembersCause, told: [NodeSet; 2]) -> Verd
     if s.role == Role::Leader {
         let (peers, last): (BTreeSet<_>, _) = (s.peers().collect(), s.memory.last_index());
         s.followers.retain(|id, _| peers.contains(id));
-        s.duties.show_itself_to.retain(|id| peers.contains(id));
         for peer in peers {
             s.followers.entry(peer).or_insert(Follower { next: last, ..Follower::default() });
         }

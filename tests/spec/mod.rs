@@ -16,6 +16,7 @@ macro_rules! demand {
 
 mod broken;
 mod claims;
+mod clocks;
 mod commit;
 mod compare;
 mod disk;
@@ -30,11 +31,13 @@ mod prevote;
 mod reads;
 mod replication;
 mod schedule;
+mod sending;
 mod snapshots;
 mod state;
 mod transfer;
 
 use crate::effort::short_or_long;
+use granary::cluster::Setup;
 use granary::cluster::event::EVENTS;
 use granary::node::{RULES, Rules};
 use granary::play::parse_play;
@@ -56,19 +59,28 @@ const NEVER: &[&str] =
 
 #[test]
 fn every_event_of_random_runs_is_accepted() {
+    assert_runs_are_accepted(Rules::ALL, NEVER);
+}
+
+#[test]
+fn every_event_of_random_runs_without_pipelining_is_accepted() {
+    assert_runs_are_accepted(Setup::paper().rules, &[NEVER, &["window-full"]].concat());
+}
+
+fn assert_runs_are_accepted(rules: Rules, never: &[&str]) {
     let runs = std::env::var("GRANARY_SPEC_RUNS");
     let runs = runs.map_or(short_or_long(30, RUNS), |runs| runs.parse().expect("a number of runs"));
     let (mut events, mut kinds) = (0, BTreeSet::new());
     for seed in 0..runs {
-        let run = schedule::run(Rules::ALL, seed);
+        let run = schedule::run(rules, seed);
         run.verdict.expect("the specification accepts every run");
         events += run.events;
         kinds.extend(run.kinds);
     }
     println!("{events} events in {runs} runs were accepted");
     let words = EVENTS.iter().map(|row| row.word);
-    let missing: Vec<_> = words.filter(|word| !kinds.contains(word)).collect();
-    assert!(runs < RUNS || missing == NEVER, "never seen: {missing:?}");
+    let missing: BTreeSet<_> = words.filter(|word| !kinds.contains(word)).collect();
+    assert!(runs < RUNS || missing == never.iter().copied().collect(), "never seen: {missing:?}");
 }
 
 #[test]
@@ -91,14 +103,47 @@ fn every_event_of_the_plays_is_accepted() {
 
 #[test]
 fn runs_without_any_one_rule_are_rejected_where_they_first_go_wrong() {
-    let whole: Vec<_> = (0..RUNS_BROKEN).map(|seed| schedule::run(Rules::ALL, seed)).collect();
+    assert_broken_rules_are_rejected(Rules::ALL);
+}
+
+#[test]
+fn runs_without_pipelining_and_any_one_rule_are_rejected_where_they_first_go_wrong() {
+    assert_broken_rules_are_rejected(Setup::paper().rules);
+}
+
+fn assert_broken_rules_are_rejected(rules: Rules) {
+    let whole: Vec<_> = (0..RUNS_BROKEN).map(|seed| schedule::run(rules, seed)).collect();
     let mut objections = Vec::new();
     for row in RULES.iter().step_by(short_or_long(4, 1)) {
-        let tally = broken::tally(row.name, &whole);
+        let tally = broken::tally(rules, row.name, &whole);
         println!("{}: {tally:?}", row.word);
         objections.extend(broken::objection(row.name, &tally));
     }
     assert!(objections.is_empty(), "{objections:#?}");
+}
+
+/// The cluster runs with one setting changed, and the specification is not told. Each run is correct Raft, so only a
+/// prediction can reject it.
+#[test]
+fn a_cluster_that_sends_other_messages_or_at_other_times_is_rejected() {
+    let writes = "elect s1; flush; submit s1 set Owner Ada; submit s1 set Owner Grace; \
+                  drop s1->s4 all; tick 9";
+    let table = [
+        ("set pipeline off", "set pipeline on", writes),
+        ("set pipeline on", "set pipeline off", writes),
+        ("set pipeline off", "set pipeline off; set batch 1", writes),
+        ("set pipeline on", "set batch 1", writes),
+        ("set pipeline off; set heartbeat 3", "set pipeline off; set heartbeat 2", writes),
+        ("set heartbeat 3", "set heartbeat 2", writes),
+        ("set pipeline off", "set pipeline on", "isolate s2; elect s2; tick 9"),
+        ("set pipeline on", "set pipeline off", "isolate s2; elect s2; tick s2 9"),
+    ];
+    for (expected, actual, actions) in table {
+        let play = |header| parse_play(&format!("cluster 4; {header}; {actions}")).expect("a play");
+        plays::follow(&play(actual)).expect("it is accepted under its own settings");
+        let verdict = plays::follow_as(&play(actual), &play(expected).setup);
+        assert!(matches!(verdict, Err(Stopped::Rejected(_))), "{expected} / {actual}: {verdict:?}");
+    }
 }
 
 #[test]

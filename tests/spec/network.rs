@@ -6,13 +6,12 @@
 
 use super::elections::shows_leader;
 use super::ids::Ids;
-use super::replication::follower_mut;
-use super::snapshots;
-use super::state::{Body, Packet, Received, Role, Server, Spec, Verdict, place};
+use super::state::{Body, Packet, Received, Server, Spec, Verdict};
+use super::{sending, snapshots};
 use granary::cluster::ClusterView;
 use granary::cluster::event::{ArmedCrash, Loss, MessageSummary};
 use granary::ids::NodeId;
-use granary::log::Entries;
+use granary::log::{Entries, LogPosition};
 use granary::transport::{AppendOutcome, Envelope, Message, MessageNumber};
 
 /// A server sends either a queued message whose data is on disk, or as leader, an append or a snapshot.
@@ -24,27 +23,10 @@ pub fn send(s: &mut Server, to: u64, term: u64, brief: MessageSummary) -> Result
     }
     let answer = match brief {
         MessageSummary::Append { prev, count, commit } => {
-            let prev = (prev.index.0, prev.term.0);
-            demand!(
-                count > 0 || s.reads.waiting.iter().all(|(_, round)| round.is_none()),
-                "s{} sends a heartbeat without its round, though clients wait to read",
-                s.id
-            );
-            return send_append(s, (to, term), prev, (count, commit.0));
+            return send_append(s, (to, term), prev, [count, commit.0, 0]);
         }
         MessageSummary::RoundHeartbeat { prev, commit, round } => {
-            // A sole voter has already answered the read when the heartbeat leaves for its learners.
-            let is_alone = s.is_voter() && s.is_majority(1);
-            let waits = s.reads.waiting.iter().any(|(_, waits)| waits.is_some());
-            demand!(
-                round == s.reads.round && (waits || is_alone),
-                "s{} sends a heartbeat of round {round}, but is in round {}",
-                s.id,
-                s.reads.round
-            );
-            let prev = (prev.index.0, prev.term.0);
-            let heartbeat = send_append(s, (to, term), prev, (0, commit.0))?;
-            return Ok(Packet { round, ..heartbeat });
+            return send_append(s, (to, term), prev, [0, commit.0, round]);
         }
         MessageSummary::Vote(last) => {
             let (last_index, last_term) = (last.index.0, last.term.0);
@@ -85,56 +67,22 @@ pub fn send(s: &mut Server, to: u64, term: u64, brief: MessageSummary) -> Result
     Ok(packet)
 }
 
-/// A follower that lacks entries is sent those from its `nextIndex` on (Figure 2), and a heartbeat has none. Both carry
-/// the previous position and the commit index.
+/// An append must be the predicted one. `told` is its number of entries, its commit index and its read round.
 fn send_append(
     s: &mut Server,
     (to, term): (u64, u64),
-    prev: (u64, u64),
-    (count, commit): (u64, u64),
+    prev: LogPosition,
+    told: [u64; 3],
 ) -> Result<Packet, String> {
-    demand!(
-        s.role == Role::Leader && term == s.term(),
-        "s{} sends an append of term {term}, but is {:?} in term {}",
-        s.id,
-        s.role,
-        s.term()
-    );
-    demand!(s.disk.synced.term >= term, "s{} leads term {term}, which is not on its disk", s.id);
-    let (prev_index, prev_term) = prev;
-    demand!(
-        s.memory.term_at(prev_index) == Some(prev_term)
-            && prev_index + count <= s.memory.last_index()
-            && count <= s.settings.batch_entries_max
-            // A configuration entry is sent first, and then commits what its new majority already has.
-            && (commit == s.commit || commit < s.commit && s.changed_at == s.memory.last_index()),
-        "s{} sends {count} entries behind {prev:?} and commit {commit}, which its log and commit are not",
-        s.id
-    );
-    let entries = s.memory.log[place(prev_index)..place(prev_index + count)].to_vec();
-    s.duties.show_itself_to.remove(&to);
-    let (id, most) = (s.id, s.settings.inflight_max);
-    let follower = follower_mut(s, to)?;
-    demand!(
-        prev_index + 1 == follower.next,
-        "s{id} sends s{to} what lies behind {prev_index}, but is to send {} next",
-        follower.next
-    );
-    if count > 0 {
-        let window = if follower.probing { 1 } else { most };
-        demand!(
-            (follower.unanswered.len() as u64) < window,
-            "s{id} sends s{to} an append more than is allowed unanswered"
-        );
-        let last = prev_index + count;
-        follower.unanswered.push(last);
-        follower.sent.extend(prev_index + 1..=last);
-        if !follower.probing {
-            follower.next = last + 1;
-        }
-    }
-    let body = Body::Append { prev_index, prev_term, entries, commit };
-    Ok(Packet { from: id, to, term, body, round: 0 })
+    let packet = sending::take_predicted(s, to)?;
+    let Body::Append { prev_index, prev_term, entries, commit } = &packet.body else {
+        return Err(format!("s{} sends s{to} an append instead of a snapshot", s.id));
+    };
+    let sent = (term, prev.index.0, prev.term.0, told);
+    let predicted =
+        (packet.term, *prev_index, *prev_term, [entries.len() as u64, *commit, packet.round]);
+    demand!(sent == predicted, "s{} sends s{to} the append {sent:?}, not {predicted:?}", s.id);
+    Ok(packet)
 }
 
 /// A message in flight arrives only over an intact link, at a server that is up and not paused.

@@ -5,8 +5,8 @@
 use super::ids::Ids;
 use super::state::{Asked, Role, Server, Spec, Verdict};
 use super::{
-    commit, compare, disk, duties, elections, members, network, prevote, reads, replication,
-    snapshots, transfer,
+    clocks, commit, compare, disk, duties, elections, members, network, prevote, reads,
+    replication, sending, snapshots, transfer,
 };
 use granary::cluster::action::{Cut, Heal, Request};
 use granary::cluster::event::{Cause, CrashKind, Outcome};
@@ -27,6 +27,7 @@ impl Spec {
                 id: *id,
                 everyone: everyone.clone(),
                 settings: setup.node,
+                is_pipelining: setup.rules.is_pipelining(),
                 up: true,
                 life: 1,
                 timer_earned: true,
@@ -50,6 +51,8 @@ impl Spec {
 
     /// Checks the events of one step, and the resulting state.
     pub fn step(&mut self, happened: &[ClusterEvent], view: ClusterView<'_>) -> Verdict {
+        let after = |why: String| format!("{why} [tick {}, {happened:?}]", view.now());
+        clocks::advance(self, view).map_err(after)?;
         let mut touched = Ids::default();
         for stamped in happened {
             self.event(stamped, view).map_err(|why| format!("{why} [{stamped:?}]"))?;
@@ -57,7 +60,6 @@ impl Spec {
                 touched.insert(node.0);
             }
         }
-        let after = |why: String| format!("{why} [tick {}, {happened:?}]", view.now());
         duties::are_done(self).map_err(after)?;
         compare::with_view(self, view, &touched).map_err(after)
     }
@@ -89,6 +91,7 @@ impl Spec {
             s.id,
             stamped.life
         );
+        sending::predict_before(s, &stamped.fact);
         match &stamped.fact {
             Fact::Node(event) => self.of_node(node.0, event, stamped.cause),
             Fact::Sent { number, to, term, brief } => {
@@ -115,14 +118,16 @@ impl Spec {
 
     /// A blank server joins, linked to every server that is not isolated.
     fn join(&mut self, id: u64) -> Verdict {
-        let first = self.servers.values().next().map(|s| s.settings);
-        let (Some(settings), false) = (first, self.servers.contains_key(&id)) else {
+        let first = self.servers.values().next().map(|s| (s.settings, s.is_pipelining));
+        let (Some((settings, is_pipelining)), false) = (first, self.servers.contains_key(&id))
+        else {
             return Err(format!("s{id} is not new"));
         };
         let s = Server {
             id,
             came_later: true,
             settings,
+            is_pipelining,
             up: true,
             life: 1,
             timer_earned: true,
@@ -311,7 +316,7 @@ impl Spec {
             | Event::BackedOff { .. }
             | Event::Retried { .. }
             | Event::WindowFull { .. }
-            | Event::Heartbeat { .. } => of_leaders(s, event),
+            | Event::Heartbeat { .. } => of_leaders(s, event, cause),
             Event::Configured { why, voters, learners } => {
                 members::configured(s, *why, [*voters, *learners])
             }
@@ -447,7 +452,7 @@ fn of_followers(s: &mut Server, event: &Event) -> Verdict {
     }
 }
 
-fn of_leaders(s: &mut Server, event: &Event) -> Verdict {
+fn of_leaders(s: &mut Server, event: &Event, cause: Cause) -> Verdict {
     match *event {
         Event::MatchAdvanced { peer, from, to } => {
             replication::match_advances(s, peer.0, from.0, to.0)
@@ -456,11 +461,11 @@ fn of_leaders(s: &mut Server, event: &Event) -> Verdict {
         Event::BackedOff { peer, from, to, conflict_term } => {
             replication::back_off(s, peer.0, [from.0, to.0], conflict_term.0)
         }
-        Event::Retried { peer, from } => replication::retry(s, peer.0, from.0),
+        Event::Retried { peer, from } => sending::retry(s, peer.0, from.0),
         Event::WindowFull { peer, unanswered, from } => {
             replication::hold_back(s, peer.0, unanswered, from.0)
         }
-        Event::Heartbeat { term } => replication::heartbeat(s, term.0),
+        Event::Heartbeat { term } => sending::heartbeat(s, term.0, cause == Cause::Hand),
         other => Err(format!("{other:?} is not about leaders")),
     }
 }

@@ -31,6 +31,7 @@ pub fn event(s: &mut Server, event: &Event, new: Option<u64>) -> Verdict {
                 s.id
             );
             s.reads.round = round;
+            s.duties.heartbeats_to = Some(s.peers().collect());
             for (_, waits) in s.reads.waiting.iter_mut().filter(|(_, waits)| waits.is_none()) {
                 *waits = Some(round);
             }

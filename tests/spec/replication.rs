@@ -1,14 +1,18 @@
 //! Rules for log replication (§5.3), for leaders and followers, one function per rule.
 //!
-//! This includes `matchIndex`. The commit rules that build on it are in [`super::commit`].
+//! This includes what replies do to `matchIndex` and `nextIndex`. [`super::commit`] and [`super::sending`] build on them.
 
 use super::disk;
 use super::elections::{is_append_of_its_term, owe, owe_with_term};
+use super::sending::Occasion;
 use super::snapshots;
 use super::state::{Body, Entry, Follower, Needs, Role, Server, Verdict, place};
 use granary::log::LogPosition;
 use granary::node::event::{AckIgnoreReason, AppendDenial, Implausible};
 use granary::node::settings::Backtrack;
+
+/// Without pipelining, this many rejected appends in a row show that the follower has lost an entry that it acknowledged.
+const REJECTIONS_OF_A_LOST_DISK: usize = 3;
 
 /// The append being handled.
 pub struct Append {
@@ -41,6 +45,7 @@ pub fn leader_appends(s: &mut Server, ends: [u64; 2], term: u64, payload: &[u8])
         s.id
     );
     s.memory.log.push(Entry { term, payload: payload.into() });
+    s.duties.occasion = Some(Occasion::Appended);
     s.read_members(true);
     Ok(())
 }
@@ -216,8 +221,9 @@ pub fn ack_ignored(s: &mut Server, from: u64, term: u64, why: AckIgnoreReason) -
         (AckIgnoreReason::Installing, Body::Refusal { .. }) => {
             is_to_this_leadership(s, packet.term) && follower(s, from)?.installing
         }
-        (AckIgnoreReason::Overtaken, Body::Refusal { prev_index, .. }) => {
-            is_to_this_leadership(s, packet.term) && !is_news(follower(s, from)?, prev_index)
+        (AckIgnoreReason::Overtaken, Body::Refusal { prev_index, conflict_first, .. }) => {
+            is_to_this_leadership(s, packet.term)
+                && !weigh_rejection(s, from, prev_index, conflict_first)?
         }
         _ => false,
     };
@@ -245,7 +251,7 @@ pub fn back_off(s: &mut Server, peer: u64, ends: [u64; 2], conflict_term: u64) -
     demand!(
         is_to_this_leadership(s, packet.term)
             && !follower(s, peer)?.installing
-            && is_news(follower(s, peer)?, prev_index),
+            && weigh_rejection(s, peer, prev_index, conflict_first)?,
         "s{} backs off for s{peer} at a refusal that says nothing new",
         s.id
     );
@@ -269,18 +275,10 @@ pub fn back_off(s: &mut Server, peer: u64, ends: [u64; 2], conflict_term: u64) -
     follower.next = to;
     follower.probing = true;
     follower.unanswered.clear();
+    follower.highest_rejected = follower.highest_rejected.max(prev_index);
+    believe(follower);
+    s.duties.occasion = Some(Occasion::ReplyFrom(peer));
     s.settle();
-    Ok(())
-}
-
-/// A leader keeps retrying a follower that does not reply (§5.3). A retried entry must have been sent before.
-pub fn retry(s: &Server, peer: u64, from: u64) -> Verdict {
-    let follower = follower(s, peer)?;
-    demand!(
-        follower.sent.contains(&from) || from <= follower.matched,
-        "s{} says it sends {from} to s{peer} again, but it was never sent",
-        s.id
-    );
     Ok(())
 }
 
@@ -289,22 +287,10 @@ pub fn retry(s: &Server, peer: u64, from: u64) -> Verdict {
 pub fn hold_back(s: &Server, peer: u64, unanswered: u64, from: u64) -> Verdict {
     follower(s, peer)?;
     demand!(
-        unanswered >= s.settings.inflight_max && from <= s.memory.last_index(),
+        s.is_pipelining && unanswered >= s.settings.inflight_max && from <= s.memory.last_index(),
         "s{} holds entries back from s{peer} behind {unanswered} appends",
         s.id
     );
-    Ok(())
-}
-
-/// A leader sends empty appends to every peer once it is elected, and whenever it has been idle (Figure 2).
-pub fn heartbeat(s: &mut Server, term: u64) -> Verdict {
-    demand!(
-        s.role == Role::Leader && term == s.term(),
-        "s{} sends heartbeats of term {term}, but is {:?}",
-        s.id,
-        s.role
-    );
-    s.duties.show_itself_to = s.peers().collect();
     Ok(())
 }
 
@@ -409,25 +395,64 @@ fn acknowledged(s: &Server, from: u64) -> Result<u64, String> {
     }
 }
 
-/// A rejection is new if it is about the index being tried, or while pipelining, about an earlier one that is not yet
-/// acknowledged.
-fn is_news(follower: &Follower, prev: u64) -> bool {
+/// Whether the leader must back off at this rejection. It must be about the index being tried, or while pipelining, about an
+/// earlier one that is not yet acknowledged.
+fn weigh_rejection(
+    s: &mut Server,
+    peer: u64,
+    prev: u64,
+    conflict_first: u64,
+) -> Result<bool, String> {
+    let is_pipelining = s.is_pipelining;
+    let follower = follower_mut(s, peer)?;
     let tried = follower.next - 1;
-    let open = if follower.probing { tried..tried } else { follower.matched + 1..tried };
     // Every log matches at index 0, so that append was rejected for its term, and is from an earlier leadership.
-    prev > 0 && (prev == tried || open.contains(&prev))
+    if prev == 0 {
+        return Ok(false);
+    }
+    if is_pipelining {
+        return Ok(
+            prev == tried || !follower.probing && (follower.matched + 1..tried).contains(&prev)
+        );
+    }
+    // A mismatch cannot begin after `prev`, so such an append was also rejected for its term.
+    if prev != tried || conflict_first > prev {
+        return Ok(false);
+    }
+    if prev != follower.matched || prev > follower.highest_rejected {
+        return Ok(true);
+    }
+    // The follower has both rejected and acknowledged this entry, in an unknown order.
+    if follower.send_count > follower.believed_at {
+        follower.doubted_at.insert(follower.send_count);
+    }
+    Ok(follower.doubted_at.len() >= REJECTIONS_OF_A_LOST_DISK)
 }
 
-/// The follower has everything up to `held`. The next append starts after that, and after the entries in flight.
+fn believe(follower: &mut Follower) {
+    follower.believed_at = follower.send_count;
+    follower.doubted_at.clear();
+}
+
+/// The follower has everything up to `held`, so the next append starts after that (Figure 2). With pipelining, it also starts
+/// after the entries in flight.
 fn advance_follower(s: &mut Server, peer: u64, held: u64) -> Verdict {
+    let (is_pipelining, end) = (s.is_pipelining, s.memory.last_index());
     let follower = follower_mut(s, peer)?;
+    let has_risen = held >= follower.next;
+    let awaited = if follower.installing { follower.sent_through } else { follower.next - 1 };
     follower.matched = follower.matched.max(held);
+    follower.next = follower.next.max(held + 1);
     follower.unanswered.retain(|last| *last > held);
-    let is_streaming = !follower.probing && !follower.installing;
-    if is_streaming || held + 1 >= follower.next {
+    if held >= awaited {
         (follower.probing, follower.installing) = (false, false);
-        let under_way = follower.unanswered.last().copied().unwrap_or_default();
-        follower.next = follower.next.max(held + 1).max(under_way + 1);
+        believe(follower);
+        if is_pipelining && let Some(under_way) = follower.unanswered.last() {
+            follower.next = follower.next.max(under_way + 1);
+        }
+    }
+    if is_pipelining || has_risen && follower.sent_through < end {
+        s.duties.occasion = Some(Occasion::ReplyFrom(peer));
     }
     s.settle();
     Ok(())
@@ -437,7 +462,7 @@ pub fn follower(s: &Server, peer: u64) -> Result<&Follower, String> {
     s.followers.get(&peer).ok_or_else(|| format!("s{} does not lead s{peer}", s.id))
 }
 
-pub fn follower_mut(s: &mut Server, peer: u64) -> Result<&mut Follower, String> {
+fn follower_mut(s: &mut Server, peer: u64) -> Result<&mut Follower, String> {
     let id = s.id;
     s.followers.get_mut(&peer).ok_or_else(|| format!("s{id} does not lead s{peer}"))
 }

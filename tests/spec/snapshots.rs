@@ -1,11 +1,11 @@
 //! Rules for snapshots (§7): a server may replace applied entries with their resulting state. A snapshot is equivalent to
 //! those entries, so the specification keeps its logs whole.
 
-use super::commit;
 use super::elections::{is_append_of_its_term, owe, owe_with_term};
 use super::ids::Ids;
-use super::replication::{follower, follower_mut};
+use super::replication::follower;
 use super::state::{Body, Entry, Needs, Packet, Role, Server, Verdict};
+use super::{commit, sending};
 use granary::log::LogPosition;
 use granary::log::wire::members_of;
 use granary::node::Event;
@@ -48,47 +48,39 @@ fn compact(s: &mut Server, first: u64, last: LogPosition, by_hand: bool) -> Verd
     Ok(())
 }
 
-/// A leader sends a snapshot if it has compacted the entry that the follower needs next.
+/// A leader reports the snapshots that [`sending`] predicts. With pipelining, it may also send one again after a rejection
+/// of its last entry.
 fn decide_to_send(s: &mut Server, peer: u64, next: u64, last: LogPosition, again: bool) -> Verdict {
-    let (covered, known) = (s.memory.covered, follower(s, peer)?);
-    let is_needed =
-        if again { known.installing } else { !known.installing && known.next <= covered };
-    demand!(
-        s.role == Role::Leader && known.next == next && last.index.0 == covered && is_needed,
-        "s{} sends s{peer} a snapshot that it does not need",
-        s.id
-    );
-    if again {
+    if s.is_pipelining && again && follower(s, peer)?.installing {
         let Body::Refusal { prev_index, .. } = s.heard(peer)?.body else {
             return Err(format!("s{} sends s{peer} a snapshot again without a refusal", s.id));
         };
         demand!(prev_index + 1 == next, "s{} takes an old refusal for a lost snapshot", s.id);
         s.settle();
+        sending::queue_snapshot(s, peer);
     }
-    let known = follower_mut(s, peer)?;
-    (known.next, known.installing, known.probing) = (covered + 1, true, false);
-    known.unanswered.clear();
-    s.duties.snapshots_to.insert(peer);
+    demand!(
+        s.duties.snapshots.remove(&(peer, next, again)) && last.index.0 == s.memory.covered,
+        "s{} sends s{peer} a snapshot that it does not need",
+        s.id
+    );
     Ok(())
 }
 
 /// Like an append, a snapshot leaves at once and shows that there is a leader.
 pub fn send(s: &mut Server, (to, term): (u64, u64), last: (u64, u64)) -> Result<Packet, String> {
+    let packet = sending::take_predicted(s, to)?;
+    let Body::Snapshot { entries, .. } = &packet.body else {
+        return Err(format!("s{} sends s{to} a snapshot instead of an append", s.id));
+    };
     demand!(
-        s.duties.snapshots_to.remove(&to) && term == s.term(),
-        "s{} sends s{to} a snapshot and never decided to",
-        s.id
-    );
-    let entries = s.memory.first(s.memory.covered).to_vec();
-    demand!(
-        last == (s.memory.covered, entries.last().map_or(0, |entry| entry.term)),
+        term == packet.term
+            && last == (s.memory.covered, entries.last().map_or(0, |entry| entry.term)),
         "s{} sends a snapshot up to {last:?}, but has forgotten {}",
         s.id,
         s.memory.covered
     );
-    s.duties.show_itself_to.remove(&to);
-    let body = Body::Snapshot { entries, everyone: s.everyone.clone() };
-    Ok(Packet { from: s.id, to, term, body, round: 0 })
+    Ok(packet)
 }
 
 /// A snapshot must contain exactly the result of applying its entries.

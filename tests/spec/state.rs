@@ -4,6 +4,7 @@
 //! events.
 
 use super::ids::Ids;
+use super::sending::Occasion;
 use granary::cluster::action::Request;
 use granary::cluster::event::{ArmedCrash, Outcome, Retry};
 use granary::ids::NodeSet;
@@ -200,6 +201,16 @@ pub struct Follower {
     pub unanswered: Vec<u64>,
     /// The entries that were ever sent to it.
     pub sent: BTreeSet<u64>,
+    /// The last index of the latest batch or snapshot.
+    pub sent_through: u64,
+    /// How many messages it was sent, and the ticks since the last one.
+    pub send_count: u64,
+    pub idle_ticks: u64,
+    /// The highest `prevLogIndex` at which a rejection has lowered `next`.
+    pub highest_rejected: u64,
+    /// The value of `send_count` at the last reply that was believed, and its values at the doubted rejections since then.
+    pub believed_at: u64,
+    pub doubted_at: BTreeSet<u64>,
     /// Ticks of the leader's clock since its last reply, as last observed, and whether it replied in this step.
     pub silent: u64,
     pub heard_now: bool,
@@ -225,10 +236,16 @@ pub struct Duties {
     pub vote_for_itself: bool,
     pub step_down: bool,
     pub noop: bool,
-    /// Followers that the leader must contact.
-    pub show_itself_to: BTreeSet<u64>,
-    /// Followers that the leader must send a snapshot to.
-    pub snapshots_to: BTreeSet<u64>,
+    /// Followers whose heartbeats are due.
+    pub heartbeats_to: Option<BTreeSet<u64>>,
+    /// An occasion to send entries, whose messages have not been predicted yet.
+    pub occasion: Option<Occasion>,
+    /// The appends and snapshots that the leader must send.
+    pub messages: Vec<Packet>,
+    /// Entries whose resending must be reported: the follower, and the first index.
+    pub resends: Vec<(u64, u64)>,
+    /// Snapshots that must be reported: the follower, its `nextIndex`, and whether it is a retry.
+    pub snapshots: BTreeSet<(u64, u64, bool)>,
     /// It must report a new configuration.
     pub tell_members: bool,
     /// Answers that clients must get.
@@ -253,6 +270,12 @@ pub struct Server {
     pub learners: Ids,
     pub changed_at: u64,
     pub settings: NodeSettings,
+    pub is_pipelining: bool,
+    /// Its own clock, and whether that has moved in this step.
+    pub clock: u64,
+    pub has_ticked: bool,
+    /// Ticks since a candidate's last requests, or since the last heartbeats of a leader that pipelines.
+    pub idle_ticks: u64,
     pub up: bool,
     pub paused: bool,
     pub life: u64,
@@ -260,6 +283,8 @@ pub struct Server {
     pub role: Role,
     pub leader: Option<u64>,
     pub votes: Ids,
+    /// The servers that have refused their vote in its latest election.
+    pub refusals: Ids,
     /// The voters at the time of its election.
     pub electorate: Ids,
     pub followers: BTreeMap<u64, Follower>,

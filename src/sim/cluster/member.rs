@@ -42,6 +42,8 @@ pub(super) struct SimMember {
     pub(super) rng: SeededRng,
     pub(super) forced_timeout: Option<u64>,
     pub(super) clock: LocalClock,
+    /// The ticks that its nodes have been given, in all lives. Only observers read it.
+    pub(super) local_ticks: u64,
     /// Whether the disk syncs at all.
     pub(super) syncs: bool,
     pub(super) armed_crash: Option<ArmedCrash>,
@@ -208,6 +210,7 @@ impl SimMember {
             rng: SeededRng::new(seed, Purpose::Timers, id.0, 0),
             forced_timeout: None,
             clock: LocalClock::new(),
+            local_ticks: 0,
             syncs: true,
             armed_crash: None,
             removals: None,
@@ -308,7 +311,9 @@ impl SimMember {
         if server.transfers_waiting() > 0 || server.node.snapshot_due().is_some() {
             return false;
         }
-        server.node.pass_quiet_tick()
+        let has_passed = server.node.pass_quiet_tick();
+        self.local_ticks += u64::from(has_passed);
+        has_passed
     }
 
     /// Runs one local tick. Returns whether the node acted.
@@ -318,6 +323,7 @@ impl SimMember {
             return false;
         }
         let snapshot_due = running.server.node.snapshot_due();
+        self.local_ticks += 1;
         // Snapshot first, so that observers have already seen every entry that it deletes.
         if let Some(last) = snapshot_due {
             self.take_snapshot(Some(last.index), env, effects);

@@ -246,6 +246,7 @@ impl SimMember {
             rng,
             forced_timeout,
             clock,
+            local_ticks: _,
             syncs,
             armed_crash,
             digest: _,
