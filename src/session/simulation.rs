@@ -6,8 +6,8 @@
 use super::chaos::Chaos;
 use super::course::lesson::Student;
 use super::course::shipped::ShippedPlay;
-use super::feed::Feed;
 use super::feed::reports::Reports;
+use super::feed::{Feed, Traffic};
 use super::finding::SearchResult;
 use super::following::Following;
 use super::player::{PlaybackLimit, Player, QueuedStatement};
@@ -465,7 +465,13 @@ impl Simulation {
         } else {
             let violations =
                 &self.history.current_run().checker().violations()[violations_before..];
-            self.reports.feed.observe(branch, &self.player.buffer.events, violations);
+            let traffic = Traffic::of(self.history.view());
+            self.reports.feed.observe_traffic(
+                traffic,
+                branch,
+                &self.player.buffer.events,
+                violations,
+            );
             let events = std::mem::take(&mut self.player.buffer.events);
             self.analyse_election(&events);
             self.player.buffer.events = events;

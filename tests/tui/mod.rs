@@ -3,6 +3,7 @@
 mod auto_narration;
 mod chaos;
 mod detours;
+mod either_setting;
 mod elections;
 mod extreme_input;
 mod find;

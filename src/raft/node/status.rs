@@ -59,6 +59,19 @@ impl RaftNode {
         self.votes
     }
 
+    /// The voters that it asks again at every heartbeat interval: those that have not answered. Empty unless it is a
+    /// candidate without pipelining.
+    #[cfg(feature = "sim")]
+    pub(crate) fn voters_to_ask_again(&self) -> NodeSet {
+        match self.state {
+            RoleState::Candidate(candidacy) if !self.rules.is_pipelining() => {
+                let answered = self.votes.union(candidacy.refusals);
+                self.other_voters().filter(|voter| !answered.contains(*voter)).collect()
+            }
+            _ => NodeSet::EMPTY,
+        }
+    }
+
     /// How many voters make a quorum.
     pub fn quorum(&self) -> usize {
         self.quorum_under(self.rules).size()

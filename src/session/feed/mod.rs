@@ -5,12 +5,14 @@
 
 pub mod branches;
 pub(super) mod reports;
+pub(crate) mod retries;
 pub mod timeline;
 
 use crate::raft::ids::{NodeId, Term};
 use crate::raft::node::Event;
 use crate::raft::transport::{MessageKind, MessageNumber};
 use crate::sim::check::Violation;
+use crate::sim::cluster::ClusterView;
 use crate::sim::cluster::event::{ClusterEvent, EventId, Fact, Loss, MessageSummary};
 use crate::sim::follow;
 use crate::sim::history::tree::Tree;
@@ -59,6 +61,28 @@ struct SentMessage {
     summary: MessageSummary,
 }
 
+/// The kind of run, which decides which lost messages are routine.
+#[derive(Clone, Copy)]
+pub(super) enum Traffic {
+    Pipelined,
+    /// Without pipelining, unanswered requests are retried.
+    Retried,
+    /// A replay of server processes drops every message that never arrived.
+    Replayed,
+}
+
+impl Traffic {
+    pub(super) fn of(view: ClusterView<'_>) -> Self {
+        if view.is_replay() {
+            Self::Replayed
+        } else if view.rules().is_pipelining() {
+            Self::Pipelined
+        } else {
+            Self::Retried
+        }
+    }
+}
+
 impl Default for Feed {
     fn default() -> Self {
         Self {
@@ -79,16 +103,35 @@ impl Dated for ClusterEvent {
 impl Feed {
     /// Adds events at the end of a branch. An event that caused one of the violations is kept even if it is routine.
     pub fn observe(&mut self, branch: BranchId, events: &[ClusterEvent], violations: &[Violation]) {
+        self.observe_traffic(Traffic::Pipelined, branch, events, violations);
+    }
+
+    /// Like [`Self::observe`], for any kind of run.
+    pub(super) fn observe_traffic(
+        &mut self,
+        traffic: Traffic,
+        branch: BranchId,
+        events: &[ClusterEvent],
+        violations: &[Violation],
+    ) {
         self.timeline.observe(branch, events);
         for event in events {
             self.track_message(&event.fact);
             let is_violation = violations.iter().any(|violation| violation.event == event.id);
-            if is_violation
-                || (is_notable(event) && !repeats_held_commit(event, self.events.newest_first()))
-            {
+            if is_violation || (is_notable(event) && self.is_news(event, traffic)) {
                 self.events.push(branch, event.clone());
             }
         }
+    }
+
+    /// Whether a notable event adds something to those before it.
+    fn is_news(&self, event: &ClusterEvent, traffic: Traffic) -> bool {
+        let is_routine = match traffic {
+            Traffic::Pipelined => false,
+            Traffic::Retried => retries::is_futile(event, self.events.newest_first()),
+            Traffic::Replayed => matches!(event.fact, Fact::Lost { kind, .. } if kind.is_routine()),
+        };
+        !is_routine && !repeats_held_commit(event, self.events.newest_first())
     }
 
     /// Like [`Self::observe`], but only for the timeline and the lost messages: the feed does not list these events.
@@ -234,6 +277,6 @@ fn push_bounded<T>(queue: &mut VecDeque<T>, item: T, len_max: usize) {
 
 /// Whether an event is worth showing, as opposed to ordinary traffic.
 pub fn is_notable(event: &ClusterEvent) -> bool {
-    let is_routine_lost = matches!(event.fact, Fact::Lost { kind, .. } if kind.is_routine());
+    let is_routine_lost = matches!(event.fact, Fact::Lost { kind, why, .. } if kind.is_routine() && why != Loss::Dropped);
     event.row().notable && !is_routine_lost && !follow::is_unsynced(event)
 }

@@ -10,6 +10,7 @@ use super::simulation::{Simulation, StatementOutcome};
 use super::story::Story;
 use crate::raft::ids::Tick;
 use crate::raft::node::event::words::{Actor, Wording};
+use crate::session::why::circumstances;
 use crate::sim::cluster::action::NodeAction;
 use crate::sim::cluster::event::{Cause, EventId, since};
 use crate::sim::cluster::{Action, ClusterEvent};
@@ -251,6 +252,7 @@ impl Simulation {
     pub fn explain_as(&self, event: &ClusterEvent, wording: Wording) -> Explanation {
         let actor = self.actor(event);
         let mut explanation = explain_as(event, wording.by(actor));
+        circumstances::adapt(&mut explanation, event, self.feed(), self.view());
         if actor == Actor::RealServers
             && let Some(text) = follow::news::describe_event(event)
         {

@@ -4,6 +4,7 @@
 //! [`crate::sim::explain::why`] words the answers.
 
 pub mod causes;
+pub(super) mod circumstances;
 pub mod lost_writes;
 
 use super::feed::Feed;

@@ -1,11 +1,13 @@
 //! Quorum counts for display: votes, copies, replies and reachable voters. Each is a [`Tally`] of one specific server.
 
+use super::Explanation;
 use super::claim::Claim;
 use super::facts::Facts;
-use crate::raft::ids::{Index, NodeSet};
+use crate::raft::ids::{Index, NodeSet, Term};
 use crate::raft::log::Entry;
-use crate::raft::node::{RuleName, Tally};
-use crate::sim::cluster::NodeView;
+use crate::raft::node::event::CommitHold;
+use crate::raft::node::{Event, RuleName, Tally};
+use crate::sim::cluster::{ClusterEvent, Fact, NodeView};
 
 impl<'a> Facts<'a> {
     /// The votes that a server has, or that a leader won with; `None` while it is down.
@@ -98,5 +100,22 @@ impl<'a> Facts<'a> {
     /// Those of a server's voters that satisfy a predicate.
     fn tally_where(&self, node: NodeView<'_>, predicate: impl Fn(NodeView<'a>) -> bool) -> Tally {
         self.reach.tally(node.id()).of(self.servers_where(predicate))
+    }
+}
+
+impl Explanation {
+    /// Replaces "too few copies" if the entry is from before `leader_term`, which the event does not carry. More copies
+    /// would not commit such an entry (Figure 8). Call it only if `commit-own-term-only` was on.
+    pub(crate) fn allow_for_leader_term(&mut self, event: &ClusterEvent, leader_term: Term) {
+        if let Fact::Node(Event::CommitHeld { index, term, why, .. }) = event.fact
+            && matches!(why, CommitHold::Minority { .. })
+            && term < leader_term
+            && event.off.is_none()
+        {
+            self.because = format!(
+                "#{index} is from term {term}, not from its own term {leader_term}, so even a majority of copies would not be enough"
+            );
+            self.rule = Some(RuleName::CommitOwnTermOnly.row());
+        }
     }
 }

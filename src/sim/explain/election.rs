@@ -5,7 +5,7 @@
 use crate::raft::ids::{NodeId, NodeSet, Term};
 use crate::raft::log::{Entry, HardState, LogPosition};
 use crate::raft::node::rules::elections::is_up_to_date;
-use crate::raft::node::{Event, Role, RuleName, Tally};
+use crate::raft::node::{Event, RaftNode, Role, RuleName, Tally};
 use crate::raft::transport::{Envelope, Message, MessageKind};
 use crate::sim::cluster::action::{
     Link, MessageAction, MessageChoice, MessageFilter, NodeAction, NodeSelector, Pick,
@@ -100,6 +100,11 @@ pub(super) fn grants_vote(message: &Message) -> bool {
     matches!(message, Message::RequestVoteReply(reply) if reply.granted)
 }
 
+/// The voters that a candidate keeps asking, because they have not answered. With pipelining there are none.
+pub(super) fn voters_to_ask_again(candidate: NodeView<'_>) -> NodeSet {
+    candidate.raft().map_or(NodeSet::EMPTY, RaftNode::voters_to_ask_again)
+}
+
 /// Whether the vote of `term` ends up split if the front runner's voters are given to its rivals, one after another.
 fn can_be_split(mut cluster: Cluster, term: Term) -> bool {
     // Each round uses up one voter.
@@ -153,7 +158,7 @@ impl<'a> Election<'a> {
         if is_open { Some(election) } else { None }
     }
 
-    /// Whether a majority has voted, and yet no server can win.
+    /// Whether a majority has voted, and yet no server can win, except with [`Self::absent_voters`].
     pub(crate) fn is_split(self) -> bool {
         let view = self.view;
         // With most other rules off, a server can win with votes that it should not have.
@@ -162,7 +167,23 @@ impl<'a> Election<'a> {
         let has_majority_voted = |candidate| empty_tally(view, candidate).of(voted).is_enough();
         is_counting_sound
             && self.candidates().all(has_majority_voted)
-            && !view.nodes().any(|node| self.can_win(node))
+            && !view.nodes().any(|node| self.can_win(node, self.out_of_reach(node)))
+    }
+
+    /// The voters that could still decide a split vote, if they restarted or were reconnected in time to be asked again.
+    pub(super) fn absent_voters(self) -> NodeSet {
+        let hopefuls = self.view.nodes().filter(|node| self.can_win(*node, NodeSet::EMPTY));
+        hopefuls.flat_map(|node| self.out_of_reach(node).iter()).collect()
+    }
+
+    /// The undecided voters that a candidate keeps asking in vain, because they are down or cut off.
+    fn out_of_reach(self, candidate: NodeView<'_>) -> NodeSet {
+        let is_out_of_reach = |voter: &NodeId| {
+            !self.view.node(*voter).is_some_and(NodeView::is_up)
+                || self.view.network().is_cut(candidate.id(), *voter)
+        };
+        let undecided = voters_to_ask_again(candidate).difference(self.voted_on_disk());
+        undecided.iter().filter(is_out_of_reach).collect()
     }
 
     fn is_contested(self) -> bool {
@@ -184,24 +205,28 @@ impl<'a> Election<'a> {
         self.view.nodes().filter(has_voted).map(NodeView::id).collect()
     }
 
-    /// Whether a server has a majority, or may still get one. In case of doubt, it may.
-    fn can_win(self, node: NodeView<'_>) -> bool {
+    /// Whether a server has a majority, or may still get one without the votes of `absent`. In case of doubt, it may.
+    fn can_win(self, node: NodeView<'_>, absent: NodeSet) -> bool {
         let id = node.id();
         let tally = empty_tally(self.view, node);
-        let undecided = tally.voters().difference(self.voted_on_disk());
+        let undecided = tally.voters().difference(self.voted_on_disk()).difference(absent);
         let mut votes = voters_for(self.view, id, self.term);
         if node.role() == Some(Role::Candidate) && node.hard_state().term == self.term {
             votes = votes.union(node.votes());
             // It may not have sent its requests yet, and then any undecided voter can still be asked.
-            if node.durable_hard_state().term < self.term || node.messages_waiting() > 0 {
-                let may_grant = |voter: &NodeId| !self.must_refuse(*voter, node.log().last());
-                votes = votes.union(undecided.iter().filter(may_grant).collect());
-            }
+            let to_ask =
+                if node.durable_hard_state().term < self.term || node.messages_waiting() > 0 {
+                    undecided
+                } else {
+                    undecided.intersection(voters_to_ask_again(node))
+                };
+            let may_grant = |voter: &NodeId| !self.must_refuse(*voter, node.log().last());
+            votes = votes.union(to_ask.iter().filter(may_grant).collect());
         } else if node.durable_hard_state().term < self.term || node.messages_waiting() > 0 {
             // It may yet become a candidate, with a log that has grown by then.
             votes = votes.union(undecided);
         }
-        // A lost request is not sent again, so otherwise an undecided voter counts only while one is in flight.
+        // Any other undecided voter counts only while a request to it is in flight.
         let envelopes = self.view.messages_in_flight().map(|flight| &flight.envelope);
         for envelope in envelopes.filter(|envelope| envelope.term == self.term) {
             let Envelope { from, to, ref message, .. } = *envelope;

@@ -4,7 +4,7 @@
 //! `tests/spec/claims/now.rs` checks on random runs.
 
 use super::disturbance::Disturbance;
-use super::election::grants_vote;
+use super::election::{Election, grants_vote, voters_to_ask_again};
 use super::facts::Facts;
 use super::topics::{Topic, Topics};
 use super::why::leading::{is_granted, would_reply};
@@ -35,12 +35,13 @@ pub(crate) enum Situation<'a> {
     Repaired(NodeId),
     /// A follower has restarted, and has not applied its log again. Its store is empty, or is that of its snapshot.
     Restarted(NodeView<'a>),
-    /// No server can win `term`. `needs_timeout` is true unless a pre-vote for a later term has already begun.
-    SplitVote { term: Term, needs_timeout: bool },
-    /// All candidates in the majority have lost the election of `term`.
-    Defeat { candidates: NodeSet, term: Term, needs_timeout: bool },
-    /// A candidate or pre-candidate collects votes. `is_asking` is true until all of its requests have arrived.
-    Candidate { node: NodeView<'a>, votes: Tally, is_asking: bool },
+    /// No server can win `term` without the `absent` voters. `needs_timeout` is true unless a pre-vote for a later term has
+    /// already begun.
+    SplitVote { term: Term, absent: NodeSet, needs_timeout: bool },
+    /// All candidates in the majority have lost the election of `term`, unless `absent` voters return.
+    Defeat { candidates: NodeSet, term: Term, absent: NodeSet, needs_timeout: bool },
+    /// A candidate or pre-candidate collects votes.
+    Candidate { node: NodeView<'a>, votes: Tally, phase: Phase },
     /// Several candidates can still win the same term.
     Rivals { candidates: NodeSet, voters: Tally },
     /// A leader in the majority has yet to adopt a higher term.
@@ -55,8 +56,22 @@ pub(crate) enum Situation<'a> {
     NoLeader { favourite: Option<NodeId>, are_timers_undisturbed: bool },
     /// The majority has a leader, and the servers in `minority` are up but cannot reach it.
     MinorityCutOff { reached: Tally, minority: NodeSet },
+    /// The leader has no entry from its own term, and so cannot advance its commit index over the older ones (§5.4.2).
+    OldEntries { leader: NodeView<'a> },
+    /// A follower has the leader's whole log and more, which no append conflicts with.
+    Surplus { leader: NodeView<'a>, follower: NodeView<'a> },
     /// The cluster is at rest. `is_secure` is true if heartbeats will reach every server before a timer runs out.
     Led { votes: Tally, is_secure: bool },
+}
+
+/// How far a candidate's requests have got.
+#[derive(Clone, Copy)]
+pub(crate) enum Phase {
+    /// Some have yet to arrive.
+    Asking,
+    Waiting,
+    /// The rest, or their replies, were lost.
+    Retrying,
 }
 
 impl<'a> Facts<'a> {
@@ -85,7 +100,11 @@ impl<'a> Facts<'a> {
         match majority.leader() {
             Some(leader) => majority.led_by(leader),
             None => split_vote
-                .map(|term| Situation::SplitVote { term, needs_timeout: self.needs_timeout() })
+                .map(|term| {
+                    let election = Election::open(self.view, last_won_term);
+                    let absent = election.map_or(NodeSet::EMPTY, Election::absent_voters);
+                    Situation::SplitVote { term, absent, needs_timeout: self.needs_timeout() }
+                })
                 .or_else(|| majority.without_leader(last_won_term)),
         }
     }
@@ -155,6 +174,7 @@ impl<'a> Majority<'a, '_> {
             .or_else(|| self.single_write(leader))
             .or_else(|| self.restarted(leader))
             .or_else(|| self.minority_leader(Some(leader)))
+            .or_else(|| self.awaited_write(leader))
             .or_else(|| self.routine(leader))
     }
 
@@ -236,10 +256,22 @@ impl<'a> Majority<'a, '_> {
             let candidates = contenders.iter().map(|node| node.id()).collect();
             return Some(Situation::Rivals { candidates, voters: votes });
         }
-        Some(Situation::Candidate { node, votes, is_asking: !self.asked_by(node).is_empty() })
+        Some(Situation::Candidate { node, votes, phase: self.phase(node) })
     }
 
-    /// The servers that have yet to receive a candidate's vote request. A request that was lost is not sent again.
+    fn phase(&self, candidate: NodeView<'a>) -> Phase {
+        if !self.asked_by(candidate).is_empty() {
+            return Phase::Asking;
+        }
+        let is_replying = |voter: NodeView<'_>| {
+            voter.messages_waiting() > 0 || self.replies(voter.id(), candidate).next().is_some()
+        };
+        let unanswered = voters_to_ask_again(candidate).intersection(self.servers);
+        let replying = unanswered.intersection(self.facts.servers_where(is_replying));
+        if replying.is_empty() && !unanswered.is_empty() { Phase::Retrying } else { Phase::Waiting }
+    }
+
+    /// The servers to which a candidate's vote request is on its way.
     fn asked_by(&self, candidate: NodeView<'_>) -> NodeSet {
         let term = candidate.hard_state().term;
         // The requests are sent only once the new term is on disk.
@@ -250,26 +282,47 @@ impl<'a> Majority<'a, '_> {
         requests.filter(|it| it.from == candidate.id() && it.term == term).map(|it| it.to).collect()
     }
 
-    /// Whether the votes that a candidate has, and those that may still reach it, are a majority.
-    fn may_win(&self, candidate: NodeView<'a>) -> bool {
-        let id = candidate.id();
+    /// A voter's replies to a candidate that are in flight.
+    fn replies(&self, voter: NodeId, candidate: NodeView<'a>) -> impl Iterator<Item = &'a Message> {
+        let link = (voter, candidate.id(), candidate.hard_state().term);
+        let on_link = self.envelopes().filter(move |it| (it.from, it.to, it.term) == link);
+        on_link.map(|it| &it.message).filter(|message| message.kind() == MessageKind::VoteReply)
+    }
+
+    /// The votes that a candidate has, and those that may still reach it.
+    fn possible_votes(&self, candidate: NodeView<'a>) -> Tally {
         let term = candidate.hard_state().term;
+        let vote_for_it = HardState { term, vote: Some(candidate.id()) };
         let asked = self.asked_by(candidate);
-        let is_sending_vote = |voter: NodeId| {
-            self.envelopes().any(|it| {
-                (it.from, it.to, it.term) == (voter, id, term) && grants_vote(&it.message)
-            })
-        };
+        let asked_again = voters_to_ask_again(candidate);
         let supporters = self.facts.servers_where(|voter| {
+            let id = voter.id();
             let on_disk = voter.durable_hard_state();
+            let mut replies = self.replies(id, candidate);
             if on_disk.term == term && on_disk.vote.is_some() {
-                candidate.votes().contains(voter.id()) || is_sending_vote(voter.id())
+                candidate.votes().contains(id)
+                    || replies.any(grants_vote)
+                    || (asked_again.contains(id) && on_disk == vote_for_it)
             } else {
-                asked.contains(voter.id())
-                    || voter.hard_state() == HardState { term, vote: Some(id) }
+                asked.contains(id)
+                    || voter.hard_state() == vote_for_it
+                    || (asked_again.contains(id) && replies.next().is_none())
             }
         });
-        self.facts.reach.tally(id).of(supporters).is_enough()
+        self.facts.reach.tally(candidate.id()).of(supporters)
+    }
+
+    /// The servers whose votes a candidate can get only if they restart, or are reconnected, in time to be asked again.
+    fn absent_voters(&self, candidate: NodeView<'a>) -> NodeSet {
+        let outside = voters_to_ask_again(candidate).difference(self.servers);
+        let possible = outside.intersection(self.possible_votes(candidate).counted());
+        possible.iter().filter(|voter| !self.replies(*voter, candidate).any(grants_vote)).collect()
+    }
+
+    /// Whether a candidate may get a majority as things stand.
+    fn may_win(&self, candidate: NodeView<'a>) -> bool {
+        let votes = self.possible_votes(candidate);
+        votes.of(votes.counted().difference(self.absent_voters(candidate))).is_enough()
     }
 
     /// Describes a pre-vote. Returns `None` if none of its requests or replies are in flight.
@@ -282,11 +335,14 @@ impl<'a> Majority<'a, '_> {
         if !is_asking && !self.envelopes().any(is_reply) {
             return None;
         }
-        Some(Situation::Candidate { node, votes: self.facts.votes(node)?, is_asking })
+        let phase = if is_asking { Phase::Asking } else { Phase::Waiting };
+        Some(Situation::Candidate { node, votes: self.facts.votes(node)?, phase })
     }
 
     fn defeat(&self, candidates: &[NodeView<'a>]) -> Option<Situation<'a>> {
+        let hopefuls = candidates.iter().filter(|node| self.possible_votes(**node).is_enough());
         Some(Situation::Defeat {
+            absent: hopefuls.flat_map(|node| self.absent_voters(*node).iter()).collect(),
             term: candidates.first()?.hard_state().term,
             candidates: candidates.iter().map(|node| node.id()).collect(),
             needs_timeout: self.facts.needs_timeout(),
@@ -315,6 +371,22 @@ impl<'a> Majority<'a, '_> {
             return Some(Situation::Copied { reached, entry, holders });
         }
         Some(Situation::Write { reached, entry: Some(entry) })
+    }
+
+    /// Describes what waits for the first write to a leader that has appended no no-op.
+    fn awaited_write(&self, leader: NodeView<'a>) -> Option<Situation<'a>> {
+        let last = leader.log().last();
+        if last.term == leader.hard_state().term || self.facts.view.load().is_some() {
+            return None;
+        }
+        if leader.commit_index() < last.index {
+            return Some(Situation::OldEntries { leader });
+        }
+        let follower = self.nodes().find(|node| {
+            node.log().last_index() > last.index
+                && node.log().term_at(last.index) == Some(last.term)
+        })?;
+        Some(Situation::Surplus { leader, follower })
     }
 
     fn minority_leader(&self, successor: Option<NodeView<'a>>) -> Option<Situation<'a>> {

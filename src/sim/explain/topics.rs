@@ -162,7 +162,13 @@ impl<'a> Exchange<'a> {
         {
             return Some(self.repair());
         }
-        self.write(prev_index, append.entries.last_index()?)
+        let last = append.entries.last_index()?;
+        let has_missed_commit =
+            append.leader_commit > prev_index && self.responder.log().last_index() == prev_index;
+        if is_log_settled && has_missed_commit && self.is_retried_from(prev_index) {
+            return Some(self.catch_up(last));
+        }
+        self.write(prev_index, last)
     }
 
     fn topic_of_reply(&self, reply: AppendEntriesReply) -> Option<Topic> {
@@ -173,6 +179,11 @@ impl<'a> Exchange<'a> {
         match reply.outcome {
             AppendOutcome::Accepted { .. } if self.is_probe(reply.prev_index) => {
                 Some(self.repair())
+            }
+            AppendOutcome::Accepted { match_index }
+                if self.has_caught_up(reply.prev_index, match_index) =>
+            {
+                Some(self.catch_up(match_index))
             }
             AppendOutcome::Accepted { match_index } => self.write(reply.prev_index, match_index),
             AppendOutcome::Refused { .. } if progress.is_news(reply.prev_index) => {
@@ -185,6 +196,29 @@ impl<'a> Exchange<'a> {
     fn repair(&self) -> Topic {
         let follower = self.responder.id();
         Topic::Repair { follower, match_index: self.requester.match_index(follower) }
+    }
+
+    /// The repair that brings a follower up to `last` without a rejection. The batches of a long one share a topic.
+    fn catch_up(&self, last: Index) -> Topic {
+        if last < self.requester.commit_index() {
+            return Topic::Repair { follower: self.responder.id(), match_index: Index::ZERO };
+        }
+        self.repair()
+    }
+
+    /// Whether the leader sends the entries after `prev` until they are acknowledged. It then repairs a log that has missed
+    /// them without any rejection.
+    fn is_retried_from(&self, prev: Index) -> bool {
+        !self.view.rules().is_pipelining()
+            && self.requester.next_index(self.responder.id()) == prev.next()
+    }
+
+    /// Whether an acknowledgement of the entries after `prev`, up to `last`, covers some that were committed without it.
+    fn has_caught_up(&self, prev: Index, last: Index) -> bool {
+        // While a client writes all the time, that is true of every reply that is a little slow.
+        self.view.load().is_none()
+            && self.is_retried_from(prev)
+            && last.min(self.responder.commit_index()) > prev
     }
 
     /// The oldest write after `prev`, and up to `last`, whose client still waits.

@@ -202,9 +202,15 @@ impl LogChecks {
         words::first_that_fits(wordings, width)
     }
 
-    /// The index that the leader is trying for a follower: the first that it sent in the append under check.
-    pub(crate) fn tried_index(&self, follower: NodeId) -> Option<Index> {
-        Some(self.of_follower(follower)?.prev.index.next())
+    pub(crate) fn has_follower(&self, node: NodeId) -> bool {
+        self.of_follower(node).is_some()
+    }
+
+    /// Whether the append under check repairs a follower's log from this index on. With pipelining, `nextIndex` can be
+    /// beyond that index.
+    pub(crate) fn tries(&self, follower: NodeId, index: Index) -> bool {
+        self.of_follower(follower)
+            .is_some_and(|check| check.is_repair && check.prev.index.next() == index)
     }
 
     pub(crate) fn verdicts(&self, theme: &Theme) -> impl Iterator<Item = Verdict> {

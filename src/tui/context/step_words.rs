@@ -9,17 +9,19 @@ use super::log_check::describe_back_off;
 use super::words::clipped_for_line;
 use crate::raft::ids::{NodeId, NodeSet};
 use crate::raft::node::Event;
-use crate::raft::node::event::words::{Actor, entries, nodes};
+use crate::raft::node::event::words::{Actor, count, entries, nodes};
 use crate::raft::node::event::{AppendDenial, CampaignCause};
 use crate::raft::text::join_with;
+use crate::session::feed::retries::is_lasting_loss;
 use crate::sim::cluster::ClusterEvent;
 use crate::sim::cluster::event::{Cause, EventId, Fact, Outcome};
 use crate::sim::explain::Explanation;
 use crate::tui::feed::digest::{has_event, is_rejection};
 use crate::tui::feed::disk_write::DiskWrite;
 use crate::tui::feed::filter::FeedFilter;
+use crate::tui::feed::recurrence::{Extension, is_repeat};
 use crate::tui::feed::refusals::{ShortReason, short_reason};
-use crate::tui::feed::rejections::rejection_number;
+use crate::tui::feed::rejections::{RejectionCount, count_rejections};
 use crate::tui::feed::request_names::explain_with_request_names;
 use crate::tui::feed::rows::FeedRow;
 use crate::tui::toolkit::pen::columns;
@@ -74,10 +76,12 @@ impl<'a> StepWords<'a> {
         if let Some(invariant) = row.alarm {
             return without_clauses(format!("{} {}", view.theme.signs.no, invariant.row().word));
         }
-        let repeat_note = if row.count > 1 && !is_series(view, row, first) {
-            format!(" ({} times)", row.count)
-        } else {
+        let repeat_note = if row.count == 1 || is_series(view, row, first) {
             String::new()
+        } else if hides_retries(view, first) {
+            " (repeatedly)".to_owned()
+        } else {
+            format!(" ({} times)", row.count)
         };
         if let Fact::Lost { from, kind, .. } = first.fact {
             let to: NodeSet = receivers(view, row, first).into_iter().collect();
@@ -192,7 +196,9 @@ impl<'a> StepWords<'a> {
         if let Fact::Lost { from, why, .. } = first.fact {
             let to = receivers(view, row, first).into_iter().collect();
             let because = view.simulation.because(first, |actor| why.clause_by(from, to, actor));
-            return format!("because {because}");
+            let note =
+                if hides_retries(view, first) { "; lost retries are not listed" } else { "" };
+            return format!("because {because}{note}");
         }
         let Some(main) = self.main_clause() else {
             return String::new();
@@ -321,9 +327,7 @@ fn predicates(view: &View<'_>, row: &FeedRow, event: &ClusterEvent) -> (String, 
     match event.fact {
         // The reason that follows is that of the newest rejection alone.
         Fact::Node(Event::AppendRefused { from, .. }) if is_series(view, row, event) => {
-            let count = common_rejection_number(view, row);
-            let count = count.map_or("more".to_owned(), |count| count.to_string());
-            let rejects = format!("reject{verb_ending} {count} appends");
+            let rejects = format!("reject{verb_ending} {}", rejected_appends(view, row));
             (format!("{rejects} from {from}; the last"), format!("{rejects}; last"))
         }
         // The result is the whole point of a read.
@@ -351,7 +355,10 @@ fn predicates(view: &View<'_>, row: &FeedRow, event: &ClusterEvent) -> (String, 
             }
             None => (text, brief),
         },
-        _ => (text, brief),
+        _ => match recurrence_note(view, row, event) {
+            Some(note) => (format!("{text} {note}"), format!("{brief} {note}")),
+            None => (text, brief),
+        },
     }
 }
 
@@ -371,12 +378,43 @@ fn is_series(view: &View<'_>, row: &FeedRow, first: &ClusterEvent) -> bool {
     row.count > 1 && is_rejection(first) && view.ui.filter == FeedFilter::Off
 }
 
-/// The number of a row's newest rejection, if it is known and the same for all of its servers.
-fn common_rejection_number(view: &View<'_>, row: &FeedRow) -> Option<usize> {
+/// What a series has rejected: `6 appends`, or `6 appends and 2 repeats`. It has no number unless that is known, and is the
+/// same for all of the row's servers.
+fn rejected_appends(view: &View<'_>, row: &FeedRow) -> String {
+    let describe = |position: usize| {
+        let RejectionCount { total, repeats } = count_rejections(view.simulation.feed(), position)?;
+        if repeats == 0 || view.cluster.rules().is_pipelining() {
+            return Some(format!("{total} appends"));
+        }
+        let appends = count((total - repeats) as u64, "append", "appends");
+        Some(format!("{appends} and {}", count(repeats as u64, "repeat", "repeats")))
+    };
+    let text = describe(row.newest);
+    let is_common = row.others.iter().all(|&other| describe(other) == text);
+    text.filter(|_| is_common).unwrap_or_else(|| "more appends".to_owned())
+}
+
+/// Whether the feed leaves out the retries that are lost in the same way as this message.
+fn hides_retries(view: &View<'_>, event: &ClusterEvent) -> bool {
+    !view.cluster.rules().is_pipelining() && is_lasting_loss(event)
+}
+
+/// The words that follow an event's predicate because it is the first of its kind, or because a retry has repeated it.
+fn recurrence_note(view: &View<'_>, row: &FeedRow, event: &ClusterEvent) -> Option<&'static str> {
     let feed = view.simulation.feed();
-    let number = rejection_number(feed, row.newest)?;
-    let is_common = row.others.iter().all(|&other| rejection_number(feed, other) == Some(number));
-    if is_common { Some(number) } else { None }
+    let before = |end: usize| (0..end).filter_map(|position| feed.get(position));
+    if let Some(extension) = Extension::of(event) {
+        let is_first = extension.first_use(before(feed.len()))?.id == event.id;
+        return is_first.then(|| extension.citation());
+    }
+    let repeats = |position: &usize| {
+        feed.get(*position).is_some_and(|event| is_repeat(event, before(*position).rev()))
+    };
+    // A second vote in one term would look like a mistake.
+    let is_same_vote = matches!(event.fact, Fact::Node(Event::VoteGranted { .. }))
+        && repeats(&row.place?)
+        && row.others.iter().all(repeats);
+    is_same_vote.then_some("again")
 }
 
 /// Whether a server has changed its role or term since an event, so that its present state says nothing about that event.

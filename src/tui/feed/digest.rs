@@ -4,6 +4,7 @@
 //! rejections is shown once, at its newest one.
 
 use super::disk_write::DiskWrite;
+use super::recurrence::Extension;
 use super::rows::{FeedEvents, FeedRow, leaves_client};
 use crate::raft::node::Event;
 use crate::raft::node::event::CommitHold;
@@ -11,7 +12,8 @@ use crate::session::Feed;
 use crate::sim::cluster::ClusterEvent;
 use crate::sim::cluster::event::{EventId, Fact};
 
-/// Condenses the rows, whose last event is at the position `newest`. The row of `pinned` stays even if it is routine.
+/// Condenses the rows, whose last event is at the position `newest`. The row of `pinned` stays even if it is routine, and so
+/// does the first skip, which explains why there are fewer rejections than by Figure 2.
 pub(super) fn condense(
     rows: &mut Vec<FeedRow>,
     feed: &Feed,
@@ -20,8 +22,13 @@ pub(super) fn condense(
     pinned: Option<EventId>,
 ) {
     let mut has_moved = false;
+    let first_skip = events.first_use(Extension::Skip);
     rows.retain_mut(|row| {
-        let is_routine_row = row.alarm.is_none() && row.step_events(events).all(is_routine);
+        if row.step_events(events).any(|event| Some(event.id) == first_skip) {
+            return true;
+        }
+        let is_routine_row = row.alarm.is_none()
+            && (row.step_events(events).all(is_routine) || events.is_repeat(row));
         if is_routine_row && last_position(row) < newest {
             return pinned.is_some_and(|pinned| has_event(row, feed, pinned));
         }

@@ -6,6 +6,7 @@
 pub(crate) mod digest;
 pub(crate) mod disk_write;
 pub(crate) mod filter;
+pub(crate) mod recurrence;
 pub(crate) mod refusals;
 pub(crate) mod rejections;
 pub(crate) mod request_names;

@@ -6,6 +6,7 @@ use crate::raft::node::event::AppendDenial;
 use crate::session::Feed;
 use crate::sim::cluster::ClusterEvent;
 use crate::sim::cluster::event::Fact;
+use std::collections::BTreeSet;
 
 /// A follower's rejections of one leader's appends, until it accepts entries or enters another term.
 #[derive(Clone, Copy, PartialEq, Eq)]
@@ -38,18 +39,30 @@ impl RejectionSeries {
     }
 }
 
-/// Which rejection of its [series](RejectionSeries) the event at a position is, counted from 1. `None` if the feed has
-/// forgotten how the series began.
-pub(crate) fn rejection_number(feed: &Feed, position: usize) -> Option<usize> {
+/// The rejections of a [series](RejectionSeries) so far.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(crate) struct RejectionCount {
+    pub(crate) total: usize,
+    /// How many of them failed the consistency check at an index at which it had already failed.
+    pub(crate) repeats: usize,
+}
+
+/// Counts a series up to the event at a position. `None` if the feed has forgotten how the series began.
+pub(crate) fn count_rejections(feed: &Feed, position: usize) -> Option<RejectionCount> {
     let series = RejectionSeries::of(feed.get(position)?)?;
-    let mut number = 1;
-    for earlier in (feed.unbroken_from()..position).rev().filter_map(|earlier| feed.get(earlier)) {
-        if series.is_ended_by(earlier) {
-            return Some(number);
+    let mut count = RejectionCount { total: 0, repeats: 0 };
+    let mut checked = BTreeSet::new();
+    for event in (feed.unbroken_from()..=position).rev().filter_map(|earlier| feed.get(earlier)) {
+        if series.is_ended_by(event) {
+            return Some(count);
         }
-        if RejectionSeries::of(earlier) == Some(series) {
-            number += 1;
+        if let Fact::Node(Event::AppendRefused { prev, .. }) = event.fact
+            && RejectionSeries::of(event) == Some(series)
+        {
+            let is_new = checked.insert(prev.index);
+            count.total += 1;
+            count.repeats += usize::from(!is_new && !series.is_stale);
         }
     }
-    if feed.gone() == 0 { Some(number) } else { None }
+    if feed.gone() == 0 { Some(count) } else { None }
 }

@@ -5,6 +5,7 @@
 
 use super::digest::{condense, has_event, is_rejection, is_staging};
 use super::filter::FeedFilter;
+use super::recurrence::{Extension, is_repeat};
 use super::rejections::RejectionSeries;
 use crate::raft::ids::{Index, NodeId, NodeSet};
 use crate::raft::log::LogPosition;
@@ -153,6 +154,20 @@ impl<'a> FeedEvents<'a> {
     fn last_removed(&self, event: &ClusterEvent) -> Option<LogPosition> {
         let removal = self.cluster.node(event.node?)?.removals()?.by_event(event.id)?;
         Some(removal.entries.last())
+    }
+
+    /// Whether all of a row's servers only repeat themselves, as they do while a request is retried.
+    pub(super) fn is_repeat(&self, row: &FeedRow) -> bool {
+        let repeats = |position: &usize| {
+            is_repeat(self.events[*position], self.events[..*position].iter().rev().copied())
+        };
+        !self.cluster.rules().is_pipelining()
+            && row.events == 1
+            && row.place.iter().chain(&row.others).all(repeats)
+    }
+
+    pub(super) fn first_use(&self, extension: Extension) -> Option<EventId> {
+        extension.first_use(self.events.iter().copied()).map(|event| event.id)
     }
 
     pub(super) fn get(&self, position: usize) -> Option<&'a ClusterEvent> {

@@ -140,7 +140,7 @@ pub(super) fn shown_vote(view: &View<'_>, node: NodeView<'_>) -> Option<NodeId> 
 
 /// The heading of the timer column.
 pub(super) fn timer_column_heading(view: &View<'_>) -> &'static str {
-    if view.seen_nodes().any(|node| tried_index(view, node).is_some()) {
+    if shows_next_indexes(view) {
         "next"
     } else if shows_timers(view) {
         "timer"
@@ -149,15 +149,23 @@ pub(super) fn timer_column_heading(view: &View<'_>) -> &'static str {
     }
 }
 
+pub(super) fn shows_next_indexes(view: &View<'_>) -> bool {
+    view.seen_nodes().any(|node| shown_next_index(view, node).is_some())
+}
+
 fn shows_timers(view: &View<'_>) -> bool {
     view.has_timers() || !view.timers().is_empty()
 }
 
-/// Draws the timer column: the ticks until the election timer runs out, or the index that the leader is trying.
+/// Draws the timer column: the ticks until the election timer runs out, or during a repair the leader's nextIndex.
 pub(super) fn draw_timer_or_next_index(view: &View<'_>, node: NodeView<'_>, pen: &mut Pen<'_>) {
     let theme = view.theme;
-    if let Some(index) = tried_index(view, node) {
-        pen.cut(&format!("{}#{index}", theme.signs.next), TIMER_WIDTH, theme.loud().bold());
+    if let Some(index) = shown_next_index(view, node) {
+        if view.log_checks().is_none_or(|checks| checks.tries(node.id(), index)) {
+            pen.cut(&format!("{}#{index}", theme.signs.next), TIMER_WIDTH, theme.loud().bold());
+        } else {
+            pen.cut(&format!(" #{index}"), TIMER_WIDTH, theme.text());
+        }
     } else if view.log_checks().is_none() || is_removed_unaware(view, node) {
         draw_timer(view, node, pen);
     }
@@ -179,15 +187,15 @@ fn is_removed_unaware(view: &View<'_>, node: NodeView<'_>) -> bool {
         && view.standing(node) != ServerStatus::Removed
 }
 
-/// The index from which the leader is trying to repair a follower's log, which is the paper's nextIndex. The leader's own
-/// `next_index` can be higher, because it advances as soon as entries are sent.
-fn tried_index(view: &View<'_>, follower: NodeView<'_>) -> Option<Index> {
+/// The leader's nextIndex for a follower whose log is being checked or repaired.
+fn shown_next_index(view: &View<'_>, follower: NodeView<'_>) -> Option<Index> {
     // A lecture does not cover the leader's nextIndex.
     if view.ui.room.is_lecture {
         return None;
     }
     if let Some(checks) = view.log_checks() {
-        return checks.tried_index(follower.id());
+        let next_index = view.cluster.node(checks.leader)?.next_index(follower.id());
+        return checks.has_follower(follower.id()).then_some(next_index);
     }
     let leader = view.bookkeeper().filter(|leader| leader.id() != follower.id())?;
     let progress = leader.progress(follower.id())?;

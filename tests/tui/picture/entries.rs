@@ -168,11 +168,11 @@ fn in_colour_the_compared_term_is_highlighted_and_keeps_its_conflict_mark() {
 }
 
 #[test]
-fn a_repair_shows_the_index_that_is_tried_and_not_the_one_after_what_was_sent() {
-    let mut window = TestWindow::shipped("figure-7").sized(120, 40);
-    while !window.shown().contains("prevLogIndex 10") {
-        window.keys("PgDn");
-    }
+fn a_repair_marks_the_index_that_is_tried() {
+    let play =
+        "cluster 7; set pipeline off; set backtrack one; preset s1 log=[1 1 1 4 4 5 5 6 6 6]";
+    let mut window = TestWindow::playing(play).sized(120, 40);
+    window.line("hold s1->* append; elect s1; flush").sees("prevLogIndex 10");
     assert!(window.row("s7").contains("▸11"), "{}", window.shown());
     window.line("deliver s1->s7 append; deliver s7->s1 append-reply");
     assert!(window.row("s7").contains("▸10"), "{}", window.shown());

@@ -190,13 +190,16 @@ impl Event {
             }
             Self::BackedOff { peer, from: old_next, to, conflict_term } => {
                 let prev = old_next.prev();
-                let because = if conflict_term == Term::ZERO {
+                let mut because = if conflict_term == Term::ZERO {
                     format!("{peer} replied that it has no #{prev}")
                 } else {
                     format!(
                         "{peer} replied that its #{prev} is from a different term, {conflict_term}"
                     )
                 };
+                if to < prev {
+                    because.push_str(", with a hint of how far to go back");
+                }
                 sentence(format!("set{s} {peer}'s nextIndex back to {to}"), because)
             }
             Self::Retried { peer, from } => sentence(
@@ -312,9 +315,7 @@ impl Event {
                     "send{s} {peer} {its} snapshot{plural} again, {}",
                     wording.up_to(last.index)
                 ),
-                format!(
-                    "the first one should have arrived by now, but {peer} still rejects appends"
-                ),
+                format!("it has waited for {peer} to acknowledge the last one, which may be lost"),
             ),
             Self::Installed { from, last, why } => sentence(
                 format!("install{s} {from}'s snapshot {}", wording.up_to(last.index)),

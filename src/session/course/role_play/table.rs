@@ -252,7 +252,11 @@ impl QuestionRow {
     /// What the server does and why, in the words that the event has everywhere.
     pub fn reason(&self, step: &StepPreview<'_>) -> String {
         let Some(deciding_event) = (self.decided_by)(step) else { return String::new() };
-        let mut sentences = vec![format!("{}.", explain(deciding_event))];
+        let mut explanation = explain(deciding_event);
+        if step.cluster.rules().is_on(RuleName::CommitOwnTermOnly) {
+            explanation.allow_for_leader_term(deciding_event, step.me.hard_state().term);
+        }
+        let mut sentences = vec![format!("{explanation}.")];
         if matches!(deciding_event.fact, Fact::Node(Event::Appended { .. })) {
             // The event does not say this, so the rule does.
             let rule = RuleName::AnswerWhenCommitted.row();

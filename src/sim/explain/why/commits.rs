@@ -427,8 +427,13 @@ fn describe_progress(cx: &AnswerContext<'_>, leader: NodeView<'_>, peer: NodeId)
     let id = leader.id();
     let next = progress.next_index;
     let rules = cx.facts.view.rules();
-    let retry_note =
-        if rules.is_on(RuleName::AppendsRetried) { "" } else { "; appends-retried is off" };
+    let retry_note = if !rules.is_on(RuleName::AppendsRetried) {
+        "; appends-retried is off"
+    } else if !rules.is_pipelining() && rules.is_on(RuleName::HeartbeatsKeepFollowers) {
+        "; it tries again when a heartbeat is due"
+    } else {
+        ""
+    };
     if let Some(last) = progress.installing() {
         format!(
             "{id} has sent {peer} a snapshot up to #{}, and has had no reply{retry_note}",
@@ -438,6 +443,8 @@ fn describe_progress(cx: &AnswerContext<'_>, leader: NodeView<'_>, peer: NodeId)
         format!("{id} sends {peer} #{next} again and again, because next-backs-off is off")
     } else if progress.is_probing() {
         format!("{id} is looking for the place where {peer}'s log matches: nextIndex is {next}")
+    } else if progress.unanswered() > 0 && !rules.is_pipelining() {
+        format!("{id} has sent {peer} #{next} onwards without a reply{retry_note}")
     } else if progress.unanswered() > 0 {
         let appends = count(progress.unanswered(), "append", "appends");
         format!("{id} has sent {peer} {appends} without a reply{retry_note}")

@@ -16,6 +16,7 @@ use crate::raft::transport::{Message, MessageKind};
 use crate::sim::cluster::NodeView;
 use crate::sim::cluster::event::Fact;
 use crate::sim::explain::claim::Claim;
+use crate::sim::explain::election::voters_to_ask_again;
 use crate::sim::explain::explain;
 use crate::sim::explain::server_status::{MemberStatus, TimerStatus};
 
@@ -208,6 +209,11 @@ fn explain_candidate(
     add_refusals(&refusals, "", "refused", answer);
     for voter in silent_voters {
         answer.add_reason(describe_missing_vote(cx, node, voter));
+    }
+    if !voters_to_ask_again(node).is_empty() {
+        answer.add_reason(format!(
+            "{candidate} repeats its unanswered requests after each heartbeat interval (§5.1)"
+        ));
     }
 
     answer.add_reason(match cx.facts.timer(node) {

@@ -108,8 +108,11 @@ fn explain_leader(cx: &AnswerContext<'_>, node: NodeView<'_>, answer: &mut Answe
         }
     }
     let unanswered_max = cx.facts.view.setup().node.inflight_max;
+    let has_window = cx.facts.view.rules().is_pipelining();
     for peer in node.members().all().iter() {
-        if node.progress(peer).is_some_and(|progress| progress.unanswered() >= unanswered_max) {
+        if has_window
+            && node.progress(peer).is_some_and(|progress| progress.unanswered() >= unanswered_max)
+        {
             let appends = count(unanswered_max, "append", "appends");
             answer.add_reason(format!(
                 "{peer} has not replied to {appends}, and gets no more until it does"

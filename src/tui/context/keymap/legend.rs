@@ -20,7 +20,7 @@ const SIGNS: [(&str, &str, &[&str]); 26] = [
     ("hidden", "entries that are out of view; z shows all, with their commands", &["9 hidden"]),
     ("· ≠ =", "in a store: nothing; it lags or differs; it agrees with the others", &["≠", "·\n", "│="]),
     ("+s4 -s3", "in a log: s4 gets a vote; s3 is removed; ○s5 makes s5 a learner", &["+s9", " -s9", "○s9"]),
-    ("next ▸7", "nextIndex: here it advances on sending; ▸: a repair tries index 7", &["▸#9", "next match"]),
+    ("next ▸7", "nextIndex; if pipelined, it rises on sending; ▸: a repair tries 7", &["▸#9", "next match"]),
     ("»4«", "highlighted in colour: the term at prevLogIndex, which is compared", &["«"]),
     ("▮▮▯··", "a candidate has two votes and needs one more", &["▮", "▯"]),
     ("▸s3", "this server voted for s3; in Network, a thick line joins them", &["▸s9 ", "voted s9", "CANDIDATE"]),

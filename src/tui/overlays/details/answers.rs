@@ -63,10 +63,16 @@ pub(super) fn sheet(view: &View<'_>) -> Option<Sheet> {
     if let Some(Subject::About(node)) = view.ui.opened.asked
         && view.cluster.node(node).and_then(NodeView::role) == Some(Role::Leader)
     {
-        sheet.group("what are next and match?").text(
-            "nextIndex is the next entry to send to a follower. Unlike in Figure 2, a leader that has found where the logs \
-             agree advances it when it sends. matchIndex advances only with a reply, so 0 means that nothing is confirmed.",
-        );
+        let movement = if view.cluster.rules().is_pipelining() {
+            "Unlike in Figure 2, this leader pipelines: it advances nextIndex when it sends, except between a rejection \
+             and the next success."
+        } else {
+            "As in Figure 2, only a reply changes it."
+        };
+        sheet.group("what are next and match?").text(format!(
+            "nextIndex is the next entry to send to a follower. {movement} matchIndex advances only with a reply, so 0 \
+             means that nothing is confirmed."
+        ));
     }
     Some(sheet)
 }

@@ -13,6 +13,7 @@ use crate::raft::transport::{Envelope, InFlight, Message, MessageKind};
 use crate::session::feed::{LostMessage, is_notable};
 use crate::sim::cluster::NodeView;
 use crate::sim::cluster::event::MessageSummary;
+use crate::sim::explain::facts::UncommittedReason;
 use crate::tui::context::sheet::{Sheet, SheetRow};
 use crate::tui::context::step_words::StepWords;
 use crate::tui::context::store_keys::{Keys, StoreValue, holding};
@@ -54,8 +55,10 @@ pub fn entry(view: &View<'_>) -> Option<Sheet> {
         .fact_with("term", term.to_string(), "when a leader appended it")
         .fact_with("command", words::payload(entry.payload), remark);
     sheet.group("its copies");
-    let may_still_commit = view.facts.is_open(entry);
-    if may_still_commit {
+    // Copies commit an entry only while the leader of its own term counts them (§5.4.2).
+    let do_copies_decide = view.facts.is_open(entry)
+        && matches!(view.facts.open(entry), UncommittedReason::Counting { with, .. } if with == entry);
+    if do_copies_decide {
         sheet.tally(view.theme, "on", copies);
     } else {
         let unit = if view.facts.are_all_servers_voters(copies) { "disks" } else { "voters" };

@@ -2,6 +2,7 @@
 //! waiting clients.
 
 use crate::raft::ids::{Index, NodeId};
+use crate::raft::log::Entry;
 use crate::raft::node::progress::Progress;
 use crate::raft::node::{ElectionTimer, Role};
 use crate::sim::cluster::event::ArmedCrash;
@@ -196,12 +197,28 @@ fn add_majorities(view: &View<'_>, node: NodeView<'_>, sheet: &mut Sheet) {
             if let Some(entry) = node.log().entry(index)
                 && view.facts.is_open(entry)
             {
-                sheet.group(&format!("Copies of #{index}"));
-                sheet.tally(view.theme, "on", view.facts.copies(entry, Some(node)));
+                add_copies(view, node, entry, sheet);
             }
             sheet.group("Its election").tally(view.theme, plural, votes);
         }
         Some(Role::Follower | Role::Learner) | None => {}
+    }
+}
+
+/// Adds the copies that a leader counts to commit `entry`. Those of an entry from an earlier term decide nothing.
+fn add_copies(view: &View<'_>, leader: NodeView<'_>, entry: Entry<'_>, sheet: &mut Sheet) {
+    let Entry { index, term, .. } = entry;
+    let counted_entry = view.facts.entry_to_count(leader, entry);
+    sheet.group(&format!("Copies of #{}", counted_entry.unwrap_or(entry).index));
+    match counted_entry {
+        Some(counted) => sheet.tally(view.theme, "on", view.facts.copies(counted, Some(leader))),
+        None => sheet.fact("on", view.facts.held(entry).listed()),
+    };
+    if counted_entry != Some(entry) {
+        let own_term = leader.hard_state().term;
+        sheet.text(format!(
+            "#{index} is from term {term}, so it is committed only with an entry from term {own_term} (§5.4.2)."
+        ));
     }
 }
 
@@ -212,12 +229,17 @@ fn add_leader_state(view: &View<'_>, leader: NodeView<'_>, sheet: &mut Sheet) {
         sheet.fact_with("gives up", "", format!("in {time_left}"));
     }
 
-    sheet.fact_with("", "matchIndex", "nextIndex");
+    let is_pipelining = view.cluster.rules().is_pipelining();
+    sheet.fact_with(
+        "",
+        "matchIndex",
+        if is_pipelining { "nextIndex, pipelined" } else { "nextIndex" },
+    );
     let reachable = view.facts.reach.around(leader.id());
     for peer in view.cluster.nodes().map(NodeView::id).filter(|id| *id != leader.id()) {
         let Some(progress) = leader.progress(peer) else { continue };
         let mut line = peer_line(view.theme, leader, peer, progress);
-        line.push_span(peer_remark(view.theme, progress, reachable.contains(peer)));
+        line.push_span(peer_remark(view, progress, reachable.contains(peer)));
         sheet.rows.push(SheetRow::Line(line));
     }
 }
@@ -258,11 +280,14 @@ fn peer_line(
     ])
 }
 
-fn peer_remark(theme: &Theme, progress: &Progress, is_reachable: bool) -> Span<'static> {
+fn peer_remark(view: &View<'_>, progress: &Progress, is_reachable: bool) -> Span<'static> {
+    let theme = view.theme;
     if !is_reachable {
         Span::styled(format!("{} not reached", theme.signs.no), theme.lost())
     } else if progress.is_probing() {
         Span::styled("seeks a match", theme.label())
+    } else if progress.unanswered() > 0 && !view.cluster.rules().is_pipelining() {
+        Span::styled("no reply yet", theme.label())
     } else if progress.unanswered() > 0 {
         Span::styled(format!("{} unanswered", progress.unanswered()), theme.label())
     } else {
@@ -275,7 +300,12 @@ fn add_timers(view: &View<'_>, node: NodeView<'_>, sheet: &mut Sheet) {
     if let Some(silent_ticks) = node.ticks_since_heartbeat() {
         let interval = view.cluster.setup().node.heartbeat_ticks;
         let elapsed = format!("{}/{interval}", silent_ticks.min(interval));
-        sheet.fact_with("heartbeat", elapsed, "ticks since the last one");
+        let remark = if view.cluster.rules().is_pipelining() {
+            "ticks since the last one"
+        } else {
+            "ticks, for the follower due next"
+        };
+        sheet.fact_with("heartbeat", elapsed, remark);
     } else {
         add_election_timer(view, node, sheet);
     }

@@ -2,7 +2,6 @@
 
 use super::entry_text::cell_text;
 use super::grid::Form;
-use super::servers::{self, ServerColumns};
 use super::style::{STRIP_WIDTH_FOR_TITLE, TableKind, WIDTH_FOR_TITLES};
 use super::table::Table;
 use super::{deleted, priorities};
@@ -47,10 +46,7 @@ pub(super) fn draw_titles(
 
     let [mut servers, mut logs, mut store] = table.split(line);
     servers.width = servers.width.saturating_sub(1);
-    let leader =
-        servers::shown_leader(view).filter(|_| table.style.servers == ServerColumns::Variables);
-    let owner = leader.map(|leader| format!("{}'s view", leader.id()));
-    Heading::counting(theme, owner.unwrap_or_default())
+    Heading::counting(theme, table.style.servers.title_note(view))
         .draw("Servers", false, theme, servers, buffer);
     if !store.is_empty() {
         // The title of a very narrow store reaches over the logs.
@@ -90,7 +86,7 @@ fn caption(view: &View<'_>, table: &Table<'_>, width: u16) -> Option<Line<'stati
     }
     let checks = view.log_checks();
     let has_check_deleted = checks.is_some_and(|checks| {
-        view.deletions().any(|deletion| checks.tried_index(deletion.server).is_some())
+        view.deletions().any(|deletion| checks.has_follower(deletion.server))
     });
     // This view has only this caption. Explain the deletion, or the successful check would look like its cause.
     if has_check_deleted && table.style.kind == TableKind::LogsOnly {

@@ -44,6 +44,21 @@ impl ServerColumns {
         u16::from(self == Self::Term)
     }
 
+    /// What the title says above the column `next`: whose it is, and whether it differs from the paper's nextIndex.
+    pub(super) fn title_note(self, view: &View<'_>) -> String {
+        let is_pipelining = view.cluster.rules().is_pipelining();
+        match (self, shown_leader(view).map(NodeView::id)) {
+            (Self::Variables, Some(id)) if is_pipelining => {
+                format!("next is pipelined; {id}'s view")
+            }
+            (Self::Variables, Some(id)) => format!("{id}'s view"),
+            (Self::Timer, _) if is_pipelining && role::shows_next_indexes(view) => {
+                "pipelined".to_owned()
+            }
+            _ => String::new(),
+        }
+    }
+
     pub(super) fn draw_headings(self, view: &View<'_>, pen: &mut Pen<'_>) {
         let theme = view.theme;
         pen.go_to(ROLE_TEXT_X - self.shift()).text("role", theme.label());
@@ -99,7 +114,7 @@ impl ServerColumns {
 }
 
 /// The leader whose nextIndex and matchIndex are shown. They could give away the answer to a question.
-pub(super) fn shown_leader<'a>(view: &View<'a>) -> Option<NodeView<'a>> {
+fn shown_leader<'a>(view: &View<'a>) -> Option<NodeView<'a>> {
     view.bookkeeper().filter(|_| !view.hides_answers || view.playing_as.is_some())
 }
 
@@ -110,12 +125,12 @@ fn draw_progress(view: &View<'_>, follower: NodeView<'_>, pen: &mut Pen<'_>) {
     let Some(progress) = leader.progress(follower.id()) else { return };
     let checks = view.log_checks().filter(|checks| checks.leader == leader.id());
     let width = columns("next");
-    match checks.and_then(|checks| checks.tried_index(follower.id())) {
-        Some(index) if digits(index.0) < width => {
-            pen.right(&format!("{}{index}", theme.signs.next), width, theme.loud().bold())
-        }
-        _ => pen.number(progress.next_index.0, width, theme.text()),
-    };
+    let index = progress.next_index;
+    if digits(index.0) < width && checks.is_some_and(|checks| checks.tries(follower.id(), index)) {
+        pen.right(&format!("{}{index}", theme.signs.next), width, theme.loud().bold());
+    } else {
+        pen.number(index.0, width, theme.text());
+    }
     pen.skip(1).number(progress.match_index.0, columns("match"), theme.text());
 }
 

@@ -75,6 +75,9 @@ pub(super) fn of<'a>(view: &View<'a>, situation: Situation<'a>) -> Vec<Offer> {
         }
         Situation::MinorityCutOff { .. } => Vec::from_iter(heal(view)),
         Situation::Write { entry: None, .. } => vec![Offer::new('a', "stop writing")],
+        Situation::OldEntries { .. } | Situation::Surplus { .. } => {
+            [Offer::new('c', "write")].into_iter().chain(restart(view)).chain(heal(view)).collect()
+        }
         Situation::Led { votes, .. } => experiments(view, votes.server()),
         _ => Vec::new(),
     };

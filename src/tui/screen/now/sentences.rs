@@ -1,14 +1,14 @@
 //! The sentences of Now. Later sentences are left out if there is no room, so each must be true without them.
 
-use crate::raft::ids::{Index, NodeId};
+use crate::raft::ids::{Index, NodeId, NodeSet};
 use crate::raft::node::Tally;
 use crate::sim::cluster::NodeView;
 use crate::sim::explain::disturbance::Disturbance;
 use crate::sim::explain::logs::joined;
-use crate::sim::explain::situation::Situation;
+use crate::sim::explain::situation::{Phase, Situation};
 use crate::tui::context::View;
 use crate::tui::context::deletions::describe_suffix;
-use crate::tui::context::words::{as_noun, count, payload_in_brief, sentence, vote_nouns};
+use crate::tui::context::words::{as_noun, count, entries, payload_in_brief, sentence, vote_nouns};
 
 const NEEDS_TIMEOUT: &str = "A new election needs a timer to run out.";
 
@@ -35,19 +35,21 @@ pub(super) fn of(view: &View<'_>, situation: Situation<'_>) -> Vec<String> {
             vec![format!("{follower}'s log now matches the leader's.")]
         }
         Situation::Restarted(node) => describe_restarted(node),
-        Situation::SplitVote { term, needs_timeout } => with_second_if(
+        Situation::SplitVote { term, absent, needs_timeout } => with_second_if(
             needs_timeout,
-            format!("The vote is split: no server can win term {term}."),
+            format!("The vote is split: no server can win term {term}{}.", without(absent)),
             NEEDS_TIMEOUT,
         ),
-        Situation::Defeat { candidates, term, needs_timeout } => with_second_if(
+        Situation::Defeat { candidates, term, absent, needs_timeout } => with_second_if(
             needs_timeout,
-            format!("{} cannot get enough votes to win term {term}.", joined(candidates)),
+            format!(
+                "{} cannot get enough votes to win term {term}{}.",
+                joined(candidates),
+                without(absent)
+            ),
             NEEDS_TIMEOUT,
         ),
-        Situation::Candidate { node, votes, is_asking } => {
-            describe_candidate(node, votes, is_asking)
-        }
+        Situation::Candidate { node, votes, phase } => describe_candidate(node, votes, phase),
         Situation::Rivals { candidates, voters } => vec![
             format!("{} compete for votes.", joined(candidates)),
             format!("The winner needs {}: a majority.", needed(voters)),
@@ -86,6 +88,8 @@ pub(super) fn of(view: &View<'_>, situation: Situation<'_>) -> Vec<String> {
             format!("{} leads, and reaches {reached}: a majority.", reached.server()),
             format!("{} cannot reach a majority while cut off.", joined(minority)),
         ],
+        Situation::OldEntries { leader } => describe_old_entries(view, leader),
+        Situation::Surplus { leader, follower } => describe_surplus(leader, follower),
         Situation::Led { votes, is_secure } => with_second_if(
             is_secure,
             format!("{} won with a majority, {votes} votes.", votes.server()),
@@ -104,6 +108,35 @@ fn describe_doomed(view: &View<'_>, follower: NodeId, first: Index) -> Option<St
     let entries = describe_suffix(view.simulation, log, first);
     let verb = if first == log.last_index() { "was" } else { "were" };
     Some(format!("{follower}'s {entries} {verb} never committed, and must go."))
+}
+
+/// ` without s4 and s5`, or nothing.
+fn without(absent: NodeSet) -> String {
+    if absent.is_empty() { String::new() } else { format!(" without {}", joined(absent)) }
+}
+
+fn describe_old_entries(view: &View<'_>, leader: NodeView<'_>) -> Vec<String> {
+    let id = leader.id();
+    let last = leader.log().last_index();
+    if view.committed() >= last {
+        return vec![
+            format!("{id} leads, but does not know that #{last} is committed."),
+            "It finds out by committing a new write.".to_owned(),
+        ];
+    }
+    let old_entries = entries(view.committed().next(), last);
+    vec![
+        format!("{id} leads, but cannot commit {old_entries} from before its term."),
+        "That has to wait for a new write.".to_owned(),
+    ]
+}
+
+fn describe_surplus(leader: NodeView<'_>, follower: NodeView<'_>) -> Vec<String> {
+    let surplus = entries(leader.log().last_index().next(), follower.log().last_index());
+    vec![
+        format!("{} has {surplus}, beyond the end of the leader's log.", follower.id()),
+        "It takes a new write to replace that.".to_owned(),
+    ]
 }
 
 fn describe_restarted(node: NodeView<'_>) -> Vec<String> {
@@ -137,10 +170,13 @@ fn describe_disturbed(disturbance: Disturbance, reached: Option<Tally>) -> Vec<S
     vec![fault, leader]
 }
 
-fn describe_candidate(node: NodeView<'_>, votes: Tally, is_asking: bool) -> Vec<String> {
+fn describe_candidate(node: NodeView<'_>, votes: Tally, phase: Phase) -> Vec<String> {
     let (singular, plural) = vote_nouns(node);
-    let activity =
-        if is_asking { format!("asks for {plural}") } else { "waits for the replies".to_owned() };
+    let activity = match phase {
+        Phase::Asking => format!("asks for {plural}"),
+        Phase::Waiting => "waits for the replies".to_owned(),
+        Phase::Retrying => "lacks a reply, and has to ask again".to_owned(),
+    };
     let received = count(votes.counted().len() as u64, singular, plural);
     vec![
         format!("{} {activity}.", node.id()),

@@ -1,0 +1,76 @@
+//! Retries that a lasting fault makes futile. Without pipelining, they go on at every heartbeat while a server is down or
+//! cut off, and would push everything else out of the feed. So it keeps only the first loss after each write or election.
+
+use crate::raft::ids::NodeId;
+use crate::raft::node::Event;
+use crate::raft::transport::MessageKind;
+use crate::sim::cluster::event::{ClusterEvent, Fact, Loss};
+
+/// The most events that are searched for the first loss. If it is further back, the feed reports the fault again.
+const SEARCHED_MAX: usize = 512;
+
+/// Whether this is the loss of a request that is retried, or of its reply, to a fault that will hit the retries too.
+pub(crate) fn is_lasting_loss(event: &ClusterEvent) -> bool {
+    use MessageKind::{Append, Snapshot, SnapshotReply, Vote, VoteReply};
+    matches!(
+        event.fact,
+        Fact::Lost {
+            kind: Append | Snapshot | SnapshotReply | Vote | VoteReply,
+            why: Loss::Cut | Loss::Down | Loss::Rule,
+            ..
+        }
+    )
+}
+
+/// The messages of one kind from one server to another.
+#[derive(Clone, Copy, PartialEq, Eq)]
+struct Channel {
+    from: NodeId,
+    to: NodeId,
+    kind: MessageKind,
+}
+
+impl Channel {
+    /// `None` unless the event is a retry or a lasting loss.
+    fn of(event: &ClusterEvent) -> Option<Self> {
+        match event.fact {
+            Fact::Lost { from, to, kind, .. } if is_lasting_loss(event) => {
+                Some(Self { from, to, kind })
+            }
+            Fact::Node(Event::Retried { peer, .. }) => {
+                Some(Self { from: event.node?, to: peer, kind: MessageKind::Append })
+            }
+            Fact::Node(Event::SnapshotSent { peer, again: true, .. }) => {
+                Some(Self { from: event.node?, to: peer, kind: MessageKind::Snapshot })
+            }
+            _ => None,
+        }
+    }
+
+    /// Whether the next message after this event may arrive, or is more than a retry.
+    fn is_renewed_by(self, event: &ClusterEvent) -> bool {
+        let is_reply = matches!(self.kind, MessageKind::VoteReply | MessageKind::SnapshotReply);
+        let requester = if is_reply { self.to } else { self.from };
+        match event.fact {
+            Fact::Healed(_) | Fact::Partitioned { .. } | Fact::Keeping(_) => true,
+            Fact::Restarted { .. } => event.node == Some(self.to),
+            Fact::Node(Event::Campaign { .. }) => event.node == Some(requester),
+            Fact::Node(Event::Appended { .. }) => {
+                self.kind == MessageKind::Append && event.node == Some(requester)
+            }
+            _ => false,
+        }
+    }
+}
+
+/// Whether an event is a retry, or its loss, during a fault that the feed has already reported.
+pub(super) fn is_futile<'a>(
+    event: &ClusterEvent,
+    newest_first: impl Iterator<Item = &'a ClusterEvent>,
+) -> bool {
+    let Some(channel) = Channel::of(event) else { return false };
+    newest_first
+        .take(SEARCHED_MAX)
+        .take_while(|earlier| !channel.is_renewed_by(earlier))
+        .any(|earlier| is_lasting_loss(earlier) && Channel::of(earlier) == Some(channel))
+}

@@ -1,0 +1,54 @@
+//! What an event's explanation needs to know, but the event does not carry: the leader's term, and the settings.
+
+use crate::raft::ids::Term;
+use crate::raft::node::{Event, RuleName};
+use crate::session::feed::Feed;
+use crate::sim::cluster::ClusterView;
+use crate::sim::cluster::event::{ClusterEvent, Fact};
+use crate::sim::explain::Explanation;
+
+/// Adapts the explanation of an event to the run that `feed` and `view` describe.
+pub(in crate::session) fn adapt(
+    explanation: &mut Explanation,
+    event: &ClusterEvent,
+    feed: &Feed,
+    view: ClusterView<'_>,
+) {
+    match event.fact {
+        Fact::Node(Event::CommitHeld { .. }) => {
+            if was_on(RuleName::CommitOwnTermOnly, event, feed, view)
+                && let Some(term) = term_at(event, feed, view)
+            {
+                explanation.allow_for_leader_term(event, term);
+            }
+        }
+        Fact::Node(Event::Heartbeat { .. }) if !view.rules().is_pipelining() => {
+            "sends the heartbeats or retries that are due".clone_into(&mut explanation.what);
+            explanation.brief.clone_from(&explanation.what);
+        }
+        _ => {}
+    }
+}
+
+/// The term that an event's server was in; `None` if that is forgotten.
+fn term_at(event: &ClusterEvent, feed: &Feed, view: ClusterView<'_>) -> Option<Term> {
+    let server = event.node?;
+    let mut changes = feed.timeline().turns().filter(|change| change.server == server).peekable();
+    if changes.peek().is_none() {
+        return Some(view.node(server)?.hard_state().term);
+    }
+    changes.find(|change| !change.is_after(event.id)).map(|change| change.term)
+}
+
+/// Whether a rule was on at an event.
+fn was_on(rule: RuleName, event: &ClusterEvent, feed: &Feed, view: ClusterView<'_>) -> bool {
+    let mut was_on = view.rules().is_on(rule);
+    for later in feed.newest_first().take_while(|later| later.id > event.id) {
+        if let Fact::RuleSet { rule: switched, in_force } = later.fact
+            && switched == rule
+        {
+            was_on = !in_force;
+        }
+    }
+    was_on
+}

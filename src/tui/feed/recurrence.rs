@@ -1,0 +1,66 @@
+//! Events that Why words differently because of what came before them: a server's answer to a retry, and the first use of
+//! something that Figure 2 does not have.
+
+use crate::raft::node::Event;
+use crate::sim::cluster::ClusterEvent;
+use crate::sim::cluster::event::Fact;
+
+/// The most events that are searched for the one that is repeated.
+const SEARCHED_MAX: usize = 64;
+
+/// Whether an event only repeats an earlier one, because a request was retried while its reply was slow or lost.
+/// `earlier_events` has the newest first.
+pub(crate) fn is_repeat<'a>(
+    event: &ClusterEvent,
+    earlier_events: impl Iterator<Item = &'a ClusterEvent>,
+) -> bool {
+    let can_repeat = matches!(
+        event.fact,
+        Fact::Node(
+            Event::AlreadyHeld { .. }
+                | Event::VoteGranted { .. }
+                | Event::VoteDenied { .. }
+                | Event::RequestIgnored { .. }
+                | Event::SnapshotSent { again: true, .. }
+                | Event::SnapshotIgnored { .. }
+        )
+    );
+    can_repeat
+        && event.off.is_none()
+        && earlier_events.take(SEARCHED_MAX).any(|earlier| {
+            earlier.node == event.node && earlier.life == event.life && earlier.fact == event.fact
+        })
+}
+
+/// Something that the paper adds to Figure 2. Its first use cites its section.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(crate) enum Extension {
+    Noop,
+    /// `nextIndex` goes back by more than one.
+    Skip,
+}
+
+impl Extension {
+    pub(crate) fn of(event: &ClusterEvent) -> Option<Self> {
+        match event.fact {
+            Fact::Node(Event::Appended { noop: true, .. }) => Some(Self::Noop),
+            Fact::Node(Event::BackedOff { from, to, .. }) if to.next() < from => Some(Self::Skip),
+            _ => None,
+        }
+    }
+
+    pub(crate) fn first_use<'a>(
+        self,
+        mut oldest_first: impl Iterator<Item = &'a ClusterEvent>,
+    ) -> Option<&'a ClusterEvent> {
+        oldest_first.find(|event| Self::of(event) == Some(self))
+    }
+
+    /// What follows the sentence of its first use.
+    pub(crate) fn citation(self) -> &'static str {
+        match self {
+            Self::Noop => "(§8)",
+            Self::Skip => "in one jump (end of §5.3)",
+        }
+    }
+}
