@@ -238,6 +238,11 @@ fn split_vote(frame: &Frame, simulation: &Simulation, coverage: &mut Coverage) -
             Action::Node(NodeSelector::All, NodeAction::Restart),
             Action::Node(NodeSelector::All, NodeAction::Resume),
         ];
+        // A candidate that asks again can still win the vote of a server that returns. Now says so, and is judged for it.
+        if !view.rules().is_pipelining() {
+            let absent = view.nodes().filter(|voter| is_absent(view, *voter, term));
+            help.extend(absent.map(|voter| on(voter.id(), NodeAction::Pause)));
+        }
         let campaigns = term.0.saturating_sub(node.hard_state().term.0).min(ELECTION_TICKS);
         help.extend((0..campaigns).map(|_| on(node.id(), NodeAction::Elect)));
         help.extend([
@@ -252,6 +257,14 @@ fn split_vote(frame: &Frame, simulation: &Simulation, coverage: &mut Coverage) -
     }
     coverage.judged(SPLIT);
     Ok(())
+}
+
+/// Whether a server has yet to vote in a term, and is down or cut off from a candidate.
+fn is_absent(view: ClusterView<'_>, voter: NodeView<'_>, term: Term) -> bool {
+    let state = voter.durable_hard_state();
+    let mut candidates = view.nodes().filter(|node| node.role() == Some(node::Role::Candidate));
+    (state.term < term || state.vote.is_none())
+        && (!voter.is_up() || candidates.any(|it| view.network().is_cut(it.id(), voter.id())))
 }
 
 /// Whether all servers are up, are the only voters there have been, and have voted in one term, on disk and without a

@@ -1,5 +1,7 @@
 //! Truth of the claims in answers, panes, sheets and role-play questions, checked against the specification on `fuzz` runs.
 //!
+//! Each run is made with and without pipelining.
+//!
 //! A few times per run, every question is asked and the window is drawn. [`judge`] checks each [`Claim`] about the
 //! present, [`predictions`] checks each one about the future by running on, and [`texts`] checks that every count on
 //! screen has a claim. `GRANARY_CLAIMS=0..20000 cargo test spec::claims::random` runs more seeds.
@@ -71,16 +73,23 @@ fn seeds_or(usual: Range<u64>) -> Range<u64> {
     })
 }
 
+/// Each seed with pipelining, and without it.
+fn with_either_setting(seeds: Range<u64>) -> impl Iterator<Item = (u64, bool)> {
+    seeds.flat_map(|seed| [(seed, true), (seed, false)])
+}
+
 #[test]
 fn random_runs_claim_nothing_false() {
     let seeds = seeds_or(short_or_long(0..6, SEEDS));
     let mut coverage = Coverage::default();
     let mut wrong = Vec::new();
-    for seed in seeds.clone().chain(RARE_SEEDS) {
+    let rare_runs = RARE_SEEDS.map(|seed| (seed, true));
+    for (seed, is_pipelining) in with_either_setting(seeds.clone()).chain(rare_runs) {
         // Every third run has one rule off, each in turn.
         let off = RULES.iter().cycle().nth(usize::try_from(seed / 3).expect("a small seed"));
         let rules =
             off.filter(|_| seed % 3 == 2).map_or(Rules::ALL, |it| Rules::ALL.with(it.name, false));
+        let rules = rules.with_pipelining(is_pipelining);
         let options = FuzzOptions { ticks: Some(TICKS), rules, ..FuzzOptions::default() };
         let outcome = run_seed(seed, &options, &StopCondition::OneOf(Vec::new()));
         let actions = &outcome.ending.done;
@@ -99,9 +108,12 @@ fn random_runs_claim_nothing_false() {
             let off: Vec<_> = rules.off().map(|rule| rule.to_string()).collect();
             let done = actions.iter().map(|action| action_text(action) + "\n").collect::<String>();
             let play = header_text(None, None, &outcome.case.setup) + "reset counters\n" + &done;
-            let path = format!("{}/claims-{seed}.play", env!("CARGO_TARGET_TMPDIR"));
+            let path =
+                format!("{}/claims-{seed}-{is_pipelining}.play", env!("CARGO_TARGET_TMPDIR"));
             std::fs::write(&path, play).expect("the play can be written");
-            println!("seed {seed}, off {off:?}: {why}\nthe whole run: {path}\n");
+            println!(
+                "seed {seed}, pipelining {is_pipelining}, off {off:?}: {why}\nthe whole run: {path}\n"
+            );
             wrong.push(seed);
         }
     }
@@ -140,8 +152,13 @@ fn judge_plays(step: usize, coverage: &mut Coverage) {
             });
             let actions: Vec<_> = actions.collect();
             let is_asked = |done| done + 3 > actions.len();
-            let verdict = follow(play.setup, &actions, is_asked, coverage);
-            wrong.extend(verdict.err().map(|why| format!("{}: {why}", path.display())));
+            for is_pipelining in [true, false] {
+                let rules = play.setup.rules.with_pipelining(is_pipelining);
+                let verdict =
+                    follow(Setup { rules, ..play.setup.clone() }, &actions, is_asked, coverage);
+                let name = format!("{}, pipelining {is_pipelining}", path.display());
+                wrong.extend(verdict.err().map(|why| format!("{name}: {why}")));
+            }
         }
     }
     assert!(wrong.is_empty(), "{}", wrong.join("\n\n"));

@@ -80,6 +80,33 @@ const SENTENCES: &[(&str, Judge)] = &[
         candidates.iter().all(|id| m.is_candidate(*id) && m.s(*id).term() == *term)
             && !m.comes("heal; restart all; tick 30", |spec| leaders(spec).any(wins))
     }),
+    ("The vote is split: no server can win term N without sN", |m, n| {
+        m.is_lost_without(&n[1..], |s| s.term() == n[0])
+    }),
+    ("sN cannot get enough votes to win term N without sN", |m, n| {
+        let candidate_count = numbers(m.text.split(" cannot").next().expect("a subject")).len();
+        let (candidates, [term, absent @ ..]) = n.split_at(candidate_count) else { return false };
+        candidates.iter().all(|id| m.is_candidate(*id) && m.s(*id).term() == *term)
+            && m.is_lost_without(absent, |s| candidates.contains(&s.id) && s.term() == *term)
+    }),
+    ("sN lacks a reply, and has to ask again", |m, n| !m.is_asking(n[0]) && m.asks_again(n[0])),
+    ("sN leads, but cannot commit #N from before its term", |m, n| {
+        m.waits_for_write(n[0], n[n.len() - 1]) && n[1] == m.truth.committed_index() + 1
+    }),
+    ("sN leads, but does not know that #N is committed", |m, n| {
+        m.waits_for_write(n[0], n[1]) && n[1] <= m.truth.committed_index()
+    }),
+    ("That has to wait for a new write", commits_after_write),
+    ("It finds out by committing a new write", commits_after_write),
+    ("sN has #N, beyond the end of the leader's log", |m, n| {
+        let leader = m.truth.leader().expect("a leader");
+        n[1] == leader.memory.last_index() + 1 && n[n.len() - 1] == m.s(n[0]).memory.last_index()
+    }),
+    ("It takes a new write to replace that", |m, n| {
+        m.takes_a_write(|spec| {
+            spec.servers[&n[0]].memory.term_at(n[1]) != m.s(n[0]).memory.term_at(n[1])
+        })
+    }),
     ("A new election needs a timer to run out", |m, _| {
         let has_begun = |s: &Server| s.role == Role::Candidate && s.term() > m.s(s.id).term();
         !m.comes("clock all 0; tick 30", |spec| {
@@ -92,7 +119,9 @@ const SENTENCES: &[(&str, Judge)] = &[
         let s = m.s(n[0]);
         let is_reply = |packet: &Packet| match packet.body {
             Body::Vote { granted } => {
-                s.role == Role::Candidate && granted && packet.term == s.term()
+                // A candidate that asks again can win even if the replies that it waits for are refusals.
+                let may_help = granted || !m.run.view().rules().is_pipelining();
+                s.role == Role::Candidate && may_help && packet.term == s.term()
             }
             Body::WouldVote { asked, .. } => s.role == Role::PreCandidate && asked == s.term() + 1,
             _ => false,
@@ -106,7 +135,9 @@ const SENTENCES: &[(&str, Judge)] = &[
     ("It has N pre-votes and needs N of N: a majority", has_votes),
     ("sN compete for votes", |m, n| {
         let is_rival = |id: &u64| m.is_candidate(*id) && m.s(*id).term() == m.s(n[0]).term();
-        n.len() > 1 && n.iter().all(is_rival) && n.iter().any(|id| m.is_asking(*id))
+        n.len() > 1
+            && n.iter().all(is_rival)
+            && n.iter().any(|id| m.is_asking(*id) || m.asks_again(*id))
     }),
     ("The winner needs N of N: a majority", |m, n| {
         let is_won = m
@@ -248,6 +279,10 @@ fn steps_down_at_first_message(m: &Moment<'_>, n: &[u64]) -> bool {
     !m.comes("tick 30", ignores_news) && m.comes("tick 30", |spec| !still_leads(spec))
 }
 
+fn commits_after_write(m: &Moment<'_>, n: &[u64]) -> bool {
+    m.takes_a_write(|spec| spec.servers[&n[0]].commit >= n[n.len() - 1])
+}
+
 fn has_votes(m: &Moment<'_>, n: &[u64]) -> bool {
     n[1..] == [m.s(n[0]).votes.len() as u64, m.majority(), m.size()]
 }
@@ -260,6 +295,7 @@ struct Moment<'a> {
     simulation: &'a Simulation,
     run: &'a Run,
     truth: &'a Truth,
+    text: &'a str,
     /// The write that the text names, if any.
     write: &'a str,
 }
@@ -325,6 +361,49 @@ impl Moment<'_> {
             _ => false,
         };
         self.packets().any(|it| it.from == id && it.term == s.term() && is_request(it))
+    }
+
+    /// Whether a candidate sends another request, if it hears nothing more.
+    fn asks_again(&self, id: u64) -> bool {
+        let is_request = |it: &Packet| {
+            it.from == id && matches!(it.body, Body::Ask { .. } | Body::AskFirst { .. })
+        };
+        let line = format!(
+            "isolate s{id}; heal; clock all 0; clock s{id} 1; tick {}",
+            self.run.view().setup().node.heartbeat_ticks + 1
+        );
+        self.is_candidate(id)
+            && self.comes(&line, |spec| {
+                let owed = spec.servers[&id].owed.iter().map(|owed| &owed.packet);
+                spec.messages.values().chain(owed).any(is_request)
+            })
+    }
+
+    /// Whether the `absent` servers are out of some candidate's reach, and no server wins while only they stay away.
+    fn is_lost_without(&self, absent: &[u64], wins: impl Fn(&Server) -> bool) -> bool {
+        let is_absent =
+            |id: &u64| self.up().any(|s| self.is_candidate(s.id) && !self.can_talk(s.id, *id));
+        let crashes: Vec<_> = absent.iter().map(|id| format!("crash s{id}")).collect();
+        let line = format!("heal; restart all; {}; tick 30", crashes.join("; "));
+        absent.iter().all(is_absent) && !self.comes(&line, |spec| leaders(spec).any(&wins))
+    }
+
+    /// Whether a leader's log ends at `last`, with an entry from an earlier term that it has not committed.
+    fn waits_for_write(&self, id: u64, last: u64) -> bool {
+        let s = self.s(id);
+        self.leads(id)
+            && s.memory.last_index() == last
+            && s.commit < last
+            && s.memory.term_at(last) < Some(s.term())
+    }
+
+    /// Whether the present leader brings something about after a write, and not by heartbeats alone.
+    fn takes_a_write(&self, condition: impl Fn(&Spec) -> bool) -> bool {
+        let leader = self.truth.leader().expect("a leader");
+        let is_deposed = |spec: &Spec| spec.servers[&leader.id].role != Role::Leader;
+        let write = format!("submit s{} set new 1; settle", leader.id);
+        !self.comes("settle", |spec| condition(spec) && !is_deposed(spec))
+            && self.comes(&write, |spec| condition(spec) || is_deposed(spec))
     }
 
     /// Whether a server has the leader's entry at an index.
@@ -443,7 +522,7 @@ fn write_in(text: &str) -> Option<&str> {
 /// A sentence as [`SENTENCES`] has it.
 fn pattern_of(sentence: &str) -> String {
     let mut pattern = sentence.replace(|sign: char| sign.is_ascii_digit(), "N");
-    for (several, one) in [("NN", "N"), ("sN, sN", "sN"), ("sN and sN", "sN")] {
+    for (several, one) in [("NN", "N"), ("#N-N", "#N"), ("sN, sN", "sN"), ("sN and sN", "sN")] {
         while pattern.contains(several) {
             pattern = pattern.replace(several, one);
         }
@@ -473,8 +552,13 @@ pub fn check(
         deletions::check_doomed(&shown, run).map_err(|why| format!("{why}, in `{shown}`"))?;
     let write = write_in(&shown);
     let text = write.map_or(shown.clone(), |write| shown.replacen(write, "W", 1));
-    let moment =
-        Moment { simulation, run, truth, write: write.unwrap_or_default().trim_matches('"') };
+    let moment = Moment {
+        simulation,
+        run,
+        truth,
+        text: &text,
+        write: write.unwrap_or_default().trim_matches('"'),
+    };
     let mut numbers_so_far = Vec::new();
     for sentence in text.trim().split_terminator('.').map(str::trim) {
         let pattern = pattern_of(sentence);

@@ -12,6 +12,10 @@ use granary::session::Simulation;
 use rand::rngs::Xoshiro256PlusPlus;
 use rand::{RngExt, SeedableRng};
 
+const PIPELINED: &str = "set pipeline on";
+const PAPER: &str = "set pipeline off";
+const TEXTBOOK: &str = "set pipeline off; set noop off; set backtrack one";
+
 const SETTINGS: &[&str] = &[
     "prevote on",
     "checkquorum on",
@@ -66,6 +70,13 @@ const INTERRUPTIONS: &[&str] = &[
     "set delay 4; tick; tick; set delay 1",
 ];
 
+/// Moves that leave a follower with a longer log than the leader's, and elections that a crashed server could decide.
+const RARE_WITHOUT_PIPELINING: &[&str] = &[
+    "elect A; settle; submit A set x V; settle; isolate A; submit A set y V; elect B; settle; heal; settle",
+    "restart all; elect A; settle; crash A; crash B; elect live; tick; tick",
+    "restart all; elect A; settle; crash A; elect B; elect THIRD; deliver THIRD->*; tick; tick",
+];
+
 /// Faults with which most sentences would be false, each with its end.
 const FAULTS: &[(&str, &str)] = &[
     ("cut A->B", "heal"),
@@ -102,11 +113,12 @@ fn random_line(rng: &mut Xoshiro256PlusPlus, size: usize, moves: &[&str]) -> Str
     line.replace("REST", &servers.join(" ")).replace('A', &a).replace('B', &b).replace('V', &value)
 }
 
-fn judge_run(seed: u64, moves: &[&str], coverage: &mut Coverage) -> Verdict {
+fn judge_run(seed: u64, header: &str, moves: &[&str], coverage: &mut Coverage) -> Verdict {
     let mut rng = Xoshiro256PlusPlus::seed_from_u64(seed);
     let size = rng.random_range(3..=7);
-    let mut lines = vec![format!("cluster {size}; seed {seed}")];
+    let mut lines = vec![format!("cluster {size}; seed {seed}; {header}")];
     let settings = SETTINGS.iter().filter(|_| rng.random_range(0..5) == 0);
+    let settings = settings.filter(|setting| !header.contains(**setting));
     lines.extend(settings.map(|setting| format!("set {setting}")));
     let setup = parse_play(&lines.join("\n")).expect("a header").setup;
     let mut run = Run::new(setup.clone());
@@ -136,11 +148,18 @@ fn now_and_the_client_line_are_true_in_random_runs() {
     let seeds = super::seeds_or(short_or_long(0..24, 0..200));
     let mut coverage = Coverage::default();
     let moves = [MOVES, INTERRUPTIONS].concat();
-    let wrong: Vec<_> =
-        seeds.filter_map(|seed| judge_run(seed, &moves, &mut coverage).err()).collect();
+    let mut wrong = Vec::new();
+    for seed in seeds {
+        for header in [PIPELINED, if seed % 3 == 0 { TEXTBOOK } else { PAPER }] {
+            wrong.extend(judge_run(seed, header, &moves, &mut coverage).err());
+        }
+    }
+    for (seed, line) in (0..).zip(RARE_WITHOUT_PIPELINING) {
+        wrong.extend(judge_run(seed, TEXTBOOK, &[line], &mut coverage).err());
+    }
     // The other moves rarely restart a server whose snapshot is out of date.
     let restart = "restart all; tick 30; snapshot A; crash A; submit set x V; flush; restart A";
-    assert_eq!(judge_run(0, &[restart], &mut coverage), Ok(()));
+    assert_eq!(judge_run(0, PIPELINED, &[restart], &mut coverage), Ok(()));
     println!("{coverage}");
     assert!(wrong.is_empty(), "{}", wrong.join("\n\n"));
     let kinds = now::kinds().chain([clients::STUCK, clients::WAITS, clients::COMMITTED]);
@@ -153,7 +172,10 @@ fn now_and_the_client_line_are_true_in_random_runs() {
 #[test]
 fn rare_runs_are_judged_too() {
     for seed in [459, 733, 2424, 2567] {
-        assert_eq!(judge_run(seed, MOVES, &mut Coverage::default()), Ok(()));
+        assert_eq!(judge_run(seed, PIPELINED, MOVES, &mut Coverage::default()), Ok(()));
     }
-    assert_eq!(judge_run(114, &[MOVES, INTERRUPTIONS].concat(), &mut Coverage::default()), Ok(()));
+    assert_eq!(
+        judge_run(114, PIPELINED, &[MOVES, INTERRUPTIONS].concat(), &mut Coverage::default()),
+        Ok(())
+    );
 }

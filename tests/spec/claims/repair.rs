@@ -11,7 +11,7 @@ use granary::cluster::{Action, EventBuffer, Fact, PlanStatus, Setup};
 use granary::fuzz::{FuzzOptions, StopCondition, run_seed};
 use granary::ids::{Index, NodeId, Term};
 use granary::log::LogPosition;
-use granary::node::Event;
+use granary::node::{Event, Rules};
 use granary::play::{Instruction, Run, parse_play};
 use granary::session::Simulation;
 use granary::transport::{AppendOutcome, Message, MessageNumber};
@@ -285,6 +285,9 @@ impl<'a> Judge<'a> {
         let Some((subject, predicate)) = rejection else { return Ok(()) };
         let follower = *numbers(subject).last().expect("a subject");
         let (count, leader) = match numbers(predicate)[..] {
+            [count, repeats, leader, ..] if predicate.contains(" repeat") => {
+                (count + repeats, leader)
+            }
             [count, leader, ..] if predicate.contains("appends from") => (count, leader),
             [leader, ..] => (1, leader),
             [] => return Err("the rejection names no leader".to_owned()),
@@ -337,10 +340,19 @@ impl<'a> Judge<'a> {
 /// A repair is over within a few ticks, so this test looks at every tick of one.
 #[test]
 fn every_tick_of_a_repair_claims_nothing_false() {
+    judge_repairs(Rules::ALL);
+}
+
+#[test]
+fn every_tick_of_a_repair_without_pipelining_claims_nothing_false() {
+    judge_repairs(Rules::ALL.with_pipelining(false));
+}
+
+fn judge_repairs(rules: Rules) {
     let mut coverage = Coverage::default();
     let mut failures = Vec::new();
     for seed in short_or_long(0..12, 0..150) {
-        let options = FuzzOptions { ticks: Some(super::TICKS), ..FuzzOptions::default() };
+        let options = FuzzOptions { ticks: Some(super::TICKS), rules, ..FuzzOptions::default() };
         let outcome = run_seed(seed, &options, &StopCondition::OneOf(Vec::new()));
         if let Err(why) = follow(outcome.case.setup.clone(), &outcome.ending.done, &mut coverage) {
             failures.push(format!("seed {seed}: {why}"));
@@ -356,7 +368,8 @@ fn every_tick_of_a_repair_claims_nothing_false() {
         });
         let mut actions: Vec<_> = actions.take(1).collect();
         actions.push(Action::Tick(20));
-        follow(play.setup, &actions, &mut coverage).unwrap_or_else(|why| panic!("{why}"));
+        follow(Setup { rules, ..play.setup }, &actions, &mut coverage)
+            .unwrap_or_else(|why| panic!("{why}"));
     }
     println!("{coverage}");
     let missing: Vec<_> = IN_A_REPAIR.iter().filter(|kind| !coverage.has_judged(kind)).collect();
@@ -377,7 +390,7 @@ fn follow(setup: Setup, actions: &[Action], coverage: &mut Coverage) -> Verdict 
         while simulation.is_busy() {
             simulation.run_until_idle();
         }
-        if is_repairing(&truth) {
+        if is_repairing(&truth, run.view().rules()) {
             truth.look(&run);
             check(&simulation, &run, &truth, coverage)
                 .map_err(|why| format!("tick {}: {why}", run.view().now()))?;
@@ -404,10 +417,13 @@ pub fn finish(run: &mut Run, truth: &mut Truth) -> Verdict {
     }
 }
 
-fn is_repairing(truth: &Truth) -> bool {
+fn is_repairing(truth: &Truth, rules: Rules) -> bool {
     let is_probed = |from, to| {
-        let follower = truth.server(NodeId(from)).followers.get(&to);
-        follower.is_some_and(|follower| follower.probing)
+        let leader = truth.server(NodeId(from));
+        // Without pipelining, a follower catches up without a rejection.
+        leader.followers.get(&to).is_some_and(|follower| {
+            follower.probing || (!rules.is_pipelining() && follower.next <= leader.commit)
+        })
     };
     truth.spec.messages.values().any(|packet| match packet.body {
         Body::Refusal { .. } => true,
