@@ -171,3 +171,20 @@ fn a_text_keeps_its_lines_and_a_played_server_is_not_told_the_answer() {
     window.keys("1 t e").sees("voteGranted").line("be s3").misses("voteGranted");
     window.keys("e").misses("voteGranted");
 }
+
+#[test]
+fn a_rule_is_named_if_it_changed_the_outcome() {
+    let mut window = TestWindow::of(5);
+    window.line("break votes-counted-once; elect s1; deliver s1->s2; dup s2->s1");
+    window.keys("1 < 2").misses("the rule votes-counted-once");
+    window
+        .keys("1 < 2")
+        .sees("was violated")
+        .keys("Enter")
+        .sees("the rule votes-counted-once is off");
+
+    let mut window = TestWindow::of(7).sized(120, 40);
+    window.line("break votes-counted-once; elect s1; deliver s1->s2; dup s2->s1");
+    window.line("deliver s2->s1 all; mend votes-counted-once; deliver s1->s3");
+    window.keys("1 < 3").sees("the rule votes-counted-once was off");
+}

@@ -61,7 +61,9 @@ impl<'a> ObservedStep<'a> {
             None => self.outcome_rows(),
         };
         for rule in self.events.iter().filter_map(|event| event.off) {
-            let text = format!("the rule {} is off", rule.row().word);
+            // Repeated votes still count after their rule has been switched on again.
+            let is = if self.before.rules().is_on(rule) { "was" } else { "is" };
+            let text = format!("the rule {} {is} off", rule.row().word);
             let row = RpcRow::new(Importance::Decisive, text).warning();
             if !rows.contains(&row) {
                 rows.push(row);
