@@ -3,6 +3,7 @@
 //! `tests/browser/same.js` repeats the first test in WebAssembly, and `tests/browser/student.js` uses the built page.
 
 use crate::effort::short_or_long;
+use granary::cluster::Setup;
 use granary::session::all_shipped;
 use granary::tui::browser::{Browser, PageOptions, WebPage, open};
 use granary::tui::svg::DefaultColors;
@@ -393,4 +394,16 @@ fn the_address_chaos_starts_random_faults() {
         tab.window.take_turn(b"");
     }
     assert!(tab.window.app.simulation.view().network().has_cuts());
+}
+
+#[test]
+fn the_address_decides_the_settings() {
+    for (address, setup) in [
+        ("", Setup::paper()),
+        ("chaos", Setup::paper()),
+        ("textbook", Setup::textbook()),
+        ("do=tick", Setup::default()),
+    ] {
+        assert_eq!(*Tab::open(address).window.app.simulation.setup(), setup, "{address}");
+    }
 }

@@ -170,3 +170,16 @@ fn opening_a_play_stops_at_the_memory_limit() {
         assert!(said.contains(full), "{said}");
     }
 }
+
+#[test]
+fn textbook_gives_defaults_that_the_settings_of_do_override() {
+    let actions = "elect s2; flush; crash s1; submit s2 set Town Oslo; tick 4";
+    let spelled_out = |settings: &str| frame(&["--do", &format!("{settings}; {actions}")]);
+    let textbook = frame(&["--textbook", "--do", actions]);
+    assert_eq!(textbook, spelled_out("set pipeline off; set noop off; set backtrack one"));
+    assert_ne!(textbook, spelled_out("set noop off; set backtrack one"));
+    let with_noop = frame(&["--textbook", "--do", &format!("set noop on; {actions}")]);
+    assert_eq!(with_noop, spelled_out("set pipeline off; set backtrack one"));
+    assert!(frame(&["--nodes", "3", "--at", "tick 30"]).contains("no-op"));
+    assert!(!frame(&["--textbook", "--nodes", "3", "--at", "tick 30"]).contains("no-op"));
+}

@@ -38,6 +38,7 @@ mod server_processes;
 mod server_table;
 mod store;
 mod text_drawing;
+mod textbook;
 mod usability;
 mod walkthroughs;
 mod why;

@@ -12,7 +12,7 @@ use crate::raft::text::visible;
 use crate::session::course::shipped::ShippedPlay;
 use crate::session::finding::SearchResult;
 use crate::session::simulation::Simulation;
-use crate::sim::cluster::{Action, EventBuffer, NodeView};
+use crate::sim::cluster::{Action, EventBuffer, NodeView, Setup};
 use crate::sim::history::TravelError;
 use crate::sim::play::field::Field;
 use crate::sim::play::log_literal::LogLiteral;
@@ -64,12 +64,15 @@ fn command_line(
     instructions: Vec<String>,
     columns: usize,
 ) -> Option<String> {
-    let statements = with_header(simulation, instructions);
-    let line = if statements.is_empty() {
-        "granary-tui".to_owned()
-    } else {
-        format!("{COMMAND_PREFIX}{}", in_shell_quotes(&join_wrapped(&statements, columns)))
-    };
+    if instructions.is_empty() && *simulation.setup() == Setup::paper() {
+        return Some("granary-tui".to_owned());
+    }
+    let mut statements = with_header(simulation, instructions);
+    if statements.is_empty() {
+        // This is a play's default, but not that of a new window.
+        statements.push("set pipeline on".to_owned());
+    }
+    let line = format!("{COMMAND_PREFIX}{}", in_shell_quotes(&join_wrapped(&statements, columns)));
     if is_short_and_printable(&line) { Some(line) } else { None }
 }
 

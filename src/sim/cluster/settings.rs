@@ -55,6 +55,14 @@ impl Setup {
             NodeSettings { noop: false, backtrack: Backtrack::One, ..NodeSettings::default() };
         Self { node, ..Self::paper() }
     }
+
+    /// Whether it has the three settings of [`Self::textbook`], and no other extension of Figure 2.
+    #[cfg(feature = "tui")]
+    pub(crate) fn is_textbook(&self) -> bool {
+        let NodeSettings { noop, backtrack, prevote, checkquorum, .. } = self.node;
+        !(self.rules.is_pipelining() || noop || prevote || checkquorum)
+            && backtrack == Backtrack::One
+    }
 }
 
 /// The maximum number of requests in a burst.

@@ -178,6 +178,10 @@ impl ClusterSpec {
             let number = statement.place.line;
             return Err(format!("line {number}: only a play's header belongs here"));
         }
+        // A server would send its whole snapshot again at every heartbeat.
+        if !play.setup.rules.is_pipelining() {
+            return Err("server processes always pipeline: remove `set pipeline off`".to_owned());
+        }
         let restored = lines.restored;
         let addresses = lines.into_founder_addresses(play.setup.nodes)?;
         Ok(Self { secret, tick_ms, addresses, setup: play.setup, restored })

@@ -65,10 +65,10 @@ pub use field_value::state_line;
 pub use log_literal::LogLiteral;
 pub use names::{Name, NamesInUse};
 pub use observations::Observations;
-#[doc(hidden)]
-pub use parse::with_lf_line_ends;
 pub(crate) use parse::{Source, parse_line_from};
 pub use parse::{parse_bytes, parse_line, parse_play};
+#[doc(hidden)]
+pub use parse::{parse_play_with_defaults, with_lf_line_ends};
 pub use parse_error::{ParseError, ParseErrorKind};
 pub use run::Run;
 pub use runner::{BUDGET, NoObserver, Observer, Verdict, run_play};

@@ -68,6 +68,11 @@ pub(crate) fn all_window_verbs() -> impl Iterator<Item = (&'static str, &'static
         ("goto", "TICK", "Goes to a tick or a mark; +N and -N count from now."),
         logs,
         ("speed", "FACTOR", "Sets the speed of the clock, such as 2 or 0.5."),
+        (
+            "textbook",
+            "[SETTINGS]",
+            "Like `new`, but the servers do only what Figure 2 of the paper says.",
+        ),
         ("theme", "NAME", "Sets the colours, such as dark or light."),
     ])
 }

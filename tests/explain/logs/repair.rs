@@ -76,9 +76,10 @@ fn random_logs(rng: &mut SeededRng) -> Vec<Vec<u8>> {
 }
 
 /// Elects s1 among eleven real servers, and compares their rejections and their logs with the answer.
-fn check_against_servers(logs: &[Vec<Term>], repair: &Repair, backtrack: &str) {
-    let mut play =
-        format!("cluster 11; set election off; set noop off; set backtrack {backtrack}\n");
+fn check_against_servers(logs: &[Vec<Term>], repair: &Repair, backtrack: &str, pipeline: &str) {
+    let mut play = format!(
+        "cluster 11; set election off; set pipeline {pipeline}; set noop off; set backtrack {backtrack}\n"
+    );
     for (number, log) in (1..).zip(logs) {
         let terms: Vec<_> = log.iter().map(ToString::to_string).collect();
         writeln!(play, "preset s{number} log=[{}]", terms.join(" ")).expect("it is a string");
@@ -115,7 +116,9 @@ fn real_servers_repair_random_logs_as_answered() {
         let repair = answers.repair(NodeId(1));
         assert_eq!(repair.followers.len(), logs.len() - 1, "{logs:?}");
         for backtrack in ["one", "term"] {
-            check_against_servers(&answers.logs().terms(), &repair, backtrack);
+            for pipeline in ["on", "off"] {
+                check_against_servers(&answers.logs().terms(), &repair, backtrack, pipeline);
+            }
         }
         if label.is_empty() {
             let election = run_text(&format!("{}elect s1; flush", answers.preset_play()));

@@ -3,6 +3,7 @@
 use super::args::FindArgs;
 use crate::cli::start::Launch;
 use anyhow::{Context, Result};
+use granary::cluster::Setup;
 use granary::session::{SearchResult, Simulation, StatementOutcome};
 
 /// Steps between two checks of the outcome.
@@ -12,7 +13,8 @@ const SLICE_STEPS: usize = 100_000;
 pub fn starting_state(args: &FindArgs) -> Result<Result<Simulation, String>> {
     // Unless `--at` names a moment, the search begins where the play ends.
     let default_moment = "end";
-    let mut launch = Launch::new(&args.start, &args.rules, default_moment, args.memory)?;
+    let mut launch =
+        Launch::new(&args.start, &Setup::default(), &args.rules, default_moment, args.memory)?;
     launch.print_play_warnings();
     Ok(match launch.simulation.finish_opening() {
         Ok(()) => Ok(launch.simulation),

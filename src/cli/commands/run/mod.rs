@@ -15,6 +15,7 @@ use crate::cli::start::print_play_warnings;
 use crate::cli::values;
 use anyhow::{Context, Result, anyhow, bail};
 use args::RunArgs;
+use granary::cluster::Setup;
 use granary::ids::{NODES_MAX, NodeId};
 use granary::session::{Run, Verdict, run_play};
 use report::{RecordsSummary, Report, failed_by_invariant};
@@ -117,7 +118,7 @@ fn read_all(args: &RunArgs) -> (Vec<Source>, Vec<anyhow::Error>) {
     let mut inputs = Vec::new();
     let mut errors = Vec::new();
     if let Some(statements) = &args.statements {
-        match sources::read_line("--do", statements) {
+        match sources::read_line("--do", statements, &Setup::default()) {
             Ok(play) => inputs.push(Source::Play(Box::new(play))),
             Err(error) => errors.push(error.into()),
         }

@@ -4,6 +4,7 @@ use crate::cli::args::{MEMORY_DEFAULT, StartArgs};
 use crate::cli::commands::judge::options::TraceArgs;
 use crate::cli::values::{SpeedParser, memory, one_of, size};
 use clap::{Args, ValueHint, value_parser};
+use granary::cluster::Setup;
 use granary::tui::pace::{SPEED_DEFAULT, SPEEDS};
 use granary::tui::terminal_info::ColorChoice;
 use granary::tui::theme::Palette;
@@ -33,6 +34,12 @@ pub struct WindowArgs {
     /// Cause random faults while you watch
     #[arg(long, conflicts_with_all = ["frame", "hand_out", "logs"])]
     pub chaos: bool,
+    /// Do only what Figure 2 of the Raft paper says
+    ///
+    /// This is short for `set pipeline off; set noop off; set backtrack one`. The settings of --do take priority. A play
+    /// has its own settings in its header.
+    #[arg(long, conflicts_with_all = ["file", "last"])]
+    pub textbook: bool,
     /// Begin a lecture at the chapter of this minute
     #[arg(
         long,
@@ -94,6 +101,18 @@ pub struct WindowArgs {
 }
 
 impl WindowArgs {
+    /// The settings of a new cluster, or those that `--do` starts from.
+    pub fn default_setup(&self) -> Setup {
+        if self.textbook || self.logs.is_some() {
+            Setup::textbook()
+        } else if self.start.statements.is_some() {
+            // The statements are a play, and mean the same as in a file.
+            Setup::default()
+        } else {
+            Setup::paper()
+        }
+    }
+
     /// Whether `--svg` or `--cast` is given.
     pub fn wants_picture(&self) -> bool {
         self.svg.is_some() || self.cast.is_some()

@@ -11,12 +11,17 @@ use crate::raft::node::event::words::{entries, nodes};
 use crate::raft::text::in_quotes;
 use std::collections::BTreeSet;
 
+/// The settings that leave out the no-op and the skipping of terms, as the answers do. Every play here has them.
+const COMMON_SETTINGS: [&str; 2] = ["set noop off", "set backtrack one"];
 /// The settings with which a play controls every election, and every entry that a follower gets.
-const ROUND_SETTINGS: [&str; 4] =
-    ["set election off", "set noop off", "set batch 1", "set inflight 1"];
-/// The settings for a repair. The high `inflight` limit lets `nextIndex` advance even while a follower is cut off.
-const REPAIR_SETTINGS: [&str; 5] =
-    ["set election off", "set noop off", "set backtrack one", "set batch 100", "set inflight 100"];
+const ROUND_SETTINGS: [&str; 3] = ["set pipeline off", "set election off", "set batch 1"];
+/// The settings for a repair by a leader that has just been elected.
+const REPAIR_SETTINGS: [&str; 3] = ["set pipeline off", "set election off", "set batch 100"];
+/// The settings for a repair by a leader that has entries from its own term. The answers assume that `nextIndex` is past
+/// them, and only pipelining takes it there without a reply. The high `inflight` limit allows that for a follower that is
+/// cut off.
+const PIPELINED_REPAIR_SETTINGS: [&str; 3] =
+    ["set election off", "set batch 100", "set inflight 100"];
 
 impl Answers {
     /// The title of [`Self::preset_play`].
@@ -27,7 +32,7 @@ impl Answers {
     ///
     /// The play is invalid if servers cannot even hold these logs, for example because the terms in a log decrease.
     pub fn preset_play(&self) -> String {
-        let mut lines = header(Self::TITLE, self.logs.servers.len(), &["set backtrack one"]);
+        let mut lines = header(Self::TITLE, self.logs.servers.len(), &["set pipeline off"]);
         if let Some(state) = &self.state {
             lines.extend(presets(state, self.term()));
         } else {
@@ -100,7 +105,9 @@ impl Answers {
         let servers = tree.servers_to_elect(leader).max(self.larger_cluster().unwrap_or_default());
         let start = State { tree: tree.with_servers(servers), commands: given.commands.clone() };
         let title = format!("How {leader} repairs {follower}'s log");
-        let mut script = Script::new(&self.logs, &start, &title, &REPAIR_SETTINGS);
+        let has_own_entries = given.tree.log(leader).term == term;
+        let settings = if has_own_entries { PIPELINED_REPAIR_SETTINGS } else { REPAIR_SETTINGS };
+        let mut script = Script::new(&self.logs, &start, &title, &settings);
         script.lines.extend(presets(&start, Term(term.0 - 1)));
         if servers > tree.logs.len() {
             script
@@ -116,7 +123,7 @@ impl Answers {
 
 fn header(title: &str, servers: usize, settings: &[&str]) -> Vec<String> {
     let mut lines = vec![format!("title \"{title}\""), format!("cluster {servers}")];
-    lines.extend(settings.iter().map(ToString::to_string));
+    lines.extend(settings.iter().chain(&COMMON_SETTINGS).map(ToString::to_string));
     lines
 }
 
@@ -294,7 +301,7 @@ impl<'a> Script<'a> {
             return;
         }
         self.note(&format!(
-            "To reach the given logs, {leader} first wins term {term} and appends {}.",
+            "To reach the given logs, {leader} first wins term {term} and appends {}. Unlike in Figure 2, it raises nextIndex as it sends.",
             entries(base.next(), last.index)
         ));
         self.election(leader);

@@ -1,7 +1,7 @@
 //! How a leader repairs the other logs (§5.3), and whether it can be the leader at all.
 //!
-//! The node's own rules decide each step. As in an exam, each `prevLogIndex` is tried once, although the heartbeats of a
-//! real run can repeat a check.
+//! The node's own rules decide each step. As in an exam, each `prevLogIndex` is tried once, although a real leader
+//! repeats a check if the reply is slow.
 
 use super::answers::{Answers, Verdict};
 use super::given::GivenLog;

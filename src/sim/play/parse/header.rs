@@ -43,6 +43,7 @@ const REPEATABLE_VERBS: [&str; 3] = ["set", "preset", "break"];
 pub(super) fn read_header<'i>(
     tokens: &[Token<'_>],
     outline: &'i Outline,
+    defaults: &Setup,
 ) -> Result<(HeaderDraft, &'i [OutlineItem]), ParseError> {
     let mut lines = Vec::new();
     for item in &outline.items {
@@ -52,9 +53,9 @@ pub(super) fn read_header<'i>(
         }
     }
     let body = &outline.items[lines.len()..];
-    let nodes = find_cluster_size(tokens, &lines).unwrap_or(Setup::default().nodes);
+    let nodes = find_cluster_size(tokens, &lines).unwrap_or(defaults.nodes);
     let scope = Scope::new(nodes, NamesInUse::default());
-    let mut draft = HeaderDraft::default();
+    let mut draft = HeaderDraft { setup: defaults.clone(), ..HeaderDraft::default() };
     for span in lines {
         read_line(tokens, span, &scope, &mut draft)?;
     }

@@ -37,17 +37,27 @@ use scope::Scope;
 pub(crate) use typed::Source;
 
 pub fn parse_play(text: &str) -> Result<Play, ParseError> {
+    parse_play_with_defaults(text, &Setup::default())
+}
+
+/// Parses a play whose header starts from `defaults`, so that its own settings take priority.
+pub fn parse_play_with_defaults(text: &str, defaults: &Setup) -> Result<Play, ParseError> {
     check_size(text.len())?;
     let normalized = normalize(text);
     let tokens = tokens(&normalized);
     let outline = outline(&tokens);
-    let result = read_play(&normalized, &tokens, &outline);
+    let result = read_play(&normalized, &tokens, &outline, defaults);
     earliest_error(result, outline.error).map_err(|error| quoting::suggest_quotes(text, error))
 }
 
 /// Parses the part of the text that the outline covers.
-fn read_play(text: &str, tokens: &Tokens<'_>, outline: &Outline) -> Result<Play, ParseError> {
-    let (mut header, body) = read_header(&tokens.list, outline)?;
+fn read_play(
+    text: &str,
+    tokens: &Tokens<'_>,
+    outline: &Outline,
+    defaults: &Setup,
+) -> Result<Play, ParseError> {
+    let (mut header, body) = read_header(&tokens.list, outline, defaults)?;
     let statements = read_statements(tokens, body, header.scope(), outline.is_complete())?;
     header.infer_behaviour(text);
     Ok(Play { title: header.title, about: header.about, setup: header.setup, statements })

@@ -315,16 +315,16 @@ impl App {
         }
     }
 
-    /// Opens a new cluster with the default settings.
+    /// Opens a new cluster with the settings of a new window.
     pub fn open_new(&mut self) {
-        self.switch_to(Simulation::new(Setup::default()));
+        self.switch_to(Simulation::new(Setup::paper()));
     }
 
-    /// Opens a new cluster with a setup that was typed as `header`.
-    pub(in crate::tui::app) fn open_new_with(&mut self, header: &str, setup: Setup) {
+    /// Opens a new cluster with a setup that was typed at the prompt.
+    pub(in crate::tui::app) fn open_new_with(&mut self, description: &str, setup: Setup) {
         self.switch_to(Simulation::new(setup));
         if self.ui.status.is_none() {
-            self.ui.say(format!("a new cluster with `{header}`: u goes back to the run before"));
+            self.ui.say(format!("{description}: u goes back to the run before"));
         }
     }
 

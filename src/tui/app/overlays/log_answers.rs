@@ -59,7 +59,7 @@ impl App {
             // Logs that servers cannot hold have no valid play. The answers say why.
             let simulation = open_play_text(&answers.preset_play());
             let nodes = answers.logs().by_server().count() as u64;
-            let empty = |_| Simulation::new(Setup { nodes, ..Setup::default() });
+            let empty = |_| Simulation::new(Setup { nodes, ..Setup::textbook() });
             self.switch_to(simulation.unwrap_or_else(empty));
         }
         self.show_log_answers(answers);

@@ -3,6 +3,7 @@
 use super::reading::read_header;
 use crate::raft::ids::NodeId;
 use crate::raft::text::join_with;
+use crate::sim::cluster::Setup;
 use crate::sim::cluster::action::RequestTarget;
 use crate::sim::play::names::node_word;
 use crate::sim::play::parse_error::ParseErrorKind;
@@ -82,8 +83,8 @@ impl App {
                 .describe_unknown(text)
                 .unwrap_or_else(|| error.fault.without_help().to_string());
         };
-        if !verb.is_statement() && read_header(text).is_ok() {
-            return format!("this setting needs a new cluster: type `new {text}`");
+        if !verb.is_statement() && read_header(text, &Setup::paper()).is_ok() {
+            return self.advise_new_cluster(text);
         }
         if let Some(RequestTarget::Node(server)) = typed_server::parse(rest)
             && self.simulation.parse(&format!("{} all", verb.word)).is_ok()

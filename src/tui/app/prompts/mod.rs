@@ -25,7 +25,8 @@ pub(super) enum Plan {
     Window(WindowCommand),
     GoTo(Destination),
     NewCluster {
-        header: String,
+        /// For example, "a new cluster with `seed 7`".
+        description: String,
         setup: Box<Setup>,
     },
     Speed(&'static str),
@@ -54,7 +55,7 @@ impl App {
             Plan::BareVerb(statement) => self.queue_statements(vec![statement]),
             Plan::Window(command) => self.run_window_verb(command)?,
             Plan::GoTo(destination) => self.go_to_destination(&destination)?,
-            Plan::NewCluster { header, setup } => self.open_new_with(&header, *setup),
+            Plan::NewCluster { description, setup } => self.open_new_with(&description, *setup),
             Plan::Speed(label) => {
                 self.ui.preferences.set_speed(label);
                 self.ui.say(format!("the speed is {label}"));

@@ -76,8 +76,8 @@ impl App {
             }
             Plan::GoTo(Destination::Tick(tick)) => format!("goes to tick {tick}"),
             Plan::GoTo(Destination::Named(name)) => format!("goes to the moment `{name}`"),
-            Plan::NewCluster { header, .. } => {
-                format!("starts a new cluster with `{header}`; u returns to this run")
+            Plan::NewCluster { description, .. } => {
+                format!("starts {description}; u returns to this run")
             }
             Plan::Speed(label) => format!("sets the speed to {label}"),
             Plan::Theme(palette) => format!("sets the colours to `{}`", palette.name()),

@@ -33,6 +33,8 @@ const RUN_BYTES_MAX: u64 = 256 << 20;
 
 /// The address of a new cluster with random faults.
 const CHAOS_ADDRESS: &str = "chaos";
+/// The address of a new cluster that does only what Figure 2 says.
+const TEXTBOOK_ADDRESS: &str = "textbook";
 
 /// The services that the host page provides to a window.
 pub trait WebPage {
@@ -64,7 +66,8 @@ pub trait WebPage {
 /// Start-up parameters of a window.
 #[derive(Clone, Copy, Debug)]
 pub struct PageOptions<'a> {
-    /// The request in the URL: the name of a built-in play, `chaos`, `do=STATEMENTS`, or `play=TEXT`. Empty for a new cluster.
+    /// The request in the URL: the name of a built-in play, `chaos`, `textbook`, `do=STATEMENTS`, or `play=TEXT`.
+    /// Empty for a new cluster.
     pub address: &'a str,
     /// The text stored by [`WebPage::keep_run`], if the page was reloaded.
     pub run: &'a str,
@@ -97,7 +100,7 @@ pub fn open<P: WebPage>(options: &PageOptions<'_>, page: P) -> Window<Browser<P>
     };
     let (mut simulation, error) = match requested {
         Ok(simulation) => (simulation, None),
-        Err(error) => (Simulation::new(Setup::default()), Some(error)),
+        Err(error) => (Simulation::new(Setup::paper()), Some(error)),
     };
     simulation.set_bytes_max(RUN_BYTES_MAX);
     let mut app = App::new(simulation);
@@ -131,8 +134,9 @@ fn simulation_for(address: &str) -> Result<Simulation, String> {
         Some(("play", text)) if is_saved_run(text.as_bytes()) => ("play", text, At::StartWithStory),
         Some(("play", text)) => ("play", text, At::Start),
         _ if address.is_empty() || address == CHAOS_ADDRESS => {
-            return Ok(Simulation::new(Setup::default()));
+            return Ok(Simulation::new(Setup::paper()));
         }
+        _ if address == TEXTBOOK_ADDRESS => return Ok(Simulation::new(Setup::textbook())),
         _ => return open_shipped(address),
     };
     // A long run is saved as its journal, and resumes where it was left.

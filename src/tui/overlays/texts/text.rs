@@ -37,8 +37,8 @@ const WELCOME_KEYS: [(char, &str); 9] = [
 
 /// The welcome text: which server will start the first election, and which keys to try.
 pub fn welcome(view: &View<'_>) -> Sheet {
-    let greeting = "There is no leader yet. The ring or line at each server is its election timer. \
-                    When that runs out, the server asks for votes.";
+    let greeting = "There is no leader yet. A server asks for votes when its election timer \
+                    (ring or line) runs out.";
     let mut rows = vec![SheetRow::Bright(greeting.to_owned())];
     let ticks_left = |node| view.facts.runs_out_in(node);
     if let Some(shortest) = view.cluster.nodes().filter_map(ticks_left).min() {
@@ -52,14 +52,20 @@ pub fn welcome(view: &View<'_>) -> Sheet {
         let ticks = words::count(shortest, "tick", "ticks");
         rows.push(SheetRow::Bold(format!("{} {claim} out in {ticks}", join_with("and", &first))));
     }
+    let is_textbook = view.cluster.setup().is_textbook();
     // While the clock runs, the timers are the thing to watch.
     if !view.ui.is_running {
         rows.push(SheetRow::blank());
         for (key, label) in WELCOME_KEYS {
             rows.push(SheetRow::KeyHint { key: Key::char(key), label, is_next: key == ' ' });
         }
+        if !is_textbook {
+            let label = "type textbook to follow only Figure 2";
+            rows.push(SheetRow::KeyHint { key: Key::char(':'), label, is_next: false });
+        }
     }
-    Sheet { rows, ..Sheet::titled("Welcome") }
+    let title = if is_textbook { "Welcome: these servers follow Figure 2" } else { "Welcome" };
+    Sheet { rows, ..Sheet::titled(title) }
 }
 
 /// The current text, under the play's title.

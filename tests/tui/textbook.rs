@@ -1,0 +1,68 @@
+//! Which settings a window gets, and that it then gives the numbers of Figure 2.
+
+use crate::tui::window::TestWindow;
+use granary::cluster::Setup;
+use granary::explain::logs::{Analysis, Logs};
+use granary::ids::NodeId;
+use granary::play::{Instruction, parse_play};
+use granary::session::Simulation;
+use granary::session::saved::saving::{replay_line, replay_statements};
+
+#[test]
+fn new_and_textbook_give_defaults_that_typed_settings_override() {
+    let mut with_noop = Setup::textbook();
+    with_noop.node.noop = true;
+    let mut window = TestWindow::playing("cluster 2");
+    for (line, setup) in [
+        ("new", Setup::paper()),
+        ("new 7", Setup { nodes: 7, ..Setup::paper() }),
+        ("new set pipeline on", Setup::default()),
+        ("textbook set noop on", with_noop),
+        ("Textbook", Setup::textbook()),
+        ("nodes 4", Setup { nodes: 4, ..Setup::textbook() }),
+        ("textbook 3", Setup { nodes: 3, ..Setup::textbook() }),
+        ("textbook off", Setup::paper()),
+    ] {
+        assert_eq!(*window.line(line).app.simulation.setup(), setup, "{line}");
+        let link = replay_statements(&window.app.simulation).expect("it is short");
+        assert_eq!(parse_play(&link).expect("it is a play").setup, setup, "{link}");
+    }
+}
+
+#[test]
+fn only_a_new_window_is_reopened_without_arguments() {
+    let command = |setup| replay_line(&Simulation::new(setup)).expect("it is short");
+    assert_eq!(command(Setup::paper()), "granary-tui");
+    assert!(command(Setup::default()).contains("set pipeline on"));
+}
+
+#[test]
+fn the_welcome_text_offers_textbook_until_it_is_chosen() {
+    let mut window = TestWindow::of(5);
+    window.sees("type textbook").line("textbook").sees("follow Figure 2").misses("type textbook");
+}
+
+#[test]
+fn stepping_through_own_logs_gives_the_rejections_that_explain_predicts() {
+    for logs in ["1114455666/111445566/1114/11122233333", "22559/2/22333333/-/2255/22", "37/3444/3"]
+    {
+        let answers = Analysis::new(Logs::parse(logs).expect("they are logs")).finish();
+        for key in ["e", "s"] {
+            let mut window = TestWindow::of(5);
+            window.keys(&format!("I {logs} Enter Esc 1 t"));
+            while window.view().now().0 < 25 {
+                window.keys(key);
+            }
+            let simulation = &window.app.simulation;
+            for follower in answers.repair(NodeId(1)).followers {
+                let count = follower.rejected.len();
+                let line =
+                    format!("expect same log and rejected s1->{} = {count}", follower.server);
+                let statements = simulation.parse(&line).expect("it is a statement");
+                let Instruction::Expect(condition) = &statements[0].what else { panic!("{line}") };
+                let result = simulation.history().current_run().evaluate(condition);
+                assert!(result.is_ok(), "{logs} with {key}: {result:?}");
+            }
+        }
+    }
+}
