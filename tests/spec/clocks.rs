@@ -7,9 +7,9 @@ use std::collections::BTreeSet;
 
 /// Lets the ticks of a step pass. They come before its events, because a step ends as soon as a clock makes a server act.
 pub fn advance(spec: &mut Spec, view: ClusterView<'_>) -> Verdict {
-    for (id, clock) in view.fork().local_ticks() {
-        let Some(s) = spec.servers.get_mut(&id.0) else { continue };
-        let ticks = clock - s.clock;
+    for seen in view.nodes() {
+        let Some(s) = spec.servers.get_mut(&seen.id().0) else { continue };
+        let ticks = seen.local_ticks() - s.clock;
         s.clock += ticks;
         s.has_ticked = ticks > 0;
         for tick in 1..=ticks {

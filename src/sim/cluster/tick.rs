@@ -59,11 +59,6 @@ impl Cluster {
         self.phase != TickPhase::BetweenTicks
     }
 
-    /// For each server, the ticks of its own clock that have passed while it was running, in all its incarnations.
-    pub fn local_ticks(&self) -> impl Iterator<Item = (NodeId, u64)> {
-        self.members.values().map(|member| (member.id, member.local_ticks))
-    }
-
     /// Runs the tick up to the next event, or to its end. Returns whether there was an event.
     #[inline(always)]
     pub(super) fn advance_tick(&mut self, buffer: &mut EventBuffer) -> bool {

@@ -381,6 +381,11 @@ impl<'a> NodeView<'a> {
         self.member.clock.rate
     }
 
+    /// The ticks of its own clock that have passed while it was running, in all its incarnations.
+    pub fn local_ticks(self) -> u64 {
+        self.member.local_ticks
+    }
+
     /// The global ticks in which this many ticks of its own clock pass. `None` if that clock stands still.
     pub(crate) fn global_ticks(self, own_ticks: u64) -> Option<u64> {
         self.member.clock.global_ticks(own_ticks)
