@@ -34,6 +34,7 @@ mod schedule;
 mod sending;
 mod snapshots;
 mod state;
+mod traffic;
 mod transfer;
 
 use crate::effort::short_or_long;

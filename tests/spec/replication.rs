@@ -11,8 +11,9 @@ use granary::log::LogPosition;
 use granary::node::event::{AckIgnoreReason, AppendDenial, Implausible};
 use granary::node::settings::Backtrack;
 
-/// Without pipelining, this many rejected appends in a row show that the follower has lost an entry that it acknowledged.
-const REJECTIONS_OF_A_LOST_DISK: usize = 3;
+/// Without pipelining, this many rejected appends in a row show that the follower has lost an entry that it acknowledged. If
+/// more retries fit in the shortest election timeout, it takes that many.
+const REJECTIONS_OF_A_LOST_DISK: u64 = 3;
 
 /// The append being handled.
 pub struct Append {
@@ -404,6 +405,7 @@ fn weigh_rejection(
     conflict_first: u64,
 ) -> Result<bool, String> {
     let is_pipelining = s.is_pipelining;
+    let retries = s.settings.election_ticks_min() / s.settings.heartbeat_ticks;
     let follower = follower_mut(s, peer)?;
     let tried = follower.next - 1;
     // Every log matches at index 0, so that append was rejected for its term, and is from an earlier leadership.
@@ -426,7 +428,7 @@ fn weigh_rejection(
     if follower.send_count > follower.believed_at {
         follower.doubted_at.insert(follower.send_count);
     }
-    Ok(follower.doubted_at.len() >= REJECTIONS_OF_A_LOST_DISK)
+    Ok(follower.doubted_at.len() as u64 >= REJECTIONS_OF_A_LOST_DISK.max(retries))
 }
 
 fn believe(follower: &mut Follower) {

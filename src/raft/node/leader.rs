@@ -313,7 +313,8 @@ impl RaftNode {
         let is_news = if self.rules.is_pipelining() {
             progress.is_news(rejection.prev)
         } else {
-            self.member_progress_mut(from).rejected_unpipelined(rejection)
+            let settings = self.settings;
+            self.member_progress_mut(from).rejected_unpipelined(rejection, &settings)
         };
         let (is_current, rule_off) = self.rules.judge(|rules| {
             let contradicts_match = rejection.prev <= match_index;

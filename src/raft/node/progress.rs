@@ -5,6 +5,7 @@
 
 use super::retries::Retries;
 use super::rules::replication::AppendRejection;
+use super::settings::NodeSettings;
 use crate::raft::ids::Index;
 use crate::raft::log::LogPosition;
 use std::collections::VecDeque;
@@ -316,14 +317,18 @@ impl Progress {
     }
 
     /// Records a rejection without pipelining, and returns whether it is current, so that the leader should back off.
-    pub(super) fn rejected_unpipelined(&mut self, rejection: AppendRejection) -> bool {
+    pub(super) fn rejected_unpipelined(
+        &mut self,
+        rejection: AppendRejection,
+        settings: &NodeSettings,
+    ) -> bool {
         let AppendRejection { prev, conflict_first, .. } = rejection;
         // A hint beyond `prev` answers an append from an earlier term, which was rejected for its term alone.
         let is_about_log = prev > Index::ZERO && conflict_first <= prev;
         if !is_about_log || prev != self.next_index.prev() {
             return false;
         }
-        self.retries.record_rejection(prev, self.match_index)
+        self.retries.record_rejection(prev, self.match_index, settings)
     }
 
     /// Whether the rejection of an append with `prevLogIndex` = `prev` is current, so that the leader should back off.

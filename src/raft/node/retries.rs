@@ -1,11 +1,12 @@
 //! What a leader without pipelining remembers about its RPCs to one follower: when to send again, and which rejections may
 //! be late. Bookkeeping only: `unpipelined` does the sending.
 
+use super::settings::NodeSettings;
 use crate::raft::ids::Index;
 use std::hash::{Hash, Hasher};
 
-/// How many appends in a row must be rejected before a rejection that could be a late one counts as a lost disk.
-const DOUBTFUL_REJECTIONS_MAX: u8 = 3;
+/// The fewest appends in a row that must be rejected before a rejection that could be a late one counts as a lost disk.
+const DOUBTFUL_REJECTIONS_MIN: u64 = 3;
 
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
 pub(super) struct Retries {
@@ -14,7 +15,7 @@ pub(super) struct Retries {
     /// The highest `prevLogIndex` from which the leader has backed off.
     highest_rejected: Index,
     /// Rejections of an acknowledged entry since the last success, counting at most one for each append.
-    doubtful_rejections: u8,
+    doubtful_rejections: u32,
     /// Whether an append has left since the last reply that counted.
     awaits_reply: bool,
 }
@@ -56,14 +57,24 @@ impl Retries {
     ///
     /// If the follower has acknowledged that entry, either the rejection is late or the follower has lost its disk. It can be
     /// late only if the repair has passed that index. Then both look alike, but only a lost disk keeps rejecting new appends.
-    pub(super) fn record_rejection(&mut self, prev: Index, match_index: Index) -> bool {
+    pub(super) fn record_rejection(
+        &mut self,
+        prev: Index,
+        match_index: Index,
+        settings: &NodeSettings,
+    ) -> bool {
         let may_be_late = prev == match_index && prev <= self.highest_rejected;
         if may_be_late {
             if self.awaits_reply {
                 self.awaits_reply = false;
                 self.doubtful_rejections += 1;
             }
-            if self.doubtful_rejections < DOUBTFUL_REJECTIONS_MAX {
+            // Frequent retries leave more late rejections behind. Raft expects replies within an election timeout (§5.6).
+            let retries_per_timeout =
+                settings.election_ticks_min() / settings.heartbeat_ticks.max(1);
+            if u64::from(self.doubtful_rejections)
+                < retries_per_timeout.max(DOUBTFUL_REJECTIONS_MIN)
+            {
                 return false;
             }
         }
