@@ -93,6 +93,8 @@ class Translator:
         self.event_index = 0
         # By Granary's number of a message, its position in the trace. Messages that are left out are not here.
         self.message_positions: dict[int, int] = {}
+        # The candidate, voter and term of each vote request that raft.tla has sent, but Granary has not yet.
+        self.unsent_vote_requests: set[tuple[str, str, int]] = set()
         self.requests: dict[int, Request] = {}
         # The values of entries that change the voters.
         self.changes_of_voters: set[str] = set()
@@ -181,6 +183,7 @@ class Translator:
         server.role = "candidate"
         for peer in self.servers:
             self.add_step("request-vote", event["node"], peer)
+            self.unsent_vote_requests.add((event["node"], peer, event["term"]))
 
     def on_precampaign(self, event: Record) -> None:
         server = self.servers[event["node"]]
@@ -321,6 +324,8 @@ class Translator:
         kind, fields = self.message_contents(event)
         position = self.add_message(kind, event["node"], event["to"], event["term"], fields)
         self.message_positions[event["number"]] = position
+        if kind == "vote":
+            self.request_vote_if_repeated(event)
         if kind == "append":
             self.add_step("send-append", event["node"], message=position)
         elif kind == "term-only":
@@ -328,6 +333,14 @@ class Translator:
         else:
             # raft.tla has sent it already, with the timeout or as it handled the request.
             self.add_step("sent", event["node"], message=position)
+
+    def request_vote_if_repeated(self, sent: Record) -> None:
+        """Without pipelining, a candidate asks again. raft.tla allows that until the voter has answered."""
+        request = (sent["node"], sent["to"], sent["term"])
+        if request in self.unsent_vote_requests:
+            self.unsent_vote_requests.remove(request)
+        else:
+            self.add_step("request-vote", sent["node"], sent["to"])
 
     def message_contents(self, sent: Record) -> tuple[str, Message]:
         """The type of a message in raft.tla, and the fields of that type."""

@@ -28,11 +28,11 @@ FAULT_WEIGHTS = {
 
 
 def random_play(seed: int) -> str:
-    """The same seed gives the same text."""
+    """The same seed gives the same text. Odd seeds run without pipelining."""
     rng = Random(seed)
     server_count = rng.choice([3, 3, 4, 5, 5, 7])
     servers = [f"s{number}" for number in range(1, server_count + 1)]
-    lines = random_settings(rng, server_count)
+    lines = random_settings(rng, server_count, is_pipelining=seed % 2 == 0)
     ticks_left = rng.randint(200, 500)
     crash_count = 0
     while ticks_left > 0:
@@ -50,7 +50,7 @@ def random_play(seed: int) -> str:
     return "\n".join(lines) + "\n"
 
 
-def random_settings(rng: Random, server_count: int) -> list[str]:
+def random_settings(rng: Random, server_count: int, *, is_pipelining: bool) -> list[str]:
     min_timeout = rng.choice([8, 10, 15])
     return [
         f"cluster {server_count}",
@@ -61,6 +61,7 @@ def random_settings(rng: Random, server_count: int) -> list[str]:
         f"set loss {rng.choice([0, 2, 10, 25])}",
         f"set duplicate {rng.choice([0, 5, 20])}",
         f"set batch {rng.choice([1, 3, 64])}",
+        f"set pipeline {'on' if is_pipelining else 'off'}",
         f"set inflight {rng.choice([1, 4, 8])}",
         f"set backtrack {rng.choice(['term', 'one'])}",
         f"set noop {rng.choice(['on', 'on', 'off'])}",
