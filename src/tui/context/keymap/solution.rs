@@ -6,7 +6,7 @@
 use crate::raft::command::Command;
 use crate::raft::ids::NodeId;
 use crate::raft::node::{ChangeKind, Role};
-use crate::raft::transport::MessageKind;
+use crate::raft::transport::{AppendOutcome, Envelope, Message, MessageKind};
 use crate::session::Simulation;
 use crate::sim::cluster::action::{
     Heal, MessageAction, MessageChoice, NetworkAction, NodeAction, NodeSelector, Pick, Request,
@@ -109,9 +109,20 @@ fn wait(run: &mut Run, is_over: impl Fn(&Run) -> bool) -> Option<()> {
 }
 
 fn is_quiet(run: &Run) -> bool {
-    run.view()
-        .messages_in_flight()
-        .all(|flight| flight.held || flight.envelope.message.kind() == MessageKind::Heartbeat)
+    let view = run.view();
+    view.messages_in_flight().all(|flight| flight.held || is_idle_traffic(&flight.envelope, view))
+}
+
+/// Whether a message is a heartbeat, or a reply that tells the leader nothing new. Without pipelining, each follower has
+/// its own heartbeat timer, so such a reply may be in flight at every tick.
+fn is_idle_traffic(envelope: &Envelope, view: ClusterView<'_>) -> bool {
+    match &envelope.message {
+        Message::AppendEntriesReply(reply) => view.node(envelope.to).is_some_and(|leader| {
+            let match_index = leader.match_index(envelope.from);
+            reply.outcome == AppendOutcome::Accepted { match_index }
+        }),
+        message => message.kind() == MessageKind::Heartbeat,
+    }
 }
 
 /// The keys that advance the clock from one tick to another. `None` if these are the same.
