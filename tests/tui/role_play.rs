@@ -220,11 +220,13 @@ impl Findings {
         }
     }
 
-    /// Judges all questions to one server in random runs.
+    /// Judges all questions to one server in random runs, with and without pipelining.
     fn runs(&mut self, seeds: std::ops::Range<u64>, ticks: u64, rules: Rules) {
-        for seed in seeds {
+        for (seed, is_pipelining) in seeds.flat_map(|seed| [(seed, true), (seed, false)]) {
+            let rules = rules.with_pipelining(is_pipelining);
             let options = FuzzOptions { rules, ticks: Some(ticks), ..FuzzOptions::default() };
             let case = run_seed(seed, &options, &StopCondition::OneOf(Vec::new())).case;
+            assert_eq!(case.setup.rules.is_pipelining(), is_pipelining);
             let server = NodeId(seed % case.setup.nodes + 1);
             let mut being = RolePlay::new(server);
             ask(case.setup, &case.fault_actions, &mut being, |question, before, after| {
@@ -267,6 +269,11 @@ const USUAL: &str = "load 10; tick 60; crash leader; tick 60; restart all; parti
 
 #[test]
 fn a_typical_run_asks_between_5_and_25_questions() {
+    assert_typical_question_counts(&Setup::default());
+    assert_typical_question_counts(&Setup::paper());
+}
+
+fn assert_typical_question_counts(setup: &Setup) {
     let play = parse_play(USUAL).expect("it is a play");
     let actions: Vec<_> =
         play.statements.iter().filter_map(|one| one.what.action().cloned()).collect();
@@ -274,14 +281,9 @@ fn a_typical_run_asks_between_5_and_25_questions() {
     for seed in 0..30 {
         let mut kinds = BTreeMap::<usize, usize>::new();
         let mut being = RolePlay::new(NodeId(3));
-        ask(
-            Setup { nodes: 5, seed, ..Setup::default() },
-            &actions,
-            &mut being,
-            |question, _, _| {
-                *kinds.entry(question.row).or_default() += 1;
-            },
-        );
+        ask(Setup { nodes: 5, seed, ..setup.clone() }, &actions, &mut being, |question, _, _| {
+            *kinds.entry(question.row).or_default() += 1;
+        });
         counts.push(kinds.values().sum::<usize>());
     }
     counts.sort_unstable();
