@@ -2,6 +2,7 @@
 //! claim about the run. Also covers the file of course progress.
 
 use crate::plays::{files, read, root, shown};
+use granary::cluster::Setup;
 use granary::play::condition::Condition;
 use granary::play::lesson::{asked, task};
 use granary::play::pointing::without_pointing;
@@ -33,7 +34,7 @@ const HINT: Limit = Limit { characters: 90, lines: 3 };
 const NOT_OF_THE_RUN: [&str; 4] = [
     "A client is a program that uses the data.",
     "Many systems avoid this.",
-    "The same 20 crashes take 26 terms",
+    "The same 20 crashes take 24 terms",
     "The paper recommends timeouts",
 ];
 
@@ -116,6 +117,24 @@ fn the_needs_of_each_shipped_task_cover_its_goal() {
 }
 
 #[test]
+fn the_lessons_the_lecture_and_the_figures_do_not_pipeline() {
+    for shipped in LESSONS.iter().chain(CHALLENGES).chain(SHIPPED) {
+        let name = shipped.name;
+        let setup = shipped.play().expect("it is a play").setup;
+        let follows_paper =
+            ["lessons/", "lecture", "figure-"].iter().any(|prefix| name.starts_with(prefix));
+        assert_eq!(setup.rules.is_pipelining(), !follows_paper, "{name}");
+        if name == "figure-2" {
+            let textbook = Setup::textbook().node;
+            assert_eq!(
+                (setup.node.noop, setup.node.backtrack),
+                (textbook.noop, textbook.backtrack)
+            );
+        }
+    }
+}
+
+#[test]
 fn lesson_and_challenge_files_are_numbered_consecutively() {
     for folder in ["lessons", "challenges"] {
         for (number, (name, _)) in (1..).zip(of_folder(folder)) {
@@ -129,8 +148,8 @@ fn lesson_and_challenge_files_are_numbered_consecutively() {
 #[test]
 fn the_term_counts_in_the_lesson_on_time_match_real_runs() {
     let lesson = LESSONS.iter().find(|lesson| lesson.name == "lessons/time").expect("it is there");
-    for (election, terms) in [("20..39", 22), ("20..25", 26), ("20..21", 53)] {
-        let header: Vec<_> = lesson.text.lines().take_while(|line| !line.is_empty()).collect();
+    for (election, terms) in [("20..39", 21), ("20..25", 24), ("20..21", 44)] {
+        let header: Vec<_> = lesson.text.lines().take_while(|line| *line != "mark begin").collect();
         let header = header.join("\n").replace("20..39", election);
         let crashes = lesson.text.lines().find(|line| line.starts_with("repeat 20:"));
         let crashes = crashes.expect("the experiment is there");

@@ -1,6 +1,8 @@
 //! The `grade` command and hand-outs. Only a student's actions count, and they are replayed in the original exercise.
 
 use crate::cli::{Folder, run};
+use crate::plays::root;
+use std::fs;
 use std::path::Path;
 
 const EXERCISE: &str = include_str!("exercises/higher-term.play");
@@ -92,7 +94,7 @@ fn a_play_without_a_goal_cannot_be_graded_and_a_hand_out_has_no_solution() {
     assert!(ran.out.contains("\nhint ") && !ran.out.contains("\nsolve"), "{}", ran.out);
     let shipped =
         Path::new(env!("CARGO_MANIFEST_DIR")).join("assets/lessons/02-first-election.play");
-    let whole = std::fs::read_to_string(shipped).expect("it is there");
+    let whole = fs::read_to_string(shipped).expect("it is there");
     assert!(whole.starts_with(&ran.out));
 }
 
@@ -150,7 +152,7 @@ fn files_that_the_system_leaves_in_a_folder_are_not_hand_ins() {
     let mut files = litter.map(|name| (name, &b"litter"[..])).to_vec();
     files.push(("1.play", right.as_bytes()));
     let folder = Folder::with(&files);
-    std::fs::create_dir(folder.path("__MACOSX")).expect("there is room for a folder");
+    fs::create_dir(folder.path("__MACOSX")).expect("there is room for a folder");
     let exercise = Folder::with(&[("exercise.play", EXERCISE.as_bytes())]);
     let wildcard = litter.iter().chain(&["1.play", "__MACOSX"]).map(|name| folder.word(name));
     for files in [vec![folder.word("")], wildcard.collect()] {
@@ -161,4 +163,52 @@ fn files_that_the_system_leaves_in_a_folder_are_not_hand_ins() {
             ran.err
         );
     }
+}
+
+/// The hand-in for a lesson that was saved with `W` in version 0.1.8, whose lessons pipelined.
+fn released_hand_in(lesson: &str) -> String {
+    let file = lesson.replace("lessons/", "tests/cli/hand-ins/") + ".play";
+    fs::read_to_string(root().join(file)).expect("each listed lesson has a hand-in")
+}
+
+/// `grades.txt` has the number of actions that version 0.1.8 counted in each hand-in.
+#[test]
+fn hand_ins_from_lessons_with_pipelining_keep_their_grades() {
+    for line in include_str!("hand-ins/grades.txt").lines() {
+        let (lesson, actions) = line.split_once(' ').expect("a lesson and its grade");
+        let solved = released_hand_in(lesson);
+        let (start, _) = solved.split_once("mark hand-in").expect("it has the mark");
+        // This grade would also say so if the lesson's actions were not those that the student saw.
+        let empty = format!("{start}mark hand-in\n");
+        let folder = Folder::with(&[("1.play", solved.as_bytes()), ("2.play", empty.as_bytes())]);
+        let ran = run(&["grade", lesson, &folder.word("1.play"), &folder.word("2.play")]);
+        let expected = format!(
+            "reached      Ada  1.play  {actions}\nnot reached  Ada  2.play  nothing was done\n1 of 2 reached\n"
+        );
+        assert_eq!(ran.out, expected, "{lesson}: {}", ran.err);
+    }
+}
+
+#[test]
+fn a_teachers_exercise_is_graded_with_its_own_pipeline_setting() {
+    // Only a leader that pipelines raises nextIndex without a reply.
+    let start = |setting| format!("cluster 4\nset pipeline {setting}\nelect s2\nsettle\n");
+    for (teachers, students, code) in [("off", "on", 1), ("on", "off", 0)] {
+        let exercise = start(teachers) + "goal s2 next.s4=3 \"Raise nextIndex.\"\n";
+        let hand_in = start(students) + "mark hand-in\nsubmit s2 set Oak 7\n";
+        let folder =
+            Folder::with(&[("e.play", exercise.as_bytes()), ("1.play", hand_in.as_bytes())]);
+        let ran = run(&["grade", &folder.word("e.play"), &folder.word("1.play")]);
+        assert_eq!(ran.code, code, "{}{}", ran.out, ran.err);
+        assert_eq!(ran.out.contains("does not begin like the exercise"), code == 1, "{}", ran.out);
+    }
+}
+
+#[test]
+fn an_edited_lesson_is_not_replaced_by_its_pipelined_version() {
+    let edited = run(&["plays", "lessons/reading"]).out.replace("allow isolate ", "allow ");
+    let hand_in = released_hand_in("lessons/reading");
+    let folder = Folder::with(&[("e.play", edited.as_bytes()), ("1.play", hand_in.as_bytes())]);
+    let ran = run(&["grade", &folder.word("e.play"), &folder.word("1.play")]);
+    assert!(ran.out.starts_with("not allowed"), "{}{}", ran.out, ran.err);
 }

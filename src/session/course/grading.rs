@@ -1,8 +1,10 @@
 //! Grading of hand-ins: the student's own steps are run in the exercise itself.
 //!
 //! A hand-in is a play. Only its title, which names the student, and the steps below `mark hand-in` count. They replace
-//! the model solution, so a hand-in cannot change the exercise's start, its limits or its goal.
+//! the model solution, so a hand-in cannot change the exercise's start, its limits or its goal. The exception is a
+//! built-in lesson, which is run with the hand-in's value of `pipeline`.
 
+use super::pipelined;
 use crate::raft::node::event::words;
 use crate::session::saved::checksum;
 use crate::session::saved::saving::statements_since;
@@ -32,6 +34,8 @@ pub struct Exercise {
     play: Play,
     /// The index of the goal among the statements.
     goal: usize,
+    /// For a built-in lesson: the version that grades hand-ins made with pipelining.
+    pipelined: Option<Box<Self>>,
 }
 
 #[derive(Clone, PartialEq, Eq, Debug)]
@@ -109,7 +113,12 @@ impl Observer for GoalWatch {
 
 impl Exercise {
     /// The exercise of a play. Fails if the play has no goal, or does not get that far.
-    pub fn of(mut play: Play) -> Result<Self, String> {
+    pub fn of(play: Play) -> Result<Self, String> {
+        let pipelined = pipelined::version_of(&play).map(Self::up_to_first_task).transpose()?;
+        Ok(Self { pipelined: pipelined.map(Box::new), ..Self::up_to_first_task(play)? })
+    }
+
+    fn up_to_first_task(mut play: Play) -> Result<Self, String> {
         let is_goal = |statement: &Statement| statement.what.is_goal();
         let goal = play.statements.iter().position(is_goal);
         let goal = goal.ok_or("this play has no `goal`, so there is nothing to grade")?;
@@ -118,7 +127,7 @@ impl Exercise {
         let start = Play { statements: play.statements[..=goal].to_vec(), ..play.clone() };
         let (_, verdict) = run_play(&start, BUDGET, &mut NoObserver);
         match verdict {
-            Verdict::Held => Ok(Self { play, goal }),
+            Verdict::Held => Ok(Self { play, goal, pipelined: None }),
             Verdict::Failed { place, failure } => {
                 Err(format!("the exercise fails before its goal, at {place}: {failure}"))
             }
@@ -147,6 +156,11 @@ impl Exercise {
     }
 
     pub fn grade(&self, hand_in: &Play) -> Grade {
+        if let Some(pipelined) = &self.pipelined
+            && hand_in.setup.rules.is_pipelining()
+        {
+            return pipelined.grade(hand_in);
+        }
         let student = hand_in.title.clone();
         let statements = &hand_in.statements;
         let Some(mark_index) = statements.iter().position(|statement| is_mark(statement, HAND_IN))
@@ -244,9 +258,14 @@ impl Exercise {
     }
 
     /// Whether the file begins like the exercise. That does not affect the grade, but shows that somebody changed it.
+    /// Texts and expectations do not count: they may have been reworded since the student got the exercise.
     fn begins_like(&self, hand_in: &Play, mark_index: usize) -> bool {
+        let is_narration = |instruction: &Instruction| {
+            instruction.words().is_some() || matches!(instruction, Instruction::Expect(_))
+        };
         let instructions = |statements: &[Statement]| -> Vec<_> {
-            statements.iter().map(|statement| statement.what.clone()).collect()
+            let all = statements.iter().map(|statement| &statement.what);
+            all.filter(|instruction| !is_narration(instruction)).cloned().collect()
         };
         // The student's session may be from an earlier release.
         let rules = hand_in.setup.rules.with_behaviour(self.play.setup.rules.behaviour());

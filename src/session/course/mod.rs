@@ -7,6 +7,7 @@ pub mod figures;
 pub mod grading;
 pub mod lecture;
 pub mod lesson;
+mod pipelined;
 pub mod progress;
 pub mod role_play;
 pub mod shipped;
