@@ -343,6 +343,32 @@ fn the_window_asks_before_a_hand_in_replaces_a_solved_one_or_another_file() {
 }
 
 #[test]
+fn a_hand_in_replaces_only_an_unedited_one_for_the_same_task_that_is_no_better() {
+    let exercise = |task| format!("title \"Week 3\"\ncluster 3\n{task}\nallow elect flush crash\n");
+    let first = exercise("goal leader s2 \"Elect one.\"");
+    let second = exercise("goal leader s3 \"Elect one.\"");
+    let folder = Folder::with(&[("a.play", first.as_bytes()), ("b.play", second.as_bytes())]);
+    let file = folder.path("ada-king.play");
+    let save = |play: &str, steps: &str, reply: &str| {
+        let mut pty = opened_in(&folder, &format!("exec \"$0\" {play}"));
+        pty.press("\x1b[6~");
+        pty.wait_for("Elect one.");
+        pty.press(&format!(":{steps}; flush\r"));
+        pty.wait_for("Done, in");
+        pty.press("W\x15Ada King\r");
+        pty.wait_for(reply);
+        std::fs::read_to_string(&file).expect("the file exists")
+    };
+    save("a.play", "crash s1; elect s2", "saved ada-king.play");
+    let solved = save("a.play", "elect s2", "saved ada-king.play");
+    assert_eq!(save("b.play", "elect s3", "already exists"), solved);
+    assert_eq!(save("a.play", "crash s1; elect s2", "has a better answer"), solved);
+    let annotated = format!("{solved}# Two of three votes are enough.\n");
+    std::fs::write(&file, &annotated).expect("it can be changed");
+    assert_eq!(save("a.play", "elect s2", "already exists"), annotated);
+}
+
+#[test]
 fn a_run_is_saved_in_a_folder_whose_parent_is_closed() {
     let Some(as_user) = crate::shell::unprivileged() else { return };
     let folder = Folder::with(&[]);

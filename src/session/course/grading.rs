@@ -4,6 +4,7 @@
 //! the model solution, so a hand-in cannot change the exercise's start, its limits or its goal.
 
 use crate::raft::node::event::words;
+use crate::session::saved::checksum;
 use crate::session::saved::saving::statements_since;
 use crate::session::saved::session_line::FIRST_STATEMENT;
 use crate::session::simulation::Simulation;
@@ -16,7 +17,7 @@ use crate::sim::play::print::{header_text, statement_text};
 use crate::sim::play::runner::{NoObserver, Observer, Verdict, run_play};
 use crate::sim::play::statement::{Instruction, SourcePosition, Statement, TEXT_BYTES_MAX};
 use crate::sim::play::{Play, parse_bytes};
-use std::cmp::Ordering;
+use std::cmp::{Ordering, Reverse};
 use std::fmt;
 
 /// The mark before the student's own steps.
@@ -84,7 +85,8 @@ enum Achievement {
     Unsolved,
     /// The claim is not checked, so that saving cannot give the answer away.
     ClaimsImpossible,
-    Solved,
+    /// In this many actions.
+    Solved(Reverse<usize>),
 }
 
 /// Notes when the goal is reached.
@@ -168,17 +170,14 @@ impl Exercise {
         Grade { student, outcome, steps: steps.into_iter().map(statement_text).collect() }
     }
 
-    /// Returns `None` if the play is not a hand-in for this exercise.
-    fn achievement(&self, hand_in: &Play) -> Option<Achievement> {
-        let find_mark = |name| hand_in.statements.iter().position(|line| is_mark(line, name));
-        if !self.begins_like(hand_in, find_mark(HAND_IN)?) {
-            return None;
+    fn achievement(&self, hand_in: &Play) -> Achievement {
+        if hand_in.statements.iter().any(|statement| is_mark(statement, IMPOSSIBLE)) {
+            return Achievement::ClaimsImpossible;
         }
-        Some(match self.grade(hand_in).outcome {
-            _ if find_mark(IMPOSSIBLE).is_some() => Achievement::ClaimsImpossible,
-            Judgement::Reached(_) => Achievement::Solved,
+        match self.grade(hand_in).outcome {
+            Judgement::Reached(actions) => Achievement::Solved(Reverse(actions)),
             _ => Achievement::Unsolved,
-        })
+        }
     }
 
     /// Checks that the steps are allowed, and runs them in place of the model solution.
@@ -257,6 +256,12 @@ impl Exercise {
     }
 }
 
+/// What tells one exercise from another. A hand-in does not repeat the goal or its limits, so its checksum covers this too.
+fn identity(exercise: &Play) -> String {
+    let statements: Vec<_> = exercise.statements.iter().map(statement_text).collect();
+    header_text(None, None, &exercise.setup) + &statements.join("\n")
+}
+
 fn is_mark(statement: &Statement, name: &str) -> bool {
     matches!(&statement.what, Instruction::Mark(mark) if &**mark == name)
 }
@@ -295,16 +300,21 @@ impl Simulation {
         goal.is_some() && goal == self.statements().iter().position(is_goal)
     }
 
-    /// Compares how far two hand-ins have got. Returns `None` unless both are one student's, for the open exercise.
-    pub(crate) fn compare_hand_ins(&self, first: &[u8], second: &[u8]) -> Option<Ordering> {
+    /// Compares how far two hand-ins have got. Returns `None` unless both are one student's, unedited, and for the
+    /// open exercise.
+    pub(crate) fn compare_hand_ins(&self, first: &str, second: &str) -> Option<Ordering> {
         let (open, _) = self.play()?;
-        let first = parse_bytes(first).ok()?;
-        let second = parse_bytes(second).ok()?;
+        let identity = identity(&open.play);
+        if !checksum::matches(first, &identity) || !checksum::matches(second, &identity) {
+            return None;
+        }
+        let first = parse_bytes(first.as_bytes()).ok()?;
+        let second = parse_bytes(second.as_bytes()).ok()?;
         if first.title != second.title || first.about != second.about {
             return None;
         }
         let exercise = Exercise::of(Play::clone(&open.play)).ok()?;
-        Some(exercise.achievement(&first)?.cmp(&exercise.achievement(&second)?))
+        Some(exercise.achievement(&first).cmp(&exercise.achievement(&second)))
     }
 
     /// The current task as this student's hand-in: the exercise's start, and the student's steps. `None` outside a task,
@@ -313,8 +323,9 @@ impl Simulation {
         let (open, _) = self.play()?;
         let goal = self.goal_index()?;
         let title = open.play.title.as_deref().unwrap_or(&open.name);
-        let mut text =
-            header_text(Some(student), Some(&format!("Handed in for {title}")), &open.play.setup);
+        let mut text = format!("# {}\n", checksum::BLANK);
+        text +=
+            &header_text(Some(student), Some(&format!("Handed in for {title}")), &open.play.setup);
         let before = open.play.statements[..goal].iter().map(statement_text);
         for line in before.chain([String::new(), format!("mark {HAND_IN}")]) {
             text += &line;
@@ -331,6 +342,6 @@ impl Simulation {
         if self.claims_impossible() {
             text.extend(["mark ", IMPOSSIBLE, "\n"]);
         }
-        if text.len() <= TEXT_BYTES_MAX { Some(text) } else { None }
+        (text.len() <= TEXT_BYTES_MAX).then(|| checksum::fill_in(&text, &identity(&open.play)))
     }
 }

@@ -41,7 +41,7 @@ impl Loss {
         if old.is_empty() || is_same_kind(old, new) {
             return Self::Nothing;
         }
-        match simulation.compare_hand_ins(old, new.as_bytes()) {
+        match str::from_utf8(old).ok().and_then(|old| simulation.compare_hand_ins(old, new)) {
             Some(order) if order.is_gt() => Self::Answer,
             Some(_) => Self::Nothing,
             None => Self::OtherFile,

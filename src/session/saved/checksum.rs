@@ -1,0 +1,21 @@
+//! A checksum inside a text file, which shows that Granary wrote exactly these bytes. It detects edits, not forgery.
+
+/// Stands where the checksum belongs, which must be before any text of the user's.
+pub(crate) const BLANK: &str = "granary-crc32:00000000";
+const DIGITS: usize = 8;
+const LABEL: &str = BLANK.split_at(BLANK.len() - DIGITS).0;
+
+/// Replaces the first [`BLANK`] with the checksum of the text and of `context`, which is not stored.
+pub(crate) fn fill_in(text: &str, context: &str) -> String {
+    let mut hasher = crc32fast::Hasher::new();
+    hasher.update(context.as_bytes());
+    hasher.update(text.as_bytes());
+    text.replacen(BLANK, &format!("{LABEL}{:0DIGITS$x}", hasher.finalize()), 1)
+}
+
+/// Whether a text is an unchanged result of [`fill_in`] with this context.
+pub(crate) fn matches(text: &str, context: &str) -> bool {
+    let Some((before, rest)) = text.split_once(LABEL) else { return false };
+    rest.get(DIGITS..)
+        .is_some_and(|after| fill_in(&[before, BLANK, after].concat(), context) == text)
+}
