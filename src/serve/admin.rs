@@ -38,7 +38,7 @@ pub enum AdminError {
 #[derive(Debug)]
 pub struct Admin {
     data_dir: PathBuf,
-    cluster: ClusterSpec,
+    pub(super) cluster: ClusterSpec,
     /// Where servers may listen, the most promising first.
     contacts: Vec<String>,
     /// The address at which a server of another cluster has answered.

@@ -1,7 +1,7 @@
 //! Replaces files without destroying the user's work.
 //!
-//! Output may replace an empty file, or an earlier output of the same kind, judged by its contents. Before anything else
-//! is replaced, the window asks, and a command calls [`keep_unless`].
+//! Output may replace an empty file, or one whose contents show that it is Granary's own and superseded. Before anything
+//! else or a write-protected file is replaced, the window asks, and a command calls [`keep_unless`].
 //!
 //! Relative paths stay relative, because a user may be able to write to the current folder but not to enter its parent.
 //! The `tempfile` crate makes every path absolute, so it is not used here.
@@ -15,7 +15,7 @@ use std::path::{Path, PathBuf};
 const LINKS_MAX: usize = 40;
 /// The most names that are tried for a new file.
 const NAMES_MAX: usize = 10_000;
-/// How much of a file is read to tell its kind.
+/// How much of a file is read to tell whether it may be replaced.
 const INSPECTED_BYTES_MAX: u64 = 16 << 20;
 
 /// The path of an unfinished file, which is deleted on drop unless it has been renamed.
@@ -81,9 +81,10 @@ pub(crate) fn create_unused(
     Err(io::Error::other("there is no unused file name"))
 }
 
-/// Reads enough of a regular file to tell its kind. Returns `None` if it cannot be read.
+/// Reads enough of a regular file to tell whether it may be replaced. Returns `None` if it is unreadable or write-protected.
 pub(crate) fn inspect(path: &Path) -> Option<Vec<u8>> {
-    if !path.is_file() {
+    let metadata = path.metadata().ok()?;
+    if !metadata.is_file() || metadata.permissions().readonly() {
         return None;
     }
     let mut contents = Vec::new();
@@ -91,13 +92,13 @@ pub(crate) fn inspect(path: &Path) -> Option<Vec<u8>> {
     Some(contents)
 }
 
-/// Keeps a file that is about to be replaced under an unused name, unless it is empty or an earlier output. Returns a
+/// Keeps a file that is about to be replaced under an unused name, unless it is empty or superseded. Returns a
 /// message that tells the user where it is. `path` must not be a symbolic link.
 pub(crate) fn keep_unless(
     path: &Path,
-    is_earlier_output: impl Fn(&[u8]) -> bool,
+    is_superseded: impl Fn(&[u8]) -> bool,
 ) -> io::Result<Option<String>> {
-    let may_be_lost = |contents: Vec<u8>| contents.is_empty() || is_earlier_output(&contents);
+    let may_be_lost = |contents: Vec<u8>| contents.is_empty() || is_superseded(&contents);
     if !path.is_file() || inspect(path).is_some_and(may_be_lost) {
         return Ok(None);
     }
@@ -105,7 +106,9 @@ pub(crate) fn keep_unless(
         .or_else(|_| keep_beside(path, &env::temp_dir().join("granary")))
         .map_err(|error| io::Error::other(format!("the existing file cannot be kept: {error}")))?;
     let (name, kept) = (path.display(), kept.display());
-    Ok(Some(format!("{name} held something else, so the old file is kept as {kept}")))
+    Ok(Some(format!(
+        "{name} may have held something that you need, so the old file is kept as {kept}"
+    )))
 }
 
 /// Moves a file to `SIBLING.bak`, `SIBLING.2.bak` and so on, or copies it if it cannot be moved.

@@ -16,6 +16,8 @@ fn file_count(folder: &Folder) -> usize {
 fn a_file_that_holds_something_else_is_kept_under_an_unused_name() {
     let picture = shell(&Folder::with(&[]), "granary-tui --svg -").out;
     let annotated = format!("{picture}<p>My notes</p>\n");
+    let slide = shell(&Folder::with(&[]), "granary-tui figure-7 --logs-only --svg -").out;
+    let recording = shell(&Folder::with(&[]), "granary-tui --cast -").out;
     for (options, old) in [
         ("--svg", "{\"raft\":\"start\",\"node\":1}\n"),
         ("--cast", "{\"raft\":\"start\",\"node\":1}\n"),
@@ -25,6 +27,10 @@ fn a_file_that_holds_something_else_is_kept_under_an_unused_name() {
         ("--cast", "{\"version\":2,\"width\":80,\"height\":24}\n[0.1,\"o\",\"$ \"]\n"),
         ("--cast", &picture),
         ("--svg", &annotated),
+        ("--svg", "<svg width=\"9\">\n<style>text{font-size:9px}</style></svg>\n"),
+        ("--svg", &picture.replace("</svg>", "<text>Look here</text></svg>")),
+        ("--logs-only --svg", &slide.replace("log index", "Log Index")),
+        ("--cast", &format!("{recording}[9.0,\"m\",\"My marker\"]\n")),
     ] {
         let folder = Folder::with(&[("mine", old.as_bytes()), ("mine.bak", b"older")]);
         let ran = shell(&folder, &format!("granary-tui {options} mine"));
@@ -86,4 +92,52 @@ fn opening_a_file_names_its_missing_folder() {
     let error = |name| shell(&Folder::with(&[]), &format!("granary-tui run {name}")).err;
     assert!(error("week3/mine.play").contains("the folder week3 does not exist"));
     assert!(error("lessons/nothing-like-it").contains("no file or built-in play"));
+}
+
+#[cfg(target_os = "linux")]
+#[test]
+fn a_disk_error_leaves_the_old_picture_whole() {
+    let failing_write = "#include <errno.h>\n#include <sys/syscall.h>\n#include <unistd.h>\n\
+        ssize_t write(int file, const void *bytes, size_t count) {\n\
+        if (file <= 2) return syscall(SYS_write, file, bytes, count);\n\
+        errno = EIO; return -1; }\n";
+    let folder = Folder::with(&[("eio.c", failing_write.as_bytes())]);
+    assert_eq!(
+        shell(&folder, "cc -shared -fPIC -o eio.so eio.c && granary-tui --svg a.svg").code,
+        0
+    );
+    let old = contents(&folder, "a.svg");
+    let ran = shell(&folder, "LD_PRELOAD=./eio.so granary-tui --do tick --svg a.svg");
+    assert!(ran.code == 2 && ran.err.contains("cannot be written"), "{}", ran.err);
+    assert!(contents(&folder, "a.svg") == old && file_count(&folder) == 3);
+}
+
+#[cfg(target_os = "linux")]
+#[test]
+fn a_failed_write_in_a_read_only_folder_leaves_the_old_picture_whole() {
+    let Some(as_user) = crate::shell::unprivileged() else { return };
+    let folder = Folder::with(&[]);
+    shell(&folder, "granary-tui --logs 1/1 --logs-only --svg a.svg");
+    let old = contents(&folder, "a.svg");
+    let script = format!(
+        "chmod 500 .; trap '' XFSZ; ulimit -f 4; {as_user} granary-tui --svg a.svg; chmod 700 ."
+    );
+    assert!(shell(&folder, &script).err.contains("cannot be written"));
+    assert_eq!(contents(&folder, "a.svg"), old);
+}
+
+#[test]
+fn a_dash_is_not_taken_for_the_name_of_a_new_log() {
+    let folder = Folder::with(&[]);
+    let ran = shell(&folder, "granary-tui run figure-7 --wal s1 -");
+    assert!(ran.code == 2 && ran.err.contains("standard output"), "{}", ran.err);
+    assert_eq!(file_count(&folder), 0);
+}
+
+#[cfg(windows)]
+#[test]
+fn a_picture_is_not_written_into_a_hidden_stream() {
+    let folder = Folder::with(&[]);
+    assert!(shell(&folder, "granary-tui --svg week:3.svg").err.contains("cannot contain `:`"));
+    assert_eq!(file_count(&folder), 0);
 }

@@ -215,3 +215,28 @@ fn a_run_too_long_for_a_command_line_is_restored_from_a_file() {
     again.press("q");
     again.end();
 }
+
+#[test]
+fn only_old_sessions_are_deleted_from_their_folder() {
+    let state = tempfile::tempdir().expect("there is room for a folder");
+    let folder = state.path().join("granary");
+    fs::create_dir(&folder).expect("there is room for a folder");
+    let session = granary::session::saved::journal::MAGIC;
+    let foreign =
+        [("run-keep-this.txt", "Notes"), ("run-best.play", session), ("run-2026-1.play", "tick")];
+    for (name, text) in foreign.into_iter().chain([("run-1-1.part", "")]) {
+        fs::write(folder.join(name), text).expect("it can be written");
+        let file = fs::File::open(folder.join(name)).expect("it is there");
+        file.set_modified(std::time::UNIX_EPOCH).expect("it is ours");
+    }
+    for number in 1..=25 {
+        fs::write(folder.join(format!("run-1-{number}.play")), session).expect("it can be written");
+    }
+    let mut pty = open(state.path(), &[]);
+    pty.press("s");
+    pty.wait_for("tick    1");
+    pty.press("q");
+    pty.end();
+    assert!(foreign.iter().all(|(name, _)| folder.join(name).exists()));
+    assert_eq!(fs::read_dir(&folder).expect("it is there").count(), 20 + foreign.len());
+}

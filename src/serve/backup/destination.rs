@@ -9,7 +9,7 @@ use crate::serve::disk::cluster_file;
 use crate::serve::disk::files::{self, TempFile, cannot};
 use crate::serve::disk::server_file::ServerFile;
 use crate::user_files;
-use anyhow::{Context, Result, ensure};
+use anyhow::{Context, Result, anyhow, ensure};
 use std::fs::File;
 use std::io::{self, Read, Write};
 use std::os::unix::fs::MetadataExt;
@@ -132,7 +132,7 @@ impl Draft<'_> {
     pub fn finish(mut self, origin: &str) -> Result<Vec<Notice>> {
         let destination = self.destination;
         self.length += destination.explain(self.sink.append(self.encoder.end()))?;
-        let kept_message = destination.explain(self.sink.finish())?;
+        let kept_message = destination.explain(self.sink.finish(&self.head))?;
         if let Some(path) = &destination.path {
             let name = destination.name.display();
             files::sync_name(path)
@@ -158,13 +158,18 @@ impl Sink<'_> {
     }
 
     /// Returns a message for the user if another file had to be moved out of the way.
-    fn finish(self) -> Result<Option<String>> {
+    fn finish(self, head: &Head) -> Result<Option<String>> {
         let mut kept_message = None;
         match self {
             Self::File(mut file, path) => {
                 file.sync()?;
-                kept_message = user_files::keep_unless(path, |old| old.starts_with(&MAGIC))?;
-                file.rename_to(path)?;
+                kept_message = user_files::keep_unless(path, |old| {
+                    Decoder::open(old).is_ok_and(|(_, earlier)| head.supersedes(&earlier))
+                })?;
+                file.rename_to(path).map_err(|error| match &kept_message {
+                    Some(message) => anyhow!("{}; {message}", error.root_cause()),
+                    None => error,
+                })?;
             }
             Self::Stream(stream) if stream.metadata()?.is_file() => files::sync(&stream)?,
             Self::Stream(_) => {}

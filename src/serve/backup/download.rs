@@ -26,12 +26,13 @@ pub fn run(
     progress: &mut Progress<'_>,
 ) -> Result<Vec<Notice>, AdminError> {
     let destination = Destination::new(file, &[]).map_err(to_refusal)?;
+    let secret = admin.cluster.secret;
     let mut attempts = 0;
     loop {
         let (leader, stream) = admin.request_backup(|line| progress.show(line))?;
         attempts += 1;
         let origin = format!("{leader}, the leader");
-        match download(stream, &origin, &destination, progress).map_err(to_failure)? {
+        match download(stream, secret, &origin, &destination, progress).map_err(to_failure)? {
             Download::Whole(notices) => return Ok(notices),
             Download::BrokenOff(error) if attempts == ATTEMPTS_MAX => {
                 return Err(AdminError::Unavailable(format!(
@@ -46,14 +47,17 @@ pub fn run(
 /// Returns an error only if retrying would not help.
 fn download(
     stream: TcpStream,
+    secret: u64,
     origin: &str,
     destination: &Destination,
     progress: &mut Progress<'_>,
 ) -> Result<Download> {
-    let (mut decoder, head) = match Decoder::open(stream) {
+    let (mut decoder, mut head) = match Decoder::open(stream) {
         Ok(opened) => opened,
         Err(error) => return Ok(Download::BrokenOff(error)),
     };
+    // This is not left to the leader, which may run an earlier release.
+    head.set_cluster(secret);
     let mut draft = destination.begin(head)?;
     loop {
         match decoder.next_part() {

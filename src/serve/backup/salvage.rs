@@ -161,7 +161,10 @@ fn salvage<'a>(
         )));
     }
     notices.push(majority_notice(intact_voters, voters, has_majority));
-    let contents = Contents::new(source.last, store, folder.cluster.as_ref());
+    let mut contents = Contents::new(source.last, store, folder.cluster.as_ref());
+    if let Some((secret, _)) = folder.cluster_identity() {
+        contents.head.set_cluster(secret);
+    }
     Ok(Some(Salvaged {
         folder,
         contents,
@@ -206,8 +209,8 @@ impl Salvaged<'_> {
         )
     }
 
-    /// Whether this store can safely replace an earlier backup. A backup does not name its cluster, so it is assumed to
-    /// be from this one.
+    /// Whether this store has all that an earlier backup has, if that is from the same cluster. If it may not be, the
+    /// destination keeps it under another name.
     fn supersedes(&self, earlier: &Head) -> bool {
         let head = &self.contents.head;
         // An old copy can have the longer log, if the cluster has since gone back to an earlier backup.

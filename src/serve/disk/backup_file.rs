@@ -19,6 +19,7 @@ use crate::sim::follow::cluster_file::ClusterSpec;
 use crate::sim::play::print::header_text;
 use anyhow::{Context, Result, bail, ensure};
 use serde::{Deserialize, Serialize};
+use siphasher::sip::SipHasher24;
 use std::io::Read;
 
 pub const MAGIC: [u8; 4] = *b"GRBK";
@@ -40,9 +41,24 @@ pub struct Head {
     pub bytes: u64,
     /// `None` if the backup is from a folder that did not show them.
     pub settings: Option<Settings>,
+    /// A fingerprint of the cluster. `None` if a folder did not show it, and in backups up to version 0.1.8.
+    pub cluster: Option<u64>,
 }
 
 impl Head {
+    /// Names the cluster by half of a keyed hash, which is too little to find its secret from.
+    pub fn set_cluster(&mut self, secret: u64) {
+        self.cluster = Some(SipHasher24::new_with_keys(secret, 0).hash(&MAGIC) >> 32);
+    }
+
+    /// Whether this backup is known to be from the same cluster as `earlier`, and at least as far ahead.
+    pub fn supersedes(&self, earlier: &Self) -> bool {
+        self.cluster.is_some()
+            && self.cluster == earlier.cluster
+            && self.term >= earlier.term
+            && self.index >= earlier.index
+    }
+
     pub fn summary(&self) -> String {
         format!("{}, up to #{} of term {}", count(self.keys, "key", "keys"), self.index, self.term)
     }
@@ -81,6 +97,7 @@ impl Contents {
             keys: store.iter().len() as u64,
             bytes: super::snapshot_file::estimate_length(&store),
             settings,
+            cluster: None,
         };
         store.forget_addresses();
         let members = Config { voters: NodeSet::first(1) }.into();

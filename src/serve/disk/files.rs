@@ -222,7 +222,7 @@ pub struct TempFile {
 }
 
 impl TempFile {
-    pub const SUFFIX: &str = ".tmp";
+    const SUFFIX: &str = ".tmp";
     /// A sync of the log may have to wait for the unsynced bytes of other files, so their number is kept small.
     const UNSYNCED_BYTES_MAX: usize = 4 << 20;
 
@@ -232,6 +232,12 @@ impl TempFile {
         let random_32_bits = random() >> 32;
         path.push(format!(".{random_32_bits:08x}{}", Self::SUFFIX));
         Self::at(path.into())
+    }
+
+    /// The name of the sibling, if [`Self::beside`] may have made this name.
+    pub fn sibling_of(name: &str) -> Option<&str> {
+        let (sibling, random) = name.strip_suffix(Self::SUFFIX)?.rsplit_once('.')?;
+        u32::from_str_radix(random, 16).is_ok().then_some(sibling)
     }
 
     fn at(path: PathBuf) -> Result<Self> {

@@ -38,7 +38,7 @@ impl FirstLogCopy {
     /// Deletes the hard links that earlier releases made, and plans copies in their place.
     pub fn replace_links(&mut self, folder: &Path) -> Result<()> {
         let live_paths = files::find_all(folder, |name| name.starts_with("log"))?;
-        for path in files::find_all(folder, |name| name.starts_with(FIRST_LOG))? {
+        for path in files::find_all(folder, record_space::is_first_log)? {
             if let Some(live_path) = live_paths.iter().find(|live| is_same_file(live, &path)) {
                 fs::remove_file(&path).with_context(cannot("delete", &path))?;
                 self.plan(live_path, path)?;

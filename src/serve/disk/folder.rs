@@ -8,7 +8,7 @@ use super::inspection::{FoundLog, Inspection, already_running_error};
 use super::log_file::{self, LogFile};
 use super::log_reader::LogEnd;
 use super::progress_file::{Checkpoint, ProgressFile};
-use super::record_space::RecordSpace;
+use super::record_space::{FIRST_LOG, RecordSpace};
 use super::server_file::{FolderFingerprint, RefusedBy, ServerFile};
 use super::snapshot_file;
 use crate::raft::ids::{Index, NODES_MAX, NodeId};
@@ -67,7 +67,12 @@ impl Folder {
             notifier.warn(warning);
         }
         // Temporary files are deleted first, because they may be what has filled the disk.
-        files::remove_all(&path, |name| name.ends_with(TempFile::SUFFIX))?;
+        files::remove_all(&path, |name| {
+            matches!(
+                TempFile::sibling_of(name).map(snapshot_file::log_name),
+                Some("log" | FIRST_LOG)
+            )
+        })?;
         let record_space = RecordSpace::new(&path);
         let folder = Self {
             server_file: ServerFile { refused: None, refused_by: None, ..server },

@@ -2,6 +2,7 @@
 
 use super::files::{self, Lock, TempFile};
 use super::folder::local_servers;
+use super::snapshot_file;
 use crate::serve::mailbox::in_background;
 use anyhow::{Error, Result};
 use std::fs::File;
@@ -60,12 +61,11 @@ impl RecordSpace {
 
     fn delete_first_log(&self) -> Result<()> {
         // A thread has an unfinished copy open, so deleting that would free nothing yet.
-        let is_unfinished =
-            |name: &str| name.starts_with(FIRST_LOG) && name.ends_with(TempFile::SUFFIX);
+        let is_unfinished = |name: &str| is_first_log(name) && TempFile::sibling_of(name).is_some();
         for path in files::find_all(&self.folder, is_unfinished)? {
             let _ = File::options().write(true).truncate(true).open(path);
         }
-        files::remove_all(&self.folder, |name| name.starts_with(FIRST_LOG))
+        files::remove_all(&self.folder, is_first_log)
     }
 
     /// Whether the record was emptied since the last call.
@@ -74,14 +74,19 @@ impl RecordSpace {
     }
 }
 
+/// Whether this is the name of the log that a record began with, of its snapshot, or of an unfinished copy of either.
+pub fn is_first_log(name: &str) -> bool {
+    snapshot_file::log_name(TempFile::sibling_of(name).unwrap_or(name)) == FIRST_LOG
+}
+
 /// Deletes a record, and the state that it began with.
 pub fn delete(folder: &Path) -> Result<()> {
     // An open handle moves the slow part of deleting into the background.
     let record = File::options().write(true).open(folder.join("record"));
-    let first_paths = files::find_all(folder, |name| name.starts_with(FIRST_LOG))?;
+    let first_paths = files::find_all(folder, is_first_log)?;
     let first_log: Vec<_> = first_paths.iter().map(File::open).collect();
     files::remove_all(folder, |name| name == "record")?;
-    files::remove_all(folder, |name| name.starts_with(FIRST_LOG))?;
+    files::remove_all(folder, is_first_log)?;
     // Where space is short it is needed now, even if a window has the record open.
     if let Ok(record) = &record
         && let Ok(disk) = rustix::fs::fstatvfs(record)

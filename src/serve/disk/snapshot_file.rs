@@ -20,6 +20,14 @@ pub fn path(log: &Path, last: Index) -> PathBuf {
     path.into()
 }
 
+/// The name of the log that a snapshot's file belongs to. Any other name is returned as it is.
+pub fn log_name(name: &str) -> &str {
+    match name.split_once(".snapshot-") {
+        Some((log, index)) if index.parse::<u64>().is_ok() => log,
+        _ => name,
+    }
+}
+
 /// Writes a snapshot durably, under a temporary name.
 pub fn write(log: &Path, snapshot: &Snapshot) -> Result<TempFile> {
     let mut file = TempFile::beside(&path(log, snapshot.last.index))?;

@@ -5,6 +5,12 @@ pub(crate) const BLANK: &str = "granary-crc32:00000000";
 const DIGITS: usize = 8;
 const LABEL: &str = BLANK.split_at(BLANK.len() - DIGITS).0;
 
+// Contexts that keep one kind of output from passing for another.
+#[cfg(feature = "tui")]
+pub(crate) const PICTURE: &str = "picture";
+#[cfg(feature = "tui")]
+pub(crate) const RECORDING: &str = "recording";
+
 /// Replaces the first [`BLANK`] with the checksum of the text and of `context`, which is not stored.
 pub(crate) fn fill_in(text: &str, context: &str) -> String {
     let mut hasher = crc32fast::Hasher::new();

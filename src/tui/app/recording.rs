@@ -2,6 +2,7 @@
 
 use super::frame::frame;
 use crate::raft::ids::Tick;
+use crate::session::saved::checksum;
 use crate::sim::history::Moment;
 use crate::tui::state::App;
 use crate::tui::toolkit::print::write_changes;
@@ -81,7 +82,7 @@ pub fn cast(pictures: &[Picture], default_colors: DefaultColors) -> String {
     let palette = ANSI_COLORS.map(|colour| format!("#{colour:06x}")).join(":");
     let theme =
         json!({ "fg": default_colors.ink, "bg": default_colors.ground, "palette": palette });
-    let header = json!({ "version": 2, "width": width, "height": height, "theme": theme });
+    let header = json!({ "version": 2, "width": width, "height": height, "theme": theme, "checksum": checksum::BLANK });
     let mut text = format!("{header}\n");
     let mut elapsed_tenths = 0;
     // Start with a hidden cursor and a blank screen.
@@ -96,7 +97,7 @@ pub fn cast(pictures: &[Picture], default_colors: DefaultColors) -> String {
     }
     // A final event gives the last frame its duration, and moves the cursor to the last row for the shell's prompt.
     write_event(elapsed_tenths, &format!("\x1b[0m\x1b[{height};1H\x1b[?25h"), &mut text);
-    text
+    checksum::fill_in(&text, checksum::RECORDING)
 }
 
 /// Appends an asciicast event: the terminal receives `output` at this time, in tenths of a second.

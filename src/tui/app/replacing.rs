@@ -1,30 +1,15 @@
 //! Decides by its contents whether a file may be replaced without asking. [`crate::user_files`] states the rule.
 
 use crate::session::Simulation;
+use crate::session::saved::checksum::{self, PICTURE, RECORDING};
 
-/// Whether `old` is an earlier output of the same kind as `new`.
+/// Whether `old` is identical to `new`, or both are unedited pictures or unedited recordings.
 ///
-/// A saved run counts only if it is identical, because people edit their plays, and an edited one looks like any other.
-pub(crate) fn is_same_kind(old: &[u8], new: &str) -> bool {
+/// A different saved run does not count, because it may be the only record of what the user did.
+pub(crate) fn is_superseded(old: &[u8], new: &str) -> bool {
     let Ok(old) = str::from_utf8(old) else { return false };
-    old == new || (is_picture(old) && is_picture(new)) || (is_recording(old) && is_recording(new))
-}
-
-/// Whether a text is one of Granary's pictures, with nothing appended.
-fn is_picture(text: &str) -> bool {
-    text.starts_with("<svg ")
-        && text.lines().nth(1).is_some_and(|line| line.starts_with("<style>text{font"))
-        && text.split_once("</svg>").is_some_and(|(_, rest)| rest.trim().is_empty())
-}
-
-/// Whether a text is one of Granary's recordings. Those that asciinema makes have a timestamp.
-fn is_recording(text: &str) -> bool {
-    let mut lines = text.lines();
-    let header = lines.next().unwrap_or_default();
-    header.starts_with(r#"{"version":2,"width":"#)
-        && !header.contains("timestamp")
-        && lines.next().is_some_and(|event| event.contains(r#""\u001b[?25l\u001b[2J"#))
-        && lines.all(|event| event.starts_with('['))
+    let are_both = |kind| checksum::matches(old, kind) && checksum::matches(new, kind);
+    old == new || are_both(PICTURE) || are_both(RECORDING)
 }
 
 /// What the user would lose if a file were replaced.
@@ -38,7 +23,7 @@ pub(crate) enum Loss {
 
 impl Loss {
     pub(crate) fn of_replacing(old: &[u8], new: &str, simulation: &Simulation) -> Self {
-        if old.is_empty() || is_same_kind(old, new) {
+        if old.is_empty() || is_superseded(old, new) {
             return Self::Nothing;
         }
         match str::from_utf8(old).ok().and_then(|old| simulation.compare_hand_ins(old, new)) {

@@ -3,21 +3,34 @@
 use std::path::is_separator;
 
 /// Removes the quotes and escapes that a shell would remove. Spaces need neither.
+///
+/// A quote that follows an ordinary character is part of the name, as in `Ada's run`.
 pub(crate) fn unquote(typed: &str) -> String {
-    let typed = typed.trim();
-    for quote in ['"', '\''] {
-        if let Some(path) = typed.strip_prefix(quote).and_then(|rest| rest.strip_suffix(quote)) {
-            return path.replace(r"'\''", "'");
-        }
-    }
     let mut path = String::new();
-    let mut characters = typed.chars().peekable();
-    while let Some(character) = characters.next() {
-        let is_escape = character == '\\' && !is_separator(character);
-        let escaped = characters.next_if(|next| is_escape && !next.is_alphanumeric());
-        path.push(escaped.unwrap_or(character));
+    let mut rest = typed.trim();
+    let mut may_open_quote = true;
+    loop {
+        if may_open_quote && let Some((quoted, after)) = split_quoted(rest) {
+            path.push_str(quoted);
+            rest = after;
+        }
+        let mut characters = rest.chars();
+        let Some(character) = characters.next() else { return path };
+        let is_escape = character == '\\'
+            && !is_separator(character)
+            && characters.as_str().starts_with(|next: char| !next.is_alphanumeric());
+        path.extend(if is_escape { characters.next() } else { Some(character) });
+        may_open_quote = is_escape || is_separator(character);
+        rest = characters.as_str();
     }
-    path
+}
+
+/// Splits off the quoted text at the start. Its closing quote comes last, or before a separator, an escape or an extension.
+fn split_quoted(text: &str) -> Option<(&str, &str)> {
+    let quote = text.chars().next().filter(|first| matches!(first, '"' | '\''))?;
+    let text = &text[1..];
+    let mut splits = text.match_indices(quote).map(|(end, _)| (&text[..end], &text[end + 1..]));
+    splits.find(|(_, after)| after.is_empty() || after.starts_with(['/', '\\', '.']))
 }
 
 /// Replaces a leading `~` or `$HOME` with the home folder, if that is known.

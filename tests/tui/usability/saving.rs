@@ -1,7 +1,7 @@
 //! The save list: choosing a format with the arrows, and names of formats that do not exist.
 
 use crate::tui::window::TestWindow;
-use granary::tui::input::{Key, KeyCode};
+use granary::tui::input::{Input, Key, KeyCode};
 use granary::tui::update::LoopRequest;
 
 /// Presses Enter, and returns the name and the contents of the file that is to be written.
@@ -65,4 +65,21 @@ fn up_and_down_move_between_the_names_of_moments() {
     window.keys("s m one Enter s m two Enter s ' Down").sees("a tick): one");
     window.keys("Down").sees("a tick): two").keys("Up Enter");
     assert_eq!(window.view().now().0, 1);
+}
+
+#[test]
+fn any_part_of_a_path_may_be_quoted_and_an_apostrophe_is_no_quote() {
+    for (typed, file) in [
+        ("Labs/\"my run\"", "Labs/my run.play"),
+        ("'Week 3'/'my run'.svg", "Week 3/my run.svg"),
+        ("Ada's and Bob's", "Ada's and Bob's.play"),
+        ("'Ada's run'", "Ada's run.play"),
+        ("Labs/'90s", "Labs/'90s.play"),
+        #[cfg(unix)]
+        (r"Labs/'Ada'\''s run'", "Labs/Ada's run.play"),
+    ] {
+        let mut window = TestWindow::of(3);
+        window.keys("W").give(&Input::Paste(typed.to_owned()));
+        assert_eq!(saved(&mut window).expect("it is written").0, file);
+    }
 }

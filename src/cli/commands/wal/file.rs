@@ -80,6 +80,9 @@ fn read_stdin() -> Result<Vec<u8>> {
 
 /// Checks in advance, as far as possible, that a new file of this name can be created.
 pub fn check_can_create(name: &OsStr) -> Result<()> {
+    if name == "-" {
+        bail!("a log cannot go to standard output, which has the run's report; name a file");
+    }
     let path = Path::new(name);
     if path.symlink_metadata().is_ok() {
         bail!("this file already exists; delete it or choose a different name");

@@ -8,11 +8,12 @@ pub(crate) mod slide;
 
 use super::print::ansi_index;
 use super::theme::Palette;
+use crate::session::saved::checksum;
 use marks::{CELL_HEIGHT, CELL_WIDTH, Layer, MARGIN, Mark, format_tenths};
 use ratatui::buffer::Buffer;
 use ratatui::style::Color;
 use std::collections::BTreeMap;
-use std::fmt::Write;
+use std::fmt::{Display, Write};
 
 /// The font is set in separate properties, because `LibreOffice` ignores the shorthand `font:`.
 const TEXT_STYLE: &str = "text{font-size:14px;font-family:'DejaVu Sans Mono',ui-monospace,Menlo,Consolas,monospace;white-space:pre}text.b{font-weight:700}";
@@ -82,10 +83,19 @@ pub fn svg(pictures: &[Picture], defaults: DefaultColors) -> String {
     for (number, visibility) in animations.iter().enumerate() {
         timeline.write_animation(number, visibility, &mut style);
     }
-    format!(
-        "<svg xmlns=\"http://www.w3.org/2000/svg\" xml:space=\"preserve\" viewBox=\"0 0 {width} {height}\" width=\"{width}\" height=\"{height}\">\n<style>{style}</style>\n<rect width=\"100%\" height=\"100%\" rx=\"6\" fill=\"{}\"/>\n{body}</svg>\n",
-        defaults.ground
-    )
+    let background =
+        format!("<rect width=\"100%\" height=\"100%\" rx=\"6\" fill=\"{}\"/>\n", defaults.ground);
+    document([width, height], &style, &(background + &body))
+}
+
+/// A whole SVG file, with its checksum.
+fn document([width, height]: [impl Display; 2], style: &str, body: &str) -> String {
+    let text = format!(
+        "<svg xmlns=\"http://www.w3.org/2000/svg\" xml:space=\"preserve\" viewBox=\"0 0 {width} {height}\" width=\"{width}\" height=\"{height}\">\n\
+         <!-- {} -->\n<style>{style}</style>\n{body}</svg>\n",
+        checksum::BLANK
+    );
+    checksum::fill_in(&text, checksum::PICTURE)
 }
 
 /// The marks of all frames, grouped by when they are visible. The groups are in drawing order.

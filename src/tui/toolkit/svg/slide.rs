@@ -2,7 +2,7 @@
 //!
 //! Terminal cells cannot make square boxes with large digits, so this does not start from a frame.
 
-use super::{DefaultColors, hex_color, xml_text};
+use super::{DefaultColors, document, hex_color, xml_text};
 use crate::raft::text::visible;
 use crate::tui::toolkit::pen::columns;
 use crate::tui::toolkit::wrap::wrap;
@@ -10,6 +10,7 @@ use ratatui::style::Style;
 use std::fmt::Write;
 use std::ops::Range;
 
+const TEXT_STYLE: &str = "text{font-family:Arial,Helvetica,sans-serif;white-space:pre}";
 const MARGIN: usize = 20;
 const BOX_SIZE: usize = 60;
 const ROW_GAP: usize = 14;
@@ -76,12 +77,11 @@ impl Slide {
         }
         let width = width + MARGIN;
         let Drawing { elements, y: height, .. } = drawing;
-        format!(
-            "<svg xmlns=\"http://www.w3.org/2000/svg\" viewBox=\"0 0 {width} {height}\" width=\"{width}\" height=\"{height}\">\n\
-             <style>text{{font-family:Arial,Helvetica,sans-serif}}</style>\n\
-             <rect width=\"100%\" height=\"100%\" fill=\"{}\"/>\n{elements}</svg>\n",
+        let body = format!(
+            "<rect width=\"100%\" height=\"100%\" fill=\"{}\"/>\n{elements}",
             colors.ground
-        )
+        );
+        document([width, height], TEXT_STYLE, &body)
     }
 }
 
