@@ -62,8 +62,15 @@ impl Callbacks for Asked {
     }
 }
 
+/// Whether a text has a character that [`steers`], other than inside the two whole emoji of the corpus.
+pub fn has_steering(text: &str) -> bool {
+    let family = "👩\u{200d}👩\u{200d}👧\u{200d}👦";
+    let keycap = "1\u{fe0f}\u{20e3}";
+    text.replace(family, "").replace(keycap, "").contains(steers)
+}
+
 /// Whether a character controls a terminal, is invisible, or changes the text direction.
-pub fn steers(letter: char) -> bool {
+fn steers(letter: char) -> bool {
     letter.is_control()
         || matches!(letter, '\u{200b}'..='\u{200f}' | '\u{2028}'..='\u{202e}')
         || matches!(letter, '\u{2060}'..='\u{206f}' | '\u{feff}' | '\u{ad}')

@@ -7,7 +7,9 @@ class Screen {
   static LETTERS = { min: 9.5, max: 15, columns: 80 };
   static FONT = "ui-monospace, 'DejaVu Sans Mono', Menlo, Consolas, monospace";
   /** Signs that take two cells. */
-  static WIDE = /^[\u1100-\u115f\u2e80-\ua4cf\uac00-\ud7a3\uf900-\ufaff\ufe30-\ufe6f\uff00-\uff60\uffe0-\uffe6]|^\p{Emoji_Presentation}/u;
+  static WIDE = /^[\u1100-\u115f\u2e80-\ua4cf\uac00-\ud7a3\uf900-\ufaff\ufe30-\ufe6f\uff00-\uff60\uffe0-\uffe6]|^\p{Emoji_Presentation}|^\p{Emoji}[\ufe0f\p{Emoji_Modifier}]/u;
+  /** A flag, or a character with all that is joined to it. */
+  static SIGN = /\p{RI}{2}|(?:\p{Emoji_Modifier_Base}\p{Emoji_Modifier}|\P{M})(?:\u200d\p{Extended_Pictographic}\p{Emoji_Modifier}?|[\p{M}\u200c\u200d\u{e0020}-\u{e007f}])*/gu;
   /** Dots, blocks and lines: pictures, and no text. */
   static PICTURE = /^[\u2500-\u259f\u2800-\u28ff]/;
   /** Which quarters of a cell are filled: 1 and 2 at the top, 4 and 8 below them. */
@@ -69,11 +71,11 @@ class Screen {
   /** Draws what has changed. Cells without a colour of their own are drawn in `ink` on `ground`. */
   draw(ground, ink, changes) {
     Object.assign(this, { ground, ink });
-    for (const [text, numbers, last] of changes.matchAll(/\x1b\[([\d;]*)([HJm])|[^\x1b]+/g)) {
+    for (const [text, numbers, last] of changes.matchAll(/\x1b\[([?\d;]*)([HJmhl])|[^\x1b]+/g)) {
       if (last === 'H') [this.row, this.column] = numbers.split(';').map(number => number - 1);
       else if (last === 'm') this.look(numbers.split(';').map(Number));
       else if (last === 'J') this.clear();
-      else this.put(text);
+      else if (!last) this.put(text);
     }
   }
 
@@ -105,7 +107,7 @@ class Screen {
 
   put(text) {
     const { pen, wide, high, row, column: first } = this;
-    const signs = /^[ -~]*$/.test(text) ? text : text.match(/\P{M}\p{M}*/gu) ?? [];
+    const signs = /^[ -~]*$/.test(text) ? text : text.match(Screen.SIGN) ?? [];
     const placed = [];
     for (const sign of signs) {
       placed.push([sign, this.column * wide]);

@@ -5,10 +5,11 @@
 //! escape consists of printable characters. The price is that a backslash is not escaped, so the text `\n` and an actual
 //! line feed look alike.
 //!
-//! Sentences use [`short`]. Machine-readable output uses [`exact`], which does tell the two apart. Text files are
+//! Sentences use [`short`]. Traces use [`exact`], which does tell the two apart, and JSON uses [`for_json`]. Text files are
 //! read through [`decode`].
 
 mod decoder;
+mod shaping;
 
 use std::borrow::Cow;
 use std::fmt::{Display, Write};
@@ -54,15 +55,10 @@ const COMBINING_MARKS: [(char, char); 5] = [
 
 /// Escapes control characters and invisible characters: `\n`, `\e`, `\x07`, `\u{202e}`.
 ///
-/// Wide characters stay, and so do up to [`MARKS_MAX`] accents per character. Text that needs no escape is borrowed.
+/// Wide characters stay, and so do up to [`MARKS_MAX`] accents per character, and the joiners and selectors inside an emoji
+/// or a word that is spelled with them. Text that needs no escape is borrowed.
 pub fn visible(text: &str) -> Cow<'_, str> {
-    let Some(first) = first_to_escape(text) else {
-        return Cow::Borrowed(text);
-    };
-    let mut out = String::with_capacity(text.len() + 16);
-    out.push_str(&text[..first]);
-    push_escaped(&mut out, &text[first..], marks_at_end(&text[..first]));
-    Cow::Owned(out)
+    escape_with(text, escape)
 }
 
 /// Like [`visible`], for bytes that should be UTF-8. An invalid byte is written like `\xff`.
@@ -72,7 +68,7 @@ pub fn visible_bytes(bytes: &[u8]) -> Cow<'_, str> {
     }
     let mut out = String::with_capacity(bytes.len() * 2);
     for chunk in bytes.utf8_chunks() {
-        push_escaped(&mut out, chunk.valid(), 0);
+        out.push_str(&visible(chunk.valid()));
         for byte in chunk.invalid() {
             escape_byte(&mut out, *byte);
         }
@@ -92,6 +88,25 @@ pub fn exact(bytes: &[u8]) -> String {
     visible_bytes(&doubled).into_owned()
 }
 
+/// A key or a value as a string for JSON: the text itself or, if it is not UTF-8, its [`exact`] form.
+pub fn for_json(bytes: &[u8]) -> String {
+    str::from_utf8(bytes).map_or_else(|_| exact(bytes), str::to_owned)
+}
+
+/// The bytes in hexadecimal, unless they are UTF-8. JSON has this beside [`for_json`], whose escapes could be real text.
+pub fn hex_unless_text(bytes: &[u8]) -> Option<String> {
+    str::from_utf8(bytes).is_err().then(|| hex(bytes))
+}
+
+/// Two hexadecimal digits per byte.
+pub fn hex(bytes: &[u8]) -> String {
+    let mut digits = String::with_capacity(2 * bytes.len());
+    for byte in bytes {
+        write!(digits, "{byte:02x}").expect("writing to a String cannot fail");
+    }
+    digits
+}
+
 /// A key or a value within a sentence: a plain word as it is, other text in quotes, and no more than
 /// [`TEXT_CHARS_MAX`] characters of it.
 pub fn short(bytes: &[u8]) -> String {
@@ -104,11 +119,13 @@ pub fn short(bytes: &[u8]) -> String {
 
 /// Escapes enough of `bytes` to show `chars_max` characters. If they have more, also returns where to cut the result.
 pub(crate) fn escaped_prefix(bytes: &[u8], chars_max: usize) -> (Cow<'_, str>, Option<usize>) {
-    // A character has at most four bytes.
-    let head = &bytes[..bytes.len().min(chars_max.saturating_mul(4))];
+    // A character has at most four bytes, and whether it is escaped depends on a few that follow it.
+    let chars_read = chars_max.saturating_add(shaping::LOOK_AHEAD);
+    let head = &bytes[..bytes.len().min(chars_read.saturating_mul(4))];
     let escaped = visible_bytes(head);
     let end = escaped.char_indices().nth(chars_max).map(|(end, _)| end);
-    let end = end.or((head.len() < bytes.len()).then_some(escaped.len()));
+    // A joiner that has lost its second half would be escaped when it is shown.
+    let end = end.map(|end| escaped[..end].trim_end_matches(is_unseen).len());
     (escaped, end)
 }
 
@@ -137,52 +154,33 @@ pub fn in_quotes(text: &str) -> String {
 
 /// Escapes the same characters in a line of JSON, as `\u202e`. They can occur only inside its strings.
 pub fn visible_json(line: &str) -> Cow<'_, str> {
-    let Some(first) = first_to_escape(line) else {
-        return Cow::Borrowed(line);
-    };
-    let mut out = line[..first].to_owned();
-    let mut mark_count = marks_at_end(&line[..first]);
-    for character in line[first..].chars() {
-        mark_count = marks_after(character, mark_count);
-        if !needs_escape(character, mark_count) {
-            out.push(character);
-            continue;
-        }
+    escape_with(line, |out, character| {
         for unit in character.encode_utf16(&mut [0; 2]) {
             write!(out, "\\u{unit:04x}").expect("writing to a String cannot fail");
         }
-    }
-    Cow::Owned(out)
+    })
 }
 
-/// The byte offset of the first character that needs an escape.
-fn first_to_escape(text: &str) -> Option<usize> {
+/// Replaces each character that needs an escape with what `escape` appends for it.
+fn escape_with(text: &str, escape: fn(&mut String, char)) -> Cow<'_, str> {
     // Most text is plain ASCII, which is faster to check byte by byte.
     let ascii_len = text.bytes().take_while(|byte| (b' '..=b'~').contains(byte)).count();
+    let mut out = String::new();
+    let mut copied_len = 0;
     let mut mark_count = 0;
     for (offset, character) in text[ascii_len..].char_indices() {
+        let start = ascii_len + offset;
+        let end = start + character.len_utf8();
         mark_count = marks_after(character, mark_count);
-        if needs_escape(character, mark_count) {
-            return Some(ascii_len + offset);
+        if needs_escape(character, mark_count)
+            && !shaping::shapes(&text[..start], character, &text[end..])
+        {
+            out.push_str(&text[copied_len..start]);
+            escape(&mut out, character);
+            copied_len = end;
         }
     }
-    None
-}
-
-fn marks_at_end(text: &str) -> usize {
-    text.chars().rev().take_while(|character| is_in(&COMBINING_MARKS, *character)).count()
-}
-
-/// Appends `text` with escapes. `mark_count` is the number of combining marks directly before it.
-fn push_escaped(out: &mut String, text: &str, mut mark_count: usize) {
-    for character in text.chars() {
-        mark_count = marks_after(character, mark_count);
-        if needs_escape(character, mark_count) {
-            escape(out, character);
-        } else {
-            out.push(character);
-        }
-    }
+    if copied_len == 0 { Cow::Borrowed(text) } else { Cow::Owned(out + &text[copied_len..]) }
 }
 
 /// The number of combining marks in a row that end with this character; 0 if it is not a mark.
@@ -190,7 +188,7 @@ fn marks_after(character: char, marks_before: usize) -> usize {
     if is_in(&COMBINING_MARKS, character) { marks_before + 1 } else { 0 }
 }
 
-/// Whether the character must be escaped. `mark_count` is what [`marks_after`] returned for it.
+/// Whether the character, taken alone, must be escaped. `mark_count` is what [`marks_after`] returned for it.
 fn needs_escape(character: char, mark_count: usize) -> bool {
     if mark_count > 0 {
         return mark_count > MARKS_MAX;

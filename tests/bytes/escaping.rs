@@ -77,3 +77,28 @@ fn escaping_is_idempotent() {
         assert_eq!(visible(&once), once);
     }
 }
+
+#[test]
+fn joiners_and_selectors_stay_only_where_they_shape_their_neighbours() {
+    let wales = "🏴\u{e0067}\u{e0062}\u{e0077}\u{e006c}\u{e0073}\u{e007f}";
+    for text in [
+        "❤\u{fe0f}\u{200d}🔥",
+        "1\u{fe0f}\u{20e3}",
+        "می\u{200c}روم",
+        "ශ්\u{200d}රී",
+        "葛\u{e0100}",
+        wales,
+    ] {
+        assert_eq!(visible(text), text);
+        assert_eq!(visible(&format!("\t{text}")), format!("\\t{text}"));
+    }
+    for (text, expected) in [
+        ("a\u{200d}b\u{200c}1\u{fe0f}", r"a\u{200d}b\u{200c}1\u{fe0f}"),
+        ("🙂\u{200d}", r"🙂\u{200d}"),
+        ("❤\u{fe0f}\u{fe0f}", "❤\u{fe0f}\\u{fe0f}"),
+        ("🏴\u{e0067}\u{e007f}", r"🏴\u{e0067}\u{e007f}"),
+        ("ی\u{202e}ر", r"ی\u{202e}ر"),
+    ] {
+        assert_eq!(visible(text), expected);
+    }
+}

@@ -4,7 +4,7 @@
 use crate::cli::{Folder, Ran, run, run_with};
 use crate::corpus::{Case, corpus};
 use crate::effort::short_or_long;
-use crate::terminal_emulator::{having_read, steers};
+use crate::terminal_emulator::{has_steering, having_read};
 use granary::command::Command;
 use granary::ids::{Index, Term};
 use granary::log::wal::{new_file, put_frame};
@@ -19,8 +19,7 @@ fn check(case: &Case, ran: &Ran, lines: usize) {
     let streams = [(&ran.out, "output"), (&ran.err, "errors")];
     for (text, stream) in streams.into_iter().filter(|(text, _)| !text.is_empty()) {
         let what = format!("{} on {stream}: {text:.300}", case.name);
-        let steers = |letter: char| letter != '\n' && steers(letter);
-        assert!(!text.contains(steers), "{what}");
+        assert!(!text.split('\n').any(has_steering), "{what}");
         let seen = having_read(text.replace('\n', "\r\n").as_bytes(), SIZE);
         assert!(seen.callbacks().0.is_empty(), "{what}: {:?}", seen.callbacks());
         let fits = |line: &str| line.chars().count() * 2 < usize::from(SIZE.0);

@@ -22,6 +22,7 @@ mod run_output;
 mod slides;
 mod unusual_arguments;
 mod user_files;
+mod user_text;
 mod wal;
 #[cfg(windows)]
 mod windows;

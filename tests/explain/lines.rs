@@ -115,6 +115,8 @@ fn control_characters_from_clients_are_escaped_in_traces_json_and_sentences() {
     assert_eq!(exact(&key), spelled);
     let parsed: Value = serde_json::from_str(&json).expect("the line is JSON");
     assert_eq!(parsed["key"], spelled);
+    assert!(parsed["key_hex"].as_str().is_some_and(|hex| hex.ends_with("c3a4ffc3")), "{json}");
+    assert!(!trace.contains("key_hex"), "{trace}");
     assert!(trace.ends_with(r#"value="none""#), "a client's none is not the word none: {trace}");
 }
 

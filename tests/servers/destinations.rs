@@ -2,7 +2,7 @@
 
 use super::backup::{fill_with_large_values, restored, small_backup};
 use super::cluster::{Cluster, signal, within_patience};
-use super::redis::Answer;
+use super::redis::{Answer, Connection};
 use crate::shell::unprivileged;
 use std::fs;
 use std::io::{Read, Write};
@@ -175,4 +175,54 @@ fn a_terminal_is_neither_written_nor_read() {
         crate::pty::Pty::in_a_shell(script, &[("DATA", &cluster.top().to_string_lossy())]);
     terminal.wait_for("ended with 2");
     assert_eq!(terminal.shown().matches("put is a terminal").count(), 2, "{}", terminal.shown());
+}
+
+#[test]
+fn a_backup_is_kept_if_it_is_write_protected_or_from_another_cluster() {
+    let (_other, foreign) = small_backup();
+    let (mut cluster, _) = small_backup();
+    cluster.set("Home town", "New York");
+    for (command, name) in [("backup", "live"), ("backup --from granary/s1", "stopped")] {
+        if name == "stopped" {
+            cluster.stop();
+        }
+        let foreign = foreign.display();
+        let back_up = format!("granary-tui {command} {name}");
+        let script = format!("cp '{foreign}' {name}; {back_up} && cmp '{foreign}' {name}.bak");
+        assert_says(&cluster, &script, 0, "kept as");
+        let script = format!("cp store.backup {name}; {back_up} && test ! -e {name}.2.bak");
+        assert_says(&cluster, &script, 0, "2 keys");
+        assert_says(&cluster, &format!("chmod 400 {name}; {back_up}"), 0, ".2.bak");
+    }
+}
+
+#[test]
+fn a_server_deletes_only_its_own_files_from_its_folder() {
+    let (mut cluster, _) = small_backup();
+    cluster.stop();
+    let folder = cluster.folder(1);
+    let own = ["log.0badf00d.tmp", "record.log.snapshot-7.0badf00d.tmp", "record.log.snapshot-7"];
+    let foreign = ["notes.tmp", "log.old.tmp", "record.log.bak", "record.log.snapshot-7.gz"];
+    for name in own.iter().chain(&foreign) {
+        fs::write(folder.join(name), "text").expect("it can be written");
+    }
+    let cluster = cluster.start_with("");
+    assert_eq!(cluster.admin("new-run").0, 0);
+    within_patience(|| own.iter().all(|name| !folder.join(name).exists()).then_some(()));
+    for name in foreign {
+        assert!(folder.join(name).exists(), "{name}");
+    }
+}
+
+#[test]
+fn json_has_a_key_that_is_not_text_beside_one_that_looks_like_its_escape() {
+    let mut cluster = Cluster::start(1);
+    cluster.set("\\xff", "Text");
+    let mut client = Connection::open(cluster.address(1)).expect("it listens");
+    client.send_bytes(b"*3\r\n$3\r\nSET\r\n$1\r\n\xff\r\n$1\r\nA\r\n").expect("it reads");
+    assert_eq!(client.read().expect("it answers"), Answer::simple("OK"));
+    cluster.stop();
+    let state = r#""kv":{"\\xff":"Text"},"kv_hex":{"ff":"41"}"#;
+    assert_says(&cluster, "granary-tui run --json --state granary", 0, state);
+    assert_says(&cluster, "granary-tui wal --json granary/s1/log", 0, r#""key_hex":"ff""#);
 }

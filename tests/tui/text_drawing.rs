@@ -134,3 +134,26 @@ fn incremental_updates_give_the_same_screen_as_a_full_redraw() {
         shown = next;
     }
 }
+
+#[test]
+fn an_emoji_sequence_takes_two_columns_even_if_the_terminal_disagrees() {
+    let theme = Theme::default();
+    let area = Rect::new(0, 0, 12, 1);
+    for emoji in ["❤\u{fe0f}", "👩\u{200d}👩\u{200d}👧\u{200d}👦", "👍🏽", "🇩🇪", "1\u{fe0f}\u{20e3}"]
+    {
+        assert_eq!(columns(emoji), 2, "{emoji}");
+        assert_eq!(wrap(&emoji.repeat(2), 3), [emoji; 2]);
+        let mut frames = [(); 3].map(|()| Buffer::empty(area));
+        Pen::on(&mut frames[1], area, 0, &theme).text("ooo", PLAIN);
+        Pen::on(&mut frames[2], area, 0, &theme).cut(&emoji.repeat(3), 4, PLAIN);
+        assert_eq!(frames[2][(0, 0)].symbol(), emoji);
+        let mut output = String::new();
+        write_changes(&frames[0], &frames[1], &mut output);
+        write_changes(&frames[1], &frames[2], &mut output);
+        // This terminal gives each character its own width.
+        let terminal = having_read(output.as_bytes(), (12, 2));
+        assert_eq!(terminal.screen().cell(0, 2).expect("it is on the screen").contents(), "…");
+        let shown = terminal.screen().contents();
+        assert!(!shown.contains('o') && shown.trim_end().ends_with('…'), "{shown}");
+    }
+}

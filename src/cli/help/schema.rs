@@ -18,7 +18,8 @@ pub fn run_page() -> String {
         &format!(
             "JSON lines: with `run --json` every line is one object, in version {SCHEMA_VERSION} of this schema. Within \
              a version, names and meanings do not change; fields, events and kinds of lines may be added. A server is written \"s1\"; \
-             text from clients and files is escaped, so that no line contains a control character."
+             keys and values are their real text, in JSON's own escapes, so that no line contains a control character. One that is \
+             not UTF-8 is written like \\xff, and its bytes follow in `key_hex`, `value_hex`, `found_hex` or `kv_hex`."
         ),
         &mut lines,
     );

@@ -1,4 +1,4 @@
-//! Quotes for the commands that are printed or copied: for a POSIX shell or, on Windows, for PowerShell and cmd.
+//! Quotes for the commands that are printed or copied: for a POSIX shell and fish or, on Windows, for PowerShell and cmd.
 
 const IS_WINDOWS: bool = cfg!(windows);
 
@@ -15,7 +15,22 @@ const ESCAPE_DOUBLE_QUOTES: &str = r#"-replace '(\\*)"',('$1$1\"','$0')[$PSNativ
 
 /// Quotes any text as one word of this system's shell.
 pub fn in_shell_quotes(text: &str) -> String {
-    if IS_WINDOWS { in_windows_quotes(text) } else { format!("'{}'", text.replace('\'', r"'\''")) }
+    if IS_WINDOWS { in_windows_quotes(text) } else { in_unix_quotes(text) }
+}
+
+/// Between single quotes, fish reads `\\` and `\'` as escapes, and other shells do not. Such a backslash goes outside them.
+fn in_unix_quotes(text: &str) -> String {
+    let mut word = String::from("'");
+    let mut characters = text.chars().peekable();
+    while let Some(character) = characters.next() {
+        match (character, characters.peek()) {
+            ('\'', _) | ('\\', None | Some('\\' | '\'')) => {
+                word.extend(['\'', '\\', character, '\''])
+            }
+            _ => word.push(character),
+        }
+    }
+    word + "'"
 }
 
 /// A file name as a shell word that no program mistakes for an option, quoted only if necessary.

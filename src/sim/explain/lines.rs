@@ -4,7 +4,7 @@
 //! `last_index` and `last_term`. A line never contains a line break or any other terminal control character. Fields are
 //! never removed within a version; [`SCHEMA_VERSION`] increases when a name or its meaning changes.
 
-use crate::raft::text::in_quotes;
+use crate::raft::text::{exact, in_quotes, visible_json};
 use crate::sim::cluster::event::{Cause, ClusterEvent};
 use serde_json::{Map, Value, json, to_value};
 use std::fmt::Write as _;
@@ -15,8 +15,22 @@ pub const SCHEMA_VERSION: u64 = 2;
 /// Fields with client data, which a trace always quotes.
 const TEXT_FIELDS: [&str; 2] = ["key", "value"];
 
-/// An event's fields, apart from its keyword and detail.
+/// An event's fields, apart from its keyword and detail. Keys and values are in their [`exact`] form.
 pub fn fields(event: &ClusterEvent) -> Map<String, Value> {
+    let mut fields = json_fields(event);
+    for name in TEXT_FIELDS {
+        let Some(Value::String(text)) = fields.get(name) else { continue };
+        let escaped = exact(text.as_bytes());
+        // Bytes that are not text are in that form already.
+        if fields.shift_remove(&format!("{name}_hex")).is_none() {
+            fields[name] = escaped.into();
+        }
+    }
+    fields
+}
+
+/// Like [`fields`], with the real text of keys and values.
+fn json_fields(event: &ClusterEvent) -> Map<String, Value> {
     let serialized =
         to_value(&event.fact).expect("an event has only numbers and strings, so it serializes");
     let mut fields = Map::new();
@@ -77,9 +91,9 @@ pub fn json_line(event: &ClusterEvent, file: &str, line: u64) -> String {
         "detail": event.fact.detail_word(),
     });
     if let Value::Object(object) = &mut object {
-        object.extend(fields(event));
+        object.extend(json_fields(event));
     }
-    object.to_string()
+    visible_json(&object.to_string()).into_owned()
 }
 
 /// Formats a value for a trace line, without quotes.

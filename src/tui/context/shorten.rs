@@ -4,8 +4,10 @@ use super::words;
 use crate::tui::toolkit::pen::{columns, cut_outside_numbers, fitting_len};
 use crate::tui::toolkit::theme::Theme;
 
-/// The most bytes, or characters including combining marks, that are read for one column.
-const BYTES_PER_COLUMN: usize = 4;
+/// The most bytes that are read for one column. An emoji of two columns can have 35.
+const BYTES_PER_COLUMN: usize = 20;
+/// The same in characters, including combining marks and joiners.
+const CHARS_PER_COLUMN: usize = 5;
 /// The characters that are read beyond that, to see whether a number goes on.
 const LOOK_AHEAD: usize = 32;
 /// From this width on, a shortened URL or path keeps both ends.
@@ -27,7 +29,7 @@ pub(crate) fn value(bytes: &[u8], width: u16, theme: &Theme) -> String {
 
 /// The whole text if it fits, or else its start: `https://exa…`.
 pub(crate) fn start(bytes: &[u8], width: u16, theme: &Theme) -> String {
-    let text = words::value(bytes, usize::from(width) * BYTES_PER_COLUMN + LOOK_AHEAD);
+    let text = words::value(bytes, usize::from(width) * CHARS_PER_COLUMN + LOOK_AHEAD);
     if columns(&text) <= width {
         return text;
     }

@@ -20,6 +20,7 @@ use crate::tui::feed::request_names::explain_with_request_names;
 use crate::tui::toolkit::pen::{columns, cut_outside_numbers};
 use crate::tui::toolkit::theme::Theme;
 use ratatui::text::{Line, Span};
+use unicode_segmentation::UnicodeSegmentation;
 
 pub(crate) use crate::raft::node::event::words::{actions, count, entries};
 
@@ -43,7 +44,7 @@ pub(crate) fn tail(text: &str, width: u16) -> &str {
     }
     let mut used_columns = 0_u16;
     let mut start = text.len();
-    for (offset, _) in text.char_indices().rev() {
+    for (offset, _) in text.grapheme_indices(true).rev() {
         used_columns = used_columns.saturating_add(columns(&text[offset..start]));
         if used_columns > width {
             break;

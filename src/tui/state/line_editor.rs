@@ -1,10 +1,9 @@
 //! The editing keys of a text field, which the prompt and the help's search share.
 //!
-//! Positions are byte offsets, always at the start of a character of non-zero width, so that an accent is never separated
-//! from its letter.
+//! Positions are byte offsets. The cursor moves by graphemes, so it never splits an accented letter, a syllable or an emoji.
 
 use crate::tui::toolkit::input::{Key, KeyCode};
-use unicode_width::UnicodeWidthChar;
+use unicode_segmentation::UnicodeSegmentation;
 
 /// An editing command.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
@@ -87,32 +86,31 @@ impl Edit {
 impl CursorMove {
     fn target(self, text: &str, cursor: usize) -> usize {
         let (before, after) = text.split_at(cursor);
-        let is_separator = |character| !is_word_char(character);
+        let mut before = before.graphemes(true).rev();
+        let mut after = after.graphemes(true);
         match self {
             Self::Start => 0,
             Self::End => text.len(),
-            Self::LetterBefore => before.rfind(has_width).unwrap_or(0),
-            Self::LetterAfter => {
-                let next =
-                    after.char_indices().skip(1).find(|(_, character)| has_width(*character));
-                next.map_or(text.len(), |(offset, _)| cursor + offset)
-            }
-            Self::WordBefore => {
-                before.trim_end_matches(is_separator).trim_end_matches(is_word_char).len()
-            }
-            Self::WordAfter => {
-                text.len()
-                    - after.trim_start_matches(is_separator).trim_start_matches(is_word_char).len()
-            }
+            Self::LetterBefore => cursor - before.next().map_or(0, str::len),
+            Self::LetterAfter => cursor + after.next().map_or(0, str::len),
+            Self::WordBefore => cursor - len_through_word(before),
+            Self::WordAfter => cursor + len_through_word(after),
         }
     }
 }
 
-fn has_width(character: char) -> bool {
-    character.width().unwrap_or(0) > 0
-}
-
-/// Spaces and signs such as `=` and `|` separate words. Accents belong to their letters.
-fn is_word_char(character: char) -> bool {
-    character.is_alphanumeric() || matches!(character, '_' | '-' | '.') || !has_width(character)
+/// The bytes up to the far end of the first word. Spaces and signs such as `=` and `|` separate words.
+fn len_through_word<'a>(graphemes: impl Iterator<Item = &'a str>) -> usize {
+    let mut len = 0;
+    let mut was_in_word = false;
+    for grapheme in graphemes {
+        let is_in_word =
+            grapheme.starts_with(|first: char| first.is_alphanumeric() || "_-.".contains(first));
+        if was_in_word && !is_in_word {
+            break;
+        }
+        was_in_word = is_in_word;
+        len += grapheme.len();
+    }
+    len
 }

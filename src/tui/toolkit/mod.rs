@@ -5,6 +5,7 @@
 //! output.
 
 pub(crate) mod dots;
+pub(crate) mod glyphs;
 pub(crate) mod heading;
 pub(crate) mod input;
 pub(crate) mod logo;

@@ -3,13 +3,14 @@
 //! It truncates text that does not fit, marks the cut, and escapes unsafe characters. It writes cells in place, and plain
 //! text needs no allocation. Panes use the pen and [`super::theme`] instead of touching cells.
 
+use super::glyphs::{char_width, glyphs, symbol_width};
 use super::theme::Theme;
 use crate::raft::text::visible;
 use ratatui::buffer::{Buffer, Cell};
 use ratatui::layout::Rect;
 use ratatui::style::Style;
 use ratatui::text::Line;
-use unicode_width::UnicodeWidthChar;
+use unicode_segmentation::UnicodeSegmentation;
 
 /// Replacement for a control character that was not escaped.
 const REPLACEMENT: char = '?';
@@ -71,14 +72,10 @@ impl<'b> Pen<'b> {
         }
         let text = visible(text);
         if fitting_len(&text, width) == text.len() {
-            for character in text.chars() {
-                self.symbol(character, style);
-            }
+            self.put_escaped(&text, style);
         } else if width > 0 {
             // Keep the last column free for the cut mark.
-            for character in cut_outside_numbers(&text, fitting_len(&text, width - 1)).chars() {
-                self.symbol(character, style);
-            }
+            self.put_escaped(cut_outside_numbers(&text, fitting_len(&text, width - 1)), style);
             self.symbol(self.cut_mark, style);
         }
         self
@@ -181,6 +178,17 @@ impl<'b> Pen<'b> {
         self
     }
 
+    fn put_escaped(&mut self, text: &str, style: Style) {
+        for (glyph, width) in glyphs(text) {
+            if let Ok(character) = glyph.parse() {
+                self.symbol(character, style);
+            } else if self.cursor + width <= self.end {
+                self.repeat(' ', cells(width), style);
+                self.cells[self.cursor - width].set_symbol(glyph);
+            }
+        }
+    }
+
     fn put(&mut self, character: char, style: Style) {
         let cell = &mut self.cells[self.cursor];
         // Most of a frame is blank, and a new frame starts out blank.
@@ -193,7 +201,7 @@ impl<'b> Pen<'b> {
 
     /// Adds a combining mark to the previous cell. Drops it if there is no such cell, or the cell is full.
     fn combine_with_last(&mut self, mark: char) {
-        let is_wide = |cell: &Cell| cell.symbol().chars().next().map(char_width) == Some(2);
+        let is_wide = |cell: &Cell| symbol_width(cell.symbol()) == 2;
         let cell = match &mut self.cells[..self.cursor] {
             [.., wide, _] if is_wide(wide) => wide,
             [.., last] => last,
@@ -216,7 +224,7 @@ pub fn columns(text: &str) -> u16 {
     if is_plain(text) {
         return cells(text.len());
     }
-    let width = visible(text).chars().map(char_width).sum::<usize>();
+    let width = glyphs(&visible(text)).map(|(_, width)| width).sum::<usize>();
     cells(width)
 }
 
@@ -225,15 +233,7 @@ fn is_plain(text: &str) -> bool {
     text.bytes().all(|byte| matches!(byte, b' '..=b'~'))
 }
 
-/// The display width of one character, as [`Pen::symbol`] writes it.
-pub(crate) fn char_width(character: char) -> usize {
-    match character {
-        ' '..='~' => 1,
-        _ => character.width().unwrap_or(1),
-    }
-}
-
-/// How many bytes of a text fit into `width` columns.
+/// How many bytes of a text fit into `width` columns, without splitting an emoji or a syllable.
 pub(crate) fn fitting_len(text: &str, width: u16) -> usize {
     let width = usize::from(width);
     // No character is wider than its length in bytes.
@@ -241,10 +241,12 @@ pub(crate) fn fitting_len(text: &str, width: u16) -> usize {
         return text.len();
     }
     let mut used = 0;
-    for (offset, character) in text.char_indices() {
-        used += char_width(character);
+    let mut len = 0;
+    for (glyph, glyph_width) in glyphs(text) {
+        used += glyph_width;
+        len += glyph.len();
         if used > width {
-            return offset;
+            return text[..len].grapheme_indices(true).next_back().map_or(0, |(start, _)| start);
         }
     }
     text.len()
@@ -312,7 +314,7 @@ pub fn wipe(area: Rect, buffer: &mut Buffer) {
         // A wide character that straddles the left edge must not cover the area's first column.
         if let Some(left) = area.x.checked_sub(1)
             && let Some(cell) = buffer.cell_mut((left, y))
-            && columns(cell.symbol()) > 1
+            && symbol_width(cell.symbol()) > 1
         {
             cell.reset();
         }

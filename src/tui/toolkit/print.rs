@@ -4,7 +4,7 @@
 //! requested, a line has its styles as escape sequences, and resets them at its end. [`write_changes`] updates a screen
 //! that already shows a frame.
 
-use super::pen::char_width;
+use super::glyphs::{char_width, emoji_sequence, symbol_width};
 use ratatui::buffer::{Buffer, Cell};
 use ratatui::style::{Color, Modifier};
 
@@ -79,9 +79,9 @@ pub fn write_changes(old: &Buffer, new: &Buffer, out: &mut String) {
         let mut rewrites_rest = false;
         let mut column = 0;
         while let Some(cell) = new_cells.get(column) {
-            let cell_columns = cell_width(cell);
+            let cell_columns = symbol_width(cell.symbol());
             if rewrites_rest || *cell != old_cells[column] {
-                rewrites_rest |= cell_columns > 1 || cell_width(&old_cells[column]) > 1;
+                rewrites_rest |= cell_columns > 1 || symbol_width(old_cells[column].symbol()) > 1;
                 if cursor != Some(column) {
                     write_cursor_move(row, column, out);
                 }
@@ -90,7 +90,11 @@ pub fn write_changes(old: &Buffer, new: &Buffer, out: &mut String) {
                     write_style(style, out);
                     current_style = Some(style);
                 }
-                out.push_str(cell.symbol());
+                if cell_columns > 1 && emoji_sequence(cell.symbol()).is_some() {
+                    write_emoji_sequence(cell.symbol(), (row, column), width, out);
+                } else {
+                    out.push_str(cell.symbol());
+                }
                 // Terminals disagree on the width of some wide characters, so reposition the cursor after one.
                 cursor = if cell_columns == 1 { Some(column + 1) } else { None };
             }
@@ -99,6 +103,25 @@ pub fn write_changes(old: &Buffer, new: &Buffer, out: &mut String) {
     }
     if current_style.is_some_and(|style| style != CellStyle::PLAIN) {
         write_style(CellStyle::PLAIN, out);
+    }
+}
+
+/// Appends an emoji of several characters at the cursor. A terminal that does not know it draws the characters one by one,
+/// so it may leave the second cell as it was, or run past the end of the row.
+fn write_emoji_sequence(
+    emoji: &str,
+    (row, column): (usize, usize),
+    row_width: usize,
+    out: &mut String,
+) {
+    const WRAP_OFF: &str = "\x1b[?7l";
+    const WRAP_ON: &str = "\x1b[?7h";
+    out.push_str("  ");
+    write_cursor_move(row, column, out);
+    if column + emoji.chars().map(char_width).sum::<usize>() > row_width {
+        out.extend([WRAP_OFF, emoji, WRAP_ON]);
+    } else {
+        out.push_str(emoji);
     }
 }
 
@@ -121,15 +144,10 @@ pub(super) fn cells(buffer: &Buffer, row: u16) -> Vec<&Cell> {
             continue;
         }
         let cell = &buffer[(column, row)];
-        covered_columns = cell_width(cell) - 1;
+        covered_columns = symbol_width(cell.symbol()) - 1;
         cells.push(cell);
     }
     cells
-}
-
-/// The width of a cell's character. Combining marks add nothing.
-fn cell_width(cell: &Cell) -> usize {
-    cell.symbol().chars().next().map_or(1, char_width).max(1)
 }
 
 /// Appends the SGR sequence that sets this style, whatever the previous one was.

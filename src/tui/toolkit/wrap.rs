@@ -1,5 +1,6 @@
 //! Word wrapping, for the window and for printed text.
 
+use super::glyphs::glyphs;
 use super::pen::columns;
 
 /// Wraps `text` beside `margin`, and indents the following lines by the margin's width. `width` includes the margin.
@@ -46,13 +47,13 @@ fn wrap_line(line: &str, width: u16, lines: &mut Vec<String>) {
         if !current.is_empty() {
             lines.push(std::mem::take(&mut current));
         }
-        for character in word.chars() {
+        for (glyph, _) in glyphs(word) {
             let is_first_on_line = current.is_empty();
-            current.push(character);
+            current.push_str(glyph);
             if columns(&current) > width && !is_first_on_line {
-                current.pop();
+                current.truncate(current.len() - glyph.len());
                 lines.push(std::mem::take(&mut current));
-                current.push(character);
+                current.push_str(glyph);
             }
         }
         current_width = columns(&current);

@@ -3,7 +3,7 @@
 
 use crate::corpus::corpus;
 use crate::effort::short_or_long;
-use crate::terminal_emulator::{REPLACEMENT, having_read, steers};
+use crate::terminal_emulator::{REPLACEMENT, has_steering, having_read};
 use crate::tui::frame_text::blank;
 use crate::tui::window::TestWindow;
 use granary::cluster::Setup;
@@ -65,7 +65,7 @@ fn check(window: &mut TestWindow, what: &str) {
                 continue;
             }
             let symbol = drawn[(column, row)].symbol();
-            assert!(!symbol.contains(steers), "{what}: {symbol:?}");
+            assert!(!has_steering(symbol), "{what}: {symbol:?}");
             covered = columns(symbol).saturating_sub(1);
             let cell = seen.screen().cell(row, column).expect("it is on the screen");
             let wanted = symbol.chars().next();
@@ -87,7 +87,7 @@ fn check_printed(window: &mut TestWindow, what: &str) {
     let seen = having_read(lines.join("\r\n").as_bytes(), window.size);
     assert!(seen.callbacks().0.is_empty(), "{what}: {:?}", seen.callbacks());
     for line in frame_lines(&mut window.app, window.size, false) {
-        assert!(!line.contains(steers), "{what}: {line:?}");
+        assert!(!has_steering(&line), "{what}: {line:?}");
     }
 }
 

@@ -1,13 +1,16 @@
 //! The client prompt, `c`.
 
 use super::{assert_refused, assert_runs, elected};
+use crate::cli::{Folder, run, run_with};
 use crate::tui::window::TestWindow;
 use granary::ids::NodeId;
+use granary::play::print;
 use granary::rng::{Purpose, SeededRng};
 use granary::session::Simulation;
 use granary::session::StatementOutcome;
 use granary::session::saved::journal::whole_text;
 use granary::session::saved::saving::{replay_statements, saved_text};
+use serde_json::{Value, json};
 
 #[test]
 fn verbs_ignore_case_and_keys_keep_it() {
@@ -132,11 +135,104 @@ fn store(simulation: &Simulation) -> Vec<(Vec<u8>, Vec<u8>)> {
     node.store().iter().map(|(key, binding)| (key.to_vec(), binding.value.to_vec())).collect()
 }
 
+/// Runs a play that sets one key, reads that key, and checks every line of JSON that has it or its value.
+fn assert_json_has(play: &str, key: &str, value: &str) {
+    let folder = Folder::with(&[]);
+    let wal = folder.word("s2.wal");
+    let play = format!("{play}; submit get {}; settle", print::quoted(key));
+    let words = ["run", "--json", "--state", "--requests", "--wal", "s2", &wal, "-"];
+    let output = run_with(&words, play.as_bytes()).out + &run(&["wal", "--json", &wal]).out;
+    let lines: Vec<Value> =
+        output.lines().map(|line| serde_json::from_str(line).unwrap()).collect();
+    let entries = lines.iter().filter_map(|line| line["log"].as_array()).flatten();
+    let objects: Vec<_> = lines.iter().chain(entries).collect();
+    // A command is in an event, a request, three logs, and the file's records and verdict. The answer is an event too.
+    for (field, expected, count) in [
+        ("key", json!(key), 14),
+        ("value", json!(value), 8),
+        ("found", json!(value), 1),
+        ("kv", json!({key: value}), 3),
+    ] {
+        let found = objects.iter().map(|object| &object[field]).filter(|found| !found.is_null());
+        assert_eq!(found.collect::<Vec<_>>(), vec![&expected; count], "{field} in {play}");
+    }
+}
+
+#[test]
+fn text_that_cannot_be_typed_survives_in_json() {
+    let pieces =
+        ["\t", "\\t", "\\", "\u{1b}", "\u{7f}", "\u{9b}", "\u{202e}", "\u{200d}", "\"", "A b"];
+    for seed in 0..40 {
+        let mut rng = SeededRng::new(seed, Purpose::Network, 0, 0);
+        let key = random_text(&mut rng, &pieces);
+        let value = random_text(&mut rng, &pieces);
+        let command = format!("set {} {}", print::quoted(&key), print::quoted(&value));
+        assert_json_has(
+            &format!("cluster 3; elect s1; settle; submit {command}; settle"),
+            &key,
+            &value,
+        );
+    }
+}
+
+#[test]
+fn editing_never_splits_a_flag_an_emoji_or_a_syllable() {
+    for sign in ["🇩🇪", "❤\u{fe0f}", "👩\u{200d}💻", "👍🏽", "कि", "กำ", "e\u{301}"]
+    {
+        let mut window = elected(3);
+        window
+            .type_at("c", &format!("k={}", sign.repeat(4)))
+            .keys("Backspace Left Left")
+            .misses("\\u");
+        window
+            .type_at("Delete", "-")
+            .type_at("Right", "+")
+            .keys("Enter")
+            .line("settle")
+            .misses("\\u");
+        let expected = format!("{sign}-{sign}+").into_bytes();
+        assert_eq!(store(&window.app.simulation), [(b"k".to_vec(), expected)], "{sign}");
+    }
+}
+
+#[test]
+fn a_run_with_invisible_characters_is_not_called_too_long_to_copy() {
+    elected(3).type_at("c", "k=\"a\u{202e}b\"").keys("Enter y").sees("invisible characters");
+}
+
 #[test]
 fn any_key_and_value_reach_the_store_and_survive_reopening() {
-    const PLAIN: [&str; 24] = [
-        "a", "Z", "7", "é", "東", "🙂", "#", "$i", "\\", "/", "|", ".", "%", "`", "{", "]", "s1",
-        "leader", "as", "del", "o'c", "n\"", "-1", "，",
+    const PLAIN: [&str; 30] = [
+        "a",
+        "Z",
+        "7",
+        "é",
+        "東",
+        "🙂",
+        "#",
+        "$i",
+        "\\",
+        "/",
+        "|",
+        ".",
+        "%",
+        "`",
+        "{",
+        "]",
+        "s1",
+        "leader",
+        "as",
+        "del",
+        "o'c",
+        "n\"",
+        "-1",
+        "，",
+        "\\t",
+        "\\xff",
+        "❤\u{fe0f}",
+        "👩\u{200d}💻",
+        "🇩🇪",
+        "می\u{200c}روم",
     ];
     let any =
         [&PLAIN[..], &[" ", "  ", "=", ";", ",", "\"", "'", "“", "”", " c1:2", "\u{a0}", "+", "*"]]
@@ -157,7 +253,7 @@ fn any_key_and_value_reach_the_store_and_survive_reopening() {
         } else {
             format!("SET {} {}", typed(&key), typed(&value))
         };
-        let expected = vec![(key.clone().into_bytes(), value.into_bytes())];
+        let expected = vec![(key.clone().into_bytes(), value.clone().into_bytes())];
 
         let mut window = elected(3);
         window.type_at("c", &line).keys("Enter").line("settle");
@@ -178,6 +274,7 @@ fn any_key_and_value_reach_the_store_and_survive_reopening() {
             }
             assert_eq!(store(&reopened), expected, "{text}");
         }
+        assert_json_has(&replay_statements(simulation).unwrap(), &key, &value);
 
         window.type_at("c", &format!("delete {}", typed(&key))).keys("Enter").line("settle");
         assert_eq!(store(&window.app.simulation), [], "{line}");

@@ -14,7 +14,6 @@ use args::FindArgs;
 use granary::search::SearchStatus;
 use granary::session::SearchResult;
 use granary::session::saved::saving::found_text;
-use granary::text::visible;
 use search::{search, starting_state};
 
 records! {
@@ -87,16 +86,15 @@ fn print_json(
     if !args.json {
         return;
     }
-    let reason = reason.map(visible);
     let record = SearchLine {
-        condition: &visible(&args.condition),
+        condition: &args.condition,
         outcome,
         states: result.map(|result| result.states),
         // `way` is the path that was found, and is empty if there is none.
         depth: result.map(|result| result.depth.max(result.way.len())),
         actions: result.map(SearchResult::way_texts).unwrap_or_default(),
         play,
-        why: reason.as_deref(),
+        why: reason,
         lines: commands,
     };
     let mut out = Output::open();

@@ -3,8 +3,6 @@
 use crate::cli::commands::wal::describe::LogJson;
 use crate::cli::json::{Pairs, records, serialize_pairs};
 use granary::ids::{Index, NodeId, NodeSet, Term, Tick};
-use serde_json::Value;
-use std::borrow::Cow;
 
 records! {
     "mistake", "A file cannot be read, so nothing is run; line and column are null unless it has a syntax error.",
@@ -14,7 +12,7 @@ records! {
     struct NoteLine<'a> { line: u64, text: &'a str }
 
     "question", "What the play asks the student, the answers to choose from, and which of them is right, from 1.",
-    struct QuestionLine<'a> { line: u64, text: &'a str, answers: Vec<Cow<'a, str>>, right: usize }
+    struct QuestionLine<'a> { line: u64, text: &'a str, answers: Vec<&'a str>, right: usize }
 
     "back", "The cluster is back in its state at this mark, at this tick: what happens next follows the event of this id.",
     struct BackLine<'a> { line: u64, mark: &'a str, id: u64, tick: Tick }
@@ -42,7 +40,10 @@ records! {
         index, term, kind, and a command's key and value.",
     struct StateLine<'a> {
         node: NodeId, process: &'a str, role: String, term: Term, vote: Option<NodeId>, leader: Option<NodeId>,
-        commit: Index, applied: Index, first: Index, kv: Value, log: LogJson<'a>,
+        commit: Index, applied: Index, first: Index,
+        #[serde(flatten, serialize_with = "serialize_pairs")]
+        store as "kv": Pairs,
+        log: LogJson<'a>,
     }
 
     "verdict", "How the play ended: ok, failed or over-budget; where and why, or null. `failed` is what failed: \

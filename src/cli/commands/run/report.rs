@@ -9,7 +9,7 @@ use super::records::{
 };
 use super::requests;
 use crate::cli::commands::wal::describe::LogJson;
-use crate::cli::json::Record;
+use crate::cli::json::{Pairs, Record};
 use crate::cli::output::Output;
 use crate::cli::sources::LoadError;
 use granary::check::Violation;
@@ -22,8 +22,8 @@ use granary::play::pointing::without_pointing;
 use granary::play::state_line;
 use granary::play::statement::{Question, SourcePosition};
 use granary::session::{Failure, Observer, RequestLog, Verdict};
-use granary::text::{visible, visible_bytes};
-use serde_json::Value;
+use granary::text::{for_json, hex};
+use serde_json::Map;
 
 /// The warning for a play without expectations, such as a truncated file.
 const EXPECTS_NOTHING: &str = "it expects nothing";
@@ -186,7 +186,7 @@ impl<'a> Report<'a> {
             record.verdict = if is_over_budget { "over-budget" } else { "failed" };
             record.line = Some(position.line);
             record.column = Some(position.column);
-            record.why = Some(visible(&reason).into_owned());
+            record.why = Some(reason.clone());
             record.failed = match verdict {
                 Verdict::Held => Some("record"),
                 Verdict::Failed { failure, .. } => Some(failure_kind(failure)),
@@ -237,7 +237,7 @@ pub fn load_error_json(error: &LoadError) -> String {
     let record = MistakeLine {
         line: error.position.map(|position| position.line),
         column: error.position.map(|position| position.column),
-        text: &visible(&error.reason),
+        text: &error.reason,
     };
     record.to_json(Some(&error.name))
 }
@@ -292,14 +292,14 @@ impl Observer for Report<'_> {
     fn note(&mut self, position: SourcePosition, text: &str) {
         self.print_note(
             position,
-            &NoteLine { line: position.line, text: &visible(text) },
+            &NoteLine { line: position.line, text },
             &[&without_pointing(text)],
         );
     }
 
     fn asked(&mut self, position: SourcePosition, question: &Question) {
-        let answers = question.choices.iter().map(|choice| visible(&choice.text)).collect();
-        let text = &visible(&question.text);
+        let answers = question.choices.iter().map(|choice| &*choice.text).collect();
+        let text = &question.text;
         let record = QuestionLine { line: position.line, text, answers, right: question.right + 1 };
         let answer = format!("the right answer: {}", question.choices[question.right].text);
         self.print_note(position, &record, &[&without_pointing(&question.text), &answer]);
@@ -344,14 +344,31 @@ fn state_object(node: NodeView<'_>) -> StateLine<'_> {
         commit: node.commit_index(),
         applied: node.applied_index(),
         first: node.log().first_index(),
-        kv: store_object(node),
+        store: store_fields(node),
         log: LogJson(node.log()),
     }
 }
 
-fn store_object(node: NodeView<'_>) -> Value {
-    let text = |bytes: &[u8]| visible_bytes(bytes).into_owned();
-    node.store().iter().map(|(key, entry)| (text(key), Value::from(text(&entry.value)))).collect()
+/// The field `kv`, and `kv_hex` if some key or value is not UTF-8.
+fn store_fields(node: NodeView<'_>) -> Pairs {
+    let is_text = |bytes: &[u8]| str::from_utf8(bytes).is_ok();
+    let mut texts = Map::new();
+    let mut others = Map::new();
+    for (key, entry) in node.store().iter() {
+        let name = for_json(key);
+        // An escaped key must not displace one that is really spelled that way.
+        if is_text(key) || !texts.contains_key(&name) {
+            texts.insert(name, for_json(&entry.value).into());
+        }
+        if !is_text(key) || !is_text(&entry.value) {
+            others.insert(hex(key), hex(&entry.value).into());
+        }
+    }
+    let mut fields = vec![("kv", texts.into())];
+    if !others.is_empty() {
+        fields.push(("kv_hex", others.into()));
+    }
+    fields
 }
 
 fn violation_object(violation: &Violation, position: SourcePosition) -> ViolationLine {

@@ -1,7 +1,7 @@
 //! The output of `run --requests`: client requests and their answers, as a table or as JSON.
 
 use super::records::RequestLine;
-use crate::cli::commands::wal::describe::describe_command;
+use crate::cli::commands::wal::describe::{describe_command, describe_key};
 use crate::cli::json::Pairs;
 use granary::cluster::action::Request;
 use granary::cluster::event::Outcome;
@@ -9,7 +9,7 @@ use granary::node::MemberChange;
 use granary::play::evaluate::outcome_text;
 use granary::play::verbs::request_text;
 use granary::session::{RequestLog, RequestRecord};
-use granary::text::visible_bytes;
+use granary::text::{for_json, hex_unless_text};
 use serde_json::Value;
 use std::fmt::Write as _;
 
@@ -51,12 +51,11 @@ fn row(record: &RequestRecord) -> [String; 7] {
 pub fn request_object(record: &RequestRecord) -> RequestLine {
     let outcome = record.outcome.as_ref().map(|(outcome, _)| outcome);
     let value = match outcome {
-        Some(Outcome::Value(value) | Outcome::Seen { value: Some(value), .. }) => {
-            Some(visible_bytes(value).into_owned())
-        }
+        Some(Outcome::Value(value) | Outcome::Seen { value: Some(value), .. }) => Some(&value[..]),
         _ => None,
     };
-    let (verb, command) = describe_request(&record.what);
+    let (verb, mut command) = describe_request(&record.what);
+    command.extend(value.and_then(hex_unless_text).map(|hex| ("found_hex", hex.into())));
     RequestLine {
         request: record.id.0,
         node: record.node,
@@ -65,7 +64,8 @@ pub fn request_object(record: &RequestRecord) -> RequestLine {
         index: record.entry.map(|entry| entry.index),
         term: record.entry.map(|entry| entry.term),
         answer: if value.is_some() { "value".to_owned() } else { outcome_text(outcome) },
-        found: value,
+        found: value.map(for_json),
+
         verb,
         command,
     }
@@ -84,7 +84,7 @@ fn describe_request(request: &Request) -> (&'static str, Pairs) {
             kind.into()
         }
         Request::Read { key } | Request::Peek { key } => {
-            fields.push(("key", visible_bytes(key).into_owned().into()));
+            describe_key(key, &mut fields);
             if matches!(request, Request::Read { .. }) { "read" } else { "peek" }
         }
         _ => match request.as_command() {

@@ -7,7 +7,7 @@ use granary::log::wire::{SnapshotPoint, WalRecord, decode_command, members_of};
 use granary::log::{Entry, HardState, Members, Payload, RaftLog};
 use granary::node::event::words::{count, nodes};
 use granary::snapshot::Snapshot;
-use granary::text::{short, visible_bytes};
+use granary::text::{for_json, hex_unless_text, short};
 use serde::{Serialize, Serializer};
 use serde_json::json;
 use std::fmt::Write as _;
@@ -131,11 +131,17 @@ fn describe_members(members: Members, fields: &mut Pairs) -> (&'static str, Stri
 
 /// Returns a command's kind and text, and adds its key and value to `fields`.
 pub fn describe_command(command: &Command<'_>, fields: &mut Pairs) -> (&'static str, String) {
-    fields.push(("key", visible_bytes(command.key()).into()));
+    describe_key(command.key(), fields);
     if let Command::Set { value, .. } = command {
-        fields.push(("value", visible_bytes(value).into()));
+        fields.push(("value", for_json(value).into()));
+        fields.extend(hex_unless_text(value).map(|hex| ("value_hex", hex.into())));
     }
     (command.word(), format!(", {}", command.operands(short)))
+}
+
+pub fn describe_key(key: &[u8], fields: &mut Pairs) {
+    fields.push(("key", for_json(key).into()));
+    fields.extend(hex_unless_text(key).map(|hex| ("key_hex", hex.into())));
 }
 
 /// A hex dump of the first few `bytes`, which begin at offset `start` of the file.

@@ -1,13 +1,11 @@
 //! JSON fields for the compound values in events: requests, outcomes, links and settings.
-//!
-//! Client data is escaped, so that a line is safe to print anywhere.
 
 use super::{ArmedCrash, Outcome, Refusal, Retry, Setting, TransferFailure, UnknownReason};
 use crate::raft::command::Serial;
 use crate::raft::ids::NodeId;
 use crate::raft::node::MemberChange;
 use crate::raft::node::event::ChangeDenial;
-use crate::raft::text::exact;
+use crate::raft::text::{exact, for_json, hex_unless_text};
 use crate::sim::cluster::action::{Cut, Damage, Heal, Link, MessageFilter, Request};
 use serde::Serializer;
 use serde_json::{Value, json};
@@ -50,7 +48,7 @@ impl ToFields for Request {
         match self {
             Self::Set { key, value } => {
                 let mut fields = verb_and_key("set", key);
-                fields.push(("value", exact(value).into()));
+                fields.extend(value_fields(value));
                 fields
             }
             Self::Delete { key } => verb_and_key("del", key),
@@ -71,7 +69,15 @@ impl ToFields for Request {
 }
 
 fn verb_and_key(verb: &str, key: &[u8]) -> Vec<Field> {
-    vec![("verb", verb.into()), ("key", exact(key).into())]
+    let mut fields = vec![("verb", verb.into()), ("key", for_json(key).into())];
+    fields.extend(hex_unless_text(key).map(|hex| ("key_hex", hex.into())));
+    fields
+}
+
+fn value_fields(value: &[u8]) -> Vec<Field> {
+    let mut fields = vec![("value", for_json(value).into())];
+    fields.extend(hex_unless_text(value).map(|hex| ("value_hex", hex.into())));
+    fields
 }
 
 impl ToFields for Serial {
@@ -94,14 +100,14 @@ impl ToFields for Outcome {
     fn to_fields(&self) -> Vec<Field> {
         match self {
             Self::Ok | Self::Absent => Vec::new(),
-            Self::Value(value) => vec![("value", exact(value).into())],
+            Self::Value(value) => value_fields(value),
             Self::Refused(refusal) => refusal.to_fields(),
             Self::Repeated(index) => vec![("done_by", index.0.into())],
             Self::Transferred(leader) => vec![("leader", json!(leader))],
             Self::Seen { value, applied, proof } => {
                 let mut fields = Vec::new();
                 if let Some(value) = value {
-                    fields.push(("value", exact(value).into()));
+                    fields.extend(value_fields(value));
                 }
                 fields.push(("index", applied.0.into()));
                 if let Some(proof) = proof {

@@ -2,6 +2,7 @@
 //!
 //! This module only builds text and requests. Their results come back through [`App::saved`] and [`App::copied`].
 
+use crate::raft::text::visible;
 use crate::session::TaskState;
 use crate::session::saved::saving::{open_at_end, replay_line, replay_statements, saved_text};
 use crate::tui::app::recording::{cast, frames_so_far, picture};
@@ -47,8 +48,17 @@ impl App {
             if self.ui.preferences.in_browser { replay_statements } else { replay_line };
         match replay_text(&self.simulation) {
             Some(text) => self.ask_loop(LoopRequest::Copy(text)),
+            None if self.has_invisible_text() => {
+                self.ui.say("not copied: this run has invisible characters; W saves it as a play");
+            }
             None => self.ui.say("this run is too long for one line: W saves it as a play"),
         }
+    }
+
+    /// Whether the run has characters that a command line could not show.
+    fn has_invisible_text(&self) -> bool {
+        let play = saved_text(&self.simulation, "").unwrap_or_default();
+        play.lines().any(|line| visible(line) != line)
     }
 
     /// Reports the result of a copy. A terminal never confirms that it accepted the text.

@@ -3,7 +3,8 @@
 use super::{OverlayKind, TraceWindow, keys};
 use crate::raft::text::visible;
 use crate::sim::judge::{TraceLine, TraceOutcome, TraceVerdict};
-use crate::tui::toolkit::pen::{char_width, columns};
+use crate::tui::toolkit::glyphs::glyphs;
+use crate::tui::toolkit::pen::columns;
 use crate::tui::toolkit::theme::Theme;
 use crate::tui::toolkit::wrap::wrap;
 use ratatui::style::Style;
@@ -153,14 +154,14 @@ pub(super) fn verbatim(text: &str, width: u16, theme: &Theme) -> Vec<Line<'stati
     let mut rows: Vec<String> = Vec::new();
     // Begin as if a row were full, so that the first character opens one.
     let mut used_columns = width;
-    for c in visible(text).chars() {
-        if used_columns + char_width(c) > width {
+    for (glyph, glyph_width) in glyphs(&visible(text)) {
+        if used_columns + glyph_width > width {
             rows.push(" ".to_owned());
             used_columns = 1;
         }
-        used_columns += char_width(c);
+        used_columns += glyph_width;
         if let Some(row) = rows.last_mut() {
-            row.push(c);
+            row.push_str(glyph);
         }
     }
     rows.into_iter().map(|row| Line::styled(row, theme.text())).collect()

@@ -87,7 +87,10 @@ fn list_marker(line: &str) -> &str {
 }
 
 fn cells(row: &str) -> Vec<String> {
-    row.trim_matches('|').split(" |").map(|cell| strip_markup(cell).trim().to_owned()).collect()
+    row.trim_matches('|')
+        .split(" |")
+        .map(|cell| strip_markup(cell).trim().replace(r"\|", "|"))
+        .collect()
 }
 
 /// Removes bold markers and link targets.

@@ -16,6 +16,7 @@ use crate::tui::toolkit::wrap::wrap;
 use ratatui::buffer::Buffer;
 use ratatui::layout::{Position, Rect};
 use ratatui::style::Style;
+use unicode_segmentation::UnicodeSegmentation;
 
 /// Maximum width of a completion, before its description.
 const COMPLETION_WIDTH_MAX: u16 = 28;
@@ -122,7 +123,8 @@ pub(crate) fn caret(view: &View<'_>, prompt: &Prompt, layout: &Layout) -> Positi
 fn draw_text(view: &View<'_>, prompt: &Prompt, pen: &mut Pen<'_>) -> u16 {
     let theme = view.theme;
     let (before_cursor, rest) = prompt.text().split_at(prompt.cursor());
-    let (under_cursor, after_cursor) = rest.split_at(rest.chars().next().map_or(0, char::len_utf8));
+    let (under_cursor, after_cursor) =
+        rest.split_at(rest.graphemes(true).next().map_or(0, str::len));
     pen.text(&prompt.line_kind().label_for(view.cluster.node_count() as u64), theme.loud().bold());
     let cursor_width = columns(under_cursor).max(1);
     let width = pen.room().saturating_sub(cursor_width);

@@ -5,7 +5,8 @@
 
 use super::{DefaultColors, hex_color, xml_text};
 use crate::tui::toolkit::dots::BRAILLE_BLANK;
-use crate::tui::toolkit::pen::columns;
+use crate::tui::toolkit::glyphs::symbol_width;
+use crate::tui::toolkit::pen;
 use crate::tui::toolkit::print::cells;
 use ratatui::buffer::{Buffer, Cell};
 use ratatui::style::Modifier;
@@ -71,7 +72,7 @@ pub(super) fn of_frame(frame: &Buffer, defaults: DefaultColors) -> Vec<Mark> {
         let y = MARGIN + u32::from(row) * CELL_HEIGHT;
         let mut x = MARGIN;
         for cell in cells(frame, row) {
-            let width = u32::from(columns(cell.symbol()).max(1)) * CELL_WIDTH;
+            let width = u32::from(pen::cells(symbol_width(cell.symbol()))) * CELL_WIDTH;
             row_marks.add_cell(cell, (x, y), width, defaults);
             x += width;
         }

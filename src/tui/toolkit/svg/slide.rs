@@ -4,7 +4,7 @@
 
 use super::{DefaultColors, document, hex_color, xml_text};
 use crate::raft::text::visible;
-use crate::tui::toolkit::pen::columns;
+use crate::tui::toolkit::glyphs::glyphs;
 use crate::tui::toolkit::wrap::wrap;
 use ratatui::style::Style;
 use std::fmt::Write;
@@ -177,7 +177,7 @@ impl Drawing {
     ) {
         if !text.is_empty() {
             let y = self.y + baseline;
-            let text = xml_text(&visible(text));
+            let text = with_keys_on_the_left(xml_text(&visible(text)));
             let _ = writeln!(
                 self.elements,
                 r#"<text x="{x}" y="{y}" font-size="{font}" text-anchor="{anchor}" fill="{color}">{text}</text>"#
@@ -190,9 +190,22 @@ impl Drawing {
     }
 }
 
-/// Estimates a text's width, since the viewer chooses the font.
+/// After a Hebrew or Arabic key, a viewer would draw `=5` on its left. A left-to-right mark ends that run.
+fn with_keys_on_the_left(xml: String) -> String {
+    let is_right_to_left = |letter| matches!(letter, '\u{590}'..='\u{8ff}' | '\u{fb1d}'..='\u{fdff}' | '\u{fe70}'..='\u{fefc}');
+    if xml.contains(is_right_to_left) { xml.replace('=', "&#x200e;=") } else { xml }
+}
+
+/// Estimates a text's width from above, since the viewer chooses the font.
 fn text_width(text: &str, font: usize) -> usize {
-    let wide_letters =
-        text.matches(|letter: char| letter.is_uppercase() || "mw".contains(letter)).count();
-    (usize::from(columns(text)) * 55 + wide_letters * 30) * font / 100
+    let percent_of_font = |(glyph, columns): (&str, usize)| match glyph.chars().next() {
+        _ if columns != 1 => 63 * columns,
+        Some('@' | '%' | 'W' | 'Æ' | 'Œ' | 'æ' | 'œ') => 102,
+        Some('A'..='Z' | 'm' | 'w' | '&') => 85,
+        Some('=' | '+' | '<' | '>' | '~') => 59,
+        Some(' '..='~') => 56,
+        Some(letter) if letter.is_lowercase() => 85,
+        _ => 102,
+    };
+    glyphs(&visible(text)).map(percent_of_font).sum::<usize>() * font / 100
 }
