@@ -323,7 +323,22 @@ fn check_printing(logs: &Logs) {
     let line = logs.to_string();
     assert_eq!(read(&line).to_string(), line);
     if logs.terms().iter().any(|log| log.len() > 1) {
-        assert_eq!(read(&read(&line).table().join("\n")).to_string(), line);
+        let table = logs.table().join("\n");
+        assert_eq!(read(&table).to_string(), line, "{table}");
+    }
+}
+
+#[test]
+fn a_table_is_read_back_with_its_names() {
+    for text in [
+        "Ann: 1 2 / Bob: 1",
+        "leader: 2 3 / follower: 2 / follower: -",
+        "R: 1 1 / S: 1 2",
+        "1: 4 4 / 2: 4",
+    ] {
+        let table = read(text).table();
+        assert_eq!(read(&table.join("\n")).table(), table);
+        check_printing(&read(text));
     }
 }
 

@@ -185,11 +185,27 @@ impl Logs {
         &self.reading_notes
     }
 
-    /// The lines of a table: the indexes, and a row for each server.
+    /// The lines of a table: the indexes, and a row for each server. The names get colons if [`Self::parse`] needs
+    /// them. If that does not help, the servers are numbered, and a comment gives their names.
     pub fn table(&self) -> Vec<String> {
+        let read =
+            |table: &[String]| Self::parse(&table.join("\n")).ok().map(|logs| logs.to_string());
+        let mut numbered = self.table_with(|server| server.to_string());
+        let expected = read(&numbered);
+        for colon in ["", ":"] {
+            let table = self.table_with(|server| self.name(server) + colon);
+            if read(&table) == expected {
+                return table;
+            }
+        }
+        numbered.extend(self.label_note().map(|note| format!("# {note}")));
+        numbered
+    }
+
+    fn table_with(&self, name: impl Fn(NodeId) -> String) -> Vec<String> {
         let length = self.servers.iter().map(|log| log.entries.len()).max().unwrap_or_default();
         let mut lines = vec![String::new()];
-        lines.extend(self.servers().map(|server| self.name(server)));
+        lines.extend(self.servers().map(name));
         let name_width = lines.iter().map(|name| name.width()).max().unwrap_or_default();
         for line in &mut lines {
             line.push_str(&" ".repeat(name_width + 2 - line.width()));

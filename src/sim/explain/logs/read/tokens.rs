@@ -93,6 +93,10 @@ fn remark<'a>(text: &'a str, previous: &Token) -> Option<&'a str> {
     let may_be_entry = words.contains(|character: char| character.is_ascii_digit());
     let is_remark = match previous {
         Token::Word(word) if word.ends_with(':') => false,
+        // This is how a table tells namesakes apart: `follower (2):`.
+        Token::Word(name) if is_role(name) && is_number(words) => {
+            text[words.len()..].starts_with("):")
+        }
         Token::Word(_) | Token::Remark(_) => has_words && !starts_with_digit(words),
         Token::Close(')') => has_words && !may_be_entry,
         Token::Close(_) => has_words,
