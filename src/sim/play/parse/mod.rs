@@ -154,6 +154,7 @@ fn check_size(bytes: usize) -> Result<(), ParseError> {
 /// The error for invalid UTF-8, positioned at the first bad byte.
 fn invalid_utf8_error(bytes: &[u8], valid_len: usize) -> ParseError {
     let before = String::from_utf8_lossy(&bytes[..valid_len]);
+    let before = with_lf_line_ends(&before);
     let line = before.rsplit('\n').next().unwrap_or("");
     let position = SourcePosition {
         line: before.matches('\n').count() as u64 + 1,
