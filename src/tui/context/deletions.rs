@@ -124,10 +124,14 @@ impl<'a> Deletion<'a> {
             RemovalCause::Snapshot(_) => "the leader's snapshot replaced the log".to_owned(),
             RemovalCause::Conflict => format!("the leader's #{} was different", self.first.index),
         };
-        if self.was_never_committed() {
-            vec![format!("{subject} never committed"), cause]
-        } else {
-            vec![cause]
+        match self.removal.cause {
+            _ if !self.was_never_committed() => vec![cause],
+            // Without this cause, a reader would assume the usual one, which is a conflict with an append.
+            RemovalCause::Snapshot(_) => {
+                let verb = if self.is_single() { "was" } else { "were" };
+                vec![cause, format!("the old {} {verb} never committed", self.range())]
+            }
+            _ => vec![format!("{subject} never committed"), cause],
         }
     }
 

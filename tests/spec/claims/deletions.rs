@@ -75,15 +75,20 @@ pub fn check_past(text: &str, simulation: &Simulation, truth: &Truth) -> Option<
                 (from.0, last.0) == (entries.first, entries.last)
                     && !(is_committed && reason.contains("never committed"))
             }
-            // The sentence that names the cause comes last, and may not fit.
-            Fact::Node(Event::Installed { .. }) => {
-                let cause = reason.split_once("never committed.").map_or(reason, |(_, rest)| rest);
-                cause.trim().is_empty() || cause.contains("snapshot")
-            }
+            Fact::Node(Event::Installed { .. }) => reason.is_empty() || reason.contains("snapshot"),
             _ => fact.is_crash() && text.contains(" lost "),
         };
         demand!(own.any(|event| is_cause(&event.fact)), "s{server} has not lost these entries");
         Ok(())
     };
     Some(numbers(servers).into_iter().try_for_each(check_server))
+}
+
+#[test]
+fn a_snapshot_is_named_as_the_cause_even_after_long_commands() {
+    let coverage = super::judge_end_of(
+        "cluster 3\nelect s1; settle; isolate s1; submit s1 colour=red size=9\n\
+         elect s2; settle; submit s2 y=1 y=2 y=3; settle; snapshot s2; heal; settle",
+    );
+    assert!(coverage.has_judged(DELETED), "{coverage}");
 }

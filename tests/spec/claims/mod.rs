@@ -32,7 +32,7 @@ use granary::explain::claim::Claim;
 use granary::fuzz::{FuzzOptions, StopCondition, run_seed};
 use granary::node::{RULES, Rules};
 use granary::play::print::{action_text, header_text};
-use granary::play::{Instruction, Run, parse_play};
+use granary::play::{Instruction, Play, Run, parse_play};
 use granary::session::Simulation;
 use granary::session::course::role_play::table::ROWS;
 use std::ops::Range;
@@ -134,17 +134,31 @@ fn judge_plays(step: usize, coverage: &mut Coverage) {
     for folder in ["tests/plays/claims", "tests/plays/members", "tests/plays/snapshots"] {
         for (path, _) in super::plays::plays_under(folder).into_iter().step_by(step) {
             let play = parse_play(&std::fs::read_to_string(&path).expect("text")).expect("a play");
-            let actions = play.statements.iter().filter_map(|statement| match &statement.what {
-                Instruction::Act { action, .. } => Some(action.clone()),
-                _ => None,
-            });
-            let actions: Vec<_> = actions.collect();
+            let actions = actions_of(&play);
             let is_asked = |done| done + 3 > actions.len();
             let verdict = follow(play.setup, &actions, is_asked, coverage);
             wrong.extend(verdict.err().map(|why| format!("{}: {why}", path.display())));
         }
     }
     assert!(wrong.is_empty(), "{}", wrong.join("\n\n"));
+}
+
+/// Judges the last moment of a play.
+fn judge_end_of(text: &str) -> Coverage {
+    let play = parse_play(text).expect("a play");
+    let actions = actions_of(&play);
+    let mut coverage = Coverage::default();
+    let verdict = follow(play.setup, &actions, |done| done == actions.len(), &mut coverage);
+    verdict.unwrap_or_else(|why| panic!("{why}"));
+    coverage
+}
+
+fn actions_of(play: &Play) -> Vec<Action> {
+    let actions = play.statements.iter().filter_map(|statement| match &statement.what {
+        Instruction::Act { action, .. } => Some(action.clone()),
+        _ => None,
+    });
+    actions.collect()
 }
 
 /// Runs the actions alongside the specification, and checks all claims whenever `is_asked` accepts the action count.

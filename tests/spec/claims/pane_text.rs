@@ -27,13 +27,21 @@ pub fn numbers(text: &str) -> Vec<u64> {
     text.split(|sign: char| !sign.is_ascii_digit()).filter_map(|word| word.parse().ok()).collect()
 }
 
-/// The index of the log cell that begins at a column, given the row of indexes above the logs. Over narrow cells only some
-/// indexes are written.
-pub fn index_over(index_row: &[char], column: usize) -> Option<u64> {
+/// The index of the cell that begins at a column of a log's row. Over narrow cells only some indexes are written, so this
+/// counts cells from one that has a label. It cannot count across hidden entries or a snapshot.
+pub fn index_over(index_row: &[char], row: &[char], column: usize) -> Option<u64> {
     // An index stands after the cell's hairline, if there is room.
-    labels(index_row)
-        .find(|(start, _)| [column, column + 1].contains(start))
-        .map(|(_, index)| index)
+    let label = |edge: usize| labels(index_row).find(|(start, _)| [edge, edge + 1].contains(start));
+    let count_along = |columns: &mut dyn Iterator<Item = usize>| {
+        let adjacent =
+            columns.take_while(|x| !matches!(row[*x..], ['…', ..] | ['▏', 's' | '~', ..]));
+        let edges = adjacent.filter(|x| "▏!»".contains(row[*x]));
+        edges.zip(0..).find_map(|(edge, distance)| Some((label(edge)?.1, distance)))
+    };
+    if let Some((index, distance)) = count_along(&mut (0..=column).rev()) {
+        return Some(index + distance);
+    }
+    count_along(&mut (column..row.len())).map(|(index, distance)| index - distance)
 }
 
 /// The words of a row that are indexes, `#7` or `12`, each with the column at which it begins.
@@ -48,4 +56,13 @@ fn labels(row: &[char]) -> impl Iterator<Item = (usize, u64)> {
         }
         Some((column, String::from_iter(digits).parse().ok()?))
     })
+}
+
+#[test]
+fn cells_without_a_label_are_counted_from_one_that_has_one() {
+    let indexes: Vec<_> = " #7        #105".chars().collect();
+    let row: Vec<_> = "▏1✓… ▏1✓▏1✓▏2 »2«!2 … ▏3 ".chars().collect();
+    let index = |column| index_over(&indexes, &row, column);
+    assert_eq!([0, 5, 11, 17].map(index), [7, 103, 105, 107].map(Some));
+    assert_eq!(index(22), None);
 }

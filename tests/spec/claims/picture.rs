@@ -81,18 +81,20 @@ impl<'a> Judge<'a> {
     fn entries(&mut self, s: &Server) -> Verdict {
         let row = self.row(s);
         for column in (0..row.len() - 1).filter(|column| matches!(row[*column], '▏' | '!')) {
+            // Terms are aligned to the right.
+            let start =
+                column + 1 + row[column + 1..].iter().take_while(|sign| **sign == ' ').count();
             let digits: String =
-                row[column + 1..].iter().take_while(|sign| sign.is_ascii_digit()).collect();
-            let (Ok(term), Some(index)) = (digits.parse(), index_over(&self.table[0], column))
-            else {
-                continue;
-            };
+                row[start..].iter().take_while(|sign| sign.is_ascii_digit()).collect();
+            let Ok(term) = digits.parse() else { continue };
+            let index = index_over(&self.table[0], row, column)
+                .ok_or_else(|| format!("s{}'s cell in column {column} has no index", s.id))?;
             demand!(
                 image(s).term_at(index) == Some(term),
                 "s{} #{index} is not from term {term}",
                 s.id
             );
-            let rest = &row[column + 1 + digits.len()..];
+            let rest = &row[start + digits.len()..];
             // The highlight of a compared term can cover the mark.
             if rest[0] == '«' {
                 continue;
@@ -228,4 +230,10 @@ fn halves_of(sign: char) -> Option<u32> {
         '─' | '│' | '┌' | '┐' | '└' | '┘' => Some(0),
         _ => None,
     }
+}
+
+#[test]
+fn cells_are_judged_where_most_have_no_label() {
+    let coverage = super::judge_end_of("cluster 3\npreset all log=[1x140 2x20]\nelect s1; settle");
+    assert!(coverage.has_judged(CHECK_MARK), "{coverage}");
 }

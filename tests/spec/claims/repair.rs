@@ -113,7 +113,7 @@ impl<'a> Judge<'a> {
         let is_cell = |column: &usize| row[*column] == sign && !is_snapshot(*column);
         let start = |column: usize| row[..=column].iter().rposition(|sign| "▏!»".contains(*sign));
         LOGS.filter(is_cell)
-            .filter_map(|column| index_over(&self.table[0], start(column)?))
+            .filter_map(|column| index_over(&self.table[0], row, start(column)?))
             .collect()
     }
 
