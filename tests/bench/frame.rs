@@ -1,4 +1,4 @@
-//! Frame benchmark: layout, drawing, and the time to the first frame. Prints one metric per line: `name value unit  min=
+//! Frame benchmark: composing a frame, writing it, and the first frame. Prints one metric per line: `name value unit  min=
 //! max= n=`.
 //!
 //! A frame's cost must not depend on the log's length, so each is measured with a thousand and a million entries. `cargo
@@ -10,14 +10,14 @@ mod figures;
 use figures::{cpu_seconds, report};
 use granary::cluster::Setup;
 use granary::play::parse_play;
-use granary::session::Simulation;
 use granary::session::simulation::OpenPlay;
-use granary::tui::draw::draw;
+use granary::session::{LessonProgress, Simulation};
 use granary::tui::input::{Input, Key};
-use granary::tui::print::write_changes;
-use granary::tui::update::App;
-use granary::tui::view::View;
+use granary::tui::print::{frame, write_changes};
+use granary::tui::update::{App, ExportError};
+use granary::tui::window::{Device, Window};
 use ratatui::buffer::Buffer;
+use ratatui::layout::Rect;
 use std::hint::black_box;
 
 type Size = (u16, u16);
@@ -40,16 +40,12 @@ fn main() {
     for (size, entries) in SIZES.into_iter().flat_map(|size| [(size, 1_000), (size, 1_000_000_u64)])
     {
         let (width, height) = size;
-        let name = |what| format!("frame-{what}/granary/{width}x{height}/e{entries}");
-        let (arranged, drawn, full) = (name("arrange"), name("draw"), name("full"));
-        if is_wanted(&arranged) {
-            report(&arranged, "us", 1, &measured(FRAMES, &mut arranging(size, entries)));
-        }
-        if is_wanted(&drawn) {
-            report(&drawn, "us", 1, &measured(FRAMES, &mut drawing(size, entries)));
-        }
-        if is_wanted(&full) {
-            report(&full, "us", 1, &measured(FRAMES, &mut showing(size, entries)));
+        for (what, writes) in [("compose", false), ("full", true)] {
+            let name = format!("frame-{what}/granary/{width}x{height}/e{entries}");
+            if is_wanted(&name) {
+                let mut window = Window::new(app(entries), Screen::new(size, writes));
+                report(&name, "us", 1, &measured(FRAMES, &mut || redraw(&mut window)));
+            }
         }
     }
     let name = format!("first-frame/granary/{}x{}", SIZE.0, SIZE.1);
@@ -67,7 +63,7 @@ fn app(entries: u64) -> App {
     let play = parse_play(&text).expect("the play can be read");
     let name = "bench".to_owned();
     let mut app = App::new(Simulation::open(OpenPlay::new(name, play)));
-    app.prepare_frame(SIZE.0, SIZE.1);
+    frame(&mut app, SIZE);
     while app.simulation.next_of_play().is_some() {
         app.update(&Input::Key(Key::char('.')));
         while app.has_work() {
@@ -80,46 +76,80 @@ fn app(entries: u64) -> App {
     app
 }
 
-fn arranging(size: Size, entries: u64) -> impl FnMut() {
-    let mut app = app(entries);
-    move || {
-        black_box(app.prepare_frame(size.0, size.1));
-    }
-}
-
-fn drawing(size: Size, entries: u64) -> impl FnMut() {
-    let mut app = app(entries);
-    let layout = app.prepare_frame(size.0, size.1);
-    let mut buffer = Buffer::empty(layout.area);
-    move || {
-        buffer.reset();
-        draw(&View::of(&app.simulation, &app.ui), &layout, &mut buffer);
-        black_box(&buffer);
-    }
-}
-
-/// A whole frame, from layout to the last byte written to a blank screen.
-fn showing(size: Size, entries: u64) -> impl FnMut() {
-    let mut app = app(entries);
-    let blank = Buffer::empty(app.prepare_frame(size.0, size.1).area);
-    let (mut buffer, mut bytes) = (blank.clone(), String::new());
-    move || {
-        let layout = app.prepare_frame(size.0, size.1);
-        buffer.reset();
-        draw(&View::of(&app.simulation, &app.ui), &layout, &mut buffer);
-        bytes.clear();
-        write_changes(&blank, &buffer, &mut bytes);
-        black_box(&bytes);
-    }
+/// Makes the program's own event loop lay out and draw one frame.
+fn redraw(window: &mut Window<Screen>) {
+    let frames = window.device.frames;
+    window.turn(&[Input::Resize]);
+    window.draw_if_due().expect("this screen never ends");
+    assert_eq!(window.device.frames, frames + 1, "no frame was drawn");
 }
 
 /// Creates a cluster and draws its first frame.
 fn first_frame() {
-    let mut app = App::new(Simulation::new(Setup::default()));
-    let layout = app.prepare_frame(SIZE.0, SIZE.1);
-    let mut buffer = Buffer::empty(layout.area);
-    draw(&View::of(&app.simulation, &app.ui), &layout, &mut buffer);
-    black_box(&buffer);
+    let app = App::new(Simulation::new(Setup::default()));
+    redraw(&mut Window::new(app, Screen::new(SIZE, false)));
+}
+
+/// A screen in memory.
+struct Screen {
+    buffer: Buffer,
+    /// If it is set, each frame is also turned into the bytes that would draw it over this one.
+    blank: Option<Buffer>,
+    bytes: String,
+    frames: u64,
+}
+
+impl Screen {
+    fn new((width, height): Size, writes: bool) -> Self {
+        let buffer = Buffer::empty(Rect::new(0, 0, width, height));
+        Self { blank: writes.then(|| buffer.clone()), buffer, bytes: String::new(), frames: 0 }
+    }
+}
+
+impl Device for Screen {
+    type Ending = ();
+
+    /// Each frame takes a second, so that the next one is always due.
+    fn now(&self) -> u64 {
+        self.frames * 1_000_000
+    }
+    fn area(&self) -> Rect {
+        self.buffer.area
+    }
+    fn has_input(&mut self) -> bool {
+        false
+    }
+    fn stood_still(&self) -> bool {
+        false
+    }
+    fn paint(&mut self, paint: impl FnOnce(&mut Buffer)) {
+        self.buffer.reset();
+        paint(&mut self.buffer);
+    }
+    fn show(&mut self, _: &mut App) -> Result<(), ()> {
+        if let Some(blank) = &self.blank {
+            self.bytes.clear();
+            write_changes(blank, &self.buffer, &mut self.bytes);
+        }
+        black_box((&self.buffer, &self.bytes));
+        self.frames += 1;
+        Ok(())
+    }
+    fn forget(&mut self) {}
+    fn suspend(&mut self) -> Result<(), &'static str> {
+        Ok(())
+    }
+    fn set_mouse(&mut self, _: bool) {}
+    fn copy(&mut self, _: &str) -> Result<(), String> {
+        Ok(())
+    }
+    fn write(&mut self, _: &str, _: &str, _: bool) -> Result<(), ExportError> {
+        Ok(())
+    }
+    fn open(&mut self, name: &str) -> Result<Simulation, String> {
+        Err(format!("there is no {name}"))
+    }
+    fn note(&mut self, _: &str, _: LessonProgress) {}
 }
 
 /// Microseconds per call, measured [`REPEATS`] times.
