@@ -24,13 +24,16 @@ fn the_ring_that_runs_out_first_has_its_number() {
 
 #[test]
 fn after_a_split_vote_a_candidates_ring_shows_who_tries_again() {
-    let mut window = TestWindow::of(5).sized(120, 54);
-    window.keys("1 t 3 t 5 t 2 < 3").pass(10);
-    assert_eq!(numbers(&mut window), [8, 5, 4, 6, 6]);
-    let (column, row) = window.place_of("┌ 4 ");
-    assert_eq!(window.place_of("◆ s3"), (column + 5, row + 1));
-    window.pass(4);
-    window.sees("s3 starts an election for term 2");
+    // The taller window has large badges, in which the name is further from the corner.
+    for (height, indent) in [(40, 2), (54, 5)] {
+        let mut window = TestWindow::of(5).sized(120, height);
+        window.keys("1 t 3 t 5 t 2 < 3").pass(10);
+        assert_eq!(numbers(&mut window), [8, 5, 4, 6, 6]);
+        let (column, row) = window.place_of("┌ 4 ");
+        assert_eq!(window.place_of("◆ s3"), (column + indent, row + 1));
+        window.pass(4);
+        window.sees("s3 starts an election for term 2");
+    }
 }
 
 #[test]

@@ -81,6 +81,12 @@ fn shows_first_conflict(window: &TestWindow, frame: &Frame) -> Option<bool> {
     Some(frame.log_of(node).split('!').nth(1).is_some_and(|cell| cell.contains(&command(entry))))
 }
 
+/// Whether a cell still has its piece of a wall. A trail may add dots to it.
+fn shows_wall(wall: char, shown: char) -> bool {
+    let has_all_dots = u32::from(shown) & u32::from(wall) == u32::from(wall);
+    shown == wall || (('⠁'..='⣿').contains(&shown) && has_all_dots)
+}
+
 /// Compares Network with the picture of the same partition in an idle cluster, in which nothing covers the walls.
 fn shows_groups(window: &mut TestWindow, frame: &Frame) -> bool {
     let area = window.layout().inner(Pane::Network);
@@ -106,7 +112,7 @@ fn shows_groups(window: &mut TestWindow, frame: &Frame) -> bool {
             .is_some_and(|seat| regions[seat] == Some(*group))
     };
     let wall: Vec<_> = idle.cells.iter().zip(&cells).filter(|(idle, _)| is_line(**idle)).collect();
-    let visible = wall.iter().filter(|(_, shown)| **shown != ' ').count();
+    let visible = wall.iter().filter(|(idle, shown)| shows_wall(**idle, **shown)).count();
     ('1'..='9').zip(&partition).all(is_in_own_region) && 2 * visible > wall.len()
 }
 

@@ -43,6 +43,16 @@ fn mark(window: &mut TestWindow, server: &str) -> Option<usize> {
     window.row(server).chars().position(|sign| sign == '«')
 }
 
+/// Asserts that each server's row has exactly this text in Store.
+#[track_caller]
+fn assert_stores_show(window: &mut TestWindow, texts: &[&str]) {
+    for (server, text) in (1..).zip(texts) {
+        let row = window.row(&format!("s{server} "));
+        let store = row.split_once('│').map(|(_, store)| store.trim_matches([' ', '≠']));
+        assert_eq!(store, Some(*text), "\n{}", window.shown());
+    }
+}
+
 #[test]
 fn the_mark_walks_left_with_each_rejection_in_both_logs() {
     let mut window = figure_7();
@@ -56,7 +66,8 @@ fn the_mark_walks_left_with_each_rejection_in_both_logs() {
         assert_eq!(window.row("s7").contains(" no"), index > 3, "{}", window.shown());
         window.line("deliver s7->s1 append-reply");
     }
-    window.line("settle").misses("»").misses("prevLogIndex").sees("Store");
+    window.line("settle").misses("»").misses("prevLogIndex");
+    assert_stores_show(&mut window, &["="; 7]);
 }
 
 #[test]
@@ -103,7 +114,8 @@ fn the_check_is_readable_in_a_small_window_in_ascii_and_in_the_presenter() {
 #[test]
 fn appends_that_follow_each_other_are_not_a_repair() {
     let mut window = led();
-    window.line("submit x=2; submit x=3; submit x=4").misses("»").sees("Store");
+    window.line("submit x=2; submit x=3; submit x=4").misses("»");
+    assert_stores_show(&mut window, &["x=1"; 5]);
     // Until the first of them is lost.
     window.line("drop s1->s3 append").sees("#3, term 1; s3 will check");
     assert!(window.row("s3").contains("»·«"), "{}", window.shown());
@@ -158,7 +170,8 @@ fn the_second_line_of_a_refusal_does_not_repeat_the_first() {
 fn an_append_that_waits_at_a_paused_server_does_not_hide_the_stores() {
     let mut window = led();
     window.line("isolate s3; submit x=2; settle; heal; heartbeat s1").sees("s3 will check");
-    window.line("pause s3; tick 20").misses("will check").sees("Store");
+    window.line("pause s3; tick 20").misses("will check");
+    assert_stores_show(&mut window, &["x=2", "x=2", "x=1", "x=2", "x=2"]);
 }
 
 #[test]

@@ -53,18 +53,18 @@ fn the_wheel_scrolls_the_pane_under_the_pointer() {
 
 #[test]
 fn a_click_on_a_key_in_the_footer_presses_it() {
-    let mut window = elected().sized(120, 30);
+    let mut window = elected();
     let before = window.view().now().0;
     window.click_on("s tick").click_on("tick  c set");
     assert_eq!(window.view().now().0, before + 2, "on the key, and on its label");
-    window
-        .click_on("L lessons")
-        .sees("Lessons and plays")
-        .click_on("Esc close")
-        .misses("Lessons and plays");
+    window.click_on("? help").sees("Help").click_on("Esc close").misses("Help");
     // A status message covers the keys, so a click there only dismisses it.
     window.keys("4 4").sees("s4 is selected").click_on("s4 is selected").misses("s4 is selected");
     assert_eq!(window.view().now().0, before + 2);
+    // Only a wider footer has this key.
+    let mut window = window.sized(120, 30);
+    window.click_on("L lessons").sees("Lessons and plays");
+    window.click_on("Esc close").misses("Lessons and plays");
 }
 
 #[test]
