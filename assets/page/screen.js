@@ -71,11 +71,11 @@ class Screen {
   /** Draws what has changed. Cells without a colour of their own are drawn in `ink` on `ground`. */
   draw(ground, ink, changes) {
     Object.assign(this, { ground, ink });
-    for (const [text, numbers, last] of changes.matchAll(/\x1b\[([?\d;]*)([HJmhl])|[^\x1b]+/g)) {
+    for (const [text, numbers, last] of changes.matchAll(/\x1b\[([\d;]*)([HJm])|[^\x1b]+/g)) {
       if (last === 'H') [this.row, this.column] = numbers.split(';').map(number => number - 1);
       else if (last === 'm') this.look(numbers.split(';').map(Number));
       else if (last === 'J') this.clear();
-      else if (!last) this.put(text);
+      else this.put(text);
     }
   }
 

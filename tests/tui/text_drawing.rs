@@ -157,3 +157,18 @@ fn an_emoji_sequence_takes_two_columns_even_if_the_terminal_disagrees() {
         assert!(!shown.contains('o') && shown.trim_end().ends_with('…'), "{shown}");
     }
 }
+
+#[test]
+fn a_joined_emoji_at_the_right_edge_leaves_the_other_rows_intact() {
+    let area = Rect::new(0, 0, 8, 2);
+    let mut frame = Buffer::empty(area);
+    let mut output = String::new();
+    for (row, text) in [(1, "Lower 👩\u{200d}💻"), (0, "Upper 👩\u{200d}💻")] {
+        let old = frame.clone();
+        Pen::on(&mut frame, area, row, &Theme::default()).text(text, PLAIN);
+        write_changes(&old, &frame, &mut output);
+    }
+    let terminal = having_read(output.as_bytes(), (8, 2));
+    let rows: Vec<_> = terminal.screen().rows(0, 5).collect();
+    assert_eq!(rows, ["Upper", "Lower"]);
+}

@@ -6,6 +6,7 @@
 
 use super::glyphs::{char_width, emoji_sequence, symbol_width};
 use ratatui::buffer::{Buffer, Cell};
+use ratatui::layout::Rect;
 use ratatui::style::{Color, Modifier};
 
 /// Modifiers and their SGR (Select Graphic Rendition) codes.
@@ -71,12 +72,13 @@ pub(crate) fn line(buffer: &Buffer, row: u16, styled: bool) -> String {
 pub fn write_changes(old: &Buffer, new: &Buffer, out: &mut String) {
     let width = usize::from(new.area.width).max(1);
     let mut current_style = None;
+    let mut may_have_wrapped = false;
     let row_pairs = old.content.chunks(width).zip(new.content.chunks(width));
     for (row, (old_cells, new_cells)) in row_pairs.enumerate() {
         // The terminal's cursor column, once it is known to be in this row.
         let mut cursor = None;
         // A wide character that appears or disappears may damage its neighbours, so rewrite the rest of the row.
-        let mut rewrites_rest = false;
+        let mut rewrites_rest = std::mem::take(&mut may_have_wrapped);
         let mut column = 0;
         while let Some(cell) = new_cells.get(column) {
             let cell_columns = symbol_width(cell.symbol());
@@ -91,7 +93,8 @@ pub fn write_changes(old: &Buffer, new: &Buffer, out: &mut String) {
                     current_style = Some(style);
                 }
                 if cell_columns > 1 && emoji_sequence(cell.symbol()).is_some() {
-                    write_emoji_sequence(cell.symbol(), (row, column), width, out);
+                    may_have_wrapped |=
+                        write_emoji_sequence(cell.symbol(), (row, column), new.area, out);
                 } else {
                     out.push_str(cell.symbol());
                 }
@@ -107,22 +110,23 @@ pub fn write_changes(old: &Buffer, new: &Buffer, out: &mut String) {
 }
 
 /// Appends an emoji of several characters at the cursor. A terminal that does not know it draws the characters one by one,
-/// so it may leave the second cell as it was, or run past the end of the row.
+/// so it may leave the second cell as it was, or wrap into the next row. Returns whether it may wrap.
 fn write_emoji_sequence(
     emoji: &str,
     (row, column): (usize, usize),
-    row_width: usize,
+    area: Rect,
     out: &mut String,
-) {
-    const WRAP_OFF: &str = "\x1b[?7l";
-    const WRAP_ON: &str = "\x1b[?7h";
+) -> bool {
     out.push_str("  ");
     write_cursor_move(row, column, out);
-    if column + emoji.chars().map(char_width).sum::<usize>() > row_width {
-        out.extend([WRAP_OFF, emoji, WRAP_ON]);
+    let may_wrap = column + emoji.chars().map(char_width).sum::<usize>() > usize::from(area.width);
+    if may_wrap && row + 1 == usize::from(area.height) {
+        // A wrap in the last row would scroll the whole screen.
+        out.extend(emoji.chars().next());
     } else {
         out.push_str(emoji);
     }
+    may_wrap
 }
 
 /// Appends the sequence that moves the cursor to a zero-based row and column.
