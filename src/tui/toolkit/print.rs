@@ -4,8 +4,9 @@
 //! requested, a line has its styles as escape sequences, and resets them at its end. [`write_changes`] updates a screen
 //! that already shows a frame.
 
-use super::pen::char_width;
+use super::glyphs::{char_width, emoji_sequence, symbol_width};
 use ratatui::buffer::{Buffer, Cell};
+use ratatui::layout::Rect;
 use ratatui::style::{Color, Modifier};
 
 /// Modifiers and their SGR (Select Graphic Rendition) codes.
@@ -71,17 +72,18 @@ pub(crate) fn line(buffer: &Buffer, row: u16, styled: bool) -> String {
 pub fn write_changes(old: &Buffer, new: &Buffer, out: &mut String) {
     let width = usize::from(new.area.width).max(1);
     let mut current_style = None;
+    let mut may_have_wrapped = false;
     let row_pairs = old.content.chunks(width).zip(new.content.chunks(width));
     for (row, (old_cells, new_cells)) in row_pairs.enumerate() {
         // The terminal's cursor column, once it is known to be in this row.
         let mut cursor = None;
         // A wide character that appears or disappears may damage its neighbours, so rewrite the rest of the row.
-        let mut rewrites_rest = false;
+        let mut rewrites_rest = std::mem::take(&mut may_have_wrapped);
         let mut column = 0;
         while let Some(cell) = new_cells.get(column) {
-            let cell_columns = cell_width(cell);
+            let cell_columns = symbol_width(cell.symbol());
             if rewrites_rest || *cell != old_cells[column] {
-                rewrites_rest |= cell_columns > 1 || cell_width(&old_cells[column]) > 1;
+                rewrites_rest |= cell_columns > 1 || symbol_width(old_cells[column].symbol()) > 1;
                 if cursor != Some(column) {
                     write_cursor_move(row, column, out);
                 }
@@ -90,7 +92,12 @@ pub fn write_changes(old: &Buffer, new: &Buffer, out: &mut String) {
                     write_style(style, out);
                     current_style = Some(style);
                 }
-                out.push_str(cell.symbol());
+                if cell_columns > 1 && emoji_sequence(cell.symbol()).is_some() {
+                    may_have_wrapped |=
+                        write_emoji_sequence(cell.symbol(), (row, column), new.area, out);
+                } else {
+                    out.push_str(cell.symbol());
+                }
                 // Terminals disagree on the width of some wide characters, so reposition the cursor after one.
                 cursor = if cell_columns == 1 { Some(column + 1) } else { None };
             }
@@ -100,6 +107,26 @@ pub fn write_changes(old: &Buffer, new: &Buffer, out: &mut String) {
     if current_style.is_some_and(|style| style != CellStyle::PLAIN) {
         write_style(CellStyle::PLAIN, out);
     }
+}
+
+/// Appends an emoji of several characters at the cursor. A terminal that does not know it draws the characters one by one,
+/// so it may leave the second cell as it was, or wrap into the next row. Returns whether it may wrap.
+fn write_emoji_sequence(
+    emoji: &str,
+    (row, column): (usize, usize),
+    area: Rect,
+    out: &mut String,
+) -> bool {
+    out.push_str("  ");
+    write_cursor_move(row, column, out);
+    let may_wrap = column + emoji.chars().map(char_width).sum::<usize>() > usize::from(area.width);
+    if may_wrap && row + 1 == usize::from(area.height) {
+        // A wrap in the last row would scroll the whole screen.
+        out.extend(emoji.chars().next());
+    } else {
+        out.push_str(emoji);
+    }
+    may_wrap
 }
 
 /// Appends the sequence that moves the cursor to a zero-based row and column.
@@ -121,15 +148,10 @@ pub(super) fn cells(buffer: &Buffer, row: u16) -> Vec<&Cell> {
             continue;
         }
         let cell = &buffer[(column, row)];
-        covered_columns = cell_width(cell) - 1;
+        covered_columns = symbol_width(cell.symbol()) - 1;
         cells.push(cell);
     }
     cells
-}
-
-/// The width of a cell's character. Combining marks add nothing.
-fn cell_width(cell: &Cell) -> usize {
-    cell.symbol().chars().next().map_or(1, char_width).max(1)
 }
 
 /// Appends the SGR sequence that sets this style, whatever the previous one was.

@@ -2,14 +2,15 @@
 //!
 //! Terminal cells cannot make square boxes with large digits, so this does not start from a frame.
 
-use super::{DefaultColors, hex_color, xml_text};
+use super::{DefaultColors, document, hex_color, xml_text};
 use crate::raft::text::visible;
-use crate::tui::toolkit::pen::columns;
+use crate::tui::toolkit::glyphs::glyphs;
 use crate::tui::toolkit::wrap::wrap;
 use ratatui::style::Style;
 use std::fmt::Write;
 use std::ops::Range;
 
+const TEXT_STYLE: &str = "text{font-family:Arial,Helvetica,sans-serif;white-space:pre}";
 const MARGIN: usize = 20;
 const BOX_SIZE: usize = 60;
 const ROW_GAP: usize = 14;
@@ -76,12 +77,11 @@ impl Slide {
         }
         let width = width + MARGIN;
         let Drawing { elements, y: height, .. } = drawing;
-        format!(
-            "<svg xmlns=\"http://www.w3.org/2000/svg\" viewBox=\"0 0 {width} {height}\" width=\"{width}\" height=\"{height}\">\n\
-             <style>text{{font-family:Arial,Helvetica,sans-serif}}</style>\n\
-             <rect width=\"100%\" height=\"100%\" fill=\"{}\"/>\n{elements}</svg>\n",
+        let body = format!(
+            "<rect width=\"100%\" height=\"100%\" fill=\"{}\"/>\n{elements}",
             colors.ground
-        )
+        );
+        document([width, height], TEXT_STYLE, &body)
     }
 }
 
@@ -177,7 +177,7 @@ impl Drawing {
     ) {
         if !text.is_empty() {
             let y = self.y + baseline;
-            let text = xml_text(&visible(text));
+            let text = with_keys_on_the_left(xml_text(&visible(text)));
             let _ = writeln!(
                 self.elements,
                 r#"<text x="{x}" y="{y}" font-size="{font}" text-anchor="{anchor}" fill="{color}">{text}</text>"#
@@ -190,9 +190,22 @@ impl Drawing {
     }
 }
 
-/// Estimates a text's width, since the viewer chooses the font.
+/// After a Hebrew or Arabic key, a viewer would draw `=5` on its left. A left-to-right mark ends that run.
+fn with_keys_on_the_left(xml: String) -> String {
+    let is_right_to_left = |letter| matches!(letter, '\u{590}'..='\u{8ff}' | '\u{fb1d}'..='\u{fdff}' | '\u{fe70}'..='\u{fefc}');
+    if xml.contains(is_right_to_left) { xml.replace('=', "&#x200e;=") } else { xml }
+}
+
+/// Estimates a text's width from above, since the viewer chooses the font.
 fn text_width(text: &str, font: usize) -> usize {
-    let wide_letters =
-        text.matches(|letter: char| letter.is_uppercase() || "mw".contains(letter)).count();
-    (usize::from(columns(text)) * 55 + wide_letters * 30) * font / 100
+    let percent_of_font = |(glyph, columns): (&str, usize)| match glyph.chars().next() {
+        _ if columns != 1 => 63 * columns,
+        Some('@' | '%' | 'W' | 'Æ' | 'Œ' | 'æ' | 'œ') => 102,
+        Some('A'..='Z' | 'm' | 'w' | '&') => 85,
+        Some('=' | '+' | '<' | '>' | '~') => 59,
+        Some(' '..='~') => 56,
+        Some(letter) if letter.is_lowercase() => 85,
+        _ => 102,
+    };
+    glyphs(&visible(text)).map(percent_of_font).sum::<usize>() * font / 100
 }
