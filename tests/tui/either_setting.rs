@@ -1,5 +1,6 @@
 //! What the window says about replication and elections, with and without pipelining.
 
+use crate::tui::live::{LiveWindow, SECOND};
 use crate::tui::window::TestWindow;
 use granary::play::parse_play;
 use granary::session::Simulation;
@@ -73,7 +74,7 @@ fn a_candidate_that_asks_again_can_still_win() {
     let lost_votes = "elect s3; tick; drop *->s3 all";
     window(PIPELINED, lost_votes).sees("s3 cannot get enough votes to win term 1.");
     let mut paper = window(PAPER, lost_votes);
-    paper.sees("has to ask again").line("tick 3").sees("vote for s3 in term 1 again");
+    paper.sees("will ask again").line("tick 3").sees("vote for s3 in term 1 again");
 }
 
 #[test]
@@ -125,4 +126,29 @@ fn the_first_no_op_and_the_first_skip_cite_their_sections() {
         .sees("back to 2 in one jump (end of §5.3)")
         .sees("a no-op of term 5")
         .misses("term 5 (§8)");
+}
+
+#[test]
+fn votes_that_a_slow_network_repeats_leave_no_rows() {
+    let mut slow = window(PAPER, "set delay 2; elect s1; tick 12");
+    slow.sees("s1 becomes leader").misses("already counted").misses("again");
+    slow.line("filter vote-ignored").sees("already counted");
+}
+
+#[test]
+fn the_clock_is_slowed_for_catching_up_but_not_for_futile_retries() {
+    let ticks_in_five_seconds = |faults: &str| {
+        let line = format!("elect s1; settle; {faults}");
+        let mut live = LiveWindow::of(window(PAPER, &line).app);
+        let start = live.tick();
+        live.press("Z ").watch(5 * SECOND + SECOND / 10).tick() - start
+    };
+    for fault in ["crash s4", "isolate s4", "cut s4->s1", "pause s4"] {
+        for compaction in ["tick", "snapshot s1"] {
+            let faults = format!("{fault}; submit a=1; settle; {compaction}");
+            assert_eq!(ticks_in_five_seconds(&faults), 20, "{faults}");
+        }
+    }
+    // The append and its reply take a second each.
+    assert_eq!(ticks_in_five_seconds("crash s4; submit a=1; settle; restart s4"), 14);
 }

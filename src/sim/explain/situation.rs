@@ -70,7 +70,7 @@ pub(crate) enum Phase {
     /// Some have yet to arrive.
     Asking,
     Waiting,
-    /// The rest, or their replies, were lost.
+    /// Some are unanswered, and no reply is in flight.
     Retrying,
 }
 
@@ -263,8 +263,11 @@ impl<'a> Majority<'a, '_> {
         if !self.asked_by(candidate).is_empty() {
             return Phase::Asking;
         }
+        let vote_for_it = HardState { vote: Some(candidate.id()), ..candidate.hard_state() };
         let is_replying = |voter: NodeView<'_>| {
-            voter.messages_waiting() > 0 || self.replies(voter.id(), candidate).next().is_some()
+            let is_saving_vote =
+                voter.hard_state() == vote_for_it && voter.durable_hard_state() != vote_for_it;
+            is_saving_vote || self.replies(voter.id(), candidate).next().is_some()
         };
         let unanswered = voters_to_ask_again(candidate).intersection(self.servers);
         let replying = unanswered.intersection(self.facts.servers_where(is_replying));

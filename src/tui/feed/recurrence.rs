@@ -2,6 +2,7 @@
 //! something that Figure 2 does not have.
 
 use crate::raft::node::Event;
+use crate::raft::node::event::VoteIgnoreReason;
 use crate::sim::cluster::ClusterEvent;
 use crate::sim::cluster::event::Fact;
 
@@ -14,6 +15,10 @@ pub(crate) fn is_repeat<'a>(
     event: &ClusterEvent,
     earlier_events: impl Iterator<Item = &'a ClusterEvent>,
 ) -> bool {
+    if matches!(event.fact, Fact::Node(Event::VoteIgnored { why: VoteIgnoreReason::Repeated, .. }))
+    {
+        return event.off.is_none();
+    }
     let can_repeat = matches!(
         event.fact,
         Fact::Node(

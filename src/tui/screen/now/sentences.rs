@@ -175,7 +175,7 @@ fn describe_candidate(node: NodeView<'_>, votes: Tally, phase: Phase) -> Vec<Str
     let activity = match phase {
         Phase::Asking => format!("asks for {plural}"),
         Phase::Waiting => "waits for the replies".to_owned(),
-        Phase::Retrying => "lacks a reply, and has to ask again".to_owned(),
+        Phase::Retrying => "will ask again if no reply comes".to_owned(),
     };
     let received = count(votes.counted().len() as u64, singular, plural);
     vec![
