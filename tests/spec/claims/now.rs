@@ -401,7 +401,7 @@ impl Moment<'_> {
     fn takes_a_write(&self, condition: impl Fn(&Spec) -> bool) -> bool {
         let leader = self.truth.leader().expect("a leader");
         let is_deposed = |spec: &Spec| spec.servers[&leader.id].role != Role::Leader;
-        let write = format!("submit s{} set new 1; settle", leader.id);
+        let write = format!("submit s{} set new 1; settle; tick 12", leader.id);
         !self.comes("settle", |spec| condition(spec) && !is_deposed(spec))
             && self.comes(&write, |spec| condition(spec) || is_deposed(spec))
     }
