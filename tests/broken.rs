@@ -27,6 +27,7 @@ const TOLD_EVERY: u64 = 10;
 fn no_set_of_broken_rules_makes_a_cluster_panic() {
     for (case, seed) in cases(short_or_long(100, SEEDS)).iter().zip(0..) {
         run(case, some_rules(seed));
+        run(case, some_rules(seed).with_pipelining(false));
     }
 }
 
@@ -36,6 +37,7 @@ fn no_broken_rule_makes_a_cluster_panic_in_thousands_of_runs() {
     for (case, seed) in cases(MANY_SEEDS).iter().zip(0..) {
         for row in RULES {
             run(case, Rules::ALL.with(row.name, false));
+            run(case, Setup::paper().rules.with(row.name, false));
         }
         for more in 0..10 {
             run(case, some_rules(seed * 10 + more));

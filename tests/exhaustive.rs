@@ -111,13 +111,50 @@ fn invariants_hold_with_two_terms_two_entries_four_messages_and_heartbeats() {
     assert_eq!(end(&walk), (SearchStatus::Exhausted, 877_429, 56));
 }
 
+#[test]
+fn invariants_hold_without_pipelining_in_small_spaces() {
+    let spaces = [
+        moves(1, 2, 8).with(MoveKind::Heartbeat, 0),
+        moves(2, 2, 4).with(MoveKind::Heartbeat, 0),
+        moves(2, 2, 3),
+    ];
+    let ends = spaces
+        .map(|moves| end(&walk(setup(3, Setup::paper().rules), moves, NodeSet::first(3), WHOLE)));
+    assert_eq!(
+        ends,
+        [(4783, 19), (24_254, 29), (3681, 36)].map(|(states, depth)| (
+            SearchStatus::Exhausted,
+            states,
+            depth
+        ))
+    );
+}
+
+/// With clocks stopped, a duplicate stands for a candidate's repeated request, and `heartbeat` for a leader's retry.
+#[test]
+fn invariants_hold_in_a_textbook_repair_with_lost_and_duplicated_messages() {
+    let text = "cluster 2; set election off; set pipeline off; set noop off; set backtrack one; \
+                preset s1 log=[1 3]; preset s2 term=3 log=[1 2]";
+    let play = granary::play::parse_play(text).expect("the presets fit");
+    let moves = moves(4, 3, 3).with(MoveKind::Drop, ANY).with(MoveKind::Duplicate, ANY);
+    let walk = walk(play.setup, moves, NodeSet::EMPTY, WHOLE);
+    assert_eq!(end(&walk), (SearchStatus::Exhausted, 6094, 26));
+}
+
+/// The setup with pipelining, and without.
+fn both_ways(setup: Setup) -> [Setup; 2] {
+    [setup.clone(), Setup { rules: setup.rules.with_pipelining(false), ..setup }]
+}
+
 /// Visits the first states of a space that is too large to exhaust.
-fn assert_safe_near_the_start(setup: Setup, moves: Moves) {
+fn assert_safe_near_the_start(setup: Setup, moves: &Moves) {
     let (states, depth) = short_or_long((20_000, 6), (200_000, 10));
     let alike = NodeSet::first(setup.nodes);
-    let walk = walk(setup, moves, alike, states);
-    assert_ne!(walk.status(), SearchStatus::Found, "{:?}", walk.way());
-    assert!(walk.deepest() >= depth, "{} moves", walk.deepest());
+    for setup in both_ways(setup) {
+        let walk = walk(setup, moves.clone(), alike, states);
+        assert_ne!(walk.status(), SearchStatus::Found, "{:?}", walk.way());
+        assert!(walk.deepest() >= depth, "{} moves", walk.deepest());
+    }
 }
 
 /// A crash makes a server forget its leader, so that a new one can be elected although clocks are stopped.
@@ -126,13 +163,13 @@ fn invariants_hold_with_pre_vote_and_check_quorum() {
     let mut setup = setup(3, Rules::ALL);
     (setup.node.prevote, setup.node.checkquorum) = (true, true);
     let moves = moves(2, 2, 4).with(MoveKind::Crash, 1).with(MoveKind::Restart, ANY);
-    assert_safe_near_the_start(setup, moves);
+    assert_safe_near_the_start(setup, &moves);
 }
 
 #[test]
 fn reads_confirmed_by_heartbeat_rounds_are_never_stale() {
     let moves = moves(2, 2, 4).with(MoveKind::Heartbeat, 0).with(MoveKind::ReadStore, 2);
-    assert_safe_near_the_start(setup(3, Rules::ALL), moves);
+    assert_safe_near_the_start(setup(3, Rules::ALL), &moves);
 }
 
 /// Servers compact their applied entries at any time, and send each other snapshots.
@@ -140,7 +177,7 @@ fn reads_confirmed_by_heartbeat_rounds_are_never_stale() {
 fn invariants_hold_with_snapshots() {
     let moves = moves(2, 2, 4).with(MoveKind::Heartbeat, 2).with(MoveKind::Snapshot, 2);
     let moves = moves.with(MoveKind::Crash, 1).with(MoveKind::Restart, ANY);
-    assert_safe_near_the_start(setup(3, Rules::ALL), moves);
+    assert_safe_near_the_start(setup(3, Rules::ALL), &moves);
 }
 
 /// One server joins and one leaves, before, after or during elections. With two servers at the start, every vote matters.
@@ -148,7 +185,7 @@ fn invariants_hold_with_snapshots() {
 fn invariants_hold_with_single_server_membership_changes() {
     let moves = moves(2, 4, 4).with(MoveKind::Heartbeat, 0).with(MoveKind::Submit, 1);
     let moves = moves.with(MoveKind::Add, 1).with(MoveKind::Remove, 1);
-    assert_safe_near_the_start(setup(2, Rules::ALL), moves);
+    assert_safe_near_the_start(setup(2, Rules::ALL), &moves);
 }
 
 #[test]
@@ -174,11 +211,12 @@ const CANARIES: &[(RuleName, Invariant, usize)] = &[
 #[test]
 fn each_broken_rule_is_found_at_its_known_depth() {
     for (rule, invariant, depth) in CANARIES {
-        let setup = setup(3, Rules::ALL.with(*rule, false));
-        let walk = walk(setup, moves(3, 3, 5), NodeSet::first(3), 400_000);
-        assert_eq!(walk.status(), SearchStatus::Found, "{rule}");
-        let broken = first_broken(&walk);
-        assert_eq!((broken, walk.way().len()), (*invariant, *depth), "{rule}");
+        for setup in both_ways(setup(3, Rules::ALL.with(*rule, false))) {
+            let walk = walk(setup, moves(3, 3, 5), NodeSet::first(3), 400_000);
+            assert_eq!(walk.status(), SearchStatus::Found, "{rule}");
+            let broken = first_broken(&walk);
+            assert_eq!((broken, walk.way().len()), (*invariant, *depth), "{rule}");
+        }
     }
 }
 
@@ -189,17 +227,19 @@ fn states() -> usize {
 }
 
 /// Searches a space up to the state limit, and prints how far it got.
-fn wide(name: &str, setup: Setup, moves: Moves) {
+fn wide(name: &str, setup: Setup, moves: &Moves) {
     let everyone = NodeSet::first(setup.nodes);
-    let walk = walk(setup, moves, everyone, states());
-    println!(
-        "{name}: {:?}, {} states, {} moves, every way of up to {}",
-        walk.status(),
-        walk.states(),
-        walk.made(),
-        walk.depth()
-    );
-    assert_ne!(walk.status(), SearchStatus::Found, "{:?}", walk.way());
+    for (setup, setting) in both_ways(setup).into_iter().zip(["on", "off"]) {
+        let walk = walk(setup, moves.clone(), everyone, states());
+        println!(
+            "{name}, pipeline {setting}: {:?}, {} states, {} moves, every way of up to {}",
+            walk.status(),
+            walk.states(),
+            walk.made(),
+            walk.depth()
+        );
+        assert_ne!(walk.status(), SearchStatus::Found, "{:?}", walk.way());
+    }
 }
 
 /// Adds one crash, and any number of dropped and duplicated messages.
@@ -215,21 +255,21 @@ fn with_faults(moves: Moves) -> Moves {
 #[ignore = "takes minutes"]
 fn wide_search_is_safe_with_two_terms_a_crash_and_lost_and_duplicated_messages() {
     let moves = with_faults(moves(2, 3, 4));
-    wide("3 nodes, 2 terms, faults", setup(3, Rules::ALL), moves);
+    wide("3 nodes, 2 terms, faults", setup(3, Rules::ALL), &moves);
 }
 
 #[test]
 #[ignore = "takes minutes"]
 fn wide_search_is_safe_with_three_terms_three_entries_and_a_crash() {
     let moves = moves(3, 3, 5).with(MoveKind::Crash, 1).with(MoveKind::Restart, ANY);
-    wide("3 nodes, 3 terms, a crash", setup(3, Rules::ALL), moves);
+    wide("3 nodes, 3 terms, a crash", setup(3, Rules::ALL), &moves);
 }
 
 #[test]
 #[ignore = "takes minutes"]
 fn wide_search_is_safe_with_two_servers_three_terms_and_lost_and_duplicated_messages() {
     let moves = with_faults(moves(3, 3, 3));
-    wide("2 nodes, 3 terms, faults", setup(2, Rules::ALL), moves);
+    wide("2 nodes, 3 terms, faults", setup(2, Rules::ALL), &moves);
 }
 
 /// Figure 8 of the paper at (b): s1 and s2 have an entry from term 2, and s5 has one from term 3. Leaders append no no-op.
@@ -247,7 +287,7 @@ fn wide_search_is_safe_from_figure_8_without_clients() {
         .with(MoveKind::Submit, 0)
         .with(MoveKind::Heartbeat, 2)
         .with(MoveKind::Drop, ANY);
-    wide("figure 8", figure_8(Rules::ALL), moves);
+    wide("figure 8", figure_8(Rules::ALL), &moves);
 }
 
 #[test]

@@ -53,6 +53,18 @@ fn a_found_play_includes_the_rules_that_were_switched_off() {
 }
 
 #[test]
+fn a_search_follows_the_pipeline_setting_of_its_play() {
+    // Without pipelining, nextIndex rises only with the reply.
+    for (setting, path) in [("on", "submit s1 set x 1\n"), ("off", "submit s1 set x 1\nflush\n")] {
+        let start = format!("cluster 4; set pipeline {setting}; elect s1; flush");
+        let found = run(&["find", "s1 next.s4=3", "--do", &start]);
+        assert!(found.out.ends_with(&format!("{path}expect s1 next.s4=3\n")), "{}", found.out);
+        assert_eq!(found.out.contains("\nset pipeline off\n"), setting == "off");
+        assert_eq!(run_with(&["run", "-"], found.out.as_bytes()).code, 0, "{}", found.out);
+    }
+}
+
+#[test]
 fn a_failed_search_exits_with_1_and_says_how_far_it_looked() {
     let ran = run(&["find", "violation election-safety", "--budget", "2000"]);
     assert_eq!((ran.code, ran.out.as_str()), (1, ""));

@@ -6,6 +6,7 @@ mod damage;
 mod habits;
 
 use super::{causes, judged, verdict_of};
+use crate::effort::short_or_long;
 use granary::cluster::{Cluster, EventBuffer, Plan, PlanStatus};
 use granary::fuzz::{FuzzOptions, StopCondition, run_seed};
 use granary::ids::Index;
@@ -146,10 +147,18 @@ fn merged(lines: &[&Value]) -> TraceReport {
 
 #[test]
 fn no_run_is_accused_however_threads_move_its_lines() {
+    assert_not_accused(Rules::ALL, seeds(0..60));
+}
+
+#[test]
+fn no_run_without_pipelining_is_accused_however_threads_move_its_lines() {
+    assert_not_accused(Rules::ALL.with_pipelining(false), seeds(0..short_or_long(20, 60)));
+}
+
+fn assert_not_accused(rules: Rules, seeds: Range<u64>) {
     let (mut wrong, mut total, mut passed) = (Vec::new(), 0, 0);
-    let seeds = seeds(0..60);
     for seed in seeds.clone().chain(ONCE_ACCUSED) {
-        let lines = trace_of(seed, Rules::ALL);
+        let lines = trace_of(seed, rules);
         let mut rng = Xoshiro256PlusPlus::seed_from_u64(seed);
         let moved = with_threads(&lines, [0, 3, 10, 40, 400][rng.random_range(0..5)], &mut rng);
         let text = text(moved.iter().copied());
@@ -162,7 +171,7 @@ fn no_run_is_accused_however_threads_move_its_lines() {
                 // A single server sends nothing, and some networks lose everything.
                 TraceOutcome::CannotJudge(doubt) if doubt.line.is_none() => {}
                 outcome => {
-                    let file = keep(&seed.to_string(), &text);
+                    let file = keep(&format!("{seed}-pipeline-{}", rules.is_pipelining()), &text);
                     wrong.push(format!("{file}, way {way}: {outcome:?}"));
                 }
             }

@@ -11,6 +11,7 @@
 mod fuzzer;
 mod table;
 
+use crate::effort::short_or_long;
 use granary::fuzz::{
     Alarm, CoverageMark, FuzzOptions, RunResult, SeedOutcome, StopCondition, Summary, run_case,
     run_seed, search_seed,
@@ -56,10 +57,37 @@ fn every_mutation_is_caught_by_a_few_seeds_or_by_its_play() {
     assert!(missed.is_empty(), "not caught: {missed:?}");
 }
 
+/// The plays of the rules pipeline, so only seeds count here.
+#[test]
+fn without_pipelining_every_frequent_mutation_is_caught_within_its_seeds() {
+    let frequent = 1..=short_or_long(50, 500);
+    let is_missed = |mutation: &&Mutation| {
+        let mut options = mutation.options();
+        options.rules = options.rules.with_pipelining(false);
+        let sought = StopCondition::OneOf(mutation.wanted());
+        (0..mutation.seeds).all(|seed| caught(seed, &options, &sought).is_none())
+    };
+    let mutations = MUTATIONS.iter().filter(|mutation| frequent.contains(&mutation.seeds));
+    let missed: Vec<_> = mutations.filter(is_missed).map(|mutation| mutation.word).collect();
+    assert!(missed.is_empty(), "not caught: {missed:?}");
+}
+
 #[test]
 fn the_correct_engine_raises_no_alarm_and_reaches_every_coverage_mark() {
-    let outcomes = run_in_parallel(0..SILENT_SEEDS, |seed| {
-        search_seed(seed, &FuzzOptions::default(), &StopCondition::Any)
+    assert_silent_with_every_mark(Rules::ALL, SILENT_SEEDS);
+}
+
+#[test]
+fn without_pipelining_the_correct_engine_raises_no_alarm_and_reaches_every_coverage_mark() {
+    assert_silent_with_every_mark(
+        Rules::ALL.with_pipelining(false),
+        short_or_long(400, SILENT_SEEDS),
+    );
+}
+
+fn assert_silent_with_every_mark(rules: Rules, seeds: u64) {
+    let outcomes = run_in_parallel(0..seeds, |seed| {
+        search_seed(seed, &FuzzOptions { rules, ..FuzzOptions::default() }, &StopCondition::Any)
     });
     let mut summary = Summary::default();
     for outcome in &outcomes {

@@ -1,12 +1,13 @@
 //! Partial-order reduction: trying commuting moves in one order finds the same states as trying every order.
 
 use super::{condition, played};
+use crate::effort::short_or_long;
 use granary::cluster::event::Setting;
 use granary::cluster::settings::NetworkSettings;
 use granary::cluster::{Action, Cluster, ClusterEvent, ClusterView, EventBuffer, Setup, StateHash};
 use granary::fuzz::{FuzzOptions, StopCondition, run_seed};
 use granary::ids::NodeSet;
-use granary::node::Clocks;
+use granary::node::{Clocks, Rules};
 use granary::search::wanted::{ConditionGoal, PathMemory};
 use granary::search::{Bounds, BreadthFirstSearch, Goal, Move, MoveKind, Moves, SearchStatus};
 use std::cell::RefCell;
@@ -51,10 +52,10 @@ fn moves_made(start: &Cluster, moves: &Moves, what: &str) -> [u64; 2] {
 }
 
 /// An early state of a random run, with these network settings applied.
-fn moment(seed: u64, settings: &[Setting]) -> Cluster {
+fn moment(seed: u64, rules: Rules, settings: &[Setting]) -> Cluster {
     let case = run_seed(
         seed,
-        &FuzzOptions { ticks: Some(60), ..FuzzOptions::default() },
+        &FuzzOptions { rules, ticks: Some(60), ..FuzzOptions::default() },
         &StopCondition::Any,
     )
     .case;
@@ -75,9 +76,19 @@ const NO_CHANCE: [Setting; 2] = [Setting::Loss(0), Setting::Duplicate(0)];
 /// The start states include pending crashes, nearly full links, slow disks, pauses and holds.
 #[test]
 fn the_reduction_visits_the_same_states_in_fewer_moves() {
+    assert_same_states_in_fewer_moves(Rules::ALL, 60);
+}
+
+#[test]
+fn without_pipelining_the_reduction_visits_the_same_states_in_fewer_moves() {
+    assert_same_states_in_fewer_moves(Setup::paper().rules, short_or_long(20, 60));
+}
+
+fn assert_same_states_in_fewer_moves(rules: Rules, seeds: u64) {
     let (mut every, mut one) = (0, 0);
-    for seed in 0..60 {
-        let made = moves_made(&moment(seed, &NO_CHANCE), &all_moves(), &format!("seed {seed}"));
+    for seed in 0..seeds {
+        let made =
+            moves_made(&moment(seed, rules, &NO_CHANCE), &all_moves(), &format!("seed {seed}"));
         (every, one) = (every + made[0], one + made[1]);
     }
     assert!(one * 10 < every * 9, "{one} moves instead of {every}");
@@ -87,8 +98,8 @@ fn the_reduction_visits_the_same_states_in_fewer_moves() {
 fn the_reduction_misses_no_state_with_random_loss_or_a_bound_on_messages() {
     for seed in 0..6 {
         let what = format!("seed {seed}");
-        moves_made(&moment(seed, &[Setting::Loss(40)]), &all_moves(), &what);
-        let start = moment(seed, &NO_CHANCE);
+        moves_made(&moment(seed, Rules::ALL, &[Setting::Loss(40)]), &all_moves(), &what);
+        let start = moment(seed, Rules::ALL, &NO_CHANCE);
         let bounds = Bounds { in_flight: start.view().flight_count() + 3, ..Bounds::NONE };
         moves_made(&start, &all_moves().within(bounds), &what);
     }
@@ -147,6 +158,7 @@ fn the_reduction_finds_the_same_path_to_a_condition() {
     let table = [
         ("cluster 3", "leaders >= 2", true),
         ("cluster 3", "event truncated s3", true),
+        ("cluster 3; set pipeline off", "event truncated s3", true),
         ("cluster 3", "sent *->* vote-reply = 3 and event crashed", true),
         ("cluster 3; elect s1; flush", "s4 role=learner and s2 role=candidate", true),
         ("cluster 3", "event lost down and event isolated", false),

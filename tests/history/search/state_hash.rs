@@ -62,10 +62,12 @@ const DIFFERENT: &[&str] = &[
 #[test]
 fn states_with_different_futures_have_different_hashes() {
     let mut found: BTreeMap<StateHash, &str> = BTreeMap::new();
-    found.insert(hash("cluster 3"), "nothing");
-    for instructions in DIFFERENT {
-        let before = found.insert(hash(&format!("cluster 3; {instructions}")), instructions);
-        assert_eq!(before, None, "{instructions}");
+    for header in ["cluster 3", "cluster 3; set pipeline off"] {
+        assert_eq!(found.insert(hash(header), "nothing"), None);
+        for instructions in DIFFERENT {
+            let before = found.insert(hash(&format!("{header}; {instructions}")), instructions);
+            assert_eq!(before, None, "{header}; {instructions}");
+        }
     }
 }
 
@@ -161,6 +163,32 @@ fn timers_and_the_seed_change_the_hash_while_clocks_run() {
     }
 }
 
+/// Without pipelining, s1 has repaired s2, and two copies of s2's rejection are still in flight.
+const REPAIRED: &str = "cluster 3; set pipeline off; set noop off; preset s1 log=[1 1]; preset s2 log=[1]; crash s3; \
+    elect s1; deliver s1->s2; deliver s2->s1; deliver s1->s2; dup s2->s1; dup s2->s1; \
+    deliver s2->s1; deliver s1->s2; deliver s2->s1 last";
+
+#[test]
+fn a_rejection_that_counts_towards_a_lost_disk_changes_the_hash() {
+    let after = |verb| hash(&format!("{REPAIRED}; heartbeat s1; {verb} s2->s1; heartbeat s1"));
+    assert_ne!(after("deliver"), after("drop"));
+}
+
+#[test]
+fn what_decides_a_retry_changes_the_hash_only_while_clocks_run() {
+    let refused = "elect s1; elect s2; deliver s1->s2";
+    for (start, one, other) in [
+        ("elect s1", "tick s1 1", "tick s1 2"),
+        ("elect s1; flush; tick s1 30; flush; heartbeat s1", "tick s1 1", "tick s1 2"),
+        (refused, "deliver s2->s1 vote-reply", "drop s2->s1 vote-reply"),
+    ] {
+        let header = "cluster 3; set pipeline off; set election off; set heartbeat 4";
+        let [one, other] = [one, other].map(|end| format!("{header}; {start}; {end}"));
+        assert_eq!(hash(&one), hash(&other), "{one}");
+        assert_ne!(hash_running(&one), hash_running(&other), "{one}");
+    }
+}
+
 fn random_move(cluster: &Cluster, rng: &mut SeededRng) -> Action {
     let flights: Vec<_> = cluster.view().messages_in_flight().map(|flight| flight.number).collect();
     let node = |rng: &mut SeededRng| NodeSelector::These(vec![NodeId(rng.range(1..=3))]);
@@ -180,7 +208,7 @@ fn random_move(cluster: &Cluster, rng: &mut SeededRng) -> Action {
     }
 }
 
-/// The hashes of all states one delivery, election, crash or restart away.
+/// The hashes of all states one delivery, election, heartbeat, crash or restart away.
 fn successors(cluster: &Cluster) -> Vec<StateHash> {
     let numbers = cluster.view().messages_in_flight().map(|flight| flight.number);
     let deliveries = numbers.map(|number| {
@@ -190,6 +218,7 @@ fn successors(cluster: &Cluster) -> Vec<StateHash> {
         let it = NodeSelector::These(vec![NodeId(node)]);
         [
             Action::Node(it.clone(), NodeAction::Elect),
+            Action::Node(it.clone(), NodeAction::Heartbeat),
             Action::Node(it.clone(), NodeAction::Crash),
             Action::Node(it, NodeAction::Restart),
         ]
@@ -235,6 +264,8 @@ fn states_with_the_same_hash_have_the_same_successors() {
         "cluster 3; break vote-survives-crash; break ack-after-sync",
         "cluster 3; break alive-or-not",
         "cluster 3; elect s1; flush; submit x=1",
+        "cluster 3; set pipeline off; set batch 1; elect s1; flush; submit x=1; submit y=2",
+        REPAIRED,
     ] {
         assert_alike(played(&play.replace("; ", "\n")).cluster());
     }
