@@ -57,15 +57,16 @@ fn every_mutation_is_caught_by_a_few_seeds_or_by_its_play() {
     assert!(missed.is_empty(), "not caught: {missed:?}");
 }
 
-/// The plays of the rules pipeline, so only seeds count here.
+/// The plays of the rules pipeline, so only seeds count here. The table's limits fit the runs with pipelining, and leave no
+/// margin for other runs: `leader-stickiness` shows in only about one seed of 500.
 #[test]
-fn without_pipelining_every_frequent_mutation_is_caught_within_its_seeds() {
+fn without_pipelining_every_frequent_mutation_is_caught() {
     let frequent = 1..=short_or_long(50, 500);
     let is_missed = |mutation: &&Mutation| {
         let mut options = mutation.options();
         options.rules = options.rules.with_pipelining(false);
         let sought = StopCondition::OneOf(mutation.wanted());
-        (0..mutation.seeds).all(|seed| caught(seed, &options, &sought).is_none())
+        (0..4 * mutation.seeds).all(|seed| caught(seed, &options, &sought).is_none())
     };
     let mutations = MUTATIONS.iter().filter(|mutation| frequent.contains(&mutation.seeds));
     let missed: Vec<_> = mutations.filter(is_missed).map(|mutation| mutation.word).collect();

@@ -3,8 +3,9 @@
 //! The core is a random majority. It is healthy from now on, and every other server stays faulty for ever: down, cut
 //! off, mute, paused, or with a disk that does not sync. Only under pre-vote or check-quorum can there also be a server
 //! that sends to the core but does not hear it. Without them its elections could depose every leader of the core for
-//! ever, and Raft does not promise otherwise. Without pipelining, it takes pre-vote: such a candidate repeats its requests,
-//! and each vote that is granted again resets the voter's timer, so the core might never start an election.
+//! ever, and Raft does not promise otherwise. Without pipelining, such a candidate repeats its requests,
+//! and each vote that is granted again resets the voter's timer, so the core might never start an election. It is then
+//! made to start one.
 //!
 //! If the members change, the core is drawn from the committed configuration. While a change is pending, it is unknown
 //! whose votes will count, so nothing is required. A non-voter crashes, or is cut off if clients are waiting at it.
@@ -77,8 +78,7 @@ impl Convergence {
             actions.extend(fault.actions(non_voter.id(), core));
         }
         let settings = view.setup().node;
-        let allows_deaf =
-            settings.prevote || (settings.checkquorum && view.rules().is_pipelining());
+        let allows_deaf = settings.prevote || settings.checkquorum;
         for node in voters.difference(core).iter() {
             let fault = LastingFault::draw(allows_deaf, rng);
             actions.extend(fault.actions(node, core));
@@ -225,6 +225,10 @@ fn run_until_verdict(trial: &mut Trial<'_>, core: NodeSet) {
             }
             Verdict::Reached => return,
             Verdict::Submit(leader) => watch.submit(leader),
+            Verdict::Elect(node) => {
+                watch.act(on_node(node, NodeAction::Elect));
+                watch.tick();
+            }
             Verdict::Wait => watch.tick(),
         }
     }
@@ -252,6 +256,8 @@ struct LivenessWatch<'t, 'a> {
     disturbed_by: Option<LivenessGoal>,
     /// The value of `ticks` at the latest election.
     last_campaign_at: u64,
+    /// Whether the core has just granted a vote to a server outside it.
+    has_voted_outside: bool,
 }
 
 /// What the liveness phase does next.
@@ -260,6 +266,8 @@ enum Verdict {
     Wait,
     /// Submit a command to this leader.
     Submit(NodeId),
+    /// Make this server start an election.
+    Elect(NodeId),
     /// Stop: the core has missed this goal.
     Missed(LivenessGoal),
     /// Stop: the core has met every goal.
@@ -285,6 +293,7 @@ impl<'t, 'a> LivenessWatch<'t, 'a> {
             agreed_ticks: 0,
             disturbed_by: None,
             last_campaign_at: 0,
+            has_voted_outside: false,
             trial,
         }
     }
@@ -302,7 +311,7 @@ impl<'t, 'a> LivenessWatch<'t, 'a> {
         }
         let Some(leader) = self.trial.leader_in(self.core) else {
             self.agreed_ticks = 0;
-            return Verdict::Wait;
+            return self.suppressed_candidate().map_or(Verdict::Wait, Verdict::Elect);
         };
         if self.needs_new_command(leader) {
             self.agreed_ticks = 0;
@@ -330,6 +339,19 @@ impl<'t, 'a> LivenessWatch<'t, 'a> {
             return Verdict::Reached;
         }
         Verdict::Wait
+    }
+
+    /// The server with the most up-to-date log, if repeated vote requests from outside have kept the core from starting an
+    /// election for longer than any timeout. Under pre-vote, a server that hears nothing soon stops asking for votes.
+    fn suppressed_candidate(&self) -> Option<NodeId> {
+        let view = self.trial.view();
+        let may_repeat_for_ever = !view.rules().is_pipelining() && !view.setup().node.prevote;
+        let is_overdue = self.ticks - self.last_campaign_at > self.election_ticks_max;
+        if !(may_repeat_for_ever && self.has_voted_outside && is_overdue) {
+            return None;
+        }
+        let log_end = |node: &NodeView<'_>| (node.log().last().term, node.log().last_index());
+        self.core_nodes().max_by_key(log_end).map(NodeView::id)
     }
 
     fn node(&self, node: NodeId) -> Option<NodeView<'_>> {
@@ -447,6 +469,7 @@ impl<'t, 'a> LivenessWatch<'t, 'a> {
     fn act(&mut self, action: Action) {
         let mut activity = CoreActivity::default();
         self.trial.act_and_observe(action, &mut |event| activity.observe(event, self.core));
+        self.has_voted_outside = activity.has_voted_outside;
         if activity.has_progress {
             self.idle_ticks = 0;
         }
@@ -467,6 +490,7 @@ impl<'t, 'a> LivenessWatch<'t, 'a> {
 #[derive(Default)]
 struct CoreActivity {
     has_progress: bool,
+    has_voted_outside: bool,
     /// A newly elected leader, and the last index of its log.
     leader: Option<(NodeId, Index)>,
     /// The goal that this action would miss, if the core already agreed.
@@ -490,6 +514,9 @@ impl CoreActivity {
             }
             Fact::Node(Event::BackedOff { peer, from, to, .. }) => {
                 self.has_progress |= to < from && core.contains(*peer);
+            }
+            Fact::Node(Event::VoteGranted { to, .. }) => {
+                self.has_voted_outside |= !core.contains(*to)
             }
             Fact::Node(Event::Campaign { .. }) => self.disturbance = Some(LivenessGoal::Stays),
             Fact::Sent { to, brief: MessageSummary::Append { count: 1.., .. }, .. }
