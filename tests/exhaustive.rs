@@ -197,21 +197,24 @@ fn two_changes_at_once_can_give_two_majorities() {
     assert_eq!((first_broken(&walk), walk.way().len()), (Invariant::QuorumsOverlap, 7));
 }
 
-/// A rule, the first invariant violated without it, and the length of the shortest path to that.
-const CANARIES: &[(RuleName, Invariant, usize)] = &[
-    (RuleName::VoteSurvivesCrash, Invariant::DurableFirst, 1),
-    (RuleName::Majority, Invariant::ElectedByQuorum, 1),
-    (RuleName::OneVotePerTerm, Invariant::VoteOnce, 3),
-    (RuleName::AckAfterSync, Invariant::DurableFirst, 4),
-    (RuleName::VotesOfThisTerm, Invariant::ElectedByQuorum, 4),
-    (RuleName::CandidateUpToDate, Invariant::LeaderCompleteness, 8),
-    (RuleName::TruncateOnlyOnConflict, Invariant::ProgressBounds, 9),
+/// A rule, the first invariant violated without it, and the length of the shortest path to that, with and without
+/// pipelining.
+const CANARIES: &[(RuleName, Invariant, [usize; 2])] = &[
+    (RuleName::VoteSurvivesCrash, Invariant::DurableFirst, [1, 1]),
+    (RuleName::Majority, Invariant::ElectedByQuorum, [1, 1]),
+    (RuleName::OneVotePerTerm, Invariant::VoteOnce, [3, 3]),
+    (RuleName::AckAfterSync, Invariant::DurableFirst, [4, 4]),
+    (RuleName::VotesOfThisTerm, Invariant::ElectedByQuorum, [4, 4]),
+    (RuleName::CandidateUpToDate, Invariant::LeaderCompleteness, [8, 8]),
+    (RuleName::TruncateOnlyOnConflict, Invariant::ProgressBounds, [9, 7]),
 ];
 
 #[test]
 fn each_broken_rule_is_found_at_its_known_depth() {
-    for (rule, invariant, depth) in CANARIES {
-        for setup in both_ways(setup(3, Rules::ALL.with(*rule, false))) {
+    for (rule, invariant, depths) in CANARIES {
+        for (setup, depth) in
+            both_ways(setup(3, Rules::ALL.with(*rule, false))).into_iter().zip(depths)
+        {
             let walk = walk(setup, moves(3, 3, 5), NodeSet::first(3), 400_000);
             assert_eq!(walk.status(), SearchStatus::Found, "{rule}");
             let broken = first_broken(&walk);

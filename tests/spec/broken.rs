@@ -73,12 +73,13 @@ fn may_be_later(rule: RuleName) -> bool {
     REJECTED_LATER.iter().any(|(later, _)| *later == rule)
 }
 
-/// The mismatch between a rule's tally and [`REJECTED_LATER`], if any.
-pub fn objection(rule: RuleName, tally: &Tally) -> Option<String> {
+/// The mismatch between a rule's tally and [`REJECTED_LATER`], if any. Only the runs with pipelining must show that each
+/// row of the table is needed.
+pub fn objection(rules: Rules, rule: RuleName, tally: &Tally) -> Option<String> {
     let all_at_once = tally.at_once == tally.rejected && tally.differed <= tally.rejected;
     if tally.rejected == 0 {
         Some(format!("{rule}: no run without it was rejected"))
-    } else if may_be_later(rule) == all_at_once {
+    } else if may_be_later(rule) == all_at_once && (rules.is_pipelining() || !all_at_once) {
         Some(format!("{rule}: at once or later, not as the table says: {tally:?}"))
     } else {
         None

@@ -40,7 +40,7 @@ mod transfer;
 use crate::effort::short_or_long;
 use granary::cluster::Setup;
 use granary::cluster::event::EVENTS;
-use granary::node::{RULES, Rules};
+use granary::node::{RULES, RuleName, Rules};
 use granary::play::parse_play;
 use granary::session::RULE_PLAYS;
 use plays::Stopped;
@@ -104,21 +104,40 @@ fn every_event_of_the_plays_is_accepted() {
 
 #[test]
 fn runs_without_any_one_rule_are_rejected_where_they_first_go_wrong() {
-    assert_broken_rules_are_rejected(Rules::ALL);
+    assert_broken_rules_are_rejected(
+        Rules::ALL,
+        RULES.iter().map(|row| row.name).step_by(short_or_long(4, 1)),
+    );
 }
 
 #[test]
 fn runs_without_pipelining_and_any_one_rule_are_rejected_where_they_first_go_wrong() {
-    assert_broken_rules_are_rejected(Setup::paper().rules);
+    let names = RULES.iter().map(|row| row.name).step_by(short_or_long(10, 1));
+    // The next test covers this rule.
+    let names = names.filter(|name| *name != RuleName::CommitWithinMatch);
+    assert_broken_rules_are_rejected(Setup::paper().rules, names);
 }
 
-fn assert_broken_rules_are_rejected(rules: Rules) {
+/// Without pipelining, an append that matches also replaces the conflicting entries, so random runs do not need this rule.
+/// The empty append of a read round does.
+#[test]
+fn a_commit_beyond_the_match_is_rejected_without_pipelining() {
+    let text = "cluster 3; set pipeline off; break commit-within-match
+        preset s1 s2 log=[1 3]; preset s3 log=[1 2]
+        isolate s3; elect s1; flush; heal; heartbeat s1; deliver s1->s3; deliver s3->s1
+        read s1 Owner; deliver s1->s3 last";
+    let play = parse_play(text).expect("a play");
+    assert!(matches!(plays::follow(&play), Err(Stopped::Rejected(_))));
+    plays::follow(&play.with_all_rules_on()).expect("it is accepted with the rule on");
+}
+
+fn assert_broken_rules_are_rejected(rules: Rules, names: impl Iterator<Item = RuleName>) {
     let whole: Vec<_> = (0..RUNS_BROKEN).map(|seed| schedule::run(rules, seed)).collect();
     let mut objections = Vec::new();
-    for row in RULES.iter().step_by(short_or_long(4, 1)) {
-        let tally = broken::tally(rules, row.name, &whole);
-        println!("{}: {tally:?}", row.word);
-        objections.extend(broken::objection(row.name, &tally));
+    for name in names {
+        let tally = broken::tally(rules, name, &whole);
+        println!("{name}: {tally:?}");
+        objections.extend(broken::objection(rules, name, &tally));
     }
     assert!(objections.is_empty(), "{objections:#?}");
 }

@@ -1,7 +1,6 @@
 //! Partial-order reduction: trying commuting moves in one order finds the same states as trying every order.
 
 use super::{condition, played};
-use crate::effort::short_or_long;
 use granary::cluster::event::Setting;
 use granary::cluster::settings::NetworkSettings;
 use granary::cluster::{Action, Cluster, ClusterEvent, ClusterView, EventBuffer, Setup, StateHash};
@@ -76,17 +75,17 @@ const NO_CHANCE: [Setting; 2] = [Setting::Loss(0), Setting::Duplicate(0)];
 /// The start states include pending crashes, nearly full links, slow disks, pauses and holds.
 #[test]
 fn the_reduction_visits_the_same_states_in_fewer_moves() {
-    assert_same_states_in_fewer_moves(Rules::ALL, 60);
+    assert_same_states_in_fewer_moves(Rules::ALL);
 }
 
 #[test]
 fn without_pipelining_the_reduction_visits_the_same_states_in_fewer_moves() {
-    assert_same_states_in_fewer_moves(Setup::paper().rules, short_or_long(20, 60));
+    assert_same_states_in_fewer_moves(Setup::paper().rules);
 }
 
-fn assert_same_states_in_fewer_moves(rules: Rules, seeds: u64) {
+fn assert_same_states_in_fewer_moves(rules: Rules) {
     let (mut every, mut one) = (0, 0);
-    for seed in 0..seeds {
+    for seed in 0..60 {
         let made =
             moves_made(&moment(seed, rules, &NO_CHANCE), &all_moves(), &format!("seed {seed}"));
         (every, one) = (every + made[0], one + made[1]);
