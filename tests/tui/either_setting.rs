@@ -152,3 +152,19 @@ fn the_clock_is_slowed_for_catching_up_but_not_for_futile_retries() {
     // The append and its reply take a second each.
     assert_eq!(ticks_in_five_seconds("crash s4; submit a=1; settle; restart s4"), 14);
 }
+
+#[test]
+fn timers_are_not_said_to_run_down_if_a_repeated_request_will_restart_one() {
+    let line = "split 12|345; elect s1; drop s1->s2";
+    window(PIPELINED, line).sees("timers run down");
+    window(PAPER, line).sees("There is no leader").misses("timers run down");
+}
+
+#[test]
+fn a_vote_in_flight_counts_after_its_voter_has_left_the_term() {
+    let line = "elect s1; deliver s1->s2; drop s1->s3; elect s2; drop s2->* vote all; crash s2";
+    for setting in [PAPER, PIPELINED] {
+        let mut window = window(&format!("cluster 3; {setting}"), line);
+        window.sees("s1 waits for the replies").line("tick").sees("s1 becomes leader");
+    }
+}

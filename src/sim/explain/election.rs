@@ -101,7 +101,7 @@ pub(super) fn grants_vote(message: &Message) -> bool {
 }
 
 /// The voters that a candidate keeps asking, because they have not answered. With pipelining there are none.
-pub(super) fn voters_to_ask_again(candidate: NodeView<'_>) -> NodeSet {
+pub(crate) fn voters_to_ask_again(candidate: NodeView<'_>) -> NodeSet {
     candidate.raft().map_or(NodeSet::EMPTY, RaftNode::voters_to_ask_again)
 }
 

@@ -270,7 +270,8 @@ impl<'a> Majority<'a, '_> {
             is_saving_vote || self.replies(voter.id(), candidate).next().is_some()
         };
         let unanswered = voters_to_ask_again(candidate).intersection(self.servers);
-        let replying = unanswered.intersection(self.facts.servers_where(is_replying));
+        let replying =
+            voters_to_ask_again(candidate).intersection(self.facts.servers_where(is_replying));
         if replying.is_empty() && !unanswered.is_empty() { Phase::Retrying } else { Phase::Waiting }
     }
 
@@ -301,15 +302,15 @@ impl<'a> Majority<'a, '_> {
         let supporters = self.facts.servers_where(|voter| {
             let id = voter.id();
             let on_disk = voter.durable_hard_state();
-            let mut replies = self.replies(id, candidate);
-            if on_disk.term == term && on_disk.vote.is_some() {
-                candidate.votes().contains(id)
-                    || replies.any(grants_vote)
-                    || (asked_again.contains(id) && on_disk == vote_for_it)
+            // A vote that has left counts even if the voter has entered a higher term since.
+            if candidate.votes().contains(id) || self.replies(id, candidate).any(grants_vote) {
+                true
+            } else if on_disk.term >= term && on_disk.vote.is_some() {
+                asked_again.contains(id) && on_disk == vote_for_it
             } else {
                 asked.contains(id)
                     || voter.hard_state() == vote_for_it
-                    || (asked_again.contains(id) && replies.next().is_none())
+                    || (asked_again.contains(id) && self.replies(id, candidate).next().is_none())
             }
         });
         self.facts.reach.tally(candidate.id()).of(supporters)
@@ -403,8 +404,16 @@ impl<'a> Majority<'a, '_> {
             let last = node.log().last();
             (last.term, last.index, node.hard_state().term, Reverse(node.id()))
         };
+        // A vote restarts the voter's timer, even if it is granted for the second time.
+        let may_get_vote = |node: NodeView<'_>| {
+            !voters_to_ask_again(node).intersection(self.facts.reach.around(node.id())).is_empty()
+        };
         let are_timers_undisturbed = self.facts.view.flight_count() == 0
-            && self.facts.view.nodes().all(|node| node.messages_waiting() == 0);
+            && self
+                .facts
+                .view
+                .nodes()
+                .all(|node| node.messages_waiting() == 0 && !may_get_vote(node));
         let is_voting = self.topics.iter().any(|(_, topic)| topic == Topic::Election);
         // A heartbeat that arrives first would make the voters refuse a pre-vote.
         let may_be_refused = self.facts.view.setup().node.prevote && !are_timers_undisturbed;

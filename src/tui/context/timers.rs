@@ -6,6 +6,7 @@ use crate::raft::node::{Event, Role};
 use crate::raft::transport::InFlight;
 use crate::sim::cluster::event::Fact;
 use crate::sim::cluster::{Action, EventBuffer, NORMAL_CLOCK_RATE, NodeView};
+use crate::sim::explain::election::voters_to_ask_again;
 use crate::sim::play::statement::Instruction;
 use crate::tui::toolkit::theme::Theme;
 use ratatui::style::Style;
@@ -127,7 +128,10 @@ fn first_to_run_out(view: &View<'_>, timers: &[Timer]) -> NodeSet {
         running().filter(|timer| timer.ticks_left == ticks).map(|timer| timer.server).collect()
     };
     let may_send = |node: NodeView<'_>| {
-        !node.is_paused() && (node.role() == Some(Role::Leader) || node.saves_pending() > 0)
+        !node.is_paused()
+            && (node.role() == Some(Role::Leader)
+                || node.saves_pending() > 0
+                || !voters_to_ask_again(node).is_empty())
     };
     if !view.cluster.nodes().any(may_send) {
         return running().map(|timer| timer.ticks_left).min().map(due_in).unwrap_or_default();

@@ -126,7 +126,11 @@ impl Write<'_> {
             demand!([shown, needed] == [disks as u64, majority as u64], "it is on {disks} disks");
         }
         demand!(count(&|s| self.may_acknowledge(s)) >= majority, "too few can acknowledge it");
-        let events = self.events_of(UNDISTURBED);
+        let mut events = self.events_of(UNDISTURBED);
+        // Without pipelining, a backlog shrinks by only one batch per round trip.
+        if self.outcome(&events).is_none() && !self.run.view().rules().is_pipelining() {
+            events = self.events_of(&format!("{UNDISTURBED}; tick 2000"));
+        }
         match self.outcome(&events) {
             Some(Outcome::Ok) => Ok(Ruling::Judged),
             Some(_) => Ok(Ruling::Waived("its leader is deposed first")),

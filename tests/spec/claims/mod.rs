@@ -44,8 +44,9 @@ use truth::Truth;
 /// Enough seeds for every kind of claim to be made.
 const SEEDS: Range<u64> = 0..200;
 /// Seeds that are always run. In 15152, an event repeats one whose row in the feed was merged into another. In 120,
-/// a paused leader has replies waiting. In 281, a candidate's disk does not sync while `ack-after-sync` is off.
-const RARE_SEEDS: [u64; 3] = [120, 281, 15152];
+/// a paused leader has replies waiting. In 281, a candidate's disk does not sync while `ack-after-sync` is off. In 27,
+/// a candidate crashes while it asks again. The flag says whether the run pipelines.
+const RARE_SEEDS: [(u64, bool); 4] = [(27, false), (120, true), (281, true), (15152, true)];
 /// Ticks of faults per run.
 const TICKS: u64 = 300;
 /// How often per run everything is checked.
@@ -83,8 +84,7 @@ fn random_runs_claim_nothing_false() {
     let seeds = seeds_or(short_or_long(0..6, SEEDS));
     let mut coverage = Coverage::default();
     let mut wrong = Vec::new();
-    let rare_runs = RARE_SEEDS.map(|seed| (seed, true));
-    for (seed, is_pipelining) in with_either_setting(seeds.clone()).chain(rare_runs) {
+    for (seed, is_pipelining) in with_either_setting(seeds.clone()).chain(RARE_SEEDS) {
         // Every third run has one rule off, each in turn.
         let off = RULES.iter().cycle().nth(usize::try_from(seed / 3).expect("a small seed"));
         let rules =
