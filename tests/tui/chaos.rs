@@ -8,7 +8,7 @@ use granary::session::saved::saving::play_text;
 use granary::session::{At, OpenPlay, Simulation};
 
 pub fn chaos(nodes: u64, seed: u64) -> TestWindow {
-    let mut window = TestWindow::at(Simulation::new(Setup { nodes, seed, ..Setup::default() }));
+    let mut window = TestWindow::at(Simulation::new(Setup { nodes, seed, ..Setup::paper() }));
     window.app.start_chaos().expect("chaos is available");
     window
 }

@@ -20,7 +20,7 @@ fn after(what: &str, keys: &str) -> App {
         Simulation::open(OpenPlay::new("", play))
     } else {
         let play = shipped_play(what).and_then(ShippedPlay::open);
-        play.map_or_else(|| Simulation::new(Setup::default()), Simulation::open)
+        play.map_or_else(|| Simulation::new(Setup::paper()), Simulation::open)
     };
     let mut app = App::new(simulation);
     for letter in keys.chars() {

@@ -30,7 +30,7 @@ fn play_of(bytes: &[u8]) -> OpenPlay {
     let play = Play {
         title: Some(text.clone()),
         about: Some(text.clone()),
-        setup: Setup { nodes: 3, ..Setup::default() },
+        setup: Setup { nodes: 3, ..Setup::paper() },
         statements: vec![
             Statement::from(Instruction::act(Action::Tick(30))),
             set(bytes, bytes),

@@ -8,7 +8,7 @@ use granary::session::Simulation;
 use granary::tui::panes::Pane;
 
 fn with_prevote(nodes: u64) -> TestWindow {
-    let mut setup = Setup { nodes, ..Setup::default() };
+    let mut setup = Setup { nodes, ..Setup::paper() };
     setup.node.prevote = true;
     TestWindow::at(Simulation::new(setup))
 }
@@ -47,7 +47,7 @@ fn follow(window: &mut TestWindow) -> String {
 #[test]
 fn its_first_keys_lead_through_a_write_a_crash_a_restart_a_split_and_a_repair() {
     for seed in 1..=12 {
-        let mut setup = Setup { nodes: 3 + seed % 3, seed, ..Setup::default() };
+        let mut setup = Setup { nodes: 3 + seed % 3, seed, ..Setup::paper() };
         setup.node.noop = seed % 4 > 0;
         let mut window = TestWindow::at(Simulation::new(setup));
         window.size = if seed % 2 == 0 { (80, 24) } else { (60, 20) };

@@ -51,7 +51,7 @@ fn run(simulation: &mut Simulation, line: &str) {
 
 /// A split cluster without timers or messages, which would cover parts of the walls.
 pub fn split(partition: &[usize]) -> Simulation {
-    let mut setup = Setup { nodes: partition.len() as u64, ..Setup::default() };
+    let mut setup = Setup { nodes: partition.len() as u64, ..Setup::paper() };
     setup.node.election_ticks = None;
     let mut simulation = Simulation::new(setup);
     let groups: Vec<_> = (0..group_count(partition)).map(|group| names(partition, group)).collect();

@@ -18,7 +18,7 @@ struct Driver {
 
 impl Driver {
     fn begin() -> Self {
-        let app = App::new(Simulation::new(Setup::default()));
+        let app = App::new(Simulation::new(Setup::paper()));
         Self { app }
     }
 
