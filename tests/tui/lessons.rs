@@ -185,11 +185,6 @@ fn the_tags_of_shipped_texts_fit_beside_the_logs_and_push_nothing_out() {
 }
 
 fn assert_only_tags_are_added(window: &mut TestWindow, plain: &mut TestWindow, phrases: &[Phrase]) {
-    // These need a wider window, because the store has three keys and the logs have four commands.
-    const LONG_TAGS: [&str; 3] = ["applied #1-4", "appends #2-4", "appended #4"];
-    let has_long_tag = phrases.iter().any(|phrase| LONG_TAGS.contains(&phrase.tag));
-    window.size.0 = if has_long_tag { 84 } else { 80 };
-    plain.size = window.size;
     let servers: Vec<_> = window.view().nodes().map(NodeView::id).collect();
     for server in servers {
         let name = format!("{server} ");
@@ -207,13 +202,8 @@ fn assert_only_tags_are_added(window: &mut TestWindow, plain: &mut TestWindow, p
             let (row, store) = row.split_once('│').expect("the store has a separator");
             let notes = ["voted for", "refused", "no to", "check pending", "matchIndex", " ? "];
             let end = notes.iter().filter_map(|note| row.find(note)).min().unwrap_or(row.len());
-            // No-ops give way to a tag, and so do old commands in a log that is too long to show them all.
-            let mut cells: Vec<_> =
-                row[..end].split('▏').map(|it| it.replace("no-op", "")).collect();
-            if cells.len() > 7 {
-                cells[1..].iter_mut().for_each(|cell| *cell = cell.chars().take(2).collect());
-            }
-            in_one_line(&format!("{} {store}", cells.join(" ")))
+            // Only the word `no-op` gives way to a tag.
+            in_one_line(&format!("{} {store}", row[..end].replace("no-op", "").replace('▏', " ")))
         };
         assert_eq!(cells(&row), cells(&plain.row(&name)), "\n{}", window.shown());
     }
