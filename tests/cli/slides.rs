@@ -25,6 +25,22 @@ fn a_slide_has_only_the_labels_and_entries_even_of_impossible_logs() {
 }
 
 #[test]
+fn a_slide_marks_the_leader_once() {
+    for (logs, text) in [
+        ("A: 4 <- leader", "A leader 4"),
+        ("A (leader) 4", "A leader 4"),
+        ("A (leader, term 6): 4", "A leader, term 6 4"),
+        ("A (leader): 4", "A (leader) 4"),
+        ("Leader (term 6): 4", "Leader term 6 4"),
+    ] {
+        assert_eq!(
+            slide_text(&["--logs", &format!("{logs}\nB: 3")]),
+            format!("log index 1 {text} B 3")
+        );
+    }
+}
+
+#[test]
 fn a_slide_starts_at_the_first_given_index() {
     assert_eq!(slide_text(&["--logs", "index 7 8\nA: 4 5\nB: 4"]), "log index 7 8 A 4 5 B 4");
 }

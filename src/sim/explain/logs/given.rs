@@ -162,6 +162,12 @@ impl Logs {
         self.leader.map(|leader| leader.server)
     }
 
+    /// The leader's term, if the text gives one.
+    #[cfg(feature = "tui")]
+    pub(crate) fn leader_term(&self) -> Option<Term> {
+        self.leader?.term
+    }
+
     /// Adds servers with empty logs until the cluster has this size, or nine servers.
     #[must_use]
     pub fn with_servers(&self, servers: usize) -> Self {

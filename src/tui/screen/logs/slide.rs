@@ -31,7 +31,18 @@ fn of_given_logs(logs: &Logs, theme: &Theme) -> Slide {
             style: theme.entry(entry.term),
         });
         let label = label.map_or_else(|| logs.name(server), str::to_owned);
-        slide.rows.push(SlideRow { label, boxes: boxes.collect(), ..SlideRow::default() });
+        let mut details = Vec::new();
+        if logs.leader() == Some(server) {
+            details.push("leader".to_owned());
+            details.extend(logs.leader_term().map(|term| format!("term {term}")));
+            details.retain(|detail| !label.to_lowercase().contains(detail));
+        }
+        slide.rows.push(SlideRow {
+            label,
+            detail: details.join(", "),
+            boxes: boxes.collect(),
+            ..SlideRow::default()
+        });
     }
     slide
 }
