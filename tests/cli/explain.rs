@@ -84,7 +84,7 @@ fn no_play_is_exit_code_1_and_bad_input_is_2() {
         (&["explain", LOGS, "--lose", "s6:1"], 2, "there is no s6"),
         (&["explain", LOGS, "--lose", "3"], 2, "such as s1:3"),
         (&["explain", LOGS, "--how", "--json"], 2, "cannot be used with"),
-        (&["explain", "1 1\n1 ?"], 2, "line 2: expected a term"),
+        (&["explain", "1 1\n1 ?"], 2, "line 2: cannot read `?`"),
         (&["explain", "exam.txt"], 2, "there is no file of that name"),
         (&["--print", "--logs", "1 ?"], 2, "--logs: line 1: "),
     ];
@@ -168,6 +168,21 @@ fn json_has_the_repair_for_a_part_of_a_cluster() {
         "deletes_later": [],
     }]);
     assert_eq!(answers["repairs"], expected);
+}
+
+#[test]
+fn a_part_of_a_cluster_starts_with_its_repair() {
+    let out = run(&["explain", "leader: 1 1 3 3 / follower: 1 1 2 2 2"]).out;
+    let (before, after) = out.split_once("deletes #3-5").expect("it has the repair");
+    assert!(!before.contains("cannot") && before.contains("a larger cluster"), "{out}");
+    assert!(after.contains("at least 3") && after.contains("cannot occur"), "{out}");
+}
+
+#[test]
+fn a_label_that_is_another_servers_number_gets_a_note() {
+    let ran = run(&["explain", "s0: 2 4 / s1: 2 5 / s2: 2", "--lose", "s1:2"]);
+    assert!(ran.out.contains("lose #2 from term 5"), "{}", ran.out);
+    assert!(ran.err.contains("plays call it s2"), "{}", ran.err);
 }
 
 #[test]

@@ -52,6 +52,14 @@ fn a_part_of_a_cluster_gets_its_repair_and_an_offer_to_add_servers() {
 }
 
 #[test]
+fn a_part_of_a_cluster_starts_with_its_repair() {
+    let mut window = with_logs("leader: 1 1 3 3 / follower: 1 1 2 2 2").sized(80, 24);
+    let (_, repair_row) = window.sees("▌How does leader repair").place_of("deletes #3-5");
+    assert!(repair_row < window.place_of("cannot").1, "{}", window.shown());
+    window.sees("at least 3").sees("Press +").keys("End").sees("▌These logs cannot occur");
+}
+
+#[test]
 fn each_key_of_a_clicker_reveals_one_answer_and_keeps_the_logs() {
     let answers = ["can occur", "s1 yes", "can be lost", "rejects prevLogIndex"];
     for key in ["n", "PgDn", "space", "Enter"] {

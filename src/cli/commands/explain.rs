@@ -131,6 +131,13 @@ fn find_server(logs: &Logs, name: &str) -> Result<NodeId> {
             "warning: {name} is the log labelled {found}; write {other} if you mean that label"
         ));
     }
+    let by_position = (0..names.len()).find(|slot| NodeId::at_slot(*slot).to_string() == name);
+    if let Some(slot) = by_position.filter(|slot| *slot != server.slot()) {
+        output::print_error(&format!(
+            "note: {name} is the log that you labelled {found}; plays call it {server}, and their {name} is your {}",
+            names[slot]
+        ));
+    }
     Ok(server)
 }
 
@@ -152,6 +159,16 @@ fn print_text(answers: &Answers, repair: Option<&Repair>, out: &mut Output) {
     out.line("");
     for note in answers.logs().reading_notes() {
         out.line(note);
+        out.line("");
+    }
+    // Logs that need a larger cluster are an excerpt. If it has a leader, the question is about the repair.
+    let starts_with_repair = answers.larger_cluster().is_some();
+    if let Some(repair) = repair.filter(|_| starts_with_repair) {
+        out.line(&repair.question);
+        print_repair(answers.logs(), repair, out);
+        if let Some(objection) = &repair.objection {
+            out.line(objection);
+        }
         out.line("");
     }
     let rows = answers.rows();
@@ -177,17 +194,17 @@ fn print_text(answers: &Answers, repair: Option<&Repair>, out: &mut Output) {
     }
     out.line("");
     paragraph("", Answers::ASSUMPTIONS, out);
-    if let Some(repair) = repair {
+    if let Some(repair) = repair.filter(|_| !starts_with_repair) {
+        out.line("");
+        out.line(&repair.question);
+        if let Some(objection) = &repair.objection {
+            out.line(objection);
+        }
         print_repair(answers.logs(), repair, out);
     }
 }
 
 fn print_repair(logs: &Logs, repair: &Repair, out: &mut Output) {
-    out.line("");
-    out.line(&repair.question);
-    if let Some(objection) = &repair.objection {
-        out.line(objection);
-    }
     if !repair.followers.is_empty() {
         out.line(&repair.assumption);
     }

@@ -82,7 +82,8 @@ impl AnswersPane {
         }
         let items = self.items();
         let cursor = self.cursor();
-        let mut next = items.partition_point(|item| item.question() <= items[cursor].question());
+        let mut next = cursor
+            + items[cursor..].partition_point(|item| item.question() == items[cursor].question());
         if !items[cursor].is_hidden() && items.get(next).is_some_and(|item| item.is_hidden()) {
             next += 1;
         }
@@ -97,8 +98,11 @@ impl AnswersPane {
             wrap(text, width).into_iter().map(move |line| (owner, Line::styled(line, style)))
         };
         let items = self.items();
-        // `Answers::ASSUMPTIONS` says that there is no leader, so it must come before the repair.
-        let repair_start = items.iter().position(|item| matches!(item, Item::Leader(_)));
+        // `Answers::ASSUMPTIONS` says that there is no leader, so it must not follow the repair directly.
+        let repair_start = items
+            .iter()
+            .position(|item| matches!(item, Item::Leader(_)))
+            .filter(|start| *start > 0);
         let mut lines = Vec::new();
         for (index, &item) in items.iter().enumerate() {
             let own = Owner { item: index, is_remark: false };
@@ -118,7 +122,7 @@ impl AnswersPane {
                 }
                 Item::Leader(repair) => {
                     lines.extend(paragraph(own, &repair.question, theme.loud().bold()));
-                    if let Some(objection) = &repair.objection {
+                    if let Some(objection) = repair.objection.as_ref().filter(|_| index > 0) {
                         lines.extend(paragraph(near, objection, theme.lost()));
                     }
                     if !repair.followers.is_empty() {
@@ -128,7 +132,16 @@ impl AnswersPane {
                 Item::Conclusion(text) => lines.extend(paragraph(own, text, theme.text())),
                 _ => lines.extend(paragraph(own, &self.text(item), theme.loud().bold())),
             }
-            if index == 0 {
+            // An objection to a repair that comes first is left until its end.
+            let is_before_occurrence =
+                items.get(index + 1).is_some_and(|next| next.question() == Question::Occurrence);
+            if is_before_occurrence
+                && let Some(objection) =
+                    self.repair.as_ref().and_then(|repair| repair.objection.as_ref())
+            {
+                lines.extend(paragraph(near, objection, theme.lost()));
+            }
+            if item.question() == Question::Occurrence {
                 lines.extend(paragraph(near, &self.remarks_on_logs().join("\n"), theme.text()));
             }
             if index + 1 == repair_start.unwrap_or(items.len()) {
@@ -139,7 +152,7 @@ impl AnswersPane {
         lines
     }
 
-    /// The sentences below the first question.
+    /// The sentences below the question whether the logs can occur.
     fn remarks_on_logs(&self) -> Vec<String> {
         let mut remarks = Vec::new();
         if let Some(size) = self.offered_cluster() {

@@ -198,6 +198,17 @@ impl AnswersPane {
         items.retain(|item| !self.hidden().contains(&item.question()));
         items.extend(self.hidden().iter().copied().map(Item::Hidden));
         items.sort_by_key(|item| item.question());
+        if self.starts_with_repair() {
+            items.sort_by_key(|item| item.question() != Question::Repair);
+        }
         items
+    }
+
+    /// Logs that need a larger cluster are an excerpt. If it has a leader, the question is about the repair. A quiz keeps its
+    /// order, because a different one would give the first answer away.
+    fn starts_with_repair(&self) -> bool {
+        !self.is_quiz()
+            && self.answers.logs().leader().is_some()
+            && self.answers.larger_cluster().is_some()
     }
 }

@@ -12,6 +12,25 @@ fn every_form_gives_the_same_logs() {
     let forms = [
         "1 1 2 / 1 1 / -",
         "112/11/-",
+        "primary\t1\t1\t2\nreplica\t1\t1\nbackup\t-",
+        "leader (node1): 1 1 2\nfollower (node2): 1 1\nfollower (node3):",
+        "[\n(a) [1 1 2],\n(b) [1 1],\n(c) []\n]",
+        "S1,1 -> 1 -> 2\nS2,1 -> 1\nS3,",
+        "[\nA: 1 1 2\nB: 1 1\nC:\n]",
+        "primary: 1 1 2\nreplica: 1 1\nbackup: -",
+        "Server,Term,Term,Term\nA,1,1,2\nB,1,1,\nC,,,",
+        "S1 (leader): 1 1 2\nS2: 1 1\nS3 (down): (empty)",
+        "- 1 1 2\n- 1 1\n- -",
+        "Logs:\n+ [1, 1, 2]\n+ [1, 1]\n+ []",
+        "A: 1 1 2.\nB: [1 1].\nC: -.",
+        "Leader: 1 1 2, Follower: 1 1, Follower: -",
+        "// index: 1 2 3\n// ============\n// A:     1 1 2\n// B:     1 1\n// C:",
+        "   1 2 3 4 5 6 7 8\nA: 1 1 2 (term 5)\nB: 1 1   (term 5)\nC: -     (term 2)",
+        "    1 2 3 4 5\nS1: 1   1   2\nS2: 1   1\nS3:",
+        "S1: 1 -> 1 -> 2\nS2 → 1 → 1\nS3:",
+        "n-a: 1 1 2 / n-b: 1 1 / n-c:",
+        "a-b: 1 1 2 / a-c: 1 1 / a-d:",
+        "node (east): 1 1 2\nnode (west): 1 1\nnode (north): -",
         "1,1,2; 1,1; [];",
         "[1 1 2] | [1 1] | []",
         "[[1,1,2],[1,1],[]]",
@@ -113,6 +132,7 @@ fn commands_follow_their_terms() {
     {
         assert_eq!(read(text).to_string(), "1:x=3 2:y=1", "{text}");
     }
+    assert_eq!(read("S1,2: T1<-y 3: T2<-z").to_string(), "2:T1=y 3:T2=z");
 }
 
 #[test]
@@ -148,6 +168,7 @@ fn notes_tell_what_became_of_labels_and_indexes() {
 #[test]
 fn a_label_keeps_a_remark_of_one_word() {
     assert_eq!(read("A (leader): 1 / B: 1").labels(), [Some("A (leader)"), Some("B")]);
+    assert_eq!(read("A (leader) 1 / B: (follower) 1").labels(), [Some("A"), Some("B")]);
 }
 
 #[test]
@@ -174,6 +195,17 @@ fn a_choice_between_readings_gets_a_note() {
         ("[{2 40} {2 41} {3 42}]", "2:cmd=40 2:cmd=41 3:cmd=42", "term 3 and a command"),
         ("a: [{0 <nil>} {2 7}]\nb: [{0 <nil>}]", "2:cmd=7 / -", "placeholder"),
         ("a: [{<nil> 0} {7 2} {8 2}]", "2:cmd=7 2:cmd=8", "term 2 and a command"),
+        ("1:t1 1:t2 / 1:t1", "1:cmd=t1 1:cmd=t2 / 1:cmd=t1", "a term and a command"),
+        ("1:i4 1:i5", "1:cmd=i4 1:cmd=i5", "a term and a command"),
+        ("2:T7 3:T8", "2:cmd=T7 3:cmd=T8", "a term and a command"),
+        ("A: (1, i=4) (3, t=2)", "1:i=4 3:t=2", "a term and a command"),
+        ("1:t4 2:t6", "4 6", "an index and a term"),
+        ("2:t4 3:t4", "4 4 4", "an index and a term"),
+        ("(1,1) (1,2)", "1 1", "If they are logs"),
+        ("a-c: 1", "1 / 1 / 1", "`a-c` was read as 3 servers"),
+        ("S1: 1 / S2-S12: 1", "1 / 1", "`S2-S12` was read as one server"),
+        ("S1: 2 2 5\nS2:   2 5", "2 2 5 / 2 5", "The spacing of line 2"),
+        ("a: [1:p] [2:q] [3:r] [4:s]", "1:cmd=p 2:cmd=q 3:cmd=r 4:cmd=s", "count up like indexes"),
         ("(1,4) (2,4)", "4 4", "term 4 and index 2"),
         ("a: (3,1) (4,1) / b: (3,1)", "1 1 1 1 / 1 1 1", "indexes start at 3"),
         ("[[1,4],[2,4]]", "1 4 / 2 4", "Each pair was read as a log"),
@@ -220,29 +252,31 @@ fn an_error_names_the_line_and_the_cause() {
     let too_long = format!("1\n{}", "1 ".repeat(101));
     let cases = [
         ("", 1, "there are no logs"),
-        ("a: [1:p] [2:q] [3:r] [4:s]\nb: [1:p]", 1, "look like indexes"),
+        ("1 1 2\n- 1 2", 2, "cannot read `- 1` here; write logs like `A: 1 1 2 / B: 1 / C: -`"),
+        ("s1 1 -> 1 -> 2", 1, "an arrow"),
+        ("1 -> 1 -> 2", 1, "an arrow"),
         ("a/b", 1, "only labels"),
-        ("Figure 7\n1 1\n1", 1, "`Figure` is neither a term nor a label"),
+        ("Figure 7\n1 1\n1", 1, "cannot read `Figure`"),
         ("index 1 2 3 4\nS1:   2 2   5\nS2:   2", 2, "cannot have gaps"),
-        ("S1: 2 2 5\nS2:   2 5", 2, "cannot have gaps"),
+        ("    1 2 3\nS1: 2 2 5\nS2:   2 5", 3, "cannot have gaps"),
         ("S1: 1:2 2:2\nS2: 1:2 3:2", 2, "cannot have gaps"),
         ("S1: 1 2\nothers: 1", 2, "several servers"),
-        ("S1 (L): 1 2\nS2 (F): 1", 1, "one server per line"),
-        ("S1: 1 (term 2) 2 (term 2)", 1, "in the middle of a log"),
-        ("Server,Term,Index\nS1,3,5\nS2,3,4", 1, "not indexes"),
-        ("Leader: [A:T1, B:T2]", 1, "found `A:`"),
+        ("S1 (L): 1 2\nS2 (F): 1", 1, "cannot read `(L):`"),
+        ("S1: 1 (term 2) 2 (term 2)", 1, "cannot read `term 2`"),
+        ("Server,Term,Index\nS1,3,5\nS2,3,4", 1, "cannot read `Server,Term,Index`"),
+        ("Leader: [A:T1, B:T2]", 1, "cannot read `A:`"),
         ("s1: [{2 7} {3 9}]", 1, "either number"),
         ("S1: 1\nS2 (same as S1)", 2, "only a remark"),
-        ("S1: 1\nS2 = S3 = [1]", 2, "one server per line"),
-        ("S1: 1 1\nS2: 1 (x3)", 2, "in the middle of a log"),
-        ("S1: 1*3 2", 1, "found `1*3`"),
+        ("S1: 1\nS2 = S3 = [1]", 2, "cannot read `S3:`"),
+        ("S1: 1 1\nS2: 1 (x3)", 2, "cannot read `(x3)`"),
+        ("S1: 1*3 2", 1, "cannot read `1*3`"),
         ("S1: 1 1 -> 1 2", 1, "an arrow"),
         ("|S1|1|1|\n|S2| |1|", 2, "cannot have gaps"),
         ("leader for term 0: 1", 1, "the leader's term"),
         ("S1: 1\nS2: 1\n(b)", 3, "could be a title or a server"),
         ("S1: 1\nQuestion 3:\nS2: 1", 2, "could be a title or a server"),
-        ("S1: 1 1\nS2: 1, commit: 1", 2, "`commit` is in the middle of a log"),
-        ("S1: 1 1 leader\nS2: 1", 1, "in the middle of a log"),
+        ("S1: 1 1\nS2: 1, commit: 1", 2, "cannot read `commit`"),
+        ("S1: 1 1 leader\nS2: 1", 1, "cannot read `leader`"),
         ("S1: 1 1\nS2: 1\ncommitIndex: 1", 3, "unlike the other labels"),
         ("1 1\n1 1.5", 2, "found `1.5`"),
         ("1:1 2", 1, "found `1:1`"),

@@ -1,7 +1,7 @@
 //! What a label says: whether it names a server or several, and whether that server is the leader.
 
 use super::LogsError;
-use super::rows::Row;
+use super::rows::{Row, is_lone_command};
 use super::tokens::is_number;
 use crate::raft::ids::{NodeId, Term};
 use crate::sim::explain::logs::given::{SERVERS_MAX, StatedLeader, TERM_MAX};
@@ -107,9 +107,14 @@ pub(super) fn identifies(word: &str) -> bool {
 /// The label at the start of a text, if it names several servers.
 pub(super) fn shared_label(text: &str) -> Option<&str> {
     let label = &text[..text.find([':', '=', '|', '\t', '[', '('])?];
-    // Without a colon and a space after it, `S1, 2` could be a label and a term.
-    let is_clear =
-        text[label.len()..].starts_with(": ") || !label.split([' ', ',', '/']).any(is_number);
+    // Without a colon and a space after it, `S1, 2` could be a label and a term. So could `S1, 2: x=3` and `S1, 2 -> 3`.
+    let has_arrow = label.ends_with(' ') && label.split(',').next().is_some_and(identifies);
+    let after_colon =
+        text[label.len()..].strip_prefix(": ").and_then(|rest| rest.split(' ').next());
+    let is_clear = after_colon
+        .filter(|_| !has_arrow)
+        .is_some_and(|word| !is_lone_command(word) || word.starts_with(['[', '{', '(']))
+        || !label.split([' ', ',', '/']).any(is_number);
     (is_clear && shared_names(label).is_some()).then_some(label)
 }
 
@@ -140,19 +145,22 @@ pub(super) fn shared_names(label: &str) -> Option<Vec<String>> {
     let stem = first_stem.filter(|stem| !stem.eq_ignore_ascii_case("t"))?;
     let are_numbers = ids.iter().all(char::is_ascii_digit) && !stem.is_empty();
     let is_list = (2..=SERVERS_MAX).contains(&ids.len())
+        && ids[0] != ids[1]
         && (are_numbers || ids.iter().all(char::is_ascii_alphabetic));
     is_list.then(|| ids.iter().map(|id| format!("{stem}{id}")).collect())
 }
 
-/// Whether a label seems to stand for several servers, such as `others` or `Ann and Bob`.
+/// Whether a label stands for several servers, such as `others` or `Ann and Bob`.
 pub(super) fn is_plural(label: &str) -> bool {
-    let words = words_of(label);
-    label.contains(['&', '+'])
-        || words.iter().any(|word| {
-            ["others", "rest", "all", "both", "and", "followers", "servers", "nodes"]
-                .contains(&word.as_str())
-        })
+    let plurals = ["others", "rest", "all", "both", "and", "followers", "servers", "nodes"];
+    label.split(' ').any(|word| plurals.contains(&bare(word).as_str()))
+}
+
+/// Whether a label could be meant as a range or a list, such as `S2-S12` or `Ann&Bob`.
+pub(super) fn may_be_plural(label: &str) -> bool {
+    label.trim_end_matches('+').contains(['&', '+'])
         || label.split(['-', '.']).filter(|name| identifies(name)).count() > 1
+        || words_of(label).iter().any(|word| is_plural(word))
 }
 
 /// The runs of letters and the runs of digits in a text, in lower case.

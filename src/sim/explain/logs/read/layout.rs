@@ -1,8 +1,10 @@
 //! Decides which rows are logs, and which are titles or headers of indexes. It compares each row with the others.
 
 use super::LogsError;
-use super::labels::{Style, identifies, is_caption, is_plural, is_role};
-use super::rows::{Cell, Row, for_each_server, quote};
+use super::labels::{
+    Style, identifies, is_caption, is_plural, is_role, may_be_plural, shared_names,
+};
+use super::rows::{Cell, Row, quote};
 use crate::sim::explain::logs::given::SERVERS_MAX;
 use std::ops::Range;
 
@@ -20,20 +22,71 @@ pub(super) fn find_logs(
     rows: &mut Vec<Row>,
     followers_line: Option<usize>,
     ignored: &mut Vec<String>,
+    notes: &mut Vec<String>,
 ) -> Result<Option<Header>, LogsError> {
+    for row in rows.iter_mut().skip_while(|row| row.cells.is_empty()).skip(1) {
+        row.is_in_body = true;
+    }
     remove_blank_rows(rows)?;
-    check_alignment(rows)?;
+    let gap = find_gap(rows);
     if is_title(rows) {
         ignored.extend(rows.remove(0).label);
     }
     join_blocks(rows, followers_line);
-    *rows = rows.drain(..).flat_map(for_each_server).collect();
+    expand_shared_rows(rows, notes);
     let header = take_header(rows, ignored)?;
+    if let Some(Gap { line, longest_line, is_evident }) = gap {
+        // Only a row of indexes gives the columns a meaning, and such rows have been removed by now.
+        if is_evident && longest_line < line && rows.iter().all(|row| row.line != longest_line) {
+            let message = format!(
+                "a column of line {longest_line} is empty here, but a log cannot have gaps"
+            );
+            return Err(LogsError::at(line, message));
+        }
+        notes.push(format!(
+            "The spacing of line {line} was ignored, because a log cannot have gaps."
+        ));
+    }
     if let Some(row) = rows.get(SERVERS_MAX) {
         return Err(row.error(format!("there are more than {SERVERS_MAX} logs")));
     }
     check_rows(rows, header.as_ref())?;
     Ok(header)
+}
+
+/// Copies a row for each server that its label names. Ranges do not overlap, so `a-b` beside `a-c` is just a name.
+fn expand_shared_rows(rows: &mut Vec<Row>, notes: &mut Vec<String>) {
+    let labels: Vec<_> =
+        rows.iter().filter_map(|row| row.label.clone()).take(SERVERS_MAX + 1).collect();
+    let has_sibling = |label: &str| {
+        label.split_once('-').is_some_and(|(start, end)| {
+            let mut others = labels.iter().filter_map(|other| other.split_once('-'));
+            others.any(|other| (other.0 == start) != (other.1 == end))
+        })
+    };
+    for row in std::mem::take(rows) {
+        let label = row
+            .label
+            .as_deref()
+            .filter(|label| !has_sibling(label) && !is_caption(label))
+            .unwrap_or_default();
+        if let Some(names) = shared_names(label) {
+            // A list is clear, but a range could also be a name.
+            if label.contains('-') {
+                notes.push(format!(
+                    "{} was read as {} servers with the same log.",
+                    quote(label),
+                    names.len()
+                ));
+            }
+            rows.extend(names.into_iter().map(|name| Row { label: Some(name), ..row.clone() }));
+        } else {
+            if may_be_plural(label) {
+                notes.push(format!("{} was read as one server.", quote(label)));
+            }
+            rows.push(row);
+        }
+    }
 }
 
 /// Notes on labels, or missing labels, that the user may have meant differently.
@@ -78,15 +131,20 @@ fn is_server_name(row: &Row) -> bool {
             .is_some_and(|label| identifies(label) && !label.contains(['Q', ')']))
 }
 
-/// Refuses a row that is aligned with the columns of the longest row, but leaves one of them empty.
-fn check_alignment(rows: &[Row]) -> Result<(), LogsError> {
+/// A row that is aligned with the columns of the longest row, but leaves one of them empty.
+struct Gap {
+    line: usize,
+    longest_line: usize,
+    /// False if the logs do not keep to those columns anyway.
+    is_evident: bool,
+}
+
+fn find_gap(rows: &[Row]) -> Option<Gap> {
     // Logs that share a line do not form columns.
     if !rows.is_sorted_by(|above, below| above.line < below.line) {
-        return Ok(());
+        return None;
     }
-    let Some(longest) = rows.iter().rev().max_by_key(|row| row.columns.len()) else {
-        return Ok(());
-    };
+    let longest = rows.iter().rev().max_by_key(|row| row.columns.len())?;
     let position_of = |cell: &Range<usize>| {
         let position = longest.columns.partition_point(|column| column.end <= cell.start);
         longest.columns.get(position).filter(|column| column.start < cell.end).map(|_| position)
@@ -112,13 +170,18 @@ fn check_alignment(rows: &[Row]) -> Result<(), LogsError> {
             && positions.first() > Some(&0)
             && row.label_end < longest.columns[0].start;
         if has_inner_gap || has_first_gap {
-            return Err(row.error(format!(
-                "a column of line {} is empty here, but a log cannot have gaps",
-                longest.line
-            )));
+            let fills_neighbours = |other: &Row| {
+                other.line != longest.line
+                    && other.columns.windows(2).any(|cells| {
+                        position_of(&cells[0])
+                            .is_some_and(|left| position_of(&cells[1]) == Some(left + 1))
+                    })
+            };
+            let is_evident = has_first_gap || rows.iter().any(fills_neighbours);
+            return Some(Gap { line: row.line, longest_line: longest.line, is_evident });
         }
     }
-    Ok(())
+    None
 }
 
 /// Whether the first line is a title: it has no entries, and its words do not look like the labels below it.
@@ -356,7 +419,7 @@ fn check_names_one_server(row: &Row, rows: &[Row]) -> Result<(), LogsError> {
             "{label} is unlike the other labels; remove this line, or label it like them"
         )));
     }
-    if row.is_blank() && !row.remarks.iter().all(|remark| is_role(remark)) {
+    if row.is_blank() && !row.remarks.iter().all(|remark| is_role(remark) || identifies(remark)) {
         return Err(row.error(format!(
             "{label} has only a remark; write its terms, or `-` for an empty log"
         )));
@@ -368,7 +431,7 @@ fn check_names_one_server(row: &Row, rows: &[Row]) -> Result<(), LogsError> {
     if needs_labels(rows) && row.label.is_none() {
         let label = quote(rows.iter().find_map(|row| row.label.as_deref()).unwrap_or_default());
         return Err(row.error(format!(
-                "{label} was read as a label, but some logs have none; label all of them, and keep each on one line, without `/` or `;` in it"
+                "{label} was read as a label, but some logs have none; write logs like `A: 1 1 2 / B: 1 / C: -`"
             )));
     }
     Ok(())

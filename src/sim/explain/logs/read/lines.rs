@@ -1,14 +1,14 @@
-//! The first step of reading logs: from a text to pieces of lines, without margins, frames and other decoration.
+//! The first step of reading logs: from a text to pieces of lines.
 
-use super::LogsError;
 use super::labels::{bare, shared_label};
 use super::tokens::{Token, is_blank, is_number, starts_with_digit, tokens};
-use crate::raft::text::is_unseen;
+use super::{LogsError, decoration};
 
 const OPENING: [char; 3] = ['[', '{', '('];
 const CLOSING: [char; 3] = [']', '}', ')'];
 
 /// A line, or a part of one between separators of servers.
+#[derive(Clone)]
 pub(super) struct Piece {
     pub(super) line: usize,
     pub(super) text: String,
@@ -31,9 +31,7 @@ struct Line {
 
 /// Splits a text into pieces. Lines that have only a remark are added to `ignored`.
 pub(super) fn pieces(text: &str, ignored: &mut Vec<String>) -> Result<Vec<Piece>, LogsError> {
-    let text = without_margin(&normalized(text));
-    let content = text.split('\n').map(|line| if is_decoration(line) { "" } else { line });
-    let text = without_outer_object(without_zero_fractions(content.collect::<Vec<_>>().join("\n")));
+    let text = without_outer_object(without_zero_fractions(decoration::strip(text)));
     let (rulers, mut lines): (Vec<_>, Vec<_>) =
         lines(&text, ignored).into_iter().partition(|line| is_ruler(&line.text));
     if lines.len() > 1 {
@@ -78,69 +76,19 @@ pub(super) fn pieces(text: &str, ignored: &mut Vec<String>) -> Result<Vec<Piece>
     Ok(pieces)
 }
 
-/// Replaces the characters that slides, PDFs and spreadsheets use with plain ones.
-fn normalized(text: &str) -> String {
-    let text =
-        text.replace("\r\n", "\n").replace("```", "# ").replace("n/a", "-").replace("N/A", "-");
-    let mut plain = String::new();
-    let text = text.replace("'s log", " log");
-    let mut is_in_angles = false;
-    for (position, character) in text.char_indices() {
-        let is_before_digit = text.as_bytes().get(position + 1).is_some_and(u8::is_ascii_digit);
-        let offset_from = |first: char| u32::from(character) - u32::from(first);
-        match character {
-            '\r' | '\u{b}' | '\u{c}' | '\u{2028}' => plain.push('\n'),
-            '\n' | '\t' => plain.push(character),
-            '–' | '—' | '−' | '─' | '∅' => plain.push('-'),
-            '│' => plain.push('|'),
-            '⟨' | '〈' | '【' => plain.push('['),
-            '⟩' | '〉' | '】' => plain.push(']'),
-            '<' if is_before_digit => {
-                is_in_angles = true;
-                plain.push('(');
-            }
-            '>' if is_in_angles => {
-                is_in_angles = false;
-                plain.push(')');
-            }
-            // Removing the star would turn `1*3` into 13.
-            '*' if is_before_digit && plain.ends_with(|last: char| last.is_ascii_digit()) => {
-                plain.push('*');
-            }
-            '、' => plain.push(','),
-            '←' => plain.push_str("<-"),
-            '→' => plain.push(':'),
-            '₀'..='₉' => plain.extend(char::from_digit(offset_from('₀'), 10)),
-            '！'..='～' => plain.extend(char::from_u32(u32::from('!') + offset_from('！'))),
-            '"' | '\'' | '“' | '”' | '`' | '*' | '•' => {}
-            _ if character.is_whitespace() => plain.push(' '),
-            _ if is_unseen(character) => {}
-            _ => plain.push(character),
-        }
-    }
-    plain
-}
-
-/// Removes the marks of a comment or a quotation, if every line has them.
-fn without_margin(text: &str) -> String {
-    for mark in ["///", "//!", "//", "# ", ">", "%"] {
-        let lines = text.split('\n').map(|line| {
-            let is_empty = ["", mark.trim()].contains(&line.trim());
-            if is_empty { Some("") } else { line.trim_start().strip_prefix(mark) }
-        });
-        if let Some(lines) = lines.collect::<Option<Vec<_>>>() {
-            return lines.join("\n");
-        }
-    }
-    text.to_owned()
-}
-
 /// Turns `1.0 2.0`, as data tools write whole numbers, into `1 2`. Any other fraction shows that the points join pairs.
 fn without_zero_fractions(text: String) -> String {
     let is_zero =
         |fraction: &str| fraction.strip_prefix('0').is_some_and(|rest| !starts_with_digit(rest));
     let are_whole = text.split('.').skip(1).filter(|rest| starts_with_digit(rest)).all(is_zero);
-    if are_whole { text.replace(".0", "") } else { text }
+    if !are_whole {
+        return text;
+    }
+    let words =
+        text.split_inclusive(|character: char| !character.is_alphanumeric() && character != '.');
+    words
+        .map(|word| if starts_with_digit(word) { word.replace(".0", "") } else { word.to_owned() })
+        .collect()
 }
 
 /// Turns `{a: [1], b: [2]}` into `a: [1]/ b: [2]`.
@@ -174,16 +122,15 @@ fn depth_after(text: &str) -> i32 {
     text.chars().map(depth_change).sum()
 }
 
-/// The lines that are not decoration. A list that a program has printed on several lines becomes one line.
+/// The lines that are not blank. A list that a program has printed on several lines becomes one line.
 fn lines(text: &str, ignored: &mut Vec<String>) -> Vec<Line> {
     let mut lines: Vec<Line> = Vec::new();
     let mut depth = 0;
-    for (number, line) in (1..).zip(text.split('\n')).filter(|(_, line)| !is_decoration(line)) {
-        let (text, remark) = if is_sentence(line) {
-            ("", Some(line.trim().to_owned()))
-        } else {
-            split_remark(without_bullet(line))
-        };
+    for (number, line) in
+        (1..).zip(text.split('\n')).filter(|(_, line)| !line.trim_matches(' ').is_empty())
+    {
+        let (text, remark) =
+            if is_sentence(line) { ("", Some(line.trim().to_owned())) } else { split_remark(line) };
         let is_only_remark =
             text.len() < line.len() && text.trim_matches([' ', '\t', '|']).is_empty();
         let text = text.replace("->", ":").replace("<-", "=").replace(" =", "=").replace("= ", "=");
@@ -220,8 +167,14 @@ fn split_remark(line: &str) -> (&str, Option<String>) {
         }
         let before_term =
             before.trim_end().trim_end_matches(|last: char| last.is_ascii_digit() || last == 'T');
+        // `T1<-y` is a command, although `T1` is a term in `T1 <- leader`.
+        let is_tight_assignment = before.trim_end_matches(char::is_numeric).ends_with('T')
+            && rest.strip_prefix("<-").is_some_and(|value| {
+                value.starts_with(char::is_alphabetic) && !value.starts_with("leader")
+            });
         let is_key = before_term.ends_with(|last: char| last.is_alphabetic() || last == '_')
-            || before.trim_end().ends_with('T');
+            || before.trim_end().ends_with('T')
+            || is_tight_assignment;
         if !is_key {
             let remark = rest.trim_matches(is_mark);
             if remark.starts_with(|first: char| first.is_ascii_digit() || first == '[') {
@@ -260,21 +213,6 @@ fn is_sentence(line: &str) -> bool {
     text.ends_with(char::is_alphabetic)
         && text.split_whitespace().count() > 3
         && !text.split_whitespace().any(may_be_log)
-}
-
-fn without_bullet(line: &str) -> &str {
-    let item = line.trim_start().strip_prefix("- ");
-    item.filter(|item| item.starts_with(|first: char| first.is_alphabetic() || first == '('))
-        .unwrap_or(line)
-}
-
-/// Whether a line is blank, a comment, or Excel's `sep=;`.
-fn is_decoration(line: &str) -> bool {
-    let is_comment = line.trim_start().strip_prefix('#').is_some_and(|rest| {
-        rest.trim_matches(' ').is_empty()
-            || rest.trim_start_matches(['#', ' ']).starts_with(char::is_alphabetic)
-    });
-    is_comment || line.starts_with("sep=") || line.trim_matches(' ').is_empty()
 }
 
 fn is_ruler(line: &str) -> bool {

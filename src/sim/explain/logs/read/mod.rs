@@ -1,6 +1,6 @@
 //! Reads logs as people type them, or paste them from slides, exams, spreadsheets and Markdown.
 //!
-//! 1. [`lines`] removes decoration, and splits the text into pieces that usually hold one log each.
+//! 1. [`lines`] removes [`decoration`], and splits the text into pieces that usually hold one log each.
 //! 2. [`tokens`] splits each piece, and [`records`] groups the tokens of entries that have several fields.
 //! 3. [`rows`] separates [`labels`] from entries.
 //! 4. [`layout`] removes titles and headers.
@@ -8,6 +8,7 @@
 //!
 //! Text with two plausible readings is an error, or gets a note that says which one was chosen.
 
+mod decoration;
 mod labels;
 mod layout;
 mod lines;
@@ -20,6 +21,7 @@ use super::given::{ENTRIES_MAX, GivenEntry, GivenLog, Logs, StatedLeader, TERM_M
 use crate::raft::ids::{Index, Term};
 use crate::raft::node::event::words::{count, entries};
 use layout::Header;
+use lines::Piece;
 use rows::{Row, quote};
 use thiserror::Error;
 
@@ -50,18 +52,70 @@ impl Logs {
             return Err(LogsError::at(1, message));
         }
         let mut ignored = Vec::new();
-        let mut pieces = lines::pieces(text, &mut ignored)?;
-        records::group(&mut pieces);
+        let pieces = lines::pieces(text, &mut ignored)?;
+        let plain = Reading::of(&pieces, ignored.clone());
+        let Some(grouped) = records::group(&pieces) else { return Ok(plain?.logs) };
+        match (plain, Reading::of(&grouped, ignored)) {
+            (Ok(plain), with_fields) => Ok(plain.or_likelier(with_fields.ok())),
+            (Err(_), with_fields) => Ok(with_fields?.logs),
+        }
+    }
+}
+
+/// One way to read a text: with each number as a term, or with entries that have several fields.
+struct Reading {
+    logs: Logs,
+    /// The first index, if the entries have indexes of their own.
+    first_own_index: Option<u64>,
+}
+
+impl Reading {
+    /// Chooses between this plain reading and the one with fields. `1:t2` is a term and a command, unless the numbers are
+    /// evidently indexes.
+    fn or_likelier(self, with_fields: Option<Self>) -> Logs {
+        let mut entries = self.logs.servers.iter().flat_map(|log| &log.entries);
+        let has_commands = entries.any(|entry| entry.command.is_some());
+        let (mut logs, note) = match with_fields {
+            Some(other) if other.logs.servers == self.logs.servers => return other.logs,
+            Some(other) if has_commands && self.has_evident_indexes(&other) => (
+                other.logs,
+                "Each entry was read as an index and a term. For a term and a command, write `1:cmd=t2`.",
+            ),
+            _ if has_commands => (
+                self.logs,
+                "Each entry was read as a term and a command. If that is wrong, write only the terms.",
+            ),
+            Some(other) if other.logs.terms() == self.logs.terms() => return other.logs,
+            Some(other) => (
+                other.logs,
+                "Each pair of brackets was read as one entry. If they are logs, write them like `1 1 / 1 2`.",
+            ),
+            None => return self.logs,
+        };
+        logs.reading_notes.push(note.to_owned());
+        logs
+    }
+
+    /// Whether the other reading's indexes start at the beginning, or else what would be commands here repeat like terms.
+    fn has_evident_indexes(&self, with_fields: &Self) -> bool {
+        let mut pairs = self.logs.servers.iter().flat_map(|log| log.entries.windows(2));
+        let repeats =
+            pairs.any(|pair| pair[0].command.is_some() && pair[0].command == pair[1].command);
+        with_fields.first_own_index.is_some_and(|first| first <= 1 || repeats)
+    }
+
+    fn of(pieces: &[Piece], mut ignored: Vec<String>) -> Result<Self, LogsError> {
         let mut rows = Vec::new();
-        for piece in &pieces {
+        for piece in pieces {
             rows.extend(rows::rows(piece, pieces.len() == 1)?);
         }
         let followers_line =
             pieces.iter().find(|piece| piece.mentions_followers()).map(|piece| piece.line);
-        let header = layout::find_logs(&mut rows, followers_line, &mut ignored)?;
-        let mut notes = layout::notes(&rows, followers_line);
-        let first_index =
-            records::resolve(&mut rows, &mut notes)?.or(header.as_ref().map(|header| header.first));
+        let mut notes = Vec::new();
+        let header = layout::find_logs(&mut rows, followers_line, &mut ignored, &mut notes)?;
+        notes.extend(layout::notes(&rows, followers_line));
+        let first_own_index = records::resolve(&mut rows, &mut notes)?;
+        let first_index = first_own_index.or(header.as_ref().map(|header| header.first));
         let is_compact = is_compact(&rows);
         let ordered = in_server_order(&rows)?;
         let mut logs = Vec::new();
@@ -79,7 +133,6 @@ impl Logs {
         if let Some(first) = first_index {
             notes.extend(start_at_one(&mut logs, first, header.is_some()));
         } else {
-            check_has_terms(&rows)?;
             notes.extend(ambiguity_note(&rows, is_compact).map(str::to_owned));
         }
         ignored.dedup();
@@ -88,7 +141,8 @@ impl Logs {
             notes.push(format!("This text was ignored: {}.", quoted.join(", ")));
         }
         let assumed_entries = first_index.unwrap_or(1).saturating_sub(1);
-        Ok(Self { servers: logs, leader, reading_notes: notes, assumed_entries })
+        let logs = Logs { servers: logs, leader, reading_notes: notes, assumed_entries };
+        Ok(Self { logs, first_own_index })
     }
 }
 
@@ -97,21 +151,6 @@ fn current_leader(leaders: &[StatedLeader]) -> Option<StatedLeader> {
     let latest = leaders.iter().max_by_key(|leader| leader.term)?;
     let is_earlier = |other: &StatedLeader| other.term.is_some() && other.term < latest.term;
     leaders.iter().all(|other| other == latest || is_earlier(other)).then_some(*latest)
-}
-
-/// Refuses logs that all look like `[1:a] [2:b] [3:c] [4:d]`. Such pictures show indexes and commands, but no terms.
-/// Shorter ones only get a note, because the terms 1, 2 and 3 are common in exercises.
-fn check_has_terms(rows: &[Row]) -> Result<(), LogsError> {
-    let is_numbered = |row: &Row| {
-        row.has_commands()
-            && row.numbered_boxes == row.cells.len()
-            && layout::first_index(row) == Some(1)
-    };
-    match rows.iter().find(|row| row.cells.len() > 3) {
-Some(row) if rows.iter().all(|row| row.cells.is_empty() || is_numbered(row)) => Err(row.error(
-"these numbers look like indexes, so the terms are missing; write each entry's term without brackets, as in `1 1 2`")),
-_ => Ok(()),
-}
 }
 
 /// Says how logs without indexes were read, if they could also mean something else.
@@ -185,7 +224,11 @@ fn in_server_order(rows: &[Row]) -> Result<Vec<&Row>, LogsError> {
         let Some(label) = &row.label else { continue };
         let is_same = |other: &Row| match number_of(row) {
             Some(number) => number_of(other) == Some(number),
-            None => other.label == row.label && !label.eq_ignore_ascii_case("follower"),
+            None => {
+                other.label == row.label
+                    && other.label_suffix == row.label_suffix
+                    && !label.eq_ignore_ascii_case("follower")
+            }
         };
         if rows[..position].iter().any(is_same) {
             return Err(row.error(format!(

@@ -188,18 +188,16 @@ fn record_at(tokens: &[Token]) -> Option<(Record, usize)> {
     None
 }
 
-/// Replaces the tokens of each record by one token, if the text is made of records.
-pub(super) fn group(pieces: &mut [Piece]) {
-    let grouped: Vec<_> = pieces.iter().map(|piece| grouped(&piece.tokens)).collect();
-    if pieces
+/// The pieces with one token for each record, if the text seems to be made of records.
+pub(super) fn group(pieces: &[Piece]) -> Option<Vec<Piece>> {
+    let with_records: Vec<_> = pieces
         .iter()
-        .zip(&grouped)
-        .any(|(piece, tokens)| has_clear_records(piece, tokens, pieces.len() == 1))
-    {
-        for (piece, tokens) in pieces.iter_mut().zip(grouped) {
-            piece.tokens = tokens;
-        }
-    }
+        .map(|piece| Piece { tokens: grouped(&piece.tokens), ..piece.clone() })
+        .collect();
+    let mut pairs = pieces.iter().zip(&with_records);
+    pairs
+        .any(|(piece, grouped)| has_clear_records(piece, &grouped.tokens, pieces.len() == 1))
+        .then_some(with_records)
 }
 
 fn grouped(mut tokens: &[Token]) -> Vec<Token> {
@@ -357,7 +355,7 @@ fn find_columns(
         .min_by_key(|column| (row_with_gap(*column).is_some(), first_in(*column)));
     let index = sample.column_of(Name::Index).or(likeliest);
     if let Some(row) = index.and_then(row_with_gap) {
-        return Err(row.error("these entries seem to have indexes, but a log cannot have gaps; if they have none, write only the terms"));
+        return Err(row.error("if these entries have indexes, a log cannot have gaps; otherwise write only the terms, as in `1 1 2`"));
     }
     let term = term_beside(index).ok_or_else(|| {
         rows[0].error(format!(

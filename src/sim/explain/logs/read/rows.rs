@@ -3,13 +3,13 @@
 use super::LogsError;
 use super::labels::{
     LOG_CAPTIONS, NOUNS, Style, bare, identifies, is_caption, is_plural, is_role, is_usual,
-    shared_names,
 };
 use super::lines::Piece;
 use super::records::Record;
-use super::tokens::{Token, is_blank, is_number, starts_with_digit, term_digits};
+use super::tokens::{Token, is_blank, is_number, term_digits};
 use crate::raft::text::{TEXT_CHARS_MAX, visible};
 use crate::sim::explain::logs::given::Assignment;
+use std::collections::BTreeSet;
 use std::ops::Range;
 
 /// A log or a header.
@@ -18,7 +18,7 @@ use std::ops::Range;
 pub(super) struct Row {
     pub(super) line: usize,
     pub(super) label: Option<String>,
-    /// One-word remarks such as ` (leader)`, which [`super::Logs::labels`] reports as part of the label.
+    /// One-word remarks such as that of `S1 (leader):`, which [`super::Logs::labels`] reports as part of the label.
     pub(super) label_suffix: String,
     pub(super) cells: Vec<Cell>,
     pub(super) remarks: Vec<String>,
@@ -32,8 +32,8 @@ pub(super) struct Row {
     pub(super) is_delimited: bool,
     /// The character position just after the label.
     pub(super) label_end: usize,
-    /// The number of brackets that begin with a plain number, like `[1:x]` but not `[T1:x]`.
-    pub(super) numbered_boxes: usize,
+    /// Whether an earlier row has numbers, so that this one cannot be the header.
+    pub(super) is_in_body: bool,
     pub(super) has_tabs: bool,
     pub(super) has_brackets: bool,
     /// Whether it has cell separators, such as commas or tabs.
@@ -54,7 +54,12 @@ pub(super) struct Cell {
 
 impl Row {
     pub(super) fn has_caption(&self) -> bool {
-        self.label.as_deref().is_some_and(is_caption)
+        // `node (east):` names a server, and so does `replica:` beside a primary.
+        let has_name = |label: &str| match bare(label).as_str() {
+            "replica" => self.has_colon || self.is_explicit || self.is_in_body,
+            noun => NOUNS.contains(&noun) && self.has_colon && !self.label_suffix.is_empty(),
+        };
+        self.label.as_deref().is_some_and(|label| is_caption(label) && !has_name(label))
     }
 
     pub(super) fn has_usual_label(&self) -> bool {
@@ -80,18 +85,19 @@ impl Row {
         if (self.is_delimited || is_usual(label)) && label.chars().count() <= TEXT_CHARS_MAX {
             return Ok(());
         }
-        Err(self.error(format!(
-            "{} is neither a term nor a label; remove it, or write a short label with a colon, such as `s1:`",
-            quote(label)
-        )))
+        Err(self.unreadable(label))
     }
 
     pub(super) fn records(&self) -> Vec<&Record> {
         self.cells.iter().filter_map(|cell| cell.record.as_ref()).collect()
     }
 
-    fn not_a_term(&self, word: &str) -> LogsError {
-        self.error(format!("expected a term such as `2` or `2:x=3`, found {}", quote(word)))
+    /// An error that names no cause, because there are too many possible ones.
+    pub(super) fn unreadable(&self, word: &str) -> LogsError {
+        self.error(format!(
+            "cannot read {} here; write logs like `A: 1 1 2 / B: 1 / C: -`",
+            quote(word)
+        ))
     }
 
     pub(super) fn error(&self, message: impl Into<String>) -> LogsError {
@@ -110,7 +116,7 @@ pub(super) fn rows(piece: &Piece, is_only_piece: bool) -> Result<Vec<Row>, LogsE
     let mut tokens = &piece.tokens[..];
     let is_list_of_lists = is_only_piece && is_list_of_lists(tokens);
     let mut rows: Vec<Row> = Vec::new();
-    let mut captions = 0;
+    let mut captions = BTreeSet::new();
     while !tokens.is_empty() {
         let mut row =
             Row { line: piece.line, looks_like_header: piece.is_above_ruler, ..Row::default() };
@@ -123,6 +129,7 @@ pub(super) fn rows(piece: &Piece, is_only_piece: bool) -> Result<Vec<Row>, LogsE
         let (own_tokens, rest) = tokens.split_at(length.unwrap_or(tokens.len()));
         tokens = rest;
         let result = check_brackets(own_tokens, &row, is_only_piece)
+            .and_then(|()| check_arrows(own_tokens, &row, piece))
             .and_then(|()| read_cells(own_tokens, &mut row));
         if result.is_err() || !tokens.is_empty() {
             row.check_label().and(result)?;
@@ -131,13 +138,13 @@ pub(super) fn rows(piece: &Piece, is_only_piece: bool) -> Result<Vec<Row>, LogsE
             && own_tokens.contains(&Token::Open)
             && !own_tokens.iter().any(|token| matches!(token, Token::Close(_)));
         if is_open && let Some(word) = tokens.first().and_then(Token::word) {
-            return Err(row.not_a_term(word));
+            return Err(row.unreadable(word));
         }
-        captions += usize::from(row.is_blank() && row.has_caption());
-        if captions > 2 {
-            return Err(
-                row.error("these columns are not indexes; keep only the labels and the logs")
-            );
+        if row.is_blank() && row.has_caption() {
+            captions.extend(row.label.as_deref().map(bare));
+        }
+        if captions.len() > 2 {
+            return Err(row.unreadable(piece.text.trim()));
         }
         // A spreadsheet's empty row stays, because it may be meant as a log.
         let is_filler = row.label.is_none() && (!rows.is_empty() || !tokens.is_empty());
@@ -146,8 +153,7 @@ pub(super) fn rows(piece: &Piece, is_only_piece: bool) -> Result<Vec<Row>, LogsE
                 check_begins_log(&row, previous)?;
             }
             if row.is_blank() && !(tokens.is_empty() || (row.has_colon && is_only_piece)) {
-                let found = quote(tokens[0].word().unwrap_or("["));
-                return Err(row.error(format!("expected terms, but found {found}; write one server per line, with only its name and its terms")));
+                return Err(row.unreadable(tokens[0].word().unwrap_or("[")));
             }
             row.label.take_if(|label| LOG_CAPTIONS.contains(&bare(label).as_str()));
             rows.push(row);
@@ -168,27 +174,27 @@ pub(super) fn rows(piece: &Piece, is_only_piece: bool) -> Result<Vec<Row>, LogsE
 fn check_begins_log(row: &Row, previous: &Row) -> Result<(), LogsError> {
     let Some(label) = &row.label else { return Ok(()) };
     let is_stray = row.is_blank() && !row.has_colon && previous.style() != row.style();
-    if !is_stray && label.split(' ').any(|word| identifies(word) || is_number(word)) {
+    let has_role =
+        |row: &Row| row.has_colon && row.has_usual_label() && row.style() == Some(Style::Role);
+    let is_name = label.split(' ').any(|word| identifies(word) || is_number(word));
+    if (is_name && !is_stray) || (has_role(row) && has_role(previous)) {
         return Ok(());
     }
-    let label = quote(label);
-    Err(row.error(format!("{label} is in the middle of a log; remove it, or begin a new line")))
-}
-
-/// A copy of the row for each server that its label names.
-pub(super) fn for_each_server(row: Row) -> Vec<Row> {
-    match row.label.as_deref().and_then(shared_names) {
-        Some(names) => {
-            names.into_iter().map(|name| Row { label: Some(name), ..row.clone() }).collect()
-        }
-        None => vec![row],
-    }
+    Err(row.unreadable(label))
 }
 
 fn columns(text: &str, row: &Row) -> Option<Vec<Range<usize>>> {
     let mut numbers: Vec<Range<usize>> = Vec::new();
-    for (column, _) in text.chars().enumerate().filter(|(_, character)| character.is_ascii_digit())
-    {
+    let mut is_in_remark = false;
+    for (column, (offset, character)) in text.char_indices().enumerate() {
+        if matches!(character, '(' | ')') {
+            is_in_remark = character == '('
+                && !row.remarks.is_empty()
+                && text[offset + 1..].starts_with(char::is_alphabetic);
+        }
+        if is_in_remark || !character.is_ascii_digit() {
+            continue;
+        }
         let start = numbers.pop_if(|last| last.end == column).map_or(column, |last| last.start);
         numbers.push(start..column + 1);
     }
@@ -217,7 +223,7 @@ fn begins_label(word: &str) -> bool {
 }
 
 /// Whether a word is like `x=3`, without a term.
-fn is_lone_command(word: &str) -> bool {
+pub(super) fn is_lone_command(word: &str) -> bool {
     word.contains('=') && !word.contains(':')
 }
 
@@ -244,10 +250,12 @@ fn read_label(tokens: &mut &[Token], row: &mut Row) {
         words.push(word);
         *tokens = rest;
         while let [Token::Remark(remark), rest @ ..] = *tokens {
-            if remark.chars().all(char::is_alphanumeric) && !is_plural(remark) {
+            let is_in_label = remark.ends_with(':') || !is_role(remark);
+            let remark = remark.trim_end_matches(':');
+            if is_in_label && remark.chars().all(char::is_alphanumeric) && !is_plural(remark) {
                 row.label_suffix.extend([" (", remark, ")"]);
             }
-            row.remarks.push(remark.clone());
+            row.remarks.push(remark.to_owned());
             *tokens = rest;
         }
     }
@@ -289,19 +297,38 @@ fn check_brackets(tokens: &[Token], row: &Row, is_only_piece: bool) -> Result<()
     ))
 }
 
+/// Accepts arrows, which have become colons, only between all terms. `1 1 -> 1 2` may show a log before and after a change.
+fn check_arrows(tokens: &[Token], row: &Row, piece: &Piece) -> Result<(), LogsError> {
+    let words: Vec<_> =
+        tokens.iter().filter_map(Token::word).filter(|word| !is_blank(word)).collect();
+    let is_linked = |pair: &[&str]| pair[0].ends_with(':') && !is_lone_command(pair[1]);
+    // In `1 -> 1 -> 2`, the first number could be a label or a term.
+    let label: Vec<_> = row.label.iter().flat_map(|label| label.split(' ')).collect();
+    let may_begin_earlier = match label[..] {
+        [.., noun, _] if is_caption(noun) => false,
+        [.., last] => is_number(last) && !piece.text.contains(&format!("{last}:")),
+        [] => false,
+    };
+    if words.windows(2).any(is_linked) && (may_begin_earlier || !words.windows(2).all(is_linked)) {
+        return Err(row.error(
+            "cannot read a colon or an arrow here; write logs like `A: 1 1 2 / B: 1 / C: -`",
+        ));
+    }
+    Ok(())
+}
+
 fn read_cells(tokens: &[Token], row: &mut Row) -> Result<(), LogsError> {
     let mut after_remark = tokens.iter().skip_while(|token| !matches!(token, Token::Remark(_)));
     if let Some(Token::Remark(remark)) = after_remark.next()
         && !is_role(remark)
         && after_remark.any(|token| matches!(token, Token::Word(_) | Token::Record(_)))
     {
-        return Err(row.error(format!("{} is in the middle of a log; remove it", quote(remark))));
+        return Err(row.unreadable(remark));
     }
     // The empty cells since the last number, and whether the current cell has anything in it.
     let mut blanks = 0;
     let mut is_cell_used = false;
-    for (position, token) in tokens.iter().enumerate() {
-        let next_word = tokens.get(position + 1).and_then(Token::word).unwrap_or_default();
+    for token in tokens {
         match token {
             Token::Remark(remark) => {
                 row.remarks.push(remark.clone());
@@ -312,13 +339,15 @@ fn read_cells(tokens: &[Token], row: &mut Row) -> Result<(), LogsError> {
                 blanks += 1;
             }
             Token::Word(text) | Token::Record(Record { text, .. }) if blanks > 0 => {
+                if row.cells.is_empty() && !row.has_cells {
+                    return Err(row.unreadable(&format!("- {text}")));
+                }
                 return Err(row.error(format!(
                     "{} follows `-` or an empty cell, but a log cannot have gaps",
                     quote(text)
                 )));
             }
             Token::Record(record) => {
-                row.numbered_boxes += usize::from(starts_with_digit(&record.text));
                 row.is_explicit = true;
                 row.has_brackets = true;
                 row.cells.push(Cell {
@@ -338,16 +367,10 @@ fn read_cells(tokens: &[Token], row: &mut Row) -> Result<(), LogsError> {
                 continue;
             }
             Token::Open => {
-                row.numbered_boxes += usize::from(starts_with_digit(next_word));
                 row.has_brackets = true;
                 row.is_explicit = true;
             }
             Token::Close(_) => {}
-
-            Token::Word(word) if word.ends_with(':') && !is_lone_command(next_word) => {
-                return Err(row
-                    .error("a colon or an arrow is in the middle of a log; write only the terms"));
-            }
             Token::Word(word) => read_entry(word, row)?,
         }
         is_cell_used = true;
@@ -369,7 +392,7 @@ fn read_entry(word: &str, row: &mut Row) -> Result<(), LogsError> {
             row.cells.push(Cell { digits: digits.to_owned(), ..Cell::default() });
         }
         None if term.is_empty() && is_command => {}
-        _ => return Err(row.not_a_term(word)),
+        _ => return Err(row.unreadable(word)),
     }
     if command.is_empty() {
         return Ok(());

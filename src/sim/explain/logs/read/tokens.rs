@@ -17,7 +17,7 @@ pub(super) enum Token {
     Cell(char),
     Open,
     Close(char),
-    /// Words about a server, such as `(offline)` or `<- leader`, without their punctuation.
+    /// Words about a server, such as `(offline)` or `<- leader`, without their punctuation. A colon after them is kept.
     Remark(String),
     /// An entry with several fields. Only [`super::records`] creates this token.
     Record(Record),
@@ -76,6 +76,9 @@ pub(super) fn tokens(text: &str) -> Vec<Token> {
                 tokens.iter_mut().rev().take(3).find(|token| !matches!(token, Token::Remark(_)))
         {
             label.push(':');
+            if let Some(Token::Remark(remark)) = tokens.last_mut() {
+                remark.push(':');
+            }
         } else {
             tokens.push(token);
         }
@@ -102,7 +105,7 @@ fn remark<'a>(text: &'a str, previous: &Token) -> Option<&'a str> {
         Token::Close(_) => has_words,
         _ => false,
     };
-    let is_empty_log = is_blank(words) && previous.word().is_some();
+    let is_empty_log = is_blank(words) && matches!(previous, Token::Word(_) | Token::Remark(_));
     (is_role(words) || (is_remark && !is_empty_log)).then_some(words)
 }
 

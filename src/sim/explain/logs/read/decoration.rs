@@ -1,0 +1,146 @@
+//! Removes what only decorates logs: typography, margins, comments, rules, bullets and full stops. Lines keep their numbers.
+
+use super::labels::identifies;
+use super::tokens::{Token, is_blank, starts_with_digit, tokens};
+use crate::raft::text::is_unseen;
+
+pub(super) fn strip(text: &str) -> String {
+    let text = without_margin(&normalized(text));
+    let mut lines: Vec<_> =
+        text.split('\n').map(|line| if is_decoration(line) { "" } else { line }).collect();
+    clear_outer_brackets(&mut lines);
+    let is_list = is_bulleted_list(&lines);
+    let lines = lines.iter().map(|line| without_full_stop(without_bullet(line, is_list)));
+    lines.collect::<Vec<_>>().join("\n")
+}
+
+/// Replaces the characters that slides, PDFs and spreadsheets use with plain ones.
+fn normalized(text: &str) -> String {
+    let text =
+        text.replace("\r\n", "\n").replace("```", "# ").replace("n/a", "-").replace("N/A", "-");
+    let mut plain = String::new();
+    let text = text.replace("'s log", " log");
+    let mut is_in_angles = false;
+    for (position, character) in text.char_indices() {
+        let is_before_digit = text.as_bytes().get(position + 1).is_some_and(u8::is_ascii_digit);
+        let offset_from = |first: char| u32::from(character) - u32::from(first);
+        match character {
+            '\r' | '\u{b}' | '\u{c}' | '\u{2028}' => plain.push('\n'),
+            '\n' | '\t' => plain.push(character),
+            '–' | '—' | '−' | '─' | '∅' => plain.push('-'),
+            '│' => plain.push('|'),
+            '⟨' | '〈' | '【' => plain.push('['),
+            '⟩' | '〉' | '】' => plain.push(']'),
+            '<' if is_before_digit => {
+                is_in_angles = true;
+                plain.push('(');
+            }
+            '>' if is_in_angles => {
+                is_in_angles = false;
+                plain.push(')');
+            }
+            // Removing the star would turn `1*3` into 13.
+            '*' if is_before_digit && plain.ends_with(|last: char| last.is_ascii_digit()) => {
+                plain.push('*');
+            }
+            '、' => plain.push(','),
+            '←' => plain.push_str("<-"),
+            '→' => plain.push(':'),
+            '₀'..='₉' => plain.extend(char::from_digit(offset_from('₀'), 10)),
+            '！'..='～' => plain.extend(char::from_u32(u32::from('!') + offset_from('！'))),
+            '"' | '\'' | '“' | '”' | '`' | '*' | '•' => {}
+            _ if character.is_whitespace() => plain.push(' '),
+            _ if is_unseen(character) => {}
+            _ => plain.push(character),
+        }
+    }
+    plain
+}
+
+/// Removes the marks of a comment or a quotation, if every line has them.
+fn without_margin(text: &str) -> String {
+    for mark in ["///", "//!", "//", "# ", ">", "%"] {
+        let lines = text.split('\n').map(|line| {
+            let is_empty = ["", mark.trim()].contains(&line.trim());
+            if is_empty { Some("") } else { line.trim_start().strip_prefix(mark) }
+        });
+        if let Some(lines) = lines.collect::<Option<Vec<_>>>() {
+            return lines.join("\n");
+        }
+    }
+    text.to_owned()
+}
+
+/// Whether a line is blank, a comment, a rule such as `====`, or Excel's `sep=;`.
+fn is_decoration(line: &str) -> bool {
+    let is_comment = line.trim_start().strip_prefix('#').is_some_and(|rest| {
+        rest.trim_matches(' ').is_empty()
+            || rest.trim_start_matches(['#', ' ']).starts_with(char::is_alphabetic)
+    });
+    let is_rule = ["===", "___", "~~~", "═══", "━━━"].iter().any(|run| line.contains(run))
+        && !line.contains(char::is_alphanumeric);
+    is_comment || is_rule || line.starts_with("sep=") || line.trim_matches(' ').is_empty()
+}
+
+/// Clears `[` and `]` on lines of their own around the logs. Around a list that a program has printed, they stay.
+fn clear_outer_brackets(lines: &mut [&str]) {
+    let content: Vec<_> =
+        lines.iter().map(|line| line.trim()).filter(|line| !line.is_empty()).collect();
+    let ["[", inner @ .., "]"] = &content[..] else { return };
+    let Some((_, before_last)) = inner.split_last() else { return };
+    let is_whole = |line: &&str| {
+        line.matches(['[', '{', '(']).count() <= line.matches([']', '}', ')']).count()
+    };
+    let has_label = match &tokens(inner[0])[..] {
+        [Token::Word(first), ..] if first.ends_with([':', ')']) => true,
+        [Token::Word(first), Token::Word(_) | Token::Remark(_) | Token::Cell(_), ..] => {
+            !starts_with_digit(first.trim_start_matches(['t', 'T']))
+        }
+        [Token::Word(first), Token::Open, ..] => identifies(first),
+        _ => false,
+    };
+    if inner.iter().all(is_whole)
+        && (has_label || before_last.iter().any(|line| !line.ends_with(',')))
+    {
+        lines
+            .iter_mut()
+            .filter(|line| matches!(line.trim(), "[" | "]"))
+            .for_each(|line| *line = "");
+    }
+}
+
+/// The text after a bullet. In `- / 1`, the dash is an empty log instead.
+fn list_item(line: &str) -> Option<&str> {
+    let item =
+        line.trim_start().strip_prefix(['-', '+'])?.strip_prefix(' ')?.trim_start_matches(' ');
+    let has_content =
+        item.starts_with(|first: char| first.is_alphanumeric() || "[(".contains(first));
+    (has_content || is_blank(item.trim_end())).then_some(item)
+}
+
+/// Whether there are several bullets, and no numbers elsewhere, except in a title.
+fn is_bulleted_list(lines: &[&str]) -> bool {
+    let (items, others): (Vec<&str>, Vec<&str>) =
+        lines.iter().partition(|line| list_item(line).is_some());
+    items.len() > 1
+        && others
+            .iter()
+            .all(|line| !line.contains(char::is_numeric) || line.trim_end().ends_with(':'))
+}
+
+/// Outside a list, a dash before a term is an empty cell, so it stays.
+fn without_bullet(line: &str, is_list: bool) -> &str {
+    let has_label =
+        |item: &str| item.starts_with(|first: char| first.is_alphabetic() || first == '(');
+    list_item(line).filter(|item| is_list || has_label(item)).unwrap_or(line)
+}
+
+/// Removes a full stop after a log, but not after a label such as `a.` or `S1.`.
+fn without_full_stop(line: &str) -> &str {
+    let ends_log = |text: &&str| {
+        let word = text.rsplit([' ', '\t', ',', ':', '/', ';']).next().unwrap_or_default();
+        let is_entry = starts_with_digit(word.trim_start_matches(['t', 'T'])) || word.contains('=');
+        (is_entry || is_blank(word) || word.ends_with([']', ')'])) && !word.ends_with('.')
+    };
+    line.trim_end().strip_suffix(['.', '。']).filter(ends_log).unwrap_or(line)
+}
