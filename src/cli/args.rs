@@ -14,7 +14,7 @@ pub const MEMORY_DEFAULT: &str = "1G";
 pub struct StartArgs {
     /// Begin with this play: a file, or the name of a built-in play
     ///
-    /// A window also opens the trace of your own Raft: see `granary-tui help your-raft`.
+    /// A window also opens the trace of your own Raft: see `help your-raft`.
     #[arg(value_name = "FILE.play", hide_short_help = true)]
     pub file: Option<OsString>,
     /// Begin with these statements

@@ -4,7 +4,6 @@
 pub const EXAMPLES: &[(&str, &str)] = &[
     ("granary-tui figure-7", "a log repair from the Raft paper"),
     ("granary-tui --logs \"1 1 2 / 1 1 / 1\"", "three logs from a slide or an exam"),
-    ("granary-tui", "five servers, paused at tick 0"),
     ("granary-tui --nodes 3 --seed 7", "three servers, and a different seed"),
     ("granary-tui explain \"1 1 2 / 1 1 / 1\"", "the exam questions about three logs"),
     ("granary-tui my.play", "a play of your own"),
@@ -14,5 +13,4 @@ pub const EXAMPLES: &[(&str, &str)] = &[
     ("granary-tui run --quiet --json my.play", "its verdict, for a program"),
     ("granary-tui find \"leaders >= 2\"", "the shortest path to two leaders"),
     ("granary-tui fuzz --seeds 0..10", "ten random runs, judged step by step"),
-    ("granary-tui help language", "the language of plays"),
 ];

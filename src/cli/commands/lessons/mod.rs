@@ -10,7 +10,6 @@ use crate::cli::output::Output;
 use crate::cli::wrap::paragraph;
 use anyhow::{Result, anyhow, bail};
 use clap::Args;
-use granary::explain::explain;
 use granary::play::lesson::{Task, task};
 use granary::play::parse_error::nearest;
 use granary::play::pointing::without_pointing;
@@ -182,7 +181,7 @@ fn print_texts(open_play: OpenPlay, out: &mut Output) {
             print_choices(question, out);
         }
         if let Some(event) = simulation.deciding_event(index) {
-            paragraph("     Why: ", &explain(event).to_string(), out);
+            paragraph("     Why: ", &simulation.explain(event).to_string(), out);
         }
         if let Some(task) = task(statements, index) {
             print_task(statements, &task, out);

@@ -35,9 +35,6 @@ pub struct WindowArgs {
     #[arg(long, conflicts_with_all = ["frame", "hand_out", "logs"])]
     pub chaos: bool,
     /// Do only what Figure 2 of the Raft paper says
-    ///
-    /// This is short for `set pipeline off; set noop off; set backtrack one`. The settings of --do take priority. A play
-    /// has its own settings in its header.
     #[arg(long, conflicts_with_all = ["file", "last"])]
     pub textbook: bool,
     /// Begin a lecture at the chapter of this minute
