@@ -13,6 +13,7 @@ use crate::session::Simulation;
 use crate::sim::cluster::event::{EventId, Fact};
 use crate::sim::cluster::removals::{Removal, RemovalCause};
 use crate::sim::cluster::{ClusterEvent, NodeView};
+use crate::tui::feed::rows::leaves_client;
 use std::cmp::Reverse;
 
 /// Deleted entries stay on the screen for this many ticks, which is at least four seconds at `x1`.
@@ -137,7 +138,9 @@ impl<'a> Deletion<'a> {
 
     /// Whether no request, election, crash, restart or network change has happened since the deletion.
     pub(crate) fn is_latest_news(&self) -> bool {
-        let newest_first = self.simulation.feed().newest_first().take(LATER_EVENTS_MAX);
+        // A leader that steps down and deletes in one step then leaves any number of clients unanswered.
+        let events = self.simulation.feed().newest_first().filter(|event| !leaves_client(event));
+        let newest_first = events.take(LATER_EVENTS_MAX);
         let mut stops =
             newest_first.filter(|event| event.id <= self.event() || starts_story(event));
         stops.next().is_some_and(|event| event.id <= self.event())

@@ -5,6 +5,7 @@
 
 use super::keymap::Keymap;
 use super::log_check::LogChecks;
+use super::step_words::{events_of, is_deletion};
 use super::timers::TimerRace;
 use super::{PaneRow, words};
 use crate::raft::ids::{Index, NodeId, Term};
@@ -344,7 +345,10 @@ impl<'a> View<'a> {
     /// The event under Why's cursor.
     pub fn selected_event(&self) -> Option<&'a ClusterEvent> {
         let line = self.ui.pane_cursor(Pane::Why, self.rows().len());
-        self.rows().get(line)?.event(self.simulation.feed(), self.walk_event())
+        let row = self.rows().get(line)?;
+        // A row with a deletion is about that, even if the same append has first raised the term.
+        let deletion = events_of(self, row).into_iter().find(|event| is_deletion(self, event));
+        deletion.or_else(|| row.event(self.simulation.feed(), self.walk_event()))
     }
 
     /// The event whose server, message and entry are highlighted: that of a cause walk, or one that the user has moved to.

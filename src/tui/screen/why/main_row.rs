@@ -9,9 +9,10 @@ use crate::sim::play::statement::Instruction;
 use crate::tui::context::View;
 use crate::tui::context::step_words::{events_of, is_deletion};
 use crate::tui::feed::refusals::short_reason;
+use crate::tui::feed::rows::leaves_client;
 use crate::tui::state::Pane;
 
-/// The most rows that one step is taken to have.
+/// The most rows that one step is taken to have, apart from those for clients that it leaves unanswered.
 const STEP_ROWS_MAX: usize = 12;
 
 /// Lowest first.
@@ -89,10 +90,12 @@ pub(super) fn main_row(view: &View<'_>, first_row: usize) -> Option<usize> {
     let step = Step::of(view);
     let mut main = None;
     let mut next = None;
-    for (index, row) in view.rows().iter().enumerate().skip(first_row).rev().take(STEP_ROWS_MAX) {
+    let mut row_count = 0;
+    for (index, row) in view.rows().iter().enumerate().skip(first_row).rev() {
         let events = events_of(view, row);
         let first = *events.first()?;
-        if next.is_some_and(|next| !step.includes(first, next)) {
+        row_count += usize::from(!leaves_client(first));
+        if row_count > STEP_ROWS_MAX || next.is_some_and(|next| !step.includes(first, next)) {
             break;
         }
         next = Some(first);
