@@ -236,7 +236,9 @@ impl Ring {
                 let head = (x, y + shift * f64::from(CELL_HEIGHT));
                 let route = Route { start: in_lane(from), bend: bend.map(in_lane), end: head };
                 let symbol = self.symbol_around(head, path.symbol_width);
-                let mut legs = route.legs().chain([(head, self.centre(symbol))]);
+                // Rounding to dots could carry a trail that ends right at a wall across it.
+                let clearance = (head, (x, head.1 + shift));
+                let mut legs = route.legs().chain([(head, self.centre(symbol)), clearance]);
                 if self.is_free(symbol) && legs.all(|leg| self.walls.hit(leg).is_none()) {
                     return Trail { path: index, route, symbol: Some(symbol) };
                 }
