@@ -64,6 +64,7 @@ impl App {
             request: LoopRequest::Nothing,
         };
         app.show_text();
+        app.resume_stepping();
         app
     }
 

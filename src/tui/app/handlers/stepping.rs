@@ -1,10 +1,11 @@
 //! Single steps, and the RPCs that Now and the details show for them.
 
 use crate::session::Simulation;
-use crate::sim::cluster::Action;
+use crate::sim::cluster::action::{Action, MessageAction};
 use crate::sim::cluster::event::Cause;
 use crate::sim::explain::rpc::{ObservedStep, RpcReport};
 use crate::sim::history::steps::StepRecord;
+use crate::sim::play::statement::Instruction;
 use crate::tui::state::rpc::{PastDelivery, Stepping};
 use crate::tui::state::{App, Pane};
 
@@ -29,6 +30,21 @@ impl App {
         let moment = self.simulation.history().here();
         let report = self.ui.stepping.take().and_then(|stepping| stepping.report);
         self.ui.stepping = Some(Stepping { moment, is_pending: true, report });
+    }
+
+    /// Shows the RPC if a run opens right after a delivery by hand, so that a printed command restores the whole screen.
+    pub(in crate::tui::app) fn resume_stepping(&mut self) {
+        let history = self.simulation.history();
+        let moment = history.here();
+        let Some(record) = history.tree().before(moment) else { return };
+        let Instruction::Act { action, .. } = &**record.asked else { return };
+        if matches!(action, Action::Step(_) | Action::Message(_, _, MessageAction::Deliver))
+            && !self.simulation.has_text()
+        {
+            let report = history.latest_step().ok().and_then(|step| self.describe_step(&step));
+            let report = report.filter(|report| report.delivered.is_some());
+            self.ui.stepping = Some(Stepping { moment, is_pending: false, report });
+        }
     }
 
     /// Describes the step that was asked for, or ends the stepping if the run has moved in any other way.
