@@ -61,7 +61,8 @@ fn the_command_printed_on_exit_restores_the_same_frame() {
     assert_eq!(end.code, 0);
     let line = printed(&end.written);
     assert!(line.starts_with("granary-tui --do '"), "{line}");
-    assert_eq!(line.lines().count(), 1, "{line}");
+    // It is wider than the terminal, so it is broken between two statements.
+    assert_eq!(line.lines().count(), 2, "{line}");
     let again = in_a_shell(&format!("{line} --print --size 80x24"));
     assert_eq!(trimmed(&again), trimmed(&frame), "{line}");
 }
@@ -126,10 +127,13 @@ fn y_sends_the_replay_command_to_the_terminal_and_promises_nothing() {
     pty.wait_for("copied if your terminal allows it");
     pty.press("\x03");
     let end = pty.end();
-    assert_eq!(printed(&end.written), "granary-tui --do 'tick'");
+    assert_eq!(printed(&end.written), "granary-tui --do 'set pipeline off; tick'");
     let written = String::from_utf8_lossy(&end.written);
     // The same command in base64.
-    assert!(written.contains("\x1b]52;c;Z3JhbmFyeS10dWkgLS1kbyAndGljayc="), "{written:?}");
+    assert!(
+        written.contains("\x1b]52;c;Z3JhbmFyeS10dWkgLS1kbyAnc2V0IHBpcGVsaW5lIG9mZjsgdGljayc="),
+        "{written:?}"
+    );
 }
 
 #[test]
@@ -150,7 +154,10 @@ fn y_uses_the_desktops_program_only_in_a_local_session() {
         pty.press("sy");
         pty.wait_for(if is_local { "copied: granary-tui" } else { "if your terminal allows it" });
         let copied = std::fs::read_to_string(&clipboard).ok();
-        assert_eq!(copied.as_deref(), is_local.then_some("granary-tui --do 'tick'\n"));
+        assert_eq!(
+            copied.as_deref(),
+            is_local.then_some("granary-tui --do 'set pipeline off; tick'\n")
+        );
     }
 }
 
@@ -161,13 +168,13 @@ fn a_copy_under_gnu_screen_is_passed_through_to_the_outer_terminal() {
     pty.press("s");
     pty.wait_for("tick    1");
     pty.press("y");
-    pty.wait_for("--do 'tick'");
+    pty.wait_for("--do 'set pipeline off; tick'");
     pty.press("\x03");
     let written = pty.end().written;
     let written = String::from_utf8_lossy(&written);
     let (_, behind) = written.split_once("\x1bP\x1b]52;c;").expect("it is wrapped");
     let (wrapped, _) = behind.split_once("\x1b\\").expect("the wrapping ends");
-    assert_eq!(wrapped, "Z3JhbmFyeS10dWkgLS1kbyAndGljayc=\x07");
+    assert_eq!(wrapped, "Z3JhbmFyeS10dWkgLS1kbyAnc2V0IHBpcGVsaW5lIG9mZjsgdGljayc=\x07");
 }
 
 #[test]
@@ -258,7 +265,7 @@ fn quitting_after_starting_over_or_opening_a_rules_play_prints_the_earlier_run()
     pty.press("q");
     assert_eq!(
         printed_with_headings(&pty.end().written),
-        "To return to the moment before the reset:\ngranary-tui --do 'tick 3'"
+        "To return to the moment before the reset:\ngranary-tui --do 'set pipeline off; tick 3'"
     );
     let mut pty = Pty::opened(&[]);
     pty.press("sss");
@@ -269,7 +276,10 @@ fn quitting_after_starting_over_or_opening_a_rules_play_prints_the_earlier_run()
     pty.wait_for("tick    0");
     pty.press("q");
     let lines = printed_with_headings(&pty.end().written);
-    assert!(lines.contains("left at tick 3:\ngranary-tui --do 'tick 3'\n"), "{lines}");
+    assert!(
+        lines.contains("left at tick 3:\ngranary-tui --do 'set pipeline off; tick 3'\n"),
+        "{lines}"
+    );
 }
 
 #[test]
@@ -385,7 +395,7 @@ fn a_run_is_saved_in_a_folder_whose_parent_is_closed() {
 fn a_tilde_stands_for_the_home_folder_when_saving_and_opening() {
     let home = tempfile::tempdir().expect("there is room for a folder");
     let env = [("HOME", home.path().to_str().expect("a temporary name is text"))];
-    let mut pty = Pty::in_a_shell(r#"exec "$0" --do 'tick 3'"#, &env);
+    let mut pty = Pty::in_a_shell(r#"exec "$0" --do 'set pipeline off; tick 3'"#, &env);
     pty.wait_for("PAUSED");
     pty.press("W~/my\\ run\r");
     pty.wait_for("saved as");

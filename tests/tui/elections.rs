@@ -1,6 +1,6 @@
 //! An election by hand: the key `<`, the footer's advice, the votes in the rows, a split vote, and the state diagram.
 
-use crate::tui::scenarios::after;
+use crate::tui::scenarios::{after, pipelined_after};
 use crate::tui::window::TestWindow;
 use granary::ids::NodeId;
 use granary::session::saved::saving::replay_lines;
@@ -101,13 +101,14 @@ fn the_key_says_why_there_is_nothing_to_deliver() {
 
 #[test]
 fn a_vote_is_split_only_once_no_candidate_can_win() {
-    let mut window = after(5, "set election off; crash s2; elect s3 s4; deliver s3->s1");
+    let mut window = pipelined_after(5, "set election off; crash s2; elect s3 s4; deliver s3->s1");
     window.line("deliver s4->s5").misses("split vote in");
     // s2 is down, so the requests to it are lost.
     window.keys("s").sees("split vote in term 1");
     window.keys("4 t").misses("split vote in");
-    after(5, "set election off; isolate s1 s2; elect s1 s2; tick 3").misses("split vote in");
-    after(5, "elect s1 s2; lose *->s1; tick 3").misses("split vote in");
+    pipelined_after(5, "set election off; isolate s1 s2; elect s1 s2; tick 3")
+        .misses("split vote in");
+    pipelined_after(5, "elect s1 s2; lose *->s1; tick 3").misses("split vote in");
 }
 
 #[test]

@@ -102,7 +102,9 @@ fn enter_on_a_server_starts_its_election() {
     let mut window = with_logs(SLIDE);
     window.keys("3 Enter").sees("s3 asks for votes").misses("These logs can occur").line("settle");
     assert_eq!(window.leader(), NodeId(3));
-    assert_eq!(logs(&window), ["1 1 3 4"; 5].join(" / "));
+    assert_eq!(logs(&window), "1 1 3 / 1 1 3 / 1 1 3 / 1 1 3 / 1 1 3 3");
+    window.line("submit city=Oslo; settle");
+    assert_eq!(logs(&window), ["1 1 3 4:city=Oslo"; 5].join(" / "));
     window.keys("X").sees("These logs can occur").keys("Down Enter").line("tick 3");
     assert_eq!(window.view().leader(), None);
     window.keys("u u").sees("These logs can occur");

@@ -91,8 +91,8 @@ fn zooming_shows_every_command_in_full() {
 #[test]
 fn next_and_match_are_those_of_the_leader_that_the_title_names() {
     let mut window = diverged(3).sized(120, 30);
-    assert_has(window.sees("s2's view"), Pane::Logs, "s1 ☆ stale leader 1 s1 6 │ 9 0");
-    assert_has(window.keys("1").sees("s1's view"), Pane::Logs, "s2 ★ LEADER 2 s2 8 │ 8 6");
+    assert_has(window.sees("s2's view"), Pane::Logs, "s1 ☆ stale leader 1 s1 6 │ 7 0");
+    assert_has(window.keys("1").sees("s1's view"), Pane::Logs, "s2 ★ LEADER 2 s2 8 │ 7 6");
 }
 
 #[test]
@@ -186,7 +186,7 @@ fn a_wiped_server_shows_that_it_lost_its_snapshot() {
 fn a_loss_has_its_own_note_while_the_caption_describes_a_check() {
     let mut window = after(5, "elect s1; settle; submit a=1 b=2 c=3 d=4; settle").sized(60, 20);
     window.line("isolate s3; submit e=5; settle; wipe s2; heal; tick 3");
-    window.without_colors().sees("»·«").sees("s3 will check ─").sees("✗ #1-6 lost");
+    window.without_colors().sees("»1«d=4 ?").sees("s3 will check ─").sees("✗ #1-6 lost");
 }
 
 #[test]

@@ -1,6 +1,8 @@
 //! Shared scenarios: statements that bring a cluster into a known state.
 
 use crate::tui::window::TestWindow;
+use granary::cluster::Setup;
+use granary::session::Simulation;
 
 /// s4 is killed, s5 is a stale leader, cut off in term 3, and s3 leads term 4.
 pub const SAME_MOMENT: &str = "elect s1; settle; submit set x 1; submit set y 1; settle; \
@@ -10,7 +12,7 @@ pub const SAME_MOMENT: &str = "elect s1; settle; submit set x 1; submit set y 1;
      submit set x 3; submit set y hello; settle; \
      submit set z 1; deliver s3->s1 append; submit set x 7";
 
-/// Two leaders: s3 leads term 2 of three servers, s2 still leads term 1 of two, and each has written.
+/// Two leaders: s4 leads term 2 of three servers, s2 still leads term 1 of two, and each has written.
 pub const TWO_LEADERS: &str = "tick 17; submit set x 5; tick 3; submit set y 1; tick 3; \
      partition s1 s2 | s3 s4 s5; submit set x 6; submit set y 7; tick 22; submit set x 8; tick 4; \
      submit set y 9";
@@ -21,7 +23,15 @@ pub const CONFLICT: &str =
 
 /// A window on a new cluster, after the statements in `line`.
 pub fn after(servers: u64, line: &str) -> TestWindow {
-    let mut window = TestWindow::of(servers);
+    run_line(TestWindow::of(servers), line)
+}
+
+/// Like [`after`], with the settings of a play that does not mention `pipeline`.
+pub fn pipelined_after(servers: u64, line: &str) -> TestWindow {
+    run_line(TestWindow::at(Simulation::new(Setup { nodes: servers, ..Setup::default() })), line)
+}
+
+fn run_line(mut window: TestWindow, line: &str) -> TestWindow {
     if !line.is_empty() {
         window.line(line);
     }

@@ -17,9 +17,9 @@ fn a_stale_and_a_current_leader_are_told_apart_at_every_size() {
     for (size, stale, leading) in sizes {
         window.size = size;
         assert!(window.row("s1").contains(stale), "{}", window.shown());
-        assert!(window.row("s3").contains(leading), "{}", window.shown());
+        assert!(window.row("s4").contains(leading), "{}", window.shown());
         assert!(window.row("s2").contains("☆ stale leader  1"), "{}", window.shown());
-        window.sees("★ s3 leads term 2");
+        window.sees("★ s4 leads term 2");
     }
 }
 

@@ -1,6 +1,6 @@
 //! The counts in the rows of Why, and the rows that it leaves out.
 
-use crate::tui::scenarios::after;
+use crate::tui::scenarios::{after, pipelined_after};
 use crate::tui::window::TestWindow;
 use granary::cluster::event::Fact;
 use granary::ids::NodeId;
@@ -30,10 +30,12 @@ fn losses(window: &TestWindow) -> [BTreeMap<NodeId, usize>; 2] {
 
 #[test]
 fn a_repeated_loss_to_several_servers_names_them_all() {
-    after(5, "elect s1; settle; split 12|345; submit x=1; submit x=2; submit x=3")
+    pipelined_after(5, "elect s1; settle; split 12|345; submit x=1; submit x=2; submit x=3")
         .sees("s1's append to s3 s4 s5 is lost (2 times)")
         .misses("to s4 s5")
         .misses("to s3 s5");
+    after(5, "elect s1; settle; split 12|345; submit x=1; submit x=2; submit x=3")
+        .sees("s1's append to s3 s4 s5 is lost (repeatedly)");
 }
 
 #[test]
@@ -55,7 +57,8 @@ fn the_rows_of_lost_messages_add_up_for_each_receiver() {
 
 #[test]
 fn a_rejection_has_no_number_once_the_first_ones_are_forgotten() {
-    let mut window = after(3, "elect s1; settle; lose s1->s3 append; submit s1 y=2; tick 60");
+    let mut window =
+        pipelined_after(3, "elect s1; settle; lose s1->s3 append; submit s1 y=2; tick 60");
     window.keys("Tab Tab").sees("s3 rejects 10 appends");
     window.line(&format!("tick {}", 3 * FEED_MAX));
     assert!(window.app.simulation.feed().gone() > 0);

@@ -64,7 +64,7 @@ const TABLE: &[Case] = &[
         says: &[
             "is on 2 of 5 disks (s1 s2), and s1 needs 3",
             "missing: 1 more copy",
-            "s1 has sent s3 1 append without a reply",
+            "s1 has sent s3 #2 onwards without a reply",
         ],
     },
     Case {

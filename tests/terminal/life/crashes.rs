@@ -91,7 +91,7 @@ fn assert_panic_is_handled(pty: Pty, folder: &Path) {
     let file = format!("{SAVED}.play");
     assert!(said[1].ends_with(&format!("saved as {file}")), "{said:?}");
     let replay = said[3];
-    assert!(replay.starts_with("granary-tui --do 'elect s3; tick"), "{said:?}");
+    assert!(replay.starts_with("granary-tui --do 'set pipeline off; elect s3; tick"), "{said:?}");
     assert_eq!(said[4..], [""], "nothing else is said");
     let saved = std::fs::read_to_string(folder.join(&file)).expect("it is saved");
     assert!(saved.contains("\nelect s3\ntick"), "{saved}");

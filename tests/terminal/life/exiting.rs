@@ -46,7 +46,7 @@ fn a_terminal_without_an_alternate_screen_is_cleared_on_exit() {
     let written = String::from_utf8_lossy(&written).replace("\x1b[?1049", "\x1b[?9999");
     let mut terminal = vt100::Parser::default();
     terminal.process(written.as_bytes());
-    let left = "To return to this moment:\ngranary-tui --do 'tick'";
+    let left = "To return to this moment:\ngranary-tui --do 'set pipeline off; tick'";
     assert_eq!(terminal.screen().contents().trim(), left);
 }
 

@@ -75,7 +75,7 @@ fn the_mark_of_a_check_does_not_cut_into_a_snapshots_words() {
     let writes = "elect s1; settle; submit x=3 y=1 y=9 x=0; settle; snapshot s1";
     let behind = "isolate s1; submit s1 set a 1; elect s2; settle; elect s3; settle; heal";
     let mut window =
-        after(3, &format!("{writes}; {behind}; tick 7")).sized(120, 40).without_colors();
+        after(3, &format!("{writes}; {behind}; tick 5")).sized(120, 40).without_colors();
     let row = window.sees("prevLogIndex 5").row("s1");
     assert!(row.contains("x=0 y=9                »1«     !1  a=1"), "{}", window.shown());
 }
@@ -158,7 +158,7 @@ fn the_logo_does_not_cover_preset_logs() {
 
 #[test]
 fn in_colour_the_compared_term_is_highlighted_and_keeps_its_conflict_mark() {
-    let line = "elect s1; settle; isolate s1; submit s1 x=1; elect s2; settle; heal; tick 4";
+    let line = "elect s1; settle; isolate s1; submit s1 x=1; elect s2; settle; elect s3; settle; heal; tick 4";
     let mut window = after(3, line).sized(120, 40);
     let (column, row) = window.sees("s1's #2 has term 1, not 2").place_of("!1  x=1");
     let frame = window.frame();

@@ -1,6 +1,6 @@
 //! Messages have names, and a frame has one focus.
 
-use crate::tui::scenarios::{CONFLICT, after};
+use crate::tui::scenarios::{CONFLICT, after, pipelined_after};
 use crate::tui::window::TestWindow;
 use granary::tui::layout::{Layout, LayoutNeeds, ReadingSpace};
 use granary::tui::panes::Pane;
@@ -11,7 +11,10 @@ fn the_heading_of_network_names_what_is_in_flight() {
         ("elect s1", "4 RequestVote"),
         ("split s1 s2 s3 | s4 s5; elect s1", "2 RequestVote"),
         ("tick 30; submit set x 5", "4 AppendEntries"),
-        ("crash s1; elect s2; settle; snapshot s2; restart s1; tick 5", "InstallSnapshot"),
+        (
+            "crash s1; elect s2; settle; snapshot s2; restart s1; flush; heartbeat s2; drop s2->s3 all; drop s2->s4 all; drop s2->s5 all",
+            "InstallSnapshot",
+        ),
     ];
     for (line, name) in table {
         for (width, height, suffix) in [(60, 20, ""), (80, 24, ""), (120, 40, " in flight")] {
@@ -38,8 +41,8 @@ fn a_chip_has_a_word_where_there_is_room() {
 #[test]
 fn a_heartbeat_that_will_be_rejected_is_a_chip_except_at_a_question() {
     let line = format!("{CONFLICT}; flush; heal; heartbeat leader");
-    assert_eq!(after(5, &line).sized(120, 40).shown().matches("after #3?").count(), 2);
-    assert_eq!(after(5, &line).sees("2 AppendEntries").shown().matches("#3?").count(), 2);
+    assert_eq!(pipelined_after(5, &line).sized(120, 40).shown().matches("after #3?").count(), 2);
+    assert_eq!(pipelined_after(5, &line).sees("2 AppendEntries").shown().matches("#3?").count(), 2);
     let play = format!("{line}\nask \"And now?\" | *\"a\" | \"b\" \"No.\"\nanswer \"a\"");
     TestWindow::playing(&play).keys("PgDn").sees("And now?").sees("4 heartbeats").misses("#3?");
 }
@@ -63,23 +66,29 @@ fn at_a_text_why_explains_the_main_event_since_the_text_before() {
 
 #[test]
 fn a_heartbeat_to_a_crashed_server_is_routine() {
-    after(5, "crash s5; elect s1; settle; heartbeat s1").sees("─ 4 heartbeats ─").misses("#1?");
+    pipelined_after(5, "crash s5; elect s1; settle; heartbeat s1")
+        .sees("─ 4 heartbeats ─")
+        .misses("#1?");
+    after(5, "elect s1; settle; crash s5; heartbeat s1").sees("─ 4 heartbeats ─").misses("#1?");
 }
 
 #[test]
 fn a_deletion_names_the_writes() {
-    after(5, &format!("{CONFLICT}; heal; tick 9"))
+    pipelined_after(5, &format!("{CONFLICT}; heal; tick 9"))
         .sees("s1 and s2 delete x=5 (#2, term 1), append s3's #2-3")
         .sees("not 2, and was never committed");
-    after(5, &format!("{CONFLICT}; submit s2 set y 1; tick; heal; tick 9"))
+    pipelined_after(5, &format!("{CONFLICT}; submit s2 set y 1; tick; heal; tick 9"))
         .sees("s1 and s2 delete x=5 and y=1 (#2-3, term 1)");
+    after(5, &format!("{CONFLICT}; heal; tick 9"))
+        .sees("s1 enters term 2, deletes x=5 (#2, term 1), appends s3's #2-3")
+        .sees("not 2, and was never committed");
 }
 
 #[test]
 fn a_deletion_names_writes_that_came_after_the_next_election() {
     let line = "elect s1; settle; isolate s1; elect s2; settle; submit s1 set x 1; submit s1 set x 2; \
                 submit s2 set y 1; settle; heal; settle";
-    after(5, line).sees("s1 deletes x=1 and x=2 (#2-3, term 1)");
+    after(5, line).sees("s1 enters term 2, steps down, deletes x=1 and x=2 (#2-3, term 1)");
 }
 
 #[test]
@@ -105,7 +114,7 @@ fn a_deletion_does_not_name_a_write_that_the_server_never_had() {
     let line = "elect s1; settle; split s1 s2 | s3 s4 s5; submit set x 1; settle; isolate s1; \
                 submit set y 2; crash s1; heal; lose s2->* append; elect s2; flush; crash s2; \
                 keep; elect s3; settle; restart s2; settle";
-    after(5, line).sees("s2 deletes x=1 and a no-op (#2-3)");
+    after(5, line).sees("s2 enters term 3, deletes x=1 and a no-op (#2-3)");
 }
 
 #[test]
@@ -173,7 +182,7 @@ fn the_key_bar_offers_the_basic_keys_in_free_play() {
 fn a_copy_that_the_leader_has_counted_helps_after_its_server_is_cut_off() {
     let mut window = after(5, "elect s1; settle; split 12|345; submit x=5; tick 2");
     window.sees("stuck: no majority").line("split 13|245").sees("waits: on 2 disks, needs 3");
-    window.line("tick 5").sees("ok after 7 ticks");
+    window.line("tick 5").sees("ok after 5 ticks");
 }
 
 #[test]

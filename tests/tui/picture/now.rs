@@ -1,7 +1,7 @@
 //! Now: where it stands, and where its keys lead. Its sentences are judged in `spec::claims::now`.
 
 use crate::tui::frame_text::now_lines;
-use crate::tui::scenarios::after;
+use crate::tui::scenarios::{after, pipelined_after};
 use crate::tui::window::TestWindow;
 use granary::cluster::Setup;
 use granary::session::Simulation;
@@ -52,7 +52,8 @@ fn its_first_keys_lead_through_a_write_a_crash_a_restart_a_split_and_a_repair() 
         let mut window = TestWindow::at(Simulation::new(setup));
         window.size = if seed % 2 == 0 { (80, 24) } else { (60, 20) };
         let taken = follow(&mut window).replace('t', "");
-        assert_eq!(taken, if seed % 4 > 0 { "cxrpcH" } else { "cxrpccH" }, "seed {seed}");
+        eprintln!("{seed} {taken}");
+        assert_eq!(taken, if seed % 4 > 0 { "cxrpcH" } else { "cxcrpccH" }, "seed {seed}");
     }
 }
 
@@ -70,7 +71,13 @@ fn it_says_what_a_leader_needs_and_why_it_stays_at_every_size() {
         window.line("submit set x 5").sees("once it knows that 3 of 5 have it.");
         window.line("tick 5; split s1 s2 | s3 s4 s5; submit set x 6").sees("cannot commit them.");
         window.line("tick 30; heal").sees("term 2 has begun. It steps down");
-        window.line("tick 4").sees("s1's x=6 (#3) was never committed, and must go.");
+        window.line("tick 4").sees("s1 and s2 deleted x=6 (#3). It was never committed.");
+        pipelined_after(
+            5,
+            "tick 44; submit x=5; tick 5; split 12|345; submit x=6; tick 30; heal; tick 4",
+        )
+        .sized(width, height)
+        .sees("s1's x=6 (#3) was never committed, and must go.");
     }
 }
 
@@ -101,7 +108,7 @@ fn within_a_play_it_offers_only_the_next_line() {
 
 #[test]
 fn a_leader_that_is_about_to_step_down_matters_more_than_a_candidate_that_only_waits() {
-    after(5, "elect s1; settle; isolate s2; elect s2; heal")
+    pipelined_after(5, "elect s1; settle; isolate s2; elect s2; heal")
         .sees("s1 still acts as leader, but term 2 has begun.");
 }
 
@@ -130,8 +137,10 @@ fn a_term_that_has_been_won_has_no_second_winner() {
 
 #[test]
 fn replies_from_an_earlier_term_are_no_sign_that_a_candidate_asks() {
-    after(5, "elect s1; tick; elect s1; drop s1->* all")
+    pipelined_after(5, "elect s1; tick; elect s1; drop s1->* all")
         .sees("s1 cannot get enough votes to win term 2.");
+    after(5, "elect s1; tick; elect s1; drop s1->* all")
+        .sees("s1 will ask again if no reply comes.");
 }
 
 #[test]
@@ -214,9 +223,10 @@ fn each_key_of_an_offer_has_its_own_cap() {
 fn it_offers_e_while_vote_messages_are_in_flight() {
     for (width, height) in [(60, 20), (80, 24), (120, 40)] {
         let mut window = after(5, "elect s1").sized(width, height);
-        // Four requests and four replies.
-        for _ in 0..8 {
-            window.click_on("[e] step");
+        window.click_on("[e] step");
+        // Now shows the RPC from here on, so the footer offers the other three requests and the four replies.
+        for _ in 0..7 {
+            window.click_on("e step");
         }
         assert!(window.view().leader().is_some());
         window.line("settle");
@@ -261,17 +271,25 @@ fn it_predicts_no_defeat_for_a_candidate_that_is_cut_off_with_its_votes_in_fligh
 
 #[test]
 fn it_follows_an_election_to_its_end() {
-    after(3, "elect s1; settle; crash s3; submit x=5; settle; crash s1; restart s3; elect s3")
-        .sees("s3 asks for votes.")
-        .line("tick 2")
-        .sees("s3 cannot get enough votes to win term 2. A new election needs a timer");
-    after(5, "elect s1; elect s2")
+    pipelined_after(
+        3,
+        "elect s1; settle; crash s3; submit x=5; settle; crash s1; restart s3; elect s3",
+    )
+    .sees("s3 asks for votes.")
+    .line("tick 2")
+    .sees("s3 cannot get enough votes to win term 2. A new election needs a timer");
+    pipelined_after(5, "elect s1; elect s2")
         .sees("s1 and s2 compete for votes.")
         .line("drop s1->* all")
         .sees("s2 asks for votes.")
         .line("drop s2->* all")
         .sees("s1 and s2 cannot get enough votes to win term 1.");
-    after(5, "elect s1; elect s2; tick").sees("s1 waits for the replies.");
+    pipelined_after(5, "elect s1; elect s2; tick").sees("s1 waits for the replies.");
+    after(
+        3,
+        "elect s1; settle; crash s3; submit x=5; settle; crash s1; restart s3; elect s3; tick 2",
+    )
+    .sees("s3 cannot get enough votes to win term 2 without s1. A new election needs a timer");
 }
 
 #[test]

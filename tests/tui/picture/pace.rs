@@ -4,7 +4,7 @@ use super::motion::{running, slow_ticks};
 use crate::effort::short_or_long;
 use crate::tui::frame_text::text;
 use crate::tui::live::{LiveWindow, SECOND};
-use crate::tui::scenarios::{CONFLICT, after};
+use crate::tui::scenarios::{CONFLICT, after, pipelined_after};
 use crate::tui::window::TestWindow;
 use granary::session::LESSONS;
 
@@ -28,11 +28,22 @@ fn columns_beside_s5(window: &LiveWindow, sign: char) -> Vec<usize> {
 }
 
 #[test]
-fn a_repair_takes_four_to_twelve_seconds() {
+fn a_pipelined_repair_takes_four_to_twelve_seconds() {
     for ticks in 1..=3 {
-        let mut window = running(&format!("{CONFLICT}; tick {ticks}"), "H");
+        let line = format!("{CONFLICT}; tick {ticks}");
+        let mut window = LiveWindow::of(pipelined_after(5, &line).app);
+        window.press("H").press(" ");
         let tenths = tenths_until(&mut window, "delete x=5");
         assert!((40..=120).contains(&tenths), "{tenths}");
+    }
+}
+
+#[test]
+fn the_one_append_of_an_unpipelined_repair_takes_at_least_a_second() {
+    for ticks in 1..=3 {
+        let mut window = running(&format!("{CONFLICT}; tick {ticks}"), "H");
+        let tenths = tenths_until(&mut window, "deleted x=5");
+        assert!((10..=40).contains(&tenths), "{tenths}");
     }
 }
 

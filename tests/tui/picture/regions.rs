@@ -149,12 +149,12 @@ fn at_every_size_messages_stay_in_the_region_of_their_group() {
             run(&mut busy, &format!("set delay 10; elect {members}{wait}"));
             for (area, regions) in AREAS.into_iter().zip(&regions) {
                 let picture = Picture::of(&busy, area, is_ascii);
-                for (&cell, region) in picture.cells.iter().zip(regions) {
+                for (index, (&cell, region)) in picture.cells.iter().zip(regions).enumerate() {
                     let is_message = is_line(cell) || cell == '✗';
                     let is_elsewhere = region.is_some_and(|region| region != group);
                     assert!(
                         !(is_message && is_elsewhere),
-                        "{members} in\n{}",
+                        "{members}: cell {index} of {area:?} in\n{}",
                         text(&picture.buffer)
                     );
                 }

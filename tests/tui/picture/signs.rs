@@ -32,7 +32,7 @@ fn the_legend_begins_with_the_signs_on_the_screen() {
 
 #[test]
 fn the_first_screen_says_what_the_rings_are() {
-    TestWindow::of(5).sees("The ring or line at each server is its election timer.");
+    TestWindow::of(5).sees("when its election timer (ring or line) runs out.");
 }
 
 #[test]

@@ -1,5 +1,6 @@
 //! A log repair explains itself: the consistency check in the logs, the lines of Why, and the legend.
 
+use crate::tui::scenarios::{after, pipelined_after};
 use crate::tui::window::TestWindow;
 use granary::tui::theme::{Palette, Theme};
 
@@ -145,13 +146,18 @@ fn the_check_is_shown_while_the_stale_leader_under_repair_is_selected() {
 fn a_next_index_is_never_shown_as_a_timer() {
     let line = "elect s1; settle; crash s3; submit set x 1; settle; restart s3; heartbeat s1; \
                 deliver s1->s3; deliver s3->s1; crash s3; tick 2";
-    crate::tui::scenarios::after(3, line).sees("term timer").misses("▸#");
+    after(3, line).sees("term timer").misses("▸#");
 }
 
 #[test]
 fn a_repair_made_with_keys_explains_the_skip_and_the_late_rejection() {
-    let mut window = TestWindow::of(5);
-    window.keys("1 t sssss i c Enter c Enter 2 t sssss c Enter ssss 3 t sssss H sss");
+    let keys = "1 t sssss i c Enter c Enter 2 t sssss c Enter ssss 3 t sssss H sss";
+    TestWindow::of(5)
+        .keys(keys)
+        .sees("without an answer s1 rejects s3's append: #3 has term 1, not 2")
+        .sees("s3 will check #1 when it hears this; a hint in the reply lets it skip #2");
+    let mut window = pipelined_after(5, "");
+    window.keys(keys);
     window.sees("without an answer s1 rejects s3's append: it has no #4");
     window.keys("ss").sees("s1 rejects 2 appends; last: #3 has term 1, not 2");
     window.sees("s3 will check #1 when it hears this; a hint in the reply lets it skip #2");
