@@ -8,6 +8,8 @@
 //! Sentences use [`short`]. Traces use [`exact`], which does tell the two apart, and JSON uses [`for_json`]. Text files are
 //! read through [`decode`].
 
+#[cfg(feature = "sim")]
+pub(crate) mod checksum;
 mod decoder;
 mod shaping;
 

@@ -1,7 +1,7 @@
 //! Replaces files without destroying the user's work.
 //!
-//! Output may replace an empty file, or one whose contents show that it is Granary's own and superseded. Before anything
-//! else or a write-protected file is replaced, the window asks, and a command calls [`keep_unless`].
+//! Output may replace an empty file, or one whose contents show that it is Granary's own and superseded. For any other
+//! file, and for a write-protected one, the window asks, and a command calls [`keep_unless`].
 //!
 //! Relative paths stay relative, because a user may be able to write to the current folder but not to enter its parent.
 //! The `tempfile` crate makes every path absolute, so it is not used here.
@@ -106,9 +106,7 @@ pub(crate) fn keep_unless(
         .or_else(|_| keep_beside(path, &env::temp_dir().join("granary")))
         .map_err(|error| io::Error::other(format!("the existing file cannot be kept: {error}")))?;
     let (name, kept) = (path.display(), kept.display());
-    Ok(Some(format!(
-        "{name} may have held something that you need, so the old file is kept as {kept}"
-    )))
+    Ok(Some(format!("{name} already existed; the old file is kept as {kept}")))
 }
 
 /// Moves a file to `SIBLING.bak`, `SIBLING.2.bak` and so on, or copies it if it cannot be moved.

@@ -168,3 +168,20 @@ fn a_vote_in_flight_counts_after_its_voter_has_left_the_term() {
         window.sees("s1 waits for the replies").line("tick").sees("s1 becomes leader");
     }
 }
+
+#[test]
+fn retries_whose_replies_are_lost_neither_fill_the_feed_nor_get_a_wrong_count() {
+    let start = "elect s1; settle; cut s3->s1; cut s4->s1; submit city=Oslo; tick 9";
+    let mut window = window(TEXTBOOK, start);
+    window.sees("s1 resends #1 onwards to s4 (repeatedly)").line("tick 60");
+    let length = window.app.simulation.feed().len();
+    window.line("tick 600").misses(" times)");
+    assert_eq!(window.app.simulation.feed().len(), length);
+}
+
+#[test]
+fn simultaneous_first_skips_are_all_listed() {
+    let header = format!("{PAPER}; cluster 3; preset s1 log=[1 1 2 2]; preset s2 s3 log=[1]");
+    let column = window(&header, "elect s1; tick 8").column();
+    assert_eq!(column.matches("nextIndex").count(), 2, "{column}");
+}

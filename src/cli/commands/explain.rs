@@ -132,10 +132,9 @@ fn find_server(logs: &Logs, name: &str) -> Result<NodeId> {
         ));
     }
     let by_position = (0..names.len()).find(|slot| NodeId::at_slot(*slot).to_string() == name);
-    if let Some(slot) = by_position.filter(|slot| *slot != server.slot()) {
+    if by_position.is_some_and(|slot| slot != server.slot()) {
         output::print_error(&format!(
-            "note: {name} is the log that you labelled {found}; plays call it {server}, and their {name} is your {}",
-            names[slot]
+            "note: {name} was read as your label; plays call it {server}, because they count from s1"
         ));
     }
     Ok(server)

@@ -19,7 +19,8 @@ pub fn run_page() -> String {
             "JSON lines: with `run --json` every line is one object, in version {SCHEMA_VERSION} of this schema. Within \
              a version, names and meanings do not change; fields, events and kinds of lines may be added. A server is written \"s1\"; \
              keys and values are their real text, in JSON's own escapes, so that no line contains a control character. One that is \
-             not UTF-8 is written like \\xff, and its bytes follow in `key_hex`, `value_hex`, `found_hex` or `kv_hex`."
+             not UTF-8 is written like \\xff, and its bytes follow in `key_hex`, `value_hex`, `found_hex` or `kv_hex`. Releases up to \
+             0.1.8 escaped keys and values twice."
         ),
         &mut lines,
     );

@@ -84,11 +84,16 @@ impl RaftNode {
         }
     }
 
+    /// The other voters that have not answered.
+    pub(super) fn silent_voters(&self, candidacy: Candidacy) -> NodeSet {
+        let answered = self.votes.union(candidacy.refusals);
+        self.other_voters().filter(|voter| !answered.contains(*voter)).collect()
+    }
+
     /// Asks every voter that has not answered.
     fn request_votes(&self, candidacy: Candidacy, effects: &mut Effects) {
         let last = self.log.last();
-        let answered = self.votes.union(candidacy.refusals);
-        for peer in self.other_voters().filter(|peer| !answered.contains(*peer)) {
+        for peer in self.silent_voters(candidacy).iter() {
             let request = if candidacy.must_override_leader {
                 Message::RequestVoteInTransfer(RequestVote { last })
             } else {

@@ -5,7 +5,7 @@ use super::settings::NodeSettings;
 use crate::raft::ids::Index;
 use std::hash::{Hash, Hasher};
 
-/// The fewest appends in a row that must be rejected before a rejection that could be a late one counts as a lost disk.
+/// A rejection that may be late counts as a lost disk only after at least this many in a row.
 const DOUBTFUL_REJECTIONS_MIN: u64 = 3;
 
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]

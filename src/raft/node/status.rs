@@ -65,8 +65,7 @@ impl RaftNode {
     pub(crate) fn voters_to_ask_again(&self) -> NodeSet {
         match self.state {
             RoleState::Candidate(candidacy) if !self.rules.is_pipelining() => {
-                let answered = self.votes.union(candidacy.refusals);
-                self.other_voters().filter(|voter| !answered.contains(*voter)).collect()
+                self.silent_voters(candidacy)
             }
             _ => NodeSet::EMPTY,
         }

@@ -209,8 +209,8 @@ impl Salvaged<'_> {
         )
     }
 
-    /// Whether this store has all that an earlier backup has, if that is from the same cluster. If it may not be, the
-    /// destination keeps it under another name.
+    /// Whether this store has all that an earlier backup has. This assumes the same cluster; the destination keeps any
+    /// other backup under a new name.
     fn supersedes(&self, earlier: &Head) -> bool {
         let head = &self.contents.head;
         // An old copy can have the longer log, if the cluster has since gone back to an earlier backup.

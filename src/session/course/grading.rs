@@ -6,7 +6,7 @@
 
 use super::pipelined;
 use crate::raft::node::event::words;
-use crate::session::saved::checksum;
+use crate::raft::text::checksum;
 use crate::session::saved::saving::statements_since;
 use crate::session::saved::session_line::FIRST_STATEMENT;
 use crate::session::simulation::Simulation;

@@ -128,7 +128,10 @@ impl Feed {
     fn is_news(&self, event: &ClusterEvent, traffic: Traffic) -> bool {
         let is_routine = match traffic {
             Traffic::Pipelined => false,
-            Traffic::Retried => retries::is_futile(event, self.events.newest_first()),
+            Traffic::Retried => {
+                retries::is_futile(event, self.events.newest_first())
+                    || retries::is_monotonous(event, self.events.newest_first())
+            }
             Traffic::Replayed => matches!(event.fact, Fact::Lost { kind, .. } if kind.is_routine()),
         };
         !is_routine && !repeats_held_commit(event, self.events.newest_first())

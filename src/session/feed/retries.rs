@@ -8,8 +8,10 @@ use crate::sim::cluster::event::{ClusterEvent, Fact, Loss};
 
 /// The most events that are searched for the first loss. If it is further back, the feed reports the fault again.
 const SEARCHED_MAX: usize = 512;
+/// How often the feed lists a retry that arrives, while nothing else happens.
+const REPEATS_LISTED: usize = 3;
 
-/// Whether this is the loss of a request that is retried, or of its reply, to a fault that will hit the retries too.
+/// Whether a request or reply was lost to a lasting fault, which will drop its retries too.
 pub(crate) fn is_lasting_loss(event: &ClusterEvent) -> bool {
     use MessageKind::{Append, Snapshot, SnapshotReply, Vote, VoteReply};
     matches!(
@@ -73,4 +75,26 @@ pub(super) fn is_futile<'a>(
         .take(SEARCHED_MAX)
         .take_while(|earlier| !channel.is_renewed_by(earlier))
         .any(|earlier| is_lasting_loss(earlier) && Channel::of(earlier) == Some(channel))
+}
+
+/// Whether an event prolongs a series of retries that arrive but change nothing, because their replies do not get back.
+pub(super) fn is_monotonous<'a>(
+    event: &ClusterEvent,
+    newest_first: impl Iterator<Item = &'a ClusterEvent>,
+) -> bool {
+    let series = newest_first.take(SEARCHED_MAX).take_while(|earlier| changes_nothing(earlier));
+    let repeats = series.filter(|earlier| earlier.node == event.node && earlier.fact == event.fact);
+    changes_nothing(event) && repeats.count() >= REPEATS_LISTED
+}
+
+fn changes_nothing(event: &ClusterEvent) -> bool {
+    matches!(
+        event.fact,
+        Fact::Node(
+            Event::Retried { .. }
+                | Event::AlreadyHeld { .. }
+                | Event::SnapshotSent { again: true, .. }
+                | Event::SnapshotIgnored { .. }
+        )
+    )
 }

@@ -5,7 +5,6 @@
 //! - A *saved run* is the present path alone, as a play that checks its own result: [`saving`] writes it, and
 //!   [`folding`] and [`repeating`] keep it short.
 
-pub(crate) mod checksum;
 pub mod folding;
 pub mod journal;
 pub(super) mod old_session;

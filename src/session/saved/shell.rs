@@ -25,7 +25,7 @@ fn in_unix_quotes(text: &str) -> String {
     while let Some(character) = characters.next() {
         match (character, characters.peek()) {
             ('\'', _) | ('\\', None | Some('\\' | '\'')) => {
-                word.extend(['\'', '\\', character, '\''])
+                word.extend(['\'', '\\', character, '\'']);
             }
             _ => word.push(character),
         }

@@ -366,7 +366,7 @@ impl<'a> NodeView<'a> {
         self.raft().and_then(|node| node.progress(member))
     }
 
-    /// Ticks since its last heartbeats; `None` unless it is a leader.
+    /// See [`RaftNode::ticks_since_heartbeat`]; `None` unless it is a leader.
     pub fn ticks_since_heartbeat(self) -> Option<u64> {
         self.raft().and_then(RaftNode::ticks_since_heartbeat)
     }
@@ -382,6 +382,7 @@ impl<'a> NodeView<'a> {
     }
 
     /// The ticks of its own clock that have passed while it was running, in all its incarnations.
+    #[doc(hidden)]
     pub fn local_ticks(self) -> u64 {
         self.member.local_ticks
     }

@@ -103,6 +103,9 @@ impl fmt::Display for Explanation {
 }
 
 /// Explains an event. Client data is escaped and truncated.
+///
+/// It knows only the event. `Simulation::explain` also knows the run, and so can say that more copies would not commit an
+/// entry from an earlier term.
 pub fn explain(event: &ClusterEvent) -> Explanation {
     explain_as(event, Wording::ONE)
 }

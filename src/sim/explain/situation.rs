@@ -377,7 +377,7 @@ impl<'a> Majority<'a, '_> {
         Some(Situation::Write { reached, entry: Some(entry) })
     }
 
-    /// Describes what waits for the first write to a leader that has appended no no-op.
+    /// Without a no-op, old entries stay uncommitted or unreplaced until the leader's first write.
     fn awaited_write(&self, leader: NodeView<'a>) -> Option<Situation<'a>> {
         let last = leader.log().last();
         if last.term == leader.hard_state().term || self.facts.view.load().is_some() {

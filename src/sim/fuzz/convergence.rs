@@ -516,7 +516,7 @@ impl CoreActivity {
                 self.has_progress |= to < from && core.contains(*peer);
             }
             Fact::Node(Event::VoteGranted { to, .. }) => {
-                self.has_voted_outside |= !core.contains(*to)
+                self.has_voted_outside |= !core.contains(*to);
             }
             Fact::Node(Event::Campaign { .. }) => self.disturbance = Some(LivenessGoal::Stays),
             Fact::Sent { to, brief: MessageSummary::Append { count: 1.., .. }, .. }

@@ -2,7 +2,7 @@
 
 use super::frame::frame;
 use crate::raft::ids::Tick;
-use crate::session::saved::checksum;
+use crate::raft::text::checksum;
 use crate::sim::history::Moment;
 use crate::tui::state::App;
 use crate::tui::toolkit::print::write_changes;

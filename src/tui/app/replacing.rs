@@ -1,7 +1,7 @@
 //! Decides by its contents whether a file may be replaced without asking. [`crate::user_files`] states the rule.
 
+use crate::raft::text::checksum::{self, PICTURE, RECORDING};
 use crate::session::Simulation;
-use crate::session::saved::checksum::{self, PICTURE, RECORDING};
 
 /// Whether `old` is identical to `new`, or both are unedited pictures or unedited recordings.
 ///

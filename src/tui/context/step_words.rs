@@ -396,7 +396,8 @@ fn rejected_appends(view: &View<'_>, row: &FeedRow) -> String {
 
 /// Whether the feed leaves out the retries that are lost in the same way as this message.
 fn hides_retries(view: &View<'_>, event: &ClusterEvent) -> bool {
-    !view.cluster.rules().is_pipelining() && is_lasting_loss(event)
+    let is_retry = matches!(event.fact, Fact::Node(Event::Retried { .. }));
+    !view.cluster.rules().is_pipelining() && (is_retry || is_lasting_loss(event))
 }
 
 /// The words that follow an event's predicate because it is the first of its kind, or because a retry has repeated it.

@@ -346,7 +346,7 @@ impl<'a> View<'a> {
     pub fn selected_event(&self) -> Option<&'a ClusterEvent> {
         let line = self.ui.pane_cursor(Pane::Why, self.rows().len());
         let row = self.rows().get(line)?;
-        // A row with a deletion is about that, even if the same append has first raised the term.
+        // Prefer the row's deletion, even if the same append has first raised the term.
         let deletion = events_of(self, row).into_iter().find(|event| is_deletion(self, event));
         deletion.or_else(|| row.event(self.simulation.feed(), self.walk_event()))
     }

@@ -13,7 +13,7 @@ use crate::sim::cluster::ClusterEvent;
 use crate::sim::cluster::event::{EventId, Fact};
 
 /// Condenses the rows, whose last event is at the position `newest`. The row of `pinned` stays even if it is routine, and so
-/// does the first skip, which explains why there are fewer rejections than by Figure 2.
+/// do the first skips, which explain why there are fewer rejections than by Figure 2.
 pub(super) fn condense(
     rows: &mut Vec<FeedRow>,
     feed: &Feed,
@@ -22,9 +22,9 @@ pub(super) fn condense(
     pinned: Option<EventId>,
 ) {
     let mut has_moved = false;
-    let first_skip = events.first_use(Extension::Skip);
+    let first_skips = events.first_uses(Extension::Skip);
     rows.retain_mut(|row| {
-        if row.step_events(events).any(|event| Some(event.id) == first_skip) {
+        if row.step_events(events).any(|event| first_skips.contains(&event.id)) {
             return true;
         }
         let is_routine_row = row.alarm.is_none()

@@ -166,8 +166,11 @@ impl<'a> FeedEvents<'a> {
             && row.place.iter().chain(&row.others).all(repeats)
     }
 
-    pub(super) fn first_use(&self, extension: Extension) -> Option<EventId> {
-        extension.first_use(self.events.iter().copied()).map(|event| event.id)
+    /// The first use of an extension, and those that directly follow it.
+    pub(super) fn first_uses(&self, extension: Extension) -> Vec<EventId> {
+        let is_use = |event: &ClusterEvent| Extension::of(event) == Some(extension);
+        let from_first = self.events.iter().skip_while(|event| !is_use(event));
+        from_first.take_while(|event| is_use(event)).map(|event| event.id).collect()
     }
 
     pub(super) fn get(&self, position: usize) -> Option<&'a ClusterEvent> {

@@ -30,7 +30,7 @@ const SPARE_HEIGHT_FOR_CLIENTS: u16 = 14;
 const WHY_HEIGHT_RESERVED: u16 = 4;
 /// With fewer rows, Why is useless.
 const WHY_HEIGHT_USEFUL: u16 = 3;
-/// The height of Now while it shows an RPC: for all steps, for the deciding one on two lines, and for that on one line.
+/// The height of Now while it shows an RPC. `FULL` fits all steps. `BRIEF` gives the deciding step two lines, and `MIN` one.
 const RPC_HEIGHT_FULL: u16 = 11;
 const RPC_HEIGHT_BRIEF: u16 = 7;
 const RPC_HEIGHT_MIN: u16 = 6;

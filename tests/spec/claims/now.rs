@@ -102,7 +102,7 @@ const SENTENCES: &[(&str, Judge)] = &[
         let leader = m.truth.leader().expect("a leader");
         n[1] == leader.memory.last_index() + 1 && n[n.len() - 1] == m.s(n[0]).memory.last_index()
     }),
-    ("It takes a new write to replace that", |m, n| {
+    ("Only a new write removes the surplus", |m, n| {
         m.takes_a_write(|spec| {
             spec.servers[&n[0]].memory.term_at(n[1]) != m.s(n[0]).memory.term_at(n[1])
         })

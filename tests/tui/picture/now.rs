@@ -52,7 +52,6 @@ fn its_first_keys_lead_through_a_write_a_crash_a_restart_a_split_and_a_repair() 
         let mut window = TestWindow::at(Simulation::new(setup));
         window.size = if seed % 2 == 0 { (80, 24) } else { (60, 20) };
         let taken = follow(&mut window).replace('t', "");
-        eprintln!("{seed} {taken}");
         assert_eq!(taken, if seed % 4 > 0 { "cxrpcH" } else { "cxcrpccH" }, "seed {seed}");
     }
 }

@@ -65,7 +65,6 @@ pub fn request_object(record: &RequestRecord) -> RequestLine {
         term: record.entry.map(|entry| entry.term),
         answer: if value.is_some() { "value".to_owned() } else { outcome_text(outcome) },
         found: value.map(for_json),
-
         verb,
         command,
     }

@@ -119,7 +119,7 @@ fn rejection_rows(follower: NodeId, prev: Index, conflict_term: Term, next: Inde
     if next < prev {
         let text = match conflict_term {
             Term::ZERO => format!("its hint skips entries that {follower} lacked (§5.3)"),
-            term => format!("its hint skips entries of term {term} (§5.3)"),
+            term => format!("its hint skips entries from term {term} (§5.3)"),
         };
         rows.push(RpcRow::new(Detail, text));
     }

@@ -179,13 +179,14 @@ impl App {
 
 /// Reads the settings of a new cluster, such as `cluster 3; set prevote on`. A number alone is the cluster's size.
 pub(super) fn read_header(text: &str, defaults: &Setup) -> Result<Plan, String> {
-    const EXAMPLE: &str = "`new cluster 3; set prevote on`";
+    let verb = if defaults.is_textbook() { "textbook" } else { "new" };
+    let example = format!("`{verb} cluster 3; set prevote on`");
     let header =
         if text.parse::<u64>().is_ok() { format!("cluster {text}") } else { text.to_owned() };
     let play = parse_play_with_defaults(&header, defaults)
-        .map_err(|error| format!("{}; for example, type {EXAMPLE}", error.fault.without_help()))?;
+        .map_err(|error| format!("{}; for example, type {example}", error.fault.without_help()))?;
     if !play.statements.is_empty() {
-        return Err(format!("a new cluster takes only settings, such as {EXAMPLE}"));
+        return Err(format!("a new cluster takes only settings, such as {example}"));
     }
     if play.setup.nodes > SERVERS_MAX {
         return Err(format!("the window shows at most {SERVERS_MAX} servers"));

@@ -303,7 +303,7 @@ fn add_timers(view: &View<'_>, node: NodeView<'_>, sheet: &mut Sheet) {
         let remark = if view.cluster.rules().is_pipelining() {
             "ticks since the last one"
         } else {
-            "ticks, for the follower due next"
+            "ticks, the longest since an append"
         };
         sheet.fact_with("heartbeat", elapsed, remark);
     } else {

@@ -1,6 +1,7 @@
 //! The sentences of Now. Later sentences are left out if there is no room, so each must be true without them.
 
 use crate::raft::ids::{Index, NodeId, NodeSet};
+use crate::raft::log::Entry;
 use crate::raft::node::Tally;
 use crate::sim::cluster::NodeView;
 use crate::sim::explain::disturbance::Disturbance;
@@ -67,14 +68,7 @@ pub(super) fn of(view: &View<'_>, situation: Situation<'_>) -> Vec<String> {
                 commit_rule(reached),
             ]
         }
-        Situation::Copied { reached, entry, holders } => {
-            let write = as_noun(payload_in_brief(entry.payload));
-            let others = count(holders.len() as u64 - 1, "other server", "other servers");
-            vec![
-                format!("{} has copied {write} to {others}.", reached.server()),
-                commit_rule(reached),
-            ]
-        }
+        Situation::Copied { reached, entry, holders } => describe_copied(reached, entry, holders),
         Situation::MinorityLeader { reached, .. } => vec![
             format!("{} still acts as leader, but reaches only {reached}.", reached.server()),
             "It takes new writes, but cannot commit them.".to_owned(),
@@ -110,6 +104,12 @@ fn describe_doomed(view: &View<'_>, follower: NodeId, first: Index) -> Option<St
     Some(format!("{follower}'s {entries} {verb} never committed, and must go."))
 }
 
+fn describe_copied(reached: Tally, entry: Entry<'_>, holders: NodeSet) -> Vec<String> {
+    let write = as_noun(payload_in_brief(entry.payload));
+    let others = count(holders.len() as u64 - 1, "other server", "other servers");
+    vec![format!("{} has copied {write} to {others}.", reached.server()), commit_rule(reached)]
+}
+
 /// ` without s4 and s5`, or nothing.
 fn without(absent: NodeSet) -> String {
     if absent.is_empty() { String::new() } else { format!(" without {}", joined(absent)) }
@@ -135,7 +135,7 @@ fn describe_surplus(leader: NodeView<'_>, follower: NodeView<'_>) -> Vec<String>
     let surplus = entries(leader.log().last_index().next(), follower.log().last_index());
     vec![
         format!("{} has {surplus}, beyond the end of the leader's log.", follower.id()),
-        "It takes a new write to replace that.".to_owned(),
+        "Only a new write removes the surplus.".to_owned(),
     ]
 }
 

@@ -8,7 +8,7 @@ pub(crate) mod slide;
 
 use super::print::ansi_index;
 use super::theme::Palette;
-use crate::session::saved::checksum;
+use crate::raft::text::checksum;
 use marks::{CELL_HEIGHT, CELL_WIDTH, Layer, MARGIN, Mark, format_tenths};
 use ratatui::buffer::Buffer;
 use ratatui::style::Color;

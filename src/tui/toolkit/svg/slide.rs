@@ -196,7 +196,7 @@ fn with_keys_on_the_left(xml: String) -> String {
     if xml.contains(is_right_to_left) { xml.replace('=', "&#x200e;=") } else { xml }
 }
 
-/// Estimates a text's width from above, since the viewer chooses the font.
+/// Returns an upper estimate of a text's width, since the viewer chooses the font.
 fn text_width(text: &str, font: usize) -> usize {
     let percent_of_font = |(glyph, columns): (&str, usize)| match glyph.chars().next() {
         _ if columns != 1 => 63 * columns,

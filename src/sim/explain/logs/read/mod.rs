@@ -96,7 +96,7 @@ impl Reading {
         logs
     }
 
-    /// Whether the other reading's indexes start at the beginning, or else what would be commands here repeat like terms.
+    /// Whether the first numbers are indexes: they start at 0 or 1, or neighbouring entries would have the same command.
     fn has_evident_indexes(&self, with_fields: &Self) -> bool {
         let mut pairs = self.logs.servers.iter().flat_map(|log| log.entries.windows(2));
         let repeats =
