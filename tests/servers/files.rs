@@ -168,3 +168,10 @@ fn a_server_runs_where_directories_cannot_be_synced() {
     cluster.stop();
     assert!(fs::read_to_string(trace).expect("the trace is there").contains("(INJECTED)"));
 }
+
+#[test]
+fn a_cluster_file_cannot_turn_pipelining_off() {
+    let text = "word 0123456789abcdef\ntick 10\ncluster 1\nset pipeline off\n";
+    let error = granary::follow::ClusterFile::read(text).expect_err("it is refused");
+    assert!(error.contains("always pipeline"), "{error}");
+}

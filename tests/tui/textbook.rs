@@ -66,3 +66,28 @@ fn stepping_through_own_logs_gives_the_rejections_that_explain_predicts() {
         }
     }
 }
+
+#[test]
+fn e_follows_the_repair_that_an_answer_announces() {
+    let mut window = TestWindow::of(5);
+    window.keys("I 1123/11/11222 Enter Right Enter").sees("How s1 repairs");
+    for _ in 0..16 {
+        window.keys("e").misses("replied that");
+    }
+    assert_eq!(window.leader(), NodeId(1));
+    assert!(window.view().nodes().all(|node| node.log().last_index().0 == 4), "{}", window.shown());
+}
+
+#[test]
+fn an_election_by_hand_is_for_the_term_in_the_leaders_label() {
+    let mut window = TestWindow::of(5);
+    window.line("logs S1 (leader, term 8): 1 1 2 / S2: 1 / S3: 1 1");
+    window.keys("Esc 1 t s s").sees("s1 leads term 8");
+}
+
+#[test]
+fn the_caption_of_the_logs_describes_the_rpc_that_was_delivered() {
+    let mut window = TestWindow::of(5).sized(120, 40);
+    window.keys("I 1133/1/112 Enter Esc 1 t s s e").sees("s1 → s2").sees("but s2 has no #4");
+    window.keys("e").sees("s1 → s3").sees("but s3 has no #4");
+}

@@ -66,7 +66,8 @@ impl Simulation {
         let view = self.view();
         let settings = view.setup().node;
         let mut actions = Vec::new();
-        if !settings.noop {
+        // A play that follows only Figure 2 is for checking its numbers, which a no-op would change.
+        if !settings.noop && !view.setup().is_textbook() {
             actions.push(Action::Set(Setting::Noop(true)));
         }
         if view.network().losses().next().is_some() {

@@ -1,6 +1,7 @@
 //! What an event's explanation needs to know, but the event does not carry: the leader's term, and the settings.
 
 use crate::raft::ids::Term;
+use crate::raft::node::settings::Backtrack;
 use crate::raft::node::{Event, RuleName};
 use crate::session::feed::Feed;
 use crate::sim::cluster::ClusterView;
@@ -25,6 +26,14 @@ pub(in crate::session) fn adapt(
         Fact::Node(Event::Heartbeat { .. }) if !view.rules().is_pipelining() => {
             "sends the heartbeats or retries that are due".clone_into(&mut explanation.what);
             explanation.brief.clone_from(&explanation.what);
+        }
+        // The reply of Figure 2 says only that the check has failed.
+        Fact::Node(Event::BackedOff { peer, from, to, .. })
+            if view.setup().node.backtrack == Backtrack::One
+                && to == from.prev()
+                && event.off.is_none() =>
+        {
+            explanation.because = format!("{peer} rejected prevLogIndex {to}");
         }
         _ => {}
     }

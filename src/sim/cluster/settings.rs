@@ -57,7 +57,6 @@ impl Setup {
     }
 
     /// Whether it has the three settings of [`Self::textbook`], and no other extension of Figure 2.
-    #[cfg(feature = "tui")]
     pub(crate) fn is_textbook(&self) -> bool {
         let NodeSettings { noop, backtrack, prevote, checkquorum, .. } = self.node;
         !(self.rules.is_pipelining() || noop || prevote || checkquorum)

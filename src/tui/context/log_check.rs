@@ -143,7 +143,11 @@ impl LogChecks {
         };
         let checks: Vec<_> = all_checks.iter().filter(is_shown).copied().collect();
         let selected = checks.iter().find(|check| view.is_selected(check.follower));
-        let described = *selected.or_else(|| checks.iter().find(|check| check.is_repair))?;
+        let rpc = view.stepped_rpc();
+        let stepped =
+            rpc.and_then(|rpc| checks.iter().find(|it| rpc.servers.contains(it.follower)));
+        let described =
+            *selected.or(stepped).or_else(|| checks.iter().find(|check| check.is_repair))?;
         Some(Self { leader: leader.id(), checks, described })
     }
 

@@ -163,7 +163,6 @@ impl Logs {
     }
 
     /// The leader's term, if the text gives one.
-    #[cfg(feature = "tui")]
     pub(crate) fn leader_term(&self) -> Option<Term> {
         self.leader?.term
     }

@@ -33,10 +33,12 @@ impl Answers {
     /// The play is invalid if servers cannot even hold these logs, for example because the terms in a log decrease.
     pub fn preset_play(&self) -> String {
         let mut lines = header(Self::TITLE, self.logs.servers.len(), &["set pipeline off"]);
+        // The next election is for the term in the leader's label.
+        let before_label = self.logs.leader_term().map(|term| Term(term.0.saturating_sub(1)));
+        let term = self.term().max(before_label.unwrap_or_default());
         if let Some(state) = &self.state {
-            lines.extend(presets(state, self.term()));
+            lines.extend(presets(state, term));
         } else {
-            let term = self.term();
             for (server, log) in self.logs.by_server() {
                 let words: Vec<_> = log.entries.iter().map(ToString::to_string).collect();
                 lines.push(format!("preset {server} term={term} log=[{}]", words.join(" ")));
@@ -127,6 +129,10 @@ fn header(title: &str, servers: usize, settings: &[&str]) -> Vec<String> {
     lines
 }
 
+fn deliver_votes(candidate: NodeId) -> String {
+    format!("deliver {candidate}->* vote all; deliver *->{candidate} vote-reply all")
+}
+
 fn presets(State { tree, commands }: &State, term: Term) -> impl Iterator<Item = String> {
     tree.servers().map(move |server| {
         let log = log_text(tree, tree.log(server), |entry| commands.get(&entry));
@@ -190,7 +196,7 @@ impl<'a> Script<'a> {
         self.line(if self.tree.logs.len() == 1 {
             format!("elect {candidate}")
         } else {
-            format!("elect {candidate}; deliver {candidate}->* vote all; deliver *->{candidate} vote-reply all")
+            format!("elect {candidate}; {}", deliver_votes(candidate))
         });
     }
 
@@ -296,8 +302,10 @@ impl<'a> Script<'a> {
         let base = self.tree.log(leader).index;
         let last = goal.log(leader);
         if last.term < term {
+            // The requests leave before the note, so that single steps from there follow this election.
+            self.line(format!("elect {leader}"));
             self.note(&format!("These are the given logs. First, {leader} wins term {term}."));
-            self.election(leader);
+            self.line(deliver_votes(leader));
             return;
         }
         self.note(&format!(

@@ -9,7 +9,7 @@ mod requests;
 mod row;
 
 use super::Explanation;
-use crate::raft::ids::NodeId;
+use crate::raft::ids::{NodeId, NodeSet};
 use crate::raft::node::event::StepDown;
 use crate::raft::node::{Event, RuleName};
 use crate::raft::transport::{Envelope, Message, MessageKind};
@@ -22,6 +22,8 @@ pub(crate) use row::{Importance, RpcRow};
 pub(crate) struct RpcReport {
     /// The kind of message that was delivered. `None` for a step between deliveries, such as a timeout.
     pub(crate) delivered: Option<MessageKind>,
+    /// The sender and the receiver of that message.
+    pub(crate) servers: NodeSet,
     pub(crate) rows: Vec<RpcRow>,
 }
 
@@ -78,8 +80,9 @@ impl<'a> ObservedStep<'a> {
         if let Some(crash) = self.events[1..].iter().find(is_crash) {
             rows.push(self.sentence(crash, Importance::Decisive).warning());
         }
+        let servers = delivery.iter().flat_map(|it| [it.envelope.from, it.envelope.to]).collect();
         let delivered = delivery.map(|delivery| delivery.envelope.message.kind());
-        Some(RpcReport { delivered, rows })
+        Some(RpcReport { delivered, servers, rows })
     }
 
     fn delivery(self) -> Option<Delivery<'a>> {

@@ -373,7 +373,9 @@ fn left_story_rows(view: &View<'_>) -> Vec<SheetRow> {
         "This is no longer the saved run"
     } else if !simulation.went_on_otherwise() {
         "You went back in time"
-    } else if settings.noop && settings.election_ticks.is_some() {
+    } else if (settings.noop || view.cluster.setup().is_textbook())
+        && settings.election_ticks.is_some()
+    {
         "The servers act on their own"
     } else {
         // In older versions, leaving a play changed no settings.
