@@ -72,7 +72,7 @@ fn e_follows_the_repair_that_an_answer_announces() {
     let mut window = TestWindow::of(5);
     window.keys("I 1123/11/11222 Enter Right Enter").sees("How s1 repairs");
     for _ in 0..16 {
-        window.keys("e").misses("replied that");
+        window.keys("e").sees("e step").misses("replied that");
     }
     assert_eq!(window.leader(), NodeId(1));
     assert!(window.view().nodes().all(|node| node.log().last_index().0 == 4), "{}", window.shown());

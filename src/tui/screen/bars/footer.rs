@@ -312,7 +312,7 @@ fn ranked_bindings(view: &View<'_>, is_repeating: bool) -> Vec<&'static KeyBindi
     if !shows_text && let Some(task) = view.simulation.task() {
         rank_task_keys(view, &task, &mut bindings);
     }
-    if has_votes_in_flight(view) {
+    if has_votes_in_flight(view) || view.stepped_rpc().is_some() {
         put_after_tick(&mut bindings, "e");
     }
     // Enter is the way to deliver a message in the message list, and to give the selected answer.
