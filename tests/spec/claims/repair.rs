@@ -285,6 +285,7 @@ impl<'a> Judge<'a> {
         let Some((subject, predicate)) = rejection else { return Ok(()) };
         let follower = *numbers(subject).last().expect("a subject");
         let (count, leader) = match numbers(predicate)[..] {
+            [leader, ..] if predicate.starts_with("more appends") => (1, leader),
             [count, repeats, leader, ..] if predicate.contains(" repeat") => {
                 (count + repeats, leader)
             }

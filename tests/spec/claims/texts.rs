@@ -77,8 +77,9 @@ pub fn is_backed(text: &str, claims: &[Claim]) -> Verdict {
 }
 
 pub fn is_sane(text: &str) -> Verdict {
-    // A frame pads its lines with spaces.
-    let has = |phrase: &str| text.lines().any(|line| line.trim_end().contains(phrase));
+    // A frame pads its lines with spaces, also before the mark at the right edge of Why.
+    let lines = || text.lines().map(|line| line.trim_end().trim_end_matches("rule off").trim_end());
+    let has = |phrase: &str| lines().any(|line| line.contains(phrase));
     let found = NEVER.iter().find(|phrase| has(phrase));
     demand!(found.is_none(), "it says {found:?}");
     let found = NEVER_BOTH.iter().find(|both| both.iter().all(|phrase| text.contains(phrase)));
