@@ -91,3 +91,13 @@ fn the_caption_of_the_logs_describes_the_rpc_that_was_delivered() {
     window.keys("I 1133/1/112 Enter Esc 1 t s s e").sees("s1 → s2").sees("but s2 has no #4");
     window.keys("e").sees("s1 → s3").sees("but s3 has no #4");
 }
+
+#[test]
+fn a_write_can_be_followed_by_clicks_on_the_footer() {
+    let mut window = TestWindow::of(4);
+    window.line("elect s2; settle; submit town=Oslo").keys("e");
+    for _ in 0..4 {
+        window.click_on("e step");
+    }
+    window.sees("commitIndex 1 → 2");
+}

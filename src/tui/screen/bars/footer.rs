@@ -238,7 +238,7 @@ fn urgent_bindings(view: &View<'_>) -> Vec<&'static KeyBinding> {
     let mut bindings = footer(view);
     bindings.retain(|binding| match first_key(binding).code {
         Char('.') => true,
-        Char('e') => is_voting,
+        Char('e') => is_step_urgent(view),
         Char('<') => is_paused && selected_awaits_notable_message(view),
         Char('t') => is_paused && !is_voting && view.facts.leader.is_none() && !view.is_start(),
         _ => binding.rank <= CLOCK_RANK,
@@ -253,7 +253,7 @@ fn ranked_hints(view: &View<'_>, repeat_label: Option<&str>, width_max: u16) -> 
         hints.push(hint(view, binding, repeat_label));
     }
     hints.sort_by_key(|hint| is_pinned(hint.binding));
-    let keeps_step = has_votes_in_flight(view);
+    let keeps_step = is_step_urgent(view);
     let may_go = |hint: &KeyHint| {
         !(is_pinned(hint.binding) || (keeps_step && has_first_key_in(hint.binding, "e")))
     };
@@ -269,6 +269,11 @@ fn ranked_hints(view: &View<'_>, repeat_label: Option<&str>, width_max: u16) -> 
 /// A hint's width, including the gap to its neighbour.
 fn padded_width(hint: &KeyHint) -> u16 {
     hint.width() + HINT_GAP
+}
+
+/// Whether the footer must offer `e`. Now has no offers while it shows an RPC.
+fn is_step_urgent(view: &View<'_>) -> bool {
+    has_votes_in_flight(view) || view.stepped_rpc().is_some()
 }
 
 /// Whether an election can be followed message by message with `e`.
@@ -312,7 +317,7 @@ fn ranked_bindings(view: &View<'_>, is_repeating: bool) -> Vec<&'static KeyBindi
     if !shows_text && let Some(task) = view.simulation.task() {
         rank_task_keys(view, &task, &mut bindings);
     }
-    if has_votes_in_flight(view) || view.stepped_rpc().is_some() {
+    if is_step_urgent(view) {
         put_after_tick(&mut bindings, "e");
     }
     // Enter is the way to deliver a message in the message list, and to give the selected answer.
