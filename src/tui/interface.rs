@@ -11,7 +11,7 @@ macro_rules! released_row {
 }
 
 pub mod manual {
-    pub use crate::tui::overlays::help_search::manual::{Block, TOPICS, blocks};
+    pub use crate::tui::overlays::help_search::manual::{Block, PAGES, TOPICS, blocks};
 }
 
 pub use crate::tui::frontends::printed_help::search_help;

@@ -132,7 +132,7 @@ fn every_visible_file_of_a_folder_is_graded_regardless_of_its_extension() {
 
 #[test]
 fn an_exercise_that_forbids_its_own_solution_is_not_handed_out() {
-    let manual = include_str!("../../assets/manual/learn.md");
+    let manual = include_str!("../../assets/manual/teach.md");
     let example = manual.split_once("<!-- exercise -->\n```text\n").expect("it has an example").1;
     let example = example.split_once("```").expect("it ends").0;
     let strict = example.replace("allow elect settle", "allow elect");

@@ -15,6 +15,7 @@ mod help;
 mod imports;
 mod lessons;
 mod man;
+mod manual;
 mod pictures;
 pub mod readme;
 mod refusals;

@@ -21,7 +21,7 @@ fn around<'a>(page: &'a str, name: &str) -> [&'a str; 3] {
 }
 
 /// Code between a block's marks.
-fn code_in(file: &str, name: &str) -> String {
+pub fn code_in(file: &str, name: &str) -> String {
     let page = text_of(file);
     let [_, inside, _] = around(&page, name);
     let code = inside.strip_prefix("```text\n").and_then(|code| code.strip_suffix("```\n"));
@@ -52,14 +52,15 @@ fn code(text: &str) -> String {
 
 #[test]
 fn the_manuals_key_table_matches_the_bindings() {
-    let mut expected = vec!["| key | what it does | as a statement |".to_owned()];
-    expected.push("|---|---|---|".to_owned());
+    let mut expected = vec!["| key | what it does, and its statement |".to_owned()];
+    expected.push("|---|---|".to_owned());
     for (group, title) in KeyGroup::ALL {
-        expected.push(format!("| **{title}** | | |"));
+        expected.push(format!("| **{title}** | |"));
         let rows = BINDINGS.iter().filter(|row| row.group == group);
         expected.extend(rows.map(|row| {
-            let (keys, verb) = (code(&row.shown()), code(row.verb));
-            format!("| {keys} | {} | {verb} |", cell(row.sentence.trim()))
+            let verb =
+                if row.verb.is_empty() { String::new() } else { format!(" ({})", code(row.verb)) };
+            format!("| {} | {}{verb} |", code(&row.shown()), cell(row.sentence.trim()))
         }));
     }
     let expected = expected.join("\n") + "\n";
@@ -86,11 +87,36 @@ fn the_manuals_lesson_table_matches_the_lessons() {
 
 #[test]
 fn the_manual_shows_the_short_help_of_every_command() {
-    let block = |command: &[String]| format!("```text\n{}```\n", help_of(command, "-h"));
-    let blocks: Vec<_> = commands_below(&[]).iter().map(|command| block(command)).collect();
+    let mut described = Vec::new();
+    let blocks: Vec<_> =
+        commands_below(&[]).iter().map(|command| summary(command, &mut described)).collect();
     assert!(blocks.len() > 15, "{blocks:?}");
-    assert_block("commands", "program", &block(&[]));
-    assert_block("commands", "command line", &blocks.join("\n"));
+    let program = help_of(&[], "-h");
+    let (window, _) = program.split_once("\nCommands:").expect("the commands come last");
+    assert_block("commands", "program", &format!("```text\n{window}```\n"));
+    assert_block("commands", "command line", &format!("```text\n{}```\n", blocks.join("\n")));
+}
+
+/// A command's short help, without what the page has elsewhere: `-h`, its subcommands, and the options that are `described`.
+fn summary(command: &[String], described: &mut Vec<String>) -> String {
+    let help = help_of(command, "-h");
+    let parts: Vec<_> = help.split("\n\n").collect();
+    let mut lines = vec![parts[1].replace("Usage: ", ""), format!("  {}", parts[0])];
+    let arguments = parts.iter().find_map(|part| part.strip_prefix("Arguments:\n"));
+    lines.extend(arguments.map(str::to_owned));
+    let (_, options) = help.split_once("Options:").expect("every command has options");
+    let (options, _) = options.split_once("\n  -h, --help").expect("the help is the last one");
+    for option in options.split("\n      --").skip(1) {
+        let words = option.split_whitespace().collect::<Vec<_>>().join(" ");
+        let name = option.split("  ").next().unwrap_or(option);
+        lines.push(format!("      --{}", if described.contains(&words) { name } else { option }));
+        described.push(words);
+    }
+    let summary = lines.join("\n") + "\n";
+    for name in options.split_whitespace().filter(|word| word.starts_with("--")) {
+        assert!(summary.contains(name), "{command:?} {name}");
+    }
+    summary
 }
 
 #[test]
@@ -144,7 +170,7 @@ fn the_plays_in_the_readme_and_the_manual_pass() {
 
 #[test]
 fn the_exercise_in_the_manual_can_be_handed_out() {
-    let exercise = code_in(&manual("learn"), "exercise");
+    let exercise = code_in(&manual("teach"), "exercise");
     let folder = Folder::with(&[("exercise.play", exercise.as_bytes())]);
     let ran = run(&["plays", "--hand-out", &folder.word("exercise.play")]);
     assert_eq!((ran.code, ran.err.as_str()), (0, ""));

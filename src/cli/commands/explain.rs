@@ -51,7 +51,7 @@ pub struct EntryAnswer {
 pub struct ExplainArgs {
     /// The logs, such as "1 1 2 / 1 1 / -"; or a file, or - for standard input
     ///
-    /// Each number is the term of an entry. `granary-tui help learn` shows the other ways to write logs.
+    /// Each number is the term of an entry. `granary-tui help reference` shows the other ways to write logs.
     #[arg(value_name = "LOGS", required = true, value_hint = ValueHint::FilePath)]
     logs: Vec<OsString>,
     /// Also show how this server repairs the other logs

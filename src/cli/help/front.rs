@@ -27,7 +27,7 @@ pub fn with_window_first(program: Command) -> Command {
     let long = format!(
         "{}\n\n{}\n\nMore examples:\n{}",
         command_list(&commands),
-        wrapped("", &format!("Pages for `help`: {}", pages().join(", "))).join("\n"),
+        wrapped("", &format!("Help pages: {}", pages().join(", "))).join("\n"),
         example_list(more_examples)
     );
     program

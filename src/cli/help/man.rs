@@ -135,7 +135,7 @@ fn exit_section() -> Result<String> {
 }
 
 fn see_also_section() -> String {
-    let pages = manual::TOPICS.map(|(name, _)| name).join(", ");
+    let pages = manual::PAGES.iter().map(|(name, _)| *name).collect::<Vec<_>>().join(", ");
     let text = format!("`granary-tui help PAGE` prints a page of the manual: {pages}.");
     format!(".SH \"SEE ALSO\"\n{}\n", escape(&text))
 }

@@ -2,7 +2,7 @@
 
 use super::keys;
 use crate::cli::wrap::{HELP_COLUMNS, wrapped};
-pub use granary::tui::manual::TOPICS;
+pub use granary::tui::manual::PAGES;
 use granary::tui::manual::{Block, blocks};
 use granary::tui::sheets::wrap_beside;
 use std::fmt::Write as _;
@@ -16,19 +16,24 @@ const LAST_COLUMN_MIN: usize = 16;
 
 /// The pages of the manual, and those that are made from tables.
 pub fn pages() -> Vec<&'static str> {
-    TOPICS.iter().map(|(name, _)| *name).chain(["keys", "language", "json", "faults"]).collect()
+    PAGES.iter().map(|(name, _)| *name).chain(["keys", "language", "json", "faults"]).collect()
 }
 
 /// The page on `topic`. Everything but code blocks is wrapped at [`HELP_COLUMNS`].
 pub fn page(topic: &str) -> Option<String> {
-    let (_, markdown) = TOPICS.iter().find(|(name, _)| *name == topic)?;
+    let (_, markdown) = PAGES.iter().find(|(name, _)| *name == topic)?;
     let mut output = Vec::new();
     for block in blocks(markdown) {
         match block {
             Block::Heading(heading) => output.push(heading.to_uppercase()),
             Block::Paragraph { marker, text, .. } => output.extend(wrapped(marker, &text)),
             Block::Table(rows) => push_table(rows, &mut output),
-            Block::Code(lines) => output.extend(lines.iter().map(|line| format!("{INDENT}{line}"))),
+            Block::Code(lines) => push_code(&lines, &mut output),
+            Block::Contents => {
+                output.push("On this page:".to_owned());
+                let headings = markdown.lines().filter_map(|line| line.strip_prefix("## "));
+                output.extend(headings.map(|heading| format!("  {heading}")));
+            }
             // Skip the list's heading: the page has one of its own.
             Block::Keys => output.extend(keys::list().lines().skip(1).map(str::to_owned)),
             _ => output.push(String::new()),
@@ -40,12 +45,20 @@ pub fn page(topic: &str) -> Option<String> {
 
 /// The rows of the first table under `heading`, such as `## Exit codes`, as plain text and without the table's header.
 pub fn table(topic: &str, heading: &str) -> Option<Vec<Vec<String>>> {
-    let (_, markdown) = TOPICS.iter().find(|(name, _)| *name == topic)?;
+    let (_, markdown) = PAGES.iter().find(|(name, _)| *name == topic)?;
     let (_, section) = markdown.split_once(&format!("\n{heading}\n"))?;
     blocks(section).into_iter().find_map(|block| match block {
         Block::Table(mut rows) => Some(rows.split_off(1)),
         _ => None,
     })
+}
+
+/// Indents a code block, unless only the indent would make it too wide. Wrapping would break commands that are pasted.
+fn push_code(lines: &[&str], output: &mut Vec<String>) {
+    let width = lines.iter().map(|line| line.chars().count()).max().unwrap_or(0);
+    let room = usize::from(HELP_COLUMNS).checked_sub(width);
+    let indent = if room.is_some_and(|room| room < INDENT.len()) { "" } else { INDENT };
+    output.extend(lines.iter().map(|line| format!("{indent}{line}")));
 }
 
 /// Lays out a table. Only the last column is wrapped.

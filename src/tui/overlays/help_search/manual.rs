@@ -7,6 +7,23 @@ macro_rules! topics {
 }
 
 /// The name and the Markdown of each page.
+pub static PAGES: &[(&str, &str)] = &topics![
+    "learn",
+    "window",
+    "teach",
+    "install",
+    "testing",
+    "search",
+    "your-raft",
+    "servers",
+    "commands",
+    "reference",
+    "formats",
+    "inside",
+    "upgrading"
+];
+
+/// Ten of the [`PAGES`]. The length is part of a released type, so it cannot grow.
 pub static TOPICS: [(&str, &str); 10] = topics![
     "learn",
     "window",
@@ -35,6 +52,8 @@ pub enum Block<'a> {
     Code(Vec<&'a str>),
     /// The place of the generated table of keys.
     Keys,
+    /// The place of the generated table of contents, which lists the page's `##` headings.
+    Contents,
     BlankLine,
 }
 
@@ -45,6 +64,9 @@ pub fn blocks(markdown: &str) -> Vec<Block<'_>> {
         if line == "<!-- keys -->" {
             lines.find(|line| *line == "<!-- /keys -->");
             blocks.push(Block::Keys);
+        } else if line == "<!-- contents -->" {
+            lines.find(|line| *line == "<!-- /contents -->");
+            blocks.push(Block::Contents);
         } else if line == "<picture>" {
             lines.find(|line| *line == "</picture>");
         } else if line == "```text" {

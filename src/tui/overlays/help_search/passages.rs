@@ -1,6 +1,6 @@
 //! The manual as passages that a search can find: paragraphs, list items and table rows.
 
-use super::manual::{Block, TOPICS, blocks};
+use super::manual::{Block, PAGES, blocks};
 use std::sync::LazyLock;
 
 pub(super) struct Passage {
@@ -11,7 +11,7 @@ pub(super) struct Passage {
 
 pub(super) static PASSAGES: LazyLock<Vec<Passage>> = LazyLock::new(|| {
     let mut passages = Vec::new();
-    for (page, markdown) in TOPICS {
+    for &(page, markdown) in PAGES {
         let mut heading = "";
         for block in blocks(markdown) {
             match block {
@@ -21,7 +21,7 @@ pub(super) static PASSAGES: LazyLock<Vec<Passage>> = LazyLock::new(|| {
                     let texts = rows[1..].iter().map(|row| row_text(&rows[0], row));
                     passages.extend(texts.map(|text| Passage { page, heading, text }));
                 }
-                Block::Code(_) | Block::Keys | Block::BlankLine => {}
+                Block::Code(_) | Block::Keys | Block::Contents | Block::BlankLine => {}
             }
         }
     }

@@ -1,0 +1,81 @@
+//! Finding one's way in the manual: its topics, tables of contents and links.
+
+use crate::cli::readme::assert_block;
+use crate::cli::{run, text_of};
+use granary::tui::manual::{Block, PAGES, blocks};
+use std::path::Path;
+
+/// A page with more lines than this has a table of contents.
+const SHORT_PAGE_LINES: usize = 80;
+
+/// The anchor that GitHub gives a heading.
+fn anchor(heading: &str) -> String {
+    let kept = heading.chars().filter(|c| c.is_alphanumeric() || matches!(c, ' ' | '-'));
+    kept.collect::<String>().to_lowercase().replace(' ', "-")
+}
+
+#[test]
+fn a_long_page_lists_its_headings_in_markdown_and_in_print() {
+    for (page, markdown) in PAGES.iter().filter(|(_, it)| it.lines().count() > SHORT_PAGE_LINES) {
+        let headings: Vec<_> = markdown.lines().filter_map(|it| it.strip_prefix("## ")).collect();
+        let links: Vec<_> =
+            headings.iter().map(|it| format!("- [{it}](#{})\n", anchor(it))).collect();
+        assert_block(page, "contents", &links.concat());
+        let printed = format!("\n\nOn this page:\n  {}\n\n", headings.join("\n  "));
+        assert!(run(&["help", page]).out.contains(&printed), "{page}");
+    }
+}
+
+#[test]
+fn every_link_leads_to_a_file_and_a_heading() {
+    let pages = PAGES.iter().map(|(page, _)| format!("assets/manual/{page}.md"));
+    for file in pages.chain(["README.md".to_owned()]) {
+        let source = Path::new(env!("CARGO_MANIFEST_DIR")).join(&file);
+        for rest in text_of(&file).split("](").skip(1) {
+            let (link, _) = rest.split_once(')').expect("a link ends");
+            let (path, wanted) = link.split_once('#').unwrap_or((link, ""));
+            let target = if path.is_empty() { source.clone() } else { source.with_file_name(path) };
+            assert!(target.exists(), "{file}: {link}");
+            if !wanted.is_empty() {
+                let markdown = std::fs::read_to_string(target).expect("it is a page");
+                let is_wanted =
+                    |block: &Block| matches!(block, Block::Heading(it) if anchor(it) == wanted);
+                assert!(blocks(&markdown).iter().any(is_wanted), "{file}: {link}");
+            }
+        }
+    }
+}
+
+/// An unknown topic is searched for, which may succeed too. So this checks what is printed.
+#[test]
+fn every_released_topic_prints_its_own_page() {
+    for (topic, beginning) in [
+        ("learn", "LEARN"),
+        ("window", "THE WINDOW"),
+        ("testing", "TESTING"),
+        ("search", "SEARCH"),
+        ("your-raft", "YOUR OWN RAFT"),
+        ("servers", "SERVER PROCESSES"),
+        ("commands", "COMMANDS"),
+        ("formats", "FORMATS"),
+        ("inside", "HOW IT IS BUILT"),
+        ("upgrading", "UPGRADING"),
+        ("language", "A play is a text"),
+        ("keys", "Keys:"),
+        ("json", "JSON lines: with `run"),
+        ("faults", "What happens in the"),
+        ("lecture", "A lecture of 45"),
+    ] {
+        let ran = run(&["help", topic]);
+        assert!(ran.code == 0 && ran.out.starts_with(beginning), "{topic}: {}", ran.out);
+    }
+    let commands = "help,lessons,plays,run,serve,members,members add,members remove,members lead,\
+        backup,restore,new-run,completions,man,wal,explain,find,grade,judge,drive,fuzz";
+    for command in commands.split(',') {
+        let ran = run(&["help", command]);
+        assert!(
+            ran.code == 0 && ran.out.contains(&format!("Usage: granary-tui {command}")),
+            "{command}"
+        );
+    }
+}
