@@ -101,6 +101,12 @@ impl Simulation {
         Ok(statements.iter().map(|statement| self.what_if(statement)).collect())
     }
 
+    /// Whether a copy of the run can carry out a statement now.
+    #[cfg(feature = "tui")]
+    pub(crate) fn is_possible(&self, statement: &Statement) -> bool {
+        carry_out(&mut self.trial_copy(), statement, &mut EventBuffer::default()).is_ok()
+    }
+
     /// The consequences of a statement: a copy carries it out, and then runs for [`WHAT_IF_TICKS`] ticks.
     pub fn what_if(&self, statement: &Statement) -> Answer {
         let text = statement_text(statement);

@@ -245,11 +245,9 @@ fn parse_write(text: &str) -> Result<Request, String> {
         ));
     }
     if !rest.starts_with('=')
-        && let Some(shorter) = without_options(value)
+        && let Some(write) = without_options(typed_key, value)
     {
-        return Err(format!(
-            "set takes only a key and a value: type {typed_key}={shorter}, or {literal}"
-        ));
+        return Err(format!("set takes only a key and a value: type {write}, or {literal}"));
     }
     let value = match split_quoted(value) {
         Some((content, "")) => content,
@@ -276,9 +274,9 @@ fn is_other_verb(line: &str) -> bool {
     is_one_of(first_word(line).0, UNSUPPORTED_VERBS) || cluster_verb(line).is_some()
 }
 
-/// A value without the words that look like syntax of another program. `None` if it has no such words.
-fn without_options(value: &str) -> Option<String> {
-    let words = split_unquoted(value, " ");
+/// The write that is meant if words of its value look like syntax of another program. `None` if it has no such words.
+fn without_options(key: &str, value: &str) -> Option<String> {
+    let all_words = split_unquoted(value, " ");
     let is_server =
         |word: &str| typed_server::parse(word).is_some() && word.starts_with(['s', 'S']);
     let is_option = |word: &&str| {
@@ -286,14 +284,24 @@ fn without_options(value: &str) -> Option<String> {
             || word.strip_prefix("--").is_some_and(|name| !name.is_empty())
             || word.strip_prefix('@').is_some_and(is_server)
     };
-    let kept = match words[..] {
-        [first, _, ..] if is_one_of(first, CONNECTIVES) => &words[1..],
-        [_, .., preposition, last] if is_one_of(preposition, "on to at via") && is_server(last) => {
-            &words[..words.len() - 2]
+    let (server, words) = match &all_words[..] {
+        [words @ .., preposition, last]
+            if !words.is_empty() && is_one_of(preposition, "on to at via") && is_server(last) =>
+        {
+            (format!("{last} "), words)
         }
-        _ => &words[..=words.iter().skip(1).position(is_option)?],
+        [words @ .., last]
+            if !words.is_empty() && last.strip_prefix('@').is_some_and(is_server) =>
+        {
+            (format!("{} ", &last[1..]), words)
+        }
+        words => (String::new(), words),
     };
-    Some(kept.join(" "))
+    let kept = match words {
+        [first, _, ..] if is_one_of(first, CONNECTIVES) => &words[1..],
+        _ => words.iter().skip(1).position(is_option).map_or(words, |last| &words[..=last]),
+    };
+    (kept.len() < all_words.len()).then(|| format!("{server}{key}={}", kept.join(" ")))
 }
 
 /// Accepts `KEY=VALUE` and `x 5`, but no line whose first word is more likely a command than a key.
@@ -309,11 +317,8 @@ fn check_write_without_verb(text: &str) -> Result<(), String> {
         return Err(unsupported(FORMS));
     }
     let words = split_unquoted(rest, " ");
-    let write = format!(
-        "{}={}",
-        word.trim_end_matches(':'),
-        without_options(rest).as_deref().unwrap_or(rest)
-    );
+    let key = word.trim_end_matches(':');
+    let write = without_options(key, rest).unwrap_or_else(|| format!("{key}={rest}"));
     if rest.starts_with(['+', '-', '*']) && rest[1..].starts_with(['=', '+', '-']) {
         return Err(unsupported(&format!("{word}=VALUE")));
     }

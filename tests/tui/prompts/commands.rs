@@ -217,3 +217,70 @@ fn a_line_of_a_play_keeps_its_meaning() {
         ],
     );
 }
+
+/// Enters each line that the refusal of `line` offers after `lead`, and asserts that it runs. Returns those lines.
+#[track_caller]
+fn follow_advice(setup: &str, line: &str, lead: &str) -> Vec<String> {
+    let mut window = elected(3);
+    window.line(setup).line(line);
+    let refusal = window.app.ui.prompt.as_ref().map_or("", |prompt| prompt.error());
+    let (_, advice) = refusal.split_once(lead).unwrap_or_default();
+    let offers: Vec<_> = advice.split('`').skip(1).step_by(2).map(str::to_owned).collect();
+    for offer in &offers {
+        let mut window = elected(3);
+        window.line(setup).line(offer);
+        let has_failed = window.app.ui.status.as_ref().is_some_and(|status| status.is_alarm);
+        assert!(window.app.ui.prompt.is_none() && !has_failed, "{line}:\n{}", window.shown());
+    }
+    offers
+}
+
+#[test]
+fn a_wish_in_everyday_words_gets_a_line_that_runs() {
+    for (setup, line, offers) in [
+        ("flush", "run 100", "tick 100"),
+        ("flush", "wait 5", "tick 5"),
+        ("flush", "Run for 12 ticks", "tick 12"),
+        ("flush", "advance 3 steps", "step 3"),
+        ("flush", "sleep 2 seconds", "tick 10"),
+        ("crash s1", "run until leader", "until leader"),
+        ("isolate s1", "wait for a new leader", "until leader term>1"),
+        ("elect s3", "run until s3 is leader", "until leader s3"),
+        ("flush", "run until something happens", "until leader"),
+        ("flush", "make s2 leader", "elect s2"),
+        ("crash s3", "make node 3 the leader", "restart s3; elect s3"),
+        ("flush", "reboot s2", "crash s2; restart s2"),
+        ("flush", "reboot the leader", "crash s1; restart s1"),
+        ("crash s2", "reboot 2", "restart s2"),
+        ("flush", "slow s1 s2", "hold s1->s2, set delay 3"),
+        ("flush", "delay s3 s2 200ms", "hold s3->s2, set delay 3"),
+        ("flush", "slow down s3", "hold *->s3, set delay 3"),
+    ] {
+        assert_eq!(follow_advice(setup, line, "").join(", "), offers, "{line}");
+    }
+    assert_refused(":", &[("reboot s8", "there is no s8"), ("make s1 leader", "already")]);
+    elected(5).line("show log s2").sees("Esc, then 2 Enter").keys("Esc 2 Enter").sees("votedFor");
+}
+
+#[test]
+fn the_examples_in_a_refusal_are_possible_at_that_moment() {
+    let lead = "for example, type";
+    let verbs = granary::play::verbs::verbs();
+    let offers = verbs.flat_map(|verb| follow_advice("flush", &format!("{} ? ?", verb.word), lead));
+    assert!(offers.count() > 20);
+    assert!(follow_advice("flush", "drop ? ?", lead).is_empty());
+    assert_eq!(follow_advice("heartbeat s1", "drop ? ?", lead), ["drop s1->* all"]);
+}
+
+#[test]
+fn a_server_after_a_write_stays_in_the_advice() {
+    assert_refused(
+        "c",
+        &[
+            ("put x 9 on s2", "type s2 x=9,"),
+            ("set city to New York at s4", "type s4 city=New York,"),
+            ("x 9 @s3", "type s3 x=9"),
+        ],
+    );
+    assert_runs("c", &[("s4 city=New York", r#"submit s4 set city "New York""#)]);
+}

@@ -101,7 +101,26 @@ impl App {
         let key = help::key_described_by(word, &self.view()).filter(|_| rest.is_empty());
         let key =
             key.map(|key| format!(". Or press Esc, then {} to {}", key.shown(), key.sentence));
-        format!("{fault}; for example, type {}{}", examples(verb), key.unwrap_or_default())
+        format!("{fault}; {}{}", self.examples(verb), key.unwrap_or_default())
+    }
+
+    /// Offers the statements of a verb's example that are possible now, or else says how the verb is used.
+    fn examples(&self, verb: &Verb) -> String {
+        let is_possible = |line: &&str| {
+            let statements = self.simulation.parse(line).unwrap_or_default();
+            statements.first().is_some_and(|statement| self.simulation.is_possible(statement))
+        };
+        let lines = verb.example.split([';', '\n']).map(str::trim);
+        let possible = lines.filter(|line| line.starts_with(verb.word)).filter(is_possible).take(2);
+        let offers = join_with("or", possible.map(|line| format!("`{line}`")));
+        let usage = verb.usage.first().copied().unwrap_or_default();
+        if !offers.is_empty() {
+            format!("for example, type {offers}")
+        } else if usage.contains("MESSAGE") {
+            format!("usage: {usage}, where MESSAGE is in flight, such as s1->s2 or m7")
+        } else {
+            format!("usage: {usage}")
+        }
     }
 
     /// The statement that is left if a filler is taken out of a short line, as in `crash the leader`.
@@ -159,14 +178,4 @@ impl App {
             (None, None) => window_verbs::why_no_verb(text, view.cluster.node_count()),
         }
     }
-}
-
-/// The statements of a verb's example that use the verb itself.
-fn examples(verb: &Verb) -> String {
-    let statements = verb
-        .example
-        .split([';', '\n'])
-        .map(str::trim)
-        .filter(|statement| statement.starts_with(verb.word));
-    join_with("or", statements.take(2).map(|statement| format!("`{statement}`")))
 }

@@ -5,6 +5,7 @@ mod hints;
 mod preview;
 mod reading;
 mod statements;
+mod wishes;
 
 use super::handlers::time::check_mark;
 use super::handlers::window_commands::ANSWER_FIRST;

@@ -28,7 +28,11 @@ impl App {
                 return Err(error);
             }
             _ if parts.iter().filter(|part| has_word(part, "as")).count() > 1 => return Err(error),
-            [part] => return self.read_shorthand(part),
+            [part] => {
+                return self
+                    .read_shorthand(part)
+                    .map_err(|error| self.advise_on_wish(part).unwrap_or(error));
+            }
             _ => {}
         }
         let mut statements = Vec::new();

@@ -1,0 +1,105 @@
+//! Advice for a line that says in everyday words what the user wants, such as `reboot s2` or `run 100`.
+
+use crate::raft::ids::NodeId;
+use crate::sim::cluster::NodeView;
+use crate::sim::play::typed_server;
+use crate::tui::parsers::{first_word, is_one_of};
+use crate::tui::state::App;
+
+const TIME_VERBS: &str = "run wait sleep advance forward skip continue tick";
+const ELECTION_VERBS: &str = "make force let become promote leader lead";
+const REBOOT_VERBS: &str = "reboot bounce reset";
+const INSPECTION_VERBS: &str =
+    "show print inspect view display describe dump cat log state status info details";
+const DELAY_VERBS: &str = "slow slowdown throttle delay lag latency";
+
+impl App {
+    /// What to type instead of a line that was refused. `None` if its meaning is not clear.
+    pub(super) fn advise_on_wish(&self, line: &str) -> Option<String> {
+        let (verb, rest) = first_word(line);
+        if is_one_of(verb, TIME_VERBS) {
+            return self.advise_on_time(rest);
+        }
+        let view = self.simulation.view();
+        let has_any = |words| line.split(' ').any(|word| is_one_of(word, words));
+        let is_delay = is_one_of(verb, DELAY_VERBS) && !line.contains('>');
+        let is_election = is_one_of(verb, ELECTION_VERBS) && has_any("leader lead candidate");
+        // In `delay 3` the number is no server, and neither is `leader` in `make s2 leader`.
+        let servers: Vec<NodeId> = rest
+            .split([' ', ','])
+            .filter(|word| !is_delay || word.starts_with(char::is_alphabetic))
+            .filter_map(typed_server::parse)
+            .filter_map(|it| typed_server::resolve(it, view.leader().filter(|_| !is_election)))
+            .collect();
+        let is_up = |server| view.node(server).is_some_and(NodeView::is_up);
+        let advice = match servers[..] {
+            [server] if is_election && view.leader() == Some(server) => {
+                format!("{server} is already the leader")
+            }
+            [server] if is_election => {
+                let restart =
+                    if is_up(server) { String::new() } else { format!("restart {server}; ") };
+                format!("type `{restart}elect {server}` to make it start an election")
+            }
+            [server] if is_one_of(verb, REBOOT_VERBS) => {
+                let crash = if is_up(server) { format!("crash {server}; ") } else { String::new() };
+                format!("did you mean `{crash}restart {server}`?")
+            }
+            [server] if is_one_of(verb, INSPECTION_VERBS) => {
+                format!("press Esc, then {} Enter for the details of {server}", server.0)
+            }
+            [server] if is_delay => advise_on_delay(&format!("*->{server}")),
+            [from, to] if is_delay && from != to => advise_on_delay(&format!("{from}->{to}")),
+            _ => return None,
+        };
+        let unknown_server = servers.iter().find_map(|server| self.check_server(*server).err());
+        Some(unknown_server.unwrap_or(advice))
+    }
+
+    /// `arguments` follow a verb such as `run`.
+    fn advise_on_time(&self, arguments: &str) -> Option<String> {
+        let is_filler = |word: &&str| is_one_of(word, "for until till a the new is elected");
+        let words: Vec<_> = arguments.split_whitespace().filter(|word| !is_filler(word)).collect();
+        let has_any = |wanted| arguments.split(' ').any(|word| is_one_of(word, wanted));
+        let statement = match words[..] {
+            [count] | [count, "tick" | "ticks"] if !has_any("until till") && is_number(count) => {
+                format!("tick {count}")
+            }
+            [count, "step" | "steps" | "event" | "events"] => format!("step {count}"),
+            _ if is_duration(&words.concat()) => {
+                return Some("time is counted in ticks: type a line such as `tick 10`".to_owned());
+            }
+            [server, "leader" | "leads"] if server != "no" => format!("until leader {server}"),
+            ["leader"] if has_any("new") => {
+                let view = self.simulation.view();
+                let leader = view.leader().and_then(|leader| view.node(leader));
+                format!(
+                    "until leader term>{}",
+                    leader.map_or(0, |leader| leader.hard_state().term.0)
+                )
+            }
+            _ => format!("until {}", words.join(" ")),
+        };
+        if self.read_as_play(&statement).is_ok() {
+            Some(format!("did you mean `{statement}`?"))
+        } else if has_any("until till") {
+            Some("type a line such as `until leader`; Tab lists the conditions".to_owned())
+        } else {
+            None
+        }
+    }
+}
+
+fn advise_on_delay(link: &str) -> String {
+    format!("type `hold {link}` to hold its messages, or `set delay 3` to slow all links")
+}
+
+fn is_number(word: &str) -> bool {
+    word.parse::<u64>().is_ok()
+}
+
+/// Whether a word is a time such as `200ms`.
+fn is_duration(word: &str) -> bool {
+    let unit = word.trim_start_matches(|next: char| next.is_ascii_digit() || next == '.');
+    unit != word && is_one_of(unit, "ms s sec secs second seconds m min minute minutes")
+}
