@@ -6,10 +6,10 @@ use crate::tui::context::keymap::help::HelpLine;
 use crate::tui::context::sheet::draw_description;
 use crate::tui::context::words::{first_that_fits, tail};
 use crate::tui::context::{PLAIN, PaneRow, Target, View};
-use crate::tui::state::{Mode, Pane, modes};
+use crate::tui::state::{HelpPage, Mode, Pane, modes};
 use crate::tui::toolkit::heading::Heading;
 use crate::tui::toolkit::pen::{Pen, cells, columns};
-use crate::tui::toolkit::scroll::{Extent, Motion};
+use crate::tui::toolkit::scroll::Extent;
 use crate::tui::toolkit::wrap::wrap;
 use ratatui::buffer::Buffer;
 use ratatui::layout::{Position, Rect};
@@ -20,8 +20,13 @@ use ratatui::text::{Line, Span};
 const FOOTER_HEIGHT: u16 = 3;
 /// Width of the key column, which is right-aligned.
 const KEYS_WIDTH: u16 = 7;
-/// From this width on, the help has two columns.
-const TWO_COLUMNS_WIDTH_MIN: u16 = 120;
+/// From this width on, a list has two columns, each with room for any key's description.
+const TWO_COLUMNS_WIDTH_MIN: u16 = 180;
+/// The least and the greatest width of a column of the essential keys.
+const ESSENTIALS_WIDTH_MIN: u16 = 38;
+const ESSENTIALS_WIDTH_MAX: u16 = 46;
+/// Longer lines of an answer would be hard to read.
+const TEXT_WIDTH_MAX: u16 = 96;
 /// The columns of the heading before the search: `━ Help ━ `.
 const SEARCH_COLUMN: u16 = 9;
 /// The column at which an answer begins, below its question.
@@ -59,20 +64,12 @@ pub(crate) const PANE: PaneRow = PaneRow {
     },
     rows: |view, inner| {
         let items = matching_items(view);
-        let layout = HelpColumns::new(&items, inner);
+        let layout = HelpColumns::new(view, &items, inner);
         let cursor_column = layout.column_of(view.ui.pane_scroll(Pane::Help).cursor);
         Extent { count: items.len(), page: layout.page(cursor_column) }
     },
     draw,
-    // The help has columns, so Left and Right turn pages.
-    go: |ui, motion, _, extent| {
-        let motion = match motion {
-            Motion::Left => Motion::PageUp,
-            Motion::Right => Motion::PageDown,
-            motion => motion,
-        };
-        ui.scroll(motion, extent)
-    },
+    go: |ui, motion, _, extent| ui.scroll(motion.in_columns(), extent),
     hit,
     ..PLAIN
 };
@@ -88,7 +85,7 @@ pub(crate) fn caret(view: &View<'_>, area: Rect) -> Position {
 }
 
 fn hit(view: &View<'_>, inner: Rect, position: Position) -> Option<Target> {
-    let layout = HelpColumns::new(&matching_items(view), inner);
+    let layout = HelpColumns::new(view, &matching_items(view), inner);
     let cursor = view.ui.pane_scroll(Pane::Help).cursor;
     let mut visible = layout.visible(cursor);
     visible.find(|(_, area)| area.contains(position)).map(|(index, _)| Target::Row(index))
@@ -105,6 +102,10 @@ pub(crate) fn matching_items(view: &View<'_>) -> Vec<HelpItem> {
     items
 }
 
+fn shows_essentials(view: &View<'_>) -> bool {
+    view.ui.help_page == HelpPage::Main && view.ui.opened.typed.trim().is_empty()
+}
+
 /// The items in columns. Each has as many as fit whole.
 struct HelpColumns {
     /// Each item's column, and its area as if that were the first one.
@@ -114,7 +115,29 @@ struct HelpColumns {
 }
 
 impl HelpColumns {
-    fn new(items: &[HelpItem], inner: Rect) -> Self {
+    fn new(view: &View<'_>, items: &[HelpItem], inner: Rect) -> Self {
+        let page = if shows_essentials(view) { Self::on_one_page(items, inner) } else { None };
+        page.unwrap_or_else(|| Self::flowing(items, inner))
+    }
+
+    /// Two groups per column, with a blank line above each. `None` if that does not fit.
+    fn on_one_page(items: &[HelpItem], inner: Rect) -> Option<Self> {
+        let width = (inner.width / 2).min(ESSENTIALS_WIDTH_MAX);
+        let groups = items.chunk_by(|_, next| !matches!(next.line, HelpLine::Group(_)));
+        let mut placed = Vec::with_capacity(items.len());
+        let mut y = inner.y;
+        for (index, group) in groups.enumerate() {
+            y = if index % 2 == 0 { inner.y + 1 } else { y + 1 };
+            for _ in group {
+                placed.push((index / 2, Rect { y, width, height: 1, ..inner }));
+                y += 1;
+            }
+        }
+        let fits = placed.iter().all(|(_, area)| area.bottom() + FOOTER_HEIGHT <= inner.bottom());
+        (fits && width >= ESSENTIALS_WIDTH_MIN).then_some(Self { items: placed, count: 2 })
+    }
+
+    fn flowing(items: &[HelpItem], inner: Rect) -> Self {
         let count = if inner.width < TWO_COLUMNS_WIDTH_MIN { 1 } else { 2 };
         let width = inner.width / count;
         let column_height = inner.height.saturating_sub(FOOTER_HEIGHT).max(1);
@@ -167,14 +190,17 @@ impl HelpColumns {
 
 /// An item's answer, wrapped for a column of this width.
 fn answer_lines(item: &HelpItem, width: u16) -> Vec<String> {
-    wrap(item.answer.as_deref().unwrap_or_default(), width.saturating_sub(ANSWER_INDENT + 1))
+    wrap(
+        item.answer.as_deref().unwrap_or_default(),
+        width.saturating_sub(ANSWER_INDENT + 1).min(TEXT_WIDTH_MAX),
+    )
 }
 
 fn draw(view: &View<'_>, inner: Rect, buffer: &mut Buffer) {
     let theme = view.theme;
     let items = matching_items(view);
     let cursor = view.ui.pane_scroll(Pane::Help).cursor;
-    let layout = HelpColumns::new(&items, inner);
+    let layout = HelpColumns::new(view, &items, inner);
     let mut visible_end = 0;
     for (index, area) in layout.visible(cursor) {
         draw_item(view, &items[index], index == cursor, &mut Pen::on(buffer, area, 0, theme));
@@ -200,6 +226,9 @@ fn draw(view: &View<'_>, inner: Rect, buffer: &mut Buffer) {
 /// What stands at the bottom while an item is selected.
 fn describe(view: &View<'_>, item: &HelpItem) -> String {
     match (&item.line, &item.action) {
+        _ if shows_essentials(view) => {
+            "* lists all keys. Or type a question, such as: what is a term?".to_owned()
+        }
         (_, HelpAction::OpenAtStart(play)) => {
             format!("Enter opens {}. Esc closes the help.", help_search::play_name(play))
         }

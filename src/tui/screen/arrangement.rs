@@ -23,7 +23,7 @@ impl View<'_> {
             None if self.shows_welcome() => ReadingSpace::Welcome,
             None if members::sheet(self).is_some() => UNMEASURED_TEXT,
             None => ReadingSpace::Nothing,
-            Some(Pane::Help | Pane::Answers) => ReadingSpace::Screen,
+            Some(Pane::Help | Pane::Answers | Pane::Lessons) => ReadingSpace::Screen,
             Some(Pane::Text) if self.hides_answers => ReadingSpace::Column,
             Some(Pane::Text | Pane::Alarm) => UNMEASURED_TEXT,
             Some(_) => ReadingSpace::Column,
@@ -41,10 +41,7 @@ impl View<'_> {
                     && width < layout::WIDTH_FOR_STORE_TABLE),
             diagram: self.diagram(),
             has_request: !logs::clients::visible_requests(self).is_empty(),
-            has_long_list: matches!(
-                self.ui.top_pane(),
-                Some(Pane::Lessons | Pane::Invariants | Pane::Rules)
-            ),
+            has_long_list: matches!(self.ui.top_pane(), Some(Pane::Invariants | Pane::Rules)),
         };
         let mut layout = Layout::of((width, height), &needs);
         if self.ui.shown_answers().is_some() {

@@ -5,6 +5,7 @@
 
 mod app;
 pub(crate) mod glide;
+mod help_page;
 pub(crate) mod layout;
 pub(crate) mod line_editor;
 pub(crate) mod log_space;
@@ -21,6 +22,7 @@ mod ui;
 
 pub use app::{App, LoopRequest};
 pub(crate) use app::{MessageReport, PendingLogs, Run};
+pub(crate) use help_page::HelpPage;
 pub use log_space::LogSpace;
 pub(crate) use mode::{Mode, Modes, modes};
 pub(crate) use pane::Pane;

@@ -7,7 +7,7 @@ use super::played_server::PlayedServer;
 use super::preferences::Preferences;
 use super::prompt::{Prompt, PromptKind};
 use super::rpc::{PastDelivery, Stepping};
-use super::{LogSpace, Pane, released};
+use super::{HelpPage, LogSpace, Pane, released};
 use crate::raft::ids::{NodeId, Term};
 use crate::session::Page;
 use crate::sim::check::Violation;
@@ -206,6 +206,7 @@ pub struct Ui {
     unreleased_overlay: Option<Pane>,
     /// The bytes of the help's search that are after its cursor.
     pub(crate) search_tail_len: usize,
+    pub(crate) help_page: HelpPage,
     pub prompt: Option<Prompt>,
     pub follows_leader: bool,
     /// The logs and the feed scroll to their newest entries.
@@ -264,6 +265,7 @@ impl Default for Ui {
             opened: OpenOverlay::default(),
             unreleased_overlay: None,
             search_tail_len: 0,
+            help_page: HelpPage::Main,
             prompt: None,
             follows_leader: true,
             follows_newest: true,
@@ -313,6 +315,7 @@ impl Ui {
         self.opened = OpenOverlay::default();
         self.unreleased_overlay = None;
         self.search_tail_len = 0;
+        self.help_page = HelpPage::Main;
     }
 
     /// The position of the cursor in the help's search.

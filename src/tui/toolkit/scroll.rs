@@ -18,6 +18,15 @@ impl Motion {
     pub fn is_sideways(self) -> bool {
         matches!(self, Self::Left | Self::Right)
     }
+
+    /// The motion in a list whose pages stand side by side.
+    pub(crate) fn in_columns(self) -> Self {
+        match self {
+            Self::Left => Self::PageUp,
+            Self::Right => Self::PageDown,
+            motion => motion,
+        }
+    }
 }
 
 /// The length of a list, and how many of its rows are visible.

@@ -163,9 +163,11 @@ fn load_and_save_work_without_their_usual_arguments() {
 
 #[test]
 fn the_lesson_list_names_the_current_section_and_those_below() {
-    for size in [(80, 24), (120, 40)] {
+    for (size, below) in
+        [((60, 20), "▾ Challenges, Figures, Plays "), ((80, 24), "▾ Figures, Plays ")]
+    {
         let mut window = TestWindow::of(5).sized(size.0, size.1);
-        window.keys("L").sees("▾ Challenges, Figures, Plays ").sees("1 What a log is for");
+        window.keys("L").sees(below).sees("1 What a log is for");
         window.keys("/ two leaders Enter");
         window
             .sees("Challenges")

@@ -26,16 +26,42 @@ fn choose<'w>(window: &'w mut TestWindow, words: &str) -> &'w mut TestWindow {
 }
 
 #[test]
-fn the_help_opens_with_the_most_important_keys() {
-    let shown = TestWindow::of(5).keys("?").shown();
-    let keys = shown
-        .lines()
-        .skip(2)
-        .take(18)
-        .filter_map(|line| line.trim_start_matches('▌').split_whitespace().next());
-    let keys = keys.collect::<Vec<_>>().join(" ");
-    assert_eq!(keys, "space s b 1-9 x r t i p H c w L n More A W q", "{shown}");
-    TestWindow::of(5).keys("?").sees(" more: Down").keys("PgDn").misses("these keys wait");
+fn the_help_opens_with_one_page_of_the_most_important_keys() {
+    for (width, height) in [(80, 24), (120, 30), (200, 60)] {
+        let mut window = TestWindow::of(5).sized(width, height);
+        let shown = window.keys("?").misses("…").misses("more: Down").shown();
+        for key in "space s e b u 1-9 x r t < A c K p i H w L PgDn I W q".split(' ') {
+            assert_eq!(shown.matches(&format!(" {key}  ")).count(), 1, "{key}:\n{shown}");
+        }
+        window.click_on("list the lessons").keys("Enter").sees("Lessons and plays");
+    }
+    TestWindow::of(5).sized(40, 12).keys("?").sees("more: Down").hold("Down", 30, 500).sees("quit");
+}
+
+#[test]
+fn one_key_of_the_help_lists_all_keys_and_none_is_cut() {
+    let mut window = TestWindow::of(5).sized(120, 30);
+    window.keys("?").misses("redo").keys("*").sees("redo").sees(" more: Down");
+    for _ in 0..8 {
+        window.misses("…").misses("these keys wait").keys("PgDn");
+    }
+    window.misses("more: Down").keys("Esc").sees("Network and clients");
+    window.keys("* quorum").sees("More than half").keys("Esc").misses("Help");
+}
+
+#[test]
+fn the_list_shows_all_lessons_at_once() {
+    for (width, height) in [(80, 24), (100, 24), (120, 30), (120, 40)] {
+        let mut window = TestWindow::of(9).sized(width, height);
+        window.keys("L");
+        for lesson in granary::session::LESSONS {
+            let play = granary::play::parse_play(lesson.text).expect("it is a play");
+            window.sees(&play.title.expect("it has a title"));
+        }
+        window.keys("Right").misses("▌ 1 What").keys("Left").sees("▌ 1 What");
+        window.click_on("21 Snapshots").sees("▌ 21 Snapshots").keys("G").misses("▾");
+    }
+    TestWindow::of(5).sized(40, 12).keys("L 22").sees("▌ 22 ");
 }
 
 #[test]

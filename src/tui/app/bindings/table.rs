@@ -27,7 +27,7 @@ use crate::tui::context::keymap::Label::{Always, Unless};
 use crate::tui::context::keymap::{KeyBinding, KeyGroup, KeyHandler};
 use crate::tui::overlays::lists::{branches, rules, safety};
 use crate::tui::state::prompt::PromptKind;
-use crate::tui::state::{App, LoopRequest, Mode, Pane, modes};
+use crate::tui::state::{App, HelpPage, LoopRequest, Mode, Pane, modes};
 use crate::tui::toolkit::input::{Key, KeyCode};
 use crate::tui::toolkit::scroll::Motion;
 
@@ -624,6 +624,14 @@ pub static BINDINGS: &[KeyBinding] = &[
             )
         })
         .footer(3),
+    row(
+        KeyGroup::Help,
+        &[char_key('*', App::toggle_all_keys)],
+        Unless("all keys", |view| view.ui.help_page == HelpPage::AllKeys, "fewer keys"),
+    )
+    .help("list all keys; press again for the essential ones")
+    .within(modes![Mode::Of(Pane::Help)])
+    .footer(1),
     row(KeyGroup::Help, &[named_key(KeyCode::Tab, App::toggle_legend)], Always("signs"))
         .help("explain the signs on the screen; press again for the keys")
         .within(modes![Mode::Of(Pane::Help)])

@@ -2,7 +2,7 @@
 
 use crate::session::Page;
 use crate::tui::state::played_server::PlayedServer;
-use crate::tui::state::{App, Pane};
+use crate::tui::state::{App, HelpPage, Pane};
 
 impl App {
     /// Handles Esc: closes the topmost thing, or stops the work in progress.
@@ -22,6 +22,7 @@ impl App {
             }
             Some(Pane::Be) => self.end_role_play(),
             Some(Pane::Answers) => self.ui.close_answers(),
+            Some(Pane::Help) if self.ui.help_page != HelpPage::Main => self.show_main_help_page(),
             Some(Pane::Text) => self.leave_text(),
             _ => self.cancel_topmost(),
         }

@@ -90,7 +90,8 @@ impl App {
         };
         let has_moved = self.ui.go(motion, self.simulation.view().node_count(), extent);
         if !has_moved {
-            let can_move_sideways = pane.has_place() && self.ui.on_entry;
+            let can_move_sideways = matches!(pane, Pane::Help | Pane::Lessons)
+                || (pane.has_place() && self.ui.on_entry);
             let reason = if extent.count == 0 {
                 "there is nothing to scroll here"
             } else if motion.is_sideways() && !can_move_sideways {

@@ -4,11 +4,11 @@ use crate::sim::play::print::statement_text;
 use crate::sim::play::verbs::Verb;
 use crate::tui::context::keymap::legend;
 use crate::tui::overlays::help::matching_items;
-use crate::tui::overlays::help_search::{self, HelpAction, LEGEND_SEARCH};
+use crate::tui::overlays::help_search::{self, FIRST_LINE, HelpAction, LEGEND_SEARCH};
 use crate::tui::overlays::lists::actions::MenuAction;
 use crate::tui::screen::draw::draw;
 use crate::tui::state::prompt::Edit;
-use crate::tui::state::{App, Pane};
+use crate::tui::state::{App, HelpPage, Pane};
 use crate::tui::toolkit::input::{Key, KeyCode};
 use crate::tui::toolkit::print::line;
 use crate::tui::toolkit::scroll::Scroll;
@@ -24,6 +24,7 @@ impl App {
             self.ui.signs_on_screen = self.signs_on_screen();
         }
         self.ui.open_pane(Pane::Help);
+        self.go_to_help_line(FIRST_LINE);
     }
 
     /// Draws the current frame without colours, in which every sign is text, and finds the legend's signs in it.
@@ -44,6 +45,19 @@ impl App {
     pub(in crate::tui::app) fn toggle_legend(&mut self) {
         let is_on_legend = self.ui.opened.typed == LEGEND_SEARCH;
         self.open_help_on(if is_on_legend { "" } else { LEGEND_SEARCH });
+    }
+
+    pub(in crate::tui::app) fn toggle_all_keys(&mut self) {
+        if self.ui.help_page == HelpPage::AllKeys {
+            self.show_main_help_page();
+        } else {
+            self.ui.help_page = HelpPage::AllKeys;
+            self.go_to_help_line(FIRST_LINE);
+        }
+    }
+
+    pub(in crate::tui::app) fn show_main_help_page(&mut self) {
+        self.go_to_best_line();
     }
 
     /// Opens the help with a search already typed.
@@ -103,7 +117,11 @@ impl App {
     }
 
     fn go_to_best_line(&mut self) {
-        let cursor = help_search::best_line(&self.ui.opened.typed, &self.view().beneath());
+        self.ui.help_page = HelpPage::Main;
+        self.go_to_help_line(help_search::best_line(&self.ui.opened.typed, &self.view().beneath()));
+    }
+
+    fn go_to_help_line(&mut self, cursor: usize) {
         *self.ui.pane_scroll_mut(Pane::Help) = Scroll { cursor, top: 0 };
     }
 
@@ -123,7 +141,7 @@ impl App {
         } else {
             self.ui.opened.typed.clear();
             self.ui.search_tail_len = 0;
-            *self.ui.pane_scroll_mut(Pane::Help) = Scroll::default();
+            self.go_to_best_line();
         }
     }
 

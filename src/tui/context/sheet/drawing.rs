@@ -1,5 +1,6 @@
 //! Draws a sheet: its heading, its visible lines, and the selected row's description.
 
+use super::columns::ColumnPage;
 use super::{Sheet, SheetRow, lines};
 use crate::tui::context::View;
 use crate::tui::state::Pane;
@@ -21,7 +22,15 @@ pub fn draw(sheet: &Sheet, view: &View<'_>, area: Rect, buffer: &mut Buffer) {
     let inner = below_heading(area);
     let extent = sheet.extent(theme, inner);
     let scroll = sheet.scroll(view, inner);
-    draw_heading(sheet, scroll.top, view, area, buffer);
+    if let Some(page) = ColumnPage::of(sheet, inner, scroll.cursor) {
+        let cut_name = sheet.rows.get(scroll.cursor).and_then(|row| page.cut_name(row));
+        let caption = cut_name.or(hidden_group_name(sheet, page.rows.start));
+        draw_heading(sheet, caption, view, area, buffer);
+        page.draw(sheet, scroll.cursor, theme, buffer);
+        draw_list_footer(sheet, page.rows.end, inner, theme, buffer);
+        return;
+    }
+    draw_heading(sheet, hidden_group_name(sheet, scroll.top), view, area, buffer);
 
     let lines = lines(sheet, theme, inner);
     let padding = sheet.top_padding(lines.len(), inner);
@@ -49,12 +58,24 @@ pub fn draw(sheet: &Sheet, view: &View<'_>, area: Rect, buffer: &mut Buffer) {
         let mut pen = Pen::on(buffer, inner, inner.height - 1, theme);
         pen.go_to(INDENT).text("Down", theme.loud().bold()).text(" more", theme.label());
     }
+    draw_list_footer(sheet, scroll.top + extent.page, inner, theme, buffer);
+}
+
+/// Draws the selected row's description, and says what follows the visible rows.
+fn draw_list_footer(
+    sheet: &Sheet,
+    visible_end: usize,
+    inner: Rect,
+    theme: &Theme,
+    buffer: &mut Buffer,
+) {
+    let height = sheet.description_height(inner);
     if let Some(description) = &sheet.description
-        && description_height > 0
+        && height > 0
     {
-        let footer = Rect { y: inner.bottom() - footer_height, height: footer_height, ..inner };
+        let footer = Rect { y: inner.bottom() - height, height, ..inner };
         draw_description(description, footer, theme, buffer);
-        let hint = rows_below_hint(sheet, theme, scroll.top + extent.page);
+        let hint = rows_below_hint(sheet, theme, visible_end);
         Pen::on(buffer, footer, 0, theme).skip(1).text(&hint, theme.loud());
     }
 }
@@ -89,8 +110,14 @@ pub(crate) fn draw_footer(
     }
 }
 
-/// Draws a sheet's heading. `top` is the first visible row.
-fn draw_heading(sheet: &Sheet, top: usize, view: &View<'_>, area: Rect, buffer: &mut Buffer) {
+/// Draws a sheet's heading. `caption` replaces the sheet's own.
+fn draw_heading(
+    sheet: &Sheet,
+    caption: Option<&str>,
+    view: &View<'_>,
+    area: Rect,
+    buffer: &mut Buffer,
+) {
     let theme = view.theme;
     if sheet.is_alarm {
         let mut pen = Pen::on(buffer, area, 0, theme);
@@ -101,7 +128,7 @@ fn draw_heading(sheet: &Sheet, top: usize, view: &View<'_>, area: Rect, buffer: 
         Pen::on(buffer, area, 0, theme).skip(1).text(&name, theme.alarm());
         return;
     }
-    let caption = match hidden_group_name(sheet, top).unwrap_or(&sheet.caption) {
+    let caption = match caption.unwrap_or(&sheet.caption) {
         "" => Line::default(),
         caption => Line::styled(format!(" {caption} "), theme.text()),
     };

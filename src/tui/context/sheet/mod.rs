@@ -2,6 +2,7 @@
 //!
 //! All sheets are rendered in the same way: `row_lines` turns the rows into styled lines, and `drawing` draws those.
 
+mod columns;
 mod drawing;
 mod row_lines;
 
@@ -13,6 +14,7 @@ use crate::tui::state::Pane;
 use crate::tui::toolkit::input::{self, Key};
 use crate::tui::toolkit::scroll::{Extent, Scroll};
 use crate::tui::toolkit::theme::Theme;
+use columns::ColumnPage;
 use ratatui::layout::{Position, Rect};
 use ratatui::text::Line;
 use row_lines::{fact_line, fitted_lines};
@@ -24,6 +26,8 @@ pub(crate) use row_lines::{MARGINS, all_lines};
 
 /// From this width on, a description gets three lines instead of five, because each line holds more.
 const WIDE_COLUMN_MIN: u16 = 80;
+/// From this width on, two lines hold as much.
+const FULL_WIDTH_MIN: u16 = 120;
 /// A list with fewer rows has no description at all.
 const DESCRIBED_LIST_HEIGHT_MIN: u16 = 8;
 /// A list with fewer rows has only two lines for the description.
@@ -48,6 +52,8 @@ pub struct Sheet {
     pub(crate) has_bar: bool,
     /// The description never needs more than two lines.
     pub(crate) has_short_description: bool,
+    /// A list of groups and items that is drawn in columns, if several fit.
+    pub(crate) has_columns: bool,
 }
 
 #[derive(Clone, Debug)]
@@ -253,6 +259,10 @@ impl Sheet {
         inner: Rect,
         position: Position,
     ) -> Option<Target> {
+        if let Some(page) = ColumnPage::of(self, inner, view.ui.pane_scroll(pane).cursor) {
+            let (row, _) = page.areas().find(|(_, area)| area.contains(position))?;
+            return Some(Target::Row(row));
+        }
         let line = usize::from(position.y.checked_sub(inner.y)?);
         let extent = self.extent(view.theme, inner);
         let row = view.ui.pane_scroll(pane).top + line;
@@ -282,7 +292,10 @@ impl Sheet {
     fn description_height(&self, inner: Rect) -> u16 {
         if !self.is_list() || inner.height < DESCRIBED_LIST_HEIGHT_MIN {
             0
-        } else if inner.height < TALL_LIST_HEIGHT_MIN || self.has_short_description {
+        } else if inner.height < TALL_LIST_HEIGHT_MIN
+            || self.has_short_description
+            || inner.width >= FULL_WIDTH_MIN
+        {
             3
         } else if inner.width >= WIDE_COLUMN_MIN {
             4

@@ -6,7 +6,6 @@ use crate::session::ShippedPlay;
 use crate::session::course::figures;
 use crate::sim::play::settings::{SETTINGS, SettingRow};
 use crate::sim::play::verbs::verbs;
-use crate::tui::context::keymap;
 use crate::tui::context::keymap::help::{self, HelpLine};
 use crate::tui::context::window_verbs::all_window_verbs;
 use crate::tui::context::{View, play_titles};
@@ -14,51 +13,72 @@ use crate::tui::overlays::lists::actions::{self, MenuAction};
 use crate::tui::toolkit::input::Key;
 use std::borrow::Cow;
 
-/// The essential keys, described for beginners.
-const ESSENTIAL_KEYS: [(Key, &str); 14] = [
-    (Key::char(' '), "run or pause the clock"),
-    (Key::char('s'), "advance the clock by one tick"),
-    (Key::char('b'), "go back by one tick"),
-    (Key::char('1'), "select a server"),
-    (Key::char('x'), "crash the selected server"),
-    (Key::char('r'), "restart it"),
-    (Key::char('t'), "make it start an election"),
-    (Key::char('i'), "cut it off, or connect it again"),
-    (Key::char('p'), "split the network, such as 12|345"),
-    (Key::char('H'), "heal the network"),
-    (Key::char('c'), "set, get or delete a key, such as x=5"),
-    (Key::char('w'), "explain the selected server, entry or message"),
-    (Key::char('L'), "list the lessons"),
-    (Key::char('n'), "go on to the next text of a lesson; N goes back"),
-];
-
-const MORE_KEYS: [(Key, &str); 7] = [
-    (Key::char('A'), "list what can be done to the selected thing"),
-    (Key::char('W'), "save the run"),
-    (Key::char('q'), "quit (first Esc, to close this help)"),
-    (Key::char('<'), "deliver a message to the selected server now"),
-    (Key::char('v'), "show the time diagram, then the servers' states"),
-    (Key::char('K'), "show all keys of the stores, and the clients"),
-    (Key::char('u'), "undo the last action"),
+/// The essential keys by group. Each description fits half of 80 columns.
+const ESSENTIAL_KEYS: [(&str, &[(char, &str)]); 4] = [
+    (
+        "Time",
+        &[
+            (' ', "run or pause the clock"),
+            ('s', "advance by one tick"),
+            ('e', "go on to the next event"),
+            ('b', "go back by one tick"),
+            ('u', "undo the last action"),
+        ],
+    ),
+    (
+        "Servers",
+        &[
+            ('1', "select a server"),
+            ('x', "crash the selected server"),
+            ('r', "restart it"),
+            ('t', "make it start an election"),
+            ('<', "deliver a message to it"),
+            ('A', "list more actions"),
+        ],
+    ),
+    (
+        "Network and clients",
+        &[
+            ('c', "set, get or delete: x=5"),
+            ('K', "show every server's store"),
+            ('p', "split the network: 12|345"),
+            ('i', "cut off the selected server"),
+            ('H', "heal the network"),
+        ],
+    ),
+    (
+        "Help and lessons",
+        &[
+            ('w', "ask why this is so"),
+            ('L', "list the lessons"),
+            ('n', "go on in a lesson; N: back"),
+            ('I', "enter your own logs"),
+            ('W', "save the run"),
+            ('q', "quit (press Esc first)"),
+        ],
+    ),
 ];
 
 /// Maximum number of lines to list if none has all the words of a search.
 const PARTIAL_MATCHES_MAX: usize = 6;
 
-/// The essential keys, and then all of them by group.
+pub(super) fn essential_keys(beneath: &View<'_>) -> Vec<HelpItem> {
+    let line = |&(key, about): &(char, &str)| {
+        help::row_for_key(Key::char(key), about, beneath).map(HelpItem::from)
+    };
+    let groups = ESSENTIAL_KEYS.iter();
+    groups.flat_map(|(title, keys)| titled(title, keys.iter().filter_map(line).collect())).collect()
+}
+
 pub(super) fn all_keys(beneath: &View<'_>) -> Vec<HelpItem> {
-    let mut lines: Vec<_> = key_lines(&ESSENTIAL_KEYS, beneath).collect();
-    lines.push(HelpItem::heading("More keys"));
-    lines.extend(key_lines(&MORE_KEYS, beneath));
-    lines.extend(help::help("", beneath).into_iter().map(HelpItem::from));
-    lines
+    help::help("", beneath).into_iter().map(HelpItem::from).collect()
 }
 
 /// The lines that have the most words of a search in lower case, and more than half of them, each below its heading.
 pub(super) fn matching(search: &str, beneath: &View<'_>) -> Vec<HelpItem> {
     let (subject, action_lines) = menu_lines(beneath);
     let mut lines = titled(&format!("Actions: {subject}"), action_lines);
-    lines.extend(help::help("", beneath).into_iter().map(HelpItem::from));
+    lines.extend(all_keys(beneath));
     lines.extend(titled("Statements", statement_lines()));
     lines.extend(titled("Settings", setting_lines()));
     lines.extend(titled("Lessons and plays", play_lines()));
@@ -122,12 +142,6 @@ pub(super) fn figure_lines(number: u8) -> Vec<HelpItem> {
     let mut lines = vec![HelpItem::heading("Lessons and plays")];
     lines.extend(plays.into_iter().map(play_line));
     lines
-}
-
-fn key_lines(keys: &[(Key, &str)], beneath: &View<'_>) -> impl Iterator<Item = HelpItem> {
-    keys.iter()
-        .filter_map(|(key, about)| keymap::help::row_for_key(*key, about, beneath))
-        .map(HelpItem::from)
 }
 
 /// The subject of the action menu, and those of its items that are statements. In role play there are none.

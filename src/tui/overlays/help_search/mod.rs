@@ -22,6 +22,7 @@ use crate::sim::play::verbs::Verb;
 use crate::tui::context::View;
 use crate::tui::context::keymap::ResolvedKey;
 use crate::tui::context::keymap::help::{HelpLine, HelpRow, ON_HEADING, legend_rows};
+use crate::tui::state::HelpPage;
 use crate::tui::toolkit::input::script;
 pub(crate) use answers::prepare;
 use answers::{Found, Results};
@@ -30,6 +31,9 @@ use passages::Passage;
 
 /// From this many words on, a search is treated as a question.
 const QUESTION_WORDS_MIN: usize = 4;
+
+/// Where the cursor starts: every list begins with a heading.
+pub(crate) const FIRST_LINE: usize = 1;
 
 /// The search that shows the legend.
 pub(crate) const LEGEND_SEARCH: &str = "signs";
@@ -54,10 +58,13 @@ pub(crate) enum HelpAction {
     OpenAtStart(&'static ShippedPlay),
 }
 
-/// The lines for a search, or all keys if the search is empty. The result is never empty. `beneath` is the view without the help.
+/// The lines for a search, or keys if the search is empty. The result is never empty. `beneath` is the view without the help.
 pub(super) fn lines(search: &str, beneath: &View<'_>) -> Vec<HelpItem> {
     if search.trim().is_empty() {
-        return controls::all_keys(beneath);
+        return match beneath.ui.help_page {
+            HelpPage::AllKeys => controls::all_keys(beneath),
+            HelpPage::Main => controls::essential_keys(beneath),
+        };
     }
     if [LEGEND_SEARCH, "legend", "symbols"].contains(&normalized(search).as_str()) {
         return legend_lines(beneath);
@@ -144,13 +151,8 @@ pub(crate) fn is_question(search: &str) -> bool {
 
 /// The line that the cursor starts on: a key or a statement whose name was typed, or else the first one.
 pub(crate) fn best_line(search: &str, beneath: &View<'_>) -> usize {
-    /// The results of a search begin with a heading.
-    const FIRST_RESULT: usize = 1;
-    if search.trim().is_empty() {
-        return 0;
-    }
-    if is_question(search) {
-        return FIRST_RESULT;
+    if search.trim().is_empty() || is_question(search) {
+        return FIRST_LINE;
     }
     let lines = lines(search, beneath);
     let search = normalized(search);
@@ -160,7 +162,7 @@ pub(crate) fn best_line(search: &str, beneath: &View<'_>) -> usize {
         }
         HelpLine::Group(_) => false,
     };
-    lines.iter().position(is_named).unwrap_or(FIRST_RESULT)
+    lines.iter().position(is_named).unwrap_or(FIRST_LINE)
 }
 
 /// Whether a search names a figure, a section or a term of the paper.

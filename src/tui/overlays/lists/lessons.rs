@@ -13,6 +13,7 @@ pub(crate) const PANE: PaneRow = PaneRow {
     name: "Lessons and plays",
     modes: modes![Mode::Of(Pane::Lessons), Mode::List, Mode::Everywhere],
     sheet: Some(sheet),
+    go: |ui, motion, _, extent| ui.scroll(motion.in_columns(), extent),
     texts: Some(|view| searchable_texts(view.ui)),
     ..PLAIN
 };
@@ -60,15 +61,16 @@ fn sheet(view: &View<'_>) -> Sheet {
     let description = match lines.get(view.ui.pane_scroll(Pane::Lessons).cursor) {
         Some(ListLine::NewCluster) => ABOUT_NEW_CLUSTER.to_owned(),
         Some(ListLine::Play(listed)) => listed.about.clone(),
-        Some(ListLine::Review(question, _)) => {
+        Some(ListLine::Review(question, text)) => {
             let lesson = title_of(question.lesson.name).unwrap_or_default();
-            format!("You gave a wrong answer here, in lesson {lesson}. Enter asks again.")
+            format!("You gave a wrong answer here, in lesson {lesson}. Enter asks again: {text}")
         }
         _ => "Choose with Up and Down; Enter opens it.".to_owned(),
     };
     Sheet {
         rows: rows.collect(),
         description: Some(description),
+        has_columns: true,
         ..Sheet::titled("Lessons and plays")
     }
 }

@@ -1,0 +1,10 @@
+//! The pages of the help.
+
+/// What the help shows. Esc returns from any other page to the main one.
+#[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
+pub(crate) enum HelpPage {
+    /// The results of the search, or the essential keys while it is empty.
+    #[default]
+    Main,
+    AllKeys,
+}
