@@ -212,3 +212,88 @@ fn an_edited_lesson_is_not_replaced_by_its_pipelined_version() {
     let ran = run(&["grade", &folder.word("e.play"), &folder.word("1.play")]);
     assert!(ran.out.starts_with("not allowed"), "{}{}", ran.out, ran.err);
 }
+
+fn grade(words: &[&str]) -> crate::cli::Ran {
+    let exercise = Folder::with(&[("e.play", EXERCISE.as_bytes())]);
+    run(&[&["grade", &exercise.word("e.play")], words].concat())
+}
+
+fn squeezed_lines(text: &str) -> Vec<String> {
+    text.lines().map(|line| line.split_whitespace().collect::<Vec<_>>().join(" ")).collect()
+}
+
+#[test]
+fn the_export_of_a_course_platform_is_graded_and_all_else_in_it_is_named() {
+    let dana = hand_in("Dana", SOLVED);
+    let li = format!("\u{feff}{}", hand_in("Li", SOLVED).replace('\n', "\r\n"));
+    let class = Folder::with(&[
+        ("Dana Ray_12/answer.play", dana.as_bytes()),
+        ("Dana Ray_12/report.pdf", b"%PDF-1.4\n%\xe2\xe3"),
+        ("Dana Ray_12/task.play", EXERCISE.as_bytes()),
+        ("Dana Ray_12/.git/HEAD", b"ref"),
+        ("Eli_3/work.ZIP", b"PK\x03\x04"),
+        ("Flo_4/.DS_Store", b""),
+        ("李_7/Attachment(s)/ANSWER.PLAY.txt", li.as_bytes()),
+        ("__MACOSX/Dana Ray_12/answer.play", b"\0"),
+    ]);
+    let ran = grade(&[&class.word("")]);
+    let expected = [
+        "reached Dana Dana Ray_12/answer.play 2 actions",
+        "reached Li 李_7/Attachment(s)/ANSWER.PLAY.txt 2 actions, as Dana Ray_12/answer.play",
+        "skipped Dana Ray_12/report.pdf: this is not a hand-in",
+        "skipped Dana Ray_12/task.play: this is an exercise, not a hand-in",
+        "skipped Eli_3/: this folder has no hand-in",
+        "skipped Eli_3/work.ZIP: this is an archive; unpack it first",
+        "skipped Flo_4/: this folder has no hand-in",
+        "2 of 2 reached, 5 skipped",
+    ];
+    assert_eq!(squeezed_lines(&ran.out), expected, "{}", ran.err);
+    assert_eq!(ran.code, 0);
+    let json = grade(&["--json", &class.word("")]);
+    assert_eq!((json.code, json.out.lines().count(), json.err.lines().count()), (0, 2, 5));
+    assert!(json.out.contains(r#""file":"Dana Ray_12/answer.play""#), "{}", json.out);
+    let zip = grade(&[&class.word("Eli_3/work.ZIP")]);
+    assert!(zip.code == 1 && zip.out.contains("unpack it first"), "{}", zip.out);
+}
+
+#[test]
+fn a_damaged_hand_in_in_a_subfolder_fails_and_equal_names_are_told_apart() {
+    let (right, damaged) = (hand_in("Ada", SOLVED), hand_in("Bo", "isolte s3\n"));
+    let class = Folder::with(&[
+        ("ada/a.txt", right.as_bytes()),
+        ("bo/a.txt", damaged.as_bytes()),
+        ("cy/a.Play", b""),
+    ]);
+    let ran = grade(&[&class.word("")]);
+    assert_eq!((ran.code, ran.out.lines().last()), (1, Some("1 of 3 reached")), "{}", ran.out);
+    let ran = grade(&[&class.word("ada"), &class.word("bo")]);
+    assert!(ran.out.contains(&class.word("bo")), "{}", ran.out);
+}
+
+#[cfg(unix)]
+#[test]
+fn links_are_followed_once_and_an_unreadable_folder_is_reported() {
+    use std::os::unix::fs::{PermissionsExt, symlink};
+    let right = hand_in("Ada", SOLVED);
+    let files = ["class/ada/a.play", "late/b.play"].map(|name| (name, right.as_bytes()));
+    let folder = Folder::with(&files);
+    for (link, target) in [
+        ("class/ada/up", "../.."),
+        ("class/a", "ada"),
+        ("class/late", "../late"),
+        ("late/self", "."),
+    ] {
+        symlink(target, folder.path(link)).expect("there is room for a link");
+    }
+    let ran = grade(&[&folder.word("class")]);
+    assert!(ran.out.ends_with("2 of 2 reached, 3 skipped\n"), "{}", ran.out);
+    let set_mode =
+        |mode| fs::set_permissions(folder.path("late"), fs::Permissions::from_mode(mode));
+    set_mode(0o000).expect("it is ours");
+    // Root can read any folder.
+    let is_locked = folder.path("late").read_dir().is_err();
+    let ran = grade(&[&folder.word("class")]);
+    set_mode(0o700).expect("it is ours");
+    assert_eq!(ran.out.contains("this folder cannot be read"), is_locked, "{}", ran.out);
+    assert_eq!(ran.code, i32::from(is_locked));
+}

@@ -1,15 +1,18 @@
 //! The `grade` command: prints a verdict for each student's hand-in. `granary::session::course::grading` decides it.
 
+mod class;
+
 use crate::cli::exit::{FAILED, SUCCESS};
 use crate::cli::json::{Record, records};
-use crate::cli::output::Output;
-use crate::cli::sources::{self, LoadError, NamedPlay};
-use anyhow::{Context, Result, anyhow, bail};
+use crate::cli::output::{self, Output};
+use crate::cli::sources::{self, NamedPlay};
+use anyhow::{Result, anyhow, bail};
 use clap::{Args, ValueHint};
+use class::{Class, HandIn};
 use granary::session::course::grading::{Exercise, Grade, Judgement};
 use granary::text::visible;
-use std::collections::BTreeMap;
-use std::ffi::{OsStr, OsString};
+use std::collections::{BTreeMap, BTreeSet};
+use std::ffi::OsString;
 use std::path::Path;
 
 records! {
@@ -32,6 +35,8 @@ pub struct GradeArgs {
     #[arg(value_name = "EXERCISE.play", value_hint = ValueHint::FilePath)]
     pub exercise: OsString,
     /// Files that students saved with W during the task, or folders of them
+    ///
+    /// Subfolders are read too. Their other files are listed as skipped, which does not change the exit code.
     #[arg(value_name = "FILE", required = true, value_hint = ValueHint::FilePath)]
     pub files: Vec<OsString>,
     /// Print a JSON line per file
@@ -41,27 +46,30 @@ pub struct GradeArgs {
     pub json: bool,
 }
 
-/// A student's file, with its grade.
-struct HandIn {
-    /// Sanitized, and without its folder.
-    file_name: String,
-    grade: Grade,
-}
-
 pub fn run(args: &GradeArgs) -> Result<u8> {
     let NamedPlay { name, play, .. } = sources::read(&args.exercise)?;
     let exercise = Exercise::of(play).map_err(|reason| anyhow!("{name}: {}", visible(&reason)))?;
-    let mut files = Vec::new();
+    let mut class = Class::new(&exercise);
     for file_or_folder in &sources::without_system_files(&args.files) {
-        files.extend(files_in(file_or_folder)?);
+        class.add(Path::new(file_or_folder))?;
     }
-    let hand_ins: Vec<_> = files.iter().map(|file| grade_file(&exercise, file)).collect();
+    let Class { mut hand_ins, skipped, .. } = class;
+    if args.json || hand_ins.is_empty() {
+        for line in &skipped {
+            output::print_error(&format!("skipped {line}"));
+        }
+    } else {
+        tell_names_apart(&mut hand_ins);
+    }
+    if hand_ins.is_empty() {
+        bail!("{}: this folder contains no hand-ins", sources::display_name(&args.files[0]));
+    }
     let student_width = column_width(hand_ins.iter().map(|hand_in| student_name(&hand_in.grade)));
-    let file_width = column_width(hand_ins.iter().map(|hand_in| &hand_in.file_name));
+    let file_width = column_width(hand_ins.iter().map(|hand_in| &hand_in.name));
     let mut out = Output::open();
     let mut first_file_by_steps = BTreeMap::new();
     let mut reached_count = 0;
-    for HandIn { file_name, grade } in &hand_ins {
+    for HandIn { name: file_name, grade, .. } in &hand_ins {
         if matches!(grade.outcome, Judgement::Reached(_)) {
             reached_count += 1;
         }
@@ -83,7 +91,12 @@ pub fn run(args: &GradeArgs) -> Result<u8> {
         ));
     }
     if !args.json {
-        out.line(&format!("{reached_count} of {} reached", hand_ins.len()));
+        for line in &skipped {
+            out.line(&format!("{:VERDICT_COLUMNS$}  {line}", "skipped"));
+        }
+        let suffix =
+            if skipped.is_empty() { String::new() } else { format!(", {} skipped", skipped.len()) };
+        out.line(&format!("{reached_count} of {} reached{suffix}", hand_ins.len()));
     }
     out.flush();
     Ok(if reached_count == hand_ins.len() { SUCCESS } else { FAILED })
@@ -95,50 +108,14 @@ fn column_width(names: impl Iterator<Item = impl AsRef<str>>) -> usize {
     widths.filter(|width| *width <= NAME_COLUMNS_MAX).max().unwrap_or(0)
 }
 
-/// The files in a folder, sorted by name and without hidden and system files; or else `file` itself. Extensions are
-/// ignored: mail programs and editors change them, and a skipped file would look like a missing hand-in.
-fn files_in(file: &OsStr) -> Result<Vec<OsString>> {
-    let path = Path::new(file);
-    if !path.is_dir() {
-        return Ok(vec![file.to_owned()]);
+/// Shows the whole path of different files that have the same name, as after `grade exercise.play hand-ins/*`.
+fn tell_names_apart(hand_ins: &mut [HandIn]) {
+    let mut paths_by_name: BTreeMap<_, BTreeSet<_>> = BTreeMap::new();
+    for hand_in in &*hand_ins {
+        paths_by_name.entry(hand_in.name.clone()).or_default().insert(hand_in.path.clone());
     }
-    let entries = path.read_dir().with_context(|| sources::display_name(file))?;
-    let mut files = Vec::new();
-    for entry in entries.flatten() {
-        let is_hidden = entry.file_name().as_encoded_bytes().starts_with(b".");
-        if !is_hidden && !sources::is_system_file(&entry.file_name()) && !entry.path().is_dir() {
-            files.push(entry.path().into_os_string());
-        }
-    }
-    files.sort_unstable();
-    if files.is_empty() {
-        bail!("{}: this folder contains no hand-ins", sources::display_name(file));
-    }
-    Ok(files)
-}
-
-fn grade_file(exercise: &Exercise, file: &OsStr) -> HandIn {
-    let name = Path::new(file).file_name().unwrap_or(file).to_string_lossy();
-    let grade = match sources::read(file) {
-        Ok(named_play) => exercise.grade(&named_play.play),
-        Err(error) => {
-            let outcome = Judgement::Unreadable(unreadable_reason(file, error));
-            Grade { student: None, outcome, steps: Vec::new() }
-        }
-    };
-    HandIn { file_name: visible(&name).into_owned(), grade }
-}
-
-fn unreadable_reason(file: &OsStr, error: LoadError) -> String {
-    // For a letter or a picture, a syntax error would not help.
-    let fails_at_start =
-        error.position.is_none_or(|position| (position.line, position.column) == (1, 1));
-    if fails_at_start && sources::read_bytes(file).is_ok() {
-        return "this is not a play; students save one by pressing W during the task".to_owned();
-    }
-    match error.position {
-        Some(position) => format!("{position}: {}", error.reason),
-        None => error.reason,
+    for hand_in in hand_ins.iter_mut().filter(|hand_in| paths_by_name[&hand_in.name].len() > 1) {
+        hand_in.name = sources::display_name(hand_in.path.as_os_str());
     }
 }
 
