@@ -30,6 +30,8 @@ pub use crate::session::old_names::saved_saving::*;
 /// The first bytes of a saved run, and of one that a search or a test found.
 pub(in crate::session) const SAVED_RUN_PREFIX: &str = "# Saved by granary-tui: what was done";
 pub(in crate::session) const FOUND_RUN_PREFIX: &str = "# Found by granary-tui";
+const CAPTIONS_COMMENT: &str =
+    "# That first line turns automatic captions on. Delete it to show only your own notes.\n";
 const COMMAND_PREFIX: &str = "granary-tui --do ";
 /// The longest command that is offered, in bytes: what shells, chats and readers can still handle.
 pub const LINE_BYTES_MAX: usize = 2000;
@@ -174,7 +176,7 @@ pub fn play_text(simulation: &Simulation, title: &str) -> Result<String, SaveErr
         Some(open) => format!("the play {}", visible(&open.name)),
     };
     let about = open.and_then(|open| open.play.about.as_deref());
-    let mut text = format!("{SAVED_RUN_PREFIX}, from {origin}.\n");
+    let mut text = format!("{SAVED_RUN_PREFIX}, from {origin}.\n{CAPTIONS_COMMENT}");
     text += &saved_header(Some(title), about, simulation.setup());
     let statements = statements_with_notes(simulation)?;
     let expected = expectations(simulation);
@@ -254,7 +256,7 @@ pub(in crate::session) fn statements_since(
     let here = history.here();
     let first_record = history.tree().path(here.branch, steps, here.steps).next();
     let first_tick = first_record.map_or(Tick(0), |record| record.from.tick);
-    let path = history.spell_path(steps, with_notes)?;
+    let path = history.spell_path_of_play(steps, with_notes, simulation.statements())?;
     Ok(statement_texts(folded(first_tick, path, keep_last)))
 }
 

@@ -9,7 +9,7 @@ use super::travel::{Stop, TravelError};
 use super::tree::{BranchId, Moment, PathRecord};
 use crate::raft::ids::Tick;
 use crate::sim::cluster::action::Action;
-use crate::sim::play::statement::Instruction;
+use crate::sim::play::statement::{Instruction, Statement, Text};
 use std::collections::BTreeSet;
 use std::sync::Arc;
 
@@ -24,7 +24,7 @@ pub struct PathInstruction {
     pub tick: Tick,
 }
 
-/// A note or a mark, with the step count of its moment.
+/// A note, a chapter or a mark, with the step count of its moment.
 struct Annotation {
     steps: u64,
     instruction: Instruction,
@@ -45,8 +45,18 @@ impl History {
         from: u64,
         with_notes: bool,
     ) -> Result<Vec<PathInstruction>, TravelError> {
+        self.spell_path_of_play(from, with_notes, &[])
+    }
+
+    /// Like [`Self::spell_path`]. The notes also keep what only the open play knows: its chapters, and each `kv`.
+    pub(crate) fn spell_path_of_play(
+        &self,
+        from: u64,
+        with_notes: bool,
+        play: &[Statement],
+    ) -> Result<Vec<PathInstruction>, TravelError> {
         let mut annotations = self
-            .annotations_on_path(with_notes)
+            .annotations_on_path(with_notes, play)
             .into_iter()
             .filter(|annotation| annotation.steps >= from)
             .peekable();
@@ -97,7 +107,7 @@ impl History {
             end = record.start;
         }
         let with_notes = false;
-        let mut annotations = self.annotations_on_path(with_notes).into_iter().peekable();
+        let mut annotations = self.annotations_on_path(with_notes, &[]).into_iter().peekable();
         let mut path = Vec::new();
         for record in self.tree.path(self.here.branch, 0, end).chain(unfinished) {
             while let Some(annotation) = annotations.next_if(|next| next.steps <= record.start) {
@@ -115,11 +125,14 @@ impl History {
     }
 
     /// The marks on the current path, and optionally the notes, in step order.
-    fn annotations_on_path(&self, with_notes: bool) -> Vec<Annotation> {
+    fn annotations_on_path(&self, with_notes: bool, play: &[Statement]) -> Vec<Annotation> {
         // A reused name marks only the moment that got it last.
         let marks: BTreeSet<_> = self.marks().collect();
         let mut annotations = Vec::new();
-        for (moment, remark) in &self.remarks {
+        let is_chapter = |index: &usize| matches!(play[*index].what, Instruction::Chapter(..));
+        let chapters: BTreeSet<_> = (0..play.len()).filter(is_chapter).collect();
+        let mut last_chapter = None;
+        for (index, (moment, remark)) in self.remarks.iter().enumerate() {
             if !self.has_passed(*moment) {
                 continue;
             }
@@ -127,13 +140,40 @@ impl History {
                 Remark::Name(name) if marks.contains(&(&**name, *moment)) => {
                     Instruction::Mark(Arc::clone(name))
                 }
-                Remark::Note(text) if with_notes => Instruction::Note(Arc::clone(text).into()),
+                Remark::Note(text) if with_notes => {
+                    // A text of the play is directly followed by the position after its statement.
+                    let done = match self.remarks.get(index + 1) {
+                        Some((_, Remark::Played(position))) => play.get(..*position),
+                        _ => None,
+                    };
+                    let statement = done.and_then(<[_]>::last);
+                    let kv = statement.is_some_and(|it| shows_stores_below(&it.what, text));
+                    Instruction::Note(Text { words: Arc::clone(text), kv })
+                }
+                // Any statement stands for its chapter, whose own line may be on a branch that `back` has left.
+                Remark::Played(position) if with_notes => {
+                    let chapter = chapters.range(..*position).next_back();
+                    let Some(new) = chapter.filter(|_| chapter > last_chapter) else { continue };
+                    last_chapter = chapter;
+                    play[*new].what.clone()
+                }
                 _ => continue,
             };
             annotations.push(Annotation { steps: moment.steps, instruction });
         }
         annotations.sort_by_key(|annotation| annotation.steps);
         annotations
+    }
+}
+
+/// Whether the instruction is a text with these words and `kv`.
+fn shows_stores_below(instruction: &Instruction, words: &str) -> bool {
+    match instruction {
+        Instruction::Note(text) | Instruction::Answer(text) | Instruction::Goal(_, text) => {
+            text.kv && *text.words == *words
+        }
+        Instruction::Only(_, instruction) => shows_stores_below(instruction, words),
+        _ => false,
     }
 }
 
