@@ -172,3 +172,29 @@ fn actions_of_a_saved_run_are_not_attributed_to_the_viewer() {
     window.keys("3 P").sees("because you or the play asked for it");
     window.keys("PgUp PgUp PgUp 4 P").sees("because you or the play asked for it");
 }
+
+#[test]
+fn a_saved_play_keeps_its_chapters_and_stores() {
+    let play = "cluster 3\nchapter 0 \"Votes\"\nelect s2\nsettle\nnote \"Same.\"\nmark calm\ncrash s1\n\
+                chapter 7 \"Writes\"\nback calm\nsubmit Oak=7\nsettle\nnote kv \"Same.\"\n";
+    let mut window = TestWindow::playing(play);
+    window.keys("n n N N n n");
+    let saved = granary::session::saved::saving::play_text(&window.app.simulation, "Mine");
+    let saved = saved.expect("it is short");
+    let is_text = |line: &&str| line.starts_with("chapter") || line.starts_with("note");
+    assert_eq!(
+        saved.lines().filter(is_text).collect::<Vec<_>>(),
+        play.lines().filter(is_text).collect::<Vec<_>>()
+    );
+    let (_, rest) = saved.split_once('\n').expect("it has lines");
+    assert!(rest.starts_with("# That first line turns automatic captions on."), "{saved}");
+    assert!(is_saved_run(saved.as_bytes()) && !is_saved_run(rest.as_bytes()));
+}
+
+#[test]
+fn a_student_who_saves_before_the_task_is_told_that_this_is_no_hand_in() {
+    let mut window =
+        TestWindow::playing("cluster 3\ngoal leader s3 \"Make s3 lead.\"\nallow elect\n");
+    window.keys("t").app.saved("mine.play", Ok(()));
+    window.sees("not a hand-in: n leads to the task").keys("n n").sees("Make s3 lead.");
+}

@@ -36,7 +36,7 @@ pub struct Texts {
 /// The text to show at a moment.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Page {
-    /// The play's `about`, before it begins.
+    /// The play's title and `about`, before it begins.
     Introduction,
     /// The play is on its way to the text at this index, or with `None` to its end.
     Way(Option<usize>),
@@ -382,7 +382,7 @@ impl Simulation {
     }
 
     fn is_at_introduction(&self) -> bool {
-        self.story.position() == 0 && self.story.has_introduction() && self.is_in_play()
+        self.story.position() == 0 && self.has_texts() && self.is_in_play()
     }
 
     /// The index of the text that describes this moment.

@@ -19,7 +19,7 @@ tick
 #[test]
 fn a_play_opens_paused_before_its_first_statement() {
     let mut window = TestWindow::playing(STORY).sized(120, 40);
-    window.sees("PAUSED").misses("A story");
+    window.sees("PAUSED").sees("A story").misses("first look");
     assert_eq!(window.view().now(), Tick(0));
     assert!(window.app.simulation.feed().is_empty());
     assert!(!window.app.has_work());
@@ -183,7 +183,7 @@ fn a_play_announces_its_end_and_can_start_over() {
     let first = window.shown();
     window.keys(". . . . . . . .");
     assert_eq!(window.answer(), "this is the end of the play: R goes back, L lists more");
-    window.keys("R").sees("started again from the beginning").keys("Esc");
+    window.keys("R").sees("started again from the beginning");
     window.app.ui.status = None;
     // Only the footer differs: it offers u to return to the previous run.
     let without_keys =

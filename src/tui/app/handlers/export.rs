@@ -5,6 +5,8 @@
 use crate::raft::text::visible;
 use crate::session::TaskState;
 use crate::session::saved::saving::{open_at_end, replay_line, replay_statements, saved_text};
+use crate::sim::play::Play;
+use crate::sim::play::lesson::task;
 use crate::tui::app::recording::{cast, frames_so_far, picture};
 use crate::tui::context::words;
 use crate::tui::parsers::path;
@@ -243,6 +245,8 @@ impl App {
             && let Some(summary) = self.task_summary()
         {
             format!("saved {name}: {summary}")
+        } else if self.simulation.play().is_some_and(|(open, _)| is_hand_out(&open.play)) {
+            format!("not a hand-in: n leads to the task; saved as {name}")
         } else if self.ui.preferences.in_browser {
             format!("saved as {name}; to open it, drop it on this page")
         } else if self.simulation.history().tree().branch_count() > 1 {
@@ -251,6 +255,12 @@ impl App {
             format!("saved as {name}: {}", open_at_end(name))
         }
     }
+}
+
+/// Whether the play is an exercise without its solution, as students get it.
+fn is_hand_out(play: &Play) -> bool {
+    let first_task = (0..play.statements.len()).find_map(|index| task(&play.statements, index));
+    first_task.is_some_and(|task| task.solution.is_empty())
 }
 
 fn hand_in_file(student: &str) -> Result<String, String> {

@@ -153,7 +153,8 @@ fn rows_of_page(view: &View<'_>, page: Page) -> Vec<SheetRow> {
         Page::Way(_) => vec![SheetRow::Bright(animation_text(view))],
         Page::LeftStory => left_story_rows(view),
         Page::Introduction => match simulation.play() {
-            Some((play, _)) => paragraphs(&introduction(play)),
+            Some((open, _)) if open.play.about.is_none() => paragraphs(invitation(open)),
+            Some((open, _)) => paragraphs(&introduction(open)),
             None => Vec::new(),
         },
         Page::Saved(0) => paragraphs(&saved_run_introduction(simulation)),
@@ -174,6 +175,16 @@ fn rows_of_page(view: &View<'_>, page: Page) -> Vec<SheetRow> {
             rows.extend(task::rows(view));
             rows
         }
+    }
+}
+
+/// The first page of a play that has no summary.
+fn invitation(open: &OpenPlay) -> &'static str {
+    let first_text = open.play.statements.iter().find(|statement| statement.what.words().is_some());
+    if first_text.is_some_and(|statement| statement.what.is_goal()) {
+        "Press n to see your task."
+    } else {
+        "Press n to begin."
     }
 }
 
