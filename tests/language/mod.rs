@@ -3,6 +3,7 @@
 //! Most cases are in golden files: an input line, with its result indented below it.
 
 mod limits;
+mod recovery;
 mod round_trip;
 
 use crate::lines;

@@ -68,7 +68,7 @@ pub use observations::Observations;
 pub(crate) use parse::{Source, parse_line_from};
 pub use parse::{parse_bytes, parse_line, parse_play};
 #[doc(hidden)]
-pub use parse::{parse_play_with_defaults, with_lf_line_ends};
+pub use parse::{parse_play_with_defaults, syntax_errors, with_lf_line_ends};
 pub use parse_error::{ParseError, ParseErrorKind};
 pub use run::Run;
 pub use runner::{BUDGET, NoObserver, Observer, Verdict, run_play};

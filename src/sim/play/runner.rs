@@ -190,7 +190,7 @@ impl<'a> PlayRunner<'a> {
         }
         self.script.begin(statement, &self.run);
         loop {
-            match self.script.next(&self.run)? {
+            match self.script.next(&self.run).map_err(|failure| failure.quoting(statement))? {
                 ScriptStep::Do { instruction, .. } => self.run_instruction(&instruction)?,
                 ScriptStep::Tell(text) => match &statement.what {
                     Instruction::Ask(question) => self.observer.asked(self.position, question),

@@ -7,6 +7,8 @@
 //! A statement that takes several calls keeps its intermediate state in `StatementState`, which [`Script::next`] handles.
 
 use super::condition::Condition;
+use super::parse_error::escape_and_truncate;
+use super::print::statement_text;
 use super::run::Run;
 use super::statement::{Instruction, Statement};
 use crate::raft::node::event::words::ticks;
@@ -78,6 +80,20 @@ pub enum Failure {
     /// An `until` timed out after `max` ticks; `unmet` describes the actual state.
     #[error("gave up after {}: {unmet}", ticks(*.max))]
     NotWithin { max: u64, unmet: String },
+}
+
+impl Failure {
+    /// Adds the expectation that has failed, if the statement is one. The actual state alone may not look wrong.
+    pub(crate) fn quoting(self, statement: &Statement) -> Self {
+        const QUOTED_CHARS_MAX: usize = 120;
+        match (self, &statement.what) {
+            (Self::Unmet(actual), Instruction::Expect(_) | Instruction::Only(..)) => {
+                let quoted = escape_and_truncate(&statement_text(statement), QUOTED_CHARS_MAX);
+                Self::Unmet(format!("{actual}, so `{quoted}` fails"))
+            }
+            (failure, _) => failure,
+        }
+    }
 }
 
 impl Script {

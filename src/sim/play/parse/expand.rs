@@ -106,20 +106,33 @@ impl<'t> Expander<'t> {
 
     fn check_limits(&self, position: SourcePosition) -> Result<(), ParseError> {
         if self.statements.len() >= STATEMENTS_MAX {
-            let message = format!(
-                "the play is too long: the limit is {STATEMENTS_MAX} statements, including repetitions"
-            );
-            return Err(ParseError::impossible(position, message));
+            return Err(too_long(position));
         }
         if self.bytes > REPEATED_BYTES_MAX {
-            let mebibytes = REPEATED_BYTES_MAX / (1024 * 1024);
-            let message = format!(
-                "the play is too large: the limit is {mebibytes} MiB of statements, including repetitions"
-            );
-            return Err(ParseError::impossible(position, message));
+            return Err(too_large(position));
         }
         Ok(())
     }
+}
+
+fn too_long(position: SourcePosition) -> ParseError {
+    let message = format!(
+        "the play is too long: the limit is {STATEMENTS_MAX} statements, including repetitions"
+    );
+    ParseError::impossible(position, message)
+}
+
+fn too_large(position: SourcePosition) -> ParseError {
+    let mebibytes = REPEATED_BYTES_MAX / (1024 * 1024);
+    let message = format!(
+        "the play is too large: the limit is {mebibytes} MiB of statements, including repetitions"
+    );
+    ParseError::impossible(position, message)
+}
+
+/// Whether the error is about the size of the whole play, so that every later statement would repeat it.
+pub(super) fn is_over_limit(error: &ParseError) -> bool {
+    [too_long(error.place), too_large(error.place)].contains(error)
 }
 
 /// The size that a token counts for: its text and one separator.

@@ -2,8 +2,9 @@
 //!
 //! [`pasted`] undoes copy-and-paste damage, [`mod@outline`] splits the text into statements, and [`expand`] unrolls `repeat`
 //! and substitutes `$i`. A small function per verb, in [`super::verbs`], then parses each statement with a [`cursor`]. No
-//! input causes a panic.
+//! input causes a panic. [`recovery`] finds further errors.
 
+mod advice;
 pub(super) mod condition;
 pub(super) mod cursor;
 mod expand;
@@ -12,7 +13,9 @@ mod fields;
 pub(super) mod header;
 mod outline;
 mod pasted;
+mod pieces;
 mod quoting;
+mod recovery;
 pub(super) mod scope;
 mod typed;
 mod words;
@@ -33,6 +36,7 @@ use header::read_header;
 use outline::{Outline, OutlineItem, is_keyword, outline};
 use pasted::normalize;
 pub use pasted::with_lf_line_ends;
+pub use recovery::syntax_errors;
 use scope::Scope;
 pub(crate) use typed::Source;
 
@@ -44,10 +48,18 @@ pub fn parse_play(text: &str) -> Result<Play, ParseError> {
 pub fn parse_play_with_defaults(text: &str, defaults: &Setup) -> Result<Play, ParseError> {
     check_size(text.len())?;
     let normalized = normalize(text);
-    let tokens = tokens(&normalized);
+    parse_normalized(&normalized, defaults).map_err(|error| with_advice(text, &normalized, error))
+}
+
+fn parse_normalized(text: &str, defaults: &Setup) -> Result<Play, ParseError> {
+    let tokens = tokens(text);
     let outline = outline(&tokens);
-    let result = read_play(&normalized, &tokens, &outline, defaults);
-    earliest_error(result, outline.error).map_err(|error| quoting::suggest_quotes(text, error))
+    let result = read_play(text, &tokens, &outline, defaults);
+    earliest_error(result, outline.error)
+}
+
+fn with_advice(text: &str, normalized: &str, error: ParseError) -> ParseError {
+    advice::advise(normalized, quoting::suggest_quotes(text, error))
 }
 
 /// Parses the part of the text that the outline covers.

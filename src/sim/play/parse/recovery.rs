@@ -1,0 +1,171 @@
+//! Finds the syntax errors after the first: blanks out the faulty statement, and parses the text again.
+//!
+//! Other statements may depend on the one that is gone. An error that its absence could explain is not reported.
+
+use super::expand::is_over_limit;
+use super::pasted::normalize;
+use super::pieces::{Piece, index_at, pieces, statement_at};
+use super::{check_size, parse_normalized, with_advice};
+use crate::sim::cluster::settings::Setup;
+use crate::sim::play::names::node_word;
+use crate::sim::play::parse_error::{ParseError, ParseErrorKind};
+use crate::sim::play::verbs::Verb;
+use std::collections::BTreeSet;
+use std::ops::Range;
+
+const ERRORS_MAX: usize = 10;
+/// How often the text is parsed at most. Errors that are not reported take a round too.
+const ROUNDS_MAX: usize = 100;
+
+/// For each group of verbs: the verbs whose statements may be out of place without one of them.
+const DEPENDENTS: [(&[&str], &[&str]); 4] = [
+    (&["ask"], &["answer"]),
+    (&["answer"], &["ask"]),
+    (&["goal", "allow", "need", "hint", "solve"], &["goal", "allow", "need", "hint", "solve"]),
+    (&["repeat", "end"], &["end"]),
+];
+/// The verbs that can add a server to a cluster.
+const ADDS_SERVERS: [&str; 2] = ["add", "learner"];
+
+/// Up to ten syntax errors of a play. The first is that of [`super::parse_play`]; the others are sorted by position.
+pub fn syntax_errors(text: &str) -> Vec<ParseError> {
+    if let Err(error) = check_size(text.len()) {
+        return vec![error];
+    }
+    let normalized = normalize(text);
+    let pieces = pieces(&normalized);
+    let rounds = if looks_like_play(&pieces) { ROUNDS_MAX } else { 1 };
+    let mut is_removed = vec![false; pieces.len()];
+    let mut doubts = Doubts::default();
+    let mut errors = Vec::new();
+    let mut result = parse_normalized(&normalized, &Setup::default());
+    for _ in 0..rounds {
+        let Err(error) = result else { break };
+        let Some(index) = index_at(&pieces, error.place).filter(|_| !is_over_limit(&error)) else {
+            errors.push(error);
+            break;
+        };
+        let statement = intended_statement(&pieces, index);
+        is_removed[statement.clone()].fill(true);
+        result = parse_normalized(&blank_out(&normalized, &pieces, &is_removed), &Setup::default());
+        // Only a missing `end` belongs to no statement, and so outlasts the removal.
+        if result.as_ref().is_err_and(|next| *next == error) {
+            if !doubts.verbs.contains("end") {
+                errors.push(error);
+            }
+            break;
+        }
+        if !doubts.explain(&error, &pieces[index]) {
+            errors.push(error);
+        }
+        if errors.len() == ERRORS_MAX {
+            break;
+        }
+        let is_in_header = pieces[..statement.start]
+            .iter()
+            .zip(&is_removed)
+            .all(|(piece, is_removed)| *is_removed || piece.verb().is_some_and(Verb::is_header));
+        doubts.add(&pieces[statement.start], is_in_header);
+    }
+    if let [_, later @ ..] = &mut errors[..] {
+        later.sort_by_key(|error| error.place);
+    }
+    errors.into_iter().map(|error| with_advice(text, &normalized, error)).collect()
+}
+
+/// Whether a third of the first statements begin with a verb. For a letter or a trace, one error says it all.
+fn looks_like_play(pieces: &[Piece<'_>]) -> bool {
+    let first = &pieces[..pieces.len().min(ROUNDS_MAX)];
+    let is_of_play =
+        |piece: &&Piece<'_>| piece.likely_verb().is_some() || piece.text.contains("\" |");
+    3 * first.iter().filter(is_of_play).count() >= first.len()
+}
+
+/// The statement of the piece at `index`, with the later lines that its author probably meant as part of it.
+fn intended_statement(pieces: &[Piece<'_>], index: usize) -> Range<usize> {
+    let Range { start, mut end } = statement_at(pieces, index);
+    if pieces[end - 1].ends_in_string
+        && let Some(distance) = pieces[end..].iter().position(|piece| piece.text.contains('"'))
+        && let Some((before_quote, _)) = pieces[end + distance].text.split_once('"')
+        && !before_quote.ends_with([' ', '='])
+    {
+        end += distance + 1;
+    }
+    let is_question = pieces[start].likely_verb() == Some("ask");
+    let is_continuation = |piece: &&Piece<'_>| {
+        piece.text.starts_with(['|', '"', '*']) || (is_question && piece.likely_verb().is_none())
+    };
+    start..end + pieces[end..].iter().take_while(is_continuation).count()
+}
+
+/// Replaces the removed pieces with spaces, so that all positions stay the same.
+fn blank_out(text: &str, pieces: &[Piece<'_>], is_removed: &[bool]) -> String {
+    let mut output = String::with_capacity(text.len());
+    let mut copied = 0;
+    for (piece, _) in pieces.iter().zip(is_removed).filter(|(_, is_removed)| **is_removed) {
+        output.push_str(&text[copied..piece.bytes.start]);
+        output.extend(piece.text.chars().map(|_| ' '));
+        copied = piece.bytes.end;
+    }
+    output + &text[copied..]
+}
+
+/// What the removed statements may have provided.
+#[derive(Default)]
+struct Doubts {
+    /// The verbs whose statements may now be out of place.
+    verbs: BTreeSet<&'static str>,
+    /// The names of requests and marks, each as its [`stem`].
+    names: BTreeSet<String>,
+    servers: bool,
+    /// The header may lack a setting, or have taken in one from the statements below it.
+    settings: bool,
+}
+
+impl Doubts {
+    fn add(&mut self, removed: &Piece<'_>, is_in_header: bool) {
+        let verb = removed.likely_verb();
+        let may_be = |verbs: &[&str]| verb.is_none_or(|verb| verbs.contains(&verb));
+        for (_, dependents) in DEPENDENTS.iter().filter(|(verbs, _)| may_be(verbs)) {
+            self.verbs.extend(*dependents);
+        }
+        // Any statement may have been the only one in a `repeat`.
+        self.verbs.insert("repeat");
+        if is_in_header {
+            self.settings = true;
+            self.verbs.insert("preset");
+        }
+        let words: Vec<_> =
+            removed.text.split(|c: char| !c.is_alphanumeric() && !"_-.$".contains(c)).collect();
+        self.servers |= may_be(&["cluster"])
+            || may_be(&ADDS_SERVERS)
+            || words.iter().any(|word| ADDS_SERVERS.contains(word));
+        let after_as = words.iter().skip_while(|word| !word.eq_ignore_ascii_case("as"));
+        let of_mark = words.iter().filter(|_| may_be(&["mark"]));
+        let names = after_as.skip(1).chain(of_mark.skip(1));
+        self.names.extend(names.map(|name| stem(name).to_owned()));
+    }
+
+    /// Whether a removed statement could be the cause of this error in `piece`.
+    fn explain(&self, error: &ParseError, piece: &Piece<'_>) -> bool {
+        let word = piece.word_at(error.place);
+        let verb = piece.verb().map_or("", |verb| verb.word);
+        if error.place == piece.position {
+            let closes_block = piece.text == "}" && self.verbs.contains("end");
+            return closes_block || self.verbs.contains(verb);
+        }
+        // A server is also part of a field such as `next.s6`.
+        if word.to_lowercase().split('.').any(|part| node_word(part).is_some()) {
+            return self.servers;
+        }
+        let is_contradiction = matches!(error.fault, ParseErrorKind::Impossible(_));
+        (word.contains("$i") && (self.servers || self.verbs.contains("end")))
+            || (verb == "set" && is_contradiction && self.settings)
+            || (!stem(&word).is_empty() && self.names.contains(stem(&word)))
+    }
+}
+
+/// A name without its number, which may come from `$i`.
+fn stem(name: &str) -> &str {
+    name.trim_end_matches("$i").trim_end_matches(|c: char| c.is_ascii_digit())
+}
