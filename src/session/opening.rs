@@ -115,6 +115,8 @@ impl At {
 impl Simulation {
     /// Starts going to a moment of the open play; [`Self::continue_opening`] does the work.
     pub fn open_at(&mut self, at: At) {
+        // A recording that was made into a lesson is not narrated, which would hide its questions and tasks.
+        let at = if at == At::StartWithStory && self.is_lesson() { At::Start } else { at };
         self.player.opening = Some(Box::new(Opening::At(at)));
     }
 
@@ -194,7 +196,8 @@ impl Simulation {
         *budget -= steps;
         match self.work(steps) {
             Some(StatementOutcome::Failed { statement, failure }) => {
-                Err(OpenError::Failed { place: statement.place, why: failure.to_string() })
+                let why = failure.quoting(&statement).to_string();
+                Err(OpenError::Failed { place: statement.place, why })
             }
             _ => Ok(()),
         }

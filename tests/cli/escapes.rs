@@ -83,7 +83,7 @@ fn escapes_in_error_messages_are_printed_as_plain_text() {
         {
             let ran = run_with(&["run", "-"], play.as_bytes());
             assert!(matches!(ran.code, 0 | 2), "{}: {}", case.name, ran.err);
-            check(&case, &ran, 1);
+            check(&case, &ran, granary::play::syntax_errors(&play).len().max(1));
         }
         let word = word(&case);
         for words in [

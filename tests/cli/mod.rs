@@ -16,6 +16,7 @@ mod imports;
 mod lessons;
 mod man;
 mod manual;
+mod own_plays;
 mod pictures;
 pub mod readme;
 mod refusals;
@@ -118,7 +119,9 @@ impl Folder {
     pub fn with(files: &[(&str, &[u8])]) -> Self {
         let folder = Self(tempfile::tempdir().expect("there is room for a folder"));
         for (name, bytes) in files {
-            std::fs::write(folder.path(name), bytes).expect("there is room for a file");
+            let path = folder.path(name);
+            std::fs::create_dir_all(path.with_file_name("")).expect("there is room for a folder");
+            std::fs::write(path, bytes).expect("there is room for a file");
         }
         folder
     }

@@ -7,7 +7,7 @@ use crate::cli::wrap::paragraph;
 use anyhow::{Context, Result, anyhow, bail};
 use clap::{Args, ValueHint};
 use granary::node::RULES;
-use granary::play::{Instruction, parse_play};
+use granary::play::{Instruction, Play, parse_play};
 use granary::session::course::grading::Exercise;
 use granary::session::{BUDGET, CHALLENGES, LESSONS, NoObserver, SHIPPED, Verdict, run_play};
 use granary::text::visible;
@@ -59,6 +59,15 @@ fn print_play(name: &OsStr) -> Result<u8> {
     Ok(SUCCESS)
 }
 
+/// Why `grade` would not accept the play's own solution. `None` if it would, or if the play is not an exercise.
+pub fn objection_to_solution(play: &Play) -> Option<String> {
+    if !play.statements.iter().any(|statement| statement.what.is_goal()) {
+        return None;
+    }
+    let objection = Exercise::of(play.clone()).ok()?.objection_to_solution()?;
+    Some(format!("its own solution would not be accepted: {objection}"))
+}
+
 /// Prints an exercise up to its solution. Fails if the solution does not reach the goal, which nobody would notice
 /// otherwise.
 fn print_exercise(file: &OsStr) -> Result<u8> {
@@ -70,10 +79,8 @@ fn print_exercise(file: &OsStr) -> Result<u8> {
     if let Verdict::Failed { place: position, failure } = verdict {
         bail!("{name}:{position}: {failure}");
     }
-    if let Ok(exercise) = Exercise::of(play.clone())
-        && let Some(objection) = exercise.objection_to_solution()
-    {
-        bail!("{name}: its own solution would not be accepted: {objection}");
+    if let Some(objection) = objection_to_solution(&play) {
+        bail!("{name}: {objection}");
     }
     let first_solution_step =
         play.statements.iter().find(|statement| matches!(statement.what, Instruction::Solve(_)));

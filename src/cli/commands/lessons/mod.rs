@@ -7,6 +7,7 @@ pub mod worksheet;
 
 use crate::cli::exit::SUCCESS;
 use crate::cli::output::Output;
+use crate::cli::sources::{self, NamedPlay};
 use crate::cli::wrap::paragraph;
 use anyhow::{Result, anyhow, bail};
 use clap::Args;
@@ -17,8 +18,11 @@ use granary::play::statement::ANSWER_LETTERS;
 use granary::play::verbs::instruction_text;
 use granary::play::{Instruction, Play, Question, Statement, parse_play};
 use granary::session::simulation::OpenPlay;
-use granary::session::{CHALLENGES, LESSONS, ShippedPlay, Simulation};
+use granary::session::{
+    BUDGET, CHALLENGES, LESSONS, NoObserver, ShippedPlay, Simulation, Verdict, run_play,
+};
 use granary::text::visible;
+use std::ffi::OsStr;
 
 const LECTURE: &str = include_str!("../../../../assets/lecture.txt");
 
@@ -26,11 +30,11 @@ const LECTURE: &str = include_str!("../../../../assets/lecture.txt");
 pub struct LessonsArgs {
     /// Print the guide for lecturers: a lecture of 45 minutes, and every question with its answer
     ///
-    /// With the name of a lesson or challenge, such as figure-8, or with `all`: each of its texts, what to say to
+    /// With the name of a lesson or challenge, such as figure-8, your own file, or `all`: each of its texts, what to say to
     /// a wrong answer, and why the right one is right.
     #[arg(long, value_name = "LESSON", num_args = 0..=1, default_missing_value = PLAN)]
     guide: Option<String>,
-    /// Print the questions of a lesson, or of `all`, as a sheet for students
+    /// Print the questions of a lesson, a file or `all` as a sheet for students
     #[arg(long, value_name = "LESSON", conflicts_with = "guide")]
     hand_out: Option<String>,
 }
@@ -75,6 +79,8 @@ pub fn print_guide(name: &str) -> Result<u8> {
     if [PLAN, "lecture"].contains(&name) {
         LECTURE.lines().for_each(|line| out.line(line));
         print_questions(&mut out)?;
+    } else if let Some(own) = read_own_play(name)? {
+        print_answer_key(own, &mut out);
     } else {
         print_lessons(name, &mut out)?;
     }
@@ -99,11 +105,49 @@ fn print_questions(out: &mut Output) -> Result<()> {
 
 /// Prints the questions of a lesson, or those of [`ALL`], as sheets for students.
 fn print_worksheets(name: &str) -> Result<u8> {
+    if let Some(own) = read_own_play(name)? {
+        return worksheet::print(vec![(&own.name, own.play)]);
+    }
     let mut plays = Vec::new();
     for Lesson { shipped, .. } in select(name)? {
         plays.push((shipped.name, parse_shipped(shipped)?));
     }
     worksheet::print(plays)
+}
+
+/// Reads the user's file, if `name` means one. It must run without a failure, or its answers could be false.
+fn read_own_play(name: &str) -> Result<Option<NamedPlay>> {
+    let arg = OsStr::new(name);
+    let may_be_file =
+        name.contains('.') || (sources::exists(arg) && sources::built_in(arg).is_none());
+    if !may_be_file || select(name).is_ok() {
+        return Ok(None);
+    }
+    let own = sources::read(arg)?;
+    match run_play(&own.play, BUDGET, &mut NoObserver).1 {
+        Verdict::Held => Ok(Some(own)),
+        Verdict::Failed { place, failure } => bail!("{}:{place}: {failure}", own.name),
+        Verdict::OverBudget { place, .. } => bail!("{}:{place}: it takes too long", own.name),
+    }
+}
+
+/// Prints the guide to the user's play, and then the right letters, numbered as on its worksheet.
+fn print_answer_key(NamedPlay { name, play, .. }: NamedPlay, out: &mut Output) {
+    out.line(play.title.as_ref().unwrap_or(&name));
+    if let Some(about) = &play.about {
+        paragraph("", about, out);
+    }
+    let mut answers = Vec::new();
+    for statement in &play.statements {
+        if let Instruction::Ask(question) = &statement.what {
+            answers.push(format!("{}{}", answers.len() + 1, ANSWER_LETTERS[question.right]));
+        }
+    }
+    print_texts(OpenPlay::new("", play), out);
+    if !answers.is_empty() {
+        out.line("");
+        paragraph("Answers: ", &answers.join(", "), out);
+    }
 }
 
 /// A lesson or a challenge, as the guide lists it.
@@ -154,7 +198,7 @@ fn print_lessons(name: &str, out: &mut Output) -> Result<()> {
         out.line(&format!("{kind} {number}: {}", play.title.as_deref().unwrap_or_default()));
         out.line(&format!("granary-tui {}", shipped.name));
         paragraph("", play.about.as_deref().unwrap_or_default(), out);
-        print_texts(OpenPlay::new("", play), out);
+        print_texts(OpenPlay { shipped: Some(shipped), ..OpenPlay::new("", play) }, out);
     }
     Ok(())
 }
@@ -167,12 +211,15 @@ fn parse_shipped(shipped: &ShippedPlay) -> Result<Play> {
 fn print_texts(open_play: OpenPlay, out: &mut Output) {
     let mut simulation = Simulation::open(open_play);
     let mut number = 0;
-    while simulation.begin_next_of_play() {
+    while let Some(next) = simulation.next_of_play().cloned() {
+        simulation.begin_next_of_play();
         simulation.run_until_idle();
         let Some((open_play, statements_done)) = simulation.play() else { return };
         let statements = &open_play.play.statements;
-        let index = statements_done - 1;
-        let instruction = &statements[index].what;
+        // At its end, a play skips what has no step of its own, such as the hints of a task without a solution.
+        let index = statements[..statements_done].iter().rposition(|statement| *statement == next);
+        let index = index.expect("the statement has just run");
+        let Some(instruction) = next.what.under(simulation.view().rules()) else { continue };
         let Some(text) = instruction.words() else { continue };
         number += 1;
         out.line("");
@@ -180,7 +227,10 @@ fn print_texts(open_play: OpenPlay, out: &mut Output) {
         if let Instruction::Ask(question) = instruction {
             print_choices(question, out);
         }
-        if let Some(event) = simulation.deciding_event(index) {
+        // In a user's play, the latest event may have nothing to do with the question.
+        if open_play.shipped.is_some()
+            && let Some(event) = simulation.deciding_event(index)
+        {
             paragraph("     Why: ", &simulation.explain(event).to_string(), out);
         }
         if let Some(task) = task(statements, index) {
@@ -210,5 +260,7 @@ fn print_task(statements: &[Statement], task: &Task<'_>, out: &mut Output) {
             instruction => instruction_text(instruction),
         })
         .collect();
-    paragraph("     Solution: ", &solution.join("; "), out);
+    if !solution.is_empty() {
+        paragraph("     Solution: ", &solution.join("; "), out);
+    }
 }

@@ -5,6 +5,7 @@ pub mod records;
 mod report;
 mod requests;
 
+use super::plays::objection_to_solution;
 use super::wal::file as wal_file;
 use crate::cli::behaviour_hint::behaviour_hint;
 use crate::cli::exit::{FAILED, SUCCESS, USAGE_ERROR};
@@ -56,11 +57,14 @@ pub fn run(args: &RunArgs) -> u8 {
 fn print_errors(errors: &[anyhow::Error], args: &RunArgs) {
     let mut out = Output::open();
     for error in errors {
-        output::print_error(&format!("{error:#}"));
+        sources::print_errors("", error);
         if args.json
             && let Some(load_error) = error.downcast_ref::<LoadError>()
         {
             out.json(&report::load_error_json(load_error));
+            for later in load_error.later_errors() {
+                out.json(&report::load_error_json(&later));
+            }
         }
     }
     if args.files.len() > 1 {
@@ -151,6 +155,9 @@ fn run_named_play(mut named_play: NamedPlay, args: &RunArgs, out: &mut Output) -
     let passed = finish_report(&mut report, &run, verdict, None, args);
     if !passed && let Some(hint) = behaviour_hint(&named_play.play, args.budget) {
         output::print_error(&format!("{}: {hint}", named_play.name));
+    }
+    if passed && let Some(objection) = objection_to_solution(&named_play.play) {
+        output::print_error(&format!("{}: warning: {objection}", named_play.name));
     }
     let fails_strict = args.strict && !named_play.play.expects();
     (run, passed && !fails_strict)

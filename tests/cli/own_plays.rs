@@ -1,0 +1,65 @@
+//! What a teacher sees who writes a play: its first page, its errors, and its answer key.
+
+use crate::cli::{Folder, run, run_with};
+
+const EXERCISE: &str = "title \"Oak takes over\"\ncluster 3\nelect s1\nsettle\n\
+                        goal leader s3 \"Make s3 lead.\"\nallow elect\nhint \"Try t.\"\n";
+
+#[test]
+fn a_play_without_a_summary_opens_on_its_title_and_offers_n_first() {
+    let from_recording = format!("# Saved by granary-tui: what was done\n{EXERCISE}");
+    for (play, invitation) in [
+        (EXERCISE, "Press n to see your task."),
+        (&from_recording, "Press n to see your task."),
+        ("title \"Oak takes over\"\ntick 3\nnote \"Quiet.\"", "Press n to begin."),
+    ] {
+        let frame = run_with(&["-", "--print", "--size", "80x24"], play.as_bytes()).out;
+        assert!(frame.contains("Oak takes over") && frame.contains(invitation), "{frame}");
+        assert!(frame.lines().last().is_some_and(|keys| keys.starts_with(" n ")), "{frame}");
+    }
+}
+
+#[test]
+fn run_warns_of_a_solution_that_the_task_forbids() {
+    let strict = format!("{EXERCISE}solve: elect s3\nsolve: settle\n");
+    let ran = run_with(&["run", "-"], strict.as_bytes());
+    assert!(ran.code == 0 && ran.err.contains("does not allow `settle`"), "{}", ran.err);
+    let fair = strict.replace("allow elect", "allow elect settle");
+    assert_eq!(run_with(&["run", "-"], fair.as_bytes()).err, "");
+}
+
+#[test]
+fn every_command_lists_all_syntax_errors() {
+    let folder = Folder::with(&[("my.play", b"cluster 3\nelct s1\nsettle\ncrash s4\n")]);
+    let file = folder.word("my.play");
+    for command in [&["run"][..], &["--print"], &["plays", "--hand-out"], &["lessons", "--guide"]] {
+        let ran = run(&[command, &[&file]].concat());
+        assert_eq!((ran.code, ran.err.lines().count()), (2, 2), "{}", ran.err);
+        assert!(ran.err.contains("my.play:4:7: "), "{}", ran.err);
+    }
+    assert_eq!(run(&["run", "--json", &file]).out.matches(r#""record":"mistake""#).count(), 2);
+}
+
+#[test]
+fn a_failed_expectation_is_quoted() {
+    let play = b"elect s2\nsettle\nrepeat 3: expect s$i role=follower\n";
+    let quote = ", so `expect s2 role=follower` fails";
+    assert!(run_with(&["run", "-"], play).out.contains(quote));
+    assert!(run_with(&["-", "--print", "--at", "end"], play).err.contains(quote));
+}
+
+#[test]
+fn a_teachers_own_questions_get_a_sheet_and_an_answer_key() {
+    let questions = "ask \"Who leads?\" | \"s2\" \"It never asked.\" | *\"s1\"\nanswer \"s1 does.\"\n\
+                     ask \"Which term?\" | *\"One\" | \"Two\"\nanswer \"The first.\"\ngoal";
+    let play = EXERCISE.replace("goal", questions);
+    let wrong = play.replace("settle", "expect leader s2");
+    let folder = Folder::with(&[("My Quiz.play", play.as_bytes()), ("w.play", wrong.as_bytes())]);
+    let key = run(&["lessons", "--guide", &folder.word("My Quiz.play")]).out;
+    for part in ["* B  s1", "It never asked.", "Make s3 lead.", "Hint: Try t.", "Answers: 1B, 2A"] {
+        assert!(key.contains(part), "{part}: {key}");
+    }
+    let sheet = run(&["lessons", "--hand-out", &folder.word("My Quiz.play")]).out;
+    assert!(sheet.contains("2  Which term?") && !sheet.contains("never asked"), "{sheet}");
+    assert_eq!(run(&["lessons", "--guide", &folder.word("w.play")]).code, 2);
+}
