@@ -1,6 +1,6 @@
 //! Chaos: random faults and requests, one at a time and slowly enough to follow.
 //!
-//! It only chooses ordinary actions, so the history, time travel and saved runs know nothing of it. Its choices depend on the
+//! It only chooses ordinary actions, so time travel and replays need to know nothing of it. Its choices depend on the
 //! run's seed and on the cluster, but not on the speed of the clock. Unlike [`crate::sim::fuzz`], it is not looking for bugs.
 
 use crate::raft::ids::{NodeId, NodeSet, Tick};
@@ -9,8 +9,12 @@ use crate::raft::rng::{Purpose, SeededRng};
 use crate::sim::cluster::action::{
     Heal, NetworkAction, NodeAction, NodeSelector, Request, RequestTarget,
 };
-use crate::sim::cluster::{Action, ClusterView, NodeView};
+use crate::sim::cluster::event::{Cause, EventId, Fact};
+use crate::sim::cluster::{Action, ClusterEvent, ClusterView, NodeView};
 use crate::sim::explain::Facts;
+use crate::sim::history::{History, Moment};
+use std::collections::BTreeMap;
+use std::ops::RangeInclusive;
 
 /// The ticks between two checks of whether the cluster has settled.
 const CHECK_TICKS: u64 = 2;
@@ -60,8 +64,42 @@ pub(crate) struct Chaos {
     acted_at: Tick,
     next_check: Tick,
     is_resting: bool,
-    /// What it did last, such as `crashed the leader, s2`.
-    pub(crate) report: Option<String>,
+    /// What it did last, such as `crashed the leader, s2`, and the moment after that.
+    pub(crate) report: Option<(String, Moment)>,
+}
+
+/// The actions that chaos has performed, so that the user is not blamed for them.
+#[derive(Clone, Debug, Default)]
+pub(crate) struct ChaosActions {
+    /// The events of each action, by the moment after it. Branches reuse the numbers of events.
+    events: BTreeMap<Moment, RangeInclusive<EventId>>,
+}
+
+impl ChaosActions {
+    /// Records the action that has just ended, with its events.
+    pub(super) fn record(&mut self, history: &History, events: RangeInclusive<EventId>) {
+        self.events.insert(history.tree().owner(history.here()), events);
+    }
+
+    pub(super) fn ends_at(&self, history: &History, moment: Moment) -> bool {
+        self.events.contains_key(&history.tree().owner(moment))
+    }
+
+    /// The first event of the action that caused this one, if chaos performed it.
+    pub(super) fn origin(&self, history: &History, event: &ClusterEvent) -> Option<EventId> {
+        if event.cause != Cause::Hand {
+            return None;
+        }
+        self.events.iter().rev().find_map(|(moment, events)| {
+            (events.contains(&event.id) && history.has_passed(*moment)).then(|| *events.start())
+        })
+    }
+
+    /// Whether chaos is the only reason for an event. Requests, restarts and consequences have reasons of their own.
+    pub(super) fn is_reason(&self, history: &History, event: &ClusterEvent) -> bool {
+        !matches!(event.fact, Fact::Asked { .. } | Fact::Restarted { .. })
+            && self.origin(history, event) == Some(event.id)
+    }
 }
 
 /// An action, and its description in the past tense.
@@ -87,7 +125,7 @@ impl Chaos {
     }
 
     /// Returns the action to perform now, if it is time for one.
-    pub(crate) fn next_action(&mut self, facts: &Facts<'_>) -> Option<Action> {
+    pub(crate) fn next_action(&mut self, facts: &Facts<'_>) -> Option<Choice> {
         let now = facts.view.now();
         let has_gone_back = now < self.acted_at || self.idle_ticks(now) > REST_TICKS;
         if has_gone_back {
@@ -103,10 +141,9 @@ impl Chaos {
         if !has_rested {
             return None;
         }
-        let (action, report) = self.choose(facts)?;
+        let choice = self.choose(facts)?;
         self.acted_at = now;
-        self.report = Some(report);
-        Some(action)
+        Some(choice)
     }
 
     fn choose(&mut self, facts: &Facts<'_>) -> Option<Choice> {

@@ -3,7 +3,7 @@
 //! Statements are queued and then run in slices ([`Simulation::work`]), so that a long one never delays a key. `begin`
 //! and `read` only queue. Time travel is in [`super::moments`].
 
-use super::chaos::Chaos;
+use super::chaos::{Chaos, ChaosActions};
 use super::course::lesson::Student;
 use super::course::shipped::ShippedPlay;
 use super::feed::reports::Reports;
@@ -26,7 +26,6 @@ use crate::sim::play::requests::RequestLog;
 use crate::sim::play::script::{Failure, ScriptStep};
 use crate::sim::play::statement::{Instruction, Play, Statement};
 use crate::sim::play::{Source, parse_line, parse_line_from};
-use std::collections::BTreeMap;
 use std::sync::Arc;
 
 #[doc(hidden)]
@@ -47,8 +46,7 @@ pub struct Simulation {
     pub(super) undone_at: Option<Moment>,
     /// Set while chaos is on.
     pub(crate) chaos: Option<Chaos>,
-    /// The faults that chaos has caused, each with the moment after it. Branches reuse the numbers of events.
-    pub(crate) chaos_faults: BTreeMap<EventId, Vec<Moment>>,
+    pub(super) chaos_actions: ChaosActions,
     names: NamesInUse,
     /// The logs that the user entered to start this run. If servers cannot hold them, the run starts with empty ones.
     pub(crate) own_logs: Option<Logs>,
@@ -113,7 +111,7 @@ impl Simulation {
             following: None,
             undone_at: None,
             chaos: None,
-            chaos_faults: BTreeMap::new(),
+            chaos_actions: ChaosActions::default(),
             names: NamesInUse::default(),
             own_logs: None,
             journal: Journal::default(),
@@ -186,6 +184,14 @@ impl Simulation {
         self.take_over_from_processes();
         let has_woken_servers = self.leave_story();
         self.player.queue_action(action, has_woken_servers);
+    }
+
+    /// Notes that chaos chose the action that has just ended. `previous` is the last event before it.
+    pub(crate) fn attribute_to_chaos(&mut self, previous: EventId) {
+        let events = self.feed().newest_first().map(|event| event.id);
+        if let Some(first) = events.take_while(|id| *id > previous).last() {
+            self.chaos_actions.record(&self.history, first..=self.view().last_event());
+        }
     }
 
     /// Queues automatic ticks, unless other work is pending. Consecutive ones are undone together. In the past, this

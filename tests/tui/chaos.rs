@@ -3,7 +3,9 @@
 use crate::tui::live::{LiveWindow, SECOND};
 use crate::tui::window::TestWindow;
 use granary::cluster::Setup;
+use granary::cluster::event::Cause;
 use granary::play::parse_play;
+use granary::session::saved::journal::{FileChange, whole_text};
 use granary::session::saved::saving::play_text;
 use granary::session::{At, OpenPlay, Simulation};
 
@@ -162,4 +164,66 @@ fn the_prompt_and_the_menu_turn_it_on_and_off() {
         .sees("CHAOS")
         .pass(60);
     assert!(window.view().last_request().0 > 0 && window.app.ui.follows_leader);
+}
+
+#[test]
+fn an_action_that_was_undone_is_no_longer_reported() {
+    let mut window = chaos(7, 2).sized(120, 30);
+    while !window.shown().contains("Chaos cut off") {
+        window.pass(1);
+    }
+    window.keys("space u").sees("undone: partition").keys("space").misses("Chaos cut").pass(1);
+    window.misses("Chaos cut");
+}
+
+#[test]
+fn a_restored_session_tells_its_actions_from_those_of_the_user() {
+    let authors = |simulation: &Simulation| -> Vec<_> {
+        let by_hand = simulation.feed().newest_first().filter(|it| it.cause == Cause::Hand);
+        by_hand.map(|it| [simulation.cause_in_words(it), simulation.explain(it).because]).collect()
+    };
+    let mut window = chaos(3, 4);
+    let mut file = String::new();
+    for turn in 0..200 {
+        window.pass(1);
+        if turn == 120 {
+            let causes = authors(&window.app.simulation);
+            assert!(causes.iter().all(|[cause, _]| cause == "chaos caused it"), "{causes:?}");
+            window.keys("u u u").line("crash all");
+        }
+        match window.app.simulation.write_down() {
+            Some(FileChange::Whole(text)) => file = text,
+            Some(FileChange::Tail { from, text }) => file.replace_range(from.., &text),
+            None => {}
+        }
+    }
+    let expected = authors(&window.app.simulation);
+    for author in ["you asked for it", "chaos caused it"] {
+        assert!(expected.iter().any(|[_, because]| because.starts_with(author)), "{expected:?}");
+    }
+    for text in [file, whole_text(&window.app.simulation)] {
+        let mut restored = Simulation::from_session(&text).expect("it is a session");
+        restored.finish_opening().expect("it is the same run");
+        assert_eq!(authors(&restored), expected);
+    }
+}
+
+#[test]
+fn it_acts_and_says_so_while_the_user_steps() {
+    let mut running = chaos(3, 1);
+    run_to(&mut running, 90, 1);
+    for key in ["s", "e"] {
+        let mut window = chaos(3, 1);
+        let mut answers = Vec::new();
+        while window.view().now().0 < 90 {
+            answers.push(window.keys(key).answer());
+        }
+        for report in ["chaos sent", "chaos cut off"] {
+            assert!(answers.iter().any(|it| it.starts_with(report)), "{key}: {answers:?}");
+        }
+        if key == "s" {
+            assert_eq!(answers.len(), 90);
+            assert_eq!(window.view().trace_hash(), running.view().trace_hash());
+        }
+    }
 }

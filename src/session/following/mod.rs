@@ -21,6 +21,8 @@ use crate::sim::play::Instruction;
 use kept_steps::{action_bytes, step_bytes_max};
 use std::collections::VecDeque;
 
+const BY_CHAOS: &str = "chaos caused it";
+
 /// The state of following server processes.
 #[derive(Clone, Debug, Default)]
 pub(super) struct Following {
@@ -223,9 +225,8 @@ impl Simulation {
     /// Why an event happened: `reason` for its actor, unless chaos or the processes have a reason of their own.
     #[doc(hidden)]
     pub fn because(&self, event: &ClusterEvent, reason: impl FnOnce(Actor) -> String) -> String {
-        let mut moments = self.chaos_faults.get(&event.id).into_iter().flatten();
-        if moments.any(|moment| self.history.has_passed(*moment)) {
-            return "chaos caused it".to_owned();
+        if self.chaos_actions.is_reason(&self.history, event) {
+            return BY_CHAOS.to_owned();
         }
         let actor = self.actor(event);
         if actor == Actor::RealServers
@@ -239,6 +240,9 @@ impl Simulation {
     /// What led to an event, in words.
     #[doc(hidden)]
     pub fn cause_in_words(&self, event: &ClusterEvent) -> String {
+        if self.chaos_actions.origin(&self.history, event).is_some() {
+            return BY_CHAOS.to_owned();
+        }
         self.because(event, |actor| since(event.cause, actor))
     }
 

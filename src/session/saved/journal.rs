@@ -427,7 +427,11 @@ impl SessionWriter {
                 ));
             }
         }
-        self.numbers.advance_to(Moment { branch, steps: record.end });
+        let end = Moment { branch, steps: record.end };
+        if simulation.chaos_actions.ends_at(&simulation.history, end) {
+            self.write_line(SessionLine::ByChaos);
+        }
+        self.numbers.advance_to(end);
         self.ends.resize(self.ends.len().max(branch.0 + 1), (0, RunSummary::default()));
         self.ends[branch.0] = (record.end, record.to);
     }

@@ -10,6 +10,7 @@ use crate::session::opening::{OpenError, SLICE_STEPS};
 use crate::session::player::QueuedStatement;
 use crate::session::simulation::{OpenPlay, Simulation};
 use crate::sim::cluster::Action;
+use crate::sim::cluster::event::EventId;
 use crate::sim::explain::logs::Logs;
 use crate::sim::history::Moment;
 use crate::sim::play::names::NamesInUse;
@@ -32,6 +33,8 @@ pub(in crate::session) struct SessionReplay {
     is_joined: bool,
     /// The next line was inserted by the program, not asked for.
     takes_over: bool,
+    /// The last event before the newest line of statements.
+    previous_event: EventId,
     /// The steps at which runs were started over.
     started_over_at: Vec<u64>,
     /// The last step of a narrated saved run.
@@ -136,6 +139,7 @@ impl SessionReplay {
         match SessionLine::read(line) {
             SessionLine::Joined => self.is_joined = true,
             SessionLine::TakesOver => self.takes_over = true,
+            SessionLine::ByChaos => simulation.attribute_to_chaos(self.previous_event),
             SessionLine::Focus(focus) => self.focus = Some(focus.to_owned()),
             SessionLine::Played(position) => simulation.advance_play(Some(position)),
             SessionLine::Mark(name) => simulation.mark(name),
@@ -167,6 +171,7 @@ impl SessionReplay {
         let joined = std::mem::take(&mut self.is_joined);
         let takes_over = std::mem::take(&mut self.takes_over);
         let statements = parse_statements(line, simulation)?;
+        self.previous_event = simulation.view().last_event();
         simulation.reserve_names(&statements);
         for statement in statements {
             if let Instruction::Mark(name) = &statement.what {

@@ -28,6 +28,8 @@ pub(super) enum SessionLine<'a> {
     Joined,
     /// The next statement was inserted by the program, and is not shown.
     TakesOver,
+    /// Chaos chose the previous statement.
+    ByChaos,
     /// Goes to the moment after a step.
     BackTo(u64),
     /// A mark whose name the language cannot spell.
@@ -80,6 +82,7 @@ impl fmt::Display for SessionLine<'_> {
             Self::HeaderEnd => write!(f, "{DATA_PREFIX}done"),
             Self::Joined => write!(f, "{DATA_PREFIX}joined"),
             Self::TakesOver => write!(f, "{DATA_PREFIX}takes over"),
+            Self::ByChaos => write!(f, "{DATA_PREFIX}chaos"),
             Self::Mark(name) => write!(f, "{DATA_PREFIX}mark {name}"),
             Self::Played(position) => write!(f, "{DATA_PREFIX}played {position}"),
             Self::StartedOver(step) => write!(f, "{DATA_PREFIX}left {step}"),
@@ -120,6 +123,7 @@ impl<'a> SessionLine<'a> {
             "done" => Self::HeaderEnd,
             "joined" => Self::Joined,
             "takes" => Self::TakesOver,
+            "chaos" => Self::ByChaos,
             "mark" => Self::Mark(rest),
             "played" => Self::Played(number(words.next())?),
             "left" => Self::StartedOver(number(words.next())?),

@@ -1,7 +1,6 @@
-//! Starts and stops [`Chaos`], and performs its actions while the clock runs.
+//! Starts and stops [`Chaos`], and performs its actions as time passes.
 
 use crate::session::chaos::Chaos;
-use crate::sim::cluster::event::Fact;
 use crate::tui::overlays::lists::actions::chaos_obstacle;
 use crate::tui::state::tick_clock::is_readable;
 use crate::tui::state::{App, Pane};
@@ -44,31 +43,36 @@ impl App {
             self.ui.say(format!("chaos is off: it is not available {reason}"));
             return ticks;
         }
-        let action = chaos.next_action(&self.simulation.facts());
-        let idle_ticks = chaos.idle_ticks(self.simulation.view().now());
-        let chaos = self.simulation.chaos.insert(chaos);
-        let (Some(action), Some(report)) = (action, &chaos.report) else {
+        let choice = chaos.next_action(&self.simulation.facts());
+        let Some((action, report)) = choice else {
+            let idle_ticks = chaos.idle_ticks(self.simulation.view().now());
+            self.simulation.chaos = Some(chaos);
             return ticks.min(idle_ticks);
         };
 
-        // Now has the report if it is on the screen, which leaves the key bar visible.
+        // While the clock runs, Now has the report if it is on the screen, which leaves the key bar visible.
         let is_in_now = self.layout.place(Pane::Now).is_some() && !self.ui.presents;
         let has_warning = self.ui.status.as_ref().is_some_and(|status| status.is_alarm);
-        if !is_in_now && !has_warning && is_readable(self.ui.preferences.speed()) {
+        let needs_status =
+            !self.ui.is_running || (!is_in_now && is_readable(self.ui.preferences.speed()));
+        if needs_status && !has_warning {
             self.ui.say(format!("chaos {report}"));
         }
         let last_event = self.simulation.view().last_event();
         self.simulation.begin(action);
         self.work(ACTION_STEPS_MAX);
-        let events =
-            self.simulation.feed().newest_first().take_while(|event| event.id > last_event);
-        if let Some(first) = events.last()
-            && !matches!(first.fact, Fact::Asked { .. } | Fact::Restarted { .. })
-        {
-            let event = first.id;
-            let moment = self.simulation.history().here();
-            self.simulation.chaos_faults.entry(event).or_default().push(moment);
-        }
+        self.simulation.attribute_to_chaos(last_event);
+        chaos.report = Some((report, self.simulation.history().here()));
+        self.simulation.chaos = Some(chaos);
         0
+    }
+
+    /// Gives chaos its turn before a tick or a step by hand. Returns whether it has acted.
+    pub(super) fn let_chaos_step(&mut self) -> bool {
+        if self.ui.alarm.is_some() || self.simulation.has_requested_work() {
+            return false;
+        }
+        self.ui.is_running = false;
+        self.let_chaos_act(1) == 0
     }
 }

@@ -39,6 +39,11 @@ impl App {
         movement: fn(&mut Simulation) -> Result<(), TravelError>,
         action: Action,
     ) {
+        // An action of chaos counts as a step. A tick still follows it, unless that would dismiss a new alarm.
+        let has_chaos_acted = self.let_chaos_step();
+        if has_chaos_acted && (matches!(action, Action::Step(_)) || self.ui.alarm.is_some()) {
+            return;
+        }
         let will_fork = !self.simulation.goes_on_as_before() && self.would_fork(action);
         self.travel(movement);
         if will_fork && self.ui.status.is_none() {
@@ -50,7 +55,7 @@ impl App {
     pub fn fork(&mut self) {
         self.ui.alarm = None;
         self.simulation.fork();
-        self.ui.say("your later actions will not be repeated: B shows them");
+        self.ui.say("the later actions will not be repeated: B shows them");
     }
 
     pub fn tick_back(&mut self) {

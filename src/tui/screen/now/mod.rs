@@ -94,8 +94,9 @@ fn draw(view: &View<'_>, area: Rect, buffer: &mut Buffer) {
 
 /// What chaos did last. While it is at work, this takes the place of the offers.
 fn chaos_report<'a>(view: &View<'a>) -> Option<&'a str> {
-    let report = view.simulation.chaos.as_ref()?.report.as_deref();
-    report.filter(|_| view.ui.is_running && !view.simulation.is_in_past())
+    let (report, moment) = view.simulation.chaos.as_ref()?.report.as_ref()?;
+    let is_current = view.simulation.history().has_passed(*moment) && !view.simulation.is_in_past();
+    (view.ui.is_running && is_current).then_some(report)
 }
 
 /// Whether a setting has changed, or a fault has begun, since the last deletion.
