@@ -566,3 +566,17 @@ fn answer(window: &TestWindow, question: &str) -> String {
     };
     answers.iter().flat_map(granary::explain::why::Answer::lines).collect::<Vec<_>>().join("\n")
 }
+
+#[test]
+fn a_peek_at_a_follower_does_not_name_the_leader() {
+    let mut window = TestWindow::of(3);
+    window.line("elect s1; settle").keys(": peek s3 city").sees("not the leader: peek city");
+}
+
+#[test]
+fn the_logs_offer_z_only_if_it_would_zoom_them() {
+    let mut window = TestWindow::of(3).sized(120, 30);
+    window.line("elect s1; settle; submit name=alice city=paris color=blue day=monday pet=parrot");
+    window.line("settle").sees("z shows all").keys("Tab").misses("z shows all");
+    window.keys("2").sees("z shows all").keys(":").misses("z shows all");
+}

@@ -150,8 +150,12 @@ pub(in crate::sim::play) fn take_serial(
     Ok(Some(Serial { client, number: cursor.need_count()? }))
 }
 
-/// A request as written after `submit`, or with its own verb if it has one.
+/// A request as written after `submit`, or with its own verb if it has one. It does not say which server is asked.
 pub fn request_text(request: &Request) -> String {
+    // This is the only statement that cannot leave its server out.
+    if let Request::Peek { key } = request {
+        return format!("peek{}", (KEY.write)(key));
+    }
     let instruction = Instruction::act(Action::Submit(RequestTarget::Leader, request.clone()));
     match write_submit(&instruction) {
         Some(arguments) => arguments.trim_start().to_owned(),

@@ -7,8 +7,10 @@ use super::table::Table;
 use super::{deleted, priorities};
 use crate::raft::ids::Index;
 use crate::raft::log::Payload;
-use crate::tui::context::{View, words};
+use crate::tui::context::{View, keymap, words};
+use crate::tui::state::Pane;
 use crate::tui::toolkit::heading::Heading;
+use crate::tui::toolkit::input::Key;
 use crate::tui::toolkit::pen::{Pen, cells, columns};
 use ratatui::buffer::Buffer;
 use ratatui::layout::Rect;
@@ -166,7 +168,10 @@ fn legend(view: &View<'_>, table: &Table<'_>, width: u16) -> Line<'static> {
     let mut commands = table.rows.iter().flat_map(|row| &row.cells).map(|(_, cell)| &cell.command);
     let is_abridged =
         hidden_count > 0 || commands.any(|it| it.is_empty() || it.contains(theme.signs.more));
-    if is_abridged && table.style.kind == TableKind::Panes && table.area.width > WIDTH_FOR_TITLES {
+    let zooms_logs = table.style.kind == TableKind::Panes
+        && view.ui.focused_pane() == Pane::Logs
+        && keymap::meaning(Key::char('z'), view).is_some();
+    if is_abridged && zooms_logs && table.area.width > WIDTH_FOR_TITLES {
         add(Span::styled("z", theme.loud().bold()), &[" shows all"]);
     }
     line
