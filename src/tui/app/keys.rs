@@ -1,11 +1,11 @@
 //! What a key does. [`App::press`] has the stages that a key passes through, in their order.
 
-use super::bindings::conditions::ONLY_OWN;
+use super::bindings::conditions::{ONLY_OWN, shows_answers};
 use super::handlers::delivery::SenderAnswer;
 use crate::raft::ids::NodeId;
 use crate::sim::history::Moment;
 use crate::tui::context::keymap::{self, KeyKind, ResolvedKey};
-use crate::tui::state::{App, Pane, WarnedKey};
+use crate::tui::state::{App, Mode, Pane, WarnedKey};
 use crate::tui::toolkit::input::{self, Key, KeyCode, script};
 use crate::tui::toolkit::pace::HELD_MAX;
 
@@ -51,7 +51,7 @@ impl App {
             self.completions_are_stale = true;
             return;
         }
-        let key = self.plain_form(key);
+        let key = self.page_key(key).unwrap_or_else(|| self.plain_form(key));
 
         // 2. After `<` has asked whose message to deliver, the key may be the answer. Any other key closes that question and
         // keeps its usual meaning.
@@ -109,6 +109,37 @@ impl App {
             && self.ui.opened_pane() == Some(Pane::Help)
             && keymap::meaning(twin, &self.view()).is_none();
         if is_text { key } else { twin }
+    }
+
+    /// In a play, `n` for Right and `N` for Left, if the arrow has nothing else to do.
+    fn page_key(&self, key: Key) -> Option<Key> {
+        let is_forward = key == Key::plain(KeyCode::Right);
+        if !is_forward && key != Key::plain(KeyCode::Left) {
+            return None;
+        }
+        let (ui, view) = (&self.ui, self.view());
+        if !view.key_modes().contains(&Mode::Play) || ui.opened_pane().is_some() || ui.zoom {
+            return None;
+        }
+        let is_free = if shows_answers(&view) {
+            // The arrows select an answer. Only a lecturer gets past the last one, because a clicker has no other keys.
+            let is_on_last = ui.selected_answer.map(|answer| answer + 1) == view.open_choices();
+            if is_forward { ui.presents && is_on_last } else { ui.selected_answer.is_none() }
+        } else {
+            // A stray arrow must not take the user away from their own experiment.
+            let is_reading = ui.is_on_text() || self.simulation.is_in_play();
+            is_reading
+                && match ui.focused_pane() {
+                    Pane::Why => false,
+                    Pane::Logs if ui.on_entry => false,
+                    Pane::Logs if is_forward => {
+                        ui.is_text_focused || ui.presents || view.last_index().0 == 0
+                    }
+                    Pane::Logs | Pane::Network | Pane::Store => true,
+                    _ => ui.is_text_focused,
+                }
+        };
+        is_free.then(|| Key::char(if is_forward { 'n' } else { 'N' }))
     }
 
     fn meaning_of(&self, key: Key) -> KeyMeaning {

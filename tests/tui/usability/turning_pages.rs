@@ -179,3 +179,25 @@ fn arrows_and_space_work_in_role_play() {
     window.keys("space").misses("Right.").line("deliver s2->s3 vote");
     window.misses("A ▸").keys("Enter").sees("answer first").keys("Down Enter").sees("You said");
 }
+
+#[test]
+fn right_and_left_turn_the_pages_unless_they_have_another_job() {
+    let mut window = TestWindow::playing(LESSON);
+    window.keys("Right").sees("First text.").keys("Right").sees("Who leads next");
+    window.keys("Left").sees("First text.").keys("Right Right Right Right Right Left");
+    assert_eq!(window.app.simulation.guessed(2), None);
+    window.sees("Who leads next").keys("Enter").sees("It was s1.");
+    assert_eq!(window.app.simulation.guessed(2), Some(1));
+    window.keys("2 Right").sees("It was s1.");
+    assert!(window.app.ui.on_entry);
+}
+
+#[test]
+fn the_arrows_alone_go_through_the_lecture_and_back() {
+    let mut window = TestWindow::shipped("lecture");
+    window.app.present_lecture();
+    let has_ended = (0..400).any(|_| window.keys("Right").answer().contains("end of the lecture"));
+    assert!(has_ended, "{}", window.shown());
+    let is_back = (0..400).any(|_| window.keys("Left").answer() == "this is the first text");
+    assert!(is_back, "{}", window.shown());
+}

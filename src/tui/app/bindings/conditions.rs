@@ -44,7 +44,7 @@ pub(super) fn shows_text_of_play(view: &View<'_>) -> bool {
 }
 
 /// Whether the answers to a question are on the screen.
-pub(super) fn shows_answers(view: &View<'_>) -> bool {
+pub(in crate::tui::app) fn shows_answers(view: &View<'_>) -> bool {
     view.open_choices().is_some()
         && matches!(view.top_pane(), Some(Pane::Text | Pane::Be))
         && !view.ui.zoom
