@@ -107,7 +107,7 @@ fn enter_on_a_server_starts_its_election() {
     assert_eq!(logs(&window), ["1 1 3 4:city=Oslo"; 5].join(" / "));
     window.keys("X").sees("These logs can occur").keys("Down Enter").line("tick 3");
     assert_eq!(window.view().leader(), None);
-    window.keys("u u").sees("These logs can occur");
+    window.keys("u u u").sees("These logs can occur");
     assert_eq!(logs(&window), SLIDE);
 }
 
@@ -290,4 +290,22 @@ fn the_suggested_logs_can_be_read_whatever_their_keys_are() {
 fn long_logs_show_where_they_diverge() {
     let log = |term: &str| format!("{}{}", "1 ".repeat(20), format!("{term} ").repeat(40));
     with_logs(&format!("{} / {} / {}", log("2"), log("3"), log("3"))).sees("20 21");
+}
+
+#[test]
+fn n_plays_each_election_to_the_result_that_its_answer_gives() {
+    for (text, winners) in [
+        (SLIDE, &[true, false, true, false, true][..]),
+        ("Ann: 1 2 / Bob: 1", &[true, false]),
+        ("leader for term 8: 1 4 / a: 1 4 / b: -", &[true, true, false]),
+        ("1 1", &[true]),
+    ] {
+        let mut window = with_logs(text);
+        for (server, wins) in (1..).zip(winners) {
+            read_to_end(window.keys(&format!("{server} Enter")));
+            assert_eq!(window.view().leader(), wins.then_some(NodeId(server)), "{text}");
+            window.sees(&format!("s{server} {}", if *wins { "wins" } else { "cannot win" }));
+            window.keys("X").sees("Answers");
+        }
+    }
 }

@@ -25,7 +25,6 @@ pub(crate) enum Command {
 
 /// What the pane asks of the window.
 pub(crate) enum Request {
-    StartElection(NodeId),
     /// Opens the play with this text as a new run, with a server selected.
     Play(String, Option<NodeId>),
     Analyse(Logs),
@@ -84,7 +83,9 @@ impl AnswersPane {
             }
             Item::Shown(row) => {
                 return match row.subject {
-                    Subject::Election(server) => Some(Request::StartElection(server)),
+                    Subject::Election(server) => {
+                        play(self.answers.election_play(server), Some(server))
+                    }
                     Subject::Occurrence => play(self.answers.origin_play(), None),
                     Subject::Entries(term, first, last) => {
                         play(self.answers.loss_play(term, first, last), None)
@@ -157,7 +158,7 @@ impl AnswersPane {
         let name = self.answers.logs().name(server);
         let is_on_election = self.subject() == Some(Subject::Election(server));
         is_on_election.then(|| {
-            Request::Say(format!("{name}: Enter starts its election, Right shows its repair"))
+            Request::Say(format!("{name}: Enter plays its election, Right shows its repair"))
         })
     }
 

@@ -261,7 +261,10 @@ fn election_row(logs: &Logs, tree: &LogTree, server: NodeId) -> Row {
         2 if total == 2 => "votes from both servers".to_owned(),
         count if count == total => format!("votes from all {total} servers"),
         _ if votes.is_enough() => format!("votes from {voters}"),
-        _ => format!("only {voters} vote for it: {}", describe_refusals(logs, tree, server)),
+        _ => format!(
+            "only {voters} vote for it: {}",
+            describe_refusals(tree, server, |servers| logs.joined(servers))
+        ),
     };
     let text = format!("{:<3}  {reason}", verdict.word());
     Row {
@@ -275,14 +278,18 @@ fn election_row(logs: &Logs, tree: &LogTree, server: NodeId) -> Row {
 }
 
 /// Why the servers that refuse to vote for a candidate do so.
-fn describe_refusals(logs: &Logs, tree: &LogTree, candidate: NodeId) -> String {
+pub(super) fn describe_refusals(
+    tree: &LogTree,
+    candidate: NodeId,
+    names: impl Fn(NodeSet) -> String,
+) -> String {
     let own = tree.log(candidate);
     let longer = tree.servers_where(|log| log.term == own.term && log > own);
     let later = tree.servers_where(|log| log.term > own.term);
     let clause = |servers: NodeSet, singular: &str, plural: &str| match servers.len() {
         0 => None,
-        1 => Some(format!("{}{singular}", logs.joined(servers))),
-        _ => Some(format!("{}{plural}", logs.joined(servers))),
+        1 => Some(format!("{}{singular}", names(servers))),
+        _ => Some(format!("{}{plural}", names(servers))),
     };
     let clauses = [
         clause(longer, "'s log is longer", " have longer logs"),

@@ -13,6 +13,8 @@ use std::collections::BTreeSet;
 
 /// The settings that leave out the no-op and the skipping of terms, as the answers do. Every play here has them.
 const COMMON_SETTINGS: [&str; 2] = ["set noop off", "set backtrack one"];
+/// The settings for a run that the user may carry on from the given logs.
+const PRESET_SETTINGS: [&str; 1] = ["set pipeline off"];
 /// The settings with which a play controls every election, and every entry that a follower gets.
 const ROUND_SETTINGS: [&str; 3] = ["set pipeline off", "set election off", "set batch 1"];
 /// The settings for a repair by a leader that has just been elected.
@@ -32,10 +34,8 @@ impl Answers {
     ///
     /// The play is invalid if servers cannot even hold these logs, for example because the terms in a log decrease.
     pub fn preset_play(&self) -> String {
-        let mut lines = header(Self::TITLE, self.logs.servers.len(), &["set pipeline off"]);
-        // The next election is for the term in the leader's label.
-        let before_label = self.logs.leader_term().map(|term| Term(term.0.saturating_sub(1)));
-        let term = self.term().max(before_label.unwrap_or_default());
+        let mut lines = header(Self::TITLE, self.logs.servers.len(), &PRESET_SETTINGS);
+        let term = self.preset_term();
         if let Some(state) = &self.state {
             lines.extend(presets(state, term));
         } else {
@@ -45,6 +45,46 @@ impl Answers {
             }
         }
         lines.join("\n") + "\n"
+    }
+
+    /// The term in which the servers start, so that the next election is for the term in the leader's label.
+    fn preset_term(&self) -> Term {
+        let before_label = self.logs.leader_term().map(|term| Term(term.0.saturating_sub(1)));
+        self.term().max(before_label.unwrap_or_default())
+    }
+
+    /// The text of a play in which this server starts the next election. The error says why there is none.
+    #[cfg(feature = "tui")]
+    pub(crate) fn election_play(&self, candidate: NodeId) -> Result<String, String> {
+        let state = self.possible_state()?;
+        let title = format!("Can {candidate} win?");
+        let mut script = Script::new(&self.logs, state, &title, &PRESET_SETTINGS);
+        script.lines.extend(presets(state, self.preset_term()));
+        let term = self.preset_term().next();
+        let votes = state.tree.votes(candidate);
+        let (count, needed, total) = (votes.counted().len(), votes.needed(), state.tree.logs.len());
+        script.line(format!("elect {candidate}"));
+        if total == 1 {
+            script.note(&format!("{candidate} wins term {term}: its own vote is a majority."));
+            return Ok(script.text());
+        }
+        script.note(&format!(
+            "{candidate} asks for votes in term {term}. It needs {needed} of {total}, including its own."
+        ));
+        script.line(format!("deliver {candidate}->* vote all"));
+        script.note(&if count == total {
+            format!("No log is more up to date than {candidate}'s, so every server votes for it.")
+        } else {
+            let reasons = super::answers::describe_refusals(&state.tree, candidate, joined);
+            format!("A server refuses if its log is more up to date than {candidate}'s: {reasons}.")
+        });
+        script.line(format!("deliver *->{candidate} vote-reply all"));
+        script.note(&if votes.is_enough() {
+            format!("{candidate} wins term {term} with votes from {}.", joined(votes.counted()))
+        } else {
+            format!("{candidate} cannot win: it has {count} of the {needed} votes that it needs.")
+        });
+        Ok(script.text())
     }
 
     /// The text of a play that produces these logs from empty ones. The error says why there is none.

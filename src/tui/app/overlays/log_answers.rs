@@ -3,7 +3,6 @@
 use crate::raft::ids::NodeId;
 use crate::session::{OpenPlay, Simulation};
 use crate::sim::cluster::Setup;
-use crate::sim::cluster::action::NodeAction;
 use crate::sim::explain::logs::{Analysis, Answers, Logs, preset_warning};
 use crate::sim::play::parse_play;
 use crate::tui::answers::{AnswersPane, Canvas, Command, Request};
@@ -109,10 +108,6 @@ impl App {
         let Some(pane) = &mut self.ui.answers else { return };
         let area = below_heading(self.layout.reading.unwrap_or_default());
         match pane.handle(command, Canvas { theme: &self.ui.preferences.theme, area }) {
-            Some(Request::StartElection(server)) => {
-                self.ui.selected = server;
-                self.on_node(NodeAction::Elect);
-            }
             Some(Request::Play(text, selected)) => self.play_answer(&text, selected),
             Some(Request::Analyse(logs)) => self.analyse(logs),
             Some(Request::Say(message)) => self.ui.say(message),
@@ -123,7 +118,11 @@ impl App {
     fn play_answer(&mut self, text: &str, selected: Option<NodeId>) {
         match open_play_text(text) {
             Ok(simulation) => {
+                // If the play starts from the user's logs, its session can bring their answers back.
+                let has_same_start = simulation.setup().presets == self.simulation.setup().presets;
+                let own_logs = self.simulation.own_logs.clone().filter(|_| has_same_start);
                 self.switch_to(simulation);
+                self.simulation.own_logs = own_logs;
                 self.ui.plays_answer = true;
                 self.next_text();
                 if let Some(server) = selected {
