@@ -90,13 +90,31 @@ fn a_misspelled_command_is_named() {
 }
 
 #[test]
-fn a_question_gets_three_answers_and_the_titles_of_more() {
+fn an_unsure_help_numbers_five_choices_and_prints_the_chosen_one() {
+    let question = "can I get the marks of my class as a spreadsheet";
+    let ran = run(&["help", question]);
+    assert!(ran.code == 0 && ran.out.contains("such as -1"), "{}", ran.out);
+    let choices: Vec<_> = ran.out.lines().filter(|line| line.starts_with("  -")).collect();
+    assert_eq!(choices.len(), 5, "{}", ran.out);
+    for choice in choices {
+        let (number, title) = choice.trim().split_once("  ").expect("it is numbered");
+        let text = run(&["help", question, number]).out;
+        let heading = title.split(" (manual").next().unwrap_or(title);
+        assert!(text.contains(heading) && !text.contains("such as -1"), "{text}");
+        assert_fits(&text);
+    }
+    assert_eq!(run(&["help", question, "-6"]).out, ran.out);
+    assert_eq!(run(&["help", "sourdough", "-1"]).code, 2);
+}
+
+#[test]
+fn a_clear_question_gets_one_answer_and_the_titles_of_more() {
     let printed = run(&["help", "what is a term"]).out;
-    assert!(printed.lines().count() <= 30, "{printed}");
+    assert!(printed.lines().count() <= SCREEN_LINES, "{printed}");
     let (answers, titles) = printed.split_once("See also\n").expect("there are more");
     let is_title = |line: &&str| line.starts_with("  ") && !line.starts_with("   ");
-    assert_eq!(answers.lines().filter(is_title).count(), 3, "{printed}");
-    assert!(titles.lines().any(|line| is_title(&line)), "{printed}");
+    assert_eq!(answers.lines().filter(is_title).count(), 1, "{printed}");
+    assert!(titles.starts_with("  -1  "), "{printed}");
     assert!(run(&["help", "snapshot"]).out.contains("snapshot NODES"));
 }
 
@@ -119,7 +137,11 @@ fn every_command_and_option_is_found_by_what_it_does() {
         }
     }
     assert!(wanted.len() > 80, "{wanted:?}");
-    wanted.retain(|(name, purpose)| !search_help(purpose, 1000).concat().contains(name));
+    for choice in ["", " -1", " -2", " -3"] {
+        wanted.retain(|(name, purpose)| {
+            !search_help(&format!("{purpose}{choice}"), 1000).concat().contains(name)
+        });
+    }
     assert!(wanted.is_empty(), "{wanted:?}");
 }
 

@@ -4,6 +4,8 @@ use crate::tui::window::TestWindow;
 use granary::ids::{Index, Term};
 use granary::session::shipped_play;
 use granary::tui::input::{Input, Key, KeyCode};
+use granary::tui::manual::{self, Block};
+use granary::tui::search_help;
 
 const ANSWERS: &str = include_str!("../../assets/answers.txt");
 
@@ -16,7 +18,7 @@ const QUESTIONS: [(&str, &str); 69] = [
     ("what if two writes are sent at once", "concurrent writes"),
     ("nodes in separate datacenters", "different data centers"),
     ("can a replaced leader still commit", "has been replaced"),
-    ("enter the logs from an exam", "my own logs"),
+    ("enter the logs from an exam", "Enter the logs from your homework"),
     ("could these logs occur", "my own logs"),
     ("use the logs on my slide", "my own logs"),
     ("how do I get out of this", "How do I quit"),
@@ -95,7 +97,7 @@ fn chosen(window: &mut TestWindow) -> String {
 }
 
 fn blocks() -> impl Iterator<Item = &'static str> {
-    ANSWERS.split("\n\n").filter(|block| !block.starts_with('#'))
+    ANSWERS.split("\n\n").filter(|block| !block.starts_with('#') && !block.starts_with("manual: "))
 }
 
 fn words(text: &str) -> String {
@@ -134,16 +136,21 @@ fn every_answer_is_found_by_its_question_and_shown_whole_in_a_small_window() {
 
 #[test]
 fn a_search_never_ends_with_nothing() {
-    asking("bake sourdough").sees("No answer matches these words").sees("What is Raft");
+    asking("bake sourdough")
+        .sees("No answer matches these words")
+        .click_on("What is Raft")
+        .sees("Raft keeps the same data");
     asking("что такое кворум").sees("The help is in English").sees("What is Raft");
-    asking("change the colours of my laptop").sees("change the colours: dark");
+    asking("change the colours of my laptop").sees("How do I change the colours?");
 }
 
 #[test]
 fn the_help_says_when_no_answer_fits() {
-    asking("does it work with a screen reader").sees("No answer matches well");
+    asking("does it work with a screen reader").sees("Is it one of these?");
     asking("can the leader use a gpu").sees("No answer mentions \"gpu\"");
-    asking("how does a lagging follower catch up").sees("Answers").misses("No answer");
+    asking("how does a lagging follower catch up")
+        .sees("The leader finds the last entry")
+        .misses("one of these");
 }
 
 #[test]
@@ -155,15 +162,15 @@ fn the_topic_of_a_question_counts_more_than_its_verb() {
 #[test]
 fn a_fact_that_only_the_manual_has_is_found() {
     for (question, section, fact) in [
-        ("is there tls or a password", "Not supported (granary-tui help servers)", "encryption"),
+        ("is there tls or a password", "Not supported (manual: servers)", "encryption"),
         ("what is the maximum size of a value", "Limits", "1 MiB"),
         ("how do I stop a server cleanly", "Stopping a server", "SIGTERM"),
-        ("can students cheat on the exercises", "Exercises", "own steps"),
+        ("can students cheat on the exercises", "Grade a folder", "own steps"),
     ] {
         let mut window = asking(question);
         assert!(chosen(&mut window).contains(section), "{}", window.shown());
-        window.sees(fact).app.ui.preferences.in_browser = true;
-        window.misses("granary-tui help");
+        window.click_on(section).sees(fact).keys("Esc").app.ui.preferences.in_browser = true;
+        window.misses("(manual: ");
     }
 }
 
@@ -176,9 +183,9 @@ fn american_and_british_spellings_find_the_same() {
         ("data center", "data centre"),
         ("synchronized", "synchronised"),
     ] {
-        let found = granary::tui::search_help(american, 80);
+        let found = search_help(american, 80);
         assert!(!found.is_empty(), "{american}");
-        assert_eq!(found, granary::tui::search_help(british, 80));
+        assert_eq!(found, search_help(british, 80));
     }
 }
 
@@ -209,13 +216,17 @@ fn the_enter_that_ends_a_question_leaves_its_answer_on_the_screen() {
 }
 
 #[test]
-fn an_answer_can_be_clicked_and_the_next_page_has_more() {
+fn a_certain_answer_can_be_clicked_and_has_choices_below_it() {
     let mut window = asking("what happens when the leader crashes");
     let first = chosen(&mut window);
     window.keys("Down");
     assert_ne!(chosen(&mut window), first);
     assert_eq!(chosen(window.click_on("Its heartbeats stop")), first);
-    window.sees("more: Down").keys("PgDn").misses("Its heartbeats stop");
+    window
+        .sees("See also")
+        .keys("Down Down Enter")
+        .misses("Its heartbeats stop")
+        .sees("Esc goes back");
 }
 
 #[test]
@@ -244,5 +255,96 @@ fn the_steps_in_the_answers_work() {
     window.keys("F c x=2 Enter H").line("tick 20");
     for node in window.app.view().cluster.nodes() {
         assert!(node.log().term_at(Index(2)) > Some(Term(1)));
+    }
+}
+
+#[test]
+fn nearly_every_question_has_its_answer_among_five_and_none_a_certain_wrong_one() {
+    let cases: Vec<_> =
+        include_str!("questions.txt").lines().filter_map(|line| line.split_once(" => ")).collect();
+    let mut misses = Vec::new();
+    for (question, labels) in &cases {
+        let is_right = |title: &&String| {
+            labels.to_lowercase().split('|').any(|label| title.to_lowercase().contains(label))
+        };
+        let lines = search_help(question, 1000);
+        let below_heading = lines.iter().skip_while(|line| *line != "Answer").skip(1);
+        let answers = below_heading.take_while(|line| !line.starts_with(char::is_alphabetic));
+        let certain: Vec<_> =
+            answers.filter(|line| line.starts_with("  ") && !line.starts_with("   ")).collect();
+        let choices: Vec<_> = lines.iter().filter(|line| line.starts_with("  -")).collect();
+        assert!(certain.len() + choices.len() <= 5, "{question}: {lines:#?}");
+        assert!(certain.is_empty() || certain.iter().any(is_right), "{question}: {certain:?}");
+        if certain.is_empty() && !choices.iter().any(is_right) {
+            misses.push(question);
+        }
+    }
+    assert!(cases.len() >= 200 && misses.len() <= cases.len() / 40, "{misses:#?}");
+}
+
+#[test]
+fn an_unsure_help_has_five_choices_that_open_and_close() {
+    for (width, height) in [(60, 20), (80, 24), (200, 60)] {
+        let mut window =
+            asking("can I get the marks of my class as a spreadsheet").sized(width, height);
+        let shown = window.sees("Is it one of these?").shown();
+        let choices = shown.lines().skip(3).take_while(|line| !line.trim().is_empty());
+        assert_eq!(choices.count(), 5, "{shown}");
+        let third = chosen(window.keys("Down Down"));
+        window.keys("Enter").misses("one of these").sees("Esc goes back to the choices");
+        assert_eq!(chosen(window.keys("Esc")), third);
+        window.click_on("Grade a folder").sees("granary-tui grade");
+        window.keys("s").sees("one of these").keys("Esc").misses("Help");
+    }
+}
+
+#[test]
+fn every_section_with_phrasings_exists_once_and_is_printed_by_its_heading() {
+    let blocks: Vec<_> = manual::PAGES.iter().flat_map(|(_, page)| manual::blocks(page)).collect();
+    let headings: Vec<_> =
+        ANSWERS.lines().filter_map(|line| line.strip_prefix("manual: ")).collect();
+    assert!(headings.len() > 40);
+    for heading in headings {
+        let is_own = |block: &&Block<'_>| matches!(block, Block::Heading(own) if *own == heading);
+        assert_eq!(blocks.iter().filter(is_own).count(), 1, "{heading}");
+        let printed = search_help(heading, 1000);
+        assert!(printed[0].starts_with(heading), "{printed:#?}");
+    }
+}
+
+#[test]
+fn what_the_answers_predict_happens() {
+    for (claim, statements) in [
+        (
+            "commits as fast as before",
+            "sync s1 off; crash s5; submit x=1 as w; tick 2; expect w = ok",
+        ),
+        ("so it is not replaced", "sync s1 off; submit x=1; tick 200; expect all term=1"),
+        (
+            "writes wait for its disk",
+            "sync s1 off; crash s4 s5; submit x=1 as w; tick 99; expect w = pending; sync s1 on; expect w = ok",
+        ),
+        (
+            "s3 usually asks first",
+            "timeout s3 6; tick 99; expect all term=1; crash s1; until leader; expect leader s3",
+        ),
+        (
+            "an election, which it can lose",
+            "crash s2; submit x=1; settle; restart s2; elect s2; flush; expect no leader",
+        ),
+        (
+            "until a server wins that all can hear",
+            "cut s1 s2; tick 400; expect s1 role=follower; reset counters; tick 400; expect sent *->* vote = 0",
+        ),
+        ("and soon starts elections", "hold *->s2; tick 20; expect s2 role=candidate"),
+        ("Index 1 holds the no-op", "submit x=1; until all commit>=2; expect all len=2"),
+    ] {
+        assert!(words(ANSWERS).contains(claim), "{claim}");
+        let ran = crate::cli::run(&[
+            "run",
+            "--do",
+            &format!("set pipeline off; elect s1; settle; {statements}"),
+        ]);
+        assert_eq!(ran.code, 0, "{claim}: {}{}", ran.out, ran.err);
     }
 }

@@ -86,9 +86,8 @@ fn topic_help(program: &mut Command, topic: &str) -> Result<String> {
     }
     lines.push(String::new());
     lines.dedup_by(|line, previous| line.is_empty() && previous.is_empty());
-    lines.push(
-        "These keys work in the window. `granary-tui --help` lists the manual's pages.".to_owned(),
-    );
+    lines
+        .push("Keys are for the window. `granary-tui --help` lists the manual's pages.".to_owned());
     Ok(lines.join("\n") + "\n")
 }
 

@@ -3,36 +3,32 @@
 use crate::session::Simulation;
 use crate::sim::cluster::Setup;
 use crate::tui::context::keymap::help::HelpLine;
-use crate::tui::overlays::help_search::{HelpAction, HelpItem, is_question, matching_lines};
+use crate::tui::overlays::help_search::{HelpAction, HelpItem, choice_page, matching_lines};
 use crate::tui::state::App;
+use crate::tui::toolkit::pen::columns;
 use crate::tui::toolkit::wrap::wrap_beside;
 
 /// The indent of everything below a heading, and that of an answer below its question.
 const INDENT: &str = "  ";
 /// Width of the key column, which is right-aligned.
 const KEYS_WIDTH: u16 = 7;
-/// The answers that are printed in full. Of the others, only the titles are.
-const ANSWERS_MAX: usize = 3;
 /// The most keys, statements and plays that are printed, besides those whose name was typed.
 const CONTROLS_MAX: usize = 6;
+const HOW_TO_CHOOSE: &str =
+    "To read one, repeat the command with its number, such as -1, at the end.";
 
 /// The best of what the help of a new window finds for a search, in lines of at most `width` columns. Empty if nothing
-/// matches.
+/// matches. The choices are numbered, and a search that ends in `-2` gives the full text of the second.
 pub fn search_help(search: &str, width: u16) -> Vec<String> {
     let app = App::new(Simulation::new(Setup::default()));
+    let (search, chosen) = split_choice(search);
     let mut items = matching_lines(search, &app.view());
-    let mut answer_count = 0;
-    let further_answers: Vec<_> = items
-        .extract_if(.., |item| {
-            answer_count += usize::from(item.answer.is_some());
-            item.answer.is_some() && answer_count > ANSWERS_MAX
-        })
-        .collect();
-    // If that many lines have a word of a question, they do not answer it.
-    let has_many_controls = items.iter().filter(|item| is_control(item)).count() > CONTROLS_MAX;
-    if has_many_controls && answer_count > 0 && is_question(search) {
-        items.retain(|item| !is_control(item));
+    if let Some(position) = chosen
+        && items.iter().any(|item| item.choice() == chosen)
+    {
+        (items, _) = choice_page(search, position, &app.view());
     }
+    let last_choice = items.iter().filter_map(HelpItem::choice).max();
 
     let mut lines = Vec::new();
     let mut heading = None;
@@ -52,29 +48,28 @@ pub fn search_help(search: &str, width: u16) -> Vec<String> {
                     push_item(heading, width, &mut lines);
                 }
                 push_item(item, width, &mut lines);
+                if last_choice.is_some() && item.choice() == last_choice {
+                    lines.extend(wrap_beside(INDENT, HOW_TO_CHOOSE, width));
+                }
             }
         }
     }
-    if !further_answers.is_empty() || left_out > 0 {
-        push_heading("See also", &mut lines);
-    }
-    for item in further_answers {
-        if let HelpLine::Key { about, .. } = &item.line {
-            lines.extend(wrap_beside(INDENT, about, width));
-        }
-    }
     if left_out > 0 {
-        lines.extend(wrap_beside(
-            INDENT,
-            &format!("{left_out} more in the window's help: press ? there"),
-            width,
-        ));
+        push_heading(&format!("The window's help has {left_out} more: press ? there."), &mut lines);
     }
     lines
 }
 
+/// Splits off a final `-2`, and returns the position of that choice, from 0.
+fn split_choice(search: &str) -> (&str, Option<usize>) {
+    match search.rsplit_once(" -").map(|(question, number)| (question, number.parse::<usize>())) {
+        Some((question, Ok(number))) => (question, number.checked_sub(1)),
+        _ => (search, None),
+    }
+}
+
 fn is_control(item: &HelpItem) -> bool {
-    item.answer.is_none() && matches!(item.line, HelpLine::Key { .. })
+    item.answer.is_none() && item.choice().is_none() && matches!(item.line, HelpLine::Key { .. })
 }
 
 fn push_heading(title: &str, lines: &mut Vec<String>) {
@@ -94,13 +89,22 @@ fn push_item(item: &HelpItem, width: u16, lines: &mut Vec<String>) {
     };
     match (&item.line, &item.answer) {
         (HelpLine::Group(title), _) => push_heading(title, lines),
+        (HelpLine::Key { about, .. }, Some(_)) if about.is_empty() => {
+            let passage = item.wrapped_answer(width.saturating_sub(columns(INDENT)));
+            lines.extend(passage.iter().map(|line| format!("{INDENT}{line}")));
+            lines.push(String::new());
+        }
         (HelpLine::Key { about, .. }, Some(answer)) => {
             push(INDENT, about);
             push(&INDENT.repeat(2), &format!("{answer}{command}"));
             lines.push(String::new());
         }
         (HelpLine::Key { keys, about, .. }, None) => {
-            push(&format!("{keys:>0$}  ", KEYS_WIDTH.into()), &format!("{about}{command}"));
+            let margin = match item.choice() {
+                Some(position) => format!("{INDENT}-{}  ", position + 1),
+                None => format!("{keys:>0$}  ", KEYS_WIDTH.into()),
+            };
+            push(&margin, &format!("{about}{command}"));
         }
     }
 }

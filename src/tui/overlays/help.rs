@@ -10,7 +10,6 @@ use crate::tui::state::{HelpPage, Mode, Pane, modes};
 use crate::tui::toolkit::heading::Heading;
 use crate::tui::toolkit::pen::{Pen, cells, columns};
 use crate::tui::toolkit::scroll::Extent;
-use crate::tui::toolkit::wrap::wrap;
 use ratatui::buffer::Buffer;
 use ratatui::layout::{Position, Rect};
 use ratatui::style::Style;
@@ -96,7 +95,7 @@ pub(crate) fn matching_items(view: &View<'_>) -> Vec<HelpItem> {
     let mut items = help_search::lines(&view.ui.opened.typed, &view.beneath());
     if view.theme.is_ascii() {
         for answer in items.iter_mut().filter_map(|item| item.answer.as_mut()) {
-            *answer = answer.replace('§', "section ");
+            *answer = view.theme.drawn(&answer.replace('§', "section "));
         }
     }
     items
@@ -148,7 +147,7 @@ impl HelpColumns {
             // A heading stays with an answer that fills the rest of the column.
             let room =
                 if row <= 1 { column_height.saturating_sub(row).max(1) } else { column_height };
-            let height = cells(1 + answer_lines(item, width).len()).min(room);
+            let height = (title_height(item) + cells(answer_lines(item, width).len())).min(room);
             if row + height > column_height {
                 column += 1;
                 row = 0;
@@ -190,10 +189,12 @@ impl HelpColumns {
 
 /// An item's answer, wrapped for a column of this width.
 fn answer_lines(item: &HelpItem, width: u16) -> Vec<String> {
-    wrap(
-        item.answer.as_deref().unwrap_or_default(),
-        width.saturating_sub(ANSWER_INDENT + 1).min(TEXT_WIDTH_MAX),
-    )
+    item.wrapped_answer(width.saturating_sub(ANSWER_INDENT + 1).min(TEXT_WIDTH_MAX))
+}
+
+/// A passage of the manual has no title.
+fn title_height(item: &HelpItem) -> u16 {
+    u16::from(!matches!(&item.line, HelpLine::Key { about, .. } if about.is_empty()))
 }
 
 fn draw(view: &View<'_>, inner: Rect, buffer: &mut Buffer) {
@@ -225,14 +226,19 @@ fn draw(view: &View<'_>, inner: Rect, buffer: &mut Buffer) {
 
 /// What stands at the bottom while an item is selected.
 fn describe(view: &View<'_>, item: &HelpItem) -> String {
+    let escape = match view.ui.help_page {
+        HelpPage::Choice(_) => "Esc goes back to the choices.",
+        _ => "Esc closes the help.",
+    };
     match (&item.line, &item.action) {
         _ if shows_essentials(view) => {
             "* lists all keys. Or type a question, such as: what is a term?".to_owned()
         }
         (_, HelpAction::OpenAtStart(play)) => {
-            format!("Enter opens {}. Esc closes the help.", help_search::play_name(play))
+            format!("Enter opens {}. {escape}", help_search::play_name(play))
         }
-        _ if item.answer.is_some() => "Esc closes the help.".to_owned(),
+        (_, HelpAction::Read(_)) => format!("Enter or a click shows it. {escape}"),
+        _ if item.answer.is_some() => escape.to_owned(),
         (HelpLine::Key { keys, about, .. }, _) => view.theme.drawn(&format!("{keys}  {about}")),
         (HelpLine::Group(name), _) => name.clone(),
     }
@@ -240,7 +246,7 @@ fn describe(view: &View<'_>, item: &HelpItem) -> String {
 
 fn draw_answer(view: &View<'_>, item: &HelpItem, area: Rect, buffer: &mut Buffer) {
     let mut lines = answer_lines(item, area.width).into_iter();
-    for row in 1..area.height {
+    for row in title_height(item)..area.height {
         // The last row takes all that is left, so that the pen ends it in an ellipsis if need be.
         let count = if row + 1 == area.height { usize::MAX } else { 1 };
         let text = lines.by_ref().take(count).collect::<Vec<_>>().join(" ");
@@ -250,13 +256,17 @@ fn draw_answer(view: &View<'_>, item: &HelpItem, area: Rect, buffer: &mut Buffer
 
 fn draw_item(view: &View<'_>, item: &HelpItem, is_selected: bool, pen: &mut Pen<'_>) {
     let theme = view.theme;
-    let background = if is_selected { theme.row() } else { Style::new() };
+    let background = if is_selected && title_height(item) > 0 { theme.row() } else { Style::new() };
     let marker = if is_selected { theme.signs.selected } else { ' ' };
     let width = pen.room().saturating_sub(1);
     pen.symbol(marker, theme.loud().patch(background));
     match &item.line {
         HelpLine::Group(name) => {
             pen.left(name, width - 1, theme.label().bold().patch(background));
+        }
+        HelpLine::Key { about, .. } if about.is_empty() => {}
+        HelpLine::Key { about, .. } if item.choice().is_some() => {
+            pen.left(&format!("  {about}"), width - 1, theme.loud().patch(background));
         }
         HelpLine::Key { about, .. } if item.answer.is_some() => {
             pen.left(about, width - 1, theme.loud().bold().patch(background));

@@ -202,6 +202,7 @@ impl App {
                 self.ui.on_entry = true;
                 self.put_on_entry(pane, index);
             }
+            Some(Target::Row(row)) if pane == Pane::Help => self.click_help_line(row),
             Some(Target::Row(row)) => self.put_cursor(pane, row),
             Some(Target::Moment(tick)) => {
                 self.leave_question();

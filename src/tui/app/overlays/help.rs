@@ -4,7 +4,7 @@ use crate::sim::play::print::statement_text;
 use crate::sim::play::verbs::Verb;
 use crate::tui::context::keymap::legend;
 use crate::tui::overlays::help::matching_items;
-use crate::tui::overlays::help_search::{self, FIRST_LINE, HelpAction, LEGEND_SEARCH};
+use crate::tui::overlays::help_search::{self, FIRST_LINE, HelpAction, HelpItem, LEGEND_SEARCH};
 use crate::tui::overlays::lists::actions::MenuAction;
 use crate::tui::screen::draw::draw;
 use crate::tui::state::prompt::Edit;
@@ -57,7 +57,26 @@ impl App {
     }
 
     pub(in crate::tui::app) fn show_main_help_page(&mut self) {
+        let page = self.ui.help_page;
         self.go_to_best_line();
+        let was_open = |item: &HelpItem| item.choice().map(HelpPage::Choice) == Some(page);
+        if let Some(line) = matching_items(&self.view()).iter().position(was_open) {
+            self.go_to_help_line(line);
+        }
+    }
+
+    /// Opens a choice. Any other line is only selected, because running it may change the cluster.
+    pub(in crate::tui::app) fn click_help_line(&mut self, line: usize) {
+        match matching_items(&self.view()).get(line).and_then(HelpItem::choice) {
+            Some(position) => self.read_choice(position),
+            None => self.go_to_help_line(line),
+        }
+    }
+
+    fn read_choice(&mut self, position: usize) {
+        let (_, line) = help_search::choice_page(&self.ui.opened.typed, position, &self.view());
+        self.ui.help_page = HelpPage::Choice(position);
+        self.go_to_help_line(line);
     }
 
     /// Opens the help with a search already typed.
@@ -130,6 +149,7 @@ impl App {
         let has_just_typed =
             previous_key.is_some_and(|key| key.types() || key.code == KeyCode::Backspace);
         has_just_typed
+            && self.ui.help_page == HelpPage::Main
             && self.view().holds_search()
             && help_search::is_question(&self.ui.opened.typed)
     }
@@ -159,6 +179,7 @@ impl App {
             HelpAction::Key(Err(reason)) => self.say_why_not(reason),
             HelpAction::Action(action) => self.run_menu_action(action),
             HelpAction::Verb(verb) => self.run_menu_action(self.action_for_verb(verb)),
+            HelpAction::Read(position) => self.read_choice(position),
             HelpAction::Open(play) => self.resume_play(play),
             HelpAction::OpenAtStart(play) => {
                 self.open_play(play.name);

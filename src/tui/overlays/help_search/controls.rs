@@ -1,6 +1,6 @@
 //! The lines of the help that Enter can run: keys, actions, statements, settings, lessons and plays.
 
-use super::words::{keywords, usual_spelling};
+use super::words::usual_spelling;
 use super::{HelpAction, HelpItem, NOTHING_TO_OPEN, titled};
 use crate::session::ShippedPlay;
 use crate::session::course::figures;
@@ -59,9 +59,6 @@ const ESSENTIAL_KEYS: [(&str, &[(char, &str)]); 4] = [
     ),
 ];
 
-/// Maximum number of lines to list if none has all the words of a search.
-const PARTIAL_MATCHES_MAX: usize = 6;
-
 pub(super) fn essential_keys(beneath: &View<'_>) -> Vec<HelpItem> {
     let line = |&(key, about): &(char, &str)| {
         help::row_for_key(Key::char(key), about, beneath).map(HelpItem::from)
@@ -74,8 +71,8 @@ pub(super) fn all_keys(beneath: &View<'_>) -> Vec<HelpItem> {
     help::help("", beneath).into_iter().map(HelpItem::from).collect()
 }
 
-/// The lines that have the most words of a search in lower case, and more than half of them, each below its heading.
-pub(super) fn matching(search: &str, beneath: &View<'_>) -> Vec<HelpItem> {
+/// The lines that have every keyword, which must be in lower case, each below its heading.
+pub(super) fn matching(keywords: &[&str], beneath: &View<'_>) -> Vec<HelpItem> {
     let (subject, action_lines) = menu_lines(beneath);
     let mut lines = titled(&format!("Actions: {subject}"), action_lines);
     lines.extend(all_keys(beneath));
@@ -83,36 +80,28 @@ pub(super) fn matching(search: &str, beneath: &View<'_>) -> Vec<HelpItem> {
     lines.extend(titled("Settings", setting_lines()));
     lines.extend(titled("Lessons and plays", play_lines()));
 
-    let keywords = keywords(search);
     let keywords: Vec<_> = keywords.iter().map(|&word| (word, usual_spelling(word))).collect();
-    let counts: Vec<_> = lines.iter().map(|item| count_keywords(item, &keywords)).collect();
-    let best_count = counts.iter().copied().max().unwrap_or(0);
-    if 2 * best_count <= keywords.len() {
-        return Vec::new();
-    }
-    let mut room = if best_count == keywords.len() { usize::MAX } else { PARTIAL_MATCHES_MAX };
     let mut found = Vec::new();
     let mut heading = None;
-    for (item, count) in lines.into_iter().zip(counts) {
+    for item in lines {
         if matches!(item.line, HelpLine::Group(_)) {
             heading = Some(item);
-        } else if count == best_count && room > 0 {
+        } else if !keywords.is_empty() && has_keywords(&item, &keywords) {
             found.extend(heading.take());
             found.push(item);
-            room -= 1;
         }
     }
     found
 }
 
-/// How many of the keywords begin a word of a line, as they were typed or in their usual spelling.
-fn count_keywords(item: &HelpItem, keywords: &[(&str, Cow<'_, str>)]) -> usize {
-    let HelpLine::Key { keys, label, about, .. } = &item.line else { return 0 };
+/// Whether each keyword begins a word of a line, as it was typed or in its usual spelling.
+fn has_keywords(item: &HelpItem, keywords: &[(&str, Cow<'_, str>)]) -> bool {
+    let HelpLine::Key { keys, label, about, .. } = &item.line else { return false };
     // The key of a statement or a play only says where to find it.
     let own_keys = if matches!(item.action, HelpAction::Key(_)) { keys.as_str() } else { "" };
     let text = [own_keys, label, about].join(" ").to_lowercase();
     let has = |word: &str| help::has_word(&text, word);
-    keywords.iter().filter(|(typed, usual)| has(typed) || (usual != typed && has(usual))).count()
+    keywords.iter().all(|(typed, usual)| has(typed) || (usual != typed && has(usual)))
 }
 
 /// A figure's own plays, then the lessons and plays that refer to it.

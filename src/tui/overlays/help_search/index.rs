@@ -5,11 +5,14 @@
 //! words have more weight. No word is required, so an extra word in the question never hides an answer. But a text
 //! that lacks the rare words of a question has a low [coverage](Match::coverage).
 
-use super::words::{canonical, is_weak, stems, synonym_stems};
+use super::words::{canonical, is_vague, is_weak, stems, synonym_stems};
 use std::collections::{BTreeMap, BTreeSet};
+use std::ops::RangeInclusive;
 
 /// The weight of a word such as `why`, relative to other words that are equally rare.
 const WEAK_WORD_SHARE: f32 = 0.4;
+/// The same for a word such as `make`.
+const VAGUE_WORD_SHARE: f32 = 0.65;
 /// A word that some text repeats, such as `heartbeat`, names a topic, unlike an equally rare one such as `contain`. Its
 /// weight grows with this power of the repetitions, up to [`TOPIC_MENTIONS`] of them.
 const TOPIC_EXPONENT: f32 = 0.25;
@@ -31,6 +34,8 @@ const COMPLETED_LEN_MIN: usize = 3;
 const CORRECTED_LEN_MIN: usize = 5;
 /// From this length on, a word may have two mistakes.
 const LONG_WORD_LEN: usize = 9;
+/// The lengths of a stem that may be two words.
+const COMPOUND_LENS: RangeInclusive<usize> = 7..=20;
 
 /// A word's position in [`Index::weights`].
 type Word = usize;
@@ -59,6 +64,8 @@ pub(super) struct Match {
     pub(super) score: f32,
     /// The share of the question's subject that the text mentions, from 0 to 1. Rare words count far more.
     pub(super) coverage: f32,
+    /// How close its nearest phrasing is to the question, from 0 to 1.
+    pub(super) closeness: f32,
 }
 
 /// The words of a question that the index knows.
@@ -73,12 +80,14 @@ struct Question {
 }
 
 impl Index {
-    /// Indexes texts, each given as its phrasings and its body.
-    pub(super) fn of<'a>(texts: impl Iterator<Item = (Vec<&'a str>, &'a str)>) -> Self {
+    /// Indexes texts, each given as its phrasings and the parts of its body.
+    pub(super) fn of(texts: Vec<(Vec<&str>, Vec<&str>)>) -> Self {
         let mut index = Self { spellings: synonym_stems().cloned().collect(), ..Self::default() };
         for (phrasings, body) in texts {
             let phrasings = phrasings.iter().map(|words| index.add_words(words, 1.0)).collect();
-            index.add_words(body, BODY_SHARE);
+            for part in body {
+                index.add_words(part, BODY_SHARE);
+            }
             index.texts.push(Text { phrasings });
         }
         index.negation = index.words.get("not").copied();
@@ -87,6 +96,8 @@ impl Index {
             let mentions = &index.mentions[word];
             let share = if is_weak(spelling) {
                 WEAK_WORD_SHARE
+            } else if is_vague(spelling) {
+                VAGUE_WORD_SHARE
             } else {
                 mentions
                     .values()
@@ -144,7 +155,10 @@ impl Index {
         }
         for (text, found) in self.texts.iter().zip(&mut matches) {
             if found.coverage > 0.0 {
-                found.score += self.score_phrasings(text, &question);
+                let phrasings = text.phrasings.iter();
+                found.closeness =
+                    phrasings.map(|it| self.closeness(it, &question)).fold(0.0, f32::max);
+                found.score += found.closeness + self.score_title_and_pairs(text, &question);
             }
             found.score *= found.coverage.sqrt();
         }
@@ -155,16 +169,21 @@ impl Index {
     pub(super) fn lacks(&self, word: &str) -> bool {
         let may_be_unfinished = true;
         stems(word).iter().any(|stem| {
-            !self.spellings.contains(stem) && self.respell(stem, may_be_unfinished).is_none()
+            !self.spellings.contains(stem)
+                && self.respell(stem, may_be_unfinished).is_none()
+                && self.split_compound(stem).is_none()
         })
     }
 
     fn read(&self, question: &str) -> Question {
-        let mut stems = stems(question);
-        let last = stems.len().saturating_sub(1);
-        for (position, stem) in stems.iter_mut().enumerate() {
-            if let Some(spelling) = self.respell(stem, position == last) {
-                stem.clone_from(spelling);
+        let typed = stems(question);
+        let mut stems = Vec::new();
+        for (position, stem) in typed.iter().enumerate() {
+            match self.respell(stem, position + 1 == typed.len()) {
+                Some(spelling) => stems.push(spelling.clone()),
+                None => {
+                    stems.extend(self.split_compound(stem).unwrap_or_else(|| vec![stem.clone()]))
+                }
             }
         }
         let spellings = canonical(&stems);
@@ -207,12 +226,23 @@ impl Index {
         if mistakes <= mistakes_max { Some(nearest) } else { None }
     }
 
+    /// The known stems of two words that were typed as one, as in `keybinding`.
+    fn split_compound(&self, stem: &str) -> Option<Vec<String>> {
+        if self.spellings.contains(stem) || !COMPOUND_LENS.contains(&stem.len()) {
+            return None;
+        }
+        (COMPLETED_LEN_MIN..=stem.len() - COMPLETED_LEN_MIN).find_map(|middle| {
+            let (first, second) = stem.split_at_checked(middle)?;
+            let parts = [stems(first), vec![second.to_owned()]].concat();
+            parts.iter().all(|part| self.spellings.contains(part)).then_some(parts)
+        })
+    }
+
     fn weight<'w>(&self, words: impl IntoIterator<Item = &'w Word>) -> f32 {
         words.into_iter().map(|&word| self.weights[word]).sum()
     }
 
-    fn score_phrasings(&self, text: &Text, question: &Question) -> f32 {
-        let closeness = text.phrasings.iter().map(|phrasing| self.closeness(phrasing, question));
+    fn score_title_and_pairs(&self, text: &Text, question: &Question) -> f32 {
         let mut in_pairs = 0.0;
         for pair in question.in_order.windows(2) {
             if text.phrasings.iter().any(|phrasing| phrasing.windows(2).any(|own| own == pair)) {
@@ -221,8 +251,7 @@ impl Index {
         }
         let in_title =
             self.weight(question.subjects.iter().filter(|word| text.phrasings[0].contains(word)));
-        closeness.fold(0.0, f32::max)
-            + (TITLE_SHARE * in_title + PAIRS_SHARE * in_pairs) / question.weight
+        (TITLE_SHARE * in_title + PAIRS_SHARE * in_pairs) / question.weight
     }
 
     /// From 0 if a phrasing shares no word with the question, to 1 if they have the same words.

@@ -1,7 +1,7 @@
 //! Help contents and search. The help starts with the essential keys. A search lists explanations first, and then controls.
 //!
-//! [`answers`] has the explanations, ranked by [`index`] over the [`words`] of a question, and by its [`intent`].
-//! Where they fall short, [`passages`] of the manual are shown.
+//! [`ranking`] chooses among the [`answers`] and the manual's [`sections`], by an [`index`] of their [`words`] and by the
+//! question's [`intent`]. Only a certain answer is shown in full. Anything else is a one-line choice, which the user can open.
 //! [`controls`] has the keys, actions, statements, settings and plays.
 //! [`printed_help`](crate::tui::frontends::printed_help) writes the same lines for the command line.
 
@@ -11,7 +11,8 @@ mod index;
 mod intent;
 pub(crate) mod manual;
 mod paper_terms;
-mod passages;
+mod ranking;
+mod sections;
 mod words;
 
 use super::lists::actions::MenuAction;
@@ -24,13 +25,15 @@ use crate::tui::context::keymap::ResolvedKey;
 use crate::tui::context::keymap::help::{HelpLine, HelpRow, ON_HEADING, legend_rows};
 use crate::tui::state::HelpPage;
 use crate::tui::toolkit::input::script;
-pub(crate) use answers::prepare;
-use answers::{Found, Results};
+use crate::tui::toolkit::wrap::wrap_beside;
 use paper_terms::{SECTIONS, TERMS, TermSearch};
-use passages::Passage;
+pub(crate) use ranking::prepare;
+use ranking::{Results, Topic};
 
 /// From this many words on, a search is treated as a question.
 const QUESTION_WORDS_MIN: usize = 4;
+/// If more lines than this have the words of a question, that is chance, so a line must have the whole question.
+const QUESTION_CONTROLS_MAX: usize = 4;
 
 /// Where the cursor starts: every list begins with a heading.
 pub(crate) const FIRST_LINE: usize = 1;
@@ -40,7 +43,7 @@ pub(crate) const LEGEND_SEARCH: &str = "signs";
 
 pub(crate) struct HelpItem {
     pub(crate) line: HelpLine,
-    /// The text below the line, if the line is a question or a term.
+    /// The text below the line, if the line is a question or a term. A passage of the manual has an empty line.
     pub(crate) answer: Option<String>,
     pub(crate) action: HelpAction,
 }
@@ -56,15 +59,17 @@ pub(crate) enum HelpAction {
     Open(&'static ShippedPlay),
     /// Opens a play at its start: the text where the user left it may be unrelated to the search.
     OpenAtStart(&'static ShippedPlay),
+    /// Shows the choice with this position, from 0.
+    Read(usize),
 }
 
-/// The lines for a search, or keys if the search is empty. The result is never empty. `beneath` is the view without the help.
+/// The lines for a search, or keys if the search is empty. `beneath` is the view without the help.
 pub(super) fn lines(search: &str, beneath: &View<'_>) -> Vec<HelpItem> {
-    if search.trim().is_empty() {
-        return match beneath.ui.help_page {
-            HelpPage::AllKeys => controls::all_keys(beneath),
-            HelpPage::Main => controls::essential_keys(beneath),
-        };
+    match beneath.ui.help_page {
+        HelpPage::AllKeys => return controls::all_keys(beneath),
+        HelpPage::Choice(position) => return choice_page(search, position, beneath).0,
+        HelpPage::Main if search.trim().is_empty() => return controls::essential_keys(beneath),
+        HelpPage::Main => {}
     }
     if [LEGEND_SEARCH, "legend", "symbols"].contains(&normalized(search).as_str()) {
         return legend_lines(beneath);
@@ -78,7 +83,7 @@ pub(super) fn lines(search: &str, beneath: &View<'_>) -> Vec<HelpItem> {
     } else {
         "No answer matches these words. To start with:"
     };
-    titled(title, answer_lines(&answers::basics(), beneath))
+    titled(title, choice_lines(&ranking::basics()))
 }
 
 /// The legend, beginning with the signs that are on the screen.
@@ -96,39 +101,69 @@ pub(crate) fn matching_lines(search: &str, beneath: &View<'_>) -> Vec<HelpItem> 
         return controls::figure_lines(number);
     }
     let mut lines = section_lines(&search);
-    let Results { mut answers, passages, is_manual_better } =
-        answers::find(&search, beneath.ui.preferences.in_browser);
-    let controls = controls::matching(&search, beneath);
-    // A word or two may well be the name of a key or a statement, which must be visible too. Only a good answer
-    // comes before it.
-    let mut later_answers = Vec::new();
-    if !is_question(&search) && !controls.is_empty() && !answers.is_empty() {
-        later_answers = answers.split_off(usize::from(answers[0].is_good()));
-        answers.extend(later_answers.extract_if(.., |found| found.is_named));
+    let Results { certain, choices } = ranking::find(&search, beneath.ui.preferences.in_browser);
+    let mut controls = controls::matching(&words::keywords(&search), beneath);
+    if is_question(&search) && !choices.is_empty() && controls.len() > QUESTION_CONTROLS_MAX {
+        controls = controls::matching(&[&search], beneath);
     }
-    let passage_lines = passages.into_iter().map(passage_line).collect();
-    let mut manual = titled("Nearest passages in the manual", passage_lines);
-    let is_manual_first = is_manual_better && (is_question(&search) || controls.is_empty());
-    let title = if is_manual_first {
-        lines.append(&mut manual);
-        "Nearest answers".to_owned()
-    } else if answers.first().is_some_and(Found::is_good) {
-        "Answers".to_owned()
-    } else if let Some(word) = answers::unknown_word(&search) {
-        format!("No answer mentions \"{}\". Nearest answers:", visible(word))
-    } else {
-        "No answer matches well. Nearest answers:".to_owned()
-    };
-    lines.extend(titled(&title, answer_lines(&answers, beneath)));
-    lines.extend(controls);
-    lines.extend(titled("More answers", answer_lines(&later_answers, beneath)));
-    lines.extend(manual);
+    if lines.is_empty() && certain.is_empty() {
+        let title = match ranking::unknown_word(&search) {
+            Some(word) => format!("No answer mentions \"{}\". Is it one of these?", visible(word)),
+            None => "Is it one of these?".to_owned(),
+        };
+        lines.extend(titled(&title, choice_lines(&choices)));
+        lines.extend(controls);
+        return lines;
+    }
+    lines.extend(full_lines(&certain, beneath));
+    let related = titled("See also", choice_lines(&choices));
+    // A word or two may well be the name of a key or a statement, which must be visible too.
+    let rest = if is_question(&search) { [related, controls] } else { [controls, related] };
+    lines.extend(rest.into_iter().flatten());
     lines
 }
 
-fn passage_line(passage: &Passage) -> HelpItem {
-    let title = format!("{} (granary-tui help {})", passage.heading, passage.page);
-    HelpItem::answer(&title, passage.text.clone(), "")
+fn choice_lines(choices: &[Topic]) -> Vec<HelpItem> {
+    let line = |(position, topic): (usize, &Topic)| {
+        HelpItem::new("", "", topic.title(), HelpAction::Read(position))
+    };
+    choices.iter().enumerate().map(line).collect()
+}
+
+/// The full text of one of a search's choices, and the line of it that matches best.
+pub(crate) fn choice_page(
+    search: &str,
+    position: usize,
+    view: &View<'_>,
+) -> (Vec<HelpItem>, usize) {
+    let found = ranking::find(&normalized(search), view.ui.preferences.in_browser).choices;
+    let choices = if found.is_empty() { ranking::basics() } else { found };
+    let topic = choices.get(position).copied();
+    let offset = if let Some(Topic::Section { passage, .. }) = topic { passage } else { 0 };
+    (full_lines(topic.as_slice(), view), FIRST_LINE + offset)
+}
+
+/// The answers below one heading, and then each section below its own.
+fn full_lines(topics: &[Topic], view: &View<'_>) -> Vec<HelpItem> {
+    let mut answers = Vec::new();
+    let mut sections = Vec::new();
+    for &topic in topics {
+        match topic {
+            Topic::Answer { answer, title } => {
+                let text = answer.text(view.ui.preferences.in_browser);
+                answers.push(HelpItem::answer(title, text.to_owned(), answer.play));
+            }
+            Topic::Section { section, .. } => {
+                let title = format!("{} (granary-tui help {})", section.heading, section.page);
+                let texts = section.passages.iter().map(|passage| passage.text.clone());
+                sections.extend(titled(
+                    &title,
+                    texts.map(|text| HelpItem::answer("", text, "")).collect(),
+                ));
+            }
+        }
+    }
+    titled("Answer", answers).into_iter().chain(sections).collect()
 }
 
 /// A search in lower case, with plain forms for the full-width ones that an input method writes.
@@ -149,7 +184,8 @@ pub(crate) fn is_question(search: &str) -> bool {
     }
 }
 
-/// The line that the cursor starts on: a key or a statement whose name was typed, or else the first one.
+/// The line that the cursor starts on: a key or a statement whose name was typed, or else the first one. A line that has
+/// the typed phrase comes before a choice.
 pub(crate) fn best_line(search: &str, beneath: &View<'_>) -> usize {
     if search.trim().is_empty() || is_question(search) {
         return FIRST_LINE;
@@ -162,7 +198,11 @@ pub(crate) fn best_line(search: &str, beneath: &View<'_>) -> usize {
         }
         HelpLine::Group(_) => false,
     };
-    lines.iter().position(is_named).unwrap_or(FIRST_LINE)
+    let has_phrase = |item: &HelpItem| matches!(&item.line, HelpLine::Key { about, .. } if about.to_lowercase().contains(&search));
+    let is_unsure = lines.get(FIRST_LINE).is_some_and(|first| first.choice().is_some());
+    let with_phrase =
+        lines.iter().position(has_phrase).filter(|_| is_unsure && search.contains(' '));
+    lines.iter().position(is_named).or(with_phrase).unwrap_or(FIRST_LINE)
 }
 
 /// Whether a search names a figure, a section or a term of the paper.
@@ -190,13 +230,6 @@ fn section_lines(search: &str) -> Vec<HelpItem> {
     titled("In the Raft paper", lines)
 }
 
-fn answer_lines(answers: &[Found], view: &View<'_>) -> Vec<HelpItem> {
-    let line = |&Found { answer, title, .. }: &Found| {
-        HelpItem::answer(title, answer.text(view.ui.preferences.in_browser).to_owned(), answer.play)
-    };
-    answers.iter().map(line).collect()
-}
-
 /// `lesson 7`, `Figure 4` or `the play split-vote`.
 pub(super) fn play_name(play: &ShippedPlay) -> String {
     if let Some(index) = LESSONS.iter().position(|lesson| lesson.name == play.name) {
@@ -217,6 +250,20 @@ fn titled(title: &str, mut lines: Vec<HelpItem>) -> Vec<HelpItem> {
 }
 
 impl HelpItem {
+    /// Its position among the choices, if it is one.
+    pub(crate) fn choice(&self) -> Option<usize> {
+        if let HelpAction::Read(position) = self.action { Some(position) } else { None }
+    }
+
+    /// Its answer, wrapped. The lines of an example keep their indent.
+    pub(crate) fn wrapped_answer(&self, width: u16) -> Vec<String> {
+        let wrapped = |line: &str| {
+            let (indent, text) = line.split_at(line.len() - line.trim_start().len());
+            wrap_beside(indent, text, width)
+        };
+        self.answer.as_deref().unwrap_or_default().lines().flat_map(wrapped).collect()
+    }
+
     /// `keys` is the key that leads to the item outside the help, if there is one. A search matches `label` and `about`.
     fn new(keys: &str, label: &str, about: String, action: HelpAction) -> Self {
         let line =
@@ -234,8 +281,7 @@ impl HelpItem {
     }
 }
 
-const NOTHING_TO_OPEN: HelpAction =
-    HelpAction::Key(Err("there is nothing to open for this line: Esc closes the help"));
+const NOTHING_TO_OPEN: HelpAction = HelpAction::Key(Err("there is nothing to open for this line"));
 
 impl From<HelpRow> for HelpItem {
     fn from(row: HelpRow) -> Self {

@@ -134,6 +134,12 @@ pub(super) fn is_weak(word: &str) -> bool {
     WEAK.contains(&word)
 }
 
+/// Whether a canonical word is so common in everyday English that it says little about a question's subject.
+pub(super) fn is_vague(word: &str) -> bool {
+    const VAGUE: &str = "after befor differenc different giv mak mor one only over own put run sam set show tak two";
+    VAGUE.split(' ').any(|vague| vague == word)
+}
+
 /// The words of a search as they were typed, signs included, without those that name no subject. A single word always stays.
 pub(super) fn keywords(search: &str) -> Vec<&str> {
     let words: Vec<_> = search.split_whitespace().map(without_punctuation).collect();

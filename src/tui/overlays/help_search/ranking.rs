@@ -1,0 +1,276 @@
+//! Ranks the answers and the manual's sections for a search, and decides whether the best is certain enough to show in full.
+
+use super::answers::{ANSWERS, Answer, section_phrasings};
+use super::index::{Index, Match};
+use super::intent::{Intent, without_examples};
+use super::paper_terms::{Fit, TermSearch};
+use super::sections::{SECTIONS, Section};
+use super::words::keywords;
+use std::cell::RefCell;
+use std::sync::LazyLock;
+
+/// The most results of one search.
+const RESULTS_MAX: usize = 5;
+/// Beside a certain answer, a choice needs this share of its score.
+const SHARE_OF_CERTAIN_MIN: f32 = 0.3;
+/// The weight of a term's one-line definition, relative to a full answer.
+const TERM_SHARE: f32 = 0.7;
+/// The weight of a passage, relative to a heading. The manual has so many that some match by chance.
+const PASSAGE_SHARE: f32 = 0.8;
+const PASSAGE_COVERAGE_MIN: f32 = 0.6;
+/// The weight of a section that is about no task of a student or a teacher.
+const REFERENCE_SHARE: f32 = 0.85;
+/// The weight of a text that does not match the intent of the search.
+const OTHER_INTENT_SHARE: f32 = 0.65;
+/// The score of a term whose exact name was typed.
+const NAMED_SCORE: f32 = 1.45;
+/// A certain answer matches at least this well, and has this many times the score of any other answer.
+const CERTAIN: Match = Match { score: 1.45, coverage: 0.9, closeness: 0.7 };
+const CERTAIN_LEAD: f32 = 1.15;
+/// The closeness of a phrasing that has just the words of the search. The only answer with one needs no lead.
+const SAME_WORDS: f32 = 0.999;
+/// The number of answers from the top of the file that are offered if nothing matches.
+const BASICS: usize = 3;
+
+/// Something to read.
+#[derive(Clone, Copy)]
+pub(crate) enum Topic {
+    /// `title` is the question, or the name by which a term was found.
+    Answer { answer: &'static Answer, title: &'static str },
+    /// `passage` is the position of the one that matches best.
+    Section { section: &'static Section, passage: usize },
+}
+
+/// What a search finds, the best first.
+#[derive(Clone, Default)]
+pub(super) struct Results {
+    /// To be shown in full.
+    pub(super) certain: Vec<Topic>,
+    /// To be offered by their titles.
+    pub(super) choices: Vec<Topic>,
+}
+
+struct Candidate {
+    topic: Topic,
+    found: Match,
+    /// The search is the name of this term.
+    is_named: bool,
+    /// Outranks any score: how many words of the search it has literally, if they are its title or include an option.
+    literal_words: usize,
+}
+
+/// Its texts are the answers, and then each section's heading followed by its passages.
+static INDEX: LazyLock<Index> = LazyLock::new(|| {
+    let in_browser = false;
+    let mut texts: Vec<_> = ANSWERS
+        .iter()
+        .map(|answer| (answer.phrasings.clone(), vec![answer.text(in_browser)]))
+        .collect();
+    for section in SECTIONS.iter() {
+        let phrasings = section_phrasings(section);
+        // A long section of the reference has words of nearly every question.
+        let body = section.passages.iter().filter(|it| !phrasings.is_empty() && !it.is_example);
+        let body = body.map(|passage| passage.text.as_str()).collect();
+        texts.push(([&[section.heading], phrasings].concat(), body));
+        for passage in &section.passages {
+            // As phrasings, words count more if they stand in one sentence.
+            let sentences = std::iter::once(section.heading).chain(passage.text.split(". "));
+            texts.push((sentences.filter(|_| !passage.is_example).collect(), Vec::new()));
+        }
+    }
+    Index::of(texts)
+});
+
+/// Builds the index, which the first search would otherwise have to do.
+pub(crate) fn prepare() {
+    LazyLock::force(&INDEX);
+}
+
+/// Runs a search in lower case. A web page has no manual.
+pub(super) fn find(search: &str, in_browser: bool) -> Results {
+    thread_local! {
+        /// One key repeats the same search several times: to place the cursor, to count rows and to draw.
+        static LAST: RefCell<Option<(String, bool, Results)>> = const { RefCell::new(None) };
+    }
+    LAST.with_borrow_mut(|last| {
+        last.take_if(|(text, was_in_browser, _)| text != search || *was_in_browser != in_browser);
+        let (.., results) = last.get_or_insert_with(|| {
+            (search.to_owned(), in_browser, divide(&rank(search, in_browser)))
+        });
+        results.clone()
+    })
+}
+
+/// Everything that matches, the best first.
+fn rank(search: &str, in_browser: bool) -> Vec<Candidate> {
+    let intent = Intent::of(search);
+    let matches = match intent {
+        Intent::UseProgram => INDEX.matches(&without_examples(search)),
+        _ => INDEX.matches(search),
+    };
+    let (of_answers, of_sections) = matches.split_at(ANSWERS.len());
+    let mut candidates = rate_answers(search, intent, of_answers, in_browser);
+    if !in_browser {
+        candidates.extend(rate_sections(search, intent, of_sections));
+    }
+    candidates.retain(|candidate| candidate.found.score > 0.0);
+    candidates.sort_by(|a, b| {
+        b.literal_words.cmp(&a.literal_words).then(b.found.score.total_cmp(&a.found.score))
+    });
+    candidates
+}
+
+fn divide(ranked: &[Candidate]) -> Results {
+    let mut results = Results::default();
+    let is_best_certain = is_first_certain(ranked);
+    for (position, candidate) in ranked.iter().enumerate() {
+        if candidate.is_named || (position == 0 && is_best_certain) {
+            results.certain.push(candidate.topic);
+        } else if !is_best_certain
+            || candidate.found.score >= ranked[0].found.score * SHARE_OF_CERTAIN_MIN
+        {
+            results.choices.push(candidate.topic);
+        }
+    }
+    results.choices.truncate(RESULTS_MAX.saturating_sub(results.certain.len()));
+    results
+}
+
+fn is_first_certain(ranked: &[Candidate]) -> bool {
+    let Some((best, others)) = ranked.split_first() else { return false };
+    // A section or a term that comes close usually says the same as the answer.
+    let rival = others.iter().find(|other| other.is_full_answer());
+    let is_listed = |candidate: &Candidate| candidate.found.closeness >= SAME_WORDS;
+    let has_lead = rival.is_none_or(|rival| {
+        best.found.score >= rival.found.score * CERTAIN_LEAD
+            || (is_listed(best) && !is_listed(rival))
+    });
+    let is_good = best.found.score >= CERTAIN.score
+        && best.found.coverage >= CERTAIN.coverage
+        && best.found.closeness >= CERTAIN.closeness;
+    best.literal_words > 0 || (best.is_full_answer() && is_good && has_lead)
+}
+
+fn rate_answers(
+    search: &str,
+    intent: Intent,
+    matches: &[Match],
+    in_browser: bool,
+) -> Vec<Candidate> {
+    let term_search = TermSearch::new(search);
+    let mut candidates = Vec::new();
+    for (answer, &found) in ANSWERS.iter().zip(matches) {
+        let text = answer.text(in_browser);
+        if text.is_empty() {
+            continue;
+        }
+        let mut title = answer.phrasings[0];
+        let mut score = found.score * intent_share(intent, answer.serves);
+        let mut literal_words = count_option_words(search, text);
+        let mut is_named = false;
+        if literal_words > 0 {
+            // With equal scores the order of the file decides, so the window's option comes before a command's.
+            score = NAMED_SCORE;
+        } else if let Some(term) = answer.term {
+            score *= TERM_SHARE;
+            if let Some(term_match) = term_search.best_match(term) {
+                title = term_match.name;
+                is_named = term_match.fit == Fit::Exact;
+            }
+        } else {
+            literal_words = count_title_words(search, title);
+        }
+        if is_named {
+            score = score.max(NAMED_SCORE);
+        }
+        let topic = Topic::Answer { answer, title };
+        candidates.push(Candidate {
+            topic,
+            found: Match { score, ..found },
+            is_named,
+            literal_words,
+        });
+    }
+    candidates
+}
+
+fn rate_sections(search: &str, intent: Intent, matches: &[Match]) -> Vec<Candidate> {
+    let mut matches = matches.iter().copied();
+    let mut candidates = Vec::new();
+    for section in SECTIONS.iter() {
+        let mut found = matches.next().unwrap_or_default();
+        let mut passage = 0;
+        for (position, of_passage) in matches.by_ref().take(section.passages.len()).enumerate() {
+            let score = of_passage.score * PASSAGE_SHARE;
+            if score > found.score && of_passage.coverage >= PASSAGE_COVERAGE_MIN {
+                found = Match { score, ..of_passage };
+                passage = position;
+            }
+        }
+        found.score *= intent_share(intent, Intent::UseProgram);
+        let mut literal_words = 0;
+        if section_phrasings(section).is_empty() {
+            found.score *= REFERENCE_SHARE;
+        } else {
+            literal_words = count_title_words(search, section.heading);
+        }
+        let topic = Topic::Section { section, passage };
+        candidates.push(Candidate { topic, found, is_named: false, literal_words });
+    }
+    candidates
+}
+
+fn intent_share(asked: Intent, served: Intent) -> f32 {
+    let may_fit = asked == served || asked == Intent::Unclear || served == Intent::Unclear;
+    if may_fit { 1.0 } else { OTHER_INTENT_SHARE }
+}
+
+/// The number of words of a search that is this title, or else 0.
+fn count_title_words(search: &str, title: &str) -> usize {
+    let is_title = search.trim_end_matches('?').eq_ignore_ascii_case(title.trim_end_matches('?'));
+    if is_title { search.split(' ').count() } else { 0 }
+}
+
+/// How many words of a search a text has between backticks, or 0 if no option is among them.
+fn count_option_words(search: &str, text: &str) -> usize {
+    if !search.contains("--") {
+        return 0;
+    }
+    let code = text.split('`').skip(1).step_by(2).flat_map(str::split_whitespace);
+    let shared: Vec<_> = search
+        .split(|character: char| !character.is_alphanumeric() && character != '-')
+        .filter(|word| word.contains(char::is_alphabetic) && *word != "granary-tui")
+        .filter(|word| code.clone().any(|written| written == *word))
+        .collect();
+    if shared.iter().any(|word| word.starts_with("--")) { shared.len() } else { 0 }
+}
+
+/// The first word of a search that nothing in the index mentions.
+pub(super) fn unknown_word(search: &str) -> Option<&str> {
+    keywords(search)
+        .into_iter()
+        .find(|word| word.chars().all(char::is_alphabetic) && INDEX.lacks(word))
+}
+
+/// What to offer if nothing matches.
+pub(super) fn basics() -> Vec<Topic> {
+    let answers = ANSWERS.iter().take(BASICS);
+    answers.map(|answer| Topic::Answer { answer, title: answer.phrasings[0] }).collect()
+}
+
+impl Candidate {
+    fn is_full_answer(&self) -> bool {
+        matches!(self.topic, Topic::Answer { answer, .. } if answer.term.is_none())
+    }
+}
+
+impl Topic {
+    pub(super) fn title(self) -> String {
+        match self {
+            Self::Answer { title, .. } => title.to_owned(),
+            Self::Section { section, .. } => {
+                format!("{} (manual: {})", section.heading, section.page)
+            }
+        }
+    }
+}
