@@ -37,6 +37,7 @@ mod sentence_regressions;
 mod server_processes;
 mod server_table;
 mod store;
+mod store_positions;
 mod text_drawing;
 mod textbook;
 mod usability;

@@ -103,9 +103,9 @@ fn the_store_table_groups_the_servers_if_their_columns_are_too_narrow() {
     let table = "applied #6 #8 #8 city paris oslo oslo count 42 42 42 name alice alice alice";
     assert_has(&mut diverged(3).sized(120, 30), Pane::Store, table);
     let mut window = diverged(9).sized(120, 30);
-    assert_has(&mut window, Pane::Store, "city paris (s1) oslo (rest)");
-    assert_has(&mut window, Pane::Store, "name alice (all)");
-    assert_has(window.line("crash s9"), Pane::Store, "city paris (s1) oslo (other live)");
+    assert_has(&mut window, Pane::Store, "s1 s2-9 applied #6 #8 city paris oslo");
+    assert_has(&mut window, Pane::Store, "name alice alice");
+    assert_has(window.line("crash s9"), Pane::Store, "s1 s2-8 s9 applied #6 #8 ✗ city paris oslo");
 }
 
 #[test]
@@ -115,12 +115,12 @@ fn values_that_differ_are_never_shortened_to_the_same_text() {
             ["8", "9"].map(|it| format!("submit due=\"{}\"; settle", pattern.replace('?', it)));
         let mut window = after(3, &format!("elect s1; settle; {old}; isolate s3; {new}"));
         let [first, last] = ["s1", "s3"].map(|name| {
-            window.row(name).split_once('│').expect("a separator").1.replace(['≠', ' '], "")
+            window.row(name).split_once('│').expect("a separator").1.replace(['◂', ' '], "")
         });
         assert!(window.row("role").contains("│ due") && first != last, "{}", window.shown());
         let table = text_of(&mut window.sized(120, 30), Pane::Store);
-        let row: Vec<_> = table.split(' ').skip_while(|word| *word != "due").collect();
-        assert!(row[2] == "(s3)" && row[1] != row[3], "{table}");
+        let row: Vec<_> = table.split(' ').filter(|word| word.contains(['8', '9'])).collect();
+        assert!(matches!(row[..], [new, old] if new.contains('9') && old.contains('8')), "{table}");
     }
 }
 
@@ -209,10 +209,10 @@ fn showing_only_the_logs_is_independent_of_the_zoom() {
 
 #[test]
 fn a_narrow_store_moves_the_key_into_its_heading_to_keep_the_values_whole() {
-    diverged(5).sized(60, 20).sees("│ city +2").sees("│≠paris").sees("│ oslo");
+    diverged(5).sized(60, 20).sees("│ city +2").sees("│◂paris").sees("│ oslo");
     let mut window =
         after(3, "elect s1; settle; submit a=1; settle; isolate s3; submit price=1000000; settle");
-    window.sees("│ price +1").sees("│ 1000000").sees("│≠not set");
+    window.sees("│ price +1").sees("│ 1000000").sees("│◂not set");
 }
 
 #[test]
@@ -259,7 +259,7 @@ fn the_store_shows_the_preset_key_that_a_text_mentions() {
         "last-term-first",
     ] {
         let mut window = TestWindow::shipped(&format!("rules/{rule}"));
-        let is_shown = (0..30).any(|_| window.keys("PgDn").shown().contains("│≠k2=t"));
+        let is_shown = (0..30).any(|_| window.keys("PgDn").shown().contains("│◂k2=t"));
         assert!(is_shown, "{}", window.shown());
     }
 }

@@ -31,10 +31,10 @@ fn ends(window: &mut TestWindow, begins: &str, end: &str) {
 fn every_store_is_shown_in_a_narrow_window_and_one_that_lags_is_marked() {
     for size in [(60, 20), (80, 24), (100, 30), (119, 40)] {
         let mut window = after(5, size, SPLIT);
-        ends(&mut window, "role", "≠ lags");
-        ends(&mut window, "s1", "│≠x=5 y=7");
+        ends(&mut window, "role", "◂ lags");
+        ends(&mut window, "s1", "│◂x=5 y=7");
         ends(&mut window, "s4", "│ x=1 y=7");
-        assert!(!row(&mut window, "s4").contains('≠'));
+        assert!(!row(&mut window, "s4").contains('◂'));
     }
 }
 
@@ -65,7 +65,7 @@ fn the_newest_keys_are_shown_and_the_rest_are_counted() {
     window.line("settle; isolate s9; submit k7=2; settle; snapshot s1");
     ends(&mut window, "role", "+38 keys");
     ends(&mut window, "s8", "│ k40=1 k7=2");
-    ends(&mut window, "s9", "│≠k40=1 k7=1");
+    ends(&mut window, "s9", "│◂k40=1 k7=1");
 }
 
 #[test]
@@ -84,7 +84,7 @@ fn long_and_binary_values_are_cut_with_a_mark_and_a_long_key_keeps_its_end() {
 fn a_crash_clears_the_store_and_a_restart_rebuilds_it() {
     let mut window = after(3, (80, 24), "elect s1; settle; submit x=5; settle; crash s2");
     ends(&mut window, "s2", "down");
-    ends(window.line("restart s2"), "s2", "≠empty");
+    ends(window.line("restart s2"), "s2", "◂empty");
     ends(window.line("tick 5"), "s2", "1✓x=5 │ x=5");
 }
 
@@ -92,7 +92,7 @@ fn a_crash_clears_the_store_and_a_restart_rebuilds_it() {
 fn role_play_shows_only_the_played_servers_store() {
     let mut window =
         after(3, (80, 24), "elect s1; settle; submit x=5; settle; isolate s3; submit x=6; settle");
-    window.line("be s3").misses("≠").misses("x=6");
+    window.line("be s3").misses("◂").misses("x=6");
     ends(&mut window, "s3", "1✓x=5 │ x=5");
 }
 
@@ -118,5 +118,43 @@ fn the_store_table_has_a_column_for_each_of_nine_servers() {
 #[test]
 fn a_differing_value_gets_space_before_other_keys() {
     let mut window = after(3, (80, 24), "elect s1; settle; submit a=1 b=1 n=1000001; settle");
-    ends(window.line("isolate s3; submit n=1000002; settle"), "s3", "≠n=1000001");
+    ends(window.line("isolate s3; submit n=1000002; settle"), "s3", "◂n=1000001");
+}
+
+#[test]
+fn the_strip_names_a_missing_key_and_counts_the_others() {
+    let mut window = after(3, (80, 24), "elect s1; settle; submit name=alice; settle");
+    ends(window.line("submit city=oslo; tick 2"), "s2", "│◂no city");
+    ends(window.line("settle; submit del city; tick 2"), "s2", "│◂city=oslo");
+    ends(&mut window, "s1", "│ no city");
+    ends(window.line("submit pet=cat temperature=20; settle"), "role", "+2 keys");
+    ends(&mut window, "s3", "│ temperat…=20");
+}
+
+#[test]
+fn the_cursor_reaches_every_key_and_opens_the_one_that_it_is_on() {
+    let mut window = after(5, (60, 20), "elect s1; settle; submit a=1 b=1 c=1 d=1 e=1 f=1; settle");
+    window.line("isolate s5; submit e=Johannesburg; submit del b; settle");
+    window.line("isolate s4; submit e=Antananarivo g=Ouagadougou; settle").keys("K");
+    for key in "begacdf".chars() {
+        window
+            .sees(&format!("▌{key} "))
+            .keys("Enter")
+            .sees(&format!("key {key} "))
+            .keys("Esc Down");
+    }
+}
+
+#[test]
+fn a_lesson_shows_one_store_pane_with_all_keys() {
+    for (width, height) in [(60, 20), (80, 24), (100, 30), (120, 30)] {
+        for lesson in ["lessons/snapshots", "lessons/what-a-log-is-for"] {
+            let mut window = TestWindow::shipped(lesson).sized(width, height);
+            for _ in 0..12 {
+                let shown = window.keys("n").shown();
+                assert_eq!(shown.matches("─ Store").count(), 1, "\n{shown}");
+                assert!(!shown.contains("+1 key") && !shown.contains("+2 keys"), "\n{shown}");
+            }
+        }
+    }
 }

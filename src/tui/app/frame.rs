@@ -46,6 +46,7 @@ impl App {
         self.ui.minute = self.minute_at(self.now).map(|(minute, _)| minute);
         let layout = self.view().arrange((width, height));
         self.layout.clone_from(&layout);
+        self.ui.has_store_pane = layout.place(Pane::Store).is_some();
         self.remove_outdated_status();
         // If nothing is shown, leave the cursors alone.
         if layout.class != SizeClass::TooSmall {

@@ -3,6 +3,7 @@
 use super::words;
 use crate::tui::toolkit::pen::{columns, cut_outside_numbers, fitting_len};
 use crate::tui::toolkit::theme::Theme;
+use std::ops::Range;
 
 /// The most bytes that are read for one column. An emoji of two columns can have 35.
 const BYTES_PER_COLUMN: usize = 20;
@@ -12,6 +13,8 @@ const CHARS_PER_COLUMN: usize = 5;
 const LOOK_AHEAD: usize = 32;
 /// From this width on, a shortened URL or path keeps both ends.
 const WIDTH_FOR_BOTH_ENDS: u16 = 12;
+/// The bytes that cannot begin a character.
+const UTF8_CONTINUATION: Range<u8> = 0x80..0xc0;
 
 /// Like [`start`], but a URL or a path also keeps its end, where similar ones differ: `https://…-07.pdf`.
 pub(crate) fn value(bytes: &[u8], width: u16, theme: &Theme) -> String {
@@ -54,7 +57,7 @@ pub(crate) fn end(bytes: &[u8], width: u16, theme: &Theme) -> String {
 }
 
 /// Shortens different values to different texts: their starts or, if those are equal, their ends. If the ends are equal
-/// too, each start gets a letter: `…(a)`, `…(b)`.
+/// too, each shows the place where it departs from the most similar one: `…v2/ind…`.
 pub(crate) fn distinct(values: &[&[u8]], width: u16, theme: &Theme) -> Vec<String> {
     let ellipsis = theme.signs.more.to_string();
     for shorten in [value, end] {
@@ -64,9 +67,23 @@ pub(crate) fn distinct(values: &[&[u8]], width: u16, theme: &Theme) -> Vec<Strin
             return texts;
         }
     }
-    let labelled = |(value, letter): (&&[u8], char)| {
-        let label = format!("({letter})");
-        start(value, width.saturating_sub(columns(&label)), theme) + &label
+    let from_difference = |bytes: &&[u8]| {
+        let whole = start(bytes, width, theme);
+        let common_len =
+            |other: &&[u8]| bytes.iter().zip(*other).take_while(|(a, b)| a == b).count();
+        let common = values.iter().filter(|other| *other != bytes).map(common_len).max();
+        // Begin with the whole character before the difference, or with the whole word if it is short.
+        let before = &bytes[..common.unwrap_or(0)];
+        let word_len = before.iter().rev().take_while(|it| it.is_ascii_alphanumeric()).count();
+        let skipped = if (1..=usize::from(width / 3)).contains(&word_len) {
+            before.len() - word_len
+        } else {
+            before.iter().rposition(|byte| !UTF8_CONTINUATION.contains(byte)).unwrap_or(0)
+        };
+        if skipped == 0 || !whole.ends_with(theme.signs.more) {
+            return whole;
+        }
+        format!("{ellipsis}{}", start(&bytes[skipped..], width.saturating_sub(1), theme))
     };
-    values.iter().zip('a'..).map(labelled).collect()
+    values.iter().map(from_difference).collect()
 }

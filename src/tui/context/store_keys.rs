@@ -97,13 +97,38 @@ impl<'a> Keys<'a> {
         (index < self.count()).then(|| (key, store.get(key)))
     }
 
-    /// The position of a key in the list.
-    pub(crate) fn position(&self, key: &[u8]) -> usize {
-        let as_index = |position| usize::try_from(position).unwrap_or(usize::MAX);
-        let is_before =
-            |position| self.get(as_index(position)).is_some_and(|(other, _)| other < key);
-        as_index(partition_point(0..self.count() as u64, is_before))
+    /// The keys that come first in the Store pane.
+    pub(crate) fn leading(&self) -> &[&'a [u8]] {
+        self.differing.as_deref().unwrap_or_default()
     }
+
+    /// The key in a row of the Store pane, which lists the keys that differ, and then the others.
+    pub(crate) fn in_row(&self, row: usize) -> Option<&'a [u8]> {
+        let leading = self.leading();
+        let Some(wanted) = row.checked_sub(leading.len()) else { return Some(leading[row]) };
+        let own_key = |index| Some(self.owner.store().iter().nth(index)?.0);
+        // Each differing key that comes earlier in the owner's store moves the wanted one back.
+        let index = first_index(wanted..row, |index| {
+            own_key(index).is_some_and(|key| {
+                let up_to_key = |keys: &[&[u8]]| keys.partition_point(|other| *other <= key);
+                index < wanted + up_to_key(leading) - up_to_key(&self.missing)
+            })
+        });
+        own_key(index)
+    }
+
+    /// The inverse of [`Self::in_row`].
+    pub(crate) fn row_of(&self, key: &[u8]) -> usize {
+        self.leading().binary_search(&key).unwrap_or_else(|_| {
+            first_index(self.leading().len()..self.count(), |row| self.in_row(row) < Some(key))
+        })
+    }
+}
+
+/// [`partition_point`] for positions in a list.
+fn first_index(range: Range<usize>, is_before: impl Fn(usize) -> bool) -> usize {
+    let as_index = |position| usize::try_from(position).unwrap_or(usize::MAX);
+    as_index(partition_point(range.start as u64..range.end as u64, |it| is_before(as_index(it))))
 }
 
 /// Like [`slice::partition_point`], for a range of numbers.
@@ -175,7 +200,7 @@ pub(crate) fn newest_keys(node: NodeView<'_>) -> impl Iterator<Item = &[u8]> {
 }
 
 /// Whether a key only holds what a preset made up for an entry, `k7=t3`, and no two servers disagree about it.
-fn is_filler(view: &View<'_>, key: &[u8]) -> bool {
+pub(crate) fn is_filler(view: &View<'_>, key: &[u8]) -> bool {
     if view.cluster.setup().presets.is_empty() {
         return false;
     }

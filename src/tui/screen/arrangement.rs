@@ -1,6 +1,6 @@
 //! Chooses the layout for what a view shows, and measures the lists in it.
 
-use super::{logs, now};
+use super::{logs, now, store};
 use crate::tui::context::View;
 use crate::tui::overlays;
 use crate::tui::overlays::texts::members;
@@ -50,6 +50,11 @@ impl View<'_> {
         if has_text && let Some(area) = layout.reading {
             needs.reading = ReadingSpace::Text(overlays::height(self, area.width));
             layout = Layout::of((width, height), &needs);
+            // If the text leaves the table too few rows, the strip beside the logs shows more.
+            if needs.stores && layout.inner(Pane::Store).height < store::table_height_min(self) {
+                needs.stores = self.ui.stores;
+                layout = Layout::of((width, height), &needs);
+            }
         }
         if self.stepped_rpc().is_some() && !is_zoomed {
             self.place_rpc(&mut layout, &needs);

@@ -167,6 +167,8 @@ pub struct Ui {
     pub(crate) signs_on_screen: Vec<&'static str>,
     /// The size class of the last frame.
     pub(crate) size_class: SizeClass,
+    /// The last frame had the Store pane, so the logs need no strip for the stores.
+    pub(crate) has_store_pane: bool,
     /// The clock was paused for the action menu, and resumes when the menu closes.
     pub(crate) resumes_after_menu: bool,
     /// The key that has just raised an alarm, and whether a repeat of it has been ignored since.
@@ -245,6 +247,7 @@ impl Default for Ui {
             past_delivery: None,
             signs_on_screen: Vec::new(),
             size_class: SizeClass::default(),
+            has_store_pane: false,
             resumes_after_menu: false,
             alarm_key: None,
             presents: false,

@@ -190,7 +190,12 @@ impl Theme {
         if self.is_ascii() { ['<', '>'] } else { ['←', '→'] }
     }
 
-    /// The symbol for a store that differs.
+    /// The mark before the contents of a store that lags or differs.
+    pub(crate) fn lags_sign(&self) -> char {
+        self.signs.acts_left
+    }
+
+    /// The symbol for a store that differs, where there is no room for its contents.
     pub(crate) fn differs_sign(&self) -> char {
         if self.is_ascii() { '!' } else { '≠' }
     }
@@ -217,6 +222,7 @@ impl Theme {
         let [open, close] = self.comparison_signs();
         let translate = |character| match character {
             '≠' => self.differs_sign(),
+            '◂' => self.lags_sign(),
             '»' => open,
             '«' => close,
             '┓' => self.ruler_end_sign(),

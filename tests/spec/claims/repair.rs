@@ -222,7 +222,7 @@ impl<'a> Judge<'a> {
         let (kind, start) =
             starts.iter().find_map(|(kind, text)| Some((*kind, row.find(text)?)))?;
         let text = row[start..].trim_start().split("  ").next().unwrap_or_default();
-        Some((kind, text.split(['=', '≠', '·']).next().unwrap_or_default().trim().to_owned()))
+        Some((kind, text.split(['=', '≠', '◂', '·']).next().unwrap_or_default().trim().to_owned()))
     }
 
     fn check_of(&mut self, leader: &Server, s: &Server) -> Verdict {

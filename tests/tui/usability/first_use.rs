@@ -310,7 +310,7 @@ fn a_pending_disk_write_is_shown_beside_the_lesson_text() {
 #[test]
 fn the_store_pane_shows_a_live_servers_keys_if_the_selected_one_is_down() {
     let mut window = after(3, "elect s1; settle; submit set x 5; settle; crash s1");
-    window.keys("1 K").sees("applied ✗ #2 #2").sees("x ✗ 5 5");
+    window.keys("1 K").sees("applied ✗ #2 #2").sees("x 5 5");
 }
 
 #[test]

@@ -49,7 +49,7 @@ fn mark(window: &mut TestWindow, server: &str) -> Option<usize> {
 fn assert_stores_show(window: &mut TestWindow, texts: &[&str]) {
     for (server, text) in (1..).zip(texts) {
         let row = window.row(&format!("s{server} "));
-        let store = row.split_once('│').map(|(_, store)| store.trim_matches([' ', '≠']));
+        let store = row.split_once('│').map(|(_, store)| store.trim_matches([' ', '◂']));
         assert_eq!(store, Some(*text), "\n{}", window.shown());
     }
 }
@@ -253,7 +253,7 @@ fn every_entry_after_a_conflict_is_marked_as_one() {
 fn the_headings_name_a_lagging_store_and_the_column_of_next_indexes() {
     let mut window = led();
     window.misses("lags").misses("term next");
-    window.line("isolate s3; submit x=2; settle").sees("≠ lags");
+    window.line("isolate s3; submit x=2; settle").sees("◂ lags");
     window.line("heal; until event backed-off s1").sees("term next");
     window.line("drop s1->s3 append").sees("term next").sees("▸#3");
 }

@@ -278,10 +278,7 @@ fn a_crash_says_who_caused_it() {
 #[test]
 fn the_store_pane_says_when_stores_differ() {
     let mut window = TestWindow::of(3);
-    window
-        .line("elect s1; settle; isolate s3; submit x=1; settle")
-        .keys("K")
-        .sees("1 key, 1 differs");
+    window.line("elect s1; settle; isolate s3; submit x=1; settle").keys("K").sees("1 key differs");
 }
 
 #[test]

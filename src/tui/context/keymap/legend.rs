@@ -18,7 +18,7 @@ const SIGNS: [(&str, &str, &[&str]); 26] = [
     ("✗4 x=5", "below or after a log: an entry that was just deleted or lost", &["✗9", "✗ 9", "✗ #9", " deleted"]),
     ("no-op", "an entry without a command, which each new leader appends", &["no-op"]),
     ("hidden", "entries that are out of view; z shows all, with their commands", &["9 hidden"]),
-    ("· ≠ =", "in a store: nothing; it lags or differs; it agrees with the others", &["≠", "·\n", "│="]),
+    ("· ◂ ≠ =", "in a store: not set; ◂ or ≠: it lags or differs; =: it agrees", &["│◂", "≠", "·\n", "│="]),
     ("+s4 -s3", "in a log: s4 gets a vote; s3 is removed; ○s5 makes s5 a learner", &["+s9", " -s9", "○s9"]),
     ("next ▸7", "nextIndex; if pipelined, it rises on sending; ▸: a repair tries 7", &["▸#9", "next match"]),
     ("»4«", "highlighted in colour: the term at prevLogIndex, which is compared", &["«"]),

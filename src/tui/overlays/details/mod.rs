@@ -270,7 +270,8 @@ fn lost_message_sheet(lost: &LostMessage) -> Sheet {
 /// The details of the key under the store's cursor, and of its value on each server.
 pub fn binding(view: &View<'_>) -> Option<Sheet> {
     let keys = Keys::of(view)?;
-    let (key, store_entry) = keys.get(view.ui.pane_cursor(Pane::Store, keys.count()))?;
+    let key = keys.in_row(view.ui.pane_cursor(Pane::Store, keys.count()))?;
+    let store_entry = keys.owner.store().get(key);
     let mut sheet = Sheet::titled(format!("key {}", words::clipped(key, TITLE_CHARS_MAX)));
     sheet.group(&format!("in {}'s store", keys.owner.id()));
     sheet.fact("key", words::clipped(key, KEY_CHARS_MAX));

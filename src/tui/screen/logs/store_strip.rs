@@ -1,27 +1,52 @@
-//! The store as a strip beside the logs, with `key=value` for the most recently written keys. If even the newest pair is
-//! too wide, its key moves into the heading.
+//! The store as a strip beside the logs, with `key=value` for the keys that differ and the newest ones. If even the first
+//! pair is too wide, its key moves into the heading or is shortened.
 //!
 //! Values are compared with those of the server that has applied most. [`crate::tui::screen::store`] has the full table.
 
 use super::style::{STRIP_WIDTH_MIN, TableKind};
 use crate::raft::ids::NodeSet;
 use crate::sim::cluster::NodeView;
-use crate::tui::context::store_keys::{recent_keys, reference_server};
+use crate::tui::context::store_keys::{Keys, is_filler, recent_keys, reference_server};
 use crate::tui::context::{View, shorten, words};
-use crate::tui::screen::store::values::{KeyValues, VALUE_WIDTH_MIN, value_style};
+use crate::tui::screen::store::values::{
+    KeyValues, NOT_SET, VALUE_WIDTH_MIN, hidden_keys, value_style,
+};
 use crate::tui::toolkit::pen::{Pen, columns};
 use ratatui::buffer::Buffer;
 use ratatui::layout::Rect;
 
 struct KeyColumn<'a> {
-    /// `key=`, or nothing if the key is in the heading.
-    prefix: String,
+    name: String,
+    is_name_in_heading: bool,
     values: KeyValues<'a>,
     width: u16,
 }
 
+impl<'a> KeyColumn<'a> {
+    fn pair(name: String, values: KeyValues<'a>) -> Self {
+        Self { width: columns(&name) + 1 + values.width(), name, is_name_in_heading: false, values }
+    }
+
+    /// The only column of a strip that is too narrow for the whole pair.
+    fn squeezed(view: &View<'a>, key: &'a [u8], hidden_count: usize, width: u16) -> Self {
+        // A word is known by its start, and a name such as `user:17:city` by its end.
+        let cut =
+            if key.iter().all(u8::is_ascii_alphabetic) { shorten::start } else { shorten::end };
+        let values = KeyValues::new(view, key, width);
+        let counter_width = columns(&hidden_keys(hidden_count, 0)) + u16::from(hidden_count > 0);
+        let in_heading = width.saturating_sub(counter_width);
+        let in_pair = width.saturating_sub(1 + values.width());
+        if in_pair >= in_heading {
+            return Self::pair(cut(key, in_pair, view.theme), values);
+        }
+        Self { name: cut(key, in_heading, view.theme), is_name_in_heading: true, values, width }
+    }
+}
+
 pub(super) struct StoreStrip<'a> {
     columns: Vec<KeyColumn<'a>>,
+    /// The number of keys that any server has.
+    key_count: usize,
     /// The server that has applied most; `None` while all are down.
     reference: Option<NodeView<'a>>,
     /// The servers whose stores differ from the reference's.
@@ -37,21 +62,35 @@ impl<'a> StoreStrip<'a> {
         } else {
             view.facts.stores(keys_max).differing
         };
-        let mut strip = Self { columns: Vec::new(), reference, differing };
+        let keys = Keys::of(view);
+        let key_count = keys.as_ref().map_or(0, Keys::count);
+        let mut strip = Self { columns: Vec::new(), key_count, reference, differing };
         let mut free = width.saturating_sub(STRIP_WIDTH_MIN);
-        for key in recent_keys(view) {
-            let values = KeyValues::new(view, key, width);
-            let prefix = shorten::end(key, width, view.theme) + "=";
-            let width = columns(&prefix) + values.width();
-            if width > free {
+        let differing_keys = keys.as_ref().map_or(&[][..], Keys::leading);
+        let (recent_differing, agreed): (Vec<_>, Vec<_>) = recent_keys(view)
+            .into_iter()
+            .partition(|key| differing_keys.binary_search(key).is_ok());
+        let other_differing = differing_keys
+            .iter()
+            .filter(|key| !recent_differing.contains(key) && !is_filler(view, key));
+        for key in recent_differing.iter().chain(other_differing).chain(&agreed) {
+            let name = shorten::end(key, width, view.theme);
+            let column = KeyColumn::pair(name, KeyValues::new(view, key, width));
+            if column.width > free {
                 if strip.columns.is_empty() && free >= VALUE_WIDTH_MIN {
-                    let values = KeyValues::new(view, key, free);
-                    strip.columns.push(KeyColumn { prefix: String::new(), values, width: free });
+                    strip.columns.push(KeyColumn::squeezed(view, key, key_count - 1, free));
                 }
                 break;
             }
-            strip.columns.push(KeyColumn { prefix, values, width });
-            free = free.saturating_sub(width + 1);
+            free = free.saturating_sub(column.width + 1);
+            strip.columns.push(column);
+        }
+        // Rather than hide keys without saying so, each row only counts its keys.
+        let counter = hidden_keys(key_count - strip.columns.len(), 0);
+        let name_width =
+            if strip.columns.iter().any(|it| it.is_name_in_heading) { columns("k ") } else { 0 };
+        if STRIP_WIDTH_MIN + name_width + columns(&counter) > width {
+            strip.columns.clear();
         }
         // Sort the keys, so that a column stays in place while other keys are written.
         strip.columns.sort_unstable_by_key(|column| column.values.key);
@@ -70,33 +109,30 @@ impl<'a> StoreStrip<'a> {
         for row in 0..area.height {
             Pen::on(buffer, area, row, theme).symbol(theme.signs.upright, theme.rule());
         }
-        let shown = self.columns.len();
-        let count = self.reference.map_or(0, |node| node.store().iter().len());
-        let mut wordings = Vec::new();
-        if (1..count).contains(&shown) {
-            let hidden = count - shown;
-            wordings.extend([
-                format!("+{}", words::count(hidden as u64, "key", "keys")),
-                format!("+{hidden}"),
-            ]);
+        let mut pen = Pen::on(buffer, area, 0, theme);
+        pen.skip(STRIP_WIDTH_MIN);
+        let named = self.columns.iter().find(|column| column.is_name_in_heading);
+        if let Some(column) = named {
+            pen.text(&column.name, theme.loud().bold()).skip(1);
+        }
+        let text = if (1..self.key_count).contains(&self.columns.len()) {
+            hidden_keys(self.key_count - self.columns.len(), pen.room())
+        } else if named.is_some() {
+            // After a key, any other word would read as part of it.
+            return;
         } else if kind == TableKind::Presenter {
-            wordings.push("store".to_owned());
+            "store".to_owned()
         } else if !self.differing.is_empty() && !view.ui.is_running {
             // While the clock runs, the mark comes and goes too fast to explain.
             let mut differing = view.seen_nodes().filter(|it| self.differing.contains(it.id()));
             let meaning = if differing.all(|node| self.lags(node)) { "lags" } else { "differs" };
-            wordings.push(format!("{} {meaning}", theme.differs_sign()));
+            format!("{} {meaning}", theme.lags_sign())
+        } else {
+            String::new()
+        };
+        if columns(&text) <= pen.room() {
+            pen.text(&text, theme.label());
         }
-        wordings.push(String::new());
-        let mut pen = Pen::on(buffer, area, 0, theme);
-        pen.skip(STRIP_WIDTH_MIN);
-        if let Some(column) = self.columns.iter().find(|column| column.prefix.is_empty()) {
-            pen.text(&shorten::end(column.values.key, column.width, theme), theme.loud().bold())
-                .skip(1);
-            // After a key, any other word would read as part of it.
-            wordings.retain(|text| text.is_empty() || text.starts_with('+'));
-        }
-        pen.text(&words::first_that_fits(wordings, pen.room()), theme.label());
     }
 
     fn lags(&self, node: NodeView<'_>) -> bool {
@@ -116,25 +152,45 @@ impl<'a> StoreStrip<'a> {
         let word_fits = STRIP_WIDTH_MIN + columns(&word) <= pen.room();
         pen.skip(1);
         if self.differing.contains(node.id()) {
-            pen.symbol(
-                theme.differs_sign(),
-                if self.lags(node) { theme.loud() } else { theme.alarm() },
-            );
+            // Before a text, `≠` would negate it.
+            let mark =
+                if has_values || word_fits { theme.lags_sign() } else { theme.differs_sign() };
+            pen.symbol(mark, if self.lags(node) { theme.loud() } else { theme.alarm() });
         } else if !has_values && !word_fits {
             pen.symbol(sign, style);
         }
         pen.go_to(STRIP_WIDTH_MIN);
         if has_values {
-            for KeyColumn { prefix, values, width } in &self.columns {
-                let next_x = pen.column() + width + 1;
-                let style = value_style(view, node, values.key);
-                if node.store().get(values.key).is_some() {
-                    pen.text(prefix, style);
-                }
-                pen.text(&values.text_of(node.id(), theme), style).go_to(next_x);
-            }
+            self.draw_values(view, node, pen);
         } else if word_fits {
             pen.text(&word, style);
+        }
+    }
+
+    fn draw_values(&self, view: &View<'a>, node: NodeView<'a>, pen: &mut Pen<'_>) {
+        let style = |column: &KeyColumn<'_>| value_style(view, node, column.values.key);
+        // A row of dots would look like an empty store.
+        if self.columns.iter().all(|column| column.values.text_of(node.id()).is_none()) {
+            let names: Vec<_> = self.columns.iter().map(|column| column.name.as_str()).collect();
+            let first = &self.columns[0];
+            let named = (!first.is_name_in_heading).then(|| format!("no {}", names.join(" or ")));
+            let wordings = named.into_iter().chain([NOT_SET, "unset", "n/a"].map(str::to_owned));
+            pen.text(&words::first_that_fits(wordings, pen.room()), style(first));
+            return;
+        }
+        for (position, column) in (1..).zip(&self.columns) {
+            let KeyColumn { name, values, width, .. } = column;
+            let room = if position == self.columns.len() { pen.room() } else { *width };
+            let text = match values.text_of(node.id()) {
+                Some(value) if column.is_name_in_heading => value.to_owned(),
+                Some(value) => format!("{name}={value}"),
+                None => words::first_that_fits(
+                    [format!("no {name}"), view.theme.signs.free.to_string()],
+                    room,
+                ),
+            };
+            let next_x = pen.column() + width + 1;
+            pen.text(&text, style(column)).go_to(next_x);
         }
     }
 }

@@ -87,7 +87,13 @@ impl TableStyle {
         if view.simulation.has_texts() && !may_show_presets {
             spare_width = spare_width.min(STRIP_WIDTH_FOR_TITLE);
         }
-        let strip_width = spare_width.clamp(strip_width_min, usual_strip_width);
+        let has_store_pane = if kind == TableKind::Presenter {
+            view.ui.stores || (view.simulation.has_text() && view.simulation.shows_stores())
+        } else {
+            view.ui.has_store_pane
+        };
+        let strip_width =
+            if has_store_pane { 0 } else { spare_width.clamp(strip_width_min, usual_strip_width) };
         Self {
             kind,
             servers,

@@ -12,12 +12,12 @@ use crate::tui::overlays::details;
 use crate::tui::state::layout::split_top;
 use crate::tui::state::{Pane, Subject};
 use crate::tui::toolkit::heading::Heading;
-use crate::tui::toolkit::pen::{Pen, columns};
+use crate::tui::toolkit::pen::{Pen, cells, columns};
 use crate::tui::toolkit::scroll::{Extent, Scroll};
+use crate::tui::toolkit::wrap::wrap;
 use ratatui::buffer::Buffer;
 use ratatui::layout::{Position, Rect};
-use ratatui::text::{Line, Span};
-use table::HEADER_ROWS;
+use table::{HEADER_ROWS, Page, Table};
 
 pub(crate) const PANE: PaneRow = PaneRow {
     pane: Pane::Store,
@@ -43,45 +43,31 @@ pub(crate) const PANE: PaneRow = PaneRow {
 const WIDTH_FOR_LONG_WORDING: u16 = 45;
 /// From this height on, the pane lists the requests without being asked.
 const HEIGHT_FOR_REQUESTS: u16 = 20;
+/// The keys that have priority over the requests.
+const KEY_ROWS_MIN: u16 = 4;
 
 fn key_texts(view: &View<'_>) -> Vec<String> {
     let Some(keys) = Keys::of(view) else { return Vec::new() };
-    let rows = (0..keys.count()).filter_map(|index| keys.get(index));
-    rows.map(|(key, _)| visible_bytes(key).into_owned()).collect()
+    let rows = (0..keys.count()).filter_map(|row| keys.in_row(row));
+    rows.map(|key| visible_bytes(key).into_owned()).collect()
 }
 
-/// Counts the keys, and explains the underlining.
+/// Counts the keys, and those that differ.
 fn title(view: &View<'_>, width: u16) -> Heading {
-    let theme = view.theme;
     let keys = Keys::of(view);
-    let count = keys.as_ref().map_or(0, Keys::count);
-    let all_keys = words::count(count as u64, "key", "keys");
-    let wordings = match keys.map(|keys| keys.differing.map(|differing| differing.len())) {
-        None | Some(Some(0)) => Vec::new(),
-        Some(None) => vec!["many differ".to_owned()],
-        Some(Some(differing)) => {
-            let differing = differing as u64;
-            let short = words::count(differing, "differs", "differ");
-            vec![
-                format!("{all_keys}, {short}"),
-                words::count(differing, "key differs", "keys differ"),
-                short,
-            ]
-        }
+    let all_keys = words::count(keys.as_ref().map_or(0, Keys::count) as u64, "key", "keys");
+    let wordings = match keys.map(|keys| (keys.same(), keys.differing.map(|it| it.len() as u64))) {
+        None | Some((0, Some(0))) => Vec::new(),
+        Some((_, Some(0))) => vec![all_keys],
+        Some((_, None)) => vec!["many keys differ".to_owned()],
+        Some((0, Some(count))) => vec![words::count(count, "key differs", "keys differ")],
+        Some((_, Some(count))) => vec![
+            format!("{all_keys}, {}", words::count(count, "differs", "differ")),
+            words::count(count, "key differs", "keys differ"),
+        ],
     };
-    let counts = if wordings.is_empty() {
-        Line::styled(all_keys, theme.label())
-    } else {
-        let text = words::first_that_fits(
-            wordings,
-            width.saturating_sub(columns("─ Store ─ : underlined ─")),
-        );
-        Line::from(vec![
-            Span::styled(text + ": ", theme.label()),
-            Span::styled("underlined", theme.loud().underlined()),
-        ])
-    };
-    Heading { name: Some("Store".to_owned()), counts, ..Heading::default() }
+    let counts = words::first_that_fits(wordings, width.saturating_sub(columns("─ Store ─  ─")));
+    Heading { name: Some("Store".to_owned()), ..Heading::counting(view.theme, counts) }
 }
 
 /// Whether the user or a text has asked for this pane.
@@ -89,12 +75,25 @@ fn is_asked_for(view: &View<'_>) -> bool {
     view.ui.stores || view.simulation.shows_stores()
 }
 
+/// The height in which the table shows its first few keys.
+pub(super) fn table_height_min(view: &View<'_>) -> u16 {
+    let key_count = view.seen_nodes().map(|node| node.store().iter().len()).max().unwrap_or(0);
+    HEADER_ROWS + cells(key_count).clamp(1, KEY_ROWS_MIN)
+}
+
 /// Splits the pane into the table and the requests.
 fn split(view: &View<'_>, area: Rect) -> (Rect, Rect) {
     // In role play, the server does not know about requests to other servers.
     let has_requests = view.playing_as.is_none()
         && (is_asked_for(view) || (area.height >= HEIGHT_FOR_REQUESTS && !view.hides_answers));
-    split_top(area, if has_requests { area.height.div_ceil(2) } else { area.height })
+    if !has_requests {
+        return split_top(area, area.height);
+    }
+    let height = area.height.div_ceil(2).max(table_height_min(view));
+    // The requests need their heading and a row. The user who has asked for them gets them, and can scroll the keys.
+    let height_max = area.height.saturating_sub(2);
+    let has_room = height <= height_max || (view.ui.stores && height_max > HEADER_ROWS);
+    split_top(area, if has_room { height.min(height_max) } else { area.height })
 }
 
 fn extent(view: &View<'_>, keys: Option<&Keys<'_>>, area: Rect) -> Extent {
@@ -105,47 +104,59 @@ fn extent(view: &View<'_>, keys: Option<&Keys<'_>>, area: Rect) -> Extent {
     }
 }
 
-/// Without the focus, the pane scrolls to the key that was written last.
-fn scroll(view: &View<'_>, keys: &Keys<'_>, extent: Extent) -> Scroll {
-    let mut scroll = view.ui.visible_scroll(Pane::Store, extent);
-    if view.ui.focused_pane() != Pane::Store
-        && extent.count > extent.page
-        && let Some(key) = recent_keys(view).first()
-    {
-        scroll.put(keys.position(key), extent);
+/// The keys to show, or else the note that takes their place.
+fn page<'a>(view: &View<'a>, area: Rect) -> Result<Page<'a>, &'static str> {
+    let keys = Keys::of(view).ok_or("A server that is down has no store.")?;
+    let extent = extent(view, Some(&keys), area);
+    let count = extent.count;
+    if count == 0 {
+        return Err("empty");
     }
-    scroll
+    let keys_from = |top: usize| -> Vec<_> {
+        (top..top + extent.page).map_while(|row| Some((row, keys.in_row(row)?))).collect()
+    };
+    if view.ui.focused_pane() == Pane::Store {
+        let Scroll { cursor, top } = view.ui.visible_scroll(Pane::Store, extent);
+        return Ok(Page { keys: keys_from(top), count, cursor: Some(cursor) });
+    }
+    let newest = recent_keys(view).first().map(|key| (keys.row_of(key), *key));
+    if newest.is_none() && view.cluster.last_request().0 == 0 && !is_asked_for(view) {
+        return Err("K lists the keys of preset entries.");
+    }
+    // The key that was written last stays in view, but it displaces a key that differs only if it differs too.
+    let mut shown = keys_from(0);
+    let differs = |row: usize| row < keys.leading().len();
+    if let (Some((row, key)), Some(last)) = (newest, shown.last_mut())
+        && row > last.0
+        && differs(row) == differs(last.0)
+    {
+        *last = (row, key);
+    }
+    Ok(Page { keys: shown, count, cursor: None })
 }
 
 fn hit(view: &View<'_>, area: Rect, position: Position) -> Option<Target> {
-    let keys = Keys::of(view)?;
-    let extent = extent(view, Some(&keys), area);
-    let row = usize::from(position.y.checked_sub(area.y + HEADER_ROWS)?);
-    (row < extent.page).then(|| Target::Row(scroll(view, &keys, extent).top + row))
+    let table = Table { view, page: &page(view, area).ok()?, area: split(view, area).0 };
+    table.rows().get(usize::from(position.y.checked_sub(area.y)?))?.position.map(Target::Row)
 }
 
 fn draw(view: &View<'_>, area: Rect, buffer: &mut Buffer) {
     let (table, requests) = split(view, area);
     draw_requests(view, requests, buffer);
-    let has_focus = view.ui.focused_pane() == Pane::Store;
-    let is_made_up = || view.cluster.last_request().0 == 0 && recent_keys(view).is_empty();
-    let note = match Keys::of(view) {
-        None => "A server that is down has no store.",
-        Some(keys) if keys.count() == 0 => "empty",
-        Some(_) if !has_focus && !is_asked_for(view) && is_made_up() => {
-            "K lists the keys of preset entries."
-        }
-        Some(keys) => {
-            let extent = extent(view, Some(&keys), area);
-            let Scroll { cursor, top } = scroll(view, &keys, extent);
-            let page: Vec<_> =
-                (top..top + extent.page).map_while(|row| Some(keys.get(row)?.0)).collect();
-            table::draw(view, &page, has_focus.then_some(cursor - top), table, buffer);
+    let note = match page(view, area) {
+        Ok(page) => {
+            Table { view, page: &page, area: table }.draw(buffer);
             return;
         }
+        Err(note) => note,
     };
-    table::draw(view, &[], None, table, buffer);
-    Pen::on(buffer, table, HEADER_ROWS, view.theme).skip(1).text(note, view.theme.faint());
+    let has_applied = view.seen_nodes().any(|node| node.applied_index().0 > 0);
+    let has_header = (has_applied || is_asked_for(view)) && table.height > HEADER_ROWS;
+    let (header, rest) = split_top(table, if has_header { HEADER_ROWS } else { 0 });
+    Table { view, page: &Page::default(), area: header }.draw(buffer);
+    for (row, line) in (0..rest.height).zip(wrap(note, rest.width.saturating_sub(1))) {
+        Pen::on(buffer, rest, row, view.theme).skip(1).text(&line, view.theme.faint());
+    }
 }
 
 /// Draws the newest requests, below a line that counts those that wait.

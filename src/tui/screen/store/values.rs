@@ -5,9 +5,8 @@ use crate::raft::node::Event;
 use crate::sim::cluster::NodeView;
 use crate::sim::cluster::event::Fact;
 use crate::tui::context::store_keys::reference_server;
-use crate::tui::context::{View, shorten};
+use crate::tui::context::{View, shorten, words};
 use crate::tui::toolkit::pen::columns;
-use crate::tui::toolkit::theme::Theme;
 use ratatui::style::Style;
 
 /// A value stays highlighted for this many ticks after it is applied.
@@ -16,7 +15,9 @@ const HIGHLIGHT_TICKS: u64 = 3;
 const HIGHLIGHT_EVENTS: usize = 32;
 /// Values need this many columns to be told apart.
 pub(in crate::tui::screen) const VALUE_WIDTH_MIN: u16 = 4;
-const NOT_SET: &str = "not set";
+pub(in crate::tui::screen) const NOT_SET: &str = "not set";
+/// The texts that stand where there is no value. A value that reads the same gets quotes.
+const PLACEHOLDERS: [&str; 5] = [NOT_SET, "down", "empty", "·", "."];
 
 pub(in crate::tui::screen) struct KeyValues<'a> {
     pub(in crate::tui::screen) key: &'a [u8],
@@ -29,22 +30,29 @@ impl<'a> KeyValues<'a> {
     pub(in crate::tui::screen) fn new(view: &View<'a>, key: &'a [u8], width: u16) -> Self {
         let held = view.seen_nodes().filter_map(|node| Some((value_of(node, key)?, node.id())));
         let (values, servers): (Vec<_>, Vec<_>) = group(held).into_iter().unzip();
-        let texts = shorten::distinct(&values, width, view.theme);
-        Self { key, groups: texts.into_iter().zip(servers).collect() }
+        let texts = shorten::distinct(&values, width, view.theme).into_iter().map(|text| {
+            if PLACEHOLDERS.contains(&text.as_str()) { format!("\"{text}\"") } else { text }
+        });
+        Self { key, groups: texts.zip(servers).collect() }
     }
 
     pub(in crate::tui::screen) fn width(&self) -> u16 {
         self.groups.iter().map(|(text, _)| columns(text)).max().unwrap_or(0)
     }
 
-    /// A server's value, or a sign or words that say that it has none.
-    pub(in crate::tui::screen) fn text_of(&self, server: NodeId, theme: &Theme) -> String {
-        match self.groups.iter().find(|(_, servers)| servers.contains(server)) {
-            Some((text, _)) => text.clone(),
-            None if self.width() >= columns(NOT_SET) => NOT_SET.to_owned(),
-            None => theme.signs.free.to_string(),
-        }
+    pub(in crate::tui::screen) fn text_of(&self, server: NodeId) -> Option<&str> {
+        let (text, _) = self.groups.iter().find(|(_, servers)| servers.contains(server))?;
+        Some(text)
     }
+}
+
+/// `+3 keys`, or `+3` if that is wider than `width`. Empty if no key is hidden.
+pub(in crate::tui::screen) fn hidden_keys(count: usize, width: u16) -> String {
+    if count == 0 {
+        return String::new();
+    }
+    let keys = words::count(count as u64, "key", "keys");
+    words::first_that_fits([format!("+{keys}"), format!("+{count}")], width)
 }
 
 /// Groups the servers that have equal values, in the order of their first servers.
@@ -64,7 +72,7 @@ fn value_of<'a>(node: NodeView<'a>, key: &[u8]) -> Option<&'a [u8]> {
 }
 
 /// A value is underlined if the server that has applied most has a different one.
-pub(super) fn compared_style(view: &View<'_>, node: NodeView<'_>, key: &[u8]) -> Style {
+fn compared_style(view: &View<'_>, node: NodeView<'_>, key: &[u8]) -> Style {
     let differs = value_of(node, key) != reference_server(view).and_then(|it| value_of(it, key));
     if differs { view.theme.loud().bold().underlined() } else { view.theme.text() }
 }
