@@ -20,7 +20,7 @@
 //!
 //! | where | job | its state |
 //! |---|---|---|
-//! | top level | queuing statements, time travel, opening, searching, alarms | `Player` |
+//! | top level | queuing statements, time travel, opening, reloading, searching, alarms | `Player` |
 //! | `chaos.rs` | choosing random faults and requests | `Chaos` |
 //! | `feed/` | past events, for the feed and the time diagram | `Reports` |
 //! | `story/` | stepping through the open play, and leaving it | `Story` |
@@ -29,7 +29,7 @@
 //! | `course/` | lessons, lectures, role play, grading | `Student` |
 //! | `following/` | keeping up with server processes | `Following` |
 //!
-//! Each folder keeps its state's fields to itself, except `Reports::feed` and the released `Journal::file`. A new topic
+//! Each folder keeps its state's fields to itself, except `Reports::feed`, `Story::file` and the released `Journal::file`. A new topic
 //! that only reads is a function over `&Simulation`.
 
 #[doc(hidden)]
@@ -48,6 +48,8 @@ mod old_names;
 #[doc(hidden)]
 pub mod opening;
 mod player;
+#[doc(hidden)]
+pub mod reloading;
 #[doc(hidden)]
 pub mod saved;
 #[doc(hidden)]

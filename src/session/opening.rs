@@ -3,6 +3,7 @@
 //! The statements up to there run in slices, so that a window can show progress and cancel.
 
 use super::moments::MemoryFull;
+use super::reloading::Reopening;
 use super::saved::old_session::OldSession;
 use super::saved::restore::SessionReplay;
 use super::simulation::{Simulation, StatementOutcome};
@@ -30,6 +31,8 @@ const MEMORY_CHECK_STEPS: usize = 10_000;
 pub(super) enum Opening {
     /// A moment of the open play.
     At(At),
+    /// The user's place in a play that has been reloaded.
+    Again(Reopening),
     /// A session.
     Session(SessionReplay),
     /// A session of an older version.
@@ -139,7 +142,7 @@ impl Simulation {
     #[doc(hidden)]
     pub fn opening(&self) -> Option<String> {
         let remaining = match &**self.player.opening.as_ref()? {
-            Opening::At(_) => {
+            Opening::At(_) | Opening::Again(_) => {
                 self.play().map_or(0, |(open, position)| open.play.statements.len() - position)
             }
             Opening::Session(replay) => replay.lines_left(),
@@ -155,6 +158,7 @@ impl Simulation {
         self.player.is_replaying = matches!(*opening, Opening::Session(_));
         let has_arrived = match &mut *opening {
             Opening::At(at) => self.go_towards(at, steps),
+            Opening::Again(reopening) => reopening.advance(self, steps),
             Opening::Session(replay) => replay.advance(self, steps),
             Opening::Old(session) => session.advance(self, steps),
         };
@@ -169,7 +173,10 @@ impl Simulation {
             Opening::At(At::EndWithStory) => self.prepare_narration(self.history.here()),
             _ => Ok(()),
         };
-        self.mark_as_written();
+        // No file has the place in a reloaded play, so its session is still to be written.
+        if !matches!(*opening, Opening::Again(_)) {
+            self.mark_as_written();
+        }
         if let Err(error) = has_arrived {
             return Some(Err(error));
         }

@@ -23,6 +23,8 @@ pub(super) struct Player {
     pub(super) opening: Option<Box<Opening>>,
     /// A session is being replayed: each of its paths is a branch of its own, even if two begin alike.
     pub(super) is_replaying: bool,
+    /// A statement that is not of the open play has been queued at some time.
+    pub(super) has_own_work: bool,
     /// A buffer for the events of one step, reused.
     pub(super) buffer: EventBuffer,
 }
@@ -69,6 +71,7 @@ impl QueuedStatement {
 impl Player {
     pub(super) fn queue(&mut self, queued: QueuedStatement) {
         self.was_auto_tick = false;
+        self.has_own_work |= queued.play_position.is_none();
         self.queue.push_back(queued);
     }
 
@@ -81,6 +84,7 @@ impl Player {
     pub(super) fn pass_ticks(&mut self, count: u64, joined: bool) {
         let joined = joined || self.was_auto_tick;
         self.was_auto_tick = true;
+        self.has_own_work = true;
         self.queue.push_back(QueuedStatement {
             joined,
             is_auto_tick: true,

@@ -6,6 +6,7 @@ mod journal;
 #[cfg(target_os = "linux")]
 mod life;
 mod pager;
+mod reload;
 
 use crate::pty;
 use crate::pty::Pty;

@@ -240,7 +240,9 @@ impl Journal {
         let tree = simulation.history.tree();
         // Logs that the user has typed in are worth keeping, even if nothing was done with them.
         let is_blank = tree.is_blank() && simulation.own_logs.is_none();
-        if simulation.is_opening() || (self.written.is_none() && is_blank) {
+        // A reloaded play takes over the file of its earlier version, which must not stay in there.
+        let has_file = self.written.is_some() || self.file.is_some();
+        if simulation.is_opening() || (!has_file && is_blank) {
             return None;
         }
         let mut writer = match &self.written {

@@ -307,6 +307,36 @@ impl Simulation {
         Ok(Some(if is_at_end && !back { NextText::End } else { NextText::On }))
     }
 
+    /// For each page, words by which it can be recognized in an edited version of the run.
+    pub(in crate::session) fn narrated_pages(&self) -> Vec<String> {
+        let Some(narration) = &self.story.narration else { return Vec::new() };
+        let mut events = self.reports.feed.through(self.history.tree(), narration.end.branch);
+        let mut pages = Vec::new();
+        for stop in narration.stops.iter() {
+            pages.push(match stop {
+                StoryStop::Note(_, text) => text.to_string(),
+                StoryStop::Event(id) => {
+                    let event = events.find(|event| event.id == *id);
+                    format!("{:?}", event.map(|event| (event.node, event.row().word)))
+                }
+            });
+        }
+        if !narration.ends_with_stop() {
+            pages.push(String::new());
+        }
+        pages
+    }
+
+    /// Goes to the page with this number, from 1.
+    pub(in crate::session) fn go_to_narrated_page(
+        &mut self,
+        page: usize,
+    ) -> Result<(), TravelError> {
+        let Some(narration) = self.story.narration.clone() else { return Ok(()) };
+        self.go_to_page(&narration, page)?;
+        self.remember_stops_before_step()
+    }
+
     /// Goes back from the page with this number until the page changes: several stops can lie in one step.
     fn go_to_page_before(
         &mut self,

@@ -13,6 +13,7 @@ pub mod narration;
 pub(crate) mod scenes;
 pub mod surprises;
 
+use super::reloading::PlayFile;
 use super::simulation::OpenPlay;
 use crate::raft::node::Rules;
 use crate::sim::check::Violation;
@@ -31,6 +32,7 @@ pub use crate::session::old_names::story::*;
 #[derive(Clone, Debug)]
 pub(super) struct Story {
     play: Option<Arc<OpenPlay>>,
+    pub(super) file: Option<PlayFile>,
     /// How many statements of the play are done.
     position: usize,
     /// The moment at each position that was reached; never empty.
@@ -51,6 +53,7 @@ impl Default for Story {
     fn default() -> Self {
         Self {
             play: None,
+            file: None,
             position: 0,
             path: vec![Moment::default()],
             last_events: vec![EventId::default()],
@@ -226,6 +229,10 @@ impl Story {
         Some(self.statements().get(index)?.what.under(rules)?.words()?)
     }
 
+    pub(super) fn text_under_any_rules(&self, index: usize) -> Option<&str> {
+        words_of(self.statements().get(index)?)
+    }
+
     /// The indexes of the texts before `position`, last first.
     pub(super) fn texts_before(
         &self,
@@ -273,15 +280,15 @@ impl Story {
 }
 
 fn text_indexes(play: &Play) -> Arc<[usize]> {
-    let mut indexes = Vec::new();
-    for (index, statement) in play.statements.iter().enumerate() {
-        let instruction = match &statement.what {
-            Instruction::Only(_, instruction) => &**instruction,
-            instruction => instruction,
-        };
-        if instruction.words().is_some() {
-            indexes.push(index);
-        }
-    }
-    indexes.into()
+    (0..play.statements.len())
+        .filter(|index| words_of(&play.statements[*index]).is_some())
+        .collect()
+}
+
+fn words_of(statement: &Statement) -> Option<&str> {
+    let instruction = match &statement.what {
+        Instruction::Only(_, instruction) => &**instruction,
+        instruction => instruction,
+    };
+    Some(instruction.words()?)
 }

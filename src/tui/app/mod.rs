@@ -62,6 +62,7 @@ impl App {
             last_key: None,
             layout: Layout::default(),
             request: LoopRequest::Nothing,
+            is_reload_requested: false,
         };
         app.show_text();
         app.resume_stepping();
@@ -145,10 +146,16 @@ impl App {
         let Some(result) = self.simulation.continue_opening(steps) else { return };
         match result {
             Ok(()) => {
+                // The clock of a reloaded lecture keeps its seconds.
+                let lecture = self.ui.lecture;
                 self.ui.restore_focus(&self.simulation.saved_focus, self.now);
+                self.ui.lecture = lecture.or(self.ui.lecture);
                 Self::say_what_is_broken(&self.simulation, &mut self.ui);
             }
             Err(OpenError::Full(full)) => self.warn_memory_full(full),
+            Err(OpenError::Failed { place, why }) if self.file_to_reload().is_ok() => {
+                self.ui.warn(format!("line {}: {why}", place.line));
+            }
             Err(error) => self.ui.warn(error.to_string()),
         }
     }

@@ -67,6 +67,7 @@ pub(crate) fn all_window_verbs() -> impl Iterator<Item = (&'static str, &'static
         ("chaos", "[on|off]", "Causes random faults and requests while the clock runs."),
         ("goto", "TICK", "Goes to a tick or a mark; +N and -N count from now."),
         logs,
+        ("reload", "", "Reads the open play's file again, and keeps your place in it."),
         ("speed", "FACTOR", "Sets the speed of the clock, such as 2 or 0.5."),
         (
             "textbook",

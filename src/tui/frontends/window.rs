@@ -136,6 +136,16 @@ impl<D: Device> Window<D> {
         self.mark_changed();
     }
 
+    /// Changes the app for a reason other than input. A short replay is finished before the next frame.
+    #[cfg(not(target_family = "wasm"))]
+    pub(super) fn change_app(&mut self, change: impl FnOnce(&mut App)) {
+        change(&mut self.app);
+        self.animation = None;
+        self.glide = None;
+        self.mark_changed();
+        self.work_until(self.device.now() + DONE_FIRST_TIME);
+    }
+
     /// Takes in new activity of server processes. Whatever does not fit into this time slice is replayed later.
     pub fn follow_servers(&mut self, activity: News) {
         let has_changed = self.app.hear_servers(activity);

@@ -199,6 +199,7 @@ impl App {
         self.ui.alarm = None;
         let has_question = self.back_to_question();
         if has_question {
+            self.offer_reload();
             return;
         }
         self.simulation.start_over();
@@ -207,5 +208,6 @@ impl App {
         let undo_hint =
             if self.simulation.was_started_over() { ": u goes back to the run before" } else { "" };
         self.ui.say(format!("started again from the beginning{undo_hint}"));
+        self.offer_reload();
     }
 }

@@ -13,6 +13,7 @@ mod message_report;
 mod navigation;
 mod plays;
 mod prompt_line;
+mod reload;
 pub(super) mod role_play;
 mod search;
 mod stepping;

@@ -307,6 +307,10 @@ impl App {
     /// Switches to the run loaded from a file, and sets the current one aside. On failure, reopens the prompt with the
     /// error.
     pub fn opened(&mut self, name: &str, result: Result<Simulation, String>) {
+        if std::mem::take(&mut self.is_reload_requested) {
+            self.reload(result);
+            return;
+        }
         match result {
             Ok(simulation) => self.switch_to(simulation),
             Err(error) => {
@@ -330,6 +334,15 @@ impl App {
 
     /// Sets the current run aside, and opens this one.
     pub(in crate::tui::app) fn switch_to(&mut self, simulation: Simulation) {
+        let previous = self.replace_with(simulation);
+        self.earlier_runs.push(previous);
+        let excess = self.earlier_runs.len().saturating_sub(EARLIER_RUNS_MAX);
+        self.earlier_runs.drain(..excess);
+        self.ui.earlier_runs = self.earlier_runs.len();
+    }
+
+    /// Opens a simulation in place of the current run, and returns that run.
+    pub(super) fn replace_with(&mut self, simulation: Simulation) -> Run {
         // Set up the new run's UI state exactly as in a new window.
         let Self { simulation, ui, pending_logs, .. } = Self::new(simulation);
         self.simulation.stop();
@@ -337,10 +350,8 @@ impl App {
         let previous = self.replace_run(Run { simulation, ui });
         self.pending_logs = pending_logs;
         self.ui.presents = previous.ui.presents;
-        self.earlier_runs.push(previous);
-        let excess = self.earlier_runs.len().saturating_sub(EARLIER_RUNS_MAX);
-        self.earlier_runs.drain(..excess);
         self.ui.earlier_runs = self.earlier_runs.len();
+        previous
     }
 
     /// Makes a run the current one, with the user's preferences, and returns the run that it replaces.

@@ -41,6 +41,7 @@ pub(super) enum Plan {
     Mark(String),
     StartChaos,
     StopChaos,
+    Reload,
     Quit,
 }
 
@@ -72,6 +73,7 @@ impl App {
             Plan::Mark(name) => self.mark(&name)?,
             Plan::StartChaos => self.start_chaos()?,
             Plan::StopChaos => self.stop_chaos(),
+            Plan::Reload => self.request_reload()?,
             Plan::Quit => self.ask_loop(LoopRequest::Quit),
         }
         Ok(())
@@ -97,7 +99,7 @@ impl App {
     fn check_plan(&self, plan: &Plan) -> Result<(), String> {
         if self.is_at_role_question() {
             let is_be = matches!(plan.statements(), [Statement { what: Instruction::Be(_), .. }]);
-            return if is_be || matches!(plan, Plan::Quit) {
+            return if is_be || matches!(plan, Plan::Quit | Plan::Reload) {
                 Ok(())
             } else {
                 Err(ANSWER_FIRST.to_owned())
@@ -114,6 +116,7 @@ impl App {
             }
             Plan::Window(command) => self.check_allowed(command),
             Plan::StartChaos => self.check_chaos(),
+            Plan::Reload => self.file_to_reload().map(drop),
             Plan::Mark(name) => check_mark(name),
             _ => Ok(()),
         }

@@ -88,6 +88,7 @@ impl App {
             Plan::Mark(name) => format!("names this moment `{name}`"),
             Plan::StartChaos => "runs the clock, with random faults and requests".to_owned(),
             Plan::StopChaos => "stops the random faults".to_owned(),
+            Plan::Reload => "reads the play's file again, and keeps your place".to_owned(),
             Plan::Quit => "quits".to_owned(),
         }
     }

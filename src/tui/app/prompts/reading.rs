@@ -99,6 +99,12 @@ impl App {
             ("chaos", "" | "on" | "start") => Plan::StartChaos,
             ("chaos", "off" | "stop") => Plan::StopChaos,
             ("chaos", _) => return Some(Err("type `chaos on` or `chaos off`".to_owned())),
+            ("reload", "") => Plan::Reload,
+            ("reload", _) => {
+                return Some(Err(
+                    "`reload` takes no arguments: it reads the open play again".to_owned()
+                ));
+            }
             ("logs", "") => Plan::AskForLogs,
             ("logs", _) => Plan::Logs(rest.to_owned()),
             ("help" | "h" | "?" | "man", _) => Plan::Help(rest.to_owned()),

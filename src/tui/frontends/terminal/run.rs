@@ -1,11 +1,15 @@
 //! Event loop of the terminal window: sleeps until there is something to do, and saves the run when the window ends.
+//!
+//! While a play from a file is open, the loop also wakes up to look at that file.
 
 use super::clock::Clock;
 use super::course::CourseFile;
 use super::screen::Screen;
 use super::session_files::RunFiles;
 use super::signals::Termination;
+use super::watching::{Change, Watcher};
 use super::{clipboard, environment, files};
+use crate::session::reloading::{self, PlayFile, Version};
 use crate::session::{LessonProgress, Simulation};
 use crate::sim::follow::News;
 use crate::tui::app::handlers::export::ExportError;
@@ -28,6 +32,9 @@ struct Terminal<'a> {
     screen: Screen,
     files: WindowFiles<'a>,
     clock: Clock,
+    watcher: Watcher,
+    /// What this window wrote last, which is no news if it turns up in the watched file.
+    last_written: Option<Version>,
 }
 
 /// The files that a window works with.
@@ -56,7 +63,13 @@ pub fn run(
     files: WindowFiles<'_>,
     fetch_news: Option<FetchNews<'_>>,
 ) -> (App, ExitReason) {
-    let terminal = Terminal { screen, files, clock: Clock::start() };
+    let terminal = Terminal {
+        screen,
+        files,
+        clock: Clock::start(),
+        watcher: Watcher::default(),
+        last_written: None,
+    };
     let mut window = Window::new(app, terminal);
     window.app.ui.preferences.home = environment::home_folder();
     // The app may be inconsistent after a panic, but only its list of actions is used then.
@@ -92,6 +105,10 @@ fn event_loop(
         if fetch_news.is_some() {
             timeout = Some(timeout.unwrap_or(POLL_INTERVAL).min(POLL_INTERVAL));
         }
+        if watched_file(&window.app).is_some() {
+            let next_look = window.device.watcher.wait(window.device.now());
+            timeout = Some(timeout.unwrap_or(next_look).min(next_look));
+        }
         let inputs = window.device.screen.next_inputs(timeout)?;
         if let Some(fetch) = &mut fetch_news
             && !window.app.is_backlog_full()
@@ -109,6 +126,28 @@ fn event_loop(
         let must_quit = window.turn(&inputs);
         if must_quit {
             return Ok(());
+        }
+        check_watched_file(window);
+    }
+}
+
+fn watched_file(app: &App) -> Option<&PlayFile> {
+    reloading::file_of(&app.simulation).filter(|_| app.can_notice_file())
+}
+
+fn check_watched_file(window: &mut Window<Terminal<'_>>) {
+    let Some(file) = watched_file(&window.app) else { return };
+    let terminal = &mut window.device;
+    match terminal.watcher.poll(file, terminal.clock.now()) {
+        None => {}
+        Some(Change::Gone) => window.change_app(App::file_gone),
+        Some(Change::Saved(version)) => {
+            if terminal.last_written.take() == Some(version) {
+                reloading::notice(&mut window.app.simulation, Some(version));
+            } else {
+                let result = terminal.open(&file.path);
+                window.change_app(|app| app.file_saved(version, result));
+            }
         }
     }
 }
@@ -172,10 +211,13 @@ impl Device for Terminal<'_> {
     }
 
     fn write(&mut self, name: &str, text: &str, overwrite: bool) -> Result<(), ExportError> {
-        files::write(name, text, overwrite)
+        files::write(name, text, overwrite)?;
+        self.last_written = Some(Version::of(text.as_bytes()));
+        Ok(())
     }
 
     fn open(&mut self, name: &str) -> Result<Simulation, String> {
+        self.last_written = None;
         (self.files.open)(name)
     }
 

@@ -1,0 +1,217 @@
+//! The file that the open play came from, and how a new version of it takes the place of the old one.
+//!
+//! Nothing here reads a file: `tui::frontends::terminal::watching` does.
+
+use super::opening::{At, OpenError, Opening, SLICE_STEPS};
+use super::saved::journal::MAGIC;
+use super::simulation::Simulation;
+use super::story::narration::Page;
+use crate::sim::history::Remark;
+use crate::sim::play::lesson::asked;
+use crate::sim::play::print::statement_text;
+use std::collections::{BTreeMap, BTreeSet};
+
+/// Tells the contents of a file from its earlier ones. Its size and time of change may both stay the same.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub(crate) struct Version(u32);
+
+impl Version {
+    pub(crate) fn of(text: &[u8]) -> Self {
+        Self(crc32fast::hash(text))
+    }
+}
+
+/// The file of the open play.
+#[derive(Clone, Debug)]
+pub(crate) struct PlayFile {
+    pub(crate) path: String,
+    /// The version that is open.
+    pub(crate) opened: Version,
+    /// The latest version that the user knows of; `None` for a missing or empty file.
+    pub(crate) noticed: Option<Version>,
+}
+
+/// Notes that the open play was read from this file with this text, so that the window reloads it when it changes.
+pub fn watch(simulation: &mut Simulation, path: String, text: &[u8]) {
+    // Another window may still be writing a session.
+    if !text.starts_with(MAGIC.as_bytes()) {
+        let opened = Version::of(text);
+        simulation.story.file =
+            Some(PlayFile { path, opened, noticed: (!text.is_empty()).then_some(opened) });
+    }
+}
+
+pub(crate) fn file_of(simulation: &Simulation) -> Option<&PlayFile> {
+    simulation.story.file.as_ref()
+}
+
+pub(crate) fn notice(simulation: &mut Simulation, version: Option<Version>) {
+    if let Some(file) = &mut simulation.story.file {
+        file.noticed = version;
+    }
+}
+
+/// Whether the user has added anything to the play's run, on any branch.
+pub(crate) fn has_own_work(simulation: &Simulation) -> bool {
+    let marks: BTreeSet<_> = simulation.marks_of_play().collect();
+    let mut remarks = simulation.history.remarks().iter();
+    simulation.player.has_own_work
+        || simulation.claims_impossible()
+        || remarks
+            .any(|(_, remark)| matches!(remark, Remark::Name(name) if !marks.contains(&**name)))
+}
+
+/// Makes a newly loaded play open where the user is in its old version.
+pub(crate) fn open_at_same_place(new: &mut Simulation, old: &Simulation) {
+    let is_between_texts = old.page().is_none() && old.story.position() > 0;
+    let unit = if is_between_texts { Unit::Statement } else { Unit::Text };
+    let bookmark = Bookmark::of(old, unit);
+    let narrates = unit == Unit::Text
+        && matches!(new.player.opening.as_deref(), Some(Opening::At(At::StartWithStory)));
+    let position = if narrates || (is_between_texts && old.next_of_play().is_none()) {
+        new.statements().len()
+    } else {
+        let (indexes, names) = stops(new, unit);
+        indexes[..bookmark.find_in(&names)].last().map_or(0, |index| index + 1)
+    };
+    copy_guesses(new, old);
+    let reopening = Reopening { position, page: narrates.then_some(bookmark), failure: None };
+    new.player.opening = Some(Box::new(Opening::Again(reopening)));
+}
+
+/// Keeps the guesses at the questions that have not changed.
+fn copy_guesses(new: &mut Simulation, old: &Simulation) {
+    let new_indexes = new.story.text_indexes().to_vec();
+    let mut candidates = new_indexes.as_slice();
+    for &index in old.story.text_indexes() {
+        if let Some(choice) = old.guessed(index)
+            && let Some(found) =
+                candidates.iter().position(|it| new.question(*it) == old.question(index))
+        {
+            new.guess(candidates[found], choice);
+            if old.page().is_some_and(|page| is_answer_to(old, page, index)) {
+                new.note_reply_as_read(candidates[found]);
+            }
+            candidates = &candidates[found + 1..];
+        }
+    }
+}
+
+fn is_answer_to(simulation: &Simulation, page: Page, question: usize) -> bool {
+    matches!(page, Page::Text(index) if asked(simulation.statements(), index) == Some(question))
+}
+
+/// The way of a reloaded play to the user's place.
+#[derive(Clone, Debug)]
+pub(super) struct Reopening {
+    /// How many statements to run.
+    position: usize,
+    /// For a saved run: the page of its narration to go back to then.
+    page: Option<Bookmark>,
+    /// The first statement that failed. The play goes on, so that its author does not lose their place.
+    failure: Option<OpenError>,
+}
+
+impl Reopening {
+    /// Takes about this many steps. Returns whether the place is reached.
+    pub(super) fn advance(
+        &mut self,
+        simulation: &mut Simulation,
+        steps: usize,
+    ) -> Result<bool, OpenError> {
+        let mut budget = steps;
+        while budget > 0 {
+            let next = simulation.story.next_statement(simulation.rules());
+            if simulation.player.is_running() {
+                if let Err(failure) = simulation.work_within_budget(SLICE_STEPS, &mut budget) {
+                    self.failure.get_or_insert(failure);
+                }
+            } else if next.is_some_and(|(index, _)| index < self.position) {
+                simulation.begin_next_of_play();
+            } else {
+                if let Some(bookmark) = &self.page {
+                    simulation.narrate_from_start().map_err(OpenError::Lost)?;
+                    let page = bookmark.find_in(&simulation.narrated_pages());
+                    simulation.go_to_narrated_page(page).map_err(OpenError::Lost)?;
+                }
+                return self.failure.take().map_or(Ok(true), Err);
+            }
+        }
+        Ok(false)
+    }
+}
+
+/// What the user steps through.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Unit {
+    Text,
+    Statement,
+}
+
+/// The play's texts or statements: their indexes, and the words by which they are recognized.
+fn stops(simulation: &Simulation, unit: Unit) -> (Vec<usize>, Vec<String>) {
+    let statements = simulation.statements().iter().enumerate();
+    let stop = |(index, statement)| match unit {
+        Unit::Text => Some((index, simulation.story.text_under_any_rules(index)?.to_owned())),
+        Unit::Statement => Some((index, statement_text(statement))),
+    };
+    statements.filter_map(stop).unzip()
+}
+
+/// A place in a play that can be found again after an edit.
+#[derive(Clone, Debug)]
+struct Bookmark {
+    stops: Vec<String>,
+    /// How many of them have been reached.
+    reached: usize,
+}
+
+impl Bookmark {
+    fn of(simulation: &Simulation, unit: Unit) -> Self {
+        if simulation.is_retold() {
+            let reached = simulation.texts().map_or(0, |texts| texts.told);
+            return Self { stops: simulation.narrated_pages(), reached };
+        }
+        let (indexes, stops) = stops(simulation, unit);
+        Self {
+            stops,
+            reached: indexes.partition_point(|index| *index < simulation.story.position()),
+        }
+    }
+
+    /// The number of the same stop among the new ones, from 1, even if it was reworded; else that of the nearest earlier
+    /// one.
+    fn find_in(&self, new: &[String]) -> usize {
+        let old = &self.stops;
+        // Matching the unchanged ends first tells stops with the same words apart.
+        let head = old.iter().zip(new).take_while(|(old, new)| old == new).count();
+        if self.reached <= head {
+            return self.reached;
+        }
+        let (old, new, reached) = (&old[head..], &new[head..], self.reached - head);
+        let tail =
+            old.iter().rev().zip(new.iter().rev()).take_while(|(old, new)| old == new).count();
+        let ahead = old.len() - reached;
+        if ahead < tail {
+            return head + new.len() - ahead;
+        }
+        head + find_among_edits(&old[..old.len() - tail], &new[..new.len() - tail], reached)
+    }
+}
+
+/// Finds the latest reached stop that still exists. The new stops right after it count as rewordings of those that do not.
+fn find_among_edits(old: &[String], new: &[String], reached: usize) -> usize {
+    let mut new_numbers: BTreeMap<_, Vec<usize>> = BTreeMap::new();
+    for (stop, number) in new.iter().zip(1..) {
+        new_numbers.entry(stop).or_default().push(number);
+    }
+    let lost =
+        old[..reached].iter().rev().take_while(|stop| !new_numbers.contains_key(stop)).count();
+    let anchor = old[..reached - lost].split_last().map_or(0, |(stop, earlier)| {
+        let repetitions = earlier.iter().filter(|earlier| *earlier == stop).count();
+        let numbers = &new_numbers[stop];
+        numbers[repetitions.min(numbers.len() - 1)]
+    });
+    let known: BTreeSet<_> = old.iter().collect();
+    anchor + new[anchor..].iter().take(lost).take_while(|stop| !known.contains(stop)).count()
+}

@@ -1,0 +1,120 @@
+//! Reloading the open play: by itself when its file is saved, or with `:reload` if that would replace the user's work.
+
+use crate::raft::text::visible;
+use crate::session::Simulation;
+use crate::session::reloading::{self, Version};
+use crate::tui::state::{App, LoopRequest, Pane};
+use std::path::is_separator;
+
+impl App {
+    /// The file that `:reload` reads, or why there is none.
+    pub(in crate::tui::app) fn file_to_reload(&self) -> Result<&str, String> {
+        match reloading::file_of(&self.simulation) {
+            Some(file) => Ok(&file.path),
+            None if self.ui.preferences.in_browser => {
+                Err("to reload a play, drop its file on this page again".to_owned())
+            }
+            None => {
+                Err("no file is being watched: type `open` and the name of a play's file"
+                    .to_owned())
+            }
+        }
+    }
+
+    /// The path of the open play's file, split after its folder. The status line has room only for the name.
+    fn folder_and_file_name(&self) -> (String, String) {
+        let path = visible(self.file_to_reload().unwrap_or_default());
+        let (folder, name) = path.split_at(path.rfind(is_separator).map_or(0, |index| index + 1));
+        (folder.to_owned(), name.to_owned())
+    }
+
+    pub(in crate::tui::app) fn request_reload(&mut self) -> Result<(), String> {
+        self.ask_loop(LoopRequest::Open(self.file_to_reload()?.to_owned()));
+        self.is_reload_requested = true;
+        Ok(())
+    }
+
+    /// Whether a change of the file can be handled now. A prompt would hide the message, and a running play has no place yet.
+    pub(crate) fn can_notice_file(&self) -> bool {
+        let is_on_its_way =
+            self.has_work() && (self.simulation.is_opening() || self.simulation.is_telling());
+        self.ui.prompt.is_none() && !is_on_its_way
+    }
+
+    pub(crate) fn file_gone(&mut self) {
+        reloading::notice(&mut self.simulation, None);
+        let (_, name) = self.folder_and_file_name();
+        self.ui.warn(format!("not reloaded: {name} is missing, empty or unreadable"));
+    }
+
+    /// Handles a new version of the file, with the result of loading it.
+    pub(crate) fn file_saved(&mut self, version: Version, result: Result<Simulation, String>) {
+        reloading::notice(&mut self.simulation, Some(version));
+        if result.is_ok() && self.has_own_work() {
+            // If an edit was undone, there is nothing to offer, and the last message about the file is out of date.
+            self.ui.status = None;
+            self.offer_reload();
+        } else {
+            self.reload(result);
+        }
+    }
+
+    /// Says so if the file differs from the open play.
+    pub(super) fn offer_reload(&mut self) {
+        if let Some(file) = reloading::file_of(&self.simulation)
+            && file.noticed.is_some_and(|version| version != file.opened)
+        {
+            let (_, name) = self.folder_and_file_name();
+            self.ui.say(format!("{name} has changed: type :reload to open it"));
+        }
+    }
+
+    fn has_own_work(&self) -> bool {
+        let has_played_server =
+            self.ui.played.as_ref().is_some_and(|played| played.being.score().1 > 0);
+        has_played_server || reloading::has_own_work(&self.simulation)
+    }
+
+    /// Opens the play's new version at the same place. A run with work of the user's is set aside.
+    pub(super) fn reload(&mut self, result: Result<Simulation, String>) {
+        let (folder, name) = self.folder_and_file_name();
+        let mut simulation = match result {
+            Ok(simulation) if reloading::file_of(&simulation).is_some() => simulation,
+            Ok(_) => {
+                self.ui.warn(format!("not reloaded: {name} is no longer the file of a play"));
+                return;
+            }
+            Err(error) => {
+                self.ui.warn(format!(
+                    "not reloaded: {}",
+                    error.strip_prefix(&folder).unwrap_or(&error)
+                ));
+                return;
+            }
+        };
+        reloading::open_at_same_place(&mut simulation, &self.simulation);
+        // An answer moves Why to an event, which the new version may not have.
+        self.ui.follow_newest();
+        simulation.saved_focus = self.ui.focus_words();
+        let old_ui = self.ui.clone();
+        let mut message = format!("reloaded {name}");
+        if self.has_own_work() {
+            self.switch_to(simulation);
+            message.push_str("; u at its start goes back to your run");
+        } else {
+            // Otherwise every save would push an older session out of the reach of `--last`.
+            simulation.journal.file = self.simulation.journal.file;
+            self.replace_with(simulation);
+        }
+        self.ui.lecture = old_ui.lecture;
+        self.ui.zoom = old_ui.zoom;
+        self.ui.logs_only = old_ui.logs_only;
+        if old_ui.opened_pane() == Some(Pane::Help) {
+            self.open_help_on(&old_ui.opened.typed);
+            *self.ui.pane_scroll_mut(Pane::Help) = old_ui.pane_scroll(Pane::Help);
+        }
+        if !self.ui.status.as_ref().is_some_and(|status| status.is_alarm) {
+            self.ui.say(message);
+        }
+    }
+}
