@@ -74,10 +74,18 @@ fn a_write_with_set_and_answers_on_later_lines_get_advice() {
         ("ask \"Who?\"\n  | \"s1\"\n  | *\"s2\"", "end the line before it with `|`"),
         ("ask \"Who?\" |\n \"s1\"\n *\"s2\"", "end the line before it with `|`"),
         ("ask \"Who?\" | \"s1\" | *\"s2\"\n| \"s3\"", "end the line before it with `|`"),
+        ("ask \"Who?\"\na) s1\nb) s2", "end the line before it with `|`"),
         ("set los 1", "did you mean `loss`?"),
         ("set loss much", "found `much`"),
     ] {
         let error = parse_play(text).expect_err(text).to_string();
         assert!(error.ends_with(advice), "{error}");
     }
+}
+
+#[test]
+fn an_unknown_verb_hides_neither_a_faulty_question_nor_a_wrong_server() {
+    let unstarred = "ask \"Who?\" | \"s1\" | \"s2\"\nanswer \"s2\"\n";
+    let text = format!("tick\nlinger 5\n{unstarred}{unstarred}crash s7\n");
+    assert_eq!(error_lines(&text), [2, 3, 5, 7]);
 }

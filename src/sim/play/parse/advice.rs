@@ -30,7 +30,10 @@ pub(super) fn advise(text: &str, error: ParseError) -> ParseError {
 /// Whether the piece at `index` is part of an `ask`, and what looks like an answer follows that statement.
 fn has_detached_answers(pieces: &[Piece<'_>], index: usize) -> bool {
     let statement = statement_at(pieces, index);
-    let is_answer = |piece: &Piece<'_>| piece.text.starts_with(['|', '"', '*', '-']);
+    let has_none = !pieces[statement.start].text.contains('|');
+    let is_answer = |piece: &Piece<'_>| {
+        piece.text.starts_with(['|', '"', '*', '-']) || (has_none && piece.likely_verb().is_none())
+    };
     pieces[statement.start].verb().is_some_and(|verb| verb.word == "ask")
         && pieces.get(statement.end).is_some_and(is_answer)
 }

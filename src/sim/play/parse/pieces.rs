@@ -2,7 +2,7 @@
 
 use crate::sim::play::parse_error::nearest;
 use crate::sim::play::statement::SourcePosition;
-use crate::sim::play::verbs::{Verb, verb_named, verbs};
+use crate::sim::play::verbs::{Verb, verb_called, verb_named, verbs};
 use std::ops::Range;
 
 /// A statement, or one line of it, without its comment and the blanks around it.
@@ -26,11 +26,13 @@ impl Piece<'_> {
         verb_named(&self.word_at(self.position).to_lowercase())
     }
 
-    /// The verb that it begins with, even if that is misspelled.
+    /// The verb that it begins with, even if that is misspelled or a synonym.
     pub(super) fn likely_verb(&self) -> Option<&'static str> {
         let word = self.word_at(self.position).to_lowercase();
         let exact = verb_named(&word).map(|verb| verb.word);
-        exact.or_else(|| nearest(&word, verbs().map(|verb| verb.word)))
+        exact
+            .or_else(|| nearest(&word, verbs().map(|verb| verb.word)))
+            .or_else(|| verb_called(&word))
     }
 }
 

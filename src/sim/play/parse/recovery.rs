@@ -55,7 +55,9 @@ pub fn syntax_errors(text: &str) -> Vec<ParseError> {
             }
             break;
         }
-        if !doubts.explain(&error, &pieces[index]) {
+        if !doubts.explain(&error, &pieces[index])
+            || is_malformed_question(&pieces[statement.clone()])
+        {
             errors.push(error);
         }
         if errors.len() == ERRORS_MAX {
@@ -98,6 +100,13 @@ fn intended_statement(pieces: &[Piece<'_>], index: usize) -> Range<usize> {
     start..end + pieces[end..].iter().take_while(is_continuation).count()
 }
 
+/// Whether these pieces are an `ask` that would be an error even with its `answer`.
+fn is_malformed_question(statement: &[Piece<'_>]) -> bool {
+    let lines: Vec<_> = statement.iter().map(|piece| piece.text).chain(["answer \"\""]).collect();
+    statement[0].verb().is_some_and(|verb| verb.word == "ask")
+        && parse_normalized(&lines.join("\n"), &Setup::default()).is_err()
+}
+
 /// Replaces the removed pieces with spaces, so that all positions stay the same.
 fn blank_out(text: &str, pieces: &[Piece<'_>], is_removed: &[bool]) -> String {
     let mut output = String::with_capacity(text.len());
@@ -137,8 +146,10 @@ impl Doubts {
         }
         let words: Vec<_> =
             removed.text.split(|c: char| !c.is_alphanumeric() && !"_-.$".contains(c)).collect();
-        self.servers |= may_be(&["cluster"])
-            || may_be(&ADDS_SERVERS)
+        let may_set_size = verb.map_or(is_in_header, |verb| verb == "cluster");
+        let names_server = words.iter().any(|word| node_word(&word.to_lowercase()).is_some());
+        self.servers |= may_set_size
+            || (names_server && may_be(&ADDS_SERVERS))
             || words.iter().any(|word| ADDS_SERVERS.contains(word));
         let after_as = words.iter().skip_while(|word| !word.eq_ignore_ascii_case("as"));
         let of_mark = words.iter().filter(|_| may_be(&["mark"]));
