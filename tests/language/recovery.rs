@@ -16,6 +16,7 @@ fn a_mistake_has_no_follow_on_errors_and_does_not_hide_a_later_one() {
         "servers 7\nseed 4\ncrash S7",
         "set election 50-60\nset heartbeat 20",
         "set loss 5\nelct s1\nset loss 0",
+        "submit x=2 named Move\nexpect Move ok",
         "ad s6\ncrash s6",
         "submit city=New York as Move\nexpect Move ok",
         "repeat 3: sumbit k=$i as w$i\nexpect w2 ok",
@@ -75,6 +76,7 @@ fn a_write_with_set_and_answers_on_later_lines_get_advice() {
         ("ask \"Who?\" |\n \"s1\"\n *\"s2\"", "end the line before it with `|`"),
         ("ask \"Who?\" | \"s1\" | *\"s2\"\n| \"s3\"", "end the line before it with `|`"),
         ("ask \"Who?\"\na) s1\nb) s2", "end the line before it with `|`"),
+        ("set pipe@line off", "found `@`"),
         ("set los 1", "did you mean `loss`?"),
         ("set loss much", "found `much`"),
     ] {

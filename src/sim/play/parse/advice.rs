@@ -4,6 +4,7 @@ use super::pieces::{Piece, index_at, pieces, statement_at};
 use crate::sim::play::parse_error::{ParseError, ParseErrorKind, printable_word};
 use crate::sim::play::print::value_text;
 use crate::sim::play::settings::SETTINGS;
+use crate::sim::play::statement::SourcePosition;
 
 const CONTINUE_QUESTION: &str =
     "to continue a question on the next line, end the line before it with `|`";
@@ -19,7 +20,7 @@ pub(super) fn advise(text: &str, error: ParseError) -> ParseError {
         return ParseError::impossible(error.place, CONTINUE_QUESTION);
     }
     if matches!(error.fault, ParseErrorKind::Unexpected { hint: None, .. })
-        && let Some(write) = intended_write(&pieces[index])
+        && let Some(write) = intended_write(&pieces[index], error.place)
     {
         let message = format!("{}; to write a value, use `submit {write}`", error.fault);
         return ParseError::impossible(error.place, message);
@@ -38,12 +39,12 @@ fn has_detached_answers(pieces: &[Piece<'_>], index: usize) -> bool {
         && pieces.get(statement.end).is_some_and(is_answer)
 }
 
-/// `x=1` for `set x 1` or `set x=1`, unless `x` is a setting.
-fn intended_write(piece: &Piece<'_>) -> Option<String> {
+/// `x=1` for `set x 1` or `set x=1`, if the error is at `x` and that is no setting.
+fn intended_write(piece: &Piece<'_>, error: SourcePosition) -> Option<String> {
     let (verb, arguments) = piece.text.split_once([' ', '\t'])?;
     let (key, value) = arguments.trim_start().split_once([' ', '\t', '='])?;
     let is_setting = SETTINGS.iter().any(|row| row.word.eq_ignore_ascii_case(key));
-    if !verb.eq_ignore_ascii_case("set") || is_setting {
+    if !verb.eq_ignore_ascii_case("set") || is_setting || piece.word_at(error) != key {
         return None;
     }
     let value = value.trim_start_matches([' ', '\t', '=']).trim_matches('"');

@@ -153,7 +153,9 @@ impl Doubts {
             || words.iter().any(|word| ADDS_SERVERS.contains(word));
         let after_as = words.iter().skip_while(|word| !word.eq_ignore_ascii_case("as"));
         let of_mark = words.iter().filter(|_| may_be(&["mark"]));
-        let names = after_as.skip(1).chain(of_mark.skip(1));
+        // The mistake may be in the `as` itself.
+        let of_request = words.last().filter(|_| may_be(&["submit", "read", "peek"]));
+        let names = after_as.skip(1).chain(of_mark.skip(1)).chain(of_request);
         self.names.extend(names.map(|name| stem(name).to_owned()));
     }
 
