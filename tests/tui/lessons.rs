@@ -166,6 +166,7 @@ fn the_tags_of_shipped_texts_fit_beside_the_logs_and_push_nothing_out() {
                 texts_that_point += usize::from(!phrases.is_empty());
                 let mut plain = TestWindow { app: window.app.clone(), size: window.size };
                 plain.app.ui.text.is_closed = true;
+                plain.app.ui.stores = window.layout().place(Pane::Store).is_some();
                 // The note on a deletion has priority over a tag.
                 let has_deletion = plain.shown().lines().take(12).any(|row| {
                     row.contains("✗ ")
@@ -199,7 +200,8 @@ fn assert_only_tags_are_added(window: &mut TestWindow, plain: &mut TestWindow, p
         }
         // A note on an election or a check is shortened or left out to make room for a tag.
         let cells = |row: &str| {
-            let (row, store) = row.split_once('│').expect("the store has a separator");
+            // The row has no store while the text shows the table of stores.
+            let (row, store) = row.split_once('│').unwrap_or((row, ""));
             let notes = ["voted for", "refused", "no to", "check pending", "matchIndex", " ? "];
             let end = notes.iter().filter_map(|note| row.find(note)).min().unwrap_or(row.len());
             // Only the word `no-op` gives way to a tag.
