@@ -64,7 +64,7 @@ pub(crate) fn all_window_verbs() -> impl Iterator<Item = (&'static str, &'static
         "Starts from your own logs, such as `logs 1 1 2 / 1 1 / 1`, and answers the exam questions about them.",
     );
     WINDOW_VERBS.into_iter().chain([
-        ("chaos", "[on|off]", "Causes random faults and requests while the clock runs."),
+        ("chaos", "[on|off]", "Causes random faults and requests while you run or step the clock."),
         ("goto", "TICK", "Goes to a tick or a mark; +N and -N count from now."),
         logs,
         ("reload", "", "Reads the open play's file again, and keeps your place in it."),
