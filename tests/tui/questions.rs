@@ -348,3 +348,11 @@ fn what_the_answers_predict_happens() {
         assert_eq!(ran.code, 0, "{claim}: {}{}", ran.out, ran.err);
     }
 }
+
+#[test]
+fn an_example_of_the_manual_is_printed_as_it_is_written() {
+    let printed = search_help("add notes and questions to a demonstration", 80).join("\n");
+    let example = printed.split("\n\n").find(|part| part.starts_with("    title"));
+    let example = example.expect("the section has a play");
+    assert!(example.contains("|\n        *") && example.contains("\n    answer "), "{printed}");
+}

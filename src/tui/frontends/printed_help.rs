@@ -92,7 +92,7 @@ fn push_item(item: &HelpItem, width: u16, lines: &mut Vec<String>) {
         (HelpLine::Key { about, .. }, Some(_)) if about.is_empty() => {
             let passage = item.wrapped_answer(width.saturating_sub(columns(INDENT)));
             lines.extend(passage.iter().map(|line| format!("{INDENT}{line}")));
-            lines.push(String::new());
+            lines.extend(item.has_gap_below.then(String::new));
         }
         (HelpLine::Key { about, .. }, Some(answer)) => {
             push(INDENT, about);

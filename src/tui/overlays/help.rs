@@ -162,7 +162,7 @@ impl HelpColumns {
                 }
             }
             placed.push((column, Rect { y: inner.y + row, width, height, ..inner }));
-            let gap = u16::from(item.answer.is_some());
+            let gap = u16::from(item.has_gap_below);
             row += height + gap;
         }
         Self { items: placed, count: count.into() }

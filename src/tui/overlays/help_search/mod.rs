@@ -45,6 +45,7 @@ pub(crate) struct HelpItem {
     pub(crate) line: HelpLine,
     /// The text below the line, if the line is a question or a term. A passage of the manual has an empty line.
     pub(crate) answer: Option<String>,
+    pub(crate) has_gap_below: bool,
     pub(crate) action: HelpAction,
 }
 
@@ -155,11 +156,11 @@ fn full_lines(topics: &[Topic], view: &View<'_>) -> Vec<HelpItem> {
             }
             Topic::Section { section, .. } => {
                 let title = format!("{} (granary-tui help {})", section.heading, section.page);
-                let texts = section.passages.iter().map(|passage| passage.text.clone());
-                sections.extend(titled(
-                    &title,
-                    texts.map(|text| HelpItem::answer("", text, "")).collect(),
-                ));
+                let lines = section.passages.iter().map(|passage| HelpItem {
+                    has_gap_below: !passage.is_continued,
+                    ..HelpItem::answer("", passage.text.clone(), "")
+                });
+                sections.extend(titled(&title, lines.collect()));
             }
         }
     }
@@ -255,25 +256,29 @@ impl HelpItem {
         if let HelpAction::Read(position) = self.action { Some(position) } else { None }
     }
 
-    /// Its answer, wrapped. The lines of an example keep their indent.
+    /// Its answer, wrapped. A line of an example keeps its indent.
     pub(crate) fn wrapped_answer(&self, width: u16) -> Vec<String> {
-        let wrapped = |line: &str| {
-            let (indent, text) = line.split_at(line.len() - line.trim_start().len());
-            wrap_beside(indent, text, width)
-        };
-        self.answer.as_deref().unwrap_or_default().lines().flat_map(wrapped).collect()
+        let Some(answer) = &self.answer else { return Vec::new() };
+        match answer.split_at(answer.len() - answer.trim_start().len()) {
+            (_, "") => vec![String::new()],
+            (indent, text) => wrap_beside(indent, text, width),
+        }
     }
 
     /// `keys` is the key that leads to the item outside the help, if there is one. A search matches `label` and `about`.
     fn new(keys: &str, label: &str, about: String, action: HelpAction) -> Self {
         let line =
             HelpLine::Key { keys: keys.to_owned(), label: label.to_owned(), about, active: true };
-        Self { line, answer: None, action }
+        Self { line, answer: None, has_gap_below: false, action }
     }
 
     fn answer(title: &str, text: String, play: &str) -> Self {
         let action = shipped_play(play).map_or(NOTHING_TO_OPEN, HelpAction::OpenAtStart);
-        Self { answer: Some(text), ..Self::new("", "", title.to_owned(), action) }
+        Self {
+            answer: Some(text),
+            has_gap_below: true,
+            ..Self::new("", "", title.to_owned(), action)
+        }
     }
 
     fn heading(title: &str) -> Self {
@@ -285,6 +290,11 @@ const NOTHING_TO_OPEN: HelpAction = HelpAction::Key(Err("there is nothing to ope
 
 impl From<HelpRow> for HelpItem {
     fn from(row: HelpRow) -> Self {
-        Self { line: row.line, answer: None, action: HelpAction::Key(row.run) }
+        Self {
+            line: row.line,
+            answer: None,
+            has_gap_below: false,
+            action: HelpAction::Key(row.run),
+        }
     }
 }

@@ -1,10 +1,8 @@
-//! The manual as sections that a search can offer, each made of passages: paragraphs, list items, table rows and examples.
+//! The manual as sections that a search can offer, each made of passages: paragraphs, list items, table rows and lines of
+//! examples.
 
 use super::manual::{Block, PAGES, blocks};
 use std::sync::LazyLock;
-
-/// A longer example is split, so that each part fits a small window.
-const EXAMPLE_LINES_MAX: usize = 8;
 
 pub(crate) struct Section {
     pub(super) page: &'static str,
@@ -16,6 +14,8 @@ pub(crate) struct Section {
 pub(super) struct Passage {
     pub(super) text: String,
     pub(super) is_example: bool,
+    /// The next passage is another line of the same example.
+    pub(super) is_continued: bool,
 }
 
 pub(super) static SECTIONS: LazyLock<Vec<Section>> = LazyLock::new(|| {
@@ -34,13 +34,18 @@ pub(super) static SECTIONS: LazyLock<Vec<Section>> = LazyLock::new(|| {
 });
 
 fn passages(block: Block<'_>) -> Vec<Passage> {
-    let prose = |text| Passage { text, is_example: false };
-    let example =
-        |lines: &[&str]| Passage { text: format!("  {}", lines.join("\n  ")), is_example: true };
+    let prose = |text| Passage { text, is_example: false, is_continued: false };
     match block {
         Block::Paragraph { marker, text } => vec![prose(format!("{marker}{text}"))],
         Block::Table(rows) => rows[1..].iter().map(|row| prose(row_text(&rows[0], row))).collect(),
-        Block::Code(lines) => lines.chunks(EXAMPLE_LINES_MAX).map(example).collect(),
+        Block::Code(lines) => {
+            let example = |(index, line)| Passage {
+                text: format!("  {line}"),
+                is_example: true,
+                is_continued: index + 1 < lines.len(),
+            };
+            lines.iter().enumerate().map(example).collect()
+        }
         Block::Heading(_) | Block::Contents | Block::Keys | Block::BlankLine => Vec::new(),
     }
 }
