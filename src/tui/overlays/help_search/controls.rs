@@ -12,6 +12,7 @@ use crate::tui::context::{View, play_titles};
 use crate::tui::overlays::lists::actions::{self, MenuAction};
 use crate::tui::toolkit::input::Key;
 use std::borrow::Cow;
+use std::sync::LazyLock;
 
 /// The essential keys by group. Each description fits half of 80 columns.
 const ESSENTIAL_KEYS: [(&str, &[(char, &str)]); 4] = [
@@ -59,6 +60,18 @@ const ESSENTIAL_KEYS: [(&str, &[(char, &str)]); 4] = [
     ),
 ];
 
+/// The lines that do not depend on the window. Every key that is typed searches them.
+static FIXED_LINES: LazyLock<Vec<(HelpItem, String)>> = LazyLock::new(|| {
+    let mut lines = titled("Statements", statement_lines());
+    lines.extend(titled("Settings", setting_lines()));
+    lines.extend(titled("Lessons and plays", play_lines()));
+    with_search_texts(lines)
+});
+
+pub(super) fn prepare() {
+    LazyLock::force(&FIXED_LINES);
+}
+
 pub(super) fn essential_keys(beneath: &View<'_>) -> Vec<HelpItem> {
     let line = |&(key, about): &(char, &str)| {
         help::row_for_key(Key::char(key), about, beneath).map(HelpItem::from)
@@ -76,31 +89,39 @@ pub(super) fn matching(keywords: &[&str], beneath: &View<'_>) -> Vec<HelpItem> {
     let (subject, action_lines) = menu_lines(beneath);
     let mut lines = titled(&format!("Actions: {subject}"), action_lines);
     lines.extend(all_keys(beneath));
-    lines.extend(titled("Statements", statement_lines()));
-    lines.extend(titled("Settings", setting_lines()));
-    lines.extend(titled("Lessons and plays", play_lines()));
+    let current_lines = with_search_texts(lines);
 
     let keywords: Vec<_> = keywords.iter().map(|&word| (word, usual_spelling(word))).collect();
     let mut found = Vec::new();
     let mut heading = None;
-    for item in lines {
+    for (item, text) in current_lines.iter().chain(FIXED_LINES.iter()) {
         if matches!(item.line, HelpLine::Group(_)) {
             heading = Some(item);
-        } else if !keywords.is_empty() && has_keywords(&item, &keywords) {
-            found.extend(heading.take());
-            found.push(item);
+        } else if !keywords.is_empty() && has_keywords(text, &keywords) {
+            found.extend(heading.take().cloned());
+            found.push(item.clone());
         }
     }
     found
 }
 
-/// Whether each keyword begins a word of a line, as it was typed or in its usual spelling.
-fn has_keywords(item: &HelpItem, keywords: &[(&str, Cow<'_, str>)]) -> bool {
-    let HelpLine::Key { keys, label, about, .. } = &item.line else { return false };
-    // The key of a statement or a play only says where to find it.
-    let own_keys = if matches!(item.action, HelpAction::Key(_)) { keys.as_str() } else { "" };
-    let text = [own_keys, label, about].join(" ").to_lowercase();
-    let has = |word: &str| help::has_word(&text, word);
+/// Pairs each line with the text that a search compares, in lower case.
+fn with_search_texts(lines: Vec<HelpItem>) -> Vec<(HelpItem, String)> {
+    let with_text = |item: HelpItem| {
+        let HelpLine::Key { keys, label, about, .. } = &item.line else {
+            return (item, String::new());
+        };
+        // The key of a statement or a play only says where to find it.
+        let own_keys = if matches!(item.action, HelpAction::Key(_)) { keys.as_str() } else { "" };
+        let text = [own_keys, label, about].join(" ").to_lowercase();
+        (item, text)
+    };
+    lines.into_iter().map(with_text).collect()
+}
+
+/// Whether each keyword begins a word of a text, as it was typed or in its usual spelling.
+fn has_keywords(text: &str, keywords: &[(&str, Cow<'_, str>)]) -> bool {
+    let has = |word: &str| help::has_word(text, word);
     keywords.iter().all(|(typed, usual)| has(typed) || (usual != typed && has(usual)))
 }
 

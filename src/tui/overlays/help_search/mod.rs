@@ -27,7 +27,6 @@ use crate::tui::state::HelpPage;
 use crate::tui::toolkit::input::script;
 use crate::tui::toolkit::wrap::wrap_beside;
 use paper_terms::{SECTIONS, TERMS, TermSearch};
-pub(crate) use ranking::prepare;
 use ranking::{Results, Topic};
 
 /// From this many words on, a search is treated as a question.
@@ -41,6 +40,7 @@ pub(crate) const FIRST_LINE: usize = 1;
 /// The search that shows the legend.
 pub(crate) const LEGEND_SEARCH: &str = "signs";
 
+#[derive(Clone)]
 pub(crate) struct HelpItem {
     pub(crate) line: HelpLine,
     /// The text below the line, if the line is a question or a term. A passage of the manual has an empty line.
@@ -50,6 +50,7 @@ pub(crate) struct HelpItem {
 }
 
 /// What Enter does on a line.
+#[derive(Clone)]
 pub(crate) enum HelpAction {
     /// The key's meaning, or the reason why it is unavailable.
     Key(Result<ResolvedKey, &'static str>),
@@ -62,6 +63,12 @@ pub(crate) enum HelpAction {
     OpenAtStart(&'static ShippedPlay),
     /// Shows the choice with this position, from 0.
     Read(usize),
+}
+
+/// Builds the tables that the first search would otherwise have to build.
+pub(crate) fn prepare() {
+    ranking::prepare();
+    controls::prepare();
 }
 
 /// The lines for a search, or keys if the search is empty. `beneath` is the view without the help.

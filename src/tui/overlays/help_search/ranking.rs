@@ -81,8 +81,7 @@ static INDEX: LazyLock<Index> = LazyLock::new(|| {
     Index::of(texts)
 });
 
-/// Builds the index, which the first search would otherwise have to do.
-pub(crate) fn prepare() {
+pub(super) fn prepare() {
     LazyLock::force(&INDEX);
 }
 
