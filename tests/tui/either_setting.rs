@@ -103,10 +103,10 @@ fn no_number_of_copies_is_said_to_commit_an_old_entry() {
 fn next_is_the_leaders_next_index() {
     let line = "elect s1; settle; isolate s5; submit a=1; settle; heal; submit b=2";
     let mut pipelined = window(PIPELINED, line);
-    pipelined.sees("next is pipelined").sees("│   4     1").sees("│   4     2").misses("▸3");
+    pipelined.sees("next is pipelined").sees("   4     1 │").sees("   4     2 │").misses("▸3");
     pipelined.keys("1 w").sees("this leader pipelines");
     let mut paper = window(PAPER, line);
-    paper.misses("pipelined").sees("│  ▸2     1").sees("│   3     2");
+    paper.misses("pipelined").sees("  ▸2     1 │").sees("   3     2 │");
     paper.keys("1 w").sees("only a reply changes it");
 }
 

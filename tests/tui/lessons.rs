@@ -186,23 +186,31 @@ fn the_tags_of_shipped_texts_fit_beside_the_logs_and_push_nothing_out() {
 }
 
 fn assert_only_tags_are_added(window: &mut TestWindow, plain: &mut TestWindow, phrases: &[Phrase]) {
+    for phrase in phrases.iter().filter(|phrase| !phrase.tag.is_empty()) {
+        let rows: Vec<_> =
+            phrase.servers.iter().map(|server| window.row(&format!("{server} "))).collect();
+        let tags: Vec<_> =
+            rows.iter().filter_map(|row| row.split_once(['←', '┐', '┤', '┘'])).collect();
+        let worded_count = tags.iter().filter(|(_, tag)| tag.contains(phrase.tag)).count();
+        assert_eq!(
+            (tags.len(), worded_count),
+            (rows.len(), 1),
+            "{}\n{}",
+            phrase.tag,
+            window.shown()
+        );
+    }
     let servers: Vec<_> = window.view().nodes().map(NodeView::id).collect();
+    let has_strip = window.row("─ Servers").contains("Store");
     for server in servers {
         let name = format!("{server} ");
-        let mut row = window.row(&name);
-        for phrase in phrases.iter().filter(|phrase| phrase.servers.contains(&server)) {
-            let start = row.rfind(phrase.tag);
-            let start = start.unwrap_or_else(|| panic!("no `{}`:\n{}", phrase.tag, window.shown()));
-            if !phrase.tag.is_empty() {
-                let arrow = row[..start].rfind('←').expect("a tag begins with an arrow");
-                row.replace_range(arrow..start + phrase.tag.len(), "");
-            }
-        }
-        // A note on an election or a check is shortened or left out to make room for a tag.
+        let row = window.row(&name);
+        // A note on an election or a check is left out to make room for a tag.
         let cells = |row: &str| {
             // The row has no store while the text shows the table of stores.
-            let (row, store) = row.split_once('│').unwrap_or((row, ""));
-            let notes = ["voted for", "refused", "no to", "check pending", "matchIndex", " ? "];
+            let (row, store) = row.rsplit_once('│').filter(|_| has_strip).unwrap_or((row, ""));
+            let row = row.replace('│', " ");
+            let notes = ["←", "┐", "┤", "┘", "refused", "no to", "matchIndex", " ? "];
             let end = notes.iter().filter_map(|note| row.find(note)).min().unwrap_or(row.len());
             // Only the word `no-op` gives way to a tag.
             in_one_line(&format!("{} {store}", row[..end].replace("no-op", "").replace('▏', " ")))

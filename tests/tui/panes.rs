@@ -39,7 +39,7 @@ fn the_three_titles_never_move() {
     {
         let mut window = TestWindow::of(servers).sized(width, height);
         let places = |window: &mut TestWindow| {
-            ["─ Servers ", "─ Logs ", "─ Store "].map(|title| window.place_of(title))
+            ["─ Servers ", "─ Logs ", " Store ─"].map(|title| window.place_of(title))
         };
         let first = places(&mut window);
         for step in STEPS.into_iter().chain(["heal; tick 4", "settle", "snapshot s2; tick 20"]) {
@@ -91,11 +91,11 @@ fn zooming_shows_every_command_in_full() {
 #[test]
 fn next_and_match_are_those_of_the_leader_that_the_title_names() {
     let mut window = diverged(3).sized(120, 30);
-    assert_has(window.sees("s2's view"), Pane::Logs, "s1 ☆ stale leader 1 s1 6 │ 7 0");
-    assert_has(window.keys("1").sees("s1's view"), Pane::Logs, "s2 ★ LEADER 2 s2 8 │ 7 6");
+    assert_has(window.sees("s2's view"), Pane::Logs, "s1 ☆ stale leader 1 s1 6 7 0 │");
+    assert_has(window.keys("1").sees("s1's view"), Pane::Logs, "s2 ★ LEADER 2 s2 8 7 6 │");
     // Only for s3 do the two leaders have a different nextIndex.
-    assert_has(&mut window, Pane::Logs, "s3 ● follower 2 15 s2 8 │ 7 6");
-    assert_has(window.keys("2"), Pane::Logs, "s3 ● follower 2 15 s2 8 │ 9 8");
+    assert_has(&mut window, Pane::Logs, "s3 ● follower 2 15 s2 8 7 6 │");
+    assert_has(window.keys("2"), Pane::Logs, "s3 ● follower 2 15 s2 8 9 8 │");
 }
 
 #[test]
@@ -153,12 +153,6 @@ fn an_entry_that_came_back_is_not_lost_again_after_a_snapshot() {
     let mut window = after(3, "elect s1; settle; set sync 3; submit x=1; tick; crash s2");
     assert!(window.row("s2").contains("lost"), "{}", window.shown());
     window.line("restart s2; set sync 0; tick 9; submit y=2; settle; snapshot s2").misses("✗");
-}
-
-#[test]
-fn a_vote_outlasts_the_refusals_in_a_short_note() {
-    let mut window = after(5, "elect s1; settle; submit x=1 y=2; settle; elect s2 s3 s4; tick");
-    assert!(window.row("s5").contains("voted for s2"), "{}", window.shown());
 }
 
 #[test]
@@ -220,7 +214,7 @@ fn the_caption_has_the_newest_command_if_it_does_not_fit_beside_the_conflict() {
     let mut window =
         after(3, "elect s1; settle; isolate s1; submit s1 city=Johannesburg; elect s2; settle");
     window.line("submit s2 deadline=2026-12-29; settle; tick 20");
-    window.sees("!1 city=Johannesburg").sees("─ Logs ─ #3 deadline=2026-12-29").sees("─ Store ");
+    window.sees("!1 city=Johannesburg").sees("─ Logs ─ #3 deadline=2026-12-29").sees("┬ Store ");
     window.line("repeat 9: submit s2 next_review=2027-01-15").line("settle");
     window.sees("#12 next_review=2027-01-15");
     window.sized(60, 20).sees("!1 city=Johannesburg").sees("s2's #12 is next_review=2027-01-15");

@@ -9,7 +9,7 @@ use std::collections::BTreeSet;
 
 /// The text beside the network, or beside the stores, in one line.
 fn beside(shown: &str, has_stores: bool) -> String {
-    let left = if has_stores { 39 } else { 30 };
+    let left = if has_stores { 39 } else { 36 };
     let below = shown.lines().skip(9).map(|line| line.chars().skip(left).collect::<String>());
     below.collect::<Vec<_>>().join(" ").split_whitespace().collect::<Vec<_>>().join(" ")
 }
@@ -87,10 +87,10 @@ fn the_first_line_summarises_leaders_and_elections() {
 fn a_presenter_can_try_a_crash_and_return_to_the_lecture() {
     let mut window = TestWindow::shipped("lecture");
     window.keys("V PgDn PgDn PgDn x").sees("The servers act on their own. Press n to return");
-    window
-        .sees("s1 leaves the client of x=2 without an answer")
-        .keys("PgDn")
-        .sees("All commands go to s1");
+    assert!(
+        beside(&window.shown(), false).contains("s1 leaves the client of x=2 without an answer")
+    );
+    window.keys("PgDn").sees("All commands go to s1");
 }
 
 #[test]

@@ -116,7 +116,7 @@ fn the_cursor_moves_along_a_log_and_a_caption_describes_the_entry() {
     window.keys("Enter").sees("entry #3 of s1").keys("Esc");
     window.keys("Left Left Left");
     assert!(!window.app.ui.on_entry);
-    window.misses(", term 1:").sees("client  y=2");
+    window.misses(", term 1:").sees("y=2 at s1");
 }
 
 #[test]

@@ -152,7 +152,7 @@ fn a_lesson_shows_one_store_pane_with_all_keys() {
             let mut window = TestWindow::shipped(lesson).sized(width, height);
             for _ in 0..12 {
                 let shown = window.keys("n").shown();
-                assert_eq!(shown.matches("─ Store").count(), 1, "\n{shown}");
+                assert_eq!(shown.matches(" Store").count(), 1, "\n{shown}");
                 assert!(!shown.contains("+1 key") && !shown.contains("+2 keys"), "\n{shown}");
             }
         }

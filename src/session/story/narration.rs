@@ -88,6 +88,14 @@ impl Simulation {
         if self.history.is_at(moment) { self.text_at(index) } else { None }
     }
 
+    /// At a question, the text before it, if nothing has happened in between.
+    pub(crate) fn text_before_question(&self) -> Option<&str> {
+        let Page::Question(index) = self.page()? else { return None };
+        let previous = self.story.texts_before(index, self.rules()).next()?;
+        let is_about_now = self.history.is_at(self.story.moment(previous)?);
+        if is_about_now && !self.page_of(previous).waits() { self.text_at(previous) } else { None }
+    }
+
     /// The page for this moment. A text is shown only while the cluster is as it describes.
     pub fn page(&self) -> Option<Page> {
         let note_page = self.reports.note(&self.history).map(|(_, moment)| Page::Own(moment));

@@ -4,7 +4,7 @@ use super::bindings::KEYMAP;
 use crate::session::Simulation;
 use crate::tui::context::View;
 use crate::tui::overlays::help;
-use crate::tui::screen::bars::prompt;
+use crate::tui::screen::bars::{prompt, status_line};
 use crate::tui::screen::draw::draw;
 use crate::tui::screen::panes::PANES;
 use crate::tui::state::layout::{Layout, SizeClass};
@@ -44,10 +44,12 @@ impl App {
         self.update_log_answers();
         self.reserve_log_space();
         self.ui.minute = self.minute_at(self.now).map(|(minute, _)| minute);
-        let layout = self.view().arrange((width, height));
+        let mut layout = self.view().arrange((width, height));
         self.layout.clone_from(&layout);
         self.ui.has_store_pane = layout.place(Pane::Store).is_some();
         self.remove_outdated_status();
+        layout.make_room_for_status(status_line::extra_height(&self.ui, layout.area.width));
+        self.layout.clone_from(&layout);
         // If nothing is shown, leave the cursors alone.
         if layout.class != SizeClass::TooSmall {
             self.clamp_cursors(&layout);

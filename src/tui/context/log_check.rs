@@ -90,7 +90,7 @@ impl LogCheck {
         let (sentence, short, word) = match self.prev_entry {
             _ if self.reply.is_none() => {
                 let known = format!("matchIndex {match_index}");
-                (format!("check pending, {known}"), known, "?")
+                (format!("{known} for {follower}"), known, "?")
             }
             PrevEntry::Missing => {
                 (format!("{follower} has no #{index}"), format!("has no #{index}"), "no")
@@ -101,9 +101,11 @@ impl LogCheck {
             PrevEntry::SameTerm => {
                 (format!("{has} {term} too"), format!("ok: {term} = {term}"), "ok")
             }
-            PrevEntry::LogStart => {
-                ("any log matches at #0".to_owned(), "ok: start".to_owned(), "ok")
-            }
+            PrevEntry::LogStart => (
+                format!("any log matches at #0, so {follower}'s does"),
+                "ok: start".to_owned(),
+                "ok",
+            ),
             PrevEntry::Compacted => {
                 (format!("{follower} found a match"), "ok: match".to_owned(), "ok")
             }
@@ -217,8 +219,17 @@ impl LogChecks {
             .is_some_and(|check| check.is_repair && check.prev.index.next() == index)
     }
 
-    pub(crate) fn verdicts(&self, theme: &Theme) -> impl Iterator<Item = Verdict> {
-        self.checks.iter().map(|check| {
+    /// The verdicts so far. Before its own, the described follower has its `matchIndex`, unless a column shows that.
+    pub(crate) fn verdicts(
+        &self,
+        theme: &Theme,
+        has_match_column: bool,
+    ) -> impl Iterator<Item = Verdict> {
+        let is_shown = move |check: &&LogCheck| {
+            check.reply.is_some()
+                || (!has_match_column && check.follower == self.described.follower)
+        };
+        self.checks.iter().filter(is_shown).map(|check| {
             let is_pending = check.reply.is_none();
             let is_rejected = !is_pending && !check.prev_entry.is_match();
             Verdict {
@@ -306,8 +317,7 @@ fn checks_in_flight(view: &View<'_>, leader: NodeView<'_>) -> Vec<LogCheck> {
             _ => {}
         }
     }
-    // A mark that appears only before a rejection would give away the answer to a question.
-    if !view.hides_answers {
+    if !view.hides_next_check() {
         for (follower, flight) in next_arrivals {
             if let Some(check) = check_of_append(view, leader, flight) {
                 checks.entry(follower).or_insert(check);

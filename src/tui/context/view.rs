@@ -223,6 +223,13 @@ impl<'a> View<'a> {
         self.hides_answers || self.simulation.is_question_next()
     }
 
+    /// Whether to hide the consistency check of an append in flight. It is marked only if it belongs to a repair, which
+    /// would give an answer away. A question keeps a mark that the text before it has shown, because it may refer to that.
+    pub(crate) fn hides_next_check(&self) -> bool {
+        self.playing_as.is_some()
+            || (self.hides_answers && self.simulation.text_before_question().is_none())
+    }
+
     /// The step that the user has just taken, unless it could give an answer away.
     pub(crate) fn stepped_rpc(&self) -> Option<&'a RpcReport> {
         self.ui.stepping.as_ref()?.report.as_ref().filter(|_| !self.hides_majority())
@@ -329,10 +336,23 @@ impl<'a> View<'a> {
         if is_text_shown { self.simulation.text_about_now() } else { None }
     }
 
-    /// What that text points at.
+    /// What that text points at. A question that points at nothing keeps the entries of the text before it underlined.
     pub(crate) fn pointers(&self) -> &[Pointer] {
         let read = |text| PointingText::read(text, self.cluster.node_count() as u64).pointers;
-        self.pointers.get_or_init(|| self.pointing_text().map(read).unwrap_or_default())
+        self.pointers.get_or_init(|| {
+            let Some(mut pointers) = self.pointing_text().map(read) else { return Vec::new() };
+            if pointers.is_empty()
+                && let Some(text) = self.simulation.text_before_question()
+            {
+                let at_entries = read(text).into_iter().filter(|it| it.indexes.is_some());
+                pointers.extend(at_entries.map(|it| Pointer {
+                    phrase: 0..0,
+                    tag: String::new(),
+                    ..it
+                }));
+            }
+            pointers
+        })
     }
 
     pub(crate) fn points_at_entry(&self, server: NodeId, index: Index) -> bool {

@@ -1,6 +1,6 @@
 //! Frame rendering: draws every part where the layout put it. Changes nothing but the buffer.
 
-use super::bars::{footer, header, prompt};
+use super::bars::{footer, header, prompt, status_line};
 use super::{network, panes, presenter};
 use crate::tui::context::View;
 use crate::tui::state::Pane;
@@ -19,8 +19,9 @@ pub(crate) fn draw(view: &View<'_>, layout: &Layout, buffer: &mut Buffer) {
 /// Brings a frame up to date between two ticks. Only Network moves then, so the rest is kept, which spares reading the
 /// whole feed thirty times a second.
 pub(crate) fn redraw_motion(view: &View<'_>, layout: &Layout, frame: &mut Buffer) {
-    // The presenter view has its own layout, and completions may cover Network.
-    if presenter::is_shown(view, layout) || view.ui.prompt.is_some() {
+    // The presenter view has its own layout, and completions or a long status may cover Network.
+    let has_long_status = status_line::extra_height(view.ui, layout.keys.width) > 0;
+    if presenter::is_shown(view, layout) || view.ui.prompt.is_some() || has_long_status {
         frame.reset();
         draw(view, layout, frame);
         return;

@@ -12,8 +12,10 @@ use crate::tui::overlays::texts::{alarm, role_play, text};
 use crate::tui::overlays::{self, details, help, log_answers};
 use crate::tui::state::layout::{Layout, PanePlace, below_heading};
 use crate::tui::state::{Pane, Ui};
+use crate::tui::toolkit::edges;
 use crate::tui::toolkit::heading::Heading;
 use crate::tui::toolkit::input::Key;
+use crate::tui::toolkit::pen::wipe;
 use crate::tui::toolkit::scroll::Extent;
 use ratatui::buffer::Buffer;
 use ratatui::layout::{Position, Rect};
@@ -99,6 +101,19 @@ pub(crate) fn draw(view: &View<'_>, layout: &Layout, buffer: &mut Buffer) {
     if let Some(area) = layout.reading {
         draw_reading_column(view, area, buffer);
     }
+    draw_edges(view, layout, buffer);
+}
+
+fn draw_edges(view: &View<'_>, layout: &Layout, buffer: &mut Buffer) {
+    let mut areas: Vec<_> =
+        layout.places.iter().map(|placed| placed.area).chain(layout.reading).collect();
+    // Completions cover Now and Why, with the heading between them.
+    if view.ui.prompt.as_ref().is_some_and(|prompt| !prompt.candidates().is_empty()) {
+        areas.retain(|area| !area.intersects(layout.offers));
+        areas.push(layout.offers);
+        wipe(layout.offers, buffer);
+    }
+    edges::draw(&areas, view.theme, buffer);
 }
 
 fn draw_fixed_pane(view: &View<'_>, pane_place: &PanePlace, buffer: &mut Buffer) {

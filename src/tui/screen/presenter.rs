@@ -27,6 +27,9 @@ use std::fmt::Write;
 const WIDTH_MIN: u16 = 60;
 /// The network's width if the normal layout has no network.
 const NETWORK_WIDTH: u16 = 22;
+/// The cells and the columns that the network leaves to the text, so that a question fits with its choices.
+const TEXT_CELLS_MIN: u16 = 520;
+const TEXT_WIDTH_MIN: u16 = 44;
 /// From this width on, the headline includes the lecture clock.
 const WIDTH_FOR_CLOCK: u16 = 72;
 /// From this width on, the text has a left margin of two columns instead of one.
@@ -79,8 +82,7 @@ pub(crate) fn draw(view: &View<'_>, layout: &Layout, buffer: &mut Buffer) {
     logs::draw_untitled(view, TableKind::Presenter, logs_area, buffer);
     let (client_line, below) = split_top(below, 1);
     clients::draw(view, client_line, buffer);
-    let network_width =
-        layout.place(Pane::Network).map_or(NETWORK_WIDTH, |placed| placed.area.width);
+    let network_width = network_width(view, layout, below);
     let text_wants_stores = view.simulation.has_text() && view.simulation.shows_stores();
     let (pane, width) = if view.ui.stores || text_wants_stores {
         (Pane::Store, network_width.max(STORE_WIDTH))
@@ -116,6 +118,18 @@ pub(crate) fn draw(view: &View<'_>, layout: &Layout, buffer: &mut Buffer) {
     for (row, line) in (top..text.height).zip(lines) {
         Pen::on(buffer, text, row, view.theme).line(&line);
     }
+}
+
+/// The network takes up to half of the area below the logs, if the text is left with enough room.
+fn network_width(view: &View<'_>, layout: &Layout, area: Rect) -> u16 {
+    let usual_width = layout.place(Pane::Network).map_or(NETWORK_WIDTH, |placed| placed.area.width);
+    // Completions appear where they do in the normal layout.
+    if view.ui.prompt.as_ref().is_some_and(|prompt| !prompt.candidates().is_empty()) {
+        return usual_width;
+    }
+    let text_width =
+        TEXT_CELLS_MIN.div_ceil(area.height.max(1)).max(TEXT_WIDTH_MIN).max(area.width / 2);
+    area.width.saturating_sub(text_width).max(usual_width)
 }
 
 /// Whether the answer to a question, with the replies to the wrong ones, needs the network's place too.

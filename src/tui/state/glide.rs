@@ -46,11 +46,16 @@ impl Glide {
         now < self.end && (!self.wave.is_empty() || newest_message(cluster) > self.last_shown)
     }
 
+    /// Whether a message goes all the way to its receiver.
+    pub(crate) fn delivers(&self, message: MessageNumber) -> bool {
+        self.wave.contains(&message)
+    }
+
     /// How far along its link a message is, from 0 to 1, if a still frame has it at `resting`.
     #[expect(clippy::cast_precision_loss, reason = "a glide lasts about a second at most")]
     pub(crate) fn progress(&self, now: u64, message: MessageNumber, resting: f64) -> f64 {
         let from = if Some(message) > self.last_shown { 0.0 } else { resting };
-        let to = if self.wave.contains(&message) { 1.0 } else { resting };
+        let to = if self.delivers(message) { 1.0 } else { resting };
         let elapsed = now.saturating_sub(self.start) as f64 / (self.end - self.start).max(1) as f64;
         if elapsed >= 1.0 { to } else { from + (to - from) * elapsed }
     }

@@ -20,6 +20,10 @@ const WIDTH_FOR_THREE_COLUMNS: u16 = 190;
 /// In a narrower window, Store is below Network if there are this many rows below the logs.
 const HEIGHT_FOR_STORE_BELOW: u16 = 21;
 
+/// The width of Network in a window that has Store at its right edge, and the least width of Store there.
+const NETWORK_WIDTH_BESIDE_STORE: u16 = 39;
+const STORE_WIDTH_MIN: u16 = 29;
+
 /// Minimum height of Why, including its heading.
 const WHY_HEIGHT_MIN: u16 = 5;
 /// The same, if there is a text above it.
@@ -223,6 +227,17 @@ impl Layout {
         self.split_why(height, WHY_HEIGHT_USEFUL);
     }
 
+    /// Shortens the panes above a status of several rows, so that their lists keep the cursor in view. Network and Logs are
+    /// covered instead, because their contents would jump.
+    pub(crate) fn make_room_for_status(&mut self, extra_height: u16) {
+        let bottom = self.keys.y.saturating_sub(extra_height);
+        let lists =
+            self.places.iter_mut().filter(|it| !matches!(it.pane, Pane::Network | Pane::Logs));
+        for area in lists.map(|placed| &mut placed.area).chain(&mut self.reading) {
+            area.height = area.height.min(bottom.saturating_sub(area.y).max(TEXT_HEIGHT_MIN));
+        }
+    }
+
     /// Whether an RPC would leave Why with fewer rows than usual.
     pub(crate) fn is_tight_for_rpc(&self) -> bool {
         self.offers.height < RPC_HEIGHT_BRIEF + WHY_HEIGHT_MIN
@@ -304,22 +319,22 @@ impl Layout {
         let is_store_below = !is_very_wide
             && self.class >= SizeClass::Wide
             && below_logs.height >= HEIGHT_FOR_STORE_BELOW;
-        let mut network_class = self.class;
+        let mut network_columns = self.class.network_width_and_gap();
         if has_store && !is_store_below {
-            network_class = if is_very_wide {
-                self.class.max(SizeClass::Wide)
-            } else {
-                self.class.min(SizeClass::Normal)
-            };
+            if is_very_wide {
+                network_columns = self.class.max(SizeClass::Wide).network_width_and_gap();
+            } else if self.class >= SizeClass::Small {
+                network_columns = (NETWORK_WIDTH_BESIDE_STORE, 1);
+            }
             if !needs.stores {
-                let width = (body.width / 3 - 1).min(THIRD_COLUMN_WIDTH_MAX);
+                let spare_width = body.width - WIDTH_FOR_STORE_TABLE;
+                let width = (STORE_WIDTH_MIN + spare_width / 2).min(THIRD_COLUMN_WIDTH_MAX);
                 // Store begins below the client line even while that is absent, so that it does not move.
                 self.add_pane(Pane::Store, split_right(below_heading(below_logs), width).1);
                 below_clients.width -= width + 1;
             }
         }
-        let (network_width, gap) =
-            if list_hides_network { (0, 0) } else { network_class.network_width_and_gap() };
+        let (network_width, gap) = if list_hides_network { (0, 0) } else { network_columns };
         let (left_column, beside_network) = split_left(below_clients, network_width);
         let store_height =
             if has_store && is_store_below && !needs.stores { left_column.height / 3 } else { 0 };

@@ -74,15 +74,6 @@ impl<K: Copy> Dots<K> {
         }
     }
 
-    /// Draws a line that is two dots wide.
-    pub(crate) fn thick_line(&mut self, from: Point, to: Point, kind: K) {
-        let is_flat = (to.0 - from.0).abs() >= (to.1 - from.1).abs();
-        for offset in [-0.5, 0.5] {
-            let (dx, dy) = if is_flat { (0.0, offset) } else { (offset, 0.0) };
-            self.line((from.0 + dx, from.1 + dy), (to.0 + dx, to.1 + dy), kind);
-        }
-    }
-
     /// Renders the canvas. `appearance` gives each kind's style and its ASCII fallback.
     pub fn draw(
         &self,

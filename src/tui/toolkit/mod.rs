@@ -1,10 +1,11 @@
 //! Tools that know nothing of the window's state: input, cells, colours and pacing.
 //!
 //! Begin with [`input`] for what comes in, and with [`pen`] and [`theme`] for how anything is drawn. [`dots`], [`ring`],
-//! [`walls`], [`heading`] and [`logo`] draw or place particular shapes. [`print`](mod@print) and [`svg`] turn finished cells into
+//! [`walls`], [`heading`], [`edges`] and [`logo`] draw or place particular shapes. [`print`](mod@print) and [`svg`] turn finished cells into
 //! output.
 
 pub(crate) mod dots;
+pub(crate) mod edges;
 pub(crate) mod glyphs;
 pub(crate) mod heading;
 pub(crate) mod input;

@@ -305,6 +305,16 @@ impl Theme {
         if self.has_fills() { self.solid(term) } else { PLAIN }
     }
 
+    /// For an entry of a server that is down.
+    pub(crate) fn dimmed_entry(&self, term: Term) -> Style {
+        match self.palette {
+            Palette::Never => self.on_disk(),
+            // These colours have no weaker shades, so the text takes the colour instead of the fill.
+            Palette::Sixteen => PLAIN.fg(of_term(&SOLID_SIXTEEN, term)),
+            _ => self.tint(term),
+        }
+    }
+
     /// For the part of a snapshot's box that belongs to no term.
     pub(crate) fn snapshot(&self) -> Style {
         match self.palette {

@@ -35,7 +35,8 @@ const SERIES: &str = "series of rejections";
 const GONE_BACK: &str = "gone back";
 const NEXT_TRY: &str = "next try";
 
-/// The columns of the logs.
+/// The columns of matchIndex, and of the logs.
+const MATCH: std::ops::Range<usize> = 48..53;
 const LOGS: std::ops::Range<usize> = 55..WIDTH as usize;
 /// s3's conflict goes on past the end of the committed log.
 const LONGER_THAN_COMMITTED: &str = "cluster 3
@@ -180,9 +181,7 @@ impl<'a> Judge<'a> {
             demand!(self.marked(s.id, '«') == expected, "s{} is not marked at #{index}", s.id);
         }
         let (id, log) = (follower.id, image(follower));
-        let is_pending = if let Some((kind, _)) = self.verdict(id) {
-            kind == PENDING
-        } else {
+        let is_pending = self.verdict(id).is_none() && {
             // The row has no verdict to compare with, so an append in flight must back the caption.
             let mut sent = self.on_link(leader.id, id).into_iter();
             caption.contains("will check")
@@ -205,8 +204,6 @@ impl<'a> Judge<'a> {
     fn verdict(&self, server: u64) -> Option<(&'static str, String)> {
         let row = String::from_iter(&self.row(server)[LOGS]);
         let mut starts = vec![
-            (PENDING, "check pending".to_owned()),
-            (PENDING, " matchIndex".to_owned()),
             (REJECTED, "has no #".to_owned()),
             (REJECTED, " no: ".to_owned()),
             (ACCEPTED, " ok: ".to_owned()),
@@ -216,7 +213,7 @@ impl<'a> Judge<'a> {
         ];
         // In other rows, such a word is a value in the store.
         if row.contains('«') && self.truth.server(NodeId(server)).role != Role::Leader {
-            let words = [(PENDING, " ? "), (REJECTED, " no "), (ACCEPTED, " ok ")];
+            let words = [(REJECTED, " no "), (ACCEPTED, " ok ")];
             starts.extend(words.map(|(kind, word)| (kind, word.to_owned())));
         }
         let (kind, start) =
@@ -227,11 +224,16 @@ impl<'a> Judge<'a> {
 
     fn check_of(&mut self, leader: &Server, s: &Server) -> Verdict {
         let mark = self.marked(s.id, '«').first().copied();
-        let Some((kind, verdict)) = self.verdict(s.id) else {
-            let has_deleted = self.row(s.id)[LOGS].contains(&'✗');
-            demand!(mark.is_none() || s.id == leader.id || has_deleted, "s{} has no verdict", s.id);
-            return Ok(());
+        let has_deleted = self.row(s.id)[LOGS].contains(&'✗');
+        let match_column = |server| String::from_iter(&self.row(server)[MATCH]);
+        // A mark without a verdict says that the check is still to come.
+        let (kind, verdict) = match self.verdict(s.id) {
+            Some(verdict) => verdict,
+            None if mark.is_none() || s.id == leader.id || has_deleted => return Ok(()),
+            None => (PENDING, match_column(s.id)),
         };
+        let is_view_of_other_leader =
+            !match_column(leader.id).trim().is_empty() || verdict.trim().is_empty();
         // Another follower's check may be at an index that is out of sight.
         let is_at = |index: u64| mark.is_none_or(|mark| mark == index);
         let says = |wordings: &[String]| wordings.iter().any(|text| verdict.starts_with(text));
@@ -241,7 +243,7 @@ impl<'a> Judge<'a> {
                 let node = self.run.view().node(NodeId(leader.id)).expect("it exists");
                 let known = node.progress(NodeId(id)).map(|progress| progress.match_index.0);
                 is_at(index)
-                    && (verdict.starts_with('?') || numbers(&verdict).first() == known.as_ref())
+                    && (is_view_of_other_leader || numbers(&verdict).first() == known.as_ref())
             }
             (REJECTED, Sent::Refusal(index)) => {
                 let wordings = match (own.term_at(index), leaders.term_at(index)) {

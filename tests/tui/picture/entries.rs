@@ -56,7 +56,7 @@ fn a_conflict_is_explained_only_while_there_is_one() {
 fn a_long_tail_loses_its_middle_and_the_title_says_so() {
     let mut window = after(3, "elect s1; settle; isolate s1; repeat 30: submit s1 x=$i");
     window.sees("▏1✓… ").sees("▏1 x=30").sees("24 hidden");
-    window.line("elect s2; settle").sees("▏1✓ !1 x=1  …").sees("!1 x=30");
+    window.line("elect s2; settle").sees("▏1✓ !1 x=1   …").sees("!1 x=30");
 }
 
 #[test]
@@ -113,7 +113,7 @@ fn terms_logs_and_the_store_stay_on_the_screen_from_80x24_on() {
             (lines.next().unwrap_or_default(), lines.next().unwrap_or_default());
         assert!(
             ["Servers", "Logs"].iter().all(|title| heading.contains(title))
-                && shown.matches("─ Store").count() == 1
+                && shown.matches(" Store").count() == 1
                 && labels.contains("role")
                 && labels.contains("term"),
             "{name}:\n{shown}"

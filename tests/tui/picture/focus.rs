@@ -22,7 +22,7 @@ fn the_heading_of_network_names_what_is_in_flight() {
         }
     }
     for (width, height, name) in
-        [(60, 20, "4"), (80, 24, "3 votes +1"), (120, 40, "3 votes, 1 refusal")]
+        [(60, 20, "3 yes +1"), (80, 24, "3 yes, 1 no"), (120, 40, "3 yes, 1 no")]
     {
         let mut window = after(5, "elect s5; drop s5->* all; elect s1; tick").sized(width, height);
         window.sees(&format!("─ {name} in flight ─"));
@@ -34,7 +34,7 @@ fn a_chip_has_a_word_where_there_is_room() {
     let count = |line, chip| after(5, line).sized(120, 40).shown().matches(chip).count();
     assert_eq!(count("elect s1", "vote?"), 4);
     assert_eq!(count("hold s1->*; elect s1", "‖vote?"), 4);
-    assert_eq!(count("elect s1; tick", " yes"), 4);
+    assert_eq!(count("elect s1; tick", "yes"), 4);
     assert_eq!(count("tick 31; submit set x 5", "#2 x=5"), 4);
 }
 
@@ -152,14 +152,14 @@ fn second_lines_and_the_store_never_leave_less_network_than_at_80x24() {
 }
 
 #[test]
-fn a_tag_is_an_arrow_and_a_sentence_about_all_named_servers() {
+fn a_tag_is_a_brace_and_a_sentence_about_all_named_servers() {
     let tagged = |phrase: &str| {
         let mut window = TestWindow::playing(&format!("elect s1; settle; note \"[{phrase}]\""));
         window.keys("PgDn").row("s2")
     };
-    assert!(tagged("s2 and s3 refused").contains("← s2 and s3 refused"));
-    assert!(tagged("s2 and s3, #1 is a no-op").contains("← their #1 is a no-op"));
-    assert!(tagged("s2 and s3 have it").contains("← s2 and s3 have it"));
+    assert!(tagged("s2 and s3 refused").contains("┐ s2 and s3 refused"));
+    assert!(tagged("s2 and s3, #1 is a no-op").contains("┐ their #1 is a no-op"));
+    assert!(tagged("s2 and s3 have it").contains("┐ s2 and s3 have it"));
 }
 
 #[test]

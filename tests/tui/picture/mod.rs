@@ -1,8 +1,10 @@
 //! What a person sees without reading: entries, timers, moving messages, and what a text points at.
 
+mod captions;
 mod deletions;
 mod entries;
 mod focus;
+mod messages;
 mod motion;
 mod now;
 mod numbers;

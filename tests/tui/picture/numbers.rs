@@ -50,7 +50,7 @@ fn a_term_stands_apart_from_its_neighbours() {
             let mut window = at_end(&play).sized(width, 32);
             for id in 1..=servers {
                 let row = window.row(&format!("s{id} "));
-                let before_log = row.split(' ').take_while(|word| !word.contains('▏'));
+                let before_log = row.split([' ', '│']).take_while(|word| !word.contains('▏'));
                 assert!(before_log.map(str::parse).any(|word| word == Ok(term)), "{row}");
             }
         }

@@ -26,15 +26,19 @@ fn underlined(window: &mut TestWindow) -> Vec<String> {
 }
 
 #[test]
-fn a_phrase_is_underlined_and_its_words_stand_beside_each_named_log() {
+fn a_phrase_is_underlined_and_its_words_stand_once_beside_the_named_logs() {
     let mut window = at_text("First [s1, s2 and s3 stored x=1]. Later on, [s3 s4 chose s5].");
     window.sees("First s1, s2 and s3 stored x=1. Later on, s3 ▌ s4 chose s5.").misses("[");
     assert_eq!(underlined(&mut window), ["s1, s2 and s3 stored x=1s3", "s4 chose s5"]);
-    let tags = ["s1", "s3", "s4", "s5"].map(|name| {
-        let row = window.row(name);
-        (row.contains("stored x=1"), row.contains("chose s5"))
-    });
-    assert_eq!(tags, [(true, false), (true, true), (false, true), (false, false)]);
+    for (name, tag) in [
+        ("s1", "┐ stored x=1"),
+        ("s2", "┤ "),
+        ("s3", "┘┐ "),
+        ("s4", " ┘ s3 s4 chose s5"),
+        ("s5", "  "),
+    ] {
+        assert!(window.row(name).contains(&format!("✓y=2 {tag}")), "{}", window.shown());
+    }
 }
 
 #[test]
@@ -79,11 +83,8 @@ fn the_presenter_view_points_too() {
 fn figure_9_tags_the_shared_server_with_both_majorities() {
     let mut window = TestWindow::shipped("figure-9");
     let is_reached = (0..20).any(|_| window.keys("PgDn").shown().contains("This is the picture"));
-    assert!(
-        is_reached && window.row("s3").contains("← stored x=1 ← voted for s5"),
-        "{}",
-        window.shown()
-    );
+    assert!(is_reached && window.row("s3").contains("┘┐"), "{}", window.shown());
+    window.sees("┐ stored x=1").sees("┤ voted for s5");
 }
 
 #[test]
@@ -196,8 +197,7 @@ fn a_tag_says_nothing_of_one_server_that_the_text_says_of_several() {
     ];
     for (phrase, tag) in cases {
         let mut window = at_text(&format!("[{phrase}].")).sized(120, 40);
-        for server in ["s1", "s2"] {
-            assert!(window.row(server).contains(&format!("← {tag}")), "{}", window.shown());
-        }
+        assert!(window.row("s1").ends_with(&format!("┐ {tag}")), "{}", window.shown());
+        assert!(window.row("s2").ends_with('┘'), "{}", window.shown());
     }
 }

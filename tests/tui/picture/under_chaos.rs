@@ -21,7 +21,8 @@ impl Frame {
     /// The row of a pane's heading, and the column at which it begins.
     fn corner(&self, title: &str) -> Option<(usize, usize)> {
         let title: Vec<_> = format!(" {title} ").chars().collect();
-        let is_heading = |cells: &[char]| matches!(cells[0], '─' | '━') && cells[1..] == title;
+        let is_heading =
+            |cells: &[char]| matches!(cells[0], '─' | '━' | '┬') && cells[1..] == title;
         self.rows
             .iter()
             .enumerate()
@@ -32,10 +33,10 @@ impl Frame {
     fn log_of(&self, node: NodeView<'_>) -> String {
         let name = format!("{} ", node.id());
         let row = self.rows.iter().find(|row| row.iter().skip(1).take(3).copied().eq(name.chars()));
-        let (_, left) = self.corner("Logs").unwrap_or_default();
         row.expect("each server has a row")
             .iter()
-            .skip(left)
+            .skip_while(|cell| **cell != '│')
+            .skip(1)
             .take_while(|cell| **cell != '│')
             .collect()
     }

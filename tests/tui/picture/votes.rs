@@ -1,33 +1,144 @@
-//! An election can be read from the picture: who voted for whom, and who refused.
+//! An election can be read from the picture: who is standing, who voted for whom, and how many votes are missing.
 
+use crate::tui::frame_text::text;
 use crate::tui::scenarios::after;
 use crate::tui::window::TestWindow;
+use granary::ids::NodeId;
+use granary::node::Role;
 use granary::tui::panes::Pane;
 use granary::tui::theme::{Palette, Theme};
 
 const SPLIT_VOTE: &str = "elect s1 s3 s5; deliver s3->s2; flush";
+pub const SIZES: [(u16, u16); 4] = [(80, 24), (120, 30), (120, 40), (190, 50)];
 
-/// The text of the Network pane.
-fn network(window: &mut TestWindow) -> String {
+/// The lines of the Network pane.
+pub fn network_lines(window: &mut TestWindow) -> Vec<String> {
     let area = window.layout().inner(Pane::Network);
     let frame = window.frame();
-    area.positions().map(|position| frame[position].symbol()).collect()
+    area.rows().map(|row| row.positions().map(|cell| frame[cell].symbol()).collect()).collect()
+}
+
+/// The column and row of every occurrence of a text.
+pub fn places(lines: &[String], text: &str) -> Vec<(usize, usize)> {
+    let mut places = Vec::new();
+    for (row, line) in lines.iter().enumerate() {
+        places
+            .extend(line.match_indices(text).map(|(byte, _)| (line[..byte].chars().count(), row)));
+    }
+    places
+}
+
+/// What stands below a server's name, down to the next name, in a picture without colours.
+fn below_name(lines: &[String], server: NodeId) -> String {
+    let (column, row) = places(lines, &format!("{server}]"))[0];
+    let cut =
+        |line: &String| line.chars().take(column + 4).skip(column.saturating_sub(4)).collect();
+    let parts: Vec<String> = lines[row + 1..].iter().take(4).map(cut).collect();
+    let own = parts.into_iter().take_while(|part| !part.contains(['◆', '●', '★']));
+    own.collect::<Vec<_>>().join("\n")
 }
 
 #[test]
-fn each_row_says_whom_the_server_voted_for_and_whom_it_refused() {
-    for (width, height) in [(80, 24), (120, 40), (190, 50)] {
-        let mut window = after(5, SPLIT_VOTE).sized(width, height);
-        for (server, note) in [
-            ("s1", "voted for itself, refused s3 and s5"),
-            ("s2", "voted for s3, refused s1 and s5"),
-            ("s4", "voted for s1, refused s3 and s5"),
-        ] {
-            assert!(window.row(server).contains(note), "{}", window.shown());
+fn each_box_has_its_tally_or_its_vote() {
+    for servers in 3..=9 {
+        for rest in ["tick", "deliver s3->s2; tick", "split s1 s2; tick"] {
+            for (width, height) in SIZES {
+                let line = format!("elect s1 s3; {rest}");
+                let mut window = after(servers, &line).sized(width, height).without_colors();
+                let lines = network_lines(&mut window);
+                let shown = window.shown();
+                assert!(shown.contains('◆'), "{shown}");
+                for node in window.view().nodes() {
+                    let label = below_name(&lines, node.id());
+                    let is_right = match (node.role(), node.hard_state().vote) {
+                        (Some(Role::Candidate), _) => {
+                            let received = node.votes().len();
+                            let missing = window.view().node_count() / 2 + 1 - received;
+                            ['▮', '▯'].map(|sign| label.matches(sign).count())
+                                == [received, missing]
+                        }
+                        (Some(Role::Follower), Some(vote)) if node.leader().is_none() => {
+                            label.contains(&format!("voted {vote}"))
+                                || label.contains(&format!("▸{vote}"))
+                        }
+                        _ => continue,
+                    };
+                    assert!(is_right, "{}: {label}\n{shown}", node.id());
+                }
+            }
         }
-        window.line("elect s1; flush");
-        assert!(!window.row("s2").contains("refused"), "{}", window.shown());
     }
+}
+
+#[test]
+fn a_vote_of_an_earlier_term_does_not_seem_to_count() {
+    for (width, height) in SIZES {
+        let mut window = after(5, SPLIT_VOTE).sized(width, height);
+        assert!(network_lines(&mut window).concat().contains("voted s1"), "{}", window.shown());
+        let picture = network_lines(window.line("elect s1")).concat();
+        assert!(
+            picture.contains("voted s3") && !picture.contains("voted s1"),
+            "{}",
+            window.shown()
+        );
+        assert!(!network_lines(window.line("flush")).concat().contains("voted"));
+    }
+}
+
+#[test]
+fn in_ascii_the_missing_votes_are_words() {
+    let mut window = after(5, SPLIT_VOTE);
+    window.app.ui.preferences.theme = Theme::new(Palette::Never, true);
+    let lines = network_lines(&mut window);
+    for (server, label) in [(1, "1 to go"), (2, "voted s3"), (5, "2 to go")] {
+        assert!(below_name(&lines, NodeId(server)).contains(label), "{}", window.shown());
+    }
+}
+
+#[test]
+fn logs_mention_only_a_refusal_that_a_log_has_caused() {
+    for (width, height) in SIZES {
+        let mut window = after(5, SPLIT_VOTE).sized(width, height);
+        let row = window.row("s2");
+        assert!(!row.contains("voted for") && !row.contains("refused"), "{}", window.shown());
+        let behind = "elect s1; settle; isolate s3; submit s1 a=1; settle; heal; elect s3; flush";
+        let mut window = after(3, behind).sized(width, height);
+        assert!(window.row("s2").contains("refused s3"), "{}", window.shown());
+    }
+}
+
+#[test]
+fn many_refusals_are_red_arrows_and_few_are_words() {
+    for (width, height) in SIZES {
+        let mut window = after(5, "elect s1 s3 s5; deliver s3->s2; tick").sized(width, height);
+        let picture = network_lines(&mut window).concat();
+        let area = window.layout().inner(Pane::Network);
+        let frame = window.frame();
+        assert_eq!(
+            ["yes", "no"].map(|word| picture.matches(word).count()),
+            [1, 0],
+            "{}",
+            text(&frame)
+        );
+        let cells = area.positions().map(|position| &frame[position]);
+        let red = cells.filter(|cell| Some(cell.fg) == Theme::default().lost().fg);
+        assert_eq!(
+            red.filter(|cell| "→↘↓↙←↖↑↗".contains(cell.symbol())).count(),
+            10,
+            "{}",
+            text(&frame)
+        );
+
+        let mut window = after(3, "elect s1 s3; tick").sized(width, height);
+        let picture = network_lines(&mut window).concat();
+        assert_eq!(
+            ["yes", "no"].map(|word| picture.matches(word).count()),
+            [1, 3],
+            "{}",
+            window.shown()
+        );
+    }
+    after(5, "elect s1 s3 s5; deliver s3->s2; tick").sees("1 yes, 10 no in flight");
 }
 
 /// A server may have voted although it has no vote on record: a preset can omit the vote, and a disk can lose it.
@@ -51,7 +162,7 @@ fn a_missing_vote_is_not_called_a_vote_that_was_never_cast() {
 fn a_refusal_of_an_earlier_term_is_not_shown_for_this_election() {
     let mut window = after(3, "elect s1; elect s1; deliver m3; deliver m1").sized(80, 24);
     let row = window.row("s2");
-    assert!(row.contains("voted for s1") && !row.contains("refused"), "{}", window.shown());
+    assert!(row.contains("▸s1") && !row.contains("refused"), "{}", window.shown());
 }
 
 #[test]
@@ -62,33 +173,6 @@ fn the_presenter_view_explains_a_split_vote() {
     let mut window =
         after(3, "elect s1; settle; isolate s3; submit s1 x=1; settle; heal").sized(120, 40);
     window.line("elect s3; flush").keys("V").sees("s3 cannot get enough votes");
-}
-
-#[test]
-fn a_line_joins_each_voter_to_its_candidate_until_the_term_is_decided() {
-    let mut window = after(5, SPLIT_VOTE).sized(120, 40);
-    window.app.ui.preferences.theme = Theme::new(Palette::Never, true);
-    assert_eq!(window.view().flight_count(), 0);
-    let picture = network(&mut window);
-    assert!(picture.contains("**") && picture.contains("voted s3"), "{}", window.shown());
-    assert!(!network(window.line("elect s1; flush")).contains('*'), "{}", window.shown());
-}
-
-#[test]
-fn every_vote_and_refusal_in_flight_is_a_word_and_a_refusal_is_red() {
-    for (width, height) in [(80, 24), (120, 40), (190, 50)] {
-        let mut window = after(5, "elect s1 s3; tick").sized(width, height);
-        let picture = network(&mut window);
-        assert_eq!([picture.matches("yes").count(), picture.matches("no").count()], [3, 5]);
-        let area = window.layout().inner(Pane::Network);
-        let frame = window.frame();
-        let red = Theme::default().alarm().bg;
-        let on_red = area.positions().filter(|position| frame[*position].style().bg == red);
-        assert_eq!(
-            on_red.map(|position| frame[position].symbol()).collect::<String>(),
-            "no".repeat(5)
-        );
-    }
 }
 
 #[test]

@@ -49,7 +49,7 @@ fn mark(window: &mut TestWindow, server: &str) -> Option<usize> {
 fn assert_stores_show(window: &mut TestWindow, texts: &[&str]) {
     for (server, text) in (1..).zip(texts) {
         let row = window.row(&format!("s{server} "));
-        let store = row.split_once('│').map(|(_, store)| store.trim_matches([' ', '◂']));
+        let store = row.rsplit_once('│').map(|(_, store)| store.trim_matches([' ', '◂']));
         assert_eq!(store, Some(*text), "\n{}", window.shown());
     }
 }

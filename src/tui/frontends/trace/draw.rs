@@ -3,6 +3,7 @@
 use super::{Overlay, OverlayKind, Priority, TraceWindow, keys, logs, network, texts, time};
 use crate::sim::judge::TraceOutcome;
 use crate::sim::judge::replay::SeenRole;
+use crate::tui::toolkit::edges;
 use crate::tui::toolkit::heading::Heading;
 use crate::tui::toolkit::pace::SPEEDS;
 use crate::tui::toolkit::pen::{Pen, cells, columns};
@@ -166,6 +167,7 @@ pub(super) fn frame(window: &TraceWindow, area: Rect, buffer: &mut Buffer) {
     draw_report(window, panes.report, buffer);
     draw_steps(window, pane_body(panes.steps), buffer);
     draw_line(window, panes.line, buffer);
+    edges::draw(&[panes.network, panes.time, panes.report, panes.steps], theme, buffer);
 }
 
 fn draw_overlay(window: &TraceWindow, overlay: Overlay, pane: Rect, buffer: &mut Buffer) {

@@ -4,10 +4,11 @@ use super::TraceWindow;
 use super::logs::{self, RoleAppearance};
 use crate::raft::ids::{NodeId, Term};
 use crate::sim::judge::replay::{RequestKind, SentContent, StepKind};
-use crate::tui::screen::network::message_signs::{MessageSign, SignLook, YES, finish_chips};
+use crate::tui::screen::network::message_signs::{self, MessageSign, SignLook, YES};
 use crate::tui::toolkit::dots::Dots;
-use crate::tui::toolkit::pen::{Pen, columns, wipe};
-use crate::tui::toolkit::ring::{FlightPath, Ring};
+use crate::tui::toolkit::pen::{Pen, wipe};
+use crate::tui::toolkit::ring::Ring;
+use crate::tui::toolkit::ring::flights::{FlightPath, Rank};
 use ratatui::buffer::Buffer;
 use ratatui::layout::{Rect, Size};
 
@@ -39,12 +40,8 @@ pub(super) fn draw(window: &TraceWindow, area: Rect, buffer: &mut Buffer) {
         Pen::on(buffer, area, 0, theme).text(" needs a larger window", theme.label());
         return;
     }
-    let (mut paths, mut signs) = messages_in_flight(window);
-    finish_chips(&mut signs);
-    for (path, sign) in paths.iter_mut().zip(&signs) {
-        path.symbol_width = columns(&sign.text);
-    }
-    ring.add_messages(&paths);
+    let (paths, mut signs) = messages_in_flight(window);
+    message_signs::place(&mut ring, &mut signs, paths, theme);
     let mut dots = Dots::new(area);
     for trail in &ring.trails {
         if let Some(style) = signs[trail.path].trail_style(theme) {
@@ -53,11 +50,8 @@ pub(super) fn draw(window: &TraceWindow, area: Rect, buffer: &mut Buffer) {
     }
     dots.draw(|style| (style, TRAIL_ASCII), theme, buffer);
     for trail in &ring.trails {
-        let Some(symbol) = trail.symbol else { continue };
         let sign = &signs[trail.path];
-        Pen::on(buffer, symbol, 0, theme)
-            .clear_ahead(symbol.width)
-            .text(&sign.text, sign.style(theme));
+        sign.draw(trail, sign.style(theme), theme, buffer);
     }
     for (server, (_, badge)) in replay.servers.iter().zip(&ring.badges) {
         let RoleAppearance { sign, style, .. } =
@@ -70,13 +64,12 @@ pub(super) fn draw(window: &TraceWindow, area: Rect, buffer: &mut Buffer) {
     }
 }
 
-/// The paths and the signs of the messages in flight, newest first.
+/// The paths and the signs of the messages in flight, in order of arrival.
 fn messages_in_flight(window: &TraceWindow) -> (Vec<FlightPath>, Vec<MessageSign>) {
     let replay = &window.replay;
     let node_of =
         |name| replay.servers.iter().position(|server| *server == name).map(NodeId::at_slot);
-    let mut paths = Vec::new();
-    let mut signs = Vec::new();
+    let mut messages = Vec::new();
     for (age, step) in
         replay.steps[..window.steps_done].iter().rev().take(STEPS_SEARCHED_MAX).enumerate()
     {
@@ -91,13 +84,15 @@ fn messages_in_flight(window: &TraceWindow) -> (Vec<FlightPath>, Vec<MessageSign
         let Some(to) = node_of(to) else { continue };
         #[expect(clippy::cast_precision_loss, reason = "it is a position on the screen")]
         let progress = PATH_START + PATH_LENGTH * (age + 1) as f64 / travel_steps as f64;
-        paths.push(FlightPath { from, to, rank: 0, progress, symbol_width: 1 });
-        signs.push(message_sign(window, &content, logs::colour_term(step.known.term)));
-        if paths.len() == MESSAGES_MAX {
+        let path = FlightPath { from, to, rank: Rank::Notable, progress, symbol_width: 1 };
+        let sign = message_sign(window, &content, logs::colour_term(step.known.term));
+        messages.push((arrives.map_or(usize::MAX, |steps| steps - age), path, sign));
+        if messages.len() == MESSAGES_MAX {
             break;
         }
     }
-    (paths, signs)
+    messages.sort_by_key(|(steps_left, ..)| *steps_left);
+    messages.into_iter().map(|(_, path, sign)| (path, sign)).unzip()
 }
 
 /// A message's sign, as in the main window. `term` is that of its sender.

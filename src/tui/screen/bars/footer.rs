@@ -1,7 +1,7 @@
 //! Footer: the status line, the question of the key `<`, advice in an election, or else hints for the available keys.
 //! Clicking a hint presses its key.
 
-use super::{advice, prompt};
+use super::{advice, prompt, status_line};
 use crate::raft::transport::MessageKind;
 use crate::session::{Page, TaskState};
 use crate::sim::cluster::event::MessageSummary;
@@ -112,12 +112,11 @@ pub(crate) fn hit(view: &View<'_>, layout: &Layout, position: Position) -> Optio
 pub(crate) fn draw(view: &View<'_>, layout: &Layout, buffer: &mut Buffer) {
     let theme = view.theme;
     let area = layout.keys;
-    let mut pen = Pen::on(buffer, area, 0, theme);
     if let Some(status) = status(view) {
-        let style = if status.is_alarm { theme.lost().bold() } else { theme.loud() };
-        pen.skip(1).text(&status.text, style);
+        status_line::draw(&status, theme, area, buffer);
         return;
     }
+    let mut pen = Pen::on(buffer, area, 0, theme);
     if let Some(receiver) = view.ui.receiver {
         inbox::draw_question(view, receiver, &mut pen);
         return;

@@ -5,3 +5,4 @@ pub(crate) mod footer;
 pub(crate) mod header;
 mod logs_preview;
 pub(crate) mod prompt;
+pub(crate) mod status_line;

@@ -18,7 +18,7 @@ const GAP: u16 = 3;
 /// The columns between a request and its status.
 const STATUS_GAP: u16 = 2;
 
-/// The requests to show: first the one that changed last, then the one that has waited longest.
+/// The requests to show, most important first: the one that changed last, then the one that has waited longest.
 pub(in crate::tui::screen) fn visible_requests<'a>(view: &View<'a>) -> Vec<&'a RequestRecord> {
     let requests = view.simulation.requests();
     let mut pending =
@@ -67,7 +67,9 @@ pub(in crate::tui::screen) fn draw(view: &View<'_>, area: Rect, buffer: &mut Buf
     // The pending requests that have not been drawn are counted at the end of the line.
     let pending = view.simulation.requests().iter().filter(|record| record.outcome.is_none());
     let mut undrawn_count = if view.playing_as.is_some() { 0 } else { pending.count() };
-    for (index, record) in records.into_iter().enumerate() {
+    let mut free_width = pen.room();
+    let mut shown = Vec::new();
+    for record in records {
         let request = words::request_in_brief(&record.what);
         let server = server_suffix(record);
         let is_pending = record.outcome.is_none();
@@ -79,21 +81,23 @@ pub(in crate::tui::screen) fn draw(view: &View<'_>, area: Rect, buffer: &mut Buf
         };
         let undrawn_after =
             if is_pending { undrawn_count.saturating_sub(1) } else { undrawn_count };
-        let reserved = columns(&server)
-            + STATUS_GAP
-            + columns(&status.content)
-            + columns(&counter(undrawn_after));
-        let request_width = pen.room().saturating_sub(reserved);
-        // Only the first request may be truncated.
-        if index > 0 {
-            if request_width < columns(&request).saturating_add(GAP) {
-                break;
-            }
-            pen.skip(GAP);
+        let gap = if shown.is_empty() { 0 } else { GAP };
+        let fixed_width = gap + columns(&server) + STATUS_GAP + columns(&status.content);
+        let width_max = free_width.saturating_sub(fixed_width + columns(&counter(undrawn_after)));
+        // Only the most important request may be truncated.
+        if !shown.is_empty() && width_max < columns(&request) {
+            break;
         }
-        pen.cut(&request, request_width.max(REQUEST_WIDTH_MIN), theme.text());
-        pen.text(&server, theme.label()).skip(STATUS_GAP).text(&status.content, status.style);
+        let width = columns(&request).min(width_max.max(REQUEST_WIDTH_MIN));
+        free_width = free_width.saturating_sub(fixed_width + width);
+        shown.push((record, request, width, status));
         undrawn_count = undrawn_after;
+    }
+    shown.sort_by_key(|(record, ..)| record.id);
+    for (index, (record, request, width, status)) in shown.into_iter().enumerate() {
+        pen.skip(if index == 0 { 0 } else { GAP }).cut(&request, width, theme.text());
+        pen.text(&server_suffix(record), theme.label());
+        pen.skip(STATUS_GAP).text(&status.content, status.style);
     }
     let counter = counter(undrawn_count);
     if columns(&counter) <= pen.room() {

@@ -103,7 +103,8 @@ pub(super) fn cell(
     command_width: u16,
 ) -> EntryCell {
     let theme = view.theme;
-    let mut fill = if node.is_up() { theme.entry(entry.term) } else { theme.on_disk() };
+    let mut fill =
+        if node.is_up() { theme.entry(entry.term) } else { theme.dimmed_entry(entry.term) };
     if view.points_at_entry(node.id(), entry.index) {
         fill = fill.underlined().bold();
     }

@@ -42,6 +42,12 @@ pub(super) struct Grid {
 }
 
 impl Grid {
+    /// Adds an ellipsis at the end. It keeps its distance from a command, which would otherwise seem to be cut short.
+    fn add_gap(&mut self, first_hidden: Index, x: u16) {
+        let follows_command = self.columns.last().is_some_and(|it| it.form == Form::Expanded);
+        self.gaps.push((first_hidden, x + u16::from(follows_command)));
+    }
+
     pub(super) fn column(&self, index: Index) -> Option<Column> {
         self.columns.iter().copied().find(|column| column.index == index)
     }
@@ -174,7 +180,7 @@ impl<'a> GridBuilder<'a> {
         for (&index, &command_width) in &self.shown {
             let follows_compact = grid.columns.last().is_some_and(|it| it.form == Form::Compact);
             if index > next {
-                grid.gaps.push((next, x));
+                grid.add_gap(next, x);
                 x += if x == 0 { 1 } else { GAP_WIDTH };
             } else if follows_compact && self.set_apart.contains(&index) {
                 x += 1;
@@ -186,7 +192,7 @@ impl<'a> GridBuilder<'a> {
             next = index.next();
         }
         if next <= self.last {
-            grid.gaps.push((next, x));
+            grid.add_gap(next, x);
         }
         grid
     }

@@ -1,45 +1,63 @@
-//! Notes beside or below the logs. A row has at most one note, which is the first of these that applies: what the server
-//! [`deleted`], its verdict in a consistency check, or its [`votes`]. The tags of a text that points at it follow.
+//! Notes beside or below the logs. A row has at most one note, which is the first of these that applies and fits: what the
+//! server [`deleted`], the tag of a text that points at it, its verdict in a consistency check, or its [`refusals`].
+//!
+//! The tag of several servers appears once, beside a [`Brace`].
 
+use super::braces::{Brace, spans};
 use super::grid::{Form, Grid};
+use super::servers::ServerColumns;
 use super::style::{TableKind, TableStyle};
-use super::{deleted, votes};
-use crate::raft::ids::{Index, NodeId};
+use super::{deleted, refusals};
+use crate::raft::ids::{Index, NodeId, NodeSet};
 use crate::sim::cluster::NodeView;
+use crate::sim::play::pointing::Pointer;
 use crate::tui::context::View;
-use crate::tui::toolkit::pen::{Pen, columns};
+use crate::tui::toolkit::pen::{Pen, cells, columns};
 use ratatui::buffer::Buffer;
 use ratatui::layout::Rect;
 use ratatui::style::Style;
 use std::collections::BTreeMap;
 
-/// The columns of a short note such as `voted for s2`, with the gap before it.
+/// The columns of a short note such as `no: 1, not 2`, with the gap before it.
 pub(super) const NOTE_WIDTH: u16 = 13;
 /// The same for `✗ old #2-3 deleted`.
 const DELETION_WIDTH: u16 = 19;
-/// The position, among a row's [`tag_wordings`], of the shortest one that still has all tags.
-const ALL_TAGS_SHORT: usize = 2;
+/// The columns of an arrow or a brace, with the gap beside it.
+const SIGN_WIDTH: u16 = 2;
 
 #[derive(Default)]
 pub(super) struct LogNotes {
-    rows: BTreeMap<NodeId, RowNotes>,
+    /// The notes about single servers, most important first.
+    wanted: Vec<Note>,
+    placed: BTreeMap<NodeId, PlacedNote>,
+    braces: Vec<Brace>,
+    /// The servers that a text points at, without a tag to show it.
+    marked_names: NodeSet,
 }
 
-#[derive(Default)]
-struct RowNotes {
-    /// The wordings of the note and of the tags, longest first. Placing them drops those that do not fit.
-    note: Vec<String>,
-    tags: Vec<String>,
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum NoteKind {
+    Deletion,
+    Tag,
+    /// A verdict or a refusal.
+    Reply,
+}
+
+struct Note {
+    server: NodeId,
+    kind: NoteKind,
+    /// Longest first.
+    wordings: Vec<String>,
     style: Style,
-    is_deletion: bool,
-    is_pointed_at: bool,
+    /// The first entry that it is about. `None` if it is about the whole row.
+    entry: Option<Index>,
+}
+
+struct PlacedNote {
+    text: String,
+    style: Style,
     x: u16,
     is_below: bool,
-}
-
-/// The width of a wording, with the gap before it.
-fn width_of(wording: Option<&String>) -> u16 {
-    wording.map_or(0, |text| columns(text).saturating_add(1))
 }
 
 /// The last index that is drawn in a server's row. The mark of a check can lie beyond the end of the log.
@@ -48,142 +66,264 @@ fn last_drawn(view: &View<'_>, node: NodeView<'_>) -> Index {
     node.log().last_index().max(marked.unwrap_or_default())
 }
 
-impl RowNotes {
-    /// The width of the longest wordings.
+/// The pointers that have words to show.
+fn tagged_pointers<'v>(view: &'v View<'_>) -> impl Iterator<Item = &'v Pointer> {
+    view.pointers().iter().filter(|pointer| !pointer.tag.is_empty())
+}
+
+/// Whether a pointer is about entries that are followed by others, at which an arrow after the log would seem to point.
+fn is_inside_log(view: &View<'_>, pointer: &Pointer) -> bool {
+    let Some(indexes) = &pointer.indexes else { return false };
+    let mut nodes = pointer.servers.iter().filter_map(|server| view.cluster.node(server));
+    nodes.any(|node| *indexes.end() < node.log().last_index())
+}
+
+impl Note {
+    /// A text's tag. Its shorter wordings omit the names, and then the indexes if those end the log.
+    fn tag(view: &View<'_>, pointer: &Pointer, server: NodeId) -> Self {
+        let entry =
+            pointer.indexes.as_ref().filter(|_| is_inside_log(view, pointer)).map(|it| *it.start());
+        let mut wordings = vec![pointer.label.clone(), pointer.after_names.clone()];
+        if entry.is_none() {
+            wordings.push(pointer.tag.clone());
+        }
+        Self { server, kind: NoteKind::Tag, wordings, style: view.theme.loud().bold(), entry }
+    }
+
+    /// The width of a wording beside a log, with the gap before it and a tag's arrow.
+    fn width_of(&self, wording: Option<&String>) -> u16 {
+        let margin = if self.kind == NoteKind::Tag { 1 + SIGN_WIDTH } else { 1 };
+        wording.map_or(0, |text| columns(text).saturating_add(margin))
+    }
+
     fn full_width(&self) -> u16 {
-        width_of(self.note.first()).saturating_add(width_of(self.tags.first()))
+        self.width_of(self.wordings.first())
     }
 
-    /// The width of wordings that are short but clear.
+    /// The width of a wording that is short but clear.
     fn short_width(&self) -> u16 {
-        // Only the last wording of a deletion lacks its verb. High indexes make the one before it wider than usual.
-        let labelled_width = width_of(self.note.iter().nth_back(1));
-        let note_width =
-            if self.is_deletion { DELETION_WIDTH.max(labelled_width) } else { NOTE_WIDTH };
-        width_of(self.note.first()).min(note_width).max(width_of(self.tags.get(ALL_TAGS_SHORT)))
+        self.full_width().min(match self.kind {
+            // Only the last wording of a deletion lacks its verb. High indexes make the one before it wider than usual.
+            NoteKind::Deletion => {
+                DELETION_WIDTH.max(self.width_of(self.wordings.iter().nth_back(1)))
+            }
+            NoteKind::Tag => self.width_of(self.wordings.last()),
+            NoteKind::Reply => NOTE_WIDTH,
+        })
     }
 
-    /// A deletion gets its room first, and then the tags, because the text relies on them.
-    fn fit(&mut self, width: u16) {
-        let kept = if self.is_deletion { width_of(self.note.last()) } else { 0 };
-        self.tags.retain(|text| columns(text) < width.saturating_sub(kept));
-        self.note.retain(|text| columns(text) < width - width_of(self.tags.first()));
+    /// The longest wording that fits between the columns `start` and `end`, after a gap and `prefix`.
+    fn beside(&self, prefix: &str, start: u16, end: u16) -> Option<PlacedNote> {
+        let mut texts = self.wordings.iter().map(|wording| format!("{prefix}{wording}"));
+        let text = texts.find(|text| columns(text) < end.saturating_sub(start))?;
+        Some(PlacedNote { text, style: self.style, x: start + 1, is_below: false })
+    }
+
+    /// The longest wording that fits on the second line, with an arrow below its entry.
+    fn below(&self, view: &View<'_>, grid: &Grid, width: u16) -> Option<PlacedNote> {
+        let (arrow, corner) = if view.theme.is_ascii() { ('^', '`') } else { ('↑', '└') };
+        let arrow_x = self.entry.and_then(|index| grid.column(index)).map(|column| column.x + 1);
+        self.wordings.iter().find_map(|wording| {
+            let needed = columns(wording).saturating_add(SIGN_WIDTH);
+            let (x, text) = match arrow_x {
+                Some(x) if needed <= width.saturating_sub(x) => (x, format!("{arrow} {wording}")),
+                Some(x) => ((x + 1).checked_sub(needed)?, format!("{wording} {arrow}")),
+                // An arrow would seem to point at the first entry.
+                None if needed <= width => (0, format!("{corner} {wording}")),
+                None => return None,
+            };
+            Some(PlacedNote { text, style: self.style, x, is_below: true })
+        })
     }
 }
 
 impl LogNotes {
     pub(super) fn new(view: &View<'_>, style: &TableStyle) -> Self {
         let theme = view.theme;
-        let mut rows = BTreeMap::new();
-        let mut add = |server, note: Vec<String>, style, is_deletion| {
-            if !note.is_empty() {
-                let row = RowNotes { note, style, is_deletion, ..RowNotes::default() };
-                rows.entry(server).or_insert(row);
-            }
-        };
+        let mut wanted = Vec::new();
         for node in view.seen_nodes() {
             let wordings = deleted::note_wordings(view, node, style.lines);
-            add(node.id(), wordings, theme.lost().bold(), true);
-        }
-        for verdict in view.log_checks().iter().flat_map(|checks| checks.verdicts(theme)) {
-            add(verdict.follower, verdict.wordings.into(), verdict.style, false);
-        }
-        if !view.hides_answers && style.kind != TableKind::LogsOnly {
-            for (server, wordings) in votes::note_wordings(view) {
-                add(server, wordings, theme.loud(), false);
+            if !wordings.is_empty() {
+                let style = theme.lost().bold();
+                wanted.push(Note {
+                    server: node.id(),
+                    kind: NoteKind::Deletion,
+                    wordings,
+                    style,
+                    entry: None,
+                });
             }
         }
-        for server in view.pointers().iter().flat_map(|pointer| pointer.servers.iter()) {
-            let row = rows.entry(server).or_default();
-            row.is_pointed_at = true;
-            row.tags = tag_wordings(view, server);
+        for pointer in tagged_pointers(view).filter(|pointer| pointer.servers.len() == 1) {
+            wanted.extend(pointer.servers.iter().map(|server| Note::tag(view, pointer, server)));
         }
-        Self { rows }
+        let kind = NoteKind::Reply;
+        if let Some(checks) = view.log_checks() {
+            for verdict in checks.verdicts(theme, style.servers == ServerColumns::Variables) {
+                let server = verdict.follower;
+                let entry = checks.marked_index(server);
+                wanted.push(Note {
+                    server,
+                    kind,
+                    wordings: verdict.wordings.into(),
+                    style: verdict.style,
+                    entry,
+                });
+            }
+        }
+        if !view.hides_answers && style.kind != TableKind::LogsOnly {
+            for (server, wordings) in refusals::note_wordings(view) {
+                wanted.push(Note { server, kind, wordings, style: theme.loud(), entry: None });
+            }
+        }
+        wanted.retain(|note| note.kind == NoteKind::Deletion || !has_deletion(view, note.server));
+        Self { wanted, ..Self::default() }
     }
 
     /// The columns to keep free for the notes after the longest log.
     pub(super) fn reserved_width(&self, view: &View<'_>, style: &TableStyle) -> u16 {
         // An empty log has its whole row for a note, unless the mark of a check is there.
-        let with_entries = view.seen_nodes().filter(|node| last_drawn(view, *node) > Index::ZERO);
-        let widths =
-            with_entries.filter_map(|node| self.rows.get(&node.id())).map(RowNotes::short_width);
-        let useful = widths.filter(|width| *width <= style.logs_width() * 2 / 3);
-        if style.lines > 1 { 0 } else { useful.max().unwrap_or(0) }
+        let needs_room = |note: &&Note| {
+            style.lines == 1
+                && view
+                    .cluster
+                    .node(note.server)
+                    .is_some_and(|node| last_drawn(view, node) > Index::ZERO)
+        };
+        let mut widths: Vec<_> =
+            self.wanted.iter().filter(needs_room).map(Note::short_width).collect();
+        for (earlier_count, pointer) in
+            tagged_pointers(view).filter(|it| it.servers.len() > 1).enumerate()
+        {
+            let tag = pointer.servers.iter().next().map(|server| Note::tag(view, pointer, server));
+            widths.extend(tag.map(|tag| tag.short_width().saturating_add(cells(earlier_count))));
+        }
+        widths.into_iter().filter(|width| *width <= style.logs_width() * 2 / 3).max().unwrap_or(0)
     }
 
-    /// Lines the notes up after the longest log. Without room there, they use the second line, or move towards their own log.
     pub(super) fn place(&mut self, view: &View<'_>, style: &TableStyle, grid: &Grid) {
         let width = style.logs_width();
         let logs_end = grid.end_of(view.last_index());
+        let mut tagged = self.place_braces(view, grid, width);
         let fit_beside =
-            self.rows.values().all(|row| row.full_width() <= width.saturating_sub(logs_end));
-        for node in view.seen_nodes() {
-            let Some(row) = self.rows.get_mut(&node.id()) else { continue };
-            row.is_below = !fit_beside && style.lines > 1 && view.deletion(node).is_none();
-            row.x = if row.is_below {
-                1
-            } else {
-                let needed = if row.is_deletion { row.full_width() } else { row.short_width() };
-                let row_end = grid.end_of(last_drawn(view, node));
-                logs_end.min(width.saturating_sub(needed)).max(row_end)
-            };
-            // A verdict may touch a compact entry if it has no room otherwise.
-            let ends_compact = grid.columns.last().is_some_and(|it| it.form == Form::Compact);
-            if ends_compact && width.saturating_sub(row.x) == columns("no") {
-                row.x = row.x.saturating_sub(1);
+            self.wanted.iter().all(|note| note.full_width() <= width.saturating_sub(logs_end));
+        for note in &self.wanted {
+            // A reply beside a brace would be read together with the brace's tag.
+            let is_in_group = note.kind == NoteKind::Reply && tagged.contains(note.server);
+            if is_in_group || self.placed.contains_key(&note.server) {
+                continue;
             }
-            row.fit(width.saturating_sub(row.x));
+            let prefers_below = !fit_beside || (note.kind == NoteKind::Tag && note.entry.is_some());
+            let is_line_free = style.lines > 1
+                && !has_deletion(view, note.server)
+                && self.end_of_braces(note.server).is_none();
+            let below =
+                if prefers_below && is_line_free { note.below(view, grid, width) } else { None };
+            if let Some(placed) = below.or_else(|| self.place_beside(view, note, grid, width)) {
+                self.placed.insert(note.server, placed);
+                if note.kind == NoteKind::Tag {
+                    tagged.insert(note.server);
+                }
+            }
         }
+        let pointed_at: NodeSet = view.pointers().iter().flat_map(|it| it.servers.iter()).collect();
+        self.marked_names = pointed_at.difference(tagged);
+    }
+
+    /// Places the braces whose tags fit. Returns their servers.
+    fn place_braces(&mut self, view: &View<'_>, grid: &Grid, width: u16) -> NodeSet {
+        for pointer in tagged_pointers(view).filter(|pointer| pointer.servers.len() > 1) {
+            let spanned = view.cluster.nodes().filter(|node| spans(pointer.servers, node.id()));
+            let first_free = |node: NodeView<'_>| {
+                self.end_of_braces(node.id()).unwrap_or(grid.end_of(last_drawn(view, node)) + 1)
+            };
+            let brace =
+                Brace { servers: pointer.servers, x: spanned.map(first_free).max().unwrap_or(0) };
+            // The tag needs a row of its own, which no other phrase's brace passes.
+            let is_free = |server: &NodeId| {
+                let mut others = tagged_pointers(view).filter(|other| *other != pointer);
+                !has_deletion(view, *server) && !others.any(|other| spans(other.servers, *server))
+            };
+            let Some(server) = pointer.servers.iter().find(is_free) else { continue };
+            if let Some(placed) = Note::tag(view, pointer, server).beside("", brace.x + 1, width) {
+                self.placed.insert(server, placed);
+                self.braces.push(brace);
+            }
+        }
+        self.braces.iter().flat_map(|brace| brace.servers.iter()).collect()
+    }
+
+    /// The column after the braces that pass a server's row.
+    fn end_of_braces(&self, server: NodeId) -> Option<u16> {
+        self.braces
+            .iter()
+            .filter(|brace| spans(brace.servers, server))
+            .map(|brace| brace.x + 1)
+            .max()
+    }
+
+    /// Lines a note up after the longest log. Without room there, it moves towards its own log.
+    fn place_beside(
+        &self,
+        view: &View<'_>,
+        note: &Note,
+        grid: &Grid,
+        width: u16,
+    ) -> Option<PlacedNote> {
+        let needed = match note.kind {
+            NoteKind::Deletion => note.full_width(),
+            NoteKind::Tag => note.short_width(),
+            NoteKind::Reply => note.width_of(note.wordings.get(1)),
+        };
+        let row_end = grid.end_of(last_drawn(view, view.cluster.node(note.server)?));
+        let mut x = grid.end_of(view.last_index()).min(width.saturating_sub(needed)).max(row_end);
+        // A verdict may touch a compact entry if it has no room otherwise.
+        let ends_compact = grid.columns.last().is_some_and(|it| it.form == Form::Compact);
+        if ends_compact && width.saturating_sub(x) == columns("no") {
+            x = x.saturating_sub(1);
+        }
+        let [arrow, _] = view.theme.arrows();
+        let prefix = if note.kind == NoteKind::Tag { format!("{arrow} ") } else { String::new() };
+        note.beside(&prefix, self.end_of_braces(note.server).unwrap_or(x), width)
+    }
+
+    /// Each deletion's note, with the wording that was placed.
+    fn deletions(&self) -> impl Iterator<Item = (&Note, Option<&String>)> {
+        let notes = self.wanted.iter().filter(|note| note.kind == NoteKind::Deletion);
+        notes.map(|note| (note, self.placed.get(&note.server).map(|placed| &placed.text)))
     }
 
     /// Whether a deletion has no room for any note.
     pub(super) fn has_unmarked_deletion(&self) -> bool {
-        self.rows.values().any(|row| row.is_deletion && row.note.is_empty())
+        self.deletions().any(|(_, text)| text.is_none())
     }
 
     /// Whether a deletion has room for at most its shortest note, which does not say what the cross means.
     pub(super) fn has_unlabelled_deletion(&self) -> bool {
-        self.rows.values().any(|row| row.is_deletion && row.note.len() <= 1)
+        self.deletions().any(|(note, text)| text.is_none() || text == note.wordings.last())
     }
 
     /// Whether a server's name has to show that a text points at it, because no tag does.
     pub(super) fn marks_name(&self, server: NodeId) -> bool {
-        self.rows.get(&server).is_some_and(|row| row.is_pointed_at && row.tags.is_empty())
+        self.marked_names.contains(server)
     }
 
-    /// Draws a server's notes into its lines of the Logs pane.
+    /// Draws a server's note and its part of the braces into its lines of the Logs pane.
     pub(super) fn draw(&self, view: &View<'_>, server: NodeId, lines: Rect, buffer: &mut Buffer) {
-        let theme = view.theme;
-        let Some(row) = self.rows.get(&server).filter(|row| row.full_width() > 0) else { return };
-        let mut pen = Pen::on(buffer, lines, row.is_below.into(), theme);
-        if row.is_below {
-            // A note is about the whole row, and an arrow would seem to point at its first entry.
-            let sign = if row.note.is_empty() { '↑' } else { '└' };
-            pen.symbol(if theme.is_ascii() { '^' } else { sign }, theme.loud());
+        for brace in &self.braces {
+            brace.draw(server, view.theme, lines, buffer);
         }
-        pen.go_to(row.x);
-        if let Some(note) = row.note.first() {
-            pen.skip(1).text(note, row.style);
-        }
-        if let Some(tags) = row.tags.first() {
-            let [arrow, _] = theme.arrows();
-            let has_arrow_before = row.is_below && row.note.is_empty();
-            let tags = if has_arrow_before { tags.trim_start_matches([arrow, ' ']) } else { tags };
-            pen.skip(1).text(tags, theme.loud().bold());
+        if let Some(note) = self.placed.get(&server) {
+            Pen::on(buffer, lines, note.is_below.into(), view.theme)
+                .go_to(note.x)
+                .text(&note.text, note.style);
         }
     }
 }
 
-/// The wordings of a server's tags, longest first. Shorter ones omit the servers' names, then the indexes, then whole tags.
-fn tag_wordings(view: &View<'_>, server: NodeId) -> Vec<String> {
-    let [arrow, _] = view.theme.arrows();
-    let pointers =
-        view.pointers().iter().filter(|it| it.servers.contains(server) && !it.tag.is_empty());
-    let tags: Vec<_> = pointers
-        .map(|it| [&it.label, &it.after_names, &it.tag].map(|text| format!("{arrow} {text}")))
-        .collect();
-    let joined = |count: usize, form: usize| {
-        tags[..count].iter().map(|forms| forms[form].as_str()).collect::<Vec<_>>().join(" ")
-    };
-    (1..=tags.len()).rev().flat_map(|count| [0, 1, 2].map(|form| joined(count, form))).collect()
+/// Whether a server's row tells of deleted entries, or of a lost snapshot.
+fn has_deletion(view: &View<'_>, server: NodeId) -> bool {
+    view.cluster
+        .node(server)
+        .is_some_and(|node| view.deletion(node).is_some() || view.lost_snapshot(node).is_some())
 }

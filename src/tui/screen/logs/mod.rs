@@ -4,6 +4,7 @@
 //! Begin with [`table`], whose row loop serves every view. [`style`] lays out each view, and [`priorities`] chooses the
 //! visible entries. [`log_heading`] is the line above the table, and [`clients`] the one below.
 
+mod braces;
 pub(super) mod clients;
 mod deleted;
 mod entries;
@@ -14,13 +15,13 @@ mod grid;
 mod log_heading;
 mod log_notes;
 mod priorities;
+mod refusals;
 mod servers;
 pub(crate) mod slide;
 mod snapshot_box;
 mod store_strip;
 mod style;
 mod table;
-mod votes;
 mod zoomed;
 
 use crate::raft::ids::{Index, NodeId};
@@ -34,9 +35,9 @@ use crate::tui::overlays::details;
 use crate::tui::state::layout::{WIDTH_FOR_STORE_TABLE, below_heading, split_left, split_top};
 use crate::tui::state::{Pane, Subject, Ui};
 use crate::tui::toolkit::heading::Heading;
-use crate::tui::toolkit::logo;
 use crate::tui::toolkit::pen::{Pen, columns};
 use crate::tui::toolkit::scroll::{Extent, Motion, Scroll};
+use crate::tui::toolkit::{edges, logo};
 use ratatui::buffer::Buffer;
 use ratatui::layout::{Position, Rect};
 use servers::ServerColumns;
@@ -190,12 +191,34 @@ pub(super) fn draw_panes(
     table.draw(view, buffer);
     let caption_line = line_below.filter(|_| takes_client_line(view, area.width));
     log_heading::draw_titles(view, &table, is_focused, title_line, caption_line, buffer);
+    draw_edges(view, &table, area, buffer);
     if let Some(line) = line_below.filter(|_| caption_line.is_none()) {
         clients::draw(view, line, buffer);
     }
     if view.is_start() && view.last_index() == Index::ZERO {
         let [_, logs, _] = table.split(below_heading(inner));
         draw_logo(view, split_left(logs, 1).1, buffer);
+    }
+}
+
+/// Draws the line between Servers and Logs, and joins it and the store's line to the titles.
+fn draw_edges(view: &View<'_>, table: &Table<'_>, area: Rect, buffer: &mut Buffer) {
+    let theme = view.theme;
+    let [_, logs, store] = table.split(area);
+    for y in below_heading(area).rows().map(|row| row.y) {
+        buffer[(logs.x - 1, y)].set_char(theme.signs.upright).set_style(theme.rule());
+    }
+    // In a narrow window, a caption or a title can lie above a line.
+    let has_rule = |x, buffer: &Buffer| buffer[(x, area.y)].symbol().starts_with(theme.signs.rules);
+    let mut joints = Vec::new();
+    if has_rule(logs.x, buffer) && has_rule(logs.x - 2, buffer) {
+        joints.push((logs.x - 1, edges::top_junction(theme)));
+    }
+    if !store.is_empty() && has_rule(store.x, buffer) {
+        joints.extend([(store.x - 1, theme.signs.rules[0]), (store.x, edges::top_junction(theme))]);
+    }
+    for (x, symbol) in joints {
+        buffer[(x, area.y)].set_char(symbol).set_style(theme.rule());
     }
 }
 

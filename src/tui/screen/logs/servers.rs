@@ -12,8 +12,8 @@ const TERM_X: u16 = 20;
 const TERM_WIDTH_MAX: u16 = 3;
 const TIMER_X: u16 = 24;
 const VOTE_X: u16 = 30;
-/// The column of the line that sets the leader's variables apart from each server's own.
-const LEADER_X: u16 = 42;
+/// The column at which the leader's variables begin.
+const LEADER_X: u16 = 43;
 
 /// The last of the columns that the pane has.
 #[derive(Clone, Copy, PartialEq, Eq)]
@@ -68,7 +68,7 @@ impl ServerColumns {
             Self::Timer => _ = pen.text(role::timer_column_heading(view), theme.label()),
             Self::Variables => {
                 pen.text("timer vote commit", theme.label()).go_to(LEADER_X);
-                pen.symbol(theme.signs.upright, theme.rule()).text("next match", theme.label());
+                pen.text("next match", theme.label());
             }
         }
     }
@@ -83,8 +83,7 @@ impl ServerColumns {
             pen.skip(1).text("?", theme.label());
         }
         if self == Self::Variables {
-            pen.go_to(LEADER_X).symbol(theme.signs.upright, theme.rule());
-            draw_progress(view, node, pen);
+            draw_progress(view, node, pen.go_to(LEADER_X));
         }
     }
 

@@ -115,7 +115,9 @@ fn note(view: &View<'_>, node: NodeView<'_>) -> Option<String> {
     {
         return Some(format!("its #{} is not the committed entry", entry.index));
     }
-    let verdict =
-        view.log_checks()?.verdicts(view.theme).find(|verdict| verdict.follower == node.id())?;
+    let verdict = view
+        .log_checks()?
+        .verdicts(view.theme, false)
+        .find(|verdict| verdict.follower == node.id())?;
     verdict.wordings.into_iter().next()
 }

@@ -50,7 +50,7 @@ impl SnapshotBox {
         let (body_fill, end_fill) = if node.is_up() {
             (theme.snapshot(), theme.entry(term))
         } else {
-            (theme.on_disk(), theme.on_disk())
+            (theme.on_disk(), theme.dimmed_entry(term))
         };
         Self { body: (body, inner_width.saturating_sub(columns(&end))), end, body_fill, end_fill }
     }

@@ -2,6 +2,7 @@
 
 use super::regions::Regions;
 use super::timer_shapes::TimerShape;
+use super::vote_labels::current_vote;
 use crate::raft::ids::NodeId;
 use crate::sim::cluster::NodeView;
 use crate::tui::context::{ServerStatus, View, words};
@@ -41,8 +42,8 @@ pub(super) fn arrange(view: &View<'_>, regions: &Regions, area: Rect) -> (Ring, 
     (ring, shape)
 }
 
-/// Places the servers with the largest badges and timers that leave room for messages. Timers get their room even if they
-/// are off, so that no badge moves when they start.
+/// Places the servers with the largest badges and timers that leave room for messages. Timers and labels always get their
+/// room, so that no badge moves when they appear.
 fn arrange_evenly(node_count: usize, area: Rect, theme: &Theme) -> (Ring, TimerShape) {
     // A small badge has the symbol, the name, and a column at each end.
     let longest_name = NodeId::at_slot(node_count.saturating_sub(1)).to_string();
@@ -50,7 +51,15 @@ fn arrange_evenly(node_count: usize, area: Rect, theme: &Theme) -> (Ring, TimerS
     let small = Size::new(narrow.width + u16::from(area.width >= SPACED_BADGES_WIDTH_MIN), 1);
     // ASCII has no heavy corners.
     let best_shape = if theme.is_ascii() { TimerShape::Line } else { TimerShape::Ring };
-    let ring_of = |badge, shape: TimerShape| Ring::new(node_count, badge, shape.margins(), area);
+    let ring_of = |badge, shape: TimerShape| {
+        let [left, top, right, bottom] = shape.margins();
+        let with_labels = Ring::new(node_count, badge, [left, top, right, bottom + 1], area);
+        if shape != TimerShape::Number && with_labels.is_disjoint() {
+            with_labels.with_label_rows()
+        } else {
+            Ring::new(node_count, badge, shape.margins(), area)
+        }
+    };
 
     for badge in [LARGE_BADGE, small] {
         let ring = ring_of(badge, best_shape);
@@ -111,7 +120,7 @@ fn draw_large(view: &View<'_>, node: NodeView<'_>, badge: Rect, buffer: &mut Buf
     let term = format!("term {}", node.hard_state().term);
     let status = if view.gathers_votes(node) {
         describe_votes(view, node, badge.width)
-    } else if let Some(candidate) = role::shown_vote(view, node) {
+    } else if let Some(candidate) = current_vote(view, node) {
         format!("voted {candidate}")
     } else {
         term
@@ -123,7 +132,7 @@ fn draw_large(view: &View<'_>, node: NodeView<'_>, badge: Rect, buffer: &mut Buf
     }
     let first_row = badge.height.saturating_sub(LARGE_BADGE.height) / 2;
     for (row, (text, style)) in (first_row..badge.height).zip(lines) {
-        // On a small ring chips touch the badge, and a line without margins would run into them.
+        // On a small ring arrows touch the badge, and a line without margins would run into them.
         let margins = if row > first_row && badge.width < LARGE_BADGE.width { 2 } else { 0 };
         if columns(&text) + margins <= badge.width {
             draw_centred(&text, style, &mut Pen::on(buffer, badge, row, theme));

@@ -1,4 +1,4 @@
-//! What is in flight, in the paper's words, for Network's heading: `3 votes, 1 refusal in flight`.
+//! What is in flight, in the paper's words, for Network's heading: `1 RequestVote, 3 votes in flight`.
 
 use super::message_signs::is_routine;
 use super::{NAME_PADDING, NAME_RESERVED};
@@ -89,7 +89,14 @@ impl MessageNames {
         if !is_routine && let Some(count) = counts.remove(&Name::HeartbeatReply) {
             *counts.entry(Name::Reply).or_default() += count;
         }
-        let names: Vec<_> = counts.iter().map(|(name, count)| name.counted(*count)).collect();
+        let is_contested = counts.contains_key(&Name::Refusal) && counts.contains_key(&Name::Vote);
+        let name_of = |(name, count): (&Name, &u64)| match name {
+            // The short words let both counts fit.
+            Name::Vote if is_contested => format!("{count} yes"),
+            Name::Refusal if is_contested => format!("{count} no"),
+            _ => name.counted(*count),
+        };
+        let names: Vec<_> = counts.iter().map(name_of).collect();
         // Heartbeats are named beside other messages only if that leaves room for the pane's name.
         let fits_beside_name = columns(&names.join(", ")) + NAME_RESERVED <= width;
         let notable_count = counts.range(..Name::Heartbeat).count();

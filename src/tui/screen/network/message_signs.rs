@@ -1,17 +1,26 @@
 //! The sign of a message in Network. Votes, entries and their replies are filled chips, with a word where there is room. A
-//! routine heartbeat and its acceptance are dots, so that they cannot be taken for news.
+//! routine heartbeat and its acceptance are dots, so that they cannot be taken for news. An arrow shows the direction,
+//! and is all that remains of a sign when the ring is crowded.
 
 use crate::raft::ids::Term;
 use crate::raft::transport::{AppendEntries, AppendOutcome, InFlight, Message, MessageKind};
 use crate::sim::cluster::event::MessageSummary;
 use crate::sim::explain::topics::Topic;
 use crate::tui::context::{View, words};
-use crate::tui::toolkit::pen::columns;
+use crate::tui::toolkit::dots::Point;
+use crate::tui::toolkit::pen::{Pen, columns};
+use crate::tui::toolkit::ring::Ring;
+use crate::tui::toolkit::ring::flights::{FlightPath, Rank, Trail};
 use crate::tui::toolkit::theme::Theme;
+use ratatui::buffer::Buffer;
 use ratatui::style::Style;
 
-/// With more chips than this, they would cover each other, so all are plain symbols.
+/// More chips than this would merge into one patch of colour, so they lose their fill.
 pub(super) const CHIPS_MAX: usize = 6;
+/// Labels may cover one in this many of the cells between the servers.
+const FREE_CELLS_PER_LABEL_CELL: u32 = 6;
+/// More refusals than this would bury the votes, so they are bare arrows.
+const REFUSAL_LABELS_MAX: usize = 4;
 /// The most columns of an index with its command.
 const ENTRY_WIDTH_MAX: u16 = 10;
 /// Replies are words at every size, because a check mark means "committed" and a cross "lost".
@@ -19,6 +28,7 @@ pub(crate) const YES: &str = "yes";
 const NO: &str = "no";
 
 pub(crate) struct MessageSign {
+    /// Empty for a bare arrow.
     pub(crate) text: String,
     pub(crate) look: SignLook,
 }
@@ -33,6 +43,8 @@ pub(crate) enum SignLook {
     Refusal,
     /// Without colour or trail.
     Dot,
+    /// A dot without an arrow, because its motion shows the direction.
+    MovingDot,
 }
 
 /// Whether a message is a heartbeat, or the acceptance of one, that does not matter.
@@ -46,7 +58,7 @@ pub(super) fn is_routine(view: &View<'_>, flight: &InFlight) -> bool {
         }
         // At a question, a heartbeat that stands out would give away that it will be rejected.
         message => {
-            message.kind() == MessageKind::Heartbeat && (topic.is_none() || view.hides_answers)
+            message.kind() == MessageKind::Heartbeat && (topic.is_none() || view.hides_next_check())
         }
     }
 }
@@ -60,9 +72,9 @@ fn sign_and_word(view: &View<'_>, flight: &InFlight) -> (String, String) {
     let signs = view.theme.signs;
     let envelope = &flight.envelope;
     let labelled = |sign: char, word: &str| (sign.to_string(), word.to_owned());
-    let yes = || (YES.to_owned(), format!(" {YES} "));
+    let yes = || (YES.to_owned(), YES.to_owned());
     if is_refusal(flight) {
-        return (NO.to_owned(), format!(" {NO} "));
+        return (NO.to_owned(), NO.to_owned());
     }
     match &envelope.message {
         Message::RequestVote(_) | Message::RequestVoteInTransfer(_) => labelled('?', "vote?"),
@@ -72,7 +84,7 @@ fn sign_and_word(view: &View<'_>, flight: &InFlight) -> (String, String) {
         Message::AppendEntries(append) | Message::RoundHeartbeat { append, .. } => {
             let index = append.prev.index;
             match view.topics().get(flight.number) {
-                Some(Topic::Repair { .. }) if !view.hides_answers => {
+                Some(Topic::Repair { .. }) if !view.hides_next_check() => {
                     (format!("#{index}?"), format!("after #{index}?"))
                 }
                 _ => ("beat".to_owned(), "heartbeat".to_owned()),
@@ -121,18 +133,16 @@ impl MessageSign {
         };
         // In a replay, every message is held until the records show that it arrived, so that is not marked.
         if !flight.is_deliverable() && !view.is_replay() {
-            let text = format!("{}{}", signs.held, label().trim());
+            let text = format!("{}{}", signs.held, label());
             return Self { text, look: SignLook::Symbol(term) };
         }
         // Role play shows only the message that its question is about, and a text may be about heartbeats.
         let is_taught = view.playing_as.is_some()
             || view.pointing_text().is_some_and(|text| text.to_lowercase().contains("heartbeat"));
         if is_routine(view, flight) && !is_taught {
-            return Self::dot(if kind == MessageKind::Heartbeat {
-                signs.heartbeat
-            } else {
-                signs.free
-            });
+            let symbol = if kind == MessageKind::Heartbeat { signs.heartbeat } else { signs.free };
+            let look = if view.ui.is_running { SignLook::MovingDot } else { SignLook::Dot };
+            return Self { text: symbol.to_string(), look };
         }
         let look = if is_refusal(flight) { SignLook::Refusal } else { SignLook::Chip(term) };
         Self { text: label(), look }
@@ -146,37 +156,122 @@ impl MessageSign {
         Self { text: symbol.to_string(), look: SignLook::Dot }
     }
 
+    pub(super) fn is_dot(&self) -> bool {
+        matches!(self.look, SignLook::Dot | SignLook::MovingDot)
+    }
+
+    /// The text, with an arrow on the side to which the message travels.
+    fn label(&self, direction: Point, theme: &Theme) -> String {
+        let text = &self.text;
+        // An ASCII arrow would read as a letter of the word.
+        let gap = if theme.is_ascii() && !self.is_dot() && !text.is_empty() { " " } else { "" };
+        match arrow(direction, theme) {
+            _ if self.look == SignLook::MovingDot => text.clone(),
+            arrow @ ('↖' | '←' | '↙' | '<') => format!("{arrow}{gap}{text}"),
+            arrow => format!("{text}{gap}{arrow}"),
+        }
+    }
+
+    /// Draws the label where it has been placed, or only its arrow if the label had no room.
+    pub(crate) fn draw(&self, trail: &Trail, style: Style, theme: &Theme, buffer: &mut Buffer) {
+        let width = trail.symbol.width;
+        let wordings =
+            [self.label(trail.direction, theme), arrow(trail.direction, theme).to_string()];
+        Pen::on(buffer, trail.symbol, 0, theme)
+            .clear_ahead(width)
+            .text(&words::first_that_fits(wordings, width), style);
+    }
+
     pub(crate) fn style(&self, theme: &Theme) -> Style {
         match self.look {
             SignLook::Chip(term) => theme.solid(term).bold(),
             SignLook::Symbol(term) => theme.line(term).bold(),
             // Without colours, a yes is reversed and a no is not.
             SignLook::Refusal if !theme.has_fills() => theme.loud(),
+            SignLook::Refusal if self.text.is_empty() => theme.lost().bold(),
             SignLook::Refusal => theme.alarm(),
-            SignLook::Dot => theme.text(),
+            SignLook::Dot | SignLook::MovingDot => theme.text(),
         }
     }
 
     /// The style of its trail. `None` if it has none.
     pub(crate) fn trail_style(&self, theme: &Theme) -> Option<Style> {
         match self.look {
+            _ if self.text.is_empty() => None,
             SignLook::Chip(term) | SignLook::Symbol(term) => Some(theme.line(term)),
             SignLook::Refusal => Some(theme.lost()),
-            SignLook::Dot => None,
+            SignLook::Dot | SignLook::MovingDot => None,
         }
     }
 }
 
-/// Gives the chips among these signs their final form: padded if they are few, and plain symbols otherwise. A yes
-/// always stays a chip.
-pub(crate) fn finish_chips(signs: &mut [MessageSign]) {
+/// Places messages on a ring. Each sign belongs to the path with the same index.
+pub(crate) fn place(
+    ring: &mut Ring,
+    signs: &mut [MessageSign],
+    mut paths: Vec<FlightPath>,
+    theme: &Theme,
+) {
+    let selected = paths.iter().position(|path| path.rank == Rank::Selected);
+    let free_cells = ring.area.area() * 100_u32.saturating_sub(ring.covered_percent()) / 100;
+    thin_out(signs, selected, free_cells / FREE_CELLS_PER_LABEL_CELL);
     let chip_count = signs.iter().filter(|sign| matches!(sign.look, SignLook::Chip(_))).count();
-    for sign in signs {
-        let SignLook::Chip(term) = sign.look else { continue };
-        if chip_count > CHIPS_MAX && sign.text != YES {
+    for (path, sign) in paths.iter_mut().zip(signs) {
+        // Without its fill, a yes would be overlooked, and a bare arrow would look like a refusal.
+        if let SignLook::Chip(term) = sign.look
+            && chip_count > CHIPS_MAX
+            && ![YES, ""].contains(&&*sign.text)
+        {
             sign.look = SignLook::Symbol(term);
-        } else if columns(&sign.text) == 1 {
-            sign.text = format!(" {} ", sign.text);
+        }
+        path.symbol_width = columns(&sign.label((1.0, 0.0), theme));
+        if sign.text.is_empty() {
+            path.rank = path.rank.max(Rank::Arrow);
         }
     }
+    ring.add_messages(paths);
+}
+
+/// Reduces labels to bare arrows until they need at most `cells_max` cells. The replies `yes` and `no` go last.
+///
+/// This depends only on what is in flight, so that labels do not flicker while they move.
+fn thin_out(signs: &mut [MessageSign], selected: Option<usize>, cells_max: u32) {
+    let remove_labels = |signs: &mut [MessageSign], applies: fn(&MessageSign) -> bool| {
+        for (index, sign) in signs.iter_mut().enumerate() {
+            if applies(sign) && !sign.is_dot() && selected != Some(index) {
+                sign.text.clear();
+            }
+        }
+    };
+    let is_crowded = |signs: &[MessageSign]| {
+        let labels = signs.iter().filter(|sign| !sign.is_dot());
+        // Each label has an arrow and a gap.
+        labels.map(|sign| u32::from(columns(&sign.text)) + 2).sum::<u32>() > cells_max
+    };
+    if signs.iter().filter(|sign| sign.look == SignLook::Refusal).count() > REFUSAL_LABELS_MAX {
+        remove_labels(signs, |sign| sign.look == SignLook::Refusal);
+    }
+    if is_crowded(signs) {
+        remove_labels(signs, |sign| ![YES, NO].contains(&&*sign.text));
+    }
+    if is_crowded(signs) {
+        remove_labels(signs, |_| true);
+    }
+}
+
+/// The arrow that is nearest to a direction.
+fn arrow((x, y): Point, theme: &Theme) -> char {
+    // These are the tangents of 45 and 22.5 degrees, because ASCII has no diagonal arrows.
+    let slope_min = if theme.is_ascii() { 1.0 } else { 0.414 };
+    let side = |along: f64, across: f64| match along {
+        _ if along.abs() < slope_min * across.abs() => 1,
+        ..0.0 => 0,
+        _ => 2,
+    };
+    let arrows = if theme.is_ascii() {
+        [['<', '^', '>'], ['<', '>', '>'], ['<', 'v', '>']]
+    } else {
+        [['↖', '↑', '↗'], ['←', '→', '→'], ['↙', '↓', '↘']]
+    };
+    arrows[side(y, x)][side(x, y)]
 }

@@ -1,8 +1,8 @@
 //! Network pane: the servers on a ring, the messages in flight between them, and a partition as walls. An idle
-//! link is not drawn, so every line is a message, a vote or a fault.
+//! link is not drawn, so every line is a message or a fault.
 //!
 //! [`crate::tui::toolkit::ring`] computes the positions, for both drawing and clicks. A server is one of the [`badges`], and
-//! a message one of the [`message_signs`]. [`messages`] is the list below the ring.
+//! a message one of the [`message_signs`]. [`vote_labels`] tell an election. [`messages`] is the list below the ring.
 
 mod badges;
 pub(crate) mod inbox;
@@ -11,6 +11,7 @@ pub(crate) mod message_signs;
 pub(super) mod messages;
 pub(crate) mod regions;
 mod timer_shapes;
+mod vote_labels;
 
 use crate::raft::ids::NodeId;
 use crate::raft::transport::{MessageKind, MessageNumber};
@@ -24,15 +25,17 @@ use crate::tui::state::{Pane, Subject};
 use crate::tui::toolkit::dots::{Dots, Point};
 use crate::tui::toolkit::heading::Heading;
 use crate::tui::toolkit::pen::{Pen, columns};
-use crate::tui::toolkit::ring::{FlightPath, Ring, are_apart};
+use crate::tui::toolkit::ring::flights::{FlightPath, Rank, Trail};
+use crate::tui::toolkit::ring::{Ring, are_apart};
 use crate::tui::toolkit::theme::Theme;
 use message_names::MessageNames;
-use message_signs::{CHIPS_MAX, MessageSign, SignLook, finish_chips};
+use message_signs::{CHIPS_MAX, MessageSign, SignLook};
 use ratatui::buffer::Buffer;
 use ratatui::layout::{Margin, Position, Rect, Size};
 use ratatui::style::Style;
 use ratatui::text::Line;
 use regions::{Regions, current_groups};
+use vote_labels::VoteLabels;
 
 pub(crate) const PANE: PaneRow = PaneRow {
     pane: Pane::Network,
@@ -73,8 +76,6 @@ enum Stroke {
     Link,
     Plain,
     Trail(Style),
-    /// From a voter to its candidate.
-    Vote,
     Selected,
     Lost,
 }
@@ -85,7 +86,7 @@ impl Stroke {
             Self::Link => theme.link(),
             Self::Plain => theme.text(),
             Self::Trail(style) => style,
-            Self::Vote | Self::Selected => theme.loud().bold(),
+            Self::Selected => theme.loud().bold(),
             Self::Lost => theme.lost(),
         }
     }
@@ -95,7 +96,6 @@ impl Stroke {
         match self {
             Self::Link => '.',
             Self::Lost => '#',
-            Self::Vote => '*',
             _ => ':',
         }
     }
@@ -125,6 +125,13 @@ fn title(view: &View<'_>, width: u16) -> Heading {
     if let Some(role_play) = view.playing_as {
         let count = view.seen_flights().count();
         return Heading::counting(theme, format!("{count} to {}", role_play.server));
+    }
+    let regions = Regions::of(view);
+    if regions.is_preview {
+        let preview = format!("preview {}", split_in_short(&regions.groups, theme));
+        let wordings = [format!("{}: {preview}", PANE.name), preview, "preview".to_owned()];
+        let name = words::first_that_fits(wordings, width.saturating_sub(NAME_PADDING));
+        return Heading { name: Some(name), ..Heading::default() };
     }
     let MessageNames { text: counter, is_routine } =
         MessageNames::of(view, width.saturating_sub(NAME_PADDING));
@@ -175,14 +182,15 @@ fn hit(view: &View<'_>, area: Rect, position: Position) -> Option<Target> {
     if areas.list.contains(position) {
         return messages::hit(view, areas.list, position).map(Target::Row);
     }
-    let (mut ring, _) = badges::arrange(view, &Regions::of(view), areas.ring);
+    let (mut ring, timer_shape) = badges::arrange(view, &Regions::of(view), areas.ring);
     if let Some((node, _)) = ring.badges.iter().find(|(_, badge)| badge.contains(position)) {
         return Some(Target::Server(*node));
     }
+    VoteLabels::add_to(&mut ring, timer_shape, view);
     let messages = Messages::add_to(&mut ring, view);
     // A click may miss a symbol by one column.
     let is_clicked = |symbol: Rect| symbol.outer(Margin::new(1, 0)).contains(position);
-    let trail = ring.trails.iter().find(|trail| trail.symbol.is_some_and(is_clicked))?;
+    let trail = ring.trails.iter().find(|trail| is_clicked(trail.symbol))?;
     // The list has the messages in flight, then the lost ones.
     let in_flight = view.cluster.flights_by_arrival(0).map(|flight| flight.number);
     let lost = view.simulation.feed().lost().map(|lost| lost.number);
@@ -200,6 +208,7 @@ fn draw(view: &View<'_>, area: Rect, buffer: &mut Buffer) {
     let area = areas.ring;
     let regions = Regions::of(view);
     let (mut ring, timer_shape) = badges::arrange(view, &regions, area);
+    let vote_labels = VoteLabels::add_to(&mut ring, timer_shape, view);
     let messages = Messages::add_to(&mut ring, view);
     // The walls of a preview come after the messages, because they stop none.
     if regions.is_preview && view.reseating.is_none() {
@@ -216,10 +225,9 @@ fn draw(view: &View<'_>, area: Rect, buffer: &mut Buffer) {
         }
     }
     for trail in &ring.trails {
-        let Some(symbol) = trail.symbol else { continue };
-        let (text, style) = messages.symbol(trail.path, view.theme);
-        Pen::on(buffer, symbol, 0, view.theme).clear_ahead(symbol.width).text(&text, style);
+        messages.draw(trail, view.theme, buffer);
     }
+    vote_labels.draw(view, buffer);
     for (node, (_, badge)) in view.cluster.nodes().zip(&ring.badges) {
         if ring.is_legible(node.id()) {
             badges::draw(view, node, *badge, buffer);
@@ -239,35 +247,43 @@ struct Messages {
 
 impl Messages {
     fn add_to(ring: &mut Ring, view: &View<'_>) -> Self {
+        let mut flights: Vec<_> = if view.playing_as.is_some() {
+            view.seen_flights().collect()
+        } else {
+            view.cluster.flights_by_arrival(0).collect()
+        };
+        // A play may deliver messages ahead of their turn.
+        if let Some((glide, _)) = view.glide {
+            flights.sort_by_cached_key(|flight| !glide.delivers(flight.number));
+        }
         let signs_of = |has_words| -> Vec<_> {
-            view.seen_flights().map(|flight| MessageSign::of(view, flight, has_words)).collect()
+            flights.iter().map(|flight| MessageSign::of(view, flight, has_words)).collect()
         };
         let mut signs = signs_of(false);
         if ring.area.width >= AREA_FOR_WORDS.width
             && ring.area.height >= AREA_FOR_WORDS.height
-            && signs.iter().filter(|sign| sign.look != SignLook::Dot).count() <= CHIPS_MAX
+            && signs.iter().filter(|sign| !sign.is_dot()).count() <= CHIPS_MAX
         {
             signs = signs_of(true);
         }
-        finish_chips(&mut signs);
         let mut numbers = Vec::new();
         let mut paths = Vec::new();
-        for (flight, sign) in view.seen_flights().zip(&signs) {
+        for (flight, sign) in flights.iter().zip(&signs) {
             let elapsed = if flight.is_deliverable() { view.clock.elapsed } else { None };
             numbers.push(flight.number);
-            let mut path = FlightPath::of(flight, view.cluster.now(), elapsed, columns(&sign.text));
+            let mut path = FlightPath::of(flight, view.cluster.now(), elapsed);
             if let Some((glide, now)) = view.glide {
                 path.progress = glide.progress(now, flight.number, path.progress);
             }
-            if !message_signs::is_routine(view, flight) {
-                path.rank = 1;
+            if matches!(sign.look, SignLook::Chip(_)) || !message_signs::is_routine(view, flight) {
+                path.rank = Rank::Notable;
             }
             paths.push(path);
         }
         let selected_number = selected_number(view);
         let selected = numbers.iter().position(|number| Some(*number) == selected_number);
         if let Some(index) = selected {
-            paths[index].rank = 0;
+            paths[index].rank = Rank::Selected;
         }
         if view.playing_as.is_none() {
             let all_lost = view.simulation.feed().lost();
@@ -283,15 +299,19 @@ impl Messages {
                 paths.push(FlightPath::lost(lost.from, lost.to, lost.kind));
             }
         }
-        ring.add_messages(&paths);
+        message_signs::place(ring, &mut signs, paths, view.theme);
         Self { numbers, signs, selected }
     }
 
-    fn symbol(&self, index: usize, theme: &Theme) -> (String, Style) {
-        match self.signs.get(index) {
-            Some(sign) if self.selected == Some(index) => (sign.text.clone(), theme.ask()),
-            Some(sign) => (sign.text.clone(), sign.style(theme)),
-            None => (theme.signs.down.to_string(), theme.lost().bold()),
+    fn draw(&self, trail: &Trail, theme: &Theme, buffer: &mut Buffer) {
+        if let Some(sign) = self.signs.get(trail.path) {
+            let style =
+                if self.selected == Some(trail.path) { theme.ask() } else { sign.style(theme) };
+            sign.draw(trail, style, theme, buffer);
+        } else {
+            Pen::on(buffer, trail.symbol, 0, theme)
+                .clear_ahead(1)
+                .symbol(theme.signs.down, theme.lost().bold());
         }
     }
 
@@ -313,18 +333,7 @@ fn selected_number(view: &View<'_>) -> Option<MessageNumber> {
     view.selected_message().map(|flight| flight.number)
 }
 
-/// Each voter with the other server that it has voted for, while the election is undecided.
-fn open_votes(view: &View<'_>) -> Vec<(NodeId, NodeId)> {
-    // In role play, the server does not know the votes of others.
-    let (Some(election), None) = (view.simulation.open_election(), view.playing_as) else {
-        return Vec::new();
-    };
-    let voters = view.cluster.nodes().filter(|node| node.hard_state().term == election.term);
-    let votes = voters.filter_map(|node| Some((node.id(), node.hard_state().vote?)));
-    votes.filter(|(voter, candidate)| voter != candidate).collect()
-}
-
-/// Draws all that is made of dots: the trails of messages, the votes, the cut links, and the walls. Returns the points
+/// Draws all that is made of dots: the trails of messages, the cut links, and the walls. Returns the points
 /// at which links are cut.
 fn draw_dots(
     view: &View<'_>,
@@ -339,11 +348,6 @@ fn draw_dots(
         if let Some(stroke) = messages.stroke(trail.path, theme) {
             trail.route.legs().for_each(|(from, to)| dots.line(from, to, stroke));
         }
-    }
-    for (voter, candidate) in open_votes(view) {
-        ring.link(voter, candidate)
-            .legs()
-            .for_each(|(from, to)| dots.thick_line(from, to, Stroke::Vote));
     }
 
     let mut cut_marks = if regions.is_preview { Vec::new() } else { ring.walls.crossings.clone() };

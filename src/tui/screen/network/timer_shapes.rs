@@ -1,5 +1,6 @@
 //! An election timer in Network: a ring that burns down around its server or, with less room, a line or a number.
 
+use crate::raft::ids::NodeId;
 use crate::sim::cluster::NodeView;
 use crate::tui::context::View;
 use crate::tui::context::timers::{Timer, TimerState};
@@ -66,7 +67,7 @@ impl TimerShape {
         let badge = ring.badge(node.id());
         let segments = match self {
             Self::Ring => ring_segments(badge.outer(Margin::new(1, 1))),
-            Self::Line => line_segments(badge, view.theme),
+            Self::Line => line_segments(ring.line_below(node.id()).unwrap_or_default(), view.theme),
             Self::Number => return,
         };
         let unburnt_style = match timer.state {
@@ -91,13 +92,13 @@ impl TimerShape {
     /// different one, so it is left out where it has no room of its own.
     pub(super) fn draw_numbers(self, view: &View<'_>, ring: &Ring, buffer: &mut Buffer) {
         let mut taken: Vec<Rect> = Vec::new();
-        for &(server, badge) in &ring.badges {
+        for &(server, _) in &ring.badges {
             let Some(timer) = view.timers().timer(server) else { continue };
             let has_number = self == Self::Number || timer.state == TimerState::First;
             if !has_number || !ring.is_legible(server) {
                 continue;
             }
-            let (text, places) = self.number(view, timer, badge, ring.area);
+            let (text, places) = self.number(view, timer, server, ring);
             let is_free = |place: &Rect| {
                 ring.is_free(*place) && !taken.iter().any(|other| other.intersects(*place))
             };
@@ -109,7 +110,14 @@ impl TimerShape {
     }
 
     /// A timer's number, and the cells where it may stand, best first.
-    fn number(self, view: &View<'_>, timer: Timer, badge: Rect, area: Rect) -> (String, Vec<Rect>) {
+    fn number(
+        self,
+        view: &View<'_>,
+        timer: Timer,
+        server: NodeId,
+        ring: &Ring,
+    ) -> (String, Vec<Rect>) {
+        let badge = ring.badge(server);
         let text = match self {
             Self::Ring => format!("{:>2} ", timer.ticks_left),
             // Directly before a number, a short line would look like a minus sign.
@@ -130,7 +138,8 @@ impl TimerShape {
             }
             Self::Line => {
                 let line_end = badge.x + unburnt_halves(view, timer, badge.width).div_ceil(2);
-                vec![at(line_end.min(area.right().saturating_sub(width)), badge.bottom())]
+                let x = line_end.min(ring.area.right().saturating_sub(width));
+                ring.line_below(server).map(|line| at(x, line.y)).into_iter().collect()
             }
             Self::Number => {
                 vec![at(badge.right(), badge.y), at(badge.x.saturating_sub(width), badge.y)]
@@ -145,10 +154,10 @@ fn unburnt_halves(view: &View<'_>, timer: Timer, length: u16) -> u16 {
     view.timers().filled_steps(timer, view.clock.elapsed.unwrap_or(0.0), 2 * length)
 }
 
-/// The cells below a badge, from the left.
-fn line_segments(badge: Rect, theme: &Theme) -> Vec<(Position, Segment)> {
+/// The cells of a line, from the left.
+fn line_segments(line: Rect, theme: &Theme) -> Vec<(Position, Segment)> {
     let segment = if theme.is_ascii() { ASCII_LINE } else { LINE };
-    (badge.left()..badge.right()).map(|x| (Position::new(x, badge.bottom()), segment)).collect()
+    line.positions().map(|position| (position, segment)).collect()
 }
 
 /// The cells on the edge of a rectangle, clockwise from the middle of its top, like the face of a clock.

@@ -43,6 +43,8 @@ pub(crate) const PANE: PaneRow = PaneRow {
 const WIDTH_FOR_LONG_WORDING: u16 = 45;
 /// From this height on, the pane lists the requests without being asked.
 const HEIGHT_FOR_REQUESTS: u16 = 20;
+/// The most rows for the status of one request.
+const STATUS_HEIGHT_MAX: usize = 3;
 /// The keys that have priority over the requests.
 const KEY_ROWS_MIN: u16 = 4;
 
@@ -175,17 +177,32 @@ fn draw_requests(view: &View<'_>, area: Rect, buffer: &mut Buffer) {
     let is_wide = area.width >= WIDTH_FOR_LONG_WORDING;
     let server_prefix = if is_wide { "at " } else { "" };
     let server_width = columns(server_prefix) + 3;
-    for (row, record) in (0..area.height).zip(records()) {
-        let mut pen = Pen::on(buffer, area, row, theme);
-        let request = words::request_in_brief(&record.what);
-        pen.skip(1).left(&request, request_width, theme.text()).skip(1);
+    let server_x = request_width + 2;
+    let mut shown = Vec::new();
+    let mut free_height = usize::from(area.height);
+    for record in records().rev() {
         // In a narrow pane, the reason why no server was asked takes the server's columns.
-        if let Some(node) = record.node {
-            pen.left(&format!("{server_prefix}{node}"), server_width, theme.label());
-        } else if is_wide {
-            pen.skip(server_width);
-        }
+        let status_x = server_x + if record.node.is_some() || is_wide { server_width } else { 0 };
         let status = words::request_status(view, record);
-        pen.text(&status.content, status.style);
+        let mut lines = wrap(&status.content, area.width.saturating_sub(status_x));
+        // The pen cuts a long value, and a status that has no room to wrap.
+        if lines.len() > STATUS_HEIGHT_MAX.min(free_height) {
+            lines = vec![status.content.into_owned()];
+        }
+        let Some(rest) = free_height.checked_sub(lines.len()) else { break };
+        free_height = rest;
+        shown.push((record, status_x, lines, status.style));
+    }
+    let mut row = 0;
+    for (record, status_x, lines, style) in shown.into_iter().rev() {
+        let mut pen = Pen::on(buffer, area, row, theme);
+        pen.skip(1).left(&words::request_in_brief(&record.what), request_width, theme.text());
+        if let Some(node) = record.node {
+            pen.go_to(server_x).text(&format!("{server_prefix}{node}"), theme.label());
+        }
+        for line in lines {
+            Pen::on(buffer, area, row, theme).go_to(status_x).text(&line, style);
+            row += 1;
+        }
     }
 }

@@ -1,30 +1,23 @@
-//! Ring geometry of the network pane: positions of the servers, the messages in flight, and a partition's walls.
+//! Ring geometry of the network pane: positions of the servers and a partition's walls. [`flights`] places the messages.
 //!
 //! It works in dots and cells, without colours. [`crate::tui::screen::network`] uses it for drawing and for clicks.
 
 // A screen is a few thousand dots across at most, so no cast here can overflow.
 #![allow(clippy::cast_precision_loss, clippy::cast_possible_truncation, clippy::cast_sign_loss)]
 
-use super::dots::{Point, along, distance};
+pub(crate) mod flights;
+
+use super::dots::{Point, along};
 use super::walls::{BADGE_COST, Route, Walls};
-use crate::raft::ids::{NodeId, NodeSet, Tick};
-use crate::raft::transport::{InFlight, MessageKind};
+use crate::raft::ids::{NodeId, NodeSet};
+use flights::Trail;
 use ratatui::layout::{Margin, Position, Rect, Size};
-use std::collections::BTreeSet;
 
 /// The size of a cell, in dots.
 const CELL_WIDTH: u16 = 2;
 const CELL_HEIGHT: u16 = 4;
 /// A link that is blocked by a wall ends after this fraction of the way to it.
 const SHORT_OF_WALL: f64 = 0.9;
-/// How far along its link a lost message is drawn.
-const PROGRESS_LOST: f64 = 0.35;
-/// In a still frame, this part of the next tick counts as passed, so that a new message is clear of its sender.
-const STILL_ELAPSED: f64 = 0.4;
-/// The moves along its link that a symbol tries in turn if its cell is taken, as fractions of the link.
-const DODGES: [f64; 11] = [0.0, -0.08, 0.08, -0.16, 0.16, -0.24, 0.24, -0.32, 0.32, -0.4, 0.4];
-/// The distance between a link and the lane of one direction, in dots.
-const LANE_OFFSET: f64 = 2.5;
 /// The smallest divisor, for points that coincide.
 const EPSILON: f64 = 0.001;
 
@@ -35,69 +28,17 @@ pub(crate) struct Ring {
     pub(crate) badges: Vec<(NodeId, Rect)>,
     /// Each badge together with the room for its timer, in the same order.
     slots: Vec<Rect>,
+    /// The rows below each slot that are kept for a label: 0 or 1.
+    label_height: u16,
+    /// The servers that have a label.
+    labelled: NodeSet,
     /// The messages, most important first.
     pub(crate) trails: Vec<Trail>,
-    /// The cells of the symbols that have been placed.
+    /// The cells of the messages and labels that have been placed.
     symbols: Vec<Rect>,
     /// The groups that the walls separate.
     groups: Vec<NodeSet>,
     pub(crate) walls: Walls,
-}
-
-/// A placed message: the coloured part of its link, and the cells of its symbol.
-pub(crate) struct Trail {
-    /// The index of its path among those that were added.
-    pub(crate) path: usize,
-    pub(crate) route: Route,
-    /// `None` if there is no room for it.
-    pub(crate) symbol: Option<Rect>,
-}
-
-/// A message to be placed, in flight or lost.
-pub(crate) struct FlightPath {
-    pub(crate) from: NodeId,
-    pub(crate) to: NodeId,
-    /// Rank 0 is drawn on top, and its symbol is placed first.
-    pub(crate) rank: u8,
-    /// Progress along the link, from 0 to 1.
-    pub(crate) progress: f64,
-    pub(crate) symbol_width: u16,
-}
-
-impl FlightPath {
-    /// `elapsed` is the part of the next tick that has passed, or `None` in a still frame.
-    pub(crate) fn of(
-        flight: &InFlight,
-        now: Tick,
-        elapsed: Option<f64>,
-        symbol_width: u16,
-    ) -> Self {
-        let ticks = |from: Tick, to: Tick| to.0.saturating_sub(from.0) as f64;
-        let age = ticks(flight.sent, now);
-        let travel_time = (age + ticks(now, flight.due)).max(1.0);
-        let progress = (age + elapsed.unwrap_or(STILL_ELAPSED)) / travel_time;
-        Self {
-            from: flight.envelope.from,
-            to: flight.envelope.to,
-            rank: rank(flight.envelope.message.kind()),
-            progress: progress.min(1.0),
-            symbol_width,
-        }
-    }
-
-    /// A message that never arrives.
-    pub(crate) fn lost(from: NodeId, to: NodeId, kind: MessageKind) -> Self {
-        Self { from, to, rank: rank(kind), progress: PROGRESS_LOST, symbol_width: 1 }
-    }
-}
-
-/// Votes and entries first, then append replies, then heartbeats. Rank 0 is left to the selected message.
-fn rank(kind: MessageKind) -> u8 {
-    match kind {
-        MessageKind::Heartbeat => 3,
-        MessageKind::AppendReply => 2,
-        _ => 1,
-    }
 }
 
 impl Ring {
@@ -117,6 +58,8 @@ impl Ring {
             area,
             badges: Vec::new(),
             slots: Vec::new(),
+            label_height: 0,
+            labelled: NodeSet::default(),
             trails: Vec::new(),
             symbols: Vec::new(),
             groups: Vec::new(),
@@ -175,7 +118,9 @@ impl Ring {
             if point.0 < 0.0 || point.1 < 0.0 || !self.area.contains(cell) {
                 return None;
             }
-            match self.slots.iter().position(|slot| slot.contains(cell)) {
+            let with_label =
+                |slot: &Rect| Rect { height: slot.height + self.label_height, ..*slot };
+            match self.slots.iter().position(|slot| with_label(slot).contains(cell)) {
                 Some(slot) if self.badges[slot].1.contains(cell) => Some(BADGE_COST),
                 Some(_) => Some(1),
                 None => Some(0),
@@ -203,52 +148,42 @@ impl Ring {
         100 * self.slots.iter().map(|slot| slot.area()).sum::<u32>() / self.area.area().max(1)
     }
 
-    /// Places the messages, most important first, so that the others give way.
-    pub(crate) fn add_messages(&mut self, paths: &[FlightPath]) {
-        let mut by_rank: Vec<_> = paths.iter().enumerate().collect();
-        by_rank.sort_by_key(|(_, path)| path.rank);
-        let notable = paths.iter().filter(|path| path.rank <= 1);
-        let links: BTreeSet<_> = notable.map(|path| (path.from, path.to)).collect();
-        for (index, path) in by_rank {
-            let trail = self.place(index, path, links.contains(&(path.to, path.from)));
-            self.symbols.extend(trail.symbol);
-            self.trails.push(trail);
+    /// Gives the last row of each server's margins to a label.
+    pub(crate) fn with_label_rows(mut self) -> Self {
+        self.label_height = 1;
+        for slot in &mut self.slots {
+            slot.height -= 1;
         }
+        self
     }
 
-    /// Puts a message's symbol into free cells, at or near its position. It travels from touching its sender's badge to
-    /// touching its receiver's. On a link with oncoming messages, it keeps to the right.
-    fn place(&self, index: usize, path: &FlightPath, has_oncoming: bool) -> Trail {
-        let Route { start: from, end: to, .. } = self.link(path.from, path.to);
-        let course = self.route(path.from, path.to, Size::new(path.symbol_width, 1));
-        let lane = if has_oncoming { LANE_OFFSET } else { 0.0 };
-        let scale = lane / distance(from, to).max(EPSILON);
-        let in_lane = |point @ (x, y): Point| {
-            let shifted = (x + (from.1 - to.1) * scale, y + (to.0 - from.0) * scale);
-            if self.walls.hit((point, shifted)).is_some() { point } else { shifted }
-        };
-        // A message that matters leaves its link by a row or two rather than go unnamed.
-        let row_shifts: &[f64] = if path.rank <= 1 { &[0.0, -1.0, 1.0, -2.0, 2.0] } else { &[0.0] };
-        for shift in row_shifts {
-            for dodge in DODGES {
-                let Route { bend, end, .. } = course.up_to((path.progress + dodge).clamp(0.0, 1.0));
-                let (x, y) = in_lane(end);
-                let head = (x, y + shift * f64::from(CELL_HEIGHT));
-                let route = Route { start: in_lane(from), bend: bend.map(in_lane), end: head };
-                let symbol = self.symbol_around(head, path.symbol_width);
-                // Rounding to dots could carry a trail that ends right at a wall across it.
-                let clearance = (head, (x, head.1 + shift));
-                let mut legs = route.legs().chain([(head, self.centre(symbol)), clearance]);
-                if self.is_free(symbol) && legs.all(|leg| self.walls.hit(leg).is_none()) {
-                    return Trail { path: index, route, symbol: Some(symbol) };
-                }
-            }
+    /// Reserves the cells for a label below a server, if they are free. `is_framed` says that a ring surrounds the badge. The
+    /// label then goes below the ring or, without a row for that, onto its lower edge.
+    pub(crate) fn add_label(&mut self, node: NodeId, width: u16, is_framed: bool) -> Option<Rect> {
+        let badge = self.badge(node);
+        let slot = self.slots[node.slot()];
+        let y = badge.bottom() + if is_framed { self.label_height } else { 0 };
+        let x = (2 * badge.x + badge.width).saturating_sub(width).div_ceil(2);
+        let label = Rect::new(x, y, width, 1).clamp(self.area);
+        let has_room = self.label_height > 0 || (y < slot.bottom() && width <= badge.width);
+        let covers = |other: &Rect| *other != slot && other.intersects(label);
+        if !has_room || !self.is_free(label) || self.slots.iter().any(covers) {
+            return None;
         }
-        Trail {
-            path: index,
-            route: Route { start: from, ..course.up_to(path.progress) },
-            symbol: None,
-        }
+        self.symbols.push(label);
+        self.labelled.insert(node);
+        Some(label)
+    }
+
+    /// The cells for a line below a server's badge and its label. `None` if the label has taken the only row.
+    pub(crate) fn line_below(&self, node: NodeId) -> Option<Rect> {
+        let badge = self.badge(node);
+        let skipped = u16::from(self.labelled.contains(node));
+        (skipped <= self.label_height).then_some(Rect {
+            y: badge.bottom() + skipped,
+            height: 1,
+            ..badge
+        })
     }
 
     pub(crate) fn badge(&self, node: NodeId) -> Rect {
@@ -271,18 +206,18 @@ impl Ring {
 
     /// The link from the edge of one server's badge to that of another's, or to the wall between them.
     pub(crate) fn link(&self, from: NodeId, to: NodeId) -> Route {
-        self.route(from, to, Size::ZERO)
+        self.route(from, to, |node| self.badge(node).as_size())
     }
 
-    /// The part of a link on which something of this size overlaps neither badge.
-    fn route(&self, from: NodeId, to: NodeId, size: Size) -> Route {
+    /// The part of a link that lies outside a rectangle of the given size around the centre of each badge.
+    fn route(&self, from: NodeId, to: NodeId, size_at: impl Fn(NodeId) -> Size) -> Route {
         let line @ (start, end) = (self.centre(self.badge(from)), self.centre(self.badge(to)));
         // The first point on the way to `target` that is clear of a badge, but at most this fraction of that way.
         let clear_of = |node: NodeId, target: Point, fraction_max: f64| {
-            let badge = self.badge(node);
-            let centre = self.centre(badge);
-            let clear_x = f64::from((badge.width + size.width) * CELL_WIDTH) / 2.0;
-            let clear_y = f64::from((badge.height + size.height) * CELL_HEIGHT) / 2.0;
+            let size = size_at(node);
+            let centre = self.centre(self.badge(node));
+            let clear_x = f64::from(size.width * CELL_WIDTH) / 2.0;
+            let clear_y = f64::from(size.height * CELL_HEIGHT) / 2.0;
             let dx = (target.0 - centre.0).abs().max(EPSILON);
             let dy = (target.1 - centre.1).abs().max(EPSILON);
             along(centre, target, (clear_x / dx).min(clear_y / dy).min(fraction_max))
@@ -299,14 +234,6 @@ impl Ring {
         } else {
             Route { start: clear_of(from, end, 0.5), bend: None, end: clear_of(to, start, 0.5) }
         }
-    }
-
-    /// The cells of a symbol with this centre, moved inside the area if need be.
-    fn symbol_around(&self, (x, y): Point, width: u16) -> Rect {
-        let column = (x + 0.5) / f64::from(CELL_WIDTH) - f64::from(width) / 2.0;
-        let row = (y + 0.5) / f64::from(CELL_HEIGHT) - 0.5;
-        let (column, row) = (column.round().max(0.0) as u16, row.round().max(0.0) as u16);
-        Rect::new(self.area.x + column, self.area.y + row, width, 1).clamp(self.area)
     }
 
     /// The cell of the screen for a point.

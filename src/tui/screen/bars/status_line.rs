@@ -1,0 +1,41 @@
+//! The status line in the footer. A message that is too long for one row also takes the rows above it.
+
+use crate::raft::text::visible;
+use crate::tui::state::{StatusLine, Ui};
+use crate::tui::toolkit::pen::{Pen, cells, columns, wipe};
+use crate::tui::toolkit::theme::Theme;
+use crate::tui::toolkit::wrap::wrap;
+use ratatui::buffer::Buffer;
+use ratatui::layout::Rect;
+
+const HEIGHT_MAX: usize = 6;
+
+/// The rows that the status takes above the footer.
+pub(crate) fn extra_height(ui: &Ui, width: u16) -> u16 {
+    let status = ui.status.as_ref().filter(|_| ui.prompt.is_none());
+    status.map_or(0, |status| cells(lines(status, width).len()).saturating_sub(1))
+}
+
+fn lines(status: &StatusLine, width: u16) -> Vec<String> {
+    if columns(&status.text) < width {
+        return vec![status.text.clone()];
+    }
+    let mut lines = wrap(&visible(&status.text), width.saturating_sub(1));
+    if lines.len() > HEIGHT_MAX {
+        // The pen cuts this line, and marks the cut.
+        let overflow = lines.split_off(HEIGHT_MAX - 1).join(" ");
+        lines.push(overflow);
+    }
+    lines
+}
+
+pub(super) fn draw(status: &StatusLine, theme: &Theme, footer: Rect, buffer: &mut Buffer) {
+    let style = if status.is_alarm { theme.lost().bold() } else { theme.loud() };
+    let lines = lines(status, footer.width);
+    let height = cells(lines.len());
+    let area = Rect { y: footer.bottom() - height, height, ..footer };
+    wipe(area, buffer);
+    for (row, line) in (0..height).zip(lines) {
+        Pen::on(buffer, area, row, theme).skip(1).text(&line, style);
+    }
+}
