@@ -72,7 +72,7 @@ pub(crate) fn feed_rows_with_pinned(
     let mut builder = RowBuilder {
         feed: &events,
         is_unfiltered,
-        rows: Vec::new(),
+        rows: Vec::with_capacity(feed.len()),
         folds: Vec::new(),
         series: Vec::new(),
     };
@@ -146,7 +146,8 @@ impl<'a> FeedEvents<'a> {
     fn of(simulation: &'a Simulation) -> Self {
         let feed = simulation.feed();
         let mut events = Vec::with_capacity(feed.len());
-        events.extend((0..feed.len()).filter_map(|position| feed.get(position)));
+        feed.newest_first().for_each(|event| events.push(event));
+        events.reverse();
         Self { events, cluster: simulation.view() }
     }
 
@@ -337,8 +338,8 @@ impl FeedRow {
         &self,
         feed: &FeedEvents<'a>,
     ) -> impl Iterator<Item = &'a ClusterEvent> {
-        let positions = self.place.unwrap_or(0)..;
-        positions.take(self.events).filter_map(|position| feed.get(position))
+        let first = self.place.unwrap_or(0);
+        feed.events.get(first..first + self.events).unwrap_or_default().iter().copied()
     }
 
     /// Whether one of [`Self::others`] is a step of this server.
