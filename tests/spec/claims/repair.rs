@@ -262,7 +262,10 @@ impl<'a> Judge<'a> {
                     [format!("s{id}'s #{index} has term {term} too"), format!("ok: {term}")];
                 is_at(index)
                     && (own.term_at(index) == leaders.term_at(index) || index < own.covered)
-                    && (says(&wordings) || numbers(&verdict).iter().all(|shown| *shown == 0))
+                    && (says(&wordings)
+                        || (index == 0
+                            && verdict == format!("any log matches at #0, so s{id}'s does"))
+                        || numbers(&verdict).iter().all(|shown| *shown == 0))
             }
             _ => false,
         };

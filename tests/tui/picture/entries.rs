@@ -113,7 +113,7 @@ fn terms_logs_and_the_store_stay_on_the_screen_from_80x24_on() {
             (lines.next().unwrap_or_default(), lines.next().unwrap_or_default());
         assert!(
             ["Servers", "Logs"].iter().all(|title| heading.contains(title))
-                && shown.matches(" Store").count() == 1
+                && shown.replace('┬', "─").matches("─ Store").count() == 1
                 && labels.contains("role")
                 && labels.contains("term"),
             "{name}:\n{shown}"

@@ -3,6 +3,7 @@
 use crate::raft::ids::{Index, NodeId};
 use crate::raft::transport::{InFlight, MessageKind};
 use crate::sim::cluster::NodeView;
+use crate::tui::context::words;
 use crate::tui::context::{Target, keymap};
 use crate::tui::screen::{now, panes};
 use crate::tui::state::{App, Pane, Ui};
@@ -164,7 +165,8 @@ impl App {
             // Make Enter open that server, not a row of another pane.
             self.ui.focus_pane(Pane::Logs);
         } else {
-            self.ui.say(format!("there is no {node}: the cluster has {node_count} servers"));
+            let servers = words::count(node_count as u64, "server", "servers");
+            self.ui.say(format!("there is no {node}: the cluster has {servers}"));
         }
     }
 
