@@ -242,15 +242,19 @@ fn the_export_of_a_course_platform_is_graded_and_all_else_in_it_is_named() {
         "reached Li 李_7/Attachment(s)/ANSWER.PLAY.txt 2 actions, as Dana Ray_12/answer.play",
         "skipped Dana Ray_12/report.pdf: this is not a hand-in",
         "skipped Dana Ray_12/task.play: this is an exercise, not a hand-in",
-        "skipped Eli_3/: this folder has no hand-in",
-        "skipped Eli_3/work.ZIP: this is an archive; unpack it first",
+        "skipped Eli_3/: this folder has no hand-in (work.ZIP: this is an archive; unpack it first)",
         "skipped Flo_4/: this folder has no hand-in",
-        "2 of 2 reached, 5 skipped",
+        "2 of 2 reached, 4 skipped",
     ];
     assert_eq!(squeezed_lines(&ran.out), expected, "{}", ran.err);
     assert_eq!(ran.code, 0);
     let json = grade(&["--json", &class.word("")]);
-    assert_eq!((json.code, json.out.lines().count(), json.err.lines().count()), (0, 2, 5));
+    assert_eq!((json.code, json.out.lines().count(), json.err.lines().count()), (0, 4, 2));
+    for (line, folder) in json.out.lines().skip(2).zip(["Eli_3/", "Flo_4/"]) {
+        let line: serde_json::Value = serde_json::from_str(line).expect("it is JSON");
+        assert!(line["record"] == "grade" && line["verdict"] == "unreadable", "{line}");
+        assert!(line["file"] == folder && line["skipped"] == true, "{line}");
+    }
     assert!(json.out.contains(r#""file":"Dana Ray_12/answer.play""#), "{}", json.out);
     let zip = grade(&[&class.word("Eli_3/work.ZIP")]);
     assert!(zip.code == 1 && zip.out.contains("unpack it first"), "{}", zip.out);
@@ -296,4 +300,51 @@ fn links_are_followed_once_and_an_unreadable_folder_is_reported() {
     set_mode(0o700).expect("it is ours");
     assert_eq!(ran.out.contains("this folder cannot be read"), is_locked, "{}", ran.out);
     assert_eq!(ran.code, i32::from(is_locked));
+}
+
+#[test]
+fn each_folder_of_a_wildcard_is_named_even_if_it_is_empty() {
+    let right = hand_in("Ada", SOLVED);
+    let class = Folder::with(&[
+        ("ada/a.play", right.as_bytes()),
+        ("bo/b.zip", b"PK"),
+        ("cy/.keep", b""),
+        ("di/d.play", b""),
+    ]);
+    let folders = ["ada", "bo", "cy", "di"].map(|name| class.word(name));
+    let ran = grade(&folders.each_ref().map(String::as_str));
+    assert_eq!((ran.code, ran.out.lines().last()), (1, Some("1 of 4 reached")), "{}", ran.err);
+    let reasons = ["2 actions", "unpack it first", "has no hand-in", "this file is empty"];
+    for ((line, folder), reason) in ran.out.lines().zip(&folders).zip(reasons) {
+        assert!(line.contains(folder) && line.ends_with(reason), "{line}");
+    }
+    let json = grade(&["--json", &folders[0]]).out;
+    let line: serde_json::Value = serde_json::from_str(&json).expect("it is JSON");
+    assert_eq!(line["file"], "a.play");
+    assert_eq!(line["path"].as_str().map(Path::new), Some(&*class.path("ada/a.play")));
+    assert_eq!(grade(&[&folders[2]]).code, 2);
+}
+
+#[test]
+fn another_encoding_matters_only_in_the_steps() {
+    let latin = |text: String| -> Vec<u8> { text.chars().flat_map(u8::try_from).collect() };
+    let in_name = latin(hand_in("René", SOLVED));
+    let in_step = latin(hand_in("Bo", "submit tea=\"thé\"\n"));
+    let class = Folder::with(&[("a.play", &in_name), ("b.play", &in_step)]);
+    let lines = squeezed_lines(&grade(&[&class.word("")]).out);
+    assert!(lines[0].starts_with("reached Ren"), "{lines:?}");
+    assert!(lines[1].starts_with("unreadable") && lines[1].contains("not UTF-8"), "{lines:?}");
+}
+
+#[test]
+fn long_paths_and_wide_characters_are_aligned() {
+    let (ada, li) = (hand_in("Ada", SOLVED), hand_in("李明", ""));
+    let class = Folder::with(&[
+        ("Ada_41_assignsubmission_file/a.play", ada.as_bytes()),
+        ("李明/a.play", li.as_bytes()),
+    ]);
+    let expected = "reached      Ada   Ada_41_assignsubmission_file/a.play  2 actions\n\
+                    not reached  李明  李明/a.play                          nothing was done\n\
+                    1 of 2 reached\n";
+    assert_eq!(grade(&[&class.word("")]).out, expected);
 }

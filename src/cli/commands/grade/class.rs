@@ -1,30 +1,43 @@
 //! Finds and grades the hand-ins of a class, in folders as course platforms export them.
 
-use crate::cli::sources::{self, LoadError, display_name};
-use anyhow::{Context, Result, bail};
+use crate::cli::sources;
 use granary::play::parse_bytes;
+use granary::play::statement::SourcePosition;
 use granary::session::course::grading::{Exercise, Grade, Judgement};
 use granary::text::visible;
 use std::collections::BTreeSet;
-use std::fs::File;
 use std::io;
 use std::path::{Path, PathBuf};
 
 const ARCHIVE_EXTENSIONS: [&str; 8] = ["zip", "tar", "gz", "tgz", "bz2", "xz", "7z", "rar"];
+const NO_HAND_IN: &str = "this folder has no hand-in";
 
-/// A student's file, with its grade.
-pub struct HandIn {
+/// A student's file or folder, with its grade.
+pub struct Entry {
     pub path: PathBuf,
     /// The sanitized path below the folder that the user named.
     pub name: String,
     pub grade: Grade,
+    pub kind: Kind,
+}
+
+/// What an entry has turned out to be.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub enum Kind {
+    /// A hand-in, which may be damaged.
+    HandIn,
+    Exercise,
+    /// An archive, or something else whose contents are unknown.
+    Unopened,
+    OtherFile,
+    FolderWithoutHandIn,
 }
 
 pub struct Class<'a> {
     exercise: &'a Exercise,
-    pub hand_ins: Vec<HandIn>,
-    /// The files and folders that get no grade, each as `NAME: REASON`.
-    pub skipped: Vec<String>,
+    pub hand_ins: Vec<Entry>,
+    /// The files and folders that do not count. The grade of each has the reason.
+    pub skipped: Vec<Entry>,
     /// The real path of the folder that the user named.
     root: PathBuf,
     /// The real paths of the folders that have been read from there.
@@ -44,16 +57,16 @@ impl<'a> Class<'a> {
 
     /// Grades a file, or a folder with all its subfolders. Each file directly in the folder counts, whatever its
     /// extension: mail programs and editors change them.
-    pub fn add(&mut self, path: &Path) -> Result<()> {
+    pub fn add(&mut self, path: &Path) {
         if !path.is_dir() {
-            let grade = self.grade(path);
-            self.hand_ins.push(HandIn { path: path.to_owned(), name: file_name(path), grade });
-            return Ok(());
+            let (kind, grade) = self.grade(path);
+            self.hand_ins.push(Entry { path: path.to_owned(), name: file_name(path), grade, kind });
+            return;
         }
-        let name = display_name(path.as_os_str());
-        let Listing { folders, files } = list(path).with_context(|| name.clone())?;
+        let name = format!("{}/", file_name(path));
+        let Some(Listing { folders, files }) = self.open_folder(path, &name) else { return };
         if folders.is_empty() && files.is_empty() {
-            bail!("{name}: this folder contains no hand-ins");
+            self.hand_ins.push(folder_without_hand_in(path, name, NO_HAND_IN));
         }
         self.root = real_path(path);
         self.visited.clear();
@@ -63,7 +76,16 @@ impl<'a> Class<'a> {
         for folder in folders {
             self.add_subfolder(folder, "");
         }
-        Ok(())
+    }
+
+    /// Lists a folder, or records that it is unreadable.
+    fn open_folder(&mut self, path: &Path, name: &str) -> Option<Listing> {
+        let listing = list(path);
+        if let Err(error) = &listing {
+            let reason = format!("this folder cannot be read: {error}");
+            self.hand_ins.push(folder_without_hand_in(path, name.to_owned(), &reason));
+        }
+        listing.ok()
     }
 
     fn add_subfolder(&mut self, path: PathBuf, parent_name: &str) {
@@ -71,24 +93,18 @@ impl<'a> Class<'a> {
         let target = real_path(&path);
         let leads_back = target.starts_with(&self.root) || self.root.starts_with(&target);
         if (path.is_symlink() && leads_back) || self.visited.contains(&target) {
-            self.skipped.push(format!("{name}: following this link would read files twice"));
+            let grade = unreadable("following this link would read files twice");
+            self.skipped.push(Entry { path, name, grade, kind: Kind::Unopened });
             return;
         }
         self.visited.insert(target);
-        let Listing { folders, files } = match list(&path) {
-            Ok(listing) => listing,
-            Err(error) => {
-                let grade = unreadable(format!("this folder cannot be read: {error}"));
-                self.hand_ins.push(HandIn { path, name, grade });
-                return;
-            }
-        };
+        let Some(Listing { folders, files }) = self.open_folder(&path, &name) else { return };
         let hand_ins_before = self.hand_ins.len();
         let skipped_before = self.skipped.len();
         for path in files {
             let file = self.grade_entry(path, &name);
             match reason_to_skip(&file) {
-                Some(reason) => self.skipped.push(format!("{}: {reason}", file.name)),
+                Some(reason) => self.skipped.push(Entry { grade: unreadable(reason), ..file }),
                 None => self.hand_ins.push(file),
             }
         }
@@ -96,24 +112,66 @@ impl<'a> Class<'a> {
             self.add_subfolder(folder, &name);
         }
         if self.hand_ins.len() == hand_ins_before {
-            self.skipped.insert(skipped_before, format!("{name}: this folder has no hand-in"));
+            // The folder probably stands for one student, so its contents become part of its entry.
+            let mut reason = NO_HAND_IN.to_owned();
+            for entry in self.skipped.drain(skipped_before..) {
+                let why = entry.grade.outcome.to_string();
+                reason.extend([" (", &entry.name[name.len()..], ": ", &why, ")"]);
+            }
+            self.skipped.push(folder_without_hand_in(&path, name, &reason));
         }
     }
 
-    fn grade_entry(&self, path: PathBuf, folder_name: &str) -> HandIn {
-        let grade = match path.metadata() {
+    fn grade_entry(&self, path: PathBuf, folder_name: &str) -> Entry {
+        let (kind, grade) = match path.metadata() {
             Ok(metadata) if metadata.is_file() => self.grade(&path),
             // Reading a pipe could wait forever.
-            Ok(_) => unreadable("this is not a regular file".to_owned()),
-            Err(error) => unreadable(format!("cannot be opened: {error}")),
+            Ok(_) => (Kind::Unopened, unreadable("this is not a regular file")),
+            Err(error) => (Kind::Unopened, unreadable(format!("cannot be opened: {error}"))),
         };
-        HandIn { name: format!("{folder_name}{}", file_name(&path)), path, grade }
+        Entry { name: format!("{folder_name}{}", file_name(&path)), path, grade, kind }
     }
 
-    fn grade(&self, path: &Path) -> Grade {
-        match sources::read(path.as_os_str()) {
-            Ok(named_play) => self.exercise.grade(&named_play.play),
-            Err(error) => unreadable(unreadable_reason(path, error)),
+    fn grade(&self, path: &Path) -> (Kind, Grade) {
+        let (kind, grade) = match sources::read_bytes(path.as_os_str()) {
+            Ok(bytes) if bytes.is_empty() => {
+                return (Kind::OtherFile, unreadable("this file is empty"));
+            }
+            Ok(bytes) => self.grade_text(&bytes),
+            Err(error) => {
+                let kind = if error.is::<io::Error>() { Kind::Unopened } else { Kind::OtherFile };
+                (kind, unreadable(format!("{error:#}")))
+            }
+        };
+        if is_archive(path) && matches!(grade.outcome, Judgement::Unreadable(_)) {
+            return (Kind::Unopened, unreadable("this is an archive; unpack it first"));
+        }
+        (kind, grade)
+    }
+
+    /// Bytes that are not UTF-8 are tolerated outside the steps, as in a name that an editor has saved in Windows-1252.
+    fn grade_text(&self, bytes: &[u8]) -> (Kind, Grade) {
+        let text = String::from_utf8_lossy(bytes);
+        let kind = if text.contains("mark hand-in") { Kind::HandIn } else { Kind::OtherFile };
+        let not_utf8 = str::from_utf8(bytes)
+            .err()
+            .map(|_| unreadable("this is not UTF-8: save the file as UTF-8 text"));
+        let play = match parse_bytes(text.as_bytes()) {
+            Ok(play) => play,
+            // For a letter or a picture, a syntax error would not help.
+            Err(error) if error.place == SourcePosition::START => {
+                let reason = "this is not a play; students save one by pressing W during the task";
+                return (kind, unreadable(reason));
+            }
+            Err(error) => return (kind, not_utf8.unwrap_or_else(|| unreadable(error.to_string()))),
+        };
+        let grade = self.exercise.grade(&play);
+        let is_garbled = grade.steps.iter().any(|step| step.contains(char::REPLACEMENT_CHARACTER));
+        let has_goal = play.statements.iter().any(|statement| statement.what.is_goal());
+        match not_utf8 {
+            Some(refusal) if is_garbled => (kind, refusal),
+            _ if has_goal => (Kind::Exercise, grade),
+            _ => (kind, grade),
         }
     }
 }
@@ -146,19 +204,15 @@ fn file_name(path: &Path) -> String {
 }
 
 /// Why a file in a subfolder does not count; `None` if it is a hand-in, or was probably meant as one.
-fn reason_to_skip(file: &HandIn) -> Option<&str> {
+fn reason_to_skip(file: &Entry) -> Option<&str> {
     let Judgement::Unreadable(reason) = &file.grade.outcome else { return None };
-    let path = &file.path;
-    let can_be_opened = path.is_file() && File::open(path).is_ok();
-    if !can_be_opened || is_archive(path) {
-        return if is_named_like_play(path) { None } else { Some(reason) };
+    match file.kind {
+        Kind::HandIn => None,
+        Kind::Exercise => Some("this is an exercise, not a hand-in"),
+        _ if is_named_like_play(&file.path) => None,
+        Kind::OtherFile => Some("this is not a hand-in"),
+        Kind::Unopened | Kind::FolderWithoutHandIn => Some(reason),
     }
-    let text = sources::read_bytes(path.as_os_str()).unwrap_or_default();
-    if parse_bytes(&text).is_ok_and(|play| play.statements.iter().any(|it| it.what.is_goal())) {
-        return Some("this is an exercise, not a hand-in");
-    }
-    let is_damaged = String::from_utf8_lossy(&text).contains("mark hand-in");
-    if is_damaged || is_named_like_play(path) { None } else { Some("this is not a hand-in") }
 }
 
 /// Whether one of the file's extensions is `play`, as in `Ada.PLAY.txt`.
@@ -171,22 +225,15 @@ fn is_archive(path: &Path) -> bool {
     path.is_file() && ARCHIVE_EXTENSIONS.iter().any(|it| extension.eq_ignore_ascii_case(it))
 }
 
-fn unreadable(reason: String) -> Grade {
-    Grade { student: None, outcome: Judgement::Unreadable(reason), steps: Vec::new() }
+fn unreadable(reason: impl Into<String>) -> Grade {
+    Grade { student: None, outcome: Judgement::Unreadable(reason.into()), steps: Vec::new() }
 }
 
-fn unreadable_reason(path: &Path, error: LoadError) -> String {
-    if is_archive(path) {
-        return "this is an archive; unpack it first".to_owned();
-    }
-    // For a letter or a picture, a syntax error would not help.
-    let fails_at_start =
-        error.position.is_none_or(|position| (position.line, position.column) == (1, 1));
-    if fails_at_start && sources::read_bytes(path.as_os_str()).is_ok() {
-        return "this is not a play; students save one by pressing W during the task".to_owned();
-    }
-    match error.position {
-        Some(position) => format!("{position}: {}", error.reason),
-        None => error.reason,
+fn folder_without_hand_in(path: &Path, name: String, reason: &str) -> Entry {
+    Entry {
+        path: path.to_owned(),
+        name,
+        grade: unreadable(reason),
+        kind: Kind::FolderWithoutHandIn,
     }
 }

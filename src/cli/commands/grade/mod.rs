@@ -8,26 +8,28 @@ use crate::cli::output::{self, Output};
 use crate::cli::sources::{self, NamedPlay};
 use anyhow::{Result, anyhow, bail};
 use clap::{Args, ValueHint};
-use class::{Class, HandIn};
+use class::{Class, Entry, Kind};
 use granary::session::course::grading::{Exercise, Grade, Judgement};
 use granary::text::visible;
 use std::collections::{BTreeMap, BTreeSet};
 use std::ffi::OsString;
 use std::path::Path;
+use unicode_width::UnicodeWidthStr;
 
 records! {
     "grade", "The result of a hand-in: reached, not reached, not allowed or unreadable, with the number of actions or the \
-        reason. `same_as` is an earlier file with the same steps.",
+        reason. `same_as` is an earlier file with the same steps. `path` includes the folder that you named. A folder \
+        without a hand-in is unreadable; if it is a subfolder, `skipped` is true and it does not change the exit code.",
     struct GradeLine<'a> {
         file: &'a str, student: Option<&'a str>, verdict: &'a str, actions: Option<usize>, why: Option<String>,
-        same_as: Option<&'a String>,
+        same_as: Option<&'a String>, path: String, skipped: bool,
     }
 }
 
 /// The width of the verdict column.
 const VERDICT_COLUMNS: usize = 11;
 /// Longer names of students and files are not aligned.
-const NAME_COLUMNS_MAX: usize = 30;
+const NAME_COLUMNS_MAX: usize = 80;
 
 #[derive(Args, Debug)]
 pub struct GradeArgs {
@@ -51,25 +53,30 @@ pub fn run(args: &GradeArgs) -> Result<u8> {
     let exercise = Exercise::of(play).map_err(|reason| anyhow!("{name}: {}", visible(&reason)))?;
     let mut class = Class::new(&exercise);
     for file_or_folder in &sources::without_system_files(&args.files) {
-        class.add(Path::new(file_or_folder))?;
+        class.add(Path::new(file_or_folder));
     }
-    let Class { mut hand_ins, skipped, .. } = class;
-    if args.json || hand_ins.is_empty() {
-        for line in &skipped {
-            output::print_error(&format!("skipped {line}"));
+    let Class { mut hand_ins, mut skipped, .. } = class;
+    let folders: BTreeSet<_> =
+        hand_ins.iter().chain(&skipped).map(|entry| entry.path.parent()).collect();
+    // After `grade exercise.play hand-ins/*`, only its folder may tell whose file it is.
+    if !args.json && args.files.len() > 1 && folders.len() > 1 {
+        for entry in hand_ins.iter_mut().chain(&mut skipped) {
+            entry.name = sources::display_name(entry.path.as_os_str());
         }
-    } else {
-        tell_names_apart(&mut hand_ins);
     }
-    if hand_ins.is_empty() {
-        bail!("{}: this folder contains no hand-ins", sources::display_name(&args.files[0]));
+    let has_files = hand_ins.iter().any(|entry| entry.kind != Kind::FolderWithoutHandIn);
+    if !has_files
+        && skipped.is_empty()
+        && let [folder] = &hand_ins[..]
+    {
+        bail!("{}: {}", sources::display_name(folder.path.as_os_str()), folder.grade.outcome);
     }
     let student_width = column_width(hand_ins.iter().map(|hand_in| student_name(&hand_in.grade)));
     let file_width = column_width(hand_ins.iter().map(|hand_in| &hand_in.name));
     let mut out = Output::open();
     let mut first_file_by_steps = BTreeMap::new();
     let mut reached_count = 0;
-    for HandIn { name: file_name, grade, .. } in &hand_ins {
+    for entry @ Entry { name: file_name, grade, .. } in &hand_ins {
         if matches!(grade.outcome, Judgement::Reached(_)) {
             reached_count += 1;
         }
@@ -79,43 +86,52 @@ pub fn run(args: &GradeArgs) -> Result<u8> {
             first_file_by_steps.insert(&grade.steps, file_name);
         }
         if args.json {
-            out.json(&json_line(file_name, grade, same_as));
+            out.json(&GradeLine { same_as, ..record(entry) }.to_json(None));
             continue;
         }
         let verdict = grade.outcome.word();
-        let student = student_name(grade);
+        let student = padded(&student_name(grade), student_width);
+        let file_name = padded(file_name, file_width);
         let suffix = same_as.map(|earlier| format!(", as {earlier}")).unwrap_or_default();
         out.line(&format!(
-            "{verdict:VERDICT_COLUMNS$}  {student:student_width$}  {file_name:file_width$}  {}{suffix}",
+            "{verdict:VERDICT_COLUMNS$}  {student}  {file_name}  {}{suffix}",
             grade.outcome
         ));
     }
+    for entry in &skipped {
+        print_skipped(entry, args.json, &mut out);
+    }
     if !args.json {
-        for line in &skipped {
-            out.line(&format!("{:VERDICT_COLUMNS$}  {line}", "skipped"));
-        }
         let suffix =
             if skipped.is_empty() { String::new() } else { format!(", {} skipped", skipped.len()) };
         out.line(&format!("{reached_count} of {} reached{suffix}", hand_ins.len()));
     }
     out.flush();
+    if !has_files {
+        bail!("found no hand-ins");
+    }
     Ok(if reached_count == hand_ins.len() { SUCCESS } else { FAILED })
 }
 
 /// The width of the longest name that does not exceed [`NAME_COLUMNS_MAX`].
 fn column_width(names: impl Iterator<Item = impl AsRef<str>>) -> usize {
-    let widths = names.map(|name| name.as_ref().chars().count());
+    let widths = names.map(|name| name.as_ref().width());
     widths.filter(|width| *width <= NAME_COLUMNS_MAX).max().unwrap_or(0)
 }
 
-/// Shows the whole path of different files that have the same name, as after `grade exercise.play hand-ins/*`.
-fn tell_names_apart(hand_ins: &mut [HandIn]) {
-    let mut paths_by_name: BTreeMap<_, BTreeSet<_>> = BTreeMap::new();
-    for hand_in in &*hand_ins {
-        paths_by_name.entry(hand_in.name.clone()).or_default().insert(hand_in.path.clone());
-    }
-    for hand_in in hand_ins.iter_mut().filter(|hand_in| paths_by_name[&hand_in.name].len() > 1) {
-        hand_in.name = sources::display_name(hand_in.path.as_os_str());
+fn padded(text: &str, width: usize) -> String {
+    format!("{text}{}", " ".repeat(width.saturating_sub(text.width())))
+}
+
+/// In JSON, only a folder gets a record, since it may stand for a student. Its verdict is one that all readers know.
+fn print_skipped(entry: &Entry, as_json: bool, out: &mut Output) {
+    let line = format!("{}: {}", entry.name, entry.grade.outcome);
+    if !as_json {
+        out.line(&format!("{:VERDICT_COLUMNS$}  {line}", "skipped"));
+    } else if entry.kind == Kind::FolderWithoutHandIn {
+        out.json(&GradeLine { skipped: true, ..record(entry) }.to_json(None));
+    } else {
+        output::print_error(&format!("skipped {line}"));
     }
 }
 
@@ -123,12 +139,13 @@ fn student_name(grade: &Grade) -> String {
     grade.student.as_deref().map_or("?".into(), |name| visible(name).into_owned())
 }
 
-fn json_line(file: &str, grade: &Grade, same_as: Option<&String>) -> String {
+fn record(Entry { name: file, path, grade, .. }: &Entry) -> GradeLine<'_> {
     let (actions, why) = match &grade.outcome {
         Judgement::Reached(actions) => (Some(*actions), None),
         outcome => (None, Some(outcome.to_string())),
     };
     let student = grade.student.as_deref();
     let verdict = grade.outcome.word();
-    GradeLine { file, student, verdict, actions, why, same_as }.to_json(None)
+    let path = sources::display_name(path.as_os_str());
+    GradeLine { file, student, verdict, actions, why, same_as: None, path, skipped: false }
 }
