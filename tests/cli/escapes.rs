@@ -78,12 +78,29 @@ fn escapes_in_a_play_are_printed_as_plain_text() {
 fn escapes_in_error_messages_are_printed_as_plain_text() {
     for case in corpus("escapes").into_iter().step_by(short_or_long(3, 1)) {
         let raw = String::from_utf8_lossy(&case.bytes).into_owned();
-        for play in
-            [raw.clone(), format!("crash {raw}"), format!("cluster 3; expect {}", quoted(&case))]
-        {
+        // A `;` or a line end in the case begins another faulty statement.
+        let crash_errors = match case.name.as_str() {
+            "clipboard" | "clipboard-query" | "link" => 3,
+            "bytes-that-are-no-text"
+            | "c1-osc"
+            | "cr"
+            | "crlf"
+            | "lf"
+            | "query-colour"
+            | "save-restore"
+            | "scroll-region"
+            | "title"
+            | "title-st" => 2,
+            _ => 1,
+        };
+        for (play, lines) in [
+            (raw.clone(), 1),
+            (format!("crash {raw}"), crash_errors),
+            (format!("cluster 3; expect {}", quoted(&case)), 1),
+        ] {
             let ran = run_with(&["run", "-"], play.as_bytes());
             assert!(matches!(ran.code, 0 | 2), "{}: {}", case.name, ran.err);
-            check(&case, &ran, granary::play::syntax_errors(&play).len().max(1));
+            check(&case, &ran, lines);
         }
         let word = word(&case);
         for words in [

@@ -59,7 +59,33 @@ fn a_teachers_own_questions_get_a_sheet_and_an_answer_key() {
     for part in ["* B  s1", "It never asked.", "Make s3 lead.", "Hint: Try t.", "Answers: 1B, 2A"] {
         assert!(key.contains(part), "{part}: {key}");
     }
+    assert!(key.contains("2  Which term?"), "{key}");
     let sheet = run(&["lessons", "--hand-out", &folder.word("My Quiz.play")]).out;
     assert!(sheet.contains("2  Which term?") && !sheet.contains("never asked"), "{sheet}");
     assert_eq!(run(&["lessons", "--guide", &folder.word("w.play")]).code, 2);
+}
+
+#[test]
+fn a_semicolon_that_cuts_a_solution_short_is_pointed_out() {
+    for (solution, code, has_advice) in [
+        ("solve: elect s3; settle", 1, true),
+        ("solve: elect s3; tick; tick\nsolve: settle", 2, true),
+        ("solve: elect s3\nsettle", 1, false),
+        ("solve: elect s3\ntick\nsolve: settle", 2, false),
+    ] {
+        let ran = run_with(&["run", "-"], format!("{EXERCISE}{solution}\n").as_bytes());
+        let text = ran.out + &ran.err;
+        assert_eq!((ran.code, text.contains("a semicolon ends")), (code, has_advice), "{text}");
+    }
+}
+
+#[test]
+fn a_hand_out_omits_the_comments_above_the_solution_and_its_command_is_named() {
+    let task =
+        format!("# Due on Friday.\n{}", EXERCISE.replace("allow elect", "allow elect settle"));
+    let play = format!("{task}# Solution:\n  # elect s3\n\nsolve: elect s3\nsolve: settle\n");
+    assert_eq!(run_with(&["plays", "--hand-out", "-"], play.as_bytes()).out, task);
+    let folder = Folder::with(&[("ex.play", play.as_bytes())]);
+    let sheet = run(&[&folder.word("ex.play"), "--hand-out"]);
+    assert!(sheet.err.contains("`granary-tui plays --hand-out "), "{}", sheet.err);
 }

@@ -77,6 +77,11 @@ fn a_write_with_set_and_answers_on_later_lines_get_advice() {
         ("ask \"Who?\" | \"s1\" | *\"s2\"\n| \"s3\"", "end the line before it with `|`"),
         ("ask \"Who?\"\na) s1\nb) s2", "end the line before it with `|`"),
         ("set pipe@line off", "found `@`"),
+        ("set seed 3", "found `seed`"),
+        ("set nodes 3", "found `nodes`"),
+        ("set timeout 5", "found `timeout`"),
+        ("set latency high", "found `latency`"),
+        ("set title \"Oak\"", "found `title`"),
         ("set los 1", "did you mean `loss`?"),
         ("set loss much", "found `much`"),
     ] {
@@ -90,4 +95,19 @@ fn an_unknown_verb_hides_neither_a_faulty_question_nor_a_wrong_server() {
     let unstarred = "ask \"Who?\" | \"s1\" | \"s2\"\nanswer \"s2\"\n";
     let text = format!("tick\nlinger 5\n{unstarred}{unstarred}crash s7\n");
     assert_eq!(error_lines(&text), [2, 3, 5, 7]);
+}
+
+#[test]
+fn the_advice_for_a_question_follows_the_cause() {
+    let error = |text| parse_play(text).expect_err(text).to_string();
+    let advised = error("ask \"Who?\"\n| \"s1\"");
+    assert!(advised.starts_with(&error("ask \"Who?\"\n")), "{advised}");
+}
+
+#[test]
+fn the_search_for_more_errors_ends_early_in_a_play_that_is_costly_to_parse() {
+    let answers = "answer \"x\"\n".repeat(9);
+    let play = |count| format!("foo\nrepeat {count}: submit x=$i\n{answers}tick soon\n");
+    assert_eq!(error_lines(&play(990)), [1, 12]);
+    assert_eq!(error_lines(&play(99_000)), [1]);
 }

@@ -88,7 +88,12 @@ fn print_exercise(file: &OsStr) -> Result<u8> {
         Some(statement) => usize::try_from(statement.place.line - 1).unwrap_or(usize::MAX),
         None => usize::MAX,
     };
-    let lines: Vec<_> = text.lines().take(lines_before_solution).collect();
+    let mut lines: Vec<_> = text.lines().take(lines_before_solution).collect();
+    if first_solution_step.is_some() {
+        // The comments directly above a solution may give it away.
+        let has_statement = |line: &&str| line.trim_start().starts_with(|c| c != '#');
+        lines.truncate(lines.iter().rposition(has_statement).map_or(0, |index| index + 1));
+    }
     let hand_out = lines.join("\n") + "\n";
     parse_play(&hand_out).map_err(|error| {
         anyhow!("the solution must be on separate lines, below the part that students get: {error}")

@@ -6,6 +6,7 @@ use crate::sim::check::Violation;
 use crate::sim::cluster::{ClusterEvent, ClusterView, EventBuffer, NoEffect, PlanStatus};
 use crate::sim::play::condition::Condition;
 use crate::sim::play::lesson::task;
+use crate::sim::play::parse::CONTINUE_SOLUTION;
 use crate::sim::play::run::Run;
 use crate::sim::play::script::{Failure, Script, ScriptStep};
 use crate::sim::play::statement::{Instruction, Play, Question, SourcePosition, Statement};
@@ -163,19 +164,29 @@ impl<'a> PlayRunner<'a> {
                 });
             }
             if let Some(goal) = self.goal.take_if(|goal| goal.solution_last_index == index) {
-                self.check_reached(&goal)?;
+                let is_line_continued = statements
+                    .get(index + 1)
+                    .is_some_and(|next| next.place.line == statement.place.line);
+                self.check_reached(&goal, is_line_continued)?;
             }
         }
         Ok(())
     }
 
     /// At the end of a goal's model solution: fails unless the goal has been reached, or holds now.
-    fn check_reached(&mut self, goal: &OpenGoal) -> Result<(), StopReason> {
+    fn check_reached(
+        &mut self,
+        goal: &OpenGoal,
+        is_line_continued: bool,
+    ) -> Result<(), StopReason> {
         if !goal.is_reached
             && let Err(unmet) = self.run.evaluate(&goal.condition)
         {
             self.position = goal.position;
-            let message = format!("the model solution does not reach this goal: {unmet}");
+            let mut message = format!("the model solution does not reach this goal: {unmet}");
+            if is_line_continued {
+                message.extend(["; ", CONTINUE_SOLUTION]);
+            }
             return Err(Failure::Unmet(message).into());
         }
         self.script.name_violations(&goal.condition);

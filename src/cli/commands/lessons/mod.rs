@@ -207,7 +207,7 @@ fn parse_shipped(shipped: &ShippedPlay) -> Result<Play> {
     parse_play(shipped.text).map_err(|error| anyhow!("the built-in play {}:{error}", shipped.name))
 }
 
-/// Runs a lesson and prints its numbered texts.
+/// Runs a lesson and prints its numbered texts. In a user's play, only the questions have numbers, as on its worksheet.
 fn print_texts(open_play: OpenPlay, out: &mut Output) {
     let mut simulation = Simulation::open(open_play);
     let mut number = 0;
@@ -221,9 +221,11 @@ fn print_texts(open_play: OpenPlay, out: &mut Output) {
         let index = index.expect("the statement has just run");
         let Some(instruction) = next.what.under(simulation.view().rules()) else { continue };
         let Some(text) = instruction.words() else { continue };
-        number += 1;
+        let is_numbered = open_play.shipped.is_some() || matches!(instruction, Instruction::Ask(_));
+        number += usize::from(is_numbered);
+        let label = if is_numbered { number.to_string() } else { String::new() };
         out.line("");
-        paragraph(&format!("{number:>3}  "), &without_pointing(text), out);
+        paragraph(&format!("{label:>3}  "), &without_pointing(text), out);
         if let Instruction::Ask(question) = instruction {
             print_choices(question, out);
         }

@@ -12,6 +12,7 @@ use granary::play::pointing::without_pointing;
 use granary::play::statement::ANSWER_LETTERS;
 use granary::play::{Instruction, Play, Question};
 use granary::session::Simulation;
+use granary::session::saved::saving::shell_word;
 use granary::session::simulation::OpenPlay;
 use granary::text::visible_bytes;
 
@@ -26,7 +27,14 @@ const NAME_GAP_MIN: usize = 2;
 /// Prints a sheet for each named play that has questions.
 pub fn print(mut plays: Vec<(&str, Play)>) -> Result<u8> {
     let first_name = plays.first().map_or("", |(name, _)| *name);
+    let has_goal = plays.iter().flat_map(|(_, play)| &play.statements).any(|it| it.what.is_goal());
     plays.retain(|(_, play)| has_questions(play));
+    if plays.is_empty() && has_goal {
+        bail!(
+            "{first_name} has no questions; to hand out its task, use `granary-tui plays --hand-out {}`",
+            shell_word(first_name)
+        );
+    }
     if plays.is_empty() {
         bail!("{first_name} has no questions, so there is nothing to hand out");
     }

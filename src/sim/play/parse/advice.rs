@@ -5,27 +5,45 @@ use crate::sim::play::parse_error::{ParseError, ParseErrorKind, printable_word};
 use crate::sim::play::print::value_text;
 use crate::sim::play::settings::SETTINGS;
 use crate::sim::play::statement::SourcePosition;
+use crate::sim::play::verbs::verb_named;
 
 const CONTINUE_QUESTION: &str =
     "to continue a question on the next line, end the line before it with `|`";
+pub(in crate::sim::play) const CONTINUE_SOLUTION: &str =
+    "a semicolon ends `solve:`, so give each step its own `solve:`";
 
 /// Improves the message of an error in this normalized text. Its position stays.
 pub(super) fn advise(text: &str, error: ParseError) -> ParseError {
     let pieces = pieces(text);
     let Some(index) = index_at(&pieces, error.place) else { return error };
+    let with_advice =
+        |advice: &str| ParseError::impossible(error.place, format!("{}; {advice}", error.fault));
+    if pieces[index].position == error.place && follows_cut_solution(&pieces, index) {
+        return with_advice(CONTINUE_SOLUTION);
+    }
     if pieces[index].position == error.place
         && (has_detached_answers(&pieces, index)
             || (index > 0 && has_detached_answers(&pieces, index - 1)))
     {
-        return ParseError::impossible(error.place, CONTINUE_QUESTION);
+        return with_advice(CONTINUE_QUESTION);
     }
     if matches!(error.fault, ParseErrorKind::Unexpected { hint: None, .. })
         && let Some(write) = intended_write(&pieces[index], error.place)
     {
-        let message = format!("{}; to write a value, use `submit {write}`", error.fault);
-        return ParseError::impossible(error.place, message);
+        return with_advice(&format!("to write a value, use `submit {write}`"));
     }
     error
+}
+
+/// Whether the piece at `index` is a `solve:` after a line such as `solve: elect s1; settle`.
+fn follows_cut_solution(pieces: &[Piece<'_>], index: usize) -> bool {
+    let is_solve = |piece: &Piece<'_>| piece.verb().is_some_and(|verb| verb.word == "solve");
+    let [earlier @ .., previous, current] = &pieces[..=index] else { return false };
+    is_solve(current)
+        && !is_solve(previous)
+        && earlier
+            .iter()
+            .any(|piece| piece.position.line == previous.position.line && is_solve(piece))
 }
 
 /// Whether the piece at `index` is part of an `ask`, and what looks like an answer follows that statement.
@@ -45,6 +63,11 @@ fn intended_write(piece: &Piece<'_>, error: SourcePosition) -> Option<String> {
     let (key, value) = arguments.trim_start().split_once([' ', '\t', '='])?;
     let is_setting = SETTINGS.iter().any(|row| row.word.eq_ignore_ascii_case(key));
     if !verb.eq_ignore_ascii_case("set") || is_setting || piece.word_at(error) != key {
+        return None;
+    }
+    // In `set timeout 5`, a longer word with a bare value is more likely a guess at the name of a setting.
+    let has_one_letter = key.chars().filter(|c| c.is_alphabetic()).count() == 1;
+    if !(has_one_letter || value.ends_with('"')) || verb_named(&key.to_lowercase()).is_some() {
         return None;
     }
     let value = value.trim_start_matches([' ', '\t', '=']).trim_matches('"');

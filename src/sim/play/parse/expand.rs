@@ -18,7 +18,7 @@ pub(super) struct Expander<'t> {
     pub(super) scope: Scope,
     pub(super) statements: Vec<Statement>,
     /// The total size of the statements so far.
-    bytes: usize,
+    pub(super) bytes: usize,
     /// The index of the previous statement's first token, if parsing it again would give the same result. A `repeat` of
     /// that one statement then copies it.
     repeatable_start: Option<usize>,

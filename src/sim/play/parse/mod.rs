@@ -28,6 +28,7 @@ use super::token::{Symbol, Token, Tokens, tokens};
 use super::verbs::{Verb, verb_named};
 use crate::raft::text::decode;
 use crate::sim::cluster::settings::Setup;
+pub(super) use advice::CONTINUE_SOLUTION;
 use cursor::Cursor;
 pub(super) use expand::read_statement;
 use expand::{Expander, fill_slots, lowercased};
@@ -48,13 +49,20 @@ pub fn parse_play(text: &str) -> Result<Play, ParseError> {
 pub fn parse_play_with_defaults(text: &str, defaults: &Setup) -> Result<Play, ParseError> {
     check_size(text.len())?;
     let normalized = normalize(text);
-    parse_normalized(&normalized, defaults).map_err(|error| with_advice(text, &normalized, error))
+    parse_normalized(&normalized, defaults, &mut 0)
+        .map_err(|error| with_advice(text, &normalized, error))
 }
 
-fn parse_normalized(text: &str, defaults: &Setup) -> Result<Play, ParseError> {
+/// Adds the size of the text and of its expanded statements to `bytes_read`.
+fn parse_normalized(
+    text: &str,
+    defaults: &Setup,
+    bytes_read: &mut usize,
+) -> Result<Play, ParseError> {
+    *bytes_read += text.len();
     let tokens = tokens(text);
     let outline = outline(&tokens);
-    let result = read_play(text, &tokens, &outline, defaults);
+    let result = read_play(text, &tokens, &outline, defaults, bytes_read);
     earliest_error(result, outline.error)
 }
 
@@ -68,9 +76,11 @@ fn read_play(
     tokens: &Tokens<'_>,
     outline: &Outline,
     defaults: &Setup,
+    bytes_read: &mut usize,
 ) -> Result<Play, ParseError> {
     let (mut header, body) = read_header(&tokens.list, outline, defaults)?;
-    let statements = read_statements(tokens, body, header.scope(), outline.is_complete())?;
+    let statements =
+        read_statements(tokens, body, header.scope(), outline.is_complete(), bytes_read)?;
     header.infer_behaviour(text);
     Ok(Play { title: header.title, about: header.about, setup: header.setup, statements })
 }
@@ -116,7 +126,7 @@ pub(crate) fn parse_line_from(
     let tokens = tokens(&text);
     let outline = outline(&tokens);
     let scope = Scope { source, ..Scope::new(setup.nodes, names.clone()) };
-    let result = read_statements(&tokens, &outline.items, scope, outline.is_complete());
+    let result = read_statements(&tokens, &outline.items, scope, outline.is_complete(), &mut 0);
     earliest_error(result, outline.error)
 }
 
@@ -142,9 +152,11 @@ fn read_statements(
     items: &[OutlineItem],
     scope: Scope,
     is_complete: bool,
+    bytes_read: &mut usize,
 ) -> Result<Vec<Statement>, ParseError> {
     let mut expander = Expander::new(&tokens.list, scope);
     let syntax_error = expander.expand(items, None).err();
+    *bytes_read += expander.bytes;
     let has_all_statements = is_complete && syntax_error.is_none();
     let order_result = lesson::check_order(&expander.statements, has_all_statements);
     earliest_error(order_result, syntax_error)?;

@@ -16,6 +16,8 @@ use std::ops::Range;
 const ERRORS_MAX: usize = 10;
 /// How often the text is parsed at most. Errors that are not reported take a round too.
 const ROUNDS_MAX: usize = 100;
+/// No further round begins once all rounds together have read this much, including repetitions.
+const BYTES_READ_MAX: usize = 4 << 20;
 
 /// For each group of verbs: the verbs whose statements may be out of place without one of them.
 const DEPENDENTS: [(&[&str], &[&str]); 4] = [
@@ -38,7 +40,8 @@ pub fn syntax_errors(text: &str) -> Vec<ParseError> {
     let mut is_removed = vec![false; pieces.len()];
     let mut doubts = Doubts::default();
     let mut errors = Vec::new();
-    let mut result = parse_normalized(&normalized, &Setup::default());
+    let mut bytes_read = 0;
+    let mut result = parse_normalized(&normalized, &Setup::default(), &mut bytes_read);
     for _ in 0..rounds {
         let Err(error) = result else { break };
         let Some(index) = index_at(&pieces, error.place).filter(|_| !is_over_limit(&error)) else {
@@ -47,7 +50,8 @@ pub fn syntax_errors(text: &str) -> Vec<ParseError> {
         };
         let statement = intended_statement(&pieces, index);
         is_removed[statement.clone()].fill(true);
-        result = parse_normalized(&blank_out(&normalized, &pieces, &is_removed), &Setup::default());
+        let rest = blank_out(&normalized, &pieces, &is_removed);
+        result = parse_normalized(&rest, &Setup::default(), &mut bytes_read);
         // Only a missing `end` belongs to no statement, and so outlasts the removal.
         if result.as_ref().is_err_and(|next| *next == error) {
             if !doubts.verbs.contains("end") {
@@ -60,7 +64,7 @@ pub fn syntax_errors(text: &str) -> Vec<ParseError> {
         {
             errors.push(error);
         }
-        if errors.len() == ERRORS_MAX {
+        if errors.len() == ERRORS_MAX || bytes_read > BYTES_READ_MAX {
             break;
         }
         let is_in_header = pieces[..statement.start]
@@ -104,7 +108,7 @@ fn intended_statement(pieces: &[Piece<'_>], index: usize) -> Range<usize> {
 fn is_malformed_question(statement: &[Piece<'_>]) -> bool {
     let lines: Vec<_> = statement.iter().map(|piece| piece.text).chain(["answer \"\""]).collect();
     statement[0].verb().is_some_and(|verb| verb.word == "ask")
-        && parse_normalized(&lines.join("\n"), &Setup::default()).is_err()
+        && parse_normalized(&lines.join("\n"), &Setup::default(), &mut 0).is_err()
 }
 
 /// Replaces the removed pieces with spaces, so that all positions stay the same.
