@@ -118,7 +118,7 @@ impl At {
 impl Simulation {
     /// Starts going to a moment of the open play; [`Self::continue_opening`] does the work.
     pub fn open_at(&mut self, at: At) {
-        // A recording that was made into a lesson is not narrated, which would hide its questions and tasks.
+        // Automatic captions would hide questions and tasks, so a recording that has any gets no captions.
         let at = if at == At::StartWithStory && self.is_lesson() { At::Start } else { at };
         self.player.opening = Some(Box::new(Opening::At(at)));
     }
@@ -173,7 +173,7 @@ impl Simulation {
             Opening::At(At::EndWithStory) => self.prepare_narration(self.history.here()),
             _ => Ok(()),
         };
-        // No file has the place in a reloaded play, so its session is still to be written.
+        // After a reload, the session's file still holds the old version of the play, so it must be written again.
         if !matches!(*opening, Opening::Again(_)) {
             self.mark_as_written();
         }

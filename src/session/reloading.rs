@@ -11,7 +11,7 @@ use crate::sim::play::lesson::asked;
 use crate::sim::play::print::statement_text;
 use std::collections::{BTreeMap, BTreeSet};
 
-/// Tells the contents of a file from its earlier ones. Its size and time of change may both stay the same.
+/// A checksum of a file's contents. It detects edits that change neither the size nor the modification time.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub(crate) struct Version(u32);
 
@@ -29,6 +29,13 @@ pub(crate) struct PlayFile {
     pub(crate) opened: Version,
     /// The latest version that the user knows of; `None` for a missing or empty file.
     pub(crate) noticed: Option<Version>,
+}
+
+impl PlayFile {
+    /// Whether the file is known to differ from the open play.
+    pub(crate) fn has_changed(&self) -> bool {
+        self.noticed.unwrap_or_else(|| Version::of(b"")) != self.opened
+    }
 }
 
 /// Notes that the open play was read from this file with this text, so that the window reloads it when it changes.
@@ -101,7 +108,7 @@ fn is_answer_to(simulation: &Simulation, page: Page, question: usize) -> bool {
     matches!(page, Page::Text(index) if asked(simulation.statements(), index) == Some(question))
 }
 
-/// The way of a reloaded play to the user's place.
+/// The state of running a reloaded play up to where the user was in its old version.
 #[derive(Clone, Debug)]
 pub(super) struct Reopening {
     /// How many statements to run.

@@ -338,7 +338,10 @@ fn the_window_asks_before_a_hand_in_replaces_a_solved_one_or_another_file() {
     pty.press("W\r");
     pty.wait_for("saved ada.play: goal reached");
     let solved = hand_in();
-    pty.press("RW\r");
+    let mut pty = opened_in(&folder, "exec \"$0\" task.play");
+    pty.press("\x1b[6~\x1b[6~");
+    pty.wait_for("Make s3 the leader");
+    pty.press("WAda\r");
     pty.wait_for("ada.play has a better answer");
     assert_eq!(hand_in(), solved);
     pty.press("Ada\r");

@@ -165,3 +165,13 @@ fn a_window_sleeps_again_once_it_has_left_the_file() {
     super::sleeps_and_ends(desk.pty);
     super::sleeps_and_ends(Pty::opened(&["figure-7"]));
 }
+
+#[test]
+fn the_header_marks_an_old_version_until_it_is_replaced() {
+    let mut desk = Desk::at_birch();
+    desk.save("elct s1").sees(&["not reloaded"]).press("n").sees(&["Cedar.", "OLD VERSION"]);
+    desk.save(&PLAY.replace("Cedar", "Cherry")).sees(&["Cherry."]);
+    assert!(!desk.pty.shown().contains("OLD VERSION"));
+    desk.press(":tick 17\r").sees(&["tick   17"]).save(PLAY).sees(&["type :reload"]);
+    desk.press(":tick\r").sees(&["tick   18", "OLD VERSION"]);
+}

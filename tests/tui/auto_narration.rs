@@ -187,14 +187,17 @@ fn a_saved_play_keeps_its_chapters_and_stores() {
         play.lines().filter(is_text).collect::<Vec<_>>()
     );
     let (_, rest) = saved.split_once('\n').expect("it has lines");
-    assert!(rest.starts_with("# That first line turns automatic captions on."), "{saved}");
+    assert!(rest.starts_with("# Delete the line above to turn automatic captions off."), "{saved}");
     assert!(is_saved_run(saved.as_bytes()) && !is_saved_run(rest.as_bytes()));
 }
 
 #[test]
 fn a_student_who_saves_before_the_task_is_told_that_this_is_no_hand_in() {
     let mut window =
-        TestWindow::playing("cluster 3\ngoal leader s3 \"Make s3 lead.\"\nallow elect\n");
+        TestWindow::playing("cluster 3\ntick\ngoal leader s3 \"Make s3 lead.\"\nallow elect\n");
     window.keys("t").app.saved("mine.play", Ok(()));
-    window.sees("not a hand-in: n leads to the task").keys("n n").sees("Make s3 lead.");
+    window
+        .sees("saved mine.play, but it is not a hand-in: press n to reach the task")
+        .keys("n n")
+        .sees("Make s3 lead.");
 }

@@ -9,6 +9,7 @@ mod extreme_input;
 mod find;
 pub mod frame_text;
 mod giveaways;
+mod hand_ins;
 mod input;
 mod keyboards;
 mod keymap;

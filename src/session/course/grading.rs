@@ -319,6 +319,13 @@ impl Simulation {
         goal.is_some() && goal == self.statements().iter().position(is_goal)
     }
 
+    /// Whether the open play is a student's hand-in.
+    pub(crate) fn is_hand_in(&self) -> bool {
+        let statements = self.statements();
+        statements.iter().any(|statement| is_mark(statement, HAND_IN))
+            && !statements.iter().any(|statement| statement.what.is_goal())
+    }
+
     /// Compares how far two hand-ins have got. Returns `None` unless both are one student's, unedited, and for the
     /// open exercise.
     pub(crate) fn compare_hand_ins(&self, first: &str, second: &str) -> Option<Ordering> {

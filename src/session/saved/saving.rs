@@ -30,8 +30,7 @@ pub use crate::session::old_names::saved_saving::*;
 /// The first bytes of a saved run, and of one that a search or a test found.
 pub(in crate::session) const SAVED_RUN_PREFIX: &str = "# Saved by granary-tui: what was done";
 pub(in crate::session) const FOUND_RUN_PREFIX: &str = "# Found by granary-tui";
-const CAPTIONS_COMMENT: &str =
-    "# That first line turns automatic captions on. Delete it to show only your own notes.\n";
+const CAPTIONS_COMMENT: &str = "# Delete the line above to turn automatic captions off.\n";
 const COMMAND_PREFIX: &str = "granary-tui --do ";
 /// The longest command that is offered, in bytes: what shells, chats and readers can still handle.
 pub const LINE_BYTES_MAX: usize = 2000;

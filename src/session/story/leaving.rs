@@ -39,6 +39,7 @@ impl Simulation {
         is_in_story
             && !self.is_retold()
             && self.goal_index().is_none()
+            && self.goal_ahead().is_none()
             && self.can_return_to_story()
     }
 
@@ -83,8 +84,11 @@ impl Simulation {
     }
 
     /// Lets the servers act on their own if the person's next action leaves the story. Returns whether that took any
-    /// actions, which are then undone together with the person's.
+    /// actions, which are then undone together with the person's. Just before a hand-out's task, starts that task instead.
     pub(in crate::session) fn leave_story(&mut self) -> bool {
+        if let Some(goal) = self.goal_ahead() {
+            self.go_on_after(goal);
+        }
         if !self.would_leave_story() {
             return false;
         }

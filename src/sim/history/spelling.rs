@@ -150,7 +150,8 @@ impl History {
                     let kv = statement.is_some_and(|it| shows_stores_below(&it.what, text));
                     Instruction::Note(Text { words: Arc::clone(text), kv })
                 }
-                // Any statement stands for its chapter, whose own line may be on a branch that `back` has left.
+                // After a `back`, the `chapter` line itself may be on another branch. So it is written at the first of
+                // its statements that is on this path.
                 Remark::Played(position) if with_notes => {
                     let chapter = chapters.range(..*position).next_back();
                     let Some(new) = chapter.filter(|_| chapter > last_chapter) else { continue };

@@ -41,6 +41,9 @@ impl App {
         diagrams::show_diagram_of_figure(&simulation, &mut ui);
         ui.restore_focus(&simulation.saved_focus, 0);
         Self::say_how_to_advance_play(&simulation, &mut ui);
+        if simulation.is_hand_in() {
+            ui.warn("a hand-in has no task: to work on it, open the exercise or use --last");
+        }
         let pending_logs = PendingLogs::of_saved_run(&simulation);
         // For the user's own logs, the Answers pane reports this. A warning would also give away hidden answers.
         if pending_logs.is_none()
@@ -62,7 +65,6 @@ impl App {
             last_key: None,
             layout: Layout::default(),
             request: LoopRequest::Nothing,
-            is_reload_requested: false,
         };
         app.show_text();
         app.resume_stepping();

@@ -32,8 +32,6 @@ pub struct App {
     pub(crate) layout: Layout,
     /// The last input's request to the event loop.
     pub(crate) request: LoopRequest,
-    /// The file that [`LoopRequest::Open`] names is a new version of the open play.
-    pub(crate) is_reload_requested: bool,
 }
 
 /// A simulation with its UI state.

@@ -120,7 +120,7 @@ impl Prompt {
             may_write_over: None,
         };
         prompt.insert(text);
-        if kind == LineKind::Save {
+        if matches!(kind, LineKind::Save | LineKind::Student) {
             prompt.suggested_from = Some(0);
         }
         prompt

@@ -49,6 +49,32 @@ impl Simulation {
         if has_begun && is_students_turn { Some(goal) } else { None }
     }
 
+    /// The index of a hand-out's goal, if nothing happens between this moment and it. An action here starts that task.
+    pub(crate) fn goal_ahead(&self) -> Option<usize> {
+        use Instruction::{Chapter, Expect, Mark, Note};
+        if !self.is_in_play() || self.player.is_running_play() {
+            return None;
+        }
+        let statements = self.statements();
+        let next = (self.story.position()..statements.len()).find(|index| {
+            !matches!(statements[*index].what, Note(_) | Chapter(..) | Mark(_) | Expect(_))
+        })?;
+        lesson::task(statements, next)?.solution.is_empty().then_some(next)
+    }
+
+    /// A copy of the session where the current task was last solved, if the present attempt has no answer.
+    pub(crate) fn earlier_solved_attempt(&self) -> Option<Self> {
+        let goal = self.goal_index()?;
+        if self.moment_of_success().is_some() || self.claims_impossible() {
+            return None;
+        }
+        self.student.goal_moments.iter().rev().find_map(|moment| {
+            let mut attempt = self.clone();
+            attempt.go_to(*moment).ok()?;
+            (attempt.goal_index() == Some(goal) && attempt.is_at_goal()).then_some(attempt)
+        })
+    }
+
     /// The current task.
     pub fn task(&self) -> Option<Task<'_>> {
         lesson::task(self.statements(), self.goal_index()?)
@@ -168,6 +194,10 @@ impl Simulation {
 
     /// Why the task does not allow `next`, after the actions `before` it on the same line.
     pub fn refusal(&self, before: &[Action], next: &Action) -> Option<ActionNotAllowed> {
+        if let Some(goal) = self.goal_ahead() {
+            let task = lesson::task(self.statements(), goal)?;
+            return task.refuses(before, next, self.view().node_count() as u64);
+        }
         // Once the text after the task has been shown, further actions are no part of the task.
         if self
             .student

@@ -20,7 +20,8 @@ impl App {
     }
 
     pub(in crate::tui::app) fn check_chaos(&self) -> Result<(), String> {
-        if let Some(reason) = chaos_obstacle(&self.view()) {
+        let before_task = self.simulation.goal_ahead().map(|_| "just before a task");
+        if let Some(reason) = chaos_obstacle(&self.view()).or(before_task) {
             return Err(format!("chaos is not available {reason}"));
         }
         Ok(())

@@ -177,7 +177,8 @@ impl App {
     pub fn save_hand_in(&mut self, input: &str) -> Result<(), String> {
         let student = input.trim();
         let name = hand_in_file(student)?;
-        let text = self.simulation.hand_in(student);
+        let solved = self.simulation.earlier_solved_attempt();
+        let text = solved.as_ref().unwrap_or(&self.simulation).hand_in(student);
         let text = text.ok_or("this is too long for a hand-in: R begins the task again")?;
         let overwrite = self.is_overwrite_confirmed(&name);
         student.clone_into(&mut self.ui.preferences.student);
@@ -197,6 +198,9 @@ impl App {
                 format!("goal reached, {}", words::actions(actions))
             }
             _ if self.simulation.claims_impossible() => "you say that it cannot be done".to_owned(),
+            _ if self.simulation.earlier_solved_attempt().is_some() => {
+                "your earlier attempt, which reached the goal".to_owned()
+            }
             _ => "the goal is not reached yet".to_owned(),
         })
     }
@@ -246,7 +250,7 @@ impl App {
         {
             format!("saved {name}: {summary}")
         } else if self.simulation.play().is_some_and(|(open, _)| is_hand_out(&open.play)) {
-            format!("not a hand-in: n leads to the task; saved as {name}")
+            format!("saved {name}, but it is not a hand-in: press n to reach the task")
         } else if self.ui.preferences.in_browser {
             format!("saved as {name}; to open it, drop it on this page")
         } else if self.simulation.history().tree().branch_count() > 1 {

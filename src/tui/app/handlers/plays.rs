@@ -305,9 +305,9 @@ impl App {
     }
 
     /// Switches to the run loaded from a file, and sets the current one aside. On failure, reopens the prompt with the
-    /// error.
+    /// error. The open play's own file is reloaded instead.
     pub fn opened(&mut self, name: &str, result: Result<Simulation, String>) {
-        if std::mem::take(&mut self.is_reload_requested) {
+        if self.file_to_reload() == Ok(name) {
             self.reload(result);
             return;
         }

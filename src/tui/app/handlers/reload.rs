@@ -30,7 +30,6 @@ impl App {
 
     pub(in crate::tui::app) fn request_reload(&mut self) -> Result<(), String> {
         self.ask_loop(LoopRequest::Open(self.file_to_reload()?.to_owned()));
-        self.is_reload_requested = true;
         Ok(())
     }
 
@@ -81,7 +80,7 @@ impl App {
         let mut simulation = match result {
             Ok(simulation) if reloading::file_of(&simulation).is_some() => simulation,
             Ok(_) => {
-                self.ui.warn(format!("not reloaded: {name} is no longer the file of a play"));
+                self.ui.warn(format!("not reloaded: {name} no longer contains a play"));
                 return;
             }
             Err(error) => {
@@ -100,7 +99,7 @@ impl App {
         let mut message = format!("reloaded {name}");
         if self.has_own_work() {
             self.switch_to(simulation);
-            message.push_str("; u at its start goes back to your run");
+            message.push_str("; to return to your run, go to the play's start and press u");
         } else {
             // Otherwise every save would push an older session out of the reach of `--last`.
             simulation.journal.file = self.simulation.journal.file;

@@ -54,7 +54,9 @@ impl App {
         if command.asks() && self.view().playing_as.is_some() {
             return Err(ONLY_OWN.to_owned());
         }
-        if matches!(command, WindowCommand::Find(_)) && matches!(page, Some(Page::Task(_))) {
+        let is_at_task =
+            matches!(page, Some(Page::Task(_))) || self.simulation.goal_ahead().is_some();
+        if matches!(command, WindowCommand::Find(_)) && is_at_task {
             return Err("in a task you find the path yourself; ? has a hint".to_owned());
         }
         Ok(())

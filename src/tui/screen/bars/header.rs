@@ -1,6 +1,7 @@
 //! Header line: the clock, the leader, connectivity and safety, each in a fixed column.
 
 use crate::raft::ids::NodeSet;
+use crate::session::reloading::{self, PlayFile};
 use crate::sim::cluster::NodeView;
 use crate::tui::context::words::{self, split_in_short, stale_badge};
 use crate::tui::context::{ServerStatus, View};
@@ -30,7 +31,10 @@ const TICK_WIDTH_MAX: u16 = 7;
 
 pub fn draw(view: &View<'_>, area: Rect, buffer: &mut Buffer) {
     let theme = view.theme;
-    let safety = safety_field(view, area.width);
+    let mut safety = safety_field(view, area.width);
+    if reloading::file_of(view.simulation).is_some_and(PlayFile::has_changed) {
+        safety.spans.splice(..0, [Span::styled(" OLD VERSION ", theme.ask()), Span::raw(" ")]);
+    }
     let left_width = area.width.saturating_sub(cells(safety.width()) + 1);
     let mut pen = Pen::on(buffer, Rect { width: left_width, ..area }, 0, theme);
     let mut name_width = 0;
