@@ -1,6 +1,6 @@
 //! Draws a list in columns, one screenful at a time.
 
-use super::{Sheet, SheetRow};
+use super::{ListLayout, Sheet, SheetRow};
 use crate::tui::toolkit::pen::{Pen, cells, columns};
 use crate::tui::toolkit::theme::Theme;
 use ratatui::buffer::Buffer;
@@ -22,7 +22,7 @@ impl ColumnPage {
     pub(super) fn of(sheet: &Sheet, inner: Rect, cursor: usize) -> Option<Self> {
         let count = inner.width / COLUMN_WIDTH_MIN;
         let height = inner.height.saturating_sub(sheet.description_height(inner));
-        if !sheet.has_columns || count < 2 || height == 0 {
+        if sheet.list_layout != ListLayout::Columns || count < 2 || height == 0 {
             return None;
         }
         let capacity = usize::from(count) * usize::from(height);

@@ -50,10 +50,17 @@ pub struct Sheet {
     pub(crate) description: Option<String>,
     /// It has a bar in the margin, as for the texts of a play.
     pub(crate) has_bar: bool,
+    pub(crate) list_layout: ListLayout,
+}
+
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub(crate) enum ListLayout {
+    #[default]
+    Plain,
     /// The description never needs more than two lines.
-    pub(crate) has_short_description: bool,
-    /// A list of groups and items that is drawn in columns, if several fit.
-    pub(crate) has_columns: bool,
+    ShortDescription,
+    /// The groups and items are drawn in columns, if several fit.
+    Columns,
 }
 
 #[derive(Clone, Debug)]
@@ -293,7 +300,7 @@ impl Sheet {
         if !self.is_list() || inner.height < DESCRIBED_LIST_HEIGHT_MIN {
             0
         } else if inner.height < TALL_LIST_HEIGHT_MIN
-            || self.has_short_description
+            || self.list_layout == ListLayout::ShortDescription
             || inner.width >= FULL_WIDTH_MIN
         {
             3

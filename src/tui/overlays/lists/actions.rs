@@ -10,7 +10,7 @@ use crate::sim::cluster::action::{MessageFilter, NetworkAction};
 use crate::sim::cluster::{Action, ClusterView, NodeView};
 use crate::sim::play::print::{action_text, value_text};
 use crate::sim::play::verbs::{Verb, verb_named};
-use crate::tui::context::sheet::{Sheet, SheetRow};
+use crate::tui::context::sheet::{ListLayout, Sheet, SheetRow};
 use crate::tui::context::store_keys::newest_keys;
 use crate::tui::context::{PLAIN, PaneRow, View, keymap, words};
 use crate::tui::state::{Mode, Pane, SERVERS_MAX, modes};
@@ -408,7 +408,7 @@ fn sheet(view: &View<'_>) -> Sheet {
         caption: subject,
         rows: rows.into_iter().map(MenuRow::into_sheet_row).collect(),
         description: Some(description),
-        has_short_description: true,
+        list_layout: ListLayout::ShortDescription,
         ..Sheet::titled("Actions")
     }
 }

@@ -4,7 +4,7 @@ use crate::session::course::figures;
 use crate::session::course::progress::OldQuestion;
 use crate::session::{CHALLENGES, ShippedPlay, Texts};
 use crate::tui::context::play_titles::{GROUPS, ListedPlay, title_of};
-use crate::tui::context::sheet::{Sheet, SheetRow};
+use crate::tui::context::sheet::{ListLayout, Sheet, SheetRow};
 use crate::tui::context::{PLAIN, PaneRow, View};
 use crate::tui::state::{Mode, Pane, Ui, modes};
 
@@ -70,7 +70,7 @@ fn sheet(view: &View<'_>) -> Sheet {
     Sheet {
         rows: rows.collect(),
         description: Some(description),
-        has_columns: true,
+        list_layout: ListLayout::Columns,
         ..Sheet::titled("Lessons and plays")
     }
 }
