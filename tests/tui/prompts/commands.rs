@@ -254,12 +254,33 @@ fn a_wish_in_everyday_words_gets_a_line_that_runs() {
         ("crash s2", "reboot 2", "restart s2"),
         ("flush", "slow s1 s2", "hold s1->s2, set delay 3"),
         ("flush", "delay s3 s2 200ms", "hold s3->s2, set delay 3"),
+        ("flush", "random faults", "chaos on"),
         ("flush", "slow down s3", "hold *->s3, set delay 3"),
     ] {
         assert_eq!(follow_advice(setup, line, "").join(", "), offers, "{line}");
     }
     assert_refused(":", &[("reboot s8", "there is no s8"), ("make s1 leader", "already")]);
     elected(5).line("show log s2").sees("Esc, then 2 Enter").keys("Esc 2 Enter").sees("votedFor");
+}
+
+#[test]
+fn a_wish_with_an_unknown_word_gets_no_advice_about_a_server() {
+    for (line, wrong_advice) in [
+        ("show figure 8", "s8"),
+        ("show figure 8", "press Esc"),
+        ("make s2 not leader", "election"),
+        ("show entry 2", "s2"),
+        ("show term 3", "s3"),
+        ("reset timer s2", "restart s2"),
+        ("reset log s2", "restart s2"),
+        ("make s2 not leader", "elect s2"),
+        ("slow disk s2", "hold"),
+        ("random faults off", "chaos on"),
+    ] {
+        let mut window = elected(5);
+        let refusal = window.line(line).app.ui.prompt.as_ref().expect(line).error();
+        assert!(!refusal.contains(wrong_advice), "{line}: {refusal}");
+    }
 }
 
 #[test]

@@ -149,7 +149,7 @@ impl App {
     /// Refuses an unknown first word, and suggests a key or a similar verb.
     fn describe_unknown(&self, text: &str) -> Option<String> {
         let view = self.view();
-        let (word, _) = first_word(text);
+        let (word, rest) = first_word(text);
         if text.trim_start_matches(['+', '-']).parse::<u64>().is_ok() {
             return Some(format!("to move in time, type `goto {text}`"));
         }
@@ -159,8 +159,12 @@ impl App {
         }
         let resembles_no_verb =
             !word.eq_ignore_ascii_case("cluster") && window_verbs::nearest_verb(word).is_none();
-        let key = help::key_named(word, &view)
-            .or_else(|| help::key_described_by(word, &view).filter(|_| resembles_no_verb));
+        // A verb such as `show` describes many keys, so the other words must fit too.
+        let fits = |sentence: &str| rest.split_whitespace().all(|it| is_one_of(it, sentence));
+        let key = help::key_named(word, &view).or_else(|| {
+            help::key_described_by(word, &view)
+                .filter(|key| resembles_no_verb && fits(key.sentence))
+        });
         let server = text
             .split(' ')
             .filter_map(node_word)

@@ -12,6 +12,11 @@ const REBOOT_VERBS: &str = "reboot bounce reset";
 const INSPECTION_VERBS: &str =
     "show print inspect view display describe dump cat log state status info details";
 const DELAY_VERBS: &str = "slow slowdown throttle delay lag latency";
+/// Words that may stand around a server without changing the wish.
+const FILLER: &str = "the a of to for me now please server node";
+const ELECTION_FILLER: &str = "leader lead candidate be become as new";
+const INSPECTION_FILLER: &str = "log logs state status info details about on";
+const DELAY_FILLER: &str = "down link messages between and by tick ticks ms";
 
 impl App {
     /// What to type instead of a line that was refused. `None` if its meaning is not clear.
@@ -24,13 +29,23 @@ impl App {
         let has_any = |words| line.split(' ').any(|word| is_one_of(word, words));
         let is_delay = is_one_of(verb, DELAY_VERBS) && !line.contains('>');
         let is_election = is_one_of(verb, ELECTION_VERBS) && has_any("leader lead candidate");
+        if is_one_of(verb, "random inject") && is_one_of(rest, "faults failures crashes") {
+            return Some("did you mean `chaos on`?".to_owned());
+        }
         // In `delay 3` the number is no server, and neither is `leader` in `make s2 leader`.
+        let is_filler = |word: &str| {
+            is_one_of(word, FILLER)
+                || (is_election && is_one_of(word, ELECTION_FILLER))
+                || (is_one_of(verb, INSPECTION_VERBS) && is_one_of(word, INSPECTION_FILLER))
+                || (is_delay
+                    && (is_one_of(word, DELAY_FILLER) || is_number(word) || is_duration(word)))
+        };
+        // Any other word may change the meaning, as in `show entry 2`.
         let servers: Vec<NodeId> = rest
             .split([' ', ','])
-            .filter(|word| !is_delay || word.starts_with(char::is_alphabetic))
-            .filter_map(typed_server::parse)
-            .filter_map(|it| typed_server::resolve(it, view.leader().filter(|_| !is_election)))
-            .collect();
+            .filter(|word| !word.is_empty() && !is_filler(word))
+            .map(|word| typed_server::resolve(typed_server::parse(word)?, view.leader()))
+            .collect::<Option<_>>()?;
         let is_up = |server| view.node(server).is_some_and(NodeView::is_up);
         let advice = match servers[..] {
             [server] if is_election && view.leader() == Some(server) => {
