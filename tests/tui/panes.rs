@@ -109,6 +109,17 @@ fn the_store_table_groups_the_servers_if_their_columns_are_too_narrow() {
 }
 
 #[test]
+fn the_store_table_prefers_columns_and_keeps_applied_without_them() {
+    let mut window = diverged(5).sized(120, 30);
+    assert_has(&mut window, Pane::Store, "s1 s2-5 applied");
+    window.line("submit s2 pet=cat; tick 2");
+    let columns = "s1 s2 s3-5 applied #6 #9 #8 city paris oslo oslo pet · cat ·";
+    assert_has(&mut window, Pane::Store, columns);
+    window.line("settle; submit s2 pet=hippopotamus; tick 2");
+    assert_has(&mut window, Pane::Store, "applied s1 #6 s2 #10 s3-5 #9 city s1 paris s2-5 oslo");
+}
+
+#[test]
 fn values_that_differ_are_never_shortened_to_the_same_text() {
     for pattern in ["2026-12-2?".to_owned(), format!("{URL}?"), format!("{URL}?{URL}")] {
         let [old, new] =

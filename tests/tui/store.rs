@@ -158,3 +158,16 @@ fn a_lesson_shows_one_store_pane_with_all_keys() {
         }
     }
 }
+
+#[test]
+fn the_strip_says_that_hidden_keys_differ() {
+    for (write, heading) in [
+        ("del y", "│ +2 differ"),
+        ("y=7", "│ +2 (1 ≠)"),
+        ("z=1", "│ +3, 2 differ"),
+        ("x=5", "│ +2 keys"),
+    ] {
+        let line = format!("{SPLIT}; submit s3 {write}; submit s3 name=alice; settle");
+        ends(&mut after(5, (80, 24), &line), "role", heading);
+    }
+}

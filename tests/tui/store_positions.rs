@@ -59,7 +59,7 @@ fn abridges(shown: &str, real: &str) -> bool {
 /// The number in `+3 keys` or `+3`, or 0 if there is none.
 fn hidden_count(text: &str) -> usize {
     let counter = text.rsplit_once('+').map(|(_, it)| it).filter(|it| !it.contains("value"));
-    counter.map_or(0, |it| it.split(' ').next().unwrap().parse().unwrap())
+    counter.map_or(0, |it| it.split([' ', ',', '≠', '!']).next().unwrap().parse().unwrap())
 }
 
 struct Reader<'a> {
@@ -96,7 +96,7 @@ impl<'a> Reader<'a> {
             return self.cluster.nodes().map(|node| node.id().0).collect();
         }
         let number = |it: &str| it.parse::<u64>().expect(&self.screen);
-        let runs = label.split([' ', ',']).map(|run| run.trim_start_matches('s'));
+        let runs = label.strip_prefix('s').expect(&self.screen).split(',');
         let ends = runs.map(|run| run.split_once('-').unwrap_or((run, run)));
         ends.flat_map(|(first, last)| number(first)..=number(last)).collect()
     }
@@ -152,23 +152,32 @@ impl<'a> Reader<'a> {
         edges.push(applied.len());
         let mut keys: Vec<_> =
             rows[2..].iter().map(|row| (text(&row[1..edges[0]]), Vec::new())).collect();
+        let mut previous_server = 0;
         for edge in edges.windows(2) {
             let cell = |row: &Cells| text(&row[edge[0]..edge[1]]);
             let servers = self.servers(&cell(&rows[0]));
-            let nodes = servers.iter().map(|id| self.cluster.node(NodeId(*id)).unwrap());
-            let indexes: BTreeSet<_> =
-                nodes.filter(|it| it.is_up()).map(|it| it.applied_index().0).collect();
-            let expected = match indexes.first().zip(indexes.last()) {
-                None => "x".to_owned(),
-                Some((low, high)) if low == high => format!("#{low}"),
-                Some((low, high)) => format!("#{low}-{high}"),
-            };
-            assert_eq!(cell(applied).replace('✗', "x"), expected, "\n{}", self.screen);
+            assert!(previous_server < servers[0], "\n{}", self.screen);
+            previous_server = servers[0];
+            self.check_applied(&servers, &cell(applied));
             for (row, (_, shown)) in rows[2..].iter().zip(&mut keys) {
+                let has_gap = edge[1] == row.len() || row[edge[1] - 2..edge[1]] == [" ", " "];
+                assert!(has_gap, "\n{}", self.screen);
                 shown.extend(servers.iter().map(|server| (*server, cell(row))));
             }
         }
         keys
+    }
+
+    fn check_applied(&self, servers: &[u64], shown: &str) {
+        let nodes = servers.iter().map(|id| self.cluster.node(NodeId(*id)).unwrap());
+        let indexes: BTreeSet<_> =
+            nodes.filter(|it| it.is_up()).map(|it| it.applied_index().0).collect();
+        let expected = match indexes.first().zip(indexes.last()) {
+            None => "x".to_owned(),
+            Some((low, high)) if low == high => format!("#{low}"),
+            Some((low, high)) => format!("#{low}-{high}"),
+        };
+        assert_eq!(shown.replace('✗', "x"), expected, "\n{}", self.screen);
     }
 
     fn labelled_rows(&self, rows: &[Cells]) -> Vec<(String, Vec<(u64, String)>)> {
@@ -183,6 +192,11 @@ impl<'a> Reader<'a> {
                 shown.extend(
                     self.servers(label).into_iter().map(|it| (it, value.trim().to_owned())),
                 );
+            }
+        }
+        if keys[0].0 == "applied" {
+            for (server, shown) in keys.remove(0).1 {
+                self.check_applied(&[server], &shown);
             }
         }
         keys
@@ -242,6 +256,9 @@ impl<'a> Reader<'a> {
             "{}",
             self.screen
         );
+        let admits_difference =
+            heading.contains('+') && (heading.contains("differ") || heading.contains(['≠', '!']));
+        assert_eq!(admits_difference, hides_difference, "\n{}", self.screen);
         if shown_keys.is_empty() { "nothing" } else { "strip" }
     }
 }

@@ -28,12 +28,12 @@ impl<'a> KeyColumn<'a> {
     }
 
     /// The only column of a strip that is too narrow for the whole pair.
-    fn squeezed(view: &View<'a>, key: &'a [u8], hidden_count: usize, width: u16) -> Self {
+    fn squeezed(view: &View<'a>, key: &'a [u8], counter: &str, width: u16) -> Self {
         // A word is known by its start, and a name such as `user:17:city` by its end.
         let cut =
             if key.iter().all(u8::is_ascii_alphabetic) { shorten::start } else { shorten::end };
         let values = KeyValues::new(view, key, width);
-        let counter_width = columns(&hidden_keys(hidden_count, 0)) + u16::from(hidden_count > 0);
+        let counter_width = columns(counter) + u16::from(!counter.is_empty());
         let in_heading = width.saturating_sub(counter_width);
         let in_pair = width.saturating_sub(1 + values.width());
         if in_pair >= in_heading {
@@ -47,6 +47,8 @@ pub(super) struct StoreStrip<'a> {
     columns: Vec<KeyColumn<'a>>,
     /// The number of keys that any server has.
     key_count: usize,
+    /// The keys on which servers differ; `None` if there are too many to list.
+    differing_keys: Option<Vec<&'a [u8]>>,
     /// The server that has applied most; `None` while all are down.
     reference: Option<NodeView<'a>>,
     /// The servers whose stores differ from the reference's.
@@ -64,7 +66,9 @@ impl<'a> StoreStrip<'a> {
         };
         let keys = Keys::of(view);
         let key_count = keys.as_ref().map_or(0, Keys::count);
-        let mut strip = Self { columns: Vec::new(), key_count, reference, differing };
+        let differing_keys = keys.as_ref().and_then(|keys| keys.differing.clone());
+        let mut strip =
+            Self { columns: Vec::new(), key_count, differing_keys, reference, differing };
         let mut free = width.saturating_sub(STRIP_WIDTH_MIN);
         let differing_keys = keys.as_ref().map_or(&[][..], Keys::leading);
         let (recent_differing, agreed): (Vec<_>, Vec<_>) = recent_keys(view)
@@ -78,7 +82,8 @@ impl<'a> StoreStrip<'a> {
             let column = KeyColumn::pair(name, KeyValues::new(view, key, width));
             if column.width > free {
                 if strip.columns.is_empty() && free >= VALUE_WIDTH_MIN {
-                    strip.columns.push(KeyColumn::squeezed(view, key, key_count - 1, free));
+                    let counter = strip.counter(view, &[column], 0);
+                    strip.columns.push(KeyColumn::squeezed(view, key, &counter, free));
                 }
                 break;
             }
@@ -86,7 +91,7 @@ impl<'a> StoreStrip<'a> {
             strip.columns.push(column);
         }
         // Rather than hide keys without saying so, each row only counts its keys.
-        let counter = hidden_keys(key_count - strip.columns.len(), 0);
+        let counter = strip.counter(view, &strip.columns, 0);
         let name_width =
             if strip.columns.iter().any(|it| it.is_name_in_heading) { columns("k ") } else { 0 };
         if STRIP_WIDTH_MIN + name_width + columns(&counter) > width {
@@ -95,6 +100,29 @@ impl<'a> StoreStrip<'a> {
         // Sort the keys, so that a column stays in place while other keys are written.
         strip.columns.sort_unstable_by_key(|column| column.values.key);
         strip
+    }
+
+    /// Counts the keys that are not shown, and those of them that differ.
+    fn counter(&self, view: &View<'_>, shown: &[KeyColumn<'_>], width: u16) -> String {
+        let count = self.key_count - shown.len();
+        let is_hidden = |key: &&&[u8]| shown.iter().all(|column| column.values.key != **key);
+        let differing = self.differing_keys.as_ref().map(|it| it.iter().filter(is_hidden).count());
+        if count == 0 || differing == Some(0) {
+            return hidden_keys(count, width);
+        }
+        let (keys, sign) = (hidden_keys(count, u16::MAX), view.theme.differs_sign());
+        let verb = if differing == Some(1) { "differs" } else { "differ" };
+        let mut wordings = match differing {
+            None => vec![format!("{keys}, many {verb}")],
+            Some(all) if all == count => vec![format!("{keys} {verb}"), format!("+{count} {verb}")],
+            Some(some) => vec![
+                format!("{keys}, {some} {verb}"),
+                format!("+{count}, {some} {verb}"),
+                format!("+{count} ({some} {sign})"),
+            ],
+        };
+        wordings.push(format!("+{count}{sign}"));
+        words::first_that_fits(wordings, width)
     }
 
     /// Draws the separator and the column heading.
@@ -116,7 +144,7 @@ impl<'a> StoreStrip<'a> {
             pen.text(&column.name, theme.loud().bold()).skip(1);
         }
         let text = if (1..self.key_count).contains(&self.columns.len()) {
-            hidden_keys(self.key_count - self.columns.len(), pen.room())
+            self.counter(view, &self.columns, pen.room())
         } else if named.is_some() {
             // After a key, any other word would read as part of it.
             return;

@@ -14,8 +14,8 @@ use ratatui::text::Span;
 pub(super) const HEADER_ROWS: u16 = 2;
 const APPLIED: &str = "applied";
 /// Short values are spread out to columns of at most this width.
-const SPREAD_WIDTH_MAX: u16 = 24;
-/// The space after a list of servers, which must be wider than the spaces within it.
+const SPREAD_WIDTH_MAX: u16 = 23;
+/// The space between values, which must be wider than a space within one.
 const GAP: u16 = 2;
 /// Values get rows of their own rather than being cut to fewer columns than this.
 const CUT_WIDTH_MIN: u16 = 12;
@@ -39,7 +39,6 @@ pub(super) struct Row {
 
 struct Column {
     servers: NodeSet,
-    heading: String,
     /// The width without the gap after it.
     width: u16,
 }
@@ -74,24 +73,22 @@ impl<'a> Table<'_, 'a> {
         let values_width = store_count.saturating_mul(longest.max(columns(NOT_SET)) + GAP);
         let names = self.key_names(width.saturating_sub(1 + values_width).max(width * 2 / 5));
         let left = 2 + names.iter().map(|name| columns(name)).fold(columns(APPLIED), u16::max);
-        let room = width.saturating_sub(left);
+        let columns_width = width.saturating_sub(left);
 
-        if let Some(servers) = self.server_columns(longest, room) {
-            return self.under_headings(&names, &values, &servers, left, 1);
-        }
-        if let Some(groups) = self.group_columns(&stores, &values, room) {
-            return self.under_headings(&names, &values, &groups, left, GAP);
+        let grid = self.server_columns(longest, columns_width);
+        if let Some(grid) = grid.or_else(|| self.group_columns(&stores, &values, columns_width)) {
+            return self.under_headings(&names, &values, &grid, left);
         }
         // Rows take more height, which pays only if they show the values whole or columns would show too little.
-        let cut_width = ((room + GAP) / store_count).saturating_sub(GAP);
+        let cut_width = ((columns_width + GAP) / store_count).saturating_sub(GAP);
         let label_width = self.label_width();
         if cut_width >= CUT_WIDTH_MIN && GAP + label_width + longest > width {
             let values = self.values(cut_width);
-            if let Some(groups) = self.group_columns(&stores, &values, room) {
-                return self.under_headings(&names, &values, &groups, left, GAP);
+            if let Some(grid) = self.group_columns(&stores, &values, columns_width) {
+                return self.under_headings(&names, &values, &grid, left);
             }
         }
-        self.beside_labels(label_width)
+        self.beside_labels(label_width, longest)
     }
 
     fn values(&self, width: u16) -> Vec<KeyValues<'a>> {
@@ -115,15 +112,21 @@ impl<'a> Table<'_, 'a> {
     }
 
     /// Columns of equal width, one per server, if they fit.
-    fn server_columns(&self, longest: u16, room: u16) -> Option<Vec<Column>> {
-        let share = ((room + 1) / cells(self.view.seen_nodes().count()).max(1)).checked_sub(1)?;
-        let width = share.min(SPREAD_WIDTH_MAX.max(longest + 1));
+    fn server_columns(&self, longest: u16, width: u16) -> Option<Vec<Column>> {
+        let count = cells(self.view.seen_nodes().count()).max(1);
+        // One space is enough between names and between indexes.
+        let header_width = ((width + 1) / count).checked_sub(1)?;
+        let width = ((width + GAP) / count).checked_sub(GAP)?.min(SPREAD_WIDTH_MAX.max(longest));
         let column = |node: NodeView<'_>| {
-            let (servers, heading) = (NodeSet::from_iter([node.id()]), node.id().to_string());
-            let needed = longest.max(columns(&heading)).max(cells(self.applied(servers).width()));
-            (needed <= width).then_some(Column { servers, heading, width })
+            let servers = NodeSet::from_iter([node.id()]);
+            let fits = longest <= width && self.header_width(servers) <= header_width;
+            fits.then_some(Column { servers, width })
         };
         self.view.seen_nodes().map(column).collect()
+    }
+
+    fn header_width(&self, servers: NodeSet) -> u16 {
+        columns(&self.names(servers)).max(cells(self.applied(servers).width()))
     }
 
     /// One column per store, if they fit. Servers that are down get one if there is room left.
@@ -131,25 +134,25 @@ impl<'a> Table<'_, 'a> {
         &self,
         stores: &[NodeSet],
         values: &[KeyValues<'_>],
-        room: u16,
+        width: u16,
     ) -> Option<Vec<Column>> {
         let down: NodeSet =
             self.view.seen_nodes().filter(|it| !it.is_up()).map(NodeView::id).collect();
-        let column = |servers: NodeSet, heading_width| {
-            let heading = self.names(servers, heading_width);
+        let column = |servers: NodeSet, missing_width| {
             let first = self.live_nodes(servers).next();
-            let texts =
-                values.iter().filter_map(|it| Some(it.text_of(first?.id()).unwrap_or(NOT_SET)));
-            let least = columns(&heading).max(cells(self.applied(servers).width()));
-            Column { servers, heading, width: texts.map(columns).fold(least, u16::max) }
+            let widths = values
+                .iter()
+                .filter_map(|it| Some(it.text_of(first?.id()).map_or(missing_width, columns)));
+            Column { servers, width: widths.fold(self.header_width(servers), u16::max) }
         };
-        let (listed, abridged) = (columns("s1 s2 s3 s4"), columns("s1 s2"));
-        let attempts = [(down, listed), (down, abridged), (NodeSet::EMPTY, abridged)];
-        attempts.into_iter().find_map(|(down, heading_width)| {
+        let attempts = [down, NodeSet::EMPTY].map(|down| [(down, columns(NOT_SET)), (down, 1)]);
+        attempts.into_iter().flatten().find_map(|(down, missing_width)| {
             let groups = stores.iter().copied().chain([down]).filter(|it| !it.is_empty());
-            let groups: Vec<_> = groups.map(|servers| column(servers, heading_width)).collect();
-            let width = groups.iter().map(|column| column.width + GAP).fold(0, u16::saturating_add);
-            (width <= room + GAP).then_some(groups)
+            let mut groups: Vec<_> = groups.map(|servers| column(servers, missing_width)).collect();
+            groups.sort_by_key(|column| column.servers.iter().next());
+            let needed =
+                groups.iter().map(|column| column.width + GAP).fold(0, u16::saturating_add);
+            (needed <= width + GAP).then_some(groups)
         })
     }
 
@@ -160,7 +163,6 @@ impl<'a> Table<'_, 'a> {
         values: &[KeyValues<'_>],
         groups: &[Column],
         left: u16,
-        gap: u16,
     ) -> Vec<Row> {
         let theme = self.view.theme;
         let row = |position, name: Span<'static>, cell: &dyn Fn(&Column) -> Span<'static>| {
@@ -168,18 +170,23 @@ impl<'a> Table<'_, 'a> {
             let mut x = left;
             for column in groups {
                 row.cells.push((x, cell(column)));
-                x += column.width + gap;
+                x += column.width + GAP;
             }
             row
         };
         let hidden = hidden_keys(self.page.count - names.len(), left - 2);
-        let heading = |column: &Column| Span::styled(column.heading.clone(), theme.label());
+        let heading = |column: &Column| Span::styled(self.names(column.servers), theme.label());
         let mut rows = vec![
             row(None, Span::styled(hidden, theme.loud()), &heading),
             row(None, Span::styled(APPLIED, theme.label()), &|column| self.applied(column.servers)),
         ];
+        // All missing keys look the same, so the narrowest column that has one decides.
+        let lacks_key =
+            |node: NodeView<'_>| values.iter().any(|it| it.text_of(node.id()).is_none());
+        let lacking = groups.iter().filter(|column| self.live_nodes(column.servers).any(lacks_key));
+        let missing_width = lacking.map(|column| column.width).min().unwrap_or(0);
         for (((position, _), name), values) in self.page.keys.iter().zip(names).zip(values) {
-            let value = |column: &Column| self.value(values, column.servers, column.width);
+            let value = |column: &Column| self.value(values, column.servers, missing_width);
             rows.push(row(
                 Some(*position),
                 Span::styled(name.clone(), theme.loud().bold()),
@@ -192,7 +199,7 @@ impl<'a> Table<'_, 'a> {
     /// The groups of servers that agree on a key, each with its label.
     fn labels(&self, key: &[u8]) -> impl Iterator<Item = (String, NodeSet)> {
         let groups = self.live_groups(|node| node.store().get(key).map(|entry| &*entry.value));
-        groups.into_iter().map(|servers| (self.names(servers, self.area.width * 2 / 7), servers))
+        groups.into_iter().map(|servers| (self.names(servers), servers))
     }
 
     /// The width of the longest label, with the gap after it.
@@ -202,12 +209,15 @@ impl<'a> Table<'_, 'a> {
     }
 
     /// A row for each value of each key. If the values do not fit beside their key, they go below it.
-    fn beside_labels(&self, label_width: u16) -> Vec<Row> {
+    fn beside_labels(&self, label_width: u16, longest: u16) -> Vec<Row> {
         let (theme, width) = (self.view.theme, self.area.width);
         let names = self.key_names(width.saturating_sub(1));
         let short_names = names.iter().map(|name| columns(name)).filter(|it| *it <= width / 3);
-        let key_width = short_names.max().unwrap_or(0);
+        let mut key_width = short_names.max().unwrap_or(0);
         let value_width = width.saturating_sub(GAP + label_width);
+        if columns(APPLIED) + longest.max(columns(NOT_SET)) <= value_width {
+            key_width = key_width.max(columns(APPLIED));
+        }
         let mut blocks = Vec::new();
         for (&(position, key), name) in self.page.keys.iter().zip(names) {
             let values = KeyValues::new(self.view, key, value_width);
@@ -227,7 +237,27 @@ impl<'a> Table<'_, 'a> {
             block[0].cells.insert(0, (1, Span::styled(name, theme.loud().bold())));
             blocks.push(block);
         }
-        self.fit(blocks)
+        let mut rows = self.fit(blocks);
+        let applied = self.applied_rows(key_width.max(columns(APPLIED)) + GAP, label_width);
+        if rows.len() + applied.len() <= self.area.height.into() {
+            rows.splice(..0, applied);
+        }
+        rows
+    }
+
+    /// A row for each lastApplied, with the names of its servers at `x`.
+    fn applied_rows(&self, x: u16, label_width: u16) -> Vec<Row> {
+        let label = |text: String| Span::styled(text, self.view.theme.label());
+        let servers = self.view.seen_nodes().map(NodeView::id);
+        let groups = group(servers.map(|id| (self.applied(NodeSet::from_iter([id])), id)));
+        let widths = groups.iter().map(|(_, servers)| columns(&self.names(*servers)) + GAP);
+        let index_x = x + widths.fold(label_width, u16::max);
+        let mut name = Some((1, label(APPLIED.to_owned())));
+        let row = |(index, servers)| {
+            let cells = [(x, label(self.names(servers))), (index_x, index)];
+            Row { position: None, cells: name.take().into_iter().chain(cells).collect() }
+        };
+        groups.into_iter().map(row).collect()
     }
 
     /// Keeps the rows of as many keys as fit, including the one at the cursor, and counts the rest in a last row.
@@ -255,8 +285,8 @@ impl<'a> Table<'_, 'a> {
         rows
     }
 
-    /// `all`, or `s1 s3 s4 s5`, or if that is wider than `width`, `s1,3-5`.
-    fn names(&self, servers: NodeSet, width: u16) -> String {
+    /// `all` or `s1,3-5`. With spaces, one heading would look like several.
+    fn names(&self, servers: NodeSet) -> String {
         if servers.len() > 1 && servers.len() == self.view.cluster.node_count() {
             return "all".to_owned();
         }
@@ -266,8 +296,7 @@ impl<'a> Table<'_, 'a> {
             [first, .., last] => format!("{first}-{last}"),
             _ => run[0].to_string(),
         });
-        let abridged = format!("s{}", runs.collect::<Vec<_>>().join(","));
-        words::first_that_fits([servers.listed(), abridged], width)
+        format!("s{}", runs.collect::<Vec<_>>().join(","))
     }
 
     /// The servers' lastApplied, or its range.
@@ -282,11 +311,11 @@ impl<'a> Table<'_, 'a> {
     }
 
     /// The value that these servers share. Servers that are down have none.
-    fn value(&self, values: &KeyValues<'_>, servers: NodeSet, width: u16) -> Span<'static> {
+    fn value(&self, values: &KeyValues<'_>, servers: NodeSet, missing_width: u16) -> Span<'static> {
         let Some(node) = self.live_nodes(servers).next() else { return Span::default() };
         let text = match values.text_of(node.id()) {
             Some(text) => text.to_owned(),
-            None if columns(NOT_SET) <= width => NOT_SET.to_owned(),
+            None if columns(NOT_SET) <= missing_width => NOT_SET.to_owned(),
             None => self.view.theme.signs.free.to_string(),
         };
         Span::styled(text, value_style(self.view, node, values.key))
