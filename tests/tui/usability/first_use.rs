@@ -289,6 +289,12 @@ fn the_last_good_moment_is_offered_only_after_a_violation() {
 }
 
 #[test]
+fn the_key_list_says_that_the_arrows_turn_pages() {
+    TestWindow::of(3).keys("? next").sees("next text (also Right)");
+    TestWindow::of(3).keys("? before").sees("text before (also Left)");
+}
+
+#[test]
 fn letters_search_the_help() {
     let mut walk = Driver::begin();
     walk.keys("?quit");
@@ -310,7 +316,14 @@ fn a_pending_disk_write_is_shown_beside_the_lesson_text() {
 #[test]
 fn the_store_pane_shows_a_live_servers_keys_if_the_selected_one_is_down() {
     let mut window = after(3, "elect s1; settle; submit set x 5; settle; crash s1");
-    window.keys("1 K").sees("applied ✗ #2 #2").sees("x 5 5");
+    window.keys("1 K").sees("applied ✗ #2 #2");
+    let shown = window.shown();
+    let mut rows = shown.lines().skip_while(|row| !row.contains("applied"));
+    let (applied, values) = (rows.next().unwrap(), rows.next().unwrap());
+    let cells = applied.chars().zip(values.chars());
+    let cells = cells.skip_while(|cell| *cell != ('a', 'x'));
+    let columns: Vec<_> = cells.filter(|(above, _)| "✗#".contains(*above)).collect();
+    assert_eq!(columns, [('✗', ' '), ('#', '5'), ('#', '5')], "\n{shown}");
 }
 
 #[test]

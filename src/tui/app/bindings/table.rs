@@ -251,7 +251,7 @@ pub static BINDINGS: &[KeyBinding] = &[
         .footer(12),
     row(KeyGroup::Play, NEXT, Always("next"))
         .spelled("n PgDn")
-        .help("go on to the next text, or return to the play")
+        .help("go on to the next text (also Right), or return to the play")
         .advances_play()
         .within(modes![Mode::Play, Mode::Of(Pane::Be)])
         .footer(1),
@@ -261,7 +261,7 @@ pub static BINDINGS: &[KeyBinding] = &[
         Always("back"),
     )
     .spelled("N PgUp")
-    .help("go back to the text before, with the cluster as it was")
+    .help("go back to the text before (also Left), with the cluster as it was")
     .within(modes![Mode::Play])
     .footer(1),
     row(KeyGroup::Play, &[named_key(KeyCode::Enter, App::next_text)], Always("next"))
