@@ -299,6 +299,23 @@ fn an_unsure_help_has_five_choices_that_open_and_close() {
 }
 
 #[test]
+fn an_answer_and_a_section_with_the_same_title_take_one_choice() {
+    let printed = search_help("shut down the leader", 80).join("\n").to_lowercase();
+    assert_eq!(printed.matches("crash or restart a server").count(), 1, "{printed}");
+}
+
+#[test]
+fn an_answer_is_not_certain_if_its_phrasings_lack_a_word() {
+    asking("log is slow").sees("Is it one of these?");
+    asking("no timeout").sees("Is it one of these?");
+}
+
+#[test]
+fn an_unknown_word_stands_for_its_root() {
+    asking("rewindable").sees("How do I go back in time?");
+}
+
+#[test]
 fn every_section_with_phrasings_exists_once_and_is_printed_by_its_heading() {
     let blocks: Vec<_> = manual::PAGES.iter().flat_map(|(_, page)| manual::blocks(page)).collect();
     let headings: Vec<_> =
@@ -335,6 +352,10 @@ fn what_the_answers_predict_happens() {
         (
             "until a server wins that all can hear",
             "cut s1 s2; tick 400; expect s1 role=follower; reset counters; tick 400; expect sent *->* vote = 0",
+        ),
+        (
+            "still has an older value",
+            "submit x=1; settle; isolate s2; submit x=2; settle; expect s1 kv.x=2; expect s2 kv.x=1; heal; settle; expect same kv",
         ),
         ("and soon starts elections", "hold *->s2; tick 20; expect s2 role=candidate"),
         ("Index 1 holds the no-op", "submit x=1; until all commit>=2; expect all len=2"),

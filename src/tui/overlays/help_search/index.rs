@@ -34,6 +34,9 @@ const COMPLETED_LEN_MIN: usize = 3;
 const CORRECTED_LEN_MIN: usize = 5;
 /// From this length on, a word may have two mistakes.
 const LONG_WORD_LEN: usize = 9;
+/// An unknown word with one of these suffixes stands for its root, as `replacement` does for `replace`.
+const SUFFIXES: [&str; 7] = ["abl", "al", "ation", "er", "ion", "ly", "ment"];
+const ROOT_LEN_MIN: usize = 4;
 /// The lengths of a stem that may be two words.
 const COMPOUND_LENS: RangeInclusive<usize> = 7..=20;
 
@@ -66,6 +69,8 @@ pub(super) struct Match {
     pub(super) coverage: f32,
     /// How close its nearest phrasing is to the question, from 0 to 1.
     pub(super) closeness: f32,
+    /// Its phrasings have every subject of the question, and its `not`. A mention in the body may be chance.
+    pub(super) is_phrased: bool,
 }
 
 /// The words of a question that the index knows.
@@ -158,6 +163,7 @@ impl Index {
                 let phrasings = text.phrasings.iter();
                 found.closeness =
                     phrasings.map(|it| self.closeness(it, &question)).fold(0.0, f32::max);
+                found.is_phrased = self.is_phrased(text, &question);
                 found.score += found.closeness + self.score_title_and_pairs(text, &question);
             }
             found.score *= found.coverage.sqrt();
@@ -217,6 +223,11 @@ impl Index {
         if stem.len() < CORRECTED_LEN_MIN {
             return None;
         }
+        let roots = SUFFIXES.iter().filter_map(|suffix| stem.strip_suffix(suffix));
+        let mut roots = roots.filter(|root| root.len() >= ROOT_LEN_MIN).flat_map(stems);
+        if let Some(root) = roots.find_map(|root| self.spellings.get(&root)) {
+            return Some(root);
+        }
         let mistakes_max = if stem.len() < LONG_WORD_LEN { 1 } else { 2 };
         let (mistakes, nearest) = candidates
             .filter(|spelling| spelling.len() > CORRECTED_LEN_MIN)
@@ -240,6 +251,12 @@ impl Index {
 
     fn weight<'w>(&self, words: impl IntoIterator<Item = &'w Word>) -> f32 {
         words.into_iter().map(|&word| self.weights[word]).sum()
+    }
+
+    fn is_phrased(&self, text: &Text, question: &Question) -> bool {
+        let negation = self.negation.iter().filter(|word| question.distinct.contains(word));
+        let mut words = question.subjects.iter().chain(negation);
+        words.all(|word| text.phrasings.iter().any(|phrasing| phrasing.contains(word)))
     }
 
     fn score_title_and_pairs(&self, text: &Text, question: &Question) -> f32 {

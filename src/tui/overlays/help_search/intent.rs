@@ -9,7 +9,9 @@ const VERBS: &str = "add adjust advance block break bring change check compare c
 /// Any first word that comes before one of these is a verb too.
 const AFTER_VERBS: &str =
     "a an the my this it all every everything some one two out off up through";
-const QUESTION_WORDS: &str = "what whats what's why when who how which where can could is are do does must should will would if explain";
+const QUESTION_WORDS: &str = "what whats what's why when who how which where can could is are do does must should will \
+    would if explain isnt isn't arent aren't doesnt doesn't cant can't wont won't wouldnt wouldn't shouldnt shouldn't did has was \
+    were after before during in on with without only both once since suppose";
 const WISHES: [&str; 9] = [
     "how do i",
     "how can i",
@@ -42,6 +44,9 @@ impl Intent {
             |phrases: &[&str]| phrases.iter().any(|phrase| spaced.contains(&format!(" {phrase} ")));
         let is_imperative = match words[..] {
             [first, "node" | "server", number] if number.parse::<u8>().is_ok() => {
+                !is_in(QUESTION_WORDS, first)
+            }
+            [first, server] if is_in("s1 s2 s3 s4 s5 s6 s7 s8 s9", server) => {
                 !is_in(QUESTION_WORDS, first)
             }
             [first, second, ..] => {

@@ -5,7 +5,7 @@ use super::index::{Index, Match};
 use super::intent::{Intent, without_examples};
 use super::paper_terms::{Fit, TermSearch};
 use super::sections::{SECTIONS, Section};
-use super::words::keywords;
+use super::words::{are_nearly_same, keywords};
 use std::cell::RefCell;
 use std::sync::LazyLock;
 
@@ -25,7 +25,7 @@ const OTHER_INTENT_SHARE: f32 = 0.65;
 /// The score of a term whose exact name was typed.
 const NAMED_SCORE: f32 = 1.45;
 /// A certain answer matches at least this well, and has this many times the score of any other answer.
-const CERTAIN: Match = Match { score: 1.45, coverage: 0.9, closeness: 0.7 };
+const CERTAIN: Match = Match { score: 1.45, coverage: 0.9, closeness: 0.7, is_phrased: true };
 const CERTAIN_LEAD: f32 = 1.15;
 /// The closeness of a phrasing that has just the words of the search. The only answer with one needs no lead.
 const SAME_WORDS: f32 = 0.999;
@@ -125,8 +125,10 @@ fn divide(ranked: &[Candidate]) -> Results {
     for (position, candidate) in ranked.iter().enumerate() {
         if candidate.is_named || (position == 0 && is_best_certain) {
             results.certain.push(candidate.topic);
-        } else if !is_best_certain
-            || candidate.found.score >= ranked[0].found.score * SHARE_OF_CERTAIN_MIN
+        } else if results.choices.len() < RESULTS_MAX
+            && (!is_best_certain
+                || candidate.found.score >= ranked[0].found.score * SHARE_OF_CERTAIN_MIN)
+            && !results.choices.iter().any(|better| candidate.topic.repeats(*better))
         {
             results.choices.push(candidate.topic);
         }
@@ -146,7 +148,8 @@ fn is_first_certain(ranked: &[Candidate]) -> bool {
     });
     let is_good = best.found.score >= CERTAIN.score
         && best.found.coverage >= CERTAIN.coverage
-        && best.found.closeness >= CERTAIN.closeness;
+        && best.found.closeness >= CERTAIN.closeness
+        && best.found.is_phrased;
     best.literal_words > 0 || (best.is_full_answer() && is_good && has_lead)
 }
 
@@ -264,6 +267,17 @@ impl Candidate {
 }
 
 impl Topic {
+    /// Whether these are an answer and a section with nearly the same title.
+    fn repeats(self, other: Self) -> bool {
+        match (self, other) {
+            (Self::Answer { title, .. }, Self::Section { section, .. })
+            | (Self::Section { section, .. }, Self::Answer { title, .. }) => {
+                are_nearly_same(title, section.heading)
+            }
+            _ => false,
+        }
+    }
+
     pub(super) fn title(self) -> String {
         match self {
             Self::Answer { title, .. } => title.to_owned(),

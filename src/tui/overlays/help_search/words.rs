@@ -1,7 +1,7 @@
 //! Reduces a text to the words that a search compares: `The nodes were dying` becomes `server crash`.
 
 use std::borrow::Cow;
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::sync::LazyLock;
 
 /// The minimum length of a word after its ending is removed.
@@ -136,8 +136,18 @@ pub(super) fn is_weak(word: &str) -> bool {
 
 /// Whether a canonical word is so common in everyday English that it says little about a question's subject.
 pub(super) fn is_vague(word: &str) -> bool {
-    const VAGUE: &str = "after befor differenc different giv mak mor one only over own put run sam set show tak two";
+    const VAGUE: &str = "after befor differenc different giv mak mor one only over own put run sam set show tak two \
+        again already alway bad between good idea instead let mod now right through too want";
     VAGUE.split(' ').any(|vague| vague == word)
+}
+
+/// Whether two titles share at least three quarters of the words that name their subjects.
+pub(super) fn are_nearly_same(first: &str, second: &str) -> bool {
+    let both = [first, second].map(stems);
+    let [first, second]: [BTreeSet<_>; 2] = both
+        .each_ref()
+        .map(|stems| canonical(stems).into_iter().filter(|word| !is_weak(word)).collect());
+    4 * first.intersection(&second).count() >= 3 * first.union(&second).count()
 }
 
 /// The words of a search as they were typed, signs included, without those that name no subject. A single word always stays.
