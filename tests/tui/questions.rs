@@ -312,7 +312,7 @@ fn an_answer_is_not_certain_if_its_phrasings_lack_a_word() {
 
 #[test]
 fn an_unknown_word_stands_for_its_root() {
-    asking("rewindable").sees("How do I go back in time?");
+    asking("redirection").sees("How does a client find the leader?");
 }
 
 #[test]

@@ -101,6 +101,10 @@ fn stem(word: &str) -> String {
         }
         return rest;
     }
+    // Without their last letter, these would be other words.
+    if ["note", "paste", "quite", "theme"].contains(&singular.as_str()) {
+        return singular;
+    }
     without(&singular, "e").unwrap_or(singular)
 }
 
