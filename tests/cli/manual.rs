@@ -1,8 +1,8 @@
-//! Finding one's way in the manual: its topics, tables of contents and links.
+//! The manual's topics, tables of contents and links, and the output that its guides quote.
 
-use crate::cli::readme::assert_block;
-use crate::cli::{run, text_of};
-use granary::tui::manual::{Block, PAGES, blocks};
+use crate::cli::readme::{assert_block, code_in};
+use crate::cli::{Folder, run, text_of};
+use granary::tui::manual::{Block, PAGES, TOPICS, blocks};
 use std::path::Path;
 
 /// A page with more lines than this has a table of contents.
@@ -77,5 +77,40 @@ fn every_released_topic_prints_its_own_page() {
             ran.code == 0 && ran.out.contains(&format!("Usage: granary-tui {command}")),
             "{command}"
         );
+    }
+}
+
+#[test]
+fn the_released_list_of_pages_keeps_its_order() {
+    let names = "learn window testing search your-raft servers commands formats inside upgrading";
+    assert_eq!(TOPICS.map(|(name, _)| name).join(" "), names);
+}
+
+/// The lines of the first code block below a heading.
+pub fn example(heading: &str) -> Vec<&'static str> {
+    let mut all = PAGES.iter().flat_map(|(_, markdown)| blocks(markdown));
+    all.find(|block| matches!(block, Block::Heading(it) if *it == heading));
+    match all.find(|block| matches!(block, Block::Code(_) | Block::Heading(_))) {
+        Some(Block::Code(lines)) => lines,
+        _ => panic!("there is no example below {heading:?}"),
+    }
+}
+
+#[test]
+fn the_commands_print_what_the_guides_quote() {
+    let demonstration = code_in("assets/manual/teach.md", "demonstration");
+    let folder = Folder::with(&[("demo.play", demonstration.as_bytes())]);
+    let logs = "1 1 2 / 1 1 / 1";
+    for (heading, ran) in [
+        ("Enter the logs from your homework or exam", run(&["explain", logs])),
+        ("See how a leader repairs your logs", run(&["explain", logs, "--leader", "s1"])),
+        (
+            "Print a worksheet and its answer key",
+            run(&["lessons", "--guide", &folder.word("demo.play")]),
+        ),
+    ] {
+        for line in example(heading) {
+            assert!(ran.out.contains(line), "{line}: {}{}", ran.out, ran.err);
+        }
     }
 }

@@ -15,7 +15,7 @@ mod help;
 mod imports;
 mod lessons;
 mod man;
-mod manual;
+pub mod manual;
 mod own_plays;
 mod pictures;
 pub mod readme;

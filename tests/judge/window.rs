@@ -9,6 +9,7 @@ use granary::tui::input::{Input, Key, KeyCode};
 use granary::tui::trace::TraceWindow;
 use ratatui::layout::Rect;
 use serde_json::json;
+use std::path::Path;
 
 fn window(script: &Script) -> TraceWindow {
     TraceWindow::new(
@@ -30,7 +31,11 @@ fn after(window: &mut TraceWindow, keys: &str) -> String {
 fn the_window_opens_just_before_the_proof_as_the_manual_shows() {
     let frame = after(&mut window(&truncating()), "");
     assert!(frame.contains("line 18") && frame.contains("the next line proves it"), "{frame}");
-    crate::cli::readme::assert_block("your-raft", "window", &format!("```text\n{frame}```\n"));
+    let golden = Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/judge/window.txt");
+    assert_eq!(crate::golden::difference(&golden, &frame), None);
+    // The page has the whole verdict already.
+    let top: String = frame.split_inclusive('\n').take(10).collect();
+    crate::cli::readme::assert_block("your-raft", "window", &format!("```text\n{top}```\n"));
 }
 
 #[test]

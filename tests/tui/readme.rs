@@ -1,5 +1,6 @@
 //! The README's four uses. The keys are read from it, and pressed in a new window.
 
+use crate::cli::manual::example;
 use crate::tui::window::TestWindow;
 use granary::ids::{Index, NodeId, Term};
 
@@ -65,4 +66,27 @@ fn its_keys_enter_logs_and_play_an_answer() {
     let mut window = TestWindow::of(5);
     window.keys(&format!("{open}{logs}")).sees("These logs can occur").sees("can be lost");
     window.keys(play).sees("How these logs came about");
+}
+
+#[test]
+fn the_window_shows_what_the_guide_quotes() {
+    let check = |window: &mut TestWindow, heading| {
+        for line in example(heading) {
+            window.sees(line);
+        }
+    };
+    for (heading, keys) in [
+        ("Run until something happens", ": until leader Enter"),
+        ("Write, read or delete a value", "1 t s s s s c x=5 Enter s s"),
+        ("Crash or restart a server", "1 t s s s s x : until leader Enter"),
+        ("Split the network, and heal it", "1 t s s s s p 12|345 Enter"),
+        ("Drop, delay or duplicate a message", "1 t Tab d"),
+        ("Look inside an RPC", "1 t e"),
+        ("Ask why something happened", "1 t s s w"),
+    ] {
+        check(TestWindow::of(5).keys(keys), heading);
+    }
+    TestWindow::of(5).line("new cluster 7; seed 3").sees("7 of 7").sees("seed 3");
+    let mut figure = TestWindow::shipped("figure-7").without_colors();
+    check(figure.keys("n n n n n n 7").sees("6 of 11"), "Watch a log repair");
 }

@@ -56,8 +56,8 @@ pub fn table(topic: &str, heading: &str) -> Option<Vec<Vec<String>>> {
 /// Indents a code block, unless only the indent would make it too wide. Wrapping would break commands that are pasted.
 fn push_code(lines: &[&str], output: &mut Vec<String>) {
     let width = lines.iter().map(|line| line.chars().count()).max().unwrap_or(0);
-    let room = usize::from(HELP_COLUMNS).checked_sub(width);
-    let indent = if room.is_some_and(|room| room < INDENT.len()) { "" } else { INDENT };
+    let columns = usize::from(HELP_COLUMNS);
+    let indent = if width <= columns && width + INDENT.len() > columns { "" } else { INDENT };
     output.extend(lines.iter().map(|line| format!("{indent}{line}")));
 }
 

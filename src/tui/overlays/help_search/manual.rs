@@ -24,17 +24,9 @@ pub static PAGES: &[(&str, &str)] = &topics![
 ];
 
 /// Ten of the [`PAGES`]. The length is part of a released type, so it cannot grow.
-pub static TOPICS: [(&str, &str); 10] = topics![
-    "learn",
-    "window",
-    "testing",
-    "search",
-    "your-raft",
-    "servers",
-    "commands",
-    "formats",
-    "inside",
-    "upgrading"
+pub static TOPICS: [(&str, &str); 10] = [
+    PAGES[0], PAGES[1], PAGES[4], PAGES[5], PAGES[6], PAGES[7], PAGES[8], PAGES[10], PAGES[11],
+    PAGES[12],
 ];
 
 #[derive(Debug)]
