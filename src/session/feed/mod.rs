@@ -231,7 +231,7 @@ impl Feed {
 
     /// The events of the path, the newest first.
     pub fn newest_first(&self) -> impl Iterator<Item = &ClusterEvent> {
-        (0..self.len()).rev().filter_map(|index| self.get(index))
+        self.events.newest_first()
     }
 
     pub fn newest(&self) -> Option<&ClusterEvent> {

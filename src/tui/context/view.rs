@@ -22,7 +22,8 @@ use crate::sim::explain::server_status::MemberStatus;
 use crate::sim::explain::topics::Topics;
 use crate::sim::follow;
 use crate::sim::play::pointing::{Pointer, PointingText};
-use crate::tui::feed::rows::{FeedRow, feed_rows_with_pinned};
+use crate::tui::feed::filter::FeedFilter;
+use crate::tui::feed::rows::{FeedRow, feed_rows_with_pinned, newest_rows};
 use crate::tui::state::glide::Glide;
 use crate::tui::state::layout::SizeClass;
 use crate::tui::state::played_server::RolePlayStage;
@@ -313,6 +314,23 @@ impl<'a> View<'a> {
                 self.ui.text.reason,
             )
         })
+    }
+
+    /// Limits [`Self::rows`] to the end of the feed, if Why shows only that. Grouping a full feed takes half of a frame's
+    /// time. This changes the rows' indexes, so the view must then be used only for drawing.
+    pub(crate) fn keep_only_newest_rows(&self, height: u16) {
+        let ui = self.ui;
+        let shows_only_end = ui.follows_newest
+            && ui.filter == FeedFilter::Off
+            && ui.walk.is_none()
+            && ui.top_pane().is_none()
+            && self.simulation.last_setup_event() == EventId::default();
+        if shows_only_end
+            && ui.text.reason.is_none()
+            && let Some(rows) = newest_rows(self.simulation, height.into())
+        {
+            self.rows.get_or_init(|| rows);
+        }
     }
 
     /// The consistency checks of a log repair that is under way.

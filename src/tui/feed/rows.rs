@@ -22,6 +22,8 @@ use std::mem::discriminant;
 
 /// The most rows that may separate similar events that are folded into one row.
 pub const FOLD_LINES_MAX: usize = 6;
+/// The fewest events that [`newest_rows`] groups.
+const RECENT_EVENTS_MIN: usize = 1000;
 
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct FeedRow {
@@ -66,13 +68,42 @@ pub(crate) fn feed_rows_with_pinned(
     walked: Option<&ClusterEvent>,
     pinned: Option<EventId>,
 ) -> Vec<FeedRow> {
+    rows_from(0, simulation, filter, walked, pinned)
+}
+
+/// At least `count` rows from the end of a long, unfiltered feed, without the work of grouping all of it. `None` if the
+/// recent events do not make that many.
+pub(crate) fn newest_rows(simulation: &Simulation, count: usize) -> Option<Vec<FeedRow>> {
+    let feed = simulation.feed();
+    let mut has_folds = false;
+    for (age, event) in feed.newest_first().enumerate() {
+        has_folds |= fold_key(event).is_some();
+        // Starting inside a fold would change its count. An election closes all folds.
+        let is_campaign = matches!(event.fact, Fact::Node(Event::Campaign { .. }));
+        if age >= RECENT_EVENTS_MIN && (!has_folds || is_campaign) {
+            let rows = rows_from(feed.len() - 1 - age, simulation, &FeedFilter::Off, None, None);
+            // The first rows may lack events from before the start.
+            return (rows.len() > count + FOLD_LINES_MAX).then_some(rows);
+        }
+    }
+    None
+}
+
+/// Groups the events from the feed position `start` on.
+fn rows_from(
+    start: usize,
+    simulation: &Simulation,
+    filter: &FeedFilter,
+    walked: Option<&ClusterEvent>,
+    pinned: Option<EventId>,
+) -> Vec<FeedRow> {
     let feed = simulation.feed();
     let is_unfiltered = *filter == FeedFilter::Off;
     let events = FeedEvents::of(simulation);
     let mut builder = RowBuilder {
         feed: &events,
         is_unfiltered,
-        rows: Vec::with_capacity(feed.len()),
+        rows: Vec::new(),
         folds: Vec::new(),
         series: Vec::new(),
     };
@@ -86,8 +117,14 @@ pub(crate) fn feed_rows_with_pinned(
             filter.shows(event, simulation)
         }
     };
-    let mut shown =
-        events.events.iter().copied().enumerate().filter(|(_, it)| is_shown(it)).peekable();
+    let mut shown = events
+        .events
+        .iter()
+        .copied()
+        .enumerate()
+        .skip(start)
+        .filter(|(_, it)| is_shown(it))
+        .peekable();
     let mut newest_shown = 0;
     while let Some((position, event)) = shown.next() {
         newest_shown = position;
@@ -146,7 +183,7 @@ impl<'a> FeedEvents<'a> {
     fn of(simulation: &'a Simulation) -> Self {
         let feed = simulation.feed();
         let mut events = Vec::with_capacity(feed.len());
-        feed.newest_first().for_each(|event| events.push(event));
+        events.extend(feed.newest_first());
         events.reverse();
         Self { events, cluster: simulation.view() }
     }

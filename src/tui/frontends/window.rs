@@ -438,6 +438,7 @@ impl<D: Device> Window<D> {
                 draw::redraw_motion(&view, layout, frame);
                 buffer.content.clone_from(&frame.content);
             } else {
+                view.keep_only_newest_rows(area.height);
                 draw::draw(&view, layout, buffer);
                 if has_motion {
                     moving_frame = Some(buffer.clone());

@@ -1,5 +1,6 @@
 //! While the clock runs slowly, messages travel between ticks, and an election is slowed.
 
+use crate::tui::chaos::chaos;
 use crate::tui::frame_text::text;
 use crate::tui::live::{LiveWindow, SECOND};
 use crate::tui::scenarios::after;
@@ -141,4 +142,24 @@ fn a_heartbeat_and_its_acceptance_are_dots_and_an_acknowledgement_is_a_chip() {
     assert!(!has_trail(window.sees("•")));
     assert!(!has_trail(window.line("deliver s1->* all").misses("•").sees("·").misses("ok1")));
     assert!(has_trail(window.line("settle; submit set x 1; deliver s1->* all").sees("ok2")));
+}
+
+/// The event loop groups only the end of a long feed, and a printed frame all of it.
+#[test]
+fn a_long_run_looks_the_same_in_the_event_loop_and_in_print() {
+    for line in ["load 1; tick 300", "load 1; set loss 30; tick 900", "chaos"] {
+        let mut start = if line == "chaos" { chaos(5, 3) } else { after(5, line) };
+        if start.app.ui.is_running {
+            start.pass(4000);
+            start.keys("space");
+        }
+        assert!(start.app.simulation.feed().len() > 1200);
+        let mut window = LiveWindow::of(start.app);
+        window.press("Z");
+        for _ in 0..150 {
+            let shown = window.press("s").shown();
+            let printed = TestWindow { app: window.0.app.clone(), size: start.size }.shown();
+            assert!(shown == printed, "{shown}\n{printed}");
+        }
+    }
 }
