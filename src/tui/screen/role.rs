@@ -122,19 +122,18 @@ fn style_in_table(badge_style: Style, status: ServerStatus, theme: &Theme) -> St
     }
 }
 
-/// The vote that a server's row shows: that of its term, until it knows who has won. A candidate's goes without saying.
+/// The vote that a server's row shows: that of its term, until it knows who has won and no candidate is left in that term.
+/// A candidate's or a leader's own vote goes without saying.
 pub(super) fn shown_vote(view: &View<'_>, node: NodeView<'_>) -> Option<NodeId> {
-    if node.role() == Some(Role::Candidate) {
+    if matches!(node.role(), Some(Role::Candidate | Role::Leader)) {
         return None;
     }
     let HardState { term, vote } = node.hard_state();
-    let is_election_open = if node.is_up() {
-        node.leader().is_none()
-    } else {
-        // A server that is down knows nothing, but its vote still counts.
-        view.seen_nodes()
-            .any(|other| other.role() == Some(Role::Candidate) && other.hard_state().term == term)
+    let is_candidate = |other: NodeView<'_>| {
+        other.role() == Some(Role::Candidate) && other.hard_state().term == term
     };
+    let is_election_open =
+        (node.is_up() && node.leader().is_none()) || view.seen_nodes().any(is_candidate);
     if is_election_open { vote } else { None }
 }
 

@@ -232,8 +232,13 @@ impl<'a> Judge<'a> {
             None if mark.is_none() || s.id == leader.id || has_deleted => return Ok(()),
             None => (PENDING, match_column(s.id)),
         };
-        let is_view_of_other_leader =
-            !match_column(leader.id).trim().is_empty() || verdict.trim().is_empty();
+        let is_view_of_other_leader = !match_column(leader.id).trim().is_empty()
+            || self
+                .truth
+                .spec
+                .servers
+                .values()
+                .any(|other| other.id != leader.id && other.up && other.role == Role::Leader);
         // Another follower's check may be at an index that is out of sight.
         let is_at = |index: u64| mark.is_none_or(|mark| mark == index);
         let says = |wordings: &[String]| wordings.iter().any(|text| verdict.starts_with(text));

@@ -57,7 +57,7 @@ fn each_box_has_its_tally_or_its_vote() {
                             ['▮', '▯'].map(|sign| label.matches(sign).count())
                                 == [received, missing]
                         }
-                        (Some(Role::Follower), Some(vote)) if node.leader().is_none() => {
+                        (Some(Role::Follower), Some(vote)) => {
                             label.contains(&format!("voted {vote}"))
                                 || label.contains(&format!("▸{vote}"))
                         }
@@ -77,7 +77,10 @@ fn a_vote_of_an_earlier_term_does_not_seem_to_count() {
         assert!(network_lines(&mut window).concat().contains("voted s1"), "{}", window.shown());
         let picture = network_lines(window.line("elect s1")).concat();
         assert!(
-            picture.contains("voted s3") && !picture.contains("voted s1"),
+            picture.contains("▮▯▯ term 2")
+                && picture.contains("▮▮▯ term 1")
+                && !picture.contains("voted s1")
+                && !picture.contains("▸s1"),
             "{}",
             window.shown()
         );
@@ -160,9 +163,24 @@ fn a_missing_vote_is_not_called_a_vote_that_was_never_cast() {
 
 #[test]
 fn a_refusal_of_an_earlier_term_is_not_shown_for_this_election() {
-    let mut window = after(3, "elect s1; elect s1; deliver m3; deliver m1").sized(80, 24);
-    let row = window.row("s2");
+    let mut window =
+        after(3, "elect s1; settle; isolate s3; submit s1 a=1; settle; heal; elect s3; flush");
+    assert!(window.row("s2").contains("refused s3"), "{}", window.shown());
+    let row = window.line("elect s1; deliver s1->s2").row("s2");
     assert!(row.contains("▸s1") && !row.contains("refused"), "{}", window.shown());
+}
+
+#[test]
+fn a_late_candidate_is_shown_the_votes_that_its_term_has_already_used() {
+    let mut window = after(5, "isolate s5; elect s1; settle; elect s5");
+    assert_eq!(places(&network_lines(&mut window), "voted s1").len(), 3, "{}", window.shown());
+}
+
+#[test]
+fn without_colours_a_refusal_keeps_a_letter() {
+    let mut window =
+        after(5, "elect s1 s3 s5; deliver s3->s2; tick").sized(120, 30).without_colors();
+    assert_eq!(places(&network_lines(&mut window), "n").len(), 10, "{}", window.shown());
 }
 
 #[test]

@@ -26,7 +26,7 @@ const SIGNS: [(&str, &str, &[&str]); 26] = [
     ("▸s3", "beside a role, or below a server in Network: it voted for s3", &["▸s9 ", "voted s9", "CANDIDATE"]),
     ("• ·", "on a link: a heartbeat (an append without entries); its reply", &["•", "heartbeat"]),
     ("? #7", "on a link: a vote request; entries from 7 on; #6? checks entry 6", &["RequestVote", "AppendEntries"]),
-    ("yes no", "replies; a red arrow is a no too; ok7: has up to #7; ✗: lost", &["yes", "refusal", "rejection", "repl", " lost"]),
+    ("yes no", "replies (short: y, and n or a red arrow); ok7: has #7; ✗: lost", &["yes", "refusal", "rejection", "repl", " lost"]),
     ("◇ 3?", "a pre-candidate; on a link: would you vote for me in term 3?", &["PRE", "PreVote"]),
     ("★ ▸ ✗", "in the lanes of Why: the sender; who acts on it; who never got it", &["─▸", "◂─"]),
     ("▪ ▴ ◇", "in Time: a commit; a restart; the next election timeout", &["─ Time ", "━ Time "]),

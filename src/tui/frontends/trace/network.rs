@@ -118,5 +118,5 @@ fn message_sign(window: &TraceWindow, content: &SentContent, term: Term) -> Mess
         }
         SentContent::Reply(_) | SentContent::Other => return MessageSign::dot(signs.heartbeat),
     };
-    MessageSign { text, look: SignLook::Chip(term) }
+    MessageSign::new(text, SignLook::Chip(term))
 }

@@ -1,6 +1,6 @@
 //! The sign of a message in Network. Votes, entries and their replies are filled chips, with a word where there is room. A
 //! routine heartbeat and its acceptance are dots, so that they cannot be taken for news. An arrow shows the direction,
-//! and is all that remains of a sign when the ring is crowded.
+//! and on a crowded ring the word shrinks to a letter.
 
 use crate::raft::ids::Term;
 use crate::raft::transport::{AppendEntries, AppendOutcome, InFlight, Message, MessageKind};
@@ -19,17 +19,20 @@ use ratatui::style::Style;
 pub(super) const CHIPS_MAX: usize = 6;
 /// Labels may cover one in this many of the cells between the servers.
 const FREE_CELLS_PER_LABEL_CELL: u32 = 6;
-/// More refusals than this would bury the votes, so they are bare arrows.
+/// More refusals than this would bury the votes, so they lose their words and trails.
 const REFUSAL_LABELS_MAX: usize = 4;
 /// The most columns of an index with its command.
 const ENTRY_WIDTH_MAX: u16 = 10;
 /// Replies are words at every size, because a check mark means "committed" and a cross "lost".
 pub(crate) const YES: &str = "yes";
+const YES_LETTER: char = 'y';
 const NO: &str = "no";
 
 pub(crate) struct MessageSign {
     /// Empty for a bare arrow.
-    pub(crate) text: String,
+    text: String,
+    /// Replaces the text where that has no room.
+    letter: char,
     pub(crate) look: SignLook,
 }
 
@@ -95,7 +98,8 @@ fn sign_and_word(view: &View<'_>, flight: &InFlight) -> (String, String) {
                 AppendOutcome::Accepted { match_index } if match_index > reply.prev_index => {
                     (format!("ok{match_index}"), format!("has #{match_index}"))
                 }
-                _ => yes(),
+                // A `yes` would be taken for a vote.
+                _ => ("ok".to_owned(), "ok".to_owned()),
             }
         }
         Message::InstallSnapshot(snapshot) => {
@@ -134,7 +138,7 @@ impl MessageSign {
         // In a replay, every message is held until the records show that it arrived, so that is not marked.
         if !flight.is_deliverable() && !view.is_replay() {
             let text = format!("{}{}", signs.held, label());
-            return Self { text, look: SignLook::Symbol(term) };
+            return Self::new(text, SignLook::Symbol(term));
         }
         // Role play shows only the message that its question is about, and a text may be about heartbeats.
         let is_taught = view.playing_as.is_some()
@@ -142,18 +146,36 @@ impl MessageSign {
         if is_routine(view, flight) && !is_taught {
             let symbol = if kind == MessageKind::Heartbeat { signs.heartbeat } else { signs.free };
             let look = if view.ui.is_running { SignLook::MovingDot } else { SignLook::Dot };
-            return Self { text: symbol.to_string(), look };
+            return Self::new(symbol.to_string(), look);
         }
         let look = if is_refusal(flight) { SignLook::Refusal } else { SignLook::Chip(term) };
-        Self { text: label(), look }
+        let letter = match kind {
+            _ if look == SignLook::Refusal => 'n',
+            MessageKind::Vote | MessageKind::PreVote => '?',
+            MessageKind::Append => '#',
+            MessageKind::Heartbeat => signs.heartbeat,
+            MessageKind::Snapshot => signs.snapshot,
+            MessageKind::TimeoutNow => signs.candidate,
+            _ => YES_LETTER,
+        };
+        Self { text: label(), letter, look }
+    }
+
+    /// A sign whose letter is the first of its text.
+    pub(crate) fn new(text: String, look: SignLook) -> Self {
+        Self { letter: text.chars().next().unwrap_or(' '), text, look }
     }
 
     pub(crate) fn refusal() -> Self {
-        Self { text: NO.to_owned(), look: SignLook::Refusal }
+        Self::new(NO.to_owned(), SignLook::Refusal)
     }
 
     pub(crate) fn dot(symbol: char) -> Self {
-        Self { text: symbol.to_string(), look: SignLook::Dot }
+        Self::new(symbol.to_string(), SignLook::Dot)
+    }
+
+    fn is_brief_refusal(&self) -> bool {
+        self.look == SignLook::Refusal && self.text != NO
     }
 
     pub(super) fn is_dot(&self) -> bool {
@@ -161,25 +183,24 @@ impl MessageSign {
     }
 
     /// The text, with an arrow on the side to which the message travels.
-    fn label(&self, direction: Point, theme: &Theme) -> String {
-        let text = &self.text;
+    fn with_arrow(&self, text: &str, direction: Point, theme: &Theme) -> String {
         // An ASCII arrow would read as a letter of the word.
         let gap = if theme.is_ascii() && !self.is_dot() && !text.is_empty() { " " } else { "" };
         match arrow(direction, theme) {
-            _ if self.look == SignLook::MovingDot => text.clone(),
+            _ if self.look == SignLook::MovingDot => text.to_owned(),
             arrow @ ('↖' | '←' | '↙' | '<') => format!("{arrow}{gap}{text}"),
             arrow => format!("{text}{gap}{arrow}"),
         }
     }
 
-    /// Draws the label where it has been placed, or only its arrow if the label had no room.
+    /// Draws the label where it has been placed, as far as that has room for it.
     pub(crate) fn draw(&self, trail: &Trail, style: Style, theme: &Theme, buffer: &mut Buffer) {
         let width = trail.symbol.width;
-        let wordings =
-            [self.label(trail.direction, theme), arrow(trail.direction, theme).to_string()];
+        let texts = [&*self.text, &self.letter.to_string(), ""]
+            .map(|text| self.with_arrow(text, trail.direction, theme));
         Pen::on(buffer, trail.symbol, 0, theme)
             .clear_ahead(width)
-            .text(&words::first_that_fits(wordings, width), style);
+            .text(&words::first_that_fits(texts, width), style);
     }
 
     pub(crate) fn style(&self, theme: &Theme) -> Style {
@@ -197,7 +218,7 @@ impl MessageSign {
     /// The style of its trail. `None` if it has none.
     pub(crate) fn trail_style(&self, theme: &Theme) -> Option<Style> {
         match self.look {
-            _ if self.text.is_empty() => None,
+            _ if self.is_brief_refusal() => None,
             SignLook::Chip(term) | SignLook::Symbol(term) => Some(theme.line(term)),
             SignLook::Refusal => Some(theme.lost()),
             SignLook::Dot | SignLook::MovingDot => None,
@@ -214,32 +235,34 @@ pub(crate) fn place(
 ) {
     let selected = paths.iter().position(|path| path.rank == Rank::Selected);
     let free_cells = ring.area.area() * 100_u32.saturating_sub(ring.covered_percent()) / 100;
-    thin_out(signs, selected, free_cells / FREE_CELLS_PER_LABEL_CELL);
+    thin_out(signs, selected, free_cells / FREE_CELLS_PER_LABEL_CELL, theme);
     let chip_count = signs.iter().filter(|sign| matches!(sign.look, SignLook::Chip(_))).count();
     for (path, sign) in paths.iter_mut().zip(signs) {
-        // Without its fill, a yes would be overlooked, and a bare arrow would look like a refusal.
+        // Without its fill, a yes would be overlooked.
         if let SignLook::Chip(term) = sign.look
             && chip_count > CHIPS_MAX
-            && ![YES, ""].contains(&&*sign.text)
+            && sign.letter != YES_LETTER
         {
             sign.look = SignLook::Symbol(term);
         }
-        path.symbol_width = columns(&sign.label((1.0, 0.0), theme));
-        if sign.text.is_empty() {
+        path.symbol_width = columns(&sign.with_arrow(&sign.text, (1.0, 0.0), theme));
+        if sign.is_brief_refusal() {
             path.rank = path.rank.max(Rank::Arrow);
         }
     }
     ring.add_messages(paths);
 }
 
-/// Reduces labels to bare arrows until they need at most `cells_max` cells. The replies `yes` and `no` go last.
+/// Shortens labels to their letters if they need more than `cells_max` cells. The replies `yes` and `no` are shortened last.
 ///
 /// This depends only on what is in flight, so that labels do not flicker while they move.
-fn thin_out(signs: &mut [MessageSign], selected: Option<usize>, cells_max: u32) {
-    let remove_labels = |signs: &mut [MessageSign], applies: fn(&MessageSign) -> bool| {
+fn thin_out(signs: &mut [MessageSign], selected: Option<usize>, cells_max: u32, theme: &Theme) {
+    let shorten = |signs: &mut [MessageSign], applies: fn(&MessageSign) -> bool| {
         for (index, sign) in signs.iter_mut().enumerate() {
-            if applies(sign) && !sign.is_dot() && selected != Some(index) {
-                sign.text.clear();
+            if applies(sign) && selected != Some(index) {
+                // A red arrow needs no letter.
+                let is_red = sign.look == SignLook::Refusal && theme.has_fills();
+                sign.text = if is_red { String::new() } else { sign.letter.to_string() };
             }
         }
     };
@@ -249,13 +272,13 @@ fn thin_out(signs: &mut [MessageSign], selected: Option<usize>, cells_max: u32) 
         labels.map(|sign| u32::from(columns(&sign.text)) + 2).sum::<u32>() > cells_max
     };
     if signs.iter().filter(|sign| sign.look == SignLook::Refusal).count() > REFUSAL_LABELS_MAX {
-        remove_labels(signs, |sign| sign.look == SignLook::Refusal);
+        shorten(signs, |sign| sign.look == SignLook::Refusal);
     }
     if is_crowded(signs) {
-        remove_labels(signs, |sign| ![YES, NO].contains(&&*sign.text));
+        shorten(signs, |sign| ![YES, NO].contains(&&*sign.text));
     }
     if is_crowded(signs) {
-        remove_labels(signs, |_| true);
+        shorten(signs, |_| true);
     }
 }
 

@@ -10,6 +10,7 @@ use crate::tui::toolkit::pen::{Pen, columns};
 use crate::tui::toolkit::ring::Ring;
 use ratatui::buffer::Buffer;
 use ratatui::layout::Rect;
+use std::collections::BTreeSet;
 
 /// The most votes that are drawn one by one. This is the majority of nine servers.
 const METER_LENGTH_MAX: usize = 5;
@@ -20,18 +21,29 @@ impl VoteLabels {
     /// Places the labels. Call this before adding the messages, so that those give way.
     pub(super) fn add_to(ring: &mut Ring, timer_shape: TimerShape, view: &View<'_>) -> Self {
         let mut labels = Vec::new();
-        for node in view.seen_nodes() {
-            let badge = ring.badge(node.id());
-            let wordings = if view.gathers_votes(node) {
-                tally_wordings(view, node)
-            } else if badge.height == 1
-                && let Some(vote) = current_vote(view, node)
+        let takes_part =
+            |node: &NodeView<'_>| view.gathers_votes(*node) || current_vote(view, *node).is_some();
+        let nodes: Vec<_> = view.seen_nodes().filter(takes_part).collect();
+        // A pre-vote belongs to no term yet.
+        let term_of = |node: &NodeView<'_>| {
+            (node.role() != Some(Role::PreCandidate)).then(|| node.hard_state().term)
+        };
+        let terms: BTreeSet<_> = nodes.iter().filter_map(term_of).collect();
+        for node in nodes {
+            let mut wordings = match current_vote(view, node).filter(|_| !view.gathers_votes(node))
             {
-                // A large badge has a line of its own for this.
-                vec![format!("voted {vote}"), format!("{}{vote}", view.theme.signs.next)]
-            } else {
-                continue;
+                None => tally_wordings(view, node),
+                // A large badge has a line of its own for the vote.
+                Some(_) if ring.badge(node.id()).height > 1 => Vec::new(),
+                Some(vote) => {
+                    vec![format!("voted {vote}"), format!("{}{vote}", view.theme.signs.next)]
+                }
             };
+            // Votes of different terms must not seem to compete.
+            if let Some(term) = term_of(&node).filter(|_| terms.len() > 1) {
+                let short = wordings.last().map_or(String::new(), |text| format!("{text} "));
+                wordings.splice(0..0, [format!("{short}term {term}"), format!("{short}t{term}")]);
+            }
             let is_framed =
                 timer_shape == TimerShape::Ring && view.timers().timer(node.id()).is_some();
             let place =
@@ -50,8 +62,8 @@ impl VoteLabels {
     }
 }
 
-/// A server's vote, if it belongs to an election that the picture shows. The label has no term, so a vote for a server
-/// that now stands in another term is left out.
+/// A server's vote, if it belongs to an election that the picture shows. A vote for a server that now stands in
+/// another term is left out, because it would seem to count.
 pub(super) fn current_vote(view: &View<'_>, voter: NodeView<'_>) -> Option<NodeId> {
     let vote = role::shown_vote(view, voter)?;
     // In role play, the server does not know what has become of the election.

@@ -30,7 +30,7 @@ pub(crate) struct Trail {
     /// The index of its path among those that were added.
     pub(crate) path: usize,
     pub(crate) route: Route,
-    /// A single cell if there is room only for an arrow.
+    /// Narrower than its label if that has no room.
     pub(crate) symbol: Rect,
     /// The way from the symbol to the receiver, or to the bend that comes before it.
     pub(crate) direction: Point,
@@ -41,7 +41,7 @@ pub(crate) struct Trail {
 pub(crate) enum Rank {
     Selected,
     Notable,
-    /// A bare arrow, which fits nearly anywhere.
+    /// One of many refusals, which fits nearly anywhere.
     Arrow,
     Reply,
     Heartbeat,
@@ -158,7 +158,8 @@ impl Ring {
         }
     }
 
-    /// Finds room for a message's label, or else for its arrow. Only an arrow may cover a timer, as a last resort.
+    /// Finds room for a message's label, or else for a letter and an arrow, or the arrow alone.
+    /// Only an arrow may cover a timer, as a last resort.
     fn place(&self, index: usize, path: &FlightPath, lane: &Lane) -> Option<Trail> {
         let is_clear = |symbol: Rect| {
             let with_gaps = symbol.outer(Margin::new(1, 0));
@@ -171,7 +172,9 @@ impl Ring {
                 && !self.badges.iter().any(|(_, badge)| badge.intersects(with_gaps))
         };
         let trails = |width| self.possible_trails(index, path, width, lane);
-        let mut labels_then_arrows = [path.symbol_width, 1].into_iter().flat_map(trails);
+        let mut widths = vec![path.symbol_width, path.symbol_width.min(2), 1];
+        widths.dedup();
+        let mut labels_then_arrows = widths.into_iter().flat_map(trails);
         labels_then_arrows.find(|trail| is_clear(trail.symbol)).or_else(|| trails(1).next())
     }
 

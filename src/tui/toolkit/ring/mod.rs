@@ -164,12 +164,19 @@ impl Ring {
         let slot = self.slots[node.slot()];
         let y = badge.bottom() + if is_framed { self.label_height } else { 0 };
         let x = (2 * badge.x + badge.width).saturating_sub(width).div_ceil(2);
-        let label = Rect::new(x, y, width, 1).clamp(self.area);
-        let has_room = self.label_height > 0 || (y < slot.bottom() && width <= badge.width);
-        let covers = |other: &Rect| *other != slot && other.intersects(label);
-        if !has_room || !self.is_free(label) || self.slots.iter().any(covers) {
+        if self.label_height == 0 && (y >= slot.bottom() || width > badge.width) {
             return None;
         }
+        // A label that touches another server would seem to belong to that one.
+        let is_clear = |label: &Rect| {
+            let with_gaps = label.outer(Margin::new(1, 0));
+            self.is_free(*label)
+                && !self.slots.iter().any(|other| *other != slot && other.intersects(*label))
+                && !self.badges.iter().any(|(_, other)| other.intersects(with_gaps))
+        };
+        let places =
+            [x, x.saturating_sub(1), x + 1].map(|x| Rect::new(x, y, width, 1).clamp(self.area));
+        let label = places.into_iter().find(is_clear)?;
         self.symbols.push(label);
         self.labelled.insert(node);
         Some(label)
