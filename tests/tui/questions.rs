@@ -350,7 +350,7 @@ fn what_the_answers_predict_happens() {
             "crash s2; submit x=1; settle; restart s2; elect s2; flush; expect no leader",
         ),
         (
-            "until a server wins that all can hear",
+            "until the winner is one that all can hear",
             "cut s1 s2; tick 400; expect s1 role=follower; reset counters; tick 400; expect sent *->* vote = 0",
         ),
         (

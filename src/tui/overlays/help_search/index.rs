@@ -188,7 +188,7 @@ impl Index {
             match self.respell(stem, position + 1 == typed.len()) {
                 Some(spelling) => stems.push(spelling.clone()),
                 None => {
-                    stems.extend(self.split_compound(stem).unwrap_or_else(|| vec![stem.clone()]))
+                    stems.extend(self.split_compound(stem).unwrap_or_else(|| vec![stem.clone()]));
                 }
             }
         }

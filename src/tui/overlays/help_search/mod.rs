@@ -31,7 +31,7 @@ use ranking::{Results, Topic};
 
 /// From this many words on, a search is treated as a question.
 const QUESTION_WORDS_MIN: usize = 4;
-/// If more lines than this have the words of a question, that is chance, so a line must have the whole question.
+/// If more lines than this contain a question's words, they match by accident. A line must then contain the whole question.
 const QUESTION_CONTROLS_MAX: usize = 4;
 
 /// Where the cursor starts: every list begins with a heading.

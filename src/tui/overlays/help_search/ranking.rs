@@ -27,7 +27,8 @@ const NAMED_SCORE: f32 = 1.45;
 /// A certain answer matches at least this well, and has this many times the score of any other answer.
 const CERTAIN: Match = Match { score: 1.45, coverage: 0.9, closeness: 0.7, is_phrased: true };
 const CERTAIN_LEAD: f32 = 1.15;
-/// The closeness of a phrasing that has just the words of the search. The only answer with one needs no lead.
+/// The closeness of a phrasing that has exactly the words of the search. If only one answer has such a phrasing,
+/// `CERTAIN_LEAD` does not apply to it.
 const SAME_WORDS: f32 = 0.999;
 /// The number of answers from the top of the file that are offered if nothing matches.
 const BASICS: usize = 3;

@@ -115,9 +115,10 @@ fn note(view: &View<'_>, node: NodeView<'_>) -> Option<String> {
     {
         return Some(format!("its #{} is not the committed entry", entry.index));
     }
+    let has_match_column = false;
     let verdict = view
         .log_checks()?
-        .verdicts(view.theme, false)
+        .verdicts(view.theme, has_match_column)
         .find(|verdict| verdict.follower == node.id())?;
     verdict.wordings.into_iter().next()
 }
