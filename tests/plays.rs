@@ -66,7 +66,7 @@ fn a_failed_expectation_is_reported_with_its_position_and_reason() {
         panic!("s1 leads, and the play that expects s2 held");
     };
     assert_eq!((place.line, place.column), (4, 1));
-    assert_eq!(failure.to_string(), "s1 leads, not s2, so `expect leader s2` fails");
+    assert_eq!(failure.to_string(), "s1 leads, not s2");
 }
 
 #[test]

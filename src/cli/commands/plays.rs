@@ -7,9 +7,9 @@ use crate::cli::wrap::paragraph;
 use anyhow::{Context, Result, anyhow, bail};
 use clap::{Args, ValueHint};
 use granary::node::RULES;
-use granary::play::{Instruction, Play, parse_play};
+use granary::play::{Instruction, Play, parse_play, run_play_quoting};
 use granary::session::course::grading::Exercise;
-use granary::session::{BUDGET, CHALLENGES, LESSONS, NoObserver, SHIPPED, Verdict, run_play};
+use granary::session::{BUDGET, CHALLENGES, LESSONS, NoObserver, SHIPPED, Verdict};
 use granary::text::visible;
 use std::ffi::{OsStr, OsString};
 
@@ -75,7 +75,7 @@ fn print_exercise(file: &OsStr) -> Result<u8> {
     let text = sources::read_bytes(file).with_context(|| name.clone())?;
     let NamedPlay { name, play, .. } = sources::parse(name, &text)?;
     let text = granary::play::with_lf_line_ends(str::from_utf8(&text)?);
-    let (_, verdict) = run_play(&play, BUDGET, &mut NoObserver);
+    let (_, verdict) = run_play_quoting(&play, BUDGET, &mut NoObserver);
     if let Verdict::Failed { place: position, failure } = verdict {
         bail!("{name}:{position}: {failure}");
     }

@@ -16,7 +16,7 @@ use crate::sim::cluster::action::{MessageAction, NodeAction};
 use crate::sim::play::lesson::{Task, task};
 use crate::sim::play::names::Name;
 use crate::sim::play::print::{header_text, statement_text};
-use crate::sim::play::runner::{NoObserver, Observer, Verdict, run_play};
+use crate::sim::play::runner::{NoObserver, Observer, Verdict, run_play, run_play_quoting};
 use crate::sim::play::statement::{Instruction, SourcePosition, Statement, TEXT_BYTES_MAX};
 use crate::sim::play::{Play, parse_bytes};
 use std::cmp::{Ordering, Reverse};
@@ -125,7 +125,7 @@ impl Exercise {
         let end = task(&play.statements, goal).map_or(goal + 1, |task| task.solution.end);
         play.statements.truncate(end);
         let start = Play { statements: play.statements[..=goal].to_vec(), ..play.clone() };
-        let (_, verdict) = run_play(&start, BUDGET, &mut NoObserver);
+        let (_, verdict) = run_play_quoting(&start, BUDGET, &mut NoObserver);
         match verdict {
             Verdict::Held => Ok(Self { play, goal, pipelined: None }),
             Verdict::Failed { place, failure } => {

@@ -71,7 +71,7 @@ pub use parse::{parse_bytes, parse_line, parse_play};
 pub use parse::{parse_play_with_defaults, syntax_errors, with_lf_line_ends};
 pub use parse_error::{ParseError, ParseErrorKind};
 pub use run::Run;
-pub use runner::{BUDGET, NoObserver, Observer, Verdict, run_play};
+pub use runner::{BUDGET, NoObserver, Observer, Verdict, run_play, run_play_quoting};
 pub use script::{Failure, Script};
 pub use statement::{Half, Instruction, Play, Question, SourcePosition, Statement, Text};
 pub use unmet::Unmet;

@@ -62,17 +62,14 @@ pub enum Verdict {
 
 /// Runs a play to its end or its first failure, and returns the final state.
 pub fn run_play(play: &Play, budget: u64, observer: &mut dyn Observer) -> (Run, Verdict) {
-    let mut runner = PlayRunner::new(play, budget, observer);
-    let result = runner.run_statements(&play.statements).and_then(|()| runner.finish());
-    let verdict = match result {
-        Ok(()) => Verdict::Held,
-        Err(StopReason::Failed(failure)) => Verdict::Failed { place: runner.position, failure },
-        Err(StopReason::OverBudget) => Verdict::OverBudget { place: runner.position, budget },
-    };
-    if let Some((_, violation)) = runner.unexpected_violation() {
-        runner.observer.unexpected(&violation);
-    }
-    (runner.run, verdict)
+    PlayRunner::new(play, budget, observer).run_to_verdict(play)
+}
+
+/// Like [`run_play`], but the failure of an expectation also quotes it, for the author of the play.
+#[doc(hidden)]
+pub fn run_play_quoting(play: &Play, budget: u64, observer: &mut dyn Observer) -> (Run, Verdict) {
+    PlayRunner { quotes_expectations: true, ..PlayRunner::new(play, budget, observer) }
+        .run_to_verdict(play)
 }
 
 enum StopReason {
@@ -106,6 +103,7 @@ struct PlayRunner<'a> {
     abandoned_work: u64,
     goal: Option<OpenGoal>,
     budget: u64,
+    quotes_expectations: bool,
     observer: &'a mut dyn Observer,
 }
 
@@ -142,10 +140,25 @@ impl<'a> PlayRunner<'a> {
             abandoned_work: 0,
             goal: None,
             budget,
+            quotes_expectations: false,
             observer,
         };
         runner.checkpoint_step();
         runner
+    }
+
+    fn run_to_verdict(mut self, play: &Play) -> (Run, Verdict) {
+        let budget = self.budget;
+        let result = self.run_statements(&play.statements).and_then(|()| self.finish());
+        let verdict = match result {
+            Ok(()) => Verdict::Held,
+            Err(StopReason::Failed(failure)) => Verdict::Failed { place: self.position, failure },
+            Err(StopReason::OverBudget) => Verdict::OverBudget { place: self.position, budget },
+        };
+        if let Some((_, violation)) = self.unexpected_violation() {
+            self.observer.unexpected(&violation);
+        }
+        (self.run, verdict)
     }
 
     /// Runs all statements. A goal must be reached by its model solution, and by nothing before that.
@@ -201,7 +214,10 @@ impl<'a> PlayRunner<'a> {
         }
         self.script.begin(statement, &self.run);
         loop {
-            match self.script.next(&self.run).map_err(|failure| failure.quoting(statement))? {
+            let step = self.script.next(&self.run).map_err(|failure| {
+                if self.quotes_expectations { failure.quoting(statement) } else { failure }
+            })?;
+            match step {
                 ScriptStep::Do { instruction, .. } => self.run_instruction(&instruction)?,
                 ScriptStep::Tell(text) => match &statement.what {
                     Instruction::Ask(question) => self.observer.asked(self.position, question),

@@ -16,11 +16,9 @@ use granary::play::parse_error::nearest;
 use granary::play::pointing::without_pointing;
 use granary::play::statement::ANSWER_LETTERS;
 use granary::play::verbs::instruction_text;
-use granary::play::{Instruction, Play, Question, Statement, parse_play};
+use granary::play::{Instruction, Play, Question, Statement, parse_play, run_play_quoting};
 use granary::session::simulation::OpenPlay;
-use granary::session::{
-    BUDGET, CHALLENGES, LESSONS, NoObserver, ShippedPlay, Simulation, Verdict, run_play,
-};
+use granary::session::{BUDGET, CHALLENGES, LESSONS, NoObserver, ShippedPlay, Simulation, Verdict};
 use granary::text::visible;
 use std::ffi::OsStr;
 
@@ -124,7 +122,7 @@ fn read_own_play(name: &str) -> Result<Option<NamedPlay>> {
         return Ok(None);
     }
     let own = sources::read(arg)?;
-    match run_play(&own.play, BUDGET, &mut NoObserver).1 {
+    match run_play_quoting(&own.play, BUDGET, &mut NoObserver).1 {
         Verdict::Held => Ok(Some(own)),
         Verdict::Failed { place, failure } => bail!("{}:{place}: {failure}", own.name),
         Verdict::OverBudget { place, .. } => bail!("{}:{place}: it takes too long", own.name),

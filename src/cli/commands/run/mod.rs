@@ -18,7 +18,8 @@ use anyhow::{Context, Result, anyhow, bail};
 use args::RunArgs;
 use granary::cluster::Setup;
 use granary::ids::{NODES_MAX, NodeId};
-use granary::session::{Run, Verdict, run_play};
+use granary::play::run_play_quoting;
+use granary::session::{Run, Verdict};
 use report::{RecordsSummary, Report, failed_by_invariant};
 use std::ffi::OsStr;
 
@@ -151,7 +152,7 @@ fn run_named_play(mut named_play: NamedPlay, args: &RunArgs, out: &mut Output) -
     named_play.play.setup.rules = args.rules.apply_to(named_play.play.setup.rules);
     print_play_warnings(&named_play.name, &named_play.play);
     let mut report = Report::new(&named_play.name, named_play.play.expects(), args, out);
-    let (run, verdict) = run_play(&named_play.play, args.budget, &mut report);
+    let (run, verdict) = run_play_quoting(&named_play.play, args.budget, &mut report);
     let passed = finish_report(&mut report, &run, verdict, None, args);
     if !passed && let Some(hint) = behaviour_hint(&named_play.play, args.budget) {
         output::print_error(&format!("{}: {hint}", named_play.name));
