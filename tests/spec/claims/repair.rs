@@ -7,7 +7,7 @@ use super::pane_text::{WIDTH, drawn, index_over, numbers, plain_ui};
 use super::truth::{Truth, image};
 use crate::effort::short_or_long;
 use granary::cluster::action::{MessageAction, MessageChoice, Pick};
-use granary::cluster::{Action, EventBuffer, Fact, PlanStatus, Setup};
+use granary::cluster::{Action, EventBuffer, Fact, NodeView, PlanStatus, Setup};
 use granary::fuzz::{FuzzOptions, StopCondition, run_seed};
 use granary::ids::{Index, NodeId, Term};
 use granary::log::LogPosition;
@@ -61,7 +61,8 @@ pub fn check(
     let table = drawn(&logs::PANE, &view, servers + 1);
     let caption = (logs::PANE.title)(&view, WIDTH).says.to_string();
     let lines = drawn(&why::PANE, &view, 4);
-    let mut judge = Judge { run, truth, coverage, table: &table };
+    let shown_leader = view.bookkeeper().map(NodeView::id);
+    let mut judge = Judge { run, truth, coverage, table: &table, shown_leader };
     let verdict = judge.entries().and_then(|()| judge.checks(&caption));
     verdict.and_then(|()| judge.newest_rejection(simulation, &lines)).map_err(|why| {
         let rows = table.iter().chain(&lines).map(String::from_iter);
@@ -100,6 +101,8 @@ struct Judge<'a> {
     coverage: &'a mut Coverage,
     /// The row of indexes, then one row per server.
     table: &'a [Vec<char>],
+    /// The leader whose matchIndex the column shows. If there are two, the check may belong to the other.
+    shown_leader: Option<NodeId>,
 }
 
 impl<'a> Judge<'a> {
@@ -225,30 +228,22 @@ impl<'a> Judge<'a> {
     fn check_of(&mut self, leader: &Server, s: &Server) -> Verdict {
         let mark = self.marked(s.id, '«').first().copied();
         let has_deleted = self.row(s.id)[LOGS].contains(&'✗');
-        let match_column = |server| String::from_iter(&self.row(server)[MATCH]);
         // A mark without a verdict says that the check is still to come.
         let (kind, verdict) = match self.verdict(s.id) {
             Some(verdict) => verdict,
             None if mark.is_none() || s.id == leader.id || has_deleted => return Ok(()),
-            None => (PENDING, match_column(s.id)),
+            None => (PENDING, String::from_iter(&self.row(s.id)[MATCH])),
         };
-        let is_view_of_other_leader = !match_column(leader.id).trim().is_empty()
-            || self
-                .truth
-                .spec
-                .servers
-                .values()
-                .any(|other| other.id != leader.id && other.up && other.role == Role::Leader);
         // Another follower's check may be at an index that is out of sight.
         let is_at = |index: u64| mark.is_none_or(|mark| mark == index);
         let says = |wordings: &[String]| wordings.iter().any(|text| verdict.starts_with(text));
         let (id, own, leaders) = (s.id, image(s), &leader.memory);
         let backs_it = |(_, sent): (MessageNumber, Sent)| match (kind, sent) {
             (PENDING, Sent::Append(index)) => {
-                let node = self.run.view().node(NodeId(leader.id)).expect("it exists");
-                let known = node.progress(NodeId(id)).map(|progress| progress.match_index.0);
-                is_at(index)
-                    && (is_view_of_other_leader || numbers(&verdict).first() == known.as_ref())
+                let shown = self.shown_leader.filter(|shown| shown.0 != id);
+                let progress = shown.and_then(|it| self.run.view().node(it)?.progress(NodeId(id)));
+                let known = progress.map(|progress| progress.match_index.0);
+                is_at(index) && numbers(&verdict).first() == known.as_ref()
             }
             (REJECTED, Sent::Refusal(index)) => {
                 let wordings = match (own.term_at(index), leaders.term_at(index)) {
