@@ -44,7 +44,7 @@ pub mod finding;
 pub(crate) mod following;
 #[doc(hidden)]
 pub mod moments;
-mod old_names;
+pub(crate) mod old_names;
 #[doc(hidden)]
 pub mod opening;
 mod player;

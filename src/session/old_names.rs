@@ -10,6 +10,25 @@ use crate::sim::play::observations::Observations;
 use crate::sim::play::script::Script;
 use crate::sim::play::{Instruction, ParseError, Statement};
 
+/// Defines methods that only call their successors. Each row is `fn old(&self, argument: Type) -> Output = new;`.
+macro_rules! old_methods {
+    ($(fn $old:ident $parameters:tt $(-> $Output:ty)? = $new:ident;)*) => {
+        $(old_methods! { @method $old $parameters $(-> $Output)? = $new })*
+    };
+    (@method $old:ident(&self $(, $name:ident: $Type:ty)*) $(-> $Output:ty)? = $new:ident) => {
+        pub fn $old(&self $(, $name: $Type)*) $(-> $Output)? {
+            self.$new($($name),*)
+        }
+    };
+    (@method $old:ident(&mut self $(, $name:ident: $Type:ty)*) $(-> $Output:ty)? = $new:ident) => {
+        pub fn $old(&mut self $(, $name: $Type)*) $(-> $Output)? {
+            self.$new($($name),*)
+        }
+    };
+}
+#[cfg(feature = "tui")]
+pub(crate) use old_methods;
+
 pub mod top {
     pub use crate::session::ClaimVerdict as Claim;
     pub use crate::session::OpenError as Unreached;
@@ -118,24 +137,12 @@ impl Simulation {
         steps
     }
 
-    pub fn step_on(&mut self) -> Result<(), TravelError> {
-        self.step_forward()
-    }
-
-    pub fn open_on(&mut self, steps: usize) -> Option<Result<(), OpenError>> {
-        self.continue_opening(steps)
-    }
-
-    pub fn open_wholly(&mut self) -> Result<(), OpenError> {
-        self.finish_opening()
-    }
-
-    pub fn read(&mut self, line: &str) -> Result<(), ParseError> {
-        self.queue_line(line)
-    }
-
-    pub fn work_off(&mut self) -> Option<StatementOutcome> {
-        self.run_until_idle()
+    old_methods! {
+        fn step_on(&mut self) -> Result<(), TravelError> = step_forward;
+        fn open_on(&mut self, steps: usize) -> Option<Result<(), OpenError>> = continue_opening;
+        fn open_wholly(&mut self) -> Result<(), OpenError> = finish_opening;
+        fn read(&mut self, line: &str) -> Result<(), ParseError> = queue_line;
+        fn work_off(&mut self) -> Option<StatementOutcome> = run_until_idle;
     }
 
     /// The counters and the outcomes of requests.

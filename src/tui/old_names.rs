@@ -2,8 +2,10 @@
 //! `interface.rs` that it is named after. New code must not use them.
 
 use crate::raft::log::Entry;
+use crate::session::old_names::old_methods;
 use crate::sim::explain::why::quorum;
 use crate::tui::context::View;
+use crate::tui::state::App;
 
 pub(super) mod top {
     pub use crate::tui::logo as letters;
@@ -178,6 +180,13 @@ pub(super) mod window_verbs {
     pub fn not_a_verb(line: &str) -> Option<String> {
         let assumed_node_count = 5;
         crate::tui::context::window_verbs::why_no_verb(line, assumed_node_count)
+    }
+}
+
+#[doc(hidden)]
+impl App {
+    old_methods! {
+        fn tell_by_hand(&mut self) = show_message_report;
     }
 }
 

@@ -229,7 +229,7 @@ impl App {
     pub fn report(&mut self, outcome: StatementOutcome) {
         match outcome {
             StatementOutcome::Done => {
-                self.tell_by_hand();
+                self.show_message_report();
                 self.say_no_leader();
             }
             StatementOutcome::Idle(reasons) => {
