@@ -1,4 +1,4 @@
-//! The editing keys of a text field, which the prompt and the help's search share.
+//! The cursor and the editing keys of a text field, which the prompt and the help's search share.
 //!
 //! Positions are byte offsets. The cursor moves by graphemes, so it never splits an accented letter, a syllable or an emoji.
 
@@ -69,17 +69,43 @@ impl Edit {
     pub(crate) fn of_key(key: Key) -> Option<Self> {
         EDITS.iter().find(|(edit_key, _)| *edit_key == key).map(|(_, edit)| *edit)
     }
+}
 
-    /// Edits a line, and returns the new position of its cursor.
-    pub(crate) fn apply(self, text: &mut String, cursor: usize) -> usize {
-        match self {
-            Self::To(movement) => movement.target(text, cursor),
-            Self::CutTo(movement) => {
-                let target = movement.target(text, cursor);
-                text.drain(cursor.min(target)..cursor.max(target));
-                cursor.min(target)
+/// The cursor of a text field. By default, it is at the end.
+///
+/// It does not own the text, because that of the help's search is a public field.
+#[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
+pub(crate) struct LineCursor {
+    bytes_after: usize,
+}
+
+impl LineCursor {
+    pub(super) fn at(position: usize, text: &str) -> Self {
+        Self { bytes_after: text.len() - position }
+    }
+
+    /// The cursor's position, or the end if the text was replaced by one that has no such position.
+    pub(crate) fn position(self, text: &str) -> usize {
+        let position = text.len().checked_sub(self.bytes_after);
+        position.filter(|position| text.is_char_boundary(*position)).unwrap_or(text.len())
+    }
+
+    /// Inserts `addition` before the cursor.
+    pub(crate) fn insert(self, addition: &str, text: &mut String) {
+        text.insert_str(self.position(text), addition);
+    }
+
+    pub(crate) fn apply(&mut self, edit: Edit, text: &mut String) {
+        let position = self.position(text);
+        let new_position = match edit {
+            Edit::To(movement) => movement.target(text, position),
+            Edit::CutTo(movement) => {
+                let target = movement.target(text, position);
+                text.drain(position.min(target)..position.max(target));
+                position.min(target)
             }
-        }
+        };
+        *self = Self::at(new_position, text);
     }
 }
 

@@ -2,6 +2,7 @@
 //!
 //! The caller supplies completions as [`Candidate`]s, and the drawing code decides how much of the line is visible.
 
+use super::line_editor::LineCursor;
 use crate::raft::ids::NodeSet;
 use crate::tui::toolkit::input::{Key, KeyCode};
 use std::ops::Range;
@@ -70,7 +71,7 @@ impl TypedLines {
 pub struct Prompt {
     kind: LineKind,
     text: String,
-    cursor: usize,
+    cursor: LineCursor,
     error: String,
     pub(crate) preview: Preview,
     candidates: Vec<Candidate>,
@@ -109,7 +110,7 @@ impl Prompt {
         let mut prompt = Self {
             kind,
             text: String::new(),
-            cursor: 0,
+            cursor: LineCursor::default(),
             error: String::new(),
             preview: Preview::default(),
             candidates: Vec::new(),
@@ -163,7 +164,7 @@ impl Prompt {
 
     /// The cursor's byte offset.
     pub fn cursor(&self) -> usize {
-        self.cursor
+        self.cursor.position(&self.text)
     }
 
     /// Shows an error until the next edit.
@@ -192,7 +193,7 @@ impl Prompt {
         if matches!(edit, Edit::CutTo(_)) {
             self.clear_transient_state();
         }
-        self.cursor = edit.apply(&mut self.text, self.cursor);
+        self.cursor.apply(edit, &mut self.text);
         true
     }
 
@@ -225,7 +226,8 @@ impl Prompt {
             return;
         }
         if self.has_suggestion() {
-            self.cut(kept..self.text.len());
+            self.text.truncate(kept);
+            self.cursor = LineCursor::default();
         }
         self.insert(&text);
     }
@@ -265,7 +267,7 @@ impl Prompt {
         if line.len() > LINE_MAX {
             return false;
         }
-        self.cursor = candidate.replaces.start + candidate.text.len();
+        self.cursor = LineCursor::at(candidate.replaces.start + candidate.text.len(), &line);
         self.text = line;
         self.error.clear();
         self.completion = Some(Completion { original, index });
@@ -341,8 +343,7 @@ impl Prompt {
                 self.fail("the line has reached its maximum length");
                 break;
             }
-            self.text.insert(self.cursor, character);
-            self.cursor += character.len_utf8();
+            self.cursor.insert(character.encode_utf8(&mut [0; 4]), &mut self.text);
         }
         self.switch_to_logs_if_typed();
     }
@@ -353,21 +354,15 @@ impl Prompt {
             && command.eq_ignore_ascii_case(LOGS_COMMAND)
         {
             self.kind = LineKind::Logs;
+            self.cursor = LineCursor::at(self.cursor().saturating_sub(LOGS_COMMAND.len()), logs);
             self.text = logs.to_owned();
-            self.cursor = self.cursor.saturating_sub(LOGS_COMMAND.len());
         }
-    }
-
-    fn cut(&mut self, range: Range<usize>) {
-        self.clear_transient_state();
-        self.cursor = range.start;
-        self.text.drain(range);
     }
 
     fn set_text(&mut self, line: &str) {
         self.clear_transient_state();
         line.clone_into(&mut self.text);
-        self.cursor = self.text.len();
+        self.cursor = LineCursor::default();
     }
 
     /// Clears the error, the candidates and the suggestion mark before the text changes.

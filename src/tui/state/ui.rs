@@ -3,6 +3,7 @@
 //! Nothing here changes the cluster. That happens in [`crate::tui::app`].
 
 use super::layout::{Layout, SizeClass};
+use super::line_editor::LineCursor;
 use super::played_server::PlayedServer;
 use super::preferences::Preferences;
 use super::prompt::{Prompt, PromptKind};
@@ -206,8 +207,8 @@ pub struct Ui {
     pub opened: OpenOverlay,
     /// The open overlay, if [`OpenOverlay::pane`] has no variant for it. Use [`Self::opened_pane`] to read either.
     unreleased_overlay: Option<Pane>,
-    /// The bytes of the help's search that are after its cursor.
-    pub(crate) search_tail_len: usize,
+    /// The cursor of the help's search, whose text is [`OpenOverlay::typed`].
+    pub(crate) search_cursor: LineCursor,
     pub(crate) help_page: HelpPage,
     pub prompt: Option<Prompt>,
     pub follows_leader: bool,
@@ -267,7 +268,7 @@ impl Default for Ui {
             alarm: None,
             opened: OpenOverlay::default(),
             unreleased_overlay: None,
-            search_tail_len: 0,
+            search_cursor: LineCursor::default(),
             help_page: HelpPage::Main,
             prompt: None,
             follows_leader: true,
@@ -317,16 +318,13 @@ impl Ui {
     pub(crate) fn close_overlay(&mut self) {
         self.opened = OpenOverlay::default();
         self.unreleased_overlay = None;
-        self.search_tail_len = 0;
+        self.search_cursor = LineCursor::default();
         self.help_page = HelpPage::Main;
     }
 
     /// The position of the cursor in the help's search.
     pub(crate) fn search_cursor(&self) -> usize {
-        let search = &self.opened.typed;
-        // The search is a public field, so another program may have replaced it.
-        let cursor = search.len().checked_sub(self.search_tail_len);
-        cursor.filter(|cursor| search.is_char_boundary(*cursor)).unwrap_or(search.len())
+        self.search_cursor.position(&self.opened.typed)
     }
 
     /// The topmost overlay, which gets the reading column.

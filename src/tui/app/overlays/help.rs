@@ -7,7 +7,7 @@ use crate::tui::overlays::help::matching_items;
 use crate::tui::overlays::help_search::{self, FIRST_LINE, HelpAction, HelpItem, LEGEND_SEARCH};
 use crate::tui::overlays::lists::actions::MenuAction;
 use crate::tui::screen::draw::draw;
-use crate::tui::state::prompt::Edit;
+use crate::tui::state::line_editor::{Edit, LineCursor};
 use crate::tui::state::{App, HelpPage, Pane};
 use crate::tui::toolkit::input::{Key, KeyCode};
 use crate::tui::toolkit::print::line;
@@ -91,20 +91,20 @@ impl App {
         if self.ui.opened_pane() != Some(Pane::Help) {
             return false;
         }
-        let cursor = self.ui.search_cursor();
         let search = &mut self.ui.opened.typed;
         match key.code {
             KeyCode::Char(_) if key.types() && search.chars().count() >= SEARCH_CHARS_MAX => {
                 self.say_search_is_too_long();
                 return true;
             }
-            KeyCode::Char(character) if key.types() => search.insert(cursor, character),
+            KeyCode::Char(character) if key.types() => {
+                self.ui.search_cursor.insert(character.encode_utf8(&mut [0; 4]), search);
+            }
             _ => {
                 let Some(edit) = Edit::of_key(key).filter(|_| !search.is_empty()) else {
                     return false;
                 };
-                let cursor = edit.apply(search, cursor);
-                self.ui.search_tail_len = search.len() - cursor;
+                self.ui.search_cursor.apply(edit, search);
             }
         }
         self.ui.status = None;
@@ -114,7 +114,6 @@ impl App {
 
     /// Adds a pasted text to the search, as one line. Text from a PDF can have line breaks and ligatures.
     pub(in crate::tui::app) fn paste_into_search(&mut self, text: &str) {
-        let cursor = self.ui.search_cursor();
         let search = &mut self.ui.opened.typed;
         let words: Vec<_> = text.split_whitespace().take(SEARCH_CHARS_MAX).collect();
         let line = words
@@ -126,7 +125,7 @@ impl App {
             self.say_search_is_too_long();
             return;
         }
-        search.insert_str(cursor, &line);
+        self.ui.search_cursor.insert(&line, search);
         self.ui.status = None;
         self.go_to_best_line();
     }
@@ -160,7 +159,7 @@ impl App {
             self.ui.say("type to search");
         } else {
             self.ui.opened.typed.clear();
-            self.ui.search_tail_len = 0;
+            self.ui.search_cursor = LineCursor::default();
             self.go_to_best_line();
         }
     }
