@@ -4,14 +4,7 @@
 //! [`arrangement`] has put them. These panes have a place of their own: [`logs`], [`network`], [`time`], [`states`],
 //! [`now`], [`why`], [`server`] and [`store`]. The others are [overlays](crate::tui::overlays).
 //!
-//! # Adding a pane
-//!
-//! 1. Add a variant to [`Pane`](crate::tui::state::Pane). In `state/released.rs`, name the released pane that programs see
-//!    in its place.
-//! 2. Write its [`PaneRow`](crate::tui::context::PaneRow) in a file of its own, here or in `overlays`, and list that in
-//!    [`panes::PANES`].
-//! 3. An overlay is shown by `Ui::open_pane`, and its keys are bound within `Mode::Of(pane)`. Any other pane gets its area
-//!    in `state/layout.rs`.
+//! The manual's `inside.md` has the steps for adding a pane.
 //!
 //! A text pane is a [`Sheet`](crate::tui::context::sheet::Sheet), and all sheets are drawn alike. A graphical pane draws
 //! itself with `title`, `rows`, `draw` and `hit`, which should all get their positions from one function.

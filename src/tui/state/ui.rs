@@ -205,8 +205,8 @@ pub struct Ui {
     /// Violations that the user has not dismissed yet.
     pub alarm: Option<AlarmOverlay>,
     pub opened: OpenOverlay,
-    /// The open overlay, if [`OpenOverlay::pane`] has no variant for it. Use [`Self::opened_pane`] to read either.
-    unreleased_overlay: Option<Pane>,
+    /// The overlay that a key has opened. Programs see its released counterpart in [`OpenOverlay::pane`].
+    overlay: Option<Pane>,
     /// The cursor of the help's search, whose text is [`OpenOverlay::typed`].
     pub(crate) search_cursor: LineCursor,
     pub(crate) help_page: HelpPage,
@@ -267,7 +267,7 @@ impl Default for Ui {
             be_read_up_to: None,
             alarm: None,
             opened: OpenOverlay::default(),
-            unreleased_overlay: None,
+            overlay: None,
             search_cursor: LineCursor::default(),
             help_page: HelpPage::Main,
             prompt: None,
@@ -311,13 +311,15 @@ impl Ui {
 
     /// The overlay that a key has opened.
     pub(crate) fn opened_pane(&self) -> Option<Pane> {
-        self.opened.pane.map(released::Pane::current).or(self.unreleased_overlay)
+        // The public field takes precedence, because a program may have changed it.
+        let released = self.opened.pane?;
+        Some(self.overlay.filter(|pane| pane.released() == released).unwrap_or(released.current()))
     }
 
     /// Closes the overlay that a key has opened, and forgets its state.
     pub(crate) fn close_overlay(&mut self) {
         self.opened = OpenOverlay::default();
-        self.unreleased_overlay = None;
+        self.overlay = None;
         self.search_cursor = LineCursor::default();
         self.help_page = HelpPage::Main;
     }
@@ -448,11 +450,8 @@ impl Ui {
     /// Opens an overlay in the reading column, scrolled to the top.
     pub(crate) fn open_pane(&mut self, pane: Pane) {
         self.close_overlay();
-        if pane.is_released() {
-            self.opened.pane = Some(pane.released());
-        } else {
-            self.unreleased_overlay = Some(pane);
-        }
+        self.overlay = Some(pane);
+        self.opened.pane = Some(pane.released());
         *self.pane_scroll_mut(pane) = Scroll::default();
         *self.pane_scroll_mut(Pane::Text) = Scroll::default();
     }
