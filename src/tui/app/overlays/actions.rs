@@ -1,6 +1,8 @@
 //! Handlers for the action menu: opening it, and running one of its lines.
 
 use crate::raft::ids::NodeId;
+use crate::raft::node::ChangeKind;
+use crate::sim::cluster::action::Request;
 use crate::sim::cluster::event::RequestId;
 use crate::tui::context::words;
 use crate::tui::overlays::lists::actions::{Menu, MenuAction, MenuItem, MenuRow, menu};
@@ -81,13 +83,13 @@ impl App {
         // This server exists only if the statement has added one. Otherwise the selection stays.
         self.ui.select(NodeId::at_slot(old_node_count), self.simulation.view().node_count());
         if self.ui.status.is_none() && self.ui.alarm.is_none() {
-            let outcome = self.menu_outcome_text(statement, previous_request);
+            let outcome = self.menu_outcome_text(previous_request);
             self.ui.say(format!("{statement}: {outcome}"));
         }
     }
 
     /// What became of a statement that has just run. `previous_request` is the newest request from before it.
-    fn menu_outcome_text(&self, statement: &str, previous_request: RequestId) -> String {
+    fn menu_outcome_text(&self, previous_request: RequestId) -> String {
         let newest_request = self.simulation.requests().iter().next_back();
         let Some(request) = newest_request.filter(|request| request.id > previous_request) else {
             return "done".to_owned();
@@ -96,7 +98,9 @@ impl App {
             return words::request_status(&self.view(), request).content.into_owned();
         }
         let pending = if self.ui.resumes_after_menu { "under way" } else { "space lets time pass" };
-        if statement.starts_with("remove") && self.simulation.times_left("crash") > 0 {
+        let is_removal =
+            matches!(request.what, Request::Members(change) if change.what == ChangeKind::Remove);
+        if is_removal && self.simulation.times_left("crash") > 0 {
             format!("{pending}; once it is removed, x shuts it down")
         } else {
             pending.to_owned()

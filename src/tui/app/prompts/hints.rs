@@ -31,18 +31,17 @@ impl App {
     pub(super) fn key_instead(&self, line: &str) -> Option<String> {
         let verb = client::cluster_verb(line)?;
         let (word, rest) = first_word(line);
-        let key = KEYMAP.key_for(verb, false);
-        let advice = match typed_server::parse(rest) {
-            _ if key.starts_with(':') => {
+        let advice = match (KEYMAP.binding_for_verb(verb), typed_server::parse(rest)) {
+            (None, _) => {
                 format!("type :{}", self.without_one_word(line).unwrap_or(format!("{verb} {rest}")))
             }
-            Some(RequestTarget::Node(server))
+            (Some(key), Some(RequestTarget::Node(server)))
                 if self.check_server(server).is_ok()
                     && self.complete_with_server(verb).is_some() =>
             {
-                format!("{} {key}", server.0)
+                format!("{} {}", server.0, key.shown())
             }
-            _ => key,
+            (Some(key), _) => key.shown(),
         };
         Some(format!(
             "`{word}` does not work at this prompt: press Esc, then {}",

@@ -218,10 +218,15 @@ impl Keymap {
         Self { bindings, meanings }
     }
 
+    /// The first binding whose statement has this verb.
+    pub(crate) fn binding_for_verb(&self, verb: &str) -> Option<&'static KeyBinding> {
+        self.bindings.iter().find(|row| row.verb.split(' ').next() == Some(verb))
+    }
+
     /// The key for a statement's verb, optionally with its label: `t elect`. Falls back to the statement itself: `:flush`.
     pub(crate) fn key_for(&self, statement: &str, with_label: bool) -> String {
-        let verb = statement.split(' ').next();
-        match self.bindings.iter().find(|row| row.verb.split(' ').next() == verb) {
+        let verb = statement.split(' ').next().unwrap_or_default();
+        match self.binding_for_verb(verb) {
             Some(row) if with_label => format!("{} {}", row.shown(), row.label.usual()),
             Some(row) => row.shown(),
             None if with_label && is_menu_only_verb(statement) => format!("A {statement}"),

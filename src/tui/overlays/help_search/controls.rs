@@ -158,14 +158,14 @@ pub(super) fn figure_lines(number: u8) -> Vec<HelpItem> {
 fn menu_lines(beneath: &View<'_>) -> (String, Vec<HelpItem>) {
     let (subject, items) = actions::menu(beneath);
     let is_role_play = beneath.playing_as.is_some();
-    let items = items.into_iter().filter(|item| !item.verb().is_empty() && !is_role_play);
     let line = |item: actions::MenuItem| {
+        let verb = item.verb.filter(|_| !is_role_play)?;
         // A user who types `add` or `snapshot` wants this line rather than the bare statement.
-        let word = if item.name.starts_with("add ") { "add" } else { item.verb() };
+        let word = if verb == "learner" { "add" } else { verb };
         let about = format!("{}. {}", item.name, item.about);
-        HelpItem::new("A", word, about, HelpAction::Action(item.action.clone()))
+        Some(HelpItem::new("A", word, about, HelpAction::Action(item.action)))
     };
-    (subject, items.map(line).collect())
+    (subject, items.into_iter().filter_map(line).collect())
 }
 
 fn statement_lines() -> Vec<HelpItem> {

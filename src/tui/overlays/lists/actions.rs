@@ -9,13 +9,14 @@ use crate::raft::transport::InFlight;
 use crate::sim::cluster::action::{MessageFilter, NetworkAction};
 use crate::sim::cluster::{Action, ClusterView, NodeView};
 use crate::sim::play::print::{action_text, value_text};
-use crate::sim::play::verbs::{Verb, verb_named};
+use crate::sim::play::verbs::verb_named;
 use crate::tui::context::sheet::{ListLayout, Sheet, SheetRow};
 use crate::tui::context::store_keys::newest_keys;
 use crate::tui::context::{PLAIN, PaneRow, View, keymap, words};
 use crate::tui::state::{Mode, Pane, SERVERS_MAX, modes};
 use crate::tui::toolkit::input::{Key, KeyCode};
 use std::cmp::Reverse;
+use std::fmt::Display;
 
 pub(crate) const PANE: PaneRow = PaneRow {
     pane: Pane::Actions,
@@ -28,6 +29,8 @@ pub(crate) const PANE: PaneRow = PaneRow {
 const NO_LEADER: &str = "no leader";
 
 pub(crate) struct MenuItem {
+    /// The verb of the item's statement, or `None` if the item presses a key.
+    pub(in crate::tui::overlays) verb: Option<&'static str>,
     pub(in crate::tui::overlays) name: String,
     /// A description in a sentence or two.
     pub(in crate::tui::overlays) about: String,
@@ -38,22 +41,10 @@ pub(crate) struct MenuItem {
 #[derive(Clone)]
 pub(crate) enum MenuAction {
     Press(Key),
-    /// Runs a statement.
+    /// Runs a line as if the user had typed it at the `:` prompt.
     Run(String),
     /// Opens the prompt with the start of a statement, and an example of the rest.
     OpenPrompt(String, String),
-}
-
-impl MenuItem {
-    /// The verb of the item's statement, or `""` for a key.
-    pub(in crate::tui::overlays) fn verb(&self) -> &str {
-        match &self.action {
-            MenuAction::Run(line) | MenuAction::OpenPrompt(line, _) => {
-                line.split(' ').next().unwrap_or_default()
-            }
-            MenuAction::Press(_) => "",
-        }
-    }
 }
 
 /// The filters of the `hold` statements that keep a message on its link, the most specific first.
@@ -193,7 +184,7 @@ impl MenuBuilder<'_> {
         self.add_key(Key::char('t'), "make it start an election", obstacle);
 
         let about = "The leader answers once a majority confirms that it still leads.";
-        self.add("read a key", about, self.read_prompt(node), None);
+        self.add(Some("read"), "read a key", about, self.read_prompt(node), None);
 
         let has_nothing_new = node.applied_index() <= node.log().base().index;
         let obstacle = first_obstacle([
@@ -201,7 +192,7 @@ impl MenuBuilder<'_> {
             obstacle_if(has_nothing_new, "nothing to add"),
         ]);
         let about = "The snapshot replaces the entries that it has applied.";
-        self.add_statement(format!("snapshot {id}"), "take a snapshot", about, obstacle);
+        self.add_statement("snapshot", &[&id], "take a snapshot", about, obstacle);
 
         self.add_transfer_row(id);
         self.add_membership_rows(id);
@@ -213,10 +204,10 @@ impl MenuBuilder<'_> {
 
         let about = "It answers at once, even if it is behind.";
         let peek_prompt = MenuAction::OpenPrompt(format!("peek {id} "), example_key(node));
-        self.add("look into its store", about, peek_prompt, obstacle_if_down(node));
+        self.add(Some("peek"), "look into its store", about, peek_prompt, obstacle_if_down(node));
 
         let about = "It crashes, and loses its term, vote and log. Raft does not tolerate that.";
-        self.add_statement(format!("wipe {id}"), "wipe its disk", about, None);
+        self.add_statement("wipe", &[&id], "wipe its disk", about, None);
 
         if chaos_obstacle(self.view).is_none() {
             let name = if self.view.simulation.chaos.is_some() {
@@ -225,7 +216,7 @@ impl MenuBuilder<'_> {
                 "cause random faults"
             };
             let about = "Crashes, splits and requests follow one another while the clock runs.";
-            self.add_statement("chaos".to_owned(), name, about, None);
+            self.add_statement("chaos", &[], name, about, None);
         }
     }
 
@@ -248,11 +239,11 @@ impl MenuBuilder<'_> {
             Some(leader) if leader.id() == id => self.add_transfer_to_successor(leader),
             Some(leader) => {
                 let obstacle = self.transfer_obstacle(leader, id);
-                self.add_statement(format!("transfer {} {id}", leader.id()), name, about, obstacle);
+                self.add_statement("transfer", &[&leader.id(), &id], name, about, obstacle);
             }
             None => {
                 let obstacle = Some(NO_LEADER.to_owned());
-                self.add_statement(format!("transfer {id}"), name, about, obstacle);
+                self.add_statement("transfer", &[&id], name, about, obstacle);
             }
         }
     }
@@ -266,10 +257,10 @@ impl MenuBuilder<'_> {
             other_voters.filter(|voter| self.transfer_obstacle(leader, *voter).is_none());
         if let Some(successor) = reachable.min_by_key(|voter| Reverse(leader.match_index(*voter))) {
             let name = format!("transfer leadership to {successor}");
-            self.add_statement(format!("transfer {id} {successor}"), &name, about, None);
+            self.add_statement("transfer", &[&id, &successor], &name, about, None);
         } else {
             let obstacle = Some("no voter in reach".to_owned());
-            self.add_statement(format!("transfer {id}"), "transfer leadership", about, obstacle);
+            self.add_statement("transfer", &[&id], "transfer leadership", about, obstacle);
         }
     }
 
@@ -296,17 +287,17 @@ impl MenuBuilder<'_> {
         let obstacle =
             first_obstacle([obstacle_if(is_full, format!("{SERVERS_MAX} at most")), no_leader()]);
         let name = format!("add a new server, {new_id}");
-        self.add_statement(format!("learner {new_id}"), &name, about_joining, obstacle);
+        self.add_statement("learner", &[&new_id], &name, about_joining, obstacle);
 
         let about = "A learner that has caught up becomes a voter. For another one, select it.";
         let learners = members.learners;
         let learner = if learners.contains(id) { Some(id) } else { learners.iter().next() };
         if let Some(learner) = learner {
             let name = format!("promote {learner}: give it a vote");
-            self.add_statement(format!("promote {learner}"), &name, about, no_leader());
+            self.add_statement("promote", &[&learner], &name, about, no_leader());
         } else {
             let obstacle = Some("there is none".to_owned());
-            self.add_statement(format!("promote {id}"), "promote a learner", about, obstacle);
+            self.add_statement("promote", &[&id], "promote a learner", about, obstacle);
         }
 
         let is_member = members.all().contains(id);
@@ -317,12 +308,12 @@ impl MenuBuilder<'_> {
             obstacle_if(is_only_voter, "the only voter"),
             no_leader(),
         ]);
-        self.add_statement(format!("remove {id}"), "remove it from the cluster", about, obstacle);
+        self.add_statement("remove", &[&id], "remove it from the cluster", about, obstacle);
 
         let obstacle =
             first_obstacle([obstacle_if(is_member, format!("{id} is a member")), no_leader()]);
         let name = "add it to the cluster";
-        self.add_statement(format!("learner {id}"), name, about_joining, obstacle);
+        self.add_statement("learner", &[&id], name, about_joining, obstacle);
     }
 
     fn add_entry_rows(&mut self, node: NodeView<'_>, index: Index) {
@@ -336,17 +327,17 @@ impl MenuBuilder<'_> {
         let obstacle = first_obstacle([not_in_log.clone(), not_applied]);
         let name = "take a snapshot up to here";
         let about = "The snapshot replaces this entry and all before it.";
-        self.add_statement(format!("snapshot {id} {index}"), name, about, obstacle);
+        self.add_statement("snapshot", &[&id, &index], name, about, obstacle);
 
         let not_on_disk = obstacle_if(index > node.durable_index(), "not on the disk");
         let obstacle = first_obstacle([not_in_log, not_on_disk]);
         let about = "One bit flips. The server notices at its next restart.";
-        self.add_statement(format!("rot {id} {index}"), "damage it on the disk", about, obstacle);
+        self.add_statement("rot", &[&id, &index], "damage it on the disk", about, obstacle);
     }
 
     fn add_message_rows(&mut self, flight: &InFlight) {
         let about = "It arrives before all others.";
-        self.add_statement(format!("deliver {}", flight.number), "deliver it now", about, None);
+        self.add_statement("deliver", &[&flight.number], "deliver it now", about, None);
         self.add_key(Key::char('d'), "drop it", None);
         self.add_key(Key::char('>'), "delay it by one tick", None);
         self.add_key(Key::char('D'), "send a second copy", None);
@@ -357,8 +348,16 @@ impl MenuBuilder<'_> {
         self.add_key(Key::char('o'), &name, None);
     }
 
-    fn add_statement(&mut self, statement: String, name: &str, about: &str, obstacle: Obstacle) {
-        self.add(name, about, MenuAction::Run(statement), obstacle);
+    fn add_statement(
+        &mut self,
+        verb: &'static str,
+        arguments: &[&dyn Display],
+        name: &str,
+        about: &str,
+        obstacle: Obstacle,
+    ) {
+        let line = arguments.iter().fold(verb.to_owned(), |line, next| format!("{line} {next}"));
+        self.add(Some(verb), name, about, MenuAction::Run(line), obstacle);
     }
 
     /// Adds the row of a key. If `obstacle` is `None`, the keymap's reason to refuse the key is used, if it has one.
@@ -374,15 +373,21 @@ impl MenuBuilder<'_> {
         // The keymap writes `NODE` for the selected server.
         let refusal = (binding.refusal)(self.view).map(|reason| reason.replace("NODE", &selected));
         let about = words::sentence(binding.sentence);
-        self.add(name, &about, MenuAction::Press(key), obstacle.or(refusal));
+        self.add(None, name, &about, MenuAction::Press(key), obstacle.or(refusal));
     }
 
     /// Adds a row, unless the current task does not allow its verb.
-    fn add(&mut self, name: &str, about: &str, action: MenuAction, obstacle: Obstacle) {
-        let item = MenuItem { name: name.to_owned(), about: about.to_owned(), action };
-        let acts_on_cluster = verb_named(item.verb()).is_some_and(Verb::acts);
-        let is_allowed = !acts_on_cluster || self.view.simulation.times_left(item.verb()) > 0;
-        if is_allowed {
+    fn add(
+        &mut self,
+        verb: Option<&'static str>,
+        name: &str,
+        about: &str,
+        action: MenuAction,
+        obstacle: Obstacle,
+    ) {
+        let item = MenuItem { verb, name: name.to_owned(), about: about.to_owned(), action };
+        let cluster_verb = verb.and_then(verb_named).filter(|verb| verb.acts());
+        if cluster_verb.is_none_or(|verb| self.view.simulation.times_left(verb.word) > 0) {
             self.rows.push(MenuRow { item, obstacle });
         }
     }
